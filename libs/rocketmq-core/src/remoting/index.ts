@@ -1,6 +1,6 @@
 export { bindProblem, isLoopback } from './bind-policy.js';
 export type { ByteStream, StreamListener } from './byte-stream.js';
-export { RemotingClient } from './client.js';
+export { endpointOf, RemotingClient } from './client.js';
 export type { RemotingLimits } from './config.js';
 export { apacheLaneCapacities, Lanes, type LaneFigures, type LaneRules } from './lanes.js';
 export type { Refusal } from './dispatcher.js';
@@ -12,6 +12,9 @@ export { RefusalLog } from './refusal-log.js';
 export type { Reply } from './reply.js';
 export { RemotingServer } from './server.js';
 export { CertificateLoop } from './sockets/certificate-loop.js';
+export type { DialOptions, Endpoint } from './sockets/dial.js';
+export type { Listener, ListenOptions } from './sockets/listen.js';
+export { systemNetwork, type Network } from './sockets/network.js';
 export { TlsClient, type TlsClientOptions } from './sockets/tls-client.js';
 export { TlsServer } from './sockets/tls-server.js';
 export { clientTlsOptions, materialOf, outgoingTls, password, tlsSettings, withConfigFile, type TlsSettings } from './tls-settings.js';

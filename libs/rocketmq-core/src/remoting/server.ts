@@ -10,7 +10,8 @@ import type { ServerHook } from './hooks.js';
 import { Lanes } from './lanes.js';
 import { TurnFlush } from './outbox.js';
 import type { Peer, Route } from './ports.js';
-import { listen, type Listener } from './sockets/listen.js';
+import type { Listener } from './sockets/listen.js';
+import { systemNetwork, type Network } from './sockets/network.js';
 import type { TlsServer } from './sockets/tls-server.js';
 
 export interface RemotingServerOptions {
@@ -31,6 +32,8 @@ export interface RemotingServerOptions {
   readonly onRefusal?: (refusal: Refusal) => void;
   /** Default: plain connections only. */
   readonly tls?: TlsServer | undefined;
+  /** Default: TCP sockets. */
+  readonly network?: Network | undefined;
   /** Called for each connection before its first request. */
   readonly connected?: (peer: Peer) => void;
 }
@@ -71,10 +74,10 @@ export class RemotingServer {
    */
   async start(): Promise<{ readonly host: string; readonly port: number }> {
     assert(this.listener === undefined && this.stopping === undefined, 'a server is started once');
-    const { host, port, logger, clock, tls } = this.options;
+    const { host, port, logger, clock, tls, network = systemNetwork } = this.options;
     const onStream = (stream: ByteStream) => this.accept(stream);
     const onError = (error: Error) => logger.log('error', 'the listening socket failed', { host, port, error: error.message });
-    const listener = await listen({ host, port }, { onStream, onError, clock, tls });
+    const listener = await network.listen({ host, port }, { onStream, onError, clock, tls });
     this.listener = listener;
     return { host: listener.host, port: listener.port };
   }

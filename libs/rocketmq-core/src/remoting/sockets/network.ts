@@ -1,0 +1,14 @@
+import type { ByteStream } from '../byte-stream.js';
+import { dial, type DialOptions, type Endpoint } from './dial.js';
+import { listen, type Listener, type ListenOptions } from './listen.js';
+
+/** The port to the network. */
+export interface Network {
+  /** Port 0 takes a free port. @throws OperationFailed with reason `io` when the address cannot be bound */
+  listen(endpoint: Endpoint, options: ListenOptions): Promise<Listener>;
+  /** @throws OperationFailed with reason `connection`, `timeout` or `closed` */
+  dial(endpoint: Endpoint, options: DialOptions): Promise<ByteStream>;
+}
+
+/** TCP sockets of the operating system. */
+export const systemNetwork: Network = { listen, dial };
