@@ -295,5 +295,6 @@ function settingsProblem(config: BrokerConfig): string | undefined {
   const { brokerRole: role } = brokerSettings;
   if (role.parse(config.brokerRole) === undefined) return `brokerRole=${config.brokerRole} is refused: ${role.accepts} is expected`;
   if (!isMaster(config)) return `brokerId=${config.brokerId} is refused: ${MASTER_ID} is expected`;
+  if (config.enableControllerMode) return 'enableControllerMode=true is refused: no controller assigns a role to this broker';
   return accessProblem(config) ?? bindProblem(config);
 }

@@ -10,7 +10,7 @@ const refused: readonly Row[] = [
   ['only a broker reads the users of Apache 4', 'migrateAuthFromV1Enabled=false'],
   [
     'replication is missing, so that messages would exist once and no other server would take over',
-    'enableDLegerCommitLog=false enableControllerMode=false enableControllerInNamesrv=false',
+    'enableDLegerCommitLog=false enableControllerInNamesrv=false',
   ],
   [
     'RocksDB is missing, so that what it stores would not be found',
@@ -36,12 +36,10 @@ const withoutEffect: readonly Row[] = [
   ],
   ['certificates are not made up: set tls.server.certPath and tls.server.keyPath', 'tls.test.mode.enable=false'],
   ['a host name in namesrvAddr stands for one address: list all name servers', 'fetchNameSrvAddrByDnsLookup=false'],
-  [
-    'the broker has no replicas',
-    `
-      totalReplicas=1 inSyncReplicas=1 minInSyncReplicas=1 allAckInSyncStateSet=false enableAutoInSyncReplicas=false duplicationEnable=false
-      slaveReadEnable=false enableSlaveActingMaster=false enableRemoteEscape=false haMasterAddress=`,
-  ],
+  ['a SYNC_MASTER always waits for inSyncReplicas', 'totalReplicas=1 enableAutoInSyncReplicas=false'],
+  ['a slave does not act as master: use enableControllerMode', 'enableSlaveActingMaster=false enableRemoteEscape=false'],
+  ['only brokers replicate the log', 'duplicationEnable=false'],
+  ['a slave never corrects the offset of a consumer', 'offsetCheckInSlave=false'],
   ['reading old messages is not slowed down', 'coldDataFlowControlEnable=false'],
   ['groups that are far behind may go on', 'disableConsumeIfConsumerReadSlowly=false'],
   ['consumers pull, because pop consumption is missing', 'defaultMessageRequestMode=PULL'],
@@ -81,18 +79,14 @@ const harmless: readonly Row[] = [
       statefulAuthorizationCacheMaxNum userCacheExpiredSecond userCacheMaxNum userCacheRefreshSecond`,
   ],
   [
-    'matters only with replication',
+    'tunes parts of replication that work differently here',
     `
-      asyncLearner brokerElectionPriority brokerHeartbeatInterval brokerNotActiveTimeoutMillis checkSyncStateSetPeriod controllerAddr
-      controllerDLegerGroup controllerDLegerPeers controllerDLegerSelfId controllerHeartBeatTimeoutMills controllerRequestThreadPoolQueueCapacity
+      brokerNotActiveTimeoutMillis controllerDLegerGroup controllerDLegerPeers controllerDLegerSelfId controllerRequestThreadPoolQueueCapacity
       controllerStorePath controllerThreadPoolNums controllerType dLegerGroup dLegerPeers dLegerSelfId electMasterMaxRetryCount enableBatchPush
-      enableElectUncleanMaster fetchControllerAddrByDnsLookup forwardTimeout haFlowControlEnable haHousekeepingInterval haMaxGapNotInSync
-      haMaxTimeSlaveNotCatchup haSendHeartbeatInterval haTransferBatchSize inBrokerContainer jRaftControllerRPCAddr jRaftElectionTimeoutMs jRaftGroupId
-      jRaftInitConf jRaftScanWaitTimeoutMs jRaftServerId jRaftSnapshotIntervalSecs jraftConfig mappedFileSize maxHaTransferByteInSecond
-      maxSlaveResendLength notifyBrokerRoleChanged offsetCheckInSlave preferredLeaderId processReadEvent replicasPerDiskPartition
-      scanInactiveMasterInterval sendHeartbeatTimeoutMillis skipPreOnline slaveTimeout storePathBrokerIdentity storePathDLedgerCommitLog
-      storePathEpochFile syncBrokerMemberGroupPeriod syncBrokerMetadataPeriod syncControllerMetadataPeriod syncFromLastFile
-      syncMasterFlushOffsetWhenStartup`,
+      enableElectUncleanMaster fetchControllerAddrByDnsLookup forwardTimeout inBrokerContainer jRaftControllerRPCAddr jRaftElectionTimeoutMs
+      jRaftGroupId jRaftInitConf jRaftScanWaitTimeoutMs jRaftServerId jRaftSnapshotIntervalSecs jraftConfig mappedFileSize maxSlaveResendLength
+      notifyBrokerRoleChanged preferredLeaderId processReadEvent replicasPerDiskPartition scanInactiveMasterInterval sendHeartbeatTimeoutMillis
+      skipPreOnline storePathDLedgerCommitLog syncBrokerMemberGroupPeriod syncMasterFlushOffsetWhenStartup`,
   ],
   [
     'matters only with RocksDB',
@@ -168,7 +162,7 @@ const harmless: readonly Row[] = [
       maxTopicLength messageIndexSafe persistConsumerOffsetIncrementally productEnvName putMessageTimeout putMsgIndexHightWater
       realTimeNotifyConsumerChange recheckReputOffsetFromCq rocketmqHome searchBcqByCacheEnable timerEnableRetryUntilSuccess timerInterceptDelayLevel
       timerRecallToTimeWheelEnable timerSkipUnknownError timerWheelSnapshotFlush timerWheelSnapshotIntervalMs transWriteOriginTransHalfEnable
-      travelCqFileNumWhenGetMessage`,
+      storePathBrokerIdentity storePathEpochFile travelCqFileNumWhenGetMessage`,
   ],
   ['old instructions set these keys, which Apache ignores, too', 'abortFile storeCheckpoint storePathConsumeQueue storePathIndex'],
   ['matters only with the address server of Apache', 'rmqAddressServerDomain rmqAddressServerSubGroup'],

@@ -9,7 +9,7 @@ const reviewOf = (file: string, env = {}) => reviewSettings(table, collectSettin
 describe('reviewSettings', () => {
   it.each([
     ...['aclEnable=true', 'storeType=defaultRocksDB', 'enableDLegerCommitLog=true'],
-    ...['enableControllerMode=true', 'enableControllerInNamesrv=true', 'readOnlyCommitLogStorePaths=/old'],
+    ...['enableControllerInNamesrv=true', 'readOnlyCommitLogStorePaths=/old'],
   ])('refuses %s, which promises what does not exist', (line) => {
     expect(reviewOf(line)).toEqual({ refusals: [expect.stringContaining(`${line} is refused: `)], warnings: [] });
   });

@@ -133,10 +133,15 @@ function normalised(printed: string, { cluster, client }: Side): string[] {
 
 /** Limits that a Java broker has elsewhere, or not at all; see docs/compat.md. */
 const settingsOfOursAlone =
-  /^(allowAnonymous|namesrvEndpoint|updateBrokerConfigEnable|rebalanceLockMaxLiveTime|pullHeldMax|(connection|server)\w+Max)$/;
+  /^(allowAnonymous|haAllowedAddresses|haTlsEnable|namesrvEndpoint|updateBrokerConfigEnable|rebalanceLockMaxLiveTime|pullHeldMax|(connection|server)\w+Max)$/;
 /** Places and addresses, what the test sets for Apache’s, pools of threads, of which ours has none, and what differs on purpose: see docs/compat.md. */
 const settingsThatDiffer =
   /^(cleanFileForciblyEnable|flushCommitLogLeastPages|listenPort|haListenPort|brokerIP[12]|storePath\w+|brokerFastFailureEnable|osPageCacheBusyTimeOutMills|\w+ThreadPoolNums)$/;
+/** Defaults that lose no acknowledged message and replace a master sooner: see docs/replication.md. */
+const replicationDefaults = [
+  ...['inSyncReplicas', 'minInSyncReplicas', 'allAckInSyncStateSet', 'slaveReadEnable', 'haMaxTimeSlaveNotCatchup'],
+  ...['brokerHeartbeatInterval', 'controllerHeartBeatTimeoutMills', 'checkSyncStateSetPeriod', 'syncBrokerMetadataPeriod'],
+];
 
 const [ourServer] = servers;
 const [apacheServer] = apacheServers;
@@ -217,7 +222,7 @@ describe('mqadmin on our cluster and on Apache’s in the same state', () => {
     const own = [...mine.keys()].filter((key) => !theirs.has(key));
     expect(own.filter((key) => !settingsOfOursAlone.test(key))).toEqual([]);
     const different = [...mine.keys()].filter((key) => theirs.has(key) && theirs.get(key) !== mine.get(key));
-    expect(different.filter((key) => !settingsThatDiffer.test(key))).toEqual([]);
+    expect(different.filter((key) => !settingsThatDiffer.test(key)).sort()).toEqual([...replicationDefaults].sort());
     expect(mine.size).toBeGreaterThan(80);
   }, 60_000);
 });
