@@ -18,5 +18,6 @@ export { UserFile } from './user-file.js';
 export type { RequestCheck } from './request-check.js';
 export { serverAccess, type Login, type ServerAccess } from './server-access.js';
 export { accessProblem, accessSettings, type AccessSettings } from './settings.js';
+export { isInRange, parseSourceRange } from './source-range.js';
 export { UserTable } from './user-table.js';
 export type { User, UserStatus, UserType } from './user.js';

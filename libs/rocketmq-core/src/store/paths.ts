@@ -35,3 +35,12 @@ export function parseSegmentName(name: string): number | undefined {
   const offset = /^\d{20}$/.test(name) ? Number(name) : NaN;
   return Number.isSafeInteger(offset) ? offset : undefined;
 }
+
+/** The topic is a folder name in `consumequeue`, and file systems allow 255 bytes. */
+const TOPIC_SIZE_MAX = 255;
+
+/** The topic becomes the name of a folder. */
+export function folderProblem(topic: string): string | undefined {
+  if (topic === '.' || topic === '..' || /[/\\\0]/.test(topic)) return 'the topic cannot be the name of a folder';
+  return topic.length > TOPIC_SIZE_MAX ? 'the topic is too long' : undefined;
+}

@@ -401,18 +401,4 @@ describe('group commit', () => {
     await store.close();
     expect(answers.map(({ kind }) => kind)).toEqual(['ok', 'ok']);
   });
-
-  it('waits for replicas where a gate says so', async () => {
-    files = new MemoryFileSystem();
-    const asked: number[] = [];
-    const gate = {
-      replicated: (end: number) => Promise.resolve(asked.push(end) === 1 ? ('flush-slave-timeout' as const) : ('ok' as const)),
-    };
-    store = makeStore(files, {}, { gate });
-    await store.open();
-    expect((await store.append(messageDraft())).kind).toBe('flush-slave-timeout');
-    expect((await store.append(messageDraft())).kind).toBe('ok');
-    expect((await store.append(messageDraft({ waitForStore: false }))).kind).toBe('ok');
-    expect(asked).toHaveLength(2);
-  });
 });

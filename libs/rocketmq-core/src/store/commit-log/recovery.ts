@@ -6,7 +6,7 @@ import type { ConsumeQueue } from '../consume-queue/consume-queue.js';
 import { ENTRY_SIZE } from '../consume-queue/entry-layout.js';
 import type { QueueTable } from '../consume-queue/queue-table.js';
 import type { TopicDeletions } from '../deletion/topic-deletions.js';
-import { isQueued, queueTagsCode, type Builder } from '../dispatch/builders.js';
+import { dispatchRequestOf, isQueued, queueTagsCode, type Builder, type DispatchRequest } from '../dispatch/builders.js';
 import { KeyHasher } from '../index-file/index-keys.js';
 import type { MessageIndex } from '../index-file/message-index.js';
 import type { Segment } from '../segments/segment-list.js';
@@ -18,7 +18,7 @@ import { scanLog, type ScanResult } from './log-scan.js';
 export interface RecoveryOptions {
   readonly log: CommitLog;
   readonly queues: QueueTable;
-  readonly deletions: Pick<TopicDeletions, 'complete' | 'has'>;
+  readonly deletions: Pick<TopicDeletions, 'complete' | 'has' | 'ends'>;
   readonly builders: readonly Builder[];
   /** Also one of `builders`; undefined when the index is disabled. */
   readonly index: MessageIndex | undefined;
@@ -28,13 +28,19 @@ export interface RecoveryOptions {
   readonly checkCrc: boolean;
   /** Whether the last process shut down cleanly. All files are then complete and need no search. */
   readonly cleanStop: boolean;
+  /** Whether records stay out of the queues unless the files prove that they were confirmed. A later master may withdraw the others. */
+  readonly holdsUnconfirmed: boolean;
+  /** Whether a fail-over waits for this start. It then skips a long checkpointed part of the log after a clean shutdown too. */
+  readonly isUrgent: boolean;
 }
 
 export interface Recovered {
   /** Physical offset where the log ends. */
   readonly end: number;
-  /** The last record before the end; undefined when no record was read. */
+  /** The last dispatched record; undefined when none was read. */
   readonly last: { readonly physicalOffset: number; readonly storeTimestamp: number } | undefined;
+  /** The records after it, see `holdsUnconfirmed`. */
+  readonly unconfirmed: readonly DispatchRequest[];
 }
 
 /** In bytes, and at most a quarter of a segment. */
@@ -42,6 +48,8 @@ const REREAD_MAX = 128 * 1024 * 1024;
 const REWRITE_PORTION = 4 * 1024 * 1024;
 /** Release 5.3.3 updates the times in the checkpoint when it dispatches, before the flush. */
 const TIME_MARGIN_MS = 3000;
+/** Limits the memory for a log that was copied without its checkpoint. No master lets this many records wait. */
+const UNCONFIRMED_MAX = 2_000_000;
 
 /**
  * Makes log and queues consistent when a store is opened:
@@ -56,6 +64,10 @@ export class Recovery {
   private rebuilding = false;
   private start: Segment | undefined;
   private last: InspectedRecord | undefined;
+  private lastRestored: InspectedRecord | undefined;
+  /** Records from this physical offset on are not dispatched. */
+  private unconfirmedFrom = Infinity;
+  private readonly unconfirmed: DispatchRequest[] = [];
   /** Records from this physical offset on may be missing in a damaged queue. */
   private damagedFrom = Infinity;
   private readonly damaged = new Set<ConsumeQueue>();
@@ -94,11 +106,22 @@ export class Recovery {
     this.rebuilding = !areWhole || this.wasRebuildInterrupted || queues.physicalEnd() < 0;
     if (this.rebuilding || this.damaged.size > 0) await this.invalidate('logicsMsgTimestamp');
     await this.loadIndex();
+    if (this.options.holdsUnconfirmed) this.unconfirmedFrom = this.knownConfirmOffset();
     const end = await this.findEnd();
     await this.settleLog(end);
     this.options.index?.cutAt(end);
     for (const queue of queues.queues()) this.settleQueue(queue, end);
-    return { end, last: this.last && { physicalOffset: this.last.physicalOffset, storeTimestamp: this.last.storeTimestamp } };
+    const { lastRestored: last, unconfirmed } = this;
+    return { end, last: last && { physicalOffset: last.physicalOffset, storeTimestamp: last.storeTimestamp }, unconfirmed };
+  }
+
+  // Only confirmed records reach the queues, so every trace of a dispatch counts.
+  private knownConfirmOffset(): number {
+    const { queues, deletions } = this.options;
+    const { confirmPhyOffset, logicsPhysicalOffset } = this.checkpoint;
+    let known = Math.max(confirmPhyOffset, logicsPhysicalOffset, queues.physicalEnd());
+    for (const end of deletions.ends.values()) known = Math.max(known, end);
+    return known;
   }
 
   // Clears a time in the checkpoint until everything rebuilt is durable, when the next checkpoint sets it again. With the old value, the
@@ -215,11 +238,11 @@ export class Recovery {
    *   read
    */
   private positionIn(start: Segment): number {
-    const { log, cleanStop } = this.options;
+    const { log, cleanStop, isUrgent } = this.options;
     const { segments } = log;
     const checkpointed = this.checkpoint.logicsPhysicalOffset;
     const position = checkpointed - start.baseOffset;
-    if (cleanStop || this.rebuilding || Math.min(this.indexFrom, this.damagedFrom) < checkpointed) return 0;
+    if ((cleanStop && !isUrgent) || this.rebuilding || Math.min(this.indexFrom, this.damagedFrom) < checkpointed) return 0;
     const isLong = position > Math.min(REREAD_MAX, segments.segmentSize / 4) && segments.find(checkpointed) === start;
     return isLong && log.recordAt(checkpointed, segments.capacityEnd) !== undefined ? position : 0;
   }
@@ -258,6 +281,8 @@ export class Recovery {
   /** @returns false when earlier entries are missing that only an earlier part of the log contains */
   private restore(record: InspectedRecord, offsetCheck: QueueOffsetCheck): boolean {
     this.last = record;
+    if (record.physicalOffset >= this.unconfirmedFrom) return this.hold(record);
+    this.lastRestored = record;
     const { topic, queueId, queueOffset, physicalOffset, sysFlag } = record;
     const isOfQueue = isQueued(sysFlag) && !this.options.deletions.has(record);
     const queue = isOfQueue ? this.options.queues.find(topic, queueId) : undefined;
@@ -267,6 +292,13 @@ export class Recovery {
       if (!offsetCheck.accept(record, queue)) return true;
     }
     this.dispatch(record, isInPlace);
+    return true;
+  }
+
+  private hold(record: InspectedRecord): true {
+    const { builders, delays } = this.options;
+    if (this.unconfirmed.push(dispatchRequestOf(record, delays)) < UNCONFIRMED_MAX) return true;
+    for (const request of this.unconfirmed.splice(0, UNCONFIRMED_MAX / 2)) for (const builder of builders) builder.add(request);
     return true;
   }
 

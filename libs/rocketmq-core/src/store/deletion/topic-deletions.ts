@@ -20,7 +20,7 @@ export interface TopicDeletionsOptions {
  * Messages appended after the start of the deletion are beyond the noted offset. They stay and keep their queue offsets.
  */
 export class TopicDeletions {
-  private ends: DeletionEnds = new Map();
+  ends: DeletionEnds = new Map();
   private readonly file: JsonFile<DeletionEnds>;
   private readonly runs = new SerialQueue();
 
@@ -38,14 +38,14 @@ export class TopicDeletions {
   }
 
   /** Resolves when no crash can restore the messages. @throws OperationFailed `io`; the topics may or may not be deleted */
-  delete(topics: readonly string[]): Promise<void> {
-    const end = this.options.addedOffset();
+  delete(topics: readonly string[], before = Infinity): Promise<void> {
+    const end = Math.min(before, this.options.addedOffset());
     return this.runs.run(() => this.deleteBefore(end, topics));
   }
 
   private async deleteBefore(end: number, topics: readonly string[]): Promise<void> {
     const { log, queues } = this.options;
-    const deleted = topics.filter((topic) => queues.has(topic)).map((topic) => [topic, end] as const);
+    const deleted = topics.filter((topic) => queues.has(topic)).map((topic) => [topic, Math.max(end, this.ends.get(topic) ?? 0)] as const);
     if (deleted.length === 0) return;
     // If a power failure cut the log below the noted offset, new messages would be appended before it and count as deleted.
     await log.flush();

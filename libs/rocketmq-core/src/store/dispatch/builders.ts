@@ -1,4 +1,4 @@
-import { javaHashCode, PropertyName, propertyOf, SCHEDULE_TOPIC, transactionType } from '../../protocol/index.js';
+import { javaHashCode, PropertyName, propertyOf, SCHEDULE_TOPIC, transactionType, type InspectedRecord } from '../../protocol/index.js';
 import type { ConsumeQueue } from '../consume-queue/consume-queue.js';
 import type { QueueTable } from '../consume-queue/queue-table.js';
 
@@ -53,6 +53,12 @@ export function queueTagsCode(
   }
   const tags = record.properties === '' ? undefined : propertyOf(record.properties, PropertyName.TAGS);
   return tags === undefined ? 0 : javaHashCode(tags);
+}
+
+export function dispatchRequestOf(record: InspectedRecord, delays: readonly number[]): DispatchRequest {
+  const { topic, queueId, queueOffset, physicalOffset, size, sysFlag, propertiesText: properties, storeTimestamp } = record;
+  const tagsCode = queueTagsCode({ topic, properties, storeTimestamp }, delays);
+  return { topic, queueId, queueOffset, physicalOffset, size, tagsCode, storeTimestamp, sysFlag, properties };
 }
 
 export class ConsumeQueueBuilder implements Builder {

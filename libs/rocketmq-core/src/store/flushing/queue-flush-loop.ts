@@ -23,6 +23,8 @@ export interface QueueFlushOptions {
   readonly checkpoint: CheckpointFile;
   /** The last record whose entry all queues have. */
   readonly lastDispatched: () => { readonly physicalOffset: number; readonly storeTimestamp: number } | undefined;
+  /** Undefined without replication. */
+  readonly confirmOffset: () => number | undefined;
 }
 
 type Background = Pick<BackgroundQueue, 'run'>;
@@ -133,12 +135,13 @@ export class QueueFlushLoop {
     { physicalOffset, storeTimestamp }: { physicalOffset: number; storeTimestamp: number },
     isIndexed: boolean,
   ): () => Promise<void> {
-    const { checkpoint } = this.options;
+    const { checkpoint, confirmOffset, log } = this.options;
     // The index counts as durable when its time is not older than that of the queues. Messages can share a millisecond, and the clock can
     // be put back, so after a failed flush of the index the time must be strictly older.
     const indexMsgTimestamp = isIndexed ? storeTimestamp : Math.min(checkpoint.values.indexMsgTimestamp, storeTimestamp - 1);
     return checkpoint.write({
       indexMsgTimestamp,
+      confirmPhyOffset: Math.min(confirmOffset() ?? checkpoint.values.confirmPhyOffset, log.flushed),
       physicMsgTimestamp: storeTimestamp,
       logicsMsgTimestamp: storeTimestamp,
       // 0 means unknown. No second record starts at offset 1, so 1 stands for the first one.

@@ -1,0 +1,6 @@
+export { EpochFile } from './epoch-file.js';
+export { HaFollower, type FollowerStatus, type HaFollowerOptions } from './ha-follower.js';
+export { haPortProblem } from './ha-guard.js';
+export { HaMaster, type HaMasterOptions } from './ha-master.js';
+export type { HaConfig } from './ha-options.js';
+export type { SlaveState } from './slave-link.js';

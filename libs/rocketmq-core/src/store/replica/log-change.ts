@@ -1,0 +1,77 @@
+import type { FileSystem } from '../../runtime/index.js';
+import type { CheckpointFile } from '../checkpoint/checkpoint-file.js';
+import { deletionFile, printDeletions } from '../deletion/deletion-file.js';
+import { makeDurableFolders } from '../durable-folders.js';
+import { segmentName, type StorePaths } from '../paths.js';
+import type { SegmentList } from '../segments/segment-list.js';
+
+/** What a slave does to its log so that the log of its master continues it. */
+export type LogChange =
+  /** Removes the records from `end` on. */
+  | { readonly kind: 'cut'; readonly end: number }
+  /** Starts an empty log at the start of a segment. The old segments are deleted, or moved to a folder of this name beside them. */
+  | { readonly kind: 'restart'; readonly start: number; readonly asideName?: string };
+
+export interface LogFiles {
+  readonly files: FileSystem;
+  readonly paths: StorePaths;
+  readonly segments: SegmentList;
+  readonly checkpoint: CheckpointFile;
+}
+
+/**
+ * Changes the files of a locked store before its recovery, which then adjusts queues and index as after a power failure. The checkpoint is
+ * lowered first, so a crash at any step leaves a store that opens.
+ * @throws OperationFailed `io`
+ */
+export async function changeLog(change: LogChange, store: LogFiles): Promise<void> {
+  store.segments.load(true);
+  const start = store.segments.first?.baseOffset ?? 0;
+  if (change.kind === 'restart') await restart(change, store);
+  else if (change.end <= start) await restart({ start }, store);
+  else await cut(change.end, store);
+  store.segments.syncSync();
+  store.segments.close();
+}
+
+async function cut(end: number, { segments, checkpoint }: LogFiles): Promise<void> {
+  const { logicsPhysicalOffset, confirmPhyOffset } = checkpoint.values;
+  // The only known start of a record before the cut. In the checkpoint, 1 stands for offset 0.
+  const segmentStart = Math.max(1, segments.find(end - 1)?.baseOffset ?? 0);
+  await checkpoint.store({
+    logicsPhysicalOffset: logicsPhysicalOffset < end ? logicsPhysicalOffset : segmentStart,
+    confirmPhyOffset: Math.min(confirmPhyOffset, end),
+  });
+  segments.cutAt(end);
+}
+
+async function restart({ start, asideName }: { start: number; asideName?: string }, store: LogFiles): Promise<void> {
+  const { files, paths, segments, checkpoint } = store;
+  // The time of the log without that of the queues marks an unfinished rebuild: a start after a crash reads the whole log.
+  await checkpoint.store({ physicMsgTimestamp: 1, logicsMsgTimestamp: 0, indexMsgTimestamp: 0, confirmPhyOffset: 0, logicsPhysicalOffset: 0 });
+  for (const folder of [paths.consumeQueue, paths.index]) empty(files, folder);
+  // Inside the folder of the log, which may be a mount point.
+  const aside = asideName === undefined ? undefined : `${paths.commitLog}/${asideName}`;
+  if (aside !== undefined) makeDurableFolders(files, [aside]);
+  const old = segments.segments;
+  segments.close();
+  for (const { path, baseOffset } of old) {
+    if (aside === undefined) files.removeSync(path);
+    else files.renameSync(path, `${aside}/${segmentName(baseOffset)}`);
+  }
+  if (aside !== undefined) files.syncFolderSync(aside);
+  segments.syncFolderSync();
+  await deletionFile(files, paths.root).save(printDeletions(new Map()));
+  await checkpoint.store({ physicMsgTimestamp: 0 });
+  segments.create(start);
+}
+
+function empty(files: FileSystem, folder: string): void {
+  if (!files.existsSync(folder)) return;
+  for (const name of files.listSync(folder).reverse()) {
+    const path = `${folder}/${name}`;
+    if (files.statSync(path)?.isDirectory === true) files.removeFolderSync(path);
+    else files.removeSync(path);
+  }
+  files.syncFolderSync(folder);
+}
