@@ -57,6 +57,8 @@ export class MemoryFileSystem implements FileSystem {
   fault: ((operation: DiskOperation) => string | undefined) | undefined;
   /** Called before an existing file or folder is opened. An error code such as `EMFILE` makes this fail. */
   openFault: ((path: string) => string | undefined) | undefined;
+  /** Each background operation waits for this first. Default: a turn of the event loop. */
+  latency = (): Promise<void> => new Promise((resolve) => setImmediate(resolve));
   space = { total: 1024 ** 4, free: 1024 ** 4 };
   private names = new Map<string, Node>([['/', 'folder']]);
   private durableNames = new Map<string, Node>([['/', 'folder']]);
@@ -206,7 +208,7 @@ export class MemoryFileSystem implements FileSystem {
   }
 
   async remove(path: string): Promise<void> {
-    await nextTurn();
+    await this.latency();
     this.removeSync(path);
   }
 
@@ -232,7 +234,7 @@ export class MemoryFileSystem implements FileSystem {
 
   async syncFolder(folder: string): Promise<void> {
     await this.syncGate;
-    await nextTurn();
+    await this.latency();
     this.syncFolderSync(folder);
   }
 
@@ -283,7 +285,7 @@ export class MemoryFileSystem implements FileSystem {
   async sync(path: string, inode: Inode): Promise<void> {
     const covered = new Set(this.pending.filter((operation) => isData(operation) && operation.inode === inode));
     await this.syncGate;
-    await nextTurn();
+    await this.latency();
     this.finishSync(path, inode, covered);
   }
 
@@ -327,7 +329,7 @@ class MemoryFileHandle implements FileHandle {
   }
 
   async write(bytes: Uint8Array, position: number): Promise<void> {
-    await nextTurn();
+    await this.files.latency();
     this.files.alive();
     this.files.write(this.path, this.inode, bytes, position);
   }
@@ -338,7 +340,7 @@ class MemoryFileHandle implements FileHandle {
   }
 
   async read(target: Uint8Array, targetOffset: number, length: number, position: number): Promise<number> {
-    await nextTurn();
+    await this.files.latency();
     this.files.alive();
     return this.inode.current.readInto(target.subarray(targetOffset, targetOffset + length), position);
   }
@@ -456,5 +458,3 @@ function newInode(content: FileContent): Inode {
 function failed(action: string, path: string, code: string): OperationFailed {
   return refused(action, path, Object.assign(new Error(code), { code }));
 }
-
-const nextTurn = () => new Promise<void>((resolve) => setImmediate(resolve));

@@ -102,7 +102,8 @@ export class HaFollower {
       // A slave that cannot write stays away, so that the master does not wait for it.
       const problem = store.writeProblem ?? (await this.connect(target).catch(messageOf));
       if (!isWanted()) return;
-      if (problem !== target.problem) logger.log('warn', 'the slave does not follow its master', { master: target.address, reason: problem });
+      if (problem !== target.problem)
+        logger.log('warn', 'the slave does not follow its master', { master: target.address, reason: problem });
       target.problem = problem;
       if (target.link !== previous && target.link?.hasAppended === true) failures = 1;
       await sleep(clock, Math.min(failures * RETRY_STEP_MS, RETRY_MAX_MS), target.ending.signal).catch(() => undefined);

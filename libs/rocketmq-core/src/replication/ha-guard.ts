@@ -12,7 +12,8 @@ const allowedOf = ({ haAllowedAddresses }: GuardSettings): string[] => haAllowed
 export function haPortProblem(config: GuardSettings): string | undefined {
   const allowed = allowedOf(config);
   const invalid = allowed.find((text) => parseSourceRange(text) === undefined);
-  if (invalid !== undefined) return `haAllowedAddresses contains ${invalid}, which is neither an IP address nor a block such as 10.0.0.0/24`;
+  if (invalid !== undefined)
+    return `haAllowedAddresses contains ${invalid}, which is neither an IP address nor a block such as 10.0.0.0/24`;
   if (allowed.length > 0 || config.haTlsEnable || isLoopback(config.bindAddress)) return undefined;
   return (
     `bindAddress=${config.bindAddress} lets everyone who reaches the HA port copy all messages, because that port has no login. ` +

@@ -84,7 +84,10 @@ export class HaMaster {
       this.logRefusal(formatIp(stream.remote.ip), refusal);
       return stream.destroy();
     }
-    const link = new SlaveLink(stream, this.options, { reported: (one) => this.reported(one), closed: (one, why) => this.closed(one, why) });
+    const link = new SlaveLink(stream, this.options, {
+      reported: (one) => this.reported(one),
+      closed: (one, why) => this.closed(one, why),
+    });
     this.links.add(link);
     void link.ended.then(() => this.links.delete(link));
   }

@@ -92,7 +92,10 @@ export class LogAlignment {
     if (this.isEmpty) return store.reopen({ kind: 'restart', start });
     const asideName = `aside-${clock.now()}`;
     await store.reopen({ kind: 'restart', start, asideName });
-    logger.log('warn', 'the commit log starts again; its old segments stay in a subfolder until you delete it', { folder: asideName, reason });
+    logger.log('warn', 'the commit log starts again; its old segments stay in a subfolder until you delete it', {
+      folder: asideName,
+      reason,
+    });
     onCut?.();
   }
 }

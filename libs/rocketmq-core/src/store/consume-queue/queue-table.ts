@@ -117,6 +117,10 @@ export class QueueTable {
     return this.byTopic.keys();
   }
 
+  queueIdsOf(topic: string): number[] {
+    return [...(this.byTopic.get(topic)?.keys() ?? [])];
+  }
+
   *queues(): Iterable<ConsumeQueue> {
     for (const queues of this.byTopic.values()) yield* queues.values();
   }

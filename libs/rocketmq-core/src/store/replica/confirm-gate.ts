@@ -32,6 +32,9 @@ interface Waiter {
 
 const endOf = ({ physicalOffset, size }: { readonly physicalOffset: number; readonly size: number }): number => physicalOffset + size;
 
+/** The record is written, and the next master may have it. Our client recognises this case by the last three words. */
+const abandoned = (reason: string): AppendOutcome => ({ kind: 'not-writable', reason: `${reason}: the message may be stored` });
+
 /**
  * Holds answers and queue entries back until the replicas have their records. It stands between the writer of the log and the reput loop.
  *
@@ -80,7 +83,7 @@ export class ConfirmGate {
   close(reason: string): void {
     this.closeReason ??= reason;
     this.timeout?.cancel();
-    for (const { done } of this.take(() => true)) done({ kind: 'not-writable', reason });
+    for (const { done } of this.take(() => true)) done(abandoned(reason));
   }
 
   /** @returns the callback to append with; undefined when the append is refused, and `done` has the refusal */
@@ -108,7 +111,7 @@ export class ConfirmGate {
 
   private wait(acceptance: AppendAcceptance, isPatient: boolean, done: Done): void {
     if (endOf(acceptance) <= this.confirmOffset) return done(acceptance);
-    if (this.closeReason !== undefined) return done({ kind: 'not-writable', reason: this.closeReason });
+    if (this.closeReason !== undefined) return done(abandoned(this.closeReason));
     const { clock, config } = this.options;
     const deadlineMs = isPatient ? Infinity : clock.monotonic() + config.slaveTimeout;
     this.waiters.push({ acceptance, deadlineMs, done });

@@ -48,7 +48,13 @@ async function cut(end: number, { segments, checkpoint }: LogFiles): Promise<voi
 async function restart({ start, asideName }: { start: number; asideName?: string }, store: LogFiles): Promise<void> {
   const { files, paths, segments, checkpoint } = store;
   // The time of the log without that of the queues marks an unfinished rebuild: a start after a crash reads the whole log.
-  await checkpoint.store({ physicMsgTimestamp: 1, logicsMsgTimestamp: 0, indexMsgTimestamp: 0, confirmPhyOffset: 0, logicsPhysicalOffset: 0 });
+  await checkpoint.store({
+    physicMsgTimestamp: 1,
+    logicsMsgTimestamp: 0,
+    indexMsgTimestamp: 0,
+    confirmPhyOffset: 0,
+    logicsPhysicalOffset: 0,
+  });
   for (const folder of [paths.consumeQueue, paths.index]) empty(files, folder);
   // Inside the folder of the log, which may be a mount point.
   const aside = asideName === undefined ? undefined : `${paths.commitLog}/${asideName}`;
