@@ -71,8 +71,10 @@ export const autoSwitchWire: Wire = {
   decodeHeader(bytes) {
     checkState(bytes, TRANSFER);
     const { epoch, startOffset } = epochAt(bytes, 16);
-    // Apache sends -1 while it knows no confirm offset.
-    return { offset: offsetAt(bytes, 8), size: sizeAt(bytes, 4), epoch, startOffset, confirmOffset: Math.max(0, readInt64(bytes, 28)) };
+    const size = sizeAt(bytes, 4);
+    // The heartbeats of Apache have -1 in both offsets as long as its log has no segment.
+    const offset = size === 0 && readInt64(bytes, 8) === -1 ? 0 : offsetAt(bytes, 8);
+    return { offset, size, epoch, startOffset, confirmOffset: Math.max(0, readInt64(bytes, 28)) };
   },
 };
 

@@ -42,6 +42,23 @@ describe('the auto-switch wire', () => {
     ]);
   });
 
+  it('accepts the heartbeat of an empty Apache master, and bodies that it labels with the next epoch', async () => {
+    const source = await bed.node().open();
+    await source.send(['a', 'b']);
+    const size = source.store.maxPhysicalOffset / 2;
+    const apache = await bed.listen();
+    const slave = await bed.node().follow(apache, 1);
+    const peer = await apache.accept();
+    const minusOne = 'ff'.repeat(8);
+    await peer.exchange(int32(1) + int32(12) + int64(0) + int32(1) + int32(1) + int64(0));
+    await peer.exchange(int32(2) + int32(0) + minusOne + int32(1) + int64(0) + minusOne);
+    for (const [i, from] of [0, size].entries()) {
+      const header = int32(2) + int32(size) + int64(from) + int32(i + 2) + int64(from + size) + int64(0);
+      await peer.exchange(header + (await source.log(from, from + size)));
+    }
+    expect(slave.epochs.epochs).toEqual([1, 2, 3].map((epoch, i) => ({ epoch, startOffset: i * size })));
+  });
+
   it('counts reports for their connection and never backwards', async () => {
     const events: (number | 'left')[] = [];
     const master = await bed
