@@ -36,6 +36,7 @@ export type { ResetOptions } from './admin/offset-reset.js';
 export type { MessageTrace, TraceAdmin, TraceQuery } from './admin/message-traces.js';
 export type { OffsetAdmin } from './admin/offsets.js';
 export type { OrderConfAdmin } from './admin/order-conf.js';
+export type { ControllerGroup, ReplicaSetName, ReplicationAdmin } from './admin/replication.js';
 export type { TransactionAdmin } from './admin/transactions.js';
 export type { DrainOptions } from './admin/procedures/drain.js';
 export type { Procedures } from './admin/procedures/procedures.js';

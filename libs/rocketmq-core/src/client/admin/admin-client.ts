@@ -8,6 +8,7 @@ import { TraceAdmin } from './message-traces.js';
 import { OffsetAdmin } from './offsets.js';
 import { OrderConfAdmin } from './order-conf.js';
 import { Procedures } from './procedures/procedures.js';
+import { ReplicationAdmin } from './replication.js';
 import { TopicAdmin } from './topics.js';
 import { TransactionAdmin } from './transactions.js';
 import { UserAdmin } from './users.js';
@@ -19,6 +20,7 @@ export class AdminClient {
   readonly offsets: OffsetAdmin;
   readonly orderConf: OrderConfAdmin;
   readonly cluster: ClusterAdmin;
+  readonly replication: ReplicationAdmin;
   readonly clients: ClientAdmin;
   readonly figures: FigureAdmin;
   readonly transactions: TransactionAdmin;
@@ -34,6 +36,7 @@ export class AdminClient {
     this.offsets = new OffsetAdmin(call, this.topics);
     this.orderConf = new OrderConfAdmin(call);
     this.cluster = new ClusterAdmin(call);
+    this.replication = new ReplicationAdmin(call);
     this.clients = new ClientAdmin(call, this.topics);
     this.figures = new FigureAdmin(call, this.topics);
     this.transactions = new TransactionAdmin(call);
