@@ -16,4 +16,13 @@ export class HealthController {
     if (status !== 'ready') throw new ServiceUnavailableException({ status });
     return { status };
   }
+
+  /** Apart from `readyz`: routes are served without a majority of the controllers, and the first of them must be ready before the second starts. */
+  @Get('readyz/controller')
+  controller() {
+    const status = this.host.controllerStatus();
+    if (status === undefined) throw new ServiceUnavailableException({ status: 'off' });
+    if (status.problem !== undefined) throw new ServiceUnavailableException({ status: 'down', reason: status.problem });
+    return { status: 'ready', role: status.role };
+  }
 }

@@ -25,6 +25,7 @@ const MANAGEMENT_PORT = 9877;
 const namesrvAppSettings = {
   ...namesrvSettings,
   kvConfigPath: text(join(homedir(), 'namesrv', 'kvConfig.json'), 'File of the KV settings. Empty: they are kept in memory.'),
+  controllerStorePath: text(join(homedir(), 'controller'), namesrvSettings.controllerStorePath.doc),
   ...managementSettings(MANAGEMENT_PORT),
 };
 type NamesrvAppSettings = SettingsOf<typeof namesrvAppSettings>;

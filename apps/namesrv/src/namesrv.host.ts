@@ -1,4 +1,4 @@
-import type { NameServer, NameServerFigures } from 'rocketmq-core/namesrv';
+import type { ControllerStatus, NameServer, NameServerFigures } from 'rocketmq-core/namesrv';
 
 /** The state of the name server for the management endpoints. */
 export class NamesrvHost {
@@ -20,6 +20,10 @@ export class NamesrvHost {
 
   figures(): NameServerFigures {
     return this.server.figures();
+  }
+
+  controllerStatus(): ControllerStatus | undefined {
+    return this.server.controllerStatus();
   }
 
   async start(): Promise<void> {

@@ -1,5 +1,5 @@
-import { Gauge, Registry } from 'prom-client';
-import type { NameServerFigures } from 'rocketmq-core/namesrv';
+import { Counter, Gauge, Registry } from 'prom-client';
+import { controllerMetrics, type NameServerFigures } from 'rocketmq-core/namesrv';
 import type { NamesrvHost } from './namesrv.host.js';
 
 /** Apache's name server has no metrics. These names follow those of its broker. */
@@ -11,19 +11,19 @@ const GAUGES: readonly (readonly [name: string, help: string, figure: keyof Name
 
 /** Reads the figures for each answer. */
 export class NamesrvMetrics {
-  private readonly registry = new Registry();
-  private readonly gauges = GAUGES.map(([name, help, figure]) => ({
-    figure,
-    gauge: new Gauge({ name, help, registers: [this.registry] }),
-  }));
-
-  constructor(private readonly host: NamesrvHost) {
-    this.registry.setDefaultLabels({ node_type: 'nameserver' });
-  }
+  constructor(private readonly host: NamesrvHost) {}
 
   text(): Promise<string> {
-    const figures = this.host.figures();
-    for (const { figure, gauge } of this.gauges) gauge.set(figures[figure]);
-    return this.registry.metrics();
+    // Each answer has its own registry, because replica sets come and go.
+    const registry = new Registry();
+    registry.setDefaultLabels({ node_type: 'nameserver' });
+    const [figures, controller] = [this.host.figures(), this.host.controllerStatus()];
+    for (const [name, help, figure] of GAUGES) new Gauge({ name, help, registers: [registry] }).set(figures[figure]);
+    for (const { name, help, type, samples } of controller === undefined ? [] : controllerMetrics(controller)) {
+      const options = { name, help, labelNames: [...(samples[0]?.labels.keys() ?? [])], registers: [registry] };
+      const metric = type === 'gauge' ? new Gauge(options) : new Counter(options);
+      for (const { labels, value } of samples) metric.labels(Object.fromEntries(labels)).inc(value);
+    }
+    return registry.metrics();
   }
 }

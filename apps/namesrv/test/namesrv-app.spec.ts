@@ -40,6 +40,24 @@ describe('rocketmq-namesrv', () => {
     expect(program.stderr).toBe('');
   });
 
+  it('reports on its controller', async () => {
+    const program = new ScriptedProcess();
+    const controller = [
+      '--enableControllerInNamesrv',
+      'true',
+      '--controllerDLegerPeers',
+      'n0-127.0.0.1:0',
+      '--controllerStorePath',
+      folder,
+    ];
+    const end = runNamesrv(program.door([...ports(), ...controller]));
+    const management = String((await program.line('ready')).management);
+    expect(await (await fetch(`${management}/readyz/controller`)).json()).toEqual({ status: 'ready', role: 'leader' });
+    expect(await (await fetch(`${management}/metrics`)).text()).toMatch(/^rocketmq_controller_role\{peer_id="n0".*\} 3$/m);
+    program.signals.emit('SIGTERM');
+    expect(await end).toBe(0);
+  });
+
   it('opens no management port when told so', async () => {
     const program = new ScriptedProcess();
     const end = runNamesrv(program.door([...ports(), '--managementPort', '-1']));
@@ -80,10 +98,10 @@ describe('rocketmq-namesrv', () => {
     expect(await end).toBe(0);
   });
 
-  it('does not promise a controller', async () => {
+  it('refuses a controller without its group', async () => {
     const program = new ScriptedProcess();
-    expect(await runNamesrv(program.door(ports(), { ROCKETMQ_ENABLE_CONTROLLER_IN_NAMESRV: 'true' }))).toBe(64);
-    expect(program.stderr).toMatch(/enableControllerInNamesrv=true is refused: replication is missing/);
+    expect(await runNamesrv(program.door(ports(), { ROCKETMQ_ENABLE_CONTROLLER_IN_NAMESRV: 'true' }))).toBe(1);
+    expect(program.stderr).toMatch(/controllerDLegerPeers= is refused: list all controllers/);
   });
 
   it('starts beside another one: the default management port gives way', async () => {

@@ -135,6 +135,14 @@ describe('a registration', () => {
     expect(world.addresses()).toEqual(['0=n:1']);
   });
 
+  it('keeps no route to a slave that claims the role of a newer master', () => {
+    const world = new World();
+    world.register({ address: 'n:1', brokerId: 2, stateVersion: 3 });
+    world.register({ stateVersion: 5 });
+    world.register({ address: 'n:1', stateVersion: 4 });
+    expect(world.addresses()).toEqual(['0=m:1']);
+  });
+
   it('gives back the write permission that was wiped only with another DataVersion', () => {
     const world = new World();
     world.register();

@@ -139,6 +139,8 @@ export class BrokerRegistry {
       holder,
     });
     live.remove({ cluster, address });
+    // It may be listed under its id as a slave, which nothing would remove now.
+    routes.removeBroker(brokerName, address);
     return 'outdated';
   }
 

@@ -1,5 +1,6 @@
 import { accessSettings } from '../auth/index.js';
 import { bool, int, MIB, type SettingsOf, text, within } from '../base/index.js';
+import { controllerSettings } from '../controller/index.js';
 import { tlsSettings } from '../remoting/index.js';
 
 /** Settings of a name server, with Java's names (NamesrvConfig, NettyServerConfig). Those that Java does not have are marked. */
@@ -37,6 +38,8 @@ export const namesrvSettings = {
     unit: 's',
   }),
   ...tlsSettings,
+  enableControllerInNamesrv: bool(false, 'Whether this name server is also a controller, which elects the masters of replica sets.'),
+  ...controllerSettings,
 };
 
 export type NamesrvConfig = SettingsOf<typeof namesrvSettings>;

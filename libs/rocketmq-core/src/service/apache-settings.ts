@@ -9,9 +9,10 @@ const refused: readonly Row[] = [
   ],
   ['only a broker reads the users of Apache 4', 'migrateAuthFromV1Enabled=false'],
   [
-    'replication is missing, so that messages would exist once and no other server would take over',
-    'enableDLegerCommitLog=false enableControllerInNamesrv=false',
+    'the DLedger log is missing, so that messages would exist once. Sets fail over with enableControllerMode',
+    'enableDLegerCommitLog=false',
   ],
+  ['a controller runs in a name server: this key belongs in namesrv.conf', 'enableControllerInNamesrv=false'],
   [
     'RocksDB is missing, so that what it stores would not be found',
     'storeType=default configManagerVersion=v1 timerRocksDBEnable=false transRocksDBEnable=false',
@@ -38,6 +39,8 @@ const withoutEffect: readonly Row[] = [
   ['a host name in namesrvAddr stands for one address: list all name servers', 'fetchNameSrvAddrByDnsLookup=false'],
   ['a SYNC_MASTER always waits for inSyncReplicas', 'totalReplicas=1 enableAutoInSyncReplicas=false'],
   ['a slave does not act as master: use enableControllerMode', 'enableSlaveActingMaster=false enableRemoteEscape=false'],
+  ['only in-sync replicas are elected: remove those that are lost for good with cleanBrokerMetadata', 'enableElectUncleanMaster=false'],
+  ['controllers are listed in controllerDLegerPeers, and always notify brokers', 'controllerType=DLedger notifyBrokerRoleChanged=true'],
   ['only brokers replicate the log', 'duplicationEnable=false'],
   ['a slave never corrects the offset of a consumer', 'offsetCheckInSlave=false'],
   ['reading old messages is not slowed down', 'coldDataFlowControlEnable=false'],
@@ -81,11 +84,10 @@ const harmless: readonly Row[] = [
   [
     'tunes parts of replication that work differently here',
     `
-      brokerNotActiveTimeoutMillis controllerDLegerGroup controllerDLegerPeers controllerDLegerSelfId controllerRequestThreadPoolQueueCapacity
-      controllerStorePath controllerThreadPoolNums controllerType dLegerGroup dLegerPeers dLegerSelfId electMasterMaxRetryCount enableBatchPush
-      enableElectUncleanMaster fetchControllerAddrByDnsLookup forwardTimeout inBrokerContainer jRaftControllerRPCAddr jRaftElectionTimeoutMs
+      brokerNotActiveTimeoutMillis controllerThreadPoolNums dLegerGroup dLegerPeers dLegerSelfId electMasterMaxRetryCount enableBatchPush
+      fetchControllerAddrByDnsLookup forwardTimeout inBrokerContainer jRaftControllerRPCAddr jRaftElectionTimeoutMs
       jRaftGroupId jRaftInitConf jRaftScanWaitTimeoutMs jRaftServerId jRaftSnapshotIntervalSecs jraftConfig mappedFileSize maxSlaveResendLength
-      notifyBrokerRoleChanged preferredLeaderId processReadEvent replicasPerDiskPartition scanInactiveMasterInterval sendHeartbeatTimeoutMillis
+      preferredLeaderId processReadEvent replicasPerDiskPartition sendHeartbeatTimeoutMillis
       skipPreOnline storePathDLedgerCommitLog syncBrokerMemberGroupPeriod syncMasterFlushOffsetWhenStartup`,
   ],
   [

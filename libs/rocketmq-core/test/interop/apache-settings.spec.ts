@@ -25,7 +25,11 @@ describe('the settings of Apache 5.5.0', () => {
   it('either work here or have a row that says what is missing', () => {
     const works = new Set([...Object.keys(brokerSettings), ...Object.keys(namesrvSettings)]);
     expect([...defaults.keys()].filter((key) => !works.has(key) && !apacheSettings.has(key))).toEqual([]);
-    expect([...apacheSettings.keys()].filter((key) => works.has(key) || !defaults.has(key))).toEqual(others);
+    // A name server has the first key, and a broker refuses it.
+    expect([...apacheSettings.keys()].filter((key) => works.has(key) || !defaults.has(key))).toEqual([
+      'enableControllerInNamesrv',
+      ...others,
+    ]);
     expect(defaults.size).toBeGreaterThan(480);
   });
 

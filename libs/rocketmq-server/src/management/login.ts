@@ -4,7 +4,7 @@ import type { IncomingMessage, ServerResponse } from 'node:http';
 export type MayRead = (login: { readonly username: string; readonly password: string; readonly address: string }) => boolean;
 
 /** For load balancers and orchestrators, which do not log in. */
-const open: ReadonlySet<string> = new Set(['/healthz', '/readyz']);
+const open: ReadonlySet<string> = new Set(['/healthz', '/readyz', '/readyz/controller']);
 
 /** Asks for a user by HTTP Basic, except for the health. */
 export function loginRequired(mayRead: MayRead) {

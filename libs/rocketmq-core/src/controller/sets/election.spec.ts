@@ -1,0 +1,111 @@
+import type { ReplicaSet } from '../../protocol/index.js';
+import { designate, elect } from './election.js';
+import { type Heartbeat, HeartbeatTable } from './heartbeat-table.js';
+import { alterSyncStateSet, applyBrokerId, newSet, registerReplica, removeReplicas } from './membership.js';
+
+const fresh = [1, 2, 3].reduce((set, id) => applyBrokerId(set, id, `host:${id};0`), newSet('C'));
+const running: ReplicaSet = { ...fresh, masterId: 1, masterEpoch: 4, syncStateSet: [1, 2, 3], syncStateSetEpoch: 7 };
+const key = (brokerId: number) => ({ brokerName: 'b', brokerId });
+const usual = { epoch: 4, maxOffset: 100, electionPriority: 5, timeoutMs: 2000 };
+
+function heard(beats: Record<number, Partial<Heartbeat>>, atMs: number, table = new HeartbeatTable(0)): HeartbeatTable {
+  for (const [id, beat] of Object.entries(beats)) table.beat(key(Number(id)), { ...usual, ...beat }, { closed: false }, atMs);
+  return table;
+}
+
+/** These replicas have sent heartbeats for a minute, the others none. */
+const only = (beats: Record<number, Partial<Heartbeat>>) => heard(beats, 60_000, heard(beats, 0)).of('b', 60_000);
+
+describe('the election of a master', () => {
+  it('keeps a live master, also beside a longer log', () => {
+    expect(elect(running, only({ 1: {}, 2: { maxOffset: 999 } }))).toBe(running);
+  });
+
+  it.each<[string, Partial<Heartbeat>]>([
+    ['epoch', { epoch: 3, maxOffset: 999 }],
+    ['end of the log', { maxOffset: 99, electionPriority: 1 }],
+    ['priority', { electionPriority: 6 }],
+  ])('decides by the %s', (_, worse) => {
+    expect(elect(running, only({ 2: worse, 3: {} }))).toMatchObject({
+      masterId: 3,
+      masterEpoch: 5,
+      syncStateSet: [3],
+      syncStateSetEpoch: 8,
+    });
+  });
+
+  it('has no master rather than one that is not in sync', () => {
+    const vacant = elect({ ...running, syncStateSet: [1, 2] }, only({ 3: {} }));
+    expect(vacant).toMatchObject({ masterId: undefined, syncStateSet: [1, 2] });
+    expect(elect(vacant, only({ 3: {} }))).toBe(vacant);
+    expect(
+      elect(
+        removeReplicas(vacant, [1, 2], () => true),
+        only({ 3: {} }),
+      ).masterId,
+    ).toBe(3);
+  });
+
+  it('waits in a new set for the longest log, and counts on from its epoch', () => {
+    const table = heard({ 1: { maxOffset: 0 } }, 60_000);
+    expect(elect(fresh, table.of('b', 61_000))).toBe(fresh);
+    table.expect(key(2), { closed: false }, 61_000);
+    expect(elect(fresh, heard({ 1: { maxOffset: 0 } }, 65_000, table).of('b', 65_000))).toBe(fresh);
+    expect(elect(fresh, heard({ 2: {} }, 66_000, table).of('b', 66_000))).toMatchObject({ masterId: 2, masterEpoch: 5 });
+  });
+
+  it('listens for a heartbeat timeout after a start or a suspension of the controller', () => {
+    const table = heard({ 2: {} }, 1000);
+    expect([2000, 2001].map((nowMs) => elect(running, table.of('b', nowMs)).masterId)).toEqual([1, 2]);
+    heard({ 1: {} }, 3000, table).resumed(50_000);
+    heard({ 2: {} }, 51_000, table);
+    expect([52_000, 52_001].map((nowMs) => elect(running, table.of('b', nowMs)).masterId)).toEqual([1, 2]);
+  });
+
+  it('neither resumes a restarted master nor trusts the heartbeats of its last process', () => {
+    const table = heard({ 1: { maxOffset: 999 }, 2: {} }, 0);
+    table.expect(key(1), { closed: false }, 1);
+    expect(elect(registerReplica(running, 1, 'host:1'), table.of('b', 2)).masterId).toBe(2);
+  });
+
+  it('follows an operator to an in-sync replica, and to a silent one only without a master', () => {
+    const liveness = only({ 1: {}, 2: {} });
+    expect(designate(running, 2, liveness).masterId).toBe(2);
+    expect(() => designate({ ...running, syncStateSet: [1] }, 2, liveness)).toThrow('2012: broker 2 may lack acknowledged messages');
+    expect(() => designate(running, 9, liveness)).toThrow('is not registered');
+    expect(() => designate(running, 3, liveness)).toThrow('sends no heartbeats');
+    expect(designate({ ...running, masterId: undefined }, 3, only({})).masterId).toBe(3);
+  });
+});
+
+describe('the members of a set', () => {
+  const alone = { ...running, syncStateSet: [1] };
+  const proposal = { masterId: 1, masterEpoch: 4, syncStateSet: [1, 2], syncStateSetEpoch: 7 };
+
+  it.each([
+    [2000, { masterEpoch: 3 }],
+    [2001, { syncStateSetEpoch: 6 }],
+    [2002, { masterId: 2 }],
+    [2003, { syncStateSet: [1, 9] }],
+    [2006, { syncStateSet: [1, 3] }],
+    [2013, { syncStateSet: [2] }],
+  ])('stay, with refusal %i, after the proposal %j', (code, wrong) => {
+    expect(() => alterSyncStateSet(alone, { ...proposal, ...wrong }, only({ 1: {}, 2: {} }))).toThrow(`${code}: `);
+  });
+
+  it('get a new epoch when they are proposed again', () => {
+    expect(alterSyncStateSet(alone, { ...proposal, syncStateSet: [1] }, only({ 1: {} })).syncStateSetEpoch).toBe(8);
+  });
+
+  it('never share an id', () => {
+    expect(applyBrokerId(fresh, 2, 'host:2;0')).toBe(fresh);
+    expect(() => applyBrokerId(fresh, 2, 'other:2;0')).toThrow('2014: ');
+    expect(() =>
+      applyBrokerId(
+        removeReplicas(fresh, [3], () => true),
+        3,
+        'other:3;0',
+      ),
+    ).toThrow('the next one is 4');
+  });
+});

@@ -1,0 +1,91 @@
+/** What a heartbeat says about a replica. */
+export interface Heartbeat {
+  /** Last epoch and end of its log. */
+  readonly epoch: number;
+  readonly maxOffset: number;
+  readonly electionPriority: number;
+  readonly timeoutMs: number;
+}
+
+/** The replicas of one set at one moment. A replica may be neither alive nor dead: the controller has not listened for long enough. */
+export interface Liveness {
+  /** By broker id. */
+  readonly alive: ReadonlyMap<number, Heartbeat>;
+  isDead(brokerId: number): boolean;
+  /** Whether no replica has appeared for a heartbeat timeout. */
+  readonly isSettled: boolean;
+}
+
+export interface ReplicaKey {
+  readonly brokerName: string;
+  readonly brokerId: number;
+}
+
+interface Row {
+  readonly firstSeenMs: number;
+  readonly seenMs: number;
+  /** Undefined while the first one is expected. */
+  readonly heartbeat: Heartbeat | undefined;
+  readonly connection: Connection | undefined;
+}
+
+interface Connection {
+  readonly closed: boolean;
+}
+
+/** As Java: BrokerConfig.controllerHeartBeatTimeoutMills. */
+export const DEFAULT_HEARTBEAT_TIMEOUT_MS = 10_000;
+
+/** The heartbeats of brokers. Every controller gets them all, so a new leader knows at once which replicas are silent. Times are monotonic. */
+export class HeartbeatTable {
+  private readonly sets = new Map<string, Map<number, Row>>();
+
+  constructor(private listeningSinceMs: number) {}
+
+  /** The controller was suspended: silence up to now says nothing about the brokers. */
+  resumed(nowMs: number): void {
+    this.listeningSinceMs = nowMs;
+  }
+
+  beat(key: ReplicaKey, heartbeat: Heartbeat, connection: Connection, nowMs: number): void {
+    this.put(key, { heartbeat, connection, seenMs: nowMs });
+  }
+
+  /** A replica is about to send heartbeats. Those of another connection came from its previous process, whose log it may no longer have. */
+  expect(key: ReplicaKey, connection: Connection | undefined, nowMs: number): void {
+    if (connection !== undefined && this.sets.get(key.brokerName)?.get(key.brokerId)?.connection === connection) return;
+    this.put(key, { heartbeat: undefined, connection, seenMs: nowMs });
+  }
+
+  /** Forgets silent replicas that are in no set. One that sends heartbeats may be in a set that this controller has yet to get. */
+  prune(isKnown: (key: ReplicaKey) => boolean, nowMs: number): void {
+    for (const [brokerName, rows] of this.sets) {
+      for (const [brokerId, { seenMs }] of rows) {
+        if (nowMs - seenMs > DEFAULT_HEARTBEAT_TIMEOUT_MS && !isKnown({ brokerName, brokerId })) rows.delete(brokerId);
+      }
+      if (rows.size === 0) this.sets.delete(brokerName);
+    }
+  }
+
+  of(brokerName: string, nowMs: number): Liveness {
+    const rows = this.sets.get(brokerName) ?? new Map<number, Row>();
+    const alive = new Map<number, Heartbeat>();
+    for (const [id, { heartbeat, connection, seenMs }] of rows) {
+      if (heartbeat !== undefined && connection?.closed === false && nowMs - seenMs <= heartbeat.timeoutMs) alive.set(id, heartbeat);
+    }
+    // A replica that was never heard probably has the timeout of the others.
+    const timeoutMs = alive.size === 0 ? DEFAULT_HEARTBEAT_TIMEOUT_MS : Math.max(...[...alive.values()].map((one) => one.timeoutMs));
+    const isDead = (brokerId: number) => {
+      const row = rows.get(brokerId);
+      if (row === undefined) return nowMs - this.listeningSinceMs > timeoutMs;
+      const silentMs = nowMs - Math.max(row.seenMs, this.listeningSinceMs);
+      return row.connection?.closed === true || silentMs > (row.heartbeat?.timeoutMs ?? DEFAULT_HEARTBEAT_TIMEOUT_MS);
+    };
+    return { alive, isDead, isSettled: [...rows.values()].every(({ firstSeenMs }) => nowMs - firstSeenMs >= timeoutMs) };
+  }
+
+  private put({ brokerName, brokerId }: ReplicaKey, row: Omit<Row, 'firstSeenMs'>): void {
+    const rows = this.sets.get(brokerName) ?? new Map<number, Row>();
+    this.sets.set(brokerName, rows.set(brokerId, { ...row, firstSeenMs: rows.get(brokerId)?.firstSeenMs ?? row.seenMs }));
+  }
+}
