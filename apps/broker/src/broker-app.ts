@@ -1,5 +1,5 @@
 import { readFileSync } from 'node:fs';
-import { Broker, brokerSettings, type BrokerOptions } from 'rocketmq-core/broker';
+import { Broker, replicaSettings, type BrokerOptions } from 'rocketmq-core/broker';
 import {
   managementAsks,
   managementCertificate,
@@ -20,7 +20,7 @@ const STOP_TIMEOUT_MS = 5000;
 const MANAGEMENT_PORT = 10_915;
 
 /** Every key of broker.conf, of the environment and of the command line. */
-const brokerAppSettings = { ...brokerSettings, ...managementSettings(MANAGEMENT_PORT), ...migrationSettings };
+const brokerAppSettings = { ...replicaSettings, ...managementSettings(MANAGEMENT_PORT), ...migrationSettings };
 type BrokerAppSettings = SettingsOf<typeof brokerAppSettings>;
 
 /** Lets tests replace the disk, the clock and other ports. */

@@ -19,7 +19,9 @@ export class BrokerHost {
 
   /** A broker is alive until its store fails, also during recovery and shutdown. */
   health(): BrokerHealth {
-    return this.failure === undefined ? { status: 'up' } : { status: 'down', reason: `the store has failed: ${this.failure}` };
+    if (this.failure !== undefined) return { status: 'down', reason: `the store has failed: ${this.failure}` };
+    const health = this.started ? this.broker.health() : undefined;
+    return health?.status === 'up' ? health : { status: 'up' };
   }
 
   mayRead(login: Parameters<Broker['mayRead']>[0]): boolean {

@@ -17,7 +17,7 @@ export class HealthController {
   }
 
   private upOr503(health: BrokerHealth): BrokerHealth {
-    if (health.status === 'up') return health;
+    if (health.status === 'up') return this.host.givesReasons ? health : { status: 'up' };
     throw new ServiceUnavailableException(this.host.givesReasons ? health : { status: health.status });
   }
 }

@@ -1,3 +1,4 @@
+import { isDeepStrictEqual } from 'node:util';
 import { messageOf, RequestRejected } from '../base/index.js';
 import { ResponseCode } from '../protocol/index.js';
 import { SerialQueue } from '../runtime/index.js';
@@ -47,6 +48,12 @@ export class SavedUsers {
       const others = this.table.all().filter((user) => user !== now);
       return this.replace(changed === undefined ? others : [...others, changed]);
     });
+  }
+
+  /** Takes the users of another server. @throws RequestRejected when they cannot be saved */
+  replaceAll(users: readonly User[]): Promise<void> {
+    const isKnown = (user: User) => isDeepStrictEqual(user, this.table.find(user.username));
+    return this.changes.run(() => (users.length === this.table.all().length && users.every(isKnown) ? undefined : this.replace(users)));
   }
 
   private async replace(users: readonly User[]): Promise<void> {

@@ -1,5 +1,5 @@
 import { messageOf } from '../base/index.js';
-import { AuthMetadata, type UserInfo } from '../protocol/index.js';
+import { AuthMetadata, type AclInfo, type UserInfo } from '../protocol/index.js';
 import { JsonFile, type FileSystem, type Logger } from '../runtime/index.js';
 import { aclInfoOf, policiesOf, usernameOf } from './acl-info.js';
 import { namedIn } from './resource-pattern.js';
@@ -44,6 +44,11 @@ function userFileText(users: readonly User[]): Buffer {
 function readUsers(text: string): readonly User[] {
   const { users, acls } = decoded(text);
   if (users === undefined || acls === undefined) throw new Error('users or acls are missing');
+  return usersOf(users, acls);
+}
+
+/** Joins users and their policies. @throws Error when one of them is not valid */
+export function usersOf(users: readonly UserInfo[], acls: readonly AclInfo[]): readonly User[] {
   const policies = new Map(acls.map((acl) => [usernameOf(acl.subject), policiesOf(acl)]));
   return users.map((info) => ({ ...userOf(info), policies: policies.get(info.username) ?? [] }));
 }

@@ -1,7 +1,6 @@
-import { accessProblem, type Login, type NewUser } from '../auth/index.js';
+import type { Login, NewUser } from '../auth/index.js';
 import { messageOf, OperationFailed } from '../base/index.js';
-import { MASTER_ID, parseIp, topicProblem } from '../protocol/index.js';
-import { bindProblem, RemotingServer } from '../remoting/index.js';
+import { RemotingServer, systemNetwork, type Network } from '../remoting/index.js';
 import {
   countdown,
   NodeFileSystem,
@@ -14,13 +13,17 @@ import {
   type Random,
 } from '../runtime/index.js';
 import { idleLoop } from './clients/idle-loop.js';
-import { brokerConfigOf, brokerSettings, isMaster, type BrokerConfig } from './config/broker-config.js';
-import { addressOf, advertisedIp, isHostName, resolvedHost, vipPortOf, type AdvertisedHost } from './config/listen-address.js';
+import { brokerConfigOf, isMaster, type BrokerConfig } from './config/broker-config.js';
+import { addressOf, advertisedIp, resolvedHost, vipPortOf, type AdvertisedHost } from './config/listen-address.js';
+import { settingsProblem } from './config/settings-problem.js';
 import { connectionLimits } from './flow-control/broker-lanes.js';
 import { Parts } from './parts.js';
 import { holdLoop } from './pulling/hold-loop.js';
 import type { BrokerRoute } from './requests/serve.js';
+import { slaveRoute } from './requests/slave-refusals.js';
 import { brokerRoutes, vipRoutes } from './requests/table.js';
+import type { RoleAssignment } from './roles/assignment.js';
+import type { ReplicationStatus, Stage } from './roles/role.js';
 import { offsetIdsOf } from './sending/offset-ids.js';
 import type { Metric } from './stats/metrics.js';
 import { sampleLoop } from './stats/sample-loop.js';
@@ -33,21 +36,18 @@ export interface BrokerOptions {
   readonly files?: FileSystem;
   readonly logger?: Logger;
   readonly random?: Random;
+  readonly network?: Network;
+  /** Controller mode: set by the replica that runs this broker. */
+  readonly assignment?: RoleAssignment;
   /** Users to create at the start unless they exist. */
   readonly newUsers?: () => Promise<readonly NewUser[]>;
   /** Replaces routes at the start, for tests that need a slow broker or lost answers. */
   readonly intercept?: (route: BrokerRoute) => BrokerRoute;
 }
 
-export type BrokerHealth = { readonly status: 'up' } | { readonly status: 'down'; readonly reason: string };
-
-/** One stage of the start. Stages stop in reverse order. */
-interface Stage {
-  readonly name: string;
-  start(): void | Promise<void>;
-  /** @param leftMs how long the stage may wait for other machines; all stages share one deadline */
-  stop(leftMs: number): void | Promise<void>;
-}
+/** `replication` is absent for a broker that has never had a replica. */
+export type BrokerHealth =
+  { readonly status: 'up'; readonly replication?: ReplicationStatus } | { readonly status: 'down'; readonly reason: string };
 
 /** The start waits at most this long for the first registration. */
 const REGISTER_WAIT_MS = 3000;
@@ -67,7 +67,10 @@ export class Broker {
     const config = brokerConfigOf(options.config ?? {});
     const problem = settingsProblem(config);
     if (problem !== undefined) throw new OperationFailed('refused', problem);
-    this.parts = new Parts(config, { clock, files, logger, random });
+    const { network = systemNetwork, assignment } = options;
+    if (config.enableControllerMode && assignment === undefined)
+      throw new OperationFailed('refused', 'enableControllerMode=true is refused: no controller assigns a role to this broker');
+    this.parts = new Parts(config, { clock, files, logger, random, network }, assignment);
     this.stages = this.stagesOf();
   }
 
@@ -79,7 +82,14 @@ export class Broker {
   health(): BrokerHealth {
     const { status } = this.parts.store;
     if (status.kind === 'failed') return { status: 'down', reason: `the store has failed: ${status.reason}` };
-    return this.state === 'running' ? { status: 'up' } : { status: 'down', reason: `the broker is ${this.state}` };
+    if (this.state !== 'running') return { status: 'down', reason: `the broker is ${this.state}` };
+    const replication = this.parts.replication();
+    return { status: 'up', ...(replication && { replication }) };
+  }
+
+  /** Controller mode: makes this slave copy another master, or none. */
+  follow(masterAddress: string | undefined): void {
+    this.parts.role.follow?.(masterAddress);
   }
 
   /** Whether clients can find the broker: it is up, and registered with a name server if it has any. */
@@ -135,6 +145,7 @@ export class Broker {
         this.started.push(stage);
       }
       this.state = 'running';
+      this.parts.role.registered?.();
     } catch (error) {
       await this.unwind(() => 0);
       throw error;
@@ -183,8 +194,8 @@ export class Broker {
       { name: 'users', start: async () => parts.access.open(await this.options.newUsers?.()), stop: () => undefined },
       { name: 'consumer filters', start: () => parts.filtering.start(), stop: () => parts.filtering.stop() },
       { name: 'saving of offsets', start: () => saving.start(), stop: () => saving.stop() },
-      { name: 'delayed delivery', start: () => parts.delays.start(), stop: () => parts.delays.stop() },
-      { name: 'transactions', start: () => parts.transactions.start(), stop: () => parts.transactions.stop() },
+      { name: 'calls to name servers', start: () => parts.nameServers?.startAnyway(), stop: () => this.closeCalls() },
+      ...parts.role.stages(),
       { name: 'sampling', start: () => sampling.start(), stop: () => sampling.stop() },
       { name: 'silent clients', start: () => silence.start(), stop: () => silence.stop() },
       { name: 'timers', start: () => undefined, stop: () => parts.stopTimers() },
@@ -198,7 +209,6 @@ export class Broker {
           held.wakeAll();
         },
       },
-      { name: 'calls to name servers', start: () => parts.nameServers?.startAnyway(), stop: () => this.closeCalls() },
       {
         name: 'registration',
         start: () => parts.registration.start(REGISTER_WAIT_MS),
@@ -216,7 +226,7 @@ export class Broker {
 
   private serverStages(): Stage[] {
     const { config } = this.parts;
-    const routes = brokerRoutes(this.parts.requestParts());
+    const routes = brokerRoutes(this.parts.requestParts()).map((route) => (isMaster(config) ? route : slaveRoute(route)));
     const main = this.newServer(routes, config.listenPort);
     const vipPort = vipPortOf(config.listenPort);
     const server: Stage = {
@@ -244,7 +254,7 @@ export class Broker {
     const { config, lanes, runtime, refusals, access, tls } = this.parts;
     const limits = connectionLimits(config);
     const { intercept = (route) => route } = this.options;
-    const { clock, logger } = runtime;
+    const { clock, logger, network } = runtime;
     return new RemotingServer({
       host: config.bindAddress,
       port,
@@ -257,6 +267,7 @@ export class Broker {
       logger,
       onRefusal: (refusal) => refusals.note(refusal),
       tls,
+      network,
     });
   }
 
@@ -264,12 +275,12 @@ export class Broker {
     { host: boundHost, port }: { readonly host: string; readonly port: number },
     named: { readonly client: AdvertisedHost | undefined; readonly ha: AdvertisedHost | undefined },
   ): void {
-    const { config, address: bound } = this.parts;
+    const { config, role, address: bound } = this.parts;
     const { brokerClusterName: clusterName, brokerName } = config;
     const host = named.client ?? advertisedIp(config.brokerIP1, boundHost);
     const haHost = config.brokerIP2 === '' ? host : (named.ha ?? advertisedIp(config.brokerIP2, boundHost));
     const storeHost = { ip: host.ip, port };
-    const haAddress = addressOf(haHost, config.haListenPort === 0 ? port + 1 : config.haListenPort);
+    const haAddress = role.haPort === undefined ? '' : addressOf(haHost, role.haPort);
     bound.set({
       clusterName,
       brokerName,
@@ -279,22 +290,4 @@ export class Broker {
       messageId: offsetIdsOf(storeHost),
     });
   }
-}
-
-function settingsProblem(config: BrokerConfig): string | undefined {
-  const { brokerName, brokerClusterName } = config;
-  const nameProblem = topicProblem(brokerName) ?? topicProblem(brokerClusterName);
-  if (nameProblem !== undefined) return `brokerName and brokerClusterName must be valid topic names: ${nameProblem}`;
-  for (const key of ['brokerIP1', 'brokerIP2'] as const) {
-    const host = config[key];
-    if (host !== '' && parseIp(host) === undefined && !isHostName(host)) return `${key}=${host} is neither an IP address nor a host name`;
-  }
-  if (config.namesrvEndpoint !== '' && !/^https?:\/\/\S+$/.test(config.namesrvEndpoint))
-    return `namesrvEndpoint=${config.namesrvEndpoint} is not an http or https address`;
-  // The broker does not replicate, so it refuses other roles. For settings from a file, their rows have done this already.
-  const { brokerRole: role } = brokerSettings;
-  if (role.parse(config.brokerRole) === undefined) return `brokerRole=${config.brokerRole} is refused: ${role.accepts} is expected`;
-  if (!isMaster(config)) return `brokerId=${config.brokerId} is refused: ${MASTER_ID} is expected`;
-  if (config.enableControllerMode) return 'enableControllerMode=true is refused: no controller assigns a role to this broker';
-  return accessProblem(config) ?? bindProblem(config);
 }

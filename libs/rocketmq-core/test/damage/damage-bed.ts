@@ -2,6 +2,7 @@ import { brokerConfigOf } from '../../src/broker/config/broker-config.js';
 import { Parts } from '../../src/broker/parts.js';
 import { newTopicConfig } from '../../src/broker/tables/topic-table.js';
 import { printProperties } from '../../src/protocol/index.js';
+import { systemNetwork } from '../../src/remoting/index.js';
 import type { Logger } from '../../src/runtime/index.js';
 import { FakeClock } from '../../testing/fake-clock.js';
 import type { MemoryFileSystem } from '../../testing/memory-file-system.js';
@@ -53,7 +54,7 @@ export class DamageBed {
       mappedFileSizeTimerLog: 1024,
       flushDelayOffsetInterval: 1000,
     });
-    this.parts = new Parts(config, { clock: this.clock, files, logger, random: new SeededRandom(1) });
+    this.parts = new Parts(config, { clock: this.clock, files, logger, network: systemNetwork, random: new SeededRandom(1) });
     const { clusterName, brokerName } = { clusterName: 'c', brokerName: 'b' };
     const storeHost = { ip: Buffer.from([127, 0, 0, 1]), port: 10_911 };
     const address = '127.0.0.1:10911';

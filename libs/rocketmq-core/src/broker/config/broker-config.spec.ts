@@ -24,7 +24,7 @@ describe('the settings of a broker', () => {
     ['registerNameServerPeriod', '5000', 10_000],
     ['waitTimeMillsInSendQueue', '0', 0],
     ['defaultTopicQueueNums', '2000', 2000],
-    ['brokerId', '1', 0],
+    ['slaveTimeout', '0', 1],
     ['haListenPort', '-1', 0],
     ['serverChannelMaxIdleTimeSeconds', '0', 86_400],
     ['mappedFileSizeConsumeQueue', '1', 20],
@@ -40,9 +40,14 @@ describe('the settings of a broker', () => {
     expect(problems).toEqual([expect.stringMatching(/^storePathCommitLog=\/a,\/b is refused: one folder/)]);
   });
 
-  it.each(['SYNC_MASTER', 'SLAVE'])('do not allow replication: brokerRole=%s', (role) => {
-    const { problems } = parseSettings(brokerSettings, new Map([['brokerRole', role]]));
-    expect(problems).toEqual([`brokerRole=${role} is refused: ASYNC_MASTER (messages are not replicated) is expected`]);
+  it.each([
+    ['ASYNC_MASTER', 0],
+    ['SYNC_MASTER', 0],
+    ['SLAVE', 2],
+  ])('give a %s with brokerId=2 the id %i, as Apache does', (brokerRole, brokerId) => {
+    const { values, problems } = parseSettings(brokerSettings, new Map(Object.entries({ brokerRole, brokerId: '2' })));
+    expect(problems).toEqual([]);
+    expect(brokerConfigOf(values)).toMatchObject({ brokerRole, brokerId });
   });
 
   it('refuse settings without effect', () => {

@@ -7,8 +7,14 @@ const bytes = { unit: 'bytes', correct: within(1) } as const;
 const TRANSFER_SIZE_MAX = 4 * MIB - 36;
 
 const linkSettings = {
-  haAllowedAddresses: text('', 'IP addresses and CIDR blocks, separated by `;`, from which slaves may connect to haListenPort. Not in Java.'),
-  haTlsEnable: bool(false, 'Whether replication uses TLS with certificates on both sides, from tls.server.* and tls.client.*. Not in Java.'),
+  haAllowedAddresses: text(
+    '',
+    'IP addresses and CIDR blocks, separated by `;`, from which slaves may connect to haListenPort. Not in Java.',
+  ),
+  haTlsEnable: bool(
+    false,
+    'Whether replication uses TLS with certificates on both sides, from tls.server.* and tls.client.*. Not in Java.',
+  ),
   haMasterAddress: text('', 'SLAVE: host:port from which the log is copied. Empty: the address that the master names.'),
   haSendHeartbeatInterval: int(5000, 'Pause between heartbeats on an idle replication connection.', ms),
   haHousekeepingInterval: int(20_000, 'A replication connection that is silent for this long is closed.', ms),
@@ -39,7 +45,11 @@ const controllerModeSettings = {
     correct: within(-INT32_MAX, INT32_MAX),
   }),
   brokerHeartbeatInterval: int(500, 'Pause between heartbeats to the controllers. Java: 1000.', ms),
-  controllerHeartBeatTimeoutMills: int(2000, 'Time without a heartbeat after which controllers count this broker as dead. Java: 10000.', ms),
+  controllerHeartBeatTimeoutMills: int(
+    2000,
+    'Time without a heartbeat after which controllers count this broker as dead. Java: 10000.',
+    ms,
+  ),
   checkSyncStateSetPeriod: int(500, 'Pause between the checks of a master for lagging slaves. Java: 5000.', ms),
   syncBrokerMetadataPeriod: int(1000, 'Pause between requests for the present master. Java: 5000.', ms),
   syncControllerMetadataPeriod: int(10_000, 'Pause between requests for the leader of the controllers.', ms),

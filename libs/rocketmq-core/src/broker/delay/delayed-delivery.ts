@@ -1,6 +1,6 @@
 import { parseDelayLevels, SCHEDULE_TOPIC, TIMER_TOPIC } from '../../protocol/index.js';
 import type { Clock, FileSystem, JsonFile, Logger, Random } from '../../runtime/index.js';
-import { encodeTimerCheckpoint, TimerFiles, type MessageStore } from '../../store/index.js';
+import { encodeTimerCheckpoint, TimerFiles, type MessageStore, type TimerProgress } from '../../store/index.js';
 import type { BrokerConfig } from '../config/broker-config.js';
 import type { MessageWriter, Redirect } from '../sending/message-writer.js';
 import type { QueueReader } from '../sending/queue-reader.js';
@@ -9,7 +9,7 @@ import type { StatsTable } from '../stats/stats-table.js';
 import { CountLoop, timerCounts } from '../tables/count-loop.js';
 import { PersistLoop } from '../tables/persist-loop.js';
 import { TableSaver } from '../tables/table-saver.js';
-import { TopicCountTable } from '../tables/topic-count-table.js';
+import { TopicCountTable, type TopicCounts } from '../tables/topic-count-table.js';
 import { LevelLoop } from './level-loop.js';
 import { levelRedirect, queueOfLevel } from './level-redirect.js';
 import { LevelTable, levelFile, levelFileText, type LevelSnapshot } from './level-table.js';
@@ -28,6 +28,12 @@ export interface DelayedDeliveryOptions {
   readonly reader: QueueReader;
   readonly writer: Pick<MessageWriter, 'append'>;
   readonly stats: StatsTable;
+}
+
+/** How far a master has delivered. */
+export interface DelayProgress {
+  readonly levels: LevelSnapshot;
+  readonly timer: (TimerProgress & { readonly counts: TopicCounts }) | undefined;
 }
 
 /** Upper bounds in seconds of the periods in which waiting messages are counted. As Java: TimerMetrics.timerDist. */
@@ -165,12 +171,30 @@ export class DelayedDelivery {
 
   /** @throws Corruption when the table of levels and its backup cannot be read: a start at offset 0 would deliver all messages again */
   start(): void {
+    this.startTables();
+    this.levelLoop.start();
+    this.timer?.start();
+  }
+
+  /** Delivers nothing: `follow` keeps the files in a state from which `start` continues. @throws Corruption as `start` */
+  startAsSlave(): void {
+    this.startTables();
+    this.timer?.startAsSlave();
+  }
+
+  /** The log must have all messages that the master had delivered at this progress. */
+  async follow({ levels, timer }: DelayProgress): Promise<void> {
+    this.levels.replace(levels);
+    if (timer === undefined) return;
+    await this.timer?.follow(timer);
+    this.timerCounts.replace(timer.counts);
+  }
+
+  private startTables(): void {
     const levels = this.levelFile.load();
     if (levels !== undefined) this.levels.restore(levels);
     this.levelSaving.start();
     this.countSaving.start();
-    this.levelLoop.start();
-    this.timer?.start();
   }
 
   async stop(): Promise<void> {

@@ -1,3 +1,4 @@
+import { isDeepStrictEqual } from 'node:util';
 import { nextDataVersion, DelayOffsetSerializeWrapper, initialDataVersion, type DataVersion } from '../../protocol/index.js';
 import { JsonFile, type FileSystem } from '../../runtime/index.js';
 
@@ -44,19 +45,26 @@ export class LevelTable {
     for (const [level, queueOffset] of snapshot.offsets) this.offsets.set(level, queueOffset);
   }
 
+  /** Takes the table of the master. */
+  replace(wanted: LevelSnapshot): void {
+    if (!isDeepStrictEqual(wanted.offsets, this.offsets)) this.steps += 1;
+    this.restore(wanted);
+  }
+
   snapshot(): LevelSnapshot {
     return { dataVersion: this.version, offsets: this.offsets };
   }
 }
 
+export function parseLevels(text: string | Buffer | undefined): LevelSnapshot {
+  // Releases before 5.0 wrote no version.
+  const { dataVersion = initialDataVersion, offsetTable: offsets } = DelayOffsetSerializeWrapper.decode(text);
+  return { dataVersion, offsets };
+}
+
 /** config/delayOffset.json. */
 export function levelFile(files: FileSystem, storeRoot: string): JsonFile<LevelSnapshot> {
-  const parse = (text: string): LevelSnapshot => {
-    // Releases before 5.0 wrote no version.
-    const { dataVersion = initialDataVersion, offsetTable: offsets } = DelayOffsetSerializeWrapper.decode(text);
-    return { dataVersion, offsets };
-  };
-  return new JsonFile({ files, path: `${storeRoot}/config/delayOffset.json`, parse });
+  return new JsonFile({ files, path: `${storeRoot}/config/delayOffset.json`, parse: parseLevels });
 }
 
 export function levelFileText({ dataVersion, offsets: offsetTable }: LevelSnapshot, pretty = true): string {

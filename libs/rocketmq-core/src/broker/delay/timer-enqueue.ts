@@ -1,6 +1,6 @@
 import { javaHashCode, PropertyName, TIMER_TOPIC, type MessageExt } from '../../protocol/index.js';
 import type { Logger } from '../../runtime/index.js';
-import type { MessageStore, TimerFiles, TimerStart } from '../../store/index.js';
+import type { MessageStore, TimerFiles, TimerProgress, TimerStart } from '../../store/index.js';
 import type { QueueReader } from '../sending/queue-reader.js';
 import type { Delivery } from './delivery.js';
 import type { TopicCountTable } from '../tables/topic-count-table.js';
@@ -12,6 +12,7 @@ export interface TimerEnqueueOptions {
   readonly reader: Pick<QueueReader, 'read'>;
   readonly delivery: Delivery;
   readonly counts: TopicCountTable;
+  readonly precisionMs: number;
   readonly now: () => number;
   /** Resolves in the next turn of the event loop. */
   readonly nextTurn: () => Promise<void>;
@@ -42,11 +43,11 @@ export class TimerEnqueue {
 
   constructor(private readonly options: TimerEnqueueOptions) {}
 
-  startAt(start: TimerStart | undefined): void {
+  startAt(start: TimerStart | undefined, queueEnd = this.options.store.maxQueueOffset(TIMER_TOPIC, 0)): void {
     const { store, logger } = this.options;
     this.start = start;
     const wanted = start?.queueOffset ?? store.minQueueOffset(TIMER_TOPIC, 0);
-    this.queueOffset = Math.min(Math.max(wanted, store.minQueueOffset(TIMER_TOPIC, 0)), store.maxQueueOffset(TIMER_TOPIC, 0));
+    this.queueOffset = Math.min(Math.max(wanted, store.minQueueOffset(TIMER_TOPIC, 0)), queueEnd);
     if (this.queueOffset === wanted) return;
     logger.log('warn', `timer: offset ${wanted} is outside its queue, continuing at ${this.queueOffset}`);
   }
@@ -70,13 +71,42 @@ export class TimerEnqueue {
       const overdue = fresh.filter((message) => outMsOfMessage(message) < oldestMs && !isRecall(message));
       // Before the units are added: the offset moves past a message only when it is delivered or in the wheel.
       if (!(await this.deliverOverdue(overdue))) return false;
-      for (const message of fresh) if (outMsOfMessage(message) >= oldestMs) this.add(message, writeTimeMs);
+      for (const message of fresh) if (outMsOfMessage(message) >= oldestMs) this.add(message, this.entryTickOf(message, writeTimeMs));
       this.queueOffset = Math.max(read.nextOffset, this.queueOffset + (read.messages.length === 0 ? 1 : 0));
       files.commit();
       this.total += fresh.length;
       await this.options.nextTurn();
     }
     return true;
+  }
+
+  /** Slave: adds the messages that wait in the wheel of the master. The log has the result of the others. */
+  async follow(master: TimerProgress): Promise<void> {
+    const { reader, files } = this.options;
+    while (this.queueOffset < master.queueOffset && this.behind > 0) {
+      const maxMessages = Math.min(BATCH_MESSAGES, master.queueOffset - this.queueOffset);
+      const read = await reader.read({ topic: TIMER_TOPIC, queueId: 0, queueOffset: this.queueOffset, maxMessages });
+      if (read.nextOffset <= this.queueOffset) return;
+      for (const message of read.messages.filter((one) => this.isNew(one))) {
+        const entry = { outMs: outMsOfMessage(message), writeTimeMs: this.storeTickOf(message) };
+        if ((files.rolledOutMs(entry) ?? entry.outMs) >= master.readTimeMs) this.add(message, entry.writeTimeMs);
+      }
+      this.queueOffset = read.nextOffset;
+      files.commit();
+      await this.options.nextTurn();
+    }
+  }
+
+  /** The time at which a message rolls counts from its store time, so that every replica computes the same tick. */
+  private entryTickOf(message: MessageExt, presentMs: number): number {
+    const writeTimeMs = this.storeTickOf(message);
+    const rollMs = this.options.files.rolledOutMs({ outMs: outMsOfMessage(message), writeTimeMs });
+    // After a long stop or a jump of the wall clock, that tick is outside the wheel.
+    return rollMs !== undefined && rollMs >= presentMs && rollMs - presentMs < this.options.files.halfTurnMs ? writeTimeMs : presentMs;
+  }
+
+  private storeTickOf({ storeTimestamp }: MessageExt): number {
+    return storeTimestamp - (storeTimestamp % this.options.precisionMs);
   }
 
   private isNew(message: MessageExt): boolean {

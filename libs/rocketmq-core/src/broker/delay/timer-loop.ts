@@ -1,5 +1,5 @@
 import { Loop, type Clock, type Logger } from '../../runtime/index.js';
-import type { MessageStore, TimerFiles, TimerStart } from '../../store/index.js';
+import type { MessageStore, TimerFiles, TimerProgress, TimerStart } from '../../store/index.js';
 import type { StatsTable } from '../stats/stats-table.js';
 import type { MessageWriter } from '../sending/message-writer.js';
 import type { QueueReader } from '../sending/queue-reader.js';
@@ -52,14 +52,36 @@ export class TimerLoop {
 
   /** @throws Corruption for files of other lengths than the configured ones */
   start(): void {
+    this.open();
+    this.loop.start();
+  }
+
+  /** The timer moves only by `follow`. @throws Corruption as `start` */
+  startAsSlave(): void {
+    // A slave hides unconfirmed messages, so the end of its queue is no limit for the saved offset.
+    this.open(Infinity);
+  }
+
+  /** Brings the wheel to the state of the master's: without what the master has delivered, with what waits there. */
+  async follow(master: TimerProgress): Promise<void> {
+    const { files, precisionMs } = this.options;
+    if (master.readTimeMs === 0) return;
+    // The checkpoint must exist even when no message waits. Without it a promoted slave would deliver the whole queue again.
+    if (master.queueOffset > 0) files.create();
+    let tick = files.nextAt(this.dequeue.readTimeMs, master.readTimeMs);
+    for (; tick !== undefined; tick = files.nextAt(tick + precisionMs, master.readTimeMs)) files.clear(tick);
+    this.dequeue.readTimeMs = master.readTimeMs;
+    await this.enqueue.follow(master);
+  }
+
+  private open(queueEnd?: number): void {
     const { files, store } = this.options;
     // Nothing is appended before this call: a message could get the physical offset of one that a power failure has removed.
     const start = files.open((unit) => messageOfUnit(unit, store.recordAt(unit.physicalOffset))?.queueOffset, store.maxPhysicalOffset);
-    this.enqueue.startAt(start);
+    this.enqueue.startAt(start, queueEnd);
     this.startedMs = this.options.clock.monotonic();
     this.writeTimeMs = this.presentTick();
     this.dequeue.readTimeMs = this.readFromMs(start);
-    this.loop.start();
     this.flushing.start();
   }
 

@@ -37,9 +37,10 @@ export function pullReply(
   outcome: GetOutcome,
   queueOffset: number,
   { topic, group }: { readonly topic: TopicConfig; readonly group: SubscriptionGroupConfig },
+  suggestWhichBrokerId: number,
 ): Reply<typeof PullMessage> {
   const header = {
-    suggestWhichBrokerId: MASTER_ID,
+    suggestWhichBrokerId,
     nextBeginOffset: outcome.nextBeginOffset,
     minOffset: outcome.minOffset,
     maxOffset: outcome.maxOffset,

@@ -1,14 +1,14 @@
 import { RequestRejected } from '../../base/index.js';
 import { need, ResponseCode, transactionType, type EndTransaction } from '../../protocol/index.js';
 import type { Handler } from '../../remoting/index.js';
-import { isMaster } from '../config/broker-config.js';
+import { isMaster, type BrokerConfig } from '../config/broker-config.js';
 import { refusal } from '../sending/append-reply.js';
 import { TransactionEnds, type TransactionEndsOptions } from '../transactions/transaction-ends.js';
 import type { RequestParts } from './serve.js';
 
 export interface EndTransactionOptions extends TransactionEndsOptions {
   readonly checkTopic: RequestParts['checkTopic'];
-  readonly config: { readonly brokerId: number; readonly transactionTimeOut: number };
+  readonly config: Pick<BrokerConfig, 'brokerRole' | 'transactionTimeOut'>;
 }
 
 const NO_EXT: ReadonlyMap<string, string> = new Map();

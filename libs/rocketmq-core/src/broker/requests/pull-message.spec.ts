@@ -30,7 +30,8 @@ function setUp() {
     held: { hold: () => false } as never,
     stats: new StatsTable('C', () => 0),
     clock: { monotonic: () => 0 },
-    config: { longPollingEnable: true, shortPollingTimeMills: 1, pullBatchMaxMessageCount: 32 },
+    nextBroker: () => 0,
+    config: { brokerRole: 'ASYNC_MASTER', slaveReadEnable: true, longPollingEnable: true, shortPollingTimeMills: 1, pullBatchMaxMessageCount: 32 },
   });
   const pull = async (commitOffset: number) =>
     handler({

@@ -14,7 +14,7 @@ const ASSIGNMENT: MissingFeature = {
   reason: 'it belongs to pop consumption; consumers share queues among themselves',
 };
 const LITE: MissingFeature = { feature: 'lite topics are', reason: 'they rest on pop consumption' };
-const REPLICATION: MissingFeature = { feature: 'replication is', reason: 'a broker is a master by itself' };
+const ACTING_MASTER: MissingFeature = { feature: 'a slave that acts as master is', reason: 'controller mode elects a real one' };
 const COLD_DATA: MissingFeature = { feature: 'control of cold data is', reason: 'reading old messages is not slowed down' };
 const ROCKSDB: MissingFeature = { feature: 'RocksDB is', reason: 'queues, tables and timers are files' };
 const STATIC: MissingFeature = { feature: 'static topics are', reason: 'a queue belongs to one broker' };
@@ -63,11 +63,6 @@ export const unsupportedRequests = {
   GetLiteGroupInfo: refuse(protocol.GetLiteGroupInfo, LITE),
   TriggerLiteDispatch: refuse(protocol.TriggerLiteDispatch, LITE),
 
-  GetAllMessageRequestMode: refuse(protocol.GetAllMessageRequestMode, REPLICATION),
-  NotifyMinBrokerIdChange: refuse(protocol.NotifyMinBrokerIdChange, REPLICATION),
-  ExchangeBrokerHaInfo: refuse(protocol.ExchangeBrokerHaInfo, REPLICATION),
-  GetBrokerHaStatus: refuse(protocol.GetBrokerHaStatus, REPLICATION),
-  ResetMasterFlushOffset: refuse(protocol.ResetMasterFlushOffset, REPLICATION),
-  GetBrokerEpochCache: refuse(protocol.GetBrokerEpochCache, REPLICATION),
-  NotifyBrokerRoleChanged: refuse(protocol.NotifyBrokerRoleChanged, REPLICATION),
+  NotifyMinBrokerIdChange: refuse(protocol.NotifyMinBrokerIdChange, ACTING_MASTER),
+  ResetMasterFlushOffset: refuse(protocol.ResetMasterFlushOffset, ACTING_MASTER),
 } satisfies Requests<never>;

@@ -3,6 +3,7 @@ import type { LaneFigures } from '../../remoting/index.js';
 import type { StoreFigures } from '../../store/index.js';
 import type { ConsumerTable } from '../clients/consumer-table.js';
 import type { Member, ProducerTable } from '../clients/producer-table.js';
+import type { ReplicationStatus } from '../roles/role.js';
 import type { TopicCountTable } from '../tables/topic-count-table.js';
 import type { GroupLag } from './group-lags.js';
 import type { StatsTable } from './stats-table.js';
@@ -46,6 +47,7 @@ export interface MetricsSource {
   readonly consumers: ConsumerTable;
   readonly lags: readonly GroupLag[];
   readonly timer: TimerFigures | undefined;
+  readonly replication: ReplicationStatus | undefined;
   readonly transactions: Pick<TopicCountTable, 'snapshot'> & {
     /** Transactions that ended since the start, by topic. */
     readonly ends: Readonly<Record<'commit' | 'rollback', ReadonlyMap<string, number>>>;
@@ -102,6 +104,7 @@ export function brokerMetrics(source: MetricsSource): Metric[] {
       ? []
       : [metric('messages_in_unknown_total', 'counter', 'Messages whose sync took too long or failed.', unknown)]),
     ...storageMetrics(source).map(([name, help, value]) => metric(name, 'gauge', help, value < 0 ? [] : [[STORAGE, value]])),
+    ...replicationMetrics(source).map(([name, help, drafts]) => metric(`replication_${name}`, 'gauge', help, drafts)),
     ...timerMetrics(source).map(([name, type, help, drafts]) =>
       metric(
         name,
@@ -110,6 +113,21 @@ export function brokerMetrics(source: MetricsSource): Metric[] {
         drafts.map(([labels, value]) => [{ ...STORAGE, ...labels }, value]),
       ),
     ),
+  ];
+}
+
+/** Apache has none of these. A broker without replicas does not show them. */
+function replicationMetrics({ replication }: MetricsSource): (readonly [name: string, help: string, drafts: readonly Draft[]])[] {
+  if (replication === undefined) return [];
+  const { role, brokerId, maxOffset, confirmOffset, lagBytes, slaves, master } = replication;
+  const only = (value: number | undefined): Draft[] => (value === undefined ? [] : [[{}, value]]);
+  return [
+    ['role', 'Always 1; the labels name the role.', [[{ role, broker_id: String(brokerId) }, 1]]],
+    ['max_offset', 'End of the commit log.', only(maxOffset)],
+    ['confirm_offset', 'End of the confirmed part of the commit log.', only(confirmOffset)],
+    ['lag_bytes', 'What this slave, or the slowest connected slave of this master, lacks.', only(lagBytes)],
+    ['in_sync_slaves', 'Slaves that are connected to this master and in sync.', only(slaves?.filter(({ isInSync }) => isInSync).length)],
+    ['master_connected', 'Whether this slave is connected to its master.', only(master && Number(master.isConnected))],
   ];
 }
 

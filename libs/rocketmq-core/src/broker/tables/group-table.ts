@@ -10,6 +10,7 @@ import {
   type SubscriptionGroupConfig,
 } from '../../protocol/index.js';
 import { alterAttributes, groupAttributes } from './attributes.js';
+import { replaceAllRows } from './replace-rows.js';
 
 /** Bit of the forbidden table: the group may not read the topic. As Java: PermName.INDEX_PERM_READ. */
 const READ_FORBIDDEN = 1 << 2;
@@ -47,6 +48,9 @@ function newGroupConfig(groupName: string, more: Partial<SubscriptionGroupConfig
     ...more,
   };
 }
+
+const isValid = ([name, config]: readonly [string, SubscriptionGroupConfig]) =>
+  groupProblem(name) === undefined && config.groupName === name;
 
 /** The consumer groups of this broker. As Java: SubscriptionGroupManager. */
 export class GroupTable {
@@ -126,12 +130,23 @@ export class GroupTable {
   restore(snapshot: GroupSnapshot): string[] {
     const refused: string[] = [];
     for (const [name, config] of snapshot.groups) {
-      if (groupProblem(name) === undefined && config.groupName === name) this.groups.set(name, config);
+      if (isValid([name, config])) this.groups.set(name, config);
       else refused.push(name);
     }
     for (const [name, topics] of snapshot.forbidden) this.forbidden.set(name, new Map(topics));
     this.version = snapshot.dataVersion;
     return refused;
+  }
+
+  /** Takes the table of the master, with its version. */
+  replace({ dataVersion, groups, forbidden }: GroupSnapshot): void {
+    const changed = [
+      ...replaceAllRows(this.groups, new Map([...groups].filter(isValid))),
+      ...replaceAllRows(this.forbidden, new Map([...forbidden].map(([group, topics]) => [group, new Map(topics)]))),
+    ];
+    for (const name of changed) this.changedNames.add(name);
+    this.version = dataVersion;
+    this.onChange();
   }
 
   snapshot(): GroupSnapshot {

@@ -1,4 +1,5 @@
 import { nextDataVersion, type DataVersion } from '../../protocol/index.js';
+import { replaceAllRows } from './replace-rows.js';
 
 /** The version moves after this many commits. As Java: BrokerConfig.consumerOffsetUpdateVersionStep. */
 const COMMITS_PER_VERSION = 500;
@@ -21,6 +22,13 @@ const keyOf = (topic: string, group: string) => `${topic}@${group}`;
 function partsOf(key: string): { topic: string; group: string } | undefined {
   const [topic, group, ...rest] = key.split('@');
   return topic === undefined || group === undefined || rest.length > 0 ? undefined : { topic, group };
+}
+
+export function* positionsOf({ offsets }: OffsetSnapshot): Iterable<readonly [position: QueuePosition, queueOffset: number]> {
+  for (const [key, queues] of offsets) {
+    const pair = partsOf(key);
+    if (pair !== undefined) for (const [queueId, queueOffset] of queues) yield [{ ...pair, queueId }, queueOffset];
+  }
 }
 
 /**
@@ -132,6 +140,15 @@ export class OffsetTable {
   restore(snapshot: OffsetSnapshot): void {
     this.version = snapshot.dataVersion;
     this.offsets = new Map([...snapshot.offsets].map(([key, queues]) => [key, new Map(queues)]));
+  }
+
+  /** Takes the offsets of the chosen groups from the table of the master. */
+  replace({ dataVersion, offsets }: OffsetSnapshot, isChosen: (group: string) => boolean): void {
+    const isReplaced = (key: string) => isChosen(key.slice(key.indexOf('@') + 1));
+    const wanted = new Map([...this.offsets].filter(([key]) => !isReplaced(key)));
+    for (const [key, queues] of offsets) if (isReplaced(key)) wanted.set(key, new Map(queues));
+    this.changeCount += replaceAllRows(this.offsets, wanted).length;
+    this.version = dataVersion;
   }
 
   snapshot(): OffsetSnapshot {

@@ -97,17 +97,15 @@ export function* groupText(table: GroupTable): Iterable<Buffer> {
   yield* SubscriptionGroupWrapper.pieces({ dataVersion, ...rows }, pretty);
 }
 
+export function parseOffsets(text: string | Buffer | undefined): OffsetSnapshot {
+  // Releases before 5.0 wrote no version.
+  const { dataVersion = initialDataVersion, offsetTable: offsets } = ConsumerOffsetSerializeWrapper.decode(text);
+  return { dataVersion, offsets };
+}
+
 /** consumerOffset.json. */
 export const offsetFile = (files: FileSystem, storeRoot: string): JsonFile<OffsetSnapshot> =>
-  new JsonFile({
-    files,
-    path: `${storeRoot}/config/consumerOffset.json`,
-    parse(text) {
-      // Releases before 5.0 wrote no version.
-      const { dataVersion = initialDataVersion, offsetTable: offsets } = ConsumerOffsetSerializeWrapper.decode(text);
-      return { dataVersion, offsets };
-    },
-  });
+  new JsonFile({ files, path: `${storeRoot}/config/consumerOffset.json`, parse: parseOffsets });
 
 /** Offsets that are committed while the text is written may be in it. */
 export function offsetText(table: OffsetTable): Iterable<Buffer> {

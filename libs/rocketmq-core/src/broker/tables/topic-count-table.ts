@@ -1,3 +1,4 @@
+import { isDeepStrictEqual } from 'node:util';
 import { nextDataVersion, type DataVersion } from '../../protocol/index.js';
 
 export interface TopicCount {
@@ -45,6 +46,12 @@ export class TopicCountTable {
   restore({ dataVersion, counts }: TopicCounts): void {
     this.version = dataVersion;
     this.counts = new Map(counts);
+  }
+
+  /** Takes the table of the master. */
+  replace(wanted: TopicCounts): void {
+    if (!isDeepStrictEqual(wanted.counts, this.counts)) this.changeCount += 1;
+    this.restore(wanted);
   }
 
   snapshot(): TopicCounts {

@@ -10,6 +10,7 @@ import {
   type TopicConfig,
 } from '../../protocol/index.js';
 import { alterAttributes, topicAttributes } from './attributes.js';
+import { replaceAllRows } from './replace-rows.js';
 import type { SystemTopic } from './system-topics.js';
 
 /** The content of topics.json. */
@@ -40,6 +41,8 @@ export function newTopicConfig(topicName: string, queues: number, more: Partial<
     ...more,
   };
 }
+
+const isValid = ([name, config]: readonly [string, TopicConfig]) => topicProblem(name) === undefined && config.topicName === name;
 
 /** The topics of this broker. Every name in it is valid. As Java: TopicConfigManager. */
 export class TopicTable {
@@ -145,11 +148,18 @@ export class TopicTable {
   restore(snapshot: TopicSnapshot): string[] {
     const refused: string[] = [];
     for (const [name, config] of snapshot.topics) {
-      if (topicProblem(name) === undefined && config.topicName === name) this.topics.set(name, config);
+      if (isValid([name, config])) this.topics.set(name, config);
       else refused.push(name);
     }
     this.version = snapshot.dataVersion;
     return refused;
+  }
+
+  /** Takes the table of the master, with its version. */
+  replace({ dataVersion, topics }: TopicSnapshot): void {
+    for (const name of replaceAllRows(this.topics, new Map([...topics].filter(isValid)))) this.changedNames.add(name);
+    this.version = dataVersion;
+    this.onChange([]);
   }
 
   snapshot(): TopicSnapshot {

@@ -10,7 +10,8 @@ export class TransactionCountTable extends TopicCountTable {
   readonly ends: Readonly<Record<Verdict, Map<string, number>>> = { commit: new Map(), rollback: new Map() };
 
   end(topic: string, verdict: Verdict): void {
-    this.add(topic, -1);
+    // A former slave has not counted the transactions that began at its master.
+    if (this.countOf(topic) > 0) this.add(topic, -1);
     this.ends[verdict].set(topic, (this.ends[verdict].get(topic) ?? 0) + 1);
   }
 }

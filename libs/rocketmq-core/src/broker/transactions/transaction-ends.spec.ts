@@ -143,7 +143,7 @@ describe('END_TRANSACTION', () => {
   });
 
   it('is refused by a slave', async () => {
-    await open({ brokerId: 1 });
+    await open({ brokerRole: 'SLAVE', brokerId: 1 });
     const half = await fixture.half('a');
     await expect(fixture.end(half, 'commit')).rejects.toMatchObject({ code: ResponseCode.SLAVE_NOT_AVAILABLE });
   });

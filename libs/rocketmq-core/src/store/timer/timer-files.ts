@@ -115,9 +115,14 @@ export class TimerFiles {
     this.isOpen = true;
   }
 
+  /** Creates the files unless they exist. */
+  create(): void {
+    if (!this.isOpen) this.make();
+  }
+
   /** The message is in the timer once `commit` has returned. As Java: TimerMessageStore.doEnqueue. */
   add(entry: TimerEntry): void {
-    if (!this.isOpen) this.make();
+    this.create();
     const { writeTimeMs, physicalOffset, size, topicHash, isDelete } = entry;
     const rolledOutMs = this.rolledOutMs(entry);
     const outMs = rolledOutMs ?? entry.outMs;
@@ -128,7 +133,7 @@ export class TimerFiles {
   }
 
   /** @returns when a message beyond the range of the wheel has to be written again; undefined for a message within the range */
-  private rolledOutMs({ outMs, writeTimeMs }: TimerEntry): number | undefined {
+  rolledOutMs({ outMs, writeTimeMs }: Pick<TimerEntry, 'outMs' | 'writeTimeMs'>): number | undefined {
     const { precisionMs } = this.options;
     const windowMs = this.rollSlots * precisionMs;
     const beyondMs = outMs - writeTimeMs - windowMs;

@@ -1,0 +1,53 @@
+import { accessProblem } from '../../auth/index.js';
+import { MASTER_ID, parseIp, topicProblem } from '../../protocol/index.js';
+import { bindProblem } from '../../remoting/index.js';
+import { haPortProblem } from '../../replication/index.js';
+import { brokerSettings, PORT_MAX, type BrokerConfig } from './broker-config.js';
+import { haPortOf, isHostName, vipPortOf } from './listen-address.js';
+
+/** @returns why a broker cannot start with these settings, or undefined */
+export function settingsProblem(config: BrokerConfig): string | undefined {
+  const { brokerName, brokerClusterName } = config;
+  const nameProblem = topicProblem(brokerName) ?? topicProblem(brokerClusterName);
+  if (nameProblem !== undefined) return `brokerName and brokerClusterName must be valid topic names: ${nameProblem}`;
+  for (const key of ['brokerIP1', 'brokerIP2'] as const) {
+    const host = config[key];
+    if (host !== '' && parseIp(host) === undefined && !isHostName(host)) return `${key}=${host} is neither an IP address nor a host name`;
+  }
+  if (config.namesrvEndpoint !== '' && !/^https?:\/\/\S+$/.test(config.namesrvEndpoint))
+    return `namesrvEndpoint=${config.namesrvEndpoint} is not an http or https address`;
+  return accessProblem(config) ?? bindProblem(config) ?? roleProblem(config);
+}
+
+function roleProblem(config: BrokerConfig): string | undefined {
+  const { brokerRole: role } = brokerSettings;
+  // For settings from a file, the row has checked this already.
+  if (role.parse(config.brokerRole) === undefined) return `brokerRole=${config.brokerRole} is refused: ${role.accepts} is expected`;
+  if (!asksForReplication(config)) return undefined;
+  if (config.authenticationEnabled && config.innerClientAuthenticationCredentials === '')
+    return 'with authenticationEnabled=true the brokers of a set sign their requests: give them the same innerClientAuthenticationCredentials';
+  return config.brokerRole === 'SLAVE' && !config.enableControllerMode ? classicSlaveProblem(config) : closedHaPortReason(config);
+}
+
+/** ASYNC_MASTER alone does not, because it is also the role of a single broker. */
+const asksForReplication = ({ brokerRole, haAllowedAddresses, haTlsEnable }: BrokerConfig): boolean =>
+  brokerRole !== 'ASYNC_MASTER' || haAllowedAddresses !== '' || haTlsEnable;
+
+function classicSlaveProblem({ brokerId, haMasterAddress, namesrvAddr, namesrvEndpoint }: BrokerConfig): string | undefined {
+  if (brokerId <= MASTER_ID) return `brokerId=${brokerId} is refused: a SLAVE needs an id above ${MASTER_ID}`;
+  const port = Number(/^\S+:(\d+)$/.exec(haMasterAddress)?.[1] ?? 0);
+  if (haMasterAddress !== '' && (port < 1 || port > PORT_MAX)) return `haMasterAddress=${haMasterAddress} is not host:port`;
+  if (namesrvAddr.trim() === '' && namesrvEndpoint === '') return 'a SLAVE finds its master through the name servers: set namesrvAddr';
+  return undefined;
+}
+
+/** @returns why a master must not open the port for slaves, or undefined */
+export function closedHaPortReason(config: BrokerConfig): string | undefined {
+  const port = haPortOf(config);
+  if (port > PORT_MAX || (port !== 0 && [config.listenPort, vipPortOf(config.listenPort)].includes(port)))
+    return `the port ${port} cannot serve slaves: set another haListenPort`;
+  // On loopback too: the port would give other users of this machine every message without a login.
+  const hasLogin = config.authenticationEnabled || config['tls.server.mode'] === 'enforcing';
+  if (hasLogin && !asksForReplication(config)) return 'haListenPort has no login: set haAllowedAddresses or haTlsEnable=true to open it';
+  return haPortProblem(config);
+}

@@ -1,0 +1,48 @@
+import type { EpochEntryCache, HARuntimeInfo, NotifyBrokerRoleChanged, Received } from '../../protocol/index.js';
+import type { Network } from '../../remoting/index.js';
+import type { Clock, FileSystem, Logger } from '../../runtime/index.js';
+import type { MessageStore } from '../../store/index.js';
+import type { BrokerConfig } from '../config/broker-config.js';
+
+/** What both ends of a replication link are built from. The store is open. */
+export interface LinkParts {
+  readonly config: BrokerConfig;
+  readonly store: MessageStore;
+  readonly clock: Clock;
+  readonly files: FileSystem;
+  readonly logger: Logger;
+  readonly network: Network;
+}
+
+/** Sends the log to slaves. */
+export interface MasterLink {
+  /** Runs before the first append. @returns the bound port */
+  start(port: number): Promise<{ readonly port: number }>;
+  /** Ends the appends that wait for slaves. */
+  stop(): Promise<void>;
+  runtimeInfo(): HARuntimeInfo;
+}
+
+/** Copies the log from the master. */
+export interface SlaveLink {
+  readonly status: { readonly isConnected: boolean; readonly masterOffset: number; readonly problem: string | undefined };
+  /** Idempotent. @param haAddress undefined: there is no master */
+  follow(haAddress: string | undefined): void;
+  stop(): Promise<void>;
+  runtimeInfo(): HARuntimeInfo;
+}
+
+/** The role that a controller has given to a broker. `brokerRole` of the settings decides which of the two links is built. */
+export interface RoleAssignment {
+  /** Name servers keep the registration with the highest epoch. */
+  readonly masterEpoch: number;
+  /** Slave: the address of the master for clients. `Broker.follow` changes it. */
+  readonly masterAddress?: string | undefined;
+  /** A slave that has not joined its set yet, and does not register with name servers. */
+  readonly isStandby?: boolean;
+  masterLink(parts: LinkParts): MasterLink;
+  slaveLink(parts: LinkParts): SlaveLink;
+  /** The answer to GET_BROKER_EPOCH_CACHE. */
+  epochs(): EpochEntryCache;
+  roleChanged(header: Received<(typeof NotifyBrokerRoleChanged)['request']>, body: Buffer | undefined): void;
+}

@@ -1,0 +1,123 @@
+import { isOperationFailed, messageOf } from '../../base/index.js';
+import { decodeHARuntimeInfo, ExchangeBrokerHaInfo, GetAllConsumerOffset, MASTER_ID, type HARuntimeInfo } from '../../protocol/index.js';
+import { HaMaster } from '../../replication/index.js';
+import type { Timer } from '../../runtime/index.js';
+import { haPortOf } from '../config/listen-address.js';
+import { closedHaPortReason } from '../config/settings-problem.js';
+import { parseOffsets } from '../tables/table-files.js';
+import type { MasterLink } from './assignment.js';
+import { fitTablesToLog, takeLargerOffsets } from './promotion.js';
+import { callsTo, membersOf, type Call } from './replica-calls.js';
+import { RoleFile } from './role-file.js';
+import type { RoleParts } from './role-parts.js';
+import type { Role, Stage } from './role.js';
+
+/** At a stop, the last messages that the broker writes itself wait at most this long for slaves. */
+const LAST_WRITES_MS = 1000;
+
+/** A master: sends its log to slaves, delivers delayed messages and checks transactions. */
+export class MasterRole implements Role {
+  haPort: number | undefined;
+  private link: MasterLink | undefined;
+  private linkStopped: Promise<void> | undefined;
+  private lastWrites: Timer | undefined;
+  private announcing: Promise<void> | undefined;
+  private savingRole: Promise<void> | undefined;
+  private readonly roleFile: RoleFile;
+  private readonly stopping = new AbortController();
+
+  constructor(private readonly parts: RoleParts) {
+    this.roleFile = new RoleFile(parts);
+  }
+
+  stages(): readonly Stage[] {
+    const { delays, transactions } = this.parts;
+    return [
+      { name: 'tables of the set', start: () => this.takeOverTables(), stop: () => this.endCalls() },
+      { name: 'replication', start: () => this.startLink(), stop: () => this.stopLink() },
+      { name: 'delayed delivery', start: () => delays.start(), stop: () => delays.stop() },
+      { name: 'transactions', start: () => transactions.start(), stop: () => transactions.stop() },
+      { name: 'last writes', start: () => undefined, stop: (leftMs) => this.stopLinkWithin(Math.min(leftMs, LAST_WRITES_MS)) },
+    ];
+  }
+
+  /** Otherwise an Apache slave would find this master only with its next registration. */
+  registered(): void {
+    if (!this.isInSet || this.haPort === undefined) return;
+    const { address: masterAddress, haAddress: masterHaAddress } = this.parts.identity();
+    const header = { masterAddress, masterHaAddress, masterFlushOffset: 0 };
+    this.announcing = this.withSlaves('slaves were not notified of this master', (call) => call(ExchangeBrokerHaInfo, header));
+  }
+
+  status(): ReturnType<Role['status']> {
+    if (!this.isInSet) return undefined;
+    const { haConnectionInfo } = this.runtimeInfo();
+    const slaves = haConnectionInfo.map(({ addr = '', diff, inSync }) => ({ address: addr, lagBytes: diff, isInSync: inSync }));
+    return { role: 'master', lagBytes: Math.max(0, ...slaves.map(({ lagBytes }) => lagBytes)), slaves };
+  }
+
+  runtimeInfo(): HARuntimeInfo {
+    const masterCommitLogMaxOffset = this.parts.store.maxPhysicalOffset;
+    return this.link?.runtimeInfo() ?? { ...decodeHARuntimeInfo('{}'), master: true, masterCommitLogMaxOffset };
+  }
+
+  private get isInSet(): boolean {
+    return this.roleFile.role !== undefined || this.parts.config.brokerRole === 'SYNC_MASTER';
+  }
+
+  private async takeOverTables(): Promise<void> {
+    const { parts, roleFile } = this;
+    roleFile.load();
+    if (roleFile.role === undefined) return;
+    if (roleFile.role === 'slave') await fitTablesToLog(parts);
+    await roleFile.save('master');
+    // After an election a frozen broker is still registered, and waiting for it would prolong the fail-over.
+    if (parts.assignment !== undefined) return;
+    // Before the server opens: from then on slaves replace their offsets by those of this broker.
+    await this.withSlaves('the offsets of slaves were not read: groups may get messages again', async (call) =>
+      takeLargerOffsets(parts, parseOffsets((await call(GetAllConsumerOffset, {})).body)),
+    );
+  }
+
+  /** Never rejects. @param failure logged for a name server or a slave that does not answer */
+  private async withSlaves(failure: string, work: (call: Call) => Promise<unknown>): Promise<void> {
+    const { signal } = this.stopping;
+    const warn = (error: unknown) => {
+      if (!signal.aborted) this.parts.logger.log('warn', failure, { error: messageOf(error) });
+    };
+    const members = await membersOf(this.parts, signal).catch(warn);
+    const slaves = [...(members ?? [])].filter(([brokerId]) => brokerId !== MASTER_ID);
+    await Promise.all(slaves.map(([, address]) => work(callsTo(address, this.parts, signal)).catch(warn)));
+  }
+
+  private async endCalls(): Promise<void> {
+    this.stopping.abort();
+    await Promise.all([this.announcing, this.savingRole]);
+  }
+
+  /** An ASYNC_MASTER is also the role of a single broker, so it starts without the port when it cannot have it. */
+  private async startLink(): Promise<void> {
+    const { config, assignment, logger } = this.parts;
+    const reason = closedHaPortReason(config);
+    if (reason !== undefined) return logger.log(this.isInSet ? 'warn' : 'info', 'slaves cannot connect to this broker', { reason });
+    const onReport = () => void (this.savingRole ??= this.roleFile.save('master'));
+    this.link = assignment?.masterLink(this.parts) ?? new HaMaster({ ...this.parts, onReport });
+    try {
+      this.haPort = (await this.link.start(haPortOf(config))).port;
+    } catch (error) {
+      await this.stopLink();
+      if (config.brokerRole !== 'ASYNC_MASTER' || !isOperationFailed(error) || error.reason !== 'io') throw error;
+      logger.log('warn', 'slaves cannot connect to this broker: set a free haListenPort', { reason: error.message });
+    }
+  }
+
+  private stopLinkWithin(waitMs: number): void {
+    // The stage of the link reports a failure of this stop.
+    this.lastWrites = this.parts.clock.after(waitMs, () => void this.stopLink().catch(() => undefined));
+  }
+
+  private async stopLink(): Promise<void> {
+    this.lastWrites?.cancel();
+    await (this.linkStopped ??= this.link?.stop());
+  }
+}

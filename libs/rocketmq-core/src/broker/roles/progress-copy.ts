@@ -1,0 +1,98 @@
+import { isOperationFailed, OperationFailed } from '../../base/index.js';
+import {
+  decodeHARuntimeInfo,
+  GetAllConsumerOffset,
+  GetAllDelayOffset,
+  GetBrokerHaStatus,
+  GetTimerCheckPoint,
+  GetTimerMetrics,
+  TRANSACTION_GROUP,
+} from '../../protocol/index.js';
+import { decodeTimerCheckpoint } from '../../store/index.js';
+import type { DelayProgress } from '../delay/delayed-delivery.js';
+import { parseLevels } from '../delay/level-table.js';
+import { timerCounts } from '../tables/count-loop.js';
+import type { OffsetSnapshot } from '../tables/offset-table.js';
+import { parseOffsets } from '../tables/table-files.js';
+import type { Call } from './replica-calls.js';
+import type { RoleParts } from './role-parts.js';
+
+interface Progress extends DelayProgress {
+  readonly offsets: OffsetSnapshot;
+  /** End of the master's log, read after everything else. */
+  readonly logEnd: number;
+}
+
+/** The offsets have no usable version and come as a whole. For each multiple of this size, one round is left out. */
+const OFFSETS_SIZE_PER_ROUND = 512 * 1024;
+
+/** @returns the end of the log of the master @throws OperationFailed `unavailable` when the broker is not a master */
+export async function masterLogEnd(call: Call): Promise<number> {
+  const { master, masterCommitLogMaxOffset } = decodeHARuntimeInfo((await call(GetBrokerHaStatus, {})).body);
+  if (!master) throw new OperationFailed('unavailable', 'the broker is no longer the master');
+  return masterCommitLogMaxOffset;
+}
+
+/**
+ * Copies from one master how far groups, delay levels, the timer and the transaction checks have come.
+ *
+ * Invariant: progress of the broker itself applies only once the log has the messages that it produced. Otherwise a promoted slave would count a
+ * delayed message as delivered, or a transaction as committed, without having the result.
+ */
+export class ProgressCopy {
+  /** Kept until it applies: a slave that always lags would never reach the newest progress. */
+  private waiting: Progress | undefined;
+  private offsets: OffsetSnapshot | undefined;
+  private roundsToSkip = 0;
+
+  constructor(
+    private readonly parts: Pick<RoleParts, 'tables' | 'store' | 'delays' | 'config'>,
+    private readonly call: Call,
+  ) {}
+
+  async copy(): Promise<void> {
+    const offsets = await this.copyOffsets();
+    if (this.waiting !== undefined) return;
+    const levels = parseLevels((await this.call(GetAllDelayOffset, {})).body);
+    const timer = await this.readTimer();
+    this.waiting = { offsets, levels, timer, logEnd: await masterLogEnd(this.call) };
+    await this.applyReached();
+  }
+
+  /** Needs no master. */
+  async applyReached(): Promise<void> {
+    const { store, tables, delays } = this.parts;
+    const { waiting } = this;
+    const { maxPhysicalOffset, dispatchBehindBytes } = store.figures();
+    if (waiting === undefined || store.isReopening || maxPhysicalOffset - dispatchBehindBytes < waiting.logEnd) return;
+    this.waiting = undefined;
+    tables.offsets.replace(waiting.offsets, (group) => group === TRANSACTION_GROUP);
+    await delays.follow(waiting);
+  }
+
+  private async copyOffsets(): Promise<OffsetSnapshot> {
+    if (this.offsets !== undefined && this.roundsToSkip > 0) {
+      this.roundsToSkip -= 1;
+      return this.offsets;
+    }
+    const { body } = await this.call(GetAllConsumerOffset, {});
+    this.roundsToSkip = Math.floor((body?.length ?? 0) / OFFSETS_SIZE_PER_ROUND);
+    this.offsets = parseOffsets(body);
+    this.parts.tables.offsets.replace(this.offsets, (group) => group !== TRANSACTION_GROUP);
+    return this.offsets;
+  }
+
+  private async readTimer(): Promise<DelayProgress['timer']> {
+    if (!this.parts.config.timerWheelEnable) return undefined;
+    try {
+      const { body = Buffer.alloc(0) } = await this.call(GetTimerCheckPoint, {});
+      const { readTimeMs, masterQueueOffset: queueOffset } = decodeTimerCheckpoint(body);
+      const counts = timerCounts.decode((await this.call(GetTimerMetrics, {})).body?.toString() ?? '');
+      return { readTimeMs, queueOffset, counts };
+    } catch (error) {
+      // A master without a timer refuses both requests.
+      if (isOperationFailed(error) && error.reason === 'refused') return undefined;
+      throw error;
+    }
+  }
+}

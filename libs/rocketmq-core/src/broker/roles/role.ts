@@ -1,0 +1,45 @@
+import type { HARuntimeInfo } from '../../protocol/index.js';
+
+/** One stage of the start. Stages stop in reverse order. */
+export interface Stage {
+  readonly name: string;
+  start(): void | Promise<void>;
+  /** @param leftMs how long the stage may wait for other machines; all stages share one deadline */
+  stop(leftMs: number): void | Promise<void>;
+}
+
+/** The state of a broker in its set. Offsets are positions in the commit log. */
+export interface ReplicationStatus {
+  readonly role: 'master' | 'slave';
+  /** The id in routes: 0 for the master. */
+  readonly brokerId: number;
+  readonly maxOffset: number;
+  /** The replicas that a send waits for have the log up to here. */
+  readonly confirmOffset: number;
+  /** Master: what its slowest connected slave lacks. Slave: what it lacks of the last known end of its master. */
+  readonly lagBytes: number;
+  /** Master: its connected slaves. */
+  readonly slaves?: readonly { readonly address: string; readonly lagBytes: number; readonly isInSync: boolean }[];
+  /** Slave: whether it receives the log, and otherwise why not. */
+  readonly master?: { readonly address: string | undefined; readonly isConnected: boolean; readonly problem: string | undefined };
+}
+
+/** What a broker does only as a master, or only as a slave. The role of a `Broker` never changes. */
+export interface Role {
+  /** The port at which slaves connect; undefined when none is open. */
+  readonly haPort: number | undefined;
+  /** The stages between the loading of the tables and the opening of the server. */
+  stages(): readonly Stage[];
+  /** Called once the broker has tried to register. */
+  registered?(): void;
+  /** Slave: there may be a new master. */
+  findMaster?(): void;
+  /** Slave in controller mode: the controller has named another master, or none. */
+  follow?(masterAddress: string | undefined): void;
+  /** Slave: the log has brought a message. */
+  arrived?(topic: string): void;
+  /** Undefined for a broker that has never had a replica. */
+  status(): Pick<ReplicationStatus, 'role' | 'lagBytes' | 'slaves' | 'master'> | undefined;
+  /** The answer to GET_BROKER_HA_STATUS. */
+  runtimeInfo(): HARuntimeInfo;
+}

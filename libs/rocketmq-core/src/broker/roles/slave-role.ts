@@ -1,0 +1,67 @@
+import { decodeHARuntimeInfo, type HARuntimeInfo } from '../../protocol/index.js';
+import { HaFollower } from '../../replication/index.js';
+import type { SlaveLink } from './assignment.js';
+import { MasterLookupLoop } from './master-lookup-loop.js';
+import { RoleFile } from './role-file.js';
+import type { RoleParts } from './role-parts.js';
+import type { Role, Stage } from './role.js';
+import { TableCopyLoop } from './table-copy-loop.js';
+
+/** A slave: finds its master and copies its log and tables. It writes no message itself. */
+export class SlaveRole implements Role {
+  readonly haPort = undefined;
+  private link: SlaveLink | undefined;
+  private readonly lookup: MasterLookupLoop;
+  private readonly copies: TableCopyLoop;
+
+  constructor(private readonly parts: RoleParts) {
+    const isConnected = () => this.link?.status.isConnected === true;
+    this.copies = new TableCopyLoop(parts, isConnected);
+    this.lookup = new MasterLookupLoop(parts, {
+      isConnected,
+      onMaster: (address) => this.copies.follow(address),
+      onHaAddress: (address) => this.link?.follow(address),
+    });
+  }
+
+  stages(): readonly Stage[] {
+    const { delays } = this.parts;
+    return [
+      { name: 'delayed messages', start: () => delays.startAsSlave(), stop: () => delays.stop() },
+      { name: 'table copies', start: () => this.copies.start(), stop: () => this.copies.stop() },
+      { name: 'replication', start: () => this.startLink(), stop: () => this.link?.stop() },
+      { name: 'lookup of the master', start: () => this.lookup.start(), stop: () => this.lookup.stop() },
+    ];
+  }
+
+  findMaster(): void {
+    this.lookup.refresh();
+  }
+
+  follow(masterAddress: string | undefined): void {
+    this.lookup.assign(masterAddress);
+  }
+
+  arrived(topic: string): void {
+    if (this.parts.tables.topics.find(topic) === undefined) this.copies.missed(topic);
+  }
+
+  status(): ReturnType<Role['status']> {
+    const { isConnected = false, masterOffset = 0, problem } = this.link?.status ?? {};
+    const lagBytes = Math.max(0, Math.max(masterOffset, this.copies.masterEnd) - this.parts.store.maxPhysicalOffset);
+    const firstProblem = isConnected ? this.copies.problem : (this.lookup.problem ?? problem);
+    return { role: 'slave', lagBytes, master: { address: this.lookup.masterAddress, isConnected, problem: firstProblem } };
+  }
+
+  runtimeInfo(): HARuntimeInfo {
+    return this.link?.runtimeInfo() ?? decodeHARuntimeInfo('{}');
+  }
+
+  private async startLink(): Promise<void> {
+    const { parts } = this;
+    const roleFile = new RoleFile(parts);
+    roleFile.load();
+    await roleFile.save('slave');
+    this.link = parts.assignment?.slaveLink(parts) ?? new HaFollower(parts);
+  }
+}

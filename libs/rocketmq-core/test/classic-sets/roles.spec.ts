@@ -1,0 +1,178 @@
+import * as protocol from '../../src/protocol/index.js';
+import { freeListenPort } from '../../testing/free-ports.js';
+import { ClassicSet, logDigests, settled, type Member } from './classic-set.js';
+import { LogRelay } from './log-relay.js';
+
+const { ResponseCode } = protocol;
+const haAddressOf = async ({ caller }: Member) => (await caller.call(protocol.ExchangeBrokerHaInfo, {})).header.masterHaAddress;
+
+let set: ClassicSet;
+let relay: LogRelay;
+beforeEach(async () => {
+  set = await ClassicSet.start();
+  relay = new LogRelay();
+});
+afterEach(async () => {
+  relay.close();
+  await set.close();
+});
+
+describe('a slave', () => {
+  it('catches up over several segments, also after a restart and when it starts before its master', async () => {
+    const fill = () => Promise.all(Array.from({ length: 100 }, () => master.caller.send('T', 'x'.repeat(1500))));
+    const master = await set.add('ASYNC_MASTER');
+    await fill();
+    const slave = await set.addSlave(master);
+    await slave.stop();
+    await fill();
+    await master.stop();
+    await slave.runAs('SLAVE');
+    await settled(() => expect(slave.replication?.master).toMatchObject({ isConnected: false, problem: 'no master of b is registered' }));
+    await master.runAs('ASYNC_MASTER');
+    const end = master.replication?.maxOffset ?? 0;
+    await settled(() => expect(slave.replication).toMatchObject({ role: 'slave', brokerId: 1, maxOffset: end, lagBytes: 0 }));
+    expect(logDigests(slave.root, end)).toEqual(logDigests(master.root, end));
+    expect(logDigests(slave.root, end).length).toBeGreaterThan(4);
+  });
+
+  it('refuses writes, and pulls without slaveReadEnable', async () => {
+    const { caller, replication } = await set.add('SLAVE', { slaveReadEnable: false });
+    expect(await caller.send('T', 'm')).toMatchObject({ code: ResponseCode.SYSTEM_BUSY, remark: expect.stringContaining('slave') });
+    expect((await caller.call(protocol.DeleteTopicInBroker, { topic: 'T' })).remark).toMatch(/at the master/);
+    expect((await caller.call(protocol.GetTopicConfig, { topic: 'T' })).code).toBe(ResponseCode.TOPIC_NOT_EXIST);
+    expect((await caller.pull('TBW102', 0)).remark).toMatch(/slaveReadEnable/);
+    expect(replication?.role).toBe('slave');
+  });
+
+  it('serves a consumer while the master is gone, and hands its offset to the returning master', async () => {
+    const master = await set.add('SYNC_MASTER');
+    const slave = await set.addSlave(master);
+    for (const body of ['a', 'b', 'c']) await master.caller.send('T', body);
+    await master.commit('T', 1);
+    await settled(async () => expect([await slave.offset('T'), await slave.bodies('T')]).toEqual([1, ['a', 'b', 'c']]));
+    await master.stop();
+
+    const received: string[] = [];
+    const client = await set.client();
+    const subscriptions = new Map([['T', '*']]);
+    await client.pushConsumer({ group: 'G', subscriptions, onMessage: ({ body }) => void received.push(body.toString()) }).start();
+    await settled(() => expect([...received].sort()).toEqual(['b', 'c']));
+    await client.shutdown(5000);
+    await settled(async () => expect(await slave.offset('T')).toBe(3));
+    await master.runAs('SYNC_MASTER');
+    expect(await master.offset('T')).toBe(3);
+  });
+
+  it('takes over lagging consumers, sends them back when they have caught up, and corrects no offset', async () => {
+    const nothingCached = { accessMessageInMemoryMaxRatio: 0 };
+    const next = async ({ caller }: Member, from: number) => (await caller.pull('T', from, { maxMsgNums: 1 })).header.suggestWhichBrokerId;
+    const master = await set.add('ASYNC_MASTER', nothingCached);
+    for (const body of ['a', 'b', 'c']) await master.caller.send('T', body);
+    expect(await next(master, 0)).toBe(0);
+    const slave = await set.addSlave(master, nothingCached);
+    await settled(async () => expect([await next(master, 0), await next(slave, 1), await next(slave, 2)]).toEqual([1, 1, 0]));
+    expect(await slave.caller.pull('T', 9)).toMatchObject({ code: ResponseCode.PULL_NOT_FOUND, header: { nextBeginOffset: 9 } });
+  });
+
+  it('copies topics and groups in pages, and their deletion with messages and offsets', async () => {
+    const master = await set.add('ASYNC_MASTER', { splitMetadataSize: 3 });
+    const slave = await set.addSlave(master);
+    const tablesOf = async ({ caller }: Member) => [
+      protocol.TopicConfigSerializeWrapper.decode((await caller.call(protocol.GetAllTopicConfig, {})).body),
+      protocol.SubscriptionGroupWrapper.decode((await caller.call(protocol.GetAllSubscriptiongroupConfig, {})).body),
+      protocol.ConsumerOffsetSerializeWrapper.decode((await caller.call(protocol.GetAllConsumerOffset, {})).body),
+      (await caller.call(protocol.GetMaxOffset, { topic: 'T', queueId: 0 })).header,
+    ];
+    const copied = () => settled(async () => expect(await tablesOf(slave)).toEqual(await tablesOf(master)));
+    await master.caller.send('T', 'old');
+    await master.commit('T', 1);
+    await master.caller.call(protocol.UpdateAndGetGroupForbidden, { group: 'G', topic: 'secret', readable: false });
+    await copied();
+    await master.caller.call(protocol.DeleteTopicInBroker, { topic: 'T' });
+    await master.caller.call(protocol.DeleteSubscriptiongroup, { groupName: 'G' });
+    await copied();
+    await master.caller.send('T', 'new');
+    await copied();
+    await master.stop();
+    await slave.runAs('SLAVE');
+    expect([await slave.offset('T'), await slave.bodies('T')]).toEqual([undefined, ['new']]);
+  });
+
+  it('keeps log and tables when the master comes back with an empty disk', async () => {
+    const master = await set.add('ASYNC_MASTER');
+    const slave = await set.addSlave(master);
+    await master.caller.send('T', 'kept');
+    await settled(async () => expect(await slave.bodies('T')).toEqual(['kept']));
+    await master.stop();
+    const { broker } = await set.add('ASYNC_MASTER');
+    await settled(() =>
+      expect(slave.replication?.master).toMatchObject({ address: broker.address, problem: expect.stringMatching(/log/) }),
+    );
+    expect(await slave.bodies('T')).toEqual(['kept']);
+  });
+});
+
+describe('a SYNC_MASTER', () => {
+  it('refuses sends before writing while it has no slave, and producers go to the other master', async () => {
+    const master = await set.add('SYNC_MASTER');
+    const other = await set.add('ASYNC_MASTER', { brokerName: 'other' });
+    expect((await master.caller.send('T', 'm')).code).toBe(ResponseCode.SERVICE_NOT_AVAILABLE);
+    await other.caller.send('T', 'm');
+    const producer = (await set.client()).producer({ group: 'P' });
+    await producer.start();
+    for (let i = 0; i < 8; i += 1) await producer.send({ topic: 'T', body: 'm' });
+    expect(master.replication).toMatchObject({ role: 'master', brokerId: 0, maxOffset: 0, slaves: [] });
+
+    const slave = await set.addSlave(master);
+    expect((await master.caller.send('T', 'm')).code).toBe(ResponseCode.SUCCESS);
+    expect(slave.replication?.maxOffset).toBe(master.replication?.maxOffset);
+  });
+
+  it('answers FLUSH_SLAVE_TIMEOUT when its slave stalls, and both show the lag', async () => {
+    const master = await set.add('SYNC_MASTER', { slaveTimeout: 50 });
+    const slave = await set.addSlave(master, { haMasterAddress: await relay.to(master) });
+    await settled(() => expect(slave.replication?.master?.isConnected).toBe(true));
+    relay.stall();
+    expect((await master.caller.send('T', 'm')).code).toBe(ResponseCode.FLUSH_SLAVE_TIMEOUT);
+    const metricsOf = async ({ broker }: Member) =>
+      Object.fromEntries(
+        (await broker.metrics()).map(({ name, samples }) => [name.replace('rocketmq_replication_', ''), samples[0]?.value]),
+      );
+    const end = master.replication?.maxOffset;
+    expect(end).toBeGreaterThan(0);
+    expect(await metricsOf(master)).toMatchObject({ role: 1, max_offset: end, lag_bytes: end, in_sync_slaves: 1 });
+    await settled(async () => expect(await metricsOf(slave)).toMatchObject({ confirm_offset: 0, lag_bytes: end, master_connected: 1 }));
+  });
+});
+
+describe('the start', () => {
+  const everywhere = { bindAddress: '0.0.0.0', brokerIP1: '127.0.0.1', allowAnonymous: true };
+  const login = { authenticationEnabled: true, initAuthenticationUser: '{"username":"admin","password":"secret"}' };
+
+  it.each([
+    ['SLAVE', { brokerId: 0 }, /brokerId=0 is refused/],
+    ['SLAVE', { namesrvAddr: '' }, /set namesrvAddr/],
+    ['SLAVE', { haMasterAddress: 'no-port' }, /is not host:port/],
+    ['SLAVE', login, /innerClientAuthenticationCredentials/],
+    ['SYNC_MASTER', everywhere, /haAllowedAddresses[^]*haTlsEnable/],
+    ['ASYNC_MASTER', { haAllowedAddresses: 'no-address' }, /haAllowedAddresses/],
+  ] as const)('of a %s with %j is refused', async (role, config, reason) => {
+    await expect(set.add(role, config)).rejects.toThrow(reason);
+  });
+
+  it.each([everywhere, login])('of a single broker with %j leaves the port for slaves closed', async (config) => {
+    const { broker, logs } = await set.add('ASYNC_MASTER', config);
+    expect(broker.readiness()).toEqual({ status: 'up' });
+    expect(logs).toContainEqual(expect.stringMatching(/^slaves cannot connect.*haAllowedAddresses/));
+  });
+
+  it('needs a free port for slaves only for a SYNC_MASTER', async () => {
+    const listenPort = await freeListenPort();
+    const haListenPort = listenPort + 1;
+    expect(await haAddressOf(await set.add('ASYNC_MASTER', { brokerName: 'first', listenPort }))).toBe(`127.0.0.1:${haListenPort}`);
+    await expect(set.add('SYNC_MASTER', { haListenPort })).rejects.toThrow(/cannot listen/);
+    await set.add('ASYNC_MASTER', { haListenPort });
+    const slave = await set.add('SLAVE');
+    await settled(() => expect(slave.replication?.master?.problem).toMatch(/has no port for slaves/));
+  });
+});
