@@ -69,6 +69,11 @@ export class NameServers {
     return this.selection.all;
   }
 
+  /** Sends further requests to the next name server. */
+  rotate(): void {
+    if (this.addresses.length > 1) this.selection.failed(this.selection.current);
+  }
+
   /** @throws OperationFailed when the list has to be fetched and cannot be */
   async start(): Promise<void> {
     const { source } = this.options;

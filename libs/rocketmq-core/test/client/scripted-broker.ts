@@ -39,6 +39,9 @@ export class ScriptedBroker {
   /** Called before each request is handled. Throws RequestRejected to refuse it. */
   check: (request: Request<Command>) => void = () => undefined;
   send: SendHandler = () => ({ code: 0, header: { msgId: 'O', queueId: 0, queueOffset: 0 } });
+  pull = holdUntilClose;
+  /** The brokers that the route names, by id. Default: this one as the master. */
+  replicas: Record<number, ScriptedBroker> = { 0: this };
   /** Whether the topic is there. */
   hasTopic = true;
   /** Heartbeats are answered after this. */
@@ -101,7 +104,7 @@ export class ScriptedBroker {
       on(UpdateConsumerOffset, () => ({ code: this.commitCode, remark: 'as the test wants' })),
       on(GetMinOffset, () => ({ code: 0, header: { offset: 3 } })),
       on(GetMaxOffset, () => ({ code: 0, header: { offset: 9 } })),
-      on(PullMessage, holdUntilClose),
+      on(PullMessage, (request) => this.pull(request)),
       on(LitePullMessage, holdUntilClose),
       on(SendMessageV2, (request) => this.send(request)),
       on(SendReplyMessageV2, (request) => this.send(request)),
@@ -109,8 +112,9 @@ export class ScriptedBroker {
   }
 
   private route(): Buffer {
+    const brokerAddrs = new Map(Object.entries(this.replicas).map(([id, { address }]) => [Number(id), address]));
     return encodeTopicRouteData({
-      brokerDatas: [{ brokerName: 'b', cluster: 'C', brokerAddrs: new Map([[0, this.address]]), enableActingMaster: false }],
+      brokerDatas: [{ brokerName: 'b', cluster: 'C', brokerAddrs, enableActingMaster: false }],
       queueDatas: [{ brokerName: 'b', readQueueNums: 1, writeQueueNums: 1, perm: 6, topicSysFlag: 0 }],
       filterServerTable: new Map(),
     });

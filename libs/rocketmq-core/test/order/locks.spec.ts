@@ -35,7 +35,7 @@ class Client {
         lockQueues: (_, { queues: wanted }) => asked(() => table.lock(owner, wanted, clock.monotonic())),
         unlockQueues: (_, { queues: given }) => asked(() => table.unlock(owner, given)),
       },
-      table: { masterAddress: () => 'broker' },
+      table: { onMasterChange: () => () => undefined, masterAddress: () => 'broker' },
       lost: ({ queueId }) => void this.lost.push(queueId),
       clock,
       logger: silentLogger,

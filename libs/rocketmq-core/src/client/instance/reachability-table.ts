@@ -59,6 +59,10 @@ export class ReachabilityTable {
     return () => void this.brokerListeners.delete(listener);
   }
 
+  isDown(address: string): boolean {
+    return this.lostBrokers.has(address);
+  }
+
   answered(address: string): void {
     this.answering.add(address);
     const isBack = this.lostBrokers.delete(address);

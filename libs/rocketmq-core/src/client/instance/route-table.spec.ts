@@ -53,6 +53,19 @@ describe('RouteTable', () => {
     expect(names(table.subscribeQueues('T'))).toEqual(['readonly0', 'readonly1', 'slaves0', 'slaves1']);
   });
 
+  it('keeps the queues of a set while it fails over, so that sharding keys stay', () => {
+    let isFailingOver = false;
+    const table = new RouteTable({ isDown: () => false, isFailingOver: () => isFailingOver });
+    table.onMasterChange(() => (isFailingOver = true));
+    const queuesWith = (addresses: Record<number, string>) => {
+      table.set('T', routeOf([{ name: 'a', addresses }]));
+      return table.publishQueues('T').length;
+    };
+    expect([queuesWith({ 0: 'a:1', 2: 'a:2' }), queuesWith({ 2: 'a:2' }), queuesWith({ 2: 'a:2' })]).toEqual([2, 2, 2]);
+    isFailingOver = false;
+    expect(queuesWith({ 2: 'a:2' })).toBe(0);
+  });
+
   it('takes the queues of an ordered topic as its configuration lists them', () => {
     const table = tableOf([{ name: 'a', addresses: { 0: 'a:1' } }], 'z:1;a:2;broken');
     expect(names(table.publishQueues('T'))).toEqual(['z0', 'a0', 'a1']);

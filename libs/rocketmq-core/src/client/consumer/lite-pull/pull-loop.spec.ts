@@ -51,7 +51,7 @@ function create(options: Partial<LitePullConsumerOptions> = {}, startOffset = ()
         );
       },
     },
-    table: { readAddress: (brokerName, brokerId) => ({ brokerName, brokerId, address: 'h:1' }) },
+    table: { isReplicated: () => false, readAddress: (brokerName, brokerId) => ({ brokerName, brokerId, address: 'h:1' }) },
     routes: { refresh: () => Promise.resolve(true) },
     clock,
     logger: silentLogger,

@@ -1,14 +1,14 @@
 import { messageOf, OperationFailed } from '../../../base/index.js';
-import { MASTER_ID, ResponseCode } from '../../../protocol/index.js';
+import { ResponseCode } from '../../../protocol/index.js';
 import type { Clock, Logger, LogLevel } from '../../../runtime/index.js';
 import type { LitePullSettings } from '../../config/lite-pull-options.js';
 import { levelOfRepeated } from '../../errors.js';
 import type { BrokerCalls, LitePullHeader } from '../../instance/calls.js';
 import type { RouteFinder } from '../../instance/route-finder.js';
-import type { RouteTable } from '../../instance/route-table.js';
 import { queueText } from '../../message-queues.js';
 import { type PullOutcome, pullOutcome } from '../pull.js';
 import { exceededLimit } from '../pull-limits.js';
+import { FAILOVER_PAUSE_MS, PullSource, type ReplicaAddresses } from '../pull-source.js';
 import type { Subscription } from '../subscription-table.js';
 import type { AssignedQueue } from './assigned-queue.js';
 
@@ -36,7 +36,7 @@ export interface LitePullLoopParts {
   /** The queue has new messages. */
   readonly arrived: (assigned: AssignedQueue) => void;
   readonly calls: Pick<BrokerCalls, 'litePull'>;
-  readonly table: Pick<RouteTable, 'readAddress'>;
+  readonly table: ReplicaAddresses;
   readonly routes: Pick<RouteFinder, 'refresh'>;
   readonly clock: Clock;
   readonly logger: Logger;
@@ -55,13 +55,15 @@ const ANY_SIZE = 0x7fffffff;
 /** Pulls one queue of a lite pull consumer while the limits leave room. As Java: PullTaskImpl. */
 export class LitePullLoop {
   private running: Promise<void> | undefined;
-  private brokerId = MASTER_ID;
+  private readonly source: PullSource;
   private stopped = false;
   /** Ends the current pull. */
   private interruption = new AbortController();
   private endPause: (() => void) | undefined;
 
-  constructor(private readonly parts: LitePullLoopParts) {}
+  constructor(private readonly parts: LitePullLoopParts) {
+    this.source = new PullSource(parts.table, parts.assigned.queue.brokerName);
+  }
 
   start(): void {
     this.running ??= this.run();
@@ -110,6 +112,7 @@ export class LitePullLoop {
     const outcome = await this.pull(pullOffset, subscription);
     // The answer is obsolete when the caller has sought another offset during the pull, or the consumer has given the queue up.
     if (this.isStopped() || assigned.dropped || assigned.seekCount !== seekCount) return 0;
+    if (!this.source.answered(outcome, pullOffset)) return FAILOVER_PAUSE_MS;
     return outcome.kind === 'refused' ? this.refused(outcome) : this.advance(outcome);
   }
 
@@ -129,9 +132,9 @@ export class LitePullLoop {
   }
 
   private async pull(queueOffset: number, subscription: Subscription): Promise<PullOutcome> {
-    const { assigned, settings, calls, table, routes } = this.parts;
+    const { assigned, settings, calls, routes } = this.parts;
     const { queue } = assigned;
-    const broker = table.readAddress(queue.brokerName, this.brokerId);
+    const broker = this.source.next();
     if (broker === undefined) {
       await routes.refresh(queue.topic);
       throw new OperationFailed('unavailable', `broker ${queue.brokerName} is not known`);
@@ -166,7 +169,6 @@ export class LitePullLoop {
     const { assigned, arrived } = this.parts;
     if (outcome.kind === 'moved')
       this.report('warn', 'the broker does not have the pull offset, it named another one', `next offset ${outcome.nextOffset}`);
-    else this.brokerId = outcome.nextBrokerId;
     if (outcome.kind !== 'found') assigned.advanceTo(outcome.nextOffset);
     else {
       assigned.put(outcome.messages, outcome.bounds, outcome.nextOffset);
@@ -194,7 +196,7 @@ export class LitePullLoop {
   private failed(error: unknown): number {
     if (this.stopped || this.interruption.signal.aborted) return 0;
     this.report(levelOfRepeated(error), 'pull failed', messageOf(error));
-    return this.parts.settings.pullTimeDelayMsWhenException;
+    return this.source.failed(this.parts.settings.pullTimeDelayMsWhenException);
   }
 
   private pause(ms: number): Promise<void> {

@@ -2,6 +2,7 @@ import { jest } from '@jest/globals';
 import { FakeClock } from '../../../../testing/index.js';
 import type { MessageQueue } from '../../../protocol/index.js';
 import { silentLogger } from '../../../runtime/index.js';
+import type { MasterChange } from '../../instance/route-table.js';
 import { LockLoop } from './lock-loop.js';
 
 const queue = (queueId: number, brokerName = 'b'): MessageQueue => ({ topic: 'T', brokerName, queueId });
@@ -13,6 +14,7 @@ function create() {
   const refused = new Set<number>();
   const down = new Set<string>();
   const answering: { until?: Promise<void> } = {};
+  const listeners: ((change: MasterChange) => void)[] = [];
   const ids = (queues: readonly MessageQueue[]) => queues.map(({ queueId }) => queueId).join(',');
   const loop = new LockLoop({
     group: 'G',
@@ -26,14 +28,20 @@ function create() {
       },
       unlockQueues: (address, { queues }) => Promise.resolve(void asked.push(`unlock ${ids(queues)} at ${address}`)),
     },
-    table: { masterAddress: (name) => (name === 'unknown' ? undefined : name) },
+    table: {
+      onMasterChange: (listener) => {
+        listeners.push(listener);
+        return () => undefined;
+      },
+      masterAddress: (name) => (name === 'unknown' ? undefined : name),
+    },
     periodMs: 20_000,
     lifeMs: 30_000,
     lost: ({ queueId }) => void lost.push(queueId),
     clock,
     logger: silentLogger,
   });
-  return { clock, lost, asked, refused, down, answering, loop };
+  return { clock, lost, asked, refused, down, answering, listeners, loop };
 }
 
 describe('LockLoop', () => {
@@ -48,6 +56,19 @@ describe('LockLoop', () => {
     const round = (afterMs: number) => [`lock 0,1 at b after ${afterMs}`, `lock 2 at c after ${afterMs}`];
     expect(asked).toEqual([...round(1000), ...round(21_000), ...round(41_000)]);
     expect(loop.isLocked(queue(1))).toBe(true);
+    await loop.stop();
+  });
+
+  it('renews at a new master at once, and lets other holders do so before it takes more', async () => {
+    const { clock, loop, asked, listeners } = create();
+    loop.start();
+    await loop.lock(queue(0));
+    await clock.advance(5000);
+    for (const listener of listeners) listener({ brokerName: 'b', before: 'old', after: 'b' });
+    expect(asked.at(-1)).toBe('lock 0 at b after 5000');
+    expect([await loop.lock(queue(1)), await loop.lock(queue(1, 'c'))]).toEqual([false, true]);
+    await clock.advance(3000);
+    expect(await loop.lock(queue(1))).toBe(true);
     await loop.stop();
   });
 

@@ -11,7 +11,7 @@ export interface LockLoopParts {
   readonly group: string;
   readonly clientId: string;
   readonly calls: Pick<BrokerCalls, 'lockQueues' | 'unlockQueues'>;
-  readonly table: Pick<RouteTable, 'masterAddress'>;
+  readonly table: Pick<RouteTable, 'masterAddress' | 'onMasterChange'>;
   /** Time between two renewals, ms. */
   readonly periodMs: number;
   /** Time without a confirmation after which a lock counts as lost, ms. Must be shorter than the life of a lock at the broker. */
@@ -34,6 +34,8 @@ const CALL_TIMEOUT_MS = 1000;
 const FIRST_RENEWAL_MS = 1000;
 /** Time until the next renewal after a broker did not answer. */
 const RETRY_MS = 3000;
+/** A new master knows no locks. For this long a consumer takes no further queue there, so that the holders find the master and renew first. */
+const HANDOVER_MS = 3000;
 
 /**
  * The queue locks that an orderly consumer has at the brokers. As Java: the locking part of RebalanceImpl.
@@ -47,6 +49,9 @@ export class LockLoop {
   private retry: Timer | undefined;
   /** The last renewal at each broker, by broker name. */
   private readonly renewing = new Map<string, Promise<boolean>>();
+  /** When each set got its new master, monotonic. */
+  private readonly handovers = new Map<string, number>();
+  private unwatch: (() => void) | undefined;
   private stopped = false;
 
   constructor(private readonly parts: LockLoopParts) {
@@ -57,11 +62,16 @@ export class LockLoop {
 
   start(): void {
     this.loop.start();
+    this.unwatch ??= this.parts.table.onMasterChange(({ brokerName }) => {
+      this.handovers.set(brokerName, this.parts.clock.monotonic());
+      this.loop.kick();
+    });
   }
 
   /** Ends the renewals. `unlock` still works. */
   async stop(): Promise<void> {
     this.stopped = true;
+    this.unwatch?.();
     this.retry?.cancel();
     await this.loop.stop();
   }
@@ -76,6 +86,7 @@ export class LockLoop {
   async lock(queue: MessageQueue): Promise<boolean> {
     const { clock } = this.parts;
     const startedMs = clock.monotonic();
+    if (startedMs - (this.handovers.get(queue.brokerName) ?? -Infinity) < HANDOVER_MS) return false;
     const granted = await this.request(queue.brokerName, [queue]);
     if (granted?.has(queueKey(queue)) !== true) return false;
     this.locks.get(queue)?.expiry.cancel();

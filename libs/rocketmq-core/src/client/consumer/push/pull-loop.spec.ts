@@ -51,7 +51,10 @@ function create(steps: Step[], options: { window?: Partial<CacheLimits>; pullInt
       cacheLimits: () => ({ ...wide, ...options.window }),
       paused: () => paused,
       calls: { pull },
-      table: { readAddress: (brokerName, brokerId) => ({ brokerName, brokerId, address: `${brokerName}-${brokerId}` }) },
+      table: {
+        isReplicated: () => false,
+        readAddress: (brokerName, brokerId) => ({ brokerName, brokerId, address: `${brokerName}-${brokerId}` }),
+      },
       routes: { refresh: () => Promise.resolve(true) },
       offsets,
       deliver: (messages) => delivered.push([...messages]),

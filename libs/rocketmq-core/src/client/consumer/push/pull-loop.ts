@@ -4,11 +4,11 @@ import type { Clock, Logger, LogLevel, Timer } from '../../../runtime/index.js';
 import { levelOfRepeated } from '../../errors.js';
 import type { BrokerCalls } from '../../instance/calls.js';
 import type { RouteFinder } from '../../instance/route-finder.js';
-import type { RouteTable } from '../../instance/route-table.js';
 import { queueText } from '../../message-queues.js';
 import type { RemoteOffsets } from '../../offsets/remote-offsets.js';
 import { PULL_TIMEOUT_MS, pullHeader, type PullOutcome, pullOutcome } from '../pull.js';
 import { type CacheLimits, exceededLimit } from '../pull-limits.js';
+import { FAILOVER_PAUSE_MS, PullSource, type ReplicaAddresses } from '../pull-source.js';
 import type { Subscription } from '../subscription-table.js';
 import type { CachedMessage, ProcessQueue } from './process-queue.js';
 
@@ -27,7 +27,7 @@ export interface PullLoopParts {
   readonly cacheLimits: () => CacheLimits;
   readonly paused: () => boolean;
   readonly calls: Pick<BrokerCalls, 'pull'>;
-  readonly table: Pick<RouteTable, 'readAddress'>;
+  readonly table: ReplicaAddresses;
   readonly routes: Pick<RouteFinder, 'refresh'>;
   readonly offsets: Pick<RemoteOffsets, 'read' | 'advance'>;
   readonly deliver: (messages: readonly CachedMessage[]) => void;
@@ -59,13 +59,14 @@ type Pause = { readonly ms: number; readonly until?: 'room' | 'resumed' } | 'end
 export class PullLoop {
   private readonly ending = new AbortController();
   private running: Promise<void> | undefined;
-  private brokerId = MASTER_ID;
+  private readonly source: PullSource;
   private pause: { readonly until: 'room' | 'resumed' | undefined; end(): void } | undefined;
 
   constructor(
     private readonly parts: PullLoopParts,
     private nextOffset: number,
   ) {
+    this.source = new PullSource(parts.table, parts.processQueue.queue.brokerName);
     // A permanent listener saves memory. Without it Node discards the listener table of the signal after each pull and creates another for the next
     // one. Each old table references its successor, and thereby the pull that listened, until a full garbage collection.
     this.ending.signal.addEventListener('abort', () => undefined);
@@ -110,13 +111,13 @@ export class PullLoop {
     if (this.exceededLimit(1) !== undefined) return { ms: WHEN_FULL_MS, until: 'room' };
     const subscription = parts.subscription();
     if (subscription === undefined) return { ms: WHEN_FAILED_MS };
-    const broker = parts.table.readAddress(queue.brokerName, this.brokerId);
+    const broker = this.source.next();
     if (broker === undefined) {
       await parts.routes.refresh(queue.topic);
       throw new OperationFailed('unavailable', `broker ${queue.brokerName} is not known`);
     }
     const { pullBatchSize, pullBatchSizeInBytes } = parts.limits;
-    // Only a master stores offsets.
+    // A slave takes offsets only from the periodic commit.
     const committed = broker.brokerId === MASTER_ID ? parts.offsets.read(queue) : undefined;
     const header = pullHeader({
       group: parts.group,
@@ -133,6 +134,7 @@ export class PullLoop {
   }
 
   private apply(outcome: PullOutcome): Pause {
+    if (!this.source.answered(outcome, this.nextOffset)) return { ms: FAILOVER_PAUSE_MS };
     switch (outcome.kind) {
       case 'found':
         return this.found(outcome);
@@ -161,10 +163,9 @@ export class PullLoop {
     return pullIntervalMs > 0 ? { ms: pullIntervalMs } : undefined;
   }
 
-  private advance({ nextOffset, nextBrokerId }: { readonly nextOffset: number; readonly nextBrokerId: number }): void {
+  private advance({ nextOffset }: { readonly nextOffset: number }): void {
     const { processQueue, offsets } = this.parts;
     this.nextOffset = nextOffset;
-    this.brokerId = nextBrokerId;
     // With an empty cache the group has passed everything up to here, also messages with other tags. As Java: correctTagsOffset.
     if (processQueue.count === 0) offsets.advance(processQueue.queue, nextOffset);
   }
@@ -173,13 +174,13 @@ export class PullLoop {
     if (code === ResponseCode.FLOW_CONTROL) return { ms: WHEN_BROKER_LIMITS_MS };
     if (code === ResponseCode.SUBSCRIPTION_NOT_EXIST || code === ResponseCode.SUBSCRIPTION_GROUP_NOT_EXIST) this.parts.unregistered();
     this.log(awaitsHeartbeat.has(code) ? 'debug' : 'warn', `code ${code}: ${remark ?? 'no remark'}`);
-    return { ms: WHEN_FAILED_MS };
+    return { ms: awaitsHeartbeat.has(code) ? this.source.failed(WHEN_FAILED_MS) : WHEN_FAILED_MS };
   }
 
   private failed(error: unknown): Pause {
     if (this.isStopped()) return 'ended';
     this.log(levelOfRepeated(error), messageOf(error));
-    return { ms: WHEN_FAILED_MS };
+    return { ms: this.source.failed(WHEN_FAILED_MS) };
   }
 
   /** @returns the limit that the cached messages exceed, when each limit is multiplied by `share` */
