@@ -1,5 +1,5 @@
 import { readFileSync } from 'node:fs';
-import { Broker, replicaSettings, type BrokerOptions } from 'rocketmq-core/broker';
+import { createBroker, replicaSettings, type BrokerOptions } from 'rocketmq-core/broker';
 import {
   managementAsks,
   managementCertificate,
@@ -38,7 +38,7 @@ export function runBroker(door: ProcessDoor, runtime: BrokerRuntime = {}): Promi
       openLogger,
       build: (settings, logger, isGiven) => {
         const newUsers = migratedUsers(settings, door.env, logger);
-        const broker = new Broker({ ...runtime, config: settings, logger, ...(newUsers && { newUsers }) });
+        const broker = createBroker({ ...runtime, config: settings, logger, ...(newUsers && { newUsers }) });
         const host = new BrokerHost(broker, !managementAsks(settings));
         return new BrokerService(host, { ...settings, isPortDefault: !isGiven('managementPort') }, logger);
       },

@@ -1,4 +1,4 @@
-import type { Broker, BrokerHealth, Metric } from 'rocketmq-core/broker';
+import type { Broker, BrokerHealth, Metric, Replica } from 'rocketmq-core/broker';
 
 /** The state of the broker for the management endpoints. */
 export class BrokerHost {
@@ -7,7 +7,7 @@ export class BrokerHost {
 
   /** @param givesReasons whether everybody may know why the broker is not well */
   constructor(
-    private readonly broker: Broker,
+    private readonly broker: Broker | Replica,
     readonly givesReasons = true,
   ) {
     broker.onFailure((reason) => (this.failure = reason));

@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { ClientInstance, type Clock } from 'rocketmq-core/client';
 import { NameServer } from 'rocketmq-core/namesrv';
-import { freeListenPort, MemoryFileSystem, ScriptedProcess } from 'rocketmq-core/testing';
+import { eventually, freeListenPort, MemoryFileSystem, ScriptedProcess } from 'rocketmq-core/testing';
 import { runBroker, type BrokerRuntime } from '../src/broker-app.js';
 import { apacheMetrics } from './apache-metrics.js';
 
@@ -66,6 +66,26 @@ describe('rocketmq-broker', () => {
     expect(process.lines.at(-1)?.msg).toBe('stopped');
     expect(process.stderr).toBe('');
     expect(await readdir(join(folder, 'store'))).not.toContain('abort');
+  });
+
+  it('is alive without a controller, and ready at the same address once it has a role', async () => {
+    const controllerAddr = `127.0.0.1:${await freeListenPort()}`;
+    const { process, end } = start(flags({ enableControllerMode: 'true', controllerAddr, minInSyncReplicas: '1' }));
+    const { management, address } = await process.line('ready');
+    expect([(await ask(management, 'healthz')).status, (await ask(management, 'readyz')).status]).toEqual([200, 503]);
+    const controller = { controllerDLegerPeers: `n0-${controllerAddr}`, controllerDLegerSelfId: 'n0', controllerStorePath: folder };
+    const nameServer = new NameServer({ config: { listenPort: 0, enableControllerInNamesrv: true, ...controller } });
+    await nameServer.start();
+    expect(await process.line('role assigned')).toMatchObject({ role: 'master', master: address });
+    const ready = await eventually(
+      'ready',
+      () => ask(management, 'readyz'),
+      ({ status }) => status === 200,
+    );
+    expect(ready.body).toMatchObject({ replication: { role: 'master' } });
+    process.signals.emit('SIGTERM');
+    expect(await end).toBe(0);
+    await nameServer.stop(0);
   });
 
   it('is ready when a name server knows it', async () => {

@@ -16,7 +16,7 @@ export {
 export { SavedUsers, type UserSource } from './saved-users.js';
 export { UserFile, usersOf } from './user-file.js';
 export type { RequestCheck } from './request-check.js';
-export { serverAccess, type Login, type ServerAccess } from './server-access.js';
+export { innerSigning, serverAccess, type Login, type ServerAccess } from './server-access.js';
 export { accessProblem, accessSettings, type AccessSettings } from './settings.js';
 export { isInRange, parseSourceRange } from './source-range.js';
 export { UserTable } from './user-table.js';

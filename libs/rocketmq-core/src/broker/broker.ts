@@ -69,7 +69,7 @@ export class Broker {
     if (problem !== undefined) throw new OperationFailed('refused', problem);
     const { network = systemNetwork, assignment } = options;
     if (config.enableControllerMode && assignment === undefined)
-      throw new OperationFailed('refused', 'enableControllerMode=true is refused: no controller assigns a role to this broker');
+      throw new OperationFailed('refused', 'enableControllerMode=true is refused: a Broker has one role, so use createBroker or Replica');
     this.parts = new Parts(config, { clock, files, logger, random, network }, assignment);
     this.stages = this.stagesOf();
   }
@@ -227,7 +227,7 @@ export class Broker {
   private serverStages(): Stage[] {
     const { config } = this.parts;
     const routes = brokerRoutes(this.parts.requestParts()).map((route) => (isMaster(config) ? route : slaveRoute(route)));
-    const main = this.newServer(routes, config.listenPort);
+    const main = this.newServer(routes, this.options.assignment?.boundPort ?? config.listenPort);
     const vipPort = vipPortOf(config.listenPort);
     const server: Stage = {
       name: 'server',

@@ -1,3 +1,4 @@
+export { asEmptySlave } from './empty-slave.js';
 export { EpochFile } from './epoch-file.js';
 export { HaFollower, type FollowerStatus, type HaFollowerOptions } from './ha-follower.js';
 export { haPortProblem } from './ha-guard.js';

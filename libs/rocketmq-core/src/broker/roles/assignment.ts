@@ -40,6 +40,8 @@ export interface RoleAssignment {
   readonly masterAddress?: string | undefined;
   /** A slave that has not joined its set yet, and does not register with name servers. */
   readonly isStandby?: boolean;
+  /** The port of the previous role, which the system has chosen if listenPort is 0. */
+  readonly boundPort?: number | undefined;
   masterLink(parts: LinkParts): MasterLink;
   slaveLink(parts: LinkParts): SlaveLink;
   /** The answer to GET_BROKER_EPOCH_CACHE. */

@@ -67,7 +67,8 @@ export type ElectMasterResponseBody = BodyOf<typeof ElectMasterResponseBody>;
 export const { encode: encodeElectMasterResponseBody, decode: decodeElectMasterResponseBody } = ElectMasterResponseBody;
 
 export const EpochEntry = defineBody('EpochEntry', {
-  endOffset: always(offset, 0),
+  /** Apache sends Long.MAX_VALUE for the last epoch. */
+  endOffset: always(long, 0),
   epoch: always(int, 0),
   startOffset: always(offset, 0),
 });

@@ -1,0 +1,198 @@
+import { messageOf, OperationFailed } from '../../base/index.js';
+import {
+  BrokerHeartbeat,
+  ControllerAlterSyncStateSet,
+  ControllerApplyBrokerId,
+  ControllerElectMaster,
+  ControllerGetMetadataInfo,
+  ControllerGetNextBrokerId,
+  ControllerGetReplicaInfo,
+  ControllerRegisterBroker,
+  decodeSyncStateSet,
+  encodeSyncStateSet,
+  ResponseCode,
+  type Command,
+  type HeaderOf,
+  type SyncStateSet,
+} from '../../protocol/index.js';
+import type { Answer, RemotingClient } from '../../remoting/index.js';
+import type { Clock } from '../../runtime/index.js';
+import type { BrokerConfig } from '../config/broker-config.js';
+
+/** What the controller says about a set. */
+export interface SetView {
+  readonly master: { readonly brokerId: number; readonly address: string } | undefined;
+  readonly masterEpoch: number;
+  readonly set: SyncStateSet;
+}
+
+export interface Heartbeat {
+  readonly brokerId: number;
+  readonly brokerAddr: string;
+  readonly epoch: number;
+  readonly maxOffset: number;
+  readonly confirmOffset: number;
+}
+
+export interface ControllerClientOptions {
+  readonly client: Pick<RemotingClient, 'invoke'>;
+  /** Not `client`, which closes a connection when a call times out: a controller takes the end of this connection for the broker's death. */
+  readonly heartbeatClient: Pick<RemotingClient, 'oneway'>;
+  readonly clock: Clock;
+  readonly settings: Pick<
+    BrokerConfig,
+    | 'brokerClusterName'
+    | 'brokerName'
+    | 'controllerAddr'
+    | 'controllerHeartBeatTimeoutMills'
+    | 'brokerElectionPriority'
+    | 'syncControllerMetadataPeriod'
+  >;
+}
+
+/** Short, because the leader may be on the machine that is lost. */
+const CALL_TIMEOUT_MS = 1000;
+/** In an election request: replace the master if it is dead. As Java: ElectMasterRequestHeader.ofControllerTrigger. */
+const NO_CANDIDATE = -1;
+
+/** A controller gives these answers before it changes anything. After any other, the change may still take effect. */
+const refusalsOfProposals: ReadonlySet<number> = new Set([
+  ResponseCode.CONTROLLER_FENCED_MASTER_EPOCH,
+  ResponseCode.CONTROLLER_FENCED_SYNC_STATE_SET_EPOCH,
+  ResponseCode.CONTROLLER_INVALID_MASTER,
+  ResponseCode.CONTROLLER_INVALID_REPLICAS,
+  ResponseCode.CONTROLLER_BROKER_NOT_ALIVE,
+  ResponseCode.CONTROLLER_ALTER_SYNC_STATE_SET_FAILED,
+]);
+
+export const controllerAddresses = (controllerAddr: string): string[] => controllerAddr.split(/[;\s]+/).filter((one) => one !== '');
+
+const refusal = (command: Command, { code, remark }: Pick<Answer<Command>, 'code' | 'remark'>) =>
+  new OperationFailed('refused', `the controller answers ${command.name} with code ${code}: ${remark ?? ''}`);
+
+/** The requests of a broker to the leader of its controllers. Each is sent once, and throws OperationFailed unless stated otherwise. */
+export class ControllerClient {
+  private readonly addresses: readonly string[];
+  private readonly names: { readonly clusterName: string; readonly brokerName: string };
+  private leader: { readonly address: string; readonly foundMs: number } | undefined;
+
+  constructor(private readonly options: ControllerClientOptions) {
+    const { controllerAddr, brokerClusterName: clusterName, brokerName } = options.settings;
+    this.addresses = controllerAddresses(controllerAddr);
+    this.names = { clusterName, brokerName };
+  }
+
+  async nextBrokerId(): Promise<number> {
+    const answer = await this.call(ControllerGetNextBrokerId, this.names);
+    if (answer.code !== ResponseCode.SUCCESS || answer.header.nextBrokerId === undefined) throw refusal(ControllerGetNextBrokerId, answer);
+    return answer.header.nextBrokerId;
+  }
+
+  /** Idempotent for one check code. @returns false when another broker has the id */
+  async applyBrokerId(appliedBrokerId: number, registerCheckCode: string): Promise<boolean> {
+    const answer = await this.call(ControllerApplyBrokerId, { ...this.names, appliedBrokerId, registerCheckCode });
+    if (answer.code === ResponseCode.CONTROLLER_BROKER_ID_INVALID) return false;
+    if (answer.code !== ResponseCode.SUCCESS) throw refusal(ControllerApplyBrokerId, answer);
+    return true;
+  }
+
+  /** @returns false when the controller does not know the id */
+  async register(brokerId: number, brokerAddress: string): Promise<boolean> {
+    const answer = await this.call(ControllerRegisterBroker, { ...this.stamped(), brokerId, brokerAddress });
+    if (answer.code === ResponseCode.CONTROLLER_BROKER_NEED_TO_BE_REGISTERED) return false;
+    if (answer.code !== ResponseCode.SUCCESS) throw refusal(ControllerRegisterBroker, answer);
+    return true;
+  }
+
+  async view(): Promise<SetView> {
+    const answer = await this.call(ControllerGetReplicaInfo, this.names);
+    if (answer.code !== ResponseCode.SUCCESS) throw refusal(ControllerGetReplicaInfo, answer);
+    const { masterBrokerId: brokerId, masterAddress: address = '', masterEpoch = 0 } = answer.header;
+    const master = brokerId === undefined || address === '' ? undefined : { brokerId, address };
+    return { master, masterEpoch, set: decodeSyncStateSet(answer.body) };
+  }
+
+  /** Makes the next request look for the leader. */
+  forgetLeader(): void {
+    this.leader = undefined;
+  }
+
+  /** Asks for an election. A live master stays. @returns whether a new master was elected */
+  elect(brokerId = NO_CANDIDATE): Promise<boolean> {
+    return this.election(brokerId, false);
+  }
+
+  /** Asks that a member of the sync state set replaces the master. @returns whether it was elected */
+  designate(brokerId: number): Promise<boolean> {
+    return this.election(brokerId, true);
+  }
+
+  /** Never rejects. @returns the new set, `refused` when the set is certainly unchanged, or else `unknown` */
+  async alter(masterBrokerId: number, masterEpoch: number, proposal: SyncStateSet): Promise<SyncStateSet | 'refused' | 'unknown'> {
+    try {
+      const header = { ...this.stamped(), masterBrokerId, masterEpoch };
+      const { code, body } = await this.call(ControllerAlterSyncStateSet, header, encodeSyncStateSet(proposal));
+      if (code === ResponseCode.SUCCESS) return decodeSyncStateSet(body);
+      return refusalsOfProposals.has(code) ? 'refused' : 'unknown';
+    } catch {
+      return 'unknown';
+    }
+  }
+
+  /** Goes to every controller, so that a new leader knows at once which brokers are alive. The next heartbeat replaces a lost one. */
+  heartbeat(heartbeat: Heartbeat): void {
+    const { controllerHeartBeatTimeoutMills: heartbeatTimeoutMills, brokerElectionPriority: electionPriority } = this.options.settings;
+    const header = { ...this.names, ...heartbeat, heartbeatTimeoutMills, electionPriority };
+    for (const address of this.addresses) {
+      this.options.heartbeatClient.oneway(address, BrokerHeartbeat, header, { timeoutMs: CALL_TIMEOUT_MS }).catch(() => undefined);
+    }
+  }
+
+  private async election(brokerId: number, designateElect: boolean): Promise<boolean> {
+    const { code } = await this.call(ControllerElectMaster, { ...this.stamped(), brokerId, designateElect });
+    return code === ResponseCode.SUCCESS;
+  }
+
+  private stamped() {
+    return { ...this.names, invokeTime: this.options.clock.now() };
+  }
+
+  private async call<C extends Command>(command: C, header: HeaderOf<C['request']>, body?: Buffer): Promise<Answer<C>> {
+    const address = await this.leaderAddress();
+    try {
+      const answer = await this.options.client.invoke(address, command, header, { timeoutMs: CALL_TIMEOUT_MS, ...(body && { body }) });
+      if (answer.code === ResponseCode.CONTROLLER_NOT_LEADER) throw refusal(command, answer);
+      return answer;
+    } catch (error) {
+      if (this.leader?.address === address) this.leader = undefined;
+      throw error;
+    }
+  }
+
+  private async leaderAddress(): Promise<string> {
+    const { clock, settings } = this.options;
+    if (this.leader === undefined || clock.monotonic() - this.leader.foundMs >= settings.syncControllerMetadataPeriod) {
+      this.leader = { address: await this.findLeader(), foundMs: clock.monotonic() };
+    }
+    return this.leader.address;
+  }
+
+  /** A controller that calls itself leader is preferred: the others may still name one that is lost. */
+  private async findLeader(): Promise<string> {
+    let named: string | undefined;
+    const ask = async (address: string) => {
+      const answer = await this.options.client.invoke(address, ControllerGetMetadataInfo, {}, { timeoutMs: CALL_TIMEOUT_MS });
+      if (answer.code !== ResponseCode.SUCCESS) throw refusal(ControllerGetMetadataInfo, answer);
+      if (answer.header.isLeader === true) return address;
+      named ??= answer.header.controllerLeaderAddress;
+      throw new OperationFailed('unavailable', `${address} is not the leader`);
+    };
+    try {
+      return await Promise.any(this.addresses.map(ask));
+    } catch (error) {
+      if (named !== undefined && named !== '' && !this.addresses.includes(named)) return named;
+      const reasons = (error as AggregateError).errors.map(messageOf).join('; ');
+      throw new OperationFailed('unavailable', `no controller leads: ${reasons}`, { cause: error });
+    }
+  }
+}

@@ -1,0 +1,169 @@
+import { messageOf } from '../../base/index.js';
+import type { EpochFile } from '../../replication/index.js';
+import { Loop, type Clock, type Logger } from '../../runtime/index.js';
+import type { BrokerConfig } from '../config/broker-config.js';
+import type { BootFile } from './boot-file.js';
+import type { ControllerClient, SetView } from './controller-client.js';
+import type { IdentityFile } from './identity-file.js';
+import type { RoleHost } from './role-host.js';
+
+export interface MembershipOptions {
+  readonly config: BrokerConfig;
+  readonly controller: ControllerClient;
+  readonly host: RoleHost;
+  readonly identity: IdentityFile;
+  readonly boot: BootFile;
+  readonly epochs: EpochFile;
+  readonly clock: Clock;
+  readonly logger: Logger;
+  readonly onFailure: (reason: string) => void;
+}
+
+interface Member {
+  readonly brokerId: number;
+  /** This process may lead only in later epochs: its log may differ from the one for which it was elected. */
+  readonly spentEpoch: number;
+  view: SetView;
+}
+
+/** The pause between requests while the replica has no working master. */
+const HURRIED_PERIOD_MS = 200;
+
+/** Within an epoch a set can lose its master, but not get another. */
+const isOlder = (view: SetView, known: SetView): boolean =>
+  view.masterEpoch < known.masterEpoch || (view.masterEpoch === known.masterEpoch && known.master === undefined);
+
+/** Joins the set, sends heartbeats, and passes the decisions of the controller on to the role host. As Java: ReplicasManager. */
+export class MembershipLoop {
+  private member: Member | undefined;
+  private askedMs = -Infinity;
+  private isStopped = false;
+  private readingNotice: Promise<void> | undefined;
+  private lastError: string | undefined;
+  private readonly rounds: Loop;
+  private readonly heartbeats: Loop;
+
+  constructor(private readonly options: MembershipOptions) {
+    const { config, clock, logger } = options;
+    const periodMs = Math.min(HURRIED_PERIOD_MS, config.syncBrokerMetadataPeriod);
+    this.rounds = new Loop({ name: 'requests to the controller', clock, logger, periodMs, initialDelayMs: 0, run: () => this.round() });
+    this.heartbeats = new Loop({ name: 'heartbeats', clock, logger, periodMs: config.brokerHeartbeatInterval, run: () => this.beat() });
+  }
+
+  /** Why this replica does not take part in a working set. */
+  get problem(): string | undefined {
+    const { member } = this;
+    const { host, boot } = this.options;
+    if (member === undefined) return this.lastError ?? 'the broker has not joined its set yet';
+    if (boot.mayHaveLostBytes) return lostBytesAdvice(boot);
+    if (member.view.master === undefined) return 'the set has no master';
+    if (host.master !== undefined) return host.master.refusal;
+    const { isCaughtUp = false, problem = 'the slave has not caught up with its master' } = host.slave?.status ?? {};
+    return isCaughtUp ? undefined : problem;
+  }
+
+  start(): void {
+    const { boot, logger } = this.options;
+    if (boot.mayHaveLostBytes) logger.log('warn', 'this broker does not stand for election', { reason: lostBytesAdvice(boot) });
+    this.rounds.start();
+    this.heartbeats.start();
+  }
+
+  async stop(): Promise<void> {
+    this.isStopped = true;
+    await Promise.all([this.rounds.stop(), this.heartbeats.stop(), this.readingNotice]);
+  }
+
+  /**
+   * A notice names neither its set nor its sender, so the controller is asked. That happens beside the rounds, which may be waiting for a
+   * leader that is lost; they make up for a failure here.
+   */
+  noticed(): void {
+    const { member } = this;
+    if (member === undefined) return;
+    this.askedMs = -Infinity;
+    this.options.controller.forgetLeader();
+    this.readingNotice ??= this.refresh(member)
+      .catch(() => undefined)
+      .finally(() => (this.readingNotice = undefined));
+  }
+
+  private async round(): Promise<void> {
+    const { clock, config, logger } = this.options;
+    if (this.problem === undefined && clock.monotonic() - this.askedMs < config.syncBrokerMetadataPeriod) return;
+    this.askedMs = clock.monotonic();
+    try {
+      this.member ??= await this.join();
+      if (this.member !== undefined) await this.keepUp(this.member);
+      this.lastError = undefined;
+    } catch (error) {
+      const isFirst = this.lastError === undefined && !this.isStopped;
+      this.lastError = messageOf(error);
+      if (isFirst) logger.log('warn', 'the broker cannot get its role from a controller', { reason: this.lastError });
+    }
+  }
+
+  private async join(): Promise<Member | undefined> {
+    const { config, controller, identity, host, boot, epochs, clock, onFailure } = this.options;
+    // The first master of a set is chosen among all its replicas.
+    if (config.asyncLearner && (await controller.view()).master === undefined) return undefined;
+    // A log without epochs has no byte on which a set relies.
+    if (!boot.mayHaveLostBytes || epochs.lastEpoch === 0) await this.markComplete();
+    const brokerId = await identity.obtain(controller, `${host.address};${clock.now()}`);
+    if (brokerId === undefined) return undefined;
+    if (!(await controller.register(brokerId, host.address))) {
+      onFailure(`the controller does not know replica ${brokerId}: check controllerAddr, or delete ${identity.path} to join as a new one`);
+      return undefined;
+    }
+    const view = await controller.view();
+    return { brokerId, view, spentEpoch: Math.max(epochs.lastEpoch, view.masterEpoch) };
+  }
+
+  private async keepUp(member: Member): Promise<void> {
+    const { controller, host, boot } = this.options;
+    await this.refresh(member);
+    // A replica without heartbeats becomes master only by the choice of an operator.
+    if (boot.mayHaveLostBytes && (leads(member) || host.slave?.status.isCaughtUp === true)) {
+      await this.markComplete();
+      this.beat();
+    }
+    // Apache's controller ends the epoch of a silent master by itself only if it has had a heartbeat from it.
+    if (isFormerMaster(member)) await controller.elect();
+    else if (member.view.master === undefined && !boot.mayHaveLostBytes && (await controller.elect(member.brokerId)))
+      await this.refresh(member);
+  }
+
+  private async refresh(member: Member): Promise<void> {
+    const { controller, host } = this.options;
+    const latest = await controller.view();
+    if (!isOlder(latest, member.view)) member.view = latest;
+    const { brokerId, view } = member;
+    // A slave is accepted into the sync state set only after its first heartbeat.
+    if (this.problem !== undefined) this.beat();
+    if (view.master !== undefined || host.role !== 'standby') host.assign({ role: leads(member) ? 'master' : 'slave', brokerId, view });
+  }
+
+  private async markComplete(): Promise<void> {
+    const { config, boot } = this.options;
+    await (config.flushDiskType === 'SYNC_FLUSH' ? boot.markDurable() : boot.markVolatile());
+  }
+
+  /** A heartbeat offers this replica as master. */
+  private beat(): void {
+    const { member } = this;
+    const { controller, host, boot, epochs } = this.options;
+    if (member === undefined || host.store === undefined || this.isStopped) return;
+    if (boot.mayHaveLostBytes || isFormerMaster(member) || host.master?.shouldYield === true) return;
+    const { maxPhysicalOffset: maxOffset, confirmOffset } = host.store;
+    controller.heartbeat({ brokerId: member.brokerId, brokerAddr: host.address, epoch: epochs.lastEpoch, maxOffset, confirmOffset });
+  }
+}
+
+const leads = ({ view, brokerId, spentEpoch }: Member): boolean => view.master?.brokerId === brokerId && view.masterEpoch > spentEpoch;
+
+/** Whether the controller takes an earlier process of this replica for the master. */
+const isFormerMaster = (member: Member): boolean => member.view.master?.brokerId === member.brokerId && !leads(member);
+
+const lostBytesAdvice = ({ path }: BootFile): string =>
+  'the machine went down before the log was synced, so the broker waits for a master to refill it. If the set has none, ' +
+  `choose the in-sync replica with the longest log: by mqadmin electMaster, or by a start without ${path}`;

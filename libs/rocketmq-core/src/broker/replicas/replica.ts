@@ -1,0 +1,142 @@
+import { innerSigning, type Login } from '../../auth/index.js';
+import { messageOf, OperationFailed } from '../../base/index.js';
+import { outgoingTls, RemotingClient, systemNetwork } from '../../remoting/index.js';
+import { EpochFile } from '../../replication/index.js';
+import { NodeFileSystem, silentLogger, SystemClock, type Logger } from '../../runtime/index.js';
+import { storePaths } from '../../store/index.js';
+import { Broker, type BrokerHealth, type BrokerOptions } from '../broker.js';
+import { brokerConfigOf } from '../config/broker-config.js';
+import type { Metric } from '../stats/metrics.js';
+import { BootFile, systemBootId } from './boot-file.js';
+import { ControllerClient } from './controller-client.js';
+import { controllerModeProblem } from './controller-mode-problem.js';
+import { IdentityFile } from './identity-file.js';
+import { MembershipLoop } from './membership-loop.js';
+import { RoleHost } from './role-host.js';
+
+export interface ReplicaOptions extends Omit<BrokerOptions, 'assignment'> {
+  /** Changes whenever unsynced writes may have been lost. Default: the boot of this machine. */
+  readonly bootId?: string;
+}
+
+/** A `Replica` with `enableControllerMode`, otherwise a `Broker`. @throws OperationFailed `refused` for invalid settings */
+export function createBroker(options: ReplicaOptions = {}): Broker | Replica {
+  return options.config?.enableControllerMode === true ? new Replica(options) : new Broker(options);
+}
+
+/** A broker in controller mode: master or slave of its set, as the controllers decide. */
+export class Replica {
+  private readonly clients: readonly RemotingClient[];
+  private readonly epochs: EpochFile;
+  private readonly identity: IdentityFile;
+  private readonly boot: BootFile;
+  private readonly host: RoleHost;
+  private readonly membership: MembershipLoop;
+  private readonly logger: Logger;
+  private readonly failureListeners: ((reason: string) => void)[] = [];
+  private failure: string | undefined;
+  private isRunning = false;
+  private starting: Promise<void> | undefined;
+  private stopping: Promise<void> | undefined;
+
+  /** @throws OperationFailed `refused` for invalid settings */
+  constructor(options: ReplicaOptions) {
+    const { clock = new SystemClock(), files = new NodeFileSystem(), logger = silentLogger, network = systemNetwork } = options;
+    const config = brokerConfigOf({ ...options.config, enableControllerMode: true });
+    const problem = controllerModeProblem(config);
+    if (problem !== undefined) throw new OperationFailed('refused', problem);
+    const { root } = storePaths(config);
+    const newClient = () => new RemotingClient({ clock, logger, network, hooks: innerSigning(config), tls: outgoingTls(config, files) });
+    const [client, heartbeatClient] = (this.clients = [newClient(), newClient()] as const);
+    const controller = new ControllerClient({ client, heartbeatClient, clock, settings: config });
+    const epochs = (this.epochs = new EpochFile(files, `${root}/epochFileCheckpoint`));
+    const identity = (this.identity = new IdentityFile(files, `${root}/brokerIdentity`, config));
+    const boot = (this.boot = new BootFile(files, root, options.bootId ?? systemBootId(files, clock)));
+    const onFailure = (reason: string) => this.fail(reason);
+    const broker = { ...options, config, clock, files, logger };
+    const host = (this.host = new RoleHost({ broker, epochs, controller, onFailure, onNotice: () => this.membership.noticed() }));
+    this.membership = new MembershipLoop({ config, controller, host, identity, boot, epochs, clock, logger, onFailure });
+    this.logger = logger;
+  }
+
+  /** `ip:port` for clients, the same in every role. @throws OperationFailed `unavailable` before the start */
+  get address(): string {
+    return this.host.address;
+  }
+
+  /** `standby` until a new replica has joined a set with a master. */
+  get role(): 'master' | 'slave' | 'standby' {
+    return this.host.role;
+  }
+
+  /** Stays up during a change of role. */
+  health(): BrokerHealth {
+    if (this.failure !== undefined) return { status: 'down', reason: this.failure };
+    const health = this.host.broker.health();
+    return health.status === 'down' && this.isRunning && this.stopping === undefined ? { status: 'up' } : health;
+  }
+
+  /** Up for a registered master that accepts sends, and for a registered slave that has caught up. */
+  readiness(): BrokerHealth {
+    const health = this.health();
+    if (health.status === 'down') return health;
+    const reason = this.membership.problem;
+    return reason === undefined ? this.host.broker.readiness() : { status: 'down', reason };
+  }
+
+  /** As `Broker.mayRead`. */
+  mayRead(login: Login): boolean {
+    return this.host.broker.mayRead(login);
+  }
+
+  /** Called once when the replica has left its set for good: its store has failed or does not belong there, or a role cannot start. */
+  onFailure(listener: (reason: string) => void): void {
+    if (this.failure === undefined) this.failureListeners.push(listener);
+    else listener(this.failure);
+  }
+
+  /** As `Broker.metrics`. Counters start at 0 with each change of role. */
+  async metrics(): Promise<Metric[]> {
+    return (await this.host.settled()).metrics();
+  }
+
+  /** Resolves when store and port are open. The replica joins its set in the background; `readiness` tells when. Throws as `Broker.start`. */
+  start(): Promise<void> {
+    if ((this.starting ?? this.stopping) !== undefined) throw new OperationFailed('refused', 'a broker can be started only once');
+    return (this.starting = this.run());
+  }
+
+  /** As `Broker.stop`. The controller then replaces a master without waiting for a timeout. */
+  stop(deadlineMs: number): Promise<void> {
+    return (this.stopping ??= this.shutDown(deadlineMs));
+  }
+
+  private async run(): Promise<void> {
+    this.epochs.load();
+    await this.host.start(this.identity.load());
+    // Only the process that has locked the store may remove this file at its stop.
+    this.boot.load();
+    this.isRunning = true;
+    this.membership.start();
+  }
+
+  private async shutDown(deadlineMs: number): Promise<void> {
+    await this.host.stop(deadlineMs);
+    await this.leave();
+    if (this.failure !== undefined || this.boot.mayHaveLostBytes) return;
+    await this.boot.markDurable().catch((error: unknown) => {
+      this.logger.log('warn', 'the clean stop cannot be noted', { error: messageOf(error) });
+    });
+  }
+
+  private async leave(): Promise<void> {
+    await Promise.all([this.membership.stop(), ...this.clients.map((client) => client.close(0))]);
+  }
+
+  private fail(reason: string): void {
+    if (this.failure !== undefined) return;
+    this.failure = reason;
+    void this.leave();
+    for (const listener of this.failureListeners) listener(reason);
+  }
+}

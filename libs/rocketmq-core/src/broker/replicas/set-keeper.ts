@@ -1,0 +1,159 @@
+import type { SyncStateSet } from '../../protocol/index.js';
+
+export interface SetKeeperOptions {
+  readonly masterId: number;
+  /** The set as the controller has it at the election. */
+  readonly agreed: SyncStateSet;
+  /** The end of the log at the election. Every message that an earlier master acknowledged lies before it. */
+  readonly inheritedEnd: number;
+  readonly settings: { readonly minInSyncReplicas: number; readonly haMaxTimeSlaveNotCatchup: number };
+}
+
+/** A connected slave. */
+interface Progress {
+  end: number;
+  /** An end of the master's log, and since when the slave has to reach it. */
+  due: { readonly end: number; readonly sinceMs: number } | undefined;
+  isStalled: boolean;
+}
+
+/**
+ * The sync state set of a master for one epoch: which replicas must have a record, and which change the controller is asked for. Pure.
+ *
+ * Invariant: every replica that the controller may elect has the log up to the confirm offset. A slave therefore counts from the moment
+ * it is proposed, and until the controller has answered that it is no member.
+ */
+export class SetKeeper {
+  private agreed: SyncStateSet;
+  private readonly slaves = new Map<number, Progress>();
+  private inFlight: SyncStateSet | undefined;
+  /** Slaves of proposals without an answer. The controller may accept such a proposal until the epoch of the set moves. */
+  private readonly inDoubt = new Set<number>();
+  private awaited: readonly number[] = [];
+  private confirmed: number;
+  /** Failed proposals in this epoch of the set. It selects among the alternatives, so one that is always refused blocks no other. */
+  private failures = 0;
+  private waitsForTick = false;
+
+  constructor(private readonly options: SetKeeperOptions) {
+    this.agreed = options.agreed;
+    this.confirmed = options.inheritedEnd;
+    this.recount();
+  }
+
+  get members(): readonly number[] {
+    return this.agreed.syncStateSet;
+  }
+
+  /** Whether no slave has to report a record. */
+  get isAlone(): boolean {
+    return this.awaited.length === 0;
+  }
+
+  /** Whether a record that is written now can be expected to reach enough replicas. */
+  get acceptsWrites(): boolean {
+    let count = 0;
+    for (const id of this.members) if (this.keepsUp(id)) count += 1;
+    return count >= this.options.settings.minInSyncReplicas;
+  }
+
+  /** The end of the committed records. It never falls, and stands still while the set is too small. */
+  confirmOffset(ownEnd: number): number {
+    if (this.members.length < this.options.settings.minInSyncReplicas) return this.confirmed;
+    let lowest = ownEnd;
+    for (const id of this.awaited) lowest = Math.min(lowest, this.slaves.get(id)?.end ?? 0);
+    return (this.confirmed = Math.max(this.confirmed, lowest));
+  }
+
+  /** A slave that is no learner has the log up to `end`. */
+  reported(brokerId: number, end: number): void {
+    const slave = this.slaves.get(brokerId);
+    if (slave === undefined) {
+      this.slaves.set(brokerId, { end, due: undefined, isStalled: false });
+      return;
+    }
+    slave.end = Math.max(slave.end, end);
+    if (slave.due === undefined || slave.end < slave.due.end) return;
+    slave.due = undefined;
+    slave.isStalled = false;
+  }
+
+  /** A report counts only as long as its connection: the slave may return with a shorter log. */
+  disconnected(brokerId: number): void {
+    this.slaves.delete(brokerId);
+  }
+
+  tick(nowMs: number, ownEnd: number): void {
+    this.waitsForTick = false;
+    for (const slave of this.slaves.values()) {
+      if (slave.end >= ownEnd) continue;
+      slave.due ??= { end: ownEnd, sinceMs: nowMs };
+      slave.isStalled = nowMs - slave.due.sinceMs >= this.options.settings.haMaxTimeSlaveNotCatchup;
+    }
+  }
+
+  /** @returns a change to send to the controller exactly once. There is no other until `settled` */
+  propose(): SyncStateSet | undefined {
+    if (this.inFlight !== undefined || this.waitsForTick) return undefined;
+    const changes = this.changes();
+    if (changes.length === 0) return undefined;
+    this.inFlight = { ...this.agreed, syncStateSet: changes[this.failures % changes.length] ?? this.members };
+    this.recount();
+    return this.inFlight;
+  }
+
+  /** @param outcome the new set, `refused` when the controller has certainly not accepted the proposal, or else `unknown` */
+  settled(outcome: SyncStateSet | 'refused' | 'unknown'): void {
+    if (outcome === 'unknown') for (const id of this.proposedSlaves()) this.inDoubt.add(id);
+    this.inFlight = undefined;
+    if (typeof outcome === 'string') {
+      this.failures += 1;
+      this.waitsForTick = true;
+    } else this.learn(outcome);
+    this.recount();
+  }
+
+  /** Takes a set that the controller has under this master. Older ones are ignored. */
+  learn(set: SyncStateSet): void {
+    if (set.syncStateSetEpoch <= this.agreed.syncStateSetEpoch) return;
+    this.agreed = set;
+    this.inDoubt.clear();
+    this.failures = 0;
+    this.recount();
+  }
+
+  private keepsUp(id: number): boolean {
+    return id === this.options.masterId || this.slaves.get(id)?.isStalled === false;
+  }
+
+  private changes(): (readonly number[])[] {
+    const { members } = this;
+    const staying = members.filter((id) => this.keepsUp(id));
+    if (staying.length < members.length) return [staying];
+    const changes: (readonly number[])[] = [];
+    for (const [id, { end, isStalled }] of this.slaves) {
+      if (!members.includes(id) && !isStalled && end >= this.confirmed) changes.push([...members, id]);
+    }
+    return [...this.inDoubt].every((id) => this.keepsUp(id)) ? changes : [...changes, ...this.waysOutOfDoubt()];
+  }
+
+  /**
+   * Any accepted proposal makes the open ones void. Our controller accepts the unchanged set. Apache's does not, but it accepts the open
+   * proposal while its slave is alive, and a set without one member, which then joins again.
+   */
+  private waysOutOfDoubt(): (readonly number[])[] {
+    const { members } = this;
+    const spared = members.find((id) => id !== this.options.masterId);
+    const unchanged = [members, [...members, ...this.inDoubt]];
+    return spared === undefined ? unchanged : [...unchanged, members.filter((id) => id !== spared)];
+  }
+
+  private proposedSlaves(): readonly number[] {
+    if (this.inFlight?.syncStateSetEpoch !== this.agreed.syncStateSetEpoch) return [];
+    return this.inFlight.syncStateSet.filter((id) => !this.members.includes(id));
+  }
+
+  private recount(): void {
+    this.awaited = [...this.members, ...this.inDoubt, ...this.proposedSlaves()].filter((id) => id !== this.options.masterId);
+  }
+}

@@ -1,0 +1,59 @@
+import { mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { STORE_SIZES } from '../../../../tools/capture-release/observe.mjs';
+import { Replica, type ReplicaConfig } from '../../src/broker/index.js';
+import { NameServer } from '../../src/namesrv/index.js';
+import { freeListenPort } from '../../testing/free-ports.js';
+import { SET, SetWatch } from './set-watch.js';
+
+interface Addresses {
+  readonly namesrvAddr: string;
+  readonly controllerAddr: string;
+}
+
+/** Replicas in this process. Each name has a store and a port, which it keeps over restarts. */
+export class ReplicaBed {
+  private readonly ports = new Map<string, number>();
+  private readonly replicas: Replica[] = [];
+
+  private constructor(
+    private readonly folder: string,
+    readonly addresses: Addresses,
+    readonly watch: SetWatch,
+    private readonly nameServer: NameServer | undefined,
+  ) {}
+
+  /** @param external default: one name server of ours with a controller */
+  static async start(external?: Addresses): Promise<ReplicaBed> {
+    const folder = mkdtempSync(join(tmpdir(), 'rocketmq-replicas-'));
+    if (external !== undefined) return new ReplicaBed(folder, external, await SetWatch.start(external), undefined);
+    const controllerAddr = `127.0.0.1:${await freeListenPort()}`;
+    const controller = { controllerDLegerPeers: `n0-${controllerAddr}`, controllerDLegerSelfId: 'n0', controllerStorePath: folder };
+    const nameServer = new NameServer({ config: { listenPort: 0, enableControllerInNamesrv: true, ...controller } });
+    await nameServer.start();
+    const addresses = { namesrvAddr: nameServer.address, controllerAddr };
+    return new ReplicaBed(folder, addresses, await SetWatch.start(addresses), nameServer);
+  }
+
+  store(name: string): string {
+    return join(this.folder, name);
+  }
+
+  async replica(name: string, config: Partial<ReplicaConfig> = {}): Promise<Replica> {
+    const listenPort = this.ports.get(name) ?? (await freeListenPort());
+    this.ports.set(name, listenPort);
+    const place = { brokerName: SET.brokerName, listenPort, storePathRootDir: this.store(name), fileReservedTime: 1_000_000 };
+    const replica = new Replica({ config: { ...STORE_SIZES, ...this.addresses, ...place, ...config } });
+    this.replicas.push(replica);
+    await replica.start();
+    return replica;
+  }
+
+  async stop(): Promise<void> {
+    await this.watch.stop();
+    await Promise.all(this.replicas.map((replica) => replica.stop(200)));
+    await this.nameServer?.stop(200);
+    rmSync(this.folder, { recursive: true, force: true });
+  }
+}
