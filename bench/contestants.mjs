@@ -38,7 +38,7 @@ const properties = (values) =>
 // A setting of our servers only. Any free port, because other servers on this machine may use the default.
 const anyManagementPort = { managementPort: 0 };
 
-function writeConf({ folder, flush, ports, settings = {} }) {
+export function writeConf({ folder, flush, ports, settings = {}, namesrvSettings = {} }) {
   mkdirSync(folder, { recursive: true });
   const store = join(folder, 'store');
   const files = { namesrv: join(folder, 'namesrv.conf'), broker: join(folder, 'broker.conf') };
@@ -49,6 +49,7 @@ function writeConf({ folder, flush, ports, settings = {} }) {
       kvConfigPath: join(folder, 'kvConfig.json'),
       configStorePath: join(folder, 'namesrv.properties'),
       ...anyManagementPort,
+      ...namesrvSettings,
     }),
   );
   writeFileSync(
@@ -83,6 +84,18 @@ function apacheProcess(folder, kind, mainClass, confFile, jvm) {
   return launch(`apache ${kind}`, 'java', [...jvm, ...opens, ...home, '-cp', `${conf}:${classPath(kind)}`, mainClass, '-c', confFile]);
 }
 
+const mainClasses = { namesrv: 'org.apache.rocketmq.namesrv.NamesrvStartup', broker: 'org.apache.rocketmq.broker.BrokerStartup' };
+
+/** Starts the `namesrv` or the `broker` of the contestant `apache` or `ours`. */
+export function startServer(name, kind, { folder, confFiles }, options) {
+  if (name === 'apache') {
+    const jvm = kind === 'broker' ? options.javaBroker : options.javaNamesrv;
+    return apacheProcess(folder, kind, mainClasses[kind], confFiles[kind], jvm.split(' '));
+  }
+  const [command, ...args] = options[kind].split(' ').map((word) => (word === '<conf>' ? confFiles[kind] : word));
+  return launch(`our ${kind}`, command, args, { cwd: root });
+}
+
 /** Chooses the ports of one contestant for all its starts, because the load program learns them only once. */
 export async function choosePorts() {
   const first = await freePorts(5);
@@ -97,42 +110,16 @@ const started = ({ ports, folder }, processes) => ({
   pids: processes.map(({ pid }) => pid),
 });
 
+const startBoth = (name, order) => (options, place) => {
+  const confFiles = writeConf(place);
+  const { broker, namesrv } = Object.fromEntries(order.map((kind) => [kind, startServer(name, kind, { ...place, confFiles }, options)]));
+  return started(place, [broker, namesrv]);
+};
+
 /** Title and start function of each contestant. The start returns at once; the caller waits for the ports. */
 export const contestants = {
-  apache: {
-    title: `Apache ${apacheVersion}`,
-    start(options, place) {
-      const { folder, ports } = place;
-      const confFiles = writeConf(place);
-      const namesrv = apacheProcess(
-        folder,
-        'namesrv',
-        'org.apache.rocketmq.namesrv.NamesrvStartup',
-        confFiles.namesrv,
-        options.javaNamesrv.split(' '),
-      );
-      const broker = apacheProcess(
-        folder,
-        'broker',
-        'org.apache.rocketmq.broker.BrokerStartup',
-        confFiles.broker,
-        options.javaBroker.split(' '),
-      );
-      return started({ ports, folder }, [broker, namesrv]);
-    },
-  },
-  ours: {
-    title: 'ours, two processes',
-    start(options, place) {
-      const { folder, ports } = place;
-      const confFiles = writeConf(place);
-      const run = (kind) => {
-        const [command, ...args] = options[kind].split(' ').map((word) => (word === '<conf>' ? confFiles[kind] : word));
-        return launch(`our ${kind}`, command, args, { cwd: root });
-      };
-      return started({ ports, folder }, [run('broker'), run('namesrv')]);
-    },
-  },
+  apache: { title: `Apache ${apacheVersion}`, start: startBoth('apache', ['namesrv', 'broker']) },
+  ours: { title: 'ours, two processes', start: startBoth('ours', ['broker', 'namesrv']) },
   embedded: {
     title: 'ours, one process',
     start(options, place) {

@@ -1,0 +1,128 @@
+// Measures what each mode of replication costs, ours and Apache's, under the same Java load: see ../README.md.
+// Usage: npm run bench:replication -- [--only apache,ours] [--parts async,sync,controller] [--quick] [--rounds n] [--flush SYNC_FLUSH] [--save name]
+import { mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { parseArgs } from 'node:util';
+import { decodeHARuntimeInfo, GetBrokerClusterInfo, GetBrokerHaStatus } from 'rocketmq-core/protocol';
+import { usual } from '../contestants.mjs';
+import { Wire } from '../growth/wire.mjs';
+import { startLoad } from '../load.mjs';
+import { cpuSeconds, freePorts } from '../processes.mjs';
+import { save } from '../results.mjs';
+import { report } from './report.mjs';
+import { modes, portCount, startSet } from './sets.mjs';
+
+const { values: flags } = parseArgs({
+  options: {
+    only: { type: 'string', default: 'apache,ours' },
+    parts: { type: 'string', default: 'async,sync,controller' },
+    quick: { type: 'boolean', default: false },
+    rounds: { type: 'string', default: '1' },
+    seconds: { type: 'string' },
+    warmup: { type: 'string' },
+    senders: { type: 'string', default: '64' },
+    size: { type: 'string', default: '1024' },
+    flush: { type: 'string', default: 'ASYNC_FLUSH' },
+    data: { type: 'string', default: tmpdir() },
+    save: { type: 'string' },
+  },
+});
+const options = {
+  ...usual,
+  names: flags.only.split(','),
+  modes: [...new Set(['single', ...flags.parts.split(',')])],
+  rounds: Number(flags.rounds),
+  seconds: Number(flags.seconds ?? (flags.quick ? 5 : 20)),
+  // A JVM needs at least 8 s until its code is compiled.
+  warmup: Number(flags.warmup ?? (flags.quick ? 12 : 20)),
+  senders: Number(flags.senders),
+  size: Number(flags.size),
+  flush: flags.flush,
+  javaBroker: '-Xms1g -Xmx1g -XX:MaxDirectMemorySize=1g',
+  javaNamesrv: '-Xms256m -Xmx256m',
+};
+const unknown = [
+  ...options.modes.filter((mode) => !(mode in modes)),
+  ...options.names.filter((name) => !['apache', 'ours'].includes(name)),
+];
+if (unknown.length > 0) throw new Error(`unknown in --parts or --only: ${unknown.join(', ')}`);
+
+const waitSeconds = 120;
+
+/** @returns the body of the answer; undefined when none comes in time */
+async function ask(port, command) {
+  const wire = await Wire.connect(port);
+  const answer = await Promise.race([wire.ask(command, {}), sleep(3000, undefined, { ref: false })]);
+  wire.close();
+  return answer?.body;
+}
+
+async function until(what, holds) {
+  const endMs = performance.now() + waitSeconds * 1000;
+  while (!(await holds().catch(() => false))) {
+    if (performance.now() > endMs) throw new Error(`not within ${waitSeconds} s: ${what}`);
+    await sleep(50);
+  }
+}
+
+/** A slave that is absent or behind would make its mode look cheap. */
+function replicated([master, ...slaves]) {
+  return until('the slave has the whole log', async () => {
+    const { haConnectionInfo } = decodeHARuntimeInfo(await ask(master, GetBrokerHaStatus));
+    return haConnectionInfo.filter(({ diff }) => diff === 0).length === slaves.length;
+  });
+}
+
+async function measure(name, mode, load, place) {
+  const { nameServer, brokerPorts, startBroker } = startSet(name, mode, place, options);
+  const brokers = [];
+  const send = async (seconds) => {
+    const result = await load.run('send', 'bench', options.senders, seconds, options.size);
+    await replicated(brokerPorts);
+    return result;
+  };
+  try {
+    await until('the name server answers', () => ask(place.firstPort, GetBrokerClusterInfo));
+    for (const [at, port] of brokerPorts.entries()) {
+      brokers.push(startBroker(at));
+      await until('the broker is registered', async () => (await ask(place.firstPort, GetBrokerClusterInfo)).includes(`:${port}"`));
+    }
+    await load.run('first', brokerPorts[0], 'bench', waitSeconds);
+    await replicated(brokerPorts);
+    await send(options.warmup);
+    const pids = brokers.map(({ pid }) => pid);
+    const before = cpuSeconds(pids);
+    const result = await send(options.seconds);
+    return { ...result, name, mode, cpuPerMillion: ((cpuSeconds(pids) - before) / result.count) * 1e6 };
+  } catch (error) {
+    for (const one of [nameServer, ...brokers]) console.error(`${one.title}:\n${one.output()}`);
+    throw error;
+  } finally {
+    await Promise.all([nameServer, ...brokers].map((one) => one.kill()));
+    rmSync(place.folder, { recursive: true, force: true });
+  }
+}
+
+const data = mkdtempSync(join(flags.data, 'rocketmq-bench-'));
+const firstPort = await freePorts(portCount);
+const load = await startLoad(join(data, 'load'), `127.0.0.1:${firstPort}`);
+const place = { folder: join(data, 'set'), firstPort };
+const runs = [];
+try {
+  // Not counted: a cold load program would slow the first set down.
+  await measure('ours', 'single', load, place);
+  for (let round = 1; round <= options.rounds; round++) {
+    for (const [name, mode] of options.modes.flatMap((mode) => options.names.map((name) => [name, mode]))) {
+      runs.push(await measure(name, mode, load, place));
+      console.error(`round ${round}, ${name}, ${mode}: ${runs.at(-1).rate} sends/s`);
+    }
+  }
+} finally {
+  await load.stop();
+  rmSync(data, { recursive: true, force: true });
+}
+const text = report(runs, options);
+console.log(text);
+if (flags.save !== undefined) await save(flags.save, text);
