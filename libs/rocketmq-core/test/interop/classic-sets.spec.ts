@@ -1,0 +1,149 @@
+import { mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import * as protocol from '../../src/protocol/index.js';
+import { decodeTimerCheckpoint } from '../../src/store/index.js';
+import { freeListenPort } from '../../testing/free-ports.js';
+import { startJavaBroker, type JavaConf, type JavaServer } from '../../testing/java-cluster.js';
+import { JavaDriver } from '../../testing/java-driver.js';
+import { JavaTools } from '../../testing/java-tools.js';
+import { TestClient } from '../broker/broker-fixture.js';
+import { ClassicSet, logDigests, settled } from '../classic-sets/classic-set.js';
+
+const version = '5.5.0';
+const TIMEOUT_MS = 240_000;
+/** An Apache slave that has missed its first copy of the tables makes the next one a minute later. */
+const COPY_MS = 150_000;
+const common = { brokerClusterName: 'C', mappedFileSizeCommitLog: 256 * 1024, maxMessageSize: 128 * 1024 };
+
+const endOf = async (master: TestClient) =>
+  protocol.decodeHARuntimeInfo((await master.call(protocol.GetBrokerHaStatus, {})).body).masterCommitLogMaxOffset;
+
+async function tablesOf(broker: TestClient, topic: string) {
+  const bodyOf = async (command: protocol.Command) => (await broker.call(command, {})).body;
+  return {
+    topics: protocol.TopicConfigSerializeWrapper.decode(await bodyOf(protocol.GetAllTopicConfig)).topicConfigTable,
+    groups: protocol.SubscriptionGroupWrapper.decode(await bodyOf(protocol.GetAllSubscriptiongroupConfig)).subscriptionGroupTable,
+    offsets: protocol.ConsumerOffsetSerializeWrapper.decode(await bodyOf(protocol.GetAllConsumerOffset)).offsetTable.get(
+      `${topic}@${topic}`,
+    ),
+    levels: protocol.DelayOffsetSerializeWrapper.decode(await bodyOf(protocol.GetAllDelayOffset)).offsetTable,
+  };
+}
+
+describe('a classic set with an Apache broker', () => {
+  let set: ClassicSet;
+  let driver: JavaDriver;
+  let tools: JavaTools;
+  let folder: string;
+  const started: { readonly server: JavaServer; readonly caller: TestClient }[] = [];
+
+  beforeAll(async () => {
+    folder = mkdtempSync(join(tmpdir(), 'rocketmq-set-'));
+    set = await ClassicSet.start(common);
+    [driver, tools] = await Promise.all([
+      JavaDriver.start(version, set.nameServer.address),
+      JavaTools.start(version, set.nameServer.address),
+    ]);
+    await driver.producer({ name: 'p', timeoutMs: 30_000 });
+  }, TIMEOUT_MS);
+
+  afterAll(async () => {
+    await Promise.all([driver.stop(), tools.stop(), ...started.flatMap(({ server, caller }) => [server.kill(), caller.close()])]);
+    await set.close();
+    rmSync(folder, { recursive: true, force: true });
+  }, TIMEOUT_MS);
+
+  async function startApache(brokerName: string, conf: JavaConf) {
+    const storeFolder = join(folder, brokerName);
+    const nameServers = set.nameServer.address;
+    const server = await startJavaBroker({ version, nameServers, storeFolder, conf: { ...common, brokerName, ...conf } });
+    const caller = new TestClient(() => server.address, 'test');
+    started.push({ server, caller });
+    return { server, caller, storeFolder };
+  }
+
+  /** The topic has one queue. The group of the same name has consumed its first two messages, of which one was delayed. */
+  async function begin(master: TestClient, topic: string): Promise<void> {
+    const send = (properties: string) =>
+      master.send(topic, 'consumed', { defaultTopicQueueNums: 1, properties: `WAIT\x01false\x02${properties}` });
+    await send('');
+    await send('DELAY\x011\x02');
+    await settled(async () => expect((await master.pull(topic, 0, { consumerGroup: topic })).header.maxOffset).toBe(2));
+    await master.call(protocol.UpdateConsumerOffset, { consumerGroup: topic, topic, queueId: 0, commitOffset: 2 });
+  }
+
+  async function sendSegments(topic: string): Promise<void> {
+    await driver.routed(topic);
+    const { results } = await driver.send({ name: 'p', topic, prefix: 'm', count: 200, size: 3000 });
+    expect(results.filter(({ status }) => status === 'SEND_OK')).toHaveLength(200);
+  }
+
+  async function carriesOn(topic: string): Promise<void> {
+    await driver.consumer({ name: topic, group: topic, topic, from: 'first' });
+    await driver.until('the rest of the queue', () => driver.received(topic).length >= 200);
+    const offsets = driver.received(topic).map(({ queueOffset }) => queueOffset);
+    expect(offsets.sort((a, b) => a - b)).toEqual(Array.from({ length: 200 }, (_, i) => i + 2));
+    await driver.stopConsumer(topic);
+  }
+
+  it(
+    'as slave: copies our log and tables, and serves the consumers',
+    async () => {
+      const master = await set.add('SYNC_MASTER', { brokerName: 'ours-leads', listenPort: await freeListenPort(), slaveTimeout: 20_000 });
+      await begin(master.caller, 'first');
+      const slave = await startApache('ours-leads', {
+        brokerRole: 'SLAVE',
+        brokerId: 1,
+        slaveReadEnable: true,
+        haSendHeartbeatInterval: 200,
+      });
+      await settled(() => expect(master.replication?.slaves).toMatchObject([{ isInSync: true }]), COPY_MS);
+      await sendSegments('first');
+      const end = await endOf(master.caller);
+      expect(logDigests(slave.storeFolder, end)).toEqual(logDigests(master.root, end));
+      expect(await tools.run('haStatus', '-b', master.broker.address)).toMatch(new RegExp(`#InSyncSlaveNum\\s+1[^]*\\s${end}\\s+0\\s.*OK`));
+      await settled(async () => expect(await tablesOf(slave.caller, 'first')).toEqual(await tablesOf(master.caller, 'first')), COPY_MS);
+      await master.stop();
+      await carriesOn('first');
+      await slave.server.kill();
+    },
+    TIMEOUT_MS,
+  );
+
+  it(
+    'as master: ours copies log and tables, serves the consumers, and continues the timer as the new master',
+    async () => {
+      const brokerName = 'apache-leads';
+      const master = await startApache(brokerName, {
+        brokerRole: 'SYNC_MASTER',
+        inSyncReplicas: 2,
+        totalReplicas: 2,
+        slaveTimeout: 20_000,
+      });
+      const slave = await set.add('SLAVE', { brokerName });
+      await begin(master.caller, 'second');
+      await settled(() => expect(slave.replication?.maxOffset).toBeGreaterThan(0));
+      await master.caller.send('timed', 'soon', { properties: 'TIMER_DELAY_SEC\x011\x02' });
+      await master.caller.send('timed', 'late', { properties: 'TIMER_DELAY_SEC\x013600\x02' });
+      await sendSegments('second');
+      await settled(async () => expect(await slave.bodies('timed')).toEqual(['soon']));
+      const deliveredMs = Date.now();
+      const end = await endOf(master.caller);
+      expect(logDigests(slave.root, end)).toEqual(logDigests(master.storeFolder, end));
+      expect(await tools.run('haStatus', '-b', slave.broker.address)).toMatch(new RegExp(`#CommitLogMaxOffset\\s+${end}`));
+      await settled(async () => {
+        expect(await tablesOf(slave.caller, 'second')).toEqual(await tablesOf(master.caller, 'second'));
+        const { body = Buffer.alloc(0) } = await slave.caller.call(protocol.GetTimerCheckPoint, {});
+        expect(decodeTimerCheckpoint(body).queueOffset).toBe(2);
+        expect(decodeTimerCheckpoint(body).readTimeMs).toBeGreaterThan(deliveredMs - 1000);
+      });
+      await master.server.kill();
+      await carriesOn('second');
+      set.clock.aheadMs = 2 * 3_600_000;
+      await slave.runAs('ASYNC_MASTER', { brokerName });
+      await settled(async () => expect(await slave.bodies('timed')).toEqual(['soon', 'late']));
+    },
+    TIMEOUT_MS,
+  );
+});
