@@ -23,9 +23,10 @@ import type { BrokerRoute } from './requests/serve.js';
 import { slaveRoute } from './requests/slave-refusals.js';
 import { brokerRoutes, vipRoutes } from './requests/table.js';
 import type { RoleAssignment } from './roles/assignment.js';
-import type { ReplicationStatus, Stage } from './roles/role.js';
+import type { Stage } from './roles/role.js';
 import { offsetIdsOf } from './sending/offset-ids.js';
 import type { Metric } from './stats/metrics.js';
+import type { ReplicationStatus } from './stats/replication-status.js';
 import { sampleLoop } from './stats/sample-loop.js';
 import { PersistLoop } from './tables/persist-loop.js';
 

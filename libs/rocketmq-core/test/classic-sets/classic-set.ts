@@ -5,6 +5,7 @@ import type { ReplicaConfig, ReplicationStatus } from '../../src/broker/index.js
 import { ClientInstance, type ClientOptions } from '../../src/client/index.js';
 import { NameServer, type NamesrvConfig } from '../../src/namesrv/index.js';
 import { decodeRecords, QueryConsumerOffset, UpdateConsumerOffset } from '../../src/protocol/index.js';
+import { systemNetwork, type Network } from '../../src/remoting/index.js';
 import { SystemClock, type Logger } from '../../src/runtime/index.js';
 import { eventually } from '../../testing/eventually.js';
 import { BrokerFixture } from '../broker/broker-fixture.js';
@@ -22,6 +23,9 @@ export function logDigests(storeRoot: string, end: number): string[] {
   const names = readdirSync(folder).filter((name) => Number(name) < end);
   return names.sort().map((name) => `${name} ${digestOf(name).digest('hex')}`);
 }
+
+/** Listens on loopback whatever `bindAddress` says. */
+const network: Network = { ...systemNetwork, listen: ({ port }, options) => systemNetwork.listen({ host: '127.0.0.1', port }, options) };
 
 /** Real timers, with a wall clock that tests set ahead. */
 class SettableClock extends SystemClock {
@@ -51,7 +55,7 @@ export class Member extends BrokerFixture {
     const logger: Logger = { log: (_, message, fields) => void this.logs.push(`${message} ${JSON.stringify(fields)}`) };
     const small = { mappedFileSizeCommitLog: 64 * 1024, maxHashSlotNum: 100, maxIndexNum: 10_000, mappedFileSizeTimerLog: 65_536 };
     await this.stop();
-    await this.start({ ...small, namesrvAddr: nameServer.address, brokerRole, brokerId: 1, ...common, ...config }, { clock, logger });
+    await this.start({ ...small, namesrvAddr: nameServer.address, brokerRole, brokerId: 1, ...common, ...config }, { clock, logger, network });
     return this;
   }
 

@@ -166,10 +166,17 @@ describe('the start', () => {
     expect(logs).toContainEqual(expect.stringMatching(/^slaves cannot connect.*haAllowedAddresses/));
   });
 
+  it('of a single broker leaves listenPort + 1 to the next broker on its machine', async () => {
+    const listenPort = await freeListenPort();
+    const haAddress = await haAddressOf(await set.add('ASYNC_MASTER', { listenPort }));
+    expect(haAddress).toMatch(/^127\.0\.0\.1:\d+$/);
+    expect(haAddress).not.toBe(`127.0.0.1:${listenPort + 1}`);
+  });
+
   it('needs a free port for slaves only for a SYNC_MASTER', async () => {
     const listenPort = await freeListenPort();
     const haListenPort = listenPort + 1;
-    expect(await haAddressOf(await set.add('ASYNC_MASTER', { brokerName: 'first', listenPort }))).toBe(`127.0.0.1:${haListenPort}`);
+    expect(await haAddressOf(await set.add('SYNC_MASTER', { brokerName: 'first', listenPort }))).toBe(`127.0.0.1:${haListenPort}`);
     await expect(set.add('SYNC_MASTER', { haListenPort })).rejects.toThrow(/cannot listen/);
     await set.add('ASYNC_MASTER', { haListenPort });
     const slave = await set.add('SLAVE');

@@ -63,11 +63,6 @@ const VIP_PORT_DISTANCE = 2;
 export const vipPortOf = (listenPort: number): number | undefined =>
   listenPort > VIP_PORT_DISTANCE ? listenPort - VIP_PORT_DISTANCE : undefined;
 
-/** The port for slaves; 0 when the operating system picks it. */
-export function haPortOf({ listenPort, haListenPort }: { readonly listenPort: number; readonly haListenPort: number }): number {
-  return haListenPort !== 0 || listenPort === 0 ? haListenPort : listenPort + 1;
-}
-
 /** `ip:port` in the form of name servers and clients. */
 export const addressOf = (host: { text: string }, port: number): string =>
   host.text.includes(':') ? `[${host.text}]:${port}` : `${host.text}:${port}`;

@@ -1,9 +1,9 @@
 import { accessProblem } from '../../auth/index.js';
 import { MASTER_ID, parseIp, topicProblem } from '../../protocol/index.js';
 import { bindProblem } from '../../remoting/index.js';
-import { haPortProblem } from '../../replication/index.js';
 import { brokerSettings, PORT_MAX, type BrokerConfig } from './broker-config.js';
-import { haPortOf, isHostName, vipPortOf } from './listen-address.js';
+import { asksForReplication, closedHaPortReason } from './ha-port.js';
+import { isHostName } from './listen-address.js';
 
 /** @returns why a broker cannot start with these settings, or undefined */
 export function settingsProblem(config: BrokerConfig): string | undefined {
@@ -29,25 +29,10 @@ function roleProblem(config: BrokerConfig): string | undefined {
   return config.brokerRole === 'SLAVE' && !config.enableControllerMode ? classicSlaveProblem(config) : closedHaPortReason(config);
 }
 
-/** ASYNC_MASTER alone does not, because it is also the role of a single broker. */
-const asksForReplication = ({ brokerRole, haAllowedAddresses, haTlsEnable }: BrokerConfig): boolean =>
-  brokerRole !== 'ASYNC_MASTER' || haAllowedAddresses !== '' || haTlsEnable;
-
 function classicSlaveProblem({ brokerId, haMasterAddress, namesrvAddr, namesrvEndpoint }: BrokerConfig): string | undefined {
   if (brokerId <= MASTER_ID) return `brokerId=${brokerId} is refused: a SLAVE needs an id above ${MASTER_ID}`;
   const port = Number(/^\S+:(\d+)$/.exec(haMasterAddress)?.[1] ?? 0);
   if (haMasterAddress !== '' && (port < 1 || port > PORT_MAX)) return `haMasterAddress=${haMasterAddress} is not host:port`;
   if (namesrvAddr.trim() === '' && namesrvEndpoint === '') return 'a SLAVE finds its master through the name servers: set namesrvAddr';
   return undefined;
-}
-
-/** @returns why a master must not open the port for slaves, or undefined */
-export function closedHaPortReason(config: BrokerConfig): string | undefined {
-  const port = haPortOf(config);
-  if (port > PORT_MAX || (port !== 0 && [config.listenPort, vipPortOf(config.listenPort)].includes(port)))
-    return `the port ${port} cannot serve slaves: set another haListenPort`;
-  // On loopback too: the port would give other users of this machine every message without a login.
-  const hasLogin = config.authenticationEnabled || config['tls.server.mode'] === 'enforcing';
-  if (hasLogin && !asksForReplication(config)) return 'haListenPort has no login: set haAllowedAddresses or haTlsEnable=true to open it';
-  return haPortProblem(config);
 }

@@ -81,7 +81,7 @@ export class TableCopyLoop {
     const { source } = this;
     if (source === undefined) return;
     await source.progress.applyReached();
-    if (source.left.signal.aborted) return;
+    if (source !== this.source) return;
     if (!this.isConnected()) {
       // The master may come back with other tables and a shorter log, so the copies start over.
       this.source = { ...this.sourceAt(source.address), logEnd: source.logEnd };

@@ -3,9 +3,9 @@ import type { LaneFigures } from '../../remoting/index.js';
 import type { StoreFigures } from '../../store/index.js';
 import type { ConsumerTable } from '../clients/consumer-table.js';
 import type { Member, ProducerTable } from '../clients/producer-table.js';
-import type { ReplicationStatus } from '../roles/role.js';
 import type { TopicCountTable } from '../tables/topic-count-table.js';
 import type { GroupLag } from './group-lags.js';
+import type { ReplicationStatus } from './replication-status.js';
 import type { StatsTable } from './stats-table.js';
 
 export interface MetricSample {
