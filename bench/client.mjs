@@ -7,7 +7,7 @@ import { parseArgs } from 'node:util';
 import { choosePorts, contestants, missing, root, usual } from './contestants.mjs';
 import { startLoad, startOurLoad } from './load.mjs';
 import { cpuSeconds } from './processes.mjs';
-import { machine } from './report.mjs';
+import { machine, whole } from './report.mjs';
 import { save } from './results.mjs';
 
 const { values: flags } = parseArgs({
@@ -94,7 +94,6 @@ async function drive(name, round) {
 
 const median = (values) => values.toSorted((a, b) => a - b)[values.length >> 1];
 const goals = { produce: 0.7, consume: 1.0 };
-const whole = (value) => Math.round(value).toLocaleString('en-US').replaceAll(',', ' ');
 
 const rows = [];
 try {

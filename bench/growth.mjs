@@ -129,7 +129,7 @@ const report = [
   '',
   `${hardware()}. ${PARALLEL} requests at a time.`,
   '',
-  line(['', ...counts.map((count) => count.toLocaleString('en-US').replaceAll(',', ' '))]),
+  line(['', ...counts.map((count) => count.toLocaleString('en-US'))]),
   line(['---', ...counts.map(() => '---:')]),
   ...rows.map(([title, of]) => line([title, ...results.map(of)])),
 ].join('\n');

@@ -7,7 +7,7 @@ export const median = (values) => {
   const middle = sorted.length >> 1;
   return sorted.length % 2 === 1 ? sorted[middle] : (sorted[middle - 1] + sorted[middle]) / 2;
 };
-export const whole = (value) => Math.round(value).toLocaleString('en-US').replaceAll(',', ' ');
+export const whole = (value) => Math.round(value).toLocaleString('en-US');
 const short = (value) => value.toFixed(value < 10 ? 2 : 1);
 
 /** `goal`: the ratio for each contestant, a minimum for rates and a maximum for costs. */

@@ -4,8 +4,8 @@ import { Latencies, openStore, produce, temporaryFolder } from './opened-store.m
 import { copyAndWrite, sequentialWrite, syncRate } from './raw-limits.mjs';
 
 const modes = {
-  ASYNC_FLUSH: { least: 0.5, limit: copyAndWrite, of: 'copied and written in the same batches', ofSingle: 'copied and written one by one' },
-  SYNC_FLUSH: { least: 0.8, limit: syncRate, of: 'fdatasync/s × producers', ofSingle: 'written and synced one by one' },
+  ASYNC_FLUSH: { least: 0.5, limit: copyAndWrite, of: 'bare', ofSingle: 'copied and written one by one' },
+  SYNC_FLUSH: { least: 0.8, limit: syncRate, of: 'bare', ofSingle: 'written and synced one by one' },
 };
 /** Measures store and limit alternately, so that other load on the machine affects both equally. */
 const TURNS = 5;
@@ -58,10 +58,10 @@ async function measured({ flushDiskType, size, producers, seconds, ...options })
           },
         ]),
     {
-      title: '… CPU s per million',
+      title: '… CPU µs',
       value: middle(({ stored }) => stored.cpuPerMillion),
       raw: middle(({ raw }) => raw.cpuPerMillion),
-      of: 'of the limit',
+      of: 'bare',
     },
     { title: '… p50 ms', value: latencies.at(0.5), digits: 3 },
     { title: '… p99 ms', value: latencies.at(0.99), digits: 3 },

@@ -37,9 +37,15 @@ function cellsOf(rows) {
   return groups.map(({ row, details }) => cells(row, details));
 }
 
+/** Leaves out the columns that no row fills. */
+function tableOf(rows) {
+  const lines = cellsOf(rows);
+  const filled = (line) => line.filter((_, column) => lines.some((other) => other[column] !== ''));
+  return table(filled(['', 'store', 'baseline', 'ratio', 'goal', 'details']), lines.map(filled));
+}
+
 export function storeReport(sections, where) {
-  const head = ['', 'store', 'beside it', 'ratio', 'goal', 'details'];
-  const tables = sections.flatMap(({ part, rows }) => [`## ${titles[part]}`, '', ...table(head, cellsOf(rows)), '']);
+  const tables = sections.flatMap(({ part, rows }) => [`## ${titles[part]}`, '', ...tableOf(rows), '']);
   const load = `load average ${loadavg()
     .map((one) => one.toFixed(1))
     .join(', ')} at the end`;
