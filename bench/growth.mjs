@@ -39,7 +39,7 @@ async function untilOpen(port) {
   }
 }
 
-/** Another client, in a thread of its own, which asks every few milliseconds and keeps the longest wait. */
+/** Another client, in its own thread, which asks every few milliseconds and keeps the longest wait. */
 async function startBystander(port) {
   const worker = new Worker(new URL('./growth/bystander.mjs', import.meta.url), { workerData: { port } });
   const answer = () => new Promise((resolve) => worker.once('message', resolve));

@@ -11,7 +11,7 @@ const POLL_MS = 200;
  */
 export async function lock(file, onWait) {
   mkdirSync(dirname(file), { recursive: true });
-  let told;
+  let reportedOwner;
   while (unless('EEXIST', () => symlinkSync(String(process.pid), file)) === undefined) {
     const owner = unless('ENOENT', () => readlinkSync(file))?.value;
     if (owner === undefined) continue;
@@ -19,8 +19,8 @@ export async function lock(file, onWait) {
       takeAway(file, owner);
       continue;
     }
-    if (owner !== told) onWait(owner);
-    told = owner;
+    if (owner !== reportedOwner) onWait(owner);
+    reportedOwner = owner;
     await sleep(POLL_MS);
   }
   process.once('exit', () => rmSync(file, { force: true }));

@@ -1,4 +1,4 @@
-// Runs the same two Nest applications on our transport and on others, with their real servers. README.md in this folder lists requirements and
+// Runs the same two Nest applications on our transport and on others, with their real servers. ../README.md lists requirements and
 // output. Usage: node bench/nest/run.mjs [--only rocketmq,golevelup] [--count 100000] [--seconds 10] [--rounds 1] [--node-args '…'] [--profile
 // <folder>] [--save <name>]
 import { execFileSync, fork } from 'node:child_process';
@@ -23,7 +23,7 @@ const { values } = parseArgs({
     count: text('100000'),
     seconds: text('10'),
     rounds: text('1'),
-    // Of all applications, whoever carries their messages: what docs/nest/operations.md tells busy ones to start with, as our servers do.
+    // Every application gets the flags that docs/servers.md recommends, whatever its transport.
     'node-args': text(usual.nodeArgs.filter((arg) => arg.includes('-space-size=')).join(' ')),
     profile: { type: 'string' },
     save: { type: 'string' },

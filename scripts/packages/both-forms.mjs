@@ -1,5 +1,5 @@
 // Loads the library as an ES module and as CommonJS into one process, and mixes them in one application: decorators, outcomes, records, typed topics
-// and contexts of the one form, the module of the other. Run in a project of its own by check-packages.
+// and contexts of the one form, the module of the other. Run in its own project by check-packages.
 import 'reflect-metadata';
 import assert from 'node:assert/strict';
 import { createRequire } from 'node:module';

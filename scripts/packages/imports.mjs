@@ -1,4 +1,4 @@
-// Finds out what the import of an installed package loads, in a project of its own.
+// Finds out what the import of an installed package loads, in its own project.
 import { run } from './projects.mjs';
 
 /** Imports the packages that every service loads anyway, then the entry point, between two statements. */

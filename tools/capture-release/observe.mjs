@@ -92,7 +92,7 @@ export async function tablesOf(instance, address) {
 const TWO_HOURS = 7_200_000;
 const TOPICS = ['orders', 'steps', 'batches', 'delayed', 'failing', 'paid', '%DLQ%burying'];
 
-/** Opens a store on the day on which it was written, and two hours later, when nothing waits any more. */
+/** Opens a store on the day on which it was written, and two hours later, when all delays have passed. */
 export async function observeStore(modules, folder, writtenAt) {
   const opened = await openStore(modules, folder, { clock: clockAt(writtenAt) });
   const tables = await tablesOf(opened.instance, opened.address);

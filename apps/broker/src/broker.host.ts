@@ -5,7 +5,7 @@ export class BrokerHost {
   private failure: string | undefined;
   private started = false;
 
-  /** @param givesReasons whether everybody may know why the broker is not well */
+  /** @param givesReasons whether anonymous callers may read why the broker is unhealthy */
   constructor(
     private readonly broker: Broker,
     readonly givesReasons = true,

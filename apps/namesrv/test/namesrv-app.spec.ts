@@ -40,7 +40,7 @@ describe('rocketmq-namesrv', () => {
     expect(program.stderr).toBe('');
   });
 
-  it('opens no management port when told so', async () => {
+  it('opens no management port when asked to', async () => {
     const program = new ScriptedProcess();
     const end = runNamesrv(program.door([...ports(), '--managementPort', '-1']));
     expect(await program.line('ready')).not.toHaveProperty('management');
@@ -118,7 +118,7 @@ describe('rocketmq-namesrv', () => {
     expect(program.stdout).toBe('');
   });
 
-  it('refuses public addresses that nobody accepted', async () => {
+  it('refuses public addresses that are not allowed explicitly', async () => {
     const program = new ScriptedProcess();
     expect(await runNamesrv(program.door([...ports(), '--managementAddress', '0.0.0.0']))).toBe(64);
     expect(program.stderr).toMatch(/managementAddress=0\.0\.0\.0 .*allowAnonymous=true\n$/);

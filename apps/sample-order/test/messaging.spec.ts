@@ -54,7 +54,7 @@ describe('the messages of the order service', () => {
     expect((await testing.published(topics.placed)).length).toBe(before + 1);
   }, 120_000);
 
-  it('ships once, however often somebody says that it is paid', async () => {
+  it('ships once, however often its payment is reported', async () => {
     const id = await placed();
     await changed(id, 'confirmed');
     for (let i = 0; i < 3; i += 1) await http().post(`/orders/${id}/pay`).expect(204);

@@ -141,7 +141,7 @@ describe('listeners on an embedded broker', () => {
     await expect(cluster.application([Listener], { listeners: orders })).rejects.toThrow('Listener.byKey has no group of dead letters');
   });
 
-  it('makes a transient provider anew for each message, and refuses a transient controller', async () => {
+  it('makes a new transient provider for each message, and refuses a transient controller', async () => {
     await cluster.createTopic('transient');
     const seen = new Arrivals<string>();
     let made = 0;

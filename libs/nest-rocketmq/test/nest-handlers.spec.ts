@@ -237,7 +237,7 @@ describe('handlers of other kinds', () => {
     await app.close();
   });
 
-  it('makes a request-scoped provider anew for each message, with the message as its request', async () => {
+  it('makes a new request-scoped provider for each message, with the message as its request', async () => {
     await cluster.createTopic('scoped');
     const seen = new Arrivals<string>();
     let made = 0;

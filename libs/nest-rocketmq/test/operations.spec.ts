@@ -72,7 +72,7 @@ describe('an application in operation', () => {
     await app.close();
   });
 
-  it('lets no cluster that comes back start what somebody has stopped or paused', async () => {
+  it('lets no cluster that comes back start what was stopped or paused', async () => {
     const namesrvPort = await freeListenPort();
     const options = { namesrvAddr: `127.0.0.1:${namesrvPort}`, startup: 'background', ensureTopics: 'create' } as const;
     @Injectable()

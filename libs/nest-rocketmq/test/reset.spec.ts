@@ -11,7 +11,7 @@ describe('the position of a group', () => {
   });
   afterAll(() => cluster.stop());
 
-  it('starts where it is told, and goes back to a time and to the first message', async () => {
+  it('starts at the configured position, and goes back to a time and to the first message', async () => {
     await cluster.createTopic('history', 1);
     await cluster.send('history', ['old']);
     const old = new Date();

@@ -110,7 +110,7 @@ export class AppModule {}
 `);
   });
 
-  it('leave out what is not wanted, and refuse a name that is none', () => {
+  it('leave out what is not wanted, and refuse an invalid name', () => {
     const tree = project({ 'src/app.module.ts': '@Module({})' });
     listener({ name: 'a', spec: false, skipImport: true })(tree);
     listener({ name: 'b', specFileSuffix: 'test' })(project({}));

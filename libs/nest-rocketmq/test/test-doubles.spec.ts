@@ -21,7 +21,7 @@ class Allows implements CanActivate {
   }
 }
 
-describe('a test double in the place of a listener, there before the application', () => {
+describe('a test double in place of a listener, there before the application', () => {
   let testing: RocketMQTesting;
   const warnings: string[] = [];
 

@@ -42,7 +42,7 @@ function permissionsOf(texts: readonly string[]): Permissions {
 
 const letters = { Allow: 'A', Deny: 'D', none: '-' } as const;
 
-/** Ranges that Java accepts by mistake: it reads them as another range, or they cover nobody. */
+/** Ranges that Java accepts by mistake: it reads them as another range, or they cover no address. */
 const refusedHere: ReadonlySet<string> = new Set(['::ffff:10.0.0.0/104', '10.1/16', '/8', 'fe80::1%1']);
 
 describe('access control, compared with the Java classes of 5.5.0', () => {

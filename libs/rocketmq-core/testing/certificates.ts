@@ -11,7 +11,7 @@ export interface TestCertificate {
 
 const EC_KEY = ['-newkey', 'ec', '-pkeyopt', 'ec_paramgen_curve:prime256v1', '-nodes'];
 
-/** An authority that signs certificates for tests, in a folder of its own. Needs the program openssl. */
+/** An authority that signs certificates for tests, in its own folder. Needs the program openssl. */
 export class TestAuthority {
   private readonly home = temporaryFolder('certificates');
   private issued = 0;

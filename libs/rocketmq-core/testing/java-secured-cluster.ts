@@ -42,7 +42,7 @@ export interface SecuredCluster {
   stop(): Promise<void>;
 }
 
-/** An Apache broker that knows the `users`. Its name server is ours: those of Apache accept everybody as well, and take long to start. */
+/** An Apache broker that knows the `users`. Its name server is ours: those of Apache accept every client as well, and take long to start. */
 export async function startSecuredCluster(version: string, conf: JavaConf = {}): Promise<SecuredCluster> {
   const nameServer = new NameServer({ config: { listenPort: 0 } });
   await nameServer.start();

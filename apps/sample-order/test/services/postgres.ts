@@ -13,7 +13,7 @@ async function binaries(): Promise<string> {
   return join(root, versions.sort((a, b) => Number(b) - Number(a))[0] ?? '', 'bin');
 }
 
-/** A PostgreSQL server of our own, in a folder of its own, on a free loopback port. */
+/** A PostgreSQL server of our own, in its own folder, on a free loopback port. */
 export class Postgres {
   private constructor(
     readonly url: string,

@@ -52,7 +52,7 @@ export class Startup {
 
   private async repeat(attempt: () => Promise<void>, deadlineMs: number): Promise<void> {
     const { clock, mode, onRetry } = this.parts;
-    // Nobody may look at an application that has started, so it goes on when an administrator has given it the permission.
+    // A background start has no caller to fail, so it retries until an administrator grants the permission.
     const mayHelp = (error: unknown) => isTransient(error) || (mode === 'background' && isNoPermission(error));
     for (let delayMs = FIRST_DELAY_MS; ; delayMs = Math.min(2 * delayMs, LONGEST_DELAY_MS)) {
       try {

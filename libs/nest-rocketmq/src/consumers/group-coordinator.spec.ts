@@ -64,7 +64,7 @@ describe('planGroup', () => {
     ['their consumeTimeoutMs differs', { consumeTimeoutMs: 1 }, { consumeTimeoutMs: 2 }],
     ['their pullBatchSize differs', { consumer: { pullBatchSize: 1 } }, { consumer: { pullBatchSize: 2 } }],
     ['only one of them consumes in order', { orderly: true }, {}],
-    ['only one of them is broadcast to', {}, { broadcasting: true }],
+    ['only one of them has broadcasting: true', {}, { broadcasting: true }],
     ['an SQL92 selector must be the only one of its group for a', { topics: ['a'], selector: { sql: 'x = 1' } }, { topics: ['a'] }],
     ['an SQL92 selector must be the only one of its group for a', { topics: ['a'] }, { topics: ['a'], selector: { sql: 'x = 1' } }],
   ])('refuses two listeners when %s, and names both methods', (reason, a, b) => {

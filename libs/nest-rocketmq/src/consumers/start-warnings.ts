@@ -39,7 +39,7 @@ function undecoratedParameters(method: ClassMethod): string | undefined {
   return `${method.name} gets nothing of the message in parameter ${which}, which has no decorator: add @Payload(), @Message() or @Ctx()`;
 }
 
-/** Whether the listener has no pipe of its own, and does not say what it wants of the global ones. */
+/** Whether the listener has neither a pipe nor `globalEnhancers`. */
 function leavesOutGlobalPipes(method: ClassMethod): boolean {
   const { declared, isOnController, prototype } = method;
   if (declared === undefined || isOnController || declared.globalEnhancers !== undefined) return false;

@@ -9,7 +9,7 @@ describe('embeddedSettings', () => {
     });
   });
 
-  it('takes a free port when told so, and keys of the configuration files before all else', () => {
+  it('takes a free port when asked to, and keys of the configuration files before all else', () => {
     const { namesrv, broker } = embeddedSettings({ namesrvPort: 0, brokerPort: 0, broker: { listenPort: 1, brokerName: 'b' } });
     expect(namesrv.listenPort).toBe(0);
     expect(broker).toMatchObject({ listenPort: 1, brokerName: 'b' });

@@ -61,7 +61,7 @@ describe('what is measured of deliveries', () => {
     ]);
   });
 
-  it('takes an error for success that the policy does, unless a requester was told of it', () => {
+  it('takes an error for success that the policy does, unless a requester has learned of it', () => {
     const consumed = { end: 'threw', fate: 'consumed', error: new TypeError() } as const;
     expect(failureOf(plain, consumed)).toBeUndefined();
     expect(failureOf(request, consumed)).toBe('TypeError');

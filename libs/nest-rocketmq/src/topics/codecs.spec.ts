@@ -88,7 +88,7 @@ describe('cloudEventsCodec', () => {
     expect(event).toMatchObject({ specversion: '1.0', id: 'e1', source, type: 't', subject: 's', tenant: 'x', data: { id: 7 } });
   });
 
-  it('names the type after the place unless told otherwise', async () => {
+  it('names the type after the place by default', async () => {
     const typed = cloudEventsCodec({ source, payload: 'event', type: ({ topic }) => `com.example.${topic}` });
     expect(await (await throughTheWire(typed, { data: 1 })).decode()).toMatchObject({ type: 'com.example.orders' });
     expect(await (await throughTheWire(cloudEventsCodec({ source, payload: 'event' }), { data: 1 })).decode()).toMatchObject({

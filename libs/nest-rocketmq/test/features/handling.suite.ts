@@ -149,7 +149,7 @@ export function handlingFeatures(world: () => FeatureWorld): void {
     await app.close();
   });
 
-  it('makes a request-scoped provider anew for each message', async () => {
+  it('makes a new request-scoped provider for each message', async () => {
     const seen = new Arrivals<string>();
     @Injectable({ scope: Scope.REQUEST })
     class Tenant {

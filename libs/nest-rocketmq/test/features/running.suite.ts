@@ -76,7 +76,7 @@ export function runningFeatures(world: () => FeatureWorld): void {
     await app.close();
   });
 
-  it('runs the listeners of its role, when it is told to', async () => {
+  it('runs the listeners of its role, when asked to', async () => {
     const seen = new Arrivals<string>();
     @Injectable()
     class Listener {

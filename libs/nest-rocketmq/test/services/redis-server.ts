@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { freeListenPort } from 'rocketmq-core/testing';
 
-/** A Redis server of our own, in a folder of its own, on a free loopback port. */
+/** A Redis server of our own, in its own folder, on a free loopback port. */
 export class RedisServer {
   private constructor(
     readonly port: number,

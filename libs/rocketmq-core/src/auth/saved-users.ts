@@ -36,7 +36,7 @@ export class SavedUsers {
 
   /**
    * Creates, changes or deletes a user. Changes run one after the other, and one that cannot be saved does not happen.
-   * @param next is given the user as it is now, and returns what it is to be; undefined when there is none
+   * @param next maps the current user to the new one; undefined stands for a missing user
    * @throws RequestRejected, also from `next`
    */
   change(username: string, next: (now: User | undefined) => User | undefined): Promise<void> {

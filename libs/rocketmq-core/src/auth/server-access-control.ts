@@ -7,11 +7,11 @@ import type { UserTable } from './user-table.js';
 /** Apache's names. */
 export interface AccessControlSettings {
   readonly authenticationEnabled: boolean;
-  /** Needs `authenticationEnabled`: without it every request is refused, because nobody is known. */
+  /** Needs `authenticationEnabled`: without it every request is refused, because it has no user. */
   readonly authorizationEnabled: boolean;
   /** Request codes, separated by commas, that need no signature. */
   readonly authenticationWhitelist: string;
-  /** Request codes, separated by commas, that everybody may send. */
+  /** Request codes, separated by commas, that any client may send. */
   readonly authorizationWhitelist: string;
 }
 

@@ -20,7 +20,7 @@ const ambiguous = /%|(^|[.:])0\d+\./;
 
 /**
  * Reads `10.0.0.1`, `10.0.0.0/8`, `fd00::1` or `fd00::/8`. Java resolves a host name before a `/`; here it is no address.
- * @returns undefined when the text is none of them
+ * @returns undefined for any other text
  */
 export function parseSourceRange(text: string): SourceRange | undefined {
   const [address = '', length, ...rest] = text.split('/');

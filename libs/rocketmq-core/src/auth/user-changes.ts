@@ -5,7 +5,7 @@ import { policyTypes, type Policy, type PolicyEntry, type PolicyType } from './p
 import { namedIn, printResourcePattern, type ResourcePattern } from './resource-pattern.js';
 import { userStatuses, userTypes, type User, type UserStatus, type UserType } from './user.js';
 
-// What administrators ask for, as functions from a user to the changed user. As Java: AuthenticationMetadataManagerImpl, AuthorizationMetadataManagerImpl.
+// Administrative changes, as functions from a user to the changed user. As Java: AuthenticationMetadataManagerImpl, AuthorizationMetadataManagerImpl.
 
 interface WantedUser {
   readonly password: string | undefined;
@@ -61,7 +61,7 @@ export function newUserOf({ policies = [], ...info }: NewUser): User {
   return { ...createdUser(undefined, info.username, wantedUserOf(info)), policies: policiesOf({ policies }) };
 }
 
-/** What is not wanted stays as it is. */
+/** Omitted fields keep their values. */
 export function changedUser(now: User, { password, userType, userStatus }: WantedUser): User {
   return {
     ...now,

@@ -6,7 +6,7 @@ import { namedIn } from './resource-pattern.js';
 import type { UserSource } from './saved-users.js';
 import { userStatuses, userTypes, type User } from './user.js';
 
-/** Permissions of the group and of everybody. */
+/** Permissions of the group and of others. */
 const OTHERS = 0o077;
 
 /** `config/auth.json` of a store. Apache keeps the same in RocksDB. */

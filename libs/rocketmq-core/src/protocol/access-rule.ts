@@ -13,7 +13,7 @@ export interface NamedResources {
   readonly groups?: readonly string[];
 }
 
-/** What a row says about access control. */
+/** The access control fields of a row. */
 export interface AccessOptions {
   /**
    * What the request does with each topic, group and cluster that its header names (fields of the kinds `topic`, `group` and `cluster`), or with the

@@ -167,7 +167,7 @@ interface CommandRow<Q extends Fields, R extends Fields> {
   readRequest?: (ext: ScannedExt) => Received<NoInfer<Q>> | undefined;
 }
 
-/** A command without an access rule: a server with access control refuses it to everybody. */
+/** A command without an access rule: a server with access control always refuses it. */
 export function defineCommand<const Q extends Fields, const R extends Fields>(row: CommandRow<Q, R> & { access: Access }): Command<Q, R>;
 export function defineCommand<const Q extends Fields, const R extends Fields>(row: CommandRow<Q, R> & AccessOptions): CheckedCommand<Q, R>;
 export function defineCommand<const Q extends Fields, const R extends Fields>(

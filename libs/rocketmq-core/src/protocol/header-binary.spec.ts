@@ -20,7 +20,7 @@ describe('the binary header of a peer', () => {
     });
   });
 
-  it('may name a language that nobody knows', () => {
+  it('may name an unknown language', () => {
     expect(parse(start(77).int32(0).int32(0).finish()).language).toBeUndefined();
   });
 

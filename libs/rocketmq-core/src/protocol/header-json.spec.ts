@@ -20,12 +20,12 @@ describe('the JSON header of a peer', () => {
     expect(parse('{"code":"105","version":"-1"}')).toMatchObject({ code: 105, version: -1 });
   });
 
-  it('may name a language that nobody knows', () => {
+  it('may name an unknown language', () => {
     expect(parse('{"language":"COBOL"}').language).toBeUndefined();
     expect(parse('{"language":"toString"}').language).toBeUndefined();
   });
 
-  it('may hold ext values that are not in quotes; null is none', () => {
+  it('may hold ext values that are not in quotes; null counts as absent', () => {
     const { ext } = parse('{"extFields":{"a":1,"b":true,"c":null,"d":"\\u4e2d\\u0001","e":-1.5}}');
     expect([...(ext ?? [])]).toEqual([
       ['a', '1'],

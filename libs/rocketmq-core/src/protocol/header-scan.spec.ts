@@ -65,14 +65,14 @@ describe('scanJsonHeader', () => {
 
   it.each([
     ['spaces', '{"code": 1}'],
-    ['a name that is nobody’s', '{"cole":1}'],
+    ['an unknown name', '{"cole":1}'],
     ['a number as an ext value', '{"extFields":{"a":1}}'],
     ['null', '{"remark":null}'],
     ['a fraction', '{"code":1.5}'],
     ['a leading zero', '{"code":01}'],
     ['a number beyond int32', '{"code":2147483648}'],
     ['a name twice', '{"extFields":{"ab":"1","ab":"2"}}'],
-    ['an escape that is none', '{"extFields":{"a":"\\x"}}'],
+    ['an invalid escape', '{"extFields":{"a":"\\x"}}'],
     ['half an escape', '{"extFields":{"a":"\\u00g0"}}'],
     ['a control character', '{"extFields":{"a":"\u0001"}}'],
     ['something behind it', '{"code":1} '],

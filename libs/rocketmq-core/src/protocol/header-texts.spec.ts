@@ -28,7 +28,7 @@ describe('HeaderTexts', () => {
     );
   });
 
-  it('reads the escapes that nobody needs to write', () => {
+  it('reads optional escapes', () => {
     const json = Buffer.from('"\\/\\u0041\\u00fF\\b"');
     expect(new HeaderTexts().escaped(json, 1, json.length - 1)).toBe('/Aÿ\b');
   });

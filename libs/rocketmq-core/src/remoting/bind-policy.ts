@@ -2,7 +2,7 @@ export interface BindSettings {
   /** Host name or IP address. */
   readonly bindAddress: string;
   readonly allowAnonymous: boolean;
-  /** Whether clients have to log in. `allowAnonymous` then lets nobody in without. */
+  /** Whether clients have to log in. `allowAnonymous` then has no effect. */
   readonly authenticationEnabled?: boolean;
 }
 

@@ -91,7 +91,7 @@ describe('RemotingClient', () => {
     expect([(await further).header.answer, server.count, replaced]).toEqual(['again', 2, [server.address]]);
   });
 
-  it('tries anew after a dial that failed', async () => {
+  it('tries again after a dial that failed', async () => {
     const { port } = server;
     await server.close();
     expect(await reasonOf(ask())).toBe('connection');
@@ -204,7 +204,7 @@ describe('RemotingClient on a standing clock', () => {
     expect(clock.timerCount).toBe(0);
   });
 
-  it('keeps nobody waiting for a full connection longer than he wants, nor after it is lost', async () => {
+  it('ends a wait for a full connection at its deadline, or when the connection is lost', async () => {
     const clock = new FakeClock();
     const server = await ScriptedServer.listen();
     const client = new RemotingClient({ clock, logger: silentLogger, limits: { outputBytesMax: LARGE + 500 } });

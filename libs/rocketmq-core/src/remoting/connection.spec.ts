@@ -169,14 +169,14 @@ describe('a connection', () => {
   it('fails waiting calls and tells its listeners when the peer is gone', async () => {
     const world = new World();
     const { client, server } = world.pair({ handler: waitingHandler().handler });
-    const told: string[] = [];
-    client.onClose(() => told.push('before'));
+    const reported: string[] = [];
+    client.onClose(() => reported.push('before'));
     const call = reasonOf(client.invoke(Ask, { question: 'x' }, { timeoutMs }));
     await world.clock.settle();
     server.close('test');
     expect(await call).toBe('connection');
-    client.onClose(() => told.push('after'));
-    expect(told).toEqual(['before', 'after']);
+    client.onClose(() => reported.push('after'));
+    expect(reported).toEqual(['before', 'after']);
     expect(await reasonOf(client.invoke(Ask, { question: 'x' }, { timeoutMs }))).toBe('connection');
     expect(client.oneway(Ask, { question: 'x' })).toBe(false);
     expect(world.clock.timerCount).toBe(0);

@@ -149,12 +149,12 @@ describe('a hook that throws when the reply is made', () => {
     ['with an error', () => Promise.reject(new RequestRejected(16, 'no')), { code: 16, remark: 'no' }],
   ])('changes nothing of one that comes %s', async (_, handler, expected) => {
     const log: string[] = [];
-    const told: number[] = [];
-    const hooks = [failing, { after: (_request: unknown, { code }: Reply) => void told.push(code) }];
+    const reported: number[] = [];
+    const hooks = [failing, { after: (_request: unknown, { code }: Reply) => void reported.push(code) }];
     const { client, server, lane, open } = newWorld(10, { hooks, handler, log });
     open();
     expect(await client.invoke(Ask, { question: 'x' }, { timeoutMs })).toMatchObject(expected);
-    expect([told.length, lane.size, server.running]).toEqual([1, 0, 0]);
+    expect([reported.length, lane.size, server.running]).toEqual([1, 0, 0]);
     expect(log).toEqual(['error a hook failed after a request']);
     client.close('the test is over');
   });

@@ -2,9 +2,9 @@ import { SeededRandom } from '../../testing/seeded-random.js';
 import { Lanes, type LaneRules } from './lanes.js';
 
 let nowMs = 0;
-let told = 0;
+let reported = 0;
 const laneOf = (capacity: number, rules: LaneRules = {}) => {
-  const options = { rules: { one: rules }, monotonic: () => nowMs, onWaiting: () => void (told += 1) };
+  const options = { rules: { one: rules }, monotonic: () => nowMs, onWaiting: () => void (reported += 1) };
   return new Lanes({ one: capacity }, options).get('one');
 };
 /** Records whether a request was started or refused. */
@@ -20,11 +20,11 @@ function note(log: string[], name: string, more: () => void = () => undefined) {
 
 beforeEach(() => {
   nowMs = 0;
-  told = 0;
+  reported = 0;
 });
 
 describe('Lane', () => {
-  it('takes as many as its capacity, and waits for nobody then', () => {
+  it('takes as many as its capacity, and refuses more without waiting', () => {
     const lane = laneOf(2);
     expect([lane.enter(), lane.enter(), lane.enter(), lane.wait(note([], 'x'))]).toEqual([true, true, false, false]);
     lane.leave();
@@ -36,14 +36,14 @@ describe('Lane', () => {
     const log: string[] = [];
     expect([lane.enter(), lane.enter()]).toEqual([true, false]);
     for (const name of ['a', 'b']) lane.wait(note(log, name));
-    expect([lane.size, lane.waitingCount, told]).toEqual([3, 2, 1]);
+    expect([lane.size, lane.waitingCount, reported]).toEqual([3, 2, 1]);
     lane.leave();
     expect([log, lane.size]).toEqual([['a'], 2]);
     lane.leave();
     expect([log, lane.waitingCount]).toEqual([['a', 'b'], 0]);
   });
 
-  it('lets nobody pass what waits', () => {
+  it('lets no request overtake a waiting one', () => {
     let open = false;
     const lane = laneOf(10, { isOpen: () => open });
     lane.wait(note([], 'first'));

@@ -11,7 +11,7 @@ export interface Request<C extends Command> {
   readonly body: Buffer | undefined;
   readonly peer: Peer;
   readonly frame: Frame;
-  /** Who has signed the request. Set by the hook of a server with access control. */
+  /** The user who signed the request. Set by the hook of a server with access control. */
   user?: string | undefined;
   /**
    * For long polling: the request no longer counts in its lane and in the limits of its connection, so its reply may take long.

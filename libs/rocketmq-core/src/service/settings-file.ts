@@ -22,7 +22,7 @@ export function readSettingsFile(content: string | Uint8Array): PropertiesRow[] 
 /** JavaScript counts the full-width blank U+3000 and the no-break space as blanks; Java's properties do not. */
 const withPlainSeparator = (row: string) => row.replace(/^([A-Za-z][\w.]*)\s*(?:[=:＝：]|\s)\s*/, '$1=');
 
-/** Reads a file that somebody has written by hand: UTF-8, UTF-16, or the encoding that one of its first lines declares (`# coding: gbk`). */
+/** Reads a hand-written file: UTF-8, UTF-16, or the encoding that one of its first lines declares (`# coding: gbk`). */
 export function decodeText(bytes: Uint8Array): string {
   return decoderOf(bytes).decode(bytes);
 }

@@ -10,7 +10,7 @@ export interface SettingSources {
   readonly flags: ReadonlyMap<string, string>;
 }
 
-/** What an operator has set. */
+/** The values that an operator has set. */
 interface GivenValue {
   readonly value: string;
   /** A suffix for messages; empty for flags, which the operator sees. */

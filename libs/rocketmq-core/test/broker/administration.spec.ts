@@ -251,7 +251,7 @@ describe('the broker', () => {
     for (const key of ['getMessageEntireTimeMax', 'putLatency99', 'putLatency999']) expect(table.get(key)).toMatch(/^\d+(\.\d\d)?$/);
   });
 
-  it('shows its settings, and changes none by request unless told to', async () => {
+  it('shows its settings, and changes none by request by default', async () => {
     const settings = readPropertiesText((await client.call(GetBrokerConfig, {})).body?.toString() ?? '');
     expect(settings.get('brokerName')).toBe('b');
     expect(settings.get('flushDiskType')).toBe('ASYNC_FLUSH');
@@ -338,7 +338,7 @@ describe('a topic table that cannot be saved', () => {
   const broken = new BrokerFixture();
   afterAll(() => broken.close());
 
-  it('is an error to whoever changed it, until a save succeeds', async () => {
+  it('is an error to the client that changed it, until a save succeeds', async () => {
     await broken.start();
     const admin = broken.client('admin');
     const file = join(broken.root, 'config/topics.json');

@@ -50,7 +50,7 @@ describe('a pull that brings its own expression', () => {
     expect(answer.header).toMatchObject({ nextBeginOffset: 10, maxOffset: 10 });
   });
 
-  it('is told to go on when nothing of what was looked at matches', async () => {
+  it('is asked to continue when nothing of what was looked at matches', async () => {
     await fill('Nothing', 3);
     expect(await sqlPull('Nothing', 0, 'a > 9')).toMatchObject({
       code: ResponseCode.PULL_RETRY_IMMEDIATELY,
@@ -60,7 +60,7 @@ describe('a pull that brings its own expression', () => {
   });
 
   it.each([
-    ['an expression that is none', 'a =', 'SQL92'],
+    ['an invalid expression', 'a =', 'SQL92'],
     ['no expression', '', 'SQL92'],
     ['a type that is not known', 'a = 1', 'XPATH'],
   ])('is refused with %s', async (_, subscription, expressionType) => {

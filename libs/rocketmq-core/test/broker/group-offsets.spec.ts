@@ -95,7 +95,7 @@ describe('a reset that the broker keeps', () => {
   const reset = (topic: string, more: object = {}) =>
     client.call(InvokeBrokerToResetOffset, { group: 'Back', topic, timestamp: 0, isForce: true, ...more });
 
-  it('is told to the next pull, once, and no commit undoes it before', async () => {
+  it('is reported to the next pull, once, and no commit undoes it before', async () => {
     await topicWith('Rewound', 'a', 'b', 'c');
     await commit('Back', 'Rewound', 3);
     const answer = await reset('Rewound');
@@ -262,7 +262,7 @@ describe('offsets of groups', () => {
     expect(await offsetOf('Slow', 'Compared')).toBe(1);
   });
 
-  it('are told for the whole broker', async () => {
+  it('are reported for the whole broker', async () => {
     await topicWith('Counted', 'a', 'b', 'c');
     await commit('Counters', 'Counted', 1);
     const { consumeStatsList, totalDiff } = decodeConsumeStatsList((await client.call(GetBrokerConsumeStats, { isOrder: false })).body);

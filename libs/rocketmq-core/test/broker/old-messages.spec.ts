@@ -122,7 +122,7 @@ describe('old messages are not read synchronously', () => {
     expect((await client.call(QueryConsumerOffset, { ...position, consumerGroup: 'New' })).header.offset).toBe(0);
   });
 
-  it('for what the broker tells of itself', async () => {
+  it('for what the broker describes itself', async () => {
     const metrics = await fixture.broker.metrics();
     const valueOf = (name: string) => metrics.find((metric) => metric.name === `rocketmq_${name}`)?.samples[0]?.value;
     expect(valueOf('consumer_lag_messages')).toBe(old.length - COMMITTED);

@@ -157,7 +157,7 @@ describe('a pull that waits', () => {
     expect((await wait('TimedOut', 1, { suspendTimeoutMillis: 1 })).code).toBe(ResponseCode.PULL_NOT_FOUND);
   });
 
-  it('is told when the topic is gone', async () => {
+  it('is notified when the topic is gone', async () => {
     await fill('Vanishing', 'a');
     const admin = fixture.client('admin');
     const answer = wait('Vanishing', 1, { suspendTimeoutMillis: 1 });

@@ -169,7 +169,7 @@ describe('admin client', () => {
     expect(await shown.brokerConfig(address)).toContain('brokerName=broker-a');
   });
 
-  it('gives up in time and when it is told to', async () => {
+  it('gives up in time and when asked to', async () => {
     const { cluster: shown } = client.admin();
     const signal = AbortSignal.abort();
     await expect(shown.info({ signal })).rejects.toMatchObject({ reason: 'aborted' });

@@ -243,16 +243,16 @@ describe('lite pull consumer', () => {
     await expect(one.poll()).rejects.toMatchObject({ reason: 'closed' });
   }, 30_000);
 
-  it('tells of queues that a topic gained', async () => {
+  it('reports queues that a topic gained', async () => {
     const watching = (await cluster.client({ pollNameServerIntervalMs: 20 })).litePullConsumer({ group: 'W' });
     await watching.start();
     expect(await watching.fetchMessageQueues('T')).toEqual([queue(0), queue(1)]);
     await expect(watching.fetchMessageQueues('Nothing')).rejects.toMatchObject({ reason: 'unavailable' });
-    const told: number[] = [];
-    const end = watching.onQueuesChanged('T', (_topic, queues) => told.push(queues.length));
+    const reported: number[] = [];
+    const end = watching.onQueuesChanged('T', (_topic, queues) => reported.push(queues.length));
     await client.admin().topics.createOrUpdate({ topic: 'T', readQueueNums: 3, writeQueueNums: 3 });
-    await eventually(() => told.length > 0);
-    expect(told).toEqual([3]);
+    await eventually(() => reported.length > 0);
+    expect(reported).toEqual([3]);
     end();
   }, 30_000);
 

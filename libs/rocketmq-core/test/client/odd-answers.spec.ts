@@ -11,7 +11,7 @@ const failureOf = (work: Promise<unknown>) =>
     (error: unknown) => error,
   );
 
-describe('requests, replies and lite pulls of a broker that does as it is told', () => {
+describe('requests, replies and lite pulls of a scripted broker', () => {
   let broker: ScriptedBroker;
   let client: ClientInstance;
   let producer: Producer;
@@ -104,7 +104,7 @@ describe('requests, replies and lite pulls of a broker that does as it is told',
     await eventually(() => broker.requests.includes('SEND_REPLY_MESSAGE_V2'));
   });
 
-  it('says that a oneway message did not leave when there is nobody to take it', async () => {
+  it('says that a oneway message did not leave when no broker takes it', async () => {
     const error = await failureOf(producer.sendOneway({ topic: 'Unknown', body: 'x' }));
     expect(error).toMatchObject({ name: 'SendFailed', reason: 'unavailable', outcome: 'failed', retrySafe: true });
     const aborted = await failureOf(producer.sendOneway({ topic: 'Unknown', body: 'x' }, { signal: AbortSignal.abort() }));
@@ -133,7 +133,7 @@ describe('requests, replies and lite pulls of a broker that does as it is told',
       await consumer.commit(new Map([[queue, 5]]));
     });
 
-    it('gives up a held pull and goes where it is told, inside the queue', async () => {
+    it('gives up a held pull and seeks, inside the queue', async () => {
       const consumer = await reading();
       const pulls = () => broker.requests.filter((name) => name === 'LITE_PULL_MESSAGE').length;
       const before = pulls();

@@ -9,7 +9,7 @@ import {
 import { eventually } from './cluster.js';
 import { ScriptedBroker } from './scripted-broker.js';
 
-describe('client of a broker that does as it is told', () => {
+describe('client of a scripted broker', () => {
   let broker: ScriptedBroker;
   let client: ClientInstance;
 
@@ -117,7 +117,7 @@ describe('client of a broker that does as it is told', () => {
     expect(await producer.send({ topic: 'T', body: 'x' })).toMatchObject({ regionId: 'DefaultRegion', offsetMessageId: 'O' });
   });
 
-  it('shares the queues anew when the broker says that members changed', async () => {
+  it('shares the queues again when the broker says that members changed', async () => {
     await consume();
     const asked = () => broker.requests.filter((name) => name === 'GET_CONSUMER_LIST_BY_GROUP').length;
     const before = asked();

@@ -266,7 +266,7 @@ describe('a group that is reset by an administrator', () => {
     await committed('Rewinders', 'Again', 3);
   });
 
-  it('is committed for when nobody of it is online and the broker keeps no resets', async () => {
+  it('is committed for when no member is online and the broker keeps no resets', async () => {
     cluster = await Cluster.start(['broker-a'], { useServerSideResetOffset: false });
     client = await cluster.client(quick);
     await topicOf('Again', 1);
@@ -282,7 +282,7 @@ describe('a group that is reset by an administrator', () => {
 });
 
 describe('a consumer that an administrator asks', () => {
-  it('tells of itself, its offsets, its queues, and delivers one message directly', async () => {
+  it('describes itself, its offsets, its queues, and delivers one message directly', async () => {
     await start();
     await topicOf('Asked', 1);
     const inbox = new Inbox<string>();

@@ -147,7 +147,7 @@ describe('producer and push consumer', () => {
     }
   });
 
-  it('refuses a batch that is none before anything is sent', async () => {
+  it('refuses an invalid batch before anything is sent', async () => {
     const mixed = [
       { topic: 'T', body: 'x' },
       { topic: 'U', body: 'x' },

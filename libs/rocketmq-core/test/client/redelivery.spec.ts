@@ -132,7 +132,7 @@ describe('redelivery', () => {
     expect([...(await seen.until(5))].sort()).toEqual(['first 0', 'second 0', 'second 1', 'third 0', 'third 1']);
   });
 
-  it('delivers again after a time of its own', async () => {
+  it('delivers again after a custom time', async () => {
     await start();
     const seen = new Inbox<ReceivedMessage>();
     await consume({
@@ -150,7 +150,7 @@ describe('redelivery', () => {
     }
   });
 
-  it('takes the next longer level for a delay of its own where the broker has no timer', async () => {
+  it('takes the next longer level for a custom delay where the broker has no timer', async () => {
     await start({ timerWheelEnable: false });
     const seen = new Inbox<ReceivedMessage>();
     await consume({
@@ -165,7 +165,7 @@ describe('redelivery', () => {
     expect(again?.properties.get('DELAY')).toBe('1');
   });
 
-  it('reaches the retry topic when the broker does not have the message any more', async () => {
+  it('reaches the retry topic when the broker no longer has the message', async () => {
     await start();
     await cluster.startBroker({ brokerName: 'broker-b', messageDelayLevel });
     await client.admin().topics.createOrUpdate({ topic: 'T', readQueueNums: 1, writeQueueNums: 1 });

@@ -56,7 +56,7 @@ describe('request and reply', () => {
     }
   }, 30_000);
 
-  it('tells a caller that nobody answered, and drops what comes too late', async () => {
+  it('tells a caller that no reply came, and drops what comes too late', async () => {
     await start();
     const inbox = await replier(() => undefined);
     const request = asker.request({ topic: 'Ask', body: 'x' }, { timeoutMs: 2000 });

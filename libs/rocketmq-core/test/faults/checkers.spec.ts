@@ -24,7 +24,7 @@ describe('the checkers', () => {
     expect(history().findings()).toEqual({ ...nothingFound, lost: ['a'] });
   });
 
-  it('find what nobody sent, what was refused, what has another body', () => {
+  it('find what was never sent, what was refused, what has another body', () => {
     const one = history();
     one.arrived('a', body('b'));
     one.arrived('b', body('b'));

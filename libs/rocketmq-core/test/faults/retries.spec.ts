@@ -53,7 +53,7 @@ describe('kill -9 between a failure and the dead letter', () => {
     );
   });
 
-  it('is a run that finds a message that is passed and kept by nobody', async () => {
+  it('is a run that finds a message that is passed and never stored', async () => {
     const run = new RetryRun({
       compiled: folder.compiled,
       storePathRootDir: await folder.of('canary'),

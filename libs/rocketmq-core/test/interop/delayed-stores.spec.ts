@@ -12,7 +12,7 @@ import { isLong, ourBroker, ourConf } from './clusters.js';
 const conf = {
   mappedFileSizeCommitLog: 256 * 1024,
   maxMessageSize: 128 * 1024,
-  // Small files, so that what waits lies in several.
+  // Small files, so that the waiting messages span several.
   mappedFileSizeTimerLog: 1040,
   messageDelayLevel: '1s 12s',
   recallMessageEnable: true,

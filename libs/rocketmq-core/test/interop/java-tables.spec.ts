@@ -113,7 +113,7 @@ describe(`the choices of the Java client 5.5.0, seed ${seed}`, () => {
       const queues = inputs.queues();
       const brokers = [...new Set(queues.map((queue) => queue.brokerName))];
       const faults = new BrokerFaultTable();
-      const told: string[] = [];
+      const reported: string[] = [];
       for (const broker of brokers) {
         const latencyMs = inputs.one([10, 50, 100, 549, 550, 1799, 1800, 3000, 5000, 15_000, 60_000]);
         const kind = inputs.one(['none', 'answered', 'refused', 'unreachable'] as const);
@@ -121,11 +121,11 @@ describe(`the choices of the Java client 5.5.0, seed ${seed}`, () => {
         if (kind === 'answered') faults.answered(broker, latencyMs, 0);
         if (kind === 'refused') faults.refused(broker, 0);
         if (kind === 'unreachable') faults.unreachable(broker, 0);
-        told.push(`${broker}=${latencyMs}:${kind !== 'answered'}:${kind !== 'unreachable'}`);
+        reported.push(`${broker}=${latencyMs}:${kind !== 'answered'}:${kind !== 'unreachable'}`);
       }
       const last = inputs.random.below(2) === 0 ? '' : inputs.one(brokers);
       const count = queues.length * 2;
-      const [start = '', ...theirs] = (await java.ask('select', text(queues), told.join(','), String(count), last)).split(',');
+      const [start = '', ...theirs] = (await java.ask('select', text(queues), reported.join(','), String(count), last)).split(',');
       const cursor = new QueueCursor(Number(start));
       const other = (name: string) => last === '' || name !== last;
       const tests = [

@@ -20,7 +20,7 @@ const topics = ['first', 'second', 'third'] as const;
 /** The driver pulls as this group, so both brokers know it. */
 const committed = { group: 'asking', topic: 'first', queueId: 1 } as const;
 
-/** What of a message must be the same whoever reads it. */
+/** The fields of a message that every reader must see alike. */
 const facts = ({
   topic,
   queueId,

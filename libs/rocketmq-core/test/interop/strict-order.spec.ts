@@ -19,7 +19,7 @@ const queuesOfEach = 2;
 const shardingKeys = ['one', 'two', 'three', 'four', 'five', 'six', 'seven', 'eight'];
 const limits = { timeoutMs: 60_000 };
 
-/** A name server that knows strict order, and two brokers, whoever wrote them. */
+/** A name server that knows strict order, and two brokers, of either implementation. */
 interface TwoBrokers {
   readonly nameServers: string;
   /** Without a farewell, where the broker is a process. */

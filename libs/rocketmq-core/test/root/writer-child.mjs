@@ -89,7 +89,7 @@ async function save(from, to) {
 }
 
 note(STARTING, 0, 0);
-// After the cut everything fails. Whoever sees that before the cut has failed reports it by ending.
+// After the cut everything fails. A failure before the cut ends the process.
 if (saves) {
   numbers.load();
   await save(1, 1);

@@ -160,7 +160,7 @@ describe('expired files', () => {
     await opened.store.close();
   });
 
-  it('go when somebody asks for it', async () => {
+  it('go on request', async () => {
     const opened = await open({ fileReservedTime: 1, deleteWhen: '' });
     await fill(opened, 40);
     opened.clock.skip(2 * HOUR);

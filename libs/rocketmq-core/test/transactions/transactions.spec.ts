@@ -161,7 +161,7 @@ describe('transactions', () => {
     expect(new Set(keysSeen()).size).toBe(16);
   });
 
-  it('that nobody decides are given up after transactionCheckMax questions, and asked for again when an administrator wants it', async () => {
+  it('that stay undecided are given up after transactionCheckMax questions, and asked for again when an administrator wants it', async () => {
     await cluster.stopBroker();
     await cluster.startBroker({ brokerName: 'broker-a', ...settings, transactionCheckMax: 2 });
     const listener = new Scripted();

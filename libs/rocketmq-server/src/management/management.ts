@@ -12,7 +12,7 @@ export interface ManagementOptions {
   /** Whether any free port will do when this one is taken, because the operator has not chosen it. */
   readonly isPortDefault?: boolean;
   readonly logger: Logger;
-  /** Decides who may read more than the health. Undefined: everybody who reaches the address. */
+  /** Decides who may read more than the health. Undefined: any client. */
   readonly mayRead?: MayRead | undefined;
   /** For HTTPS. Undefined: HTTP. */
   readonly certificate?: ReturnType<typeof managementCertificate>;

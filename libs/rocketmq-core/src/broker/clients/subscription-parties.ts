@@ -77,7 +77,7 @@ export class SubscriptionParties {
       // A client that reconnects is another connection of the same client.
       if (otherId === undefined || !(settled || haveOtherExpressions(party.expressions, other.expressions))) continue;
       party.reported = true;
-      // The other side needs no report of its own against this one.
+      // One report covers both sides of the conflict.
       if (this.parties.size === 2) other.reported = true;
       return [
         { clientId: otherId, subscriptions: other.subscriptions },

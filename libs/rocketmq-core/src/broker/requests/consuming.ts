@@ -88,7 +88,7 @@ export const consumingRequests = {
       throw new RequestRejected(ResponseCode.INVALID_PARAMETER, `topic[${topic}] has no queue ${String(queueId)}`);
     }
     if (commitOffset === undefined || commitOffset < 0) {
-      throw new RequestRejected(ResponseCode.INVALID_PARAMETER, `${String(commitOffset)} is no offset`);
+      throw new RequestRejected(ResponseCode.INVALID_PARAMETER, `${String(commitOffset)} is not a valid offset`);
     }
     const position = { group, topic, queueId };
     if (offsets.isReset(position)) return { code: ResponseCode.SUCCESS, remark: 'Offset has been previously reset' };

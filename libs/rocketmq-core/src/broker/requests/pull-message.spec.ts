@@ -67,7 +67,7 @@ describe('the offset that a pull commits', () => {
     expect(offsets.query(position)).toBe(45);
   });
 
-  it('does not undo a reset that the next pull was told of while the disk answered late', async () => {
+  it('does not undo a reset that the next pull has learned of while the disk answered late', async () => {
     const { offsets, read, pull } = setUp();
     const answer = pull(40);
     offsets.reset(position, 7);

@@ -82,7 +82,7 @@ describe('recallMessage', () => {
     ['a handle of another broker', 'T', encodeRecallHandle({ ...handle, brokerName: 'b' }), ResponseCode.ILLEGAL_OPERATION],
     ['a time that has come', 'T', encodeRecallHandle({ ...handle, time: String(NOW) }), ResponseCode.ILLEGAL_OPERATION],
     ['a time too far away', 'T', encodeRecallHandle({ ...handle, time: String(NOW + 3_600_000) }), ResponseCode.ILLEGAL_OPERATION],
-    ['a time that is none', 'T', encodeRecallHandle({ ...handle, time: 'soon' }), ResponseCode.ILLEGAL_OPERATION],
+    ['an invalid time', 'T', encodeRecallHandle({ ...handle, time: 'soon' }), ResponseCode.ILLEGAL_OPERATION],
   ])('is refused for %s', async (_, topic, text, code) => {
     const { written, recall } = setUp();
     expect(await recall(topic, text)).toMatchObject({ code });

@@ -70,7 +70,7 @@ function setUp({ place = (draft) => draft, appended = [], refusal, saves = [] }:
 }
 
 describe('sendMessage', () => {
-  it('answers no send to a new topic, whoever made it, before the topic is saved', async () => {
+  it('answers no send to a new topic, however it was created, before the topic is saved', async () => {
     const { saved, answered, send } = setUp();
     const sends = [send(), send()];
     await new FakeClock().settle();

@@ -96,7 +96,7 @@ describe('sendReplyMessage', () => {
     expect([...parseProperties(drafts[0]!.properties).keys()]).toEqual(['CORRELATION_ID', 'REPLY_TO_CLIENT']);
   });
 
-  it('stores nothing when it is told so, and answers with the ids that Java answers with', async () => {
+  it('stores nothing when asked to, and answers with the ids that Java answers with', async () => {
     const { drafts, reply } = setUp({ storeReplyMessageEnable: false });
     expect(await reply(toAsker)).toMatchObject({ code: 0, header: { msgId: '0', queueOffset: 0 } });
     expect(drafts).toEqual([]);

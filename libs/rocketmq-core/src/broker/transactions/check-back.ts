@@ -9,7 +9,7 @@ const TRIES_MAX = 3;
 
 /** Asks a producer for the state of its transaction. As Java: AbstractTransactionalMessageCheckListener.sendCheckMessage. */
 export class CheckBack {
-  private turn = 0;
+  private nextIndex = 0;
 
   constructor(
     private readonly producers: Pick<ProducerTable, 'members'>,
@@ -24,7 +24,7 @@ export class CheckBack {
   /** Asks the producers of the group in turn. @returns whether the request was written to a connection */
   ask(half: MessageExt, target: HalfTarget): boolean {
     const peers = this.peersOf(target.group);
-    this.turn = (this.turn + 1) % Number.MAX_SAFE_INTEGER;
+    this.nextIndex = (this.nextIndex + 1) % Number.MAX_SAFE_INTEGER;
     const { brokerName, messageId } = this.identity();
     const transactionId = half.properties.get(PropertyName.UNIQ_KEY);
     const header = {
@@ -38,7 +38,7 @@ export class CheckBack {
     };
     const body = askedRecord(half, target);
     for (let tries = 0; tries < Math.min(TRIES_MAX, peers.length); tries += 1) {
-      const peer = peers[(this.turn + tries) % peers.length];
+      const peer = peers[(this.nextIndex + tries) % peers.length];
       if (peer?.oneway(CheckTransactionState, header, { body }) === true) return true;
     }
     return false;

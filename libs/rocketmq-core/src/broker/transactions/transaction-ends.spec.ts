@@ -95,7 +95,7 @@ describe('END_TRANSACTION', () => {
     expect(fixture.questions).toHaveLength(2);
   });
 
-  it('refuses a producer that comes unasked after an immunity of its own, and takes its answer to the check', async () => {
+  it('refuses a producer that comes unasked after its own immunity, and takes its answer to the check', async () => {
     await open();
     fixture.connect();
     const half = await fixture.half('a', { properties: { CHECK_IMMUNITY_TIME_IN_SECONDS: '10' } });
@@ -154,7 +154,7 @@ describe('the first half of a transaction', () => {
   beforeEach(async () => (fixture = await TransactionFixture.open()));
   afterEach(() => fixture.close());
 
-  it('lies in the half queue, in no other, and carries where it belongs', async () => {
+  it('is in the half queue, in no other, and carries where it belongs', async () => {
     await fixture.half('a', { draft: { sysFlag: SysFlag.TRANSACTION_PREPARED | SysFlag.COMPRESSED } });
     const [half] = await fixture.messages(TRANS_HALF_TOPIC);
     expect(half).toMatchObject({ queueOffset: 0, sysFlag: SysFlag.COMPRESSED });

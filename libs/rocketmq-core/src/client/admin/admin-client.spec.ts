@@ -32,7 +32,7 @@ describe('AdminClient', () => {
     expect(await admin.topics.config('U', 'h:1')).toBeUndefined();
   });
 
-  it('asks the broker in the id of a transaction to resume it, or the one that it is told', async () => {
+  it('asks the broker in the id of a transaction to resume it, or a given one', async () => {
     const asked: [string, number][] = [];
     const ask = (address: string, command: { code: number }) => (asked.push([address, command.code]), Promise.resolve({ code: 0 }));
     const admin = new AdminClient({ calls: { ask } as unknown as BrokerCalls, nameServers: {} as NameServers, clock: new FakeClock() });
@@ -54,12 +54,12 @@ describe('AdminClient', () => {
         ? Promise.resolve({ code: 0, body: encodeKVTable({ table: new Map([['brokerVersionDesc', 'V5']]) }) })
         : Promise.reject(new CallRefused(command.name, address, { code, remark: undefined }));
     const admin = new AdminClient({ calls: { ask } as unknown as BrokerCalls, nameServers: {} as NameServers, clock });
-    const told = admin.cluster.runtimeInfo('h:1').then(
+    const reported = admin.cluster.runtimeInfo('h:1').then(
       (info) => info.get('brokerVersionDesc'),
       (error: unknown) => String(error),
     );
     await clock.advance(10_000);
-    expect(await told).toContain(outcome);
+    expect(await reported).toContain(outcome);
     expect(asked).toBe(code === ResponseCode.SYSTEM_ERROR ? Math.min(failures + 1, 4) : 1);
   });
 });

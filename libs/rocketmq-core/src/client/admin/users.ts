@@ -33,7 +33,7 @@ export class UserAdmin {
       await this.call.broker(address, AuthCreateUser, { username }, { ...limits, body: encodeUserInfo(user) });
   }
 
-  /** Changes what is given, on every broker of the target. @throws CallRefused when there is no such user, OperationFailed */
+  /** Changes the given fields on every broker of the target. @throws CallRefused when there is no such user, OperationFailed */
   async update(user: UserSettings, target: AdminTarget = 'all', limits: AdminCallLimits = {}): Promise<void> {
     const { username } = user;
     for (const address of await this.call.masters(target, limits))

@@ -27,7 +27,7 @@ describe('resolveClientOptions', () => {
     expect(() => resolve({ namesrvEndpoint: 'file:///etc/passwd' })).toThrow('http');
   });
 
-  it('gives every instance an id of its own', () => {
+  it('gives every instance its own id', () => {
     const options = { namesrvAddr: 'a:1', instanceName: 'orders', unitName: 'u' };
     const [first, second] = [resolve(options).clientId, resolve(options).clientId];
     expect(first).toMatch(/^10\.0\.0\.1@orders-\d+#[0-9a-f]{12}@u$/);
@@ -35,7 +35,7 @@ describe('resolveClientOptions', () => {
     expect(resolve({ namesrvAddr: 'a:1', random: new SeededRandom(1) }).clientId).toMatch(/^10\.0\.0\.1@\d+#[0-9a-f]{12}$/);
   });
 
-  it('connects by TLS when it is told to', () => {
+  it('connects by TLS when asked to', () => {
     const tls = (value: ClientOptions['tls']) => resolve({ namesrvAddr: 'a:1', tls: value }).tls;
     expect([tls(undefined), tls(false)]).toEqual([undefined, undefined]);
     expect(tls(true)).toBeDefined();
@@ -124,7 +124,7 @@ describe('resolveConsumerOptions', () => {
     expect(resolveConsumerOptions({ ...batch, ...terms }).shares[0]).toMatchObject({ batchSizeMax: 10, batchWaitMs: 50 });
   });
 
-  it('takes shares in the place of its own places', () => {
+  it('takes shares in place of its own places', () => {
     const of = () => 1;
     const shares = { all: [{ concurrency: 2 }, { consumeMessageBatchMaxSize: 3 }], of };
     expect(resolveConsumerOptions({ ...base, onMessage: undefined, onBatch: () => undefined, concurrency: 9, shares })).toMatchObject({

@@ -89,7 +89,7 @@ describe('pullOutcome', () => {
       expect(places(messagesOf(Buffer.concat([record(), alone]), { expression: 'A' }))).toEqual(['7 A0', '9 A2', '10 alone']);
     });
 
-    it('leaves out what lies in front of the offset that was asked for, which may be moved', () => {
+    it('leaves out what precedes the offset that was asked for, which may be moved', () => {
       expect(places(messagesOf(record(), { from: 8 }))).toEqual(['8 B1', '9 A2']);
       expect(places(messagesOf(record(), { from: 109, offsetDelta: 100 }))).toEqual(['109 A2']);
     });

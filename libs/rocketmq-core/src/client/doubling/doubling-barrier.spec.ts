@@ -34,7 +34,7 @@ class World {
   }
 }
 
-describe('QueueGates', () => {
+describe('DoublingBarrier', () => {
   let world: World;
   beforeEach(() => (world = new World()));
   afterEach(() => world.gates.stop());
@@ -65,7 +65,7 @@ describe('QueueGates', () => {
     expect(world.openings).toBe(2);
   });
 
-  it('opens nothing while nobody can say, and asks again', async () => {
+  it('opens nothing while the state is unknown, and asks again', async () => {
     world.plan = () => Promise.reject(new Error('no name server'));
     await world.take(queue(0));
     expect(world.closed(0)).toEqual([true]);

@@ -29,7 +29,7 @@ export async function checkAccess(parts: AccessCheckParts): Promise<void> {
 }
 
 /**
- * A proxy of Apache in the place of the name server shows a topic only to users with a policy for it, but takes a heartbeat without groups from every
+ * A proxy of Apache in place of the name server shows a topic only to users with a policy for it, but takes a heartbeat without groups from every
  * user.
  */
 async function assertKnownUser(refusal: unknown, { nameServers, timeoutMs }: AccessCheckParts): Promise<undefined> {

@@ -41,7 +41,7 @@ describe('BrokerCalls', () => {
     await expect(create({ code: 0 }).calls.maxOffset('h:1', queue, limits)).rejects.toThrow('not complete');
   });
 
-  it('sends to the second port when told so, and asks everything else on the first', async () => {
+  it('sends to the second port when asked to, and asks everything else on the first', async () => {
     const { calls, asked } = create({ code: 0 }, true);
     await calls.commitOffsetOneway('h:10911', { group: 'G', queue }, 5);
     await calls.sendOneway('h:10911', { topic: 'T' } as never, Buffer.alloc(1), limits);

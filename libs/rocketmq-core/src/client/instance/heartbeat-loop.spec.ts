@@ -38,7 +38,7 @@ describe('HeartbeatLoop', () => {
     expect(clock.timerCount).toBe(0);
   });
 
-  it('tells only masters when there are no consumers, and nobody when there are no groups', async () => {
+  it('tells only masters when there are no consumers, and no broker when there are no groups', async () => {
     const producers = create({ hasConsumers: () => false });
     await producers.loop.beat();
     expect(producers.beats).toEqual(['master:1']);
@@ -114,7 +114,7 @@ describe('HeartbeatLoop', () => {
     expect(order).toEqual(['begin', 'end', 'task']);
   });
 
-  it('lets a silent broker hold up nobody but itself', async () => {
+  it('lets a silent broker hold up no other broker', async () => {
     const beats: string[] = [];
     const silence = deferred<void>();
     const { clock, loop } = create({

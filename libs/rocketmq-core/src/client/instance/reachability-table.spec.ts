@@ -32,7 +32,7 @@ describe('ReachabilityTable', () => {
     expect(reported).toEqual(['reconnecting', 'connected']);
   });
 
-  it('tells nobody who has left, and nobody after the end', () => {
+  it('notifies no removed listener, and no listener after the end', () => {
     const { table, reported, end } = create();
     table.answered('a');
     end();

@@ -78,7 +78,7 @@ describe('RouteFinder', () => {
     expect(table.publishQueues('T')).toHaveLength(2);
   });
 
-  it('refreshes watched topics until nobody watches them', async () => {
+  it('refreshes watched topics until their last watcher leaves', async () => {
     const { asked, finder } = create({});
     const [endFirst, endSecond] = [finder.watch(['T']), finder.watch(['T'])];
     endFirst();
@@ -89,7 +89,7 @@ describe('RouteFinder', () => {
     expect(asked).toEqual(['T']);
   });
 
-  it('tells of changes only', async () => {
+  it('reports changes only', async () => {
     const routes: Record<string, TopicRouteData | undefined> = { T: routeOf(2) };
     const { finder } = create(routes);
     const changed: string[] = [];

@@ -17,10 +17,10 @@ interface Options {
 }
 
 function create(options: Options = {}) {
-  const told: string[] = [];
+  const reported: string[] = [];
   let refreshed = false;
   const tell = (text: string) => {
-    told.push(text);
+    reported.push(text);
     return options.failing === true ? Promise.reject(new OperationFailed('timeout', 'late')) : Promise.resolve();
   };
   const offsets = new RemoteOffsets({
@@ -48,7 +48,7 @@ function create(options: Options = {}) {
     },
     logger: silentLogger,
   });
-  return { offsets, told };
+  return { offsets, reported };
 }
 
 describe('RemoteOffsets', () => {
@@ -66,49 +66,49 @@ describe('RemoteOffsets', () => {
   });
 
   it('commits every offset each time, so that a lost request is made good', async () => {
-    const { offsets, told } = create();
+    const { offsets, reported } = create();
     offsets.advance(queue, 5);
     offsets.advance(other, 6);
     await offsets.commitAll();
     await offsets.commitAll();
-    expect(told).toEqual(['oneway 0 5', 'oneway 1 6', 'oneway 0 5', 'oneway 1 6']);
+    expect(reported).toEqual(['oneway 0 5', 'oneway 1 6', 'oneway 0 5', 'oneway 1 6']);
   });
 
   it('waits for the answer when it commits one queue, and commits nothing it does not know', async () => {
-    const { offsets, told } = create();
+    const { offsets, reported } = create();
     await offsets.commit(queue);
     offsets.set(queue, 5);
     await offsets.commit(queue);
     offsets.remove(queue);
     await offsets.commit(queue);
-    expect(told).toEqual(['sync 0 5']);
+    expect(reported).toEqual(['sync 0 5']);
   });
 
   it('goes on with the other queues when a commit fails', async () => {
-    const { offsets, told } = create({ failing: true });
+    const { offsets, reported } = create({ failing: true });
     offsets.set(queue, 5);
     offsets.set(other, 6);
     await offsets.commitAll();
     await offsets.commit(queue);
-    expect(told).toHaveLength(3);
+    expect(reported).toHaveLength(3);
   });
 
   it('commits the other queues while one waits for a broker that is gone', async () => {
     const connecting = deferred<void>();
-    const { offsets, told } = create({ connecting: connecting.promise });
+    const { offsets, reported } = create({ connecting: connecting.promise });
     offsets.set(queue, 5);
     offsets.set(other, 6);
     const committed = offsets.commitAll();
     await new FakeClock().settle();
-    expect(told).toEqual(['oneway 1 6']);
+    expect(reported).toEqual(['oneway 1 6']);
     connecting.resolve();
     await committed;
-    expect(told).toEqual(['oneway 1 6', 'oneway 0 5']);
+    expect(reported).toEqual(['oneway 1 6', 'oneway 0 5']);
   });
 
   it('says nothing of a queue that was given up while its broker was looked for, and of others the latest', async () => {
     const refreshing = deferred<void>();
-    const { offsets, told } = create({ addressAfterRefresh: true, refreshing: refreshing.promise });
+    const { offsets, reported } = create({ addressAfterRefresh: true, refreshing: refreshing.promise });
     offsets.set(queue, 5);
     offsets.set(other, 6);
     const commits = [offsets.commitAll(), offsets.commit(queue), offsets.commit(other)];
@@ -116,7 +116,7 @@ describe('RemoteOffsets', () => {
     offsets.advance(other, 7);
     refreshing.resolve();
     await Promise.all(commits);
-    expect(told.sort()).toEqual(['oneway 1 7', 'sync 1 7']);
+    expect(reported.sort()).toEqual(['oneway 1 7', 'sync 1 7']);
   });
 
   it('looks for a broker that it does not know', async () => {

@@ -9,7 +9,7 @@ describe('batchParts', () => {
     ]);
   });
 
-  it('gives an element beyond the limit a part of its own', () => {
+  it('gives an element beyond the limit its own part', () => {
     expect(batchParts([1, 20, 1], 10)).toEqual([
       [0, 1],
       [1, 2],

@@ -148,7 +148,7 @@ describe('Producer', () => {
     expect(inner).toEqual(['ID1', 'ID2', 'ID3']);
   });
 
-  it('tells of each part of a batch on its own', async () => {
+  it('reports each part of a batch on its own', async () => {
     const failure = new SendFailed('no', { reason: 'timeout', outcome: 'unknown', attempts: 3 });
     let parts = 0;
     const { producer, sent } = create({ maxMessageSize: 200 }, () =>
@@ -170,7 +170,7 @@ describe('Producer', () => {
     expect(sent).toEqual([]);
   });
 
-  it('checks a batch before it is told to send it', async () => {
+  it('checks a batch before it sends it', async () => {
     const { producer, sent } = create();
     expect(() => producer.checkedBatch([message])).toThrow('was not started');
     await producer.start();
@@ -187,7 +187,7 @@ describe('Producer', () => {
     expect([sent.length, producer.inFlight]).toEqual([1, 0]);
   });
 
-  it('refuses a time-out that is none', async () => {
+  it('refuses an invalid time-out', async () => {
     const { producer } = create();
     await producer.start();
     await expect(producer.send(message, { timeoutMs: 0 })).rejects.toMatchObject({ field: 'timeoutMs' });
@@ -219,7 +219,7 @@ describe('Producer', () => {
     await expect(producer.start()).rejects.toMatchObject({ reason: 'closed' });
   });
 
-  it('sends a request with who asks and for how long, and gives its reply', async () => {
+  it('sends a request with its sender and timeout, and gives its reply', async () => {
     const { clock, producer, sent, replies } = create();
     await producer.start();
     const request = producer.request(message, { timeoutMs: 500, shardingKey: 'k' });

@@ -59,7 +59,7 @@ describe('replyPush', () => {
     expect(received[0]!.body.toString()).toBe(text);
   });
 
-  it('drops a reply that nobody waits for without noise, and says that all is well', () => {
+  it('drops an unexpected reply silently, and answers with success', () => {
     const { logged, push } = create();
     expect(push([['CORRELATION_ID', 'late']])).toEqual({ code: 0 });
     expect(logged).toEqual(['debug']);

@@ -182,7 +182,7 @@ describe('Sender', () => {
     expect(sent[0]?.header).toMatchObject({ queueId: 1, bname: 'b' });
   });
 
-  it('hands on why a chosen queue is none', async () => {
+  it('hands on why a chosen queue is invalid', async () => {
     const { sender, payload, limits, failure } = create([]);
     const choose = () => {
       throw new InvalidInput('queue', 'no such queue');
@@ -214,7 +214,7 @@ describe('Sender', () => {
     expect(sent).toHaveLength(1);
   });
 
-  it('asks another broker when one did not store as wanted, if told so, and is content with the first in the end', async () => {
+  it('asks another broker when one did not store as wanted, when asked to, and is content with the first in the end', async () => {
     const { sender, payload, limits, sent } = create([ResponseCode.FLUSH_DISK_TIMEOUT, lost(false), lost(false)], {
       retryAnotherBrokerWhenNotStoreOK: true,
     });

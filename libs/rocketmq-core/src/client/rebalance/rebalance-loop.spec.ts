@@ -66,7 +66,7 @@ describe('RebalanceLoop', () => {
     await loop.stop();
   });
 
-  it('shares them anew when it is told that something changed', async () => {
+  it('shares them again when it learns that something changed', async () => {
     const { clock, loop, applied, members } = create();
     loop.start();
     await clock.settle();
@@ -117,7 +117,7 @@ describe('RebalanceLoop', () => {
     await loop.stop();
   });
 
-  it('gives every queue to a consumer that shares with nobody', async () => {
+  it('gives every queue to a consumer that does not share', async () => {
     const { clock, loop, applied } = create({ members: undefined });
     loop.start();
     await clock.settle();

@@ -36,7 +36,7 @@ export interface SendTrace extends OfTopic, Labelled {
   readonly success: boolean;
 }
 
-/** A consumer has begun with the message. `requestId` also stands in the record of the end. */
+/** A consumer has begun with the message. `requestId` also appears in the record of the end. */
 export interface ConsumeStartTrace extends Common, Pick<Labelled, 'keys'> {
   readonly type: 'SubBefore';
   readonly regionId: string;

@@ -1,6 +1,6 @@
 import type { DataVersion } from '../../protocol/index.js';
 
-/** A broker process is told by its cluster and address: one address may serve several clusters from a container. */
+/** A broker process is identified by its cluster and address: one address may serve several clusters from a container. */
 export interface BrokerKey {
   readonly cluster: string;
   /** `host:port`. */

@@ -89,7 +89,7 @@ export class JsonWriter {
     return this.text.length;
   }
 
-  /** Hands over what was written so far. The writer continues after it. */
+  /** Returns the bytes written so far. The writer continues after them. */
   take(): Buffer {
     const bytes = Buffer.from(this.text);
     this.text = '';

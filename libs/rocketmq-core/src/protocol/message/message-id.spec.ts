@@ -66,7 +66,7 @@ describe('unique id', () => {
     expect(birthTimeOf(parts(6000), now)).toBe(new Date(2023, 11, 1).getTime() + 6000);
   });
 
-  it('is refused when it is none', () => {
+  it('is refused when it is invalid', () => {
     expect(parseUniqueId('hello')).toBeUndefined();
   });
 });

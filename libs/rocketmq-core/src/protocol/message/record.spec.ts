@@ -103,7 +103,7 @@ describe('record', () => {
     expect(decodeRecord(encoded({ topic: '中'.repeat(43) })).topic).toBe('中'.repeat(43));
   });
 
-  it('gives back what was written, wherever it lies in the buffer', () => {
+  it('gives back what was written, wherever it is in the buffer', () => {
     fc.assert(
       fc.property(contents, places, fc.nat(16), (value, where, at) => {
         const size = recordSize(value, where.appendPropertyCrc);
@@ -240,7 +240,7 @@ describe('record', () => {
     for (let size = 0; size < recordSize(value); size++) expect(() => encodeRecord(Buffer.alloc(size), 0, value, place)).toThrow();
   });
 
-  it('decodes the messages of an answer and refuses what is none', () => {
+  it('decodes the messages of an answer and refuses other bytes', () => {
     const one = encoded();
     const two = encoded({ topic: 'Other', bornHost: v6, storeHost: v6 }, { ...place, queueOffset: 8 });
     const messages = decodeRecords(Buffer.concat([one, two]));

@@ -6,7 +6,7 @@ import type { FileSystem } from '../../runtime/index.js';
 /** PEM text, its bytes, or the path of a PEM file. */
 type PemSource = string | Uint8Array;
 
-/** What one end of a TLS connection shows and trusts. The names are those of Node's `tls.createSecureContext`. */
+/** The certificate and trusted authorities of one end of a TLS connection. The names are those of Node's `tls.createSecureContext`. */
 export interface TlsMaterial {
   readonly ca?: PemSource | readonly PemSource[] | undefined;
   readonly cert?: PemSource | undefined;

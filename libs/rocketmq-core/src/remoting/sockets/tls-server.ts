@@ -110,7 +110,7 @@ export class TlsServer {
       this.handshakes.get(endsOf(secure))?.(secure);
     });
     server.on('tlsClientError', (error, secure) => {
-      // A client that hangs up has no address any more. Most of them do not trust this server and say so in their own log.
+      // A client that hangs up no longer has an address. Most of them do not trust this server and say so in their own log.
       if (secure.remoteAddress !== undefined) this.refuse(secure, `the TLS handshake failed: ${openSslText(error)}`);
     });
     return server;

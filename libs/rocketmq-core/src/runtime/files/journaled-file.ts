@@ -97,7 +97,7 @@ export class JournaledFile<T> {
     const { files, changes } = this.options;
     const line = `${this.digest} ${changes()}`;
     const bytes = Buffer.from(`${checksumOf(line)} ${line}\n`);
-    // After a failure nobody knows what the journal contains.
+    // After a failed write the content of the journal is unknown.
     this.end = undefined;
     const handle = files.openSync(this.journal, 'create');
     try {

@@ -1,4 +1,4 @@
-// One consume queue entry: where the n-th message of a queue lies in the commit log. docs/formats/consume-queue.md
+// One consume queue entry: where the n-th message of a queue is in the commit log. docs/formats/consume-queue.md
 //
 //     0                8        12               20
 //     | physicalOffset | size   | tagsCode       |

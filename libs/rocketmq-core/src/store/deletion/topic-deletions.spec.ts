@@ -96,7 +96,7 @@ describe('a topic that is deleted', () => {
     await store.close();
   });
 
-  it('takes no other with it whose name is a part of its own', async () => {
+  it('takes no other with it whose name is its own part', async () => {
     const names = ['T', '%RETRY%T', '%DLQ%T', '__proto__'];
     let store = await open();
     for (const name of names) await send(store, name, 'a');

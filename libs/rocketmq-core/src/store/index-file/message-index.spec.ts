@@ -137,7 +137,7 @@ describe('the message index', () => {
   });
 
   it.each([
-    ['when nobody knows what is durable', -1, 1900],
+    ['when the durable offset is unknown', -1, 1900],
     ['behind what is durable', 1500, 1501],
   ])('takes a record from the log again whose entry was torn between two sectors, %s', async (_, physicalOffset, resumeAt) => {
     const disk = newDisk();
@@ -224,7 +224,7 @@ describe('the message index', () => {
     for (let n = 1; n <= 12; n++) expect(await find(after, `k${n}`)).toEqual([n * 100]);
   });
 
-  it('forgets what lies behind the end of the log', async () => {
+  it('forgets what follows the end of the log', async () => {
     const disk = newDisk();
     const before = indexOn(disk);
     for (let n = 1; n <= 20; n++) before.add(keyed(n, 'same'));
@@ -237,7 +237,7 @@ describe('the message index', () => {
     expect(await find(after, 'same')).toEqual([500, 400, 300, 200, 100]);
   });
 
-  it('takes what comes in the place of a last record that was torn and that the log has lost', async () => {
+  it('takes what comes in place of a last record that was torn and that the log has lost', async () => {
     const disk = newDisk();
     const before = indexOn(disk);
     before.add(record(1, ''));

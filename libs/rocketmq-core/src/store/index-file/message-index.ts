@@ -229,7 +229,7 @@ export class MessageIndex implements Builder {
     const { files, folder } = this.options;
     // The next start could not detect that the file before the new one is missing.
     if (this.hasFailedFolderSync)
-      throw new OperationFailed('io', `${folder}: no file is created after one whose name may be missing on the disk`);
+      throw new OperationFailed('io', `${folder}: cannot create an index file, because the previous one may be missing on the disk`);
     const path = `${folder}/${this.nameAfter(before)}`;
     try {
       this.handles.create(path).truncateSync(indexFileSize(this.options));

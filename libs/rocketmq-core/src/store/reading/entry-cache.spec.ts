@@ -35,7 +35,7 @@ describe('EntryCache', () => {
     ]);
   });
 
-  it('answers what is wanted although what lies behind it cannot be read', async () => {
+  it('answers what is wanted although what follows it cannot be read', async () => {
     const { queue } = queueOf(10_000);
     const read = (from: number, count: number) => (from + count > 1500 ? Promise.reject(new Error('EIO')) : queue.read(from, count));
     expect(placesIn(await entriesOf().read({ ...queue, read }, 5, 3))).toEqual([50, 60, 70]);

@@ -257,7 +257,7 @@ describe('MessageReader', () => {
     expect(bodies(await get(3))).toEqual(range(3, 11));
   });
 
-  it('delivers what lies in front of a message that the disk cannot read, and passes over none', async () => {
+  it('delivers what precedes a message that the disk cannot read, and passes over none', async () => {
     await open();
     await append(0, 40);
     await store.close();

@@ -120,7 +120,7 @@ describe('the files of the timer', () => {
     timer.close();
   });
 
-  it('keeps a file in which a message waits although one that was written anew behind it is gone', async () => {
+  it('keeps a file in which a message waits although one that was written again behind it is gone', async () => {
     const disk = newDisk();
     const timer = filesOn(disk);
     const perFile = Math.floor((4096 - 16) / UNIT_SIZE);
@@ -137,7 +137,7 @@ describe('the files of the timer', () => {
     timer.close();
   });
 
-  it.each(crashPolicies)('loses none of the units that it writes anew when it is stopped in between (%s)', async (policy) => {
+  it.each(crashPolicies)('loses none of the units that it writes again when it is stopped in between (%s)', async (policy) => {
     const disk = newDisk();
     for (const folder of ['/', '/store']) disk.syncFolderSync(folder);
     const timer = filesOn(disk, { logFileSize: 1024 * 1024 });

@@ -206,26 +206,26 @@ const steered: readonly Scenario[] = [
         );
         expect(calls.list.items).toHaveLength(begun);
       };
-      const told = async () => {
+      const reported = async () => {
         const info = await admin.clients.runningInfo({ group, clientId });
         const figures = info.mqTable.find(([queue]) => queue.topic === topic)?.[1];
         return { size: info.properties.get('PROP_THREADPOOL_CORE_SIZE'), figures };
       };
       await running(1, 1);
-      expect(await told()).toMatchObject({
+      expect(await reported()).toMatchObject({
         size: '1',
         figures: { cachedMsgCount: 6, cachedMsgMinOffset: 0, cachedMsgMaxOffset: 5, droped: false },
       });
       consumer.setConcurrency(3);
       await running(3, 3);
-      expect((await told()).size).toBe('3');
+      expect((await reported()).size).toBe('3');
       consumer.setConcurrency(1);
       // The running calls end. Others begin only when a place is free.
       calls.release(2);
       await running(1, 3);
       calls.release(1);
       await running(1, 4);
-      expect(await told()).toMatchObject({ size: '1', figures: { cachedMsgCount: 3, cachedMsgMinOffset: 3, cachedMsgMaxOffset: 5 } });
+      expect(await reported()).toMatchObject({ size: '1', figures: { cachedMsgCount: 3, cachedMsgMinOffset: 3, cachedMsgMaxOffset: 5 } });
       consumer.setConcurrency(20);
       await running(3, 6);
       calls.releaseAll();

@@ -46,7 +46,7 @@ describe('LitePullCommits', () => {
     expect(reported).toEqual(['all 0', 'all 6']);
   });
 
-  it('commits nothing by itself when it is reported so', async () => {
+  it('commits nothing by itself when asked to', async () => {
     const { reported, assigned, commits } = create({ autoCommit: false });
     assigned.take(3);
     commits.markConsumed();
@@ -55,7 +55,7 @@ describe('LitePullCommits', () => {
     expect(reported).toEqual(['commit 0 undefined', 'commit 0 undefined']);
   });
 
-  it('commits what was handed out, or a chosen offset, and tells of failures', async () => {
+  it('commits what was handed out, or a chosen offset, and reports failures', async () => {
     const { reported, assigned, commits } = create({ autoCommit: false });
     assigned.take(4);
     await commits.commit(new Map([[assigned, undefined]]));

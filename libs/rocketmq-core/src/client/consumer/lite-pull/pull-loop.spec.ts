@@ -126,7 +126,7 @@ describe('LitePullLoop', () => {
     await loop.stop();
   });
 
-  it('discards what was pulled for an offset that nobody wants any more', async () => {
+  it('discards what was pulled for an outdated offset', async () => {
     const { clock, assigned, steps, pulls, loop, arrivals } = create();
     const late = deferred<PullAnswer>();
     steps.push(late.promise);

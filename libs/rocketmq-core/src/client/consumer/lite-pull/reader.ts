@@ -40,7 +40,7 @@ export class LitePullReader {
   }
 
   /**
-   * Returns up to `countMax` messages of one queue, or none when there are none in time.
+   * Returns up to `countMax` messages of one queue, or an empty list after the timeout.
    * @throws OperationFailed `aborted`; `refused` while another call waits
    */
   async next(countMax: number, limits: WaitLimits): Promise<readonly ReceivedMessage[]> {

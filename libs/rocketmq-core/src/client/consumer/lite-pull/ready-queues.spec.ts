@@ -67,7 +67,7 @@ describe('ReadyQueues', () => {
     expect(clock.timerCount).toBe(0);
   });
 
-  it('gives nothing any more once it is closed', async () => {
+  it('returns nothing once it is closed', async () => {
     const { clock, readyQueues, queue, id } = create();
     const waiting = id();
     readyQueues.close();

@@ -113,7 +113,7 @@ describe('Assignment', () => {
     expect([table.read(queue(0)), pulls.get(0)!.progressed]).toEqual([4, 1]);
   });
 
-  it('commits the offset that the broker named and takes the queue anew', async () => {
+  it('commits the offset that the broker named and takes the queue again', async () => {
     const { assignment, events, pulls, ids } = create();
     await assignment.apply('T', [queue(0)]);
     const { processQueue, moved } = pulls.get(0)!;

@@ -229,7 +229,7 @@ describe('ConcurrentDelivery', () => {
     expect(processQueue.commitOffset).toBe(3);
   });
 
-  it('hands back what lies behind the last consumed message of a batch', async () => {
+  it('hands back what follows the last consumed message of a batch', async () => {
     const { clock, calls, delivery, queueOf, handedBack } = create({ batchSizeMax: 3 });
     const { processQueue, cached } = queueOf(0, 3);
     delivery.submit(processQueue, cached);
@@ -242,7 +242,7 @@ describe('ConcurrentDelivery', () => {
     ]);
   });
 
-  it('delivers again after five seconds what nobody took back, and keeps the offset until then', async () => {
+  it('delivers again after five seconds what no broker took back, and keeps the offset until then', async () => {
     const answers = [false, true];
     const { clock, calls, delivery, queueOf, handedBack } = create({ handBack: () => Promise.resolve(answers.shift() ?? true) });
     const { processQueue, cached } = queueOf(0, 2);

@@ -19,7 +19,7 @@ describe('deliverDirectly', () => {
     expect(await deliver(() => [{ retry: true }], true)).toMatchObject({ consumeResult: 'CR_LATER', order: true });
   });
 
-  it('tells of an error', async () => {
+  it('reports an error', async () => {
     expect(await deliver(() => Promise.reject(new Error('broken')))).toMatchObject({
       consumeResult: 'CR_THROW_EXCEPTION',
       remark: 'broken',

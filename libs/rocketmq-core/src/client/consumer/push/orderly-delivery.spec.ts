@@ -164,7 +164,7 @@ describe('OrderlyDelivery', () => {
     expect(givenUp).toEqual([]);
   });
 
-  it('stays at a message that nobody keeps', async () => {
+  it('stays at a message that no broker keeps', async () => {
     const { clock, queueOf, end, bodies, keeping } = create({ maxReconsumeTimes: 0 });
     keeping.dead = false;
     const processQueue = queueOf(0, 2);

@@ -126,7 +126,7 @@ describe('PullLoop', () => {
     expect(clock.timerCount).toBe(0);
   });
 
-  it('goes on by itself when nobody tells it of the room', async () => {
+  it('goes on by itself when no event reports free room', async () => {
     const { clock, loop, processQueue, delivered, offsetsPulled } = create([found(20, 5, 10)], { window: { count: 1 } });
     loop.start();
     await clock.settle();
@@ -149,7 +149,7 @@ describe('PullLoop', () => {
     await loop.stop();
   });
 
-  it('pauses between pulls when told to', async () => {
+  it('pauses between pulls when asked to', async () => {
     const { clock, loop, offsetsPulled } = create([found(7, 5, 6)], { pullIntervalMs: 200 });
     loop.start();
     await clock.advance(199);

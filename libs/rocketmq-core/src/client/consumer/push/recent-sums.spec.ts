@@ -3,7 +3,7 @@ import { RecentSums } from './recent-sums.js';
 const window = { bucketMs: 10, bucketCount: 3 };
 
 describe('RecentSums', () => {
-  it('adds up what lies in the window and forgets what does not', () => {
+  it('adds up what is in the window and forgets what does not', () => {
     const sums = new RecentSums(window, 0);
     sums.add(5, 4);
     sums.add(12, 2);

@@ -142,7 +142,7 @@ describe('Redelivery', () => {
     expect(parseProperties(sends[0]!.properties).get('DELAY')).toBe('0');
   });
 
-  it('says so when nobody takes it', async () => {
+  it('says so when no broker takes it', async () => {
     const { handBack } = create({ sendBack: down, send: down });
     expect(await handBack({})).toBe(false);
   });
@@ -191,7 +191,7 @@ describe('a dead letter whose listener fails', () => {
   });
 });
 
-describe('a delay of its own', () => {
+describe('a custom delay', () => {
   const spent = { DELAY: '3', REAL_TOPIC: 'x', REAL_QID: '0', TIMER_OUT_MS: '1', TIMER_ENQUEUE_MS: '1', TIMER_DELAY_SEC: '9' };
   const refused = new SendFailed('no timer', { reason: 'refused', outcome: 'failed', attempts: 1, responseCode: 1 });
 
@@ -226,7 +226,7 @@ describe('a delay of its own', () => {
     expect(first?.([])).toBeUndefined();
   });
 
-  it('becomes the next longer level where the timer is off, which is told once', async () => {
+  it('becomes the next longer level where the timer is off, which is logged once', async () => {
     const { backs, logged, handBack } = create({ send: refused });
     expect(await handBack({}, { delayMs: 700 })).toBe(true);
     expect(await handBack({}, { delayMs: 7000 })).toBe(true);
