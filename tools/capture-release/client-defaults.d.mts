@@ -1,1 +1,2 @@
 export function consumerDefaults(client: typeof import('rocketmq-core/client')): object;
+export function producerDefaults(clientOptions: object, producerOptions: object): object;

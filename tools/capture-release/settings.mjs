@@ -3,7 +3,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
-import { consumerDefaults } from './client-defaults.mjs';
+import { consumerDefaults, producerDefaults } from './client-defaults.mjs';
 import { runProgram } from './programs.mjs';
 
 /** Command lines that end by themselves, for their exit codes. */
@@ -51,5 +51,7 @@ export async function settingsOf(clone) {
   }
   rmSync(folder, { recursive: true });
   files.set('consumers.json', JSON.stringify(consumerDefaults(await load(clone, 'client'))));
+  const options = (name) => import(pathToFileURL(join(clone, `libs/rocketmq-core/dist/src/client/config/${name}-options.js`)).href);
+  files.set('producers.json', JSON.stringify(producerDefaults(await options('client'), await options('producer'))));
   return files;
 }
