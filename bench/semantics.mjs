@@ -137,8 +137,7 @@ async function drive(name, round) {
 }
 
 const median = (values) => values.toSorted((a, b) => a - b)[values.length >> 1];
-const shown = (value, digits = 0) =>
-  value.toLocaleString('en-US', { maximumFractionDigits: digits, minimumFractionDigits: digits });
+const shown = (value, digits = 0) => value.toLocaleString('en-US', { maximumFractionDigits: digits, minimumFractionDigits: digits });
 
 function goal({ least, most, limit }, value, ratio) {
   if (limit !== undefined) return `≤ ${shown(limit)} ${value <= limit ? '✓' : '✗'}`;

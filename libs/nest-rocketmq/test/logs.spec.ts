@@ -175,7 +175,8 @@ describe('the log of an application', () => {
 });
 
 it('warns at the start of a handlerTimeoutMs that is not positive', async () => {
-  const timed = (tag: string, handlerTimeoutMs: number) => RocketMQListener({ topic: 'timed', group: 'timed', selector: { tag }, handlerTimeoutMs });
+  const timed = (tag: string, handlerTimeoutMs: number) =>
+    RocketMQListener({ topic: 'timed', group: 'timed', selector: { tag }, handlerTimeoutMs });
   @Injectable()
   class Timed {
     @timed('zero', 0)

@@ -118,7 +118,12 @@ describe('a refused send', () => {
     ['a topic of the broker itself', 'SCHEDULE_TOPIC_XXXX', {}, ResponseCode.NO_PERMISSION],
     ['a queue that is not there', 'BenchmarkTest', { queueId: 1024 }, ResponseCode.INVALID_PARAMETER],
     ['no topic to inherit from', 'Orphan', { defaultTopic: 'NoModel' }, ResponseCode.TOPIC_NOT_EXIST],
-    ['a half message without a producer group', 'BenchmarkTest', { properties: textOf({ TRAN_MSG: 'true' }) }, ResponseCode.MESSAGE_ILLEGAL],
+    [
+      'a half message without a producer group',
+      'BenchmarkTest',
+      { properties: textOf({ TRAN_MSG: 'true' }) },
+      ResponseCode.MESSAGE_ILLEGAL,
+    ],
     ['transaction bits', 'BenchmarkTest', { sysFlag: SysFlag.TRANSACTION_PREPARED }, ResponseCode.MESSAGE_ILLEGAL],
     ['properties that are too long', 'BenchmarkTest', { properties: textOf({ a: 'x'.repeat(32_768) }) }, ResponseCode.MESSAGE_ILLEGAL],
   ])('%s', async (_, topic, more, code) => {
