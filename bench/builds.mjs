@@ -1,5 +1,5 @@
 // Two builds of this project in turns on this machine: processor time for a message in the broker, in the store and in a Nest application.
-// usage: npm run bench:builds -- <other built clone> [--rounds n] [--parts broker,store,nest] [--save name]
+// usage: npm run bench:builds -- <other built clone> [--rounds n] [--parts broker,broker-sync,store,store-sync,nest] [--save name]
 import { execFileSync } from 'node:child_process';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -16,7 +16,7 @@ const { values: flags, positionals } = parseArgs({
   allowPositionals: true,
   options: {
     rounds: { type: 'string', default: '5' },
-    parts: { type: 'string', default: 'broker,store,nest' },
+    parts: { type: 'string', default: 'broker,broker-sync,store,store-sync,nest' },
     save: { type: 'string' },
   },
 });
@@ -28,12 +28,12 @@ const data = mkdtempSync(join(tmpdir(), 'rocketmq-builds-'));
 const running = [];
 
 /** Answers once the broker has acknowledged a message. */
-async function startServers(name, clone) {
+async function startServers(name, clone, flush) {
   const commands = {
     broker: usual.broker.replace(' apps/', ` ${clone}/apps/`),
     namesrv: usual.namesrv.replace(' apps/', ` ${clone}/apps/`),
   };
-  const server = contestants.ours.start(commands, { folder: join(data, name), flush: 'ASYNC_FLUSH', ports: await choosePorts() });
+  const server = contestants.ours.start(commands, { folder: join(data, name, flush), flush, ports: await choosePorts() });
   running.push(...server.processes);
   const { ClientInstance } = await import(pathToFileURL(join(root, 'libs/rocketmq-core/dist/src/client/index.js')));
   const client = new ClientInstance({ namesrvAddr: server.nameServer, instanceName: name });
@@ -73,20 +73,26 @@ async function inTurns(turns, cost) {
   return costs;
 }
 
+async function brokers(flush) {
+  const servers = { other: await startServers('other', builds.other, flush), this: await startServers('this', builds.this, flush) };
+  for (const server of Object.values(servers)) await brokerCost(server, 5);
+  const costs = await inTurns(rounds * 5, (name) => brokerCost(servers[name], 1));
+  for (const { client } of Object.values(servers)) await client.shutdown(1000);
+  return { title: `Broker, ${flush}: CPU s per million sends of 1 KiB`, costs };
+}
+
+async function stores(flush) {
+  const costs = await inTurns(rounds * 3, (name) => costOf('append.mjs', join(builds[name], 'libs/rocketmq-core/dist'), flush));
+  return { title: `Store, ${flush}: CPU s per million appends of 1 KiB`, costs };
+}
+
 const parts = {
-  async broker() {
-    const servers = { other: await startServers('other', builds.other), this: await startServers('this', builds.this) };
-    for (const server of Object.values(servers)) await brokerCost(server, 5);
-    const costs = await inTurns(rounds * 5, (name) => brokerCost(servers[name], 1));
-    for (const { client } of Object.values(servers)) await client.shutdown(1000);
-    return { title: 'Broker: CPU s per million sends of 1 KiB', costs };
-  },
-  async store() {
-    const costs = await inTurns(rounds * 3, (name) => costOf('append.mjs', join(builds[name], 'libs/rocketmq-core/dist')));
-    return { title: 'Store: CPU s per million appends of 1 KiB', costs };
-  },
+  broker: () => brokers('ASYNC_FLUSH'),
+  'broker-sync': () => brokers('SYNC_FLUSH'),
+  store: () => stores('ASYNC_FLUSH'),
+  'store-sync': () => stores('SYNC_FLUSH'),
   async nest() {
-    const { nameServer, client } = await startServers('nest', builds.other);
+    const { nameServer, client } = await startServers('nest', builds.other, 'ASYNC_FLUSH');
     await client.shutdown(1000);
     const costs = await inTurns(rounds * 2, (name) => costOf('send-and-listen.mjs', builds[name], nameServer));
     return { title: 'Nest application: CPU s per million messages sent and handled', costs };
