@@ -51,6 +51,9 @@ const parts = [
   'SubscriptionData',
   'TopicOffset',
 ];
+/** Files that only this project writes: Apache keeps its users in RocksDB. */
+const withoutJavaClass = ['AuthMetadata'];
+
 describe('every body of the Java classes', () => {
   it.each(rows.filter(isJson).filter(known))('$name is read and written back byte by byte', (row) => {
     const bytes = goldenBytes('5.5.0', `bodies/${row.file}`);
@@ -76,7 +79,7 @@ describe('every body of the Java classes', () => {
 
   it('has one of ours, and each of ours has one of Java', () => {
     const java = new Set(rows.map(bodyNameOf));
-    expect(allBodies.map((body) => body.name).filter((name) => !java.has(name))).toEqual(parts);
+    expect(allBodies.map((body) => body.name).filter((name) => !java.has(name))).toEqual([...withoutJavaClass, ...parts]);
     expect(rows.filter((row) => row.direction === 'part' && !known(row)).map((row) => row.name)).toEqual(['producer-info']);
   });
 });
