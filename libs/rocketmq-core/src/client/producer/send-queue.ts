@@ -16,7 +16,7 @@ export interface AdmissionLimits {
   readonly signal?: AbortSignal | undefined;
 }
 
-/** Most sends that wait; further ones fail at once. A thousand running sends leave room for this many well within the default time limit. */
+/** Most sends that wait; further ones fail at once. More would not get their turn within the default time limit. */
 const WAITING_MAX = 20_000;
 
 /**
@@ -31,6 +31,8 @@ export class SendQueue {
   private count = 0;
   private bytes = 0;
   private closed = false;
+  /** Shared by the sends that are refused until one leaves: an error for each would use up the time limit of the admitted ones. */
+  private refusal: Promise<never> | undefined;
   private whenIdle: (() => void)[] = [];
 
   constructor(private readonly options: { readonly clock: Clock; readonly countMax: number; readonly bytesMax: number }) {}
@@ -79,6 +81,7 @@ export class SendQueue {
   }
 
   leave(size: number): void {
+    this.refusal = undefined;
     this.count -= 1;
     this.bytes -= size;
     for (let waiter = this.firstWaiter(); waiter !== undefined && this.fits(waiter.size); waiter = this.firstWaiter()) {
@@ -112,7 +115,7 @@ export class SendQueue {
   private wait(size: number, { timeoutMs, signal }: AdmissionLimits): Promise<void> {
     if (!this.closed && this.waitingCount >= WAITING_MAX) {
       const why = `${this.count} sends are in progress and ${this.waitingCount} wait: await sends, or whenWritable(), before further ones`;
-      return Promise.reject(new OperationFailed('overload', why));
+      return (this.refusal ??= Promise.reject(new OperationFailed('overload', why)));
     }
     return new Promise((resolve, reject) => {
       const settle = (finish: () => void) => () => {
