@@ -12,10 +12,7 @@ it.each(readdirSync(released))('consumers have the defaults of %s', (release) =>
   expect(consumerDefaults(client)).toMatchObject(JSON.parse(readFileSync(file, 'utf8')) as object);
 });
 
-/** Exceptions to the promise; CHANGELOG.md lists each. */
-const changed = { inFlightMax: 1000 };
-
-it.each(readdirSync(released))('clients and producers have the defaults of %s, except for the listed changes', (release) => {
+it.each(readdirSync(released))('clients and producers have the defaults of %s', (release) => {
   const promised = JSON.parse(readFileSync(join(released, release, 'settings/producers.json'), 'utf8')) as object;
-  expect(producerDefaults(clientOptions, producerOptions)).toMatchObject({ ...promised, ...changed });
+  expect(producerDefaults(clientOptions, producerOptions)).toMatchObject(promised);
 });
