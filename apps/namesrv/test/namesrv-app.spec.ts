@@ -58,7 +58,7 @@ describe('rocketmq-namesrv', () => {
     expect(await end).toBe(0);
   });
 
-  it('opens no management port when told so', async () => {
+  it('opens no management port when asked to', async () => {
     const program = new ScriptedProcess();
     const end = runNamesrv(program.door([...ports(), '--managementPort', '-1']));
     expect(await program.line('ready')).not.toHaveProperty('management');
@@ -136,7 +136,7 @@ describe('rocketmq-namesrv', () => {
     expect(program.stdout).toBe('');
   });
 
-  it('refuses public addresses that nobody accepted', async () => {
+  it('refuses public addresses that are not allowed explicitly', async () => {
     const program = new ScriptedProcess();
     expect(await runNamesrv(program.door([...ports(), '--managementAddress', '0.0.0.0']))).toBe(64);
     expect(program.stderr).toMatch(/managementAddress=0\.0\.0\.0 .*allowAnonymous=true\n$/);
