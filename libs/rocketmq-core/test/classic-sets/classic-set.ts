@@ -55,7 +55,10 @@ export class Member extends BrokerFixture {
     const logger: Logger = { log: (_, message, fields) => void this.logs.push(`${message} ${JSON.stringify(fields)}`) };
     const small = { mappedFileSizeCommitLog: 64 * 1024, maxHashSlotNum: 100, maxIndexNum: 10_000, mappedFileSizeTimerLog: 65_536 };
     await this.stop();
-    await this.start({ ...small, namesrvAddr: nameServer.address, brokerRole, brokerId: 1, ...common, ...config }, { clock, logger, network });
+    await this.start(
+      { ...small, namesrvAddr: nameServer.address, brokerRole, brokerId: 1, ...common, ...config },
+      { clock, logger, network },
+    );
     return this;
   }
 

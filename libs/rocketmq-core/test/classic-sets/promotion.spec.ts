@@ -68,7 +68,8 @@ describe('the store of a slave that becomes the master', () => {
     await send('level 2', { DELAY: '2' });
     await sendTimed('timer 1', 1);
     await sendTimed('timer rolled', 9);
-    await passTo(0, early ?? master);
+    // Without a slave to wait for, the time of the roll may pass before the master has put the message into its wheel.
+    if (early !== undefined) await settled(async () => expect((await timerOf(early)).queueOffset).toBe(2));
     await passTo(3, master);
     await holds(master, ['level 1', 'timer 1']);
     const slave = early ?? (await set.addSlave(master));

@@ -71,7 +71,8 @@ export class TimerEnqueue {
       const overdue = fresh.filter((message) => outMsOfMessage(message) < oldestMs && !isRecall(message));
       // Before the units are added: the offset moves past a message only when it is delivered or in the wheel.
       if (!(await this.deliverOverdue(overdue))) return false;
-      for (const message of fresh) if (outMsOfMessage(message) >= oldestMs) this.add(message, this.entryTickOf(message, writeTimeMs));
+      for (const message of fresh)
+        if (outMsOfMessage(message) >= oldestMs) this.add(message, this.entryTickOf(message, writeTimeMs, oldestMs));
       this.queueOffset = Math.max(read.nextOffset, this.queueOffset + (read.messages.length === 0 ? 1 : 0));
       files.commit();
       this.total += fresh.length;
@@ -98,11 +99,11 @@ export class TimerEnqueue {
   }
 
   /** The time at which a message rolls counts from its store time, so that every replica computes the same tick. */
-  private entryTickOf(message: MessageExt, presentMs: number): number {
+  private entryTickOf(message: MessageExt, presentMs: number, oldestMs: number): number {
     const writeTimeMs = this.storeTickOf(message);
     const rollMs = this.options.files.rolledOutMs({ outMs: outMsOfMessage(message), writeTimeMs });
-    // After a long stop or a jump of the wall clock, that tick is outside the wheel.
-    return rollMs !== undefined && rollMs >= presentMs && rollMs - presentMs < this.options.files.halfTurnMs ? writeTimeMs : presentMs;
+    // After a stop or a jump of the wall clock by days, that tick is outside the wheel.
+    return rollMs !== undefined && rollMs >= oldestMs && rollMs - presentMs < this.options.files.halfTurnMs ? writeTimeMs : presentMs;
   }
 
   private storeTickOf({ storeTimestamp }: MessageExt): number {
