@@ -1,4 +1,4 @@
-// The servers that the bench compares. `settings` of a start are further lines of broker.conf.
+// The servers that the bench compares. `settings` of a start are further lines of broker.conf, `namesrvSettings` of namesrv.conf.
 // Each starts on an empty folder with the same broker settings and returns its processes and addresses.
 import { spawnSync } from 'node:child_process';
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
@@ -38,7 +38,7 @@ const properties = (values) =>
 // A setting of our servers only. Any free port, because other servers on this machine may use the default.
 const anyManagementPort = { managementPort: 0 };
 
-function writeConf({ folder, flush, ports, settings = {} }) {
+function writeConf({ folder, flush, ports, settings = {}, namesrvSettings = {} }) {
   mkdirSync(folder, { recursive: true });
   const store = join(folder, 'store');
   const files = { namesrv: join(folder, 'namesrv.conf'), broker: join(folder, 'broker.conf') };
@@ -49,6 +49,7 @@ function writeConf({ folder, flush, ports, settings = {} }) {
       kvConfigPath: join(folder, 'kvConfig.json'),
       configStorePath: join(folder, 'namesrv.properties'),
       ...anyManagementPort,
+      ...namesrvSettings,
     }),
   );
   writeFileSync(

@@ -10,6 +10,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
+import org.apache.rocketmq.acl.common.AclClientRPCHook;
+import org.apache.rocketmq.acl.common.SessionCredentials;
 import org.apache.rocketmq.client.consumer.DefaultMQPushConsumer;
 import org.apache.rocketmq.client.consumer.listener.ConsumeConcurrentlyStatus;
 import org.apache.rocketmq.client.consumer.listener.MessageListenerConcurrently;
@@ -29,7 +31,9 @@ public final class Load {
     private static final int SEND_TIMEOUT_MS = 10_000;
     private static long clients;
 
-    private final String nameServer;
+    private String nameServer;
+    private boolean useTls;
+    private AclClientRPCHook signing;
 
     private Load(String nameServer) {
         this.nameServer = nameServer;
@@ -53,6 +57,8 @@ public final class Load {
 
     private String run(String[] words) throws Exception {
         switch (words[0]) {
+            case "connect":
+                return connect(words);
             case "first":
                 return first(Integer.parseInt(words[1]), words[2], Integer.parseInt(words[3]));
             case "send":
@@ -68,8 +74,17 @@ public final class Load {
         }
     }
 
+    /** Sets how later producers connect: name server, TLS (true or false), and optionally access key and secret key. */
+    private String connect(String[] words) {
+        nameServer = words[1];
+        useTls = Boolean.parseBoolean(words[2]);
+        signing = words.length > 3 ? new AclClientRPCHook(new SessionCredentials(words[3], words[4])) : null;
+        return "{}";
+    }
+
     private DefaultMQProducer producer() throws Exception {
-        DefaultMQProducer producer = new DefaultMQProducer("bench-producer");
+        DefaultMQProducer producer = new DefaultMQProducer("bench-producer", signing);
+        producer.setUseTLS(useTls);
         producer.setNamesrvAddr(nameServer);
         producer.setInstanceName("bench-" + ++clients);
         producer.setSendMsgTimeout(SEND_TIMEOUT_MS);
