@@ -14,4 +14,13 @@ export { RemotingServer } from './server.js';
 export { CertificateLoop } from './sockets/certificate-loop.js';
 export { TlsClient, type TlsClientOptions } from './sockets/tls-client.js';
 export { TlsServer } from './sockets/tls-server.js';
-export { clientTlsOptions, materialOf, outgoingTls, password, tlsSettings, withConfigFile, type TlsSettings } from './tls-settings.js';
+export {
+  clientTlsOptions,
+  keyPath,
+  materialOf,
+  outgoingTls,
+  password,
+  tlsSettings,
+  withConfigFile,
+  type TlsSettings,
+} from './tls-settings.js';

@@ -49,9 +49,40 @@ describe('the TLS settings of Apache', () => {
     expect(() => withConfigFile(settingsOf(given), files)).toThrow('/tls.properties: tls.server.need.client.auth=yes is refused');
     expect(() => withConfigFile(settingsOf({ 'tls.config.file': '/none' }), files)).toThrow('/none does not exist');
   });
+
+  const withFile = (content: string | Buffer, given: Partial<TlsSettings> = {}) => {
+    const files = new MemoryFileSystem();
+    write(files, content);
+    return withConfigFile(settingsOf({ ...given, 'tls.config.file': '/tls.properties' }), files);
+  };
+  const required = 'tls.server.need.client.auth=require';
+
+  it.each([
+    ['a byte order mark', `\uFEFF${required}\r\n`],
+    ['UTF-16', Buffer.from(`\uFEFF${required}\r\n`, 'utf16le')],
+    ['full-width separators', `\u3000${required.replace('=', '＝')}`],
+  ])('are read from a file with %s', (_, content) => {
+    expect(withFile(content)['tls.server.need.client.auth']).toBe('require');
+  });
+
+  it.each([`-D${required}`, 'tls.server.needClientAuth=require'])('refuse the line %s', (line) => {
+    expect(() => withFile(`tls.test.mode.enable=false\n${line}`)).toThrow(/^\/tls.properties: \S+ is not a TLS setting \(line 2\)$/);
+  });
+
+  it('let the file demand TLS, and never switch it off', () => {
+    const strict = { 'tls.server.mode': 'enforcing', useTLS: true } as const;
+    expect(withFile('tls.server.mode=enforcing\ntls.enable=true')).toMatchObject(strict);
+    expect(withFile('tls.server.mode=permissive\nuseTLS=false', strict)).toMatchObject(strict);
+  });
+
+  it('quote neither a password in another encoding nor a key in the place of its path', () => {
+    expect(() => withFile(Buffer.from('tls.server.keyPassword=hiddenü', 'latin1'))).toThrow('line 1, tls.server.keyPassword=…, has');
+    const given = { 'tls.server.keyPath': '-----BEGIN PRIVATE KEY-----hidden', 'tls.client.keyPath': '/a.key' };
+    expect(Object.fromEntries(printSettings(tlsSettings, settingsOf(given)))).toMatchObject({ ...given, 'tls.server.keyPath': '******' });
+  });
 });
 
-function write(files: MemoryFileSystem, text: string): void {
+function write(files: MemoryFileSystem, text: string | Buffer): void {
   files.removeSync('/tls.properties');
   const file = files.openSync('/tls.properties', 'create');
   file.writeSync(Buffer.from(text), 0);

@@ -1,12 +1,23 @@
-import { bool, choice, OperationFailed, parseSettings, type Setting, type SettingsOf, text } from '../base/index.js';
-import { type FileSystem, readPropertiesText } from '../runtime/index.js';
+import { bool, choice, messageOf, OperationFailed, parseSettings, type Setting, type SettingsOf, text } from '../base/index.js';
+import { type FileSystem, readSettingsFile } from '../runtime/index.js';
 import { TlsClient, type TlsClientOptions } from './sockets/tls-client.js';
 import type { TlsMaterial } from './sockets/secure-context.js';
 
 const PROTOCOLS = ['TLSv1.2', 'TLSv1.3'] as const;
 
 /** Never printed: logs, administrators and `--printConfigItem` show the settings. */
-export const password = (doc: string): Setting<string> => ({ ...text('', doc), print: (value) => (value === '' ? '' : '******') });
+export const password = (doc: string): Setting<string> => ({
+  ...text('', doc),
+  secret: true,
+  print: (value) => (value === '' ? '' : '******'),
+});
+
+/** The path of a private key, which is printed, or the key as PEM text, which is not. */
+export const keyPath = (doc: string): Setting<string> => ({
+  ...text('', doc),
+  secret: true,
+  print: (value) => (value.includes('-----') ? '******' : value),
+});
 
 const unlessSet = (doc: string): Setting<boolean | undefined> => ({
   ...bool(false, doc),
@@ -32,7 +43,7 @@ export const tlsSettings = {
     'File of Java properties with the tls. settings below; they take precedence. Java: /etc/rocketmq/tls.properties.',
   ),
   'tls.server.certPath': text('', 'Certificate of this server and those that signed it, in PEM form.'),
-  'tls.server.keyPath': text('', 'Its private key, in PEM form.'),
+  'tls.server.keyPath': keyPath('Its private key, in PEM form.'),
   'tls.server.keyPassword': password('Password of the private key.'),
   'tls.server.need.client.auth': choice(['none', 'optional', 'require'], 'none', 'Whether clients are asked for a certificate.'),
   'tls.server.authClient': bool(true, 'Whether a certificate of a client must be valid. Java: false.'),
@@ -40,7 +51,7 @@ export const tlsSettings = {
   useTLS: unlessSet('Whether this server connects to others by TLS. Empty: as tls.enable.'),
   'tls.enable': unlessSet('The same as useTLS. Empty: only with tls.server.mode=enforcing.'),
   'tls.client.certPath': text('', 'Certificate that this server shows to other servers, in PEM form.'),
-  'tls.client.keyPath': text('', 'Its private key, in PEM form.'),
+  'tls.client.keyPath': keyPath('Its private key, in PEM form.'),
   'tls.client.keyPassword': password('Password of the private key.'),
   'tls.client.authServer': bool(true, 'Whether other servers need a valid certificate. Java: false.'),
   'tls.client.trustCertPath': text('', 'Certificates of the authorities that sign those of other servers. Empty: the well-known ones.'),
@@ -61,15 +72,44 @@ export type TlsSettings = SettingsOf<typeof tlsSettings>;
 export function withConfigFile(settings: TlsSettings, files: FileSystem): TlsSettings {
   const path = settings['tls.config.file'];
   if (path === '') return settings;
+  const written = readConfigFile(path, files);
+  // Java ignores these three keys in the file. Here the file may demand TLS, so that its author gets no plain connections, but cannot switch it off.
+  const mode = written['tls.server.mode'] === 'enforcing' ? 'enforcing' : settings['tls.server.mode'];
+  const useTLS = (written.useTLS ?? written['tls.enable']) === true ? true : settings.useTLS;
+  return { ...settings, ...written, 'tls.config.file': path, 'tls.server.mode': mode, 'tls.enable': settings['tls.enable'], useTLS };
+}
+
+function readConfigFile(path: string, files: FileSystem): Partial<TlsSettings> {
+  const rows = new Map(rowsOf(path, files).map((row) => [row.key, row]));
+  const placeOf = (key: string) => ` (line ${rows.get(key)?.line})`;
+  const given = new Map([...rows].map(([key, { value }]) => [key, value]));
+  const { values, problems, unknown } = parseSettings(tlsSettings, given, placeOf);
+  // Ignoring a misspelt key, or one copied with its -D, could leave a check switched off.
+  const misspelt = unknown.filter((key) => /tls/i.test(key) && key !== 'tls.test.mode.enable');
+  const all = [...problems, ...misspelt.map((key) => `${key} is not a TLS setting${placeOf(key)}`)];
+  if (all.length > 0) throw new OperationFailed('refused', `${path}: ${all.join('; ')}`);
+  return Object.fromEntries(Object.entries(values).filter(([key]) => given.has(key)));
+}
+
+function rowsOf(path: string, files: FileSystem): ReturnType<typeof readSettingsFile> {
   const content = files.readFileSync(path);
   if (content === undefined) throw new OperationFailed('refused', `the file tls.config.file=${path} does not exist`);
-  const given = [...readPropertiesText(content.toString())].filter(([key]) => Object.hasOwn(tlsSettings, key));
-  const { values, problems } = parseSettings(tlsSettings, new Map(given));
-  if (problems.length > 0) throw new OperationFailed('refused', `${path}: ${problems.join('; ')}`);
-  const changed = Object.fromEntries(given.map(([key]) => [key, values[key as keyof TlsSettings]])) as Partial<TlsSettings>;
-  // As Java: the file sets neither itself nor which connections use TLS.
-  const { useTLS, 'tls.enable': enable, 'tls.server.mode': mode } = settings;
-  return { ...settings, ...changed, 'tls.config.file': path, 'tls.server.mode': mode, 'tls.enable': enable, useTLS };
+  try {
+    return readSettingsFile(content);
+  } catch (cause) {
+    throw new OperationFailed('refused', `${path}: ${messageOf(cause)}`, { cause });
+  }
+}
+
+/** One sentence for each way in which clients get past the check of their certificates. */
+export function clientCheckGaps(settings: TlsSettings): string[] {
+  if (settings['tls.server.need.client.auth'] !== 'require') return [];
+  const gaps: string[] = [];
+  if (settings['tls.server.mode'] !== 'enforcing') gaps.push('plain connections need no certificate: set tls.server.mode=enforcing');
+  if (!settings['tls.server.authClient']) gaps.push('every certificate is accepted: set tls.server.authClient=true');
+  else if (settings['tls.server.trustCertPath'] === '')
+    gaps.push('certificates of all well-known authorities are accepted: set tls.server.trustCertPath');
+  return gaps;
 }
 
 /**

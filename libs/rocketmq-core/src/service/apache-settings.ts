@@ -4,7 +4,7 @@ type Row = readonly [reason: string, keys: string];
 /** These promise protection or data that does not exist here. A server refuses every value but the one given, which is Apache's default. */
 const refused: readonly Row[] = [
   [
-    'this switch of Apache 4 protects nothing here. Set authenticationEnabled=true, authorizationEnabled=true and initAuthenticationUser instead',
+    'this switch of Apache 4 protects nothing here. Set authenticationEnabled=true, authorizationEnabled=true and initAuthenticationUser instead; migrateAuthFromV1Enabled=true reads plain_acl.yml',
     'aclEnable=false',
   ],
   ['only a broker reads the users of Apache 4', 'migrateAuthFromV1Enabled=false'],

@@ -3,4 +3,4 @@ export type { Logger, LogLevel } from '../runtime/index.js';
 export { managementAsks, managementCertificate, managementProblem, managementSettings } from './management-settings.js';
 export { runProgram, type CommandLine, type ProcessDoor } from './program.js';
 export type { Service } from './service-run.js';
-export { decodeText } from './settings-file.js';
+export { decodeText } from '../runtime/index.js';

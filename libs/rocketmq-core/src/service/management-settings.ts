@@ -1,5 +1,5 @@
 import { bool, choice, int, OperationFailed, text } from '../base/index.js';
-import { CertificateLoop, isLoopback, materialOf, password, type TlsSettings, withConfigFile } from '../remoting/index.js';
+import { CertificateLoop, isLoopback, keyPath, materialOf, password, type TlsSettings, withConfigFile } from '../remoting/index.js';
 import { type Logger, NodeFileSystem, SystemClock } from '../runtime/index.js';
 
 const PORT_MAX = 65_535;
@@ -14,7 +14,7 @@ export function managementSettings(port: number) {
     managementPort: int(port, 'Port of /healthz, /readyz and /metrics. 0: any free port. -1: none.', { min: -1, max: PORT_MAX }),
     managementHttps: bool(false, 'Whether this port speaks HTTPS.'),
     managementCertPath: text('', 'Certificate for it, in PEM form. Empty: that of tls.server.certPath.'),
-    managementKeyPath: text('', 'Private key of this certificate, in PEM form.'),
+    managementKeyPath: keyPath('Private key of this certificate, in PEM form.'),
     managementKeyPassword: password('Password of this private key.'),
     logLevel: choice(['debug', 'info', 'warn', 'error'], 'info', 'Least level that is logged.'),
     logFormat: choice(['json', 'pretty'], 'json', 'How a log line looks.'),

@@ -1,4 +1,5 @@
 import { int, text } from '../base/index.js';
+import { tlsSettings } from '../remoting/index.js';
 import { collectSettings, environmentName } from './settings-source.js';
 
 const table = {
@@ -60,6 +61,11 @@ describe('collectSettings', () => {
     ['namesrvAddr=a:1；b:1', 'full-width characters separate nothing'],
   ])('doubts %s', (line, doubt) => {
     expect(collectSettings(table, { file: line, env: {}, flags: new Map() }).doubts).toEqual([expect.stringContaining(doubt)]);
+  });
+
+  it.each(['tls.server.keyPassword', 'tls.server.keyPasword'])('doubts %s without its value', (key) => {
+    const { doubts } = collectSettings(tlsSettings, { file: `${key}="hidden"`, env: {}, flags: new Map() });
+    expect(doubts).toEqual([`${key} (line 1 of the file): the quotes belong to the value. Remove them`]);
   });
 
   it('reports keys of the file that it does not have', () => {

@@ -1,6 +1,6 @@
 import { parseSettings, type ParsedSettings, type SettingTable } from '../base/index.js';
+import { readSettingsFile } from '../runtime/index.js';
 import { apacheSettings } from './apache-settings.js';
-import { readSettingsFile } from './settings-file.js';
 
 export interface SettingSources {
   /** Content of a `.conf` file: Java properties. */
@@ -44,7 +44,8 @@ export function collectSettings<T extends SettingTable>(table: T, { file = '', e
     const row = Object.hasOwn(table, key) ? table[key] : undefined;
     if (value.trim() !== '' || row?.parse('') !== undefined) given.set(key, { value, place });
   };
-  const isSecret = (key: string) => Object.hasOwn(table, key) && table[key]?.secret === true;
+  // An unknown key may be the misspelt name of a secret.
+  const isSecret = (key: string) => !Object.hasOwn(table, key) || table[key]?.secret === true;
   const setFromEnvironment = (key: string, name: string) => {
     const value = env[name] ?? '';
     if (value.trim() !== '') set(key, value, ` (${name})`);

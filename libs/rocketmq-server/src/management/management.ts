@@ -6,6 +6,9 @@ import type { Server } from 'node:https';
 import { loginRequired, type MayRead } from './login.js';
 import type { Logger, managementCertificate } from 'rocketmq-core/service';
 
+/** As on the other ports. Node's default is two minutes. */
+const HANDSHAKE_MS = 10_000;
+
 export interface ManagementOptions {
   readonly managementAddress: string;
   readonly managementPort: number;
@@ -31,12 +34,13 @@ export async function openManagement(
   module: DynamicModule,
   { managementAddress, managementPort, isPortDefault = false, logger, mayRead, certificate }: ManagementOptions,
 ): Promise<Management> {
+  const httpsOptions = certificate && { ...certificate.context, handshakeTimeout: HANDSHAKE_MS };
   const app = await NestFactory.create<NestExpressApplication>(module, {
     logger: nestLogger(logger),
     abortOnError: false,
     bodyParser: false,
     forceCloseConnections: true,
-    ...(certificate && { httpsOptions: certificate.context }),
+    ...(httpsOptions && { httpsOptions }),
   });
   app.disable('x-powered-by');
   if (mayRead !== undefined) app.use(loginRequired(mayRead));

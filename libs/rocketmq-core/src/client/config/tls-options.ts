@@ -16,12 +16,36 @@ export interface TlsOptions extends TlsClientOptions {
 export function resolveTls(tls: boolean | TlsOptions, files: FileSystem): TlsClient | undefined {
   if (tls === false) return undefined;
   if (tls !== true && !isObject(tls)) throw new InvalidInput('tls', 'tls must be true, false or an object');
+  if (tls !== true) checkFields(tls);
   try {
     const { configFile, ...options }: TlsOptions = tls === true ? {} : tls;
     const given = Object.fromEntries(Object.entries<unknown>(options).filter(([, value]) => value !== undefined)) as TlsClientOptions;
     return new TlsClient(configFile === undefined ? given : { ...fromFile(configFile, files), ...given }, files);
   } catch (error) {
     throw new InvalidInput('tls', `tls: ${messageOf(error)}`);
+  }
+}
+
+const fields = {
+  ca: true,
+  cert: true,
+  key: true,
+  passphrase: true,
+  ciphers: true,
+  minVersion: true,
+  maxVersion: true,
+  servername: true,
+  rejectUnauthorized: true,
+  checkServerIdentity: true,
+  configFile: true,
+} satisfies Record<keyof TlsOptions, true>;
+
+/** Node's other options, such as `crl` and `pfx`, would be without effect. */
+function checkFields(tls: TlsOptions): void {
+  for (const [name, value] of Object.entries<unknown>({ ...tls })) {
+    if (value === undefined) continue;
+    if (!Object.hasOwn(fields, name)) throw new InvalidInput('tls', `tls.${name} is none of the options ${Object.keys(fields).join(', ')}`);
+    if (name === 'rejectUnauthorized' && typeof value !== 'boolean') throw new InvalidInput('tls', `tls.${name} must be true or false`);
   }
 }
 

@@ -1,3 +1,4 @@
+import { X509Certificate } from 'node:crypto';
 import type { SecureContextOptions } from 'node:tls';
 import { isDeepStrictEqual } from 'node:util';
 import { messageOf } from '../../base/index.js';
@@ -20,6 +21,7 @@ export class CertificateLoop {
   private loop: Loop | undefined;
   /** Why the files cannot be used now. Logged once, not for each attempt. */
   private problem: string | undefined;
+  private isExpired = false;
 
   /** @throws OperationFailed `refused` when a certificate or a key cannot be used, `io` when a file cannot be read */
   constructor(private readonly options: CertificateLoopOptions) {
@@ -36,6 +38,7 @@ export class CertificateLoop {
     const { clock, logger } = this.options;
     this.loop = new Loop({ name: 'renewal of certificates', clock, logger, periodMs: PERIOD_MS, run: () => this.renew(server) });
     this.loop.start();
+    this.checkExpiry();
   }
 
   async stop(): Promise<void> {
@@ -60,6 +63,17 @@ export class CertificateLoop {
       const problem = messageOf(error);
       if (problem !== this.problem) logger.log('warn', 'the TLS certificate in use cannot be renewed', { problem });
       this.problem = problem;
+    } finally {
+      this.checkExpiry();
     }
+  }
+
+  /** Clients that refuse the certificate just hang up, so this line is the only sign in the log of the server. */
+  private checkExpiry(): void {
+    const { clock, logger } = this.options;
+    const { subject, validTo } = new X509Certificate(String(this.current.cert));
+    const isExpired = Date.parse(validTo) < clock.now();
+    if (isExpired && !this.isExpired) logger.log('error', 'the TLS certificate has expired: replace its files', { subject, validTo });
+    this.isExpired = isExpired;
   }
 }

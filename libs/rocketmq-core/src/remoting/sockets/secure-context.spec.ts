@@ -1,3 +1,4 @@
+import { createPrivateKey, X509Certificate } from 'node:crypto';
 import { NodeFileSystem } from '../../runtime/index.js';
 import { type TestCertificate, TestAuthority } from '../../../testing/certificates.js';
 import { secureContextOptions, type TlsMaterial } from './secure-context.js';
@@ -46,7 +47,37 @@ describe('certificates and keys', () => {
 
   it('do not show a key that was meant as text', () => {
     const body = authority.read(own.key).split('\n').slice(1, -2);
-    for (const key of [body.join('\n'), body.join('')])
+    for (const key of [body.join('\n'), body.join(''), body.join(' '), body.join('\\n')])
       expect(check({ ...own, key })).toThrow(/^the private key is neither PEM text nor the path/);
+  });
+
+  it.each<[string, (pem: string) => string | Buffer]>([
+    ['indented', (pem) => pem.replace(/^/gm, '  ')],
+    ['with escaped line ends', (pem) => JSON.stringify(pem)],
+    ['on one line', (pem) => pem.replaceAll('\n', ' ')],
+    ['in UTF-16', (pem) => Buffer.from(`\uFEFF${pem.replaceAll('\n', '\r\n')}`, 'utf16le')],
+    ['joined without a line end', (pem) => pem.replaceAll('-\n-', '--')],
+  ])('are read %s', (_, changed) => {
+    const [chain, key] = [authority.read(own.cert) + authority.read(authority.cert), authority.read(own.key)];
+    expect(check({ ca: changed(chain), cert: changed(chain), key: changed(key) })()).toMatchObject({ ca: [chain], cert: chain, key });
+  });
+
+  it('are read from one file, with a key in the traditional encrypted form', () => {
+    const key = createPrivateKey(authority.read(own.key)).export({
+      type: 'sec1',
+      format: 'pem',
+      cipher: 'aes-128-cbc',
+      passphrase: 'secret',
+    });
+    const both = key.toString() + authority.read(own.cert);
+    expect(check({ cert: both, key: both, passphrase: 'secret' })()).toMatchObject({ key: both });
+  });
+
+  it('are refused at once when only the handshake would fail', () => {
+    const pem = authority.read(authority.cert);
+    expect(check({ ca: new X509Certificate(pem).raw })).toThrow('Convert DER');
+    expect(check({ ca: pem + pem.slice(0, 200) })).toThrow('is not a certificate in PEM form');
+    expect(check({ ca: '' })).toThrow('the trusted certificate is empty');
+    expect(check({ ciphers: 'STRONG' })).toThrow('cannot be used: no cipher match');
   });
 });

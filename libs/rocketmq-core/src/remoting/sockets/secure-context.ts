@@ -1,7 +1,8 @@
 import { constants, createPrivateKey, type KeyObject, X509Certificate } from 'node:crypto';
-import type { SecureContextOptions, SecureVersion } from 'node:tls';
+import { createSecureContext, type SecureContextOptions, type SecureVersion } from 'node:tls';
 import { messageOf, OperationFailed } from '../../base/index.js';
 import type { FileSystem } from '../../runtime/index.js';
+import { pemBlocks } from './pem.js';
 
 /** PEM text, its bytes, or the path of a PEM file. */
 type PemSource = string | Uint8Array;
@@ -21,9 +22,10 @@ export interface TlsMaterial {
 const WRONG_PASSWORD = new Set(['ERR_OSSL_BAD_DECRYPT', 'ERR_OSSL_CRYPTO_INTERRUPTED_OR_CANCELLED', 'ERR_MISSING_PASSPHRASE']);
 /** The key is encrypted with RC4 or DES, which the instructions of older Apache releases suggest. */
 const OLD_CIPHER = 'ERR_OSSL_EVP_UNSUPPORTED';
+const CONVERT = '. Convert DER with openssl x509 -inform der, and PKCS#12 with openssl pkcs12';
 
 interface Pem {
-  readonly bytes: Buffer;
+  readonly blocks: readonly string[];
   /** For messages: the path, or nothing. Never the text, which may be a key. */
   readonly place: string;
 }
@@ -36,14 +38,20 @@ export function secureContextOptions(material: TlsMaterial, files: FileSystem): 
   const { ca, ciphers, minVersion = 'TLSv1.2', maxVersion } = material;
   const trusted = ca === undefined ? undefined : [ca].flat().map((source) => readPem('trusted certificate', source, files));
   for (const pem of trusted ?? []) certificateOf('trusted certificate', pem);
-  return {
+  const options = {
     ...identityOf(material, files),
-    ca: trusted?.map(({ bytes }) => bytes),
+    ca: trusted?.map(({ blocks }) => blocks.join('')),
     ciphers,
     minVersion,
     maxVersion,
     secureOptions: constants.SSL_OP_NO_RENEGOTIATION,
   };
+  try {
+    createSecureContext(options);
+  } catch (error) {
+    throw refusal(`the certificate, cipher suites and versions for TLS cannot be used: ${openSslText(error as Error)}`, error);
+  }
+  return options;
 }
 
 function identityOf({ cert, key, passphrase }: TlsMaterial, files: FileSystem): SecureContextOptions {
@@ -55,30 +63,34 @@ function identityOf({ cert, key, passphrase }: TlsMaterial, files: FileSystem): 
   const opened = openKey(privateKey, passphrase);
   if (!certificateOf('certificate', certificate).checkPrivateKey(opened))
     throw refusal(`the private key${privateKey.place} does not belong to the certificate${certificate.place}`);
-  return { cert: certificate.bytes, key: privateKey.bytes, passphrase };
+  return { cert: certificate.blocks.join(''), key: privateKey.blocks.join(''), passphrase };
 }
 
 function readPem(what: string, source: PemSource, files: FileSystem): Pem {
-  if (typeof source !== 'string') return { bytes: Buffer.from(source), place: '' };
-  if (source.includes('-----BEGIN')) return { bytes: Buffer.from(source), place: '' };
+  if (typeof source !== 'string' || source.includes('-----BEGIN')) return { blocks: pemBlocks(Buffer.from(source)), place: '' };
+  if (source.trim() === '') throw refusal(`the ${what} is empty`);
   // A key without its first and last line must not reach a log as the name of a missing file.
-  if (/\n|^[\w+/=]{100,}$/.test(source)) throw refusal(`the ${what} is neither PEM text nor the path of a file`);
+  if (/\n|-----END|^[\w+/=]{100,}$|^[A-Za-z0-9+/]{64}(\\n| )/.test(source))
+    throw refusal(`the ${what} is neither PEM text nor the path of a file`);
   const bytes = files.readFileSync(source);
   if (bytes === undefined) throw refusal(`the file of the ${what}, ${source}, does not exist`);
-  return { bytes, place: ` in ${source}` };
+  return { blocks: pemBlocks(bytes), place: ` in ${source}` };
 }
 
-function certificateOf(what: string, { bytes, place }: Pem): X509Certificate {
+/** Checks every certificate, because OpenSSL ignores the rest of a list after a damaged one. @returns the first */
+function certificateOf(what: string, { blocks, place }: Pem): X509Certificate {
+  const [first = '', ...others] = blocks.filter((block) => block.includes('CERTIFICATE-----'));
   try {
-    return new X509Certificate(bytes);
+    for (const other of others) new X509Certificate(other);
+    return new X509Certificate(first);
   } catch (error) {
-    throw refusal(`the ${what}${place} is not a certificate in PEM form`, error);
+    throw refusal(`the ${what}${place} is not a certificate in PEM form${blocks.length === 0 ? CONVERT : ''}`, error);
   }
 }
 
-function openKey({ bytes, place }: Pem, passphrase: string | undefined): KeyObject {
+function openKey({ blocks, place }: Pem, passphrase: string | undefined): KeyObject {
   try {
-    return createPrivateKey({ key: bytes, passphrase });
+    return createPrivateKey({ key: blocks.join(''), passphrase });
   } catch (error) {
     throw refusal(`the private key${place} ${keyProblem((error as NodeJS.ErrnoException).code ?? messageOf(error), passphrase)}`, error);
   }
@@ -95,4 +107,4 @@ function keyProblem(code: string, passphrase: string | undefined): string {
 const refusal = (message: string, cause?: unknown) => new OperationFailed('refused', message, { cause });
 
 /** The text of an error without the numbers and the function name that OpenSSL puts before it. */
-export const openSslText = ({ message }: Error): string => message.replace(/^.*SSL routines:[^:]*:([^:]*):[^]*$/, '$1');
+export const openSslText = ({ message }: Error): string => message.replace(/^.*SSL routines:[^:]*:([^:]*)[^]*$/, '$1');

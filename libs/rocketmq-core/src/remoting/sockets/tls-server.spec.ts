@@ -134,7 +134,7 @@ describe('a server with TLS', () => {
     const settings = () => ({ 'tls.server.need.client.auth': 'require', 'tls.server.trustCertPath': authority.cert }) as const;
 
     it.each(['TLSv1.2', 'TLSv1.3'] as const)('refuses every other client, with %s', async (version) => {
-      const port = await serve({ ...settings(), 'tls.protocols': version });
+      const port = await serve({ ...settings(), 'tls.server.mode': 'enforcing', 'tls.protocols': version });
       await expect(ask(port, authority.issue('DNS:client'))).resolves.toBe(ResponseCode.SUCCESS);
       for (const options of [{}, foreign.issue('DNS:client'), authority.issue('DNS:client', { expired: true })])
         await expect(ask(port, options)).rejects.toThrow(/certificate of th(e|is) client/);
@@ -155,7 +155,7 @@ describe('a server with TLS', () => {
     });
   });
 
-  it('speaks no version before TLS 1.2, and does not renegotiate', async () => {
+  it('speaks no version before TLS 1.2, and does not renegotiate (CVE-2011-1473)', async () => {
     const port = await serve();
     await expect(handshake(port, { minVersion: 'TLSv1', maxVersion: 'TLSv1.1', ciphers: 'DEFAULT@SECLEVEL=0' })).rejects.toThrow(/version/);
     const socket = await handshake(port, { maxVersion: 'TLSv1.2' });
@@ -231,5 +231,20 @@ describe('a server with TLS', () => {
     await closed;
     expect(reasons).toEqual([expect.stringContaining('the TLS handshake failed')]);
     await expect(ask(port, {})).resolves.toBe(ResponseCode.SUCCESS);
+  });
+
+  it('warns when clients can get past the certificate that it requires', async () => {
+    await serve({ 'tls.server.need.client.auth': 'require' });
+    expect(reasons).toEqual([
+      expect.stringContaining('set tls.server.mode=enforcing'),
+      expect.stringContaining('set tls.server.trustCertPath'),
+    ]);
+  });
+
+  it('logs once that its certificate has expired', async () => {
+    await clock.advance(Date.UTC(2200, 0) - clock.now());
+    await serve();
+    await clock.advance(10_000);
+    expect(reasons).toEqual(['the TLS certificate has expired: replace its files']);
   });
 });

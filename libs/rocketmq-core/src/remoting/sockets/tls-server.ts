@@ -2,7 +2,7 @@ import type { Socket } from 'node:net';
 import { createServer, type Server, type TLSSocket } from 'node:tls';
 import { OperationFailed } from '../../base/index.js';
 import type { Clock, FileSystem, Logger } from '../../runtime/index.js';
-import { materialOf, type TlsSettings, withConfigFile } from '../tls-settings.js';
+import { clientCheckGaps, materialOf, type TlsSettings, withConfigFile } from '../tls-settings.js';
 import { CertificateLoop } from './certificate-loop.js';
 import { openSslText } from './secure-context.js';
 
@@ -36,6 +36,7 @@ export class TlsServer {
   }
 
   start(): void {
+    for (const gap of clientCheckGaps(this.settings)) this.options.logger.log('warn', `tls.server.need.client.auth=require, but ${gap}`);
     if (this.server !== undefined) this.certificate.start(this.server);
   }
 

@@ -1,5 +1,5 @@
 import { TextDecoder } from 'node:util';
-import { readPropertiesRows, type PropertiesRow } from '../runtime/index.js';
+import { readPropertiesRows, type PropertiesRow } from './properties-file.js';
 
 /**
  * Reads a `.conf` file of Java properties as editors save it: UTF-8, UTF-16, or the encoding that one of its first lines declares (`# coding: gbk`), with
@@ -11,9 +11,10 @@ export function readSettingsFile(content: string | Uint8Array): PropertiesRow[] 
   const rows = readPropertiesRows(text.replace(/^[^\S\r\n]+/gm, ''), withPlainSeparator).filter(({ key }) => key !== '');
   const damaged = rows.find(({ key, value }) => `${key}${value}`.includes('\uFFFD'));
   if (damaged !== undefined) {
-    const { line, key, value } = damaged;
+    // The value may be a password.
+    const { line, key } = damaged;
     throw new Error(
-      `line ${line}, ${key}=${value}, has characters that are not UTF-8: save the file as UTF-8, or begin it with the line "# coding: gbk"`,
+      `line ${line}, ${key}=…, has characters that are not UTF-8: save the file as UTF-8, or begin it with the line "# coding: gbk"`,
     );
   }
   return rows;
