@@ -1,6 +1,8 @@
 import type { Budget } from './budget.js';
 import type { RemotingLimits } from './config.js';
 
+type IntakeLimits = Pick<RemotingLimits, 'requestsMax' | 'inputBytesMax' | 'fairShareSize'>;
+
 /** Counts the received bytes that one connection keeps in memory: incomplete frames and requests that are being handled. */
 export class Intake {
   private requests = 0;
@@ -8,10 +10,19 @@ export class Intake {
   private partialBytes = 0;
 
   constructor(
-    /** Replaced when the peer has logged in. */
-    public limits: Pick<RemotingLimits, 'requestsMax' | 'inputBytesMax' | 'fairShareSize'>,
-    private readonly budget: Budget,
+    private limits: IntakeLimits,
+    public budget: Budget,
   ) {}
+
+  /** Moves the counted bytes to another budget, when the peer has logged in. */
+  moveTo(limits: IntakeLimits, budget: Budget): void {
+    const former = this.budget;
+    const size = this.requestBytes + this.partialBytes;
+    this.limits = limits;
+    this.budget = budget;
+    budget.take(size);
+    former.give(size);
+  }
 
   /** Requests that are being handled. */
   get running(): number {

@@ -60,6 +60,31 @@ describe('RemotingServer', () => {
     expect(server.peers.size).toBe(1);
   });
 
+  it('reads large requests of a user while strangers have used up their input budget', async () => {
+    const server = new RemotingServer({
+      host: '127.0.0.1',
+      port: 0,
+      clock,
+      logger: silentLogger,
+      routes: [route(Ask, echo, 'default')],
+      limits: { inputBytesTotalMax: 1_000_000 },
+      newcomers: { frameSizeMax: 1_000_000, requestsMax: 16, timeoutMs: 600_000 },
+      hooks: [{ before: (request) => void (request.user = 'shop') }],
+    });
+    const { port } = await server.start();
+    const client = new RemotingClient({ clock, logger: silentLogger });
+    cleanUp.push(
+      () => server.stop(0),
+      () => client.close(0),
+    );
+    const body = Buffer.alloc(800_000);
+    const begun = Buffer.concat(encodeFrame({ ...requestOf('x'), body })).subarray(0, 50_000);
+    for (let strangers = 0; strangers < 25; strangers += 1) await (await ScriptedPeer.connect(port)).send(begun);
+    await client.invoke(`127.0.0.1:${port}`, Ask, { question: 'login' }, { timeoutMs });
+    const answer = await client.invoke(`127.0.0.1:${port}`, Ask, { question: 'large' }, { timeoutMs, body });
+    expect(answer.body).toHaveLength(body.length);
+  });
+
   it('sends a body in parts as one frame', async () => {
     const parts = [Buffer.alloc(10, 'a'), Buffer.alloc(100_000, 'b'), Buffer.alloc(10, 'c')];
     const { client, address } = await serve(() => ({ code: 0, header: { answer: '' }, body: parts }));

@@ -50,7 +50,7 @@ export class RemotingServer {
       clock,
       logger,
       limits,
-      newcomers: options.newcomers,
+      newcomers: options.newcomers && { ...options.newcomers, input: new Budget(limits.inputBytesTotalMax) },
       input: new Budget(limits.inputBytesTotalMax),
       output: new Budget(limits.outputBytesTotalMax),
       turns: new TurnFlush(clock),
