@@ -1,6 +1,6 @@
 import { timingSafeEqual } from 'node:crypto';
 import { RequestRejected } from '../base/index.js';
-import { ACCESS_KEY, formatIp, ResponseCode, SIGNATURE, signatureOf, VersionGate } from '../protocol/index.js';
+import { ACCESS_KEY, formatIp, ResponseCode, SIGNATURE, Signer, VersionGate } from '../protocol/index.js';
 import type { AccessControl, Need, SignedRequest } from './access-control.js';
 import type { UserTable } from './user-table.js';
 
@@ -21,14 +21,18 @@ const UNIQUE_KEY_QUERY = '_UNIQUE_KEY_QUERY';
 /** Makes a signature for users that do not exist, so that a client cannot tell them by the time of the answer. */
 const NO_PASSWORD = 'no password';
 
-function codesOf(list: string): ReadonlySet<string> {
-  return new Set(list.split(',').map((code) => code.trim()));
+function codesOf(list: string): ReadonlySet<number> {
+  return new Set(
+    list
+      .split(',')
+      .filter((code) => code.trim() !== '')
+      .map(Number),
+  );
 }
 
-function expectedSignature({ ext, body, version }: SignedRequest, password: string): string {
-  const fields = new Map(ext);
-  if (version < VersionGate.SIGNS_UNIQUE_KEY_QUERY) fields.delete(UNIQUE_KEY_QUERY);
-  return signatureOf(fields, body === undefined ? [] : [body], password);
+function signedFields({ ext, version }: SignedRequest): ReadonlyMap<string, string> {
+  if (version >= VersionGate.SIGNS_UNIQUE_KEY_QUERY || ext.get(UNIQUE_KEY_QUERY) === undefined) return ext;
+  return new Map([...ext].filter(([name]) => name !== UNIQUE_KEY_QUERY));
 }
 
 /** Takes the same time wherever the signatures differ. All correct ones have the same length. */
@@ -37,10 +41,11 @@ function areEqual(expected: string, received: string): boolean {
   return a.length === b.length && timingSafeEqual(a, b);
 }
 
-/** Judges requests by the users of this server. Nothing is remembered from one request to the next, so no request can pass for another. */
+/** Judges requests by the users of this server. No decision is remembered from one request to the next, so no request can pass for another. */
 export class ServerAccessControl implements AccessControl {
-  private readonly unsigned: ReadonlySet<string>;
-  private readonly open: ReadonlySet<string>;
+  private readonly unsigned: ReadonlySet<number>;
+  private readonly open: ReadonlySet<number>;
+  private readonly signer = new Signer();
 
   constructor(
     private readonly users: Pick<UserTable, 'find' | 'permissionsOf'>,
@@ -54,7 +59,7 @@ export class ServerAccessControl implements AccessControl {
     if (!this.settings.authenticationEnabled) return undefined;
     const username = request.ext.get(ACCESS_KEY);
     if (username !== undefined && this.hasSigned(username, request)) return username;
-    if (this.unsigned.has(String(request.code))) return undefined;
+    if (this.unsigned.has(request.code)) return undefined;
     const reason =
       username === undefined
         ? 'the request is not signed: the client needs an AccessKey and a SecretKey'
@@ -63,7 +68,7 @@ export class ServerAccessControl implements AccessControl {
   }
 
   authorize(username: string | undefined, code: number, needs: readonly Need[], sourceIp: Buffer): void {
-    if (!this.settings.authorizationEnabled || this.open.has(String(code)) || needs.length === 0) return;
+    if (!this.settings.authorizationEnabled || this.open.has(code) || needs.length === 0) return;
     const user = username === undefined ? undefined : this.users.find(username);
     if (user?.userStatus !== 'enable') throw new RequestRejected(ResponseCode.NO_PERMISSION, 'only known users may do this');
     if (user.userType === 'Super') return;
@@ -80,7 +85,11 @@ export class ServerAccessControl implements AccessControl {
   /** A disabled user gets the answer of an unknown one. */
   private hasSigned(username: string, request: SignedRequest): boolean {
     const user = this.users.find(username);
-    const expected = expectedSignature(request, user?.password ?? NO_PASSWORD);
+    const expected = this.signer.sign(
+      signedFields(request),
+      request.body === undefined ? [] : [request.body],
+      user?.password ?? NO_PASSWORD,
+    );
     const isEqual = areEqual(expected, request.ext.get(SIGNATURE) ?? '');
     return isEqual && user?.userStatus === 'enable';
   }

@@ -88,6 +88,13 @@ export class ScannedExt implements ReadonlyMap<string, string> {
     return this.marks.nameTo(mark) - from === 1 ? (this.bytes[this.base + from] ?? 0) : 0;
   }
 
+  /** The names of the fields. Unlike `keys`, it needs usable marks and leaves them so. */
+  names(): string[] {
+    const names: string[] = [];
+    for (let mark = this.marks.first(); mark >= 0; mark = this.marks.next(mark)) names.push(this.nameAt(mark));
+    return names;
+  }
+
   /** An earlier header with the same fields. */
   get pattern(): ScannedExt | undefined {
     return this.likeness?.pattern;
@@ -142,11 +149,16 @@ export class ScannedExt implements ReadonlyMap<string, string> {
   private all(): ReadonlyMap<string, string> {
     if (this.map !== undefined) return this.map;
     const map = new Map<string, string>();
-    const { base, marks, texts, bytes } = this;
+    const { marks } = this;
     for (let mark = marks.first(); mark >= 0; mark = marks.next(mark)) {
-      map.set(texts.plain(bytes, base + marks.nameFrom(mark), base + marks.nameTo(mark)), this.textAt(mark));
+      map.set(this.nameAt(mark), this.textAt(mark));
     }
     return (this.map = map);
+  }
+
+  private nameAt(mark: number): string {
+    const { base, marks, texts, bytes } = this;
+    return texts.plain(bytes, base + marks.nameFrom(mark), base + marks.nameTo(mark));
   }
 
   private isNamed(mark: number, name: string): boolean {

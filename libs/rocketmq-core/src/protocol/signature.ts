@@ -10,8 +10,11 @@ export const SECURITY_TOKEN = 'SecurityToken';
  * AclUtils.combineRequestContent and AclSigner, where the order is that of UTF-16 code units, as in `sort`.
  */
 export function signatureOf(ext: ReadonlyMap<string, string>, body: readonly Buffer[], secretKey: string): string {
-  const names = [...ext.keys()].filter((name) => name !== SIGNATURE).sort();
+  const names = signedNames([...ext.keys()]);
   const hmac = createHmac('sha1', secretKey).update(names.map((name) => ext.get(name)).join(''), 'utf8');
   for (const part of body) hmac.update(part);
   return hmac.digest('base64');
 }
+
+/** The fields that the signature covers, in its order. */
+export const signedNames = (names: readonly string[]): string[] => names.filter((name) => name !== SIGNATURE).sort();

@@ -1,0 +1,38 @@
+import fc from 'fast-check';
+import { decodeFrame, defaultFrameLimits, encodeFrame, HeaderMemory, ScannedExt, SIGNATURE, signatureOf, Signer } from './index.js';
+
+const text = fc.oneof(fc.string(), fc.string({ unit: 'binary' }));
+const requests = fc.record({
+  fields: fc.array(fc.tuple(fc.constantFrom('a', 'b', 'B', 'topic', SIGNATURE), text)),
+  sizes: fc.array(fc.oneof(fc.nat(100), fc.integer({ min: 16_200, max: 16_400 })), { maxLength: 2 }),
+  key: fc.oneof(text, fc.string({ minLength: 63, maxLength: 66 })),
+});
+
+describe('Signer', () => {
+  it('equals the HMAC of Node for any sequence of sent and received requests', () => {
+    const [signer, memory] = [new Signer(), new HeaderMemory()];
+    const frame = {
+      code: 1,
+      language: 'JAVA',
+      version: 1,
+      opaque: 1,
+      flag: 0,
+      remark: undefined,
+      body: undefined,
+      serialization: 'JSON',
+    } as const;
+    let withPattern = 0;
+    const property = fc.property(requests, ({ fields, sizes, key }) => {
+      const body = sizes.map((size) => Buffer.alloc(size, size));
+      // From the third of several similar headers on, the receiver reads them by a pattern.
+      for (const serial of '1234') {
+        const ext = new Map<string, string>([...fields, ['serial', serial]]);
+        const received = decodeFrame(Buffer.concat(encodeFrame({ ...frame, ext })), defaultFrameLimits, memory).ext ?? ext;
+        if (received instanceof ScannedExt && received.pattern !== undefined) withPattern += 1;
+        for (const one of [ext, received]) expect(signer.sign(one, body, key)).toBe(signatureOf(ext, body, key));
+      }
+    });
+    fc.assert(property, { seed: 2104, numRuns: 300 });
+    expect(withPattern).toBeGreaterThan(300);
+  });
+});
