@@ -40,4 +40,15 @@ describe('the settings of access control', () => {
     expect(accessProblem({ ...off, authorizationEnabled: true })).toMatch('needs authenticationEnabled=true');
     expect(accessProblem({ ...off, authorizationEnabled: true, authenticationEnabled: true })).toBeUndefined();
   });
+
+  it.each([
+    [{ authenticationWhitelist: '10.0.0.*' }, 'request codes separated by commas'],
+    [{ authorizationWhitelist: '105;106' }, 'request codes separated by commas'],
+    [{ initAuthenticationUser: '{"username":"admin","password":"..."}' }, 'placeholder'],
+    [{ innerClientAuthenticationCredentials: keys.replace('inner', 'admin') }, 'different passwords'],
+  ])('refuse %j', (mistake, problem) => {
+    const right = { authenticationEnabled: 'true', initAuthenticationUser: user, authenticationWhitelist: '105, 106,' };
+    expect(accessProblem(parse(right).values)).toBeUndefined();
+    expect(accessProblem(parse({ ...right, ...mistake }).values)).toMatch(problem);
+  });
 });

@@ -56,9 +56,25 @@ export const accessSettings = {
 export type AccessSettings = SettingsOf<typeof accessSettings>;
 
 /** @returns why the settings contradict each other, or undefined */
-export function accessProblem({ authenticationEnabled, authorizationEnabled }: AccessSettings): string | undefined {
-  if (authenticationEnabled || !authorizationEnabled) return undefined;
+export function accessProblem(settings: AccessSettings): string | undefined {
+  if (settings.authenticationEnabled) return whitelistProblem(settings) ?? initialUserProblem(initialUsers(settings));
+  if (!settings.authorizationEnabled) return undefined;
   return 'authorizationEnabled=true needs authenticationEnabled=true: without a signature nobody is known';
+}
+
+/** The white lists of RocketMQ 4.x held addresses, and those of Apache's proxy hold names. */
+function whitelistProblem(settings: AccessSettings): string | undefined {
+  const isWrong = (list: string) => list.split(',').some((code) => !/^\d*$/.test(code.trim()));
+  const key = (['authenticationWhitelist', 'authorizationWhitelist'] as const).find((one) => isWrong(settings[one]));
+  return key && `${key}=${settings[key]} is refused: request codes separated by commas are expected, as in 105,106`;
+}
+
+function initialUserProblem(users: readonly User[]): string | undefined {
+  const copied = users.find(({ password }) => password === '...');
+  if (copied !== undefined) return `the password of ${copied.username} is the placeholder of the example: choose a secret one`;
+  const [first, inner] = users;
+  if (inner === undefined || first?.username !== inner.username || first.password === inner.password) return undefined;
+  return `initAuthenticationUser and innerClientAuthenticationCredentials give the user ${inner.username} different passwords`;
 }
 
 /** The super users that the settings create. */
