@@ -56,13 +56,15 @@ export class GroupTable {
     this.consumers.delete(group);
   }
 
-  heartbeat(clientID: string): HeartbeatData {
+  /** @param onlyGroup leaves the other consumer groups out, which stay registered at the broker */
+  heartbeat(clientID: string, onlyGroup?: string): HeartbeatData {
+    const consumers = [...this.consumers].filter(([group]) => onlyGroup === undefined || group === onlyGroup);
     return {
       clientID,
       heartbeatFingerprint: 0,
       withoutSub: false,
       producerDataSet: [...this.producers.keys()].map((groupName) => ({ groupName })),
-      consumerDataSet: [...this.consumers.values()].map((describe) => consumerData(describe())),
+      consumerDataSet: consumers.map(([, describe]) => consumerData(describe())),
     };
   }
 }

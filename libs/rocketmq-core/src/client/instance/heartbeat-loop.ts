@@ -1,7 +1,7 @@
 import { messageOf } from '../../base/index.js';
 import { MASTER_ID } from '../../protocol/index.js';
 import { Loop, SerialQueue, type Clock, type Logger, type Timer } from '../../runtime/index.js';
-import { isCallRefused } from '../errors.js';
+import { isCallRefused, isNoPermission } from '../errors.js';
 import type { ReachabilityTable } from './reachability-table.js';
 import type { BrokerAddress } from './route-table.js';
 
@@ -15,7 +15,8 @@ export interface HeartbeatOptions {
   readonly hasConsumers: () => boolean;
   /** Whether the client has any group. Without one no heartbeats are sent. */
   readonly hasGroups: () => boolean;
-  readonly send: (address: string) => Promise<void>;
+  /** @param onlyGroup the one consumer group that the heartbeat names; default: all */
+  readonly send: (address: string, onlyGroup?: string) => Promise<void>;
   readonly reachability: Pick<ReachabilityTable, 'answered' | 'lost' | 'failed' | 'forgotten'>;
 }
 
@@ -35,6 +36,8 @@ export class HeartbeatLoop {
   private readonly failures = new Map<string, number>();
   /** Addresses that have answered since their connection was made. */
   private readonly registered = new Set<string>();
+  /** Addresses that answered the last heartbeat with NO_PERMISSION. */
+  private readonly forbidding = new Set<string>();
   private stopped = false;
 
   constructor(private readonly options: HeartbeatOptions) {
@@ -60,6 +63,22 @@ export class HeartbeatLoop {
    */
   beat(): Promise<void> {
     return this.beatTargets(() => true);
+  }
+
+  /**
+   * As `beat`, for a new consumer group.
+   * @throws CallRefused when no broker accepts the group and one denies the permission
+   */
+  async introduce(group: string): Promise<void> {
+    await this.beat();
+    const addresses = this.addresses();
+    const forbidding = addresses.filter((address) => this.forbidding.has(address));
+    if (forbidding.length === 0 || addresses.some((address) => this.registered.has(address))) return;
+    // A broker refuses the whole heartbeat for one forbidden group, which may be another one.
+    const attempts = forbidding.map((address) => this.between(address, () => this.options.send(address, group)));
+    const failure = await Promise.any(attempts).catch((error: AggregateError) => error);
+    const refusal = failure?.errors.find(isNoPermission);
+    if (refusal !== undefined) throw refusal;
   }
 
   /** Sends a heartbeat to the brokers that do not know this client yet. */
@@ -122,6 +141,7 @@ export class HeartbeatLoop {
     if (this.stopped) return;
     if (!this.options.hasGroups() || !this.addresses().includes(address)) {
       this.failures.delete(address);
+      this.forbidding.delete(address);
       this.options.reachability.forgotten(address);
       return;
     }
@@ -142,9 +162,11 @@ export class HeartbeatLoop {
       await this.options.send(address);
       this.registered.add(address);
       this.failures.delete(address);
+      this.forbidding.delete(address);
       reachability.answered(address);
     } catch (error) {
       logger.log('debug', 'heartbeat failed', { address, error: messageOf(error) });
+      if (isNoPermission(error)) this.forbidding.add(address);
       // A broker that only answers late still knows the client, as long as the connection is open.
       if (this.stopped || (this.registered.has(address) && !isCallRefused(error))) return;
       this.registered.delete(address);

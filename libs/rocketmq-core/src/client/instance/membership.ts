@@ -1,6 +1,6 @@
 /** The membership of this client in one group, at all brokers. */
 export interface Membership {
-  /** Adds the group to the heartbeats. */
+  /** Adds the group to the heartbeats. @throws CallRefused when the user may not consume; the caller then has to `leave` */
   join(): Promise<void>;
   /** Unregisters the group at every broker. Does not fail: brokers forget a client that sends no heartbeats. */
   leave(): Promise<void>;

@@ -3,7 +3,7 @@ import { type ConsumerRunningInfo, type MessageQueue, ResponseCode } from '../..
 import type { Clock, Logger, Random } from '../../../runtime/index.js';
 import type { LitePullSettings } from '../../config/lite-pull-options.js';
 import { duration } from '../../config/ranges.js';
-import { InvalidInput } from '../../errors.js';
+import { InvalidInput, isNoPermission } from '../../errors.js';
 import type { BrokerCalls, CallLimits } from '../../instance/calls.js';
 import { groupMembers } from '../../instance/group-members.js';
 import type { TraceSource } from '../../trace/message-tracer.js';
@@ -119,6 +119,7 @@ export class LitePullConsumer implements AsyncIterable<ReceivedMessage>, GroupCo
    * @throws OperationFailed when no name server answers; the start may then be tried again
    * @throws CallRefused when a broker cannot apply an SQL92 filter: code 23 when it cannot parse the expression, code 1 when it does not support
    * SQL92
+   * @throws CallRefused with code 16 when the user may not use the group or a topic
    */
   async start(): Promise<void> {
     if (this.current !== 'created')
@@ -132,6 +133,7 @@ export class LitePullConsumer implements AsyncIterable<ReceivedMessage>, GroupCo
       this.assertStarting();
       await membership.join();
     } catch (error) {
+      if (isNoPermission(error)) await membership.leave();
       this.unwatchAll();
       if (this.isCurrent('starting')) this.current = 'created';
       throw error;

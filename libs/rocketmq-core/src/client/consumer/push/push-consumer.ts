@@ -11,6 +11,7 @@ import type { PushConsumerSettings } from '../../config/consumer-options.js';
 import { ranged } from '../../config/ranges.js';
 import { DoublingBarrier } from '../../doubling/doubling-barrier.js';
 import type { DoublingPlan } from '../../doubling/doubling-plan.js';
+import { isNoPermission } from '../../errors.js';
 import type { BrokerCalls } from '../../instance/calls.js';
 import { groupMembers } from '../../instance/group-members.js';
 import type { ConsumerMembership } from '../../instance/membership.js';
@@ -171,6 +172,7 @@ export class PushConsumer implements GroupConsumer {
    * @throws OperationFailed when no name server answers; the start may then be tried again
    * @throws CallRefused when a broker cannot apply an SQL92 filter: code 23 when it cannot parse the expression, code 1 when it does not support
    * SQL92
+   * @throws CallRefused with code 16 when the user may not use the group or a topic
    */
   async start(): Promise<void> {
     if (this.current !== 'created')
@@ -185,6 +187,7 @@ export class PushConsumer implements GroupConsumer {
       await this.consumption.offsets.load();
       await membership.join();
     } catch (error) {
+      if (isNoPermission(error)) await membership.leave();
       this.unwatch();
       if (this.isCurrent('starting')) this.current = 'created';
       throw error;
