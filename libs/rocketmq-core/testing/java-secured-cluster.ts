@@ -24,13 +24,18 @@ const plainAcl = [
 ].join('\n');
 
 const providers = 'org.apache.rocketmq.auth';
+/** Where a broker of 5.x keeps its users. It has no default. */
+export const userProviders = {
+  authenticationMetadataProvider: `${providers}.authentication.provider.LocalAuthenticationMetadataProvider`,
+  authorizationMetadataProvider: `${providers}.authorization.provider.LocalAuthorizationMetadataProvider`,
+};
+
 /** How each release checks its users. 5.x takes them from the file of 4.9 when it starts for the first time. */
 const settings: Readonly<Record<string, JavaConf>> = {
   '5.5.0': {
     authenticationEnabled: true,
     authorizationEnabled: true,
-    authenticationMetadataProvider: `${providers}.authentication.provider.LocalAuthenticationMetadataProvider`,
-    authorizationMetadataProvider: `${providers}.authorization.provider.LocalAuthorizationMetadataProvider`,
+    ...userProviders,
     innerClientAuthenticationCredentials: JSON.stringify(users.admin),
     migrateAuthFromV1Enabled: true,
   },

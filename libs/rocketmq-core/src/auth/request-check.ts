@@ -1,5 +1,5 @@
-import { RequestRejected } from '../base/index.js';
-import { commandByCode, ResponseCode, type Command, type HostAddress } from '../protocol/index.js';
+import { isRequestRejected, RequestRejected } from '../base/index.js';
+import { commandByCode, RequestCode, ResponseCode, type Command, type HostAddress } from '../protocol/index.js';
 import type { AccessControl } from './access-control.js';
 import { needOfTopic, needsOf } from './needs.js';
 
@@ -40,5 +40,16 @@ export class RequestCheck {
   checkTopic({ user, frame, peer }: Omit<CheckedRequest, 'header' | 'ext' | 'body'>, topic: string): void {
     const actions = commandByCode(frame.code)?.accessRule?.actions ?? [];
     this.control.authorize(user, frame.code, [needOfTopic(topic, actions)], peer.remote.ip);
+  }
+
+  /** Whether a client may end the transactions of a topic. Producer groups are no resource, so every user can join one. */
+  mayEndTransaction({ user, peer }: Pick<CheckedRequest, 'user' | 'peer'>, topic: string): boolean {
+    try {
+      this.control.authorize(user, RequestCode.END_TRANSACTION, [needOfTopic(topic, ['Pub'])], peer.remote.ip);
+      return true;
+    } catch (error) {
+      if (isRequestRejected(error)) return false;
+      throw error;
+    }
   }
 }

@@ -2,6 +2,7 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { UserFile } from '../../src/auth/index.js';
+import { deferred } from '../../src/base/index.js';
 import { Broker } from '../../src/broker/index.js';
 import { ClientInstance } from '../../src/client/index.js';
 import { NameServer } from '../../src/namesrv/index.js';
@@ -9,7 +10,7 @@ import { GetBrokerClusterInfo } from '../../src/protocol/index.js';
 import { NodeFileSystem, silentLogger } from '../../src/runtime/index.js';
 import { passwordOf, signedBy, SigningClient, userOf } from './access-fixture.js';
 
-// The cluster of docs/servers.md.
+// The cluster of docs/security.md.
 describe('a cluster whose users log in', () => {
   const folder = mkdtempSync(join(tmpdir(), 'cluster-'));
   const innerClientAuthenticationCredentials = JSON.stringify({ accessKey: 'cluster', secretKey: passwordOf('cluster') });
@@ -18,7 +19,10 @@ describe('a cluster whose users log in', () => {
   });
   let broker: Broker;
   beforeAll(async () => {
-    await new UserFile(folder, new NodeFileSystem(), silentLogger).save([userOf('shop', ['Topic:orders', 'Group:billing'])]);
+    await new UserFile(folder, new NodeFileSystem(), silentLogger).save([
+      userOf('shop', ['Topic:orders', 'Group:billing']),
+      userOf('neighbour', ['Topic:gardens']),
+    ]);
     await nameServer.start();
     broker = new Broker({
       config: {
@@ -28,6 +32,8 @@ describe('a cluster whose users log in', () => {
         mappedFileSizeCommitLog: 1024 * 1024,
         authenticationEnabled: true,
         authorizationEnabled: true,
+        transactionTimeOut: 100,
+        transactionCheckInterval: 100,
         innerClientAuthenticationCredentials,
       },
     });
@@ -68,5 +74,52 @@ describe('a cluster whose users log in', () => {
     const stranger = new SigningClient(nameServer.address, signedBy('stranger'));
     expect((await stranger.call(GetBrokerClusterInfo, {})).remark).toBe('AccessKey or SecretKey is wrong');
     await stranger.close();
+  });
+
+  it('sends the check of a transaction only to users of its topic, also when others have the same producer group', async () => {
+    const asked: string[] = [];
+    const askedOften = deferred<void>();
+    const producerOf = async (accessKey: string) => {
+      const client = new ClientInstance({ namesrvAddr: nameServer.address, credentials: { accessKey, secretKey: passwordOf(accessKey) } });
+      await client.start();
+      const checkLocalTransaction = () => {
+        if (asked.push(accessKey) === 4) askedOften.resolve();
+        return 'unknown' as const;
+      };
+      const executeLocalTransaction = () => 'unknown' as const;
+      const producer = client.transactionProducer({
+        group: 'shared',
+        listeners: { one: { executeLocalTransaction, checkLocalTransaction } },
+      });
+      await producer.start();
+      return { client, producer };
+    };
+    const [neighbour, shop] = [await producerOf('neighbour'), await producerOf('shop')];
+    await neighbour.producer.send({ topic: 'gardens', body: 'rose' });
+    await shop.producer.sendInTransaction({ topic: 'orders', body: 'secret' }, undefined);
+    await askedOften.promise;
+    await Promise.all([neighbour, shop].map(({ client }) => client.shutdown(1000)));
+    expect(new Set(asked)).toEqual(new Set(['shop']));
+  });
+
+  it('fails the start of a forbidden consumer, and not that of another one of the same client', async () => {
+    const client = new ClientInstance({
+      namesrvAddr: nameServer.address,
+      credentials: { accessKey: 'shop', secretKey: passwordOf('shop') },
+    });
+    await client.start();
+    const producer = client.producer({ group: 'shop' });
+    await producer.start();
+    await producer.send({ topic: 'orders', body: 'another' });
+    const received = deferred<void>();
+    const options = {
+      subscriptions: new Map([['orders', '*']]),
+      consumeFromWhere: 'CONSUME_FROM_FIRST_OFFSET',
+      onMessage: () => received.resolve(),
+    } as const;
+    const starts = await Promise.allSettled(['forbidden', 'billing'].map((group) => client.pushConsumer({ ...options, group }).start()));
+    expect(starts).toMatchObject([{ reason: { remark: expect.stringContaining('Sub on Group:forbidden') } }, { status: 'fulfilled' }]);
+    await received.promise;
+    await client.shutdown(1000);
   });
 });

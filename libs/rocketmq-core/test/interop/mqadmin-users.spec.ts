@@ -1,4 +1,17 @@
+import {
+  AuthCreateAcl,
+  AuthCreateUser,
+  AuthDeleteAcl,
+  AuthDeleteUser,
+  AuthListAcl,
+  AuthListUser,
+  AuthUpdateAcl,
+  AuthUpdateUser,
+  type Command,
+} from '../../src/protocol/index.js';
+import { userProviders } from '../../testing/java-secured-cluster.js';
 import { JavaTools } from '../../testing/java-tools.js';
+import { signedBy, SigningClient } from '../access/access-fixture.js';
 import { apacheServers, type Cluster, servers } from './clusters.js';
 
 const startMs = 240_000;
@@ -13,12 +26,6 @@ const conf = {
   authorizationWhitelist: '28',
 };
 
-/** Where Apache's broker keeps its users. It has no default. */
-const providers = {
-  authenticationMetadataProvider: 'org.apache.rocketmq.auth.authentication.provider.LocalAuthenticationMetadataProvider',
-  authorizationMetadataProvider: 'org.apache.rocketmq.auth.authorization.provider.LocalAuthorizationMetadataProvider',
-};
-
 interface Side {
   readonly cluster: Cluster;
   readonly tools: JavaTools;
@@ -26,7 +33,7 @@ interface Side {
 
 async function start(kind: (typeof servers)[number] | undefined): Promise<Side> {
   if (kind === undefined) throw new Error('no server');
-  const cluster = await kind.start({ conf: kind.isOurs ? conf : { ...conf, ...providers } });
+  const cluster = await kind.start({ conf: kind.isOurs ? conf : { ...conf, ...userProviders } });
   return { cluster, tools: await JavaTools.start('5.5.0', cluster.nameServers, login) };
 }
 
@@ -115,6 +122,42 @@ describe('mqadmin manages the users of our broker as those of Apache’s', () =>
     },
     60_000,
   );
+
+  // As AclServiceImpl of rocketmq-dashboard: empty filters and lists instead of missing ones, whole users, one request for each resource.
+  it('answers the requests of the dashboard’s ACL page alike', async () => {
+    const [username, subject] = ['clerk', 'User:clerk'];
+    const aclOf = (policyType: string, resource: string, sourceIps: string[]) => ({
+      subject,
+      policies: [{ policyType, entries: [{ resource, actions: ['Pub', 'Get'], sourceIps, decision: 'Allow' }] }],
+    });
+    const requests: [Command, Record<string, string>, object?][] = [
+      [AuthCreateUser, { username }, { username, password: 'secret-of-clerk', userType: 'Normal', userStatus: 'enable' }],
+      [AuthUpdateUser, { username }, { username, password: '', userType: 'Normal', userStatus: 'disable' }],
+      [AuthListUser, { filter: '' }],
+      [AuthCreateAcl, { subject }, aclOf('Custom', 'Topic:bills', [])],
+      [AuthCreateAcl, { subject }, aclOf('Default', 'Group:*', [])],
+      [AuthUpdateAcl, { subject }, aclOf('Custom', 'Topic:bills', ['10.0.0.1'])],
+      [AuthListAcl, { subjectFilter: 'cle', resourceFilter: '' }],
+      [AuthListAcl, { subjectFilter: '', resourceFilter: 'bills' }],
+      [AuthDeleteAcl, { subject, resource: 'Topic:bills' }],
+      [AuthListAcl, { subjectFilter: '', resourceFilter: '' }],
+      [AuthDeleteAcl, { subject, resource: '' }],
+      [AuthDeleteUser, { username }],
+    ];
+    const answersOf = async ({ cluster }: Side) => {
+      const client = new SigningClient(cluster.brokerAddress, signedBy(login.accessKey, login.secretKey));
+      const answers = [];
+      for (const [command, header, sent] of requests) {
+        const { code, body } = await client.call(command, header, sent && Buffer.from(JSON.stringify(sent)));
+        answers.push({ request: command.name, code, body: body && (JSON.parse(body.toString()) as unknown) });
+      }
+      await client.close();
+      return answers;
+    };
+    const mine = await answersOf(ours);
+    expect(mine.filter(({ code }) => code !== 0)).toEqual([]);
+    expect(mine).toEqual(await answersOf(apache));
+  }, 60_000);
 
   it('moves users and policies to Apache’s broker and back', async () => {
     const [here, there] = [ours.cluster.brokerAddress, apache.cluster.brokerAddress];

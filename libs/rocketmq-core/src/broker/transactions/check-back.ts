@@ -1,3 +1,4 @@
+import type { RequestCheck } from '../../auth/index.js';
 import { CheckTransactionState, PropertyName, type MessageExt } from '../../protocol/index.js';
 import type { Peer } from '../../remoting/index.js';
 import type { ProducerTable } from '../clients/producer-table.js';
@@ -14,21 +15,23 @@ export class CheckBack {
   constructor(
     private readonly producers: Pick<ProducerTable, 'members'>,
     private readonly identity: () => BrokerIdentity,
+    private readonly access: Pick<RequestCheck, 'mayEndTransaction'> | undefined,
   ) {}
 
   /** Whether a producer of the group is connected. */
-  canAsk(group: string): boolean {
-    return this.peersOf(group).length > 0;
+  canAsk(target: HalfTarget): boolean {
+    return this.peersOf(target).length > 0;
   }
 
   /** Asks the producers of the group in turn. @returns whether the request was written to a connection */
   ask(half: MessageExt, target: HalfTarget): boolean {
-    const peers = this.peersOf(target.group);
+    const peers = this.peersOf(target);
     this.nextIndex = (this.nextIndex + 1) % Number.MAX_SAFE_INTEGER;
     const { brokerName, messageId } = this.identity();
     const transactionId = half.properties.get(PropertyName.UNIQ_KEY);
     const header = {
-      topic: half.topic,
+      // Java names the topic of half messages. Its clients repeat the name in their answer, which access control then refuses.
+      topic: target.topic,
       tranStateTableOffset: half.queueOffset,
       commitLogOffset: half.physicalOffset,
       msgId: transactionId,
@@ -44,7 +47,10 @@ export class CheckBack {
     return false;
   }
 
-  private peersOf(group: string): Peer[] {
-    return (this.producers.members(group) ?? []).map((member) => member.peer).filter((peer) => !peer.closed);
+  /** A check contains the message, so it goes only to users of its topic. Java asks every member of the group. */
+  private peersOf({ group, topic }: HalfTarget): Peer[] {
+    return (this.producers.members(group) ?? [])
+      .filter((member) => !member.peer.closed && (this.access?.mayEndTransaction(member, topic) ?? true))
+      .map(({ peer }) => peer);
   }
 }

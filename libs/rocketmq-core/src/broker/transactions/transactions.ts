@@ -1,3 +1,4 @@
+import type { RequestCheck } from '../../auth/index.js';
 import { isProtocolViolation, RequestRejected } from '../../base/index.js';
 import {
   decodeRecord,
@@ -37,6 +38,8 @@ export interface TransactionsOptions {
   readonly offsets: OffsetTable;
   readonly topics: TopicTable;
   readonly producers: ProducerTable;
+  /** Undefined without access control. */
+  readonly access?: RequestCheck | undefined;
   readonly identity: () => BrokerIdentity;
   readonly files: FileSystem;
   readonly clock: Clock;
@@ -78,7 +81,7 @@ export class Transactions {
       logger,
       settings: config,
       stayDistanceMax: options.stayDistanceMax ?? STAY_DISTANCE_MAX,
-      checkBack: new CheckBack(producers, identity),
+      checkBack: new CheckBack(producers, identity, options.access),
       prepareDiscard: () => this.prepareDiscard(),
       onDiscard: (half) => this.counts.add(halfTargetOf(half)?.topic ?? half.topic, -1),
     });

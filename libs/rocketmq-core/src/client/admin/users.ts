@@ -46,7 +46,7 @@ export class UserAdmin {
   }
 
   /**
-   * A user of one broker. The password is empty unless a super user asks from the machine of the broker.
+   * A user of one broker. The password is empty unless a super user asks over TLS or loopback.
    * @returns undefined when there is no such user
    */
   async get(username: string, address: string, limits: AdminCallLimits = {}): Promise<UserInfo | undefined> {

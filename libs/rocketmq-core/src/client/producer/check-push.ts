@@ -65,7 +65,8 @@ function checkOf(
   const transactionId = message.properties.get(PropertyName.UNIQ_KEY);
   const queue = { topic, queueId, brokerName: header.bname ?? '' };
   const end = {
-    topic: header.topic,
+    // The header of an Apache broker names its topic of half messages, for which an ordinary user has no permission.
+    topic: namespace?.add(topic) ?? topic,
     producerGroup: namespace === undefined ? group : namespace.add(group),
     tranStateTableOffset: need(header, 'tranStateTableOffset'),
     commitLogOffset: need(header, 'commitLogOffset'),

@@ -240,7 +240,7 @@ describe('a question of a broker', () => {
     await clock.settle();
     expect(answers).toEqual([
       {
-        topic: 'H',
+        topic: 'T',
         producerGroup: 'P',
         tranStateTableOffset: 4,
         commitLogOffset: 5,

@@ -39,7 +39,8 @@ final class Consumers {
 
     void start(Line command) throws Exception {
         String name = command.need("name");
-        DefaultMQPushConsumer consumer = new DefaultMQPushConsumer(command.need("group"));
+        DefaultMQPushConsumer consumer = new DefaultMQPushConsumer(Login.hook());
+        consumer.setConsumerGroup(command.need("group"));
         consumer.setNamesrvAddr(nameServers);
         consumer.setInstanceName(command.text("instanceName", name));
         consumer.setNamespace(command.text("namespace", null));
@@ -219,7 +220,7 @@ final class Consumers {
         String group = command.text("group", "asking");
         DefaultMQPullConsumer consumer = pulling.get(group);
         if (consumer == null) {
-            consumer = new DefaultMQPullConsumer(group);
+            consumer = new DefaultMQPullConsumer(group, Login.hook());
             consumer.setNamesrvAddr(nameServers);
             consumer.setInstanceName("pull-" + group);
             Upkeep.hasten(consumer);

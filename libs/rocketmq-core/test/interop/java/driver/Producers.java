@@ -32,7 +32,7 @@ final class Producers {
     void start(Line command) throws Exception {
         String name = command.need("name");
         String group = command.text("group", "group-" + name);
-        DefaultMQProducer producer = command.has("outcomes") ? transactional(group, command) : new DefaultMQProducer(group);
+        DefaultMQProducer producer = command.has("outcomes") ? transactional(group, command) : new DefaultMQProducer(group, Login.hook());
         producer.setNamesrvAddr(nameServers);
         producer.setInstanceName(name);
         producer.setNamespace(command.text("namespace", null));
@@ -47,7 +47,7 @@ final class Producers {
     }
 
     private static DefaultMQProducer transactional(String group, Line command) {
-        TransactionMQProducer producer = new TransactionMQProducer(group);
+        TransactionMQProducer producer = new TransactionMQProducer(group, Login.hook());
         producer.setTransactionListener(new ScriptedTransactions(command.need("name"), command.need("outcomes"), command.text("checks", "commit")));
         return producer;
     }
