@@ -1,10 +1,15 @@
-# A name server and a broker whose users log in: docs/servers.md.
+# A name server and a broker with users and TLS: docs/servers.md.
 x-access: &access
   ROCKETMQ_BIND_ADDRESS: 0.0.0.0
   ROCKETMQ_AUTHENTICATION_ENABLED: 'true'
   ROCKETMQ_AUTHORIZATION_ENABLED: 'true'
   ROCKETMQ_INIT_AUTHENTICATION_USER: '{"username":"admin","password":"${ADMIN_PASSWORD:?}"}'
   ROCKETMQ_INNER_CLIENT_AUTHENTICATION_CREDENTIALS: '{"accessKey":"cluster","secretKey":"${CLUSTER_SECRET:?}"}'
+  ROCKETMQ_TLS_SERVER_MODE: enforcing
+  # PEM text. Paths of mounted files work too, and are renewed without a restart.
+  ROCKETMQ_TLS_SERVER_CERT_PATH: ${TLS_CERT:?}
+  ROCKETMQ_TLS_SERVER_KEY_PATH: ${TLS_KEY:?}
+  ROCKETMQ_TLS_CLIENT_TRUST_CERT_PATH: ${TLS_CERT:?}
 
 services:
   namesrv:
@@ -13,9 +18,9 @@ services:
     command: namesrv
     environment:
       <<: *access
-      # Clients may ask without a login which broker has a topic.
-      ROCKETMQ_AUTHENTICATION_WHITELIST: '105'
-      ROCKETMQ_AUTHORIZATION_WHITELIST: '105'
+      # The name server does not know the users of the broker: key-value settings, routes and brokers are readable without a login.
+      ROCKETMQ_AUTHENTICATION_WHITELIST: '101,105,106'
+      ROCKETMQ_AUTHORIZATION_WHITELIST: '101,105,106'
     ports: ['9876:9876']
     volumes: ['names:/data']
   broker:

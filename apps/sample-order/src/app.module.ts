@@ -27,7 +27,8 @@ function rocketmqModules(settings: Settings): DynamicModule[] {
   const { NAMESRV_ADDR: namesrvAddr, ROCKETMQ_ACCESS_KEY: accessKey = '', ROCKETMQ_SECRET_KEY: secretKey = '' } = settings;
   if (namesrvAddr !== undefined) {
     const credentials = accessKey === '' && secretKey === '' ? undefined : { accessKey, secretKey };
-    return [RocketMQModule.forRoot({ namesrvAddr, ...connectionOptions, client: { ...connectionOptions.client, credentials } })];
+    const tls = settings.ROCKETMQ_TLS_CA === undefined ? false : { ca: settings.ROCKETMQ_TLS_CA };
+    return [RocketMQModule.forRoot({ namesrvAddr, ...connectionOptions, client: { ...connectionOptions.client, credentials, tls } })];
   }
   return [
     EmbeddedRocketMQModule.forRootAsync({

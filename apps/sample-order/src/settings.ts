@@ -10,6 +10,8 @@ const schema = z.object({
   /** The keys of this service, for a cluster with access control. */
   ROCKETMQ_ACCESS_KEY: z.string().optional(),
   ROCKETMQ_SECRET_KEY: z.string().optional(),
+  /** The authority that signed the certificates of the cluster, as PEM text or a path. Switches TLS on. */
+  ROCKETMQ_TLS_CA: z.string().optional(),
   NAMESRV_PORT: port(9876),
   BROKER_PORT: port(10911),
   DATA_DIR: z.string().default('./data'),
