@@ -77,6 +77,7 @@ describe('certificates and keys', () => {
     const pem = authority.read(authority.cert);
     expect(check({ ca: new X509Certificate(pem).raw })).toThrow('Convert DER');
     expect(check({ ca: pem + pem.slice(0, 200) })).toThrow('is not a certificate in PEM form');
+    expect(check({ ca: Promise.resolve(pem) as never })).toThrow('the trusted certificate is neither text nor bytes');
     expect(check({ ca: '' })).toThrow('the trusted certificate is empty');
     expect(check({ ciphers: 'STRONG' })).toThrow('cannot be used: no cipher match');
   });

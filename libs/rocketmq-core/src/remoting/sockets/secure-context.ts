@@ -67,6 +67,7 @@ function identityOf({ cert, key, passphrase }: TlsMaterial, files: FileSystem): 
 }
 
 function readPem(what: string, source: PemSource, files: FileSystem): Pem {
+  if (typeof source !== 'string' && !ArrayBuffer.isView(source)) throw refusal(`the ${what} is neither text nor bytes`);
   if (typeof source !== 'string' || source.includes('-----BEGIN')) return { blocks: pemBlocks(Buffer.from(source)), place: '' };
   if (source.trim() === '') throw refusal(`the ${what} is empty`);
   // A key without its first and last line must not reach a log as the name of a missing file.
