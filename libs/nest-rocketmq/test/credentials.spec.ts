@@ -133,8 +133,11 @@ describe('credentials of an application', () => {
     await app.close();
   });
 
-  it.each([{ credentials: shop }, { tls: true }])('are refused beside the option client instead of in it, as is tls (%#)', async (misplaced) => {
-    const module = RocketMQModule.forRootAsync({ useFactory: () => ({ namesrvAddr: cluster.namesrvAddr, ...misplaced }) });
-    await expect(start([module])).rejects.toThrow('is an option of the client: write client: {');
-  });
+  it.each([{ credentials: shop }, { tls: true }])(
+    'are refused beside the option client instead of in it, as is tls (%#)',
+    async (misplaced) => {
+      const module = RocketMQModule.forRootAsync({ useFactory: () => ({ namesrvAddr: cluster.namesrvAddr, ...misplaced }) });
+      await expect(start([module])).rejects.toThrow('is an option of the client: write client: {');
+    },
+  );
 });
