@@ -56,7 +56,7 @@ export interface Peer {
   readonly remote: HostAddress;
   readonly local: HostAddress;
   /** Whether the connection uses TLS. */
-  readonly isEncrypted: boolean;
+  readonly isEncrypted?: boolean;
   readonly closed: boolean;
   /** Calls `listener` once; immediately when the connection is already closed. */
   onClose(listener: () => void): void;
