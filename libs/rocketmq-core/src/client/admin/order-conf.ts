@@ -1,9 +1,8 @@
 import { DeleteKvConfig, GetKvConfig, PutKvConfig, ResponseCode, topicProblem } from '../../protocol/index.js';
 import { CallRefused, InvalidInput } from '../errors.js';
+import { ORDER_NAMESPACE } from '../reserved-names.js';
 import type { AdminCall, AdminCallLimits } from './admin-call.js';
 
-/** As Java: NamesrvUtil.NAMESPACE_ORDER_TOPIC_CONFIG. */
-export const ORDER_NAMESPACE = 'ORDER_TOPIC_CONFIG';
 const QUEUES_MAX = 65_535;
 
 /**

@@ -1,8 +1,9 @@
 import { dlqTopic, type MessageExt, type MessageQueue, printProperties, PropertyName, retryTopic } from '../../protocol/index.js';
-import { COMPRESSION_FLAGS, DEAD_LETTER_ORIGIN, DEAD_LETTER_REASON, deliveryProperties } from '../consumer/push/redelivery.js';
+import { COMPRESSION_FLAGS, deliveryProperties } from '../consumer/push/redelivery.js';
 import type { Payload } from '../producer/outgoing.js';
 import { queueByKey, shardingKeyOf } from '../producer/queue-choice.js';
 import type { Target } from '../producer/sender.js';
+import { DEAD_LETTER_ORIGIN, DEAD_LETTER_REASON } from '../reserved-names.js';
 import { failedTopicOf, originTopicOf, REDRIVEN_FROM } from './dead-letter.js';
 
 /**

@@ -1,9 +1,7 @@
 import { GetKvConfig, type MessageQueue, ResponseCode } from '../../protocol/index.js';
 import type { NameServers } from '../../remoting/index.js';
 import { CallRefused } from '../errors.js';
-
-/** The name servers store the plans in this namespace, by topic. */
-export const DOUBLING_NAMESPACE = 'NEST_QUEUE_DOUBLING';
+import { DOUBLING_NAMESPACE } from '../reserved-names.js';
 
 /** The state of a topic whose queues are being doubled. */
 export interface DoublingPlan {

@@ -1,5 +1,5 @@
 import { type MessageExt, NAME_END, parseProperties, printProperties, PropertyName } from '../../protocol/index.js';
-import { DEAD_LETTER_ORIGIN } from '../consumer/push/redelivery.js';
+import { DEAD_LETTER_ORIGIN } from '../reserved-names.js';
 import type { Namespace } from './namespace.js';
 
 export type Rename = (name: string) => string;

@@ -39,8 +39,7 @@ import {
   UpdateAndCreateSubscriptiongroup,
   UpdateAndGetGroupForbidden,
 } from '../../protocol/index.js';
-import { ORDER_NAMESPACE } from '../admin/order-conf.js';
-import { DOUBLING_NAMESPACE } from '../doubling/doubling-plan.js';
+import { DOUBLING_NAMESPACE, ORDER_NAMESPACE } from '../reserved-names.js';
 import { type Rename, renamedProperties } from './record-names.js';
 
 /** Fields of bodies that have the name of a topic or group, or a list of names, and those of headers that access control does not check. */

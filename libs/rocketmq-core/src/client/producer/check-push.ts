@@ -12,7 +12,7 @@ import { route, type Request, type Route } from '../../remoting/index.js';
 import type { Logger } from '../../runtime/index.js';
 import type { Namespace } from '../namespace/namespace.js';
 import { withoutNamespace } from '../namespace/record-names.js';
-import type { TraceSource } from '../trace/message-tracer.js';
+import type { TraceSource } from '../tracer.js';
 import { messageIdOf, receivedMessage } from '../received-message.js';
 import { LISTENER_PROPERTY } from './transaction-listeners.js';
 import { commitOrRollback, type TransactionProducer } from './transaction-producer.js';

@@ -6,7 +6,7 @@ import { findMaster } from '../instance/find-master.js';
 import type { RouteFinder } from '../instance/route-finder.js';
 import type { RouteTable } from '../instance/route-table.js';
 import type { Namespace } from '../namespace/namespace.js';
-import type { TraceSource } from '../trace/message-tracer.js';
+import type { TraceSource } from '../tracer.js';
 
 export interface RecallerParts {
   readonly group: string;

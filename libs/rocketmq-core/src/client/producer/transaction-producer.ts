@@ -15,7 +15,7 @@ import { within } from '../instance/deadline.js';
 import type { RouteFinder } from '../instance/route-finder.js';
 import type { RouteTable } from '../instance/route-table.js';
 import type { OutgoingMessage, SendResult } from '../message-types.js';
-import type { TraceSource } from '../trace/message-tracer.js';
+import type { TraceSource } from '../tracer.js';
 import type { TransactionSendOptions, TransactionSendResult, TransactionState } from '../transaction-types.js';
 import { inputText } from '../input-text.js';
 import { keysText } from './outgoing.js';

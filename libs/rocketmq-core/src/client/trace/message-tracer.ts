@@ -6,6 +6,7 @@ import { within } from '../instance/deadline.js';
 import type { BatchListener, BatchResult, ConsumeContext, ReceivedMessage } from '../message-types.js';
 import { checkMessage, type Payload, singlePayload } from '../producer/outgoing.js';
 import type { Sender, SentTrace } from '../producer/sender.js';
+import type { Tracer } from '../tracer.js';
 import {
   type ConsumeEnd,
   type MessageKind,
@@ -23,9 +24,6 @@ export interface MessageTracerParts {
   readonly clock: Clock;
   readonly logger: Logger;
 }
-
-/** Gives the tracer once the client has started. Undefined for a client that does not trace. */
-export type TraceSource = (() => MessageTracer | undefined) | undefined;
 
 /** Records that wait to be written. Further ones are dropped. As Java: AsyncTraceDispatcher.traceContextQueue. */
 const WAITING_MAX = 2048;
@@ -45,7 +43,7 @@ const DEFAULT_REGION = 'DefaultRegion';
  * Writes what happens to messages to the trace topic, in the background: a trace never delays a message, and a trace that cannot be written is lost.
  * Loaded only by clients with `enableMsgTrace`. As Java: AsyncTraceDispatcher with its hooks.
  */
-export class MessageTracer {
+export class MessageTracer implements Tracer {
   private waiting: TraceRecord[] = [];
   private lost = 0;
   private warnedAtMs = -Infinity;
@@ -104,12 +102,10 @@ export class MessageTracer {
     }
   }
 
-  /** The application has taken the messages of a lite pull consumer. What it does with them stays unknown. */
   polled(group: string, messages: readonly ReceivedMessage[]): void {
     this.begin(group, messages)(() => 'success');
   }
 
-  /** Records the result of a recall. @returns what the recall returns */
   async recalled(recall: Promise<string>, about: Pick<RecallTrace, 'group' | 'topic' | 'messageId'>): Promise<string> {
     const record = { ...about, type: 'Recall', timestamp: this.parts.clock.now(), regionId: DEFAULT_REGION } as const;
     try {
@@ -122,7 +118,6 @@ export class MessageTracer {
     }
   }
 
-  /** The result of a local transaction was reported to the broker. */
   transactionEnded(about: Omit<TransactionTrace, 'type' | 'timestamp' | 'regionId' | 'kind'>): void {
     this.add({ ...about, type: 'EndTransaction', timestamp: this.parts.clock.now(), regionId: DEFAULT_REGION, kind: 'commit' });
   }

@@ -1,6 +1,7 @@
 import type { MessageQueue, TopicConfig } from '../../../protocol/index.js';
-import { barrierKey, DOUBLING_NAMESPACE, type DoublingPlan, parsePlan, printPlan } from '../../doubling/doubling-plan.js';
+import { barrierKey, type DoublingPlan, parsePlan, printPlan } from '../../doubling/doubling-plan.js';
 import { InvalidInput } from '../../errors.js';
+import { DOUBLING_NAMESPACE } from '../../reserved-names.js';
 import { laggingGroups } from './lagging-groups.js';
 import type { ProcedureParts } from './procedure-parts.js';
 import { type ProcedureOptions, ProcedureWait } from './waiting.js';

@@ -6,7 +6,7 @@ import { duration } from '../../config/ranges.js';
 import { InvalidInput, isNoPermission } from '../../errors.js';
 import type { BrokerCalls, CallLimits } from '../../instance/calls.js';
 import { groupMembers } from '../../instance/group-members.js';
-import type { TraceSource } from '../../trace/message-tracer.js';
+import type { TraceSource } from '../../tracer.js';
 import type { ConsumerMembership } from '../../instance/membership.js';
 import type { RouteFinder } from '../../instance/route-finder.js';
 import type { RouteTable } from '../../instance/route-table.js';

@@ -3,7 +3,7 @@ import type { Clock, Logger } from '../../../runtime/index.js';
 import { queueText } from '../../message-queues.js';
 import type { ReceivedMessage } from '../../message-types.js';
 import { messageIdOf, receivedMessage } from '../../received-message.js';
-import type { TraceSource } from '../../trace/message-tracer.js';
+import type { TraceSource } from '../../tracer.js';
 import type { AssignedQueue, WaitingMessage } from './assigned-queue.js';
 import type { LitePullCommits } from './commits.js';
 import { ReadyQueues, type WaitLimits } from './ready-queues.js';

@@ -20,6 +20,7 @@ import type { Payload } from '../../producer/outgoing.js';
 import type { Sender, Target } from '../../producer/sender.js';
 import { failuresOf, messageIdOf, originalTopic } from '../../received-message.js';
 import { isOfInnerBatch } from '../inner-batch.js';
+import { DEAD_LETTER_ORIGIN, DEAD_LETTER_REASON } from '../../reserved-names.js';
 import { retryDelay, type RetryDelay, type RetryRequest } from './retry-delay.js';
 
 export interface RedeliveryParts {
@@ -36,13 +37,6 @@ export interface RedeliveryParts {
   readonly logger: Logger;
 }
 
-/** Property of a dead letter: why its consumer gave it up. */
-export const DEAD_LETTER_REASON = 'deadLetterReason';
-/**
- * Property of a dead letter that was consumed and failed again: the topic that the message was first sent to. RETRY_TOPIC then names the dead-letter
- * topic, and so does DLQ_ORIGIN_TOPIC, which our broker derives from it.
- */
-export const DEAD_LETTER_ORIGIN = 'deadLetterOrigin';
 const REASON_LENGTH_MAX = 256;
 
 export interface FailedMessage extends RetryRequest {

@@ -1,0 +1,16 @@
+// Names under which clients keep data in messages and on name servers.
+
+/** Property of a dead letter: why its consumer gave it up. */
+export const DEAD_LETTER_REASON = 'deadLetterReason';
+
+/**
+ * Property of a dead letter that was consumed and failed again: the topic that the message was first sent to. RETRY_TOPIC then names the dead-letter
+ * topic, and so does DLQ_ORIGIN_TOPIC, which our broker derives from it.
+ */
+export const DEAD_LETTER_ORIGIN = 'deadLetterOrigin';
+
+/** As Java: NamesrvUtil.NAMESPACE_ORDER_TOPIC_CONFIG. */
+export const ORDER_NAMESPACE = 'ORDER_TOPIC_CONFIG';
+
+/** The name servers store the plans in this namespace, by topic. */
+export const DOUBLING_NAMESPACE = 'NEST_QUEUE_DOUBLING';
