@@ -75,8 +75,11 @@ async function withClusters(name, java, work) {
       const place = { folder: join(folder, String(clusters.length)), flush: 'ASYNC_FLUSH', ports };
       const cluster = contestants[name].start(options, { ...place, namesrvSettings: shared, settings: { ...shared, ...access } });
       clusters.push(cluster);
-      await java.run('connect', cluster.nameServer, false, admin.accessKey, admin.secretKey);
-      await java.run('first', ports.broker, topic, 120);
+      // Also by TLS, because the first handshake of a JVM may take longer than a sender waits.
+      for (const tls of [false, true]) {
+        await java.run('connect', cluster.nameServer, tls, admin.accessKey, admin.secretKey);
+        await java.run('first', ports.broker, topic, 120);
+      }
     }
     const [open, secured] = clusters;
     await createUser(secured);
