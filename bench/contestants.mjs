@@ -1,4 +1,4 @@
-// The servers that the bench compares. `settings` of a start are further lines of broker.conf.
+// The servers that the bench compares. `settings` of a start are further lines of broker.conf, `namesrvSettings` of namesrv.conf.
 // Each starts on an empty folder with the same broker settings and returns its processes and addresses.
 import { spawnSync } from 'node:child_process';
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';

@@ -17,4 +17,13 @@ export type { Listener, ListenOptions } from './sockets/listen.js';
 export { systemNetwork, type Network } from './sockets/network.js';
 export { TlsClient, type TlsClientOptions } from './sockets/tls-client.js';
 export { TlsServer } from './sockets/tls-server.js';
-export { clientTlsOptions, materialOf, outgoingTls, password, tlsSettings, withConfigFile, type TlsSettings } from './tls-settings.js';
+export {
+  clientTlsOptions,
+  keyPath,
+  materialOf,
+  outgoingTls,
+  password,
+  tlsSettings,
+  withConfigFile,
+  type TlsSettings,
+} from './tls-settings.js';

@@ -12,7 +12,7 @@ import { route, type Request, type Route } from '../../remoting/index.js';
 import type { Logger } from '../../runtime/index.js';
 import type { Namespace } from '../namespace/namespace.js';
 import { withoutNamespace } from '../namespace/record-names.js';
-import type { TraceSource } from '../trace/message-tracer.js';
+import type { TraceSource } from '../tracer.js';
 import { messageIdOf, receivedMessage } from '../received-message.js';
 import { LISTENER_PROPERTY } from './transaction-listeners.js';
 import { commitOrRollback, type TransactionProducer } from './transaction-producer.js';
@@ -65,7 +65,8 @@ function checkOf(
   const transactionId = message.properties.get(PropertyName.UNIQ_KEY);
   const queue = { topic, queueId, brokerName: header.bname ?? '' };
   const end = {
-    topic: header.topic,
+    // The header of an Apache broker names its topic of half messages, for which an ordinary user has no permission.
+    topic: namespace?.add(topic) ?? topic,
     producerGroup: namespace === undefined ? group : namespace.add(group),
     tranStateTableOffset: need(header, 'tranStateTableOffset'),
     commitLogOffset: need(header, 'commitLogOffset'),
