@@ -12,6 +12,7 @@ const short = {
   build: 'npm run --silent build',
   packages: 'node scripts/check-packages.mjs',
   start: 'node scripts/check-start.mjs',
+  cluster: 'node scripts/check-cluster.mjs failover',
   interop: 'npm run --silent test:interop',
   services: 'npm run --silent test:services',
   root: 'npm run --silent test:root',
@@ -24,6 +25,7 @@ const long = {
   interop: 'TEST_LONG=1 npm run --silent test:interop',
   scenarios: `TEST_DEFAULTS=1 ${jest('interop', '--runInBand scenarios')}`,
   packages: 'TEST_LONG=1 node scripts/check-packages.mjs',
+  cluster: 'node scripts/prepare.mjs build && node scripts/check-cluster.mjs',
   services: 'TEST_LONG=1 npm run --silent test:services',
   root: 'TEST_LONG=1 npm run --silent test:root',
 };

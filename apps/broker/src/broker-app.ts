@@ -14,13 +14,14 @@ import {
 import type { Management } from 'rocketmq-server/management';
 import { openLogger, readCommandLine } from 'rocketmq-server/program';
 import { BrokerHost } from './broker.host.js';
+import { innerNamesrv, innerNamesrvSettings } from './inner-namesrv.js';
 import { migratedUsers, migrationSettings } from './migrated-users.js';
 
 const STOP_TIMEOUT_MS = 5000;
 const MANAGEMENT_PORT = 10_915;
 
 /** Every key of broker.conf, of the environment and of the command line. */
-const brokerAppSettings = { ...replicaSettings, ...managementSettings(MANAGEMENT_PORT), ...migrationSettings };
+const brokerAppSettings = { ...replicaSettings, ...managementSettings(MANAGEMENT_PORT), ...migrationSettings, ...innerNamesrvSettings };
 type BrokerAppSettings = SettingsOf<typeof brokerAppSettings>;
 
 /** Lets tests replace the disk, the clock and other ports. */
@@ -39,7 +40,7 @@ export function runBroker(door: ProcessDoor, runtime: BrokerRuntime = {}): Promi
       build: (settings, logger, isGiven) => {
         const newUsers = migratedUsers(settings, door.env, logger);
         const broker = createBroker({ ...runtime, config: settings, logger, ...(newUsers && { newUsers }) });
-        const host = new BrokerHost(broker, !managementAsks(settings));
+        const host = new BrokerHost(broker, !managementAsks(settings), innerNamesrv(settings.namesrvConfigFile, logger));
         return new BrokerService(host, { ...settings, isPortDefault: !isGiven('managementPort') }, logger);
       },
       stopTimeoutMs: STOP_TIMEOUT_MS,

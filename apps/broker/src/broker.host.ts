@@ -1,4 +1,8 @@
 import type { Broker, BrokerHealth, Metric, Replica } from 'rocketmq-core/broker';
+import { controllerMetrics, type NameServer } from 'rocketmq-core/namesrv';
+
+/** Within the time that a program has after its deadline. */
+const NAMESRV_STOP_MS = 1000;
 
 /** The state of the broker for the management endpoints. */
 export class BrokerHost {
@@ -9,6 +13,7 @@ export class BrokerHost {
   constructor(
     private readonly broker: Broker | Replica,
     readonly givesReasons = true,
+    private readonly namesrv?: NameServer,
   ) {
     broker.onFailure((reason) => (this.failure = reason));
   }
@@ -34,16 +39,19 @@ export class BrokerHost {
 
   /** @returns undefined while the store is not open yet */
   async metrics(): Promise<Metric[] | undefined> {
-    return this.started ? this.broker.metrics() : undefined;
+    if (!this.started) return undefined;
+    const controller = this.namesrv?.controllerStatus();
+    return [...(await this.broker.metrics()), ...(controller === undefined ? [] : controllerMetrics(controller))];
   }
 
   async start(): Promise<void> {
+    await this.namesrv?.start();
     await this.broker.start();
     this.started = true;
   }
 
-  stop(deadlineMs: number): Promise<void> {
-    return this.broker.stop(deadlineMs);
+  async stop(deadlineMs: number): Promise<void> {
+    await this.broker.stop(deadlineMs).finally(() => this.namesrv?.stop(NAMESRV_STOP_MS));
   }
 
   onFailure(listener: (reason: string) => void): void {

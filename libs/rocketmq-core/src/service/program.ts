@@ -1,4 +1,4 @@
-import { messageOf, type SettingsOf, type SettingTable, printSettings } from '../base/index.js';
+import { messageOf, OperationFailed, type SettingsOf, type SettingTable, printSettings } from '../base/index.js';
 import { printPropertiesText, SystemClock, type Clock, type Logger } from '../runtime/index.js';
 import { runService, type Service, type ServiceEnd, type SignalSource } from './service-run.js';
 import { reviewSettings, type SettingsWarning } from './settings-review.js';
@@ -65,7 +65,7 @@ export async function runProgram<T extends SettingTable>(program: Program<T>, do
     return EXIT.ok;
   }
   const logger = await program.openLogger(settings.values, door);
-  for (const { message, keys } of settings.warnings) logger.log('warn', message, keys.length > 0 ? { keys: keys.join(', ') } : undefined);
+  logWarnings(settings.warnings, logger);
   let service: Service;
   try {
     service = program.build(settings.values, logger, settings.isGiven);
@@ -74,6 +74,26 @@ export async function runProgram<T extends SettingTable>(program: Program<T>, do
   }
   const end = await runService(service, { signals: door.signals, clock, logger, stopTimeoutMs });
   return report(end, { name, logger, door });
+}
+
+/** The settings of a further server in the process, checked like those of a program. @throws OperationFailed `refused` */
+export function settingsOfFile<T extends SettingTable>(
+  source: Pick<Program<T>, 'table' | 'readFile'>,
+  file: string,
+  logger: Logger,
+): SettingsOf<T> {
+  const settings = readSettings(
+    { ...source, problem: () => undefined },
+    { env: {} },
+    { kind: 'run', file, print: false, flags: new Map() },
+  );
+  if (settings.kind === 'refused') throw new OperationFailed('refused', `${file}: ${settings.message}`);
+  logWarnings(settings.warnings, logger);
+  return settings.values;
+}
+
+function logWarnings(warnings: readonly SettingsWarning[], logger: Logger): void {
+  for (const { message, keys } of warnings) logger.log('warn', message, keys.length > 0 ? { keys: keys.join(', ') } : undefined);
 }
 
 type Settings<T extends SettingTable> =
@@ -86,8 +106,8 @@ type Settings<T extends SettingTable> =
   | { readonly kind: 'refused'; readonly message: string };
 
 function readSettings<T extends SettingTable>(
-  { table, readFile, problem }: Program<T>,
-  { env }: ProcessDoor,
+  { table, readFile, problem }: Pick<Program<T>, 'table' | 'readFile' | 'problem'>,
+  { env }: Pick<ProcessDoor, 'env'>,
   { file, flags }: CommandLine & { kind: 'run' },
 ): Settings<T> {
   let collected: CollectedSettings<T>;
