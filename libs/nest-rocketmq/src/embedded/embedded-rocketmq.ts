@@ -1,31 +1,39 @@
 import type { OnApplicationShutdown } from '@nestjs/common';
-import { Broker } from 'rocketmq-core/broker';
-import { SystemClock } from 'rocketmq-core/client';
+import { Broker, type BrokerConfig, type BrokerOptions } from 'rocketmq-core/broker';
+import { InvalidInput, SystemClock } from 'rocketmq-core/client';
 import { NameServer } from 'rocketmq-core/namesrv';
 import { coreLogger } from '../core-logger.js';
+import { EmbeddedReplicaSet } from './embedded-replica-set.js';
 import { type EmbeddedRocketMQOptions, embeddedSettings } from './embedded.options.js';
+import { controllerSettings, replicaSettings } from './replica-settings.js';
 
 const STOP_TIMEOUT_MS = 5000;
 
-/** A name server and a broker in this process. They stop in `onApplicationShutdown`, after all clients. */
+/** A name server and a broker, or a replica set, in this process. They stop in `onApplicationShutdown`, after all clients. */
 export class EmbeddedRocketMQ implements OnApplicationShutdown {
   private constructor(
     private readonly namesrv: NameServer,
-    private readonly broker: Broker,
+    private readonly broker: Broker | EmbeddedReplicaSet,
     private readonly options: EmbeddedRocketMQOptions,
   ) {}
 
   /** Resolves when the broker is registered and clients can send. */
   static async start(options: EmbeddedRocketMQOptions): Promise<EmbeddedRocketMQ> {
     const config = embeddedSettings(options);
-    const runtime = { logger: coreLogger('EmbeddedRocketMQ'), ...(options.clock === undefined ? {} : { clock: options.clock }) };
-    const namesrv = new NameServer({ ...runtime, config: config.namesrv });
+    const controller = controllerSettings(options);
+    const { clock, intercept } = options;
+    const logger = coreLogger('EmbeddedRocketMQ');
+    // A controller keeps real time: a jump of the test clock would look like the silence of every broker.
+    const namesrv = new NameServer({ logger, ...(clock && !controller && { clock }), config: { ...controller, ...config.namesrv } });
     await namesrv.start();
     try {
-      const intercept = options.intercept === undefined ? {} : { intercept: options.intercept };
-      const broker = new Broker({ ...runtime, ...intercept, config: { namesrvAddr: namesrv.address, ...config.broker } });
-      await broker.start();
-      if (options.onFailure !== undefined) broker.onFailure(options.onFailure);
+      const single = {
+        logger,
+        ...(clock && { clock }),
+        ...(intercept && { intercept }),
+        config: { namesrvAddr: namesrv.address, ...config.broker },
+      };
+      const broker = await (controller ? startReplicaSet(single, namesrv, options) : startBroker(single, options));
       return new EmbeddedRocketMQ(namesrv, broker, options);
     } catch (error) {
       await namesrv.stop(0);
@@ -38,6 +46,7 @@ export class EmbeddedRocketMQ implements OnApplicationShutdown {
     return this.namesrv.address;
   }
 
+  /** Of a replica set: its master. */
   get brokerAddr(): string {
     return this.broker.address;
   }
@@ -47,10 +56,52 @@ export class EmbeddedRocketMQ implements OnApplicationShutdown {
     return this.broker.health();
   }
 
+  /** Takes the master of the replica set away. Resolves when it is gone; another replica then takes over. */
+  async stopMaster(): Promise<void> {
+    await this.replicaSet.stopMaster();
+  }
+
+  /** Resolves when a master takes sends and all running replicas are in sync. @param timeoutMs real time, default 60000 */
+  async waitForMaster(timeoutMs?: number): Promise<void> {
+    await this.replicaSet.settled(timeoutMs);
+  }
+
+  /** Starts the stopped replicas again, and resolves when they are in sync. */
+  async restartReplicas(): Promise<void> {
+    await this.replicaSet.start();
+  }
+
   async onApplicationShutdown(): Promise<void> {
     const { clock = new SystemClock(), stopTimeoutMs = STOP_TIMEOUT_MS } = this.options;
     const endMs = clock.monotonic() + stopTimeoutMs;
     await this.broker.stop(stopTimeoutMs);
     await this.namesrv.stop(Math.max(0, endMs - clock.monotonic()));
+  }
+
+  private get replicaSet(): EmbeddedReplicaSet {
+    if ('stopMaster' in this.broker) return this.broker;
+    throw new InvalidInput('replicas', 'a single broker has no fail-over: start with replicas: 3');
+  }
+}
+
+type SingleBroker = BrokerOptions & { readonly config: Partial<BrokerConfig> };
+
+async function startBroker(options: SingleBroker, { onFailure }: EmbeddedRocketMQOptions): Promise<Broker> {
+  const broker = new Broker(options);
+  await broker.start();
+  if (onFailure !== undefined) broker.onFailure(onFailure);
+  return broker;
+}
+
+async function startReplicaSet(single: SingleBroker, namesrv: NameServer, options: EmbeddedRocketMQOptions): Promise<EmbeddedReplicaSet> {
+  const config = { ...single.config, controllerAddr: namesrv.controllerAddress };
+  const replicas = Array.from({ length: options.replicas ?? 1 }, (_, index) => ({ ...single, config: replicaSettings(config, index) }));
+  const set = new EmbeddedReplicaSet(replicas, () => namesrv.controllerStatus()?.sets[0]?.inSync.length ?? 0, options.onFailure);
+  try {
+    await set.start();
+    return set;
+  } catch (error) {
+    await set.stop(0);
+    throw error;
   }
 }

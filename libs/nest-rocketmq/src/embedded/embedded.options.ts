@@ -10,6 +10,8 @@ export interface EmbeddedRocketMQOptions {
   readonly namesrvPort?: number;
   /** Port of the broker; 0 selects a free one. The broker also uses the port 2 below. Default 10911. */
   readonly brokerPort?: number;
+  /** 3 to 5 starts a replica set with fail-over instead of one broker, on ports 10 apart. Default 1. */
+  readonly replicas?: number;
   /** Further settings of the name server, with the keys of namesrv.conf. Default: none. */
   readonly namesrv?: Partial<NamesrvConfig>;
   /** Further settings of the broker, with the keys of broker.conf. Default: none. */
