@@ -86,7 +86,11 @@ export const setRequests = [
       return { code: ResponseCode.CONTROLLER_ELECT_MASTER_FAILED, remark };
     }
     const brokerAddrs = new Map([...replicas].map(([id, { address }]) => [id, address]));
-    const body = encodeElectMasterResponseBody({ brokerMemberGroup: { cluster, brokerName, brokerAddrs }, syncStateSet });
+    // mqadmin 5.5.0 cannot read this body with unquoted ids.
+    const body = encodeElectMasterResponseBody(
+      { brokerMemberGroup: { cluster, brokerName, brokerAddrs }, syncStateSet },
+      { quotedKeys: true },
+    );
     const kept = { code: ResponseCode.CONTROLLER_MASTER_STILL_EXIST, remark: `broker ${masterId} is the master already` };
     return { code: SUCCESS, ...(after === before && kept), header: masterFields(after), body };
   }),
