@@ -1,0 +1,32 @@
+import { cutOff, freeze, kill, repeated, runFaults, stop } from '../failover/fault-run.js';
+import { MixedLoad } from '../failover/mixed-load.js';
+import { testFolder } from './test-folder.js';
+
+const rounds = process.env.TEST_LONG === '1' ? 20 : 1;
+const steps = repeated(rounds, [
+  [kill, 'master'],
+  [freeze, 'master'],
+  [kill, 'slave'],
+  [cutOff, 'master'],
+  [stop, 'master'],
+  [freeze, 'slave'],
+  [kill, 'master'],
+  [kill, 'all'],
+  [cutOff, 'slave'],
+  [kill, 'master'],
+]);
+
+describe('three processes with name server, controller and replica', () => {
+  const folder = testFolder('failover');
+
+  it(
+    `lose no acknowledged message and go on through ${steps.length} faults`,
+    async () => {
+      const folders = await Promise.all(['a', 'b', 'c'].map((name) => folder.of(name)));
+      const report = await runFaults({ compiled: folder.compiled, folders, steps, newLoad: (namesrvAddr) => new MixedLoad(namesrvAddr) });
+      process.stdout.write(`fail-over: ${JSON.stringify(report)}\n`);
+      expect(report.acknowledged).toBeGreaterThan(steps.length * 10);
+    },
+    rounds * 400_000,
+  );
+});
