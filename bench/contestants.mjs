@@ -30,7 +30,7 @@ export function classPath(kind, version = apacheVersion) {
   return join(root, '.cache/apache', `${kind}-${version}`, 'lib', '*');
 }
 
-const properties = (values) =>
+export const properties = (values) =>
   Object.entries(values)
     .map(([key, value]) => `${key}=${value}\n`)
     .join('');
@@ -75,7 +75,7 @@ export function writeConf({ folder, flush, ports, settings = {}, namesrvSettings
 // No logs, because they would cost the Java servers time.
 const logback = '<configuration><root level="OFF"/></configuration>\n';
 
-function apacheProcess(folder, kind, mainClass, confFile, jvm) {
+export function apacheProcess(folder, kind, mainClass, confFile, jvm) {
   const conf = join(folder, 'conf');
   mkdirSync(conf, { recursive: true });
   writeFileSync(join(conf, 'rmq.logback.xml'), logback);
