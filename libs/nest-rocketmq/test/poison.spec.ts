@@ -149,6 +149,7 @@ describe('messages that cannot be handled', () => {
     }
     const { app, template } = await running(Listener);
     const { messageId } = await template.send('work:odd', body, { keys: 'k', properties: { source: 'elsewhere' } });
+    await testing.waitFor('%DLQ%unreadable');
     await pass(TEN_MINUTES_MS, TEN_MINUTES_MS);
     expect(looks).toBe(1);
     expect(called).toEqual([]);

@@ -105,10 +105,11 @@ describe('a sender that floods a broker whose disk hangs', () => {
   it('is read no further than its connection may go; others are served, and nothing is lost', async () => {
     files.hanging = true;
     const settings = { connectionRequestsMax: 20, brokerFastFailureEnable: false, osPageCacheBusyTimeOutMills: 600_000 };
-    await fixture.start(settings, { files });
+    // With ASYNC_FLUSH no send would wait for this disk.
+    await fixture.start({ ...settings, flushDiskType: 'SYNC_FLUSH', syncFlushTimeout: 600_000 }, { files });
     const sender = fixture.client('sender');
     const body = 'x'.repeat(16_000);
-    const sends = Array.from({ length: 500 }, () => sender.send('T', body));
+    const sends = Array.from({ length: 500 }, () => sender.send(TOPIC, body));
     const other = fixture.client('other');
     const sizeOfLane = async () => {
       const { body: info } = await other.call(GetBrokerRuntimeInfo, {});
