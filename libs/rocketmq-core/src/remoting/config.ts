@@ -17,7 +17,7 @@ export interface RemotingLimits extends FrameLimits {
   readonly outputBytesTotalMax: number;
   /** An accepted connection is not read while more than this many bytes wait for its socket. */
   readonly outputPauseSize: number;
-  /** Bytes that each connection may always use, however much the others use, so that no connection is starved. */
+  /** Bytes that each connection may use beyond the limits for all, so that no connection is starved: see `Budget.share`. */
   readonly fairShareSize: number;
   /** A connection without traffic in either direction for this long is closed. As Java: serverChannelMaxIdleTimeSeconds. */
   readonly idleMs: number;

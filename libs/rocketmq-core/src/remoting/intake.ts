@@ -22,6 +22,7 @@ export class Intake {
     this.budget = budget;
     budget.take(size);
     former.give(size);
+    former.endOverdraft(this);
   }
 
   /** Requests that are being handled. */
@@ -37,7 +38,10 @@ export class Intake {
 
   /** Whether the traffic of other connections leaves no room for this one. */
   get starved(): boolean {
-    return this.budget.exhausted && this.requestBytes + this.partialBytes > this.limits.fairShareSize;
+    const { budget } = this;
+    if (!budget.exhausted || this.requestBytes + this.partialBytes <= budget.share(this.limits.fairShareSize)) return false;
+    // Incomplete frames alone can exhaust the budget, and only reading frees their bytes. So they are completed and handled one after the other.
+    return this.requests > 0 || !budget.overdraw(this);
   }
 
   begin(size: number): void {
@@ -49,7 +53,7 @@ export class Intake {
   end(size: number): void {
     this.requests -= 1;
     this.requestBytes -= size;
-    this.budget.give(size);
+    this.give(size);
   }
 
   /** @param size bytes of the frame that is being received */
@@ -57,6 +61,11 @@ export class Intake {
     const growth = size - this.partialBytes;
     this.partialBytes = size;
     if (growth > 0) this.budget.take(growth);
-    else if (growth < 0) this.budget.give(-growth);
+    else if (growth < 0) this.give(-growth);
+  }
+
+  private give(size: number): void {
+    this.budget.give(size);
+    if (this.requests === 0) this.budget.endOverdraft(this);
   }
 }

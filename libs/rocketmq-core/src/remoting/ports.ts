@@ -58,6 +58,8 @@ export interface Peer {
   /** Whether the connection uses TLS. */
   readonly isEncrypted?: boolean;
   readonly closed: boolean;
+  /** Whether an answer has just found no room, so that preparing another large one would be wasted. */
+  readonly isCongested?: boolean;
   /** Calls `listener` once; immediately when the connection is already closed. */
   onClose(listener: () => void): void;
   /** @throws OperationFailed (timeout, connection, aborted, closed, overload) */

@@ -19,7 +19,7 @@ const nothing: GetOutcome = {
   sizeTotal: 0,
 };
 
-function setUp() {
+function setUp(peer = {}) {
   const offsets = new OffsetTable(() => 0);
   const read = deferred<GetOutcome>();
   const handler = pullMessage({
@@ -35,7 +35,7 @@ function setUp() {
   const pull = async (commitOffset: number) =>
     handler({
       header: { queueOffset: 50, maxMsgNums: 32, sysFlag: PullFlag.COMMIT_OFFSET, commitOffset },
-      peer: {},
+      peer,
     } as Request<typeof PullMessage>);
   return { offsets, read, pull };
 }
@@ -46,6 +46,12 @@ describe('the offset that a pull commits', () => {
     const answer = pull(40);
     read.resolve(nothing);
     await answer;
+    expect(offsets.query(position)).toBe(40);
+  });
+
+  it('also counts when the pull is refused without a read, because its connection is congested', async () => {
+    const { offsets, pull } = setUp({ isCongested: true });
+    await expect(pull(40)).rejects.toThrow('[OVERLOAD]');
     expect(offsets.query(position)).toBe(40);
   });
 
