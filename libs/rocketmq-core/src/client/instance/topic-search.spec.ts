@@ -28,6 +28,15 @@ describe('TopicSearch', () => {
     expect(clock.timerCount).toBe(0);
   });
 
+  it('still asks every second after half an hour, but not for dead letters', async () => {
+    const { clock, asked, search } = create(['T', '%DLQ%G']);
+    await clock.advance(30 * 60_000);
+    asked.length = 0;
+    await clock.advance(60_000);
+    expect([asked.length, asked.filter((topic) => topic === 'T').length]).toEqual([60, 57]);
+    await search.stop();
+  });
+
   it('asks for at most ten topics in a second, and for all in turn', async () => {
     const { clock, asked, search } = create(Array.from({ length: 25 }, (_, at) => `T${at}`));
     await clock.advance(3000);

@@ -8,6 +8,8 @@ const PAUSE_MS = [1000, 20_000] as const;
 const PAUSE_PART = 1 / 60;
 /** Most topics in one round, so that a consumer of hundreds of missing topics does not burden the name servers. */
 const TOPICS_MAX = 10;
+/** For this long, a round in which no topic is due asks for one all the same: the first message often comes minutes after the start of its listener. */
+const EAGER_MS = 3_600_000;
 
 interface MissingTopic {
   readonly sinceMs: number;
@@ -43,8 +45,11 @@ export class TopicSearch {
     const missing = new Set(this.routes.missing);
     for (const topic of this.rows.keys()) if (!missing.has(topic)) this.rows.delete(topic);
     for (const topic of missing) if (!this.rows.has(topic)) this.rows.set(topic, { sinceMs: nowMs, nextMs: nowMs });
-    const due = [...this.rows].filter(([, { nextMs }]) => nextMs <= nowMs).sort(([, a], [, b]) => a.nextMs - b.nextMs);
-    await Promise.all(due.slice(0, TOPICS_MAX).map(([topic, row]) => this.look(topic, row, nowMs)));
+    const waiting = [...this.rows].sort(([, a], [, b]) => a.nextMs - b.nextMs);
+    const due = waiting.filter(([, { nextMs }]) => nextMs <= nowMs).slice(0, TOPICS_MAX);
+    // Topics of retries and dead letters may be missing for ever in a healthy cluster.
+    const early = waiting.filter(([topic, { sinceMs }]) => !topic.startsWith('%') && nowMs - sinceMs < EAGER_MS).slice(0, 1);
+    await Promise.all((due.length > 0 ? due : early).map(([topic, row]) => this.look(topic, row, nowMs)));
   }
 
   private async look(topic: string, row: MissingTopic, nowMs: number): Promise<void> {
