@@ -44,7 +44,7 @@ function sourcesFor(version: string, files: readonly string[], folder: string): 
  * @throws Error with the compiler's output.
  */
 export function compiledClasses(
-  program: 'driver' | 'tools' | 'tables' | 'limits' | 'filters' | 'settings' | 'example' | 'exchange' | 'shop',
+  program: 'driver' | 'tools' | 'tables' | 'limits' | 'filters' | 'settings' | 'example' | 'exchange' | 'shop' | 'scrape',
   kind: ApacheArtifact,
   version: string,
 ): string {

@@ -1,7 +1,7 @@
 import { compiledClasses } from '../../testing/java-artifacts.js';
 import { javaRun } from '../../testing/java-cluster.js';
 import { type Cluster, servers } from './clusters.js';
-import { createTopic } from './our-clients.js';
+import { createTopic, OurClient } from './our-clients.js';
 
 const clients = ['3.2.6', '4.0.0-incubating'] as const;
 const exchangeTopic = (version: string): string => `exchange-${version.replaceAll('.', '-')}`;
@@ -14,7 +14,7 @@ describe.each(servers)('$title with Java applications', (server) => {
   beforeAll(async () => {
     cluster = await server.start({ conf: { transactionTimeOut: 1000, transactionCheckInterval: 1000 } });
     // Java clients look for a topic that is missing at their start only after half a minute.
-    const topics = [...clients.map(exchangeTopic), 'shop-orders', 'shop-payments', 'shop-questions'];
+    const topics = [...clients.map(exchangeTopic), 'shop-orders', 'shop-payments', 'shop-questions', 'scraped'];
     await Promise.all(topics.map((topic) => createTopic(cluster.nameServers, topic)));
   }, 240_000);
 
@@ -36,6 +36,40 @@ describe.each(servers)('$title with Java applications', (server) => {
     },
     240_000,
   );
+
+  // Maven Central does not have the exporter itself. test/broker/exporter-figures.spec.ts has the forms in which it parses the figures.
+  it('answers the calls of rocketmq-exporter', async () => {
+    const client = await OurClient.start({ namesrvAddr: cluster.nameServers });
+    try {
+      const producer = client.instance.producer({ group: 'scraped', sendMsgTimeoutMs: 60_000 });
+      await producer.start();
+      await producer.send({ topic: 'scraped', body: 'x' }, { shardingKey: 'one attempt' });
+      const { received } = await client.consumer({ group: 'scraped', topic: 'scraped', refuse: (message) => message.reconsumeTimes === 0 });
+      await client.until('the retry', () => received.length >= 2);
+      const { code, lines } = await javaRun({
+        kind: 'tools',
+        version: '4.9.8',
+        mainClass: 'Scrape',
+        classes: [compiledClasses('scrape', 'tools', '4.9.8')],
+        args: ['scraped'],
+        nameServers: cluster.nameServers,
+      });
+      const rates = [
+        'BROKER_PUT_NUMS',
+        'BROKER_GET_NUMS',
+        'TOPIC_PUT_NUMS',
+        'TOPIC_PUT_SIZE',
+        'GROUP_GET_NUMS',
+        'GROUP_GET_SIZE',
+        'SNDBCK_PUT_NUMS',
+      ];
+      const found = ['listed', 'producers', 'figures', 'member', ...rates].map((name) => `${name} true`);
+      expect(lines).toEqual(expect.arrayContaining([...found, 'stored 1', 'oldest FOUND']));
+      expect(code).toBe(0);
+    } finally {
+      await client.stop();
+    }
+  }, 240_000);
 
   it('serves a Spring Boot application with the starter of rocketmq-spring', async () => {
     const { code, lines } = await javaRun({
