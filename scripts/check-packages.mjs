@@ -83,15 +83,17 @@ async function runService(path) {
 
 /** The commands of the README that install the packages into an application, beside which a clone is in `../rocketmq`. */
 function installCommands() {
-  const commands = [...readFileSync('README.md', 'utf8').matchAll(/^.*\.\.\/rocketmq\b.* @nestjs\/microservices$/gm)].map(([line]) => line);
+  const commands = [...readFileSync('README.md', 'utf8').matchAll(/^(?:npm|git) .*\.\.\/rocketmq\/libs\b.*$/gm)].map(([line]) => line);
   if (commands.length !== 3) throw new Error(`the README has ${commands.length} commands that install the packages, not 3`);
   return commands;
 }
 
 /** Runs a command of the README in an application outside of this clone, then a service there. */
-async function installAsDocumented(path, command) {
+async function installAsDocumented(path, command, nest) {
   mkdirSync(path);
-  const application = await project(join(path, 'application'), { dependencies: nestOf() });
+  // As after `nest new`: the command has to bring the @nestjs/microservices that fits.
+  const dependencies = { ...nestOf(nest), '@nestjs/microservices': undefined };
+  const application = await project(join(path, 'application'), { dependencies });
   if (!command.startsWith('git clone')) symlinkSync(resolve('.'), join(path, 'rocketmq'));
   // Installs and builds a clone, which takes minutes on a busy machine.
   await run('sh', ['-c', command.replace('<url>', `file://${resolve('.')}`)], { cwd: application, timeoutMs: 900_000 });
@@ -106,7 +108,8 @@ async function installAsDocumented(path, command) {
 /** One after the other, because packing a workspace of this clone replaces the pages in its folder. */
 async function installAllAsDocumented() {
   const lines = [];
-  for (const [at, command] of installCommands().entries()) lines.push(await installAsDocumented(join(folder, `documented-${at}`), command));
+  for (const [at, command] of installCommands().entries())
+    lines.push(await installAsDocumented(join(folder, `documented-${at}`), command, at === 0 ? '^11' : '^12'));
   return lines.join('\n');
 }
 
