@@ -1,4 +1,4 @@
-import { bool, choice, int, parseSettings, printSettings, text, within } from './config-schema.js';
+import { bool, choice, int, parseSettings, printSettings, text, withDefaults, within } from './config-schema.js';
 
 const table = {
   listenPort: int(10911, 'Port.', { min: 0, max: 65535 }),
@@ -52,5 +52,18 @@ describe('settings', () => {
   it('print what they parse', () => {
     const { values } = parseSettings(table, new Map([['listenPort', '1']]));
     expect(parseSettings(table, new Map(printSettings(table, values))).values).toEqual(values);
+  });
+});
+
+describe('withDefaults', () => {
+  const settingsOf = (given: object) => withDefaults(table, given);
+
+  it('reads texts as a file does, and takes undefined and empty for not set', () => {
+    const settings = settingsOf({ listenPort: '1', autoCreateTopicEnable: 'false', flushDiskType: '', brokerName: undefined });
+    expect(settings).toEqual({ listenPort: 1, autoCreateTopicEnable: false, flushDiskType: 'ASYNC_FLUSH', brokerName: 'broker-a' });
+  });
+
+  it('refuses a word that would silently mean the default', () => {
+    expect(() => settingsOf({ flushDiskType: 'SYNC' })).toThrow('flushDiskType=SYNC is refused: one of ASYNC_FLUSH, SYNC_FLUSH');
   });
 });

@@ -1,3 +1,5 @@
+import { OperationFailed } from './errors.js';
+
 /** Traits of a setting. `changeable`: a running process accepts a new value. */
 export interface SettingTraits {
   readonly changeable?: boolean;
@@ -100,6 +102,25 @@ export function parseSettings<T extends SettingTable>(
     else values[key] = value;
   }
   return { values: values as SettingsOf<T>, unknown, problems };
+}
+
+/**
+ * The settings that code gives to a server, with the defaults of the others. Texts are read as in a file, because they often come from the environment;
+ * `undefined`, and an empty text where the setting needs a value, are not set.
+ * @throws OperationFailed `refused` for a text that its row does not accept
+ */
+export function withDefaults<T extends SettingTable>(table: T, given: Partial<SettingsOf<T>> = {}): SettingsOf<T> {
+  const texts = new Map<string, string>();
+  const others: Record<string, unknown> = {};
+  for (const [key, value] of Object.entries<unknown>(given)) {
+    const row = Object.hasOwn(table, key) ? table[key] : undefined;
+    if (value === undefined) continue;
+    if (row === undefined || typeof value !== 'string') others[key] = value;
+    else if (value.trim() !== '' || row.parse('') !== undefined) texts.set(key, value);
+  }
+  const { values, problems } = parseSettings(table, texts);
+  if (problems.length > 0) throw new OperationFailed('refused', problems.join('; '));
+  return { ...values, ...others };
 }
 
 /** The settings as `key=value` rows, in the order of the table. */

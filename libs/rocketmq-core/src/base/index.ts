@@ -8,6 +8,7 @@ export {
   parseSettings,
   printSettings,
   text,
+  withDefaults,
   within,
   type ParsedSettings,
   type Setting,
@@ -28,5 +29,6 @@ export {
   type OperationReason,
 } from './errors.js';
 export { INT32_MAX, readInt64, SAFE_MAX, SAFE_MIN, saturate, writeInt32, writeInt64 } from './int64.js';
+export { nearestName } from './nearest-name.js';
 export { deferred, isPromise, type Deferred } from './promises.js';
 export { KIB, MIB, PAGE_SIZE } from './sizes.js';

@@ -1,4 +1,4 @@
-export { isOperationFailed, OperationFailed, type OperationReason } from '../base/index.js';
+export { isOperationFailed, nearestName, OperationFailed, type OperationReason } from '../base/index.js';
 export {
   dlqTopic,
   isRetryTopic,
@@ -52,6 +52,7 @@ export type { ListenerShare, ListenerShares, MessageAddress } from './config/lis
 export type { LitePullConsumerOptions } from './config/lite-pull-options.js';
 export type { MessageModel, OrderOptions } from './config/order-options.js';
 export type { ProducerOptions } from './config/producer-options.js';
+export { choiceOption, duration as durationOption, switchOption } from './config/ranges.js';
 export type { TlsOptions } from './config/tls-options.js';
 export type { TransactionProducerOptions } from './config/transaction-options.js';
 export type { QueueFigures } from './consumer/push/assignment.js';

@@ -4,3 +4,4 @@ export { managementAsks, managementCertificate, managementProblem, managementSet
 export { runProgram, type CommandLine, type ProcessDoor } from './program.js';
 export type { Service } from './service-run.js';
 export { decodeText } from '../runtime/index.js';
+export { reviewConfig } from './settings-review.js';

@@ -25,6 +25,16 @@ describe('reviewSettings', () => {
     expect(reviewOf(lines.join('\n'))).toEqual({ refusals: [], warnings: [] });
   });
 
+  it('warns of misspelled and quoted variables, and not of those of other programs', () => {
+    const others = { ROCKETMQ_HOME: '/opt', ROCKETMQ_SERVICE_HOST: 'mq', ROCKETMQ_PORT: '1', ROCKETMQ_ACCESS_KEY: 'shop' };
+    const { warnings } = reviewOf('', { ...others, ROCKETMQ_BROKER_NAME: '"b"', ROCKETMQ_LISTENPORT: '1', ROCKETMQ_ACL_ENABLED: 'true' });
+    expect(warnings.map(({ message }) => message)).toEqual([
+      'brokerName="b" (ROCKETMQ_BROKER_NAME): the quotes belong to the value. Remove them',
+      'the unknown variable ROCKETMQ_LISTENPORT is ignored (ROCKETMQ_LISTEN_PORT?)',
+      'the unknown variable ROCKETMQ_ACL_ENABLED is ignored (ROCKETMQ_ACL_ENABLE?)',
+    ]);
+  });
+
   it('names a missing effect once', () => {
     expect(reviewOf('metricsExporterType=PROM\nmetricsPromExporterPort=5558')).toEqual({
       refusals: [],

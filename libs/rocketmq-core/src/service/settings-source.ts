@@ -1,4 +1,4 @@
-import { parseSettings, type ParsedSettings, type SettingTable } from '../base/index.js';
+import { nearestName, parseSettings, type ParsedSettings, type SettingTable } from '../base/index.js';
 import { readSettingsFile } from '../runtime/index.js';
 import { apacheSettings } from './apache-settings.js';
 
@@ -19,7 +19,7 @@ interface GivenValue {
 
 export interface CollectedSettings<T extends SettingTable> extends ParsedSettings<T> {
   readonly given: ReadonlyMap<string, GivenValue>;
-  /** One sentence for each value of the file that is probably another one than its author means. */
+  /** One sentence for each value or variable that is probably not what its author means. */
   readonly doubts: readonly string[];
 }
 
@@ -46,24 +46,37 @@ export function collectSettings<T extends SettingTable>(table: T, { file = '', e
   };
   // An unknown key may be the misspelt name of a secret.
   const isSecret = (key: string) => !Object.hasOwn(table, key) || table[key]?.secret === true;
-  const setFromEnvironment = (key: string, name: string) => {
-    const value = env[name] ?? '';
-    if (value.trim() !== '') set(key, value, ` (${name})`);
-  };
-  for (const { line, key, value } of readSettingsFile(file)) {
+  const setWritten = (key: string, value: string, source: string) => {
     const doubt = doubtAbout(key, value.trim());
-    const place = ` (line ${line} of the file)${doubt === undefined ? '' : `: ${doubt}`}`;
+    const place = ` (${source})${doubt === undefined ? '' : `: ${doubt}`}`;
     if (doubt !== undefined) doubts.push(`${isSecret(key) ? key : `${key}=${value}`}${place}`);
     set(key, value, place);
-  }
+  };
+  const setFromEnvironment = (key: string, name: string) => {
+    const value = env[name] ?? '';
+    if (value.trim() !== '') setWritten(key, value, name);
+  };
+  for (const { line, key, value } of readSettingsFile(file)) setWritten(key, value, `line ${line} of the file`);
   if ('namesrvAddr' in table && !given.get('namesrvAddr')?.value.trim()) setFromEnvironment('namesrvAddr', 'NAMESRV_ADDR');
-  for (const key of [...Object.keys(table), ...apacheSettings.keys()]) setFromEnvironment(key, environmentName(key));
+  const keys = [...Object.keys(table), ...apacheSettings.keys()];
+  for (const key of keys) setFromEnvironment(key, environmentName(key));
+  doubts.push(...misspelledVariables(Object.keys(env), keys));
   for (const [key, value] of flags) set(key, value, '');
   const source = new Map([...given].map(([key, { value }]) => [key, value]));
   return { ...parseSettings(table, source, (key) => given.get(key)?.place ?? ''), given, doubts };
 }
 
-/** Java's properties have no quotes and no comments after a value, and a backslash begins an escape. */
+/** Only names that almost match: applications, the other server and Kubernetes (for each service) set ROCKETMQ_ variables, too. */
+function misspelledVariables(names: readonly string[], keys: readonly string[]): string[] {
+  const known = new Set(keys.map(environmentName));
+  return names.flatMap((name) => {
+    const rest = known.has(name) ? undefined : /^ROCKETMQ_(.+)/i.exec(name)?.[1];
+    const meant = rest === undefined ? undefined : nearestName(rest, keys, 2);
+    return meant === undefined ? [] : [`the unknown variable ${name} is ignored (${environmentName(meant)}?)`];
+  });
+}
+
+/** Java's properties and the `--env-file` of docker have no quotes and no comments after a value. In properties a backslash begins an escape. */
 function doubtAbout(key: string, value: string): string | undefined {
   if (/^(["']).*\1$/.test(value)) return 'the quotes belong to the value. Remove them';
   if (/\s[#!]/.test(value)) return 'the comment belongs to the value. Give it a line of its own';

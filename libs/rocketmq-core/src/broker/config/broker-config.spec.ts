@@ -1,3 +1,4 @@
+import { jest } from '@jest/globals';
 import { int, MIB, parseSettings } from '../../base/index.js';
 import { memoryLimit } from '../../runtime/index.js';
 import { advertisedIp, isHostName, resolvedHost, vipPortOf } from './listen-address.js';
@@ -56,6 +57,13 @@ describe('the settings of a broker', () => {
     expect(parseSettings(sizeIn(512 * MIB), none).values.size).toBe(64 * MIB);
     expect(parseSettings(sizeIn(MIB), none).values.size).toBe(16 * MIB);
     expect(parseSettings(sizeIn(512 * MIB), new Map([['size', String(512 * MIB)]])).values.size).toBe(512 * MIB);
+  });
+
+  it('hold fewer pulls in a small container', () => {
+    const limit = jest.spyOn(process, 'constrainedMemory').mockReturnValue(512 * MIB);
+    const { pullHeldMax } = brokerConfigOf({});
+    limit.mockRestore();
+    expect(pullHeldMax).toBe(52_428);
   });
 
   it('take the limit of a container for the memory of the process', () => {

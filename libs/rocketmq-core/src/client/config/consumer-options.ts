@@ -8,7 +8,7 @@ import { type AllocateStrategy, isAllocateStrategy } from '../rebalance/allocate
 import { type BroadcastOptions, broadcastSettings } from './broadcast-options.js';
 import { type ListenerShare, type ListenerShares, resolveShares, type ShareSettings } from './listener-shares.js';
 import { type OrderOptions, orderSettings } from './order-options.js';
-import { duration, ranged } from './ranges.js';
+import { choiceOption, duration, ranged, switchOption } from './ranges.js';
 
 /** Where a group starts in a queue when the broker has no offset of it. As Java: ConsumeFromWhere. */
 export type ConsumeFromWhere = 'CONSUME_FROM_LAST_OFFSET' | 'CONSUME_FROM_FIRST_OFFSET' | 'CONSUME_FROM_TIMESTAMP';
@@ -107,8 +107,7 @@ export function resolveConsumerOptions(options: PushConsumerOptions): PushConsum
     group: groupName(options.group),
     subscriptions: checkedSubscriptions(options.subscriptions),
     ...listenerSettings(options),
-    consumeFromWhere: options.consumeFromWhere ?? 'CONSUME_FROM_LAST_OFFSET',
-    consumeTimestamp: options.consumeTimestamp,
+    ...startSettings(options),
     allocateMessageQueueStrategy: checkedStrategy(options.allocateMessageQueueStrategy),
     ...pullSettings(options),
     ...orderSettings(options),
@@ -116,9 +115,21 @@ export function resolveConsumerOptions(options: PushConsumerOptions): PushConsum
     maxReconsumeTimes: maxReconsumeTimes === -1 ? undefined : maxReconsumeTimes,
     levelsMs: checkedLevels(options.messageDelayLevel ?? DELAY_LEVELS),
     consumeTimeoutMs: duration('consumeTimeoutMs', options.consumeTimeoutMs, 15 * 60_000),
-    followQueueDoubling: options.followQueueDoubling ?? false,
+    followQueueDoubling: switchOption('followQueueDoubling', options.followQueueDoubling, false),
     persistConsumerOffsetIntervalMs: duration('persistConsumerOffsetIntervalMs', options.persistConsumerOffsetIntervalMs, 5000, 10),
   };
+}
+
+/** Where a new group starts. @throws InvalidInput */
+export function startSettings({ consumeFromWhere, consumeTimestamp }: Pick<PushConsumerOptions, 'consumeFromWhere' | 'consumeTimestamp'>) {
+  const places = ['CONSUME_FROM_LAST_OFFSET', 'CONSUME_FROM_FIRST_OFFSET', 'CONSUME_FROM_TIMESTAMP'] as const;
+  // Java has this setting as the text yyyyMMddHHmmss. Read as milliseconds, it lies centuries ahead, and the group would skip all messages.
+  if (consumeTimestamp !== undefined && !Number.isFinite(consumeTimestamp))
+    throw new InvalidInput(
+      'consumeTimestamp',
+      `consumeTimestamp is ${consumeTimestamp}: a number of milliseconds since the epoch is expected`,
+    );
+  return { consumeFromWhere: choiceOption('consumeFromWhere', consumeFromWhere, places), consumeTimestamp };
 }
 
 function pullSettings(options: PushConsumerOptions) {
@@ -138,7 +149,8 @@ function pullSettings(options: PushConsumerOptions) {
   };
 }
 
-function checkedStrategy(strategy: AllocateStrategy = 'AVG'): AllocateStrategy {
+/** @throws InvalidInput */
+export function checkedStrategy(strategy: AllocateStrategy = 'AVG'): AllocateStrategy {
   if (isAllocateStrategy(strategy)) return strategy;
   throw new InvalidInput('allocateMessageQueueStrategy', `${String(strategy)} is not a known allocation strategy`);
 }

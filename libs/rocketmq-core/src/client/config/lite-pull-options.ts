@@ -2,8 +2,8 @@ import { InvalidInput } from '../errors.js';
 import { groupName } from '../input-text.js';
 import type { AllocateStrategy } from '../rebalance/allocate.js';
 import { type BroadcastOptions, broadcastSettings } from './broadcast-options.js';
-import type { ConsumeFromWhere } from './consumer-options.js';
-import { duration, ranged } from './ranges.js';
+import { checkedStrategy, type ConsumeFromWhere, startSettings } from './consumer-options.js';
+import { duration, ranged, switchOption } from './ranges.js';
 
 /** Settings of a lite pull consumer. Settings that Java's DefaultLitePullConsumer also has keep its defaults. */
 export interface LitePullConsumerOptions extends Pick<BroadcastOptions, 'messageModel' | 'localOffsetStoreDir'> {
@@ -50,15 +50,14 @@ export function resolveLitePullOptions(options: LitePullConsumerOptions): LitePu
   return {
     group: groupName(options.group),
     ...modelOf(options),
-    consumeFromWhere: options.consumeFromWhere ?? 'CONSUME_FROM_LAST_OFFSET',
-    consumeTimestamp: options.consumeTimestamp,
-    allocateMessageQueueStrategy: options.allocateMessageQueueStrategy ?? 'AVG',
+    ...startSettings(options),
+    allocateMessageQueueStrategy: checkedStrategy(options.allocateMessageQueueStrategy),
     pullBatchSize: ranged('pullBatchSize', options.pullBatchSize, 10, [1, 1024]),
     pullThresholdForAll: ranged('pullThresholdForAll', options.pullThresholdForAll, 10_000, [1, 6_553_500]),
     pullThresholdForQueue: ranged('pullThresholdForQueue', options.pullThresholdForQueue, 1000, [1, 65_535]),
     pullThresholdSizeForQueue: ranged('pullThresholdSizeForQueue', options.pullThresholdSizeForQueue, 100, [1, 1024]),
     consumeMaxSpan: ranged('consumeMaxSpan', options.consumeMaxSpan, 2000, [1, 65_535]),
-    autoCommit: options.autoCommit ?? true,
+    autoCommit: switchOption('autoCommit', options.autoCommit, true),
     autoCommitIntervalMs: duration('autoCommitIntervalMs', options.autoCommitIntervalMs, 5000, 10),
     ...times(options),
   };

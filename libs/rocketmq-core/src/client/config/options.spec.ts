@@ -163,3 +163,25 @@ describe('resolveConsumerOptions', () => {
     expect(() => resolveConsumerOptions({ ...base, ...options })).toThrow(expect.objectContaining({ name: 'InvalidInput', field }));
   });
 });
+
+describe('options from the environment', () => {
+  const producer = (options: object) => resolveProducerOptions({ group: 'G', ...options });
+  const consumer = (options: object) =>
+    resolveConsumerOptions({ group: 'G', subscriptions: new Map([['T', '*']]), onMessage: () => undefined, ...options });
+
+  it('mean what their text says, and nothing when they are empty', () => {
+    const settings = producer({ autoCreateTopic: 'false', sendMsgTimeoutMs: ' 500', compressLevel: '', compressType: 'ZSTD' });
+    expect(settings).toMatchObject({ autoCreateTopic: false, sendMsgTimeoutMs: 500, compressLevel: 5, compressType: 'zstd' });
+    expect(consumer({ orderly: 'false', maxReconsumeTimes: '3' })).toMatchObject({ orderly: false, maxReconsumeTimes: 3 });
+  });
+
+  it.each([
+    [{ sendMsgTimeoutMs: '5s' }, "sendMsgTimeoutMs is '5s': a whole number"],
+    [{ compressType: 'gzip' }, "compressType is 'gzip': one of zlib, lz4, zstd"],
+    [{ orderly: 'no' }, "orderly is 'no': true or false"],
+    [{ consumeFromWhere: 'first' }, "consumeFromWhere is 'first': one of CONSUME_FROM_LAST_OFFSET"],
+    [{ consumeTimestamp: '20260101120000' }, 'milliseconds since the epoch'],
+  ])('are refused as %j', (options, message) => {
+    expect(() => [producer(options), consumer(options)]).toThrow(message);
+  });
+});

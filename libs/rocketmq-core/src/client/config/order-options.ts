@@ -1,5 +1,5 @@
 import { InvalidInput } from '../errors.js';
-import { duration } from './ranges.js';
+import { duration, switchOption } from './ranges.js';
 
 /** Whether a message is delivered to one member of a group or to all. As Java: MessageModel. */
 export type MessageModel = 'CLUSTERING' | 'BROADCASTING';
@@ -53,7 +53,7 @@ export function orderSettings(options: OrderOptions): OrderSettings {
     );
   }
   return {
-    orderly: options.orderly ?? false,
+    orderly: switchOption('orderly', options.orderly, false),
     suspendCurrentQueueTimeMs,
     maxTimeConsumeContinuouslyMs: duration('maxTimeConsumeContinuouslyMs', options.maxTimeConsumeContinuouslyMs, 60_000),
     lockIntervalMs,

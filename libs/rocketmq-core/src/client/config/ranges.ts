@@ -1,14 +1,23 @@
+import { inspect } from 'node:util';
 import { InvalidInput } from '../errors.js';
 
+/** Options often come from the environment, as text, although their type says otherwise. An empty text is not set, as for the servers. */
+const valueOr = (value: unknown, fallback: unknown): unknown =>
+  typeof value === 'string' ? value.trim() || fallback : (value ?? fallback);
+
+const refusal = (field: string, value: unknown, expected: string) =>
+  new InvalidInput(field, `${field} is ${inspect(value, { depth: 0 })}: ${expected} is expected`);
+
 /**
- * Checks a number of the settings. @returns `fallback` when `value` is undefined
+ * Reads a number or its digits. @returns `fallback` when `value` is not set
  * @throws InvalidInput when it is not a whole number from `min` to `max`
  */
 export function ranged(field: string, value: number | undefined, fallback: number, range: readonly [min: number, max: number]): number {
-  const number = value ?? fallback;
+  const given = valueOr(value, fallback);
+  const number = typeof given === 'string' && /^-?\d+$/.test(given) ? Number(given) : given;
   const [min, max] = range;
-  if (Number.isInteger(number) && number >= min && number <= max) return number;
-  throw new InvalidInput(field, `${field} is ${number}: a whole number from ${min} to ${max} is expected`);
+  if (typeof number === 'number' && Number.isInteger(number) && number >= min && number <= max) return number;
+  throw refusal(field, number, `a whole number from ${min} to ${max}`);
 }
 
 /** The longest time that a timer of Node can wait. */
@@ -17,4 +26,20 @@ const DURATION_MAX_MS = 0x7fffffff;
 /** A duration in milliseconds. @throws InvalidInput when it is out of range */
 export function duration(field: string, value: number | undefined, fallback: number, min = 1): number {
   return ranged(field, value, fallback, [min, DURATION_MAX_MS]);
+}
+
+/** Reads a boolean, 1 or 0, or the text of one: JavaScript takes `'false'` for true. @throws InvalidInput */
+export function switchOption(field: string, value: boolean | undefined, fallback: boolean): boolean {
+  const text = String(valueOr(value, fallback)).toLowerCase();
+  if (text === 'true' || text === '1') return true;
+  if (text === 'false' || text === '0') return false;
+  throw refusal(field, value, 'true or false');
+}
+
+/** Reads one of several words, in any letter case. @param choices the first one is the default @throws InvalidInput */
+export function choiceOption<C extends string>(field: string, value: C | undefined, choices: readonly [C, ...C[]]): C {
+  const text = String(valueOr(value, choices[0])).toLowerCase();
+  const chosen = choices.find((choice) => choice.toLowerCase() === text);
+  if (chosen === undefined) throw refusal(field, value, `one of ${choices.join(', ')}`);
+  return chosen;
 }

@@ -1,3 +1,4 @@
+import { inspect } from 'node:util';
 import { PropertyName } from '../../protocol/index.js';
 import { InvalidInput } from '../errors.js';
 import type { OutgoingMessage } from '../message-types.js';
@@ -36,6 +37,6 @@ export function delayProperty(message: Delay): readonly [name: string, value: st
 
 function wholeText(field: string, value: number | undefined, min: number): string {
   if (value === undefined || !Number.isSafeInteger(value) || value < min)
-    throw new InvalidInput(field, `${field} is ${value}: a whole number of at least ${min} is expected`);
+    throw new InvalidInput(field, `${field} is ${inspect(value)}: a whole number of at least ${min} is expected`);
   return String(value);
 }
