@@ -9,6 +9,13 @@ function sourceText({ topics, selector }: ListenerSettings): string {
   return topics.map((topic) => (selector.tag === '*' ? topic : `${topic}:${selector.tag}`)).join(', ');
 }
 
+/** `a, b` and `a | b` are valid tags, and `a.*` is no pattern: such a listener waits for messages that never come. */
+function warnAboutOddTags({ name, selector }: ListenerSettings): void {
+  const tags = 'tag' in selector && selector.tag.trim() !== '*' ? selector.tag.split('||') : [];
+  for (const tag of tags.filter((one) => /[,，|*]/.test(one)))
+    new Logger(name).warn(`the selector takes "${tag.trim()}" as one literal tag: join several tags with ||`);
+}
+
 /** Logs the start of each listener of a group once: when another listener joins, the consumer starts again, which is no news. */
 export class StartAnnouncements {
   private readonly announced = new Set<ListenerEndpoint>();
@@ -20,6 +27,7 @@ export class StartAnnouncements {
       const { settings } = endpoint;
       this.announced.add(endpoint);
       new Logger(settings.name).log(`listening to ${sourceText(settings)} as ${settings.group}`);
+      warnAboutOddTags(settings);
       // The consumer follows the topic when it appears, so the start does not wait for the answer.
       this.warnAboutMissingTopics(settings).catch(() => undefined);
     }

@@ -68,18 +68,18 @@ describe('startWarnings', () => {
     ['forgotten', '@Idempotent has no effect on Orders.forgotten, which has no listener decorator of this package: add @RocketMQListener'],
     ['native', '@Idempotent has no effect on Orders.native, which has no listener decorator of this package: add @RocketMQListener'],
   ] as const)('warns of %s', (name, warning) => {
-    expect(startWarnings([methodOf(name)], false)).toEqual([expect.stringContaining(warning)]);
+    expect(startWarnings([methodOf(name)], false, ['default'])).toEqual([expect.stringContaining(warning)]);
   });
 
   it('finds nothing wrong with a payload alone, and with decorated parameters', () => {
-    expect(startWarnings([methodOf('plain'), methodOf('decorated')], false)).toEqual([]);
+    expect(startWarnings([methodOf('plain'), methodOf('decorated')], false, ['default'])).toEqual([]);
   });
 
   it('names the listeners that global pipes do not reach, unless they have pipes or say that they want none', () => {
     const methods = (['plain', 'decorated', 'piped', 'ownPipe', 'intended'] as const).map((name) => methodOf(name));
-    const [warning, ...others] = startWarnings(methods, true);
+    const [warning, ...others] = startWarnings(methods, true, ['default']);
     expect(others).toEqual([]);
     expect(warning).toContain('the global pipes do not apply to listeners of providers: Orders.plain, Orders.decorated. ');
-    expect(startWarnings([methodOf('plain', true)], true)).toEqual([]);
+    expect(startWarnings([methodOf('plain', true)], true, ['default'])).toEqual([]);
   });
 });

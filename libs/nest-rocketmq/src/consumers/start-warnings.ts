@@ -2,6 +2,7 @@ import { enhancerKeys } from '../delivery/original-error.js';
 import { PARAM_METADATA } from '../delivery/message-params.js';
 import { isMarkedIdempotent } from '../idempotency/idempotent-call.js';
 import type { DeclaredListener } from '../listener/listener-options.js';
+import { DEFAULT_CONNECTION } from '../rocketmq.tokens.js';
 
 /** A method of a provider or controller. */
 export interface ClassMethod {
@@ -39,6 +40,12 @@ function undecoratedParameters(method: ClassMethod): string | undefined {
   return `${method.name} gets nothing of the message in parameter ${which}, which has no decorator: add @Payload(), @Message() or @Ctx()`;
 }
 
+function missingConnection({ name, declared }: ClassMethod, connections: readonly string[]): string | undefined {
+  const connection = declared && (declared.connection ?? DEFAULT_CONNECTION);
+  if (typeof connection !== 'string' || connections.includes(connection)) return undefined;
+  return `${name} will not consume: its connection is ${connection}, and the application has only ${connections.join(', ')}`;
+}
+
 /** Whether the listener has neither a pipe nor `globalEnhancers`. */
 function leavesOutGlobalPipes(method: ClassMethod): boolean {
   const { declared, isOnController, prototype } = method;
@@ -48,8 +55,12 @@ function leavesOutGlobalPipes(method: ClassMethod): boolean {
 }
 
 /** Mistakes that keep a listener from doing what its code seems to say. Each warning names the method and the remedy. */
-export function startWarnings(methods: readonly ClassMethod[], hasGlobalPipes: boolean): readonly string[] {
-  const single = methods.flatMap((method) => [idempotentWithoutListener(method), undecoratedParameters(method)]);
+export function startWarnings(methods: readonly ClassMethod[], hasGlobalPipes: boolean, connections: readonly string[]): readonly string[] {
+  const single = methods.flatMap((method) => [
+    idempotentWithoutListener(method),
+    undecoratedParameters(method),
+    missingConnection(method, connections),
+  ]);
   const warnings = single.filter((warning) => warning !== undefined);
   const unpiped = hasGlobalPipes ? methods.filter(leavesOutGlobalPipes).map(({ name }) => name) : [];
   if (unpiped.length === 0) return warnings;

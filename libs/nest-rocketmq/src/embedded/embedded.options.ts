@@ -1,5 +1,8 @@
-import type { BrokerConfig, BrokerOptions } from 'rocketmq-core/broker';
-import type { NamesrvConfig } from 'rocketmq-core/namesrv';
+import { Logger } from '@nestjs/common';
+import { type BrokerConfig, type BrokerOptions, brokerSettings } from 'rocketmq-core/broker';
+import { OperationFailed } from 'rocketmq-core/client';
+import { type NamesrvConfig, namesrvSettings } from 'rocketmq-core/namesrv';
+import { reviewConfig } from 'rocketmq-core/service';
 import { join, resolve } from 'node:path';
 
 /** The options of the embedded servers, for development, tests and small installations on one machine. */
@@ -27,11 +30,20 @@ export interface EmbeddedRocketMQOptions {
   readonly stopTimeoutMs?: number;
 }
 
+/** Treats keys that the servers do not have as the server programs do. @throws OperationFailed `refused` */
+function reviewKeys({ namesrv = {}, broker = {} }: EmbeddedRocketMQOptions): void {
+  for (const { refusals, warnings } of [reviewConfig(namesrvSettings, namesrv), reviewConfig(brokerSettings, broker)]) {
+    if (refusals.length > 0) throw new OperationFailed('refused', refusals.join('; '));
+    for (const { message, keys } of warnings) new Logger('EmbeddedRocketMQ').warn(`${message}: ${keys.join(', ')}`);
+  }
+}
+
 /** The configuration of name server and broker. The address of the name server is added when it is known. */
 export function embeddedSettings(options: EmbeddedRocketMQOptions): {
   readonly namesrv: Partial<NamesrvConfig>;
   readonly broker: Partial<BrokerConfig>;
 } {
+  reviewKeys(options);
   const folder = resolve(options.dataDir ?? 'data');
   return {
     namesrv: { listenPort: options.namesrvPort ?? 9876, kvConfigPath: join(folder, 'namesrv', 'kvConfig.json'), ...options.namesrv },

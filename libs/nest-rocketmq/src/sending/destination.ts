@@ -6,7 +6,8 @@ export type Destination<In = unknown, Reply = unknown> = string | TopicRef<In, u
 export type ParsedDestination = Pick<TopicRef, 'topic'> & Partial<Pick<TopicRef, 'tag' | 'codec'>>;
 
 export function parseDestination(destination: string | ParsedDestination): ParsedDestination {
-  if (typeof destination !== 'string') return destination;
+  // A name from a missing setting is undefined. The client refuses such a topic, and names the field.
+  if (typeof destination !== 'string') return Object(destination) === destination ? destination : { topic: destination as never };
   const colon = destination.indexOf(':');
   return colon < 0 ? { topic: destination } : { topic: destination.slice(0, colon), tag: destination.slice(colon + 1) };
 }

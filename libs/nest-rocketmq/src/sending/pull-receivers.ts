@@ -71,9 +71,13 @@ export class PullReceivers {
   }
 }
 
-export async function pulledPayload<T>(message: ReceivedMessage, codec: Codec): Promise<PulledPayload<T>> {
+export async function pulledPayload<T>(
+  message: ReceivedMessage,
+  codec: Codec,
+  { roundedNumbers }: RocketMQConnection,
+): Promise<PulledPayload<T>> {
   try {
-    return { payload: (await codec.decode(message.body, message)) as T, undecodable: undefined, message };
+    return { payload: roundedNumbers.check(await codec.decode(message.body, message), message) as T, undecodable: undefined, message };
   } catch (error) {
     return { payload: undefined, undecodable: asError(error), message };
   }

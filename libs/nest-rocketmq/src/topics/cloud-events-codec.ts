@@ -1,5 +1,5 @@
 import { randomUUID } from 'node:crypto';
-import type { Codec, Encoded, IncomingAbout, OutgoingAbout } from './codec.js';
+import { type Codec, type Encoded, type IncomingAbout, type OutgoingAbout, utf8Text } from './codec.js';
 
 /** An event of CloudEvents 1.0. Further members with string values are extension attributes. */
 export interface CloudEvent<T = unknown> {
@@ -87,7 +87,7 @@ function textOf(name: string, value: unknown): string {
 }
 
 function decodeEvent(body: Buffer, { properties }: IncomingAbout): CloudEvent {
-  const parsed = JSON.parse(body.toString('utf8')) as unknown;
+  const parsed = JSON.parse(utf8Text(body).trimStart()) as unknown;
   if (!properties.has(`${PREFIX}specversion`)) return decodeStructured(parsed);
   const attributes: [string, unknown][] = [];
   for (const [name, value] of properties) {

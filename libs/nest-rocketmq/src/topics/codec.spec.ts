@@ -1,0 +1,27 @@
+import { jsonCodec, longAsTextCodec, springCodec } from './codec.js';
+
+describe.each(Object.entries({ jsonCodec, longAsTextCodec, springCodec }))('%s', (_, codec) => {
+  it.each([
+    ['GBK', '{"name":"\xd5\xc5\xc8\xfd"}'],
+    ['Latin-1', '["caf\xe9"]'],
+    ['Latin-1 behind a byte order mark', '\xef\xbb\xbf["caf\xe9"]'],
+  ])('refuses JSON in %s instead of replacing its characters', (__, bytes) => {
+    expect(() => codec.decode(Buffer.from(bytes, 'latin1'))).toThrow('UTF-8');
+  });
+
+  it('reads a replacement character that was sent as such', () => {
+    expect(codec.decode(Buffer.from('["\uFFFD"]'))).toEqual(['\uFFFD']);
+  });
+});
+
+describe('longAsTextCodec', () => {
+  it.each([
+    ['{"id":1234567890123456789,"count":2}', { id: '1234567890123456789', count: 2 }],
+    ['\uFEFF[9007199254740991,-9007199254740993]', [9007199254740991, '-9007199254740993']],
+    ['["a\\" 1234567890123456789",0.50000000000000000000,1e20]', ['a" 1234567890123456789', 0.5, 1e20]],
+    ['1234567890123456789', '1234567890123456789'],
+    ['order 1234567890123456789', 'order 1234567890123456789'],
+  ])('reads %s', (body, payload) => {
+    expect(longAsTextCodec.decode(Buffer.from(body))).toEqual(payload);
+  });
+});
