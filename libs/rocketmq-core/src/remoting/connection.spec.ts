@@ -28,7 +28,6 @@ interface EndOptions {
   readonly accepted?: boolean;
   readonly lanes?: Lanes;
   readonly input?: Budget;
-  readonly output?: Budget;
 }
 
 class World {
@@ -36,7 +35,7 @@ class World {
   readonly log: string[] = [];
   readonly logger: Logger = { log: (level, message, fields) => void this.log.push(`${level} ${message} ${JSON.stringify(fields)}`) };
 
-  end(stream: MemoryStream, { limits: some, handler, accepted = false, lanes = new Lanes(), input, output }: EndOptions = {}): Connection {
+  end(stream: MemoryStream, { limits: some, handler, accepted = false, lanes = new Lanes(), input }: EndOptions = {}): Connection {
     const { clock, logger } = this;
     const limits = { ...defaultLimits, ...some };
     const routes: Route[] = handler ? [route(Ask, handler, 'default')] : [];
@@ -46,7 +45,7 @@ class World {
       limits,
       accepted,
       input: input ?? new Budget(limits.inputBytesTotalMax),
-      output: output ?? new Budget(limits.outputBytesTotalMax),
+      output: new Budget(limits.outputBytesTotalMax),
       turns: new TurnFlush(clock),
       sink: new Dispatcher({ routes, lanes, identity: defaultIdentity, clock, logger }),
       caller: new Caller(defaultIdentity),
@@ -264,26 +263,6 @@ describe('a connection that gets too much', () => {
     expect([a.right.isPaused, input.used]).toEqual([false, 0]);
   });
 
-  it('completes frames one after the other when incomplete ones have used up the room of all', async () => {
-    const world = new World();
-    const { handler, open, answerAll } = waitingHandler();
-    const input = new Budget(100_000);
-    const caller = new Caller(defaultIdentity);
-    const frame = Buffer.concat(caller.encode(caller.call(Ask, { question: 'x' }, { body: Buffer.alloc(200_000), address: '' }), 1, 0));
-    const peers = Array.from({ length: 4 }, () => world.pair({ handler, limits: { fairShareSize: 1000 }, input }));
-    for (const { left } of peers) left.write([frame.subarray(0, 150_000)]);
-    await world.clock.settle();
-    peers.shift()?.server.close('gone in its turn');
-    for (const { left } of peers) left.write([frame.subarray(150_000)]);
-    for (let left = peers.length; left > 0; left -= 1) {
-      await world.clock.settle();
-      expect(open).toHaveLength(1);
-      answerAll();
-    }
-    await world.clock.settle();
-    expect(input.used).toBe(0);
-  });
-
   it('answers SYSTEM_BUSY when the lane is full', async () => {
     const world = new World();
     const { handler, answerAll } = waitingHandler();
@@ -327,20 +306,6 @@ describe('a peer that does not read', () => {
     const codes = (await Promise.all(calls)).map(({ code }) => code);
     expect(server.isCongested).toBe(false);
     expect(codes).toEqual([0, 0, ResponseCode.SYSTEM_BUSY, ResponseCode.SYSTEM_BUSY]);
-  });
-
-  it('has a smaller share among many of its kind, and small answers still reach the others', async () => {
-    const world = new World();
-    const output = new Budget(1_000_000);
-    for (let count = 0; count < 50; count += 1) {
-      const { client, right } = world.pair({ handler: bodyOf(200_000), output });
-      right.clog();
-      void reasonOf(client.invoke(Ask, { question: 'x' }, { timeoutMs }));
-    }
-    await world.clock.settle();
-    expect(output.used).toBeLessThan(2_200_000);
-    const { client } = world.pair({ handler: bodyOf(2000), output });
-    expect((await client.invoke(Ask, { question: 'x' }, { timeoutMs })).body).toHaveLength(2000);
   });
 
   it('is cut off when even short answers pile up', async () => {

@@ -1,0 +1,59 @@
+import { FakeClock, streamPair } from '../../testing/index.js';
+import { HeartBeat } from '../protocol/index.js';
+import { silentLogger } from '../runtime/index.js';
+import { Budget } from './budget.js';
+import { Caller, defaultIdentity } from './calls.js';
+import { defaultLimits } from './config.js';
+import { Connection, type ConnectionTraits } from './connection.js';
+import { TurnFlush } from './outbox.js';
+
+/** The connections of one server. Each request runs until the test calls its entry in `running`. */
+function create(count: number) {
+  const clock = new FakeClock();
+  const running: (() => void)[] = [];
+  const traits: ConnectionTraits = {
+    clock,
+    logger: silentLogger,
+    limits: defaultLimits,
+    accepted: true,
+    input: new Budget(1_000_000),
+    output: new Budget(1_000_000),
+    turns: new TurnFlush(clock),
+    caller: new Caller(defaultIdentity),
+    sink: {
+      request: (_, connection, size) => {
+        connection.requestBegun(size);
+        running.push(() => connection.requestEnded(size));
+      },
+    },
+  };
+  const peers = Array.from({ length: count }, () => {
+    const [remote, local] = streamPair(clock);
+    return { remote, connection: new Connection(local, traits) };
+  });
+  return { ...traits, clock, running, peers };
+}
+
+describe('the limits for all connections', () => {
+  it('let incomplete frames that exceed them finish one after the other', async () => {
+    const { caller, clock, input, running, peers } = create(4);
+    const frame = Buffer.concat(caller.encode(caller.call(HeartBeat, {}, { body: Buffer.alloc(2_000_000), address: '' }), 1, 0));
+    for (const { remote } of peers) remote.write([frame.subarray(0, 1_500_000)]);
+    await clock.settle();
+    peers.shift()?.connection.close('gone in its turn');
+    for (const { remote } of peers) remote.write([frame.subarray(1_500_000)]);
+    for (let left = peers.length; left > 0; left -= 1) {
+      await clock.settle();
+      expect(running).toHaveLength(1);
+      running.pop()?.();
+    }
+    expect(input.used).toBe(0);
+  });
+
+  it('hold against many fair shares, and leave room for small answers', () => {
+    const { output, peers } = create(50);
+    for (const { connection } of peers) connection.offer([Buffer.alloc(200_000)]);
+    expect(output.used).toBe(2_000_000);
+    expect(peers.at(-1)?.connection.offer([Buffer.alloc(2000)])).toBe(true);
+  });
+});
