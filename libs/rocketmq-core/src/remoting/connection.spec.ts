@@ -301,8 +301,10 @@ describe('a peer that does not read', () => {
     await world.clock.settle();
     expect(server.oneway(Ask, { question: 'push' }, { body: Buffer.alloc(1000) })).toBe(false);
     expect(await reasonOf(server.invoke(Ask, { question: 'push' }, { timeoutMs, body: Buffer.alloc(1000) }))).toBe('overload');
+    expect(server.isCongested).toBe(true);
     right.unclog();
     const codes = (await Promise.all(calls)).map(({ code }) => code);
+    expect(server.isCongested).toBe(false);
     expect(codes).toEqual([0, 0, ResponseCode.SYSTEM_BUSY, ResponseCode.SYSTEM_BUSY]);
   });
 
