@@ -8,6 +8,7 @@ import { Connection, type ConnectionTraits } from './connection.js';
 import { Dispatcher, type Refusal } from './dispatcher.js';
 import type { ServerHook } from './hooks.js';
 import { Lanes } from './lanes.js';
+import { withLimitedWarnings } from './limited-warnings.js';
 import { TurnFlush } from './outbox.js';
 import type { Peer, Route } from './ports.js';
 import type { Listener } from './sockets/listen.js';
@@ -51,7 +52,7 @@ export class RemotingServer {
     const identity = { ...defaultIdentity, ...options.identity };
     this.traits = {
       clock,
-      logger,
+      logger: withLimitedWarnings(logger, clock),
       limits,
       newcomers: options.newcomers && { ...options.newcomers, input: new Budget(limits.inputBytesTotalMax) },
       input: new Budget(limits.inputBytesTotalMax),

@@ -2,6 +2,7 @@ import type { Socket } from 'node:net';
 import { createServer, type Server, type TLSSocket } from 'node:tls';
 import { OperationFailed } from '../../base/index.js';
 import type { Clock, FileSystem, Logger } from '../../runtime/index.js';
+import { withLimitedWarnings } from '../limited-warnings.js';
 import { clientCheckGaps, materialOf, type TlsSettings, withConfigFile } from '../tls-settings.js';
 import { CertificateLoop } from './certificate-loop.js';
 import { openSslText } from './secure-context.js';
@@ -25,10 +26,12 @@ export class TlsServer {
   private readonly server: Server | undefined;
   private readonly handshakes = new Map<string, (secure: TLSSocket) => void>();
   private readonly certificate: CertificateLoop;
+  private readonly refusals: Logger;
 
   /** @throws OperationFailed `refused` when a certificate, a key or a setting cannot be used, `io` when a file cannot be read */
   constructor(private readonly options: TlsServerOptions) {
     this.settings = withConfigFile(options.settings, options.files);
+    this.refusals = withLimitedWarnings(options.logger, options.clock);
     this.certificate = new CertificateLoop({ ...options, material: materialOf(this.settings, 'server') });
     if (this.certificate.context.cert !== undefined) this.server = this.createServer();
     else if (this.settings['tls.server.mode'] === 'enforcing')
@@ -98,7 +101,7 @@ export class TlsServer {
   }
 
   private refuse(socket: Socket, reason: string): void {
-    this.options.logger.log('warn', 'connection refused', { peer: peerOf(socket), reason });
+    this.refusals.log('warn', 'connection refused', { peer: peerOf(socket), reason });
     socket.destroy();
   }
 
