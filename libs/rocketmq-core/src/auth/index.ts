@@ -1,8 +1,7 @@
-export type { AccessControl, Action, Need, ResourceType, SignedRequest } from './access-control.js';
+export type { Action, Need } from './access-control.js';
 export { aclInfoOf, policiesOf, usernameOf } from './acl-info.js';
-export { Permissions, type Decision, type Policy, type PolicyEntry, type PolicyType } from './policy.js';
+export { Permissions } from './policy.js';
 export { parseResourcePattern } from './resource-pattern.js';
-export { ServerAccessControl, type AccessControlSettings } from './server-access-control.js';
 export {
   changedUser,
   createdUser,
@@ -17,7 +16,7 @@ export { SavedUsers, type UserSource } from './saved-users.js';
 export { UserFile, usersOf } from './user-file.js';
 export type { RequestCheck } from './request-check.js';
 export { innerSigning, serverAccess, type Login, type ServerAccess } from './server-access.js';
-export { accessProblem, accessSettings, type AccessSettings } from './settings.js';
+export { accessProblem, accessSettings } from './settings.js';
 export { isInRange, parseSourceRange } from './source-range.js';
 export { UserTable } from './user-table.js';
-export type { User, UserStatus, UserType } from './user.js';
+export type { User } from './user.js';

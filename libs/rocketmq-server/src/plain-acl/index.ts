@@ -1,2 +1,1 @@
 export { readPlainAclFiles } from './plain-acl-files.js';
-export type { MigratedUser } from './plain-acl.js';

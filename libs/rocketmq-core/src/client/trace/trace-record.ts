@@ -1,8 +1,8 @@
 /** Kinds of messages, in the order of their numbers. As Java: MessageType. */
-export const messageKinds = ['normal', 'half', 'commit', 'delayed', 'ordered'] as const;
+const messageKinds = ['normal', 'half', 'commit', 'delayed', 'ordered'] as const;
 export type MessageKind = (typeof messageKinds)[number];
 /** How the delivery of a message ended, in the order of the numbers. As Java: ConsumeReturnType. */
-export const consumeEnds = ['success', 'timeout', 'exception', 'null', 'failed'] as const;
+const consumeEnds = ['success', 'timeout', 'exception', 'null', 'failed'] as const;
 export type ConsumeEnd = (typeof consumeEnds)[number];
 
 interface Common {
@@ -24,7 +24,7 @@ interface Labelled {
 }
 
 /** A broker has stored the message. */
-export interface SendTrace extends OfTopic, Labelled {
+interface SendTrace extends OfTopic, Labelled {
   readonly type: 'Pub';
   /** `host:port` of the broker. */
   readonly storeHost: string;
@@ -37,14 +37,14 @@ export interface SendTrace extends OfTopic, Labelled {
 }
 
 /** A consumer has begun with the message. `requestId` also appears in the record of the end. */
-export interface ConsumeStartTrace extends Common, Pick<Labelled, 'keys'> {
+interface ConsumeStartTrace extends Common, Pick<Labelled, 'keys'> {
   readonly type: 'SubBefore';
   readonly regionId: string;
   readonly requestId: string;
   readonly reconsumeTimes: number;
 }
 
-export interface ConsumeEndTrace extends Common, Pick<Labelled, 'keys'> {
+interface ConsumeEndTrace extends Common, Pick<Labelled, 'keys'> {
   readonly type: 'SubAfter';
   readonly requestId: string;
   readonly durationMs: number;
