@@ -29,6 +29,8 @@ interface Place extends Endpoint {
 export class MemoryNetwork {
   conditions = calmNetwork;
   readonly unreliablePorts = new Set<number>();
+  /** By receiving machine: further latency of the bytes that come from a port. */
+  readonly congestion = new Map<string, { readonly port: number; readonly delayMs: number }>();
   /** The open ends of all connections. */
   readonly sockets = new Set<MemorySocket>();
   private readonly listeners = new Map<string, Place & Pick<ListenOptions, 'onStream'>>();
@@ -70,10 +72,10 @@ export class MemoryNetwork {
   }
 
   /** For sockets: carries one packet. */
-  carry(from: string, to: string, arrive: () => void): void {
+  carry(from: string, to: string, arrive: () => void, extraMs = 0): void {
     const { latencyMaxMs, packetLoss } = this.conditions;
     const delayMs = from === to ? 0 : 1 + this.random.below(latencyMaxMs) + (this.random.below(100) < packetLoss ? RETRANSMIT_MS : 0);
-    this.scheduler.after(delayMs, () => {
+    this.scheduler.after(delayMs + extraMs, () => {
       const isBlocked = this.poweredOff.has(to) || (this.cuts.size > 0 && this.cuts.has(`${from}>${to}`));
       if (isBlocked) this.blocked.push(() => this.carry(from, to, arrive));
       else arrive();
@@ -228,10 +230,13 @@ class MemorySocket implements ByteStream {
     const count = this.outgoing.length;
     this.isSending = count > 0;
     if (count === 0) return;
-    this.network.carry(this.place.host, this.peer.place.host, () => {
-      this.peer.receive(this.outgoing.splice(0, count));
+    const { network, place, peer } = this;
+    const congestion = network.congestion.get(peer.place.host);
+    const arrive = () => {
+      peer.receive(this.outgoing.splice(0, count));
       this.transmit();
-    });
+    };
+    network.carry(place.host, peer.place.host, arrive, congestion?.port === place.port ? congestion.delayMs : 0);
   }
 
   private receive(packets: readonly Packet[]): void {

@@ -1,0 +1,86 @@
+import type { Random } from '../../src/runtime/index.js';
+import { crashPolicies } from '../../testing/memory-file-system.js';
+import { calmNetwork, type MemoryNetwork } from '../../testing/memory-network.js';
+import { HA_PORT, type Machine } from './machine.js';
+
+interface Scene {
+  readonly victim: Machine;
+  readonly others: readonly Machine[];
+  readonly network: MemoryNetwork;
+  readonly random: Random;
+}
+
+/** Starts a fault. @returns what ends it, if it lasts */
+type Fault = (scene: Scene) => (() => void) | void;
+
+export const pick = <T>(random: Random, choices: readonly T[]): T => choices[random.below(choices.length)] as T;
+
+function partition(network: MemoryNetwork, ...directions: readonly (readonly [from: readonly Machine[], to: readonly Machine[]])[]) {
+  for (const [senders, receivers] of directions) for (const from of senders) for (const to of receivers) network.cut(from.host, to.host);
+  return () => network.heal();
+}
+
+function cutPower(machines: readonly Machine[], random: Random) {
+  for (const machine of machines) machine.cutPower(pick(random, crashPolicies));
+  return () => machines.forEach((machine) => machine.start());
+}
+
+export const faults = {
+  kill({ victim }) {
+    victim.kill();
+    return () => victim.start();
+  },
+  restart: ({ victim }) => victim.restart(),
+  'power cut': ({ victim, random }) => cutPower([victim], random),
+  'power cut of all': ({ victim, others, random }) => cutPower([victim, ...others], random),
+  'power cut of one, kill of the others'({ victim, others, random }) {
+    cutPower([victim], random)();
+    for (const machine of others) machine.kill();
+    return () => others.forEach((machine) => machine.start());
+  },
+  pause({ victim: { running } }) {
+    running?.process.pause();
+    return () => running?.process.resume();
+  },
+  'clock jump': ({ victim, random }) => victim.running?.process.jump(pick(random, [-3_600_000, -5000, 5000, 3_600_000])),
+  partition({ victim, others, network, random }) {
+    const near = [victim, ...others.slice(0, random.below(others.length / 2))];
+    const far = others.filter((one) => !near.includes(one));
+    return partition(network, [near, far], [far, near]);
+  },
+  'partition outwards': ({ victim, others, network }) => partition(network, [[victim], others]),
+  'partition inwards': ({ victim, others, network }) => partition(network, [others, [victim]]),
+  'partition towards one': ({ victim, others, network, random }) => partition(network, [[victim], [pick(random, others)]]),
+  'connection resets'({ victim, network, random }) {
+    for (const socket of network.sockets) if (socket.place.host === victim.host && random.below(2) === 0) socket.abort(true);
+  },
+  'loss, duplication and reordering'({ network, random }) {
+    network.conditions = { latencyMaxMs: pick(random, [5, 50, 300]), packetLoss: random.below(20), messageFaults: random.below(40) };
+    return () => (network.conditions = calmNetwork);
+  },
+  'congested replication'({ victim, network, random }) {
+    network.congestion.set(victim.host, { port: HA_PORT, delayMs: pick(random, [30, 100, 2500]) });
+    for (const socket of network.sockets) if (socket.place.host === victim.host && socket.remote.port === HA_PORT) socket.destroy();
+    return () => network.congestion.delete(victim.host);
+  },
+  'slow disk'({ victim, random }) {
+    victim.diskLatencyMaxMs = pick(random, [50, 500, 3000]);
+    return () => (victim.diskLatencyMaxMs = 2);
+  },
+  'disk errors'({ victim, random }) {
+    victim.diskFault = () => (random.below(10) === 0 ? pick(random, ['EIO', 'SHORT']) : undefined);
+    return () => (victim.diskFault = undefined);
+  },
+  'full disk'({ victim }) {
+    const { files } = victim;
+    files.space.free = 0;
+    victim.diskFault = ({ kind }) => (kind === 'write' || kind === 'create' ? 'ENOSPC' : undefined);
+    return () => {
+      files.space.free = files.space.total;
+      victim.diskFault = undefined;
+    };
+  },
+} satisfies Record<string, Fault>;
+
+export type FaultName = keyof typeof faults;
+export const faultNames = Object.keys(faults) as FaultName[];

@@ -1,0 +1,67 @@
+import { BootFile } from '../../src/broker/replicas/boot-file.js';
+import { SetKeeper } from '../../src/broker/replicas/set-keeper.js';
+import { StateFile } from '../../src/controller/group/state-file.js';
+import { LogAlignment } from '../../src/replication/log-alignment.js';
+import { ConfirmGate } from '../../src/store/replica/confirm-gate.js';
+import { StoreParts } from '../../src/store/store-parts.js';
+
+/** Replaces methods and getters of a class. @returns a function that restores them */
+function patch<T extends object>({ prototype }: { prototype: T }, membersOf: (original: T) => object & ThisType<T>): () => void {
+  const original = Object.getOwnPropertyDescriptors(prototype);
+  const members = Object.getOwnPropertyDescriptors(membersOf(Object.defineProperties({}, original) as T));
+  for (const name of Object.keys(members)) if (!(name in original)) throw new Error(`${prototype.constructor.name} has no member ${name}`);
+  Object.defineProperties(prototype, members);
+  return () => Object.defineProperties(prototype, original);
+}
+
+/** Mistakes that the simulation must find. Each changes classes of the product in the process that runs it. */
+export const plantedFaults = {
+  'a master answers without its slaves': () => patch(ConfirmGate, () => ({ admit: (_: unknown, done: unknown) => done })),
+  'unconfirmed records are readable': () =>
+    patch(ConfirmGate, (original) => ({
+      release() {
+        original.release.call(this, Infinity);
+      },
+    })),
+  'replicas count bytes before their sync': () =>
+    patch(StoreParts, () => ({
+      get durableOffset() {
+        return this.log.written;
+      },
+    })),
+  'a slave keeps the tail that its master lacks': () =>
+    patch(LogAlignment, () => ({
+      cutFor: () => Promise.resolve(),
+      get request() {
+        return this['options'].store.maxPhysicalOffset;
+      },
+    })),
+  'a slave leaves the set without the controller': () =>
+    patch(SetKeeper, (original) => ({
+      propose() {
+        const proposal = original.propose.call(this);
+        if (proposal !== undefined) this['awaited'] = this['awaited'].filter((id) => proposal.syncStateSet.includes(id));
+        return proposal;
+      },
+    })),
+  'a slave joins before it has caught up': () =>
+    patch(SetKeeper, (original) => ({
+      propose() {
+        const confirmed = this['confirmed'];
+        this['confirmed'] = 0;
+        const proposal = original.propose.call(this);
+        this['confirmed'] = confirmed;
+        return proposal;
+      },
+    })),
+  'a stalled slave stays in the set': () => patch(SetKeeper, () => ({ keepsUp: () => true })),
+  'a replica stands for election after it lost unsynced bytes': () => patch(BootFile, () => ({ load: () => undefined })),
+  'a controller does not save its state': () =>
+    patch(StateFile, (original) => ({
+      save(state: Parameters<StateFile['save']>[0]) {
+        return state.term === 0 ? original.save.call(this, state) : Promise.resolve();
+      },
+    })),
+} satisfies Record<string, () => () => void>;
+
+export type PlantedFault = keyof typeof plantedFaults;

@@ -1,0 +1,52 @@
+import { availableParallelism } from 'node:os';
+import { Apart, isLong, report } from '../crash/apart.js';
+import { faultNames } from './faults.js';
+import { plantedFaults, type PlantedFault } from './planted-faults.js';
+import type { tasks } from './tasks.js';
+
+const { SEED, SEEDS } = process.env;
+const seedCount = SEED === undefined ? Number(SEEDS ?? (isLong ? 200_000 : 200)) : 1;
+const TIMEOUT_MS = (isLong || SEEDS !== undefined ? 48 : 1) * 3_600_000;
+/** These take many seeds to show. */
+const rareFaults: readonly PlantedFault[] = ['a slave joins before it has caught up'];
+
+const apart = new Apart<typeof tasks>('test/simulation/tasks.js');
+beforeAll(() => apart.prepare());
+afterAll(() => apart.dispose());
+
+describe('a simulated set of three or five brokers', () => {
+  it(
+    `keeps its promises under ${seedCount} seeds`,
+    async () => {
+      const share = Math.ceil(seedCount / availableParallelism());
+      const starts = Array.from({ length: Math.ceil(seedCount / share) }, (_, i) => i * share);
+      const ranges = starts.map((start) => ({ first: Number(SEED ?? 1) + start, count: Math.min(share, seedCount - start) }));
+      const totals = await Promise.all(ranges.map((range) => apart.run('seeds', range)));
+      expect(totals.flatMap(({ failures }) => failures)).toEqual([]);
+      const sum = (name: 'acknowledged' | 'masters') => totals.reduce((all, total) => all + total[name], 0);
+      report(`simulation: ${seedCount} seeds, ${sum('acknowledged')} sends acknowledged under ${sum('masters')} masters`);
+      if (seedCount >= 100) expect(new Set(totals.flatMap(({ faults }) => Object.keys(faults)))).toEqual(new Set(faultNames));
+    },
+    TIMEOUT_MS,
+  );
+
+  it(
+    'takes the same course under the same seed, whatever ran before',
+    async () => {
+      const [forwards, backwards] = await Promise.all([apart.run('fingerprints', [2, 3, 4]), apart.run('fingerprints', [4, 3, 2])]);
+      expect(forwards).toEqual(backwards.reverse());
+      expect(new Set(forwards).size).toBe(3);
+    },
+    TIMEOUT_MS,
+  );
+
+  it.each((Object.keys(plantedFaults) as PlantedFault[]).filter((fault) => isLong || !rareFaults.includes(fault)))(
+    'fails when %s',
+    async (fault) => {
+      const found = await apart.run('find', { fault, seedsMax: 2000 });
+      expect(found).toMatchObject({ isSoundWithout: true });
+      report(`simulation: "${fault}" is found by seed ${found?.seed}: ${found?.violation.slice(0, 100)}`);
+    },
+    TIMEOUT_MS,
+  );
+});

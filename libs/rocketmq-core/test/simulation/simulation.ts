@@ -1,0 +1,191 @@
+import { hash } from 'node:crypto';
+import type { BrokerHealth } from '../../src/broker/index.js';
+import type { Logger } from '../../src/runtime/index.js';
+import { MemoryNetwork } from '../../testing/memory-network.js';
+import { Scheduler } from '../../testing/scheduler.js';
+import { SeededRandom } from '../../testing/seeded-random.js';
+import { Auditor } from './auditor.js';
+import { faultNames, faults, pick, type FaultName } from './faults.js';
+import { CONTROLLER_PORT, Machine } from './machine.js';
+import { Workload } from './workload.js';
+
+export interface RunResult {
+  readonly violation: string | undefined;
+  readonly acknowledged: number;
+  readonly masters: number;
+  readonly faults: readonly FaultName[];
+  /** Equal for two runs that took the same course. */
+  readonly fingerprint: string;
+}
+
+/** Above `haHousekeepingInterval`, after which a connection to a machine without power ends at the latest. */
+const RECOVERY_MAX_MS = 40_000;
+const CHECK_PERIOD_MS = 100;
+/** Overtaken requests and slow disk operations outlast their fault by up to this time. */
+const QUIET_MS = 3000;
+const FAULT_DURATIONS_MS = [100, 1500, 5000, 8000];
+
+const inSyncSlaves = (health: BrokerHealth) =>
+  health.status === 'up' ? health.replication?.slaves?.filter(({ isInSync }) => isInSync).length : undefined;
+
+/** The life of one set under one seed: start, overlapping faults, healing, and the loss of a machine for good. */
+export class Simulation {
+  private readonly scheduler = new Scheduler();
+  private readonly random: SeededRandom;
+  private readonly network: MemoryNetwork;
+  private readonly machines: readonly Machine[];
+  private readonly auditor: Auditor;
+  private readonly workload: Workload;
+  private readonly isVolatile: boolean;
+  private readonly injected: FaultName[] = [];
+  private openFaults = 0;
+  private logCount = 0;
+
+  /** @param trace gets the faults and the logs of all machines */
+  constructor(
+    seed: number,
+    private readonly trace?: (line: string) => void,
+  ) {
+    const random = (this.random = new SeededRandom(seed));
+    const network = (this.network = new MemoryNetwork(this.scheduler, random));
+    network.unreliablePorts.add(CONTROLLER_PORT);
+    const hosts = Array.from({ length: seed % 4 === 0 ? 5 : 3 }, (_, i) => `10.0.0.${i + 1}`);
+    const controllerHosts = hosts.slice(0, pick(random, [3, 5]));
+    this.isVolatile = random.below(2) === 0;
+    const config = {
+      flushDiskType: this.isVolatile ? 'ASYNC_FLUSH' : 'SYNC_FLUSH',
+      haTransferBatchSize: pick(random, [100, 32_768]),
+      flushConsumeQueueThoroughInterval: pick(random, [2000, 60_000]),
+    } as const;
+    const onLead = (machine: Machine) => this.auditor.elected(machine);
+    const onFailure = (reason: string) => this.auditor.fail(reason);
+    this.machines = hosts.map(
+      (host) => new Machine({ host, controllerHosts, network, config, logger: this.loggerOf(host), onLead, onFailure }),
+    );
+    this.auditor = new Auditor(this.machines, this.isVolatile);
+    this.workload = new Workload(network, this.machines, this.auditor);
+    this.note(`${hosts.length} brokers, ${controllerHosts.length} controllers, ${JSON.stringify(config)}`);
+  }
+
+  async run(): Promise<RunResult> {
+    const { auditor, machines, scheduler } = this;
+    for (const phase of [() => this.start(), () => this.disturb(), () => this.compare(), () => this.loseMachine()]) {
+      if (auditor.violation === undefined) await phase();
+    }
+    const fingerprint = `${scheduler.eventCount} ${hash('sha1', Buffer.concat(machines.map((machine) => machine.log())))}`;
+    const { violation, acknowledged, ledEpochs } = auditor;
+    return { violation, acknowledged: acknowledged.length, masters: ledEpochs.size, faults: this.injected, fingerprint };
+  }
+
+  private async start(): Promise<void> {
+    for (const machine of this.machines) machine.start();
+    this.workload.start();
+    // The other runs have their first faults while the set is formed.
+    if (this.random.below(5) > 0) await this.awaitFullSet();
+  }
+
+  private async disturb(): Promise<void> {
+    const { random, workload } = this;
+    // A few kinds for each run make their combinations more frequent than all kinds would.
+    const kinds = Array.from({ length: 4 }, () => pick(random, faultNames));
+    // A wrong wall clock may postpone a delayed message beyond the end of the run.
+    workload.sendsDelayed = !kinds.includes('clock jump');
+    if (this.isVolatile && this.isSetFull && random.below(2) === 0)
+      this.inject(pick(random, ['power cut', 'power cut of one, kill of the others']));
+    for (let count = 3 + random.below(6); count > 0; count -= 1) {
+      // Brokers and controllers log their changes of state, and races lie just after those.
+      const awaitedLine = random.below(2) === 0 ? this.logCount + 1 + random.below(12) : Infinity;
+      await this.advance(random.below(3000), () => this.logCount >= awaitedLine);
+      workload.sendToMasters();
+      await this.advance(random.below(10));
+      const name = pick(random, kinds);
+      // ASYNC_FLUSH promises to survive the power cut of one machine in a healthy set, and no more.
+      this.inject(this.isVolatile && name.startsWith('power cut') ? 'kill' : name);
+    }
+    await this.waitFor('the faults end', () => this.openFaults === 0);
+  }
+
+  private inject(name: FaultName): void {
+    const { network, random, scheduler } = this;
+    const victim = this.pickVictim();
+    this.note(`FAULT ${name} at ${victim.host}`);
+    this.injected.push(name);
+    const end = faults[name]({ victim, others: this.machines.filter((one) => one !== victim), network, random });
+    this.openFaults += 1;
+    scheduler.after(random.below(pick(random, FAULT_DURATIONS_MS)), () => {
+      this.note(`END of ${name} at ${victim.host}`);
+      this.openFaults -= 1;
+      end?.();
+    });
+  }
+
+  private pickVictim(): Machine {
+    const masters = this.machines.filter(({ isLeading }) => isLeading);
+    return pick(this.random, masters.length > 0 && this.random.below(2) === 0 ? masters : this.machines);
+  }
+
+  private async compare(): Promise<void> {
+    const { machines, workload, auditor } = this;
+    await this.awaitFullSet();
+    workload.isActive = false;
+    const isSettled = () => this.isSetFull && new Set(machines.map((machine) => hash('sha1', machine.log()))).size === 1;
+    await this.waitFor('the logs are equal', isSettled, QUIET_MS);
+    for (const machine of machines) auditor.checkReadable(machine, await this.scheduler.until(workload.readAll(machine)));
+    workload.isActive = true;
+  }
+
+  private async loseMachine(): Promise<void> {
+    const victim = this.pickVictim();
+    this.note(`LOSS of ${victim.host}`);
+    victim.cutPower('nothing');
+    await this.awaitSend('sends go on after the loss of a machine');
+  }
+
+  private get isSetFull(): boolean {
+    const replicas = this.machines.map(({ running }) => running?.replica);
+    const isLedByFullSet = replicas.some((replica) => replica?.role === 'master' && inSyncSlaves(replica.health()) === replicas.length - 1);
+    return isLedByFullSet && replicas.every((replica) => replica?.readiness().status === 'up');
+  }
+
+  private async awaitFullSet(): Promise<void> {
+    await this.waitFor('all replicas are in sync', () => this.isSetFull);
+    await this.awaitSend('a send succeeds');
+  }
+
+  private async awaitSend(what: string): Promise<void> {
+    const { acknowledged } = this.auditor;
+    const before = acknowledged.length;
+    await this.waitFor(what, () => acknowledged.length > before);
+  }
+
+  /** @param steadyMs how long the condition has to hold */
+  private async waitFor(what: string, holds: () => boolean, steadyMs = 0): Promise<void> {
+    for (let waitedMs = 0, heldMs = 0; waitedMs < RECOVERY_MAX_MS; waitedMs += CHECK_PERIOD_MS) {
+      heldMs = holds() ? heldMs + CHECK_PERIOD_MS : 0;
+      if (heldMs > steadyMs) return;
+      await this.advance(CHECK_PERIOD_MS);
+    }
+    const states = this.machines.map(({ running }) => [running?.replica.role, running?.replica.readiness()]);
+    this.auditor.fail(`not within ${RECOVERY_MAX_MS} ms: ${what}. ${JSON.stringify(states)}`);
+  }
+
+  private async advance(ms: number, isDone = () => false): Promise<void> {
+    await this.scheduler.advance(ms, () => this.auditor.violation !== undefined || isDone());
+  }
+
+  /** Sends follow the logged changes of state, where they meet the most races. */
+  private loggerOf(host: string): Logger {
+    return {
+      log: (level, message, fields) => {
+        if (level === 'debug') return;
+        this.logCount += 1;
+        if (level === 'info' && this.openFaults > 0) this.scheduler.after(this.random.below(5), () => this.workload.sendToMasters());
+        if (this.trace !== undefined) this.note(`${host} ${level} ${message} ${JSON.stringify(fields ?? {})}`);
+      },
+    };
+  }
+
+  private note(line: string): void {
+    this.trace?.(`${String(Math.floor(this.scheduler.nowMs)).padStart(6)} ${line}`);
+  }
+}

@@ -1,0 +1,51 @@
+import type { FaultName } from './faults.js';
+import { plantedFaults, type PlantedFault } from './planted-faults.js';
+import { Simulation, type RunResult } from './simulation.js';
+
+const repeatLine = (seed: number) => `SEED=${seed} npm run jest -- --selectProjects suites -t 'keeps its promises' -- simulation`;
+const FAILURES_MAX = 10;
+const PROGRESS_SEEDS = 5000;
+
+async function run(seed: number, trace?: (line: string) => void): Promise<RunResult> {
+  // An exception or an unhandled rejection in the product ends this process.
+  const nameSeed = () => process.stderr.write(`${repeatLine(seed)}\n`);
+  process.once('uncaughtExceptionMonitor', nameSeed);
+  const result = await new Simulation(seed, trace).run();
+  process.off('uncaughtExceptionMonitor', nameSeed);
+  // The simulation never returns to the event loop, where this process learns that its parent has ended.
+  await new Promise((resolve) => setImmediate(resolve));
+  return result;
+}
+
+export const tasks = {
+  /** Runs the seeds from `first` on. A single seed prints its course. */
+  async seeds({ first, count }: { first: number; count: number }, progress: (line: string) => void) {
+    const total = { failures: [] as string[], acknowledged: 0, masters: 0, faults: {} as Partial<Record<FaultName, number>> };
+    for (let seed = first; seed < first + count && total.failures.length < FAILURES_MAX; seed += 1) {
+      const { violation, acknowledged, masters, faults } = await run(seed, count === 1 ? progress : undefined);
+      if (violation !== undefined) total.failures.push(`${violation}\n${repeatLine(seed)}`);
+      total.acknowledged += acknowledged;
+      total.masters += masters;
+      for (const name of faults) total.faults[name] = (total.faults[name] ?? 0) + 1;
+      if (seed % PROGRESS_SEEDS === 0) progress(`simulation: seed ${seed}`);
+    }
+    return total;
+  },
+
+  async fingerprints(seeds: readonly number[]): Promise<string[]> {
+    const fingerprints: string[] = [];
+    for (const seed of seeds) fingerprints.push((await run(seed)).fingerprint);
+    return fingerprints;
+  },
+
+  /** @returns the first seed that fails with the fault, and what the same seed gives without it */
+  async find({ fault, seedsMax }: { fault: PlantedFault; seedsMax: number }) {
+    for (let seed = 1; seed <= seedsMax; seed += 1) {
+      const restore = plantedFaults[fault]();
+      const { violation } = await run(seed);
+      restore();
+      if (violation !== undefined) return { seed, violation, isSoundWithout: (await run(seed)).violation === undefined };
+    }
+    return null;
+  },
+};
