@@ -1,5 +1,10 @@
 import fc from 'fast-check';
-import { decodeFrame, defaultFrameLimits, encodeFrame, HeaderMemory, ScannedExt, SIGNATURE, signatureOf, Signer } from './index.js';
+import { defaultFrameLimits } from './frame-limits.js';
+import { decodeFrame, encodeFrame } from './frame.js';
+import { HeaderMemory } from './header-memory.js';
+import { ScannedExt } from './scanned-ext.js';
+import { SIGNATURE, signatureOf } from './signature.js';
+import { Signer } from './signer.js';
 
 const text = fc.oneof(fc.string(), fc.string({ unit: 'binary' }));
 const requests = fc.record({

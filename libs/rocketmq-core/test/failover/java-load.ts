@@ -46,7 +46,7 @@ export class JavaLoad implements Load {
   }
 
   /** The acknowledged messages that are not at the offset which their acknowledgement has named. */
-  private missingIn(messages: readonly { readonly queueOffset: number; readonly keys: string | undefined }[]): string[] {
+  private missingIn(messages: readonly { readonly queueOffset: number; readonly keys?: string | undefined }[]): string[] {
     const found = new Map(messages.map(({ queueOffset, keys }) => [queueOffset, keys]));
     return this.acknowledged.filter(({ queueOffset, keys }) => found.get(queueOffset) !== keys).map(({ keys }) => keys);
   }

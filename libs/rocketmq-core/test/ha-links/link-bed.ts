@@ -18,8 +18,8 @@ import { SeededRandom } from '../../testing/seeded-random.js';
 import { storeFindings } from '../../testing/store-findings.js';
 import { makeStore, messageDraft } from '../../testing/store-fixtures.js';
 
-export const HA_PORT = 10912;
-export const EPOCH_PATH = '/store/epochFileCheckpoint';
+const HA_PORT = 10912;
+const EPOCH_PATH = '/store/epochFileCheckpoint';
 
 export const haConfig = (changes: Partial<HaConfig> = {}): HaConfig => ({
   ...defaultsOf(tlsSettings),
