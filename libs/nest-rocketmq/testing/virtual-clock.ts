@@ -16,6 +16,8 @@ const STEP_MAX_MS = 10_000;
 const STEPS = 200;
 /** Real time between two steps, in which requests of due timers get their answers. */
 const SETTLE_MS = 2;
+/** Turns of the event loop that a connection, a request and its answer take. On a busy machine `SETTLE_MS` passes in one turn. */
+const SETTLE_TURNS = 8;
 const LONGEST_TIMER_MS = 0x7fffffff;
 
 /** A clock that runs in real time and can be moved forward, so that hours of delays and retries pass in a moment. */
@@ -71,6 +73,7 @@ export class VirtualClock implements Clock {
       for (const { fire } of due) fire();
       await new Promise((resolve) => setTimeout(resolve, SETTLE_MS));
       await settled();
+      for (let turn = 0; turn < SETTLE_TURNS; turn += 1) await new Promise(setImmediate);
     }
   }
 }
