@@ -31,7 +31,13 @@ function setUp(peer = {}) {
     stats: new StatsTable('C', () => 0),
     clock: { monotonic: () => 0 },
     nextBroker: () => 0,
-    config: { brokerRole: 'ASYNC_MASTER', slaveReadEnable: true, longPollingEnable: true, shortPollingTimeMills: 1, pullBatchMaxMessageCount: 32 },
+    config: {
+      brokerRole: 'ASYNC_MASTER',
+      slaveReadEnable: true,
+      longPollingEnable: true,
+      shortPollingTimeMills: 1,
+      pullBatchMaxMessageCount: 32,
+    },
   });
   const pull = async (commitOffset: number) =>
     handler({
