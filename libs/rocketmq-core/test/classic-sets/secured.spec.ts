@@ -1,8 +1,8 @@
 import { ResponseCode } from '../../src/protocol/index.js';
 import { TestAuthority } from '../../testing/certificates.js';
+import { inner, securedSettings } from '../access/secured-settings.js';
 import { ClassicSet, settled } from './classic-set.js';
 
-const inner = { accessKey: 'inner', secretKey: 'secret-of-inner' };
 const shop = { accessKey: 'shop', secretKey: 'secret-of-shop' };
 
 describe('a set with authentication that accepts only TLS', () => {
@@ -11,19 +11,7 @@ describe('a set with authentication that accepts only TLS', () => {
 
   beforeAll(async () => {
     authority = new TestAuthority();
-    const { cert, key } = authority.issue('IP:127.0.0.1');
-    const secured = {
-      authenticationEnabled: true,
-      authorizationEnabled: true,
-      innerClientAuthenticationCredentials: JSON.stringify(inner),
-      'tls.server.mode': 'enforcing',
-      'tls.server.certPath': cert,
-      'tls.server.keyPath': key,
-      'tls.server.trustCertPath': authority.cert,
-      'tls.client.certPath': cert,
-      'tls.client.keyPath': key,
-      'tls.client.trustCertPath': authority.cert,
-    } as const;
+    const secured = securedSettings(authority);
     set = await ClassicSet.start({ ...secured, haTlsEnable: true }, secured);
   });
   afterAll(async () => {

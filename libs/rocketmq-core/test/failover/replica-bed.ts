@@ -3,9 +3,9 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { STORE_SIZES } from '../../../../tools/capture-release/observe.mjs';
 import { Replica, type ReplicaConfig } from '../../src/broker/index.js';
-import { NameServer } from '../../src/namesrv/index.js';
+import { NameServer, type NamesrvConfig } from '../../src/namesrv/index.js';
 import { freeListenPort } from '../../testing/free-ports.js';
-import { SET, SetWatch } from './set-watch.js';
+import { type Login, SET, SetWatch } from './set-watch.js';
 
 interface Addresses {
   readonly namesrvAddr: string;
@@ -25,15 +25,15 @@ export class ReplicaBed {
   ) {}
 
   /** @param external default: one name server of ours with a controller */
-  static async start(external?: Addresses): Promise<ReplicaBed> {
+  static async start(external?: Addresses, secured?: { config: Partial<NamesrvConfig>; login: Login }): Promise<ReplicaBed> {
     const folder = mkdtempSync(join(tmpdir(), 'rocketmq-replicas-'));
     if (external !== undefined) return new ReplicaBed(folder, external, await SetWatch.start(external), undefined);
     const controllerAddr = `127.0.0.1:${await freeListenPort()}`;
     const controller = { controllerDLegerPeers: `n0-${controllerAddr}`, controllerDLegerSelfId: 'n0', controllerStorePath: folder };
-    const nameServer = new NameServer({ config: { listenPort: 0, enableControllerInNamesrv: true, ...controller } });
+    const nameServer = new NameServer({ config: { listenPort: 0, enableControllerInNamesrv: true, ...controller, ...secured?.config } });
     await nameServer.start();
     const addresses = { namesrvAddr: nameServer.address, controllerAddr };
-    return new ReplicaBed(folder, addresses, await SetWatch.start(addresses), nameServer);
+    return new ReplicaBed(folder, addresses, await SetWatch.start(addresses, secured?.login), nameServer);
   }
 
   store(name: string): string {

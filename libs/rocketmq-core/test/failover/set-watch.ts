@@ -1,9 +1,11 @@
 import { createHash } from 'node:crypto';
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { ClientInstance } from '../../src/client/index.js';
+import { ClientInstance, type ClientOptions } from '../../src/client/index.js';
 import { eventually } from '../../testing/eventually.js';
 import { Auditor } from '../faults/auditor.js';
+
+export type Login = Pick<ClientOptions, 'credentials' | 'tls'>;
 
 export const SET = { clusterName: 'DefaultCluster', brokerName: 'broker-a' };
 
@@ -26,8 +28,11 @@ export class SetWatch {
     private readonly controllerAddr: string,
   ) {}
 
-  static async start({ namesrvAddr, controllerAddr }: { namesrvAddr: string; controllerAddr: string }): Promise<SetWatch> {
-    const client = new ClientInstance({ namesrvAddr });
+  static async start(
+    { namesrvAddr, controllerAddr }: { namesrvAddr: string; controllerAddr: string },
+    login: Login = {},
+  ): Promise<SetWatch> {
+    const client = new ClientInstance({ namesrvAddr, ...login });
     await client.start();
     return new SetWatch(client, controllerAddr);
   }
