@@ -133,7 +133,10 @@ function normalised(printed: string, { cluster, client }: Side): string[] {
 
 /** Limits that a Java broker has elsewhere, or not at all; see docs/compat.md. */
 const settingsOfOursAlone =
-  /^(allowAnonymous|haAllowedAddresses|haTlsEnable|namesrvEndpoint|updateBrokerConfigEnable|rebalanceLockMaxLiveTime|pullHeldMax|(connection|server)\w+Max)$/;
+  /^(allowAnonymous|haAllowedAddresses|haTlsEnable|loginFrameSizeMax|loginRequestsMax|loginTimeout|namesrvEndpoint|updateBrokerConfigEnable|rebalanceLockMaxLiveTime|pullHeldMax|(connection|server)\w+Max)$/;
+/** Apache's answer has no settings of access control or TLS, and no `haMasterAddress` while it is unset. */
+const settingsThatApacheOmits =
+  /^(authConfigPath|(authentication|authorization)(Enabled|Whitelist)|initAuthenticationUser|innerClientAuthenticationCredentials|tls\.[\w.]+|haMasterAddress)$/;
 /** Places and addresses, what the test sets for Apache’s, pools of threads, of which ours has none, and what differs on purpose: see docs/compat.md. */
 const settingsThatDiffer =
   /^(cleanFileForciblyEnable|flushCommitLogLeastPages|listenPort|haListenPort|brokerIP[12]|storePath\w+|brokerFastFailureEnable|osPageCacheBusyTimeOutMills|\w+ThreadPoolNums)$/;
@@ -220,9 +223,11 @@ describe('mqadmin on our cluster and on Apache’s in the same state', () => {
   it('getBrokerConfig -b BROKER', async () => {
     const [mine, theirs] = await Promise.all([settingsOf(ours), settingsOf(apache)]);
     const own = [...mine.keys()].filter((key) => !theirs.has(key));
-    expect(own.filter((key) => !settingsOfOursAlone.test(key))).toEqual([]);
+    expect(own.filter((key) => !settingsOfOursAlone.test(key) && !settingsThatApacheOmits.test(key))).toEqual([]);
     const different = [...mine.keys()].filter((key) => theirs.has(key) && theirs.get(key) !== mine.get(key));
-    expect(different.filter((key) => !settingsThatDiffer.test(key)).sort()).toEqual([...replicationDefaults].sort());
+    expect(different.filter((key) => !settingsThatDiffer.test(key)).sort()).toEqual([...replicationDefaults, 'useTLS'].sort());
+    // Unset here, so that it follows tls.server.mode: see docs/security.md.
+    expect([mine.get('useTLS'), theirs.get('useTLS')]).toEqual(['', 'false']);
     expect(mine.size).toBeGreaterThan(80);
   }, 60_000);
 });
