@@ -102,13 +102,12 @@ const parts = {
 const rows = [];
 try {
   for (const name of flags.parts.split(',')) {
-    const { title, costs } = await parts[name]();
+    const { title, costs } = await parts[name]().finally(() => Promise.all(running.splice(0).map((one) => one.kill())));
     // The machine is slower for minutes at a time. Two neighbouring turns meet the same speed, so each pair gives one ratio.
     const ratios = costs.this.map((cost, turn) => cost / costs.other[turn]);
     rows.push([title, median(costs.other).toFixed(2), median(costs.this).toFixed(2), median(ratios).toFixed(3), `${ratios.length}`]);
   }
 } finally {
-  await Promise.all(running.map((one) => one.kill()));
   rmSync(data, { recursive: true, force: true });
 }
 const text = ['# Two builds', '', hardware(), '', ...table(['', 'other', 'this', 'median ratio of a pair', 'pairs'], rows), ''].join('\n');
