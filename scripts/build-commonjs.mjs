@@ -3,7 +3,7 @@
 import { execFileSync } from 'node:child_process';
 import { writeFileSync } from 'node:fs';
 
-for (const library of ['libs/rocketmq-core', 'libs/nest-rocketmq']) {
+for (const library of ['libs/rocketmq-core', 'libs/nest-rocketmq', 'apps/console']) {
   execFileSync(process.execPath, ['node_modules/typescript/bin/tsc', '-p', `${library}/tsconfig.cjs.json`], { stdio: 'inherit' });
   writeFileSync(`${library}/dist/cjs/package.json`, '{ "type": "commonjs" }\n');
 }
