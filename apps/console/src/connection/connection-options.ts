@@ -1,0 +1,56 @@
+import { Option } from 'commander';
+import { type ClientOptions, type Credentials, InvalidInput, type TlsOptions } from 'rocketmq-core/client';
+
+type Environment = NonNullable<ClientOptions['env']>;
+
+/** The parsed values of `connectionOptions`. */
+export interface ConnectionFlags {
+  readonly namesrvAddr?: string;
+  readonly accessKey?: string;
+  readonly tls?: boolean;
+  readonly tlsCa?: string;
+  readonly tlsCert?: string;
+  readonly tlsKey?: string;
+  readonly tlsServerName?: string;
+}
+
+const LOCAL_NAME_SERVER = '127.0.0.1:9876';
+
+/** The options that say how to reach a cluster. The secret key has none, because other users of a host can read command lines. */
+export const connectionOptions = (): Option[] => [
+  new Option('-n, --namesrvAddr <addresses>', `name servers, host:port;host:port (default: NAMESRV_ADDR, else ${LOCAL_NAME_SERVER})`),
+  new Option('--accessKey <user>', 'the user (default: ROCKETMQ_ACCESS_KEY); the password is ROCKETMQ_SECRET_KEY'),
+  new Option('--tls', 'connect by TLS; each of the following options implies it'),
+  new Option('--tlsCa <file>', 'certificates to trust, PEM (default: ROCKETMQ_TLS_CA)'),
+  new Option('--tlsCert <file>', 'client certificate, PEM (default: ROCKETMQ_TLS_CERT)'),
+  new Option('--tlsKey <file>', 'its private key, PEM (default: ROCKETMQ_TLS_KEY)'),
+  new Option('--tlsServerName <name>', 'the name that server certificates must have (default: their host)'),
+];
+
+/** A flag overrides its variable. An empty variable counts as unset. @throws InvalidInput */
+export function clientOptionsOf(flags: ConnectionFlags, env: Environment): ClientOptions & { readonly credentials?: Credentials } {
+  return {
+    env,
+    namesrvAddr: flags.namesrvAddr ?? (env.NAMESRV_ADDR || LOCAL_NAME_SERVER),
+    credentials: credentialsOf(flags.accessKey ?? env.ROCKETMQ_ACCESS_KEY, env),
+    tls: tlsOf(flags, env),
+  };
+}
+
+function credentialsOf(accessKey: string | undefined, env: Environment): Credentials | undefined {
+  const secretKey = env.ROCKETMQ_SECRET_KEY;
+  if (!accessKey && !secretKey) return undefined;
+  if (!accessKey) throw new InvalidInput('accessKey', 'ROCKETMQ_SECRET_KEY needs a user: set ROCKETMQ_ACCESS_KEY or --accessKey');
+  if (!secretKey) throw new InvalidInput('secretKey', `the password of ${accessKey} is missing: set ROCKETMQ_SECRET_KEY`);
+  return { accessKey, secretKey, securityToken: env.ROCKETMQ_SECURITY_TOKEN || undefined };
+}
+
+function tlsOf(flags: ConnectionFlags, env: Environment): TlsOptions | boolean {
+  const options = {
+    ca: flags.tlsCa ?? (env.ROCKETMQ_TLS_CA || undefined),
+    cert: flags.tlsCert ?? (env.ROCKETMQ_TLS_CERT || undefined),
+    key: flags.tlsKey ?? (env.ROCKETMQ_TLS_KEY || undefined),
+    servername: flags.tlsServerName,
+  };
+  return Object.values(options).some((value) => value !== undefined) ? options : flags.tls === true;
+}
