@@ -1,0 +1,65 @@
+import type { PartialResult } from './errors.js';
+import type { ClientRow } from './topics.js';
+
+export interface GroupRow {
+  readonly group: string;
+  readonly system: boolean;
+  readonly lag: number;
+  /** The topics in which the group has offsets, without its retry topic. */
+  readonly topics: readonly string[];
+  /** The number of connected consumers. Among many groups, only those with the greatest lag have it. */
+  readonly members?: number;
+}
+
+export interface GroupList extends PartialResult {
+  /** When the lags were read. A large cluster is read less often. */
+  readonly at: number;
+  readonly groups: readonly GroupRow[];
+}
+
+export interface GroupQueue {
+  readonly topic: string;
+  readonly brokerName: string;
+  readonly queueId: number;
+  readonly brokerOffset: number;
+  readonly consumerOffset: number;
+  readonly lag: number;
+  /** The store time of the last consumed message. */
+  readonly lastConsumedAt?: number;
+  /** The member that consumes the queue. */
+  readonly clientId?: string;
+}
+
+export interface Subscription {
+  readonly topic: string;
+  /** `TAG` or `SQL92`. */
+  readonly type: string;
+  readonly expression: string;
+}
+
+export interface GroupMember extends ClientRow {
+  /** Missing when the consumer does not report them. */
+  readonly subscriptions?: readonly Subscription[];
+}
+
+export interface GroupDetail extends PartialResult {
+  readonly group: string;
+  readonly lag: number;
+  readonly queues: readonly GroupQueue[];
+  readonly members: readonly GroupMember[];
+  /** The subscriptions that the brokers apply. */
+  readonly subscriptions: readonly Subscription[];
+  /** The topics that the members subscribe to in different ways, or that only some members subscribe to. */
+  readonly contradictions: readonly string[];
+  /** `CLUSTERING` or `BROADCASTING`, while the group is online. */
+  readonly messageModel?: string;
+  readonly settings?: { readonly consumeEnable: boolean; readonly retryMaxTimes: number };
+}
+
+export interface ResetPreview {
+  readonly queues: readonly { readonly brokerName: string; readonly queueId: number; readonly from: number; readonly to: number }[];
+  /** Messages that the group will consume again. */
+  readonly repeated: number;
+  /** Messages that the group will never consume. */
+  readonly skipped: number;
+}

@@ -1,0 +1,7 @@
+export type * from './cluster.js';
+export * from './errors.js';
+export type * from './groups.js';
+export { inputs } from './inputs.js';
+export type * from './messages.js';
+export type * from './routes.js';
+export type * from './topics.js';

@@ -1,0 +1,110 @@
+import { z } from 'zod';
+
+const text = z.string().min(1).max(1024);
+/** As Java: TopicValidator. */
+const name = z.string().regex(/^[%|\w-]{1,255}$/, 'expected 1 to 255 letters, digits and % | _ -');
+/** A query string has its numbers as text. */
+const integer = (min: number, max = Number.MAX_SAFE_INTEGER) =>
+  z.preprocess((value: number | string) => (typeof value === 'string' && value !== '' ? Number(value) : value), z.int().min(min).max(max));
+const time = integer(0);
+
+const none = z.strictObject({});
+const topic = z.strictObject({ topic: name });
+const group = z.strictObject({ group: name });
+const user = z.strictObject({ username: text });
+const place = topic.extend({ brokerName: text, queueId: integer(0, 65_535), queueOffset: integer(0) });
+const message = topic.extend({ offsetMessageId: z.string().regex(/^(?:[\dA-F]{32}|[\dA-F]{56})$/i, 'expected an offset message id') });
+
+const topicSettings = topic.extend({
+  readQueueNums: integer(1, 1024),
+  writeQueueNums: integer(1, 1024),
+  perm: z.literal([0, 2, 4, 6]).default(6),
+  /** Default: all brokers for a new topic, its brokers for an existing one. */
+  brokerNames: z.array(text).min(1).max(256).optional(),
+});
+const reset = group.extend({ topic: name, to: z.union([z.enum(['first', 'last']), time]) });
+
+/** A message must meet all conditions. `text` is searched in the body; `begin` and `end` limit the store time. */
+const filter = z.strictObject({ id: text, key: text, tag: text, text, begin: time, end: time }).partial();
+const letterFilter = filter.extend({ group: name, reason: text.optional() });
+const paging = { limit: integer(1, 500).default(50), cursor: z.string().max(12_000).optional() };
+
+const userSettings = user.extend({
+  password: text.optional(),
+  userType: z.enum(['Super', 'Normal']).optional(),
+  userStatus: z.enum(['enable', 'disable']).optional(),
+});
+const policy = user.extend({ resource: text, policyType: z.enum(['Custom', 'Default']).default('Custom') });
+
+/** The input of each route: the query string of GET and DELETE, the JSON body of POST and PUT. */
+export const inputs = {
+  'GET session': none,
+  'POST session': user.extend({ password: text }),
+  'DELETE session': none,
+
+  'GET overview': none,
+  /** Without `address`: the sum of all brokers. */
+  'GET rates': z.strictObject({ address: text.optional() }),
+  'GET settings': z.strictObject({ address: text }),
+  'PUT setting': z.strictObject({ address: text, name: z.string().regex(/^[\w.]{1,128}$/), value: z.string().max(4096) }),
+
+  'GET topics': none,
+  'GET topic': topic,
+  'GET topic/producers': topic,
+  'POST topic': topicSettings.extend({ messageType: z.enum(['NORMAL', 'FIFO', 'DELAY', 'TRANSACTION']).optional() }),
+  'PUT topic': topicSettings,
+  'DELETE topic': topic,
+
+  'GET groups': none,
+  'GET group': group,
+  'GET group/lag': group,
+  'PUT group': group.extend({ consumeEnable: z.boolean().optional(), retryMaxTimes: integer(0, 1000).optional() }),
+  /** Also deletes the offsets. */
+  'DELETE group': group,
+  'GET group/reset': reset,
+  'POST group/reset': reset,
+
+  'GET messages': filter.extend({ topic: name, ...paging }),
+  'GET messages.csv': filter.extend({ topic: name }),
+  'GET message': place,
+  'GET message/track': place,
+  'POST message': topic.extend({
+    body: z.string().min(1),
+    tag: text.optional(),
+    keys: z.array(text).max(64).optional(),
+    properties: z.record(text, z.string()).optional(),
+    delayMs: integer(1).optional(),
+  }),
+
+  'GET dead-letter-groups': none,
+  'GET dead-letters': letterFilter.extend(paging),
+  'GET dead-letters.csv': letterFilter,
+  'GET resends': none,
+  'POST resend': letterFilter.extend({
+    /** `topic` reaches every group of the original topic. */
+    to: z.enum(['group', 'topic']).default('group'),
+    /** `progress` takes the pending dead letters, `first` all that are stored. A filtered resend leaves them pending. */
+    from: z.enum(['progress', 'first']).default('progress'),
+    ratePerSecond: z.number().positive().optional(),
+    limit: integer(1).optional(),
+    /** Only counts. */
+    dryRun: z.boolean().default(false),
+  }),
+  /** Stops the job. */
+  'DELETE resend': z.strictObject({ id: text }),
+
+  'GET delayed': topic.partial(),
+  'GET transactions': topic.partial(),
+  'POST transaction/check': message.extend({ brokerName: text }),
+
+  'GET users': none,
+  'POST user': userSettings.required({ password: true }),
+  'PUT user': userSettings,
+  'DELETE user': user,
+  'PUT policy': policy.extend({
+    actions: z.array(z.enum(['All', 'Pub', 'Sub', 'Create', 'Update', 'Delete', 'Get', 'List'])).min(1),
+    sourceIps: z.array(text).max(256).optional(),
+    decision: z.enum(['Allow', 'Deny']),
+  }),
+  'DELETE policy': policy,
+};

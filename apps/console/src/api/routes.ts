@@ -1,0 +1,58 @@
+import type { z } from 'zod';
+import type { BrokerSettings, Overview, Series, SessionInfo, UserList } from './cluster.js';
+import type { PartialResult } from './errors.js';
+import type { GroupDetail, GroupList, ResetPreview } from './groups.js';
+import type { inputs } from './inputs.js';
+import type {
+  DeadLetterGroup,
+  DeadLetterRow,
+  DelayedRow,
+  MessageDetail,
+  MessagePage,
+  MessageTrack,
+  ResendJob,
+  SentMessage,
+  TransactionRow,
+  WaitingList,
+} from './messages.js';
+import type { ProducerList, TopicDetail, TopicRow } from './topics.js';
+
+interface Outputs {
+  'GET session': SessionInfo;
+  'POST session': SessionInfo;
+  'GET overview': Overview;
+  'GET rates': Series<'inRate' | 'outRate'>;
+  'GET settings': BrokerSettings;
+  'GET topics': { readonly topics: readonly TopicRow[] };
+  'GET topic': TopicDetail;
+  'GET topic/producers': ProducerList;
+  'GET groups': GroupList;
+  'GET group': GroupDetail;
+  'GET group/lag': Series<'lag'>;
+  'GET group/reset': ResetPreview;
+  'GET messages': MessagePage;
+  'GET messages.csv': string;
+  'GET message': MessageDetail;
+  'GET message/track': MessageTrack;
+  'POST message': SentMessage;
+  'GET dead-letter-groups': PartialResult & { readonly groups: readonly DeadLetterGroup[] };
+  'GET dead-letters': MessagePage<DeadLetterRow>;
+  'GET dead-letters.csv': string;
+  'GET resends': { readonly jobs: readonly ResendJob[] };
+  'POST resend': ResendJob;
+  'DELETE resend': ResendJob;
+  'GET delayed': WaitingList<DelayedRow>;
+  'GET transactions': WaitingList<TransactionRow>;
+  'GET users': UserList;
+}
+
+/**
+ * A method and a path below `api/`. Every method but GET needs the header `X-RocketMQ-Console: 1`, which a page of another site cannot send.
+ * Times are milliseconds since the epoch; rates are messages per second.
+ */
+export type Route = keyof typeof inputs;
+export type Input<R extends Route> = z.input<(typeof inputs)[R]>;
+/** The input after validation, with its defaults. */
+export type ParsedInput<R extends Route> = z.output<(typeof inputs)[R]>;
+/** A route without an output responds with 204. */
+export type Output<R extends Route> = R extends keyof Outputs ? Outputs[R] : void;
