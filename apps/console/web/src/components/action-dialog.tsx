@@ -1,0 +1,120 @@
+import { useMutation } from '@tanstack/react-query';
+import { App, Button, type ButtonProps, Flex, Form, Input, Modal } from 'antd';
+import { type ReactNode, useId, useState } from 'react';
+import { useSession } from '../data/session.js';
+import { useI18n } from '../i18n/index.js';
+import { ErrorNotice } from './loaded.js';
+import { Notice } from './status.js';
+
+interface ActionProps<Values> {
+  /** The text of the button that opens the dialog. */
+  readonly label: string;
+  readonly title?: string;
+  readonly submitLabel?: string;
+  readonly button?: ButtonProps;
+  readonly danger?: boolean;
+  readonly initialValues?: Partial<Values>;
+  readonly run: (values: Values) => Promise<unknown>;
+  /** Announced when `run` has succeeded. */
+  readonly success?: string;
+  readonly children: ReactNode;
+}
+
+function ActionForm<Values>({ close, ...props }: ActionProps<Values> & { close: () => void }) {
+  const { t } = useI18n();
+  const { message } = App.useApp();
+  const action = useMutation({
+    mutationFn: props.run,
+    onSuccess: () => {
+      void message.success(props.success ?? t.common.saved);
+      close();
+    },
+  });
+  // The form stays on the screen while the dialog fades out.
+  const isSubmitted = action.isPending || action.isSuccess;
+  return (
+    <Form<Values>
+      name={useId()}
+      className="stack"
+      layout="vertical"
+      requiredMark={false}
+      initialValues={props.initialValues}
+      onFinish={(values) => isSubmitted || action.mutate(values)}
+    >
+      <div className="dialog-fields">{props.children}</div>
+      {action.error && <ErrorNotice error={action.error} />}
+      <Flex justify="end" gap={8}>
+        <Button onClick={close}>{t.common.cancel}</Button>
+        <Button type="primary" htmlType="submit" danger={props.danger} loading={action.isPending}>
+          {props.submitLabel ?? t.common.save}
+        </Button>
+      </Flex>
+    </Form>
+  );
+}
+
+/** A button with the form that changes something in the cluster. A read-only console has no such buttons. */
+export function ActionDialog<Values>(props: ActionProps<Values>) {
+  const [isOpen, setOpen] = useState(false);
+  const [openings, setOpenings] = useState(0);
+  if (useSession().readOnly) return null;
+  const open = () => {
+    setOpenings(openings + 1);
+    setOpen(true);
+  };
+  const close = () => setOpen(false);
+  return (
+    <>
+      <Button danger={props.danger} {...props.button} onClick={open}>
+        {props.label}
+      </Button>
+      {openings > 0 && (
+        <Modal
+          open={isOpen}
+          title={props.title ?? props.label}
+          width={580}
+          footer={null}
+          mask={{ closable: false }}
+          destroyOnHidden
+          onCancel={close}
+        >
+          <ActionForm key={openings} {...props} close={close} />
+        </Modal>
+      )}
+    </>
+  );
+}
+
+export const rowButton: ButtonProps = { type: 'link', size: 'small' };
+
+interface DeleteProps extends Pick<ActionProps<unknown>, 'button' | 'run'> {
+  readonly name: string;
+  /** What the deletion destroys. */
+  readonly loss: string;
+}
+
+export function DeleteDialog({ name, loss, ...props }: DeleteProps) {
+  const { t } = useI18n();
+  return (
+    <ActionDialog
+      {...props}
+      danger
+      label={t.common.delete}
+      title={t.common.deleteName(name)}
+      submitLabel={t.common.delete}
+      success={t.common.deleted}
+    >
+      <Notice tone="warning" title={t.common.irreversible}>
+        {loss}
+      </Notice>
+      <Form.Item
+        name="confirmation"
+        label={t.common.typeName}
+        validateTrigger={[]}
+        rules={[{ required: true, type: 'enum', enum: [name], message: t.common.nameDiffers }]}
+      >
+        <Input autoComplete="off" />
+      </Form.Item>
+    </ActionDialog>
+  );
+}

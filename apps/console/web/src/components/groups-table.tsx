@@ -1,0 +1,34 @@
+import type { GroupRow } from '../data/contract.js';
+import { useI18n } from '../i18n/index.js';
+import { useColumns } from './columns.js';
+import type { Column } from './data-table.js';
+import { Badge } from './status.js';
+
+function Members({ members, lag }: GroupRow) {
+  const { t } = useI18n();
+  if (members === undefined) return '–';
+  return members > 0 ? (
+    <Badge tone="good">{t.groups.online(members)}</Badge>
+  ) : (
+    <Badge tone={lag > 0 ? 'warning' : 'neutral'}>{t.groups.offline}</Badge>
+  );
+}
+
+/** The properties of a table of groups, the greatest lag first. */
+export function useGroupsTable(groups: readonly GroupRow[]) {
+  const { t } = useI18n();
+  const shared = useColumns();
+  const columns: Column<GroupRow>[] = [
+    shared.group,
+    shared.lag(groups),
+    { title: t.groups.members, width: 160, value: (row) => row.members, render: (row) => <Members {...row} /> },
+    { title: t.pages.topics, value: (row) => row.topics.join(', ') },
+  ];
+  return {
+    label: t.pages.groups,
+    rows: groups.toSorted((a, b) => b.lag - a.lag),
+    columns,
+    rowKey: (row: GroupRow) => row.group,
+    empty: t.groups.empty,
+  };
+}

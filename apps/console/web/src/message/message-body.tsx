@@ -1,0 +1,72 @@
+import { Button, Radio } from 'antd';
+import { useMemo, useState } from 'react';
+import { Panel } from '../components/layout.js';
+import { useI18n } from '../i18n/index.js';
+import { decodeText, hexDump, indentJson, isJson } from './body-formats.js';
+
+const views = ['json', 'text', 'bytes'] as const;
+type View = (typeof views)[number];
+
+/** The layout of a body of several megabytes would freeze the tab. */
+const maxShownBytes = 64 * 1024;
+const tones = { key: 'info', string: 'good', literal: 'warning' };
+
+function readBody(base64: string): { bytes: Uint8Array<ArrayBuffer>; bestView: View } {
+  const bytes = Uint8Array.from(atob(base64), (character) => character.charCodeAt(0));
+  const text = decodeText(bytes);
+  if (text === undefined || text.includes('\0')) return { bytes, bestView: 'bytes' };
+  return { bytes, bestView: isJson(text) ? 'json' : 'text' };
+}
+
+function render(bytes: Uint8Array, view: View) {
+  if (view === 'bytes') return hexDump(bytes);
+  const whole = new TextDecoder().decode(bytes);
+  if (view === 'text') return whole;
+  return indentJson(whole).map(({ text, kind }, index) =>
+    kind ? (
+      <span key={index} className={tones[kind]}>
+        {text}
+      </span>
+    ) : (
+      text
+    ),
+  );
+}
+
+function download(bytes: Uint8Array<ArrayBuffer>, fileName: string): void {
+  const link = document.createElement('a');
+  link.href = URL.createObjectURL(new Blob([bytes], { type: 'application/octet-stream' }));
+  link.download = fileName;
+  link.click();
+  URL.revokeObjectURL(link.href);
+}
+
+export function MessageBody({ base64, fileName }: { base64: string; fileName: string }) {
+  const { t, format } = useI18n();
+  const { bytes, bestView } = useMemo(() => readBody(base64), [base64]);
+  const [view, setView] = useState(bestView);
+  const content = useMemo(() => render(bytes.subarray(0, maxShownBytes), view), [bytes, view]);
+  const options = views.map((value) => ({ value, label: t.messages.views[value], disabled: value === 'json' && bestView !== 'json' }));
+  const actions = (
+    <>
+      <Radio.Group
+        size="small"
+        optionType="button"
+        options={options}
+        value={view}
+        onChange={({ target }) => setView(target.value as View)}
+      />
+      <Button size="small" onClick={() => download(bytes, fileName)}>
+        {t.messages.download}
+      </Button>
+    </>
+  );
+  return (
+    <Panel title={`${t.messages.body} · ${format.bytes(bytes.length)}`} actions={actions}>
+      <pre className={`message-body ${view}`} role="group" aria-label={t.messages.body} tabIndex={0}>
+        {content}
+      </pre>
+      {bytes.length > maxShownBytes && <p className="padded muted">{t.messages.cut(format.bytes(maxShownBytes))}</p>}
+    </Panel>
+  );
+}

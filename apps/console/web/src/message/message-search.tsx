@@ -1,0 +1,95 @@
+import { useInfiniteQuery } from '@tanstack/react-query';
+import { Button, Checkbox } from 'antd';
+import { type ReactNode, useState } from 'react';
+import { type Column, DataTable } from '../components/data-table.js';
+import { Panel } from '../components/layout.js';
+import { Loaded } from '../components/loaded.js';
+import { call, urlOf } from '../data/call.js';
+import type { DeadLetterRow, Input, MessagePage } from '../data/contract.js';
+import { sum } from '../data/figures.js';
+import { polling } from '../data/queries.js';
+import { useI18n } from '../i18n/index.js';
+import { messageKey } from './message-columns.js';
+import { MessageDrawer } from './message-drawer.js';
+import { type Filter, isFiltered, MessageFilter } from './message-filter.js';
+
+type SearchRoute = 'GET messages' | 'GET dead-letters';
+
+const joinPages = ({ pages }: { pages: MessagePage<DeadLetterRow>[] }) => ({
+  messages: pages.flatMap((page) => page.messages),
+  problems: pages.flatMap((page) => page.problems),
+  scanned: sum(pages, (page) => page.scanned),
+});
+
+/** A refresh reads every loaded page again, so following the newest messages is a separate query with one page. */
+function useSearch(route: SearchRoute, input: Input<SearchRoute>, isFollowing: boolean) {
+  return useInfiniteQuery({
+    queryKey: [route, input, isFollowing],
+    queryFn: ({ pageParam, signal }) => call(route, { ...input, cursor: pageParam }, signal),
+    initialPageParam: '',
+    getNextPageParam: (page) => page.next,
+    select: joinPages,
+    refetchInterval: isFollowing && polling.live,
+    refetchOnWindowFocus: false,
+    gcTime: 0,
+  });
+}
+
+interface MessageSearchProps {
+  readonly route: SearchRoute;
+  readonly source: { topic: string } | { group: string };
+  readonly filter: Filter;
+  readonly label: string;
+  readonly empty: string;
+  readonly columns: readonly Column<DeadLetterRow>[];
+  readonly summary?: (rows: readonly DeadLetterRow[]) => ReactNode;
+}
+
+export function MessageSearch({ route, source, filter, label, empty, columns, summary }: MessageSearchProps) {
+  const { t, format } = useI18n();
+  const [isFollowing, setFollowing] = useState(false);
+  const input = { ...source, ...filter };
+  const query = useSearch(route, input, isFollowing);
+  const actions = (
+    <>
+      <Checkbox checked={isFollowing} onChange={({ target }) => setFollowing(target.checked)}>
+        {t.messages.follow}
+      </Checkbox>
+      <Button size="small" href={urlOf(`${route}.csv`, input)} download>
+        {t.messages.exportCsv}
+      </Button>
+    </>
+  );
+  return (
+    <>
+      <MessageFilter filter={filter} refresh={() => void query.refetch()} />
+      <Panel title={label} actions={actions}>
+        <Loaded query={query}>
+          {({ messages, scanned }) => (
+            <>
+              {summary?.(messages)}
+              <DataTable
+                label={label}
+                rows={messages}
+                columns={columns}
+                rowKey={messageKey}
+                empty={isFiltered(filter) ? t.common.noMatch : empty}
+              />
+              <div className="panel-footer">
+                <span className="muted" role="status">
+                  {t.messages.found(format.number(messages.length), format.number(scanned))}
+                </span>
+                {query.hasNextPage && !isFollowing && (
+                  <Button size="small" loading={query.isFetchingNextPage} onClick={() => void query.fetchNextPage()}>
+                    {t.messages.older}
+                  </Button>
+                )}
+              </div>
+            </>
+          )}
+        </Loaded>
+      </Panel>
+      <MessageDrawer />
+    </>
+  );
+}

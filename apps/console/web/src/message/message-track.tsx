@@ -1,0 +1,65 @@
+import { useColumns } from '../components/columns.js';
+import { type Column, DataTable } from '../components/data-table.js';
+import { Panel } from '../components/layout.js';
+import { Loaded } from '../components/loaded.js';
+import { Badge, type Tone } from '../components/status.js';
+import type { Consumption, MessagePlace, TraceStep } from '../data/contract.js';
+import { polling, useApi } from '../data/queries.js';
+import { useI18n } from '../i18n/index.js';
+
+const tones: Partial<Record<Consumption['state'], Tone>> = {
+  consumed: 'good',
+  waiting: 'info',
+  offline: 'warning',
+  retrying: 'warning',
+  'dead-letter': 'bad',
+};
+
+function Step({ type, success, transactionState }: TraceStep) {
+  const { t } = useI18n();
+  if (success === false) return <Badge tone="bad">{type === 'SubAfter' ? t.track.consumeFailed : t.track.failed}</Badge>;
+  return <Badge tone={success ? 'good' : 'neutral'}>{transactionState ? t.track.decisions[transactionState] : t.track.steps[type]}</Badge>;
+}
+
+/** Where a message is for each group, and its trace. */
+export function MessageTrack({ place }: { place: MessagePlace }) {
+  const { t, format } = useI18n();
+  const { group, number } = useColumns();
+  const query = useApi('GET message/track', place, polling.slow);
+  const groupColumns: Column<Consumption>[] = [
+    group,
+    { title: t.terms.state, render: ({ state }) => <Badge tone={tones[state]}>{t.track.states[state]}</Badge> },
+  ];
+  const traceColumns: Column<TraceStep>[] = [
+    { title: t.terms.time, width: 195, value: (row) => format.exactTime(row.at) },
+    { title: t.track.step, width: 140, render: (row) => <Step {...row} /> },
+    { title: t.track.client, value: (row) => `${row.group} · ${row.clientHost}` },
+    number(t.track.durationMs, (row) => row.durationMs, 100),
+  ];
+  return (
+    <Loaded query={query}>
+      {({ groups, trace }) => (
+        <>
+          <Panel title={t.track.consumption}>
+            <DataTable
+              label={t.track.consumption}
+              rows={groups}
+              columns={groupColumns}
+              rowKey={(row) => row.group}
+              empty={t.track.noGroups}
+            />
+          </Panel>
+          <Panel title={t.track.trace}>
+            <DataTable
+              label={t.track.trace}
+              rows={trace}
+              columns={traceColumns}
+              rowKey={(row) => String(trace.indexOf(row))}
+              empty={t.track.noTrace}
+            />
+          </Panel>
+        </>
+      )}
+    </Loaded>
+  );
+}

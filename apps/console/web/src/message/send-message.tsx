@@ -1,0 +1,76 @@
+import { App, Button, Form, Input } from 'antd';
+import { ActionDialog } from '../components/action-dialog.js';
+import { IntegerField, splitList, TextField } from '../components/fields.js';
+import { call } from '../data/call.js';
+import { useI18n } from '../i18n/index.js';
+
+interface MessageValues {
+  readonly body: string;
+  readonly tag?: string;
+  readonly keys?: string;
+  readonly delaySeconds?: number;
+  readonly headers?: readonly { name: string; value: string }[];
+}
+
+function HeaderFields() {
+  const { t } = useI18n();
+  return (
+    <Form.List name="headers">
+      {(rows, { add, remove }) => (
+        <>
+          {rows.map((row) => (
+            <div key={row.key} className="fields">
+              {(['name', 'value'] as const).map((part) => (
+                <Form.Item key={part} name={[row.name, part]} rules={[{ required: true }]} messageVariables={{ label: t.terms[part] }}>
+                  <Input aria-label={t.terms[part]} placeholder={t.terms[part]} />
+                </Form.Item>
+              ))}
+              <Button type="text" onClick={() => remove(row.name)}>
+                {t.common.remove}
+              </Button>
+            </div>
+          ))}
+          <Button type="dashed" onClick={() => add()}>
+            {t.messages.addHeader}
+          </Button>
+        </>
+      )}
+    </Form.List>
+  );
+}
+
+export function SendMessage({ topic }: { topic: string }) {
+  const { t } = useI18n();
+  const { message } = App.useApp();
+  const send = async ({ body, tag, keys, delaySeconds, headers = [] }: MessageValues) => {
+    const properties = Object.fromEntries(headers.map(({ name, value }) => [name, value]));
+    const { status } = await call('POST message', {
+      topic,
+      body,
+      tag,
+      keys: splitList(keys),
+      properties,
+      delayMs: delaySeconds && delaySeconds * 1000,
+    });
+    if (status !== 'SEND_OK') void message.warning(t.messages.notDurable(status));
+  };
+  return (
+    <ActionDialog
+      label={t.messages.sendMessage}
+      title={t.messages.sendTo(topic)}
+      submitLabel={t.messages.send}
+      success={t.messages.sent}
+      run={send}
+    >
+      <Form.Item name="body" label={t.messages.body} rules={[{ required: true }]}>
+        <Input.TextArea className="code" rows={6} spellCheck={false} />
+      </Form.Item>
+      <div className="fields">
+        <TextField name="tag" label={t.messages.tag} />
+        <TextField name="keys" label={t.messages.keys} />
+        <IntegerField name="delaySeconds" label={t.messages.delaySeconds} />
+      </div>
+      <HeaderFields />
+    </ActionDialog>
+  );
+}

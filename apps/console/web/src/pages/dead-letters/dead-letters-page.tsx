@@ -1,0 +1,38 @@
+import { useColumns } from '../../components/columns.js';
+import type { Column } from '../../components/data-table.js';
+import { Page } from '../../components/layout.js';
+import { Loaded } from '../../components/loaded.js';
+import { SearchTable } from '../../components/search-table.js';
+import type { DeadLetterGroup } from '../../data/contract.js';
+import { useApi } from '../../data/queries.js';
+import { useI18n } from '../../i18n/index.js';
+import { href, useRoute } from '../../navigation/route.js';
+import { GroupLetters } from './group-letters.js';
+import { ResendJobs } from './resend-jobs.js';
+
+function GroupList() {
+  const { t } = useI18n();
+  const { number, time } = useColumns();
+  const query = useApi('GET dead-letter-groups', {});
+  const columns: Column<DeadLetterGroup>[] = [
+    { title: t.terms.group, value: (row) => row.group, render: ({ group }) => <a href={href('dead-letters', { group })}>{group}</a> },
+    number(t.letters.pending, (row) => row.pending),
+    number(t.letters.stored, (row) => row.messages),
+    time(t.letters.newest, (row) => row.lastAt),
+  ];
+  return (
+    <Page name="dead-letters">
+      <ResendJobs />
+      <Loaded query={query}>
+        {({ groups }) => (
+          <SearchTable label={t.pages.groups} rows={groups} columns={columns} rowKey={(row) => row.group} empty={t.letters.empty} />
+        )}
+      </Loaded>
+    </Page>
+  );
+}
+
+export default function DeadLettersPage() {
+  const { group } = useRoute().params;
+  return group ? <GroupLetters key={group} group={group} /> : <GroupList />;
+}

@@ -1,0 +1,48 @@
+import { type ButtonProps, Checkbox, Form } from 'antd';
+import { ActionDialog } from '../../components/action-dialog.js';
+import { ChoiceField, IntegerField } from '../../components/fields.js';
+import { Notice } from '../../components/status.js';
+import { call } from '../../data/call.js';
+import type { Input } from '../../data/contract.js';
+import { useI18n } from '../../i18n/index.js';
+import { type Filter, isFiltered } from '../../message/message-filter.js';
+
+function Conditions({ filter }: { filter: Filter }) {
+  const { t, format } = useI18n();
+  const names = (Object.keys(filter) as (keyof Filter)[]).filter((name) => filter[name]);
+  return (
+    <Notice tone="info" title={t.resend.onlyMatching}>
+      {names.map((name) => (
+        <code key={name}>
+          {t.filter[name]}: {name === 'begin' || name === 'end' ? format.time(Number(filter[name])) : filter[name]}
+        </code>
+      ))}
+      {t.resend.staysPending}
+    </Notice>
+  );
+}
+
+export function ResendDialog({ group, filter, ...trigger }: { group: string; filter: Filter; label: string; button: ButtonProps }) {
+  const { t } = useI18n();
+  return (
+    <ActionDialog<Input<'POST resend'>>
+      {...trigger}
+      title={t.resend.title(group)}
+      submitLabel={t.resend.start}
+      success={t.resend.started}
+      initialValues={{ to: 'group', from: filter.id ? 'first' : 'progress', ratePerSecond: 100 }}
+      run={(values) => call('POST resend', { ...values, ...filter, group })}
+    >
+      {isFiltered(filter) && <Conditions filter={filter} />}
+      <ChoiceField name="from" label={t.resend.from} choices={t.resend.sources} />
+      <ChoiceField name="to" label={t.resend.to} choices={t.resend.targets} />
+      <div className="fields">
+        <IntegerField name="ratePerSecond" label={t.resend.rate} />
+        <IntegerField name="limit" label={t.resend.limit} />
+      </div>
+      <Form.Item name="dryRun" valuePropName="checked" noStyle>
+        <Checkbox>{t.resend.dryRun}</Checkbox>
+      </Form.Item>
+    </ActionDialog>
+  );
+}

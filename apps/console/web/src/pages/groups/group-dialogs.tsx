@@ -1,0 +1,34 @@
+import { Checkbox, Form } from 'antd';
+import { ActionDialog, DeleteDialog } from '../../components/action-dialog.js';
+import { IntegerField } from '../../components/fields.js';
+import { call } from '../../data/call.js';
+import type { GroupDetail } from '../../data/contract.js';
+import { useI18n } from '../../i18n/index.js';
+import { href, navigate } from '../../navigation/route.js';
+
+export function EditGroup({ group, settings }: GroupDetail) {
+  const { t } = useI18n();
+  if (!settings) return null;
+  return (
+    <ActionDialog
+      label={t.common.edit}
+      title={t.common.editName(group)}
+      initialValues={settings}
+      run={(values) => call('PUT group', { ...values, group })}
+    >
+      <IntegerField name="retryMaxTimes" label={t.groups.maxRetries} hint={t.groups.maxRetriesHint} min={0} max={1000} required />
+      <Form.Item name="consumeEnable" valuePropName="checked">
+        <Checkbox>{t.groups.consumeEnable}</Checkbox>
+      </Form.Item>
+    </ActionDialog>
+  );
+}
+
+export function DeleteGroup({ group, lag, members }: GroupDetail) {
+  const { t, format } = useI18n();
+  const remove = async () => {
+    await call('DELETE group', { group });
+    navigate(href('groups'));
+  };
+  return <DeleteDialog name={group} loss={t.groups.loss(format.number(lag), members.length)} run={remove} />;
+}

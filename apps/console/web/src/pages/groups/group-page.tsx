@@ -1,0 +1,127 @@
+import { Button } from 'antd';
+import { queueName, useColumns } from '../../components/columns.js';
+import { type Column, DataTable } from '../../components/data-table.js';
+import { Figures, Page, Panel } from '../../components/layout.js';
+import { Loaded } from '../../components/loaded.js';
+import { Badge, Notice } from '../../components/status.js';
+import { TimeChart } from '../../components/time-chart.js';
+import type { GroupDetail, GroupQueue } from '../../data/contract.js';
+import { pointsOf } from '../../data/figures.js';
+import { useApi } from '../../data/queries.js';
+import { useI18n } from '../../i18n/index.js';
+import { href } from '../../navigation/route.js';
+import { DeleteGroup, EditGroup } from './group-dialogs.js';
+import { ResetOffsets } from './reset-offsets.js';
+
+function Queues({ queues }: GroupDetail) {
+  const { t } = useI18n();
+  const { topic, queue, lag, number, time } = useColumns();
+  const columns: Column<GroupQueue>[] = [
+    topic,
+    queue,
+    lag(queues),
+    number(t.groups.consumerOffset, (row) => row.consumerOffset, 130),
+    number(t.groups.brokerOffset, (row) => row.brokerOffset),
+    time(t.groups.consumedUpTo, (row) => row.lastConsumedAt),
+    { title: t.groups.member, value: (row) => row.clientId },
+  ];
+  return (
+    <Panel title={t.terms.queues}>
+      <DataTable label={t.terms.queues} rows={queues} columns={columns} rowKey={(row) => `${row.topic} ${queueName(row)}`} />
+    </Panel>
+  );
+}
+
+/** One row for a topic on which the members agree, and one for each member where they do not. */
+function Subscriptions({ subscriptions, members, contradictions }: GroupDetail) {
+  const { t } = useI18n();
+  const agreed = subscriptions
+    .filter(({ topic }) => !contradictions.includes(topic))
+    .map((row) => ({ ...row, member: t.groups.allMembers }));
+  const disputed = contradictions.flatMap((topic) =>
+    members.map((member) => ({
+      topic,
+      member: member.clientId,
+      type: '–',
+      expression: member.subscriptions ? t.groups.notSubscribed : t.common.unknown,
+      ...member.subscriptions?.find((subscription) => subscription.topic === topic),
+    })),
+  );
+  const columns: Column<(typeof agreed)[number]>[] = [
+    useColumns().topic,
+    { title: t.groups.filter, value: (row) => row.expression },
+    { title: t.terms.type, width: 90, value: (row) => row.type },
+    { title: t.groups.member, value: (row) => row.member },
+    {
+      title: t.terms.state,
+      width: 140,
+      render: ({ topic }) =>
+        contradictions.includes(topic) ? (
+          <Badge tone="bad">{t.groups.contradiction}</Badge>
+        ) : (
+          <Badge tone="good">{t.groups.consistent}</Badge>
+        ),
+    },
+  ];
+  return (
+    <Panel title={t.groups.subscriptions}>
+      <DataTable
+        label={t.groups.subscriptions}
+        rows={[...disputed, ...agreed]}
+        columns={columns}
+        rowKey={(row) => `${row.topic} ${row.member}`}
+      />
+    </Panel>
+  );
+}
+
+function Detail(detail: GroupDetail) {
+  const { t, format } = useI18n();
+  const { client } = useColumns();
+  const { group, members, contradictions, settings } = detail;
+  const history = useApi('GET group/lag', { group }).data;
+  return (
+    <>
+      {contradictions.length > 0 && (
+        <Notice tone="bad" title={t.groups.contradictions(contradictions.join(', '))}>
+          {t.advice.contradictions}
+        </Notice>
+      )}
+      {settings?.consumeEnable === false && <Notice tone="warning" title={t.groups.paused} />}
+      <Figures
+        entries={[
+          [t.terms.lag, format.number(detail.lag)],
+          [t.groups.members, members.length],
+          [t.groups.maxRetries, settings?.retryMaxTimes],
+          [t.groups.model, detail.messageModel && (detail.messageModel === 'BROADCASTING' ? t.groups.broadcasting : t.groups.clustering)],
+        ]}
+      />
+      <Panel title={t.groups.lagChart}>
+        <TimeChart label={t.groups.lagChart} color="orange" points={pointsOf(history, 'lag')} />
+      </Panel>
+      <Queues {...detail} />
+      <Panel title={t.groups.members}>
+        <DataTable label={t.groups.members} rows={members} columns={client} rowKey={(row) => row.clientId} empty={t.groups.noMembers} />
+      </Panel>
+      <Subscriptions {...detail} />
+    </>
+  );
+}
+
+export function GroupPage({ group }: { group: string }) {
+  const { t } = useI18n();
+  const query = useApi('GET group', { group });
+  const actions = query.data && (
+    <>
+      <Button href={href('dead-letters', { group })}>{t.pages['dead-letters']}</Button>
+      <ResetOffsets {...query.data} />
+      <EditGroup {...query.data} />
+      <DeleteGroup {...query.data} />
+    </>
+  );
+  return (
+    <Page name="groups" subject={group} actions={actions}>
+      <Loaded query={query}>{(detail) => <Detail {...detail} />}</Loaded>
+    </Page>
+  );
+}

@@ -1,0 +1,24 @@
+import { useGroupsTable } from '../../components/groups-table.js';
+import { Page } from '../../components/layout.js';
+import { Loaded } from '../../components/loaded.js';
+import { SearchTable } from '../../components/search-table.js';
+import { useApi } from '../../data/queries.js';
+import { useI18n } from '../../i18n/index.js';
+import { useRoute } from '../../navigation/route.js';
+import { GroupPage } from './group-page.js';
+
+function GroupList() {
+  const { t, format } = useI18n();
+  const query = useApi('GET groups', {});
+  const table = useGroupsTable(query.data?.groups ?? []);
+  return (
+    <Page name="groups" actions={query.data && <span className="muted">{t.groups.asOf(format.time(query.data.at))}</span>}>
+      <Loaded query={query}>{() => <SearchTable {...table} isInternal={(row) => row.system} />}</Loaded>
+    </Page>
+  );
+}
+
+export default function GroupsPage() {
+  const { group } = useRoute().params;
+  return group ? <GroupPage key={group} group={group} /> : <GroupList />;
+}

@@ -1,0 +1,81 @@
+import { Form, Select } from 'antd';
+import { ActionDialog } from '../../components/action-dialog.js';
+import { queueName, useColumns } from '../../components/columns.js';
+import { DataTable } from '../../components/data-table.js';
+import { ChoiceField, fromLocalTime, TimeField } from '../../components/fields.js';
+import { Panel } from '../../components/layout.js';
+import { Loaded } from '../../components/loaded.js';
+import { Notice } from '../../components/status.js';
+import { call } from '../../data/call.js';
+import type { GroupDetail, ResetPreview } from '../../data/contract.js';
+import { useApi } from '../../data/queries.js';
+import { useI18n } from '../../i18n/index.js';
+
+interface ResetValues {
+  readonly topic: string;
+  readonly target: 'time' | 'first' | 'last';
+  readonly time?: string;
+}
+
+/** `undefined` while the form lacks the time. */
+function inputOf(group: string, { topic, target, time }: ResetValues) {
+  const to = target === 'time' ? fromLocalTime(time) : target;
+  return to === undefined ? undefined : { group, topic, to };
+}
+
+function Preview({ queues, repeated, skipped }: ResetPreview) {
+  const { t, format } = useI18n();
+  const { queue, number } = useColumns();
+  return (
+    <>
+      <Notice tone={skipped > 0 ? 'warning' : 'info'} title={t.reset.preview}>
+        <p>{t.reset.repeated(format.number(repeated))}</p>
+        <p>{t.reset.skipped(format.number(skipped))}</p>
+      </Notice>
+      <Panel>
+        <DataTable<ResetPreview['queues'][number]>
+          label={t.reset.preview}
+          rows={queues}
+          rowKey={queueName}
+          columns={[queue, number(t.reset.from, (row) => row.from), number(t.reset.to, (row) => row.to)]}
+        />
+      </Panel>
+    </>
+  );
+}
+
+function TimeAndPreview({ group }: { group: string }) {
+  const { t } = useI18n();
+  const values = Form.useWatch<ResetValues | undefined>([]);
+  const input = values && inputOf(group, values);
+  const query = useApi('GET group/reset', input);
+  return (
+    <>
+      {values?.target === 'time' && <TimeField name="time" label={t.terms.time} required />}
+      {input && <Loaded query={query}>{(preview) => <Preview {...preview} />}</Loaded>}
+    </>
+  );
+}
+
+export function ResetOffsets({ group, queues }: GroupDetail) {
+  const { t } = useI18n();
+  const topics = [...new Set(queues.map((queue) => queue.topic))];
+  const topic = topics.find((name) => !name.startsWith('%RETRY%')) ?? topics[0];
+  return (
+    <ActionDialog<ResetValues>
+      label={t.reset.action}
+      submitLabel={t.reset.action}
+      success={t.reset.done}
+      danger
+      button={{ danger: false, disabled: topic === undefined }}
+      initialValues={{ topic, target: 'time' }}
+      run={(values) => call('POST group/reset', inputOf(group, values)!)}
+    >
+      <Form.Item name="topic" label={t.terms.topic}>
+        <Select showSearch options={topics.map((value) => ({ value }))} />
+      </Form.Item>
+      <ChoiceField name="target" label={t.reset.target} choices={t.reset.targets} />
+      <TimeAndPreview group={group} />
+    </ActionDialog>
+  );
+}

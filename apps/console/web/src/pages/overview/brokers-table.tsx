@@ -1,0 +1,49 @@
+import { useColumns } from '../../components/columns.js';
+import { type Column, DataTable } from '../../components/data-table.js';
+import { Badge, Meter } from '../../components/status.js';
+import type { BrokerRow } from '../../data/contract.js';
+import { useI18n } from '../../i18n/index.js';
+import { href } from '../../navigation/route.js';
+
+/** By default a broker deletes expired files at once above 75 %, and unexpired ones above 85 %. */
+function DiskUse({ ratio }: { ratio: number | undefined }) {
+  const { format } = useI18n();
+  if (ratio === undefined) return '–';
+  return (
+    <Meter ratio={ratio} tone={ratio > 0.85 ? 'bad' : ratio > 0.75 ? 'warning' : 'good'}>
+      {format.percent(ratio)}
+    </Meter>
+  );
+}
+
+function State({ failure }: BrokerRow) {
+  const { t } = useI18n();
+  if (!failure) return <Badge tone="good">{t.overview.up}</Badge>;
+  return failure.code === 'broker-unreachable' ? <Badge tone="bad">{t.overview.down}</Badge> : <Badge>{t.common.unknown}</Badge>;
+}
+
+export function BrokersTable({ brokers }: { brokers: readonly BrokerRow[] }) {
+  const { t } = useI18n();
+  const { number, time } = useColumns();
+  const columns: Column<BrokerRow>[] = [
+    {
+      title: t.terms.broker,
+      value: (row) => `${row.cluster} / ${row.brokerName}`,
+      render: (row) => <a href={href('overview', { broker: row.address })}>{row.brokerName}</a>,
+    },
+    { title: t.terms.state, width: 100, render: (row) => <State {...row} /> },
+    { title: t.overview.role, width: 80, value: (row) => t.overview[row.role] },
+    { title: t.terms.address, value: (row) => row.address },
+    { title: t.terms.version, width: 90, value: (row) => row.figures?.version },
+    time(t.overview.started, (row) => row.figures?.startedAt),
+    {
+      title: t.overview.disk,
+      width: 130,
+      value: (row) => row.figures?.diskRatio,
+      render: (row) => <DiskUse ratio={row.figures?.diskRatio} />,
+    },
+    number(t.overview.inRate, (row) => row.figures?.inRate, 95),
+    number(t.overview.outRate, (row) => row.figures?.outRate, 95),
+  ];
+  return <DataTable label={t.terms.brokers} rows={brokers} columns={columns} rowKey={(row) => `${row.brokerName} ${row.address}`} />;
+}

@@ -1,0 +1,87 @@
+import { Checkbox, Form } from 'antd';
+import { ActionDialog, DeleteDialog, rowButton } from '../../components/action-dialog.js';
+import { ChoiceField, PasswordField, splitList, TextField } from '../../components/fields.js';
+import { call } from '../../data/call.js';
+import type { Input, Policy, UserRow } from '../../data/contract.js';
+import { useI18n } from '../../i18n/index.js';
+
+export function CreateUser() {
+  const { t } = useI18n();
+  return (
+    <ActionDialog<Input<'POST user'>>
+      label={t.users.create}
+      submitLabel={t.common.create}
+      button={{ type: 'primary' }}
+      initialValues={{ userType: 'Normal' }}
+      run={(values) => call('POST user', values)}
+    >
+      <TextField name="username" label={t.users.username} required />
+      <PasswordField name="password" label={t.users.password} autoComplete="new-password" required />
+      <ChoiceField name="userType" label={t.terms.type} choices={t.users.types} />
+    </ActionDialog>
+  );
+}
+
+export function EditUser({ username, userType, userStatus }: UserRow) {
+  const { t } = useI18n();
+  return (
+    <ActionDialog
+      label={t.common.edit}
+      title={t.common.editName(username)}
+      button={rowButton}
+      initialValues={{ userType, userStatus }}
+      run={(values) => call('PUT user', { ...values, username })}
+    >
+      <PasswordField name="password" label={t.users.password} hint={t.users.keepPassword} autoComplete="new-password" />
+      <ChoiceField name="userType" label={t.terms.type} choices={t.users.types} />
+      <ChoiceField name="userStatus" label={t.terms.state} choices={t.users.states} />
+    </ActionDialog>
+  );
+}
+
+export function DeleteUser({ username, policies }: UserRow) {
+  const { t } = useI18n();
+  return (
+    <DeleteDialog name={username} loss={t.users.loss(policies.length)} button={rowButton} run={() => call('DELETE user', { username })} />
+  );
+}
+
+type PolicyValues = Pick<Input<'PUT policy'>, 'resource' | 'actions' | 'decision'> & { sourceIps?: string };
+const actions: PolicyValues['actions'] = ['Pub', 'Sub', 'Get', 'List', 'Create', 'Update', 'Delete', 'All'];
+
+export function SetPolicy({ username }: UserRow) {
+  const { t } = useI18n();
+  const save = (values: PolicyValues) => call('PUT policy', { ...values, username, sourceIps: splitList(values.sourceIps) });
+  return (
+    <ActionDialog
+      label={t.users.setPolicy}
+      title={`${t.users.setPolicy} · ${username}`}
+      button={rowButton}
+      initialValues={{ decision: 'Allow' }}
+      run={save}
+    >
+      <TextField name="resource" label={t.users.resource} hint={t.users.resourceHint} required />
+      <Form.Item name="actions" label={t.users.operations} rules={[{ required: true }]}>
+        <Checkbox.Group options={actions} />
+      </Form.Item>
+      <ChoiceField name="decision" label={t.users.decision} choices={t.users.decisions} />
+      <TextField name="sourceIps" label={t.users.sourceIps} hint={t.users.sourceIpsHint} />
+    </ActionDialog>
+  );
+}
+
+export function RemovePolicy({ username, resource, policyType }: Policy & { username: string }) {
+  const { t } = useI18n();
+  return (
+    <ActionDialog
+      danger
+      label={t.common.remove}
+      submitLabel={t.common.remove}
+      success={t.common.deleted}
+      button={rowButton}
+      run={() => call('DELETE policy', { username, resource, policyType })}
+    >
+      {t.users.policyLoss(username, resource)}
+    </ActionDialog>
+  );
+}

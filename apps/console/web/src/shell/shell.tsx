@@ -1,0 +1,93 @@
+import { EyeOutlined, LogoutOutlined } from '@ant-design/icons';
+import { useQueryClient } from '@tanstack/react-query';
+import { App } from 'antd';
+import { lazy, type ReactNode, Suspense, useRef } from 'react';
+import { Loaded, Loading } from '../components/loaded.js';
+import { Notice } from '../components/status.js';
+import { call, codeOf } from '../data/call.js';
+import type { SessionInfo } from '../data/contract.js';
+import { polling, resetSession, useApi } from '../data/queries.js';
+import { SessionContext } from '../data/session.js';
+import { useI18n } from '../i18n/index.js';
+import { href, useRoute } from '../navigation/route.js';
+import { ErrorBoundary } from './error-boundary.js';
+import logo from './logo.svg';
+import { pages } from './pages.js';
+
+const LoginPage = lazy(() => import('../pages/login/login-page.js'));
+
+function SessionStatus({ readOnly, username }: SessionInfo) {
+  const { t } = useI18n();
+  const { message } = App.useApp();
+  const client = useQueryClient();
+  const logOut = () =>
+    call('DELETE session', {}).then(
+      () => resetSession(client),
+      (error: Error) => message.error(t.errors[codeOf(error)]),
+    );
+  return (
+    <>
+      {readOnly && (
+        <p>
+          <EyeOutlined aria-hidden />
+          {t.shell.readOnly}
+        </p>
+      )}
+      {username !== undefined && (
+        <button type="button" onClick={() => void logOut()}>
+          <LogoutOutlined aria-hidden />
+          {t.shell.logOut(username)}
+        </button>
+      )}
+    </>
+  );
+}
+
+function CurrentPage({ session }: { session: SessionInfo }) {
+  const { t } = useI18n();
+  const { page } = useRoute();
+  const View = session.loginRequired && session.username === undefined ? LoginPage : pages.find(({ name }) => name === page)?.View;
+  return (
+    <SessionContext value={session}>
+      <ErrorBoundary key={page}>
+        <Suspense fallback={<Loading />}>{View ? <View /> : <Notice tone="warning" title={t.shell.noSuchPage} />}</Suspense>
+      </ErrorBoundary>
+    </SessionContext>
+  );
+}
+
+export function Shell({ preferences }: { preferences: ReactNode }) {
+  const { t } = useI18n();
+  const { page } = useRoute();
+  const session = useApi('GET session', {}, polling.never);
+  const main = useRef<HTMLElement>(null);
+  const focusMain = () => main.current?.focus();
+  return (
+    <div className="shell">
+      <header className="sidebar">
+        <button type="button" className="skip" onClick={focusMain}>
+          {t.shell.skip}
+        </button>
+        <div className="brand">
+          <img src={logo} alt="" width={28} height={28} />
+          RocketMQ
+        </div>
+        <nav>
+          {pages.map(({ name, Icon }) => (
+            <a key={name} href={href(name)} aria-current={name === page ? 'page' : undefined} onClick={focusMain}>
+              <Icon aria-hidden />
+              {t.pages[name]}
+            </a>
+          ))}
+        </nav>
+        <div className="sidebar-footer">
+          {session.data && <SessionStatus {...session.data} />}
+          {preferences}
+        </div>
+      </header>
+      <main ref={main} tabIndex={-1} className="stack">
+        <Loaded query={session}>{(data) => <CurrentPage session={data} />}</Loaded>
+      </main>
+    </div>
+  );
+}

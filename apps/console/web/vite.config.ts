@@ -1,0 +1,30 @@
+import react from '@vitejs/plugin-react';
+import { readFile, writeFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import { promisify } from 'node:util';
+import { brotliCompress, gzip } from 'node:zlib';
+import { defineConfig, type Plugin } from 'vite';
+
+const outDir = join(import.meta.dirname, '../dist/web');
+
+async function compress(file: string): Promise<void> {
+  const content = await readFile(file);
+  await writeFile(`${file}.br`, await promisify(brotliCompress)(content));
+  await writeFile(`${file}.gz`, await promisify(gzip)(content, { level: 9 }));
+}
+
+/** The server sends these files as they are, so a host application spends no time on compression. */
+const precompress: Plugin = {
+  name: 'precompress',
+  async writeBundle(_options, bundle) {
+    const names = Object.keys(bundle).filter((name) => /\.(js|css)$/.test(name));
+    await Promise.all(names.map((name) => compress(join(outDir, name))));
+  },
+};
+
+export default defineConfig({
+  // Relative URLs let an application mount the console under any path.
+  base: './',
+  plugins: [react(), precompress],
+  build: { outDir, emptyOutDir: true, license: { fileName: 'licenses.md' }, reportCompressedSize: false },
+});
