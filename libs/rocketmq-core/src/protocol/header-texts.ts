@@ -1,9 +1,8 @@
-import { hexAt, shortEscapes } from './json-escapes.js';
+import { writeUnescaped } from './json-escapes.js';
 
 const SLOTS = 64;
 const KNOWN_SIZE_MAX = 64;
 const SCRATCH_SIZE = 4096;
-const BACKSLASH = 0x5c;
 
 /**
  * Creates the strings of the headers of one connection. Successive requests repeat the group, the topic and similar values, so the string of an
@@ -28,7 +27,7 @@ export class HeaderTexts {
   escaped(bytes: Buffer, from: number, to: number): string {
     // Property texts have an escape at each separator. JSON.parse would need more time for them than the rest of the request takes.
     const scratch = (this.scratch ??= Buffer.allocUnsafeSlow(SCRATCH_SIZE));
-    const size = to - from > SCRATCH_SIZE ? -1 : unescape(bytes, from, to, scratch);
+    const size = writeUnescaped(scratch, 0, bytes, { from, to });
     if (size >= 0) return scratch.toString('latin1', 0, size);
     return JSON.parse(bytes.toString('utf8', from - 1, to + 1)) as string;
   }
@@ -38,22 +37,4 @@ function isSame(known: string, bytes: Buffer, from: number, size: number): boole
   if (known.length !== size) return false;
   for (let i = 0; i < size; i++) if (known.charCodeAt(i) !== bytes[from + i]) return false;
   return true;
-}
-
-/** @returns the size of the text in `target`; -1 for characters beyond Latin-1 */
-function unescape(bytes: Buffer, from: number, to: number, target: Buffer): number {
-  let size = 0;
-  for (let at = from; at < to; at++) {
-    let code = bytes[at] ?? 0;
-    if (code >= 0x80) return -1;
-    if (code === BACKSLASH) {
-      at += 1;
-      const meant = shortEscapes.get(bytes[at] ?? 0);
-      code = meant ?? hexAt(bytes, at + 1);
-      if (code < 0 || code > 0xff) return -1;
-      if (meant === undefined) at += 4;
-    }
-    target[size++] = code;
-  }
-  return size;
 }

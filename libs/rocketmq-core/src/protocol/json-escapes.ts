@@ -1,3 +1,6 @@
+import { NO_ROOM } from './plain-bytes.js';
+
+const LOWER_U = 0x75;
 const QUOTE = 0x22;
 const BACKSLASH = 0x5c;
 
@@ -24,4 +27,28 @@ export function hexAt(bytes: Buffer, at: number): number {
     value = value * 16 + digit;
   }
   return value;
+}
+
+/**
+ * Writes the characters of a valid JSON string, given without its quotes.
+ * @returns their end in `target`; NO_ROOM also for characters beyond ASCII
+ */
+export function writeUnescaped(target: Buffer, at: number, json: Buffer, { from, to }: { from: number; to: number }): number {
+  if (at < 0 || at + to - from > target.length) return NO_ROOM;
+  let end = at;
+  for (let i = from; i < to; i++) {
+    let code = json[i] ?? 0;
+    if (code === BACKSLASH) {
+      code = escapedAt(json, ++i);
+      if (json[i] === LOWER_U) i += 4;
+    }
+    if (code < 0 || code >= 0x80) return NO_ROOM;
+    target[end++] = code;
+  }
+  return end;
+}
+
+/** @param at the position after the backslash */
+function escapedAt(json: Buffer, at: number): number {
+  return json[at] === LOWER_U ? hexAt(json, at + 1) : (shortEscapes.get(json[at] ?? 0) ?? -1);
 }

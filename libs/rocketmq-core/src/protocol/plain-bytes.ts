@@ -27,6 +27,18 @@ export function writePlainText(target: Buffer, at: number, text: string): number
   return end;
 }
 
+const UTF8_PER_UNIT_MAX = 3;
+
+export function writeUtf8(target: Buffer, at: number, text: string): number {
+  if (at < 0 || at + text.length * UTF8_PER_UNIT_MAX > target.length) return NO_ROOM;
+  for (let i = 0; i < text.length; i++) {
+    const code = text.charCodeAt(i);
+    if (code >= 0x80) return at + target.write(text, at);
+    target[at + i] = code;
+  }
+  return at + text.length;
+}
+
 /** Writes the decimal digits of a number. */
 export function writeNumber(target: Buffer, at: number, value: number): number {
   if (value < 0 || value > INT32_MAX) return writePlainText(target, at, String(value));

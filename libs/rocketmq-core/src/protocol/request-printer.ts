@@ -9,6 +9,8 @@ const CODE = Buffer.from('{"code":');
 const EXT = Buffer.from(',"extFields":{');
 const EXT_END = Buffer.from('},"flag":');
 const COMMA = Buffer.from(',');
+const BEFORE_NAME = Buffer.from(',"');
+const BEFORE_VALUE = Buffer.from('":"');
 const QUOTE = Buffer.from('"');
 const END = Buffer.from(`,"serializeTypeCurrentRPC":"JSON","version":${VERSION}}`);
 const SIZE_MAX = 4096;
@@ -18,11 +20,15 @@ const HEX = Buffer.from('0123456789abcdef');
 const LETTERED_MIN = 0x08;
 const LETTERED_MAX = 0x0d;
 
+type AddedFields = readonly (readonly [name: string, value: string])[];
+
 export interface PlainRequest<C extends Command> {
   readonly header: HeaderOf<C['request']>;
   readonly opaque: number;
   readonly flag: number;
   readonly bodySize: number;
+  /** Gives the fields that follow those of the command, or undefined to give up. Not called for a header that cannot be printed. */
+  readonly added?: (() => AddedFields | undefined) | undefined;
 }
 
 /**
@@ -39,12 +45,13 @@ export class RequestPrinter {
   }
 
   /** @returns the size of the request in `bytes`; 0 when it needs `encodeFrame` */
-  print<C extends Command>(command: C, { header, opaque, flag, bodySize }: PlainRequest<C>): number {
+  print<C extends Command>(command: C, { header, opaque, flag, bodySize, added }: PlainRequest<C>): number {
     const { bytes } = this;
     let end = writeNumber(bytes, writeBytes(bytes, PREFIX_SIZE, CODE), command.code);
     const fieldsAt = writeBytes(bytes, end, EXT);
     end = this.fields(command, header, fieldsAt);
-    if (end === fieldsAt) return 0;
+    if (end === fieldsAt || end === NO_ROOM) return 0;
+    if (added !== undefined) end = writeAdded(bytes, end, added());
     end = writeNumber(bytes, writeBytes(bytes, end, EXT_END), flag);
     end = writeNumber(bytes, writeBytes(bytes, end, this.afterFlag), opaque);
     end = writeBytes(bytes, end, END);
@@ -70,6 +77,17 @@ export class RequestPrinter {
     }
     return end;
   }
+}
+
+function writeAdded(target: Buffer, at: number, fields: AddedFields | undefined): number {
+  if (fields === undefined) return NO_ROOM;
+  let end = at;
+  for (const [name, value] of fields) {
+    end = writeText(target, writeBytes(target, end, BEFORE_NAME), name);
+    end = writeText(target, writeBytes(target, end, BEFORE_VALUE), value);
+    end = writeBytes(target, end, QUOTE);
+  }
+  return end;
 }
 
 /** Writes ASCII, and escapes the separators of property texts. */

@@ -1,4 +1,5 @@
 import type { HeaderTexts } from './header-texts.js';
+import { writeUnescaped } from './json-escapes.js';
 import type { Marks } from './marks.js';
 
 const EMPTY = Buffer.alloc(0);
@@ -70,6 +71,13 @@ export class ScannedExt implements ReadonlyMap<string, string> {
     return to >= 0 ? this.texts.plain(bytes, from, base + to) : this.texts.escaped(bytes, from, base + ~to);
   }
 
+  /** Writes the value of a field without creating its string. @returns as `writeUnescaped` */
+  writeValue(target: Buffer, at: number, mark: number): number {
+    const { base, marks } = this;
+    const end = marks.valueEnd(mark);
+    return writeUnescaped(target, at, this.bytes, { from: base + marks.valueFrom(mark), to: base + (end < 0 ? ~end : end) });
+  }
+
   /** Whether marks are usable. They are until all fields were copied into a map. */
   get hasMarks(): boolean {
     return this.map === undefined;
@@ -88,11 +96,11 @@ export class ScannedExt implements ReadonlyMap<string, string> {
     return this.marks.nameTo(mark) - from === 1 ? (this.bytes[this.base + from] ?? 0) : 0;
   }
 
-  /** The names of the fields. Unlike `keys`, it needs usable marks and leaves them so. */
-  names(): string[] {
-    const names: string[] = [];
-    for (let mark = this.marks.first(); mark >= 0; mark = this.marks.next(mark)) names.push(this.nameAt(mark));
-    return names;
+  /** Unlike `keys`, it needs usable marks and leaves them so. */
+  marksByName(): Map<string, number> {
+    const byName = new Map<string, number>();
+    for (let mark = this.marks.first(); mark >= 0; mark = this.marks.next(mark)) byName.set(this.nameAt(mark), mark);
+    return byName;
   }
 
   /** An earlier header with the same fields. */
@@ -161,7 +169,7 @@ export class ScannedExt implements ReadonlyMap<string, string> {
     return texts.plain(bytes, base + marks.nameFrom(mark), base + marks.nameTo(mark));
   }
 
-  private isNamed(mark: number, name: string): boolean {
+  isNamed(mark: number, name: string): boolean {
     if (this.marks.nameTo(mark) - this.marks.nameFrom(mark) !== name.length) return false;
     const from = this.base + this.marks.nameFrom(mark);
     for (let i = 0; i < name.length; i++) if (this.bytes[from + i] !== name.charCodeAt(i)) return false;

@@ -1,12 +1,13 @@
 import fc from 'fast-check';
+import { boolean, defineCommand, encodeRequest, offset, optional, string } from './command.js';
 import { defaultFrameLimits } from './frame-limits.js';
 import { decodeFrame, encodeFrame } from './frame.js';
 import { HeaderMemory } from './header-memory.js';
 import { ScannedExt } from './scanned-ext.js';
-import { SIGNATURE, signatureOf } from './signature.js';
+import { ACCESS_KEY, SECURITY_TOKEN, SIGNATURE, signatureOf } from './signature.js';
 import { Signer } from './signer.js';
 
-const text = fc.oneof(fc.string(), fc.string({ unit: 'binary' }));
+const text = fc.oneof(fc.string(), fc.string({ unit: 'binary-ascii' }), fc.string({ unit: 'binary' }));
 const requests = fc.record({
   fields: fc.array(fc.tuple(fc.constantFrom('a', 'b', 'B', 'topic', SIGNATURE), text)),
   sizes: fc.array(fc.oneof(fc.nat(100), fc.integer({ min: 16_200, max: 16_400 })), { maxLength: 2 }),
@@ -39,5 +40,20 @@ describe('Signer', () => {
     });
     fc.assert(property, { seed: 2104, numRuns: 300 });
     expect(withPattern).toBeGreaterThan(300);
+  });
+
+  it('signs a header as it signs the encoded fields, wherever the keys stand in their order', () => {
+    const request = { topic: optional(string), AAA: optional(offset), Middle: optional(boolean), a: optional(string) };
+    const Ask = defineCommand({ code: 1, name: 'Ask', access: 'any', request, response: {} });
+    const headers = fc.record({ topic: text, AAA: fc.maxSafeInteger(), Middle: fc.boolean(), a: text }, { requiredKeys: [] });
+    const allKeys = fc.record({ accessKey: text, secretKey: text, securityToken: fc.option(text, { nil: undefined }) });
+    const signer = new Signer();
+    const property = fc.property(headers, allKeys, fc.constantFrom(0, 1024, 20_000), (header, keys, size) => {
+      const body = [Buffer.alloc(size, 7)];
+      const ext = encodeRequest(Ask, header).set(ACCESS_KEY, keys.accessKey);
+      if (keys.securityToken !== undefined) ext.set(SECURITY_TOKEN, keys.securityToken);
+      expect(signer.signHeader(Ask, header, body, keys)).toBe(size > 1024 ? undefined : signatureOf(ext, body, keys.secretKey));
+    });
+    fc.assert(property, { seed: 2104, numRuns: 300 });
   });
 });

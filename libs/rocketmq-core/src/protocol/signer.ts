@@ -1,6 +1,8 @@
 import { hash } from 'node:crypto';
+import type { Command } from './command.js';
+import { NO_ROOM, writeUtf8 } from './plain-bytes.js';
 import { ScannedExt } from './scanned-ext.js';
-import { signatureOf, signedNames } from './signature.js';
+import { ACCESS_KEY, SECURITY_TOKEN, signatureOf, signedNames } from './signature.js';
 
 /** Sizes of SHA-1 and the pads of HMAC (RFC 2104). */
 const BLOCK_SIZE = 64;
@@ -9,34 +11,93 @@ const INNER_PAD = 0x36;
 const OUTER_PAD = 0x5c;
 /** Copying more costs as much as it saves. */
 const CONTENT_SIZE_MAX = 16 * 1024;
-const UTF8_PER_UNIT_MAX = 3;
+
+interface Keys {
+  readonly accessKey: string;
+  readonly secretKey: string;
+  readonly securityToken?: string | undefined;
+}
+
+/** A row of the command, or the name of a field that comes from the keys. */
+type SignedField = Command['requestRows'][number] | string;
 
 /**
- * Computes the same as `signatureOf`, faster for many small requests. Sorting the names and creating Node's `Hmac` object each cost more than hashing
- * a kilobyte, so this class keeps the order of the fields and computes the HMAC with two one-shot hashes.
+ * Computes the same as `signatureOf`, faster for many small requests. Sorting the names, joining the values and creating Node's `Hmac` object each
+ * cost more than hashing a kilobyte, so this class keeps the order of the fields, writes their values into one buffer and hashes in two calls.
  */
 export class Signer {
   /** Both begin with the padded key. */
   readonly #inner = Buffer.alloc(BLOCK_SIZE + CONTENT_SIZE_MAX);
   readonly #outer = Buffer.alloc(BLOCK_SIZE + DIGEST_SIZE);
   #secretKey: string | undefined;
-  /** The field names of the last request, in its order and in that of the signature. */
-  private names: readonly string[] = [];
-  private sortedNames: readonly string[] = [];
-  /** For each pattern of received headers, its marks in the order of the signature. */
+  /** The order of the signature, for each command and for each pattern of received headers. */
+  private readonly sortedFields = new WeakMap<Command, readonly SignedField[]>();
   private readonly sortedMarks = new WeakMap<ScannedExt, readonly number[]>();
 
   sign(ext: ReadonlyMap<string, string>, body: readonly Buffer[], secretKey: string): string {
-    const values = (ext instanceof ScannedExt ? this.valuesByMark(ext) : undefined) ?? this.valuesByName(ext);
-    const sizeMax = body.reduce((size, part) => size + part.length, values.length * UTF8_PER_UNIT_MAX);
-    if (sizeMax > CONTENT_SIZE_MAX) return signatureOf(ext, body, secretKey);
-    if (secretKey !== this.#secretKey) this.useKey(secretKey);
-    let end = BLOCK_SIZE + this.#inner.write(values, BLOCK_SIZE);
+    const end = ext instanceof ScannedExt && ext.hasMarks ? this.writeScanned(ext) : this.writeMap(ext);
+    return this.digest(end, body, secretKey) ?? signatureOf(ext, body, secretKey);
+  }
+
+  /**
+   * Signs a request whose fields are not encoded yet, together with the access key and the token.
+   * @returns undefined when the request is large and needs `sign`
+   */
+  signHeader(command: Command, header: Readonly<Record<string, unknown>>, body: readonly Buffer[], keys: Keys): string | undefined {
+    let end = BLOCK_SIZE;
+    for (const row of this.fieldsOf(command)) {
+      if (typeof row === 'string') {
+        end = writeUtf8(this.#inner, end, row === ACCESS_KEY ? keys.accessKey : (keys.securityToken ?? ''));
+        continue;
+      }
+      const value = header[row.name];
+      if (typeof value === 'string') end = writeUtf8(this.#inner, end, value);
+      else if (value !== undefined) end = row.field.kind.write(this.#inner, end, value);
+    }
+    return this.digest(end, body, keys.secretKey);
+  }
+
+  private fieldsOf(command: Command): readonly SignedField[] {
+    let fields = this.sortedFields.get(command);
+    if (fields === undefined) {
+      const rows = new Map(command.requestRows.map((row) => [row.wireName, row]));
+      fields = signedNames([...rows.keys(), ACCESS_KEY, SECURITY_TOKEN]).map((name) => rows.get(name) ?? name);
+      this.sortedFields.set(command, fields);
+    }
+    return fields;
+  }
+
+  private writeScanned(ext: ScannedExt): number {
+    const { pattern } = ext;
+    let marks = pattern && this.sortedMarks.get(pattern);
+    if (marks === undefined) {
+      const byName = ext.marksByName();
+      marks = signedNames([...byName.keys()]).flatMap((name) => byName.get(name) ?? []);
+      if (pattern !== undefined) this.sortedMarks.set(pattern, marks);
+    }
+    let end = BLOCK_SIZE;
+    for (const mark of marks) end = ext.writeValue(this.#inner, end, mark);
+    return end === NO_ROOM ? writeUtf8(this.#inner, BLOCK_SIZE, marks.map((mark) => ext.textAt(mark)).join('')) : end;
+  }
+
+  private writeMap(ext: ReadonlyMap<string, string>): number {
+    const values = signedNames([...ext.keys()]).map((name) => ext.get(name));
+    return writeUtf8(this.#inner, BLOCK_SIZE, values.join(''));
+  }
+
+  /** @returns undefined when the values or the body do not fit */
+  private digest(valuesEnd: number, body: readonly Buffer[], secretKey: string): string | undefined {
+    if (valuesEnd === NO_ROOM) return undefined;
+    const inner = this.#inner;
+    let end = valuesEnd;
     for (const part of body) {
-      this.#inner.set(part, end);
+      if (end + part.length > inner.length) return undefined;
+      inner.set(part, end);
       end += part.length;
     }
-    this.#outer.write(hash('sha1', this.#inner.subarray(0, end), 'binary'), BLOCK_SIZE, 'binary');
+    if (secretKey !== this.#secretKey) this.useKey(secretKey);
+    const digest = hash('sha1', inner.subarray(0, end), 'binary');
+    for (let at = 0; at < DIGEST_SIZE; at++) this.#outer[BLOCK_SIZE + at] = digest.charCodeAt(at);
     return hash('sha1', this.#outer, 'base64');
   }
 
@@ -49,27 +110,5 @@ export class Signer {
       this.#outer[at] = byte ^ OUTER_PAD;
     }
     this.#secretKey = secretKey;
-  }
-
-  /** @returns undefined for a header without a pattern */
-  private valuesByMark(ext: ScannedExt): string | undefined {
-    const { pattern } = ext;
-    if (pattern === undefined || !ext.hasMarks) return undefined;
-    let marks = this.sortedMarks.get(pattern);
-    if (marks === undefined) this.sortedMarks.set(pattern, (marks = signedNames(ext.names()).map((name) => ext.find(name))));
-    let values = '';
-    for (const mark of marks) values += ext.textAt(mark);
-    return values;
-  }
-
-  private valuesByName(ext: ReadonlyMap<string, string>): string {
-    const names = [...ext.keys()];
-    if (names.length !== this.names.length || names.some((name, at) => name !== this.names[at])) {
-      this.names = names;
-      this.sortedNames = signedNames(names);
-    }
-    let values = '';
-    for (const name of this.sortedNames) values += ext.get(name) ?? '';
-    return values;
   }
 }

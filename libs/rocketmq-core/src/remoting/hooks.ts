@@ -24,6 +24,11 @@ export interface ServerHook {
 /** Runs before and after each outgoing call. */
 export interface ClientHook {
   before?(call: OutgoingCall): void;
+  /**
+   * The fields that `before` would add. When a client has only this hook, it prints the call with them and calls neither `before` nor `after`.
+   * @returns undefined when the call needs `before`
+   */
+  addedFields?(command: Command, header: Readonly<Record<string, unknown>>, body: readonly Buffer[]): [string, string][] | undefined;
   /** `code` is undefined when no response came. */
   after?(call: OutgoingCall, code: number | undefined, durationMs: number): void;
 }

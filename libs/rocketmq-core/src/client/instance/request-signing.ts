@@ -12,5 +12,16 @@ export function requestSigning(current: () => Credentials): ClientHook {
       if (securityToken !== undefined) ext.set(SECURITY_TOKEN, securityToken);
       ext.set(SIGNATURE, signer.sign(ext, body, secretKey));
     },
+    addedFields(command, header, body) {
+      const keys = current();
+      const signature = signer.signHeader(command, header, body, keys);
+      if (signature === undefined) return undefined;
+      const fields: [string, string][] = [
+        [ACCESS_KEY, keys.accessKey],
+        [SIGNATURE, signature],
+      ];
+      if (keys.securityToken !== undefined) fields.push([SECURITY_TOKEN, keys.securityToken]);
+      return fields;
+    },
   };
 }

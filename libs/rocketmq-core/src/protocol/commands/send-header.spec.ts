@@ -44,7 +44,7 @@ describe('a scanned send', () => {
   it('says the same on a connection that has brought headers like it', () => {
     const values = fc.constantFrom('1', '7', 'x', '-', '10', 'ab', '\u0001', 'true', 'TRUE', 'fals', '1732222222222', '1732222222999');
     const sends = fc.record(
-      { a: values, b: values, e: values, g: values, k: values, i: values, z: values },
+      { a: values, b: values, e: values, g: values, k: values, i: values, z: values, AccessKey: values, Signature: values },
       { requiredKeys: ['b', 'e', 'i'] },
     );
     fc.assert(

@@ -1,6 +1,7 @@
 import { isRequestRejected } from '../../base/index.js';
 import { boolean, int, scannedValue, time } from '../command.js';
 import type { ScannedExt } from '../scanned-ext.js';
+import { ACCESS_KEY, SECURITY_TOKEN, SIGNATURE } from '../signature.js';
 
 /** The header of SEND_MESSAGE_V2, whose ext keys are single letters. */
 export interface LetteredSend {
@@ -38,13 +39,14 @@ const setters: Readonly<Record<string, Setter>> = {
   m: (header, ext, mark) => (header.batch = scannedValue(boolean, 'batch', ext, mark)),
   n: (header, ext, mark) => (header.bname = ext.textAt(mark)),
 };
+const signatureFields = [ACCESS_KEY, SIGNATURE, SECURITY_TOKEN];
 const byLetter = Array.from({ length: 128 }, (_, code) => setters[String.fromCharCode(code)]);
 
 /**
  * Reads the header of a send by the letters of its fields instead of searching for names. A send is the most frequent request and has the most
  * fields. Filling an object with a fixed shape is several times faster than adding properties by name. If the header resembles an earlier one, only
  * the fields that differ are read.
- * @returns undefined when the header has other fields as well; the caller then searches by name
+ * @returns undefined when the header has other fields than these and a signature; the caller then searches by name
  * @throws RequestRejected when a field is malformed
  */
 export function readLetteredSend(ext: ScannedExt): LetteredSend | undefined {
@@ -106,8 +108,8 @@ function readAll(ext: ScannedExt): LetteredSend | undefined {
   };
   for (let mark = ext.firstMark(); mark >= 0; mark = ext.nextMark(mark)) {
     const set = byLetter[ext.letterAt(mark)];
-    if (set === undefined) return undefined;
-    set(header, ext, mark);
+    if (set !== undefined) set(header, ext, mark);
+    else if (!signatureFields.some((name) => ext.isNamed(mark, name))) return undefined;
   }
   return header;
 }
