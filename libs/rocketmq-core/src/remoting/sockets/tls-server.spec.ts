@@ -233,6 +233,14 @@ describe('a server with TLS', () => {
     await expect(ask(port, {})).resolves.toBe(ResponseCode.SUCCESS);
   });
 
+  it('refuses a handshake that announces 132 KiB, before its bytes arrive', async () => {
+    const { socket, closed } = await open(await serve());
+    // One record with the type and the size of a ClientHello (RFC 8446, section 4).
+    socket.write(Buffer.from('1603010006' + '01021000' + '0303', 'hex'));
+    await closed;
+    expect(reasons).toEqual([expect.stringContaining('excessive message size')]);
+  });
+
   it('warns when clients can get past the certificate that it requires', async () => {
     await serve({ 'tls.server.need.client.auth': 'require' });
     expect(reasons).toEqual([
