@@ -19,14 +19,14 @@ function refused(reason: string): RequestRejected {
 
 function known<T extends string>(what: string, names: readonly T[], text: string | undefined): T {
   const name = namedIn(names, text);
-  if (name === undefined) throw refused(`${what} ${text ?? ''} is none of ${names.join(', ')}`);
+  if (name === undefined) throw refused(`${what} ${text ?? ''} is not one of ${names.join(', ')}`);
   return name;
 }
 
 /** @throws RequestRejected for anything that Java leaves out or reads as something else: a policy must not do less than it says */
 function policyEntryOf({ resource: resourceText = '', actions = [], sourceIps = [], decision }: EntryInfo): PolicyEntry {
   const resource = parseResourcePattern(resourceText);
-  if (resource === undefined) throw refused(`the resource ${resourceText} is none of Topic:name, Topic:prefix*, Topic:* and *`);
+  if (resource === undefined) throw refused(`the resource ${resourceText} is not one of Topic:name, Topic:prefix*, Topic:* and *`);
   if (actions.length === 0) throw refused(`no action for ${resourceText}`);
   const sources = sourceIps.map((text) => {
     const range = parseSourceRange(text);

@@ -19,7 +19,7 @@ const refused = (reason: string): RequestRejected => new RequestRejected(Respons
 function optionalName<T extends string>(what: string, names: readonly T[], text: string | undefined): T | undefined {
   if (text === undefined || text === '') return undefined;
   const name = namedIn(names, text);
-  if (name === undefined) throw new RequestRejected(ResponseCode.INVALID_PARAMETER, `${what} ${text} is none of ${names.join(', ')}`);
+  if (name === undefined) throw new RequestRejected(ResponseCode.INVALID_PARAMETER, `${what} ${text} is not one of ${names.join(', ')}`);
   return name;
 }
 

@@ -122,11 +122,11 @@ describe('the users of a broker', () => {
       'deputy exists already',
       'needs a password',
       'has no name',
-      'Supr is none of Super, Normal',
+      'Supr is not one of Super, Normal',
       'there is no user x',
       'there is no user x',
       'Topc:T',
-      'Publish is none of All, Pub',
+      'Publish is not one of All, Pub',
       'localhost is neither',
       'Topc:T is not a resource',
     ].entries())

@@ -112,7 +112,7 @@ describe('the accounts of RocketMQ 4.x', () => {
     ['is indented with tabs', shipped.replace('    secretKey', '\tsecretKey'), 'line 7: YAML is indented with blanks, not tabs'],
     ['has a quote without end', shipped.replace('"0012#345"', '"0012#345'), ': not YAML'],
     ['has a mistyped key', shipped.replace('topicPerms', 'topicPrems'), 'line 12: unknown key'],
-    ['has a mistyped permission', shipped.replace('topicB=PUB|SUB', 'topicB=pub'), 'line 14: the permission is none of DENY, PUB'],
+    ['has a mistyped permission', shipped.replace('topicB=PUB|SUB', 'topicB=pub'), 'line 14: the permission is not one of DENY, PUB'],
     ['has a permission without a topic', shipped.replace('topicB=PUB|SUB', 'PUB'), 'line 14: a name and a permission expected'],
     ['has an account without a secret', shipped.replace('secretKey: 12345678', 'secretKey:'), 'line 6: an account needs an accessKey'],
     [

@@ -93,6 +93,6 @@ function defaultPermission(file: YamlFile, type: 'Topic' | 'Group', node: unknow
 /** RocketMQ 4.x denies everything for a permission that it does not know; AuthMigrator would allow everything. */
 function permissionOf(file: YamlFile, node: unknown, text: string): Omit<PolicyEntry, 'resource'> {
   const permission = permissions.get(text);
-  if (permission === undefined) throw file.problem(node, `the permission is none of ${[...permissions.keys()].join(', ')}`);
+  if (permission === undefined) throw file.problem(node, `the permission is not one of ${[...permissions.keys()].join(', ')}`);
   return permission;
 }

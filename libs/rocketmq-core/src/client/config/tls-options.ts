@@ -44,7 +44,8 @@ const fields = {
 function checkFields(tls: TlsOptions): void {
   for (const [name, value] of Object.entries<unknown>({ ...tls })) {
     if (value === undefined) continue;
-    if (!Object.hasOwn(fields, name)) throw new InvalidInput('tls', `tls.${name} is none of the options ${Object.keys(fields).join(', ')}`);
+    if (!Object.hasOwn(fields, name))
+      throw new InvalidInput('tls', `tls.${name} is not one of the options ${Object.keys(fields).join(', ')}`);
     if (name === 'rejectUnauthorized' && typeof value !== 'boolean') throw new InvalidInput('tls', `tls.${name} must be true or false`);
   }
 }
