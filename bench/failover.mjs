@@ -1,6 +1,6 @@
 // Time without a master: from the loss of the master's machine to the first acknowledgement of a send that began afterwards. Each of three machines
 // runs name server, controller and broker. The Java client with its default settings needs up to a minute, so only the first runs wait for it.
-// Usage: node bench/failover.mjs [--runs n] [--slow-runs n] [--only ours,apache] [--save]
+// Usage: node bench/failover.mjs [--runs n] [--apache-runs n] [--slow-runs n] [--only ours,apache] [--save]
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -15,6 +15,7 @@ import { save } from './results.mjs';
 const { values: flags } = parseArgs({
   options: {
     runs: { type: 'string', default: '10' },
+    'apache-runs': { type: 'string', default: '5' },
     'slow-runs': { type: 'string', default: '2' },
     only: { type: 'string', default: 'ours,apache' },
     save: { type: 'boolean', default: false },
@@ -131,7 +132,7 @@ async function measure(name) {
   const rows = [];
   for (const [fault, { signal, goalSeconds }] of Object.entries(faults)) {
     const runs = [];
-    while (runs.length < Number(flags.runs)) {
+    while (runs.length < Number(name === 'apache' ? flags['apache-runs'] : flags.runs)) {
       const awaited = probes.filter(({ isSlow }) => !isSlow || runs.length < Number(flags['slow-runs']));
       await masterOfThree();
       await outages(awaited);
