@@ -6,6 +6,7 @@ export {
   ResponseCode,
   retryTopic,
   topicProblem,
+  versionName,
   type AclInfo,
   type ClusterInfo,
   type CompressionType,
@@ -28,7 +29,27 @@ export { Loop, sleep, SystemClock, type Clock, type Logger, type LogLevel, type 
 export type { AclAdmin, PolicySettings } from './admin/acls.js';
 export type { AdminCallLimits, AdminTarget } from './admin/admin-call.js';
 export { AdminClient } from './admin/admin-client.js';
-export type { ClusterAdmin } from './admin/cluster.js';
+export type { BrokerFigures } from './admin/broker-figures.js';
+export { topicKind, type CatalogAdmin, type GroupLag, type GroupSummary, type TopicKind, type TopicSummary } from './admin/catalog.js';
+export type { BrokerAddress, BrokerFailure, ClusterResult } from './admin/cluster-result.js';
+export type { BrokerNode, ClusterAdmin } from './admin/cluster.js';
+export type { MessageConsumption } from './admin/consumption.js';
+export type { DelayedAdmin, DelayedCounts, DelayedMessage } from './admin/delayed.js';
+export type {
+  ConnectedClient,
+  ConnectedProducer,
+  GroupMember,
+  GroupMembers,
+  MemberAdmin,
+  MemberReport,
+  MemberSubscription,
+  SubscriptionConflict,
+} from './admin/members.js';
+export type { MessagePage, ScanOptions } from './admin/message-scan.js';
+export type { BrowseOptions, KeyQuery, MessageAdmin } from './admin/messages.js';
+export type { QueueReset, ResetPreview } from './admin/reset-preview.js';
+export type { TopicQueue } from './admin/store-reader.js';
+export type { WaitingOptions } from './admin/waiting-scan.js';
 export type { ClientAdmin, ConsumerChoice } from './admin/consumers.js';
 export type { FigureAdmin } from './admin/figures.js';
 export type { GroupAdmin, GroupProgress } from './admin/groups.js';
@@ -37,7 +58,7 @@ export type { MessageTrace, TraceAdmin, TraceQuery } from './admin/message-trace
 export type { OffsetAdmin } from './admin/offsets.js';
 export type { OrderConfAdmin } from './admin/order-conf.js';
 export type { ControllerGroup, ReplicaSetName, ReplicationAdmin } from './admin/replication.js';
-export type { TransactionAdmin } from './admin/transactions.js';
+export type { OpenTransaction, TransactionAdmin } from './admin/transactions.js';
 export type { DrainOptions } from './admin/procedures/drain.js';
 export type { Procedures } from './admin/procedures/procedures.js';
 export type { ShrinkOptions } from './admin/procedures/shrink.js';
@@ -61,8 +82,9 @@ export { LitePullConsumer, type PullCallLimits, type QueuesListener } from './co
 export type { ConsumerState } from './consumer/group-consumer.js';
 export type { NextDelivery } from './consumer/push/next-delivery.js';
 export { PushConsumer, type ShareFigures } from './consumer/push/push-consumer.js';
-export type { DeadLetter, DeadLetterPlace } from './dead-letters/dead-letter.js';
-export type { DeadLetterCount, DeadLetterPage, DeadLetters, PeekOptions } from './dead-letters/dead-letters.js';
+export { deadLetterOf, type DeadLetter, type DeadLetterPlace } from './dead-letters/dead-letter.js';
+export type { DeadLetterCount } from './dead-letters/dead-letter-counts.js';
+export type { DeadLetterPage, DeadLetterReason, DeadLetterReasons, DeadLetters, PeekOptions } from './dead-letters/dead-letters.js';
 export type { RedriveFate, RedriveOptions, RedriveResult } from './dead-letters/redrive-options.js';
 export type { RedriveTarget } from './dead-letters/redriven-payload.js';
 export {
@@ -99,6 +121,7 @@ export type {
   SendResult,
   SendStatus,
 } from './message-types.js';
+export { messageTest, type MessageCriteria, type StorePeriod } from './reading/message-criteria.js';
 export { attemptOf } from './received-message.js';
 export { allocateByConfig, type AllocateStrategy } from './rebalance/allocate.js';
 export type { AllocateFunction, AllocationInput } from './rebalance/allocation.js';

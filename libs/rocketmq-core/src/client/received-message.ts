@@ -1,5 +1,5 @@
 import { inspect } from 'node:util';
-import { ProtocolViolation } from '../base/index.js';
+import { isProtocolViolation, ProtocolViolation } from '../base/index.js';
 import {
   compressionType,
   decompress,
@@ -28,11 +28,11 @@ export interface PulledMessage {
 const BODY_SIZE_MAX = 64 * 1024 * 1024;
 
 /** @throws ProtocolViolation when the body cannot be decompressed */
-export function plainBody(message: Pick<MessageExt, 'body' | 'sysFlag'>): Buffer {
+export function plainBody(message: Pick<MessageExt, 'body' | 'sysFlag'>, sizeMax = BODY_SIZE_MAX): Buffer {
   if (!isCompressed(message.sysFlag)) return message.body;
   const type = compressionType(message.sysFlag);
   if (type === undefined) throw new ProtocolViolation('the compression type of the body is not known');
-  return decompress(message.body, type, BODY_SIZE_MAX);
+  return decompress(message.body, type, sizeMax);
 }
 
 export function keysOf(properties: ReadonlyMap<string, string>): readonly string[] {
@@ -83,6 +83,17 @@ export function attemptOf(message: Pick<ReceivedMessage, 'reconsumeTimes'> & Par
  */
 export function receivedMessage(pulled: PulledMessage, queue: MessageQueue): ReceivedMessage {
   return new Received(pulled, queue);
+}
+
+/** A message for inspection. A body that cannot be decompressed stays as it is stored, so that it does not fail a whole page. */
+export function storedMessage(message: MessageExt, queue: MessageQueue): ReceivedMessage {
+  const received = (from: MessageExt) => receivedMessage({ message: from, bounds: undefined, localFailures: 0 }, queue);
+  try {
+    return received(message);
+  } catch (error) {
+    if (!isProtocolViolation(error)) throw error;
+    return received(Object.create(message, { sysFlag: { value: 0 } }) as MessageExt);
+  }
 }
 
 // Most listeners read two or three fields. Computing all of them for each message would be expensive.

@@ -14,3 +14,8 @@ export const ORDER_NAMESPACE = 'ORDER_TOPIC_CONFIG';
 
 /** The name servers store the plans in this namespace, by topic. */
 export const DOUBLING_NAMESPACE = 'NEST_QUEUE_DOUBLING';
+
+/** A group that every broker knows, for tools. As Java: MixAll.TOOLS_CONSUMER_GROUP. */
+export const TOOLS_GROUP = 'TOOLS_CONSUMER';
+/** As Java: MixAll.CLIENT_INNER_PRODUCER_GROUP. */
+export const INNER_PRODUCER_GROUP = 'CLIENT_INNER_PRODUCER';

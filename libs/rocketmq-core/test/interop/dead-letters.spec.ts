@@ -1,5 +1,7 @@
 import type { DeadLetter, Producer, ReceivedMessage } from '../../src/client/index.js';
 import { eventually } from '../../testing/eventually.js';
+import { inspectedConf } from '../inspection/inspected.js';
+import { inspectionSuite } from '../inspection/suite.js';
 import { apacheServers, type Cluster, isLong } from './clusters.js';
 import { createTopic, OurClient } from './our-clients.js';
 
@@ -12,7 +14,7 @@ describe.each(servers)('dead letters on $title', (server) => {
   let producer: Producer;
 
   beforeAll(async () => {
-    cluster = await server.start();
+    cluster = await server.start({ conf: inspectedConf });
     ours = await OurClient.start({ namesrvAddr: cluster.nameServers });
     producer = ours.instance.producer({ group: 'P', sendMsgTimeoutMs: 20_000 });
     await producer.start();
@@ -86,4 +88,7 @@ describe.each(servers)('dead letters on $title', (server) => {
     );
     expect(received.map(({ keys }) => keys[0])).toEqual(['loud', 'quiet', 'last']);
   }, 120_000);
+
+  // Here, to save the start of another Apache cluster.
+  if (server === apacheServers[0]) describe('inspection', () => inspectionSuite(() => cluster.nameServers));
 });

@@ -24,6 +24,7 @@ import {
   type OffsetWrapper,
   type QueueTimeSpan,
   type Received,
+  type TopicConfig,
   encodeConsumerOffsetSerializeWrapper,
 } from '../../protocol/index.js';
 import type { QueuePosition } from '../tables/offset-table.js';
@@ -170,9 +171,10 @@ export const consumingRequests = {
   /** How far every group is in every topic it committed in. As Java: AdminBrokerProcessor.fetchAllConsumeStatsInBroker. */
   GetBrokerConsumeStats: serve(GetBrokerConsumeStats, 'admin', async ({ header }, broker) => {
     const consumeStatsList: Map<string, ConsumeStats[]>[] = [];
+    const topicsByGroup = broker.offsets.topicsByGroup();
     // One after the other: old messages are read from the disk, which consumers that are behind need too.
     for (const { groupName } of [...broker.groups.all()]) {
-      consumeStatsList.push(new Map([[groupName, await statsOfGroup(groupName, header.isOrder ?? false, broker)]]));
+      consumeStatsList.push(new Map([[groupName, await statsOfGroup(groupName, topicsByGroup.get(groupName) ?? [], header, broker)]]));
     }
     const rows = consumeStatsList.flatMap((groups) => [...groups.values()].flat()).flatMap(({ offsetTable }) => offsetTable);
     const totalDiff = rows.reduce((sum, [, row]) => sum + row.brokerOffset - row.consumerOffset, 0);
@@ -227,20 +229,50 @@ function topicsToCount(
   return topics.filter((name) => !hasUnsubscribed(consumers, group, name));
 }
 
-async function statsOfGroup(group: string, orderedOnly: boolean, broker: ConsumingParts): Promise<ConsumeStats[]> {
-  const { topics, consumers, offsets, stats, config } = broker;
+async function statsOfGroup(
+  group: string,
+  committedTopics: readonly string[],
+  { isOrder = false, sumByTopic = false }: Received<(typeof GetBrokerConsumeStats)['request']>,
+  broker: ConsumingParts,
+): Promise<ConsumeStats[]> {
+  const { topics, consumers, stats } = broker;
   const list: ConsumeStats[] = [];
-  for (const topic of offsets.topicsOf(group)) {
+  for (const topic of committedTopics) {
     const topicConfig = topics.find(topic);
-    if (topicConfig === undefined || (orderedOnly && !topicConfig.order) || hasUnsubscribed(consumers, group, topic)) continue;
-    const offsetTable: [MessageQueue, OffsetWrapper][] = [];
-    for (let queueId = 0; queueId < topicConfig.writeQueueNums; queueId += 1) {
-      const queue = { topic, brokerName: config.brokerName, queueId };
-      offsetTable.push([queue, await queueProgress(broker, { group, topic, queueId })]);
-    }
+    if (topicConfig === undefined || (isOrder && !topicConfig.order) || hasUnsubscribed(consumers, group, topic)) continue;
+    const offsetTable = sumByTopic ? summedProgress(group, topicConfig, broker) : await progressByQueue(group, topicConfig, broker);
     list.push({ offsetTable, consumeTps: stats.getPerSecond(group, topic) });
   }
   return list;
+}
+
+async function progressByQueue(
+  group: string,
+  { topicName: topic, writeQueueNums }: TopicConfig,
+  broker: ConsumingParts,
+): Promise<ConsumeStats['offsetTable']> {
+  const offsetTable: [MessageQueue, OffsetWrapper][] = [];
+  for (let queueId = 0; queueId < writeQueueNums; queueId += 1) {
+    const queue = { topic, brokerName: broker.config.brokerName, queueId };
+    offsetTable.push([queue, await queueProgress(broker, { group, topic, queueId })]);
+  }
+  return offsetTable;
+}
+
+function summedProgress(
+  group: string,
+  { topicName: topic, writeQueueNums }: TopicConfig,
+  { offsets, store, config }: ConsumingParts,
+): ConsumeStats['offsetTable'] {
+  const committed = offsets.ofTopic(group, topic);
+  const sums = { brokerOffset: 0, consumerOffset: 0, pullOffset: 0, lastTimestamp: 0 };
+  for (let queueId = 0; queueId < writeQueueNums; queueId += 1) {
+    const end = Math.max(0, store.maxQueueOffset(topic, queueId));
+    sums.brokerOffset += end;
+    // An offset beyond the end of one queue must not hide the lag of another.
+    sums.consumerOffset += Math.min(end, Math.max(0, committed?.get(queueId) ?? 0));
+  }
+  return [[{ topic, brokerName: config.brokerName, queueId: -1 }, sums]];
 }
 
 async function timeSpanOf(position: QueuePosition, { config, offsets, store, clock }: ConsumingParts): Promise<QueueTimeSpan> {

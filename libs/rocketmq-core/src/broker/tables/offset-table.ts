@@ -117,11 +117,24 @@ export class OffsetTable {
   }
 
   topicsOf(group: string): string[] {
-    return this.pairs().flatMap((pair) => (pair.group === group ? [pair.topic] : []));
+    const end = keyOf('', group);
+    return [...this.offsets.keys()].filter((key) => key.endsWith(end)).flatMap((key) => partsOf(key)?.topic ?? []);
+  }
+
+  /** `topicsOf` for all groups, in one pass over the table. */
+  topicsByGroup(): ReadonlyMap<string, readonly string[]> {
+    const topics = new Map<string, string[]>();
+    for (const { topic, group } of this.pairs()) {
+      const known = topics.get(group);
+      if (known === undefined) topics.set(group, [topic]);
+      else known.push(topic);
+    }
+    return topics;
   }
 
   groupsOf(topic: string): string[] {
-    return this.pairs().flatMap((pair) => (pair.topic === topic ? [pair.group] : []));
+    const start = keyOf(topic, '');
+    return [...this.offsets.keys()].filter((key) => key.startsWith(start)).flatMap((key) => partsOf(key)?.group ?? []);
   }
 
   pairs(): { topic: string; group: string }[] {

@@ -1,9 +1,9 @@
 import { OperationFailed } from '../../base/index.js';
-import type { HostAddress } from '../../protocol/index.js';
+import { type HostAddress, opSize } from '../../protocol/index.js';
 import { Loop, SerialQueue, type Clock, type Logger } from '../../runtime/index.js';
 import { isAccepted } from '../sending/append-reply.js';
 import type { MessageWriter } from '../sending/message-writer.js';
-import { opDraft, opSize } from './op-message.js';
+import { opDraft } from './op-message.js';
 
 export interface OpBatchLoopOptions {
   readonly writer: Pick<MessageWriter, 'append'>;

@@ -13,6 +13,9 @@ import type { Clock } from '../../runtime/index.js';
 import { CallRefused } from '../errors.js';
 import type { BrokerCalls } from '../instance/calls.js';
 import type { Namespace } from '../namespace/namespace.js';
+import { type QueuePage, type QueuePlace, readQueue } from '../reading/queue-reader.js';
+import { TOOLS_GROUP } from '../reserved-names.js';
+import { type BrokerAddress, onePerSet } from './cluster-result.js';
 
 /** Limits of each request that an administration call sends. */
 export interface AdminCallLimits {
@@ -26,7 +29,8 @@ export interface AdminCallLimits {
 export type AdminTarget = { readonly address: string } | { readonly brokerName: string } | { readonly cluster: string } | 'all';
 
 export interface AdminParts {
-  readonly calls: Pick<BrokerCalls, 'ask'>;
+  /** Only the methods that read queues need `pull`. */
+  readonly calls: Pick<BrokerCalls, 'ask'> | Pick<BrokerCalls, 'ask' | 'pull'>;
   readonly nameServers: Pick<NameServers, 'invoke' | 'addresses'>;
   readonly clock: Clock;
   readonly namespace?: Namespace | undefined;
@@ -43,6 +47,10 @@ export class AdminCall {
 
   get clock(): Clock {
     return this.parts.clock;
+  }
+
+  get namespace(): Namespace | undefined {
+    return this.parts.namespace;
   }
 
   get nameServerAddresses(): readonly string[] {
@@ -64,6 +72,13 @@ export class AdminCall {
     return this.parts.calls.ask(address, command, header, withTimeout(limits));
   }
 
+  /** @throws CallRefused, OperationFailed, ProtocolViolation */
+  async read(address: string, place: Omit<QueuePlace, 'group'>, limits: AdminCallLimits): Promise<QueuePage> {
+    const { calls } = this.parts;
+    if (!('pull' in calls)) throw new OperationFailed('refused', 'this admin client cannot pull: create it with ClientInstance.admin');
+    return readQueue(calls, address, { ...place, group: TOOLS_GROUP }, withTimeout(limits));
+  }
+
   /** Returns every response code. @throws OperationFailed */
   nameServer<C extends Command>(command: C, header: HeaderOf<C['request']>, limits: AdminCallLimits = {}): Promise<Answer<C>> {
     return this.parts.nameServers.invoke(command, header, withTimeout(limits));
@@ -78,6 +93,11 @@ export class AdminCall {
 
   async clusterInfo(limits: AdminCallLimits = {}): Promise<ClusterInfo> {
     return decodeClusterInfo((await this.nameServerSuccess(GetBrokerClusterInfo, {}, limits)).body);
+  }
+
+  /** One broker of each replica set. */
+  async brokers(limits: AdminCallLimits): Promise<readonly BrokerAddress[]> {
+    return onePerSet((await this.clusterInfo(limits)).brokerAddrTable.values());
   }
 
   /** The addresses of the masters. @throws OperationFailed `unavailable` when there is none */

@@ -1,14 +1,19 @@
 import { AclAdmin } from './acls.js';
 import { AdminCall, type AdminParts } from './admin-call.js';
+import { CatalogAdmin } from './catalog.js';
 import { ClusterAdmin } from './cluster.js';
 import { ClientAdmin } from './consumers.js';
+import { DelayedAdmin } from './delayed.js';
 import { FigureAdmin } from './figures.js';
 import { GroupAdmin } from './groups.js';
+import { MemberAdmin } from './members.js';
 import { TraceAdmin } from './message-traces.js';
+import { MessageAdmin } from './messages.js';
 import { OffsetAdmin } from './offsets.js';
 import { OrderConfAdmin } from './order-conf.js';
 import { Procedures } from './procedures/procedures.js';
 import { ReplicationAdmin } from './replication.js';
+import { StoreReader } from './store-reader.js';
 import { TopicAdmin } from './topics.js';
 import { TransactionAdmin } from './transactions.js';
 import { UserAdmin } from './users.js';
@@ -23,6 +28,10 @@ export class AdminClient {
   readonly replication: ReplicationAdmin;
   readonly clients: ClientAdmin;
   readonly figures: FigureAdmin;
+  readonly catalog: CatalogAdmin;
+  readonly messages: MessageAdmin;
+  readonly members: MemberAdmin;
+  readonly delayed: DelayedAdmin;
   readonly transactions: TransactionAdmin;
   readonly users: UserAdmin;
   readonly acls: AclAdmin;
@@ -32,17 +41,22 @@ export class AdminClient {
   constructor(parts: AdminParts) {
     const call = new AdminCall(parts);
     this.topics = new TopicAdmin(call);
+    const store = new StoreReader(call, this.topics);
     this.groups = new GroupAdmin(call, this.topics);
-    this.offsets = new OffsetAdmin(call, this.topics);
+    this.offsets = new OffsetAdmin(call, this.topics, store);
     this.orderConf = new OrderConfAdmin(call);
     this.cluster = new ClusterAdmin(call);
     this.replication = new ReplicationAdmin(call);
     this.clients = new ClientAdmin(call, this.topics);
     this.figures = new FigureAdmin(call, this.topics);
-    this.transactions = new TransactionAdmin(call);
+    this.catalog = new CatalogAdmin(call, store, this);
+    this.messages = new MessageAdmin(call, store, this);
+    this.members = new MemberAdmin(call, store, this);
+    this.delayed = new DelayedAdmin(call, store, this.cluster);
+    this.transactions = new TransactionAdmin(call, store, this.cluster);
     this.users = new UserAdmin(call);
     this.acls = new AclAdmin(call);
-    this.traces = new TraceAdmin(call, this.topics, parts.traceTopic);
+    this.traces = new TraceAdmin(store, this.topics, parts.traceTopic);
     this.procedures = new Procedures({ ...this, clock: parts.clock });
   }
 }

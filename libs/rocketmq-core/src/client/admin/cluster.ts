@@ -7,14 +7,29 @@ import {
   GetBrokerConfig,
   GetBrokerRuntimeInfo,
   GetKvConfig,
+  GetNamesrvConfig,
+  MASTER_ID,
   PutKvConfig,
   ResponseCode,
   UpdateBrokerConfig,
   WipeWritePermOfBroker,
 } from '../../protocol/index.js';
-import { printPropertiesText, sleep } from '../../runtime/index.js';
+import { printPropertiesText, readPropertiesText, sleep } from '../../runtime/index.js';
 import { CallRefused, isCallRefused } from '../errors.js';
+import { compareText } from '../message-queues.js';
 import type { AdminCall, AdminCallLimits } from './admin-call.js';
+import { type BrokerFigures, brokerFigures } from './broker-figures.js';
+import { acrossBrokers, type BrokerAddress, type ClusterResult } from './cluster-result.js';
+
+/** A broker as the name servers list it. */
+export interface BrokerNode extends BrokerAddress {
+  readonly cluster: string;
+  readonly brokerId: number;
+  readonly role: 'master' | 'slave';
+}
+
+/** Apache answers with its passwords in clear text, also inside the JSON of users and proxies and in the headers of exporters. */
+const secretName = /password|secret|credentials|token$|initAuthenticationUser|socksProxyConfig|ExporterHeader/i;
 
 /** As Java: StoreStatsService.FREQUENCY_OF_SAMPLING. */
 const SAMPLING_MS = 1000;
@@ -27,6 +42,30 @@ export class ClusterAdmin {
   /** The clusters and brokers that the name servers know. Also shows whether a name server answers at all. */
   info(limits: AdminCallLimits = {}): Promise<ClusterInfo> {
     return this.call.clusterInfo(limits);
+  }
+
+  /** Masters and slaves, sorted by name and id. Asks only a name server. */
+  async brokers(limits: AdminCallLimits = {}): Promise<readonly BrokerNode[]> {
+    const nodes = [...(await this.info(limits)).brokerAddrTable.values()].flatMap(({ cluster, brokerName, brokerAddrs }) =>
+      [...brokerAddrs].map(([brokerId, address]): BrokerNode => ({
+        cluster,
+        brokerName,
+        brokerId,
+        address,
+        role: brokerId === MASTER_ID ? 'master' : 'slave',
+      })),
+    );
+    return nodes.sort((a, b) => compareText(a.brokerName, b.brokerName) || a.brokerId - b.brokerId);
+  }
+
+  /** Every broker with its figures. */
+  async status(limits: AdminCallLimits = {}): Promise<ClusterResult<BrokerNode & BrokerFigures>> {
+    return acrossBrokers(await this.brokers(limits), async (node) => [{ ...node, ...(await this.figures(node.address, limits)) }]);
+  }
+
+  /** `runtimeInfo` as numbers. */
+  async figures(address: string, limits: AdminCallLimits = {}): Promise<BrokerFigures> {
+    return brokerFigures(await this.runtimeInfo(address, limits));
   }
 
   /** The address of the master, `host:port`. @throws OperationFailed `unavailable` when the name servers do not know the broker */
@@ -54,6 +93,16 @@ export class ClusterAdmin {
   /** The settings of one broker, as the text of a properties file. */
   async brokerConfig(address: string, limits: AdminCallLimits = {}): Promise<string> {
     return (await this.call.broker(address, GetBrokerConfig, {}, limits)).body?.toString() ?? '';
+  }
+
+  /** The settings of one broker, sorted by name, with `******` for secrets. */
+  async settings(address: string, limits: AdminCallLimits = {}): Promise<ReadonlyMap<string, string>> {
+    return maskedSettings(await this.brokerConfig(address, limits));
+  }
+
+  /** As `settings`, of one name server. */
+  async nameServerSettings(address: string, limits: AdminCallLimits = {}): Promise<ReadonlyMap<string, string>> {
+    return maskedSettings((await this.call.broker(address, GetNamesrvConfig, {}, limits)).body?.toString() ?? '');
   }
 
   /**
@@ -107,4 +156,9 @@ export class ClusterAdmin {
   async deleteKv(entry: { readonly namespace: string; readonly key: string }, limits: AdminCallLimits = {}): Promise<void> {
     for (const address of this.call.nameServerAddresses) await this.call.broker(address, DeleteKvConfig, entry, limits);
   }
+}
+
+function maskedSettings(text: string): ReadonlyMap<string, string> {
+  const rows = [...readPropertiesText(text)].sort(([a], [b]) => compareText(a, b));
+  return new Map(rows.map(([name, value]) => [name, value !== '' && secretName.test(name) ? '******' : value]));
 }

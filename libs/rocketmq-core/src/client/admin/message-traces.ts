@@ -1,19 +1,11 @@
 import { MIB } from '../../base/index.js';
-import {
-  decodeRecords,
-  formatHost,
-  type HeaderOf,
-  type MessageExt,
-  QueryMessage,
-  ResponseCode,
-  TRACE_TOPIC,
-} from '../../protocol/index.js';
+import { formatHost, TRACE_TOPIC } from '../../protocol/index.js';
 import { ranged } from '../config/ranges.js';
 import { inputText } from '../input-text.js';
-import { isCallRefused } from '../errors.js';
-import { keysOf } from '../received-message.js';
+import { plainBody } from '../received-message.js';
 import type { TraceRecord } from '../trace/trace-record.js';
-import type { AdminCall, AdminCallLimits } from './admin-call.js';
+import type { AdminCallLimits } from './admin-call.js';
+import type { StoreReader } from './store-reader.js';
 import type { TopicAdmin } from './topics.js';
 
 export interface TraceQuery extends AdminCallLimits {
@@ -37,7 +29,7 @@ const steps: readonly TraceRecord['type'][] = ['Pub', 'EndTransaction', 'Recall'
 /** Reads what clients with `enableMsgTrace` recorded. As Java: mqadmin queryMsgTraceById. */
 export class TraceAdmin {
   constructor(
-    private readonly call: AdminCall,
+    private readonly store: StoreReader,
     private readonly topics: TopicAdmin,
     private readonly traceTopic = TRACE_TOPIC,
   ) {}
@@ -55,28 +47,11 @@ export class TraceAdmin {
     const header = { topic, key, maxNum: ranged('maxNum', maxNum, 64, [1, 1024]), beginTimestamp: begin, endTimestamp: end };
     const found: MessageTrace[] = [];
     for (const address of await this.topics.brokersOf(topic, limits)) {
-      for (const { properties, body, bornHost } of await this.messages(address, header, limits)) {
-        // The index of a broker only compares hashes.
-        if (!keysOf(properties).includes(key)) continue;
-        const records = parseTraces(body.toString()).filter((record) => record.messageId === key);
-        found.push(...records.map((record) => ({ ...record, clientHost: formatHost(bornHost) })));
+      for (const message of await this.store.withKey(address, header, limits)) {
+        const records = parseTraces(plainBody(message, BODY_SIZE_MAX).toString()).filter((record) => record.messageId === key);
+        found.push(...records.map((record) => ({ ...record, clientHost: formatHost(message.bornHost) })));
       }
     }
     return found.sort((a, b) => a.timestamp - b.timestamp || steps.indexOf(a.type) - steps.indexOf(b.type));
-  }
-
-  /** @throws CallRefused, OperationFailed */
-  private async messages(
-    address: string,
-    header: HeaderOf<(typeof QueryMessage)['request']>,
-    limits: AdminCallLimits,
-  ): Promise<readonly MessageExt[]> {
-    try {
-      const { body } = await this.call.broker(address, QueryMessage, header, limits);
-      return body === undefined ? [] : decodeRecords(body, { decompressMax: BODY_SIZE_MAX });
-    } catch (error) {
-      if (isCallRefused(error) && error.responseCode === ResponseCode.QUERY_NOT_FOUND) return [];
-      throw error;
-    }
   }
 }

@@ -14,6 +14,8 @@ import { present, queueHeader } from '../instance/calls.js';
 import { queueText } from '../message-queues.js';
 import type { AdminCall, AdminCallLimits } from './admin-call.js';
 import { OffsetReset, type ResetOptions } from './offset-reset.js';
+import { previewReset, type ResetPreview } from './reset-preview.js';
+import type { StoreReader } from './store-reader.js';
 import type { TopicAdmin } from './topics.js';
 
 /** The offsets of queues and of groups. Every method throws CallRefused and OperationFailed. */
@@ -23,6 +25,7 @@ export class OffsetAdmin {
   constructor(
     private readonly call: AdminCall,
     topics: TopicAdmin,
+    private readonly store: StoreReader,
   ) {
     this.resets = new OffsetReset(call, topics, this);
   }
@@ -33,6 +36,11 @@ export class OffsetAdmin {
    */
   reset(group: string, topic: string, options: ResetOptions = {}): Promise<readonly (readonly [MessageQueue, number])[]> {
     return this.resets.reset(group, topic, options);
+  }
+
+  /** What `reset` would do now. Changes nothing. @throws InvalidInput */
+  previewReset(group: string, topic: string, options: Omit<ResetOptions, 'force'> = {}): Promise<ResetPreview> {
+    return previewReset(this.store, group, topic, options);
   }
 
   /** Copies the offsets of one group to another, in one topic, or in all topics in which the source has ever committed. */

@@ -1,10 +1,63 @@
-import { formatHost, parseOffsetMessageId, ResumeCheckHalfMessage } from '../../protocol/index.js';
+import { OperationFailed } from '../../base/index.js';
+import {
+  formatHost,
+  opOffsets,
+  parseOffsetMessageId,
+  PropertyName,
+  ResumeCheckHalfMessage,
+  TRANS_CHECK_MAX_TIME_TOPIC,
+  TRANS_HALF_TOPIC,
+  TRANS_OP_HALF_TOPIC,
+  TRANSACTION_GROUP,
+} from '../../protocol/index.js';
 import { InvalidInput } from '../errors.js';
+import type { ReceivedMessage } from '../message-types.js';
 import type { AdminCall, AdminCallLimits } from './admin-call.js';
+import type { BrokerAddress } from './cluster-result.js';
+import type { ClusterAdmin } from './cluster.js';
+import type { MessagePage, ScanRange } from './message-scan.js';
+import type { QueueRange, StoreReader } from './store-reader.js';
+import { destinationOf, scanWaiting, type WaitingOptions } from './waiting-scan.js';
+
+/** A transaction without a commit or rollback. */
+export interface OpenTransaction {
+  /** The half message, as it is stored in the system topic. */
+  readonly message: ReceivedMessage;
+  /** The topic that the message was sent to, by its name in the cluster. */
+  readonly topic: string;
+  readonly producerGroup: string;
+  readonly transactionId: string;
+  /** How often the broker has checked the transaction. */
+  readonly checks: number;
+}
+
+/** Most ended transactions of one broker that a call holds in memory. */
+const ENDED_MAX = 1_000_000;
 
 /** Manages open transactions. */
 export class TransactionAdmin {
-  constructor(private readonly call: AdminCall) {}
+  constructor(
+    private readonly call: AdminCall,
+    private readonly store: StoreReader,
+    private readonly cluster: ClusterAdmin,
+  ) {}
+
+  /**
+   * The open transactions, last sent or checked first. An ended one stays listed until its broker records the end, after `transactionOpBatchInterval`.
+   * A broker is among the failures with reason `refused` when it keeps transactions in RocksDB, and with `overload` when its check is more than a
+   * million transactions behind.
+   * @throws InvalidInput, OperationFailed
+   */
+  open(options: WaitingOptions = {}): Promise<MessagePage<OpenTransaction>> {
+    return scanWaiting(this.call, this.store, options, (broker) => this.openRanges(broker, options));
+  }
+
+  /** The transactions that brokers have stopped checking, newest first. They stay listed after `resumeCheck`. @throws InvalidInput, OperationFailed */
+  givenUp(options: WaitingOptions = {}): Promise<MessagePage<OpenTransaction>> {
+    return scanWaiting(this.call, this.store, options, async ({ address }) =>
+      (await this.store.ranges(address, TRANS_CHECK_MAX_TIME_TOPIC, options)).map((range) => ({ ...range, select: transactionOf })),
+    );
+  }
 
   /**
    * Lets a broker check a transaction again that it has given up. As Java: DefaultMQAdminExt.resumeCheckHalfMessage.
@@ -24,4 +77,51 @@ export class TransactionAdmin {
     if (id === undefined) throw new InvalidInput('offsetMessageId', `${JSON.stringify(offsetMessageId)} is not the id of a stored message`);
     await this.call.broker(address ?? formatHost(id.host), ResumeCheckHalfMessage, { topic, msgId: offsetMessageId }, limits);
   }
+
+  /** A half message is open when the broker's check has not passed it and no op message names it. See docs/formats/transactions.md. */
+  private async openRanges(broker: BrokerAddress, limits: AdminCallLimits): Promise<readonly ScanRange<OpenTransaction>[]> {
+    const { address } = broker;
+    if ((await this.cluster.settings(address, limits)).get('transRocksDBEnable') === 'true') {
+      throw new OperationFailed('refused', `${address} keeps its open transactions in RocksDB, which clients cannot read`);
+    }
+    // Op messages first: the check passes an op message only after its half messages.
+    const ops = await this.unchecked(broker, TRANS_OP_HALF_TOPIC, limits);
+    const halves = await this.unchecked(broker, TRANS_HALF_TOPIC, limits);
+    if (halves === undefined || halves.from >= halves.to) return [];
+    const ended = ops === undefined ? new Set<number>() : await this.endedOffsets(ops, limits);
+    const select = async (half: ReceivedMessage) => {
+      // Apache moves a half message with an immunity time, while its producer ends it by the first offset.
+      if (ended.has(Number(half.properties.get(PropertyName.TRAN_PREPARED_QUEUE_OFFSET)))) return undefined;
+      // Each check appends a copy, and only the newest one counts.
+      const copies = await this.store.withId(address, TRANS_HALF_TOPIC, half.messageId, limits);
+      return copies.some(({ queueOffset }) => queueOffset > half.queueOffset && queueOffset < halves.to) ? undefined : transactionOf(half);
+    };
+    return [{ ...halves, skipped: ended, select }];
+  }
+
+  /** The part of a transaction topic's only queue that the check has not passed. */
+  private async unchecked({ address, brokerName }: BrokerAddress, topic: string, limits: AdminCallLimits): Promise<QueueRange | undefined> {
+    const passed = await this.store.committed(address, { topic, brokerName, queueId: 0 }, TRANSACTION_GROUP, limits);
+    // The end is read after the offset, so that the range has the copies of a check that ran meanwhile.
+    const [range] = await this.store.ranges(address, topic, limits);
+    return range && { ...range, from: Math.max(range.from, passed) };
+  }
+
+  private async endedOffsets(ops: QueueRange, limits: AdminCallLimits): Promise<ReadonlySet<number>> {
+    const ended = new Set<number>();
+    for await (const op of this.store.read(ops, limits)) {
+      for (const offset of opOffsets(op)) ended.add(offset);
+      if (ended.size > ENDED_MAX)
+        throw new OperationFailed('overload', `the check of ${ops.address} is more than ${ENDED_MAX} transactions behind`);
+    }
+    return ended;
+  }
 }
+
+const transactionOf = (message: ReceivedMessage): OpenTransaction => ({
+  message,
+  topic: destinationOf(message),
+  producerGroup: message.properties.get(PropertyName.PGROUP) ?? '',
+  transactionId: message.messageId,
+  checks: Number(message.properties.get(PropertyName.TRANSACTION_CHECK_TIMES)) || 0,
+});

@@ -1,5 +1,7 @@
 import { InvalidInput } from '../errors.js';
 import { ranged } from '../config/ranges.js';
+import type { ReceivedMessage } from '../message-types.js';
+import { type MessageCriteria, messageTest } from '../reading/message-criteria.js';
 import type { DeadLetter } from './dead-letter.js';
 import type { RedriveTarget } from './redriven-payload.js';
 
@@ -10,13 +12,9 @@ import type { RedriveTarget } from './redriven-payload.js';
 export type RedriveFate = 'redriven' | 'left' | 'unroutable';
 
 /** Selects dead letters and says where to send them. */
-export interface RedriveOptions {
+export interface RedriveOptions extends MessageCriteria {
   /** The receivers of the messages: `group` (default) is the group that failed, `topic` every group that consumes the original topic. */
   readonly to?: RedriveTarget;
-  /** Only messages with this tag. */
-  readonly tag?: string;
-  /** Only messages with this business key. */
-  readonly key?: string;
   /** Only messages for which the function returns true. */
   readonly select?: (letter: DeadLetter) => boolean | Promise<boolean>;
   /** Ends the run after this number of resent messages. Default: no limit. */
@@ -55,6 +53,7 @@ export interface RedriveResult {
 
 export interface RedriveSettings extends Omit<RedriveOptions, 'limit' | 'to' | 'from' | 'dryRun' | 'progressGroup'> {
   readonly group: string;
+  readonly meetsCriteria: (message: ReceivedMessage) => boolean;
   readonly to: RedriveTarget;
   readonly from: 'progress' | 'first';
   readonly dryRun: boolean;
@@ -71,6 +70,7 @@ export function redriveSettings(group: string, options: RedriveOptions): Redrive
   return {
     ...options,
     group,
+    meetsCriteria: messageTest(options),
     to,
     from,
     limit: ranged('limit', limit, Number.MAX_SAFE_INTEGER, [1, Number.MAX_SAFE_INTEGER]),
@@ -79,9 +79,7 @@ export function redriveSettings(group: string, options: RedriveOptions): Redrive
   };
 }
 
-export async function isChosen({ tag, key, select }: RedriveSettings, letter: DeadLetter): Promise<boolean> {
-  const { tags, keys } = letter.message;
-  if (tag !== undefined && tags !== tag) return false;
-  if (key !== undefined && !keys.includes(key)) return false;
+export async function isChosen({ meetsCriteria, select }: RedriveSettings, letter: DeadLetter): Promise<boolean> {
+  if (!meetsCriteria(letter.message)) return false;
   return select === undefined || (await select(letter));
 }

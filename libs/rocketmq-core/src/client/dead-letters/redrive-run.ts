@@ -4,6 +4,7 @@ import { type Clock, sleep } from '../../runtime/index.js';
 import type { OffsetAdmin } from '../admin/offsets.js';
 import type { Sender } from '../producer/sender.js';
 import type { QueueReader } from '../reading/queue-reader.js';
+import { storedMessage } from '../received-message.js';
 import { deadLetterOf } from './dead-letter.js';
 import { type RedriveLock, RENEW_MS } from './redrive-lock.js';
 import { isChosen, type RedriveFate, type RedriveResult, type RedriveSettings } from './redrive-options.js';
@@ -95,7 +96,7 @@ export class RedriveRun {
     let next = offset;
     for (const message of messages) {
       if (this.aborted || this.isLimitReached) break;
-      const letter = deadLetterOf(settings.group, message, queue);
+      const letter = deadLetterOf(settings.group, storedMessage(message, queue));
       const fate = (await isChosen(settings, letter)) ? await this.redrive(message, queue) : 'left';
       this.counts[fate] += 1;
       next = message.queueOffset + 1;

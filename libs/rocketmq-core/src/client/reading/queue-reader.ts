@@ -3,7 +3,7 @@ import type { MessageExt, MessageQueue } from '../../protocol/index.js';
 import { CallRefused } from '../errors.js';
 import { subscribe } from '../consumer/subscription-table.js';
 import { pullOutcome } from '../consumer/pull.js';
-import type { BrokerCalls, PullHeader } from '../instance/calls.js';
+import type { BrokerCalls, CallLimits, PullHeader } from '../instance/calls.js';
 import { findMaster } from '../instance/find-master.js';
 import type { RouteFinder } from '../instance/route-finder.js';
 import type { RouteTable } from '../instance/route-table.js';
@@ -40,27 +40,10 @@ export class QueueReader {
   constructor(private readonly parts: QueueReaderParts) {}
 
   /** @throws CallRefused, OperationFailed, ProtocolViolation */
-  async read({ group, queue, queueOffset, countMax }: QueuePlace, signal?: AbortSignal): Promise<QueuePage> {
+  async read(place: QueuePlace, signal?: AbortSignal): Promise<QueuePage> {
     const { calls, timeoutMs } = this.parts;
-    const address = await this.addressOf(queue);
-    const all = subscribe(queue.topic, '*', 0);
-    const header: PullHeader = {
-      consumerGroup: group,
-      topic: queue.topic,
-      queueId: queue.queueId,
-      queueOffset,
-      maxMsgNums: countMax,
-      sysFlag: SYS_FLAG,
-      commitOffset: 0,
-      suspendTimeoutMillis: 0,
-      subscription: all.expression,
-      subVersion: all.version,
-      expressionType: all.type,
-      bname: queue.brokerName,
-    };
-    const outcome = pullOutcome(await calls.pull(address, header, { timeoutMs, signal }), all, queueOffset);
-    if (outcome.kind === 'refused') throw new CallRefused('PullMessage', address, outcome);
-    return { messages: outcome.kind === 'found' ? outcome.messages : [], nextOffset: outcome.nextOffset };
+    const address = await this.addressOf(place.queue);
+    return readQueue(calls, address, place, { timeoutMs, signal });
   }
 
   private async addressOf(queue: MessageQueue): Promise<string> {
@@ -68,4 +51,31 @@ export class QueueReader {
     if (address === undefined) throw new OperationFailed('unavailable', `the broker of ${queueText(queue)} is not known`);
     return address;
   }
+}
+
+/** One pull at a known broker. @throws CallRefused, OperationFailed, ProtocolViolation */
+export async function readQueue(
+  calls: Pick<BrokerCalls, 'pull'>,
+  address: string,
+  { group, queue, queueOffset, countMax }: QueuePlace,
+  limits: CallLimits,
+): Promise<QueuePage> {
+  const all = subscribe(queue.topic, '*', 0);
+  const header: PullHeader = {
+    consumerGroup: group,
+    topic: queue.topic,
+    queueId: queue.queueId,
+    queueOffset,
+    maxMsgNums: countMax,
+    sysFlag: SYS_FLAG,
+    commitOffset: 0,
+    suspendTimeoutMillis: 0,
+    subscription: all.expression,
+    subVersion: all.version,
+    expressionType: all.type,
+    bname: queue.brokerName,
+  };
+  const outcome = pullOutcome(await calls.pull(address, header, limits), all, queueOffset);
+  if (outcome.kind === 'refused') throw new CallRefused('PullMessage', address, outcome);
+  return { messages: outcome.kind === 'found' ? outcome.messages : [], nextOffset: outcome.nextOffset };
 }

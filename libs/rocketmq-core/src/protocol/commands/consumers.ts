@@ -244,7 +244,8 @@ export const GetBrokerConsumeStats = defineCommand({
   code: RequestCode.GET_BROKER_CONSUME_STATS,
   name: 'GET_BROKER_CONSUME_STATS',
   actions: 'Get',
-  request: { isOrder: required(boolean) },
+  // `sumByTopic` is an extension that Apache ignores: one row for each topic, with queue id -1 and without times, so that no message is read.
+  request: { isOrder: required(boolean), sumByTopic: optional(boolean) },
   response: {},
 });
 

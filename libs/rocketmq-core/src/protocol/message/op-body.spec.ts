@@ -1,5 +1,5 @@
-import { PropertyName } from '../../protocol/index.js';
-import { opBody, opOffsets, opSize } from './op-message.js';
+import { PropertyName } from './property-name.js';
+import { opBody, opOffsets, opSize } from './op-body.js';
 
 const read = (text: string, tag = 'd') => opOffsets({ body: Buffer.from(text), properties: new Map([[PropertyName.TAGS, tag]]) });
 

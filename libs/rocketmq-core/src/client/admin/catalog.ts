@@ -1,0 +1,136 @@
+import {
+  type ConsumeStats,
+  decodeConsumeStats,
+  decodeConsumeStatsList,
+  GetBrokerConsumeStats,
+  GetConsumeStats,
+  isDlqTopic,
+  isPredefinedGroup,
+  isRetryTopic,
+  isSystemGroup,
+  isSystemTopic,
+  replyTopic,
+  type SubscriptionGroupConfig,
+  type TopicConfig,
+} from '../../protocol/index.js';
+import { compareQueues } from '../message-queues.js';
+import type { AdminCall, AdminCallLimits } from './admin-call.js';
+import { acrossBrokers, type ClusterResult, onePerSet } from './cluster-result.js';
+import type { GroupAdmin, GroupProgress } from './groups.js';
+import { groupedBy, sumOf } from './rows.js';
+import type { StoreReader, TopicQueue } from './store-reader.js';
+import type { TopicAdmin } from './topics.js';
+
+export type TopicKind = 'normal' | 'retry' | 'dead-letter' | 'system';
+
+/** A topic with its queues summed over its brokers. */
+export interface TopicSummary {
+  readonly topic: string;
+  readonly kind: TopicKind;
+  readonly readQueues: number;
+  readonly writeQueues: number;
+  readonly brokers: readonly { readonly brokerName: string; readonly config: TopicConfig }[];
+}
+
+export interface GroupSummary {
+  readonly group: string;
+  /** Whether brokers create the group for themselves and their tools. */
+  readonly isSystem: boolean;
+  readonly brokers: readonly { readonly brokerName: string; readonly config: SubscriptionGroupConfig }[];
+}
+
+export interface GroupLag {
+  readonly group: string;
+  /** Messages behind the committed offsets. */
+  readonly lag: number;
+  /** Messages delivered per second, over the last minute. */
+  readonly perSecond: number;
+  /** The topics in which the group has committed, with its retry topic. */
+  readonly topics: readonly { readonly topic: string; readonly lag: number }[];
+}
+
+/** Topics and groups across all brokers, sorted by name. Every method throws OperationFailed when no name server answers. */
+export class CatalogAdmin {
+  constructor(
+    private readonly call: AdminCall,
+    private readonly store: StoreReader,
+    private readonly admin: { readonly topics: TopicAdmin; readonly groups: GroupAdmin },
+  ) {}
+
+  /** Takes one request for each 2,000 topics of a broker. */
+  async topics(limits: AdminCallLimits = {}): Promise<ClusterResult<TopicSummary>> {
+    const { brokerAddrTable, clusterAddrTable } = await this.call.clusterInfo(limits);
+    const clusters = [...clusterAddrTable.keys()];
+    const namedAfterServers = new Set([...brokerAddrTable.keys(), ...clusters, ...clusters.map(replyTopic)]);
+    const { items, failures } = await acrossBrokers(onePerSet(brokerAddrTable.values()), async ({ brokerName, address }) =>
+      [...(await this.admin.topics.configs(address, limits)).values()].map((config) => ({ brokerName, config })),
+    );
+    const topics = groupedBy(items, ({ config }) => config.topicName).map(([topic, brokers]) => ({
+      topic,
+      kind: namedAfterServers.has(topic) ? 'system' : topicKind(topic),
+      readQueues: sumOf(brokers, ({ config }) => config.readQueueNums),
+      writeQueues: sumOf(brokers, ({ config }) => config.writeQueueNums),
+      brokers,
+    }));
+    return { items: topics, failures };
+  }
+
+  /** Takes one request for each 2,000 groups of a broker. */
+  async groups(limits: AdminCallLimits = {}): Promise<ClusterResult<GroupSummary>> {
+    const { items, failures } = await acrossBrokers(await this.call.brokers(limits), async ({ brokerName, address }) =>
+      [...(await this.admin.groups.configs(address, limits)).values()].map((config) => ({ brokerName, config })),
+    );
+    const groups = groupedBy(items, ({ config }) => config.groupName).map(([group, brokers]) => ({
+      group,
+      isSystem: isPredefinedGroup(group) || isSystemGroup(group),
+      brokers,
+    }));
+    return { items: groups, failures };
+  }
+
+  /** The lag of every group in the write queues of its topics, with one request to each broker. As Java: mqadmin brokerConsumeStats. */
+  async lags(limits: AdminCallLimits = {}): Promise<ClusterResult<GroupLag>> {
+    const { items, failures } = await acrossBrokers(await this.call.brokers(limits), async ({ address }) => {
+      const { body } = await this.call.broker(address, GetBrokerConsumeStats, { isOrder: false, sumByTopic: true }, limits);
+      return decodeConsumeStatsList(body).consumeStatsList.flatMap((groups) => [...groups]);
+    });
+    const lags = groupedBy(items, ([group]) => group).map(([group, rows]) => ({ group, ...lagOf(rows.flatMap(([, stats]) => stats)) }));
+    return { items: lags, failures };
+  }
+
+  /** An unknown topic has no queues. @throws InvalidInput */
+  async queues(topic: string, limits: AdminCallLimits = {}): Promise<ClusterResult<TopicQueue>> {
+    return acrossBrokers(await this.store.brokersOf(topic, limits), ({ address }) => this.store.queues(address, topic, limits));
+  }
+
+  /** The progress of a group by queue. Unlike `groups.progress`, also asks the brokers without its retry topic. */
+  async progress(
+    group: string,
+    { topic, ...limits }: AdminCallLimits & { readonly topic?: string } = {},
+  ): Promise<ClusterResult<GroupProgress> & Pick<GroupLag, 'perSecond'>> {
+    const header = { consumerGroup: group, ...(topic !== undefined && { topic }) };
+    const brokers = await (topic === undefined ? this.call.brokers(limits) : this.store.brokersOf(topic, limits));
+    const { items, failures } = await acrossBrokers(brokers, async ({ address }) => [
+      decodeConsumeStats((await this.call.broker(address, GetConsumeStats, header, limits)).body),
+    ]);
+    const rows = items.flatMap(({ offsetTable }) => offsetTable.map(([queue, offsets]) => ({ queue, offsets })));
+    rows.sort((a, b) => compareQueues(a.queue, b.queue));
+    return { items: rows, failures, perSecond: sumOf(items, ({ consumeTps }) => consumeTps) };
+  }
+}
+
+/** By the name alone: `CatalogAdmin.topics` also knows the system topics that are named after brokers and clusters. */
+export function topicKind(topic: string): TopicKind {
+  if (isRetryTopic(topic)) return 'retry';
+  if (isDlqTopic(topic)) return 'dead-letter';
+  return isSystemTopic(topic) ? 'system' : 'normal';
+}
+
+function lagOf(stats: readonly ConsumeStats[]): Omit<GroupLag, 'group'> {
+  const queues = stats.flatMap(({ offsetTable }) => offsetTable);
+  const topics = groupedBy(queues, ([queue]) => queue.topic).map(([topic, rows]) => ({
+    topic,
+    lag: sumOf(rows, ([, { brokerOffset, consumerOffset }]) => Math.max(0, brokerOffset - consumerOffset)),
+  }));
+  return { lag: sumOf(topics, ({ lag }) => lag), perSecond: sumOf(stats, ({ consumeTps }) => consumeTps), topics };
+}

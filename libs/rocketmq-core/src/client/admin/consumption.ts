@@ -1,0 +1,96 @@
+import {
+  type ConsumerConnection,
+  decodeGroupList,
+  dlqTopic,
+  type MessageExt,
+  PropertyName,
+  QueryTopicConsumeByWho,
+  retryTopic,
+  SCHEDULE_TOPIC,
+  TIMER_TOPIC,
+} from '../../protocol/index.js';
+import type { ReceivedMessage } from '../message-types.js';
+import type { AdminCall, AdminCallLimits } from './admin-call.js';
+import { acrossBrokers, mapConcurrently } from './cluster-result.js';
+import type { GroupAdmin } from './groups.js';
+import type { StoreReader } from './store-reader.js';
+
+/** What a group did with a message. Retries and dead letters count as far as their brokers answer and the user may read their topics. */
+export interface MessageConsumption {
+  readonly group: string;
+  /**
+   * - `pending`: the committed offset has not passed the message.
+   * - `consumed`: it has. A reset, an SQL filter, or the tag filter of an offline group may have skipped the message.
+   * - `filtered`: it has, and the group does not subscribe to the tag.
+   * - `retried`: a consumer handed the message back; the retry may be waiting or done.
+   * - `dead-letter`: the group gave the message up. A redrive does not change this state.
+   * - `broadcast`: unknown, because the consumers keep their offsets.
+   */
+  readonly state: 'pending' | 'consumed' | 'filtered' | 'retried' | 'dead-letter' | 'broadcast';
+  readonly isOnline: boolean;
+  readonly consumeType: ConsumerConnection['consumeType'];
+  /** How often the group handed the message back for a retry. */
+  readonly retries: number;
+  /** The verdict of `mqadmin`, which ignores retries. As Java: DefaultMQAdminExtImpl.messageTrackDetail. */
+  readonly trackType: 'CONSUMED' | 'CONSUMED_BUT_FILTERED' | 'NOT_CONSUME_YET' | 'CONSUME_BROADCASTING' | 'PULL' | 'NOT_ONLINE' | 'UNKNOWN';
+}
+
+interface ConsumptionSource {
+  readonly call: AdminCall;
+  readonly store: StoreReader;
+  readonly groups: Pick<GroupAdmin, 'connections'>;
+  /** The broker of the message. */
+  readonly address: string;
+  readonly limits: AdminCallLimits;
+}
+
+const trackTypes = {
+  pending: 'NOT_CONSUME_YET',
+  consumed: 'CONSUMED',
+  filtered: 'CONSUMED_BUT_FILTERED',
+  broadcast: 'CONSUME_BROADCASTING',
+} as const;
+type OffsetState = keyof typeof trackTypes;
+
+export async function consumptionOf(message: ReceivedMessage, source: ConsumptionSource): Promise<readonly MessageConsumption[]> {
+  const { call, store, groups, address, limits } = source;
+  const copiesIn = async (topic: string): Promise<readonly MessageExt[]> => {
+    const brokers = await store.brokersOf(topic, limits);
+    return (await acrossBrokers(brokers, (broker) => store.withId(broker.address, topic, message.messageId, limits))).items;
+  };
+  const { body } = await call.broker(address, QueryTopicConsumeByWho, { topic: message.queue.topic }, limits);
+  const delayed = (await Promise.all([SCHEDULE_TOPIC, TIMER_TOPIC].map(copiesIn))).flat();
+  return mapConcurrently([...decodeGroupList(body).groupList].sort(), async (group): Promise<MessageConsumption> => {
+    const [online, committed, retried, dead] = await Promise.all([
+      groups.connections(group, address, limits),
+      store.committed(address, message.queue, group, limits),
+      copiesIn(retryTopic(group)),
+      copiesIn(dlqTopic(group)),
+    ]);
+    const waiting = delayed.filter(({ properties }) => properties.get(PropertyName.REAL_TOPIC) === call.nameInCluster(retryTopic(group)));
+    const retries = Math.max(0, ...[...waiting, ...retried].map(({ reconsumeTimes }) => reconsumeTimes));
+    const byOffset = offsetState(message, committed, online);
+    const state = dead.length > 0 ? 'dead-letter' : retries > 0 ? 'retried' : byOffset;
+    return {
+      group,
+      state,
+      retries,
+      isOnline: online !== undefined,
+      consumeType: online?.consumeType,
+      trackType: trackTypeOf(byOffset, online),
+    };
+  });
+}
+
+function offsetState(message: ReceivedMessage, committed: number, online: ConsumerConnection | undefined): OffsetState {
+  if (online?.messageModel === 'BROADCASTING') return 'broadcast';
+  if (committed <= message.queueOffset) return 'pending';
+  const tags = online?.subscriptionTable.get(message.queue.topic)?.tagsSet ?? [];
+  return tags.length === 0 || tags.some((tag) => tag === message.tags) ? 'consumed' : 'filtered';
+}
+
+function trackTypeOf(state: OffsetState, online: ConsumerConnection | undefined): MessageConsumption['trackType'] {
+  if (online === undefined) return 'NOT_ONLINE';
+  if (online.consumeType === 'CONSUME_ACTIVELY') return 'PULL';
+  return online.consumeType === 'CONSUME_PASSIVELY' ? trackTypes[state] : 'UNKNOWN';
+}

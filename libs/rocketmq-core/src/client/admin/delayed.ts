@@ -1,0 +1,127 @@
+import { ProtocolViolation, readInt64 } from '../../base/index.js';
+import {
+  DelayOffsetSerializeWrapper,
+  GetAllDelayOffset,
+  GetTimerCheckPoint,
+  GetTimerMetrics,
+  parseDelayLevels,
+  PropertyName,
+  SCHEDULE_TOPIC,
+  TIMER_TOPIC,
+  TimerMetricsSerializeWrapper,
+} from '../../protocol/index.js';
+import { compareText } from '../message-queues.js';
+import type { ReceivedMessage } from '../message-types.js';
+import type { AdminCall, AdminCallLimits } from './admin-call.js';
+import { acrossBrokers, type ClusterResult } from './cluster-result.js';
+import type { ClusterAdmin } from './cluster.js';
+import type { MessagePage, ScanRange } from './message-scan.js';
+import type { QueueRange, StoreReader } from './store-reader.js';
+import { destinationOf, scanWaiting, type WaitingOptions } from './waiting-scan.js';
+
+/** The delayed messages of one broker, retries included. */
+export interface DelayedCounts {
+  readonly brokerName: string;
+  readonly levels: readonly { readonly level: number; readonly delayMs: number; readonly waiting: number }[];
+  /** The topics with messages in the timer. Undefined when the broker has no timer. */
+  readonly timers: readonly { readonly topic: string; readonly waiting: number }[] | undefined;
+}
+
+export interface DelayedMessage {
+  /** As it is stored in the system topic. */
+  readonly message: ReceivedMessage;
+  /** The topic that will receive the message, by its name in the cluster. */
+  readonly topic: string;
+  /** Milliseconds since the epoch. */
+  readonly dueAt: number;
+  /** Undefined for a message in the timer. */
+  readonly level: number | undefined;
+}
+
+interface LevelRange extends QueueRange {
+  readonly level: number;
+  readonly delayMs: number;
+}
+
+type Settings = ReadonlyMap<string, string>;
+
+const hasTimer = (settings: Settings) => settings.get('timerWheelEnable') === 'true';
+
+/** Messages that wait for a delay level or a time. Every method throws OperationFailed when no name server answers. */
+export class DelayedAdmin {
+  constructor(
+    private readonly call: AdminCall,
+    private readonly store: StoreReader,
+    private readonly cluster: ClusterAdmin,
+  ) {}
+
+  /** Counts without reading messages. */
+  async counts(limits: AdminCallLimits = {}): Promise<ClusterResult<DelayedCounts>> {
+    return acrossBrokers(await this.call.brokers(limits), async ({ brokerName, address }) => {
+      const settings = await this.cluster.settings(address, limits);
+      const ranges = await this.levelRanges(address, settings, limits);
+      const levels = ranges.map(({ level, delayMs, from, to }) => ({ level, delayMs, waiting: Math.max(0, to - from) }));
+      return [{ brokerName, levels, timers: hasTimer(settings) ? await this.timerCounts(address, limits) : undefined }];
+    });
+  }
+
+  /** The waiting messages, last stored first. Messages that the timer has delivered count towards `scanMax`. @throws InvalidInput */
+  list(options: WaitingOptions = {}): Promise<MessagePage<DelayedMessage>> {
+    return scanWaiting(this.call, this.store, options, async ({ address }) => {
+      const settings = await this.cluster.settings(address, options);
+      const levels = (await this.levelRanges(address, settings, options)).map(
+        ({ level, delayMs, ...range }): ScanRange<DelayedMessage> => ({
+          ...range,
+          select: (message) => ({ message, topic: destinationOf(message), dueAt: message.storeTimestamp + delayMs, level }),
+        }),
+      );
+      return hasTimer(settings) ? [...levels, ...(await this.timerRanges(address, settings, options))] : levels;
+    });
+  }
+
+  /** The undelivered part of each level's queue. Brokers let clients read the first 18 levels. */
+  private async levelRanges(address: string, settings: Settings, limits: AdminCallLimits): Promise<readonly LevelRange[]> {
+    const delaysMs = parseDelayLevels(settings.get('messageDelayLevel') ?? '');
+    const { offsetTable } = DelayOffsetSerializeWrapper.decode((await this.call.broker(address, GetAllDelayOffset, {}, limits)).body);
+    return (await this.store.ranges(address, SCHEDULE_TOPIC, limits)).flatMap((range) => {
+      const level = range.queue.queueId + 1;
+      const delayMs = delaysMs[level - 1];
+      return delayMs === undefined ? [] : [{ ...range, from: Math.max(range.from, offsetTable.get(level) ?? 0), level, delayMs }];
+    });
+  }
+
+  private async timerCounts(address: string, limits: AdminCallLimits): Promise<DelayedCounts['timers']> {
+    const { timingCount } = TimerMetricsSerializeWrapper.decode((await this.call.broker(address, GetTimerMetrics, {}, limits)).body);
+    return [...timingCount]
+      .flatMap(([topic, { count }]) => (count > 0 ? [{ topic, waiting: count }] : []))
+      .sort((a, b) => compareText(a.topic, b.topic));
+  }
+
+  private async timerRanges(address: string, settings: Settings, limits: AdminCallLimits): Promise<readonly ScanRange<DelayedMessage>[]> {
+    const { body } = await this.call.broker(address, GetTimerCheckPoint, {}, limits);
+    if (body === undefined || body.length < 8) throw new ProtocolViolation(`the timer checkpoint of ${address} is too short`);
+    // The checkpoint starts with the next tick to deliver. Unlike a clock, it also reveals overdue messages.
+    const nextTickMs = readInt64(body, 0);
+    const tickLengthMs = Number(settings.get('timerPrecisionMs'));
+    const select = async (message: ReceivedMessage, range: QueueRange) => {
+      const tickMs = Number(message.properties.get(PropertyName.TIMER_OUT_MS));
+      const waits = tickMs >= nextTickMs && !isRecall(message) && !(await this.isSuperseded(range, message, limits));
+      return waits ? { message, topic: destinationOf(message), dueAt: tickMs + tickLengthMs, level: undefined } : undefined;
+    };
+    return (await this.store.ranges(address, TIMER_TOPIC, limits)).map((range) => ({
+      ...range,
+      select: (message) => select(message, range),
+    }));
+  }
+
+  /** Whether the message was recalled, or stored again because it waits longer than the wheel covers. Both records have its id and its tick. */
+  private async isSuperseded({ address, to }: QueueRange, message: ReceivedMessage, limits: AdminCallLimits): Promise<boolean> {
+    const names = [PropertyName.REAL_TOPIC, PropertyName.TIMER_OUT_MS];
+    return (await this.store.withId(address, TIMER_TOPIC, message.messageId, limits))
+      .filter(({ properties }) => names.every((name) => properties.get(name) === message.properties.get(name)))
+      .some((other) => isRecall(other) || (other.queueOffset < to && rollsOf(other) > rollsOf(message)));
+  }
+}
+
+const isRecall = ({ properties }: Pick<ReceivedMessage, 'properties'>) => properties.has(PropertyName.TIMER_DEL_UNIQKEY);
+const rollsOf = ({ properties }: Pick<ReceivedMessage, 'properties'>) => Number(properties.get(PropertyName.TIMER_ROLL_TIMES) ?? 0);

@@ -1,0 +1,190 @@
+import {
+  decodeRecord,
+  formatHost,
+  type HostAddress,
+  inspectRecord,
+  type MessageExt,
+  type MessageQueue,
+  parseHost,
+  parseOffsetMessageId,
+  PropertyName,
+  ResponseCode,
+  SCHEDULE_TOPIC,
+  TIMER_TOPIC,
+  TRANS_HALF_TOPIC,
+  ViewMessageById,
+} from '../../protocol/index.js';
+import { ranged } from '../config/ranges.js';
+import { InvalidInput } from '../errors.js';
+import { inputText } from '../input-text.js';
+import type { ReceivedMessage } from '../message-types.js';
+import { withoutNamespace } from '../namespace/record-names.js';
+import { type MessageCriteria, messageTest, periodOf, type StorePeriod } from '../reading/message-criteria.js';
+import { storedMessage } from '../received-message.js';
+import type { AdminCall, AdminCallLimits } from './admin-call.js';
+import { acrossBrokers, type BrokerAddress, type ClusterResult, mapConcurrently, unlessRefusedWith } from './cluster-result.js';
+import type { BrokerNode, ClusterAdmin } from './cluster.js';
+import { consumptionOf, type MessageConsumption } from './consumption.js';
+import type { GroupAdmin } from './groups.js';
+import { type MessagePage, MessageScan, newestFirst, pageLimit, type ScanOptions } from './message-scan.js';
+import type { QueueRange, StoreReader, TopicQueue } from './store-reader.js';
+
+export interface BrowseOptions extends ScanOptions, MessageCriteria {
+  /** Only this queue. */
+  readonly queue?: Omit<MessageQueue, 'topic'> | undefined;
+}
+
+export interface KeyQuery extends AdminCallLimits, StorePeriod {
+  /** Most messages, 1 to 1024; default 64. A broker returns at most its `maxMsgsNumBatch`, 64 by default. */
+  readonly limit?: number | undefined;
+}
+
+/** The index stores times in whole seconds. */
+const INDEX_PRECISION_MS = 1000;
+
+/**
+ * Finds stored messages. Pulls as the group TOOLS_CONSUMER, creates no group and moves no offset. A body that cannot be decompressed is returned as it
+ * is stored. Every method throws InvalidInput and OperationFailed.
+ */
+export class MessageAdmin {
+  constructor(
+    private readonly call: AdminCall,
+    private readonly store: StoreReader,
+    private readonly admin: { readonly cluster: ClusterAdmin; readonly groups: GroupAdmin },
+  ) {}
+
+  /** Scans the queues of a topic, newest message first. An unknown topic has no messages. */
+  async browse(topic: string, options: BrowseOptions = {}): Promise<MessagePage<ReceivedMessage>> {
+    const scan = new MessageScan<ReceivedMessage>(this.store, options);
+    const matches = messageTest(options);
+    const select = (message: ReceivedMessage) => (matches(message) ? message : undefined);
+    const { queue: only } = options;
+    const brokers = (await this.store.brokersOf(topic, options)).filter(({ brokerName }) => !only || brokerName === only.brokerName);
+    const ranges = await acrossBrokers(brokers, async ({ address }) => {
+      const queues = (await this.store.queues(address, topic, options)).filter(({ queue }) => !only || queue.queueId === only.queueId);
+      return mapConcurrently(queues, async (queue) => ({ ...(await this.rangeInPeriod(address, queue, options)), select }));
+    });
+    return scan.run(ranges);
+  }
+
+  /** The messages with a business key, newest first, from the index of each broker. As Java: mqadmin queryMsgByKey. */
+  async byKey(topic: string, key: string, options: KeyQuery = {}): Promise<ClusterResult<ReceivedMessage>> {
+    const { begin, end } = periodOf(options);
+    const maxNum = pageLimit(options.limit ?? 64);
+    const query = { topic, key: inputText('key', key), maxNum, beginTimestamp: Math.max(0, begin - INDEX_PRECISION_MS), endTimestamp: end };
+    const brokers = await this.store.brokersOf(topic, options);
+    const { items, failures } = await gather(brokers, (address) => this.store.withKey(address, query, options));
+    return { items: items.filter(messageTest({ begin, end })).slice(0, maxNum), failures };
+  }
+
+  /**
+   * Finds a message by its `offsetMessageId`, or all its copies in `topic` by its `messageId`. A delayed or transactional message that has not reached
+   * the topic is returned from the system topic that `queue` names. Connects only to brokers that the name servers list, whatever host the id contains.
+   */
+  async byId(
+    id: string,
+    { topic, ...limits }: AdminCallLimits & { readonly topic?: string | undefined } = {},
+  ): Promise<ClusterResult<ReceivedMessage>> {
+    const text = inputText('id', id);
+    const byOffset = await this.byOffsetId(text, topic, limits);
+    // Both kinds of id have the same length, so a messageId may look like an offset id.
+    if (byOffset !== undefined && (byOffset.items.length + byOffset.failures.length > 0 || topic === undefined)) return byOffset;
+    if (topic === undefined) throw new InvalidInput('topic', 'the id is not an offset id: the topic is needed to find the message');
+    return gather(await this.store.brokersOf(topic, limits), async (address) => {
+      const copies = await this.store.withId(address, topic, text, limits);
+      return copies.length > 0 ? copies : this.heldBack(address, topic, text, limits);
+    });
+  }
+
+  /** @returns undefined when the queue has no message at the offset @throws CallRefused */
+  async at(queue: MessageQueue, queueOffset: number, limits: AdminCallLimits = {}): Promise<ReceivedMessage | undefined> {
+    const { messages } = await this.read(queue, queueOffset, { ...limits, limit: 1 });
+    return messages.find((message) => message.queueOffset === queueOffset);
+  }
+
+  /**
+   * Reads a queue forwards with one request. For an offset outside the queue there are no messages, and `nextOffset` is a valid one.
+   * @param options `limit`: 1 to 1024, default 32; the broker may return fewer
+   * @throws CallRefused
+   */
+  async read(
+    queue: MessageQueue,
+    queueOffset: number,
+    { limit, ...limits }: AdminCallLimits & { readonly limit?: number | undefined } = {},
+  ): Promise<{ readonly messages: readonly ReceivedMessage[]; readonly nextOffset: number }> {
+    const place = { queue, queueOffset: ranged('queueOffset', queueOffset, 0, [0, Number.MAX_SAFE_INTEGER]), countMax: pageLimit(limit) };
+    const { messages, nextOffset } = await this.call.read(await this.admin.cluster.masterOf(queue.brokerName, limits), place, limits);
+    return { messages: messages.map((message) => storedMessage(message, queue)), nextOffset };
+  }
+
+  /** What each group of the topic did with a message, sorted by group. @throws CallRefused */
+  async consumption(message: ReceivedMessage, limits: AdminCallLimits = {}): Promise<readonly MessageConsumption[]> {
+    const { call, store, admin } = this;
+    const address = await admin.cluster.masterOf(message.queue.brokerName, limits);
+    return consumptionOf(message, { call, store, groups: admin.groups, address, limits });
+  }
+
+  private async rangeInPeriod(address: string, stored: TopicQueue, options: BrowseOptions): Promise<QueueRange> {
+    const { queue, minOffset, maxOffset, lastUpdateTimestamp } = stored;
+    const { begin, end } = periodOf(options);
+    if (maxOffset <= minOffset || (begin > 0 && lastUpdateTimestamp < begin)) return { address, queue, from: maxOffset, to: maxOffset };
+    const from = begin === 0 ? minOffset : await this.store.offsetAt(address, queue, begin, options);
+    // One more, because a 4.x broker answers with the message nearest to the time, which may be the last one of the period.
+    const to = lastUpdateTimestamp <= end ? maxOffset : (await this.store.offsetAt(address, queue, end + 1, options)) + 1;
+    return { address, queue, from: Math.max(from, minOffset), to: Math.min(to, maxOffset) };
+  }
+
+  /** @returns undefined when the text is not an offset id */
+  private async byOffsetId(
+    id: string,
+    topic: string | undefined,
+    limits: AdminCallLimits,
+  ): Promise<ClusterResult<ReceivedMessage> | undefined> {
+    const parsed = parseOffsetMessageId(id);
+    if (parsed === undefined) return undefined;
+    const { host, physicalOffset } = parsed;
+    const brokers = possibleOwners(await this.admin.cluster.brokers(limits), host);
+    const header = { offset: physicalOffset, topic: topic ?? '' };
+    return gather(brokers, async (address) => {
+      const answer = await unlessRefusedWith(ResponseCode.SYSTEM_ERROR, this.call.broker(address, ViewMessageById, header, limits));
+      // Apache returns the bytes at the offset, also when no record starts there.
+      if (answer?.body === undefined || inspectRecord(answer.body, 0, { physicalOffset, checkCrc: false }).kind !== 'record') return [];
+      const record = withoutNamespace(decodeRecord(answer.body), this.call.namespace);
+      return formatHost(record.storeHost) === formatHost(host) ? [record] : [];
+    });
+  }
+
+  /** The newest record of a message in the system topics that the user may read. */
+  private async heldBack(address: string, topic: string, id: string, limits: AdminCallLimits): Promise<readonly MessageExt[]> {
+    const found = await mapConcurrently([SCHEDULE_TOPIC, TIMER_TOPIC, TRANS_HALF_TOPIC], (system) =>
+      unlessRefusedWith(ResponseCode.NO_PERMISSION, this.store.withId(address, system, id, limits)),
+    );
+    const isWanted = ({ properties }: MessageExt) =>
+      properties.get(PropertyName.REAL_TOPIC) === this.call.nameInCluster(topic) && !properties.has(PropertyName.TIMER_DEL_UNIQKEY);
+    const records = found.flatMap((copies = []) => copies.filter(isWanted));
+    return records.sort(newestFirst).slice(0, 1);
+  }
+}
+
+/**
+ * The broker with the host of an offset id. Without one, the masters that may be it: those that are registered by a host name, or the only one, which a
+ * fail-over may have put in its place. Other brokers are spared, because Apache takes any four bytes at the offset for the size of its answer.
+ */
+function possibleOwners(brokers: readonly BrokerNode[], host: HostAddress): readonly BrokerNode[] {
+  const named = brokers.filter(({ address }) => address === formatHost(host));
+  if (named.length > 0) return named;
+  const masters = brokers.filter(({ role }) => role === 'master');
+  return masters.length === 1
+    ? masters
+    : masters.filter(({ address }) => parseHost(address) === undefined && address.endsWith(`:${host.port}`));
+}
+
+async function gather(
+  brokers: readonly BrokerAddress[],
+  find: (address: string) => Promise<readonly MessageExt[]>,
+): Promise<ClusterResult<ReceivedMessage>> {
+  const { items, failures } = await acrossBrokers(brokers, async ({ brokerName, address }) =>
+    (await find(address)).map((record) => storedMessage(record, { topic: record.topic, brokerName, queueId: record.queueId })),
+  );
+  return { items: [...items].sort(newestFirst), failures };
+}

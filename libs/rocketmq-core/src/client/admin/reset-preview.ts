@@ -1,0 +1,48 @@
+import type { MessageQueue } from '../../protocol/index.js';
+import { ranged } from '../config/ranges.js';
+import { InvalidInput } from '../errors.js';
+import { queueText } from '../message-queues.js';
+import { acrossBrokers, type ClusterResult, mapConcurrently } from './cluster-result.js';
+import type { ResetOptions } from './offset-reset.js';
+import { sumOf } from './rows.js';
+import type { StoreReader } from './store-reader.js';
+
+export interface QueueReset {
+  readonly queue: MessageQueue;
+  /** The committed offset; 0 when the group has none. */
+  readonly current: number;
+  readonly target: number;
+  readonly minOffset: number;
+  readonly maxOffset: number;
+}
+
+/** The effect of a reset. The counts include messages that the group's filter excludes. */
+export interface ResetPreview extends ClusterResult<QueueReset> {
+  /** Stored messages that the group would receive again. */
+  readonly repeated: number;
+  /** Stored messages that the group would never receive. */
+  readonly skipped: number;
+}
+
+export async function previewReset(
+  store: StoreReader,
+  group: string,
+  topic: string,
+  options: Omit<ResetOptions, 'force'>,
+): Promise<ResetPreview> {
+  const { to = 'last', queue: only, offset, ...limits } = options;
+  const timestamp = to === 'last' ? undefined : ranged('to', to, 0, [0, Number.MAX_SAFE_INTEGER]);
+  if (offset !== undefined && only === undefined) throw new InvalidInput('offset', 'offset needs a queue');
+  const brokers = (await store.brokersOf(topic, limits)).filter(({ brokerName }) => !only || brokerName === only.brokerName);
+  const { items, failures } = await acrossBrokers(brokers, async ({ address }) => {
+    const queues = (await store.queues(address, topic, limits)).filter(({ queue }) => !only || queue.queueId === only.queueId);
+    return mapConcurrently(queues, async ({ queue, minOffset, maxOffset }) => {
+      const target = offset ?? (timestamp === undefined ? maxOffset : await store.offsetAt(address, queue, timestamp, limits));
+      return { queue, current: await store.committed(address, queue, group, limits), target, minOffset, maxOffset };
+    });
+  });
+  if (only !== undefined && items.length + failures.length === 0) throw new InvalidInput('queue', `there is no queue ${queueText(only)}`);
+  if (offset !== undefined) for (const { minOffset, maxOffset } of items) ranged('offset', offset, 0, [minOffset, maxOffset]);
+  const moves = items.map(({ current, target, minOffset, maxOffset }) => target - Math.min(Math.max(current, minOffset), maxOffset));
+  return { items, failures, repeated: sumOf(moves, (move) => Math.max(0, -move)), skipped: sumOf(moves, (move) => Math.max(0, move)) };
+}

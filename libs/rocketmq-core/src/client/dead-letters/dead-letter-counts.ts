@@ -1,0 +1,49 @@
+import { dlqTopic } from '../../protocol/index.js';
+import type { AdminCallLimits } from '../admin/admin-call.js';
+import { acrossBrokers, type BrokerFailure, type ClusterResult, mapConcurrently } from '../admin/cluster-result.js';
+import { sumOf } from '../admin/rows.js';
+import type { StoreReader } from '../admin/store-reader.js';
+import { isCallRefused } from '../errors.js';
+import { progressGroupOf } from './redrive-options.js';
+
+/** The number of dead letters of one group. */
+export interface DeadLetterCount {
+  readonly group: string;
+  readonly topic: string;
+  /** Dead letters that are still stored. */
+  readonly messages: number;
+  /** Dead letters that no redrive has passed, unless it used another progress group. */
+  readonly pending: number;
+  /** When the last dead letter was stored, milliseconds since the epoch; undefined when there is none. */
+  readonly lastAt: number | undefined;
+}
+
+export async function countDeadLetters(
+  store: StoreReader,
+  groups: readonly string[],
+  limits: AdminCallLimits,
+): Promise<ClusterResult<DeadLetterCount>> {
+  const failed = new Map<string, BrokerFailure>();
+  // A refusal may concern one group. A silent broker would cost a timeout for each group.
+  const isSilent = (address: string) => failed.has(address) && !isCallRefused(failed.get(address)?.error);
+  const items = await mapConcurrently(groups, async (group) => {
+    const topic = dlqTopic(group);
+    const brokers = (await store.brokersOf(topic, limits)).filter(({ address }) => !isSilent(address));
+    const { items: queues, failures } = await acrossBrokers(brokers, async ({ address }) => {
+      const filled = (await store.queues(address, topic, limits)).filter(({ minOffset, maxOffset }) => maxOffset > minOffset);
+      return mapConcurrently(filled, async (row) => ({
+        ...row,
+        passed: await store.committed(address, row.queue, progressGroupOf(group), limits),
+      }));
+    });
+    for (const failure of failures) failed.set(failure.address, failure);
+    return {
+      group,
+      topic,
+      messages: sumOf(queues, ({ minOffset, maxOffset }) => maxOffset - minOffset),
+      pending: sumOf(queues, ({ minOffset, maxOffset, passed }) => Math.max(0, maxOffset - Math.max(minOffset, passed))),
+      lastAt: queues.length === 0 ? undefined : Math.max(...queues.map(({ lastUpdateTimestamp }) => lastUpdateTimestamp)),
+    };
+  });
+  return { items, failures: [...failed.values()] };
+}
