@@ -25,13 +25,14 @@ export {
   type TopicRouteData,
   type UserInfo,
 } from '../protocol/index.js';
+export { isLoopback } from '../remoting/index.js';
 export { Loop, sleep, SystemClock, type Clock, type Logger, type LogLevel, type Random, type Timer } from '../runtime/index.js';
 export type { AclAdmin, PolicySettings } from './admin/acls.js';
 export type { AdminCallLimits, AdminTarget } from './admin/admin-call.js';
 export { AdminClient } from './admin/admin-client.js';
 export type { BrokerFigures } from './admin/broker-figures.js';
 export { topicKind, type CatalogAdmin, type GroupLag, type GroupSummary, type TopicKind, type TopicSummary } from './admin/catalog.js';
-export type { BrokerAddress, BrokerFailure, ClusterResult } from './admin/cluster-result.js';
+export { acrossBrokers, type BrokerAddress, type BrokerFailure, type ClusterResult } from './admin/cluster-result.js';
 export type { BrokerNode, ClusterAdmin } from './admin/cluster.js';
 export type { MessageConsumption } from './admin/consumption.js';
 export type { DelayedAdmin, DelayedCounts, DelayedMessage } from './admin/delayed.js';
@@ -85,7 +86,7 @@ export { PushConsumer, type ShareFigures } from './consumer/push/push-consumer.j
 export { deadLetterOf, type DeadLetter, type DeadLetterPlace } from './dead-letters/dead-letter.js';
 export type { DeadLetterCount } from './dead-letters/dead-letter-counts.js';
 export type { DeadLetterPage, DeadLetterReason, DeadLetterReasons, DeadLetters, PeekOptions } from './dead-letters/dead-letters.js';
-export type { RedriveFate, RedriveOptions, RedriveResult } from './dead-letters/redrive-options.js';
+export { progressGroupOf, type RedriveFate, type RedriveOptions, type RedriveResult } from './dead-letters/redrive-options.js';
 export type { RedriveTarget } from './dead-letters/redriven-payload.js';
 export {
   CallRefused,

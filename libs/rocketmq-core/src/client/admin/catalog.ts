@@ -59,15 +59,13 @@ export class CatalogAdmin {
 
   /** Takes one request for each 2,000 topics of a broker. */
   async topics(limits: AdminCallLimits = {}): Promise<ClusterResult<TopicSummary>> {
-    const { brokerAddrTable, clusterAddrTable } = await this.call.clusterInfo(limits);
-    const clusters = [...clusterAddrTable.keys()];
-    const namedAfterServers = new Set([...brokerAddrTable.keys(), ...clusters, ...clusters.map(replyTopic)]);
-    const { items, failures } = await acrossBrokers(onePerSet(brokerAddrTable.values()), async ({ brokerName, address }) =>
+    const sets = [...(await this.call.clusterInfo(limits)).brokerAddrTable.values()];
+    const { items, failures } = await acrossBrokers(onePerSet(sets), async ({ brokerName, address }) =>
       [...(await this.admin.topics.configs(address, limits)).values()].map((config) => ({ brokerName, config })),
     );
     const topics = groupedBy(items, ({ config }) => config.topicName).map(([topic, brokers]) => ({
       topic,
-      kind: namedAfterServers.has(topic) ? 'system' : topicKind(topic),
+      kind: topicKind(topic, sets),
       readQueues: sumOf(brokers, ({ config }) => config.readQueueNums),
       writeQueues: sumOf(brokers, ({ config }) => config.writeQueueNums),
       brokers,
@@ -119,11 +117,12 @@ export class CatalogAdmin {
   }
 }
 
-/** By the name alone: `CatalogAdmin.topics` also knows the system topics that are named after brokers and clusters. */
-export function topicKind(topic: string): TopicKind {
+/** @param brokers identify the system topics that are named after brokers and clusters */
+export function topicKind(topic: string, brokers: readonly { readonly cluster: string; readonly brokerName: string }[] = []): TopicKind {
   if (isRetryTopic(topic)) return 'retry';
   if (isDlqTopic(topic)) return 'dead-letter';
-  return isSystemTopic(topic) ? 'system' : 'normal';
+  const isOfBroker = brokers.some(({ cluster, brokerName }) => topic === brokerName || topic === cluster || topic === replyTopic(cluster));
+  return isOfBroker || isSystemTopic(topic) ? 'system' : 'normal';
 }
 
 function lagOf(stats: readonly ConsumeStats[]): Omit<GroupLag, 'group'> {

@@ -6,9 +6,12 @@ import {
   AuthUpdateUser,
   decodeUserInfo,
   decodeUserList,
+  encodeHeartbeatData,
   encodeUserInfo,
+  HeartBeat,
   type UserInfo,
 } from '../../protocol/index.js';
+import { isNoPermission } from '../errors.js';
 import type { AdminCall, AdminCallLimits, AdminTarget } from './admin-call.js';
 
 /** A user of brokers with access control. */
@@ -52,6 +55,28 @@ export class UserAdmin {
   async get(username: string, address: string, limits: AdminCallLimits = {}): Promise<UserInfo | undefined> {
     const { body } = await this.call.broker(address, AuthGetUser, { username }, limits);
     return body === undefined ? undefined : decodeUserInfo(body);
+  }
+
+  /**
+   * Whether one broker accepts the credentials of this client. A broker without authentication accepts all.
+   * @throws CallRefused, OperationFailed
+   */
+  async checkLogin(address: string, limits: AdminCallLimits = {}): Promise<boolean> {
+    // A heartbeat without groups needs no policy and changes nothing.
+    const body = encodeHeartbeatData({
+      clientID: '',
+      heartbeatFingerprint: 0,
+      withoutSub: false,
+      producerDataSet: [],
+      consumerDataSet: [],
+    });
+    try {
+      await this.call.broker(address, HeartBeat, {}, { ...limits, body });
+      return true;
+    } catch (error) {
+      if (isNoPermission(error)) return false;
+      throw error;
+    }
   }
 
   /** The users of one broker. @param filter text that the names contain */
