@@ -7,7 +7,7 @@ export const errorStatus = {
   /** The cluster denies this to the user. */
   'no-permission': 403,
   'read-only': 403,
-  /** The guard of the application has refused. */
+  /** The guard of the application has refused. The application writes that response, so the page derives this code from the status. */
   forbidden: 403,
   /** Neither a guard nor a login protects the console. The message has the lines to add. */
   unprotected: 403,

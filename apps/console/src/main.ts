@@ -1,0 +1,6 @@
+#!/usr/bin/env node
+import { runConsole } from './program.js';
+
+const stopped = new Promise((resolve) => process.once('SIGINT', resolve).once('SIGTERM', resolve));
+const { argv, env, stdout, stderr } = process;
+process.exitCode = await runConsole({ args: argv.slice(2), env, stdout, stderr, stopped });

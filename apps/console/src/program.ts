@@ -1,0 +1,65 @@
+import { Command, CommanderError } from 'commander';
+import { isInvalidInput, isLoopback, isOperationFailed, type Logger } from 'rocketmq-core/client';
+import { clientOptionsOf, type ConnectionFlags, connectionOptions } from './connection/connection-options.js';
+import { DEFAULT_HOST, DEFAULT_PORT, startConsole, type StartOptions } from './server/index.js';
+
+/** What the program uses of its process. */
+export interface ConsoleProcess {
+  readonly args: readonly string[];
+  readonly env: Readonly<Record<string, string | undefined>>;
+  readonly stdout: { write(text: string): unknown };
+  readonly stderr: { write(text: string): unknown };
+  /** Resolves when the program is to end. */
+  readonly stopped: Promise<unknown>;
+}
+
+type Flags = ConnectionFlags & Pick<StartOptions, 'port' | 'readOnly' | 'allowedHosts' | 'allowAnonymous'> & { readonly host: string };
+
+const EXIT_FAILURE = 1;
+const EXIT_USAGE = 2;
+
+function parseFlags({ args, stdout, stderr }: ConsoleProcess): Flags {
+  const command = new Command('rocketmq-console').description('Shows and manages a RocketMQ cluster in the browser.');
+  for (const option of connectionOptions()) command.addOption(option);
+  return command
+    .option('--host <address>', 'the address to listen on; beyond loopback, viewers must log in', DEFAULT_HOST)
+    .option(
+      '-p, --port <port>',
+      'the port of the page; 0 takes a free one',
+      (text) => (/^\d+$/.test(text) ? Number(text) : NaN),
+      DEFAULT_PORT,
+    )
+    .option('--readOnly', 'refuse every change')
+    .option(
+      '--allowedHosts <names>',
+      'host names under which browsers open the console, separated by commas',
+      (text, earlier: string[] = []) => [...earlier, ...text.split(',')],
+    )
+    .option('--allowAnonymous', 'serve on any address as on loopback')
+    .configureOutput({ writeOut: (text) => stdout.write(text), writeErr: (text) => stderr.write(text) })
+    .exitOverride()
+    .parse(args, { from: 'user' })
+    .opts<Flags>();
+}
+
+/** The program `rocketmq-console`. @returns the exit code */
+export async function runConsole(process: ConsoleProcess): Promise<number> {
+  const { env, stdout, stderr, stopped } = process;
+  const logger: Logger = { log: (level, msg, fields) => stderr.write(`${JSON.stringify({ time: new Date(), level, msg, ...fields })}\n`) };
+  try {
+    const { host, port, readOnly, allowedHosts, allowAnonymous, ...flags } = parseFlags(process);
+    const connection = clientOptionsOf(flags, env);
+    const running = await startConsole({ connection, host, port, readOnly, allowedHosts, allowAnonymous, logger });
+    stdout.write(`RocketMQ console for ${connection.namesrvAddr}: ${running.url}\n`);
+    if (!isLoopback(host) && !allowAnonymous)
+      stdout.write('Only users of the cluster have access. A cluster without users needs --allowAnonymous.\n');
+    await stopped;
+    await running.close();
+    return 0;
+  } catch (error) {
+    if (error instanceof CommanderError) return error.exitCode === 0 ? 0 : EXIT_USAGE;
+    if (!isOperationFailed(error)) throw error;
+    stderr.write(`error: ${error.message}\n`);
+    return isInvalidInput(error) ? EXIT_USAGE : EXIT_FAILURE;
+  }
+}

@@ -1,0 +1,99 @@
+import type { BrokerNode, Clock, ClusterAdmin } from 'rocketmq-core/client';
+import type { BrokerRow, Failure, Output } from '../../api/index.js';
+import { ApiError, failureOf } from '../api-error.js';
+import { History, HISTORY_MS } from './history.js';
+import type { ReadCache } from './read-cache.js';
+
+const ALL = '*';
+/** A frozen server must not hold up the figures of the others for long. */
+const LIMITS = { timeoutMs: 3000 };
+const departed: Failure = { code: 'broker-unreachable', message: 'the broker is no longer registered at the name servers' };
+
+const rounded = (rate: number): number => Math.round(rate * 100) / 100;
+
+/** The brokers of a cluster, with their rates now and over the last hour. */
+export class BrokerMonitor {
+  private readonly seen = new Map<string, { readonly node: BrokerNode; readonly atMs: number }>();
+  private readonly histories = { inRate: new History(), outRate: new History() };
+
+  constructor(
+    private readonly cluster: ClusterAdmin,
+    private readonly cache: ReadCache,
+    private readonly clock: Clock,
+  ) {}
+
+  /** @throws ApiError `namesrv-unreachable`, CallRefused */
+  async registered(): Promise<readonly BrokerNode[]> {
+    try {
+      return await this.cache.read('brokers', () => this.cluster.brokers(LIMITS));
+    } catch (error) {
+      const { code, message } = failureOf(error);
+      throw code === 'broker-unreachable' ? new ApiError('namesrv-unreachable', message) : error;
+    }
+  }
+
+  async masters(): Promise<readonly BrokerNode[]> {
+    return (await this.registered()).filter(({ role }) => role === 'master');
+  }
+
+  /** A viewer must not make the console connect to any other address. */
+  async assertRegistered(address: string): Promise<void> {
+    const isKnown = (await this.registered()).some((node) => node.address === address);
+    if (!isKnown) throw new ApiError('not-found', `no broker is registered at ${address}`, 'address');
+  }
+
+  rows(): Promise<BrokerRow[]> {
+    return this.cache.read('broker figures', async () => {
+      const nodes = await this.registered();
+      const rows = [...this.departedRows(nodes), ...(await Promise.all(nodes.map((node) => this.rowOf(node))))];
+      return rows.sort((a, b) => a.brokerName.localeCompare(b.brokerName) || a.brokerId - b.brokerId);
+    });
+  }
+
+  rates(address = ALL): Output<'GET rates'> {
+    const { inRate, outRate } = this.histories;
+    return { at: inRate.at, inRate: inRate.valuesOf(address), outRate: outRate.valuesOf(address) };
+  }
+
+  /** An unreachable cluster leaves a gap. */
+  async sample(): Promise<void> {
+    const rows = await this.rows().catch(() => []);
+    const at = this.clock.now();
+    for (const rate of ['inRate', 'outRate'] as const) {
+      const values = new Map<string, number>();
+      for (const { address, role, figures } of rows) {
+        if (figures === undefined) continue;
+        values.set(address, figures[rate]);
+        // What a slave stores, its master has counted.
+        if (rate === 'outRate' || role === 'master') values.set(ALL, rounded((values.get(ALL) ?? 0) + figures[rate]));
+      }
+      this.histories[rate].add(at, values);
+    }
+  }
+
+  private departedRows(registered: readonly BrokerNode[]): BrokerRow[] {
+    const nowMs = this.clock.monotonic();
+    for (const node of registered) this.seen.set(node.address, { node, atMs: nowMs });
+    for (const [address, { atMs }] of this.seen) if (nowMs - atMs > HISTORY_MS) this.seen.delete(address);
+    return [...this.seen.values()].filter(({ node }) => !registered.includes(node)).map(({ node }) => ({ ...node, failure: departed }));
+  }
+
+  private async rowOf(node: BrokerNode): Promise<BrokerRow> {
+    try {
+      const reported = await this.cluster.figures(node.address, LIMITS);
+      const figures = {
+        version: reported.version,
+        startedAt: reported.bootTimestamp,
+        diskRatio: reported.diskUsedRatio,
+        commitLogBytes: reported.commitLogBytes,
+        inRate: rounded(reported.putPerSecond),
+        outRate: rounded(reported.getPerSecond),
+        inToday: reported.putToday,
+        outToday: reported.getToday,
+      };
+      return { ...node, figures };
+    } catch (error) {
+      return { ...node, failure: failureOf(error) };
+    }
+  }
+}

@@ -1,0 +1,67 @@
+import { type AdminClient, ClientInstance, type ClientOptions, type Clock } from 'rocketmq-core/client';
+import { ApiError, failureOf } from '../api-error.js';
+import { BrokerMonitor } from './broker-monitor.js';
+import { LagMonitor } from './lag-monitor.js';
+import { ReadCache } from './read-cache.js';
+import { ResendJobs } from './resend-jobs.js';
+
+const REQUESTS_MAX = 128;
+
+/** The cluster as one user sees it. Everything that the console keeps about a cluster lives in a view, so no data passes from one user to another. */
+export class ClusterView {
+  readonly client: ClientInstance;
+  readonly admin: AdminClient;
+  readonly cache: ReadCache;
+  readonly brokers: BrokerMonitor;
+  readonly lags: LagMonitor;
+  readonly resends: ResendJobs;
+  private started: Promise<void> | undefined;
+  private requests = 0;
+
+  /** Opens no connection yet. @throws InvalidInput */
+  constructor(
+    readonly connection: ClientOptions,
+    clock: Clock,
+  ) {
+    this.client = new ClientInstance(connection);
+    this.admin = this.client.admin();
+    this.cache = new ReadCache(clock);
+    this.brokers = new BrokerMonitor(this.admin.cluster, this.cache, clock);
+    this.lags = new LagMonitor(this.admin.catalog, this.cache, clock);
+    this.resends = new ResendJobs(this.client, clock, () => this.cache.clear());
+  }
+
+  /** Runs a request of a viewer. */
+  async run<T>(request: () => T | Promise<T>): Promise<T> {
+    if (this.requests >= REQUESTS_MAX) throw new ApiError('too-many-requests', `${REQUESTS_MAX} requests are waiting for the cluster`);
+    this.requests += 1;
+    try {
+      await this.start();
+      return await request();
+    } catch (error) {
+      // A connection error does not say which kind of server is away. This call throws when it is the name server.
+      if (failureOf(error).code === 'broker-unreachable') await this.brokers.registered();
+      throw error;
+    } finally {
+      this.requests -= 1;
+    }
+  }
+
+  async sample(): Promise<void> {
+    // A failed start shows as a gap in both histories.
+    await this.start().catch(() => undefined);
+    await Promise.all([this.brokers.sample(), this.lags.sample()]);
+  }
+
+  async close(): Promise<void> {
+    await this.resends.close();
+    await this.client.shutdown();
+  }
+
+  private start(): Promise<void> {
+    return (this.started ??= this.client.start().catch((error: unknown) => {
+      this.started = undefined;
+      throw new ApiError('namesrv-unreachable', failureOf(error).message);
+    }));
+  }
+}

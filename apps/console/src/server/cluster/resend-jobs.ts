@@ -1,0 +1,118 @@
+import { randomUUID } from 'node:crypto';
+import { type ClientInstance, type Clock, type DeadLetter, progressGroupOf, type RedriveOptions } from 'rocketmq-core/client';
+import type { ParsedInput, ResendJob } from '../../api/index.js';
+import { ApiError, failureOf } from '../api-error.js';
+import { type LetterFilter, letterMatcher } from './letter-filter.js';
+
+const RUNNING_MAX = 8;
+const ENDED_MAX = 32;
+const endStates = { all: 'done', limit: 'done', aborted: 'stopped', failed: 'failed' } as const;
+
+type Status = { -readonly [K in keyof ResendJob]: ResendJob[K] };
+
+interface Job {
+  readonly status: Status;
+  readonly stopping: AbortController;
+  readonly ended: Promise<void>;
+}
+
+/** A redrive moves its progress past the letters that it leaves. They stay pending because a filtered run uses this group. */
+export const filteredProgressGroupOf = (group: string): string => `${progressGroupOf(group)}_filtered`;
+
+/** The resends of dead letters that one user has started. */
+export class ResendJobs {
+  private readonly jobs = new Map<string, Job>();
+  private isClosed = false;
+
+  constructor(
+    private readonly client: ClientInstance,
+    private readonly clock: Clock,
+    private readonly onEnd: () => void,
+  ) {}
+
+  get isBusy(): boolean {
+    return this.list().some(({ state }) => state === 'running');
+  }
+
+  /** The newest first. */
+  list(): ResendJob[] {
+    return [...this.jobs.values()].map(({ status }) => ({ ...status })).reverse();
+  }
+
+  async start({ group, to, from, ratePerSecond, limit, dryRun, ...filter }: ParsedInput<'POST resend'>): Promise<ResendJob> {
+    const [count] = await this.client.deadLetters().list([group]);
+    if (!count?.messages) throw new ApiError('not-found', `group ${group} has no dead letters`, 'group');
+    this.admit(group);
+    const selection = Object.keys(filter).length > 0 ? this.selection(group, from, filter) : { from };
+    const total = selection.from === 'first' ? count.messages : count.pending;
+    const status: Status = {
+      id: randomUUID(),
+      group,
+      dryRun,
+      state: 'running',
+      startedAt: this.clock.now(),
+      total,
+      seen: 0,
+      resent: 0,
+      unroutable: 0,
+    };
+    const stopping = new AbortController();
+    const ended = this.run(status, { ...selection, to, ratePerSecond, limit, dryRun, signal: stopping.signal });
+    this.jobs.set(status.id, { status, stopping, ended });
+    return { ...status };
+  }
+
+  /** Resolves when the job sends no more. */
+  async stop(id: string): Promise<ResendJob> {
+    const job = this.jobs.get(id);
+    if (job === undefined) throw new ApiError('not-found', `there is no resend ${id}`, 'id');
+    job.stopping.abort();
+    await job.ended;
+    return { ...job.status };
+  }
+
+  async close(): Promise<void> {
+    this.isClosed = true;
+    await Promise.all([...this.jobs.keys()].map((id) => this.stop(id)));
+  }
+
+  private admit(group: string): void {
+    if (this.isClosed) throw new ApiError('shutting-down', 'the console is shutting down');
+    const jobs = this.list();
+    const running = jobs.filter(({ state }) => state === 'running');
+    if (running.some((job) => job.group === group)) throw new ApiError('already-running', `a resend of group ${group} is running`);
+    if (running.length >= RUNNING_MAX) throw new ApiError('too-many-requests', `${RUNNING_MAX} resends are running`);
+    for (const { id } of jobs.filter(({ state }) => state !== 'running').slice(ENDED_MAX)) this.jobs.delete(id);
+  }
+
+  private selection(group: string, from: 'progress' | 'first', filter: LetterFilter): RedriveOptions {
+    const matches = letterMatcher(filter);
+    const progress = new Map<string, number | undefined>();
+    const isPending = async ({ message: { queue, queueOffset } }: DeadLetter) => {
+      const key = `${queue.queueId}@${queue.brokerName}`;
+      if (!progress.has(key)) progress.set(key, await this.client.admin().offsets.consumerOffset(progressGroupOf(group), queue));
+      return queueOffset >= (progress.get(key) ?? 0);
+    };
+    return {
+      from: 'first',
+      progressGroup: filteredProgressGroupOf(group),
+      select: (letter) => matches(letter) && (from === 'first' || isPending(letter)),
+    };
+  }
+
+  private async run(status: Status, options: RedriveOptions): Promise<void> {
+    const onEach: RedriveOptions['onEach'] = (_, fate) => {
+      status.seen += 1;
+      status.total = Math.max(status.total, status.seen);
+      if (fate === 'redriven') status.resent += 1;
+      if (fate === 'unroutable') status.unroutable += 1;
+    };
+    const { ended, error } = await this.client
+      .deadLetters()
+      .redrive(status.group, { ...options, onEach })
+      .catch((error: unknown) => ({ ended: options.signal?.aborted ? 'aborted' : 'failed', error }) as const);
+    status.state = endStates[ended];
+    if (ended === 'failed') status.failure = failureOf(error);
+    this.onEnd();
+  }
+}

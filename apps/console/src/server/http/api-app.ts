@@ -1,0 +1,68 @@
+import { Hono } from 'hono';
+import { compress } from 'hono/compress';
+import type { Access } from '../access/access.js';
+import { ApiError } from '../api-error.js';
+import type { ConsoleSettings } from '../options.js';
+import type { ClusterRoute } from '../routes/handlers.js';
+import { handlers } from '../routes/table.js';
+import type { ConsoleEnv, RequestContext } from './context.js';
+import { assertSameOrigin } from './origin-checks.js';
+import { readInput } from './read-input.js';
+import { readToken, writeToken } from './session-cookie.js';
+
+/** The input fields that name what a change affects. Others may hold passwords and message bodies. */
+const loggedFields: readonly string[] = ['topic', 'group', 'to', 'dryRun', 'username', 'resource', 'address', 'name'];
+
+const addressOf = ({ env }: RequestContext): string => env.incoming.socket.remoteAddress ?? '';
+
+/** The routes below `api/`. */
+export function apiApp(access: Access, { allowedHosts, readOnly, logger }: ConsoleSettings): Hono<ConsoleEnv> {
+  async function serve<R extends ClusterRoute>(context: RequestContext, route: R): Promise<Response> {
+    const { view, username } = await access.viewerOf(readToken(context));
+    const isChange = !route.startsWith('GET ');
+    if (isChange && readOnly) throw new ApiError('read-only', 'the console is read-only');
+    const input = await readInput(context, route);
+    const run = () => view.run(() => handlers[route](input, view));
+    if (!isChange) return respond(context, await view.cache.read(`${route} ${JSON.stringify(input)}`, run, () => 0));
+    const target = Object.fromEntries(Object.entries(input).filter(([field]) => loggedFields.includes(field)));
+    logger.log('info', 'change requested', { route, target, username, address: addressOf(context) });
+    // A failed change may have reached some brokers.
+    return respond(context, await run().finally(() => view.cache.clear()));
+  }
+
+  const app = new Hono<ConsoleEnv>();
+  app.use(compress(), (context: RequestContext, next) => {
+    context.header('Cache-Control', 'no-store');
+    assertSameOrigin(context, allowedHosts);
+    return next();
+  });
+  app.get('session', async (context) => respond(context, await access.sessionInfo(readToken(context))));
+  app.post('session', async (context) => {
+    const token = await access.login(await readInput(context, 'POST session'), addressOf(context));
+    access.logout(readToken(context));
+    writeToken(context, token);
+    return respond(context, await access.sessionInfo(token));
+  });
+  app.delete('session', (context) => {
+    access.logout(readToken(context));
+    writeToken(context, '');
+    return respond(context, undefined);
+  });
+  for (const route of Object.keys(handlers) as ClusterRoute[]) {
+    const [method, path] = route.split(' ') as [string, string];
+    app.on(method, path, (context) => serve(context, route));
+  }
+  app.all('*', ({ req }) => {
+    throw new ApiError('not-found', `there is no route ${req.method} ${req.path}`);
+  });
+  return app;
+}
+
+function respond(context: RequestContext, output: unknown): Response {
+  if (output === undefined) return context.body(null, 204);
+  if (typeof output === 'string')
+    return context.body(output, 200, { 'Content-Type': 'text/csv; charset=utf-8', 'Content-Disposition': 'attachment' });
+  const json = JSON.stringify(output);
+  // The length lets `compress` skip small responses.
+  return context.body(json, 200, { 'Content-Type': 'application/json', 'Content-Length': String(Buffer.byteLength(json)) });
+}

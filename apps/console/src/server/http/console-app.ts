@@ -1,0 +1,54 @@
+import { Hono } from 'hono';
+import { secureHeaders } from 'hono/secure-headers';
+import { type ErrorBody, errorStatus } from '../../api/index.js';
+import type { Access } from '../access/access.js';
+import { failureOf } from '../api-error.js';
+import type { ConsoleSettings } from '../options.js';
+import { apiApp } from './api-app.js';
+import type { ConsoleEnv, RequestContext } from './context.js';
+import { assertAllowedHost } from './origin-checks.js';
+import { servePageFile } from './page-files.js';
+
+const contentSecurityPolicy = {
+  defaultSrc: ["'none'"],
+  scriptSrc: ["'self'"],
+  // Ant Design inserts its styles at run time.
+  styleSrc: ["'self'", "'unsafe-inline'"],
+  imgSrc: ["'self'", 'data:'],
+  connectSrc: ["'self'"],
+  baseUri: ["'none'"],
+  formAction: ["'none'"],
+  frameAncestors: ["'none'"],
+};
+
+/** The page and the API, behind the checks that every request passes. */
+export function consoleApp(access: Access, settings: ConsoleSettings): Hono<ConsoleEnv> {
+  const app = new Hono<ConsoleEnv>({
+    getPath: (request, options) => new URL(request.url).pathname.slice(options?.env?.basePath?.replace(/\/$/, '').length) || '/',
+  });
+  // HSTS would bind the whole host, which belongs to the application.
+  app.use(secureHeaders({ contentSecurityPolicy, xFrameOptions: 'DENY', strictTransportSecurity: false }));
+  app.use(async (context: RequestContext, next) => {
+    assertAllowedHost(context, settings.allowedHosts);
+    await access.assertServing();
+    await next();
+  });
+  app.route('/api', apiApp(access, settings));
+  app.get('*', (context) => {
+    const { pathname, search } = new URL(context.req.url);
+    // The relative URLs of the page need the final slash.
+    if (context.req.path === '/' && !pathname.endsWith('/'))
+      return context.redirect(`.${pathname.slice(pathname.lastIndexOf('/'))}/${search}`);
+    return servePageFile(context, settings.webRoot);
+  });
+  app.onError((error, context) => {
+    const { method, path } = context.req;
+    const failure = failureOf(error);
+    if (failure.code === 'internal') settings.logger.log('error', 'request failed', { method, path, error: error.stack });
+    const status = errorStatus[failure.code];
+    return path.startsWith('/api/')
+      ? context.json({ error: failure } satisfies ErrorBody, status)
+      : context.text(`${failure.message}\n`, status);
+  });
+  return app;
+}

@@ -1,0 +1,4 @@
+export { type ConsoleHandler, createConsole } from './create-console.js';
+export type { Mount } from './http/context.js';
+export type { ConsoleOptions, HandlerOptions } from './options.js';
+export { DEFAULT_HOST, DEFAULT_PORT, type RunningConsole, startConsole, type StartOptions } from './start-console.js';

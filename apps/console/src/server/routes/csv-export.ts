@@ -1,0 +1,52 @@
+import { isUtf8 } from 'node:buffer';
+import { stringify } from 'csv-stringify/sync';
+import type { ReceivedMessage } from 'rocketmq-core/client';
+import { complete } from '../api-error.js';
+import type { Found } from './message-rows.js';
+
+const PAGE_ROWS = 500;
+const PAGES_MAX = 20;
+const LENGTH_MAX = 16 * 1024 * 1024;
+const TRUNCATED = 'The export ends at its limit. Narrow the search to get older messages.';
+
+export type Columns<T> = Readonly<Record<string, (item: T) => string | number | undefined>>;
+
+export const messageColumns = <T>(messageOf: (item: T) => ReceivedMessage): Columns<T> => ({
+  storedAt: (item) => new Date(messageOf(item).storeTimestamp).toISOString(),
+  topic: (item) => messageOf(item).topic,
+  messageId: (item) => messageOf(item).messageId,
+  tag: (item) => messageOf(item).tags,
+  keys: (item) => messageOf(item).keys.join(' '),
+  reconsumeTimes: (item) => messageOf(item).reconsumeTimes,
+  properties: (item) => JSON.stringify(Object.fromEntries(messageOf(item).properties)),
+  bodyEncoding: (item) => encodingOf(messageOf(item).body),
+  body: (item) => messageOf(item).body.toString(encodingOf(messageOf(item).body)),
+});
+
+const encodingOf = (body: Buffer) => (isUtf8(body) && !body.includes(0) ? 'utf8' : 'base64');
+
+/** A spreadsheet runs a cell that starts like a formula, even in quotes. `escape_formulas` misses leading spaces, which an import may trim. */
+const lines = (rows: unknown[][]): string =>
+  stringify(rows, {
+    quoted_string: true,
+    escape_formulas: true,
+    record_delimiter: 'windows',
+    cast: { string: (text) => (/^\s+[=+@-]/.test(text) ? `'${text}` : text) },
+  });
+
+/** The newest results of a search. Fails when a broker does, because the file would look complete. */
+export async function exportCsv<T>(
+  columns: Columns<T>,
+  search: (page: { limit: number; cursor?: string }) => Promise<Found<T>>,
+): Promise<string> {
+  // Excel needs the byte order mark to read UTF-8.
+  let csv = `\uFEFF${lines([Object.keys(columns)])}`;
+  let cursor: string | undefined;
+  for (let page = 0; page < PAGES_MAX && csv.length < LENGTH_MAX; page++) {
+    const found: Found<T> = complete(await search({ limit: PAGE_ROWS, cursor }));
+    csv += lines(found.items.map((item) => Object.values(columns).map((cell) => cell(item))));
+    if (found.cursor === undefined) return csv;
+    cursor = found.cursor;
+  }
+  return csv + lines([Object.keys(columns).map((_, column) => (column === 0 ? TRUNCATED : undefined))]);
+}

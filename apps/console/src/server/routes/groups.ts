@@ -1,0 +1,142 @@
+import {
+  type GroupLag,
+  type GroupMembers,
+  type GroupProgress,
+  isRetryTopic,
+  type MemberSubscription,
+  type MessageQueue,
+  progressGroupOf,
+} from 'rocketmq-core/client';
+import { DLQ_PREFIX, isDlqTopic } from 'rocketmq-core/protocol';
+import type { GroupDetail, GroupList, GroupQueue, ParsedInput } from '../../api/index.js';
+import { ApiError, complete, problemsOf } from '../api-error.js';
+import type { ClusterView } from '../cluster/cluster-view.js';
+import { TTL_MS_PER_GROUP } from '../cluster/lag-monitor.js';
+import { ttlBySize } from '../cluster/read-cache.js';
+import { filteredProgressGroupOf } from '../cluster/resend-jobs.js';
+import type { Handlers } from './handlers.js';
+import { requireTopic } from './topics.js';
+
+/** Counting members takes a request for each group and broker. */
+const COUNTED_GROUPS_MAX = 50;
+const TTL_MS_PER_MEMBER = 500;
+
+const noGroup = (group: string) => new ApiError('not-found', `no running broker has the group ${group}`, 'group');
+const timeOf = (to: ParsedInput<'GET group/reset'>['to']) => (to === 'first' ? 0 : to);
+const withoutRetries = (subscriptions: readonly MemberSubscription[]) => subscriptions.filter(({ topic }) => !isRetryTopic(topic));
+
+/** Reads all groups, because a broker creates a group when it is asked for the settings of an unknown one. */
+const groupConfigs = ({ admin, cache }: ClusterView) =>
+  cache.read(
+    'group configs',
+    () => admin.catalog.groups(),
+    ({ items }) => ttlBySize(items.length, TTL_MS_PER_GROUP),
+  );
+
+/** Such a group only stores how far resends have come. */
+function isResendProgress({ group, topics }: GroupLag): boolean {
+  const owners = topics.filter(({ topic }) => isDlqTopic(topic)).map(({ topic }) => topic.slice(DLQ_PREFIX.length));
+  return owners.some((owner) => group === progressGroupOf(owner) || group === filteredProgressGroupOf(owner));
+}
+
+function countMembers({ admin, cache }: ClusterView, groups: readonly string[]): Promise<Map<string, number | undefined>> {
+  const count = async (group: string) => {
+    const { items, failures } = await admin.members.ofGroup(group, { reports: false });
+    return [group, items.length === 0 && failures.length > 0 ? undefined : items.length] as const;
+  };
+  const load = async () => new Map(await Promise.all(groups.slice(0, COUNTED_GROUPS_MAX).map(count)));
+  return cache.read('member counts', load, () => ttlBySize(groups.length, 2 * TTL_MS_PER_GROUP));
+}
+
+async function listGroups(view: ClusterView): Promise<GroupList> {
+  const [configs, lags] = await Promise.all([groupConfigs(view), view.lags.current()]);
+  const lagsByGroup = new Map(lags.items.map((row) => [row.group, row]));
+  const rows = configs.items.map(({ group, isSystem }) => {
+    const found = lagsByGroup.get(group) ?? { group, lag: 0, perSecond: 0, topics: [] };
+    const topics = found.topics.map(({ topic }) => topic).filter((topic) => !isRetryTopic(topic));
+    return { group, system: isSystem || isResendProgress(found), lag: found.lag, topics };
+  });
+  rows.sort((a, b) => b.lag - a.lag);
+  const members = await countMembers(
+    view,
+    rows.filter(({ system }) => !system).map(({ group }) => group),
+  );
+  return { at: lags.at, groups: rows.map((row) => ({ ...row, members: members.get(row.group) })), problems: problemsOf(configs, lags) };
+}
+
+function queueRows(progress: readonly GroupProgress[], members: GroupMembers): GroupQueue[] {
+  const keyOf = ({ topic, queueId, brokerName }: MessageQueue) => `${topic} ${queueId} ${brokerName}`;
+  const owners = new Map(members.items.flatMap(({ clientId, report }) => report?.queues.map((queue) => [keyOf(queue), clientId]) ?? []));
+  return progress.map(({ queue, offsets: { brokerOffset, consumerOffset, lastTimestamp } }) => ({
+    ...queue,
+    brokerOffset,
+    consumerOffset,
+    lag: Math.max(0, brokerOffset - consumerOffset),
+    lastConsumedAt: lastTimestamp > 0 ? lastTimestamp : undefined,
+    clientId: owners.get(keyOf(queue)),
+  }));
+}
+
+async function describeGroup(view: ClusterView, group: string): Promise<GroupDetail> {
+  const { admin, cache } = view;
+  const [configs, progress, members] = await Promise.all([
+    groupConfigs(view),
+    cache.read(`progress ${group}`, () => admin.catalog.progress(group)),
+    cache.read(
+      `members ${group}`,
+      () => admin.members.ofGroup(group),
+      ({ items }) => ttlBySize(items.length, TTL_MS_PER_MEMBER),
+    ),
+  ]);
+  const config = configs.items.find((one) => one.group === group)?.brokers[0]?.config;
+  const queues = queueRows(progress.items, members);
+  // A user may read this group without the permission to list all groups.
+  const problems = problemsOf(progress, members);
+  if (config === undefined && [queues, members.items, problems, configs.failures].every(({ length }) => length === 0)) throw noGroup(group);
+  return {
+    group,
+    lag: queues.reduce((sum, { lag }) => sum + lag, 0),
+    queues,
+    members: members.items.map(({ report, language = '', ...member }) => ({
+      ...member,
+      language,
+      subscriptions: report && withoutRetries(report.subscriptions),
+    })),
+    subscriptions: withoutRetries(members.subscriptions),
+    contradictions: members.conflicts.map(({ topic }) => topic),
+    messageModel: members.messageModel,
+    settings: config && { consumeEnable: config.consumeEnable, retryMaxTimes: config.retryMaxTimes },
+    problems,
+  };
+}
+
+export const groupHandlers = {
+  'GET groups': (_, view) => listGroups(view),
+
+  'GET group': ({ group }, view) => describeGroup(view, group),
+
+  'GET group/lag': ({ group }, { lags }) => lags.seriesOf(group),
+
+  async 'PUT group'({ group, ...changes }, { admin }) {
+    const found = complete(await admin.catalog.groups()).items.find((one) => one.group === group);
+    if (found === undefined) throw noGroup(group);
+    for (const { brokerName, config } of found.brokers) {
+      // In a request, `attributes` lists changes.
+      await admin.groups.createOrUpdate({ ...config, ...changes, attributes: new Map() }, { brokerName });
+    }
+  },
+
+  'DELETE group': ({ group }, { admin }) => admin.groups.delete(group, { cleanOffset: true }),
+
+  async 'GET group/reset'({ group, topic, to }, view) {
+    await requireTopic(view, topic);
+    const { items, repeated, skipped } = complete(await view.admin.offsets.previewReset(group, topic, { to: timeOf(to) }));
+    const queues = items.map(({ queue: { brokerName, queueId }, current, target }) => ({ brokerName, queueId, from: current, to: target }));
+    return { queues, repeated, skipped };
+  },
+
+  async 'POST group/reset'({ group, topic, to }, view) {
+    await requireTopic(view, topic);
+    await view.admin.offsets.reset(group, topic, { to: timeOf(to) });
+  },
+} satisfies Partial<Handlers>;

@@ -1,0 +1,28 @@
+import type { MessagePage as FoundPage, ReceivedMessage } from 'rocketmq-core/client';
+import type { MessagePage, MessageRow } from '../../api/index.js';
+import { problemsOf } from '../api-error.js';
+
+const PREVIEW_BYTES = 256;
+
+export type Found<T> = Omit<FoundPage<T>, 'ended'>;
+
+export function messageRow(message: ReceivedMessage): MessageRow {
+  const { queue, queueOffset, topic, messageId, offsetMessageId, keys, body, reconsumeTimes } = message;
+  return {
+    place: { ...queue, queueOffset },
+    topic,
+    messageId,
+    offsetMessageId,
+    tag: message.tags,
+    keys,
+    storedAt: message.storeTimestamp,
+    bodyBytes: body.length,
+    // `stream` holds back a character that the cut has split.
+    preview: new TextDecoder().decode(body.subarray(0, PREVIEW_BYTES), { stream: true }),
+    reconsumeTimes,
+  };
+}
+
+export function pageOf<T, Row>(found: Found<T>, rowOf: (item: T) => Row): MessagePage<Row> {
+  return { messages: found.items.map(rowOf), scanned: found.scanned, next: found.cursor, problems: problemsOf(found) };
+}

@@ -1,0 +1,19 @@
+import { brokerHandlers } from './brokers.js';
+import { deadLetterHandlers } from './dead-letters.js';
+import { groupHandlers } from './groups.js';
+import type { Handlers } from './handlers.js';
+import { messageHandlers } from './messages.js';
+import { topicHandlers } from './topics.js';
+import { userHandlers } from './users.js';
+import { waitingHandlers } from './waiting.js';
+
+/** Does not compile while a route of the API lacks its handler. */
+export const handlers: Handlers = {
+  ...brokerHandlers,
+  ...topicHandlers,
+  ...groupHandlers,
+  ...messageHandlers,
+  ...deadLetterHandlers,
+  ...waitingHandlers,
+  ...userHandlers,
+};

@@ -1,0 +1,135 @@
+import { acrossBrokers, type BrokerNode, isNoPermission, sleep, SystemClock, topicKind } from 'rocketmq-core/client';
+import type { TopicKind, TopicRow } from '../../api/index.js';
+import { ApiError, complete, problemsOf } from '../api-error.js';
+import type { ClusterView } from '../cluster/cluster-view.js';
+import { ttlBySize } from '../cluster/read-cache.js';
+import type { Handlers } from './handlers.js';
+
+const TTL_MS_PER_TOPIC = 3;
+const REGISTRATION_POLLS = 30;
+const REGISTRATION_PAUSE_MS = 100;
+
+const noTopic = (topic: string) => new ApiError('not-found', `no running broker has the topic ${topic}`, 'topic');
+
+/** @returns the names of the topic's brokers @throws ApiError `not-found` */
+export async function requireTopic({ admin }: ClusterView, topic: string): Promise<string[]> {
+  const route = await admin.topics.route(topic);
+  if (route === undefined) throw noTopic(topic);
+  return route.brokerDatas.map(({ brokerName }) => brokerName);
+}
+
+async function kindOf({ brokers }: ClusterView, topic: string): Promise<TopicKind> {
+  return topicKind(topic, await brokers.registered());
+}
+
+/** Prefers the name server, whose list costs the brokers nothing. A name server with a login does not know the users of the brokers. */
+async function listTopics({ admin, brokers }: ClusterView): Promise<TopicRow[]> {
+  const nodes = await brokers.registered();
+  const names = await admin.topics.list().catch(async (error: unknown) => {
+    if (!isNoPermission(error)) throw error;
+    const found = await admin.catalog.topics();
+    return (found.items.length > 0 ? found : complete(found)).items.map(({ topic }) => topic);
+  });
+  return names.toSorted().map((topic) => ({ topic, kind: topicKind(topic, nodes) }));
+}
+
+export const allTopics = (view: ClusterView): Promise<TopicRow[]> =>
+  view.cache.read(
+    'topics',
+    () => listTopics(view),
+    ({ length }) => ttlBySize(length, TTL_MS_PER_TOPIC),
+  );
+
+/** @param names default: all @throws ApiError when one of them has no master */
+async function requireMasters({ brokers }: ClusterView, names: readonly string[] | undefined): Promise<readonly BrokerNode[]> {
+  const masters = (await brokers.masters()).filter(({ brokerName }) => names?.includes(brokerName) ?? true);
+  const missing = names?.find((name) => !masters.some(({ brokerName }) => brokerName === name));
+  if (missing !== undefined) throw new ApiError('not-found', `no master of ${missing} is registered`, 'brokerNames');
+  if (masters.length === 0) throw new ApiError('broker-unreachable', 'no master is registered at the name servers');
+  return masters;
+}
+
+function configsOf({ admin }: ClusterView, topic: string, brokers: readonly BrokerNode[]) {
+  return acrossBrokers(brokers, async (broker) => {
+    const config = await admin.topics.config(topic, broker.address);
+    return config === undefined ? [] : [{ ...broker, ...config }];
+  });
+}
+
+/** A broker confirms a topic before it registers it, and the page opens the topic at once. */
+async function awaitRegistration({ admin, connection }: ClusterView, topic: string, brokerCount: number): Promise<void> {
+  const { clock = new SystemClock() } = connection;
+  for (let poll = 0; poll < REGISTRATION_POLLS && (await admin.topics.brokersOf(topic)).length < brokerCount; poll++) {
+    await sleep(clock, REGISTRATION_PAUSE_MS);
+  }
+}
+
+export const topicHandlers = {
+  'GET topics': async (_, view) => ({ topics: await allTopics(view) }),
+
+  'GET topic': ({ topic }, view) =>
+    view.cache.read(`topic ${topic}`, async () => {
+      const { catalog, topics } = view.admin;
+      const names = await requireTopic(view, topic);
+      const masters = (await view.brokers.masters()).filter(({ brokerName }) => names.includes(brokerName));
+      const [configs, queues, groups] = await Promise.all([
+        configsOf(view, topic, masters),
+        catalog.queues(topic),
+        acrossBrokers(masters, ({ address }) => topics.groupsAt(topic, address)),
+      ]);
+      return {
+        topic,
+        kind: await kindOf(view, topic),
+        brokers: configs.items.map(({ brokerName, readQueueNums, writeQueueNums, perm, attributes }) => ({
+          brokerName,
+          readQueueNums,
+          writeQueueNums,
+          perm,
+          messageType: attributes.get('message.type'),
+        })),
+        queues: queues.items.map(({ queue: { brokerName, queueId }, minOffset, maxOffset, lastUpdateTimestamp }) => ({
+          brokerName,
+          queueId,
+          minOffset,
+          maxOffset,
+          lastStoredAt: lastUpdateTimestamp > 0 ? lastUpdateTimestamp : undefined,
+        })),
+        messages: queues.items.reduce((sum, { minOffset, maxOffset }) => sum + maxOffset - minOffset, 0),
+        groups: [...new Set(groups.items)].sort(),
+        problems: problemsOf(configs, queues, groups),
+      };
+    }),
+
+  async 'GET topic/producers'({ topic }, { admin, cache }) {
+    const found = await cache.read(`producers ${topic}`, () => admin.members.producersOf(topic));
+    return { producers: found.items.map(({ language = '', ...producer }) => ({ ...producer, language })), problems: problemsOf(found) };
+  },
+
+  async 'POST topic'({ brokerNames, messageType, ...settings }, view) {
+    const { topics } = view.admin;
+    const { topic } = settings;
+    if ((await topics.route(topic)) !== undefined) throw new ApiError('already-exists', `the topic ${topic} exists`, 'topic');
+    const masters = await requireMasters(view, brokerNames);
+    const attributes = messageType && new Map([['+message.type', messageType]]);
+    for (const { address } of masters) await topics.createOrUpdate({ ...settings, attributes }, { address });
+    await awaitRegistration(view, topic, masters.length);
+  },
+
+  async 'PUT topic'({ topic, brokerNames, ...changes }, view) {
+    const { topics } = view.admin;
+    const present = await requireTopic(view, topic);
+    const masters = await requireMasters(view, brokerNames ?? present);
+    const configs = complete(await configsOf(view, topic, masters)).items;
+    for (const { address } of masters) {
+      const config = configs.find((one) => one.address === address);
+      // `put` keeps the settings that the page does not show.
+      await (config ? topics.put({ ...config, ...changes }, address) : topics.createOrUpdate({ topic, ...changes }, { address }));
+    }
+  },
+
+  async 'DELETE topic'({ topic }, view) {
+    await requireTopic(view, topic);
+    if ((await kindOf(view, topic)) === 'system') throw new ApiError('refused', `the brokers need the system topic ${topic}`, 'topic');
+    await view.admin.topics.delete(topic);
+  },
+} satisfies Partial<Handlers>;

@@ -1,0 +1,46 @@
+import type { OpenTransaction } from 'rocketmq-core/client';
+import type { TransactionRow } from '../../api/index.js';
+import { problemsOf } from '../api-error.js';
+import { ttlBySize } from '../cluster/read-cache.js';
+import type { Handlers } from './handlers.js';
+import { messageRow } from './message-rows.js';
+
+const ROWS_MAX = 500;
+const TTL_MS_PER_MESSAGE = 3;
+
+const ttlOf = ({ scanned }: { readonly scanned: number }) => ttlBySize(scanned, TTL_MS_PER_MESSAGE);
+
+function transactionRow({ message, topic, producerGroup, checks }: OpenTransaction, givenUp: boolean): TransactionRow {
+  return { ...messageRow(message), topic, producerGroup, checks, givenUp };
+}
+
+export const waitingHandlers = {
+  'GET delayed'(query, { admin, cache }) {
+    const load = async () => {
+      const found = await admin.delayed.list({ ...query, limit: ROWS_MAX });
+      const messages = found.items.map(({ message, topic, dueAt }) => ({ ...messageRow(message), topic, dueAt }));
+      messages.sort((a, b) => a.dueAt - b.dueAt);
+      return { messages, scanned: found.scanned, truncated: found.ended !== 'all', problems: problemsOf(found) };
+    };
+    return cache.read(`delayed ${query.topic ?? ''}`, load, ttlOf);
+  },
+
+  'GET transactions'(query, { admin, cache }) {
+    const load = async () => {
+      const options = { ...query, limit: ROWS_MAX };
+      const [open, givenUp] = await Promise.all([admin.transactions.open(options), admin.transactions.givenUp(options)]);
+      return {
+        messages: [...open.items.map((one) => transactionRow(one, false)), ...givenUp.items.map((one) => transactionRow(one, true))],
+        scanned: open.scanned + givenUp.scanned,
+        truncated: open.ended !== 'all' || givenUp.ended !== 'all',
+        problems: problemsOf(open, givenUp),
+      };
+    };
+    return cache.read(`transactions ${query.topic ?? ''}`, load, ttlOf);
+  },
+
+  async 'POST transaction/check'({ topic, offsetMessageId, brokerName }, { admin }) {
+    // The address inside the id comes from the viewer and may be anything.
+    await admin.transactions.resumeCheck(topic, offsetMessageId, { address: await admin.cluster.masterOf(brokerName) });
+  },
+} satisfies Partial<Handlers>;

@@ -1,0 +1,94 @@
+import type { IncomingMessage } from 'node:http';
+import {
+  type CanActivate,
+  type DynamicModule,
+  type ExecutionContext,
+  type INestApplication,
+  Inject,
+  Injectable,
+  type NestApplicationOptions,
+  VersioningType,
+} from '@nestjs/common';
+import { NestFactory } from '@nestjs/core';
+import { ExpressAdapter } from '@nestjs/platform-express';
+import { LoopbackGuard, RocketMQConsoleModule } from '../../src/nest/index.js';
+import { ApiClient } from './api-client.js';
+import { ConsoleFixture, root, withLogin } from './console-fixture.js';
+
+@Injectable()
+class TokenGuard implements CanActivate {
+  constructor(@Inject('token') private readonly token: string) {}
+
+  canActivate(context: ExecutionContext): boolean {
+    return context.switchToHttp().getRequest<IncomingMessage>().headers.token === this.token;
+  }
+}
+
+const tokenModule = { module: class TokenModule {}, providers: [{ provide: 'token', useValue: 'sesame' }], exports: ['token'] };
+
+describe('the console in a Nest application', () => {
+  let fixture: ConsoleFixture;
+  let app: INestApplication;
+
+  /** @returns the URL of the global prefix */
+  async function listen(imports: DynamicModule[], options: NestApplicationOptions = {}): Promise<string> {
+    app = await NestFactory.create({ module: class AppModule {}, imports }, new ExpressAdapter(), {
+      logger: false,
+      abortOnError: false,
+      ...options,
+    });
+    app.setGlobalPrefix('api').enableVersioning({ type: VersioningType.URI, defaultVersion: '1' });
+    await app.listen(0, '127.0.0.1');
+    return `${await app.getUrl()}/api`;
+  }
+
+  afterEach(async () => {
+    await app.close();
+    await fixture.stop();
+    expect(fixture.clock.timerCount).toBe(0);
+  });
+
+  it.each([true, false])('serves behind the guard of the application, with bodyParser %s', async (bodyParser) => {
+    fixture = await ConsoleFixture.start();
+    const mount = { path: 'admin/mq', guard: TokenGuard, imports: [tokenModule], inject: ['token'] };
+    const useFactory = (token: string) => Promise.resolve({ ...fixture.options, readOnly: token !== 'sesame' });
+    const url = `${await listen([RocketMQConsoleModule.forRootAsync({ ...mount, useFactory })], { bodyParser })}/admin/mq`;
+    const api = new ApiClient(`${url}/`, { token: 'sesame' });
+    for (const path of ['', '?a=/b', 'assets/a.js', 'api/group/lag?group=g']) {
+      expect(await api.raw(path)).toMatchObject({ status: 200 });
+      expect(await api.raw(path, { headers: { token: 'wrong' } })).toMatchObject({ status: 403 });
+    }
+    expect(await new ApiClient(url, { token: 'sesame' }).raw('')).toMatchObject({ status: 302, headers: { location: './mq/' } });
+    await api.call('POST topic', { topic: 'orders', readQueueNums: 1, writeQueueNums: 1 });
+    await api.call('DELETE topic', { topic: 'orders' });
+  });
+
+  it('serves nothing without a guard or a login, and shows the lines to add', async () => {
+    fixture = await ConsoleFixture.start();
+    const local = RocketMQConsoleModule.forRoot({ ...fixture.options, path: 'local', guard: new LoopbackGuard() });
+    const api = new ApiClient(await listen([RocketMQConsoleModule.forRoot(fixture.options), local]));
+    for (const path of ['', 'assets/a.js', 'api/session', 'api/topics']) {
+      expect(await api.raw(`/rocketmq/${path}`)).toMatchObject({ status: 403, text: expect.stringContaining('guard: AdminGuard') });
+    }
+    expect(await api.raw('/local/')).toMatchObject({ text: 'index.html' });
+    expect(await api.raw('/local/', { headers: { 'X-Forwarded-For': '192.0.2.1' } })).toMatchObject({ status: 403 });
+    await fixture.cluster.stopBroker();
+    await fixture.until(
+      () => api.raw('/rocketmq/'),
+      ({ status, text }) => status === 403 && text.includes('does not answer'),
+    );
+  });
+
+  it('does not lend its credentials to viewers without a guard', async () => {
+    fixture = await ConsoleFixture.start(['broker-a'], withLogin);
+    const connection = { ...fixture.options.connection, credentials: { accessKey: root.username, secretKey: root.password } };
+    const api = new ApiClient(`${await listen([RocketMQConsoleModule.forRoot({ ...fixture.options, connection })])}/rocketmq/`);
+    await expect(api.call('GET users')).rejects.toMatchObject({ code: 'login-required' });
+    await api.call('POST session', root);
+    expect((await api.call('GET users')).users).toMatchObject([{ username: 'root' }]);
+  });
+});
+
+it('refuses a guard that Nest would skip', () => {
+  expect(() => RocketMQConsoleModule.forRoot({ connection: {}, guard: (() => false) as never })).toThrow('canActivate');
+});

@@ -1,0 +1,304 @@
+import type { ClientInstance, PushConsumerOptions } from 'rocketmq-core/client';
+import { Inbox } from '../../../../libs/rocketmq-core/test/client/cluster.js';
+import type { Input } from '../../src/api/index.js';
+import type { ApiClient } from './api-client.js';
+import { ConsoleFixture } from './console-fixture.js';
+
+const topic = 'orders';
+const group = 'billing';
+const oneQueue = { readQueueNums: 1, writeQueueNums: 1 };
+
+let fixture: ConsoleFixture;
+let api: ApiClient;
+let client: ClientInstance;
+
+beforeEach(async () => {
+  const transactions = { transactionCheckInterval: 50, transactionTimeOut: 1, transactionCheckMax: 1 };
+  fixture = await ConsoleFixture.start(['broker-a'], { updateBrokerConfigEnable: true, traceTopicEnable: true, ...transactions });
+  api = await fixture.open();
+  client = await fixture.cluster.client();
+  await api.call('POST topic', { topic, ...oneQueue });
+});
+afterEach(() => fixture.stop());
+
+/** Sends m0, m1 and so on, with the tags A and B in turn. */
+async function send(count: number): Promise<void> {
+  for (let n = 0; n < count; n++) await api.call('POST message', { topic, body: `m${n}`, tag: n % 2 ? 'B' : 'A', keys: [`k${n}`, 'all'] });
+  await stored(count);
+}
+
+const stored = (count: number) =>
+  fixture.until(
+    () => api.call('GET topic', { topic }),
+    ({ messages }) => messages === count,
+  );
+
+async function consume(onMessage: PushConsumerOptions['onMessage'] = () => undefined, expression = '*') {
+  const subscriptions = new Map([[topic, expression]]);
+  const consumer = (await fixture.cluster.client()).pushConsumer({
+    group,
+    subscriptions,
+    consumeFromWhere: 'CONSUME_FROM_FIRST_OFFSET',
+    onMessage,
+  });
+  await consumer.start();
+  return consumer;
+}
+
+describe('brokers', () => {
+  it('have figures and a history of rates', async () => {
+    await send(2);
+    const { brokers } = await api.call('GET overview');
+    expect(brokers).toMatchObject([
+      { brokerName: 'broker-a', role: 'master', figures: { diskRatio: expect.any(Number), version: expect.stringMatching(/\d/) } },
+    ]);
+    const rates = await fixture.until(
+      () => api.call('GET rates', { address: brokers[0]?.address }),
+      ({ at }) => at.length >= 3,
+    );
+    expect(rates.inRate).toEqual(rates.at.map(() => expect.any(Number) as number));
+  });
+
+  it('have settings, and only registered addresses are asked', async () => {
+    const { address } = fixture.cluster.broker();
+    await api.call('PUT setting', { address, name: 'brokerPermission', value: '4' });
+    expect((await api.call('GET settings', { address })).settings).toContainEqual(['brokerPermission', '4']);
+    await expect(api.call('GET settings', { address: fixture.cluster.namesrvAddr })).rejects.toMatchObject({ code: 'not-found' });
+    expect(await api.call('GET users')).toEqual({ enabled: false, users: [], problems: [] });
+  });
+
+  it('stay listed after they have left, and the name server is named when it is away', async () => {
+    await api.call('GET overview');
+    await fixture.cluster.stopBroker();
+    await fixture.until(
+      () => api.call('GET overview'),
+      ({ brokers }) => /no longer registered/.test(brokers[0]?.failure?.message ?? ''),
+    );
+    await fixture.until(
+      () => api.call('GET rates'),
+      ({ inRate }) => inRate.at(-1) === null,
+    );
+    await fixture.cluster.nameServer.stop(0);
+    await fixture.until(
+      () => api.raw('api/groups'),
+      ({ status, text }) => status === 503 && text.includes('namesrv-unreachable'),
+    );
+    expect(await api.raw('')).toMatchObject({ status: 200 });
+  });
+
+  it('do not hide each other when one is unreachable', async () => {
+    await send(1);
+    await fixture.registerBrokenBroker('broker-b', topic);
+    const problems = [{ source: 'broker-b', code: 'broker-unreachable' }];
+    const detail = await fixture.until(
+      () => api.call('GET topic', { topic }),
+      (found) => found.problems.length > 0,
+    );
+    expect(detail).toMatchObject({ messages: 1, problems });
+    expect(await api.call('GET messages', { topic })).toMatchObject({ messages: [{ preview: 'm0' }], problems });
+    expect(await api.call('GET groups')).toMatchObject({ problems });
+    await expect(api.call('GET messages.csv', { topic })).rejects.toMatchObject({ code: 'broker-unreachable' });
+  });
+});
+
+describe('topics', () => {
+  it('are created, changed and deleted, and each change shows at once', async () => {
+    const fifo = { topic: 'a%b|c' };
+    await api.call('GET topics');
+    await api.call('POST topic', { ...fifo, ...oneQueue, messageType: 'FIFO' });
+    expect((await api.call('GET topics')).topics).toEqual(
+      expect.arrayContaining([
+        { ...fifo, kind: 'normal' },
+        { topic: 'broker-a', kind: 'system' },
+      ]),
+    );
+    await api.call('PUT topic', { ...fifo, readQueueNums: 2, writeQueueNums: 2, perm: 4 });
+    expect(await api.call('GET topic', fifo)).toMatchObject({
+      brokers: [{ perm: 4, messageType: 'FIFO' }],
+      queues: [{ queueId: 0 }, { queueId: 1 }],
+    });
+    await api.call('DELETE topic', { topic });
+    await fixture.until(
+      () => api.raw(`api/topic?topic=${topic}`),
+      ({ status }) => status === 404,
+    );
+  });
+
+  it('are neither replaced nor created by accident', async () => {
+    await expect(api.call('POST topic', { topic, ...oneQueue })).rejects.toMatchObject({ code: 'already-exists' });
+    await expect(api.call('POST topic', { topic: 'new', ...oneQueue, brokerNames: ['x'] })).rejects.toMatchObject({ field: 'brokerNames' });
+    await expect(api.call('PUT topic', { topic: 'new', ...oneQueue })).rejects.toMatchObject({ code: 'not-found' });
+    await expect(api.call('POST message', { topic: 'new', body: 'x' })).rejects.toMatchObject({ code: 'not-found' });
+    await expect(api.call('DELETE topic', { topic: 'TBW102' })).rejects.toMatchObject({ code: 'refused' });
+  });
+});
+
+describe('groups', () => {
+  it('show their lag, and are reset, changed and deleted', async () => {
+    await send(5);
+    await client.admin().groups.createOrUpdate({ groupName: group, retryMaxTimes: 3 });
+    await client.admin().offsets.commit(group, { topic, brokerName: 'broker-a', queueId: 0 }, 2);
+    await fixture.until(
+      () => api.call('GET group/lag', { group }),
+      ({ lag }) => lag.at(-1) === 3,
+    );
+    expect((await api.call('GET groups')).groups[0]).toEqual({ group, system: false, lag: 3, topics: [topic], members: 0 });
+    expect(await api.call('GET group/reset', { group, topic, to: 'last' })).toMatchObject({ skipped: 3, queues: [{ from: 2, to: 5 }] });
+    expect(await api.call('GET group/reset', { group, topic, to: 1 })).toMatchObject({ repeated: 2, skipped: 0 });
+    await api.call('POST group/reset', { group, topic, to: 'first' });
+    await api.call('PUT group', { group, consumeEnable: false });
+    expect(await api.call('GET group', { group })).toMatchObject({ lag: 5, settings: { consumeEnable: false, retryMaxTimes: 3 } });
+    await api.call('DELETE group', { group });
+    await expect(api.call('GET group', { group })).rejects.toMatchObject({ code: 'not-found' });
+    expect((await client.admin().groups.configs(fixture.cluster.broker().address)).has(group)).toBe(false);
+  });
+
+  it('mark members that contradict each other', async () => {
+    await Promise.all([consume(undefined, 'A'), consume(undefined, 'B')]);
+    const detail = await fixture.until(
+      () => api.call('GET group', { group }),
+      ({ members, queues }) => members.length === 2 && queues.some(({ clientId }) => clientId),
+    );
+    expect(detail.contradictions).toEqual([topic]);
+    expect(detail.members.map(({ subscriptions }) => subscriptions?.[0]?.expression).sort()).toEqual(['A', 'B']);
+  });
+});
+
+describe('messages', () => {
+  const found = async (query: Omit<Input<'GET messages'>, 'topic'>) =>
+    (await api.call('GET messages', { topic, ...query })).messages.map(({ preview }) => preview).join();
+
+  it('are found newest first by tag, text, time, key and id', async () => {
+    await send(4);
+    const { messages, next } = await api.call('GET messages', { topic, limit: 3 });
+    expect(await found({ cursor: next })).toBe('m0');
+    expect(await found({ tag: 'B' })).toBe('m3,m1');
+    expect(await found({ text: '2' })).toBe('m2');
+    expect(await found({ end: 1 })).toBe('');
+    await fixture.until(
+      () => found({ key: 'k3' }),
+      (bodies) => bodies === 'm3',
+    );
+    expect(await found({ key: 'all', tag: 'A' })).toBe('m2,m0');
+    expect(await api.call('GET messages', { topic, key: 'all', limit: 1 })).toMatchObject({
+      messages: [{ preview: 'm3' }],
+      next: expect.any(String),
+    });
+    expect(await found({ id: messages[1]?.messageId })).toBe('m2');
+    expect(await found({ id: messages[1]?.offsetMessageId })).toBe('m2');
+    await expect(found({ cursor: 'nonsense' })).rejects.toMatchObject({ code: 'invalid-input' });
+  });
+
+  it('show their bytes, producer, consumers and trace', async () => {
+    const producer = (await fixture.cluster.client({ enableMsgTrace: true })).producer({ group: 'shop' });
+    await producer.start();
+    const { queue, queueOffset } = await producer.send({ topic, body: Buffer.of(255, 0), properties: { region: 'eu' } });
+    const place = { ...queue, queueOffset };
+    await consume();
+    const track = await fixture.until(
+      () => api.call('GET message/track', place),
+      ({ groups, trace }) => groups.length > 0 && trace.length > 0,
+    );
+    expect(track).toMatchObject({ groups: [{ group }], trace: [{ type: 'Pub', group: 'shop', success: true }], problems: [] });
+    expect(await api.call('GET message', place)).toMatchObject({
+      bodyBase64: '/wA=',
+      properties: expect.arrayContaining([['region', 'eu']]),
+    });
+    expect(await api.call('GET messages.csv', { topic })).toContain('"base64","/wA="');
+    await expect(api.call('GET message', { ...place, queueOffset: 9 })).rejects.toMatchObject({ code: 'not-found' });
+    await fixture.until(
+      () => api.call('GET topic/producers', { topic }),
+      ({ producers }) => producers.some((one) => one.group === 'shop'),
+    );
+  });
+
+  it('stay text in an export', async () => {
+    const bodies = ['=1+1', '+1', '-1', '@SUM(A1)', '\t=1', ' \n=1', '=a",=b\r\n=c'];
+    for (const body of bodies) await api.call('POST message', { topic, body, tag: '=tag', keys: ['@key'] });
+    await stored(bodies.length);
+    const { headers, text } = await api.raw(`api/messages.csv?topic=${topic}`);
+    expect(headers).toMatchObject({ 'content-disposition': 'attachment', 'content-type': 'text/csv; charset=utf-8' });
+    expect(text).toContain(`,"'=tag","'@key",`);
+    for (const body of bodies) expect(text).toContain(`,"'${body.replaceAll('"', '""')}"\r\n`);
+  });
+
+  it('are listed while they are delayed', async () => {
+    await api.call('POST message', { topic, body: 'later', delayMs: 3_600_000 });
+    const { messages } = await fixture.until(
+      () => api.call('GET delayed'),
+      (list) => list.messages.length > 0,
+    );
+    expect(await api.call('GET message', messages[0]?.place)).toMatchObject({ preview: 'later' });
+    expect(messages).toMatchObject([{ topic, dueAt: expect.any(Number) }]);
+    expect(await api.call('GET delayed', { topic: 'other' })).toMatchObject({ messages: [], truncated: false });
+  });
+
+  it('are checked again after their transaction was given up', async () => {
+    let state: 'unknown' | 'commit' = 'unknown';
+    const listeners = { default: { executeLocalTransaction: () => state, checkLocalTransaction: () => state } };
+    const producer = client.transactionProducer({ group: 'shop', listeners });
+    await producer.start();
+    await producer.sendInTransaction({ topic, body: 'half' }, undefined);
+    const { messages } = await fixture.until(
+      () => api.call('GET transactions'),
+      (list) => list.messages[0]?.givenUp === true,
+    );
+    expect(messages).toMatchObject([{ topic, producerGroup: 'shop', preview: 'half' }]);
+    state = 'commit';
+    await api.call('POST transaction/check', { topic, brokerName: 'broker-a', offsetMessageId: messages[0]!.offsetMessageId });
+    await stored(1);
+  });
+});
+
+describe('dead letters', () => {
+  let inbox: Inbox<string>;
+  const pending = async () => (await api.call('GET dead-letter-groups')).groups[0]?.pending;
+
+  async function resend(request: Omit<Input<'POST resend'>, 'group'>) {
+    await api.call('POST resend', { group, to: 'topic', ...request });
+    return (
+      await fixture.until(
+        () => api.call('GET resends'),
+        ({ jobs }) => jobs[0]?.state !== 'running',
+      )
+    ).jobs[0];
+  }
+
+  beforeEach(async () => {
+    inbox = new Inbox();
+    await send(4);
+    await consume(({ body, tags, properties }) =>
+      properties.has('redrivenFrom') ? inbox.add(body.toString()) : { deadLetter: true, reason: `bad ${tags}` },
+    );
+    await fixture.until(pending, (count) => count === 4);
+  });
+
+  it('are resent by the filter of their list, and the others stay pending', async () => {
+    const { messages } = await api.call('GET dead-letters', { group, reason: 'bad A', limit: 1 });
+    expect(messages).toMatchObject([{ topic, tag: 'A', reason: 'bad A' }]);
+    expect((await api.call('GET dead-letters.csv', { group, tag: 'B' })).match(/"bad ."\r/g)).toEqual(['"bad B"\r', '"bad B"\r']);
+    expect(await resend({ id: messages[0]?.messageId, dryRun: true })).toMatchObject({ state: 'done', resent: 1 });
+    expect(await resend({ reason: 'bad B' })).toMatchObject({ state: 'done', total: 4, seen: 4, resent: 2 });
+    expect((await inbox.until(2)).toSorted()).toEqual(['m1', 'm3']);
+    expect(await pending()).toBe(4);
+    expect(await resend({})).toMatchObject({ resent: 4 });
+    expect(await resend({ tag: 'A' })).toMatchObject({ resent: 0 });
+    expect(await resend({ tag: 'A', from: 'first' })).toMatchObject({ resent: 2 });
+    expect((await api.call('GET groups')).groups.filter(({ system }) => !system)).toMatchObject([{ group }]);
+  });
+
+  it('are resent at a rate until a stop or the shutdown, and the next resend continues', async () => {
+    const slow = { group, to: 'topic', ratePerSecond: 0.001 } as const;
+    const { id } = await api.call('POST resend', slow);
+    await inbox.until(1);
+    await expect(api.call('POST resend', slow)).rejects.toMatchObject({ code: 'already-running' });
+    expect(await api.call('DELETE resend', { id })).toMatchObject({ state: 'stopped', resent: 1, total: 4 });
+    await api.call('POST resend', slow);
+    await inbox.until(2);
+    await fixture.closeConsoles();
+    expect(fixture.clock.timerCount).toBe(0);
+    api = await fixture.open();
+    expect(await resend({})).toMatchObject({ state: 'done', resent: 2, total: 2 });
+    expect((await inbox.until(4)).toSorted()).toEqual(['m0', 'm1', 'm2', 'm3']);
+  });
+});
