@@ -5,6 +5,7 @@ import {
   type OutgoingMessage,
   type Producer,
   type PushConsumerOptions,
+  type QueueSelector,
   type ReceivedMessage,
   type SendResult,
 } from '../../src/client/index.js';
@@ -60,7 +61,8 @@ export class Inspected {
     };
     await settled(state, { queues: 3 * (await cluster.brokers()).length });
     const sent: SendResult[] = [];
-    for (const message of messages) sent.push(await this.producer.send({ topic, ...message }));
+    const selector: QueueSelector = (queues) => queues[sent.length % queues.length]!;
+    for (const message of messages) sent.push(await this.producer.send({ topic, ...message }, { selector }));
     await settled(state, { stored: messages.length });
     return sent;
   }

@@ -1,6 +1,10 @@
+import { once } from 'node:events';
+import { type AddressInfo, createServer } from 'node:net';
 import type { BrokerConfig } from '../../src/broker/index.js';
 import { type BrowseOptions, ClientInstance } from '../../src/client/index.js';
-import { offsetMessageId, parseHost } from '../../src/protocol/index.js';
+import { offsetMessageId, parseHost, RegisterBroker } from '../../src/protocol/index.js';
+import { RemotingClient } from '../../src/remoting/index.js';
+import { silentLogger, SystemClock } from '../../src/runtime/index.js';
 import { Cluster } from '../client/cluster.js';
 import { ScriptedBroker } from '../client/scripted-broker.js';
 import { allPages, bodiesOf, Inspected, inspectedConf, settled } from './inspected.js';
@@ -35,6 +39,26 @@ describe('inspection', () => {
     return { cluster, world, admin: world.admin, sent };
   }
 
+  /** Registers a broker `b` that drops every connection. A stopped broker would leave the name server at once. */
+  async function registerBrokenBroker(cluster: Cluster, topics: readonly string[]) {
+    const server = createServer((socket) => socket.destroy()).listen(0, '127.0.0.1');
+    await once(server, 'listening');
+    const link = new RemotingClient({ clock: new SystemClock(), logger: silentLogger });
+    stops.push(() => Promise.all([link.close(0), once(server.close(), 'close')]));
+    const brokerAddr = `127.0.0.1:${(server.address() as AddressInfo).port}`;
+    const topicConfigTable = Object.fromEntries(topics.map((topicName) => [topicName, { topicName }]));
+    const body = Buffer.from(JSON.stringify({ topicConfigSerializeWrapper: { topicConfigTable } }));
+    const header = { brokerName: 'b', brokerAddr, haServerAddr: brokerAddr, clusterName: 'DefaultCluster', brokerId: 0 };
+    await link.invoke(cluster.namesrvAddr, RegisterBroker, header, { body, timeoutMs: 20_000 });
+  }
+
+  it('reads as another group when that of the tools may not', async () => {
+    const { admin, sent } = await start();
+    await admin.groups.createOrUpdate({ groupName: 'TOOLS_CONSUMER', consumeEnable: false });
+    await expect(admin.messages.read(sent[0]!.queue, 0)).rejects.toMatchObject({ responseCode: 16 });
+    expect(await admin.messages.read(sent[0]!.queue, 0, { group: 'G' })).toMatchObject({ nextOffset: 4 });
+  });
+
   it('pages through two brokers, undisturbed by new messages', async () => {
     const { admin, world } = await start(['a', 'b']);
     const pages = await allPages(async (cursor) => {
@@ -47,10 +71,7 @@ describe('inspection', () => {
 
   it('answers with the other brokers and names the one that is away', async () => {
     const { cluster, admin, world } = await start();
-    // The broker listens on 127.0.0.1 and registers a loopback address at which it does not.
-    await cluster.startBroker({ brokerName: 'b', bindAddress: '127.0.0.1', brokerIP1: '127.0.0.2' });
-    const address = cluster.broker('b').address.replace('127.0.0.2', '127.0.0.1');
-    for (const topic of ['T', '%DLQ%G']) await admin.topics.createOrUpdate({ topic }, { address });
+    await registerBrokenBroker(cluster, ['T', '%DLQ%G']);
     const { catalog, delayed, members, messages, offsets, transactions } = admin;
     const filled = await Promise.all([
       admin.cluster.status(),
@@ -115,7 +136,7 @@ describe('inspection', () => {
   it('does not contact the host in an id', async () => {
     const { admin } = await start();
     const stranger = await ScriptedBroker.start();
-    stops.push(() => stranger.server.stop(0));
+    stops.push(() => stranger.stop());
     // The stranger would refuse the request, which would be a failure.
     expect(await admin.messages.byId(offsetMessageId(parseHost(stranger.namesrvAddr)!, 0))).toEqual({ items: [], failures: [] });
   });

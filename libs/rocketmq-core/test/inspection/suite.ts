@@ -1,4 +1,4 @@
-import type { BrowseOptions, ReceivedMessage, SendResult } from '../../src/client/index.js';
+import type { BrowseOptions, MessagePage, ReceivedMessage, SendResult } from '../../src/client/index.js';
 import { allPages, bodiesOf, Inspected, settled } from './inspected.js';
 
 const TEST_MS = 120_000;
@@ -11,12 +11,20 @@ const newest = (isChosen: (n: number) => boolean = () => true) =>
     .reverse();
 const row = (fields: object): unknown => expect.objectContaining(fields);
 
+/** A cluster whose topic `orders` has a hundred messages. */
+interface Scene {
+  readonly world: Inspected;
+  readonly sent: readonly SendResult[];
+  readonly browse: (options?: BrowseOptions) => Promise<MessagePage<ReceivedMessage>>;
+}
+type Check = (title: string, body: (scene: Scene) => Promise<void>) => void;
+
 /** What the admin client must find out about one broker with `inspectedConf`, ours or Apache's. */
 export function inspectionSuite(nameServers: () => string): void {
   let world: Inspected;
   let sent: SendResult[];
   const browse = (options: BrowseOptions = {}) => world.admin.messages.browse('orders', { limit: 1024, ...options });
-  const check = (title: string, body: () => Promise<void>) => it(title, body, TEST_MS);
+  const check: Check = (title, body) => it(title, () => body({ world, sent, browse }), TEST_MS);
 
   beforeAll(async () => {
     world = await Inspected.start(nameServers());
@@ -30,7 +38,17 @@ export function inspectionSuite(nameServers: () => string): void {
   }, TEST_MS);
   afterAll(() => world.stop());
 
-  check('reads the figures and settings of servers', async () => {
+  catalogChecks(check);
+  scanChecks(check);
+  lookupChecks(check);
+  offsetChecks(check);
+  memberChecks(check);
+  consumptionChecks(check);
+  waitingChecks(check);
+}
+
+function catalogChecks(check: Check): void {
+  check('reads the figures and settings of servers', async ({ world }) => {
     const { cluster } = world.admin;
     const { items } = await settled(() => cluster.status(), { items: [{ role: 'master', brokerId: 0 }], failures: [] });
     const broker = items[0]!;
@@ -39,10 +57,10 @@ export function inspectionSuite(nameServers: () => string): void {
     for (const value of [broker.diskFreeBytes, broker.diskUsedRatio, broker.commitLogBytes, broker.bootTimestamp, broker.earliestMessageAt])
       expect(value).toBeGreaterThan(0);
     expect((await cluster.settings(broker.address)).get('recallMessageEnable')).toBe('true');
-    expect((await cluster.nameServerSettings(nameServers())).get('orderMessageEnable')).toBe('false');
+    expect((await cluster.nameServerSettings(world.client.namesrvAddresses[0]!)).get('orderMessageEnable')).toBe('false');
   });
 
-  check('lists topics and groups, and marks those of the system', async () => {
+  check('lists topics and groups, and marks those of the system', async ({ world, sent }) => {
     const { items } = await world.admin.catalog.topics();
     expect(items).toContainEqual(row({ topic: 'orders', kind: 'normal', readQueues: 3, writeQueues: 3 }));
     for (const topic of ['TBW102', 'DefaultCluster', 'DefaultCluster_REPLY_TOPIC', sent[0]!.queue.brokerName])
@@ -50,7 +68,19 @@ export function inspectionSuite(nameServers: () => string): void {
     expect((await world.admin.catalog.groups()).items).toContainEqual(row({ group: 'TOOLS_CONSUMER', isSystem: true }));
   });
 
-  check('pages through all queues newest first, without a trace at the broker', async () => {
+  check('shows an attribute of a topic until it is removed', async ({ world }) => {
+    const { catalog, topics } = world.admin;
+    const typeAfter = async (name: string, value: string) => {
+      await topics.createOrUpdate({ topic: 'typed', attributes: new Map([[name, value]]) }, 'all', { timeoutMs: 30_000 });
+      return (await catalog.topics()).items.find(({ topic }) => topic === 'typed')?.brokers[0]?.config.attributes.get('message.type');
+    };
+    expect(await typeAfter('+message.type', 'FIFO')).toBe('FIFO');
+    expect(await typeAfter('-message.type', '')).toBeUndefined();
+  });
+}
+
+function scanChecks(check: Check): void {
+  check('pages through all queues newest first, without a trace at the broker', async ({ world, browse }) => {
     const { catalog, members, offsets, topics } = world.admin;
     const groups = await catalog.groups();
     const pages = await allPages((cursor) => browse({ limit: 25, cursor }));
@@ -63,7 +93,7 @@ export function inspectionSuite(nameServers: () => string): void {
     expect(await topics.groups('orders')).toEqual([]);
   });
 
-  check('selects by tag, key, text, queue and time', async () => {
+  check('selects by tag, key, text, queue and time', async ({ sent, browse }) => {
     expect(bodiesOf(await browse({ tag: 't3' }))).toEqual(newest((n) => n % 10 === 3));
     expect(bodiesOf(await browse({ key: 'k4' }))).toEqual(['订单 4']);
     expect(bodiesOf(await browse({ text: '单 7', tag: 't7' }))).toEqual(['订单 77', '订单 7']);
@@ -78,7 +108,7 @@ export function inspectionSuite(nameServers: () => string): void {
       expect(await browse(outside)).toMatchObject({ items: [], failures: [] });
   });
 
-  check('stops at the scan limit and continues there', async () => {
+  check('stops at the scan limit and continues there', async ({ browse }) => {
     const pages = await allPages((cursor) => browse({ key: 'k1', scanMax: 60, cursor }));
     expect(pages).toMatchObject([
       { ended: 'scan-limit', scanned: 60, items: [] },
@@ -86,8 +116,10 @@ export function inspectionSuite(nameServers: () => string): void {
     ]);
     expect(pages.flatMap(bodiesOf)).toEqual(['订单 1']);
   });
+}
 
-  check('finds a message by key, by both ids and by offset', async () => {
+function lookupChecks(check: Check): void {
+  check('finds a message by key, by both ids and by offset', async ({ world, sent }) => {
     const { messages } = world.admin;
     const { messageId, offsetMessageId, queue, queueOffset } = sent[7]!;
     expect(bodiesOf(await messages.byKey('orders', 'Aa'))).toEqual(newest((n) => n < 3));
@@ -104,8 +136,10 @@ export function inspectionSuite(nameServers: () => string): void {
     expect(await messages.browse('absent')).toMatchObject(nothing);
     expect(await messages.at(queue, 1000)).toBeUndefined();
   });
+}
 
-  check('reports the lag of all groups, and previews what a reset then does', async () => {
+function offsetChecks(check: Check): void {
+  check('reports the lag of all groups, and previews what a reset then does', async ({ world }) => {
     const { catalog, groups, messages, offsets } = world.admin;
     await world.fill(
       'lagging',
@@ -128,8 +162,10 @@ export function inspectionSuite(nameServers: () => string): void {
     const { items } = await offsets.previewReset('slow', 'lagging', { to });
     expect(new Set(await offsets.reset('slow', 'lagging', { to }))).toEqual(new Set(items.map(({ queue, target }) => [queue, target])));
   });
+}
 
-  check('marks members that contradict each other', async () => {
+function memberChecks(check: Check): void {
+  check('marks members that contradict each other', async ({ world }) => {
     await world.fill('shared');
     await world.fill('extra');
     const members = () => world.admin.members.ofGroup('mixed');
@@ -158,15 +194,17 @@ export function inspectionSuite(nameServers: () => string): void {
     });
   });
 
-  check('marks the producers that sent to a topic', async () => {
+  check('marks the producers that sent to a topic', async ({ world, browse }) => {
     await world.fill('unused');
     const senders = async (topic: string) =>
       (await world.admin.members.producersOf(topic)).items.filter(({ group }) => group === 'senders');
     await settled(() => senders('orders'), [{ clientId: world.client.clientId, lastSentAt: (await browse()).items[0]!.storeTimestamp }]);
     expect(await senders('unused')).toMatchObject([{ lastSentAt: undefined }]);
   });
+}
 
-  check('says what each group did with a message', async () => {
+function consumptionChecks(check: Check): void {
+  check('says what each group did with a message', async ({ world }) => {
     const { groups, messages, offsets } = world.admin;
     await world.fill('tracked', [{ body: 'x', tags: 'a' }]);
     const message = (await messages.browse('tracked')).items[0]!;
@@ -188,7 +226,7 @@ export function inspectionSuite(nameServers: () => string): void {
     );
   });
 
-  check('counts dead letters by reason, and selects them by text', async () => {
+  check('counts dead letters by reason, and selects them by text', async ({ world }) => {
     await world.fill(
       'poison',
       ['stock 1', 'card 2', 'stock 3'].map((body) => ({ body })),
@@ -208,8 +246,10 @@ export function inspectionSuite(nameServers: () => string): void {
     expect(await letters.browse('dying', { text: '2' })).toMatchObject({ items: [{ reason: 'card' }] });
     expect(await letters.redrive('dying', { text: 'stock', dryRun: true })).toMatchObject({ redriven: 2, left: 1 });
   });
+}
 
-  check('lists delayed messages, without delivered and recalled ones', async () => {
+function waitingChecks(check: Check): void {
+  check('lists delayed messages, without delivered and recalled ones', async ({ world }) => {
     const { admin, producer } = world;
     const topic = 'later';
     await world.fill(topic);
@@ -231,7 +271,7 @@ export function inspectionSuite(nameServers: () => string): void {
     expect(items[0]?.levels).toContainEqual({ level: 17, delayMs: HOUR_MS, waiting: 1 });
   });
 
-  check('lists open transactions, without ended ones', async () => {
+  check('lists open transactions, without ended ones', async ({ world }) => {
     const { transactions } = world.admin;
     await world.fill('paying');
     const [, open] = await world.transact('paying', ['commit', 'unknown', 'rollback']);

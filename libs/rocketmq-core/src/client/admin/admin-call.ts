@@ -73,10 +73,14 @@ export class AdminCall {
   }
 
   /** @throws CallRefused, OperationFailed, ProtocolViolation */
-  async read(address: string, place: Omit<QueuePlace, 'group'>, limits: AdminCallLimits): Promise<QueuePage> {
+  async read(
+    address: string,
+    place: Omit<QueuePlace, 'group'> & { readonly group?: string | undefined },
+    limits: AdminCallLimits,
+  ): Promise<QueuePage> {
     const { calls } = this.parts;
     if (!('pull' in calls)) throw new OperationFailed('refused', 'this admin client cannot pull: create it with ClientInstance.admin');
-    return readQueue(calls, address, { ...place, group: TOOLS_GROUP }, withTimeout(limits));
+    return readQueue(calls, address, { ...place, group: place.group ?? TOOLS_GROUP }, withTimeout(limits));
   }
 
   /** Returns every response code. @throws OperationFailed */

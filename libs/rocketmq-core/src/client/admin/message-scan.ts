@@ -154,12 +154,17 @@ export class MessageScan<T> {
       reader.advance();
       await reader.fill(this.store, this.options);
     } catch (error) {
-      const { address, queue } = range;
-      this.failures.set(address, brokerFailure({ brokerName: queue.brokerName, address }, error));
-      this.active.delete(reader);
-      // A refusal may concern one queue. A silent broker would cost a timeout for each of its queues.
-      if (!isCallRefused(error)) for (const other of this.active) if (other.range.address === address) this.active.delete(other);
+      this.giveUp(reader, error);
     }
+  }
+
+  private giveUp(reader: BackwardReader<T>, error: unknown): void {
+    const { address, queue } = reader.range;
+    this.failures.set(address, brokerFailure({ brokerName: queue.brokerName, address }, error));
+    this.active.delete(reader);
+    // A refusal may concern one queue. A silent broker would cost a timeout for each of its queues.
+    if (isCallRefused(error)) return;
+    for (const other of this.active) if (other.range.address === address) this.active.delete(other);
   }
 
   private async examine(message: ReceivedMessage, range: ScanRange<T>): Promise<void> {

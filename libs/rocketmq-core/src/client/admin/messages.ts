@@ -104,15 +104,20 @@ export class MessageAdmin {
 
   /**
    * Reads a queue forwards with one request. For an offset outside the queue there are no messages, and `nextOffset` is a valid one.
-   * @param options `limit`: 1 to 1024, default 32; the broker may return fewer
+   * @param options `limit`: 1 to 1024, default 32; the broker may return fewer. `group`: pulls as this group, which the broker may create
    * @throws CallRefused
    */
   async read(
     queue: MessageQueue,
     queueOffset: number,
-    { limit, ...limits }: AdminCallLimits & { readonly limit?: number | undefined } = {},
+    { limit, group, ...limits }: AdminCallLimits & { readonly limit?: number | undefined; readonly group?: string | undefined } = {},
   ): Promise<{ readonly messages: readonly ReceivedMessage[]; readonly nextOffset: number }> {
-    const place = { queue, queueOffset: ranged('queueOffset', queueOffset, 0, [0, Number.MAX_SAFE_INTEGER]), countMax: pageLimit(limit) };
+    const place = {
+      group,
+      queue,
+      queueOffset: ranged('queueOffset', queueOffset, 0, [0, Number.MAX_SAFE_INTEGER]),
+      countMax: pageLimit(limit),
+    };
     const { messages, nextOffset } = await this.call.read(await this.admin.cluster.masterOf(queue.brokerName, limits), place, limits);
     return { messages: messages.map((message) => storedMessage(message, queue)), nextOffset };
   }
