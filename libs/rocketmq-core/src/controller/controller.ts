@@ -20,7 +20,8 @@ import { addressOf, type Group, groupOf, type Member } from './group/members.js'
 import { PeerLinks } from './group/peer-links.js';
 import { RegisterLoop } from './group/register-loop.js';
 import { type ReplicaSets, StateFile } from './group/state-file.js';
-import { type DurableState, Register } from './raft/register.js';
+import type { DurableState } from './raft/durable-state.js';
+import { Register } from './raft/register.js';
 import { controllerLanes, type ControllerParts } from './serve.js';
 import { setRequests } from './set-requests.js';
 import { HeartbeatTable } from './sets/heartbeat-table.js';

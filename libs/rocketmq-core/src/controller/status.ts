@@ -24,21 +24,26 @@ export interface ControllerStatus {
 }
 
 export function statusOf({ config, register, coordinator }: ControllerParts): ControllerStatus {
-  const { leader: leaderId, local, problem } = register;
+  const { leader: leaderId, local } = register;
   const id = config.controllerDLegerSelfId;
   const follows = leaderId !== undefined && leaderId !== id;
   const sets = [...local.value].map(([brokerName, { cluster, masterId, masterEpoch, syncStateSet: inSync }]) => {
     const alive = [...coordinator.livenessOf(brokerName).alive.keys()];
     return { cluster, brokerName, masterId, masterEpoch, inSync, alive };
   });
-  const leaderless = leaderId === undefined ? 'the controllers have no leader' : undefined;
   return {
     id,
     role: register.isLeading ? 'leader' : follows ? 'follower' : 'candidate',
     leaderId,
     term: local.term,
-    problem: problem === undefined ? leaderless : 'the controller cannot save its state',
+    problem: problemOf(register),
     elections: coordinator.elections,
     sets,
   };
+}
+
+function problemOf({ problem, awaited, leader }: ControllerParts['register']): string | undefined {
+  if (problem !== undefined) return 'the controller cannot save its state';
+  if (awaited.length > 0) return `the controller has no state and waits for that of ${awaited.join(', ')}`;
+  return leader === undefined ? 'the controllers have no leader' : undefined;
 }

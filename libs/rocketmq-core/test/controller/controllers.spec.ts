@@ -126,6 +126,19 @@ describe('three controllers', () => {
     ]);
   });
 
+  it('let one with a new disk take part only when both others have answered', async () => {
+    const [disks, config] = [newDisks(), { controllerDLegerPeers: await peersOf(3) }];
+    const group = await startGroup(disks, config);
+    await replicaSet(group);
+    await until('all have the set', () => group.every((one) => one.controllerStatus()?.sets.length === 1));
+    await clock.until(Promise.all(group.slice(1).map((one) => one.stop(0))));
+    const replaced = await start({ ...config, controllerDLegerSelfId: 'n1' });
+    await until('it waits', () => replaced.controllerStatus()?.problem === 'the controller has no state and waits for that of n2');
+    await start({ ...config, controllerDLegerSelfId: 'n2' }, disks[2]);
+    await until('it takes part', () => replaced.controllerStatus()?.problem === undefined);
+    expect(replaced.controllerStatus()?.sets).toMatchObject([{ brokerName: 'b', inSync: [1, 2] }]);
+  });
+
   it('send brokers to the leader, and acknowledge nothing that a majority cannot save', async () => {
     const disks = newDisks();
     const group = await startGroup(disks, { controllerDLegerPeers: await peersOf(3) });

@@ -1,7 +1,8 @@
 import { deferred, type Deferred, messageOf, RequestRejected } from '../../base/index.js';
 import { ResponseCode } from '../../protocol/index.js';
 import { type Clock, type Logger, Loop, SerialQueue } from '../../runtime/index.js';
-import type { DurableState, Message, Register } from '../raft/register.js';
+import type { DurableState } from '../raft/durable-state.js';
+import type { Message, Register } from '../raft/register.js';
 
 export interface RegisterLoopParts<T> {
   readonly register: Register<T>;
@@ -48,6 +49,11 @@ export class RegisterLoop<T> {
   /** Why the state cannot be saved. The node is silent until it can. */
   get problem(): string | undefined {
     return this.diskError;
+  }
+
+  /** As `Register.awaited`. */
+  get awaited(): readonly string[] {
+    return this.parts.register.awaited;
   }
 
   /** A single node leads when this resolves. */

@@ -1,7 +1,7 @@
 import { crc32, OperationFailed } from '../../base/index.js';
 import { type BodyOf, ControllerState, type ReplicaSet } from '../../protocol/index.js';
 import { type FileHandle, type FileSystem, JsonFile } from '../../runtime/index.js';
-import type { DurableState } from '../raft/register.js';
+import type { DurableState } from '../raft/durable-state.js';
 import type { Group } from './members.js';
 
 /** The value of the register, by broker name. */

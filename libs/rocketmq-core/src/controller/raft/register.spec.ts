@@ -1,5 +1,6 @@
 import { SeededRandom } from '../../../testing/seeded-random.js';
-import { type DurableState, ELECTION_TICKS, type Message, Register } from './register.js';
+import type { DurableState } from './durable-state.js';
+import { ELECTION_TICKS, type Message, Register } from './register.js';
 
 const seeds = process.env.TEST_LONG ? 50_000 : 200;
 
@@ -37,6 +38,11 @@ class Simulation {
     return this.ids.filter((id) => this.node(id).isCommitted);
   }
 
+  /** A disk may be lost only while every node has a value. */
+  get isWhole(): boolean {
+    return this.ids.every((id) => this.node(id).state.version.index > 0);
+  }
+
   node(id: string): Node {
     return this.nodes.get(id) as Node;
   }
@@ -45,7 +51,7 @@ class Simulation {
     this.nodes.set(id, new Register({ id, members: this.ids, state, random: this.random }));
   }
 
-  /** Loss, duplication, reordering, one-way partitions, uneven clocks and restarts. */
+  /** Loss, duplication, reordering, one-way partitions, uneven clocks, restarts and new disks. */
   storm(steps: number): void {
     const { random } = this;
     const [loss, crashes] = [random.below(30), random.below(4)];
@@ -55,6 +61,7 @@ class Simulation {
       if (dice < 75) this.deliverAny(loss);
       else if (dice < 88) this.hurry(id);
       else if (dice < 100 - crashes) this.propose(id, `${step},`);
+      else if (this.isWhole && random.below(3) === 0) this.boot(id, empty);
       else this.boot(id, this.planted.reload?.(this.node(id).state) ?? this.node(id).state);
       if (this.network.length > 60) this.network.splice(0, 20);
     }
@@ -122,6 +129,8 @@ describe('Register', () => {
       const group = new Simulation(size, seed);
       group.storm(1500);
       changes += group.committed.split(',').length - 1;
+      group.isCut = ({ kind }) => kind !== 'recover' && kind !== 'state';
+      group.calm(1);
       const gone = group.anyId();
       group.isCut = ({ from, to }) => from === gone || to === gone;
       group.calm(2 * ELECTION_TICKS);
@@ -160,6 +169,36 @@ describe('Register', () => {
     group.calm(60);
     expect(group.leading).toHaveLength(1);
     expect(group.leading).not.toContain(leader);
+  });
+
+  it('does not let a new disk and an outdated node outvote the last copy of a value', () => {
+    const { group, leader, follower } = settled();
+    group.isCut = ({ to }) => to !== leader && to !== follower;
+    group.propose(leader, 'kept');
+    group.calm(1);
+    group.boot(follower, empty);
+    group.isCut = ({ from, to }) => from === leader || to === leader;
+    group.calm(100);
+    expect([group.leading, group.node(follower).awaited]).toEqual([[], [leader]]);
+    group.isCut = () => false;
+    group.calm(40);
+    expect(group.leading.map((id) => group.node(id).state.value)).toEqual(['kept']);
+  });
+
+  it('restores two new disks from the third', () => {
+    const { group, leader, follower } = settled();
+    group.propose(leader, 'kept');
+    group.calm(1);
+    for (const id of group.ids) if (id !== follower) group.boot(id, empty);
+    group.calm(40);
+    expect(group.leading.map((id) => group.node(id).state.value)).toEqual(['kept']);
+  });
+
+  it('forms a new group without its last node', () => {
+    const group = new Simulation(3, 1);
+    group.isCut = ({ from, to }) => from === 'n2' || to === 'n2';
+    group.calm(60);
+    expect(group.leading).toHaveLength(1);
   });
 
   it('gives the value to a follower with a new disk', () => {

@@ -1,29 +1,19 @@
-import { assert } from '../../base/index.js';
-
-/** Orders the values of a register: by the term of the leader that wrote them, then by index. */
-export interface Version {
-  readonly term: number;
-  readonly index: number;
-}
-
-/** What a node must find again after a crash. */
-export interface DurableState<T> {
-  readonly term: number;
-  readonly vote?: string | undefined;
-  readonly version: Version;
-  readonly value: T;
-}
+import { assert, INT32_MAX } from '../../base/index.js';
+import { compareVersions, type DurableState, type Version } from './durable-state.js';
+import { Recovery } from './recovery.js';
 
 export interface Message<T> {
-  readonly kind: 'pre-vote' | 'pre-voted' | 'vote' | 'voted' | 'append' | 'appended';
+  readonly kind: 'pre-vote' | 'pre-voted' | 'vote' | 'voted' | 'append' | 'appended' | 'recover' | 'state';
   readonly from: string;
   readonly to: string;
   /** In a pre-vote and its answer: the term that the candidate would begin. */
   readonly term: number;
   /** Of the sender's value. */
   readonly version: Version;
-  /** In an `append` to a node that may lack it. */
+  /** In an `append` to a node that may lack it, and in a `state`. */
   readonly value?: T | undefined;
+  /** In a `recover` and in the `state` that answers it. */
+  readonly nonce?: number | undefined;
 }
 
 export interface RegisterOptions<T> {
@@ -36,8 +26,6 @@ export interface RegisterOptions<T> {
 
 /** A follower campaigns after one to two times this many ticks without a leader. */
 export const ELECTION_TICKS = 7;
-
-const compare = (a: Version, b: Version): number => a.term - b.term || a.index - b.index;
 
 /**
  * One node of a replicated register: Raft whose log is a single entry with the whole value, so it needs no log matching and no snapshots. It has
@@ -56,10 +44,12 @@ export class Register<T> {
   /** Of a leader: the version that each follower reported last. */
   private readonly reported = new Map<string, Version>();
   private committed: Version | undefined;
+  private recovery: Recovery<T> | undefined;
 
   constructor(private readonly options: RegisterOptions<T>) {
     this.durable = options.state;
     this.become('follower');
+    if (options.state.term === 0 && this.others.length > 0) this.recovery = new Recovery(this.others, options.random.below(INT32_MAX));
   }
 
   /** A new object after each change. */
@@ -76,8 +66,14 @@ export class Register<T> {
     return this.committed === this.durable.version;
   }
 
+  /** The nodes whose state this one needs before it takes part, because it has started without one. */
+  get awaited(): readonly string[] {
+    return this.recovery?.missing ?? [];
+  }
+
   tick(): Message<T>[] {
     this.ticks += 1;
+    if (this.recovery !== undefined) return this.recover(this.recovery);
     if (this.role === 'leader') return this.lead();
     if (this.ticks < this.timeoutTicks && this.options.members.length > 1) return [];
     this.become('pre-candidate');
@@ -92,6 +88,9 @@ export class Register<T> {
 
   receive(message: Message<T>): Message<T>[] {
     const { kind, from, term } = message;
+    if (kind === 'recover') return [{ ...this.message('state', from), value: this.durable.value, nonce: message.nonce }];
+    if (kind === 'state') return this.onState(message);
+    if (this.recovery !== undefined) return [];
     if (kind === 'pre-vote') return this.onPreVote(message);
     if (kind === 'pre-voted') return this.onPreVoted(message);
     if (term < this.durable.term) return kind === 'append' ? [this.message('appended', from)] : [];
@@ -111,12 +110,31 @@ export class Register<T> {
     }
   }
 
+  private recover(recovery: Recovery<T>): Message<T>[] {
+    // Not before the timeout: two replaced nodes must hear the third before they take their group for new.
+    if (recovery.isNewGroup && this.ticks >= this.timeoutTicks) return this.endRecovery(recovery);
+    return recovery.missing.map((to) => ({ ...this.message('recover', to), nonce: recovery.nonce }));
+  }
+
+  private onState({ from, nonce, term, version, value }: Message<T>): Message<T>[] {
+    const { recovery } = this;
+    if (recovery === undefined || nonce !== recovery.nonce || value === undefined) return [];
+    recovery.answered(from, { term, version, value });
+    return recovery.missing.length === 0 ? this.endRecovery(recovery) : [];
+  }
+
+  private endRecovery(recovery: Recovery<T>): Message<T>[] {
+    this.durable = recovery.result(this.options.id, this.durable);
+    this.recovery = undefined;
+    return [];
+  }
+
   private onPreVote({ from, term, version }: Message<T>): Message<T>[] {
     // The answer carries the term of this node, without which the candidate could never win.
     if (term <= this.durable.term) return [this.message('appended', from)];
     // One tick less than the shortest timeout, because the ticks of two nodes are not in phase.
     const hasLeader = this.role === 'leader' || (this.knownLeader !== undefined && this.ticks < ELECTION_TICKS - 1);
-    return hasLeader || compare(version, this.durable.version) < 0 ? [] : [this.message('pre-voted', from, term)];
+    return hasLeader || compareVersions(version, this.durable.version) < 0 ? [] : [this.message('pre-voted', from, term)];
   }
 
   private onPreVoted({ from, term }: Message<T>): Message<T>[] {
@@ -125,7 +143,7 @@ export class Register<T> {
   }
 
   private onVote({ from, version }: Message<T>): Message<T>[] {
-    if ((this.durable.vote ?? from) !== from || compare(version, this.durable.version) < 0) return [];
+    if ((this.durable.vote ?? from) !== from || compareVersions(version, this.durable.version) < 0) return [];
     this.durable = { ...this.durable, vote: from };
     this.ticks = 0;
     return [this.message('voted', from)];
@@ -137,7 +155,7 @@ export class Register<T> {
 
   private onAppend({ from, version, value }: Message<T>): Message<T>[] {
     this.become('follower', from);
-    if (value !== undefined && compare(version, this.durable.version) > 0) this.durable = { ...this.durable, version, value };
+    if (value !== undefined && compareVersions(version, this.durable.version) > 0) this.durable = { ...this.durable, version, value };
     return [this.message('appended', from)];
   }
 
@@ -190,7 +208,7 @@ export class Register<T> {
 
   private hasValue(id: string): boolean {
     const version = this.reported.get(id);
-    return version !== undefined && compare(version, this.durable.version) === 0;
+    return version !== undefined && compareVersions(version, this.durable.version) === 0;
   }
 
   private become(role: typeof this.role, leader?: string): void {

@@ -25,13 +25,14 @@ const Version = defineBody('Version', { term: always(long, 0), index: always(lon
 const unwritten = { term: 0, index: 0 };
 
 export const ControllerMessage = defineBody('ControllerMessage', {
-  kind: maybe(enumeration(['pre-vote', 'pre-voted', 'vote', 'voted', 'append', 'appended'])),
+  kind: maybe(enumeration(['pre-vote', 'pre-voted', 'vote', 'voted', 'append', 'appended', 'recover', 'state'])),
   from: always(string, ''),
   to: always(string, ''),
   term: always(long, 0),
   version: always(Version.kind, unwritten),
   /** By broker name. */
   value: maybe(map(ReplicaSet.kind)),
+  nonce: maybe(int),
 });
 
 export const ControllerState = defineBody('ControllerState', {
