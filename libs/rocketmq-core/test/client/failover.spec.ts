@@ -14,7 +14,7 @@ afterEach(() => Promise.all(ends.splice(0).map((end) => end())));
 const count = (broker: ScriptedBroker, name: string) => broker.requests.filter((one) => one === name).length;
 
 /** A client whose periodic route refresh and heartbeats never come. It begins with the first name server. */
-async function replicaSet() {
+async function replicaSet({ hasSent = true } = {}) {
   const start = () => ScriptedBroker.start();
   const servers = await Promise.all([start(), start(), start(), start()]);
   const [names, otherNames, master, slave] = servers;
@@ -31,7 +31,7 @@ async function replicaSet() {
   await client.start();
   const producer = client.producer({ group: 'P', sendMsgTimeoutMs: 60_000 });
   await producer.start();
-  await producer.send(message);
+  if (hasSent) await producer.send(message);
   const until = (holds: () => boolean) =>
     eventually(String(holds), () => clock.advance(50).then(holds), Boolean, { pauseMs: 1, timeoutMs: 20_000 });
   const settled = async <T>(work: Promise<T>) => {
@@ -66,6 +66,21 @@ describe('a send to a replica set', () => {
     expect((await settled(sending)).status).toBe('SEND_OK');
     // Without it the new master could not check transactions.
     expect(slave.requests).toContain('HEART_BEAT');
+  });
+
+  it.each([
+    ['no master', {}],
+    ['no master', { shardingKey: 'k' }],
+    ['a dead master', {}],
+    ['a dead master', { shardingKey: 'k' }],
+  ])('whose first route names %s waits for the next one, with %j', async (named, options) => {
+    const { names, master, slave, producer, until, settled, route } = await replicaSet({ hasSent: false });
+    await master.stop();
+    if (named === 'no master') route({ 2: slave });
+    const sending = Promise.allSettled([producer.send(message, options)]);
+    await until(() => names.requests.length > 4);
+    route({ 0: slave });
+    expect(await settled(sending)).toMatchObject([{ value: { status: 'SEND_OK' } }]);
   });
 
   it('leaves a frozen master, but does not repeat a keyed message that may be stored', async () => {

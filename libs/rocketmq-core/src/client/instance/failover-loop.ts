@@ -73,8 +73,9 @@ export class FailoverLoop {
     }
   }
 
-  /** The master has failed a call. */
-  suspect(brokerName: string): void {
+  /** The master has failed a call. @param isUnreachable stands in for `lost` in a client that has started after the loss */
+  suspect(brokerName: string, isUnreachable = false): void {
+    if (isUnreachable && !this.failovers.has(brokerName)) this.failovers.set(brokerName, this.parts.clock.monotonic());
     this.suspects.add(brokerName);
     this.hurry();
   }

@@ -60,9 +60,10 @@ export class RouteTable {
   /** @returns whether the queues have changed, or consumers can read them now: those of an assumed route are only for sends */
   set(topic: string, route: TopicRouteData, assumed = false): boolean {
     const before = this.rows.get(topic);
+    const electing = this.newSetsWithoutMaster(route);
     // A set keeps its queues while it fails over, or sharding keys would move to other queues and lose their order.
     const awaitsMaster = (name: string) =>
-      this.seen.isFailingOver(name) || (this.isReplicated(name) && this.masterAddress(name) !== undefined);
+      electing.includes(name) || this.seen.isFailingOver(name) || (this.isReplicated(name) && this.masterAddress(name) !== undefined);
     const row = {
       route,
       assumed,
@@ -73,6 +74,7 @@ export class RouteTable {
     this.rows.delete(topic);
     this.rows.set(topic, row);
     this.gatherBrokers();
+    for (const brokerName of electing) this.announce({ brokerName, before: undefined, after: undefined });
     if (before?.assumed !== assumed) return true;
     return !sameQueues(before.subscribeQueues, row.subscribeQueues) || !sameQueues(before.publishQueues, row.publishQueues);
   }
@@ -174,8 +176,18 @@ export class RouteTable {
       // A proxy gives its own address for every replica, and follows their masters itself.
       if ([...addresses.values()].some((address) => address !== after)) this.replicated.add(brokerName);
       if (before === after || !previous.has(brokerName) || !this.isReplicated(brokerName)) continue;
-      for (const listener of this.masterListeners) listener({ brokerName, before, after });
+      this.announce({ brokerName, before, after });
     }
+  }
+
+  /** The client cannot know since when they lack a master. If no other broker takes the topic, it assumes that they have just lost it. */
+  private newSetsWithoutMaster({ brokerDatas }: TopicRouteData): string[] {
+    if (brokerDatas.some(({ brokerAddrs }) => brokerAddrs.has(MASTER_ID))) return [];
+    return brokerDatas.map(({ brokerName }) => brokerName).filter((name) => !this.brokers.has(name));
+  }
+
+  private announce(change: MasterChange): void {
+    for (const listener of this.masterListeners) listener(change);
   }
 }
 
