@@ -1,5 +1,5 @@
 import type { Broker, BrokerHealth, Metric, Replica } from 'rocketmq-core/broker';
-import { controllerMetrics, type NameServer } from 'rocketmq-core/namesrv';
+import { controllerMetrics, type ControllerStatus, type NameServer } from 'rocketmq-core/namesrv';
 
 /** Within the time that a program has after its deadline. */
 const NAMESRV_STOP_MS = 1000;
@@ -37,10 +37,14 @@ export class BrokerHost {
     return this.broker.readiness();
   }
 
+  controllerStatus(): ControllerStatus | undefined {
+    return this.namesrv?.controllerStatus();
+  }
+
   /** @returns undefined while the store is not open yet */
   async metrics(): Promise<Metric[] | undefined> {
     if (!this.started) return undefined;
-    const controller = this.namesrv?.controllerStatus();
+    const controller = this.controllerStatus();
     return [...(await this.broker.metrics()), ...(controller === undefined ? [] : controllerMetrics(controller))];
   }
 

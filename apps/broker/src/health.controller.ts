@@ -1,5 +1,6 @@
 import { Controller, Get, ServiceUnavailableException } from '@nestjs/common';
 import type { BrokerHealth } from 'rocketmq-core/broker';
+import { controllerReadiness } from 'rocketmq-server/management';
 import { BrokerHost } from './broker.host.js';
 
 @Controller()
@@ -14,6 +15,12 @@ export class HealthController {
   @Get('readyz')
   readiness(): BrokerHealth {
     return this.upOr503(this.host.readiness());
+  }
+
+  /** The controller of `namesrvConfigFile`. */
+  @Get('readyz/controller')
+  controller() {
+    return controllerReadiness(this.host.controllerStatus());
   }
 
   private upOr503(health: BrokerHealth): BrokerHealth {

@@ -36,6 +36,7 @@ describe('rocketmq-broker with namesrvConfigFile', () => {
     const { management } = await program.line('ready');
     expect(await program.line('broker registered')).toMatchObject({ server: 'namesrv' });
     expect(await (await fetch(`${String(management)}/metrics`)).text()).toContain('rocketmq_controller_role{peer_id="n0"} 3');
+    expect(await (await fetch(`${String(management)}/readyz/controller`)).json()).toEqual({ status: 'ready', role: 'leader' });
     program.signals.emit('SIGTERM');
     expect(await end).toBe(0);
   });

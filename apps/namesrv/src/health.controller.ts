@@ -1,4 +1,5 @@
 import { Controller, Get, ServiceUnavailableException } from '@nestjs/common';
+import { controllerReadiness } from 'rocketmq-server/management';
 import { NamesrvHost } from './namesrv.host.js';
 
 @Controller()
@@ -20,9 +21,6 @@ export class HealthController {
   /** Apart from `readyz`: routes are served without a majority of the controllers, and the first of them must be ready before the second starts. */
   @Get('readyz/controller')
   controller() {
-    const status = this.host.controllerStatus();
-    if (status === undefined) throw new ServiceUnavailableException({ status: 'off' });
-    if (status.problem !== undefined) throw new ServiceUnavailableException({ status: 'down', reason: status.problem });
-    return { status: 'ready', role: status.role };
+    return controllerReadiness(this.host.controllerStatus());
   }
 }
