@@ -61,8 +61,8 @@ export const setRequests = [
 
   serve(ControllerRegisterBroker, 'default', async ({ header, peer }, { coordinator, heartbeats, clock }) => {
     const [brokerName, brokerId, address] = [need(header, 'brokerName'), need(header, 'brokerId'), storable(header, 'brokerAddress')];
-    const { after } = await coordinator.change(brokerName, (set) => {
-      const next = registerReplica(known(set, header, UNREGISTERED), brokerId, address);
+    const { after } = await coordinator.change(brokerName, (set, liveness) => {
+      const next = registerReplica(known(set, header, UNREGISTERED), brokerId, address, liveness);
       heartbeats.expect({ brokerName, brokerId }, peer, clock.monotonic());
       return next;
     });

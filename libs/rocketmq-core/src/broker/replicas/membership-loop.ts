@@ -21,6 +21,7 @@ export interface MembershipOptions {
 
 interface Member {
   readonly brokerId: number;
+  readonly address: string;
   /** This process may lead only in later epochs: its log may differ from the one for which it was elected. */
   readonly spentEpoch: number;
   view: SetView;
@@ -116,7 +117,7 @@ export class MembershipLoop {
       return undefined;
     }
     const view = await controller.view();
-    return { brokerId, view, spentEpoch: Math.max(epochs.lastEpoch, view.masterEpoch) };
+    return { brokerId, address: host.address, view, spentEpoch: Math.max(epochs.lastEpoch, view.masterEpoch) };
   }
 
   private async keepUp(member: Member): Promise<void> {
@@ -159,7 +160,9 @@ export class MembershipLoop {
   }
 }
 
-const leads = ({ view, brokerId, spentEpoch }: Member): boolean => view.master?.brokerId === brokerId && view.masterEpoch > spentEpoch;
+/** The address counts too: a copy of the store has the same id. */
+const leads = ({ view, brokerId, address, spentEpoch }: Member): boolean =>
+  view.master?.brokerId === brokerId && view.master.address === address && view.masterEpoch > spentEpoch;
 
 /** Whether the controller takes an earlier process of this replica for the master. */
 const isFormerMaster = (member: Member): boolean => member.view.master?.brokerId === member.brokerId && !leads(member);

@@ -65,7 +65,7 @@ describe('the election of a master', () => {
   it('neither resumes a restarted master nor trusts the heartbeats of its last process', () => {
     const table = heard({ 1: { maxOffset: 999 }, 2: {} }, 0);
     table.expect(key(1), { closed: false }, 1);
-    expect(elect(registerReplica(running, 1, 'host:1'), table.of('b', 2)).masterId).toBe(2);
+    expect(elect(registerReplica(running, 1, 'host:1', only({ 1: {} })), table.of('b', 2)).masterId).toBe(2);
   });
 
   it('follows an operator to an in-sync replica, and to a silent one only without a master', () => {

@@ -24,10 +24,14 @@ export function applyBrokerId(set: ReplicaSet, brokerId: number, checkCode: stri
 }
 
 /** A broker registers when it starts. A master loses its role by that: it may have lost the end of its log, so it must not continue its epoch. */
-export function registerReplica(set: ReplicaSet, brokerId: number, address: string): ReplicaSet {
+export function registerReplica(set: ReplicaSet, brokerId: number, address: string, { alive }: Liveness): ReplicaSet {
   const replica = set.replicas.get(brokerId);
   if (replica === undefined)
     throw new RequestRejected(ResponseCode.CONTROLLER_BROKER_NEED_TO_BE_REGISTERED, `the set has no broker with id ${brokerId}`);
+  if (replica.address !== address && alive.has(brokerId)) {
+    const reason = `broker ${brokerId} runs at ${replica.address}: delete the file brokerIdentity from a copy of its store`;
+    throw new RequestRejected(ResponseCode.CONTROLLER_BROKER_ID_INVALID, reason);
+  }
   const replicas = new Map(set.replicas).set(brokerId, { ...replica, address });
   return { ...(set.masterId === brokerId ? withoutMaster(set) : set), replicas };
 }
