@@ -5,7 +5,7 @@ import type { Timer } from '../../runtime/index.js';
 import { closedHaPortReason, haPortOf } from '../config/ha-port.js';
 import { parseOffsets } from '../tables/table-files.js';
 import type { MasterLink } from './assignment.js';
-import { fitTablesToLog, takeLargerOffsets } from './promotion.js';
+import { fitTablesToLog, mergeOffsets } from './promotion.js';
 import { callsTo, membersOf, type Call } from './replica-calls.js';
 import { RoleFile } from './role-file.js';
 import type { RoleParts } from './role-parts.js';
@@ -74,7 +74,7 @@ export class MasterRole implements Role {
     if (parts.assignment !== undefined) return;
     // Before the server opens: from then on slaves replace their offsets by those of this broker.
     await this.withSlaves('the offsets of slaves were not read: groups may get messages again', async (call) =>
-      takeLargerOffsets(parts, parseOffsets((await call(GetAllConsumerOffset, {})).body)),
+      mergeOffsets(parts, parseOffsets((await call(GetAllConsumerOffset, {})).body)),
     );
   }
 

@@ -66,7 +66,8 @@ export class ProgressCopy {
     const { maxPhysicalOffset, dispatchBehindBytes } = store.figures();
     if (waiting === undefined || store.isReopening || maxPhysicalOffset - dispatchBehindBytes < waiting.logEnd) return;
     this.waiting = undefined;
-    tables.offsets.replace(waiting.offsets, (group) => group === TRANSACTION_GROUP);
+    // The version stays that of the other groups, whose copy is newer.
+    tables.offsets.replace({ ...tables.offsets.snapshot(), offsets: waiting.offsets.offsets }, (group) => group === TRANSACTION_GROUP);
     await delays.follow(waiting);
   }
 

@@ -34,11 +34,16 @@ function clampOffsets({ store, tables: { offsets } }: Parts): boolean {
   return offsets.changes !== changes;
 }
 
-/** Takes the progress that groups have made at a slave while this master was away. */
-export function takeLargerOffsets({ store, tables: { offsets, topics } }: Parts, ofSlave: OffsetSnapshot): void {
+/** Takes the progress that groups have made at a slave while this master was away: the larger offsets, unless one side has missed a reset. */
+export function mergeOffsets({ store, logger, tables: { offsets, topics } }: Parts, ofSlave: OffsetSnapshot): void {
+  const rewoundMs = ofSlave.dataVersion.stateVersion;
+  if (rewoundMs < offsets.rewoundMs)
+    return logger.log('warn', 'a slave has missed a reset, so its offsets are ignored: groups may get messages again', {});
+  const isRewound = rewoundMs > offsets.rewoundMs;
+  if (isRewound) offsets.noteRewind(rewoundMs);
   for (const [position, queueOffset] of positionsOf(ofSlave)) {
     if (position.group === TRANSACTION_GROUP || topics.find(position.topic) === undefined) continue;
     const isInQueue = queueOffset <= store.maxQueueOffset(position.topic, position.queueId);
-    if (isInQueue && queueOffset > offsets.query(position)) offsets.commit(position, queueOffset);
+    if (isInQueue && (isRewound || queueOffset > offsets.query(position))) offsets.commit(position, queueOffset);
   }
 }

@@ -54,12 +54,25 @@ export class OffsetTable {
     return this.changeCount;
   }
 
+  /**
+   * When an administrator last set offsets back; 0: never. It is the `stateVersion` of the table, so that files and slaves carry it. Of two tables,
+   * the one that is higher here is the newer one even where its offsets are lower.
+   */
+  get rewoundMs(): number {
+    return this.version.stateVersion;
+  }
+
+  noteRewind(timeMs = Math.max(this.now(), this.rewoundMs + 1)): void {
+    this.version = nextDataVersion(this.version, this.now(), timeMs);
+    this.changeCount += 1;
+  }
+
   commit({ group, topic, queueId }: QueuePosition, queueOffset: number): void {
     put(this.offsets, keyOf(topic, group), [queueId, queueOffset]);
     this.changeCount += 1;
     this.commits += 1;
     if (this.commits % COMMITS_PER_VERSION === 0) {
-      this.version = nextDataVersion(this.version, this.now());
+      this.version = nextDataVersion(this.version, this.now(), this.rewoundMs);
     }
   }
 
@@ -69,6 +82,7 @@ export class OffsetTable {
    */
   reset(position: QueuePosition, queueOffset: number): void {
     put(this.resets, keyOf(position.topic, position.group), [position.queueId, queueOffset]);
+    if (queueOffset < this.query(position)) this.noteRewind();
     this.commit(position, queueOffset);
   }
 
@@ -92,6 +106,7 @@ export class OffsetTable {
   clone(topic: string, from: string, to: string): boolean {
     const queues = this.offsets.get(keyOf(topic, from));
     if (queues === undefined) return false;
+    if ([...queues].some(([queueId, queueOffset]) => queueOffset < this.query({ group: to, topic, queueId }))) this.noteRewind();
     this.offsets.set(keyOf(topic, to), new Map(queues));
     this.changeCount += 1;
     return true;
