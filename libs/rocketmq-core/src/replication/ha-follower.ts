@@ -3,13 +3,9 @@ import type { HARuntimeInfo } from '../protocol/index.js';
 import { endpointOf, systemNetwork, type TlsClient } from '../remoting/index.js';
 import { sleep } from '../runtime/index.js';
 import { haTlsClient } from './ha-guard.js';
-import type { AlignmentOptions } from './log-alignment.js';
-import { MasterLink } from './master-link.js';
+import { MasterLink, type MasterLinkOptions } from './master-link.js';
 
-export interface HaFollowerOptions extends AlignmentOptions {
-  /** Called for each connection, once the log is known to be a prefix of the master's. The classic wire tells no end: it is 0 there. */
-  readonly onJoined?: (masterEnd: number) => void;
-}
+export type HaFollowerOptions = MasterLinkOptions;
 
 export interface FollowerStatus {
   /** `host:port` of the master's HA port. */
@@ -19,7 +15,7 @@ export interface FollowerStatus {
   readonly problem: string | undefined;
   /** The highest offset that the master is known to have. */
   readonly masterOffset: number;
-  /** Whether the log has all that the master had at the handshake. The classic wire has none: there it equals `isConnected`. */
+  /** Whether the slave has all that the master had at the handshake. The classic wire has none: there it equals `isConnected`. */
   readonly isCaughtUp: boolean;
 }
 
@@ -75,7 +71,7 @@ export class HaFollower {
   get status(): FollowerStatus {
     const { address, link, problem } = this.target ?? {};
     const isConnected = link !== undefined && link.isJoined && link.channel.isOpen;
-    const isCaughtUp = isConnected && this.options.store.durableOffset >= link.master.end;
+    const isCaughtUp = isConnected && !link.awaitsTables && this.options.store.durableOffset >= link.master.end;
     return { masterAddress: address, isConnected, problem, masterOffset: link?.masterOffset ?? 0, isCaughtUp };
   }
 
@@ -115,10 +111,9 @@ export class HaFollower {
     const { store, clock, logger, network = systemNetwork } = this.options;
     const { address, masterEpoch, ending } = target;
     const stream = await network.dial(endpointOf(address), { timeoutMs: CONNECT_TIMEOUT_MS, clock, signal: ending.signal, tls: this.tls });
-    const onJoined = (masterEnd: number) => {
+    const onJoined = () => {
       target.problem = undefined;
       logger.log('info', 'the slave follows its master', { master: address, from: store.maxPhysicalOffset });
-      this.options.onJoined?.(masterEnd);
     };
     const link = (target.link = new MasterLink(stream, this.options, { masterEpoch, isProbe: target.link?.isUnserved === true, onJoined }));
     if (ending.signal.aborted) link.channel.close('the master has changed');

@@ -35,6 +35,15 @@ describe('a slave', () => {
     expect(logDigests(slave.root, end).length).toBeGreaterThan(4);
   });
 
+  it.each([
+    [{ mappedFileSizeCommitLog: 131_072 }, 'mappedFileSizeCommitLog=131072 must be 65536, as at the master'],
+    [{ messageDelayLevel: '1s 2s' }, 'messageDelayLevel=1s 2s must be 1s 5s 10s'],
+  ])('reports %j when its master has another value', async (config, problem) => {
+    const slave = await set.addSlave(await set.add('ASYNC_MASTER'), config);
+    await settled(() => expect(slave.replication?.master?.problem).toContain(problem));
+    expect(slave.logs.filter((line) => line.startsWith('a setting differs'))).toHaveLength(1);
+  });
+
   it('refuses writes, and pulls without slaveReadEnable', async () => {
     const { caller, replication } = await set.add('SLAVE', { slaveReadEnable: false });
     expect(await caller.send('T', 'm')).toMatchObject({ code: ResponseCode.SYSTEM_BUSY, remark: expect.stringContaining('slave') });
@@ -59,6 +68,33 @@ describe('a slave', () => {
     await settled(() => expect([...received].sort()).toEqual(['b', 'c']));
     await client.shutdown(5000);
     await settled(async () => expect(await slave.offset('T')).toBe(3));
+    await master.runAs('SYNC_MASTER');
+    expect(await master.offset('T')).toBe(3);
+  });
+
+  it.each(['master', 'slave'] as const)('and its returning master keep a reset that only the %s has seen', async (where) => {
+    const master = await set.add('SYNC_MASTER');
+    const slave = await set.addSlave(master);
+    const reset = ({ caller }: Member) =>
+      caller.call(protocol.InvokeBrokerToResetOffset, { group: 'G', topic: 'T', queueId: 0, offset: 1, timestamp: -1, isForce: true });
+    for (const body of ['a', 'b', 'c']) await master.caller.send('T', body);
+    await master.commit('T', 3);
+    await settled(async () => expect(await slave.offset('T')).toBe(3));
+    await slave.stop();
+    if (where === 'master') await reset(master);
+    await master.stop();
+    await slave.runAs('SLAVE');
+    if (where === 'slave') await reset(slave);
+    await master.runAs('SYNC_MASTER');
+    expect(await master.offset('T')).toBe(1);
+
+    // Once both know of the reset, progress at the slave counts again.
+    await master.commit('T', 2);
+    await slave.runAs('SLAVE');
+    await settled(async () => expect(await slave.offset('T')).toBe(2));
+    await master.stop();
+    await slave.runAs('SLAVE');
+    await slave.commit('T', 3);
     await master.runAs('SYNC_MASTER');
     expect(await master.offset('T')).toBe(3);
   });

@@ -9,6 +9,7 @@ import { JavaDriver } from '../../testing/java-driver.js';
 import { JavaTools } from '../../testing/java-tools.js';
 import { TestClient } from '../broker/broker-fixture.js';
 import { ClassicSet, logDigests, settled } from '../classic-sets/classic-set.js';
+import { tablesOf } from './broker-tables.js';
 
 const version = '5.5.0';
 const TIMEOUT_MS = 240_000;
@@ -18,18 +19,6 @@ const common = { brokerClusterName: 'C', mappedFileSizeCommitLog: 256 * 1024, ma
 
 const endOf = async (master: TestClient) =>
   protocol.decodeHARuntimeInfo((await master.call(protocol.GetBrokerHaStatus, {})).body).masterCommitLogMaxOffset;
-
-async function tablesOf(broker: TestClient, topic: string) {
-  const bodyOf = async (command: protocol.Command) => (await broker.call(command, {})).body;
-  return {
-    topics: protocol.TopicConfigSerializeWrapper.decode(await bodyOf(protocol.GetAllTopicConfig)).topicConfigTable,
-    groups: protocol.SubscriptionGroupWrapper.decode(await bodyOf(protocol.GetAllSubscriptiongroupConfig)).subscriptionGroupTable,
-    offsets: protocol.ConsumerOffsetSerializeWrapper.decode(await bodyOf(protocol.GetAllConsumerOffset)).offsetTable.get(
-      `${topic}@${topic}`,
-    ),
-    levels: protocol.DelayOffsetSerializeWrapper.decode(await bodyOf(protocol.GetAllDelayOffset)).offsetTable,
-  };
-}
 
 describe('a classic set with an Apache broker', () => {
   let set: ClassicSet;
@@ -138,6 +127,7 @@ describe('a classic set with an Apache broker', () => {
         expect(decodeTimerCheckpoint(body).queueOffset).toBe(2);
         expect(decodeTimerCheckpoint(body).readTimeMs).toBeGreaterThan(deliveredMs - 1000);
       });
+      expect(slave.logs.filter((line) => line.startsWith('a setting differs'))).toEqual([]);
       await master.server.kill();
       await carriesOn('second');
       set.clock.aheadMs = 2 * 3_600_000;

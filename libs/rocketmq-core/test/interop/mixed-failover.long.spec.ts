@@ -1,10 +1,14 @@
 // Controller mode with Apache 5.5.0 as controller, master and slave.
+import { UpdateConsumerOffset } from '../../src/protocol/index.js';
 import { freeListenPort } from '../../testing/free-ports.js';
 import { startJavaBroker, startJavaNameServer } from '../../testing/java-cluster.js';
 import { JavaTools } from '../../testing/java-tools.js';
+import { TestClient } from '../broker/broker-fixture.js';
+import { settled } from '../classic-sets/classic-set.js';
 import { ReplicaBed } from '../failover/replica-bed.js';
-import { SET, until } from '../failover/set-watch.js';
+import { SET, type SetWatch, until } from '../failover/set-watch.js';
 import { testFolder } from '../faults/test-folder.js';
+import { tablesOf } from './broker-tables.js';
 
 const version = '5.5.0';
 /** Virtual machines that start beside the set must not cause elections. */
@@ -39,6 +43,24 @@ describe('fail-over with Apache', () => {
     return { namesrvAddr: server.address, controllerAddr };
   }
 
+  /** Gives the master a topic, a group and an offset of this name, and waits until all in-sync replicas have its tables. */
+  async function expectEqualTables(watch: SetWatch, name: string): Promise<void> {
+    const callerOf = (address = '') => {
+      const caller = new TestClient(() => address, 'test');
+      endings.push(() => caller.close());
+      return caller;
+    };
+    const { masterAddress, inSyncReplicas } = await watch.inSync(3);
+    const master = callerOf(masterAddress);
+    await watch.createTopic(name, 3);
+    await master.send(name, 'consumed');
+    await master.pull(name, 0, { consumerGroup: name });
+    await master.call(UpdateConsumerOffset, { consumerGroup: name, topic: name, queueId: 0, commitOffset: 1 });
+    expect((await tablesOf(master, name)).offsets).toEqual(new Map([[0, 1]]));
+    for (const replica of inSyncReplicas.map(({ brokerAddress }) => callerOf(brokerAddress)))
+      await settled(async () => expect(await tablesOf(replica, name)).toEqual(await tablesOf(master, name)));
+  }
+
   it.each(['Apache', 'ours'])(
     'hands a mixed set to an Apache broker and back; controller: %s',
     async (controller) => {
@@ -63,10 +85,12 @@ describe('fail-over with Apache', () => {
       await watch.inSync(3);
       await watch.send('orders', 'Apache follows');
       await watch.shows(apache.address, 'orders', ['ours', 'Apache follows']);
+      await expectEqualTables(watch, 'from-ours');
 
       await watch.elect(apache.address);
       await watch.inSync(3);
       await watch.send('orders', 'Apache leads');
+      await expectEqualTables(watch, 'from-apache');
       await watch.equalLogs(['a', 'b', 'apache'].map((name) => bed.store(name)));
       const printed = async () => (await tools.run('getBrokerEpoch', '-b', SET.brokerName)).split('#clusterName').slice(1);
       const lastEpochs = (await until('three brokers', printed, (all) => all.length === 3)).map((text) => text.match(/#Epoch.*/g)?.at(-1));

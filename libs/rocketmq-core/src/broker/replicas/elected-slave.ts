@@ -1,11 +1,12 @@
 import type { HARuntimeInfo } from '../../protocol/index.js';
-import { asEmptySlave, HaFollower, type EpochFile, type FollowerStatus } from '../../replication/index.js';
+import { asEmptySlave, HaFollower, type EpochFile, type FollowerStatus, type TableGate } from '../../replication/index.js';
 import { countdown, sleep } from '../../runtime/index.js';
 import type { LinkParts, SlaveLink } from '../roles/assignment.js';
 import type { ControllerClient } from './controller-client.js';
 
 export interface ElectedSlaveOptions {
   readonly epochs: EpochFile;
+  readonly tableGate: TableGate;
   readonly controller: Pick<ControllerClient, 'designate'>;
   readonly masterEpoch: () => number;
   /** Called when both this log and the set have messages that the other lacks. */
@@ -25,8 +26,9 @@ export class ElectedSlave implements SlaveLink {
     private readonly parts: LinkParts,
     private readonly options: ElectedSlaveOptions,
   ) {
-    const autoSwitch = { epochs: options.epochs, brokerId: parts.config.brokerId };
-    this.follower = new HaFollower({ ...parts, autoSwitch, onForeignLog: (reason) => this.foundForeignLog(reason) });
+    const { epochs, tableGate } = options;
+    const autoSwitch = { epochs, brokerId: parts.config.brokerId };
+    this.follower = new HaFollower({ ...parts, autoSwitch, tableGate, onForeignLog: (reason) => this.foundForeignLog(reason) });
   }
 
   get status(): FollowerStatus {

@@ -157,7 +157,8 @@ export class RoleHost {
         assert(duty.role === 'master', 'only a master has a link to slaves');
         return (this.master = new ElectedMasterLoop(this.opened(parts), { ...duty, epochs, controller }));
       },
-      slaveLink: (parts) => (this.slave = new ElectedSlave(this.opened(parts), { epochs, controller, masterEpoch, onFailure })),
+      slaveLink: (parts, tableGate) =>
+        (this.slave = new ElectedSlave(this.opened(parts), { epochs, tableGate, controller, masterEpoch, onFailure })),
       epochs: () => this.epochCache(),
       roleChanged: onNotice,
     };

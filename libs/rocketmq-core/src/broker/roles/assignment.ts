@@ -1,5 +1,6 @@
 import type { EpochEntryCache, HARuntimeInfo, NotifyBrokerRoleChanged, Received } from '../../protocol/index.js';
 import type { Network } from '../../remoting/index.js';
+import type { TableGate } from '../../replication/index.js';
 import type { Clock, FileSystem, Logger } from '../../runtime/index.js';
 import type { MessageStore } from '../../store/index.js';
 import type { BrokerConfig } from '../config/broker-config.js';
@@ -43,7 +44,7 @@ export interface RoleAssignment {
   /** The port of the previous role, which the system has chosen if listenPort is 0. */
   readonly boundPort?: number | undefined;
   masterLink(parts: LinkParts): MasterLink;
-  slaveLink(parts: LinkParts): SlaveLink;
+  slaveLink(parts: LinkParts, tableGate: TableGate): SlaveLink;
   /** The answer to GET_BROKER_EPOCH_CACHE. */
   epochs(): EpochEntryCache;
   roleChanged(header: Received<(typeof NotifyBrokerRoleChanged)['request']>, body: Buffer | undefined): void;

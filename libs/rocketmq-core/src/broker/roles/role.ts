@@ -21,8 +21,6 @@ export interface Role {
   findMaster?(): void;
   /** Slave in controller mode: the controller has named another master, or none. */
   follow?(masterAddress: string | undefined): void;
-  /** Slave: the log has brought a message. */
-  arrived?(topic: string): void;
   /** Undefined for a broker that has never had a replica. */
   status(): Pick<ReplicationStatus, 'role' | 'lagBytes' | 'slaves' | 'master'> | undefined;
   /** The answer to GET_BROKER_HA_STATUS. */

@@ -42,10 +42,6 @@ export class SlaveRole implements Role {
     this.lookup.assign(masterAddress);
   }
 
-  arrived(topic: string): void {
-    if (this.parts.tables.topics.find(topic) === undefined) this.copies.missed(topic);
-  }
-
   status(): ReturnType<Role['status']> {
     const { isConnected = false, masterOffset = 0, problem } = this.link?.status ?? {};
     const lagBytes = Math.max(0, Math.max(masterOffset, this.copies.masterEnd) - this.parts.store.maxPhysicalOffset);
@@ -62,6 +58,6 @@ export class SlaveRole implements Role {
     const roleFile = new RoleFile(parts);
     roleFile.load();
     await roleFile.save('slave');
-    this.link = parts.assignment?.slaveLink(parts) ?? new HaFollower(parts);
+    this.link = parts.assignment?.slaveLink(parts, this.copies) ?? new HaFollower({ ...parts, tableGate: this.copies });
   }
 }

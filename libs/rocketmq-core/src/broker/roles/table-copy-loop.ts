@@ -1,10 +1,13 @@
 import { messageOf } from '../../base/index.js';
+import type { TableGate } from '../../replication/index.js';
 import { Loop } from '../../runtime/index.js';
+import type { NewQueueListener } from '../../store/index.js';
 import { ConfigCopy } from './config-copy.js';
 import { ProblemLog } from './problem-log.js';
 import { masterLogEnd, ProgressCopy } from './progress-copy.js';
 import { callsTo, type Call } from './replica-calls.js';
 import type { RoleParts } from './role-parts.js';
+import { settingDifferences } from './shared-settings.js';
 import { copyUsers } from './user-copy.js';
 
 /** The copies from one master. */
@@ -15,16 +18,22 @@ interface Source {
   readonly config: ConfigCopy;
   readonly progress: ProgressCopy;
   logEnd: number;
+  /** The copied topics are newer than the records before this offset. Undefined before the first copy and while the master is silent. */
+  topicsEnd?: number | undefined;
+  /** Read once: the master changes these settings only by a restart. */
+  differences?: readonly string[];
 }
 
 /** Half of the second within which a change reaches the slave. */
 const PERIOD_MS = 500;
+/** Half of the default time after which a master drops a slave that does not report. */
+const TOPIC_WAIT_MS = 1000;
 
 /** Copies the tables of the master. As Java: SlaveSynchronize, which runs every 10 to 60 seconds and leaves out users. */
-export class TableCopyLoop {
+export class TableCopyLoop implements TableGate {
   private source: Source | undefined;
-  /** Unknown topics that have already caused a round. The log can bring any number of messages of a deleted topic. */
-  private readonly missedTopics = new Set<string>();
+  /** The log has one writer, so it waits for one thing at a time. A round ends only a wait that began before it. */
+  private wait: { readonly for: 'topics' | 'tables'; readonly end: () => void } | undefined;
   private readonly problems: ProblemLog;
   private readonly loop: Loop;
 
@@ -44,7 +53,7 @@ export class TableCopyLoop {
   }
 
   get problem(): string | undefined {
-    return this.problems.problem;
+    return this.source?.differences?.[0] ?? this.problems.problem;
   }
 
   start(): void {
@@ -53,6 +62,7 @@ export class TableCopyLoop {
 
   async stop(): Promise<void> {
     this.source?.left.abort();
+    this.wait?.end();
     await this.loop.stop();
     await this.source?.progress.applyReached();
   }
@@ -63,12 +73,24 @@ export class TableCopyLoop {
     this.source = address === undefined ? undefined : this.sourceAt(address);
   }
 
-  /** The log has brought a message of a topic that is not in the table. */
-  missed(topic: string): void {
-    if (this.missedTopics.has(topic)) return;
-    this.missedTopics.add(topic);
-    // Not within the dispatch of the store, which calls this method.
-    this.parts.clock.nextTurn(() => this.loop.kick());
+  copied(): Promise<void> {
+    return this.waitFor('tables');
+  }
+
+  /** A message waits for its topic: a promoted slave could restore neither the empty queues nor the attributes from the log. */
+  readonly beforeQueue: NewQueueListener = ({ topic, queueId, physicalOffset }) => {
+    const { tables, isSystem, clock } = this.parts;
+    if (queueId < (tables.topics.find(topic)?.writeQueueNums ?? 0) || isSystem(topic)) return undefined;
+    if (physicalOffset < (this.source?.topicsEnd ?? Infinity)) return undefined;
+    const timer = clock.after(TOPIC_WAIT_MS, () => this.wait?.end());
+    return this.waitFor('topics').finally(() => timer.cancel());
+  };
+
+  private waitFor(what: 'topics' | 'tables'): Promise<void> {
+    this.wait?.end();
+    const ended = new Promise<void>((end) => (this.wait = { for: what, end }));
+    this.loop.kick();
+    return ended;
   }
 
   private sourceAt(address: string): Source {
@@ -87,25 +109,44 @@ export class TableCopyLoop {
       this.source = { ...this.sourceAt(source.address), logEnd: source.logEnd };
       return;
     }
-    const problem = await this.copy(source).catch(messageOf);
+    const problem = await this.copy(source).catch((error: unknown) => {
+      source.topicsEnd = undefined;
+      return messageOf(error);
+    });
     if (!source.left.signal.aborted) this.problems.note(problem);
   }
 
   /** A table that fails does not hold up the others. @returns the first problem */
   private async copy(source: Source): Promise<string | undefined> {
-    const { store, tables, users, config } = this.parts;
+    const { store, users, config } = this.parts;
+    const { wait } = this;
     const ownEnd = store.maxPhysicalOffset;
     source.logEnd = await masterLogEnd(source.call);
     // A master that has lost its disk must not empty the tables of the last copy.
     if (source.logEnd < ownEnd) return 'the log of the master is shorter than that of this slave';
+    const topics = this.copyTopics(source).finally(wait?.for === 'topics' ? wait.end : undefined);
+    const needed = [topics, source.config.copyGroups(), source.progress.copy()];
     const results = await Promise.allSettled([
-      source.config.copyTopics().then(() => source.config.copyDeletions()),
-      source.config.copyGroups(),
-      source.progress.copy(),
+      ...needed,
+      topics.then(() => source.config.copyDeletions()),
+      this.compareSettings(source),
+      // Without TLS this copy always fails for the passwords, and the slave must join nevertheless.
       config.authenticationEnabled ? copyUsers(source.call, users) : Promise.resolve(),
     ]);
-    for (const topic of this.missedTopics) if (tables.topics.find(topic) !== undefined) this.missedTopics.delete(topic);
+    if (results.slice(0, needed.length).every(({ status }) => status === 'fulfilled')) wait?.end();
     const failed = results.find((result) => result.status === 'rejected');
     return failed && messageOf(failed.reason);
+  }
+
+  private async compareSettings(source: Source): Promise<void> {
+    if (source.differences !== undefined) return;
+    const { config, logger } = this.parts;
+    source.differences = await settingDifferences(source.call, config);
+    for (const reason of source.differences) logger.log('error', 'a setting differs within the set', { reason });
+  }
+
+  private async copyTopics(source: Source): Promise<void> {
+    await source.config.copyTopics();
+    source.topicsEnd = source.logEnd;
   }
 }
