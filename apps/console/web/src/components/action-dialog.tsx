@@ -1,7 +1,7 @@
 import { useMutation } from '@tanstack/react-query';
 import { App, Button, type ButtonProps, Flex, Form, Input, Modal } from 'antd';
 import { type ReactNode, useId, useState } from 'react';
-import { useSession } from '../data/session.js';
+import { useSession } from '../api/session.js';
 import { useI18n } from '../i18n/index.js';
 import { ErrorNotice } from './loaded.js';
 import { Notice } from './status.js';

@@ -1,5 +1,5 @@
-import type { ClientRow } from '../data/contract.js';
-import { greatest } from '../data/figures.js';
+import type { ClientRow } from '../api/contract.js';
+import { greatest } from '../api/figures.js';
 import { useI18n } from '../i18n/index.js';
 import type { Column } from './data-table.js';
 import { GroupLink, TopicLink } from './links.js';
@@ -48,7 +48,7 @@ export function useColumns() {
       width: 175,
       render: (row) => format.time(value(row)),
     }),
-    lag(rows: readonly { lag: number }[]): Column<{ lag: number }> {
+    lag: (rows: readonly { lag: number }[]): Column<{ lag: number }> => {
       const max = greatest(rows, (row) => row.lag) || 1;
       return {
         title: t.terms.lag,

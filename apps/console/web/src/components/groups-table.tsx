@@ -1,4 +1,4 @@
-import type { GroupRow } from '../data/contract.js';
+import type { GroupRow } from '../api/contract.js';
 import { useI18n } from '../i18n/index.js';
 import { useColumns } from './columns.js';
 import type { Column } from './data-table.js';

@@ -1,8 +1,8 @@
 import { Button } from 'antd';
 import { type ReactNode, useState } from 'react';
-import { codeOf } from '../data/call.js';
-import type { PartialResult } from '../data/contract.js';
-import { useSession } from '../data/session.js';
+import { codeOf } from '../api/call.js';
+import type { PartialResult } from '../api/contract.js';
+import { useSession } from '../api/session.js';
 import { useI18n } from '../i18n/index.js';
 import { Notice } from './status.js';
 

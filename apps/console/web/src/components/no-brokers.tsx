@@ -1,4 +1,4 @@
-import { useSession } from '../data/session.js';
+import { useSession } from '../api/session.js';
 import { useI18n } from '../i18n/index.js';
 import { Notice } from './status.js';
 

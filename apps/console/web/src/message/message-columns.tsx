@@ -1,6 +1,6 @@
 import type { Column } from '../components/data-table.js';
 import { Badge } from '../components/status.js';
-import type { MessagePlace, MessageRow } from '../data/contract.js';
+import type { MessagePlace, MessageRow } from '../api/contract.js';
 import { useI18n } from '../i18n/index.js';
 import { useRoute } from '../navigation/route.js';
 

@@ -3,8 +3,8 @@ import { type Column, DataTable } from '../components/data-table.js';
 import { Panel } from '../components/layout.js';
 import { Loaded } from '../components/loaded.js';
 import { Badge, type Tone } from '../components/status.js';
-import type { Consumption, MessagePlace, TraceStep } from '../data/contract.js';
-import { polling, useApi } from '../data/queries.js';
+import type { Consumption, MessagePlace, TraceStep } from '../api/contract.js';
+import { polling, useApi } from '../api/queries.js';
 import { useI18n } from '../i18n/index.js';
 
 const tones: Partial<Record<Consumption['state'], Tone>> = {

@@ -1,7 +1,7 @@
 import { App, Button, Form, Input } from 'antd';
 import { ActionDialog } from '../components/action-dialog.js';
 import { IntegerField, splitList, TextField } from '../components/fields.js';
-import { call } from '../data/call.js';
+import { call } from '../api/call.js';
 import { useI18n } from '../i18n/index.js';
 
 interface MessageValues {

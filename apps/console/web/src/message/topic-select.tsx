@@ -1,6 +1,6 @@
 import { Select } from 'antd';
 import { useMemo, useState } from 'react';
-import { polling, useApi } from '../data/queries.js';
+import { polling, useApi } from '../api/queries.js';
 import { useI18n } from '../i18n/index.js';
 import { navigate, useRoute } from '../navigation/route.js';
 

@@ -4,7 +4,7 @@ import { App as AntApp, ConfigProvider } from 'antd';
 import enUS from 'antd/es/locale/en_US.js';
 import zhCN from 'antd/es/locale/zh_CN.js';
 import { useLayoutEffect, useState } from 'react';
-import { createQueryClient } from '../data/queries.js';
+import { createQueryClient } from '../api/queries.js';
 import { LanguageContext, useI18n } from '../i18n/index.js';
 import { Shell } from './shell.js';
 import { type ThemeName, themes } from './themes.js';

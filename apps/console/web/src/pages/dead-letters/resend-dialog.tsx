@@ -2,8 +2,8 @@ import { type ButtonProps, Checkbox, Form } from 'antd';
 import { ActionDialog } from '../../components/action-dialog.js';
 import { ChoiceField, IntegerField } from '../../components/fields.js';
 import { Notice } from '../../components/status.js';
-import { call } from '../../data/call.js';
-import type { Input } from '../../data/contract.js';
+import { call } from '../../api/call.js';
+import type { Input } from '../../api/contract.js';
 import { useI18n } from '../../i18n/index.js';
 import { type Filter, isFiltered } from '../../message/message-filter.js';
 

@@ -4,10 +4,10 @@ import { Panel } from '../../components/layout.js';
 import { GroupLink } from '../../components/links.js';
 import { ErrorNotice } from '../../components/loaded.js';
 import { Badge, Notice } from '../../components/status.js';
-import { call } from '../../data/call.js';
-import type { ResendJob } from '../../data/contract.js';
-import { polling } from '../../data/queries.js';
-import { useSession } from '../../data/session.js';
+import { call } from '../../api/call.js';
+import type { ResendJob } from '../../api/contract.js';
+import { polling } from '../../api/queries.js';
+import { useSession } from '../../api/session.js';
 import { useI18n } from '../../i18n/index.js';
 
 const tones = { running: 'info', done: 'good', stopped: 'warning', failed: 'bad' } as const;

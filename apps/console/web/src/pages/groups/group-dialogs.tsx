@@ -1,8 +1,8 @@
 import { Checkbox, Form } from 'antd';
 import { ActionDialog, DeleteDialog } from '../../components/action-dialog.js';
 import { IntegerField } from '../../components/fields.js';
-import { call } from '../../data/call.js';
-import type { GroupDetail } from '../../data/contract.js';
+import { call } from '../../api/call.js';
+import type { GroupDetail } from '../../api/contract.js';
 import { useI18n } from '../../i18n/index.js';
 import { href, navigate } from '../../navigation/route.js';
 

@@ -2,7 +2,7 @@ import { useGroupsTable } from '../../components/groups-table.js';
 import { Page } from '../../components/layout.js';
 import { Loaded } from '../../components/loaded.js';
 import { SearchTable } from '../../components/search-table.js';
-import { useApi } from '../../data/queries.js';
+import { useApi } from '../../api/queries.js';
 import { useI18n } from '../../i18n/index.js';
 import { useRoute } from '../../navigation/route.js';
 import { GroupPage } from './group-page.js';

@@ -6,9 +6,9 @@ import { ChoiceField, fromLocalTime, TimeField } from '../../components/fields.j
 import { Panel } from '../../components/layout.js';
 import { Loaded } from '../../components/loaded.js';
 import { Notice } from '../../components/status.js';
-import { call } from '../../data/call.js';
-import type { GroupDetail, ResetPreview } from '../../data/contract.js';
-import { useApi } from '../../data/queries.js';
+import { call } from '../../api/call.js';
+import type { GroupDetail, ResetPreview } from '../../api/contract.js';
+import { useApi } from '../../api/queries.js';
 import { useI18n } from '../../i18n/index.js';
 
 interface ResetValues {

@@ -2,7 +2,7 @@ import { useMutation } from '@tanstack/react-query';
 import { Button, Form, Input } from 'antd';
 import { PasswordField } from '../../components/fields.js';
 import { ErrorNotice } from '../../components/loaded.js';
-import { call } from '../../data/call.js';
+import { call } from '../../api/call.js';
 import { useI18n } from '../../i18n/index.js';
 
 interface Credentials {

@@ -1,7 +1,7 @@
 import { useColumns } from '../../components/columns.js';
 import { type Column, DataTable } from '../../components/data-table.js';
 import { Badge, Meter } from '../../components/status.js';
-import type { BrokerRow } from '../../data/contract.js';
+import type { BrokerRow } from '../../api/contract.js';
 import { useI18n } from '../../i18n/index.js';
 import { href } from '../../navigation/route.js';
 

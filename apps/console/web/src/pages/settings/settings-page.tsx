@@ -6,10 +6,10 @@ import { Page } from '../../components/layout.js';
 import { Loaded } from '../../components/loaded.js';
 import { NoBrokers } from '../../components/no-brokers.js';
 import { SearchTable } from '../../components/search-table.js';
-import { call } from '../../data/call.js';
-import type { BrokerSettings, Input } from '../../data/contract.js';
-import { polling, useApi } from '../../data/queries.js';
-import { useSession } from '../../data/session.js';
+import { call } from '../../api/call.js';
+import type { BrokerSettings, Input } from '../../api/contract.js';
+import { polling, useApi } from '../../api/queries.js';
+import { useSession } from '../../api/session.js';
 import { useI18n } from '../../i18n/index.js';
 import { useRoute } from '../../navigation/route.js';
 

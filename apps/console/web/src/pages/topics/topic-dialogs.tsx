@@ -2,10 +2,10 @@ import { Form, Select } from 'antd';
 import { ActionDialog, DeleteDialog, rowButton } from '../../components/action-dialog.js';
 import { ChoiceField, IntegerField, TextField } from '../../components/fields.js';
 import { Notice } from '../../components/status.js';
-import { call } from '../../data/call.js';
-import type { Input, TopicDetail, TopicOnBroker } from '../../data/contract.js';
-import { sum } from '../../data/figures.js';
-import { polling, useApi } from '../../data/queries.js';
+import { call } from '../../api/call.js';
+import type { Input, TopicDetail, TopicOnBroker } from '../../api/contract.js';
+import { sum } from '../../api/figures.js';
+import { polling, useApi } from '../../api/queries.js';
 import { useI18n } from '../../i18n/index.js';
 import { href, navigate } from '../../navigation/route.js';
 

@@ -1,8 +1,8 @@
 import { Checkbox, Form } from 'antd';
 import { ActionDialog, DeleteDialog, rowButton } from '../../components/action-dialog.js';
 import { ChoiceField, PasswordField, splitList, TextField } from '../../components/fields.js';
-import { call } from '../../data/call.js';
-import type { Input, Policy, UserRow } from '../../data/contract.js';
+import { call } from '../../api/call.js';
+import type { Input, Policy, UserRow } from '../../api/contract.js';
 import { useI18n } from '../../i18n/index.js';
 
 export function CreateUser() {

@@ -3,8 +3,8 @@ import { Page, Panel } from '../../components/layout.js';
 import { Loaded } from '../../components/loaded.js';
 import { SearchTable } from '../../components/search-table.js';
 import { Badge, Notice } from '../../components/status.js';
-import type { UserList, UserRow } from '../../data/contract.js';
-import { polling, useApi } from '../../data/queries.js';
+import type { UserList, UserRow } from '../../api/contract.js';
+import { polling, useApi } from '../../api/queries.js';
 import { useI18n } from '../../i18n/index.js';
 import { CreateUser, DeleteUser, EditUser, RemovePolicy, SetPolicy } from './user-dialogs.js';
 
