@@ -8,19 +8,22 @@ export type Guard = CanActivate | Type<CanActivate>;
 
 /** Express extends the objects of Node; Fastify wraps them. */
 type PlatformRequest = (IncomingMessage | { readonly raw: IncomingMessage }) & {
-  readonly params: Readonly<Record<string, string | undefined>>;
+  readonly params: { readonly consolePath?: readonly string[]; readonly '*'?: string };
   readonly body?: unknown;
 };
 type PlatformResponse = ServerResponse | { readonly raw: ServerResponse; hijack(): void };
 
-/** Express and Fastify share no syntax for wildcards. No path of the console has more than three segments. */
-const segments = ['segment1', 'segment2', 'segment3'];
-const paths = ['', ':segment1', ':segment1/:segment2', ':segment1/:segment2/:segment3'];
-
-/** What precedes the matched segments, including a global prefix and the path of a RouterModule. */
+/** What precedes the wildcard, including a global prefix and the path of a RouterModule. */
 function basePathOf(url: string, params: PlatformRequest['params']): string {
-  const parts = url.replace(/\/?(?:\?.*)?$/s, '').split('/');
-  return parts.slice(0, parts.length - segments.filter((name) => params[name]).length).join('/');
+  const segments = url.replace(/\/?(?:\?.*)?$/s, '').split('/');
+  const matched = (params.consolePath ?? params['*']?.split('/') ?? []).filter((segment) => segment !== '');
+  return segments.slice(0, segments.length - matched.length).join('/');
+}
+
+/** Express and Fastify share no syntax for wildcards, and on Fastify only a wildcard matches the final slash of the page. */
+export function declareRoutes(controller: Type, platform: string): void {
+  const prototype = controller.prototype as { readonly serve: unknown };
+  All(['', platform === 'fastify' ? '*' : '*consolePath'])(prototype, 'serve', { value: prototype.serve });
 }
 
 /** A controller, because guards do not run for middleware. Each mount has a class, because Nest stores path and guards on the class. */
@@ -30,7 +33,6 @@ export function consoleController(path: string, guards: readonly Guard[]): Type 
   class RocketMQConsoleController {
     constructor(@Inject(CONSOLE_HANDLER) private readonly handler: ConsoleHandler) {}
 
-    @All(paths)
     serve(@Req() request: PlatformRequest, @Res() response: PlatformResponse): Promise<void> {
       const incoming = 'raw' in request ? request.raw : request;
       if ('raw' in response) response.hijack();

@@ -6,12 +6,17 @@ import {
   Logger,
   Module,
   type ModuleMetadata,
+  type NestModule,
   type OnApplicationBootstrap,
   type OnModuleDestroy,
+  type Type,
 } from '@nestjs/common';
+import { HttpAdapterHost } from '@nestjs/core';
 import { InvalidInput } from 'rocketmq-core/client';
 import { type ConsoleHandler, type ConsoleOptions, createConsole } from '../server/index.js';
-import { CONSOLE_HANDLER, consoleController, type Guard } from './console.controller.js';
+import { CONSOLE_HANDLER, consoleController, declareRoutes, type Guard } from './console.controller.js';
+
+const CONTROLLER = Symbol('RocketMQ console controller');
 
 /** The options that Nest needs before it creates providers. */
 export interface ConsoleMountOptions {
@@ -29,8 +34,12 @@ export interface RocketMQConsoleAsyncOptions extends ConsoleMountOptions, Pick<F
 
 /** Mounts the console in an application on Express or Fastify. */
 @Module({})
-export class RocketMQConsoleModule implements OnApplicationBootstrap, OnModuleDestroy {
-  constructor(@Inject(CONSOLE_HANDLER) private readonly handler: ConsoleHandler) {}
+export class RocketMQConsoleModule implements NestModule, OnApplicationBootstrap, OnModuleDestroy {
+  constructor(
+    @Inject(CONSOLE_HANDLER) private readonly handler: ConsoleHandler,
+    @Inject(CONTROLLER) private readonly controller: Type,
+    @Inject(HttpAdapterHost) private readonly host: HttpAdapterHost,
+  ) {}
 
   static forRoot({ path, guard, imports, ...options }: RocketMQConsoleOptions): DynamicModule {
     return RocketMQConsoleModule.forRootAsync({ path, guard, imports, useFactory: () => options });
@@ -46,12 +55,21 @@ export class RocketMQConsoleModule implements OnApplicationBootstrap, OnModuleDe
       if (misplaced !== undefined) throw new InvalidInput(misplaced, `${misplaced} belongs beside useFactory, not into its result`);
       return createConsole({ logger: nestLogger(), ...options, guarded: guards.length > 0 });
     };
+    const controller = consoleController(path, guards);
     return {
       module: RocketMQConsoleModule,
       imports,
-      controllers: [consoleController(path, guards)],
-      providers: [{ provide: CONSOLE_HANDLER, useFactory: create, inject }],
+      controllers: [controller],
+      providers: [
+        { provide: CONSOLE_HANDLER, useFactory: create, inject },
+        { provide: CONTROLLER, useValue: controller },
+      ],
     };
+  }
+
+  /** Nest calls this hook when the platform is known, before it registers routes. */
+  configure(): void {
+    declareRoutes(this.controller, this.host.httpAdapter.getType());
   }
 
   onApplicationBootstrap(): void {
