@@ -67,7 +67,7 @@ describe('brokers', () => {
     expect(await api.call('GET users')).toEqual({ enabled: false, users: [], problems: [] });
   });
 
-  it('stay listed after they have left, and the name server is named when it is away', async () => {
+  it('stay listed until they are back, and the name server is named when it is away', async () => {
     await api.call('GET overview');
     await fixture.cluster.stopBroker();
     await fixture.until(
@@ -78,6 +78,12 @@ describe('brokers', () => {
       () => api.call('GET rates'),
       ({ inRate }) => inRate.at(-1) === null,
     );
+    const { address } = await fixture.cluster.startBroker({ brokerName: 'broker-a' });
+    const back = await fixture.until(
+      () => api.call('GET overview'),
+      ({ brokers }) => brokers.some(({ figures }) => figures),
+    );
+    expect(back.brokers).toMatchObject([{ address }]);
     await fixture.cluster.nameServer.stop(0);
     await fixture.until(
       () => api.raw('api/groups'),

@@ -73,9 +73,19 @@ export class BrokerMonitor {
 
   private departedRows(registered: readonly BrokerNode[]): BrokerRow[] {
     const nowMs = this.clock.monotonic();
-    for (const node of registered) this.seen.set(node.address, { node, atMs: nowMs });
+    for (const node of registered) {
+      if (!this.seen.has(node.address)) this.forgetPredecessor(node, registered);
+      this.seen.set(node.address, { node, atMs: nowMs });
+    }
     for (const [address, { atMs }] of this.seen) if (nowMs - atMs > HISTORY_MS) this.seen.delete(address);
     return [...this.seen.values()].filter(({ node }) => !registered.includes(node)).map(({ node }) => ({ ...node, failure: departed }));
+  }
+
+  /** A restarted container often has a new address. */
+  private forgetPredecessor({ brokerName }: BrokerNode, registered: readonly BrokerNode[]): void {
+    const isDeparted = ({ address }: BrokerNode) => registered.every((other) => other.address !== address);
+    const predecessor = [...this.seen.values()].find(({ node }) => node.brokerName === brokerName && isDeparted(node));
+    if (predecessor !== undefined) this.seen.delete(predecessor.node.address);
   }
 
   private async rowOf(node: BrokerNode): Promise<BrokerRow> {
