@@ -42,7 +42,9 @@ export class ApiClient {
   async call<R extends Route>(route: R, input?: Input<R>): Promise<Output<R>> {
     const [method, path] = route.split(' ') as [string, string];
     const query = new URLSearchParams(
-      Object.entries(input ?? {}).flatMap(([name, value]): [string, string][] => (value === undefined ? [] : [[name, String(value)]])),
+      Object.entries((input ?? {}) as Record<string, string | number | undefined>).flatMap(([name, value]): [string, string][] =>
+        value === undefined ? [] : [[name, String(value)]],
+      ),
     );
     const {
       status = 0,

@@ -149,6 +149,13 @@ describe('a console with a login', () => {
     expect(users.at(-1)).toMatchObject({ username: 'shop', policies: [{ resource: '*', decision: 'Allow' }] });
     await admin.call('DELETE policy', { username: 'shop', resource: '*' });
     await expect(user.call('POST message', message)).rejects.toMatchObject({ code: 'no-permission' });
+    const actions = ['Get' as const, 'Sub' as const];
+    for (const resource of ['Topic:orders', 'Group:TOOLS_CONSUMER'])
+      await admin.call('PUT policy', { username: 'shop', resource, actions, decision: 'Allow' });
+    await fixture.until(
+      () => user.call('GET messages', { topic: 'orders' }),
+      ({ messages }) => messages.length === 1,
+    );
     const settings = await admin.call('GET settings', { address: fixture.cluster.broker().address });
     expect(fixture.logs.join()).toContain('POST user');
     expect(JSON.stringify([users, settings, fixture.logs])).not.toContain('secret-of');
