@@ -1,10 +1,10 @@
-# One image for both servers: `rocketmq-nest namesrv` and `rocketmq-nest broker`. docker/compose.yaml starts both with users that log in.
+# One image for `namesrv`, `broker`, `console` and the commands of `rocketmq`. docker/compose.yaml starts both servers with users that log in.
 FROM node:22-bookworm-slim AS build
 WORKDIR /src
 COPY . .
 RUN npm ci --include=dev --loglevel=error && npm run build --silent
-# Installs once more, only what the servers need at run time. The builds stay.
-RUN npm ci --omit=dev --loglevel=error -w apps/broker -w apps/namesrv -w libs/rocketmq-core -w libs/rocketmq-server
+# Installs once more, only what the programs need at run time. The builds stay.
+RUN npm ci --omit=dev --loglevel=error -w apps/broker -w apps/namesrv -w apps/console -w libs/rocketmq-core -w libs/rocketmq-server
 
 FROM node:22-bookworm-slim
 # The store and the settings of the name server are below the home folder.
@@ -22,10 +22,14 @@ COPY --from=build /src/apps/broker/package.json apps/broker/
 COPY --from=build /src/apps/broker/dist apps/broker/dist
 COPY --from=build /src/apps/namesrv/package.json apps/namesrv/
 COPY --from=build /src/apps/namesrv/dist apps/namesrv/dist
+COPY --from=build /src/apps/console/package.json apps/console/
+COPY --from=build /src/apps/console/dist apps/console/dist
+COPY --from=build /src/apps/console/node_modules apps/console/node_modules
 COPY LICENSE NOTICE ./
 COPY docker/entrypoint.sh /usr/local/bin/rocketmq
 USER rocketmq
 VOLUME /data
-EXPOSE 9876 10911 10909
+# Name server, broker, its VIP channel, its port for slaves, console.
+EXPOSE 9876 10911 10909 10912 8082
 ENTRYPOINT ["rocketmq"]
 CMD ["broker"]

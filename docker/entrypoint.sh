@@ -1,16 +1,11 @@
 #!/bin/sh
-# rocketmq broker|namesrv [arguments of that server]
+# rocketmq broker|namesrv|console|<command> [arguments]
 set -eu
-server=${1:-broker}
-[ $# -gt 0 ] && shift
-case $server in
+[ $# -gt 0 ] || set -- broker
+# Node takes the place of the shell, so that the signals of `docker stop` arrive.
+case $1 in
   # As `npm run broker`: docs/servers.md.
-  broker) flags='--min-semi-space-size=16 --initial-old-space-size=128' ;;
-  namesrv) flags= ;;
-  *)
-    echo "usage: rocketmq broker|namesrv [arguments]" >&2
-    exit 64
-    ;;
+  broker) shift && exec node --min-semi-space-size=16 --initial-old-space-size=128 /app/apps/broker/dist/main.js "$@" ;;
+  namesrv) shift && exec node /app/apps/namesrv/dist/main.js "$@" ;;
+  *) exec node /app/apps/console/dist/cli/main.js "$@" ;;
 esac
-# In the place of the shell, so that the signals of `docker stop` arrive.
-exec node $flags "/app/apps/$server/dist/main.js" "$@"

@@ -4,6 +4,7 @@
 // contract specs of the Nest layer on the lowest and newest Nest, in both forms, with both test runners. It runs the commands of the README that
 // install the packages, and checks the license and the pages that the README names.
 // Usage: node scripts/check-packages.mjs              what continuous integration runs
+//        node scripts/check-packages.mjs console      only the console
 //        TEST_LONG=1 node scripts/check-packages.mjs  the other combinations of Nest, form and runner, and of Nest and Terminus
 import {
   copyFileSync,
@@ -21,12 +22,14 @@ import { createRequire } from 'node:module';
 import { tmpdir } from 'node:os';
 import { dirname, join, resolve } from 'node:path';
 import { combinations, furtherCombinations, furtherHealthChecks, healthChecks, VITEST } from './packages/combinations.mjs';
+import { runConsole } from './packages/console.mjs';
 import { filesOf } from './packages/imports.mjs';
 import { compile, manifest, nestOf, pack, project, run, runContract } from './packages/projects.mjs';
 
 const libraries = ['libs/rocketmq-core', 'libs/nest-rocketmq'];
 /** The servers and their library, which are ES modules only. */
 const programs = ['libs/rocketmq-server', 'apps/broker', 'apps/namesrv'];
+const consoleWorkspace = 'apps/console';
 /** Two tasks at a time use the disk and the processors well: installs wait for the disk, compilers and tests for a processor. */
 const AT_ONCE = 2;
 const folder = mkdtempSync(join(tmpdir(), 'packages-'));
@@ -50,7 +53,7 @@ async function each(tasks) {
 
 async function judge(path, tarball) {
   await run('npx', ['publint', '--strict', path]);
-  if (libraries.includes(path)) await run('npx', ['attw', '--no-color', '--no-emoji', tarball]);
+  if (!programs.includes(path)) await run('npx', ['attw', '--no-color', '--no-emoji', tarball]);
   return `nothing is wrong with ${path}`;
 }
 
@@ -186,7 +189,15 @@ async function checkComplete(tarballs) {
   return [loaded, await checkClient(path), await checkSchematics(path)].join('\n');
 }
 
-try {
+/** @param core the tarball of rocketmq-core */
+async function checkConsole(core) {
+  const tarball = await pack(consoleWorkspace, folder);
+  const path = await project(join(folder, 'console'), { dependencies: {} }, [core, tarball]);
+  checkContent(path, consoleWorkspace);
+  return [await runConsole(path), await judge(consoleWorkspace, tarball)].join('\n');
+}
+
+async function checkAll() {
   const workspaces = [...libraries, ...programs];
   const tarballs = await Promise.all(workspaces.map((path) => pack(path, folder)));
   if (readdirSync(folder).length !== tarballs.length) throw new Error('two packages have one name');
@@ -201,10 +212,16 @@ try {
       installAllAsDocumented,
       ...workspaces.map((path, at) => () => judge(path, tarballs[at])),
       () => checkComplete(tarballs),
+      () => checkConsole(tarballs[0]),
       async () => runService(await project(join(folder, 'nest-11'), { dependencies: nestOf('^11') }, alone)),
       ...healthChecks.map(health),
       ...combinations.map(contract),
     ]);
+}
+
+try {
+  if (process.argv[2] === 'console') console.log(await checkConsole(await pack(libraries[0], folder)));
+  else await checkAll();
 } finally {
   rmSync(folder, { recursive: true, force: true });
 }

@@ -2,7 +2,7 @@
 // scripts and workspaces are in package.json, run-time dependencies are copied, the ports are the defaults, and the packages support the release of
 // Node.
 import { existsSync, readFileSync } from 'node:fs';
-import { dirname, join } from 'node:path';
+import { join } from 'node:path';
 
 const violations = [];
 const read = (path) => readFileSync(path, 'utf8');
@@ -53,18 +53,27 @@ expect(inImage.includes(`/usr/local/bin/${entry}`), `ENTRYPOINT ${entry} is not 
 const script = of('COPY')
   .find((copy) => copy.endsWith(`/${entry}`))
   ?.split(/\s+/)[0];
-const main = /"\/app\/(\S+)"/.exec(existsSync(script ?? '') ? read(script) : '')?.[1];
-expect(main !== undefined, `${script} starts nothing below /app`);
-for (const server of ['broker', 'namesrv']) {
-  const file = (main ?? '').replace('$server', server);
-  expect(inImage.includes(dirname(file)), `the image has no ${file}`);
-  const bins = Object.values(JSON.parse(read(`apps/${server}/package.json`)).bin).map((bin) => join('apps', server, bin));
-  expect(bins.includes(file), `the entry point starts ${file}, the bin is ${bins.join()}`);
+const branches = [...(existsSync(script ?? '') ? read(script) : '').matchAll(/^ +(\S+)\) .*exec node .*\/app\/(\S+) "\$@" ;;$/gm)];
+const programs = [
+  ['broker', 'apps/broker', 'rocketmq-broker'],
+  ['namesrv', 'apps/namesrv', 'rocketmq-namesrv'],
+  ['*', 'apps/console', 'rocketmq'],
+];
+for (const [word, workspace, name] of programs) {
+  const file = branches.find((branch) => branch[1] === word)?.[2];
+  const bin = join(workspace, JSON.parse(read(`${workspace}/package.json`)).bin[name]);
+  expect(file === bin, `for ${word} the entry point starts ${file}, the bin is ${bin}`);
+  for (const part of ['dist', 'package.json']) expect(inImage.includes(`${workspace}/${part}`), `the image has no ${workspace}/${part}`);
+  expect(
+    of('RUN').some((line) => line.includes(`-w ${workspace}`)),
+    `the image lacks the dependencies of ${workspace}`,
+  );
 }
 
 const ports = { namesrv: 'libs/rocketmq-core/src/namesrv/config.ts', broker: 'libs/rocketmq-core/src/broker/config/broker-config.ts' };
 const portOf = (path) => Number(/listenPort: int\(([\d_]+)/.exec(read(path))?.[1].replaceAll('_', ''));
-const wanted = [portOf(ports.namesrv), portOf(ports.broker), portOf(ports.broker) - 2].join(' ');
+const consolePort = /DEFAULT_PORT = (\d+)/.exec(read('apps/console/src/server/start-console.ts'))?.[1];
+const wanted = [portOf(ports.namesrv), portOf(ports.broker), portOf(ports.broker) - 2, portOf(ports.broker) + 1, consolePort].join(' ');
 expect(of('EXPOSE').join(' ') === wanted, `EXPOSE ${of('EXPOSE').join(' ')}: the ports are ${wanted}`);
 for (const image of of('FROM')) {
   const major = /^node:(\d+)-/.exec(image)?.[1];

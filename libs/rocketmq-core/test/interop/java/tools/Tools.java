@@ -1,7 +1,16 @@
 import java.io.BufferedReader;
 import java.io.InputStreamReader;
+import java.lang.reflect.Field;
 import java.net.URLDecoder;
 import java.nio.charset.StandardCharsets;
+import java.util.Map;
+import java.util.concurrent.Executors;
+import java.util.concurrent.TimeUnit;
+import org.apache.rocketmq.client.impl.MQClientManager;
+import org.apache.rocketmq.client.impl.factory.MQClientInstance;
+import org.apache.rocketmq.remoting.netty.NettyEvent;
+import org.apache.rocketmq.remoting.netty.NettyEventType;
+import org.apache.rocketmq.remoting.netty.NettyRemotingAbstract;
 import org.apache.rocketmq.tools.command.MQAdminStartup;
 
 /**
@@ -13,8 +22,24 @@ public final class Tools {
     private Tools() {
     }
 
+    /** A 5.x client that shuts down waits up to three seconds for its event thread. An idle event, which clients ignore, ends the wait. */
+    private static void keepEventThreadsAwake() throws ReflectiveOperationException {
+        Field table = MQClientManager.class.getDeclaredField("factoryTable");
+        table.setAccessible(true);
+        Map<?, ?> clients = (Map<?, ?>) table.get(MQClientManager.getInstance());
+        Executors.newSingleThreadScheduledExecutor().scheduleWithFixedDelay(() -> {
+            for (Object client : clients.values()) {
+                Object remoting = ((MQClientInstance) client).getMQClientAPIImpl().getRemotingClient();
+                ((NettyRemotingAbstract) remoting).putNettyEvent(new NettyEvent(NettyEventType.IDLE, "", null));
+            }
+        }, 0, 20, TimeUnit.MILLISECONDS);
+    }
+
     public static void main(String[] args) throws Exception {
         System.setErr(System.out);
+        if (Boolean.getBoolean("tools.quickShutdown")) {
+            keepEventThreadsAwake();
+        }
         MQAdminStartup.main0(new String[] {"clusterList"}, null);
         System.out.println("ready");
         BufferedReader input = new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8));

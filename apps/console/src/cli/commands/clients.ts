@@ -1,0 +1,105 @@
+import type { ConsumerConnection, ConsumerRunningInfo } from 'rocketmq-core/client';
+import { versionName } from 'rocketmq-core/protocol';
+import { defineCommand, optional, required, unsupported, type ValuesOf } from '../definition/command.js';
+import { NotFound } from '../definition/errors.js';
+import type { Session } from '../definition/session.js';
+import { address, name } from '../definition/values.js';
+import { askBrokers, findRoute, groupOption, topicOption } from './lookups.js';
+import { dateOf, placeOf, sortedBy, sortedByName, sortedByQueue } from './rows.js';
+
+const consumerOptions = { consumerGroup: groupOption, brokerAddr: optional('b', address, 'ask only this broker') };
+
+/** One row for each client, although it has a connection to each broker. */
+function clientRows(connections: ConsumerConnection['connectionSet']) {
+  const byClient = sortedByName(new Map(connections.map((connection) => [connection.clientId, connection])));
+  return [...byClient.values()].map(({ clientId, clientAddr, language, version }) => ({
+    clientId,
+    address: clientAddr,
+    language,
+    version: versionName(version),
+  }));
+}
+
+const subscriptionRows = (subscriptions: Iterable<ConsumerRunningInfo['subscriptionSet'][number]>) =>
+  sortedBy(subscriptions, ({ topic }) => topic).map(({ topic, subString }) => ({ topic, expression: subString }));
+
+async function findConsumers({ consumerGroup, brokerAddr }: ValuesOf<typeof consumerOptions>, session: Session) {
+  const answers = await askBrokers(session, { brokerAddr }, 'masters', (address) =>
+    session.admin.groups.connections(consumerGroup, address),
+  );
+  const online = answers.find((answer) => answer !== undefined);
+  if (online === undefined) throw new NotFound(`no consumer of group ${consumerGroup} is online`);
+  const { subscriptionTable, consumeType, messageModel, consumeFromWhere } = online;
+  const consumers = clientRows(answers.flatMap((answer) => answer?.connectionSet ?? []));
+  return { consumers, subscriptions: subscriptionRows(subscriptionTable.values()), consumeType, messageModel, consumeFromWhere };
+}
+
+const consumerConnection = defineCommand({
+  name: 'consumerConnection',
+  summary: 'List the consumers and subscriptions of a group',
+  options: consumerOptions,
+  run: findConsumers,
+});
+
+const statusOf = ({ properties, subscriptionSet, mqTable, statusTable }: ConsumerRunningInfo) => ({
+  properties: sortedByName(properties),
+  subscriptions: subscriptionRows(subscriptionSet),
+  queues: sortedByQueue(mqTable.map(([queue, state]) => ({ queue, state }))).map(({ queue, state }) => ({
+    topic: queue.topic,
+    ...placeOf(queue),
+    offset: state.commitOffset,
+    cached: state.cachedMsgCount,
+    locked: state.locked,
+    lastConsumed: dateOf(state.lastConsumeTimestamp),
+  })),
+  rates: [...sortedByName(statusTable)].map(([topic, rates]) => ({ topic, ...rates })),
+});
+
+const consumerStatus = defineCommand({
+  name: 'consumerStatus',
+  summary: 'Ask consumers for their settings, queues and rates',
+  options: { ...consumerOptions, clientId: optional('i', name, 'only this consumer'), jstack: unsupported('s', 'Java stack dumps') },
+  async run({ clientId: wanted, ...choice }, session) {
+    const group = choice.consumerGroup;
+    const chosen = (await findConsumers(choice, session)).consumers.filter(({ clientId }) => wanted === undefined || clientId === wanted);
+    if (chosen.length === 0) throw new NotFound(`group ${group} has no consumer ${wanted}`);
+    const consumers = await session.each('consumers', chosen, async ({ clientId, version }) => ({
+      clientId,
+      version,
+      ...statusOf(await session.admin.clients.runningInfo({ group, clientId })),
+    }));
+    if (wanted !== undefined) return { consumers };
+    return { consumers, sameSubscriptions: (await session.admin.members.ofGroup(group)).conflicts.length === 0 };
+  },
+});
+
+const producerConnection = defineCommand({
+  name: 'producerConnection',
+  summary: 'List the producers of a group',
+  options: { producerGroup: required('g', name, 'the producer group'), topic: topicOption },
+  async run({ producerGroup, topic }, session) {
+    await findRoute(session, topic);
+    const producers = session.itemsOf(await session.admin.members.producersOf(topic)).filter(({ group }) => group === producerGroup);
+    if (producers.length === 0) throw new NotFound(`no producer of group ${producerGroup} is online`);
+    return producers.map(({ clientId, address, language, version }) => ({ clientId, address, language, version }));
+  },
+});
+
+const producer = defineCommand({
+  name: 'producer',
+  summary: 'List the producers that are connected to a broker',
+  options: { broker: required('b', address, 'the broker') },
+  async run({ broker }, { admin }) {
+    return [...sortedByName(await admin.clients.producers(broker))].flatMap(([group, producers]) =>
+      producers.map(({ clientId, remoteIP, language, version }) => ({
+        group,
+        clientId,
+        address: remoteIP.replace(/^\//, ''),
+        language,
+        version: versionName(version),
+      })),
+    );
+  },
+});
+
+export const clientCommands = [consumerConnection, consumerStatus, producerConnection, producer];

@@ -1,0 +1,110 @@
+import type { BrokerFigures } from 'rocketmq-core/client';
+import { defaulted, defineCommand, flag, repeatable, required } from '../definition/command.js';
+import { boolean, name, text } from '../definition/values.js';
+import { askBrokers, changeBrokers, clusterOption, findBrokers, targetOptions } from './lookups.js';
+import { sortedByName } from './rows.js';
+
+const loadOf = ({ version, putPerSecond, getPerSecond, diskUsedRatio }: BrokerFigures) => ({
+  version,
+  inTps: Number(putPerSecond.toFixed(2)),
+  outTps: Number(getPerSecond.toFixed(2)),
+  diskUsed: diskUsedRatio,
+});
+
+function totalsOf({ all, putToday, getToday }: BrokerFigures) {
+  const yesterday = (counter: string) => Number(all.get(`${counter}TodayMorning`)) - Number(all.get(`${counter}YesterdayMorning`));
+  return { inYesterday: yesterday('msgPutTotal'), outYesterday: yesterday('msgGetTotal'), inToday: putToday, outToday: getToday };
+}
+
+const clusterList = defineCommand({
+  name: 'clusterList',
+  summary: 'List the brokers with their rates and disk use',
+  options: { clusterName: clusterOption, moreStats: flag('m', 'count the messages of yesterday and today'), ...repeatable },
+  async run({ clusterName, moreStats }, session) {
+    return session.each('brokers', await findBrokers(session, { clusterName }), async ({ cluster, brokerName, brokerId, address }) => {
+      // A broker that does not answer keeps its row.
+      const figures = await session.admin.cluster.figures(address).catch((error: unknown) => void session.fail(error, brokerName));
+      return { cluster, brokerName, id: brokerId, address, ...(figures && (moreStats ? totalsOf(figures) : loadOf(figures))) };
+    });
+  },
+});
+
+const brokerStatus = defineCommand({
+  name: 'brokerStatus',
+  summary: 'Show all statistics of brokers',
+  options: targetOptions,
+  run: (target, session) =>
+    askBrokers(session, target, 'masters and slaves', async (address) => ({
+      address,
+      status: sortedByName(await session.admin.cluster.runtimeInfo(address)),
+    })),
+});
+
+const getBrokerConfig = defineCommand({
+  name: 'getBrokerConfig',
+  summary: 'Show the settings of brokers',
+  options: targetOptions,
+  run: (target, session) =>
+    askBrokers(session, target, 'masters and slaves', async (address) => ({
+      address,
+      settings: sortedByName(await session.admin.cluster.settings(address)),
+    })),
+});
+
+const updateBrokerConfig = defineCommand({
+  name: 'updateBrokerConfig',
+  summary: 'Change a setting of running brokers',
+  options: {
+    ...targetOptions,
+    key: required('k', name, 'the setting'),
+    value: required('v', text, 'its new value'),
+    updateAllBroker: defaulted('a', boolean, 'also change the slaves of the cluster', false),
+  },
+  run: ({ key, value, updateAllBroker, ...target }, session) =>
+    changeBrokers(session, target, updateAllBroker ? 'masters and slaves' : 'masters', async (address) => {
+      await session.admin.cluster.updateBrokerConfig(address, { [key]: value });
+      return { updated: key };
+    }),
+});
+
+const getNamesrvConfig = defineCommand({
+  name: 'getNamesrvConfig',
+  summary: 'Show the settings of the name servers',
+  options: {},
+  run: (_, session) =>
+    session.each('name servers', session.client.namesrvAddresses, async (address) => ({
+      address,
+      settings: sortedByName(await session.admin.cluster.nameServerSettings(address)),
+    })),
+});
+
+const wipeWritePerm = defineCommand({
+  name: 'wipeWritePerm',
+  summary: 'Route producers away from a broker',
+  options: { brokerName: required('b', name, 'the broker') },
+  async run({ brokerName }, session) {
+    await findBrokers(session, { brokerName });
+    return { brokerName, writable: false, topics: await session.admin.cluster.wipeWritePermission(brokerName) };
+  },
+});
+
+const addWritePerm = defineCommand({
+  name: 'addWritePerm',
+  summary: 'Route producers to a broker again',
+  options: { brokerName: required('b', name, 'the broker') },
+  async run({ brokerName }, session) {
+    await findBrokers(session, { brokerName });
+    await session.admin.cluster.addWritePermission(brokerName);
+    return { brokerName, writable: true };
+  },
+});
+
+export const clusterCommands = [
+  clusterList,
+  brokerStatus,
+  getBrokerConfig,
+  updateBrokerConfig,
+  getNamesrvConfig,
+  wipeWritePerm,
+  addWritePerm,
+];

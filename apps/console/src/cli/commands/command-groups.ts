@@ -1,0 +1,25 @@
+import type { CommandDefinition } from '../definition/command.js';
+import { accessCommands } from './access.js';
+import { clientCommands } from './clients.js';
+import { clusterCommands } from './cluster.js';
+import { deadLetterCommands } from './dead-letters.js';
+import { groupCommands } from './groups.js';
+import { queryCommands } from './message-queries.js';
+import { scanCommands } from './message-scans.js';
+import { offsetCommands } from './offsets.js';
+import { replicationCommands } from './replication.js';
+import { sendMessage } from './send.js';
+import { topicChangeCommands } from './topic-changes.js';
+import { topicCommands } from './topics.js';
+
+/** By their heading in the help. Names, letters and defaults are those of rocketmq-tools 5.5.0. */
+export const commandGroups: Readonly<Record<string, readonly CommandDefinition[]>> = {
+  Cluster: clusterCommands,
+  Topics: [...topicCommands, ...topicChangeCommands],
+  'Consumer groups': [...groupCommands, ...offsetCommands],
+  Clients: clientCommands,
+  Messages: [sendMessage, ...queryCommands, ...scanCommands],
+  'Dead letters': deadLetterCommands,
+  'Users and permissions': accessCommands,
+  Replication: replicationCommands,
+};

@@ -1,0 +1,127 @@
+import { dlqTopic, isRetryTopic, type MessageQueue, retryTopic } from 'rocketmq-core/client';
+import { SubscriptionGroupConfig } from 'rocketmq-core/protocol';
+import { defaulted, defineCommand, optional, type ValuesOf } from '../definition/command.js';
+import { messageOf, UsageError } from '../definition/errors.js';
+import type { Session } from '../definition/session.js';
+import { attributeChanges, boolean, expected, integer, name, type ValueType } from '../definition/values.js';
+import { changeBrokers, clusterOption, findGroup, findRoute, groupOption, inCluster, targetOptions } from './lookups.js';
+import { dateOf, placeOf, sortedByQueue, sumOf } from './rows.js';
+
+const INT_MAX = 2 ** 31 - 1;
+
+const progressOptions = {
+  groupName: optional('g', name, 'show each queue of this group'),
+  topicName: optional('t', name, 'only this topic'),
+  showClientIP: defaulted('s', boolean, 'show the consumer of each queue', false),
+  cluster: clusterOption,
+};
+type ProgressChoice = ValuesOf<typeof progressOptions>;
+
+async function progressOf(session: Session, group: string, { topicName, cluster }: ProgressChoice) {
+  const progress = await session.admin.catalog.progress(group, { topic: topicName });
+  const queues = sortedByQueue(await inCluster(session, cluster, session.itemsOf(progress))).map(({ queue, offsets }) => ({
+    topic: queue.topic,
+    ...placeOf(queue),
+    brokerOffset: offsets.brokerOffset,
+    consumerOffset: offsets.consumerOffset,
+    lag: offsets.brokerOffset - offsets.consumerOffset,
+    // A 4.x broker sends no pull offset.
+    inflight: Math.max(0, offsets.pullOffset - offsets.consumerOffset),
+    lastTime: dateOf(offsets.lastTimestamp),
+  }));
+  return { queues, tps: progress.perSecond, lag: sumOf(queues, ({ lag }) => lag), inflight: sumOf(queues, ({ inflight }) => inflight) };
+}
+
+/** As in mqadmin, a group appears once it has a retry topic. */
+async function progressOfAll(session: Session, choice: ProgressChoice) {
+  const groups = (await session.admin.topics.list()).filter(isRetryTopic).map((topic) => topic.slice(retryTopic('').length));
+  return session.each('groups', groups.sort(), async (group) => {
+    const { tps, lag } = await progressOf(session, group, choice);
+    const members = await session.admin.members.ofGroup(group, { reports: false });
+    const versions = [...new Set(session.itemsOf(members).map(({ version }) => version))].sort();
+    const type = members.consumeType && (members.consumeType === 'CONSUME_ACTIVELY' ? 'PULL' : 'PUSH');
+    return { group, consumers: members.items.length, versions, type, model: members.messageModel, tps, lag };
+  });
+}
+
+const isSameQueue = (a: MessageQueue, b: MessageQueue) => a.topic === b.topic && a.brokerName === b.brokerName && a.queueId === b.queueId;
+
+const consumerProgress = defineCommand({
+  name: 'consumerProgress',
+  summary: 'Show the lag of all groups, or of one by queue',
+  options: progressOptions,
+  async run(choice, session) {
+    const { groupName, topicName, showClientIP } = choice;
+    if (groupName === undefined && topicName !== undefined) throw new UsageError('-t needs -g; statsAll -t shows all groups of a topic');
+    if (groupName === undefined) return progressOfAll(session, choice);
+    if (topicName !== undefined) await findRoute(session, topicName);
+    const progress = await progressOf(session, groupName, choice);
+    // Brokers report offset 0 for an unknown group.
+    if (progress.queues.every(({ consumerOffset }) => consumerOffset === 0)) await findGroup(session, groupName);
+    if (!showClientIP) return progress;
+    const members = session.itemsOf(await session.admin.members.ofGroup(groupName));
+    const ownerOf = (queue: MessageQueue) => members.find(({ report }) => report?.queues.some((held) => isSameQueue(held, queue)));
+    return { ...progress, queues: progress.queues.map((row) => ({ ...row, clientIP: ownerOf(row)?.clientId.split('@')[0] })) };
+  },
+});
+
+const getConsumerConfig = defineCommand({
+  name: 'getConsumerConfig',
+  summary: 'Show the settings of a group on each broker',
+  options: { groupName: groupOption },
+  run: async ({ groupName }, session) => (await findGroup(session, groupName)).brokers,
+});
+
+const retryPolicy: ValueType<SubscriptionGroupConfig['groupRetryPolicy']> = {
+  placeholder: 'json',
+  parse(word) {
+    try {
+      return SubscriptionGroupConfig.decode(JSON.stringify({ groupRetryPolicy: JSON.parse(word) as unknown })).groupRetryPolicy;
+    } catch (error) {
+      return expected(`a policy such as {"type":"CUSTOMIZED","customizedRetryPolicy":{"next":[1000,5000]}}: ${messageOf(error)}`);
+    }
+  },
+};
+
+const updateSubGroup = defineCommand({
+  name: 'updateSubGroup',
+  summary: 'Create a group, or replace its settings',
+  options: {
+    groupName: groupOption,
+    ...targetOptions,
+    consumeEnable: defaulted('s', boolean, 'may consume', true),
+    consumeFromMinEnable: defaulted('m', boolean, 'may start at the first offset', false),
+    consumeBroadcastEnable: defaulted('d', boolean, 'may broadcast', false),
+    consumeMessageOrderly: defaulted('o', boolean, 'consumes in order', false),
+    retryQueueNums: defaulted('q', integer(0, 65_535), 'queues of the retry topic', 1),
+    retryMaxTimes: defaulted('r', integer(0, INT_MAX), 'retries of a message', 16),
+    groupRetryPolicy: optional('p', retryPolicy, 'delays between retries'),
+    brokerId: defaulted('i', integer(), 'replica to read from', 0),
+    whichBrokerWhenConsumeSlowly: defaulted('w', integer(), 'replica to read from when far behind', 1),
+    notifyConsumerIdsChanged: defaulted('a', boolean, 'rebalance as soon as members change', true),
+    attributes: optional('', attributeChanges, 'attributes to set or remove'),
+  },
+  run: ({ brokerAddr, clusterName, notifyConsumerIdsChanged, ...settings }, session) =>
+    changeBrokers(session, { brokerAddr, clusterName }, 'masters', async (address) => {
+      await session.admin.groups.createOrUpdate({ ...settings, notifyConsumerIdsChangedEnable: notifyConsumerIdsChanged }, { address });
+      return { updated: settings.groupName };
+    }),
+});
+
+const deleteSubGroup = defineCommand({
+  name: 'deleteSubGroup',
+  summary: 'Delete a group; -c also its retries and dead letters',
+  options: { groupName: groupOption, ...targetOptions, removeOffset: defaulted('r', boolean, 'also delete its offsets', false) },
+  async run({ groupName, removeOffset, ...target }, session) {
+    const rows = await changeBrokers(session, target, 'masters', async (address) => {
+      await session.admin.groups.delete(groupName, { cleanOffset: removeOffset, target: { address } });
+      return { deleted: groupName };
+    });
+    if (target.clusterName === undefined || session.hasFailures) return rows;
+    const deletedTopics = [retryTopic(groupName), dlqTopic(groupName)];
+    for (const topic of deletedTopics) await session.admin.topics.delete(topic, { cluster: target.clusterName });
+    return rows.map((row) => ({ ...row, deletedTopics }));
+  },
+});
+
+export const groupCommands = [consumerProgress, getConsumerConfig, updateSubGroup, deleteSubGroup];

@@ -1,0 +1,121 @@
+import type { BrokerNode, GroupSummary, MessageQueue, TopicQueue, TopicRouteData } from 'rocketmq-core/client';
+import { optional, required, type ValuesOf } from '../definition/command.js';
+import { NotFound, UsageError } from '../definition/errors.js';
+import type { Session } from '../definition/session.js';
+import { address, name } from '../definition/values.js';
+import { sortedByQueue } from './rows.js';
+
+export const topicOption = required('t', name, 'the topic');
+export const groupOption = required('g', name, 'the consumer group');
+export const clusterOption = optional('c', name, 'only the brokers of this cluster');
+export const targetOptions = {
+  brokerAddr: optional('b', address, 'one broker'),
+  clusterName: optional('c', name, 'the brokers of a cluster'),
+};
+
+export type Target = Partial<ValuesOf<typeof targetOptions>>;
+type Roles = 'masters' | 'masters and slaves';
+
+/** The registered brokers that match. @throws NotFound when there is none */
+export async function findBrokers(
+  { admin }: Session,
+  choice: Target & { readonly brokerName?: string },
+): Promise<[BrokerNode, ...BrokerNode[]]> {
+  let brokers = await admin.cluster.brokers();
+  const conditions = [
+    ['cluster', 'cluster', choice.clusterName],
+    ['broker', 'brokerName', choice.brokerName],
+    ['broker at', 'address', choice.brokerAddr],
+  ] as const;
+  for (const [noun, field, wanted] of conditions) {
+    if (wanted === undefined || brokers.length === 0) continue;
+    const known = new Set(brokers.map((broker) => broker[field]));
+    if (!known.has(wanted)) throw new NotFound(`there is no ${noun} ${wanted}; the name server knows ${[...known].join(', ')}`);
+    brokers = brokers.filter((broker) => broker[field] === wanted);
+  }
+  const [first, ...others] = brokers;
+  if (first === undefined) throw new NotFound('no broker has registered with the name server');
+  return [first, ...others];
+}
+
+async function addressesOf(session: Session, { brokerAddr, clusterName }: Target, roles: Roles) {
+  if (brokerAddr !== undefined && clusterName !== undefined) throw new UsageError('use either -b or -c');
+  if (brokerAddr !== undefined) return { masters: [brokerAddr], slaves: [] };
+  const brokers = await findBrokers(session, { clusterName });
+  for (const { brokerName } of brokers) {
+    if (!brokers.some((broker) => broker.brokerName === brokerName && broker.role === 'master'))
+      session.fail('it has no master', brokerName);
+  }
+  const withRole = (role: BrokerNode['role']) => brokers.filter((broker) => broker.role === role).map((broker) => broker.address);
+  return { masters: withRole('master'), slaves: roles === 'masters' ? [] : withRole('slave') };
+}
+
+/** Asks each broker of the target, by default those of all clusters. */
+export async function askBrokers<R>(session: Session, target: Target, roles: Roles, ask: (address: string) => Promise<R>): Promise<R[]> {
+  const { masters, slaves } = await addressesOf(session, target, roles);
+  return session.each('brokers', [...masters, ...slaves], ask);
+}
+
+/**
+ * Changes each broker of the target, which has no default. Slaves follow only when all masters have accepted the change.
+ * @returns a row for each changed broker
+ */
+export async function changeBrokers<R extends object>(
+  session: Session,
+  target: Target,
+  roles: Roles,
+  change: (address: string) => Promise<R>,
+) {
+  if ((target.brokerAddr ?? target.clusterName) === undefined) throw new UsageError('name a broker with -b or a cluster with -c');
+  const { masters, slaves } = await addressesOf(session, target, roles);
+  const changeAll = (addresses: readonly string[]) =>
+    session.each('brokers', addresses, async (address) => ({ address, ...(await change(address)) }));
+  const rows = await changeAll(masters);
+  if (!session.hasFailures) return [...rows, ...(await changeAll(slaves))];
+  if (slaves.length > 0) session.output.note(`the slaves were not changed: ${slaves.join(', ')}`);
+  return rows;
+}
+
+/** The items whose queues are in a cluster; all without one. */
+export async function inCluster<T extends { readonly queue: MessageQueue }>(
+  session: Session,
+  clusterName: string | undefined,
+  items: readonly T[],
+): Promise<readonly T[]> {
+  if (clusterName === undefined) return items;
+  const brokers = await findBrokers(session, { clusterName });
+  return items.filter(({ queue }) => brokers.some(({ brokerName }) => brokerName === queue.brokerName));
+}
+
+/** @throws NotFound */
+export async function findRoute({ admin }: Session, topic: string): Promise<TopicRouteData> {
+  const route = await admin.topics.route(topic);
+  if (route === undefined) throw new NotFound(`there is no topic ${topic}`);
+  return route;
+}
+
+/** The queues of a topic that match, in order. @throws NotFound when there is none */
+export async function findQueues(
+  session: Session,
+  choice: Partial<MessageQueue> & { readonly topic: string; readonly cluster?: string },
+): Promise<[TopicQueue, ...TopicQueue[]]> {
+  const { topic, cluster, brokerName, queueId } = choice;
+  await findRoute(session, topic);
+  const isChosen = (broker: { readonly brokerName: string }) => brokerName === undefined || broker.brokerName === brokerName;
+  const { items, failures } = await session.admin.catalog.queues(topic);
+  const queues = await inCluster(session, cluster, session.itemsOf({ items, failures: failures.filter(isChosen) }));
+  const [first, ...others] = sortedByQueue(queues).filter(
+    ({ queue }) => isChosen(queue) && (queueId === undefined || queue.queueId === queueId),
+  );
+  if (first !== undefined) return [first, ...others];
+  throw new NotFound(
+    `topic ${topic} has no ${queueId === undefined ? 'queue' : `queue ${queueId}`} on ${brokerName ?? cluster ?? 'any broker'}`,
+  );
+}
+
+/** Searches the list of all groups, because asking an Apache broker for one group creates it. @throws NotFound */
+export async function findGroup(session: Session, group: string): Promise<GroupSummary> {
+  const found = session.itemsOf(await session.admin.catalog.groups()).find((summary) => summary.group === group);
+  if (found === undefined) throw new NotFound(`there is no consumer group ${group}`);
+  return found;
+}

@@ -1,0 +1,30 @@
+import { TextDecoder } from 'node:util';
+import type { ReceivedMessage } from 'rocketmq-core/client';
+import { dateOf, placeOf, sortedByName } from './rows.js';
+
+/** A body that is not text in the character set is shown as Base64, so that no byte is lost. */
+export function bodyOf({ body }: ReceivedMessage, charset = 'utf-8') {
+  try {
+    return { body: new TextDecoder(charset, { fatal: true, ignoreBOM: true }).decode(body) };
+  } catch {
+    return { bodyBase64: body.toString('base64') };
+  }
+}
+
+export const headersOf = (message: ReceivedMessage) => ({
+  messageId: message.messageId,
+  offsetMessageId: message.offsetMessageId,
+  topic: message.queue.topic,
+  tags: message.tags,
+  keys: message.keys,
+  ...placeOf(message.queue),
+  queueOffset: message.queueOffset,
+  commitLogOffset: message.physicalOffset,
+  reconsumeTimes: message.reconsumeTimes,
+  bornTime: dateOf(message.bornTimestamp),
+  storeTime: dateOf(message.storeTimestamp),
+  bornHost: message.bornHost,
+  storeHost: message.storeHost,
+  sysFlag: message.sysFlag,
+  properties: sortedByName(message.properties),
+});

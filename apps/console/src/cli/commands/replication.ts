@@ -1,0 +1,110 @@
+import type { HARuntimeInfo } from 'rocketmq-core/protocol';
+import { defineCommand, optional, repeatable, required } from '../definition/command.js';
+import { NotFound } from '../definition/errors.js';
+import { address, integer, name } from '../definition/values.js';
+import { askBrokers, clusterOption, findBrokers, targetOptions } from './lookups.js';
+import { dateOf, sortedByName } from './rows.js';
+
+const controllerOption = required('a', address, 'a controller, or several separated by ;');
+const setOptions = { brokerName: optional('b', name, 'only this replica set'), clusterName: clusterOption, ...repeatable };
+
+const masterStatus = ({ masterCommitLogMaxOffset, inSyncSlaveNums, haConnectionInfo }: HARuntimeInfo) => ({
+  role: 'master',
+  maxOffset: masterCommitLogMaxOffset,
+  inSyncSlaves: inSyncSlaveNums,
+  slaves: haConnectionInfo.map((slave) => ({
+    address: slave.addr,
+    ackOffset: slave.slaveAckOffset,
+    behindBytes: slave.diff,
+    bytesPerSecond: slave.transferredByteInSecond,
+    inSync: slave.inSync,
+    transferFrom: slave.transferFromWhere,
+  })),
+});
+
+const slaveStatus = ({ haClientRuntimeInfo: link }: HARuntimeInfo) => ({
+  role: 'slave',
+  maxOffset: link.maxOffset,
+  master: {
+    address: link.masterAddr,
+    flushOffset: link.masterFlushOffset,
+    bytesPerSecond: link.transferredByteInSecond,
+    lastRead: dateOf(link.lastReadTimestamp),
+    lastWrite: dateOf(link.lastWriteTimestamp),
+  },
+});
+
+const haStatus = defineCommand({
+  name: 'haStatus',
+  summary: 'Show how far slaves are behind their masters',
+  options: { ...targetOptions, ...repeatable },
+  run: (target, session) =>
+    askBrokers(session, target, 'masters', async (address) => {
+      const status = await session.admin.replication.haStatus(address);
+      return { address, ...(status.master ? masterStatus(status) : slaveStatus(status)) };
+    }),
+});
+
+const getSyncStateSet = defineCommand({
+  name: 'getSyncStateSet',
+  summary: 'Show the masters and the replicas in sync',
+  options: { controllerAddress: controllerOption, ...setOptions },
+  async run({ controllerAddress, brokerName: wanted, clusterName }, session) {
+    // The controllers also know a set of which no broker is registered.
+    const names = wanted === undefined ? (await findBrokers(session, { clusterName })).map(({ brokerName }) => brokerName) : [wanted];
+    const sets = await session.admin.replication.syncStateSets(controllerAddress, [...new Set(names)]);
+    if (sets.size === 0) throw new NotFound(`the controllers know no replica set ${names.join(', ')}`);
+    return [...sortedByName(sets)].map(([brokerName, { inSyncReplicas, notInSyncReplicas, ...master }]) => ({
+      brokerName,
+      ...master,
+      replicas: [...inSyncReplicas, ...notInSyncReplicas].map((replica) => ({
+        id: replica.brokerId,
+        address: replica.brokerAddress,
+        alive: replica.alive,
+        inSync: inSyncReplicas.includes(replica),
+      })),
+    }));
+  },
+});
+
+const getBrokerEpoch = defineCommand({
+  name: 'getBrokerEpoch',
+  summary: 'Show the master epochs in the log of each replica',
+  options: setOptions,
+  async run(choice, session) {
+    const rows = await session.each('brokers', await findBrokers(session, choice), async ({ brokerName, address }) => {
+      const { brokerId, epochList, maxOffset } = await session.admin.replication.epochs(address);
+      return epochList.map(({ epoch, startOffset, endOffset }, index) => ({
+        brokerName,
+        id: brokerId,
+        address,
+        epoch,
+        startOffset,
+        endOffset: index === epochList.length - 1 ? maxOffset : endOffset,
+      }));
+    });
+    return rows.flat();
+  },
+});
+
+const getControllerMetaData = defineCommand({
+  name: 'getControllerMetaData',
+  summary: 'Show the controllers and their leader',
+  options: { controllerAddress: controllerOption },
+  run: ({ controllerAddress }, { admin }) => admin.replication.controllers(controllerAddress),
+});
+
+const electMaster = defineCommand({
+  name: 'electMaster',
+  summary: 'Make an in-sync replica the master',
+  options: {
+    controllerAddress: controllerOption,
+    clusterName: required('c', name, 'the cluster'),
+    brokerName: required('', name, 'the replica set; short form -bn'),
+    brokerId: required('b', integer(), 'the id that getSyncStateSet shows'),
+  },
+  run: ({ controllerAddress, clusterName, brokerName, brokerId }, { admin }) =>
+    admin.replication.electMaster(controllerAddress, { clusterName, brokerName, brokerId }),
+});
+
+export const replicationCommands = [haStatus, getSyncStateSet, getBrokerEpoch, getControllerMetaData, electMaster];

@@ -1,0 +1,101 @@
+import { defaulted, defineCommand, optional, required, unsupported } from '../definition/command.js';
+import { NotFound, UsageError } from '../definition/errors.js';
+import { attributeChanges, boolean, expected, integer, name, oneOf, type ValueType } from '../definition/values.js';
+import { changeBrokers, findBrokers, findRoute, targetOptions, topicOption } from './lookups.js';
+
+const queueCount = integer(1, 65_535);
+const permission = integer(0, 7);
+const PERMISSION_HELP = '2 write, 4 read, 6 both';
+
+const queuesByBroker: ValueType<Map<string, number>> = {
+  placeholder: 'broker:count;...',
+  parse: (word) =>
+    new Map(
+      word.split(';').map((item) => {
+        const [, brokerName = '', count = ''] = /^(.+):(\d+)$/.exec(item) ?? expected('broker-a:8;broker-b:8');
+        return [brokerName, queueCount.parse(count)];
+      }),
+    ),
+};
+
+const updateTopic = defineCommand({
+  name: 'updateTopic',
+  summary: 'Create a topic, or replace its settings',
+  options: {
+    topic: topicOption,
+    ...targetOptions,
+    readQueueNums: defaulted('r', queueCount, 'queues for consumers', 8),
+    writeQueueNums: defaulted('w', queueCount, 'queues for producers', 8),
+    perm: defaulted('p', permission, PERMISSION_HELP, 6),
+    order: defaulted('o', boolean, 'keep each key in its queue while a broker is down', false),
+    attributes: optional('a', attributeChanges, 'attributes to set or remove'),
+    unit: unsupported('u', 'unit topics'),
+    hasUnitSub: unsupported('s', 'unit topics'),
+  },
+  async run({ topic, readQueueNums, writeQueueNums, perm, order, attributes, ...target }, session) {
+    const { topics, orderConf } = session.admin;
+    const settings = { topic, readQueueNums, writeQueueNums, perm, order };
+    const orderedBrokers = order ? await findBrokers(session, target) : [];
+    const rows = await changeBrokers(session, target, 'masters', async (address) => {
+      await topics.createOrUpdate({ ...settings, attributes }, { address });
+      return settings;
+    });
+    if (order && !session.hasFailures) {
+      // Brokers keep their places in the list, because a place decides which keys a broker gets.
+      const queues = new Map(await orderConf.get(topic));
+      for (const { brokerName } of orderedBrokers) queues.set(brokerName, writeQueueNums);
+      const isKept = (listed: string) => target.brokerAddr !== undefined || orderedBrokers.some(({ brokerName }) => brokerName === listed);
+      await orderConf.set(topic, new Map([...queues].filter(([brokerName]) => isKept(brokerName))));
+    }
+    return rows;
+  },
+});
+
+const updateTopicPerm = defineCommand({
+  name: 'updateTopicPerm',
+  summary: 'Allow or forbid reading and writing a topic',
+  options: { topic: topicOption, ...targetOptions, perm: required('p', permission, PERMISSION_HELP) },
+  async run({ topic, perm, ...target }, session) {
+    const rows = await changeBrokers(session, target, 'masters', async (address) => {
+      const config = await session.admin.topics.config(topic, address);
+      if (config !== undefined) await session.admin.topics.put({ ...config, perm }, address);
+      return { topic, oldPerm: config?.perm, perm };
+    });
+    const changed = rows.filter(({ oldPerm }) => oldPerm !== undefined);
+    if (changed.length === 0) throw new NotFound(`there is no topic ${topic} on these brokers`);
+    return changed;
+  },
+});
+
+const updateOrderConf = defineCommand({
+  name: 'updateOrderConf',
+  summary: 'Show, set or end the strict order of a topic',
+  options: {
+    topic: topicOption,
+    method: required('m', oneOf('get', 'put', 'delete'), 'what to do'),
+    orderConf: optional('v', queuesByBroker, 'the queues of each broker, for put'),
+  },
+  async run({ topic, method, orderConf }, { admin }) {
+    if (method === 'put') {
+      if (orderConf === undefined) throw new UsageError('-m put needs -v');
+      await admin.orderConf.set(topic, orderConf);
+    }
+    if (method === 'delete') await admin.orderConf.delete(topic);
+    const queues = await admin.orderConf.get(topic);
+    return { topic, orderConf: queues && [...queues].map((item) => item.join(':')).join(';') };
+  },
+});
+
+const deleteTopic = defineCommand({
+  name: 'deleteTopic',
+  summary: 'Delete a topic with its messages',
+  options: { topic: topicOption, clusterName: required('c', name, 'the cluster') },
+  async run({ topic, clusterName }, session) {
+    await findBrokers(session, { clusterName });
+    await findRoute(session, topic);
+    await session.admin.topics.delete(topic, { cluster: clusterName });
+    return { cluster: clusterName, deleted: topic };
+  },
+});
+
+export const topicChangeCommands = [updateTopic, updateTopicPerm, updateOrderConf, deleteTopic];

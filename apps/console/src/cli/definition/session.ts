@@ -1,0 +1,98 @@
+import type { Readable } from 'node:stream';
+import { buffer } from 'node:stream/consumers';
+import {
+  type AdminClient,
+  ClientInstance,
+  type ClientOptions,
+  type ClusterResult,
+  isInvalidInput,
+  isNoPermission,
+} from 'rocketmq-core/client';
+import type { Output } from '../output/output.js';
+import { messageOf } from './errors.js';
+
+const CONCURRENCY = 8;
+const SHUTDOWN_MS = 3000;
+
+/** What one run of a command works with: the connection to the cluster, the terminal, and the failures so far. */
+export class Session {
+  readonly client: ClientInstance;
+  readonly admin: AdminClient;
+  private readonly clients: ClientInstance[] = [];
+  private readonly failures = new Set<string>();
+
+  /** @param signal aborted at Ctrl-C @throws InvalidInput */
+  constructor(
+    private readonly options: ClientOptions,
+    readonly output: Output,
+    private readonly stdin: Readable,
+    readonly signal: AbortSignal,
+  ) {
+    this.client = this.createClient({});
+    this.admin = this.client.admin();
+  }
+
+  get hasFailures(): boolean {
+    return this.failures.size > 0;
+  }
+
+  /** A further client of the cluster, which ends with the session. */
+  createClient(options: ClientOptions): ClientInstance {
+    const client = new ClientInstance({ ...this.options, ...options });
+    this.clients.push(client);
+    return client;
+  }
+
+  /** The value of an option, or all of stdin for `-`. */
+  async valueOrStdin(value: string): Promise<Buffer> {
+    return value === '-' ? buffer(this.stdin) : Buffer.from(value);
+  }
+
+  /** Reports a failure, once for each text. The command may continue, but its exit code is not 0. */
+  fail(error: unknown, subject?: string): void {
+    const needsLogin = isNoPermission(error) && this.options.credentials === undefined;
+    const hint = needsLogin ? ' (to log in, set ROCKETMQ_ACCESS_KEY and ROCKETMQ_SECRET_KEY)' : '';
+    const text = `${subject === undefined ? '' : `${subject}: `}${messageOf(error)}${hint}`;
+    if (!this.failures.has(text) && !this.signal.aborted) this.output.note(text);
+    this.failures.add(text);
+  }
+
+  forgetFailures(): void {
+    this.failures.clear();
+  }
+
+  /** Reports the brokers that did not answer. @returns the answers of the others */
+  itemsOf<T>({ items, failures }: ClusterResult<T>): readonly T[] {
+    for (const { brokerName, error } of failures) this.fail(error, brokerName);
+    return items;
+  }
+
+  /**
+   * Works on several items at a time, with a progress bar. An item that fails is reported and does not stop the others.
+   * @returns the results in the order of the items
+   */
+  async each<T, R>(unit: string, items: readonly T[], work: (item: T) => Promise<R>): Promise<R[]> {
+    const advance = this.output.progress(unit, items.length);
+    const results = items.map((): R[] => []);
+    const waiting = items.entries();
+    const worker = async () => {
+      for (const [index, item] of waiting) {
+        this.signal.throwIfAborted();
+        try {
+          results[index] = [await work(item)];
+        } catch (error) {
+          if (isInvalidInput(error)) throw error;
+          this.fail(error);
+        }
+        advance();
+      }
+    };
+    await Promise.all(Array.from({ length: CONCURRENCY }, worker));
+    return results.flat();
+  }
+
+  async close(): Promise<void> {
+    this.output.endProgress();
+    await Promise.all(this.clients.map((client) => client.shutdown(this.signal.aborted ? 0 : SHUTDOWN_MS)));
+  }
+}

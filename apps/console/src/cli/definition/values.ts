@@ -1,0 +1,85 @@
+import { TextDecoder } from 'node:util';
+import { InvalidArgumentError } from 'commander';
+
+/** The type of an option's value. */
+export interface ValueType<T> {
+  /** Stands for the value in the help. */
+  readonly placeholder: string;
+  /** @throws InvalidArgumentError */
+  readonly parse: (word: string) => T;
+}
+
+export function expected(what: string): never {
+  throw new InvalidArgumentError(`Expected ${what}.`);
+}
+
+export const text: ValueType<string> = { placeholder: 'text', parse: (word) => word };
+
+/** Never empty: an unset shell variable must not widen a command to everything. */
+export const name: ValueType<string> = { placeholder: 'name', parse: (word) => word.trim() || expected('a value that is not empty') };
+
+export const address: ValueType<string> = {
+  placeholder: 'host:port',
+  parse: (word) => (/^\S+:\d{1,5}$/.test(word) ? word : expected('host:port')),
+};
+
+export const integer = (min = 0, max = Number.MAX_SAFE_INTEGER): ValueType<number> => ({
+  placeholder: 'number',
+  parse(word) {
+    const value = /^\d+$/.test(word) ? Number(word) : NaN;
+    return value >= min && value <= max ? value : expected(`an integer from ${min} to ${max}`);
+  },
+});
+
+export const oneOf = <const T extends string>(...choices: readonly T[]): ValueType<T> => ({
+  placeholder: choices.join('|'),
+  parse: (word) => choices.find((choice) => choice.toLowerCase() === word.toLowerCase()) ?? expected(`one of ${choices.join(', ')}`),
+});
+
+/** mqadmin reads every other word as false, which turns a typing error into a change. */
+export const boolean: ValueType<boolean> = { placeholder: 'true|false', parse: (word) => oneOf('true', 'false').parse(word) === 'true' };
+
+export const listOf = <T>(item: ValueType<T>, separator = ','): ValueType<T[]> => ({
+  placeholder: 'list',
+  parse: (word) => word.split(separator).map((part) => item.parse(part.trim())),
+});
+
+const dateAndTime = /^(\d{4}-\d\d-\d\d)(?:[#T ](\d\d:\d\d(?::\d\d)?)(?:[:.,](\d{3}))?(Z|[+-]\d\d:\d\d)?)?$/;
+
+/** Milliseconds since the epoch. A time without a zone is local, as in mqadmin. */
+export const time: ValueType<number> = {
+  placeholder: 'time',
+  parse(word) {
+    if (word === 'now') return Date.now();
+    // Scripts pass Java's Long.MAX_VALUE for "no end".
+    if (/^\d+$/.test(word)) return Math.min(Number(word), Number.MAX_SAFE_INTEGER);
+    const [, day = '', clock = '00:00', ms = '0', zone = ''] = dateAndTime.exec(word) ?? [];
+    const value = Date.parse(`${day}T${clock}${zone}`) + Number(ms);
+    // Date.parse turns February 30 into a day in March.
+    const isValid = value >= 0 && new Date(day).toISOString().startsWith(day);
+    return isValid ? value : expected('now, milliseconds since 1970, yyyy-MM-dd#HH:mm:ss:SSS or ISO 8601');
+  },
+};
+
+export const charset: ValueType<string> = {
+  placeholder: 'charset',
+  parse(word) {
+    try {
+      return new TextDecoder(word).encoding;
+    } catch {
+      return expected('a character set such as UTF-8 or GBK');
+    }
+  },
+};
+
+/** `+a=b` sets an attribute and `-a` removes it. As Java: AttributeParser.parseToMap. */
+export const attributeChanges: ValueType<Map<string, string>> = {
+  placeholder: '+a=b,-c',
+  parse: (word) =>
+    new Map(
+      word.split(',').map((change) => {
+        const [key = '', value = ''] = change.split('=');
+        return /^(\+[^=]+=[^=]+|-[^=]+)$/.test(change) ? [key, value] : expected('+name=value or -name, separated by commas');
+      }),
+    ),
+};

@@ -1,0 +1,32 @@
+#!/usr/bin/env node
+import { runCli } from './run-cli.js';
+
+const interrupt = new AbortController();
+const signals = ['SIGINT', 'SIGTERM'] as const;
+
+function releaseSignals(): void {
+  for (const signal of signals) process.off(signal, onSignal);
+}
+
+/** Without listeners, a second signal ends the process at once. */
+function onSignal(signal: NodeJS.Signals): void {
+  releaseSignals();
+  interrupt.abort(signal);
+}
+
+if (process.argv[2] === 'console') {
+  process.argv.splice(2, 1);
+  await import('../main.js');
+} else {
+  for (const signal of signals) process.on(signal, onSignal);
+  const { stdout, stderr, env } = process;
+  // Writes report their errors to their callers. Without a listener, a closed pipe would also be an uncaught exception.
+  for (const stream of [stdout, stderr]) stream.on('error', () => undefined);
+  process.exitCode = await runCli(process.argv.slice(2), { stdin: process.stdin, stdout, stderr, env, signal: interrupt.signal });
+  releaseSignals();
+  // A shell leaves its loop or script only when the command died of the signal. Process 1 of a container cannot, and exits.
+  if (interrupt.signal.aborted) {
+    process.kill(process.pid, interrupt.signal.reason as NodeJS.Signals);
+    process.exit();
+  }
+}

@@ -1,0 +1,75 @@
+import { Socket } from 'node:net';
+import type { Writable } from 'node:stream';
+import { Presets, SingleBar } from 'cli-progress';
+import { printable, printableJson } from './printable.js';
+import { type Report, reportLines } from './report.js';
+
+/** A terminal, a pipe or a file. */
+export type Sink = Writable & { readonly isTTY?: boolean; readonly columns?: number };
+
+/** Writes results to stdout, and everything else to stderr. */
+export class Output {
+  private bar: SingleBar | undefined;
+  private hasPrinted = false;
+
+  constructor(
+    private readonly stdout: Sink,
+    private readonly stderr: Sink,
+    private readonly isJson: boolean,
+  ) {}
+
+  /** Prints the only result of a command. */
+  print(report: Report): Promise<void> {
+    const lines = this.isJson ? [printableJson(report, 2)] : this.linesOf(report);
+    if (lines.length === 0) this.note('no results');
+    return this.write(lines);
+  }
+
+  /** Prints one of many results: a line of JSON, or a paragraph. */
+  printNext(report: Report): Promise<void> {
+    if (this.isJson) return this.write([printableJson(report)]);
+    return this.write([...(this.hasPrinted ? [''] : []), ...this.linesOf(report)]);
+  }
+
+  note(text: string): void {
+    this.endProgress();
+    this.stderr.write(`rocketmq: ${printable(text)}\n`);
+  }
+
+  /** Shows a bar while stderr is a terminal on which nothing else appears. @returns a function that counts finished steps */
+  progress(unit: string, total: number): (steps?: number) => void {
+    this.endProgress();
+    if (this.stderr.isTTY === true && total > 1) {
+      const format = `{bar} {value}/{total} ${unit}, {eta_formatted} left`;
+      // With `linewrap` the bar changes no mode of the terminal, which a killed process could not restore.
+      this.bar = new SingleBar({ stream: this.stderr, format, barsize: 24, clearOnComplete: true, linewrap: true }, Presets.shades_classic);
+      this.bar.start(total, 0);
+    }
+    return (steps = 1) => this.bar?.increment(steps);
+  }
+
+  endProgress(): void {
+    this.bar?.stop();
+    this.bar = undefined;
+  }
+
+  /** Resolves when stdout has taken the lines, so that a slow reader slows the command down. */
+  write(lines: readonly string[]): Promise<void> {
+    // The reader of a pipe, such as jq or less, may write to the terminal, too.
+    if (!this.goesToFile) this.endProgress();
+    this.hasPrinted = true;
+    return new Promise((resolve, reject) => {
+      this.stdout.write(lines.map((line) => `${line}\n`).join(''), (error) => (error ? reject(error) : resolve()));
+    });
+  }
+
+  /** Node makes stdout a socket for terminals and pipes, and a plain Writable for files. */
+  private get goesToFile(): boolean {
+    return this.stdout.isTTY !== true && !(this.stdout instanceof Socket);
+  }
+
+  private linesOf(report: Report): string[] {
+    // A pseudo-terminal without a size reports 0 columns.
+    return reportLines(report, this.stdout.columns || Infinity);
+  }
+}

@@ -1,0 +1,92 @@
+import { createRequire } from 'node:module';
+import type { Readable } from 'node:stream';
+import { Argument, Command, CommanderError, Option } from 'commander';
+import { clientOptionsOf, type ConnectionFlags, connectionOptions } from '../connection/connection-options.js';
+import { withCanonicalNames } from './command-names.js';
+import { commandGroups } from './commands/command-groups.js';
+import { completionScripts } from './completion.js';
+import type { CommandDefinition } from './definition/command.js';
+import { messageOf, UsageError } from './definition/errors.js';
+import { Session } from './definition/session.js';
+import { execute, ExitCode, exitCodeOf } from './execute.js';
+import { Output, type Sink } from './output/output.js';
+import { printable, printableLines } from './output/printable.js';
+
+/** The process in which the command runs. */
+export interface CliProcess {
+  readonly stdin: Readable;
+  readonly stdout: Sink;
+  readonly stderr: Sink;
+  readonly env: Readonly<Record<string, string | undefined>>;
+  /** Aborted at Ctrl-C. */
+  readonly signal: AbortSignal;
+}
+
+type Flags = ConnectionFlags & Readonly<Record<string, unknown>>;
+
+/** Runs `rocketmq`. @returns the exit code */
+export async function runCli(args: readonly string[], { stdin, stdout, stderr, env, signal }: CliProcess): Promise<number> {
+  let exitCode: number = ExitCode.done;
+  const program = createProgram(stdout, stderr, async (command, flags) => {
+    const output = new Output(stdout, stderr, flags.json === true);
+    exitCode = await execute(command, flags, new Session(clientOptionsOf(flags, env), output, stdin, signal));
+  });
+  try {
+    await program.parseAsync(args.length === 0 ? ['--help'] : withCanonicalNames(args, program), { from: 'user' });
+    return exitCode;
+  } catch (error) {
+    if (error instanceof CommanderError) return error.exitCode === 0 ? ExitCode.done : ExitCode.usage;
+    stderr.write(`rocketmq: ${printable(messageOf(error))}\n`);
+    return exitCodeOf(error);
+  }
+}
+
+function createProgram(stdout: Sink, stderr: Sink, run: (command: CommandDefinition, flags: Flags) => Promise<void>): Command {
+  const { version } = createRequire(import.meta.url)('../../package.json') as { version: string };
+  const program = new Command('rocketmq')
+    .description('Manages a RocketMQ cluster with the commands and options of mqadmin.')
+    .version(version)
+    .enablePositionalOptions()
+    .exitOverride()
+    .configureHelp({ subcommandTerm: (command) => command.name(), minWidthToWrap: 24 })
+    .configureOutput({
+      writeOut: (text) => stdout.write(text),
+      writeErr: (text) => stderr.write(printableLines(text)),
+      outputError: (text, write) => write(text.replace(/^error:/, 'rocketmq:')),
+    });
+  addCommonOptions(program);
+  for (const [heading, definitions] of Object.entries(commandGroups)) {
+    program.commandsGroup(`${heading}:`);
+    for (const definition of definitions) {
+      const command = program.command(definition.name).description(definition.summary);
+      for (const [long, option] of Object.entries(definition.options)) command.addOption(option.create(long));
+      addCommonOptions(command);
+      command.showHelpAfterError(`See: rocketmq help ${definition.name}`);
+      command.action((flags: Flags) => run(definition, { ...program.opts(), ...flags }));
+    }
+  }
+  addOtherCommands(program, stdout);
+  return program;
+}
+
+function addCommonOptions(command: Command): void {
+  command.addOption(new Option('--json', 'print JSON'));
+  for (const option of connectionOptions()) command.addOption(option.helpGroup('Connection:'));
+}
+
+function addOtherCommands(program: Command, stdout: Sink): void {
+  program.commandsGroup('Other:');
+  // main.ts starts the console, which has its own parser and signal handlers.
+  program
+    .command('console')
+    .description('Serve the web console; see rocketmq console --help')
+    .action(() => {
+      throw new UsageError('console must be the first word: rocketmq console [options]');
+    });
+  program
+    .command('completion')
+    .description('Print the completion script for a shell')
+    .addArgument(new Argument('<shell>', 'the shell').choices(Object.keys(completionScripts)))
+    .action((shell: keyof typeof completionScripts) => void stdout.write(completionScripts[shell](program)));
+  program.helpCommand('help [command]', 'Show the options of a command');
+}

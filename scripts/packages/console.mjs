@@ -1,0 +1,74 @@
+// Runs the installed console against a broker: its commands in a project without Nest, then its module in a CommonJS application.
+import assert from 'node:assert/strict';
+import { spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { copyFileSync, existsSync } from 'node:fs';
+import { createRequire } from 'node:module';
+import { join } from 'node:path';
+import { nestOf, run } from './projects.mjs';
+
+const TIMEOUT_MS = 120_000;
+
+/** Starts a program and calls `use` at its first output. @returns the exit code or the signal, and the standard error */
+async function whileRunning([command, ...args], options, use) {
+  const child = spawn(command, args, { ...options, timeout: TIMEOUT_MS, killSignal: 'SIGKILL' });
+  let stderr = '';
+  child.stderr.on('data', (text) => (stderr += text));
+  const closed = once(child, 'close');
+  try {
+    const [output] = await Promise.race([once(child.stdout, 'data'), closed.then(() => [])]);
+    assert.ok(output, `${command} ${args.join(' ')} printed nothing: ${stderr}`);
+    await use(child, String(output));
+    const [code, signal] = await closed;
+    return { end: signal ?? code, stderr };
+  } finally {
+    child.kill('SIGKILL');
+  }
+}
+
+async function fetchPageAndStop(child, output) {
+  const [url] = /http:\S+/.exec(output);
+  const script = /<script[^>]* src="([^"]+)"/.exec(await (await fetch(url)).text())?.[1];
+  assert.ok(script, `${url} is not the page of the console`);
+  const answer = await fetch(new URL(script, url));
+  assert.match(answer.headers.get('content-type'), /javascript/);
+  await answer.arrayBuffer();
+  child.kill('SIGTERM');
+}
+
+async function runPrograms(path, namesrvAddr) {
+  const options = { cwd: path, env: { ...process.env, NAMESRV_ADDR: namesrvAddr } };
+  const rocketmq = join(path, 'node_modules/.bin/rocketmq');
+  assert.ok(!existsSync(join(path, 'node_modules/@nestjs/core')), 'the console installs Nest');
+  assert.equal(JSON.parse(await run(rocketmq, ['clusterList', '--json'], options))[0].brokerName, 'packed');
+  const watch = [rocketmq, 'clusterList', '-i', '1'];
+  assert.deepEqual(await whileRunning(watch, options, (child) => child.kill('SIGINT')), { end: 'SIGINT', stderr: '' });
+  assert.deepEqual(await whileRunning(watch, options, (child) => child.stdout.destroy()), { end: 0, stderr: '' });
+  assert.match(await run(`${rocketmq}-console`, ['--help'], options), /--namesrvAddr/);
+  assert.equal((await whileRunning([rocketmq, 'console', '--port', '0'], options, fetchPageAndStop)).end, 0);
+
+  const nest = Object.entries(nestOf('^11')).map((entry) => entry.join('@'));
+  await run('npm', ['install', '--no-audit', '--no-fund', '--prefer-offline', ...nest], options);
+  copyFileSync('scripts/packages/console-app.cjs', join(path, 'app.cjs'));
+  // As under Jest, `require` cannot load an ES module.
+  await whileRunning([process.execPath, '--no-experimental-require-module', 'app.cjs'], options, fetchPageAndStop);
+}
+
+/** @param path a project with rocketmq-console @returns a line for the log */
+export async function runConsole(path) {
+  const installed = createRequire(join(path, 'package.json'));
+  const { NameServer } = installed('rocketmq-core/namesrv');
+  const { Broker } = installed('rocketmq-core/broker');
+  const nameServer = new NameServer({ config: { listenPort: 0 } });
+  await nameServer.start();
+  const config = { brokerName: 'packed', listenPort: 0, namesrvAddr: nameServer.address, mappedFileSizeCommitLog: 16 * 1024 * 1024 };
+  const broker = new Broker({ config: { ...config, storePathRootDir: join(path, 'store') } });
+  try {
+    await broker.start();
+    await runPrograms(path, nameServer.address);
+  } finally {
+    await broker.stop(1000);
+    await nameServer.stop(0);
+  }
+  return 'rocketmq and the console run without Nest, and a CommonJS application mounts the console';
+}
