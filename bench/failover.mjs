@@ -109,7 +109,10 @@ function outages(probes) {
   return Promise.all(probes.map(wait));
 }
 
-async function measure(name) {
+const notes = [];
+
+async function measure(name, fault) {
+  const { signal, goalSeconds } = faults[fault];
   const folder = mkdtempSync(join(tmpdir(), 'rocketmq-bench-'));
   const { namesrvAddr, controllerAddr, machines } = await planCluster(folder);
   for (const machine of machines) machine.processes = servers[name](machine);
@@ -130,8 +133,8 @@ async function measure(name) {
   );
   const probes = [await ourProbe(client), javaProbe(folder, namesrvAddr, 1000), javaProbe(folder, namesrvAddr, 30_000)];
   const rows = [];
-  for (const [fault, { signal, goalSeconds }] of Object.entries(faults)) {
-    const runs = [];
+  const runs = [];
+  try {
     while (runs.length < Number(name === 'apache' ? flags['apache-runs'] : flags.runs)) {
       const awaited = probes.filter(({ isSlow }) => !isSlow || runs.length < Number(flags['slow-runs']));
       await masterOfThree();
@@ -145,13 +148,17 @@ async function measure(name) {
       if (fault === 'kill') master.processes = servers[name](master);
       else for (const { child } of master.processes) child.kill('SIGCONT');
     }
-    for (const [index, { title, isSlow }] of probes.entries()) {
-      const times = runs.flatMap((run) => run[index] ?? []).sort((a, b) => a - b);
-      if (times.length === 0) continue;
-      const p99 = times[Math.ceil(times.length * 0.99) - 1];
-      const goal = name === 'ours' && !isSlow ? `≤ ${goalSeconds}: ${p99 <= goalSeconds ? 'met' : 'missed'}` : '';
-      rows.push([name, fault, title, String(times.length), median(times).toFixed(1), p99.toFixed(1), goal]);
-    }
+  } catch (error) {
+    // An Apache set does not always become complete again. The report keeps the runs so far and says why they ended.
+    notes.push(`${name}, ${fault}: ended after ${runs.length} runs; ${error.message}.`);
+    if (name === 'ours') process.exitCode = 1;
+  }
+  for (const [index, { title, isSlow }] of probes.entries()) {
+    const times = runs.flatMap((run) => run[index] ?? []).sort((a, b) => a - b);
+    if (times.length === 0) continue;
+    const p99 = times[Math.ceil(times.length * 0.99) - 1];
+    const goal = name === 'ours' && !isSlow ? `≤ ${goalSeconds}: ${p99 <= goalSeconds ? 'met' : 'missed'}` : '';
+    rows.push([name, fault, title, String(times.length), median(times).toFixed(1), p99.toFixed(1), goal]);
   }
   await Promise.all([...probes.map((probe) => probe.stop()), client.shutdown(0)]);
   await Promise.all(machines.flatMap(({ processes }) => processes.map((one) => one.kill())));
@@ -160,8 +167,8 @@ async function measure(name) {
 }
 
 const rows = [];
-for (const name of flags.only.split(',')) rows.push(...(await measure(name)));
+for (const name of flags.only.split(',')) for (const fault of Object.keys(faults)) rows.push(...(await measure(name, fault)));
 const heads = ['Servers', 'Fault', 'Client', 'Runs', 'Median, s', 'p99, s', 'Goal'];
-const report = `# Time without a master\n\n${hardware()}\n\n${table(heads, rows).join('\n')}`;
+const report = ['# Time without a master', hardware(), table(heads, rows).join('\n'), ...notes].join('\n\n');
 console.log(report);
 if (flags.save) await save('Time without a master', report);
