@@ -158,6 +158,7 @@ async function measure(name, fault) {
     if (times.length === 0) continue;
     const p99 = times[Math.ceil(times.length * 0.99) - 1];
     const goal = name === 'ours' && !isSlow ? `≤ ${goalSeconds}: ${p99 <= goalSeconds ? 'met' : 'missed'}` : '';
+    if (goal.endsWith('missed')) process.exitCode = 1;
     rows.push([name, fault, title, String(times.length), median(times).toFixed(1), p99.toFixed(1), goal]);
   }
   await Promise.all([...probes.map((probe) => probe.stop()), client.shutdown(0)]);
