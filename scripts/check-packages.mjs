@@ -5,7 +5,7 @@
 // install the packages, and checks the license and the pages that the README names.
 // Usage: node scripts/check-packages.mjs              what continuous integration runs
 //        node scripts/check-packages.mjs console      only the console
-//        TEST_LONG=1 node scripts/check-packages.mjs  the other combinations of Nest, form and runner, and of Nest and Terminus
+//        TEST_LONG=1 node scripts/check-packages.mjs  the other combinations of Nest, form and runner, and of Nest and Terminus; the install from a new clone
 import {
   copyFileSync,
   existsSync,
@@ -111,7 +111,9 @@ async function installAsDocumented(path, command, nest) {
 /** One after the other, because packing a workspace of this clone replaces the pages in its folder. */
 async function installAllAsDocumented() {
   const lines = [];
-  for (const [at, command] of installCommands().entries())
+  // A clone takes minutes to build, and check-start.mjs builds one in every run.
+  const commands = installCommands().filter((command) => process.env.TEST_LONG || !command.startsWith('git clone'));
+  for (const [at, command] of commands.entries())
     lines.push(await installAsDocumented(join(folder, `documented-${at}`), command, at === 0 ? '^11' : '^12'));
   return lines.join('\n');
 }
@@ -206,7 +208,7 @@ async function checkAll() {
   const vitest = await project(join(folder, 'vitest'), { dependencies: { vitest: VITEST } });
   const contract = (one, at) => () => runContract(join(folder, `contract-${at}`), one, { tarballs: alone, vitest });
   const health = (one, at) => () => runHealth(join(folder, `health-${at}`), one, alone);
-  if (process.env.TEST_LONG) await each([...furtherHealthChecks.map(health), ...furtherCombinations.map(contract)]);
+  if (process.env.TEST_LONG) await each([installAllAsDocumented, ...furtherHealthChecks.map(health), ...furtherCombinations.map(contract)]);
   else
     await each([
       installAllAsDocumented,

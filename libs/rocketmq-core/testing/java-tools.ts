@@ -28,7 +28,12 @@ export class JavaTools {
       title: `mqadmin ${version}`,
       mainClass: 'Tools',
       classPath: [home.conf, compiledClasses('tools', 'tools', version), apacheClassPath('tools', version)],
-      jvm: [`-Drocketmq.home.dir=${home.folder}`, `-Drocketmq.namesrv.addr=${nameServers}`, ...properties],
+      jvm: [
+        `-Drocketmq.home.dir=${home.folder}`,
+        `-Drocketmq.namesrv.addr=${nameServers}`,
+        `-Dtools.quickShutdown=${version === '5.5.0'}`,
+        ...properties,
+      ],
       env: { ROCKETMQ_HOME: home.folder },
       homeFolder: home.folder,
     });

@@ -63,7 +63,7 @@ export class CliBed {
   }
 
   private async startTools(): Promise<void> {
-    this.tools = await JavaTools.start(version, this.words.names, credentials, ['-Dtools.quickShutdown=true']);
+    this.tools = await JavaTools.start(version, this.words.names, credentials);
     this.ends.push(() => this.tools.stop());
   }
 
