@@ -48,10 +48,12 @@ async function runPrograms(path, namesrvAddr) {
   assert.equal((await whileRunning([rocketmq, 'console', '--port', '0'], options, fetchPageAndStop)).end, 0);
 
   const nest = Object.entries(nestOf('^11')).map((entry) => entry.join('@'));
-  await run('npm', ['install', '--no-audit', '--no-fund', '--prefer-offline', ...nest], options);
+  await run('npm', ['install', '--no-audit', '--no-fund', '--prefer-offline', ...nest, '@nestjs/platform-fastify@^11'], options);
   copyFileSync('scripts/packages/console-app.cjs', join(path, 'app.cjs'));
   // As under Jest, `require` cannot load an ES module.
   await whileRunning([process.execPath, '--no-experimental-require-module', 'app.cjs'], options, fetchPageAndStop);
+  copyFileSync('scripts/packages/console-fastify.cjs', join(path, 'fastify.cjs'));
+  await run(process.execPath, ['fastify.cjs'], options);
 }
 
 /** @param path a project with rocketmq-console @returns a line for the log */
