@@ -1,6 +1,5 @@
 import { defaultsOf } from '../base/index.js';
 import type { TopicConfig } from '../protocol/index.js';
-import { silentLogger } from '../runtime/index.js';
 import { FakeClock } from '../../testing/index.js';
 import { BrokerRegistry, type Registration, type SmallestIdChange } from './broker-registry.js';
 import { type NamesrvConfig, namesrvSettings } from './config.js';
@@ -19,6 +18,7 @@ const topic = (topicName: string, perm = 6, queues = 4): TopicConfig => ({
 });
 
 class World {
+  readonly logs: string[] = [];
   readonly clock = new FakeClock();
   readonly routes = new RouteTable();
   readonly live = new LiveBrokerTable();
@@ -31,7 +31,7 @@ class World {
       routes,
       live,
       clock,
-      logger: silentLogger,
+      logger: { log: (_, message) => void this.logs.push(message) },
       config: { ...defaultsOf(namesrvSettings), ...config },
       smallestIdChanged: (change) => void this.told.push(change),
     });
@@ -133,6 +133,7 @@ describe('a registration', () => {
     expect(world.addresses()).toEqual(['0=m:1']);
     expect(world.register({ address: 'n:1', stateVersion: 5 })).toEqual({ kind: 'registered' });
     expect(world.addresses()).toEqual(['0=n:1']);
+    expect(world.logs.filter((line) => line.startsWith('two brokers claim one id'))).toHaveLength(1);
   });
 
   it('keeps no route to a slave that claims the role of a newer master', () => {

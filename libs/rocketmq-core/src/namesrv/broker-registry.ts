@@ -131,6 +131,8 @@ export class BrokerRegistry {
       return 'incomplete';
     }
     const other = holder === undefined || holder === address ? undefined : live.get({ cluster, address: holder });
+    if (other?.dataVersion.stateVersion === dataVersion.stateVersion)
+      logger.log('warn', 'two brokers claim one id: check brokerName, brokerRole and brokerId', { brokerName, brokerId, address, holder });
     if (other === undefined || other.dataVersion.stateVersion <= dataVersion.stateVersion) return undefined;
     logger.log('warn', 'registration ignored: another address has this broker id and a newer state', {
       brokerName,

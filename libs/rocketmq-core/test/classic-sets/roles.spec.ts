@@ -178,6 +178,8 @@ describe('a SYNC_MASTER', () => {
     expect(end).toBeGreaterThan(0);
     expect(await metricsOf(master)).toMatchObject({ role: 1, max_offset: end, lag_bytes: end, in_sync_slaves: 1 });
     await settled(async () => expect(await metricsOf(slave)).toMatchObject({ confirm_offset: 0, lag_bytes: end, master_connected: 1 }));
+    expect(await metricsOf(master)).not.toHaveProperty('master_connected');
+    expect(await metricsOf(slave)).not.toHaveProperty('in_sync_slaves');
   });
 });
 

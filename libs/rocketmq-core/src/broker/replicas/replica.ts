@@ -76,7 +76,7 @@ export class Replica {
     return health.status === 'down' && this.isRunning && this.stopping === undefined ? { status: 'up' } : health;
   }
 
-  /** Up for a registered master that accepts sends, and for a registered slave that has caught up. */
+  /** Up for a registered master that accepts sends, and for a registered slave that is in sync. */
   readiness(): BrokerHealth {
     const health = this.health();
     if (health.status === 'down') return health;

@@ -3,8 +3,15 @@ import { readPropertiesText } from '../../runtime/index.js';
 import type { BrokerConfig } from '../config/broker-config.js';
 import type { Call } from './replica-calls.js';
 
-/** A difference in these has no effect until the first segment is full or the slave is promoted, which may be months later. */
-const sharedKeys = ['mappedFileSizeCommitLog', 'messageDelayLevel', 'timerWheelEnable', 'timerPrecisionMs', 'timerRollWindowSlot'] as const;
+/** A difference in these may not show until the first segment is full or the slave is promoted, possibly months later. */
+const sharedKeys = [
+  'brokerClusterName',
+  'mappedFileSizeCommitLog',
+  'messageDelayLevel',
+  'timerWheelEnable',
+  'timerPrecisionMs',
+  'timerRollWindowSlot',
+] as const;
 
 /** @returns a sentence for each setting in which this slave must agree with its master and does not @throws OperationFailed */
 export async function settingDifferences(call: Call, config: BrokerConfig): Promise<string[]> {

@@ -119,15 +119,17 @@ export function brokerMetrics(source: MetricsSource): Metric[] {
 /** Apache has none of these. A broker without replicas does not show them. */
 function replicationMetrics({ replication }: MetricsSource): (readonly [name: string, help: string, drafts: readonly Draft[]])[] {
   if (replication === undefined) return [];
-  const { role, brokerId, maxOffset, confirmOffset, lagBytes, slaves, master } = replication;
-  const only = (value: number | undefined): Draft[] => (value === undefined ? [] : [[{}, value]]);
+  const { role, brokerId, maxOffset, confirmOffset, lagBytes, slaves = [], master } = replication;
+  const only = (value: number): Draft[] => [[{}, value]];
   return [
     ['role', 'Always 1; the labels name the role.', [[{ role, broker_id: String(brokerId) }, 1]]],
     ['max_offset', 'End of the commit log.', only(maxOffset)],
     ['confirm_offset', 'End of the confirmed part of the commit log.', only(confirmOffset)],
     ['lag_bytes', 'What this slave, or the slowest connected slave of this master, lacks.', only(lagBytes)],
-    ['in_sync_slaves', 'Slaves that are connected to this master and in sync.', only(slaves?.filter(({ isInSync }) => isInSync).length)],
-    ['master_connected', 'Whether this slave is connected to its master.', only(master && Number(master.isConnected))],
+    // Only the one of this role: a gauge without samples is printed as 0, which is the value to alert on.
+    master === undefined
+      ? ['in_sync_slaves', 'Slaves that are connected to this master and in sync.', only(slaves.filter(({ isInSync }) => isInSync).length)]
+      : ['master_connected', 'Whether this slave is connected to its master.', only(Number(master.isConnected))],
   ];
 }
 

@@ -144,7 +144,8 @@ describe('Register', () => {
   });
 
   it.each<[string, Planted]>([
-    ['a vote that a restart forgets', { reload: (state) => ({ ...state, term: state.version.term, vote: undefined }) }],
+    // In term 0 the node would recover its vote from the others.
+    ['a vote that a restart forgets', { reload: (state) => ({ ...state, term: Math.max(state.version.term, 1), vote: undefined }) }],
     ['a value that a restart forgets', { reload: (state) => ({ ...state, version: empty.version, value: '' }) }],
     ['votes for an old value', { forge: (one) => (one.kind.endsWith('vote') ? { ...one, version: { term: one.term, index: 0 } } : one) }],
   ])('is simulated well enough to find %s', (_, planted) => {
