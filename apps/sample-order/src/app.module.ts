@@ -4,9 +4,11 @@ import { EmbeddedRocketMQ, EmbeddedRocketMQModule } from 'nest-rocketmq/embedded
 import { join } from 'node:path';
 import { Database } from './database/database.js';
 import { DatabaseModule } from './database/database.module.js';
+import { DemoModule, hasDemo } from './demo/demo.module.js';
 import { topics } from './orders/order-messages.js';
 import { OrdersModule } from './orders/orders.module.js';
-import type { Settings } from './settings.js';
+import { PointsModule } from './points/points.module.js';
+import { clusterAccess, type Settings } from './settings.js';
 
 const topicNames = [...new Set(Object.values(topics).map(({ topic }) => topic))];
 
@@ -24,11 +26,10 @@ const connectionOptions: RocketMQConnectionOptions = {
 
 // With NAMESRV_ADDR the service uses a cluster, otherwise a broker inside this process. Nothing else differs.
 function rocketmqModules(settings: Settings): DynamicModule[] {
-  const { NAMESRV_ADDR: namesrvAddr, ROCKETMQ_ACCESS_KEY: accessKey = '', ROCKETMQ_SECRET_KEY: secretKey = '' } = settings;
+  const { NAMESRV_ADDR: namesrvAddr } = settings;
   if (namesrvAddr !== undefined) {
-    const credentials = accessKey === '' && secretKey === '' ? undefined : { accessKey, secretKey };
-    const tls = settings.ROCKETMQ_TLS_CA === undefined ? false : { ca: settings.ROCKETMQ_TLS_CA };
-    return [RocketMQModule.forRoot({ namesrvAddr, ...connectionOptions, client: { ...connectionOptions.client, credentials, tls } })];
+    const client = { ...connectionOptions.client, ...clusterAccess(settings) };
+    return [RocketMQModule.forRoot({ namesrvAddr, ...connectionOptions, client })];
   }
   return [
     EmbeddedRocketMQModule.forRootAsync({
@@ -53,9 +54,10 @@ function rocketmqModules(settings: Settings): DynamicModule[] {
 export class AppModule {
   static forRoot(settings: Settings): DynamicModule {
     const outbox = RocketMQOutboxModule.forRootAsync({ inject: [Database], useFactory: ({ outbox: store }: Database) => ({ store }) });
+    const orders = hasDemo(settings) ? DemoModule.forRoot(settings) : OrdersModule.forRoot(settings);
     return {
       module: AppModule,
-      imports: [DatabaseModule.forRoot(settings), ...rocketmqModules(settings), outbox, OrdersModule.forRoot(settings)],
+      imports: [DatabaseModule.forRoot(settings), ...rocketmqModules(settings), outbox, orders, PointsModule.forRoot(settings)],
     };
   }
 }

@@ -1,6 +1,7 @@
 import 'reflect-metadata';
 import { EmbeddedRocketMQ } from 'nest-rocketmq/embedded';
 import { startService } from './bootstrap.js';
+import { demoAddresses } from './demo/demo.module.js';
 import { readSettings, type Settings } from './settings.js';
 
 /** What the service prints when it has started: its addresses, and a first request to try. */
@@ -14,6 +15,8 @@ function startMessage(settings: Settings, url: string, embedded: EmbeddedRocketM
     '',
     ...cluster,
     `orders       ${url}/orders, ${database}`,
+    `points       ${url}/points?customer=ada, keys in ${settings.REDIS_URL === undefined ? 'memory' : 'Redis'}`,
+    ...demoAddresses(settings, url),
     '',
     'Place an order:',
     `curl -s ${url}/orders -H 'Content-Type: application/json' -H 'Idempotency-Key: first' -d ${order}`,

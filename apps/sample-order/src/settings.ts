@@ -19,6 +19,10 @@ const schema = z.object({
   PAYMENT_TIMEOUT_S: z.coerce.number().int().min(1).max(86_400).default(1800),
   /** `postgres://…`. Without it an embedded PostgreSQL (PGlite) stores the orders in DATA_DIR. */
   DATABASE_URL: z.url({ protocol: /^postgres(ql)?$/ }).optional(),
+  /** `redis://…`. Without it this process remembers in its memory which orders have earned their points. */
+  REDIS_URL: z.url({ protocol: /^rediss?$/ }).optional(),
+  /** `off` removes the demonstration page and the console. They exist only on a loopback HTTP_HOST in any case. */
+  DEMO_PAGES: z.enum(['on', 'off']).optional(),
 });
 
 export type Settings = Readonly<z.infer<typeof schema>>;
@@ -31,4 +35,13 @@ export function readSettings(env: NodeJS.ProcessEnv): Settings {
   const parsed = schema.safeParse(Object.fromEntries(Object.entries(env).filter(([, value]) => value !== '')));
   if (parsed.success) return parsed.data;
   throw new Error(`invalid settings\n${z.prettifyError(parsed.error)}`);
+}
+
+/** The client options for a cluster with access control or TLS. */
+export function clusterAccess(settings: Settings) {
+  const { ROCKETMQ_ACCESS_KEY: accessKey = '', ROCKETMQ_SECRET_KEY: secretKey = '', ROCKETMQ_TLS_CA: ca } = settings;
+  return {
+    credentials: accessKey === '' && secretKey === '' ? undefined : { accessKey, secretKey },
+    tls: ca === undefined ? false : { ca },
+  };
 }

@@ -1,5 +1,6 @@
 import 'reflect-metadata';
 import { jest } from '@jest/globals';
+import { RocketMQTemplate } from 'nest-rocketmq';
 import { RocketMQTesting } from 'nest-rocketmq/testing';
 import request from 'supertest';
 import { topics } from '../src/orders/order-messages.js';
@@ -52,6 +53,19 @@ describe('the messages of the order service', () => {
     await changed(id, 'confirmed');
     await testing.drain();
     expect((await testing.published(topics.placed)).length).toBe(before + 1);
+  }, 120_000);
+
+  it('awards points once for each order, however often its message is sent', async () => {
+    const template = service.app.get(RocketMQTemplate);
+    for (const orderId of ['a', 'a', 'b']) {
+      await template.send(topics.placed, { orderId, customer: 'grace', sku: 'book', quantity: 2 });
+      await testing.drain();
+    }
+    await http().get('/points?customer=grace').expect(200, { customer: 'grace', balance: 40 });
+    await http().get('/points?customer=linus').expect(200, { customer: 'linus', balance: 0 });
+    await http()
+      .get('/points')
+      .expect(400, /customer/);
   }, 120_000);
 
   it('ships once, however often its payment is reported', async () => {

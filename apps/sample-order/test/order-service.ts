@@ -1,4 +1,5 @@
 import type { INestApplication } from '@nestjs/common';
+import { RocketMQConnection, type DeliveryReport } from 'nest-rocketmq';
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -17,9 +18,23 @@ export async function startOrderService(env: Record<string, string> = {}, folder
   const dataDir = folder ?? (await mkdtemp(join(tmpdir(), 'sample-order-')));
   const settings = readSettings({ HTTP_PORT: '0', NAMESRV_PORT: '0', BROKER_PORT: '0', DATA_DIR: dataDir, ...env });
   const app = await startService(settings, ['error']);
+  let closed: Promise<void> | undefined;
   const stop = async (keepData = false) => {
-    await app.close();
+    await (closed ??= app.close());
     if (!keepData) await rm(dataDir, { recursive: true, force: true });
   };
   return { app, folder: dataDir, stop };
+}
+
+/** Resolves when the next call of a listener of the group has ended. */
+export function nextDelivery({ app }: OrderService, group: string): Promise<DeliveryReport> {
+  return new Promise((resolve) => {
+    const remove = app.get(RocketMQConnection).observers.add({
+      ended: (report) => {
+        if (report.context.getGroup() !== group) return;
+        remove();
+        resolve(report);
+      },
+    });
+  });
 }

@@ -23,9 +23,10 @@ export function ordersSuite(start: () => Promise<OrderService>): void {
     const confirm = orders.confirm.bind(orders);
     // Emits an event after each handled message, so that no test has to poll.
     orders.confirm = async (event) => {
-      await confirm(event);
+      const result = await confirm(event);
       seen.add(event.orderId);
       confirmed.emit(event.orderId);
+      return result;
     };
   }, 120_000);
   afterAll(() => service.stop());

@@ -17,6 +17,8 @@ describe('settings', () => {
   });
 
   it('are refused in one message that names each of them', () => {
-    expect(() => readSettings({ HTTP_PORT: 'http', DATABASE_URL: 'mysql://x' })).toThrow(/HTTP_PORT[\s\S]*DATABASE_URL/);
+    expect(() => readSettings({ HTTP_PORT: 'http', DATABASE_URL: 'mysql://x', REDIS_URL: 'x:6379' })).toThrow(
+      /HTTP_PORT.*DATABASE_URL.*REDIS_URL/s,
+    );
   });
 });

@@ -40,6 +40,12 @@ export const processedMessages = pgTable(
   (table) => [primaryKey({ columns: [table.consumerGroup, table.messageKey] })],
 );
 
+/** The bonus points of each customer. */
+export const points = pgTable('points', {
+  customer: text('customer').primaryKey(),
+  balance: integer('balance').notNull(),
+});
+
 /** Creates the tables above at the start, so that the sample runs without a migration tool. Use migrations in a real service. */
 export const CREATE_TABLES = `
   CREATE TABLE IF NOT EXISTS orders (
@@ -67,5 +73,9 @@ export const CREATE_TABLES = `
     message_key text NOT NULL,
     processed_at timestamptz NOT NULL DEFAULT now(),
     PRIMARY KEY (consumer_group, message_key)
+  );
+  CREATE TABLE IF NOT EXISTS points (
+    customer text PRIMARY KEY,
+    balance integer NOT NULL
   );
 `;

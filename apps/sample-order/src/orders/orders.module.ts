@@ -1,4 +1,4 @@
-import { Module, type DynamicModule } from '@nestjs/common';
+import { Module, type DynamicModule, type Type } from '@nestjs/common';
 import type { Settings } from '../settings.js';
 import { Carrier } from './carrier.js';
 import { OrderConfirmationListener } from './order-confirmation.listener.js';
@@ -11,19 +11,20 @@ import { OrdersService, PAYMENT_TIMEOUT_MS } from './orders.service.js';
 // Listeners are ordinary providers: RocketMQModule finds their decorators.
 @Module({})
 export class OrdersModule {
-  static forRoot({ PAYMENT_TIMEOUT_S }: Settings): DynamicModule {
+  static forRoot({ PAYMENT_TIMEOUT_S }: Settings, carrier: Type<Carrier> = Carrier): DynamicModule {
     return {
       module: OrdersModule,
       controllers: [OrdersController],
       providers: [
         { provide: PAYMENT_TIMEOUT_MS, useValue: PAYMENT_TIMEOUT_S * 1000 },
         OrdersService,
-        Carrier,
+        { provide: Carrier, useClass: carrier },
         OrderTransactionListener,
         OrderConfirmationListener,
         OrderHistoryListener,
         OrderShippingListener,
       ],
+      exports: [OrdersService, Carrier],
     };
   }
 }

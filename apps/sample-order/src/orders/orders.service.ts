@@ -65,23 +65,25 @@ export class OrdersService {
   }
 
   /**
-   * Handles a message that may be delivered twice. The key of the message and the change of the order are in one transaction, so only the first delivery
+   * Strong idempotent consumption. The key of the message and the change of the order are in one transaction, so only the first delivery
    * changes the order. The reminder is sent each time, because the process may have died before it.
    */
-  async confirm({ orderId }: OrderPlaced): Promise<void> {
-    await this.database.queries.transaction(async (transaction) => {
+  async confirm({ orderId }: OrderPlaced): Promise<'handled' | 'duplicate'> {
+    const result = await this.database.queries.transaction(async (transaction) => {
       const [isFirst] = await transaction
         .insert(processedMessages)
         .values({ consumerGroup: CONFIRMATION_GROUP, messageKey: orderId })
         .onConflictDoNothing()
         .returning();
-      if (!isFirst) return;
+      if (!isFirst) return 'duplicate';
       const change = { status: 'CONFIRMED' as const, confirmations: sql`${orders.confirmations} + 1` };
       const isNew = and(eq(orders.id, orderId), eq(orders.status, 'PLACED'));
       const [confirmed] = await transaction.update(orders).set(change).where(isNew).returning();
       if (confirmed) await this.publishChange(transaction, orderId, 'confirmed');
+      return 'handled';
     });
     await this.template.send(topics.paymentDue, { orderId }, { keys: orderId, delayMs: this.paymentTimeoutMs });
+    return result;
   }
 
   /** Handles the reminder, which may arrive twice, or after the payment. The condition on the status makes both harmless. */

@@ -1,0 +1,13 @@
+/** How one call of a listener ended. The service sends these events to its page. */
+export interface DeliveryEvent {
+  readonly timeMs: number;
+  readonly orderId: string;
+  readonly group: string;
+  /** `Class.method`. */
+  readonly listener: string;
+  /** 1 for the first delivery. */
+  readonly attempt: number;
+  readonly result: 'consumed' | 'duplicate' | 'retry' | 'dead letter';
+  /** The message of the error that the listener threw. */
+  readonly error?: string;
+}

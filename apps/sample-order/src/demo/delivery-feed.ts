@@ -1,0 +1,35 @@
+import { Injectable, type OnModuleDestroy } from '@nestjs/common';
+import { RocketMQConnection, type DeliveryReport } from 'nest-rocketmq';
+import { ReplaySubject, type Observable } from 'rxjs';
+import type { DeliveryEvent } from './delivery-event.js';
+
+const REPLAYED_EVENTS = 100;
+
+/** Observes the listeners of this process through the hook that metrics use, so the listeners contain no code for the page. */
+@Injectable()
+export class DeliveryFeed implements OnModuleDestroy {
+  private readonly subject = new ReplaySubject<DeliveryEvent>(REPLAYED_EVENTS);
+  /** The latest events, then each new one. */
+  readonly events: Observable<DeliveryEvent> = this.subject.asObservable();
+
+  constructor(connection: RocketMQConnection) {
+    connection.observers.add({ ended: (report) => this.publish(report) });
+  }
+
+  onModuleDestroy(): void {
+    this.subject.complete();
+  }
+
+  private publish({ context, end, fate, error }: DeliveryReport): void {
+    this.subject.next({
+      timeMs: Date.now(),
+      orderId: context.getKeys()[0] ?? '',
+      group: context.getGroup(),
+      listener: context.getListener(),
+      attempt: context.getAttempt(),
+      // The listeners of this service return `Ack` only for duplicates.
+      result: end === 'returned Ack' ? 'duplicate' : fate,
+      error: error?.message,
+    });
+  }
+}

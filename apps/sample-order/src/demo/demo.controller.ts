@@ -1,0 +1,42 @@
+import { Controller, HttpCode, Inject, Param, Post, Sse, UseGuards } from '@nestjs/common';
+import { RocketMQTemplate } from 'nest-rocketmq';
+import { map } from 'rxjs';
+import { Carrier } from '../orders/carrier.js';
+import { topics } from '../orders/order-messages.js';
+import { OrdersService } from '../orders/orders.service.js';
+import { ZodPipe } from '../orders/zod.pipe.js';
+import { DeliveryFeed } from './delivery-feed.js';
+import { LocalGuard } from './local.guard.js';
+import { carrierFault, UnreliableCarrier, type CarrierFault } from './unreliable-carrier.js';
+
+@Controller('demo')
+@UseGuards(LocalGuard)
+export class DemoController {
+  constructor(
+    private readonly feed: DeliveryFeed,
+    private readonly orders: OrdersService,
+    private readonly template: RocketMQTemplate,
+    @Inject(Carrier) private readonly carrier: UnreliableCarrier,
+  ) {}
+
+  @Sse('events')
+  events() {
+    return this.feed.events.pipe(map((data) => ({ data })));
+  }
+
+  /** Sends the message of an order again, as an application does when the answer to its send was lost. */
+  @Post('orders/:id/duplicate')
+  @HttpCode(204)
+  async duplicate(@Param('id') orderId: string): Promise<void> {
+    const { customer, sku, quantity } = await this.orders.find(orderId);
+    await this.template.send(topics.placed, { orderId, customer, sku, quantity }, { keys: orderId });
+  }
+
+  /** Makes the next shipment of the order fail. */
+  @Post('orders/:id/carrier/:fault')
+  @HttpCode(204)
+  async failShipment(@Param('id') id: string, @Param('fault', new ZodPipe(carrierFault)) fault: CarrierFault): Promise<void> {
+    const order = await this.orders.find(id);
+    this.carrier.failOnce(order.id, fault);
+  }
+}

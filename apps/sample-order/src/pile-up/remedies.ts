@@ -1,0 +1,42 @@
+import { CALL_MS, CALLS_AT_ONCE } from './consumer-group.js';
+import type { Measurement, Pile } from './pile.js';
+
+const NARROW = 4;
+const WIDE = 16;
+
+const figure = (value: number) => Math.round(value).toLocaleString('en-US');
+
+/** Piles up messages, then explains and measures one remedy after the other. @throws Error when a message is never handled */
+export async function walkThroughRemedies(pile: Pile, print: (line: string) => void): Promise<void> {
+  const { ledger } = pile;
+  const report = ({ consumers, queues, busy, perSecond }: Measurement) => {
+    const rest =
+      ledger.waiting === 0 ? 'none left' : `${figure(ledger.waiting)} left, ${figure(ledger.waiting / perSecond)} s at this rate`;
+    print(`   ${queues} queues, ${busy} of ${consumers} consumers work on the pile: ${figure(perSecond)} messages/s; ${rest}`);
+  };
+
+  print(`Piling up ${figure(pile.size)} messages in ${pile.topic}.`);
+  await pile.create(NARROW);
+
+  print(`\n1. One consumer. It handles ${CALLS_AT_ONCE} messages at once, and each waits ${CALL_MS} ms as for a remote call.`);
+  report(await pile.consume(1, 0.01));
+
+  print('\n2. More consumers. The group shares the queues among them.');
+  report(await pile.consume(NARROW, 0.04));
+
+  print('\n3. More consumers than queues. A queue has one consumer, so the others are idle.');
+  report(await pile.consume(WIDE, 0.04));
+
+  print('\n4. More queues. They take new messages only: the pile stays in the old queues.');
+  const newer = Math.round(pile.size * 0.01);
+  await pile.setQueues(WIDE);
+  await pile.send(newer);
+  const widened = await pile.consume(WIDE, 0.04);
+  report(widened);
+  print(`   ${figure(widened.newer)} of ${figure(newer)} new messages passed the pile through the new queues`);
+
+  print('\n5. A wider topic. A mover copies the pile there, so all consumers can work, at most as fast as it copies.');
+  report(await pile.moveAndConsume(WIDE));
+
+  print(`\nChecked by number: ${figure(ledger.sent)} sent, ${figure(ledger.waiting)} lost, ${figure(ledger.duplicates)} handled twice.`);
+}

@@ -1,0 +1,96 @@
+import 'reflect-metadata';
+import { Logger } from '@nestjs/common';
+import axe from 'axe-core';
+import { RocketMQTesting } from 'nest-rocketmq/testing';
+import type { Browser, Page } from 'playwright-core';
+import { launchBrowser } from '../../../../tools/browser.mjs';
+import { startOrderService, type OrderService } from '../order-service.js';
+
+describe('the page of the order service', () => {
+  let testing: RocketMQTesting;
+  let service: OrderService;
+  let browser: Browser;
+  let page: Page;
+  const errors: string[] = [];
+
+  beforeAll(async () => {
+    testing = await RocketMQTesting.start();
+    [browser, service] = await Promise.all([launchBrowser(), startOrderService({ NAMESRV_ADDR: testing.namesrvAddr })]);
+    Logger.overrideLogger(false);
+    page = await browser.newPage();
+    page.on('pageerror', ({ message }) => errors.push(message));
+    await page.goto(await service.app.getUrl());
+    await page.getByRole('status').getByText('live').waitFor();
+  }, 120_000);
+  afterEach(() => expect(errors).toEqual([]));
+  afterAll(async () => {
+    await browser.close();
+    await service.stop();
+    await testing.stop();
+  });
+
+  async function place(customer: string) {
+    await page.getByLabel('Customer').fill(customer);
+    await page.keyboard.press('Enter');
+    const card = page.locator('#orders li', { hasText: `for ${customer}` });
+    await card.getByText('confirmed').waitFor();
+    await card.locator('.points', { hasText: '10' }).waitFor();
+    const events = page.locator('#events li', { hasText: await card.locator('.id').innerText() });
+    const press = (name: string) => card.getByRole('button', { name, exact: true }).click();
+    return { card, press, event: (hasText: string) => events.filter({ hasText }) };
+  }
+
+  it('shows how both kinds of idempotent consumption suppress a duplicate', async () => {
+    const { card, press, event } = await place('ada');
+    await press('Send a duplicate');
+    await event('unique key (strong)').waitFor();
+    await event('expiring key (weak)').waitFor();
+    await page.reload();
+    await card.waitFor();
+    expect(await card.locator('.figure').allInnerTexts()).toEqual(['1', '10']);
+  });
+
+  it('shows a retry, and the second attempt', async () => {
+    const { press, event } = await place('grace');
+    await press('Pay, carrier is down');
+    expect(await event('the carrier is down').locator('.badge').innerText()).toBe('retry');
+    await testing.drain({ timeoutMs: 30_000 });
+    await testing.advance(11_000);
+    expect(await event('Shipped').innerText()).toContain('attempt 2');
+  });
+
+  it('shows a dead letter, with a link to the console', async () => {
+    const { press, event } = await place('linus');
+    await press('Pay, carrier refuses');
+    expect(await event('Shipping given up').getByRole('link').getAttribute('href')).toBe('console/#/dead-letters?group=order-shipping');
+    await testing.waitFor('%DLQ%order-shipping');
+  });
+
+  it('keeps what users type as text', async () => {
+    const customer = `<img src=x onerror=alert(1)>&?#/${'W'.repeat(60)}`;
+    const { card, press, event } = await place(customer);
+    await press('Pay');
+    await event('Shipped').waitFor();
+    expect(await card.getByRole('heading').innerText()).toBe(`1 × book for ${customer}`);
+    expect(await page.locator('img').count()).toBe(0);
+  });
+
+  it.each([
+    ['light', 1280],
+    ['dark', 360],
+  ] as const)('is accessible in %s colours, and fits into %d pixels', async (colorScheme, width) => {
+    await page.emulateMedia({ colorScheme });
+    await page.setViewportSize({ width, height: 1100 });
+    await page.screenshot({ path: `artifacts/sample-order/${colorScheme}.png` });
+    expect(await page.evaluate('document.documentElement.scrollWidth')).toBeLessThanOrEqual(width);
+    await page.evaluate(axe.source);
+    expect(await page.evaluate('axe.run().then(({ violations }) => violations)')).toEqual([]);
+  });
+
+  it('does not hold up a shutdown, and says that the service is gone', async () => {
+    await service.stop();
+    await page.getByRole('status').getByText('reconnecting').waitFor();
+    await page.getByRole('button', { name: 'Place order' }).click();
+    await page.getByRole('alert').getByText('The request failed').waitFor();
+  });
+});

@@ -1,0 +1,69 @@
+import 'reflect-metadata';
+import { NestFactory } from '@nestjs/core';
+import request from 'supertest';
+import { AppModule } from '../src/app.module.js';
+import { hasDemo } from '../src/demo/demo.module.js';
+import { readSettings } from '../src/settings.js';
+import { startOrderService, type OrderService } from './order-service.js';
+
+const paths = ['/', '/demo/events', '/console/', '/console/api/topics'];
+
+describe('the demonstration page and the console', () => {
+  let service: OrderService;
+
+  beforeAll(async () => {
+    service = await startOrderService();
+  }, 120_000);
+  afterAll(() => service.stop());
+
+  const http = (app = service.app) => request(app.getHttpServer() as Parameters<typeof request>[0]);
+
+  it('answer this machine', async () => {
+    await http()
+      .get('/')
+      .expect(200, /Order service/);
+    await http()
+      .get('/console/api/topics')
+      .expect(200, /order-events/);
+  });
+
+  it.each([
+    ['Host', 'shop.example'],
+    ['Origin', 'http://shop.example'],
+    ['X-Forwarded-For', '192.0.2.1'],
+  ])('refuse a request with %s: %s, which the orders accept', async (name, value) => {
+    for (const path of paths) await http().get(path).set(name, value).expect(403);
+    await http().post('/demo/orders/none/duplicate').set(name, value).expect(403);
+    await http().get('/orders/none/history').set(name, value).expect(200);
+  });
+
+  it('refuse an unknown order and an unknown fault', async () => {
+    await http().post('/demo/orders/none/duplicate').expect(404);
+    await http().post('/demo/orders/none/carrier/down').expect(404);
+    await http().post('/demo/orders/none/carrier/late').expect(400);
+  });
+
+  it.each([
+    [{ HTTP_HOST: 'localhost' }, true],
+    [{ HTTP_HOST: '::1' }, true],
+    [{ HTTP_HOST: '::' }, false],
+    [{ HTTP_HOST: '127.0.0.1.example' }, false],
+    [{ DEMO_PAGES: 'off' }, false],
+  ])('with %j exist: %s', (env, expected) => {
+    expect(hasDemo(readSettings(env))).toBe(expected);
+  });
+
+  it('do not exist in a service for a public address', async () => {
+    await service.stop(true);
+    const settings = readSettings({ HTTP_HOST: '0.0.0.0', NAMESRV_PORT: '0', BROKER_PORT: '0', DATA_DIR: service.folder });
+    const app = await NestFactory.create(AppModule.forRoot(settings), { logger: ['error'] });
+    try {
+      // The setting decides, so the test can stay on loopback.
+      await app.listen(0, '127.0.0.1');
+      for (const path of paths) await http(app).get(path).expect(404);
+      await http(app).post('/orders').send({ customer: 'ada', sku: 'book', quantity: 1 }).expect(201);
+    } finally {
+      await app.close();
+    }
+  }, 120_000);
+});

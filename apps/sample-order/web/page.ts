@@ -1,0 +1,146 @@
+// Text from the service reaches the page only through `textContent`, so it cannot become markup.
+import type { DeliveryEvent } from '../src/demo/delivery-event.js';
+
+interface Order {
+  readonly id: string;
+  readonly customer: string;
+  readonly sku: string;
+  readonly quantity: number;
+  readonly status: string;
+  readonly confirmations: number;
+}
+
+const ORDERS_MAX = 10;
+const EVENTS_MAX = 100;
+
+const summaries: Record<string, Partial<Record<DeliveryEvent['result'], string>>> = {
+  'OrderConfirmationListener.confirm': { consumed: 'Confirmation handled', duplicate: 'Suppressed by the unique key (strong)' },
+  'PointsListener.award': { consumed: 'Points awarded', duplicate: 'Suppressed by the expiring key (weak)' },
+  'OrderConfirmationListener.cancelUnpaid': { consumed: 'Payment deadline checked' },
+  'OrderHistoryListener.record': { consumed: 'Change added to the history' },
+  'OrderShippingListener.ship': { consumed: 'Shipped', retry: 'Shipping will be retried', 'dead letter': 'Shipping given up' },
+  'OrderShippingListener.recordRefusal': { consumed: 'Dead letter recorded' },
+};
+
+function find<T extends HTMLElement>(selector: string, parent: ParentNode = document): T {
+  const element = parent.querySelector<T>(selector);
+  if (!element) throw new Error(`the page has no ${selector}`);
+  return element;
+}
+
+/** Puts a copy of a template at the top of a list, and drops the oldest item of a full list. */
+function addItem(list: HTMLElement, template: string, lengthMax: number): HTMLElement {
+  const item = document.importNode(find('li', find<HTMLTemplateElement>(template).content), true);
+  list.prepend(item);
+  list.children[lengthMax]?.remove();
+  return item;
+}
+
+function setBadge(badge: HTMLElement, state: string): void {
+  badge.textContent = state;
+  badge.dataset.state = state;
+}
+
+const shortId = (id: string) => id.slice(0, 8);
+const consoleLink = (page: string, query: Record<string, string>) => `console/#/${page}?${new URLSearchParams(query)}`;
+
+async function checked(response: Response): Promise<Response> {
+  if (!response.ok) throw new Error(((await response.json()) as { message: string }).message);
+  return response;
+}
+
+async function post(path: string, body: object = {}): Promise<void> {
+  find('#problem').textContent = '';
+  await checked(await fetch(path, { method: 'POST', headers: { 'Content-Type': 'application/json' }, body: JSON.stringify(body) }));
+}
+
+function showProblem(error: Error): void {
+  find('#problem').textContent = `The request failed: ${error.message}`;
+}
+
+async function act(id: string, { name, value: fault }: HTMLButtonElement): Promise<void> {
+  if (name === 'duplicate') return post(`demo/orders/${id}/duplicate`);
+  if (fault !== '') await post(`demo/orders/${id}/carrier/${fault}`);
+  await post(`orders/${id}/pay`);
+}
+
+function addOrder({ id, customer, sku, quantity }: Order): HTMLElement {
+  const card = addItem(find('#orders'), '#order', ORDERS_MAX);
+  card.id = `order-${id}`;
+  card.dataset.customer = customer;
+  find('.summary', card).textContent = `${quantity} × ${sku} for ${customer}`;
+  find('.id', card).textContent = shortId(id);
+  find<HTMLAnchorElement>('.messages', card).href = consoleLink('messages', { topic: 'orders', key: id });
+  for (const button of card.querySelectorAll('button')) button.addEventListener('click', () => void act(id, button).catch(showProblem));
+  return card;
+}
+
+/** Shows what the database holds for an order and its customer. */
+async function showOrder(id: string): Promise<void> {
+  const response = await fetch(`orders/${encodeURIComponent(id)}`);
+  // A test message from the console belongs to no order.
+  if (response.status === 404) return;
+  const order = (await (await checked(response)).json()) as Order;
+  const points = await checked(await fetch(`points?${new URLSearchParams({ customer: order.customer })}`));
+  const { balance } = (await points.json()) as { balance: number };
+
+  const card = document.getElementById(`order-${id}`) ?? addOrder(order);
+  setBadge(find('.badge', card), order.status.toLowerCase());
+  find('.confirmations', card).textContent = String(order.confirmations);
+  for (const button of card.querySelectorAll<HTMLButtonElement>('[name=pay]'))
+    button.disabled = ['PAID', 'CANCELLED'].includes(order.status);
+  for (const other of find('#orders').querySelectorAll('li')) {
+    if (other.dataset.customer === order.customer) find('.points', other).textContent = String(balance);
+  }
+}
+
+function showEvent({ timeMs, orderId, group, listener, attempt, result, error }: DeliveryEvent): void {
+  const item = addItem(find('#events'), '#event', EVENTS_MAX);
+  const summary = summaries[listener]?.[result] ?? listener;
+  find('.summary', item).textContent = error === undefined ? summary : `${summary}: ${error}`;
+  setBadge(find('.badge', item), result);
+  find('time', item).textContent = new Date(timeMs).toLocaleTimeString();
+  find('.id', item).textContent = shortId(orderId);
+  find('.attempt', item).textContent = String(attempt);
+  const link = find<HTMLAnchorElement>('.group', item);
+  link.textContent = group;
+  link.href = consoleLink(result === 'dead letter' ? 'dead-letters' : 'groups', { group });
+}
+
+/** @returns a function that reloads an order. One load runs at a time, so an old answer never replaces a newer one. */
+function orderLoader(): (id: string) => void {
+  const waiting = new Set<string>();
+  let loaded = Promise.resolve();
+  return (id) => {
+    if (waiting.has(id)) return;
+    waiting.add(id);
+    loaded = loaded.then(() => {
+      waiting.delete(id);
+      return showOrder(id).catch(showProblem);
+    });
+  };
+}
+
+function followEvents(): void {
+  const reload = orderLoader();
+  const source = new EventSource('demo/events');
+  source.addEventListener('open', () => {
+    // Each connection starts with the latest events.
+    find('#events').replaceChildren();
+    setBadge(find('#connection'), 'live');
+  });
+  source.addEventListener('error', () => setBadge(find('#connection'), 'reconnecting'));
+  source.addEventListener('message', ({ data }: MessageEvent<string>) => {
+    const event = JSON.parse(data) as DeliveryEvent;
+    showEvent(event);
+    reload(event.orderId);
+  });
+}
+
+const form = find<HTMLFormElement>('form');
+form.addEventListener('submit', (event) => {
+  event.preventDefault();
+  const { customer, sku, quantity } = Object.fromEntries(new FormData(form));
+  post('orders', { customer, sku, quantity: Number(quantity) }).catch(showProblem);
+});
+followEvents();
