@@ -1,4 +1,5 @@
-// Checks the first commands of the README on a fresh clone: `npm start` installs, builds and runs the service, and the first `curl` gets its answer.
+// Checks the first commands of the README on a fresh clone: `npm start` installs, builds and runs the service, the first `curl` gets its answer,
+// and a browser finds the order in the console.
 // Further starts answer within seconds. SIGTERM to npm and Ctrl-C end all processes. A start whose HTTP port is taken ends with one message and an
 // exit code other than 0. Without settings the service uses the documented ports, which must be free on this machine.
 import { execFileSync, spawn } from 'node:child_process';
@@ -8,6 +9,7 @@ import { connect, createServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { launchBrowser } from '../tools/browser.mjs';
 
 const clone = mkdtempSync(join(tmpdir(), 'check-start-'));
 const ports = { HTTP_PORT: '23000', NAMESRV_PORT: '29876', BROKER_PORT: '20911' };
@@ -42,11 +44,33 @@ async function start(patienceSeconds, settings = ports) {
       // The output may arrive after the HTTP answer.
       for (let waits = 0; waits < 100 && !run.output.includes(order); waits += 1) await sleep(100);
       if (!run.output.includes(order)) throw new Error(`npm start does not print the curl line of the README:\n${run.output}`);
-      return { child, answer, bound: await bound(defaultPorts), seconds: (performance.now() - began) / 1000 };
+      return { child, answer, output: run.output, bound: await bound(defaultPorts), seconds: (performance.now() - began) / 1000 };
     } catch (error) {
       if (error.status === undefined) throw error;
       await sleep(100);
     }
+  }
+}
+
+/** Follows the printed addresses as a new user does: from the order on the page of the service to its message in the console. */
+async function findOrderInConsole({ output, answer }) {
+  const printed = (name) => {
+    const address = new RegExp(`^${name} +(http\\S+)$`, 'm').exec(output)?.[1];
+    if (address === undefined) throw new Error(`npm start does not print the address of the ${name}:\n${output}`);
+    return address;
+  };
+  const browser = await launchBrowser();
+  try {
+    const page = await browser.newPage();
+    page.setDefaultTimeout(patience.again * 1000);
+    await page.goto(printed('page'));
+    await page.getByRole('link', { name: 'Messages in the console' }).click();
+    await page.waitForURL(({ href }) => href.startsWith(printed('console')));
+    // The body, because the console also shows the key that it searches for.
+    await page.getByText(`"orderId":"${answer.id}","customer":"ada"`).first().waitFor();
+    return performance.now();
+  } finally {
+    await browser.close();
   }
 }
 
@@ -104,9 +128,11 @@ async function failToStart(patienceSeconds) {
 }
 
 try {
+  const began = performance.now();
   execFileSync('git', ['clone', '--quiet', '.', clone]);
   const first = await start(patience.onFreshClone);
-  await stop(first, 'SIGTERM');
+  const seen = await findOrderInConsole(first).finally(() => stop(first, 'SIGTERM'));
+  console.log(`from git clone to the first order in the console: ${((seen - began) / 1000).toFixed(1)} s`);
   await failToStart(patience.again);
   const second = await start(patience.again);
   await stop(second, 'SIGINT');
