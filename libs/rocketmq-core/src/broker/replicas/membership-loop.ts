@@ -54,18 +54,11 @@ export class MembershipLoop {
   /** Why this replica does not take part in a working set. */
   get problem(): string | undefined {
     const { member } = this;
-    const { host, boot, config } = this.options;
+    const { host, boot } = this.options;
     if (member === undefined) return this.lastError ?? 'the broker has not joined its set yet';
     if (boot.mayHaveLostBytes) return lostBytesAdvice(boot);
     if (member.view.master === undefined) return 'the set has no master';
-    if (host.master !== undefined) return host.master.refusal;
-    const { isCaughtUp = false, problem = 'the slave has not caught up with its master' } = host.slave?.status ?? {};
-    if (!isCaughtUp) return problem;
-    // A rolling restart takes the master next, and only an in-sync replica can replace it.
-    const isCounted = config.asyncLearner || member.view.set.syncStateSet.includes(member.brokerId);
-    return isCounted
-      ? undefined
-      : 'the controller does not count this slave as in sync. If that lasts, check that controllerAddr is complete';
+    return host.master === undefined ? this.slaveProblem(member) : host.master.refusal;
   }
 
   start(): void {
@@ -92,6 +85,17 @@ export class MembershipLoop {
     this.readingNotice ??= this.refresh(member)
       .catch(() => undefined)
       .finally(() => (this.readingNotice = undefined));
+  }
+
+  private slaveProblem(member: Member): string | undefined {
+    const { host, config } = this.options;
+    const { isCaughtUp = false, problem = 'the slave has not caught up with its master' } = host.slave?.status ?? {};
+    if (!isCaughtUp) return problem;
+    // A rolling restart takes the master next, and only an in-sync replica can replace it.
+    const isCounted = config.asyncLearner || member.view.set.syncStateSet.includes(member.brokerId);
+    return isCounted
+      ? undefined
+      : 'the controller does not count this slave as in sync. If that lasts, check that controllerAddr is complete';
   }
 
   private async round(): Promise<void> {

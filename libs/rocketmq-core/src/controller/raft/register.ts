@@ -87,10 +87,14 @@ export class Register<T> {
   }
 
   receive(message: Message<T>): Message<T>[] {
-    const { kind, from, term } = message;
+    const { kind, from } = message;
     if (kind === 'recover') return [{ ...this.message('state', from), value: this.durable.value, nonce: message.nonce }];
     if (kind === 'state') return this.onState(message);
-    if (this.recovery !== undefined) return [];
+    return this.recovery === undefined ? this.takePart(kind, message) : [];
+  }
+
+  private takePart(kind: Exclude<Message<T>['kind'], 'recover' | 'state'>, message: Message<T>): Message<T>[] {
+    const { from, term } = message;
     if (kind === 'pre-vote') return this.onPreVote(message);
     if (kind === 'pre-voted') return this.onPreVoted(message);
     if (term < this.durable.term) return kind === 'append' ? [this.message('appended', from)] : [];
