@@ -10,6 +10,9 @@ interface Queue {
   readonly queueId: number;
 }
 
+/** The few messages that are always in flight must not fill the bar. */
+const minLagScale = 100;
+
 export const queueName = ({ brokerName, queueId }: Queue) => `${brokerName} / ${queueId}`;
 
 /** The columns that several tables share. */
@@ -49,7 +52,10 @@ export function useColumns() {
       render: (row) => format.time(value(row)),
     }),
     lag: (rows: readonly { lag: number }[]): Column<{ lag: number }> => {
-      const max = greatest(rows, (row) => row.lag) || 1;
+      const max = Math.max(
+        minLagScale,
+        greatest(rows, (row) => row.lag),
+      );
       return {
         title: t.terms.lag,
         width: 170,

@@ -65,7 +65,7 @@ function Viewport<Row>({ label, rows, columns, rowKey, header }: DataTableProps<
       role="group"
       aria-label={label}
       tabIndex={0}
-      style={{ maxHeight: `clamp(360px, 100vh - 240px, ${maxVisibleRows * rowHeight}px)` }}
+      style={{ maxHeight: `clamp(360px, 100vh - 290px, ${maxVisibleRows * rowHeight}px)` }}
       onScroll={(event) => setTopRow(Math.floor(event.currentTarget.scrollTop / rowHeight))}
     >
       <table

@@ -23,7 +23,7 @@ export function ErrorNotice({ error, children }: { error: Error; children?: Reac
       {code === 'namesrv-unreachable' && <p>{t.advice.nameServer(nameServers.join(', '))}</p>}
       {code === 'broker-unreachable' && <p>{t.advice.broker}</p>}
       {code === 'console-unreachable' && <p>{t.advice.console}</p>}
-      <pre>{error.message}</pre>
+      {code !== 'login-failed' && <pre>{error.message}</pre>}
       {children}
     </Notice>
   );
@@ -34,7 +34,7 @@ const maxProblems = 5;
 function Problems({ problems = [] }: Partial<PartialResult>) {
   const { t } = useI18n();
   if (problems.length === 0) return null;
-  const lines = [...new Set(problems.map(({ source, message }) => `${source}: ${message}`))];
+  const lines = [...new Set(problems.map(({ source, code, message }) => `${source}: ${t.errors[code]} (${message})`))];
   return (
     <Notice tone="warning" title={t.common.incomplete}>
       <pre>{lines.slice(0, maxProblems).join('\n')}</pre>

@@ -10,6 +10,11 @@ const axis: uPlot.Axis = { stroke: '#7b869b', ticks: { show: false }, grid: { st
 const height = 190;
 const minSpanMs = 60_000;
 
+function timeRange({ data: [times] }: uPlot): uPlot.Range.MinMax {
+  const last = times[times.length - 1] ?? Date.now();
+  return [Math.min(times[0] ?? last, last - minSpanMs), last];
+}
+
 function timeLabels(_plot: uPlot, times: number[]): string[] {
   const pattern = times.every((time) => time % 60_000 === 0) ? 'HH:mm' : 'HH:mm:ss';
   return times.map((time) => dayjs(time).format(pattern));
@@ -30,6 +35,7 @@ export function TimeChart({ label, color, points }: TimeChartProps) {
 
   useEffect(() => {
     const element = container.current!;
+    const font = `11px ${getComputedStyle(element).fontFamily}`;
     const options: uPlot.Options = {
       width: element.clientWidth,
       height,
@@ -37,12 +43,12 @@ export function TimeChart({ label, color, points }: TimeChartProps) {
       legend: { show: false },
       cursor: { y: false, drag: { x: false } },
       scales: {
-        x: { range: (_plot, min, max) => [Math.min(min, max - minSpanMs), max] },
+        x: { range: timeRange },
         y: { range: (_plot, _min, max) => [0, Math.max(1, max * 1.15)] },
       },
       axes: [
-        { ...axis, size: 30, space: 90, grid: { show: false }, values: timeLabels },
-        { ...axis, values: (_plot, values) => values.map(format.compact) },
+        { ...axis, font, size: 30, space: 90, grid: { show: false }, values: timeLabels },
+        { ...axis, font, values: (_plot, values) => values.map(format.compact) },
       ],
       series: [{}, { stroke: colors[color], fill: `${colors[color]}22`, width: 2, points: { show: false } }],
       hooks: { setCursor: [({ cursor }) => setHoveredIndex(cursor.idx ?? -1)] },
@@ -66,7 +72,7 @@ export function TimeChart({ label, color, points }: TimeChartProps) {
   return (
     <div className="chart">
       <div ref={container} role="img" aria-label={`${label}: ${format.number(points.at(-1)?.[1])}`} style={{ height }} />
-      {points.length < 2 && <span className="chart-note">{t.common.collecting}</span>}
+      {points.filter(([, value]) => value !== undefined).length < 2 && <span className="chart-note">{t.common.collecting}</span>}
       {hovered && (
         <span className="chart-value">
           {format.time(hovered[0])} <strong>{format.number(hovered[1])}</strong>

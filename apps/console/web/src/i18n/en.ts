@@ -116,7 +116,7 @@ export const en = {
     role: 'Role',
     master: 'Master',
     slave: 'Slave',
-    started: 'Started',
+    uptime: 'Uptime',
     disk: 'Disk',
     greatestLag: 'Greatest lag',
     allGroups: 'All groups',

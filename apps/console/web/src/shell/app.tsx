@@ -52,7 +52,7 @@ export function App() {
     <QueryClientProvider client={queryClient}>
       <LanguageContext value={language}>
         <ConfigProvider locale={ant} theme={themes[theme]} button={{ autoInsertSpace: false }}>
-          <AntApp>
+          <AntApp message={{ maxCount: 2, duration: 2 }}>
             <Shell preferences={preferences} />
           </AntApp>
         </ConfigProvider>

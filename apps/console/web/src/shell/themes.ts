@@ -19,6 +19,7 @@ export const themes: Record<ThemeName, ThemeConfig> = {
       colorError: '#c22b32',
       colorErrorHover: '#d03a41',
       colorText: '#1a2133',
+      colorBgMask: '#141a2b33',
       colorBorder: '#d3d8e2',
     },
   },

@@ -23,19 +23,19 @@ function State({ failure }: BrokerRow) {
 }
 
 export function BrokersTable({ brokers }: { brokers: readonly BrokerRow[] }) {
-  const { t } = useI18n();
-  const { number, time } = useColumns();
+  const { t, format } = useI18n();
+  const { number } = useColumns();
   const columns: Column<BrokerRow>[] = [
     {
       title: t.terms.broker,
       value: (row) => `${row.cluster} / ${row.brokerName}`,
       render: (row) => <a href={href('overview', { broker: row.address })}>{row.brokerName}</a>,
     },
-    { title: t.terms.state, width: 100, render: (row) => <State {...row} /> },
+    { title: t.terms.state, width: 90, render: (row) => <State {...row} /> },
     { title: t.overview.role, width: 80, value: (row) => t.overview[row.role] },
     { title: t.terms.address, value: (row) => row.address },
-    { title: t.terms.version, width: 90, value: (row) => row.figures?.version },
-    time(t.overview.started, (row) => row.figures?.startedAt),
+    { title: t.terms.version, width: 175, value: (row) => row.figures?.version },
+    { title: t.overview.uptime, width: 95, render: ({ figures }) => format.duration(figures?.startedAt && Date.now() - figures.startedAt) },
     {
       title: t.overview.disk,
       width: 130,

@@ -41,19 +41,22 @@ function Rates({ address }: { address: string | undefined }) {
   );
 }
 
+const total = (brokers: Overview['brokers'], name: 'inRate' | 'outRate' | 'inToday' | 'commitLogBytes') =>
+  brokers.length > 0 ? sum(brokers, ({ figures }) => figures?.[name]) : undefined;
+
 function Totals({ brokers }: Overview) {
   const { t, format } = useI18n();
-  const figures = brokers.flatMap((broker) => broker.figures ?? []);
-  const total = (name: 'inRate' | 'outRate' | 'inToday' | 'commitLogBytes') =>
-    figures.length > 0 ? sum(figures, (row) => row[name]) : undefined;
+  const running = brokers.filter((broker) => broker.figures);
+  // A slave receives copies of messages that its master has counted.
+  const masters = running.filter((broker) => broker.role === 'master');
   return (
     <Figures
       entries={[
-        [t.overview.brokersUp, `${figures.length} / ${brokers.length}`],
-        [t.overview.inRate, format.number(total('inRate'))],
-        [t.overview.outRate, format.number(total('outRate'))],
-        [t.overview.inToday, format.number(total('inToday'))],
-        [t.overview.stored, format.bytes(total('commitLogBytes'))],
+        [t.overview.brokersUp, `${running.length} / ${brokers.length}`],
+        [t.overview.inRate, format.number(total(masters, 'inRate'))],
+        [t.overview.outRate, format.number(total(running, 'outRate'))],
+        [t.overview.inToday, format.number(total(masters, 'inToday'))],
+        [t.overview.stored, format.bytes(total(running, 'commitLogBytes'))],
       ]}
     />
   );

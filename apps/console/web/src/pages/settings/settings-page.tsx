@@ -15,7 +15,10 @@ import { useRoute } from '../../navigation/route.js';
 
 function EditSetting({ address, name, value }: Input<'PUT setting'>) {
   const { t } = useI18n();
-  const save = (values: { value?: string }) => call('PUT setting', { address, name, value: values.value ?? '' });
+  const save = async (values: { value?: string }) => {
+    // An unchanged secret is its mask, which must not replace it.
+    if (values.value !== value) await call('PUT setting', { address, name, value: values.value ?? '' });
+  };
   return (
     <ActionDialog label={t.common.edit} title={t.common.editName(name)} button={rowButton} initialValues={{ value }} run={save}>
       <TextField name="value" label={t.terms.value} hint={t.settings.replaces(value, address)} />

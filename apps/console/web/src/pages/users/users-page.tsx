@@ -41,8 +41,9 @@ function Policies({ users }: Pick<UserList, 'users'>) {
   );
 }
 
-function Users({ enabled, users }: UserList) {
+function Users({ enabled, users, problems }: UserList) {
   const { t } = useI18n();
+  if (problems.length > 0 && users.length === 0) return null;
   if (!enabled)
     return (
       <Notice tone="info" title={t.users.disabled}>
