@@ -10,6 +10,7 @@ const short = {
   test: 'npm test',
   check: 'npm run --silent check',
   build: 'npm run --silent build',
+  browser: 'npm run --silent test:browser',
   packages: 'node scripts/check-packages.mjs',
   start: 'node scripts/check-start.mjs',
   cluster: 'node scripts/check-cluster.mjs failover',

@@ -13,6 +13,8 @@ export interface Cluster {
   readonly brokerAddress: string;
   /** Stops the broker cleanly and starts it again on the same port and store. */
   restartBroker(): Promise<void>;
+  /** Ends the broker at once; the name server stays. */
+  killBroker(): Promise<void>;
   stop(): Promise<void>;
 }
 
@@ -55,6 +57,7 @@ async function startApacheCluster(version: string, options: ClusterOptions = {})
       await broker.stop();
       broker = await startBroker(broker.port);
     },
+    killBroker: () => broker.kill(),
     // Killed, because an Apache broker needs at least ten seconds for a clean end and the tests do not use its files afterwards.
     async stop() {
       await Promise.all([broker.kill(), nameServer.kill()]);
@@ -93,6 +96,7 @@ async function startOurCluster(options: ClusterOptions = {}): Promise<Cluster> {
       broker = ourBroker(storeFolder, conf);
       await broker.start();
     },
+    killBroker: () => broker.stop(0),
     async stop() {
       await broker.stop(1000);
       await nameServer.stop(1000);

@@ -1,0 +1,214 @@
+import { jest } from '@jest/globals';
+import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import type { Browser, BrowserContextOptions, Request } from 'playwright-core';
+import { NameServer } from 'rocketmq-core/namesrv';
+import { freeListenPort } from 'rocketmq-core/testing';
+import { type Cluster, ourBroker, servers } from '../../../../libs/rocketmq-core/test/interop/clusters.js';
+import { launchBrowser } from '../../../../tools/browser.mjs';
+import { startConsole } from '../../src/index.js';
+import { numbered, Traffic } from './traffic.js';
+import { expectSoon, Viewer, webRoot } from './viewer.js';
+
+jest.setTimeout(240_000);
+
+/** Each view with a text that it shows once it has loaded, in English and in Chinese. */
+const views = [
+  ['overview', 'Greatest lag', '堆积最多的消费组'],
+  ['topics', 'Show internal', '显示内部资源'],
+  ['topics?topic=orders', 'Min offset', '最小位点'],
+  ['groups', '1 online', '1 个在线'],
+  ['groups?group=billing', 'Lag over time', '堆积趋势'],
+  ['messages?topic=orders', '3 shown', '显示 3 条'],
+  ['messages?topic=orders&message=orders.0.0.broker-a', 'Headers', '消息属性'],
+  ['dead-letters', 'Newest', '最新死信时间'],
+  ['dead-letters?group=billing', 'Reasons in this list', '当前列表的失败原因'],
+  ['waiting', 'No delayed message', '没有等待投递的延时消息'],
+  ['settings?search=flush', 'flushDiskType', '配置项'],
+  ['users', 'no access control', '未启用访问控制'],
+] as const;
+const fileName = (view: string) => view.replace(/\W+/g, '-');
+
+let browser: Browser;
+let cluster: Cluster;
+let traffic: Traffic;
+let viewer: Viewer;
+const cleanups: (() => unknown)[] = [];
+
+async function start({ namesrvAddr = cluster.nameServers, readOnly = false } = {}, context: BrowserContextOptions = {}) {
+  const running = await startConsole({ connection: { namesrvAddr, mqClientApiTimeoutMs: 30_000 }, port: 0, readOnly, webRoot });
+  cleanups.push(() => running.close());
+  viewer = await Viewer.start(browser, running.url, context);
+  return running;
+}
+
+async function startNameServer(listenPort = 0): Promise<string> {
+  const nameServer = new NameServer({ config: { listenPort } });
+  await nameServer.start();
+  cleanups.push(() => nameServer.stop(0));
+  return nameServer.address;
+}
+
+async function startBroker(namesrvAddr: string, topics: readonly string[] = []): Promise<void> {
+  const folder = mkdtempSync(join(tmpdir(), 'rocketmq-store-'));
+  cleanups.push(() => rmSync(folder, { recursive: true }));
+  const configs = topics.map((topicName) => [topicName, { topicName, readQueueNums: 1, writeQueueNums: 1, perm: 6 }] as const);
+  mkdirSync(join(folder, 'config'));
+  writeFileSync(join(folder, 'config/topics.json'), JSON.stringify({ topicConfigTable: Object.fromEntries(configs) }));
+  const broker = ourBroker(folder, { namesrvAddr, listenPort: await freeListenPort() });
+  await broker.start();
+  cleanups.push(() => broker.stop(1000));
+}
+
+beforeAll(async () => {
+  browser = await launchBrowser();
+  cluster = await servers[0]!.start();
+  traffic = await new Traffic({ namesrvAddr: cluster.nameServers }).start();
+  await traffic.createTopic('orders');
+  await traffic.send('orders', numbered('order', 3), { tags: 'placed' });
+  await traffic.consume('billing', { orders: '*' }, () => ({ deadLetter: true, reason: 'card declined' }));
+  await traffic.hasDeadLetters('billing', 3);
+});
+afterEach(async () => {
+  await viewer.page.close();
+  for (const cleanup of cleanups.splice(0).reverse()) await cleanup();
+  expect(viewer.errors).toEqual([]);
+});
+afterAll(async () => {
+  await browser.close();
+  await traffic.client.shutdown();
+  await cluster.stop();
+});
+
+describe('the page of the console', () => {
+  it('transfers less than 300 KB for the first view', async () => {
+    await start();
+    const requests: Request[] = [];
+    viewer.page.on('request', (request) => requests.push(request));
+    await viewer.open('overview');
+    await viewer.sees('billing');
+    const sizes = await Promise.all(requests.map((request) => request.sizes()));
+    const bytes = sizes.reduce((sum, size) => sum + size.responseHeadersSize + size.responseBodySize, 0);
+    process.stdout.write(`first view of the console: ${bytes} bytes in ${sizes.length} requests\n`);
+    expect(bytes).toBeGreaterThan(50_000);
+    expect(bytes).toBeLessThan(300_000);
+  });
+
+  it('passes the WCAG AA checks of axe, and offers no change when it is read-only', async () => {
+    await start({ readOnly: true });
+    const changes = viewer.page.getByRole('button', { name: /^(Create|Send|Edit|Delete|Reset|Resend)/ });
+    for (const [view, text] of views) {
+      await viewer.open(view);
+      await viewer.sees(text);
+      await viewer.screenshot(`read-only/${fileName(view)}`);
+      expect([view, await changes.allTextContents(), await viewer.accessibilityViolations()]).toEqual([view, [], []]);
+    }
+    await viewer.sees('Read-only');
+  });
+
+  it('follows a dark, Chinese browser on a narrow screen, and remembers other choices', async () => {
+    await start({}, { locale: 'zh-CN', colorScheme: 'dark', viewport: { width: 375, height: 760 } });
+    for (const [view, , text] of views) {
+      await viewer.open(view);
+      await viewer.sees(text);
+      await viewer.screenshot(`narrow/${fileName(view)}`);
+      const width = await viewer.page.evaluate('document.documentElement.scrollWidth');
+      expect([view, width, await viewer.accessibilityViolations()]).toEqual([view, 375, []]);
+    }
+    await viewer.click('浅色');
+    await viewer.click('English');
+    await viewer.page.reload();
+    await viewer.sees('no access control');
+    expect(await viewer.page.evaluate('getComputedStyle(document.body).colorScheme')).toBe('light');
+  });
+
+  it('works with the keyboard alone', async () => {
+    await start({}, { reducedMotion: 'no-preference' });
+    const { page, dialog } = viewer;
+    const enter = async (role: 'link' | 'button' | 'textbox', name: string | RegExp, text = '') => {
+      await viewer.tabTo(page.getByRole(role, { name, exact: true }));
+      await page.keyboard.type(text);
+      await page.keyboard.press('Enter');
+    };
+    await viewer.open('overview');
+    await enter('link', 'Topics');
+    await enter('button', 'Create topic');
+    await enter('textbox', 'Name', 'typed');
+    await enter('button', 'Send message');
+    await enter('textbox', 'Body', 'no mouse');
+    await enter('button', 'Send');
+    await dialog.waitFor({ state: 'hidden' });
+    await enter('link', 'Browse');
+    await enter('link', /^\d{4}-/);
+    await dialog.getByText('no mouse').waitFor();
+    await page.keyboard.press('Escape');
+    await dialog.waitFor({ state: 'hidden' });
+    await viewer.rows('Messages').locator('a:focus').waitFor();
+  });
+
+  it('updates figures in place, and sends no request while its tab is hidden', async () => {
+    await start();
+    const { page } = viewer;
+    await traffic.createTopic('growing');
+    await page.clock.install();
+    await viewer.open('topics?topic=growing');
+    const row = await viewer.rows('Queues').elementHandle();
+    await viewer.rows('Producers').first().waitFor();
+    const setVisibility = (state: string) =>
+      page.evaluate(`
+        Object.defineProperty(document, 'visibilityState', { value: '${state}', configurable: true });
+        document.dispatchEvent(new Event('visibilitychange', { bubbles: true }));`);
+
+    await setVisibility('hidden');
+    await page.evaluate('{ const send = fetch; window.sent = 0; window.fetch = (...args) => (sent++, send(...args)); null }');
+    await traffic.send('growing', ['one']);
+    await page.clock.runFor(60_000);
+    expect(await page.evaluate('sent')).toBe(0);
+
+    await setVisibility('visible');
+    await viewer.seesColumn('Queues', 'Messages', ['1']);
+    expect(await page.evaluate('sent')).toBeGreaterThan(0);
+    expect(await row.isVisible()).toBe(true);
+  });
+
+  it('scrolls, sorts and searches 10,000 topics with at most 50 rows in the document', async () => {
+    const namesrvAddr = await startNameServer();
+    await startBroker(namesrvAddr, numbered('tenant', 10_000));
+    await start({ namesrvAddr });
+    await viewer.open('topics');
+    await viewer.sees('10,000 of 10,000');
+    await viewer.click('Topic');
+    await viewer.seesColumn('Topics', 'Topic', numbered('tenant', 50));
+    await viewer.page.getByRole('group', { name: 'Topics' }).press('End');
+    await viewer.rows('Topics', 'tenant-9999').waitFor();
+    expect(await viewer.rows('Topics').count()).toBeLessThanOrEqual(50);
+    await viewer.page.getByRole('searchbox').pressSequentially('ANT-4711');
+    await viewer.seesColumn('Topics', 'Topic', ['tenant-4711']);
+
+    await viewer.open('messages');
+    await viewer.page.getByRole('combobox').fill('tenant-8123');
+    await viewer.page.getByTitle('tenant-8123').click();
+    await viewer.sees('This topic has no messages yet');
+  });
+
+  it('says what to do while a part of the cluster is missing, and recovers without a reload', async () => {
+    const port = await freeListenPort();
+    const namesrvAddr = `127.0.0.1:${port}`;
+    const running = await start({ namesrvAddr });
+    await viewer.open('overview');
+    await viewer.sees(`Start a name server at ${namesrvAddr}`);
+    await viewer.screenshot('no-name-server');
+    await startNameServer(port);
+    await viewer.sees(`npm run broker -- -n '${namesrvAddr}'`);
+    await viewer.screenshot('no-broker');
+    await startBroker(namesrvAddr);
+    await viewer.seesColumn('Brokers', 'State', ['Up']);
+    await viewer.sees('There are no groups yet');
+
+    await running.close();
+    await viewer.sees('The console does not respond');
+    await viewer.sees('The data below is from');
+    await expectSoon(() => viewer.rows('Brokers').count(), 1);
+  });
+});
