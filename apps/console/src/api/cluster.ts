@@ -11,7 +11,7 @@ export interface SessionInfo {
 /** Samples of the last hour in columns, the oldest first. `null` marks a gap. */
 export type Series<Column extends string> = { readonly at: readonly number[] } & Readonly<Record<Column, readonly (number | null)[]>>;
 
-export interface BrokerFigures {
+interface BrokerFigures {
   readonly version: string;
   readonly startedAt?: number;
   /** Used share of the commit log's disk, 0 to 1. */

@@ -30,14 +30,14 @@ export interface GroupQueue {
   readonly clientId?: string;
 }
 
-export interface Subscription {
+interface Subscription {
   readonly topic: string;
   /** `TAG` or `SQL92`. */
   readonly type: string;
   readonly expression: string;
 }
 
-export interface GroupMember extends ClientRow {
+interface GroupMember extends ClientRow {
   /** Missing when the consumer does not report them. */
   readonly subscriptions?: readonly Subscription[];
 }
