@@ -35,7 +35,9 @@ export class FileContent {
   readInto(target: Uint8Array, position: number): number {
     const length = Math.max(0, Math.min(target.length, this.size - position));
     this.eachPage(position, length, (page, within, at, size) => {
-      (this.pages.get(page) ?? HOLE).copy(target, at, within, within + size);
+      const bytes = this.pages.get(page) ?? HOLE;
+      if (size === PAGE) target.set(bytes, at);
+      else bytes.copy(target, at, within, within + size);
     });
     return length;
   }

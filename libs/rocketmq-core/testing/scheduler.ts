@@ -23,7 +23,15 @@ export class Scheduler {
 
   after(delayMs: number, run: () => void): Timer {
     const event: Event = { dueMs: this.nowMs + Math.max(0, delayMs), run };
-    this.events.splice(this.events.findLastIndex(({ dueMs }) => dueMs > event.dueMs) + 1, 0, event);
+    const { events } = this;
+    // Most events are due soon, so one step of an insertion sort moves few others.
+    let at = events.length;
+    for (; at > 0; at -= 1) {
+      const earlier = events[at - 1];
+      if (earlier === undefined || earlier.dueMs > event.dueMs) break;
+      events[at] = earlier;
+    }
+    events[at] = event;
     return { cancel: () => (event.run = undefined) };
   }
 

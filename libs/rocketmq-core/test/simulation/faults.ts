@@ -1,7 +1,7 @@
 import type { Random } from '../../src/runtime/index.js';
 import { crashPolicies } from '../../testing/memory-file-system.js';
 import { calmNetwork, type MemoryNetwork } from '../../testing/memory-network.js';
-import { HA_PORT, type Machine } from './machine.js';
+import { CONTROLLER_PORT, HA_PORT, type Machine } from './machine.js';
 
 interface Scene {
   readonly victim: Machine;
@@ -23,6 +23,13 @@ function partition(network: MemoryNetwork, ...directions: readonly (readonly [fr
 function cutPower(machines: readonly Machine[], random: Random) {
   for (const machine of machines) machine.cutPower(pick(random, crashPolicies));
   return () => machines.forEach((machine) => machine.start());
+}
+
+/** Delays the log on its way to a slave, and makes the slave join its set again. */
+function congestReplication(network: MemoryNetwork, { host }: Machine, delayMs: number) {
+  network.congestion.set(host, { port: HA_PORT, delayMs });
+  for (const socket of network.sockets) if (socket.place.host === host && socket.remote.port === HA_PORT) socket.destroy();
+  return () => network.congestion.delete(host);
 }
 
 export const faults = {
@@ -58,10 +65,14 @@ export const faults = {
     network.conditions = { latencyMaxMs: pick(random, [5, 50, 300]), packetLoss: random.below(20), messageFaults: random.below(40) };
     return () => (network.conditions = calmNetwork);
   },
-  'congested replication'({ victim, network, random }) {
-    network.congestion.set(victim.host, { port: HA_PORT, delayMs: pick(random, [30, 100, 2500]) });
-    for (const socket of network.sockets) if (socket.place.host === victim.host && socket.remote.port === HA_PORT) socket.destroy();
-    return () => network.congestion.delete(victim.host);
+  'congested replication': ({ victim, network, random }) => congestReplication(network, victim, pick(random, [30, 100, 2500])),
+  // The controllers then list a slow slave for a while before its master learns of that.
+  'late answers of the controllers while a slave joins'({ victim, others, network, random }) {
+    const slave = victim.isLeading ? pick(random, others) : victim;
+    const delayMs = pick(random, [200, 400, 1200]);
+    for (const { host } of [victim, ...others]) network.congestion.set(host, { port: CONTROLLER_PORT, delayMs });
+    congestReplication(network, slave, pick(random, [30, 100]));
+    return () => network.congestion.clear();
   },
   'slow disk'({ victim, random }) {
     victim.diskLatencyMaxMs = pick(random, [50, 500, 3000]);

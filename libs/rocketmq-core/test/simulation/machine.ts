@@ -13,6 +13,7 @@ export const CONTROLLER_PORT = 9878;
 const BROKER_PORT = 10_911;
 export const HA_PORT = BROKER_PORT + 1;
 const SEGMENT_SIZE = 8192;
+const EMPTY_SEGMENT = Buffer.alloc(SEGMENT_SIZE);
 const RESTART_DELAY_MS = 1000;
 
 export interface MachineOptions {
@@ -104,7 +105,7 @@ export class Machine {
     const segments: Buffer[] = [];
     for (;;) {
       const { bytes } = this.segmentAt(segments.length * SEGMENT_SIZE);
-      if (!bytes.some(Boolean)) return Buffer.concat(segments);
+      if (bytes.equals(EMPTY_SEGMENT.subarray(0, bytes.length))) return Buffer.concat(segments);
       segments.push(bytes);
     }
   }

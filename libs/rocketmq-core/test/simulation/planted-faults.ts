@@ -54,6 +54,7 @@ export const plantedFaults = {
         return proposal;
       },
     })),
+  'a proposed slave does not count yet': () => patch(SetKeeper, () => ({ proposedSlaves: () => [] })),
   'a stalled slave stays in the set': () => patch(SetKeeper, () => ({ keepsUp: () => true })),
   'a replica stands for election after it lost unsynced bytes': () => patch(BootFile, () => ({ load: () => undefined })),
   'a controller does not save its state': () =>

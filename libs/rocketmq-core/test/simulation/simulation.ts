@@ -28,6 +28,8 @@ const FAULT_DURATIONS_MS = [100, 1500, 5000, 8000];
 const inSyncSlaves = (health: BrokerHealth) =>
   health.status === 'up' ? health.replication?.slaves?.filter(({ isInSync }) => isInSync).length : undefined;
 
+const areEqual = ([first, ...others]: readonly Buffer[]) => others.every((other) => first?.equals(other));
+
 /** The life of one set under one seed: start, overlapping faults, healing, and the loss of a machine for good. */
 export class Simulation {
   private readonly scheduler = new Scheduler();
@@ -128,8 +130,7 @@ export class Simulation {
     const { machines, workload, auditor } = this;
     await this.awaitFullSet();
     workload.isActive = false;
-    const isSettled = () => this.isSetFull && new Set(machines.map((machine) => hash('sha1', machine.log()))).size === 1;
-    await this.waitFor('the logs are equal', isSettled, QUIET_MS);
+    await this.waitFor('the logs are equal', () => this.isSetFull && areEqual(machines.map((machine) => machine.log())), QUIET_MS);
     for (const machine of machines) auditor.checkReadable(machine, await this.scheduler.until(workload.readAll(machine)));
     workload.isActive = true;
   }

@@ -4,9 +4,12 @@ import { Simulation, type RunResult } from './simulation.js';
 
 const repeatLine = (seed: number) => `SEED=${seed} npm run jest -- --selectProjects suites -t 'keeps its promises' -- simulation`;
 const FAILURES_MAX = 10;
+const STACK_FRAMES = 20;
 const PROGRESS_SEEDS = 5000;
 
 async function run(seed: number, trace?: (line: string) => void): Promise<RunResult> {
+  // Most errors are expected ones, such as timeouts, and their stacks are costly. A traced run has stacks.
+  Error.stackTraceLimit = trace === undefined ? 0 : STACK_FRAMES;
   // An exception or an unhandled rejection in the product ends this process.
   const nameSeed = () => process.stderr.write(`${repeatLine(seed)}\n`);
   process.once('uncaughtExceptionMonitor', nameSeed);
@@ -16,6 +19,21 @@ async function run(seed: number, trace?: (line: string) => void): Promise<RunRes
   await new Promise((resolve) => setImmediate(resolve));
   return result;
 }
+
+/** @returns the first seed that fails with the fault, and what the same seed gives without it */
+async function find(fault: PlantedFault, seedsMax: number) {
+  const restore = plantedFaults[fault]();
+  let seed = 0;
+  let violation: string | undefined;
+  while (violation === undefined && seed < seedsMax) {
+    seed += 1;
+    ({ violation } = await run(seed));
+  }
+  restore();
+  return violation === undefined ? undefined : { seed, violation, isSoundWithout: (await run(seed)).violation === undefined };
+}
+
+export type Findings = Partial<Record<PlantedFault, Awaited<ReturnType<typeof find>>>>;
 
 export const tasks = {
   /** Runs the seeds from `first` on. A single seed prints its course. */
@@ -38,14 +56,10 @@ export const tasks = {
     return fingerprints;
   },
 
-  /** @returns the first seed that fails with the fault, and what the same seed gives without it */
-  async find({ fault, seedsMax }: { fault: PlantedFault; seedsMax: number }) {
-    for (let seed = 1; seed <= seedsMax; seed += 1) {
-      const restore = plantedFaults[fault]();
-      const { violation } = await run(seed);
-      restore();
-      if (violation !== undefined) return { seed, violation, isSoundWithout: (await run(seed)).violation === undefined };
-    }
-    return null;
+  /** Plants one fault after the other. They share a process, because its first seeds run unoptimized and cost several times as much. */
+  async find({ faults, seedsMax }: { faults: readonly PlantedFault[]; seedsMax: number }): Promise<Findings> {
+    const findings: Findings = {};
+    for (const fault of faults) findings[fault] = await find(fault, seedsMax);
+    return findings;
   },
 };
