@@ -28,11 +28,7 @@ export const freeze: Fault = {
   heal: (machine) => machine.signal('SIGCONT'),
 };
 /** Clients still reach the machine, so an old master has every chance to acknowledge. */
-export const cutOff: Fault = {
-  name: 'cut off',
-  begin: ({ relays }) => relays.forEach((relay) => relay.cut()),
-  heal: ({ relays }) => relays.forEach((relay) => relay.heal()),
-};
+export const cutOff: Fault = { name: 'cut off', begin: ({ network }) => network.cut(), heal: ({ network }) => network.heal() };
 
 export const repeated = (times: number, steps: readonly Step[]): Step[] => Array.from({ length: times }, () => steps).flat();
 
@@ -73,7 +69,7 @@ export async function runFaults(options: FaultRunOptions): Promise<FaultReport> 
 async function apply([fault, whom]: Step, machines: Machines, watch: SetWatch, load: Load): Promise<number> {
   const goesOn = (sinceMs = performance.now()) => until('sends go on', () => load.goesOnSince(sinceMs), Boolean);
   await goesOn();
-  const { masterAddress } = await watch.inSync(machines.all.length);
+  const { masterAddress, masterEpoch } = await watch.inSync(machines.all.length);
   const ofRole = machines.all.filter(({ address }) => (address === masterAddress) === (whom === 'master'));
   const victims = whom === 'all' ? machines.all : ofRole.slice(-1);
   const heal = () => Promise.all(victims.map((machine) => fault.heal(machine)));
@@ -85,6 +81,8 @@ async function apply([fault, whom]: Step, machines: Machines, watch: SetWatch, l
   const outageMs = Math.round(performance.now() - beganMs);
   machines.note(`sends go on after ${outageMs} ms`);
   if (whom !== 'all') await heal();
-  await watch.inSync(machines.all.length);
+  const healed = await watch.inSync(machines.all.length);
+  // A cut that lets packets through would pass every other check.
+  if (fault === cutOff && whom === 'master') expect(healed.masterEpoch).toBeGreaterThan(masterEpoch);
   return outageMs;
 }

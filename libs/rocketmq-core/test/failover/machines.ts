@@ -1,9 +1,9 @@
 import { join } from 'node:path';
 import type { ReplicaConfig } from '../../src/broker/index.js';
-import { freeListenPort } from '../../testing/free-ports.js';
 import { MortalProcess } from '../faults/mortal-process.js';
-import { Relay } from './relay.js';
+import { RelayWiring } from './relay-wiring.js';
 import { SET } from './set-watch.js';
+import type { Attachment, Ports, Wiring } from './wiring.js';
 
 export interface MachinesOptions {
   /** Folder of the compiled core. */
@@ -11,12 +11,12 @@ export interface MachinesOptions {
   /** One for each machine. */
   readonly folders: readonly string[];
   readonly settings?: Partial<ReplicaConfig>;
+  /** Default: relays on loopback. It is closed with the machines. */
+  readonly wiring?: Wiring;
 }
 
-type Ports = Readonly<Record<'broker' | 'nameServer' | 'controller', number>>;
-
 const LOG_LINES_MAX = 300;
-const addressOf = (port: number) => `127.0.0.1:${port}`;
+const addressOf = ({ host, ports }: Attachment, kind: keyof Ports) => `${host}:${ports[kind]}`;
 
 /** Small files and short waits for messages. The times of the fail-over keep their defaults. */
 const brokerSettings: Partial<ReplicaConfig> = {
@@ -35,9 +35,6 @@ const brokerSettings: Partial<ReplicaConfig> = {
 
 /** One process with name server, controller and replica. */
 export class Machine {
-  /** To and from the other machines. Clients connect directly. */
-  readonly relays: Relay[] = [];
-  readonly relayPorts: Record<number, number> = {};
   /** Raise it after a power cut. */
   boots = 0;
   private process: MortalProcess | undefined;
@@ -45,12 +42,12 @@ export class Machine {
   constructor(
     readonly name: string,
     readonly folder: string,
-    readonly ports: Ports,
+    readonly network: Attachment,
     private readonly spawn: (machine: Machine) => MortalProcess,
   ) {}
 
   get address(): string {
-    return addressOf(this.ports.broker);
+    return addressOf(this.network, 'broker');
   }
 
   get store(): string {
@@ -77,52 +74,50 @@ export class Machines {
   readonly all: Machine[] = [];
   /** The last lines of all logs. */
   readonly log: string[] = [];
+  private readonly wiring: Wiring;
 
-  constructor(private readonly options: MachinesOptions) {}
+  constructor(private readonly options: MachinesOptions) {
+    this.wiring = options.wiring ?? new RelayWiring();
+  }
 
   get addresses() {
-    const listOf = (kind: keyof Ports) => this.all.map(({ ports }) => addressOf(ports[kind])).join(';');
+    const listOf = (kind: keyof Ports) => this.all.map(({ network }) => addressOf(network, kind)).join(';');
     return { namesrvAddr: listOf('nameServer'), controllerAddr: listOf('controller') };
   }
 
   async start(): Promise<void> {
     for (const [index, folder] of this.options.folders.entries()) {
-      const ports = { broker: await freeListenPort(), nameServer: await freeListenPort(), controller: await freeListenPort() };
-      this.all.push(new Machine(`n${index}`, folder, ports, (machine) => this.spawn(machine)));
+      this.all.push(new Machine(`n${index}`, folder, await this.wiring.attach(), (machine) => this.spawn(machine)));
     }
-    for (const from of this.all) for (const to of this.all) if (from !== to) await link(from, to);
     await Promise.all(this.all.map((machine) => machine.start()));
   }
 
   async stop(): Promise<void> {
     await Promise.all(this.all.map((machine) => machine.end()));
-    for (const relay of new Set(this.all.flatMap(({ relays }) => relays))) relay.close();
+    await this.wiring.close();
   }
 
   note(line: string): void {
     if (this.log.push(`${new Date().toISOString().slice(14, 23)} ${line}`) > LOG_LINES_MAX) this.log.shift();
   }
 
-  private spawn({ name, folder, store, ports, boots, relayPorts: relays }: Machine): MortalProcess {
+  private spawn({ name, folder, store, network, boots }: Machine): MortalProcess {
+    const { host, ports, launcher, relayPorts: relays } = network;
+    const binding = { bindAddress: host, allowAnonymous: true };
     const nameServer = {
+      ...binding,
       listenPort: ports.nameServer,
       enableControllerInNamesrv: true,
-      controllerDLegerPeers: this.all.map((one) => `${one.name}-${addressOf(one.ports.controller)}`).join(';'),
+      controllerDLegerPeers: this.all.map((one) => `${one.name}-${addressOf(one.network, 'controller')}`).join(';'),
       controllerDLegerSelfId: name,
       controllerStorePath: join(folder, 'controller'),
     };
-    const broker = { ...brokerSettings, ...this.addresses, listenPort: ports.broker, storePathRootDir: store, ...this.options.settings };
+    const haAllowedAddresses = this.all.map((one) => one.network.host).join();
+    const place = { ...binding, brokerIP1: host, haAllowedAddresses, listenPort: ports.broker, storePathRootDir: store };
+    const broker = { ...brokerSettings, ...this.addresses, ...place, ...this.options.settings };
     const argument = { folder: this.options.compiled, nameServer, broker, bootId: String(boots), relays };
-    const child = new MortalProcess('machine-child.mjs', argument, (line) => this.note(`${name} ${line}`));
+    const child = new MortalProcess('machine-child.mjs', argument, (line) => this.note(`${name} ${line}`), launcher);
     void child.died.then((cause) => this.note(`${name} ended with ${cause} ${child.complaints}`));
     return child;
   }
-}
-
-async function link(from: Machine, to: Machine): Promise<void> {
-  const relay = new Relay();
-  from.relays.push(relay);
-  to.relays.push(relay);
-  const haPort = to.ports.broker + 1;
-  for (const port of [...Object.values(to.ports), haPort]) from.relayPorts[port] = await relay.open(port);
 }

@@ -17,9 +17,11 @@ export class MortalProcess {
   private readonly firstLine: Promise<string>;
   private errors = '';
 
-  constructor(program: string, argument: unknown, onLine: (line: string) => void = () => undefined) {
+  /** @param launcher a command that replaces itself with the program, such as `nsenter` */
+  constructor(program: string, argument: unknown, onLine: (line: string) => void = () => undefined, launcher: readonly string[] = []) {
     const path = join(import.meta.dirname, program);
-    this.child = spawn(process.execPath, [path, JSON.stringify(argument)], { stdio: ['pipe', 'pipe', 'pipe'] });
+    const [command, ...args] = [...launcher, process.execPath, path, JSON.stringify(argument)];
+    this.child = spawn(command, args, { stdio: ['pipe', 'pipe', 'pipe'] });
     // `close` comes after all output was read, `exit` may come earlier.
     this.died = once(this.child, 'close').then(([code, signal]) => String(signal ?? code));
     this.child.stderr?.on('data', (chunk: Buffer) => (this.errors += chunk.toString()));

@@ -15,9 +15,11 @@ export async function run(program: string, args: readonly string[], signal?: Abo
 export async function requireRootMachine(): Promise<void> {
   const missing = process.getuid?.() === 0 ? [] : ['root'];
   if (!existsSync('/dev/loop-control')) missing.push('loop devices');
-  for (const program of ['gcc', 'mkfs.ext4', 'mount', 'umount']) if (!(await isThere(program))) missing.push(program);
+  for (const program of ['gcc', 'ip', 'nsenter', 'mkfs.ext4', 'mount', 'umount']) if (!(await isThere(program))) missing.push(program);
   if (missing.length > 0) {
-    throw new Error(`the root suites need root, loop devices, gcc, mkfs.ext4, mount and umount; not here: ${missing.join(', ')}`);
+    throw new Error(
+      `the root suites need root, loop devices, gcc, ip, nsenter, mkfs.ext4, mount and umount; not here: ${missing.join(', ')}`,
+    );
   }
 }
 

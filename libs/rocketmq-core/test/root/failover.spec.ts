@@ -1,14 +1,21 @@
 import { rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { compileCore } from '../crash-process/compiled-core.js';
-import { repeated, runFaults, type Fault, type Step } from '../failover/fault-run.js';
+import { isLong } from '../crash/apart.js';
+import { cutOff, freeze, kill, repeated, runFaults, type Fault, type Step } from '../failover/fault-run.js';
 import { MixedLoad } from '../failover/mixed-load.js';
 import { Disks, type Disk } from './disks.js';
+import { NamespaceWiring } from './namespace-wiring.js';
 import { PowerSwitch } from './power-switch.js';
 
-const DISK_MIB = 96;
+interface Run {
+  readonly flushDiskType: 'SYNC_FLUSH' | 'ASYNC_FLUSH';
+  readonly steps: readonly Step[];
+}
 
-describe('three machines with a disk each', () => {
+const DISK_MIB = isLong ? 192 : 96;
+
+describe('three machines with a disk and a network namespace each', () => {
   let disks: Disks;
   let power: PowerSwitch;
   let mounted: Disk[] = [];
@@ -48,28 +55,36 @@ describe('three machines with a disk each', () => {
     },
   };
 
-  const ofOne: Step[] = [
-    [powerCut, 'master'],
-    [fullDisk, 'master'],
-    [powerCut, 'slave'],
-    [fullDisk, 'slave'],
+  const ofOne = [cutOff, powerCut, kill, fullDisk, freeze].flatMap((fault): Step[] => [
+    [fault, 'master'],
+    [fault, 'slave'],
+  ]);
+  const longRuns: Run[] = [
+    { flushDiskType: 'ASYNC_FLUSH', steps: repeated(9, ofOne) },
+    { flushDiskType: 'SYNC_FLUSH', steps: repeated(10, [...ofOne, [powerCut, 'all']]) },
   ];
-  const runs: { flushDiskType: 'SYNC_FLUSH' | 'ASYNC_FLUSH'; steps: Step[] }[] = [
-    { flushDiskType: 'ASYNC_FLUSH', steps: repeated(5, ofOne) },
-    { flushDiskType: 'SYNC_FLUSH', steps: repeated(5, [...ofOne, [powerCut, 'all']]) },
-  ];
+  const shortRun: Run = {
+    flushDiskType: 'SYNC_FLUSH',
+    steps: [
+      [cutOff, 'master'],
+      [powerCut, 'master'],
+      [cutOff, 'slave'],
+      [powerCut, 'all'],
+    ],
+  };
 
-  it.each(runs)(
-    'lose no acknowledged message with $flushDiskType',
+  it.each(isLong ? longRuns : [shortRun])(
+    'lose no acknowledged message with $flushDiskType through $steps.length faults',
     async ({ flushDiskType, steps }) => {
       mounted = await Promise.all([1, 2, 3].map(() => disks.ext4(DISK_MIB)));
       for (const disk of mounted) await disk.mount();
       const folders = mounted.map(({ path }) => path);
       const newLoad = (namesrvAddr: string) => new MixedLoad(namesrvAddr);
-      const report = await runFaults({ compiled: compiled(), folders, steps, settings: { flushDiskType }, newLoad });
+      const wiring = new NamespaceWiring();
+      const report = await runFaults({ compiled: compiled(), folders, wiring, steps, settings: { flushDiskType }, newLoad });
       process.stdout.write(`fail-over with ${flushDiskType}: ${JSON.stringify(report)}\n`);
       expect(report.acknowledged).toBeGreaterThan(steps.length);
     },
-    900_000,
+    isLong ? 3_600_000 : 400_000,
   );
 });
