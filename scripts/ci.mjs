@@ -8,6 +8,7 @@ const jest = (project, more = '') => `npm run --silent jest -- --selectProjects 
 // The fastest checks come first, so that failures show early.
 const short = {
   test: 'npm test',
+  failover: 'node scripts/check-failover-times.mjs',
   check: 'npm run --silent check',
   build: 'npm run --silent build',
   browser: 'npm run --silent test:browser',
@@ -23,6 +24,7 @@ const short = {
 const long = {
   suites: `TEST_LONG=1 ${jest('unit suites')}`,
   faults: `TEST_LONG=1 ${jest('faults', '--runInBand')}`,
+  failover: 'node scripts/check-failover-times.mjs --long',
   interop: 'TEST_LONG=1 npm run --silent test:interop',
   scenarios: `TEST_DEFAULTS=1 ${jest('interop', '--runInBand scenarios')}`,
   packages: 'TEST_LONG=1 node scripts/check-packages.mjs',
