@@ -59,6 +59,17 @@ describe('inspection', () => {
     expect(await admin.messages.read(sent[0]!.queue, 0, { group: 'G' })).toMatchObject({ nextOffset: 4 });
   });
 
+  it.each([
+    [true, '1 reset'],
+    [false, 'would reset every queue'],
+  ])('resets one queue of an online group, or none, with useServerSideResetOffset=%s', async (useServerSideResetOffset, outcome) => {
+    const { admin, world, sent } = await start(['a'], { useServerSideResetOffset });
+    await world.consume('G', { T: '*' });
+    await settled(() => admin.members.ofGroup('G', { reports: false }), { items: [{}] });
+    const reset = admin.offsets.reset('G', 'T', { queue: sent[0]!.queue, offset: 1 });
+    expect(await reset.then(({ length }) => `${length} reset`, String)).toContain(outcome);
+  });
+
   it('pages through two brokers, undisturbed by new messages', async () => {
     const { admin, world } = await start(['a', 'b']);
     const pages = await allPages(async (cursor) => {

@@ -1,6 +1,9 @@
+import { OperationFailed } from '../../base/index.js';
 import {
   CloneGroupOffset,
   decodeResetOffsetBody,
+  GetBrokerConfig,
+  GetConsumerConnectionList,
   type HeaderOf,
   InvokeBrokerToResetOffset,
   type MessageQueue,
@@ -8,8 +11,10 @@ import {
   decodeQueryCorrectionOffsetBody,
   ResponseCode,
 } from '../../protocol/index.js';
+import { readPropertiesText } from '../../runtime/index.js';
 import { isCallRefused } from '../errors.js';
 import type { AdminCall, AdminCallLimits } from './admin-call.js';
+import { unlessRefusedWith } from './cluster-result.js';
 import type { TopicAdmin } from './topics.js';
 
 export interface ResetOptions extends AdminCallLimits {
@@ -20,7 +25,7 @@ export interface ResetOptions extends AdminCallLimits {
   readonly to?: number | 'last';
   /** Default true. With false, a reset never moves a group forward, at brokers that reset the offsets in the consumers. */
   readonly force?: boolean;
-  /** Reset this queue only. */
+  /** Reset this queue only. At brokers that reset the offsets in the consumers, the group must be offline. */
   readonly queue?: MessageQueue;
   /** Continue from this offset of `queue`, instead of a time. */
   readonly offset?: number;
@@ -62,6 +67,8 @@ export class OffsetReset {
     const rows: (readonly [MessageQueue, number])[] = [];
     const addresses = queue === undefined ? await this.topics.brokersOf(topic, limits) : await this.masterOf(queue, limits);
     for (const address of addresses) {
+      // A user may have the permission to reset without that to inspect.
+      if (queue !== undefined) await unlessRefusedWith(ResponseCode.NO_PERMISSION, this.assertResetsOneQueue(group, address, limits));
       const there = await this.askFor(address, header, limits);
       rows.push(...(there ?? (await this.commitFor(group, topic, { timestamp, address, queue, offset, limits }))));
     }
@@ -104,6 +111,15 @@ export class OffsetReset {
       if (isCallRefused(error) && error.responseCode === ResponseCode.CONSUMER_NOT_ONLINE) return undefined;
       throw error;
     }
+  }
+
+  /** A broker that resets the offsets in the consumers ignores the queue and the offset. As Java: Broker2Client.resetOffset. */
+  private async assertResetsOneQueue(group: string, address: string, limits: AdminCallLimits): Promise<void> {
+    const { body } = await this.call.broker(address, GetBrokerConfig, {}, limits);
+    if (readPropertiesText(body?.toString() ?? '').get('useServerSideResetOffset') === 'true') return;
+    const members = this.call.broker(address, GetConsumerConnectionList, { consumerGroup: group }, limits);
+    if ((await unlessRefusedWith(ResponseCode.CONSUMER_NOT_ONLINE, members)) === undefined) return;
+    throw new OperationFailed('refused', `the broker at ${address} would reset every queue: stop the consumers of ${group} first`);
   }
 
   private masterOf({ brokerName }: MessageQueue, limits: AdminCallLimits): Promise<readonly string[]> {
