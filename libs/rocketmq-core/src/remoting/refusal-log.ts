@@ -1,4 +1,4 @@
-import { ResponseCode } from '../protocol/index.js';
+import { GetTopicStatsInfo, ResponseCode } from '../protocol/index.js';
 import type { Refusal } from './dispatcher.js';
 import type { Clock, Logger, Timer } from '../runtime/index.js';
 
@@ -39,6 +39,8 @@ export class RefusalLog {
 
   note({ client, request, code, reason }: Refusal): void {
     if (outcomes.has(code)) return;
+    // Tools ask this way whether a system topic exists yet.
+    if (code === ResponseCode.TOPIC_NOT_EXIST && request === GetTopicStatsInfo.name) return;
     this.timer ??= this.clock.after(PERIOD_MS, () => this.endPeriod());
     const key = `${client} ${request} ${code}`;
     if (this.logged.has(key) || this.logged.size >= LINES_MAX) {
