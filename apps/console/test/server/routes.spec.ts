@@ -64,6 +64,8 @@ describe('brokers', () => {
     await api.call('PUT setting', { address, name: 'brokerPermission', value: '4' });
     expect((await api.call('GET settings', { address })).settings).toContainEqual(['brokerPermission', '4']);
     await expect(api.call('GET settings', { address: fixture.cluster.namesrvAddr })).rejects.toMatchObject({ code: 'not-found' });
+    const mask = { address, name: 'initAuthenticationUser', value: '******' };
+    await expect(api.call('PUT setting', mask)).rejects.toMatchObject({ code: 'invalid-input' });
     expect(await api.call('GET users')).toEqual({ enabled: false, users: [], problems: [] });
   });
 

@@ -15,7 +15,7 @@ import {
   WipeWritePermOfBroker,
 } from '../../protocol/index.js';
 import { printPropertiesText, readPropertiesText, sleep } from '../../runtime/index.js';
-import { CallRefused, isCallRefused } from '../errors.js';
+import { CallRefused, InvalidInput, isCallRefused } from '../errors.js';
 import { compareText } from '../message-queues.js';
 import type { AdminCall, AdminCallLimits } from './admin-call.js';
 import { type BrokerFigures, brokerFigures } from './broker-figures.js';
@@ -30,6 +30,7 @@ export interface BrokerNode extends BrokerAddress {
 
 /** Apache answers with its passwords in clear text, also inside the JSON of users and proxies and in the headers of exporters. */
 const secretName = /password|secret|credentials|token$|initAuthenticationUser|socksProxyConfig|ExporterHeader/i;
+const MASK = '******';
 
 /** As Java: StoreStatsService.FREQUENCY_OF_SAMPLING. */
 const SAMPLING_MS = 1000;
@@ -107,9 +108,11 @@ export class ClusterAdmin {
 
   /**
    * Changes settings of a running broker. A broker of this project needs `updateBrokerConfigEnable`, and forgets the changes when it restarts.
-   * @throws CallRefused, OperationFailed
+   * @throws InvalidInput for a masked value of `settings`, CallRefused, OperationFailed
    */
   async updateBrokerConfig(address: string, settings: Readonly<Record<string, string>>, limits: AdminCallLimits = {}): Promise<void> {
+    const masked = Object.keys(settings).find((name) => settings[name]?.trim() === MASK);
+    if (masked !== undefined) throw new InvalidInput('settings', `${MASK} only hides the value of ${masked}: give the real value`);
     await this.call.broker(
       address,
       UpdateBrokerConfig,
@@ -160,5 +163,5 @@ export class ClusterAdmin {
 
 function maskedSettings(text: string): ReadonlyMap<string, string> {
   const rows = [...readPropertiesText(text)].sort(([a], [b]) => compareText(a, b));
-  return new Map(rows.map(([name, value]) => [name, value !== '' && secretName.test(name) ? '******' : value]));
+  return new Map(rows.map(([name, value]) => [name, value !== '' && secretName.test(name) ? MASK : value]));
 }
