@@ -153,7 +153,7 @@ describe.each([servers[0]!, apacheServers[0]!])('the console on $title', (server
 
   it('keeps markup, formulas and binary bodies inert', async () => {
     const markup = '<img/src=x><script>document.title=1</script><a/href=javascript:1>x</a>';
-    const binary = Buffer.alloc(200_000, 0xfe);
+    const binary = Buffer.alloc(200_000, 'b6a9b5a5', 'hex');
     await traffic.send('comments', [markup], { body: markup, tags: markup, properties: { [markup]: markup } });
     await traffic.send('comments', ['formula'], { body: '=1+1' });
     await traffic.send('comments', ['binary'], { body: binary });
@@ -171,6 +171,8 @@ describe.each([servers[0]!, apacheServers[0]!])('the console on $title', (server
 
     await viewer.rows('Messages', 'binary').getByRole('link').click();
     await viewer.sees('These are the first 64 KiB');
+    await viewer.choose('GBK');
+    await viewer.sees('订单订单');
     expect((await viewer.download('Download')).equals(binary)).toBe(true);
 
     await viewer.open(`topics?topic=${encodeURIComponent(markup)}`);

@@ -220,7 +220,7 @@ export const en = {
     notDurable: (status: string) => `The broker has not confirmed that the message is durable: ${status}`,
     delaySeconds: 'Delay in seconds',
     addHeader: 'Add header',
-    views: { json: 'JSON', text: 'Text', bytes: 'Bytes' },
+    views: { json: 'JSON', gbk: 'GBK', text: 'Text', bytes: 'Bytes' },
   },
   track: {
     consumption: 'Consumption',

@@ -219,7 +219,7 @@ export const zh: typeof en = {
     notDurable: (status) => `Broker 未确认消息已持久化：${status}`,
     delaySeconds: '延时（秒）',
     addHeader: '添加属性',
-    views: { json: 'JSON', text: '文本', bytes: '字节' },
+    views: { json: 'JSON', gbk: 'GBK', text: '文本', bytes: '字节' },
   },
   track: {
     consumption: '消费状态',

@@ -4,7 +4,7 @@ import { Panel } from '../components/layout.js';
 import { useI18n } from '../i18n/index.js';
 import { decodeText, hexDump, indentJson, isJson } from './body-formats.js';
 
-const views = ['json', 'text', 'bytes'] as const;
+const views = ['json', 'text', 'gbk', 'bytes'] as const;
 type View = (typeof views)[number];
 
 /** The layout of a body of several megabytes would freeze the tab. */
@@ -12,7 +12,8 @@ const maxShownBytes = 64 * 1024;
 const tones = { key: 'info', string: 'good', literal: 'warning' };
 
 function readBody(base64: string): { bytes: Uint8Array<ArrayBuffer>; bestView: View } {
-  const bytes = Uint8Array.from(atob(base64), (character) => character.charCodeAt(0));
+  const binary = atob(base64);
+  const bytes = new Uint8Array(binary.length).map((_, index) => binary.charCodeAt(index));
   const text = decodeText(bytes);
   if (text === undefined || text.includes('\0')) return { bytes, bestView: 'bytes' };
   return { bytes, bestView: isJson(text) ? 'json' : 'text' };
@@ -20,6 +21,8 @@ function readBody(base64: string): { bytes: Uint8Array<ArrayBuffer>; bestView: V
 
 function render(bytes: Uint8Array, view: View) {
   if (view === 'bytes') return hexDump(bytes);
+  // Java's String.getBytes() writes GBK on a Chinese Windows before JDK 18.
+  if (view === 'gbk') return new TextDecoder('gbk').decode(bytes);
   const whole = new TextDecoder().decode(bytes);
   if (view === 'text') return whole;
   return indentJson(whole).map(({ text, kind }, index) =>
@@ -46,7 +49,9 @@ export function MessageBody({ base64, fileName }: { base64: string; fileName: st
   const { bytes, bestView } = useMemo(() => readBody(base64), [base64]);
   const [view, setView] = useState(bestView);
   const content = useMemo(() => render(bytes.subarray(0, maxShownBytes), view), [bytes, view]);
-  const options = views.map((value) => ({ value, label: t.messages.views[value], disabled: value === 'json' && bestView !== 'json' }));
+  const options = views
+    .filter((value) => value !== 'gbk' || bestView === 'bytes')
+    .map((value) => ({ value, label: t.messages.views[value], disabled: value === 'json' && bestView !== 'json' }));
   const actions = (
     <>
       <Radio.Group
