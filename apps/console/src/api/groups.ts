@@ -56,7 +56,7 @@ export interface GroupDetail extends PartialResult {
   readonly settings?: { readonly consumeEnable: boolean; readonly retryMaxTimes: number };
 }
 
-export interface ResetPreview {
+export interface ResetPreview extends PartialResult {
   readonly queues: readonly { readonly brokerName: string; readonly queueId: number; readonly from: number; readonly to: number }[];
   /** Messages that the group will consume again. */
   readonly repeated: number;

@@ -38,14 +38,18 @@ export async function findBrokers(
   return [first, ...others];
 }
 
+export function reportMissingMasters(session: Session, brokers: readonly BrokerNode[]): void {
+  for (const brokerName of new Set(brokers.map((broker) => broker.brokerName))) {
+    if (!brokers.some((broker) => broker.brokerName === brokerName && broker.role === 'master'))
+      session.fail('it has no master', brokerName);
+  }
+}
+
 async function addressesOf(session: Session, { brokerAddr, clusterName }: Target, roles: Roles) {
   if (brokerAddr !== undefined && clusterName !== undefined) throw new UsageError('use either -b or -c');
   if (brokerAddr !== undefined) return { masters: [brokerAddr], slaves: [] };
   const brokers = await findBrokers(session, { clusterName });
-  for (const { brokerName } of brokers) {
-    if (!brokers.some((broker) => broker.brokerName === brokerName && broker.role === 'master'))
-      session.fail('it has no master', brokerName);
-  }
+  reportMissingMasters(session, brokers);
   const withRole = (role: BrokerNode['role']) => brokers.filter((broker) => broker.role === role).map((broker) => broker.address);
   return { masters: withRole('master'), slaves: roles === 'masters' ? [] : withRole('slave') };
 }

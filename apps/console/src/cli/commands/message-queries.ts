@@ -3,7 +3,7 @@ import { defaulted, defineCommand, flag, optional, required, unsupported, type V
 import { messageOf, NotFound, UsageError } from '../definition/errors.js';
 import type { Session } from '../definition/session.js';
 import { charset, integer, listOf, name, time } from '../definition/values.js';
-import { clusterOption, findQueues, findRoute, inCluster, topicOption } from './lookups.js';
+import { clusterOption, findBrokers, findQueues, findRoute, inCluster, topicOption } from './lookups.js';
 import { bodyOf, headersOf } from './message-report.js';
 import { dateOf, placeOf } from './rows.js';
 
@@ -47,8 +47,10 @@ function showOrDeliver(session: Session, messages: readonly ReceivedMessage[], c
     return session.each('messages', messages, (message) => detailsOf(session, message, choice.bodyFormat));
   if (group === undefined || clientId === undefined) throw new UsageError('to deliver a message, give both -g and -d');
   return session.each('messages', messages, async ({ messageId, offsetMessageId, queue }) => {
+    const [{ address }] = await findBrokers(session, { brokerName: queue.brokerName });
     const { consumeResult, spentTimeMills, remark } = await session.admin.clients.consumeDirectly({ group, clientId }, offsetMessageId, {
       topic: queue.topic,
+      address,
     });
     if (consumeResult !== 'CR_SUCCESS') session.fail(`the consumer answered ${consumeResult}`, messageId);
     return { messageId, consumeResult, durationMs: spentTimeMills, remark };

@@ -1,7 +1,7 @@
 import { defaulted, defineCommand, optional, required, unsupported } from '../definition/command.js';
 import { NotFound, UsageError } from '../definition/errors.js';
 import { attributeChanges, boolean, expected, integer, name, oneOf, type ValueType } from '../definition/values.js';
-import { changeBrokers, findBrokers, findRoute, targetOptions, topicOption } from './lookups.js';
+import { changeBrokers, findBrokers, findRoute, reportMissingMasters, targetOptions, topicOption } from './lookups.js';
 
 const queueCount = integer(1, 65_535);
 const permission = integer(0, 7);
@@ -91,7 +91,7 @@ const deleteTopic = defineCommand({
   summary: 'Delete a topic with its messages',
   options: { topic: topicOption, clusterName: required('c', name, 'the cluster') },
   async run({ topic, clusterName }, session) {
-    await findBrokers(session, { clusterName });
+    reportMissingMasters(session, await findBrokers(session, { clusterName }));
     await findRoute(session, topic);
     await session.admin.topics.delete(topic, { cluster: clusterName });
     return { cluster: clusterName, deleted: topic };

@@ -1,5 +1,5 @@
 import type { BrokerNode, Clock, ClusterAdmin } from 'rocketmq-core/client';
-import type { BrokerRow, Failure, Output } from '../../api/index.js';
+import type { BrokerRow, Failure, Output, Problem } from '../../api/index.js';
 import { ApiError, failureOf } from '../api-error.js';
 import { History, HISTORY_MS } from './history.js';
 import type { ReadCache } from './read-cache.js';
@@ -34,6 +34,35 @@ export class BrokerMonitor {
 
   async masters(): Promise<readonly BrokerNode[]> {
     return (await this.registered()).filter(({ role }) => role === 'master');
+  }
+
+  /** The master of each replica set, or a slave while there is none. */
+  async onePerSet(): Promise<readonly BrokerNode[]> {
+    return (await this.registered()).filter(({ brokerName }, index, sorted) => sorted[index - 1]?.brokerName !== brokerName);
+  }
+
+  /** The replica sets that have left within the last hour. No request goes to them, so no result lists them as failures. */
+  async departedSets(): Promise<Problem[]> {
+    const nodes = await this.registered();
+    const names = new Set(this.departedRows(nodes).map(({ brokerName }) => brokerName));
+    for (const { brokerName } of nodes) names.delete(brokerName);
+    return [...names].map((source) => ({ source, ...departed }));
+  }
+
+  /** @param names of replica sets; default: all */
+  async setsWithoutMaster(names?: readonly string[]): Promise<Problem[]> {
+    const slaves = (await this.onePerSet()).filter(({ brokerName, role }) => role === 'slave' && (names?.includes(brokerName) ?? true));
+    return slaves.map(({ brokerName }) => ({
+      source: brokerName,
+      code: 'broker-unreachable',
+      message: `the master of ${brokerName} is down and would miss the change`,
+    }));
+  }
+
+  /** The admin client skips a set without a master silently. @throws ApiError `broker-unreachable` */
+  async assertMasters(names?: readonly string[]): Promise<void> {
+    const [problem] = await this.setsWithoutMaster(names);
+    if (problem !== undefined) throw new ApiError(problem.code, `${problem.message}; nothing was changed`);
   }
 
   /** A viewer must not make the console connect to any other address. */

@@ -1,4 +1,5 @@
 import { type AdminClient, ClientInstance, type ClientOptions, type Clock } from 'rocketmq-core/client';
+import type { PartialResult } from '../../api/index.js';
 import { ApiError, failureOf } from '../api-error.js';
 import { BrokerMonitor } from './broker-monitor.js';
 import { LagMonitor } from './lag-monitor.js';
@@ -6,6 +7,8 @@ import { ReadCache } from './read-cache.js';
 import { ResendJobs } from './resend-jobs.js';
 
 const REQUESTS_MAX = 128;
+
+const isPartial = (result: unknown): result is PartialResult => typeof result === 'object' && result !== null && 'problems' in result;
 
 /** The cluster as one user sees it. Everything that the console keeps about a cluster lives in a view, so no data passes from one user to another. */
 export class ClusterView {
@@ -37,7 +40,7 @@ export class ClusterView {
     this.requests += 1;
     try {
       await this.start();
-      return await request();
+      return await this.withDepartedSets(await request());
     } catch (error) {
       // A connection error does not say which kind of server is away. This call throws when it is the name server.
       if (failureOf(error).code === 'broker-unreachable') await this.brokers.registered();
@@ -45,6 +48,12 @@ export class ClusterView {
     } finally {
       this.requests -= 1;
     }
+  }
+
+  /** @throws ApiError, before any change, when a replica set has no master */
+  async changeAllMasters(change: (admin: AdminClient) => Promise<void>): Promise<void> {
+    await this.brokers.assertMasters();
+    await change(this.admin);
   }
 
   async sample(): Promise<void> {
@@ -56,6 +65,10 @@ export class ClusterView {
   async close(): Promise<void> {
     await this.resends.close();
     await this.client.shutdown();
+  }
+
+  private async withDepartedSets<T>(result: T): Promise<T> {
+    return isPartial(result) ? { ...result, problems: [...result.problems, ...(await this.brokers.departedSets())] } : result;
   }
 
   private start(): Promise<void> {

@@ -2,6 +2,7 @@ import { isUtf8 } from 'node:buffer';
 import { stringify } from 'csv-stringify/sync';
 import type { ReceivedMessage } from 'rocketmq-core/client';
 import { complete } from '../api-error.js';
+import type { ClusterView } from '../cluster/cluster-view.js';
 import type { Found } from './message-rows.js';
 
 const PAGE_ROWS = 500;
@@ -34,8 +35,9 @@ const lines = (rows: unknown[][]): string =>
     cast: { string: (text) => (/^\s+[=+@-]/.test(text) ? `'${text}` : text) },
   });
 
-/** The newest results of a search. Fails when a broker does, because the file would look complete. */
+/** The newest results of a search. Fails when a broker does, because the file would look complete. Last rows say what else is missing. */
 export async function exportCsv<T>(
+  { brokers }: ClusterView,
   columns: Columns<T>,
   search: (page: { limit: number; cursor?: string }) => Promise<Found<T>>,
 ): Promise<string> {
@@ -45,8 +47,10 @@ export async function exportCsv<T>(
   for (let page = 0; page < PAGES_MAX && csv.length < LENGTH_MAX; page++) {
     const found: Found<T> = complete(await search({ limit: PAGE_ROWS, cursor }));
     csv += lines(found.items.map((item) => Object.values(columns).map((cell) => cell(item))));
-    if (found.cursor === undefined) return csv;
     cursor = found.cursor;
+    if (cursor === undefined) break;
   }
-  return csv + lines([Object.keys(columns).map((_, column) => (column === 0 ? TRUNCATED : undefined))]);
+  const notes = (await brokers.departedSets()).map(({ source, message }) => `The export has no messages of ${source}: ${message}.`);
+  if (cursor !== undefined) notes.push(TRUNCATED);
+  return csv + lines(notes.map((note) => Object.keys(columns).map((_, column) => (column === 0 ? note : undefined))));
 }

@@ -51,7 +51,7 @@ export const deadLetterHandlers = {
 
   'GET dead-letters': async (query, view) => pageOf(await search(view, query), rowOf),
 
-  'GET dead-letters.csv': (query, view) => exportCsv(columns(), (page) => search(view, { ...query, ...page })),
+  'GET dead-letters.csv': (query, view) => exportCsv(view, columns(), (page) => search(view, { ...query, ...page })),
 
   'GET resends': (_, { resends }) => ({ jobs: resends.list() }),
 

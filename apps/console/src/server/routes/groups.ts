@@ -117,22 +117,23 @@ export const groupHandlers = {
 
   'GET group/lag': ({ group }, { lags }) => lags.seriesOf(group),
 
-  async 'PUT group'({ group, ...changes }, { admin }) {
+  async 'PUT group'({ group, ...changes }, { admin, brokers }) {
     const found = complete(await admin.catalog.groups()).items.find((one) => one.group === group);
     if (found === undefined) throw noGroup(group);
+    await brokers.assertMasters(found.brokers.map(({ brokerName }) => brokerName));
     for (const { brokerName, config } of found.brokers) {
       // In a request, `attributes` lists changes.
       await admin.groups.createOrUpdate({ ...config, ...changes, attributes: new Map() }, { brokerName });
     }
   },
 
-  'DELETE group': ({ group }, { admin }) => admin.groups.delete(group, { cleanOffset: true }),
+  'DELETE group': ({ group }, view) => view.changeAllMasters(({ groups }) => groups.delete(group, { cleanOffset: true })),
 
   async 'GET group/reset'({ group, topic, to }, view) {
-    await requireTopic(view, topic);
+    const problems = await view.brokers.setsWithoutMaster(await requireTopic(view, topic));
     const { items, repeated, skipped } = complete(await view.admin.offsets.previewReset(group, topic, { to: timeOf(to) }));
     const queues = items.map(({ queue: { brokerName, queueId }, current, target }) => ({ brokerName, queueId, from: current, to: target }));
-    return { queues, repeated, skipped };
+    return { queues, repeated, skipped, problems };
   },
 
   async 'POST group/reset'({ group, topic, to }, view) {

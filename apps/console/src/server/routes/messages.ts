@@ -60,6 +60,7 @@ export const messageHandlers = {
 
   'GET messages.csv': (query, view) =>
     exportCsv(
+      view,
       messageColumns((message: ReceivedMessage) => message),
       (page) => search(view, { ...query, ...page }),
     ),

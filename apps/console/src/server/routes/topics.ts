@@ -71,11 +71,11 @@ export const topicHandlers = {
     view.cache.read(`topic ${topic}`, async () => {
       const { catalog, topics } = view.admin;
       const names = await requireTopic(view, topic);
-      const masters = (await view.brokers.masters()).filter(({ brokerName }) => names.includes(brokerName));
+      const brokers = (await view.brokers.onePerSet()).filter(({ brokerName }) => names.includes(brokerName));
       const [configs, queues, groups] = await Promise.all([
-        configsOf(view, topic, masters),
+        configsOf(view, topic, brokers),
         catalog.queues(topic),
-        acrossBrokers(masters, ({ address }) => topics.groupsAt(topic, address)),
+        acrossBrokers(brokers, ({ address }) => topics.groupsAt(topic, address)),
       ]);
       return {
         topic,
@@ -128,7 +128,7 @@ export const topicHandlers = {
   },
 
   async 'DELETE topic'({ topic }, view) {
-    await requireTopic(view, topic);
+    await view.brokers.assertMasters(await requireTopic(view, topic));
     if ((await kindOf(view, topic)) === 'system') throw new ApiError('refused', `the brokers need the system topic ${topic}`, 'topic');
     await view.admin.topics.delete(topic);
   },

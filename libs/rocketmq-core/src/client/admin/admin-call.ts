@@ -104,6 +104,13 @@ export class AdminCall {
     return onePerSet((await this.clusterInfo(limits)).brokerAddrTable.values());
   }
 
+  /** The master of a replica set, or a slave while there is none. @throws OperationFailed `unavailable` */
+  async readerOf(brokerName: string, limits: AdminCallLimits): Promise<string> {
+    const found = (await this.brokers(limits)).find((broker) => broker.brokerName === brokerName);
+    if (found !== undefined) return found.address;
+    throw new OperationFailed('unavailable', `broker ${brokerName} is not registered at the name servers`, { retriable: true });
+  }
+
   /** The addresses of the masters. @throws OperationFailed `unavailable` when there is none */
   async masters(target: AdminTarget, limits: AdminCallLimits = {}): Promise<readonly string[]> {
     if (typeof target === 'object' && 'address' in target) return [target.address];

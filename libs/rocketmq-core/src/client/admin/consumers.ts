@@ -63,18 +63,19 @@ export class ClientAdmin {
   /**
    * Lets a consumer pass one stored message to its listener now. Moves no offset.
    * @param messageId the offset id (`offsetMessageId` of a send result)
+   * @param options `address`: the broker to ask; default: the host in the id, which a fail-over may have replaced
    * @throws InvalidInput
    */
   async consumeDirectly(
     { group, clientId }: ConsumerChoice,
     messageId: string,
-    options: { readonly topic?: string } & AdminCallLimits = {},
+    options: { readonly topic?: string; readonly address?: string } & AdminCallLimits = {},
   ): Promise<ConsumeMessageDirectlyResult> {
-    const { topic, ...limits } = options;
+    const { topic, address, ...limits } = options;
     const parsed = parseOffsetMessageId(messageId);
     if (parsed === undefined) throw new InvalidInput('messageId', `${messageId} is not an offset id`);
     const header = { consumerGroup: group, clientId, msgId: messageId, ...(topic !== undefined && { topic }) };
-    const answer = await this.call.broker(formatHost(parsed.host), ConsumeMessageDirectly, header, limits);
+    const answer = await this.call.broker(address ?? formatHost(parsed.host), ConsumeMessageDirectly, header, limits);
     return decodeConsumeMessageDirectlyResult(answer.body);
   }
 

@@ -118,14 +118,14 @@ export class MessageAdmin {
       queueOffset: ranged('queueOffset', queueOffset, 0, [0, Number.MAX_SAFE_INTEGER]),
       countMax: pageLimit(limit),
     };
-    const { messages, nextOffset } = await this.call.read(await this.admin.cluster.masterOf(queue.brokerName, limits), place, limits);
+    const { messages, nextOffset } = await this.call.read(await this.call.readerOf(queue.brokerName, limits), place, limits);
     return { messages: messages.map((message) => storedMessage(message, queue)), nextOffset };
   }
 
   /** What each group of the topic did with a message, sorted by group. @throws CallRefused */
   async consumption(message: ReceivedMessage, limits: AdminCallLimits = {}): Promise<readonly MessageConsumption[]> {
     const { call, store, admin } = this;
-    const address = await admin.cluster.masterOf(message.queue.brokerName, limits);
+    const address = await call.readerOf(message.queue.brokerName, limits);
     return consumptionOf(message, { call, store, groups: admin.groups, address, limits });
   }
 
@@ -172,16 +172,15 @@ export class MessageAdmin {
 }
 
 /**
- * The broker with the host of an offset id. Without one, the masters that may be it: those that are registered by a host name, or the only one, which a
- * fail-over may have put in its place. Other brokers are spared, because Apache takes any four bytes at the offset for the size of its answer.
+ * The broker with the host of an offset id. Without one, those that may be it or have taken its place: a broker that is registered by a host name, the
+ * slave of a set without a master, or the only set. Other brokers are spared, because Apache takes any four bytes at the offset for the size of its answer.
  */
 function possibleOwners(brokers: readonly BrokerNode[], host: HostAddress): readonly BrokerNode[] {
   const named = brokers.filter(({ address }) => address === formatHost(host));
   if (named.length > 0) return named;
-  const masters = brokers.filter(({ role }) => role === 'master');
-  return masters.length === 1
-    ? masters
-    : masters.filter(({ address }) => parseHost(address) === undefined && address.endsWith(`:${host.port}`));
+  const firstOfSets = brokers.filter(({ brokerName }, index) => brokers[index - 1]?.brokerName !== brokerName);
+  const mayBeHost = (address: string) => parseHost(address) === undefined && address.endsWith(`:${host.port}`);
+  return firstOfSets.filter(({ role, address }) => firstOfSets.length === 1 || role === 'slave' || mayBeHost(address));
 }
 
 async function gather(

@@ -1,0 +1,112 @@
+import { mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import type { Broker } from 'rocketmq-core/broker';
+import type { ClientInstance, SendResult } from 'rocketmq-core/client';
+import { runLine } from '../cli/terminal.js';
+import type { ApiClient } from './api-client.js';
+import { ConsoleFixture } from './console-fixture.js';
+
+const topic = 'orders';
+const group = 'billing';
+const queue = { topic, brokerName: 'b', queueId: 0 };
+const problems = [{ source: 'b', code: 'broker-unreachable' }];
+
+let fixture: ConsoleFixture;
+let api: ApiClient;
+let client: ClientInstance;
+let sent: SendResult;
+
+async function start(): Promise<void> {
+  fixture = await ConsoleFixture.start(['a', 'b']);
+  api = await fixture.open();
+  client = await fixture.cluster.client();
+  await api.call('POST topic', { topic, readQueueNums: 1, writeQueueNums: 1 });
+  await client.admin().groups.createOrUpdate({ groupName: group });
+  const producer = client.producer({ group: 'shop' });
+  await producer.start();
+  sent = await producer.send({ topic, body: 'on b' }, { queue });
+  await api.call('GET overview');
+}
+
+const departure = () =>
+  fixture.until(
+    () => api.call('GET overview'),
+    ({ brokers }) => brokers.some(({ failure }) => failure?.message.includes('no longer registered')),
+  );
+
+describe('a broker that has left the name server', () => {
+  beforeAll(start);
+  afterAll(() => fixture.stop());
+
+  it('is named in every result that lacks it, until it returns', async () => {
+    await fixture.cluster.stopBroker('b');
+    await departure();
+    expect(await api.call('GET groups')).toMatchObject({ problems });
+    expect(await api.call('GET messages', { topic })).toMatchObject({ messages: [], problems });
+    expect(await api.call('GET group/reset', { group, topic, to: 'last' })).toMatchObject({ problems });
+    expect(await api.call('GET messages.csv', { topic })).toContain('no messages of b');
+    await fixture.cluster.startBroker({ brokerName: 'b' });
+    await fixture.until(
+      () => api.call('GET messages', { topic }),
+      (page) => page.messages.length === 1 && page.problems.length === 0,
+    );
+  });
+});
+
+describe('a replica set without its master', () => {
+  let storePathRootDir: string;
+  let master: Broker;
+  const run = (line: string) => runLine(`${line} -n ${fixture.cluster.namesrvAddr}`);
+
+  beforeAll(async () => {
+    await start();
+    await api.call('POST topic', { topic: 'spare', readQueueNums: 1, writeQueueNums: 1 });
+    master = fixture.cluster.broker('b');
+    storePathRootDir = mkdtempSync(join(tmpdir(), 'rocketmq-slave-'));
+    const slave = await fixture.cluster.startBroker({ brokerName: 'b', brokerId: 1, brokerRole: 'SLAVE', storePathRootDir });
+    const { topics, groups, cluster } = client.admin();
+    await fixture.until(
+      () => Promise.all([topics.config(topic, slave.address), groups.configs(slave.address), cluster.figures(slave.address)]),
+      ([config, configs, { commitLogBytes }]) => config !== undefined && configs.has(group) && Boolean(commitLogBytes),
+    );
+    await fixture.until(
+      () => api.call('GET overview'),
+      ({ brokers }) => brokers.length === 3,
+    );
+    await master.stop(1000);
+    await departure();
+    await fixture.until(
+      () => api.call('GET topic', { topic }),
+      ({ messages }) => messages === 1,
+    );
+  });
+  afterAll(async () => {
+    await master.stop(0);
+    await fixture.stop();
+    rmSync(storePathRootDir, { recursive: true });
+  });
+
+  it('shows its messages and topics', async () => {
+    const place = { ...queue, queueOffset: 0 };
+    expect(await api.call('GET message', place)).toMatchObject({ preview: 'on b' });
+    expect(await api.call('GET message/track', place)).toMatchObject({ problems: [] });
+    expect(await api.call('GET messages', { topic, id: sent.offsetMessageId })).toMatchObject({ messages: [{ place }] });
+    expect(await api.call('GET topic', { topic })).toMatchObject({ brokers: [{ brokerName: 'a' }, { brokerName: 'b' }] });
+  });
+
+  it('is asked for a delivery, instead of the host in the message id', async () => {
+    const { stderr } = await run(`queryMsgById -t ${topic} -i ${sent.offsetMessageId} -g ${group} -d absent`);
+    expect(stderr).toContain(`refused by ${fixture.cluster.broker('b').address}`);
+  });
+
+  it('misses no change silently', async () => {
+    const refusal = { message: expect.stringContaining('the master of b is down') };
+    await expect(api.call('DELETE topic', { topic })).rejects.toMatchObject(refusal);
+    await expect(api.call('PUT group', { group, consumeEnable: false })).rejects.toMatchObject(refusal);
+    await expect(api.call('DELETE group', { group })).rejects.toMatchObject(refusal);
+    await expect(api.call('DELETE user', { username: 'shop' })).rejects.toMatchObject(refusal);
+    expect(await api.call('GET group/reset', { group, topic, to: 'last' })).toMatchObject({ problems });
+    expect(await run('deleteTopic -c DefaultCluster -t spare')).toMatchObject({ code: 1, stderr: expect.stringContaining('no master') });
+  });
+});
