@@ -62,7 +62,9 @@ function fit(columns: readonly Column[], room: number): (Column & { readonly wid
 
 function wrapped(text: string, width: number, graphemes: Intl.Segmenter): string[] {
   if (stringWidth(text) <= width) return [text];
-  const pieces = text.split(breakPoints).flatMap((word) => (stringWidth(word) <= width ? word : Array.from(graphemes.segment(word), ({ segment }) => segment)));
+  const pieces = text
+    .split(breakPoints)
+    .flatMap((word) => (stringWidth(word) <= width ? word : Array.from(graphemes.segment(word), ({ segment }) => segment)));
   const lines: string[] = [];
   let line = '';
   for (const piece of pieces) {
