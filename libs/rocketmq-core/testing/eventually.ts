@@ -1,3 +1,5 @@
+import { inspect } from 'node:util';
+
 export interface Patience {
   readonly timeoutMs?: number;
   /** Pause between two calls. */
@@ -23,7 +25,7 @@ export async function eventually<T>(
     );
     if ('value' in answer && isExpected(answer.value)) return answer.value;
     if (Date.now() > end) {
-      const last = 'error' in answer ? String(answer.error) : JSON.stringify(answer.value);
+      const last = 'error' in answer ? String(answer.error) : inspect(answer.value, { depth: 6, breakLength: Infinity });
       throw new Error(`not within ${timeoutMs} ms: ${what}; the last answer was ${last}`);
     }
     await new Promise((resolve) => setTimeout(resolve, pauseMs));

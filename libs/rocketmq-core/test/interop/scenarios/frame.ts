@@ -37,6 +37,8 @@ export interface Scenario {
   run(world: ScenarioWorld): Promise<void>;
 }
 
+export type RouteSettings = Required<Pick<TopicSettings, 'readQueueNums' | 'writeQueueNums' | 'perm'>>;
+
 /** The environment of a scenario. Its functions may be destructured. */
 export interface ScenarioWorld {
   readonly target: TargetKind;
@@ -52,6 +54,8 @@ export interface ScenarioWorld {
   readonly named: (what: string) => string;
   /** Creates a topic, by default with 4 queues, and waits until the name server knows it. */
   readonly topic: (what: string, settings?: Partial<TopicSettings>) => Promise<string>;
+  /** Changes a topic and waits until its route shows the change. */
+  readonly changeTopic: (topic: string, settings: RouteSettings) => Promise<void>;
   /** Creates a subscription group. Missing settings have Java's defaults. */
   readonly group: (what: string, settings?: Partial<SubscriptionGroupConfig>) => Promise<string>;
   readonly admin: AdminClient;

@@ -198,15 +198,10 @@ const permitted: readonly Scenario[] = [
     name: 'is neither written nor read without the permission',
     pairs: onlyOurs,
     async run(world) {
-      const { from, admin } = world;
+      const { from } = world;
       const topic = await world.topic('permission', { perm: 4 });
       await expect(from.send({ topic, prefix: 'no' })).rejects.toThrow();
-      await admin.topics.createOrUpdate({ topic, readQueueNums: 4, writeQueueNums: 4, perm: 6 });
-      await eventually(
-        'the permission in the route',
-        () => admin.topics.route(topic),
-        (route) => route?.queueDatas[0]?.perm === 6,
-      );
+      await world.changeTopic(topic, { readQueueNums: 4, writeQueueNums: 4, perm: 6 });
       const sender = await world.client();
       const producer = sender.producer({ group: 'permitted', sendMsgTimeoutMs: answerTimeoutMs });
       await producer.start();
@@ -216,10 +211,10 @@ const permitted: readonly Scenario[] = [
   {
     name: 'has fewer queues to write than to read: those that are left out are still consumed',
     async run(world) {
-      const { from, to, admin } = world;
+      const { from, to } = world;
       const topic = await world.topic('narrow', { readQueueNums: 4, writeQueueNums: 4 });
       for (let queueId = 0; queueId < 4; queueId += 1) await from.send({ topic, prefix: `queue${queueId}`, queueId });
-      await admin.topics.createOrUpdate({ topic, readQueueNums: 4, writeQueueNums: 1 });
+      await world.changeTopic(topic, { readQueueNums: 4, writeQueueNums: 1, perm: 6 });
       const consuming = await to.consume({ group: await world.group('narrow-group'), topic });
       await untilKeys(
         consuming,

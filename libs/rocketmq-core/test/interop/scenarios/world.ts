@@ -2,6 +2,7 @@ import { mkdtempSync } from 'node:fs';
 import { rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { isDeepStrictEqual } from 'node:util';
 import {
   type AdminClient,
   ClientInstance,
@@ -13,7 +14,7 @@ import { eventually } from '../../../testing/eventually.js';
 import type { JavaConf } from '../../../testing/java-cluster.js';
 import { JavaDriver } from '../../../testing/java-driver.js';
 import type { Cluster, ClusterKind } from '../clusters.js';
-import type { Pair, Scenario, ScenarioWorld, TargetKind } from './frame.js';
+import type { Pair, RouteSettings, Scenario, ScenarioWorld, TargetKind } from './frame.js';
 import { JavaParty } from './java-party.js';
 import { OurParty } from './our-party.js';
 import type { Party, PartyKind } from './party.js';
@@ -155,6 +156,22 @@ class World implements ScenarioWorld {
       (route) => route !== undefined,
     );
     return topic;
+  };
+
+  readonly changeTopic = async (topic: string, settings: RouteSettings): Promise<void> => {
+    const { topics } = this.admin;
+    const change = () => topics.createOrUpdate({ topic, ...settings }, 'all', { timeoutMs: answerTimeoutMs });
+    await change();
+    await eventually(
+      `the change in the route to ${topic}`,
+      async () => {
+        // Apache's registrations share one mutable DataVersion (BrokerController.registerIncrementBrokerData). When that of another topic
+        // carries the new version first, the name server ignores this change, also in later registrations. Our broker must need no repetition.
+        if (this.target === 'apache') await change();
+        return (await topics.route(topic))?.queueDatas[0];
+      },
+      (queues) => isDeepStrictEqual(queues, { ...queues, ...settings }),
+    );
   };
 
   readonly group = async (what: string, settings: Partial<SubscriptionGroupConfig> = {}): Promise<string> => {
