@@ -1,6 +1,6 @@
 // Time without a master: from the loss of the master's machine to the first acknowledgement of a send that began afterwards. Each of three machines
 // runs name server, controller and broker. The Java client with its default settings needs up to a minute, so only the first runs wait for it.
-// Usage: node bench/failover.mjs [--runs n] [--apache-runs n] [--slow-runs n] [--only ours,apache] [--save]
+// Usage: node bench/failover.mjs [--runs n] [--apache-runs n] [--slow-runs n] [--only ours,apache] [--faults kill,freeze] [--save]
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -18,6 +18,7 @@ const { values: flags } = parseArgs({
     'apache-runs': { type: 'string', default: '5' },
     'slow-runs': { type: 'string', default: '2' },
     only: { type: 'string', default: 'ours,apache' },
+    faults: { type: 'string', default: 'kill,freeze' },
     save: { type: 'boolean', default: false },
   },
 });
@@ -103,10 +104,14 @@ async function ourProbe(client) {
 }
 
 /** @returns for each probe the seconds until it has an acknowledgement for a send that begins from now on */
-function outages(probes) {
+async function outages(probes) {
   const sinceMs = Date.now();
   const wait = (probe) => until(`a send of ${probe.title}`, async () => probe.beganMs > sinceMs && (Date.now() - sinceMs) / 1000);
-  return Promise.all(probes.map(wait));
+  const results = await Promise.allSettled(probes.map(wait));
+  // Naming them all tells a fault of one client from a set that has no master.
+  const stalled = probes.filter((_, at) => results[at].status === 'rejected').map(({ title }) => title);
+  if (stalled.length > 0) throw new Error(`no acknowledgement within ${PATIENCE_MS} ms for these clients: ${stalled.join('; ')}`);
+  return results.map(({ value }) => value);
 }
 
 const notes = [];
@@ -168,7 +173,7 @@ async function measure(name, fault) {
 }
 
 const rows = [];
-for (const name of flags.only.split(',')) for (const fault of Object.keys(faults)) rows.push(...(await measure(name, fault)));
+for (const name of flags.only.split(',')) for (const fault of flags.faults.split(',')) rows.push(...(await measure(name, fault)));
 const heads = ['Servers', 'Fault', 'Client', 'Runs', 'Median, s', 'p99, s', 'Goal'];
 const report = ['# Time without a master', hardware(), table(heads, rows).join('\n'), ...notes].join('\n\n');
 console.log(report);

@@ -2,9 +2,13 @@
 import { spawn } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { createServer } from 'node:net';
+import { constants } from 'node:os';
 
 const tailMax = 40;
 const ticksPerSecond = 100;
+
+// Node emits no `exit` when a signal ends it, and the servers would stay behind.
+for (const signal of ['SIGINT', 'SIGTERM']) process.once(signal, () => process.exit(128 + constants.signals[signal]));
 
 /** Starts a process and keeps the end of its output. */
 export function launch(title, command, args, options = {}) {
