@@ -145,6 +145,8 @@ export interface Command<Q extends Fields = Fields, R extends Fields = Fields> {
   /** A server with access control refuses a command without a rule. */
   readonly accessRule?: AccessRule;
   readonly naming: Naming;
+  /** Apache's handler throws on a language that its release does not know. */
+  readonly needsKnownLanguage?: boolean | undefined;
   readonly request: Q;
   readonly response: R;
   /** Reads the same header as `requestRows`, but faster. @returns undefined when it cannot read the header */
@@ -162,6 +164,7 @@ interface CommandRow<Q extends Fields, R extends Fields> {
   code: number;
   name: string;
   naming?: Naming;
+  needsKnownLanguage?: boolean;
   request: Q;
   response: R;
   readRequest?: (ext: ScannedExt) => Received<NoInfer<Q>> | undefined;
@@ -173,11 +176,12 @@ export function defineCommand<const Q extends Fields, const R extends Fields>(ro
 export function defineCommand<const Q extends Fields, const R extends Fields>(
   row: CommandRow<Q, R> & ({ access: Access } | AccessOptions),
 ): Command<Q, R> {
-  const { code, name, naming = 'long', request, response, readRequest } = row;
+  const { code, name, naming = 'long', needsKnownLanguage, request, response, readRequest } = row;
   const accessRule = 'actions' in row ? accessRuleOf(row, request) : undefined;
   const access = 'access' in row ? row.access : accessOf(row.actions);
   const requestRows = rowsOf(request, naming);
-  return { code, name, access, accessRule, naming, request, response, readRequest, requestRows, responseRows: rowsOf(response, 'long') };
+  const responseRows = rowsOf(response, 'long');
+  return { code, name, access, accessRule, naming, needsKnownLanguage, request, response, readRequest, requestRows, responseRows };
 }
 
 function accessOf(actions: AccessOptions['actions']): Access {

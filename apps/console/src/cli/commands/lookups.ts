@@ -16,7 +16,7 @@ export const targetOptions = {
 export type Target = Partial<ValuesOf<typeof targetOptions>>;
 type Roles = 'masters' | 'masters and slaves';
 
-/** The registered brokers that match. @throws NotFound when there is none */
+/** The registered brokers that match. @throws NotFound without a match */
 export async function findBrokers(
   { admin }: Session,
   choice: Target & { readonly brokerName?: string },
@@ -98,7 +98,7 @@ export async function findRoute({ admin }: Session, topic: string): Promise<Topi
   return route;
 }
 
-/** The queues of a topic that match, in order. @throws NotFound when there is none */
+/** The queues of a topic that match, in order. @throws NotFound without a match */
 export async function findQueues(
   session: Session,
   choice: Partial<MessageQueue> & { readonly topic: string; readonly cluster?: string },

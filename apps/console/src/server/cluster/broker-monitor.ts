@@ -36,7 +36,7 @@ export class BrokerMonitor {
     return (await this.registered()).filter(({ role }) => role === 'master');
   }
 
-  /** The master of each replica set, or a slave while there is none. */
+  /** The master of each replica set, or a slave while the set has no master. */
   async onePerSet(): Promise<readonly BrokerNode[]> {
     return (await this.registered()).filter(({ brokerName }, index, sorted) => sorted[index - 1]?.brokerName !== brokerName);
   }

@@ -42,7 +42,7 @@ export class AclAdmin {
       await this.call.broker(address, AuthCreateAcl, { subject }, { ...limits, body });
   }
 
-  /** Takes the policy for a resource from a user, or all of them without `resource`. @throws CallRefused when there is none, OperationFailed */
+  /** Takes the policy for a resource from a user, or all of them without `resource`. @throws CallRefused without such a policy, OperationFailed */
   async delete(
     username: string,
     options: AdminCallLimits & Partial<Pick<PolicySettings, 'resource' | 'policyType'>> & { readonly target?: AdminTarget } = {},

@@ -104,14 +104,14 @@ export class AdminCall {
     return onePerSet((await this.clusterInfo(limits)).brokerAddrTable.values());
   }
 
-  /** The master of a replica set, or a slave while there is none. @throws OperationFailed `unavailable` */
+  /** The master of a replica set, or a slave while the set has no master. @throws OperationFailed `unavailable` */
   async readerOf(brokerName: string, limits: AdminCallLimits): Promise<string> {
     const found = (await this.brokers(limits)).find((broker) => broker.brokerName === brokerName);
     if (found !== undefined) return found.address;
     throw new OperationFailed('unavailable', `broker ${brokerName} is not registered at the name servers`, { retriable: true });
   }
 
-  /** The addresses of the masters. @throws OperationFailed `unavailable` when there is none */
+  /** The addresses of the masters. @throws OperationFailed `unavailable` when no master is registered */
   async masters(target: AdminTarget, limits: AdminCallLimits = {}): Promise<readonly string[]> {
     if (typeof target === 'object' && 'address' in target) return [target.address];
     const { brokerAddrTable, clusterAddrTable } = await this.clusterInfo(limits);

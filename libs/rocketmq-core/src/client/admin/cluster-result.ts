@@ -24,7 +24,7 @@ export interface ClusterResult<T> {
 /** Requests that one step of a call has in flight. */
 const CONCURRENCY = 16;
 
-/** One broker of each replica set, sorted by name: the master, or a slave while there is none. */
+/** One broker of each replica set, sorted by name: the master, or a slave while the set has no master. */
 export function onePerSet(sets: Iterable<TopicRouteData['brokerDatas'][number]>): readonly BrokerAddress[] {
   return [...sets]
     .flatMap(({ brokerName, brokerAddrs }) => {
@@ -69,7 +69,7 @@ export async function mapConcurrently<T, R>(items: readonly T[], map: (item: T) 
   return results;
 }
 
-/** For requests that report "there is none" by a response code. */
+/** For requests that report an empty result by a response code. */
 export async function unlessRefusedWith<T>(code: number, answer: Promise<T>): Promise<T | undefined> {
   try {
     return await answer;

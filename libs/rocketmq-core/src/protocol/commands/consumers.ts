@@ -170,6 +170,8 @@ export const GetConsumerStatusFromClient = defineCommand({
 export const InvokeBrokerToResetOffset = defineCommand({
   code: RequestCode.INVOKE_BROKER_TO_RESET_OFFSET,
   name: 'INVOKE_BROKER_TO_RESET_OFFSET',
+  // AdminBrokerProcessor.resetOffset switches on the language.
+  needsKnownLanguage: true,
   actions: 'Update',
   request: resetFields,
   response: {},
