@@ -1,6 +1,5 @@
-import { timingSafeEqual } from 'node:crypto';
 import { RequestRejected } from '../base/index.js';
-import { ACCESS_KEY, formatIp, ResponseCode, SIGNATURE, Signer, VersionGate } from '../protocol/index.js';
+import { ACCESS_KEY, formatIp, ResponseCode, Signer, VersionGate } from '../protocol/index.js';
 import type { AccessControl, Need, SignedRequest } from './access-control.js';
 import type { UserTable } from './user-table.js';
 
@@ -33,12 +32,6 @@ function codesOf(list: string): ReadonlySet<number> {
 function signedFields({ ext, version }: SignedRequest): ReadonlyMap<string, string> {
   if (version >= VersionGate.SIGNS_UNIQUE_KEY_QUERY || ext.get(UNIQUE_KEY_QUERY) === undefined) return ext;
   return new Map([...ext].filter(([name]) => name !== UNIQUE_KEY_QUERY));
-}
-
-/** Takes the same time wherever the signatures differ. All correct ones have the same length. */
-function areEqual(expected: string, received: string): boolean {
-  const [a, b] = [Buffer.from(expected), Buffer.from(received)];
-  return a.length === b.length && timingSafeEqual(a, b);
 }
 
 /** Judges requests by the users of this server. No decision is remembered from one request to the next, so no request can pass for another. */
@@ -85,12 +78,7 @@ export class ServerAccessControl implements AccessControl {
   /** A disabled user gets the answer of an unknown one. */
   private hasSigned(username: string, request: SignedRequest): boolean {
     const user = this.users.find(username);
-    const expected = this.signer.sign(
-      signedFields(request),
-      request.body === undefined ? [] : [request.body],
-      user?.password ?? NO_PASSWORD,
-    );
-    const isEqual = areEqual(expected, request.ext.get(SIGNATURE) ?? '');
-    return isEqual && user?.userStatus === 'enable';
+    const body = request.body === undefined ? [] : [request.body];
+    return this.signer.verify(signedFields(request), body, user?.password ?? NO_PASSWORD) && user?.userStatus === 'enable';
   }
 }

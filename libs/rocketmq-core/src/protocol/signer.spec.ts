@@ -14,19 +14,20 @@ const requests = fc.record({
   key: fc.oneof(text, fc.string({ minLength: 63, maxLength: 66 })),
 });
 
+const frame = {
+  code: 1,
+  language: 'JAVA',
+  version: 1,
+  opaque: 1,
+  flag: 0,
+  remark: undefined,
+  body: undefined,
+  serialization: 'JSON',
+} as const;
+
 describe('Signer', () => {
   it('equals the HMAC of Node for any sequence of sent and received requests', () => {
     const [signer, memory] = [new Signer(), new HeaderMemory()];
-    const frame = {
-      code: 1,
-      language: 'JAVA',
-      version: 1,
-      opaque: 1,
-      flag: 0,
-      remark: undefined,
-      body: undefined,
-      serialization: 'JSON',
-    } as const;
     let withPattern = 0;
     const property = fc.property(requests, ({ fields, sizes, key }) => {
       const body = sizes.map((size) => Buffer.alloc(size, size));
@@ -40,6 +41,30 @@ describe('Signer', () => {
     });
     fc.assert(property, { seed: 2104, numRuns: 300 });
     expect(withPattern).toBeGreaterThan(300);
+  });
+
+  it.each([10, 20_000])('accepts only the whole signature of %i bytes, also right after it has seen that', (size) => {
+    const [signer, body] = [new Signer(), [Buffer.alloc(size)]];
+    const fields = new Map([['topic', 'T']]);
+    const right = signatureOf(fields, body, 'key');
+    const verdicts = (signature: string | undefined) => {
+      const ext = signature === undefined ? fields : new Map(fields).set(SIGNATURE, signature);
+      const received = decodeFrame(Buffer.concat(encodeFrame({ ...frame, ext })), defaultFrameLimits, new HeaderMemory()).ext ?? ext;
+      return [ext, received].map((one) => signer.verify(one, body, 'key'));
+    };
+    const start = right.slice(0, -1);
+    // The low byte of U+013D is the `=` that ends every signature.
+    for (const wrong of [undefined, '', start, `${right}=`, `${start}A`, `${start}\u013d`, `${start}\n`]) {
+      expect([...verdicts(right), ...verdicts(wrong)]).toEqual([true, true, false, false]);
+    }
+  });
+
+  it('accepts a signature that the sender has written with a JSON escape', () => {
+    const signature = signatureOf(new Map(), [], 'key');
+    const bytes = Buffer.concat(encodeFrame({ ...frame, ext: new Map([[SIGNATURE, signature.replace('=', '######')]]) }));
+    bytes.write('\\u003d', bytes.indexOf('######'));
+    const { ext = new Map<string, string>() } = decodeFrame(bytes, defaultFrameLimits, new HeaderMemory());
+    expect(new Signer().verify(ext, [], 'key')).toBe(true);
   });
 
   it('signs a header as it signs the encoded fields, wherever the keys stand in their order', () => {

@@ -1,14 +1,16 @@
-import { hash } from 'node:crypto';
+import { hash, timingSafeEqual } from 'node:crypto';
 import type { Command } from './command.js';
-import { NO_ROOM, writeUtf8 } from './plain-bytes.js';
+import { NO_ROOM, writePlainText, writeUtf8 } from './plain-bytes.js';
 import { ScannedExt } from './scanned-ext.js';
-import { ACCESS_KEY, SECURITY_TOKEN, signatureOf, signedNames } from './signature.js';
+import { ACCESS_KEY, SECURITY_TOKEN, SIGNATURE, signatureOf, signedNames } from './signature.js';
 
 /** Sizes of SHA-1 and the pads of HMAC (RFC 2104). */
 const BLOCK_SIZE = 64;
 const DIGEST_SIZE = 20;
 const INNER_PAD = 0x36;
 const OUTER_PAD = 0x5c;
+/** A digest in Base64. */
+const SIGNATURE_SIZE = 28;
 /** Copying more costs as much as it saves. */
 const CONTENT_SIZE_MAX = 16 * 1024;
 
@@ -29,12 +31,28 @@ export class Signer {
   /** Both begin with the padded key. */
   readonly #inner = Buffer.alloc(BLOCK_SIZE + CONTENT_SIZE_MAX);
   readonly #outer = Buffer.alloc(BLOCK_SIZE + DIGEST_SIZE);
+  /** The part of `#inner` that was hashed last. */
+  #content = this.#inner;
+  readonly #expected = Buffer.alloc(SIGNATURE_SIZE);
+  readonly #received = Buffer.alloc(SIGNATURE_SIZE);
   #secretKey: string | undefined;
   /** The order of the signature, for each command and for each pattern of received headers. */
   private readonly sortedFields = new WeakMap<Command, readonly SignedField[]>();
   private readonly sortedMarks = new WeakMap<ScannedExt, readonly number[]>();
 
+  /** Whether `signHeader` can take a body of this size. */
+  isSmall(body: readonly Buffer[]): boolean {
+    return body.reduce((size, part) => size + part.length, 0) < CONTENT_SIZE_MAX;
+  }
+
+  /** Whether the request has the right signature. Takes the same time wherever a wrong one differs. */
+  verify(ext: ReadonlyMap<string, string>, body: readonly Buffer[], secretKey: string): boolean {
+    writePlainText(this.#expected, 0, this.sign(ext, body, secretKey));
+    return this.writeReceived(ext) === SIGNATURE_SIZE && timingSafeEqual(this.#expected, this.#received);
+  }
+
   sign(ext: ReadonlyMap<string, string>, body: readonly Buffer[], secretKey: string): string {
+    if (!this.isSmall(body)) return signatureOf(ext, body, secretKey);
     const end = ext instanceof ScannedExt && ext.hasMarks ? this.writeScanned(ext) : this.writeMap(ext);
     return this.digest(end, body, secretKey) ?? signatureOf(ext, body, secretKey);
   }
@@ -80,6 +98,15 @@ export class Signer {
     return end === NO_ROOM ? writeUtf8(this.#inner, BLOCK_SIZE, marks.map((mark) => ext.textAt(mark)).join('')) : end;
   }
 
+  private writeReceived(ext: ReadonlyMap<string, string>): number {
+    if (ext instanceof ScannedExt) {
+      const mark = ext.find(SIGNATURE);
+      // A signature with JSON escapes is longer than the buffer, and goes by its string.
+      if (mark >= 0 && ext.writeValue(this.#received, 0, mark) === SIGNATURE_SIZE) return SIGNATURE_SIZE;
+    }
+    return writePlainText(this.#received, 0, ext.get(SIGNATURE) ?? '');
+  }
+
   private writeMap(ext: ReadonlyMap<string, string>): number {
     const values = signedNames([...ext.keys()]).map((name) => ext.get(name));
     return writeUtf8(this.#inner, BLOCK_SIZE, values.join(''));
@@ -96,7 +123,8 @@ export class Signer {
       end += part.length;
     }
     if (secretKey !== this.#secretKey) this.useKey(secretKey);
-    const digest = hash('sha1', inner.subarray(0, end), 'binary');
+    if (this.#content.length !== end) this.#content = inner.subarray(0, end);
+    const digest = hash('sha1', this.#content, 'binary');
     for (let at = 0; at < DIGEST_SIZE; at++) this.#outer[BLOCK_SIZE + at] = digest.charCodeAt(at);
     return hash('sha1', this.#outer, 'base64');
   }

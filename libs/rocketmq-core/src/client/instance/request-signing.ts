@@ -13,6 +13,7 @@ export function requestSigning(current: () => Credentials): ClientHook {
       ext.set(SIGNATURE, signer.sign(ext, body, secretKey));
     },
     addedFields(command, header, body) {
+      if (!signer.isSmall(body)) return undefined;
       const keys = current();
       const signature = signer.signHeader(command, header, body, keys);
       if (signature === undefined) return undefined;
