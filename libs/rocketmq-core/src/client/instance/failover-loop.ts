@@ -19,7 +19,9 @@ const QUICK_MS = 200;
 /** How long a set counts as failing over after its master was lost or replaced. Apache's controllers need 10 s to give a master up. */
 const FAILOVER_MS = 15_000;
 /** A name server that names no working master for this long may be cut off from the brokers. */
-const SWITCH_MS = 4000;
+const SWITCH_MS = 1400;
+/** A new master may wait this long for its second replica. The name server that named it stays, because the next may name the old one. */
+const SETTLE_MS = 4000;
 /** Topics to try for the addresses of one broker: some may have been deleted. */
 const TOPICS_MAX = 3;
 
@@ -32,16 +34,16 @@ export class FailoverLoop {
   private readonly failovers = new Map<string, number>();
   private nextRound: Deferred<void> | undefined;
   private soon: Timer | undefined;
-  private doubt: { sinceMs: number; lastMs: number } = { sinceMs: 0, lastMs: -Infinity };
+  private doubt: { switchMs: number; lastMs: number } = { switchMs: 0, lastMs: -Infinity };
   private singlesAskedMs = -Infinity;
   private state: 'created' | 'running' | 'stopped' = 'created';
 
   constructor(private readonly parts: FailoverLoopParts) {
     const { table, clock, logger } = parts;
     this.loop = new Loop({ name: 'search for new masters', clock, logger, periodMs: PERIOD_MS, run: () => this.round() });
-    table.onMasterChange(({ brokerName }) => {
+    table.onMasterChange(({ brokerName, after }) => {
       this.failovers.set(brokerName, clock.monotonic());
-      this.doubt.sinceMs = clock.monotonic();
+      this.doubt.switchMs = clock.monotonic() + (after === undefined ? SWITCH_MS : SETTLE_MS);
     });
   }
 
@@ -125,10 +127,10 @@ export class FailoverLoop {
 
   private noteDoubt(nowMs: number): void {
     const { doubt } = this;
-    if (nowMs - doubt.lastMs > FAILOVER_MS) doubt.sinceMs = nowMs;
+    if (nowMs - doubt.lastMs > FAILOVER_MS) doubt.switchMs = Math.max(doubt.switchMs, nowMs + SWITCH_MS);
     doubt.lastMs = nowMs;
-    if (nowMs - doubt.sinceMs < SWITCH_MS) return;
-    doubt.sinceMs = nowMs;
+    if (nowMs < doubt.switchMs) return;
+    doubt.switchMs = nowMs + SWITCH_MS;
     this.parts.switchNameServer();
   }
 
