@@ -1,4 +1,4 @@
-import { OperationFailed } from '../../base/index.js';
+import { messageOf, OperationFailed } from '../../base/index.js';
 import { type HostAddress, opSize } from '../../protocol/index.js';
 import { Loop, SerialQueue, type Clock, type Logger } from '../../runtime/index.js';
 import { isAccepted } from '../sending/append-reply.js';
@@ -47,10 +47,12 @@ export class OpBatchLoop {
     this.loop.start();
   }
 
-  /** Writes all pending entries. */
+  /** Writes all pending entries, unless the store refuses them, as that of a replaced master does. */
   async stop(): Promise<void> {
     await this.loop.stop();
-    await this.flush();
+    await this.flush().catch((error: unknown) => {
+      this.options.logger.log('warn', 'ended transactions will be checked again', { count: this.pending, reason: messageOf(error) });
+    });
   }
 
   add(queueOffset: number): void {

@@ -110,7 +110,8 @@ export class Transactions {
   async stop(): Promise<void> {
     this.check.stop();
     await this.checking.stop();
-    await this.ops.stop().finally(() => this.counting.stop());
+    await this.ops.stop();
+    await this.counting.stop();
   }
 
   /** Stores a half message. Its properties must name the producer group. @throws RequestRejected while transactions are switched off */
