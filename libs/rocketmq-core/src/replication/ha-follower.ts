@@ -32,7 +32,8 @@ const CONNECT_TIMEOUT_MS = 3000;
 /** The pause grows by this much with each attempt that appends nothing. It starts short, because a new master waits for its first slave. */
 const RETRY_STEP_MS = 50;
 const RETRY_MAX_MS = 1000;
-const REFUSAL_HINT = 'It logs the reason: haAllowedAddresses, haTlsEnable, or a slave whose commit log is longer than its own';
+const REFUSAL_HINT =
+  'It logs the reason: haAllowedAddresses, haTlsEnable, enableControllerMode, or a slave whose commit log is longer than its own';
 
 /** Keeps the log of a slave up with its master, over one connection after the other. */
 export class HaFollower {

@@ -54,6 +54,7 @@ export class HaMaster {
     this.listener = undefined;
     this.isStopped = true;
     this.options.store.resign(STOPPED);
+    for (const link of this.fed) link.flush();
     for (const link of this.links) link.close(STOPPED);
     await Promise.all([listener?.close(), this.tls?.stop(), ...[...this.links].map((link) => link.ended)]);
   }
@@ -130,7 +131,7 @@ export class HaMaster {
   // Without slaves the store has no listener, so appends cost what they cost without replication.
   private setFed(links: readonly SlaveLink[]): void {
     this.fed = links;
-    this.options.store.watchLog(links.length === 0 ? undefined : () => links.forEach((link) => link.wake()));
+    this.options.store.watchLog(links.length === 0 ? undefined : () => links.forEach((link) => link.logMoved()));
   }
 
   private isNear({ ackOffset }: SlaveState): boolean {

@@ -6,7 +6,17 @@ import type { EpochFile } from './epoch-file.js';
 import { HaChannel } from './ha-channel.js';
 import type { HaOptions } from './ha-options.js';
 import { TransferRate } from './transfer-rate.js';
-import { autoSwitchWire, classicWire, decodeHandshake, encodeHistory, FRAME_SIZE_MAX, HANDSHAKE_SIZE, type Wire } from './wire-layout.js';
+import {
+  autoSwitchWire,
+  checkHandshakeState,
+  classicWire,
+  decodeHandshake,
+  encodeHistory,
+  FRAME_SIZE_MAX,
+  HANDSHAKE_SIZE,
+  STATE_SIZE,
+  type Wire,
+} from './wire-layout.js';
 
 /** What a master knows about a connected slave. */
 export interface SlaveState {
@@ -37,6 +47,8 @@ const PENDING_MAX = MIB;
 const READ_SIZE = 256 * KIB;
 /** A new confirm offset waits this long for data to travel with. */
 const CONFIRM_DELAY_MS = 10;
+/** Least time between two small transfers that no sender waits for. Each transfer costs both brokers several system calls. */
+const LINGER_MS = 5;
 
 /** The master's end of one connection: sends the log, and takes the reports of the slave. */
 export class SlaveLink implements SlaveState {
@@ -57,6 +69,7 @@ export class SlaveLink implements SlaveState {
   private reading: Promise<void> | undefined;
   private isScheduled = false;
   private throttle: Timer | undefined;
+  private linger: Timer | undefined;
   private confirmDelay: Timer | undefined;
 
   constructor(
@@ -69,6 +82,7 @@ export class SlaveLink implements SlaveState {
     this.wire = options.epochs === undefined ? classicWire : autoSwitchWire;
     const closed = (reason: string) => {
       this.throttle?.cancel();
+      this.linger?.cancel();
       this.confirmDelay?.cancel();
       listener.closed(this, reason);
     };
@@ -86,18 +100,34 @@ export class SlaveLink implements SlaveState {
     this.channel.close(reason);
   }
 
-  /** Sends what is new in the next turn. */
-  wake(): void {
+  /** The log or its confirm offset has moved. Where senders wait, the records leave in this turn, once the store has returned. */
+  logMoved(): void {
+    if (this.isScheduled) return;
+    if (this.isAwaited) void Promise.resolve().then(() => this.flush());
+    else if (this.linger === undefined || this.feedEnd - this.sentOffset >= READ_SIZE) this.wake();
+  }
+
+  /** Sends what is new at once. Never throws. */
+  flush(): void {
+    try {
+      if (this.channel.isOpen) this.feed();
+    } catch (error) {
+      this.close(messageOf(error));
+    }
+  }
+
+  private wake(): void {
     if (this.isScheduled) return;
     this.isScheduled = true;
     this.options.clock.nextTurn(() => {
       this.isScheduled = false;
-      try {
-        if (this.channel.isOpen) this.feed();
-      } catch (error) {
-        this.close(messageOf(error));
-      }
+      this.flush();
     });
+  }
+
+  /** Whether senders may wait for the reports of this slave. */
+  private get isAwaited(): boolean {
+    return this.options.store.role !== undefined && !this.isLearner;
   }
 
   // A classic slave cannot cut its log, so with SYNC_FLUSH it gets no bytes that a power failure could take from the master.
@@ -124,7 +154,10 @@ export class SlaveLink implements SlaveState {
 
   /** @returns whether an empty slave wants only the last segment */
   private async shakeHands(file: EpochFile): Promise<boolean> {
-    const { brokerId, isLearner, syncFromLastFile } = decodeHandshake(await this.channel.read(HANDSHAKE_SIZE));
+    const state = await this.channel.read(STATE_SIZE);
+    checkHandshakeState(state);
+    const rest = await this.channel.read(HANDSHAKE_SIZE - STATE_SIZE);
+    const { brokerId, isLearner, syncFromLastFile } = decodeHandshake(Buffer.concat([state, rest]));
     this.brokerId = brokerId;
     this.isLearner = isLearner;
     this.channel.write([encodeHistory({ epochs: file.epochs, end: this.feedEnd })]);
@@ -198,7 +231,16 @@ export class SlaveLink implements SlaveState {
     }
     this.rate.add(bytes.length);
     this.channel.write(frames);
+    if (!this.isAwaited) this.startLinger();
     this.continueFeed();
+  }
+
+  private startLinger(): void {
+    if (!this.channel.isOpen) return;
+    this.linger ??= this.options.clock.after(LINGER_MS, () => {
+      this.linger = undefined;
+      this.flush();
+    });
   }
 
   private nextHeader(size: number): Buffer {
@@ -218,9 +260,11 @@ export class SlaveLink implements SlaveState {
   private announceConfirmOffset(): void {
     const { store, epochs, clock } = this.options;
     if (epochs === undefined || store.confirmOffset === this.sentConfirmOffset) return;
+    const { sentOffset } = this;
     this.confirmDelay ??= clock.after(CONFIRM_DELAY_MS, () => {
       this.confirmDelay = undefined;
-      if (store.confirmOffset > this.sentConfirmOffset) this.heartbeat();
+      if (this.sentOffset > sentOffset) this.announceConfirmOffset();
+      else if (store.confirmOffset > this.sentConfirmOffset) this.heartbeat();
     });
   }
 }

@@ -22,6 +22,7 @@ export interface Wire {
 /** Header and body must fit the read buffer of Apache's slave. */
 export const FRAME_SIZE_MAX = 4 * MIB;
 export const HANDSHAKE_SIZE = 16;
+export const STATE_SIZE = 4;
 export const HISTORY_HEADER_SIZE = 20;
 const EPOCH_SIZE = 12;
 /** As Java: ordinals of HAConnectionState. */
@@ -92,8 +93,12 @@ export function encodeHandshake({ syncFromLastFile, isLearner, brokerId }: Hands
   return bytes;
 }
 
-export function decodeHandshake(bytes: Buffer): Handshake {
+/** Checks the first `STATE_SIZE` bytes of a handshake. The request of a classic slave is shorter than a whole one. */
+export function checkHandshakeState(bytes: Buffer): void {
   checkState(bytes, HANDSHAKE);
+}
+
+export function decodeHandshake(bytes: Buffer): Handshake {
   const brokerId = readInt64(bytes, 8);
   if (brokerId < 0 || brokerId > SAFE_MAX) throw new ProtocolViolation(`invalid broker id ${brokerId}`);
   return { syncFromLastFile: bytes.readInt16BE(4) === 1, isLearner: bytes.readInt16BE(6) === 1, brokerId };

@@ -71,6 +71,13 @@ describe('the auto-switch wire', () => {
     expect([events, first.isClosed]).toEqual([[0, 100, 100, 'left', 20], true]);
   });
 
+  it.each(['master', 'slave'])('is named at once as the cause when only the %s uses it', async (user) => {
+    const master = await (user === 'master' ? bed.node().leadEpoch(1) : bed.node().lead());
+    const slave = await bed.node().follow(master, user === 'slave' ? 1 : undefined);
+    await bed.run();
+    expect(slave.follower?.status.problem).toContain('enableControllerMode');
+  });
+
   it('passes the wishes of a slave on', async () => {
     const master = await bed.node().leadEpoch(1);
     await master.send(names('m', 8));

@@ -149,6 +149,36 @@ describe('a classic master', () => {
     expect(await peer.exchange()).toBe(frame(master.store.maxPhysicalOffset));
   });
 
+  /** Appends three records, one millisecond apart, while a slave is connected. */
+  async function trickle(role?: 'sync-master') {
+    const master = await bed.node({ haTransferBatchSize: 4096 }).lead(role);
+    const peer = await bed.dial(master);
+    await peer.exchange(int64(0));
+    for (let count = 0; count < 3; count += 1) {
+      void master.store.append(messageDraft());
+      await bed.run(1);
+    }
+    const size = master.store.maxPhysicalOffset / 3;
+    const frameOf = async (from: number, to: number) => frame(from * size, await master.log(from * size, to * size));
+    return { master, peer, frameOf };
+  }
+
+  it('sends a first record at once, and joins those that follow closely', async () => {
+    const { peer, frameOf } = await trickle();
+    expect(await peer.exchange()).toBe((await frameOf(0, 1)) + (await frameOf(1, 3)));
+  });
+
+  it('holds no record back when senders wait for the slave', async () => {
+    const { peer, frameOf } = await trickle('sync-master');
+    expect(await peer.exchange()).toBe((await frameOf(0, 1)) + (await frameOf(1, 2)) + (await frameOf(2, 3)));
+  });
+
+  it('sends the records that it has held back when it stops', async () => {
+    const { master, peer, frameOf } = await trickle();
+    await master.master?.stop();
+    expect(await peer.exchange()).toBe((await frameOf(0, 1)) + (await frameOf(1, 3)));
+  });
+
   it('keeps an idle connection, and both ends close a silent one', async () => {
     const master = await bed.node().lead();
     const slave = await bed.node().follow(master);

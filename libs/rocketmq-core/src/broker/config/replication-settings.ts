@@ -18,7 +18,7 @@ const linkSettings = {
   haMasterAddress: text('', 'SLAVE: host:port from which the log is copied. Empty: the address that the master names.'),
   haSendHeartbeatInterval: int(5000, 'Pause between heartbeats on an idle replication connection.', ms),
   haHousekeepingInterval: int(20_000, 'A replication connection that is silent for this long is closed.', ms),
-  haTransferBatchSize: int(32_768, 'Maximum size of the log data in one frame.', { ...bytes, correct: within(1, TRANSFER_SIZE_MAX) }),
+  haTransferBatchSize: int(262_144, 'Maximum size of the log data in one frame.', { ...bytes, correct: within(1, TRANSFER_SIZE_MAX) }),
   haFlowControlEnable: bool(false, 'Whether maxHaTransferByteInSecond applies.'),
   maxHaTransferByteInSecond: int(100 * MIB, 'Maximum that a master sends to one slave in a second.', bytes),
   haMaxGapNotInSync: int(256 * MIB, 'A slave that lags by this much does not count as in sync.', bytes),
