@@ -12,6 +12,23 @@ export interface Load {
   stop(): Promise<void>;
 }
 
+/** Several loads as one. Sends go on when they do for all. */
+export function together(loads: readonly Load[]): Load {
+  return {
+    async start(watch) {
+      for (const load of loads) await load.start(watch);
+    },
+    goesOnSince: (timeMs) => loads.every((load) => load.goesOnSince(timeMs)),
+    async verify(brokers) {
+      const counts = await Promise.all(loads.map((load) => load.verify(brokers)));
+      return counts.reduce((sum, count) => sum + count);
+    },
+    async stop() {
+      await Promise.all(loads.map((load) => load.stop()));
+    },
+  };
+}
+
 export interface Fault {
   readonly name: string;
   begin(machine: Machine): unknown;

@@ -20,7 +20,7 @@ const common = { brokerClusterName: 'C', mappedFileSizeCommitLog: 256 * 1024, ma
 const endOf = async (master: TestClient) =>
   protocol.decodeHARuntimeInfo((await master.call(protocol.GetBrokerHaStatus, {})).body).masterCommitLogMaxOffset;
 
-describe('a classic set with an Apache broker', () => {
+describe('a classic set with Apache', () => {
   let set: ClassicSet;
   let driver: JavaDriver;
   let tools: JavaTools;
@@ -136,4 +136,17 @@ describe('a classic set with an Apache broker', () => {
     },
     TIMEOUT_MS,
   );
+
+  it('as producer: leaves a SYNC_MASTER that has no slave for another master', async () => {
+    const topic = 'two-masters';
+    const alone = await set.add('SYNC_MASTER', { brokerName: 'alone' });
+    const other = await set.add('ASYNC_MASTER', { brokerName: 'other' });
+    const { topics } = (await set.client()).admin();
+    for (const { broker } of [alone, other])
+      await topics.createOrUpdate({ topic, readQueueNums: 1, writeQueueNums: 1 }, { address: broker.address });
+    await settled(async () => expect(await driver.queues(topic)).toHaveLength(2));
+    const { failures } = await driver.send({ name: 'p', topic, prefix: 'm', count: 4 });
+    expect([failures, await other.bodies(topic), await endOf(alone.caller)]).toEqual([[], ['m-0', 'm-1', 'm-2', 'm-3'], 0]);
+    expect(alone.logs.join()).toContain('too few slaves');
+  });
 });

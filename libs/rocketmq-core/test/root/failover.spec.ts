@@ -2,7 +2,8 @@ import { rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { compileCore } from '../crash-process/compiled-core.js';
 import { isLong } from '../crash/apart.js';
-import { cutOff, freeze, kill, repeated, runFaults, type Fault, type Step } from '../failover/fault-run.js';
+import { cutOff, freeze, kill, repeated, runFaults, together, type Fault, type Step } from '../failover/fault-run.js';
+import { JavaLoad } from '../failover/java-load.js';
 import { MixedLoad } from '../failover/mixed-load.js';
 import { Disks, type Disk } from './disks.js';
 import { NamespaceWiring } from './namespace-wiring.js';
@@ -79,7 +80,7 @@ describe('three machines with a disk and a network namespace each', () => {
       mounted = await Promise.all([1, 2, 3].map(() => disks.ext4(DISK_MIB)));
       for (const disk of mounted) await disk.mount();
       const folders = mounted.map(({ path }) => path);
-      const newLoad = (namesrvAddr: string) => new MixedLoad(namesrvAddr);
+      const newLoad = (namesrvAddr: string) => together([new JavaLoad(namesrvAddr), new MixedLoad(namesrvAddr)]);
       const wiring = new NamespaceWiring();
       const report = await runFaults({ compiled: compiled(), folders, wiring, steps, settings: { flushDiskType }, newLoad });
       process.stdout.write(`fail-over with ${flushDiskType}: ${JSON.stringify(report)}\n`);
