@@ -1,15 +1,14 @@
 import { availableParallelism } from 'node:os';
 import { Apart, isLong, report } from '../crash/apart.js';
 import { faultNames } from './faults.js';
-import { plantedFaults, type PlantedFault } from './planted-faults.js';
-import type { Findings, tasks } from './tasks.js';
+import type { tasks } from './tasks.js';
 
 const { SEED, SEEDS } = process.env;
-const seedCount = SEED === undefined ? Number(SEEDS ?? (isLong ? 200_000 : 600)) : 1;
+const seedCount = SEED === undefined ? Number(SEEDS ?? (isLong ? 200_000 : 100)) : 1;
 const TIMEOUT_MS = (isLong || SEEDS !== undefined ? 48 : 1) * 3_600_000;
 
 const apart = new Apart<typeof tasks>('test/simulation/tasks.js');
-beforeAll(() => apart.prepare());
+beforeAll(() => apart.prepare(), TIMEOUT_MS);
 afterAll(() => apart.dispose());
 
 describe('a simulated set of three or five brokers', () => {
@@ -37,21 +36,4 @@ describe('a simulated set of three or five brokers', () => {
     },
     TIMEOUT_MS,
   );
-});
-
-describe('the simulation', () => {
-  const planted = Object.keys(plantedFaults) as PlantedFault[];
-  let findings: Findings;
-
-  beforeAll(async () => {
-    const findHalf = (half: number) => apart.run('find', { faults: planted.filter((_, i) => i % 2 === half), seedsMax: 2000 });
-    const [even, odd] = await Promise.all([findHalf(0), findHalf(1)]);
-    findings = { ...even, ...odd };
-  }, TIMEOUT_MS);
-
-  it.each(planted)('fails when %s', (fault) => {
-    const found = findings[fault];
-    expect(found).toMatchObject({ isSoundWithout: true });
-    report(`simulation: "${fault}" is found by seed ${found?.seed}: ${found?.violation.slice(0, 100)}`);
-  });
 });

@@ -2,7 +2,7 @@ import type { FaultName } from './faults.js';
 import { plantedFaults, type PlantedFault } from './planted-faults.js';
 import { Simulation, type RunResult } from './simulation.js';
 
-const repeatLine = (seed: number) => `SEED=${seed} npm run jest -- --selectProjects suites -t 'keeps its promises' -- simulation`;
+const repeatLine = (seed: number) => `SEED=${seed} npm run jest -- --selectProjects suites -t 'keeps its promises' -- simulation.spec`;
 const FAILURES_MAX = 10;
 const STACK_FRAMES = 20;
 const PROGRESS_SEEDS = 5000;
