@@ -16,7 +16,7 @@ import { save } from './results.mjs';
 const { values: flags } = parseArgs({
   options: {
     only: { type: 'string', default: 'apache,ours' },
-    rounds: { type: 'string', default: '3' },
+    rounds: { type: 'string', default: '7' },
     seconds: { type: 'string', default: '3' },
     warmup: { type: 'string', default: '12' },
     save: { type: 'boolean', default: false },

@@ -13,11 +13,14 @@ const measures = [
 ];
 const judged = (ratio, isMet) => (Number.isNaN(ratio) ? '' : `${fixed(ratio)} ${isMet ? '✓' : '✗'}`);
 
-/** @param runs one for each round, contestant and mode */
-export function report(runs, { names, modes, senders, size, seconds, rounds, flush }) {
-  const values = (name, mode, key) => runs.filter((run) => run.name === name && run.mode === mode).map((run) => run[key]);
+/** @param results for each round the runs of one mode and of the single brokers */
+export function report(results, { names, modes, senders, size, seconds, rounds, flush }) {
+  const valueIn = (round, [name, mode], key) => round.find((run) => run.name === name && run.mode === mode)?.[key];
+  const values = (name, mode, key) => results.flatMap((round) => valueIn(round, [name, mode], key) ?? []);
   const figure = (name, mode, key) => median(values(name, mode, key));
-  const toSingle = (name, mode, key) => figure(name, mode, key) / figure(name, 'single', key);
+  const ratio = (set, peer, key) =>
+    median(results.map((round) => valueIn(round, set, key) / valueIn(round, peer, key)).filter(Number.isFinite));
+  const toSingle = (name, mode, key) => ratio([name, mode], [name, 'single'], key);
   const row = (name, mode) => [
     `${name === 'ours' ? name : contestants[name].title}, ${mode}`,
     ...measures.map(([key, , show]) => show(figure(name, mode, key)) + (mode === 'single' ? '' : ` (${fixed(toSingle(name, mode, key))})`)),
@@ -25,14 +28,14 @@ export function report(runs, { names, modes, senders, size, seconds, rounds, flu
   ];
   const goals = (mode) => {
     const cpu = toSingle('ours', mode, 'cpuPerMillion');
-    const rate = figure('ours', mode, 'rate') / figure('apache', mode, 'rate');
+    const rate = ratio(['ours', mode], ['apache', mode], 'rate');
     return [mode, judged(cpu, cpu <= cpuRatioMax), judged(rate, rate >= rateRatioMin)];
   };
   return [
     '# Replication',
     '',
     `${machine()}. ${senders} senders, ${size} bytes, ${flush}, median of ${rounds} × ${seconds} s.`,
-    'Each set has two brokers, which share the machine with the load. CPU is that of both. In brackets: the ratio to the single broker.',
+    'Each set has two brokers, which share the machine with the load. CPU is that of both. In brackets: the median ratio to the single broker of the same round.',
     '',
     ...table(
       ['Set', ...measures.map(([, title]) => title), 'Failed'],

@@ -19,7 +19,7 @@ const { values: flags } = parseArgs({
     only: { type: 'string', default: 'apache,ours' },
     parts: { type: 'string', default: 'async,sync,controller' },
     quick: { type: 'boolean', default: false },
-    rounds: { type: 'string', default: '1' },
+    rounds: { type: 'string', default: '7' },
     seconds: { type: 'string' },
     warmup: { type: 'string' },
     senders: { type: 'string', default: '64' },
@@ -34,7 +34,7 @@ const options = {
   names: flags.only.split(','),
   modes: [...new Set(['single', ...flags.parts.split(',')])],
   rounds: Number(flags.rounds),
-  seconds: Number(flags.seconds ?? (flags.quick ? 5 : 20)),
+  seconds: Number(flags.seconds ?? (flags.quick ? 2 : 4)),
   // A JVM needs at least 8 s until its code is compiled.
   warmup: Number(flags.warmup ?? (flags.quick ? 12 : 20)),
   senders: Number(flags.senders),
@@ -50,6 +50,8 @@ const unknown = [
 if (unknown.length > 0) throw new Error(`unknown in --parts or --only: ${unknown.join(', ')}`);
 
 const waitSeconds = 120;
+/** The last sync of a turn counts for its own set. */
+const flushIntervalMs = 500;
 
 /** @returns the body of the answer; undefined when none comes in time */
 async function ask(port, command) {
@@ -75,13 +77,27 @@ function replicated([master, ...slaves]) {
   });
 }
 
-async function measure(name, mode, load, place) {
+const data = mkdtempSync(join(flags.data, 'rocketmq-bench-'));
+const load = await startLoad(join(data, 'load'), '');
+
+/** Starts a set and warms it up. */
+async function prepare(name, mode) {
+  const place = { folder: join(data, `${name}-${mode}`), firstPort: await freePorts(portCount) };
   const { nameServer, brokerPorts, startBroker } = startSet(name, mode, place, options);
   const brokers = [];
-  const send = async (seconds) => {
+  const connect = () => load.run('connect', `127.0.0.1:${place.firstPort}`, false);
+  const measure = async (seconds) => {
+    await connect();
+    const pids = brokers.map(({ pid }) => pid);
+    const before = cpuSeconds(pids);
     const result = await load.run('send', 'bench', options.senders, seconds, options.size);
     await replicated(brokerPorts);
-    return result;
+    await sleep(flushIntervalMs);
+    return { ...result, name, mode, cpuPerMillion: ((cpuSeconds(pids) - before) / result.count) * 1e6 };
+  };
+  const stop = async () => {
+    await Promise.all([nameServer, ...brokers].map((one) => one.kill()));
+    rmSync(place.folder, { recursive: true, force: true });
   };
   try {
     await until('the name server answers', () => ask(place.firstPort, GetBrokerClusterInfo));
@@ -89,40 +105,51 @@ async function measure(name, mode, load, place) {
       brokers.push(startBroker(at));
       await until('the broker is registered', async () => (await ask(place.firstPort, GetBrokerClusterInfo)).includes(`:${port}"`));
     }
+    await connect();
     await load.run('first', brokerPorts[0], 'bench', waitSeconds);
     await replicated(brokerPorts);
-    await send(options.warmup);
-    const pids = brokers.map(({ pid }) => pid);
-    const before = cpuSeconds(pids);
-    const result = await send(options.seconds);
-    return { ...result, name, mode, cpuPerMillion: ((cpuSeconds(pids) - before) / result.count) * 1e6 };
+    await measure(options.warmup);
+    return { measure, stop };
   } catch (error) {
     for (const one of [nameServer, ...brokers]) console.error(`${one.title}:\n${one.output()}`);
+    await stop();
     throw error;
-  } finally {
-    await Promise.all([nameServer, ...brokers].map((one) => one.kill()));
-    rmSync(place.folder, { recursive: true, force: true });
   }
 }
 
-const data = mkdtempSync(join(flags.data, 'rocketmq-bench-'));
-const firstPort = await freePorts(portCount);
-const load = await startLoad(join(data, 'load'), `127.0.0.1:${firstPort}`);
-const place = { folder: join(data, 'set'), firstPort };
-const runs = [];
-try {
-  // Not counted: a cold load program would slow the first set down.
-  await measure('ours', 'single', load, place);
-  for (let round = 1; round <= options.rounds; round++) {
-    for (const [name, mode] of options.modes.flatMap((mode) => options.names.map((name) => [name, mode]))) {
-      runs.push(await measure(name, mode, load, place));
-      console.error(`round ${round}, ${name}, ${mode}: ${runs.at(-1).rate} sends/s`);
-    }
+/** Runs `work` with a set of each contestant. */
+async function withSets(mode, work) {
+  const sets = [];
+  try {
+    for (const name of options.names) sets.push(await prepare(name, mode));
+    await work(sets);
+  } finally {
+    await Promise.all(sets.map((set) => set.stop()));
   }
+}
+
+const rounds = [];
+
+// The speed of a shared machine drifts by a fifth within minutes, so the sets that a ratio compares take short turns.
+async function takeTurns(sets) {
+  for (let count = 0; count < options.rounds; count++) {
+    const round = [];
+    for (const set of sets) round.push(await set.measure(options.seconds));
+    console.error(
+      round.map(({ name, mode, rate, cpuPerMillion }) => `${name} ${mode}: ${rate}/s, ${cpuPerMillion.toFixed(1)} µs`).join('; '),
+    );
+    rounds.push(round);
+  }
+}
+
+try {
+  await withSets('single', async (singles) => {
+    for (const mode of options.modes.slice(1)) await withSets(mode, (sets) => takeTurns([...singles, ...sets]));
+  });
 } finally {
   await load.stop();
   rmSync(data, { recursive: true, force: true });
 }
-const text = report(runs, options);
+const text = report(rounds, options);
 console.log(text);
 if (flags.save !== undefined) await save(flags.save, text);
