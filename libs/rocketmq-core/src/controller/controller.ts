@@ -67,6 +67,10 @@ export class Controller {
     return addressOf(this.self);
   }
 
+  get hasLeader(): boolean {
+    return this.running?.parts.register.leader !== undefined;
+  }
+
   /** Does not wait for the other controllers. @throws OperationFailed, Corruption; `stop` then releases what was opened */
   async start(): Promise<void> {
     assert(this.running === undefined, 'a controller is started once');

@@ -4,7 +4,7 @@ export { endpointOf, RemotingClient } from './client.js';
 export type { RemotingLimits } from './config.js';
 export { apacheLaneCapacities, Lanes, type LaneFigures, type LaneRules } from './lanes.js';
 export type { Refusal } from './dispatcher.js';
-export type { ClientHook } from './hooks.js';
+export type { ClientHook, ServerHook } from './hooks.js';
 export { LaterReply } from './later-reply.js';
 export { NameServers, nameServerSource, type NameServerSource } from './name-servers.js';
 export { route, type Answer, type CallOptions, type Handler, type Peer, type Request, type Route } from './ports.js';

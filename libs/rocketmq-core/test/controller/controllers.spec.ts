@@ -10,8 +10,11 @@ import {
   ControllerGetReplicaInfo,
   ControllerRegisterBroker,
   encodeSyncStateSet,
+  GetRouteinfoByTopic,
   type HeaderOf,
   NotifyBrokerRoleChanged,
+  RegisterBroker,
+  ResponseCode,
 } from '../../src/protocol/index.js';
 import { Lanes, RemotingClient, RemotingServer, route } from '../../src/remoting/index.js';
 import { type FileSystem, NodeFileSystem, silentLogger as logger } from '../../src/runtime/index.js';
@@ -108,6 +111,29 @@ async function replicaSet(group: NameServer[], masterTimeoutMs?: number) {
 
 describe('three controllers', () => {
   const newDisks = () => [0, 1, 2].map(() => new MemoryFileSystem());
+
+  it('make a name server without a majority disconnect its clients after their lookups, but not its brokers', async () => {
+    const group = await startGroup(newDisks(), { controllerDLegerPeers: await peersOf(3) });
+    const server = await leaderOf(group);
+    const [client, broker] = [new RemotingClient({ clock, logger }), new RemotingClient({ clock, logger })];
+    ends.push(() => Promise.all([client.close(0), broker.close(0)]));
+    const limits = { timeoutMs: TIMEOUT_MS };
+    const place = { brokerId: 0, brokerAddr: '127.0.0.1:1', haServerAddr: '127.0.0.1:2', compressed: false, bodyCrc32: 0 };
+    await broker.invoke(server.address, RegisterBroker, { ...names, ...place }, limits);
+    const pass = (ms: number, sinceMs = clock.monotonic()) => until('time passes', () => clock.monotonic() - sinceMs >= ms);
+    const afterLookups = async () => {
+      await pass(400);
+      for (const one of [client, broker])
+        expect((await one.invoke(server.address, GetRouteinfoByTopic, { topic: 'T' }, limits)).code).toBe(ResponseCode.TOPIC_NOT_EXIST);
+      await pass(1500);
+      return server.figures();
+    };
+    expect(await afterLookups()).toMatchObject({ connections: 2, brokers: 1 });
+    await clock.until(Promise.all(group.filter((one) => one !== server).map((one) => one.stop(0))));
+    await until('the leader resigns', () => server.controllerStatus()?.leaderId === undefined);
+    expect(await afterLookups()).toMatchObject({ connections: 1, brokers: 1 });
+    expect(await afterLookups()).toMatchObject({ connections: 1, brokers: 1 });
+  });
 
   it('replace a master that is lost together with their leader, and remember it after a power cut of all', async () => {
     const [disks, config] = [newDisks(), { controllerDLegerPeers: await peersOf(3) }];
