@@ -5,7 +5,7 @@ import type { Broker } from 'rocketmq-core/broker';
 import type { ClientInstance, SendResult } from 'rocketmq-core/client';
 import { runLine } from '../cli/terminal.js';
 import type { ApiClient } from './api-client.js';
-import { ConsoleFixture } from './console-fixture.js';
+import { ConsoleFixture, root, withLogin } from './console-fixture.js';
 
 const topic = 'orders';
 const group = 'billing';
@@ -108,5 +108,25 @@ describe('a replica set without its master', () => {
     await expect(api.call('DELETE user', { username: 'shop' })).rejects.toMatchObject(refusal);
     expect(await api.call('GET group/reset', { group, topic, to: 'last' })).toMatchObject({ problems });
     expect(await run('deleteTopic -c DefaultCluster -t spare')).toMatchObject({ code: 1, stderr: expect.stringContaining('no master') });
+  });
+});
+
+describe('a secured cluster of which only a slave is left', () => {
+  afterAll(() => fixture.stop());
+
+  it('checks logins and shows its users', async () => {
+    fixture = await ConsoleFixture.start([], withLogin);
+    const innerClientAuthenticationCredentials = JSON.stringify({ accessKey: root.username, secretKey: root.password });
+    await fixture.cluster.startBroker({
+      ...withLogin,
+      innerClientAuthenticationCredentials,
+      brokerName: 'b',
+      brokerId: 1,
+      brokerRole: 'SLAVE',
+    });
+    api = await fixture.open();
+    await fixture.until(() => api.call('POST session', root), Boolean);
+    await expect(api.call('POST session', { ...root, password: 'wrong' })).rejects.toMatchObject({ status: 401 });
+    expect(await api.call('GET users')).toMatchObject({ enabled: true, users: [{ username: root.username }] });
   });
 });

@@ -1,6 +1,7 @@
 import { randomUUID } from 'node:crypto';
 import { type ClientOptions, type Credentials, isNoPermission } from 'rocketmq-core/client';
 import { ApiError } from '../api-error.js';
+import { firstOfEachSet } from '../cluster/broker-monitor.js';
 import { withClient } from '../cluster/with-client.js';
 
 const LIMITS = { timeoutMs: 3000 };
@@ -14,13 +15,13 @@ interface Verdict {
 
 /**
  * Uses new connections, because an Apache broker may remember a login for its connection (StatefulAuthenticationStrategy).
- * @param addresses default: all masters
+ * @param addresses default: one broker of each replica set
  * @throws when no server answers
  */
 function askBrokers(connection: ClientOptions, credentials: Credentials | undefined, addresses?: readonly string[]): Promise<Verdict> {
   return withClient({ ...connection, credentials }, async (client) => {
     const { cluster, users } = client.admin();
-    const asked = addresses ?? (await cluster.brokers(LIMITS)).filter(({ role }) => role === 'master').map(({ address }) => address);
+    const asked = addresses ?? firstOfEachSet(await cluster.brokers(LIMITS)).map(({ address }) => address);
     const accepting: string[] = [];
     const refusing: string[] = [];
     await Promise.allSettled(

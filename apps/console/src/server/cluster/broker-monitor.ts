@@ -11,6 +11,10 @@ const departed: Failure = { code: 'broker-unreachable', message: 'the broker is 
 
 const rounded = (rate: number): number => Math.round(rate * 100) / 100;
 
+/** The master of each replica set, or a slave while the set has no master. @param sorted by name and id */
+export const firstOfEachSet = (sorted: readonly BrokerNode[]): BrokerNode[] =>
+  sorted.filter(({ brokerName }, index) => sorted[index - 1]?.brokerName !== brokerName);
+
 /** The brokers of a cluster, with their rates now and over the last hour. */
 export class BrokerMonitor {
   private readonly seen = new Map<string, { readonly node: BrokerNode; readonly atMs: number }>();
@@ -36,9 +40,8 @@ export class BrokerMonitor {
     return (await this.registered()).filter(({ role }) => role === 'master');
   }
 
-  /** The master of each replica set, or a slave while the set has no master. */
   async onePerSet(): Promise<readonly BrokerNode[]> {
-    return (await this.registered()).filter(({ brokerName }, index, sorted) => sorted[index - 1]?.brokerName !== brokerName);
+    return firstOfEachSet(await this.registered());
   }
 
   /** The replica sets that have left within the last hour. No request goes to them, so no result lists them as failures. */

@@ -28,7 +28,7 @@ async function usersAt(admin: AdminClient, address: string, hasPolicies: boolean
 
 export const userHandlers = {
   async 'GET users'(_, { admin, brokers }) {
-    const found = await acrossBrokers(await brokers.masters(), async ({ address }) => {
+    const found = await acrossBrokers(await brokers.onePerSet(), async ({ address }) => {
       const settings = await admin.cluster.settings(address);
       if (settings.get('authenticationEnabled') !== 'true') return [];
       return [await usersAt(admin, address, settings.get('authorizationEnabled') === 'true')];
