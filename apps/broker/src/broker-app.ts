@@ -40,7 +40,7 @@ export function runBroker(door: ProcessDoor, runtime: BrokerRuntime = {}): Promi
       build: (settings, logger, isGiven) => {
         const newUsers = migratedUsers(settings, door.env, logger);
         const broker = createBroker({ ...runtime, config: settings, logger, ...(newUsers && { newUsers }) });
-        const host = new BrokerHost(broker, !managementAsks(settings), innerNamesrv(settings.namesrvConfigFile, logger));
+        const host = new BrokerHost(broker, !managementAsks(settings), innerNamesrv(settings, logger));
         return new BrokerService(host, { ...settings, isPortDefault: !isGiven('managementPort') }, logger);
       },
       stopTimeoutMs: STOP_TIMEOUT_MS,

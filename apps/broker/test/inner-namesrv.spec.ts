@@ -4,6 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { freeListenPort, ScriptedProcess } from 'rocketmq-core/testing';
 import { runBroker } from '../src/broker-app.js';
+import { innerNamesrv } from '../src/inner-namesrv.js';
 
 jest.setTimeout(60_000);
 
@@ -39,6 +40,19 @@ describe('rocketmq-broker with namesrvConfigFile', () => {
     expect(await (await fetch(`${String(management)}/readyz/controller`)).json()).toEqual({ status: 'ready', role: 'leader' });
     program.signals.emit('SIGTERM');
     expect(await end).toBe(0);
+  });
+
+  it.each([
+    [{ authenticationEnabled: true, 'tls.server.mode': 'permissive' }, 'allowAnonymous=true'],
+    [{ authenticationEnabled: false, 'tls.server.mode': 'enforcing' }, 'tls.server.mode=disabled'],
+  ] as const)('with %j refuses an unprotected name server, unless its file has %s', async (settings, wayOut) => {
+    const namesrvConfigFile = join(folder, 'namesrv.conf');
+    const lines = `enableControllerInNamesrv=true\ncontrollerDLegerPeers=n0-127.0.0.1:0\ncontrollerStorePath=${folder}\n`;
+    const build = () => innerNamesrv({ ...settings, namesrvConfigFile }, { log: () => undefined });
+    await writeFile(namesrvConfigFile, lines);
+    expect(build).toThrow(wayOut);
+    await writeFile(namesrvConfigFile, lines + wayOut);
+    expect(build()).toBeDefined();
   });
 
   it('names the file and the line of a wrong setting', async () => {
