@@ -20,7 +20,7 @@ export function within<T>(work: Promise<T>, limits: CallLimits & { readonly cloc
     };
     const timer = clock.after(timeoutMs, () => {
       end();
-      reject(new OperationFailed('timeout', `${what} took more than ${timeoutMs} ms`));
+      reject(new OperationFailed('timeout', `${what} took more than ${Math.round(timeoutMs)} ms`));
     });
     signal?.addEventListener('abort', abort, { once: true });
     if (signal?.aborted) abort();

@@ -22,7 +22,8 @@ export interface DialOptions {
 
 /** Appended to the reason when a server closes the connection before it has sent anything. */
 const SILENT_PLAIN = '. Servers that accept only TLS do so: set the option tls';
-const SILENT_TLS = ' after the TLS handshake. Servers that do not accept the certificate of the client do so: see tls.cert and tls.key';
+const SILENT_TLS =
+  ' after the TLS handshake. The server is stopping, or does not accept the certificate of this client: see tls.cert and tls.key, on a broker tls.client.certPath';
 
 /** @throws OperationFailed with reason `connection`, `timeout` or `closed` */
 export function dial({ host, port }: Endpoint, { timeoutMs, clock, signal, tls }: DialOptions): Promise<ByteStream> {
@@ -42,7 +43,7 @@ export function dial({ host, port }: Endpoint, { timeoutMs, clock, signal, tls }
     const giveUp = () => fail(new OperationFailed('closed', `connecting to ${host}:${port} was given up`));
     signal.addEventListener('abort', giveUp);
     const timer = clock.after(timeoutMs, () =>
-      fail(new OperationFailed('timeout', `connecting to ${host}:${port} took more than ${timeoutMs} ms`)),
+      fail(new OperationFailed('timeout', `connecting to ${host}:${port} took more than ${Math.round(timeoutMs)} ms`)),
     );
     const finish = (ready: Socket) => {
       settle();
