@@ -24,6 +24,7 @@ export class HaMaster {
   private readonly tls: TlsServer | undefined;
   private listener: Listener | undefined;
   private isStopped = false;
+  private wakeDrain: (() => void) | undefined;
   private refusalLoggedMs = -Infinity;
 
   /** @throws OperationFailed `refused` or `io` when a certificate cannot be used */
@@ -48,13 +49,21 @@ export class HaMaster {
     return { host, port: this.listener.port };
   }
 
+  /** Resolves when each slave has the whole log or has lost its connection, at the latest with `stop`. For one caller. */
+  async drain(): Promise<void> {
+    const { fed: slaves } = this;
+    const isBehind = ({ missingSize }: SlaveLink) => missingSize > 0;
+    while (this.fed.some(isBehind)) await new Promise<void>((resolve) => (this.wakeDrain = resolve));
+    for (const { address: peer, missingSize: bytes } of slaves.filter(isBehind))
+      this.options.logger.log('warn', 'the master stops before a slave has its whole log', { peer, bytes });
+  }
+
   /** Closes the port and its connections. Appends that wait for slaves are refused. Idempotent. */
   async stop(): Promise<void> {
     const { listener } = this;
     this.listener = undefined;
     this.isStopped = true;
     this.options.store.resign(STOPPED);
-    for (const link of this.fed) link.flush();
     for (const link of this.links) link.close(STOPPED);
     await Promise.all([listener?.close(), this.tls?.stop(), ...[...this.links].map((link) => link.ended)]);
   }
@@ -110,6 +119,7 @@ export class HaMaster {
     if (link.reportCount === 1) this.admit(link);
     this.confirmClassic();
     this.options.onReport?.(link);
+    this.wakeDrain?.();
   }
 
   private admit(link: SlaveLink): void {
@@ -122,6 +132,7 @@ export class HaMaster {
   private closed(link: SlaveLink, reason: string): void {
     if (!this.fed.includes(link)) return this.logRefusal(link.address, reason);
     this.setFed(this.fed.filter((other) => other !== link));
+    this.wakeDrain?.();
     if (this.isStopped) return;
     this.options.logger.log('warn', 'a slave has disconnected', { peer: link.address, brokerId: link.brokerId, reason });
     this.confirmClassic();

@@ -66,6 +66,8 @@ export class SlaveLink implements SlaveState {
   private readonly channel: HaChannel;
   private lag: { readonly end: number; readonly sinceMs: number } | undefined;
   private sentConfirmOffset = 0;
+  /** The end of the log at the last `feed`. */
+  private seenEnd = Infinity;
   private reading: Promise<void> | undefined;
   private isScheduled = false;
   private throttle: Timer | undefined;
@@ -96,6 +98,11 @@ export class SlaveLink implements SlaveState {
     return this.lag?.sinceMs;
   }
 
+  /** Bytes of the log that the slave has not reported. */
+  get missingSize(): number {
+    return this.feedEnd - this.ackOffset;
+  }
+
   close(reason: string): void {
     this.channel.close(reason);
   }
@@ -107,8 +114,7 @@ export class SlaveLink implements SlaveState {
     else if (this.linger === undefined || this.feedEnd - this.sentOffset >= READ_SIZE) this.wake();
   }
 
-  /** Sends what is new at once. Never throws. */
-  flush(): void {
+  private flush(): void {
     try {
       if (this.channel.isOpen) this.feed();
     } catch (error) {
@@ -183,10 +189,21 @@ export class SlaveLink implements SlaveState {
     if (this.reportCount > 0 && this.sentOffset < this.feedEnd) this.wake();
   }
 
-  // One read in a turn, so that a slave that catches up does not delay the clients.
+  // A turn sends what the log has grown by and at most one read more: the slave keeps pace, and one that catches up does not delay the clients.
   private feed(): void {
+    const { feedEnd } = this;
+    const dueOffset = this.sentOffset + Math.max(0, feedEnd - this.seenEnd);
+    this.seenEnd = feedEnd;
     this.noteLag();
-    if (this.sentOffset === this.feedEnd) return this.announceConfirmOffset();
+    if (this.sentOffset === feedEnd) return this.announceConfirmOffset();
+    let from: number;
+    do {
+      from = this.sentOffset;
+      this.readNext();
+    } while (this.sentOffset > from && this.sentOffset < feedEnd && this.sentOffset <= dueOffset);
+  }
+
+  private readNext(): void {
     if (this.reading !== undefined || this.stream.pendingSize >= PENDING_MAX) return;
     const from = this.sentOffset;
     const size = Math.min(this.boundaryAfter(from) - from, Math.max(READ_SIZE, this.bodySizeMax), this.allowance());

@@ -35,6 +35,14 @@ describe('a slave', () => {
     expect(logDigests(slave.root, end).length).toBeGreaterThan(4);
   });
 
+  it('that is too slow does not keep its master from stopping, which warns of it', async () => {
+    const master = await set.add('ASYNC_MASTER', { haFlowControlEnable: true, maxHaTransferByteInSecond: 1000 });
+    await set.addSlave(master);
+    await master.caller.send('T', 'x'.repeat(60_000));
+    await master.stop();
+    expect(master.logs.join()).toContain('the master stops before a slave has its whole log');
+  });
+
   it.each([
     [{ mappedFileSizeCommitLog: 131_072 }, 'mappedFileSizeCommitLog=131072 must be 65536, as at the master'],
     [{ messageDelayLevel: '1s 2s' }, 'messageDelayLevel=1s 2s must be 1s 5s 10s'],

@@ -173,10 +173,28 @@ describe('a classic master', () => {
     expect(await peer.exchange()).toBe((await frameOf(0, 1)) + (await frameOf(1, 2)) + (await frameOf(2, 3)));
   });
 
-  it('sends the records that it has held back when it stops', async () => {
-    const { master, peer, frameOf } = await trickle();
-    await master.master?.stop();
-    expect(await peer.exchange()).toBe((await frameOf(0, 1)) + (await frameOf(1, 3)));
+  it('drains until its slave has reported the end of the log', async () => {
+    const { master, peer } = await trickle();
+    const drained: unknown[] = [];
+    void master.master?.drain().then(() => drained.push(master.master?.slaves[0]?.ackOffset));
+    const end = master.store.maxPhysicalOffset;
+    for (const report of ['', int64(end - 1), int64(end)]) await peer.exchange(report);
+    expect([drained, master.logs.filter((line) => line.startsWith('warn'))]).toEqual([[end], []]);
+  });
+
+  it('names what a slave lacks when a stop ends the drain', async () => {
+    const { master } = await trickle();
+    await Promise.all([master.master?.drain(), master.master?.stop()]);
+    expect(master.logs.at(-1)).toMatch(new RegExp(`^warn the master stops before.*"bytes":${master.store.maxPhysicalOffset}`));
+  });
+
+  it('sends in one turn what was appended in one turn', async () => {
+    const master = await bed.node({ mappedFileSizeCommitLog: 1 << 23, haTransferBatchSize: 32_768 }).lead();
+    await (await bed.dial(master)).exchange(int64(0));
+    const sentOffset = () => master.master?.slaves[0]?.sentOffset;
+    void master.store.append(messageDraft({ body: Buffer.alloc(900_000) }));
+    await bed.scheduler.advance(100, () => sentOffset() !== 0);
+    expect(sentOffset()).toBeGreaterThan(900_000);
   });
 
   it('keeps an idle connection, and both ends close a silent one', async () => {

@@ -19,6 +19,8 @@ export interface LinkParts {
 export interface MasterLink {
   /** Runs before the first append. @returns the bound port */
   start(port: number): Promise<{ readonly port: number }>;
+  /** For a master that acknowledges before its slaves have a record: resolves when they have all, at the latest with `stop`. */
+  drain?(): Promise<void>;
   /** Ends the appends that wait for slaves. */
   stop(): Promise<void>;
   runtimeInfo(): HARuntimeInfo;

@@ -11,7 +11,7 @@ import { RoleFile } from './role-file.js';
 import type { RoleParts } from './role-parts.js';
 import type { Role, Stage } from './role.js';
 
-/** At a stop, the last messages that the broker writes itself wait at most this long for slaves. */
+/** At a stop, slaves have this long for the rest of the log, with the last messages that the broker writes itself. */
 const LAST_WRITES_MS = 1000;
 
 /** A master: sends its log to slaves, delivers delayed messages and checks transactions. */
@@ -33,7 +33,7 @@ export class MasterRole implements Role {
     const { delays, transactions } = this.parts;
     return [
       { name: 'tables of the set', start: () => this.takeOverTables(), stop: () => this.endCalls() },
-      { name: 'replication', start: () => this.startLink(), stop: () => this.stopLink() },
+      { name: 'replication', start: () => this.startLink(), stop: () => this.drainAndStopLink() },
       { name: 'delayed delivery', start: () => delays.start(), stop: () => delays.stop() },
       { name: 'transactions', start: () => transactions.start(), stop: () => transactions.stop() },
       { name: 'last writes', start: () => undefined, stop: (leftMs) => this.stopLinkWithin(Math.min(leftMs, LAST_WRITES_MS)) },
@@ -113,6 +113,12 @@ export class MasterRole implements Role {
   private stopLinkWithin(waitMs: number): void {
     // The stage of the link reports a failure of this stop.
     this.lastWrites = this.parts.clock.after(waitMs, () => void this.stopLink().catch(() => undefined));
+  }
+
+  private async drainAndStopLink(): Promise<void> {
+    // After a failed start no timer would end the wait.
+    if (this.lastWrites !== undefined) await this.link?.drain?.();
+    await this.stopLink();
   }
 
   private async stopLink(): Promise<void> {
