@@ -16,7 +16,7 @@ export async function run(command, args, { cwd = '.', env = process.env, timeout
     const { stdout } = await started(command, args, { cwd, env, timeout: timeoutMs, maxBuffer: 1 << 26 });
     return stdout;
   } catch (error) {
-    throw new Error(`${command} ${args.join(' ')} in ${cwd} failed:\n${error.stdout ?? ''}${error.stderr ?? error}`);
+    throw new Error(`${command} ${args.join(' ')} in ${cwd} failed:\n${error.stdout ?? ''}${error.stderr ?? error}`, { cause: error });
   }
 }
 
