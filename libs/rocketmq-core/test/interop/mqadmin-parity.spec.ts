@@ -140,10 +140,11 @@ const settingsThatApacheOmits =
 /** Places and addresses, what the test sets for Apache’s, pools of threads, of which ours has none, and what differs on purpose: see docs/compat.md. */
 const settingsThatDiffer =
   /^(cleanFileForciblyEnable|flushCommitLogLeastPages|listenPort|haListenPort|brokerIP[12]|storePath\w+|brokerFastFailureEnable|osPageCacheBusyTimeOutMills|\w+ThreadPoolNums)$/;
-/** Defaults that lose no acknowledged message and replace a master sooner: see docs/replication.md. */
+/** Defaults that lose no acknowledged message, replace a master sooner and replicate with fewer writes: see docs/replication.md. */
 const replicationDefaults = [
   ...['inSyncReplicas', 'minInSyncReplicas', 'allAckInSyncStateSet', 'slaveReadEnable', 'haMaxTimeSlaveNotCatchup'],
   ...['brokerHeartbeatInterval', 'controllerHeartBeatTimeoutMills', 'checkSyncStateSetPeriod', 'syncBrokerMetadataPeriod'],
+  'haTransferBatchSize',
 ];
 
 const [ourServer] = servers;
