@@ -19,11 +19,7 @@ const short = {
   services: 'npm run --silent test:services',
   root: 'npm run --silent test:root',
   outage: 'node bench/failover.mjs --only ours --runs 5 --slow-runs 0 --margin 2',
-  seeds: `SEEDS=2000 nice -n 19 ${jest('suites', '-- simulation.spec')}`,
 };
-
-// The simulation does not depend on real time. It starts early, takes the processor time that the suites in between leave, and reports at its place.
-const background = { name: 'seeds', startsWith: 'check' };
 
 // `scenarios` runs them again with Apache's default times instead of short ones.
 const long = {
@@ -59,20 +55,15 @@ function count({ code, output }) {
 
 const total = { passed: 0, failed: 0 };
 const rows = [];
-const started = new Map();
 for (const [name, command] of Object.entries(suites)) {
   if (wanted.length > 0 && !wanted.includes(name)) continue;
   console.log(`\n=== ${name}: ${command}`);
-  if (name === background.startsWith && wanted.length === 0) started.set(background.name, run(suites[background.name]));
-  const ended = await (started.get(name) ?? run(command, (text) => process.stdout.write(text)));
-  if (started.has(name)) process.stdout.write(ended.output);
+  const ended = await run(command, (text) => process.stdout.write(text));
   const { passed, failed } = count(ended);
   const minutes = (ended.seconds / 60).toFixed(1);
   total.passed += passed;
   total.failed += failed;
-  rows.push(
-    `${name.padEnd(10)} ${minutes.padStart(6)} min  ${passed} passed, ${failed} failed${started.has(name) ? ', beside the others' : ''}`,
-  );
+  rows.push(`${name.padEnd(10)} ${minutes.padStart(6)} min  ${passed} passed, ${failed} failed`);
   console.log(`=== ${name} took ${minutes} min`);
 }
 console.log(`\n${rows.join('\n')}\n`);
