@@ -55,16 +55,6 @@ const CALL_TIMEOUT_MS = 1000;
 /** In an election request: replace the master if it is dead. As Java: ElectMasterRequestHeader.ofControllerTrigger. */
 const NO_CANDIDATE = -1;
 
-/** A controller gives these answers before it changes anything. After any other, the change may still take effect. */
-const refusalsOfProposals: ReadonlySet<number> = new Set([
-  ResponseCode.CONTROLLER_FENCED_MASTER_EPOCH,
-  ResponseCode.CONTROLLER_FENCED_SYNC_STATE_SET_EPOCH,
-  ResponseCode.CONTROLLER_INVALID_MASTER,
-  ResponseCode.CONTROLLER_INVALID_REPLICAS,
-  ResponseCode.CONTROLLER_BROKER_NOT_ALIVE,
-  ResponseCode.CONTROLLER_ALTER_SYNC_STATE_SET_FAILED,
-]);
-
 export const controllerAddresses = (controllerAddr: string): string[] => controllerAddr.split(/[;\s]+/).filter((one) => one !== '');
 
 const refusal = (command: Command, { code, remark }: Pick<Answer<Command>, 'code' | 'remark'>) =>
@@ -127,15 +117,14 @@ export class ControllerClient {
     return this.election(brokerId, true);
   }
 
-  /** Never rejects. @returns the new set, `refused` when the set is certainly unchanged, or else `unknown` */
-  async alter(masterBrokerId: number, masterEpoch: number, proposal: SyncStateSet): Promise<SyncStateSet | 'refused' | 'unknown'> {
+  /** Never rejects. @returns the new set, or `failed`, after which the change may still take effect */
+  async alter(masterBrokerId: number, masterEpoch: number, proposal: SyncStateSet): Promise<SyncStateSet | 'failed'> {
     try {
       const header = { ...this.stamped(), masterBrokerId, masterEpoch };
       const { code, body } = await this.call(ControllerAlterSyncStateSet, header, encodeSyncStateSet(proposal));
-      if (code === ResponseCode.SUCCESS) return decodeSyncStateSet(body);
-      return refusalsOfProposals.has(code) ? 'refused' : 'unknown';
+      return code === ResponseCode.SUCCESS ? decodeSyncStateSet(body) : 'failed';
     } catch {
-      return 'unknown';
+      return 'failed';
     }
   }
 

@@ -51,19 +51,30 @@ describe('SetKeeper', () => {
     expect(keeper.confirmOffset(200)).toBe(100);
   });
 
+  it('counts a refused slave until the epoch of the set moves, because a duplicate of the proposal may be accepted', () => {
+    const keeper = keeperWith(2);
+    keeper.reported(3, 100);
+    keeper.propose();
+    keeper.settled('failed');
+    keeper.reported(2, 200);
+    expect(keeper.confirmOffset(200)).toBe(100);
+    keeper.learn(setOf(2, 1, 2));
+    expect(keeper.confirmOffset(200)).toBe(200);
+  });
+
   it('tries the next slave, a tick after the controller has refused one', () => {
     const keeper = keeperWith();
     keeper.reported(2, 100);
     keeper.reported(3, 100);
     keeper.propose();
-    keeper.settled('refused');
+    keeper.settled('failed');
     expect(keeper.propose()).toBeUndefined();
     keeper.tick(0, 100);
     expect(keeper.propose()).toEqual(setOf(1, 1, 3));
   });
 });
 
-/** A master, two slaves and a controller. Proposals arrive late, in any order or never. */
+/** A master, two slaves and a controller. Proposals arrive late, in any order, twice or never. */
 class World {
   private readonly random: SeededRandom;
   private readonly ends = [0, 100, 0, 0];
@@ -142,25 +153,27 @@ class World {
     if (this.awaitedProposal === undefined) return;
     if (this.random.below(2) === 0) this.underWay.pop();
     this.awaitedProposal = undefined;
-    this.keeper.settled('unknown');
+    this.keeper.settled('failed');
   }
 
   private deliver(): void {
     const [proposal] = this.underWay.splice(this.random.below(this.underWay.length), 1);
     if (proposal === undefined) return;
+    if (this.random.below(5) === 0) this.underWay.push(proposal);
     const { syncStateSet: ids, syncStateSetEpoch: epoch } = proposal;
     const isChange = ids.toSorted().join() !== this.set.syncStateSet.toSorted().join();
     const isAccepted = epoch === this.set.syncStateSetEpoch && !ids.includes(this.dead) && (isChange || this.acceptsUnchanged);
     if (isAccepted) this.set = setOf(epoch + 1, ...ids);
     if (proposal !== this.awaitedProposal) return;
     this.awaitedProposal = undefined;
-    this.keeper.settled(isAccepted ? this.set : 'refused');
+    this.keeper.settled(isAccepted ? this.set : 'failed');
   }
 }
 
 class ForgetsOpenProposals extends SetKeeper {
   override settled(outcome: Parameters<SetKeeper['settled']>[0]): void {
-    super.settled(outcome === 'unknown' ? 'refused' : outcome);
+    this['inFlight'] = undefined;
+    super.settled(outcome);
   }
 }
 

@@ -21,13 +21,13 @@ interface Progress {
  * The sync state set of a master for one epoch: which replicas must have a record, and which change the controller is asked for. Pure.
  *
  * Invariant: every replica that the controller may elect has the log up to the confirm offset. A slave therefore counts from the moment
- * it is proposed, and until the controller has answered that it is no member.
+ * it is proposed, and until the set has a later epoch without it.
  */
 export class SetKeeper {
   private agreed: SyncStateSet;
   private readonly slaves = new Map<number, Progress>();
   private inFlight: SyncStateSet | undefined;
-  /** Slaves of proposals without an answer. The controller may accept such a proposal until the epoch of the set moves. */
+  /** Slaves of failed proposals. Until the epoch of the set moves, the controller may accept a late one, or a duplicate of a refused one. */
   private readonly inDoubt = new Set<number>();
   private awaited: readonly number[] = [];
   private confirmed: number;
@@ -102,11 +102,11 @@ export class SetKeeper {
     return this.inFlight;
   }
 
-  /** @param outcome the new set, `refused` when the controller has certainly not accepted the proposal, or else `unknown` */
-  settled(outcome: SyncStateSet | 'refused' | 'unknown'): void {
-    if (outcome === 'unknown') for (const id of this.proposedSlaves()) this.inDoubt.add(id);
+  /** @param outcome the new set; `failed` after a refusal and without an answer */
+  settled(outcome: SyncStateSet | 'failed'): void {
+    if (outcome === 'failed') for (const id of this.proposedSlaves()) this.inDoubt.add(id);
     this.inFlight = undefined;
-    if (typeof outcome === 'string') {
+    if (outcome === 'failed') {
       this.failures += 1;
       this.waitsForTick = true;
     } else this.learn(outcome);
