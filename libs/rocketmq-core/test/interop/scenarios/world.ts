@@ -160,14 +160,17 @@ class World implements ScenarioWorld {
 
   readonly changeTopic = async (topic: string, settings: RouteSettings): Promise<void> => {
     const { topics } = this.admin;
-    const change = () => topics.createOrUpdate({ topic, ...settings }, 'all', { timeoutMs: answerTimeoutMs });
+    const change = (more: Partial<TopicSettings> = {}) =>
+      topics.createOrUpdate({ topic, ...settings, ...more }, 'all', { timeoutMs: answerTimeoutMs });
     await change();
     await eventually(
       `the change in the route to ${topic}`,
       async () => {
         // Apache's registrations share one mutable DataVersion (BrokerController.registerIncrementBrokerData). When that of another topic
-        // carries the new version first, the name server ignores this change, also in later registrations. Our broker must need no repetition.
-        if (this.target === 'apache') await change();
+        // carries the new version first, the name server ignores this change, also in later registrations. The broker skips a repetition
+        // that equals its table (AdminBrokerProcessor.updateAndCreateTopic), which one with an attribute never does.
+        // Our broker must need no repetition.
+        if (this.target === 'apache') await change({ attributes: new Map([['+message.type', 'NORMAL']]) });
         return (await topics.route(topic))?.queueDatas[0];
       },
       (queues) => isDeepStrictEqual(queues, { ...queues, ...settings }),
