@@ -2,6 +2,8 @@ import { jest } from '@jest/globals';
 import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { replicaSettings } from 'rocketmq-core/broker';
+import { settingsOfFile } from 'rocketmq-core/service';
 import { freeListenPort, ScriptedProcess } from 'rocketmq-core/testing';
 import { runBroker } from '../src/broker-app.js';
 import { innerNamesrv } from '../src/inner-namesrv.js';
@@ -42,17 +44,32 @@ describe('rocketmq-broker with namesrvConfigFile', () => {
     expect(await end).toBe(0);
   });
 
-  it.each([
-    [{ authenticationEnabled: true, 'tls.server.mode': 'permissive' }, 'allowAnonymous=true'],
-    [{ authenticationEnabled: false, 'tls.server.mode': 'enforcing' }, 'tls.server.mode=disabled'],
-  ] as const)('with %j refuses an unprotected name server, unless its file has %s', async (settings, wayOut) => {
+  async function build(brokerLine: string, line = '') {
     const namesrvConfigFile = join(folder, 'namesrv.conf');
-    const lines = `enableControllerInNamesrv=true\ncontrollerDLegerPeers=n0-127.0.0.1:0\ncontrollerStorePath=${folder}\n`;
-    const build = () => innerNamesrv({ ...settings, namesrvConfigFile }, { log: () => undefined });
-    await writeFile(namesrvConfigFile, lines);
-    expect(build).toThrow(wayOut);
-    await writeFile(namesrvConfigFile, lines + wayOut);
-    expect(build()).toBeDefined();
+    const controller = `enableControllerInNamesrv=true\ncontrollerDLegerPeers=n0-127.0.0.1:0\ncontrollerStorePath=${folder}\n`;
+    await writeFile(namesrvConfigFile, controller + line);
+    const logger = { log: () => undefined };
+    const broker = settingsOfFile({ table: replicaSettings, readFile: () => Buffer.from(brokerLine) }, 'broker.conf', logger);
+    return innerNamesrv({ ...broker, namesrvConfigFile }, logger);
+  }
+
+  const refusal = (wayOut: string) => ({ reason: 'refused', message: expect.stringContaining(wayOut) as string });
+
+  it.each([
+    ['authenticationEnabled=true', 'allowAnonymous=true'],
+    ['tls.server.mode=enforcing', 'tls.server.mode=disabled'],
+  ])('with %s refuses an unprotected name server, unless its file has %s', async (settings, wayOut) => {
+    await expect(build(settings)).rejects.toMatchObject(refusal(wayOut));
+    await expect(build(settings, wayOut)).resolves.toBeDefined();
+  });
+
+  it('judges both servers with their tls.config.file', async () => {
+    const file = join(folder, 'tls.properties');
+    await writeFile(file, 'tls.server.mode=enforcing');
+    await expect(build(`tls.config.file=${file}`)).rejects.toMatchObject(refusal('the broker demands TLS'));
+    await writeFile(file, 'tls.protocols=TLSv1.3');
+    const withoutCertificate = build('tls.server.mode=enforcing', `tls.config.file=${file}`);
+    await expect(withoutCertificate).rejects.toMatchObject(refusal('the broker demands TLS'));
   });
 
   it('names the file and the line of a wrong setting', async () => {
