@@ -1,6 +1,7 @@
 import { execFileSync } from 'node:child_process';
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { get } from 'node:https';
+import { connect } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { ScriptedProcess } from 'rocketmq-core/testing';
@@ -32,6 +33,23 @@ describe('a management address with managementHttps=true', () => {
     const ended = runBroker(process.door([...flags, ...certificate]));
     const { management } = await process.line('ready');
     expect(management).toMatch(/^https:/);
+    expect(await statusOf(`${String(management)}/healthz`)).toBe(200);
+    process.signals.emit('SIGTERM');
+    expect(await ended).toBe(0);
+  });
+
+  it.each([
+    // One record with the type and the size of a ClientHello (RFC 8446, section 4).
+    ['announces 132 KiB', '1603010006' + '01021000' + '0303'],
+    ['never ends', '1603010100'],
+  ])('closes a connection whose handshake %s', async (_, hex) => {
+    const process = new ScriptedProcess();
+    const ended = runBroker(process.door([...flags, '--managementCertPath', cert, '--managementKeyPath', key]));
+    const { management } = await process.line('ready');
+    const socket = connect(Number(new URL(String(management)).port), '127.0.0.1').resume();
+    socket.write(Buffer.from(hex, 'hex'));
+    // Without a limit Node waits for two minutes, which is longer than a test may take.
+    await new Promise((resolve) => socket.on('error', () => undefined).on('close', resolve));
     expect(await statusOf(`${String(management)}/healthz`)).toBe(200);
     process.signals.emit('SIGTERM');
     expect(await ended).toBe(0);
