@@ -28,7 +28,8 @@ export interface BrokerRow {
   readonly brokerName: string;
   readonly brokerId: number;
   readonly address: string;
-  readonly role: 'master' | 'slave';
+  /** `replaced`: a master that has left, and whose set has another one. */
+  readonly role: 'master' | 'slave' | 'replaced';
   /** Either `figures` or `failure` is set. A broker that has left the name servers stays listed for an hour, with a failure. */
   readonly figures?: BrokerFigures;
   readonly failure?: Failure;

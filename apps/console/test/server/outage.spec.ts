@@ -5,6 +5,7 @@ import type { Broker } from 'rocketmq-core/broker';
 import type { ClientInstance, SendResult } from 'rocketmq-core/client';
 import { runLine } from '../cli/terminal.js';
 import type { ApiClient } from './api-client.js';
+import type { Overview } from '../../src/api/cluster.js';
 import { ConsoleFixture, root, withLogin } from './console-fixture.js';
 
 const topic = 'orders';
@@ -108,6 +109,20 @@ describe('a replica set without its master', () => {
     await expect(api.call('DELETE user', { username: 'shop' })).rejects.toMatchObject(refusal);
     expect(await api.call('GET group/reset', { group, topic, to: 'last' })).toMatchObject({ problems });
     expect(await run('deleteTopic -c DefaultCluster -t spare')).toMatchObject({ code: 1, stderr: expect.stringContaining('no master') });
+  });
+
+  it('shows one master again when its slave takes over', async () => {
+    const rolesOf = ({ brokers }: Overview) => brokers.filter(({ brokerName }) => brokerName === 'b').map(({ role }) => role);
+    expect(rolesOf(await api.call('GET overview'))).toEqual(['master', 'slave']);
+    const slave = fixture.cluster.broker('b');
+    const listenPort = Number(slave.address.split(':')[1]);
+    await slave.stop(1000);
+    await fixture.cluster.startBroker({ brokerName: 'b', storePathRootDir, listenPort });
+    const overview = await fixture.until(
+      () => api.call('GET overview'),
+      ({ brokers }) => brokers.some(({ brokerName, role, figures }) => brokerName === 'b' && role === 'master' && figures !== undefined),
+    );
+    expect(rolesOf(overview)).toEqual(['replaced', 'master']);
   });
 });
 

@@ -110,7 +110,11 @@ export class BrokerMonitor {
       this.seen.set(node.address, { node, atMs: nowMs });
     }
     for (const [address, { atMs }] of this.seen) if (nowMs - atMs > HISTORY_MS) this.seen.delete(address);
-    return [...this.seen.values()].filter(({ node }) => !registered.includes(node)).map(({ node }) => ({ ...node, failure: departed }));
+    const isReplaced = ({ brokerName, role }: BrokerNode) =>
+      role === 'master' && registered.some((other) => other.brokerName === brokerName && other.role === 'master');
+    return [...this.seen.values()]
+      .filter(({ node }) => !registered.includes(node))
+      .map(({ node }) => ({ ...node, role: isReplaced(node) ? 'replaced' : node.role, failure: departed }));
   }
 
   /** A restarted container often has a new address. */

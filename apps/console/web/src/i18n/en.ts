@@ -116,6 +116,7 @@ export const en = {
     role: 'Role',
     master: 'Master',
     slave: 'Slave',
+    replaced: 'Replaced',
     uptime: 'Uptime',
     disk: 'Disk',
     greatestLag: 'Greatest lag',

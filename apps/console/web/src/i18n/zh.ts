@@ -117,6 +117,7 @@ export const zh: typeof en = {
     role: '角色',
     master: '主节点',
     slave: '从节点',
+    replaced: '已被接替',
     uptime: '运行时长',
     disk: '磁盘',
     greatestLag: '堆积最多的消费组',

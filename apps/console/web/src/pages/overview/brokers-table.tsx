@@ -32,7 +32,7 @@ export function BrokersTable({ brokers }: { brokers: readonly BrokerRow[] }) {
       render: (row) => <a href={href('overview', { broker: row.address })}>{row.brokerName}</a>,
     },
     { title: t.terms.state, width: 90, render: (row) => <State {...row} /> },
-    { title: t.overview.role, width: 80, value: (row) => t.overview[row.role] },
+    { title: t.overview.role, width: 90, value: (row) => t.overview[row.role] },
     { title: t.terms.address, value: (row) => row.address },
     { title: t.terms.version, width: 175, value: (row) => row.figures?.version },
     { title: t.overview.uptime, width: 95, render: ({ figures }) => format.duration(figures?.startedAt && Date.now() - figures.startedAt) },
