@@ -1,4 +1,5 @@
 import { hash, timingSafeEqual } from 'node:crypto';
+import { sizeOf } from '../base/index.js';
 import type { Command } from './command.js';
 import { NO_ROOM, writePlainText, writeUtf8 } from './plain-bytes.js';
 import { ScannedExt } from './scanned-ext.js';
@@ -42,7 +43,7 @@ export class Signer {
 
   /** Whether `signHeader` can take a body of this size. */
   isSmall(body: readonly Buffer[]): boolean {
-    return body.reduce((size, part) => size + part.length, 0) < CONTENT_SIZE_MAX;
+    return sizeOf(body) < CONTENT_SIZE_MAX;
   }
 
   /** Whether the request has the right signature. Takes the same time wherever a wrong one differs. */

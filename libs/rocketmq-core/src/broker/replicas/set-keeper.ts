@@ -104,12 +104,12 @@ export class SetKeeper {
 
   /** @param outcome the new set; `failed` after a refusal and without an answer */
   settled(outcome: SyncStateSet | 'failed'): void {
-    if (outcome === 'failed') for (const id of this.proposedSlaves()) this.inDoubt.add(id);
-    this.inFlight = undefined;
     if (outcome === 'failed') {
+      for (const id of this.proposedSlaves()) this.inDoubt.add(id);
       this.failures += 1;
       this.waitsForTick = true;
     } else this.learn(outcome);
+    this.inFlight = undefined;
     this.recount();
   }
 

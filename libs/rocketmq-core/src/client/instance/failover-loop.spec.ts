@@ -1,5 +1,6 @@
 import { FakeClock } from '../../../testing/index.js';
 import type { TopicRouteData } from '../../protocol/index.js';
+import { silentLogger } from '../../runtime/index.js';
 import { FailoverLoop } from './failover-loop.js';
 import { RouteTable } from './route-table.js';
 
@@ -23,7 +24,7 @@ describe('FailoverLoop, while every send fails', () => {
       fetchRoute: () => Promise.resolve(routeTo(named)),
       switchNameServer: () => switchesMs.push(clock.monotonic() - startMs),
       clock,
-      logger: { log: () => undefined },
+      logger: silentLogger,
     });
     loop.start();
     while (clock.monotonic() - startMs < 5000) {
