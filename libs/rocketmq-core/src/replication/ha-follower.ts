@@ -11,7 +11,7 @@ export interface FollowerStatus {
   /** `host:port` of the master's HA port. */
   readonly masterAddress: string | undefined;
   readonly isConnected: boolean;
-  /** Why the last attempt has ended; undefined while connected. */
+  /** Why the last attempt has ended, or why the present one does not get past the tables. */
   readonly problem: string | undefined;
   /** The highest offset that the master is known to have. */
   readonly masterOffset: number;
@@ -70,9 +70,10 @@ export class HaFollower {
   }
 
   get status(): FollowerStatus {
-    const { address, link, problem } = this.target ?? {};
+    const { address, link } = this.target ?? {};
     const isConnected = link !== undefined && link.isJoined && link.channel.isOpen;
     const isCaughtUp = isConnected && !link.awaitsTables && this.options.store.durableOffset >= link.master.end;
+    const problem = isConnected && link.awaitsTables ? this.options.tableGate?.problem : this.target?.problem;
     return { masterAddress: address, isConnected, problem, masterOffset: link?.masterOffset ?? 0, isCaughtUp };
   }
 

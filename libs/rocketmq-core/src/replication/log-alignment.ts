@@ -82,7 +82,12 @@ export class LogAlignment {
       await this.restart(0, finding);
       throw new OperationFailed('refused', finding);
     }
-    const reason = `${finding}. To keep its messages, start this broker first, as the master. To give them up, start it with an empty store`;
+    // Controllers elect only an in-sync replica, so there the order of the starts changes nothing.
+    const remedy =
+      this.options.autoSwitch === undefined
+        ? 'start this broker first, as the master'
+        : 'run this broker without enableControllerMode and under another brokerName until they are consumed';
+    const reason = `${finding}. To keep its messages, ${remedy}. To give them up, start it with an empty store`;
     this.options.onForeignLog?.(reason);
     throw new OperationFailed('refused', reason);
   }

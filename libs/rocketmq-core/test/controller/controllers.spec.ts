@@ -39,9 +39,9 @@ afterEach(async () => {
 const until = (what: string, holds: () => boolean) =>
   eventually(what, () => clock.advance(25).then(holds), Boolean, { pauseMs: 1, timeoutMs: 40_000 });
 
-async function start(config: Partial<NamesrvConfig>, files: FileSystem = new MemoryFileSystem()): Promise<NameServer> {
+async function start(config: Partial<NamesrvConfig>, files: FileSystem = new MemoryFileSystem(), log = logger): Promise<NameServer> {
   const usual = { listenPort: 0, enableControllerInNamesrv: true, controllerDLegerPeers: 'n0-127.0.0.1:0', controllerStorePath: '/state' };
-  const server = new NameServer({ config: { ...usual, ...config }, clock, files, random: new SeededRandom(ends.length) });
+  const server = new NameServer({ config: { ...usual, ...config }, clock, files, logger: log, random: new SeededRandom(ends.length) });
   ends.push(() => server.stop(0));
   await clock.until(server.start());
   return server;
@@ -181,6 +181,18 @@ describe('three controllers', () => {
 
     for (const disk of disks) disk.fault = undefined;
     expect((await broker.apply(await leaderOf(group), 1)).code).toBe(0);
+  });
+
+  it.each<[Partial<NamesrvConfig>, string]>([
+    [{ controllerDLegerSelfId: 'n1', bindAddress: '127.0.0.2' }, 'from n0 to n2: each controllerDLegerSelfId must'],
+    [{ controllerDLegerSelfId: 'n2', bindAddress: '127.0.0.2', controllerDLegerGroup: 'other' }, 'compare controllerDLegerGroup'],
+  ])('name the setting when the third has %j', async (config, advice) => {
+    const [first, port] = await Promise.all([freeListenPort(), freeListenPort()]);
+    const controllerDLegerPeers = `n0-127.0.0.1:${first};n1-127.0.0.1:${port};n2-127.0.0.2:${port}`;
+    const reasons: unknown[] = [];
+    await start({ controllerDLegerPeers, ...config });
+    await start({ controllerDLegerPeers }, undefined, { log: (_, __, fields) => reasons.push(fields?.reason) });
+    await until(advice, () => reasons.join().includes(advice));
   });
 
   it('sign and encrypt their messages, and serve only clients that do', async () => {

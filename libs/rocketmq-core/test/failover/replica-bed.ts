@@ -2,7 +2,7 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { STORE_SIZES } from '../../../../tools/capture-release/observe.mjs';
-import { Replica, type ReplicaConfig } from '../../src/broker/index.js';
+import { Broker, Replica, type ReplicaConfig } from '../../src/broker/index.js';
 import { NameServer, type NamesrvConfig } from '../../src/namesrv/index.js';
 import { freeListenPort } from '../../testing/free-ports.js';
 import { type Login, SET, SetWatch } from './set-watch.js';
@@ -15,7 +15,7 @@ interface Addresses {
 /** Replicas in this process. Each name has a store and a port, which it keeps over restarts. */
 export class ReplicaBed {
   private readonly ports = new Map<string, number>();
-  private readonly replicas: Replica[] = [];
+  private readonly brokers: (Broker | Replica)[] = [];
 
   private constructor(
     private readonly folder: string,
@@ -41,19 +41,31 @@ export class ReplicaBed {
   }
 
   async replica(name: string, config: Partial<ReplicaConfig> = {}): Promise<Replica> {
-    const listenPort = this.ports.get(name) ?? (await freeListenPort());
-    this.ports.set(name, listenPort);
-    const place = { brokerName: SET.brokerName, listenPort, storePathRootDir: this.store(name), fileReservedTime: 1_000_000 };
-    const replica = new Replica({ config: { ...STORE_SIZES, ...this.addresses, ...place, ...config } });
-    this.replicas.push(replica);
-    await replica.start();
-    return replica;
+    return this.run(new Replica({ config: await this.configOf(name, config) }));
+  }
+
+  /** A broker without controller mode. */
+  async single(name: string, config: Partial<ReplicaConfig>): Promise<Broker> {
+    return this.run(new Broker({ config: await this.configOf(name, config) }));
   }
 
   async stop(): Promise<void> {
     await this.watch.stop();
-    await Promise.all(this.replicas.map((replica) => replica.stop(200)));
+    await Promise.all(this.brokers.map((broker) => broker.stop(200)));
     await this.nameServer?.stop(200);
     rmSync(this.folder, { recursive: true, force: true });
+  }
+
+  private async configOf(name: string, config: Partial<ReplicaConfig>): Promise<Partial<ReplicaConfig>> {
+    const listenPort = this.ports.get(name) ?? (await freeListenPort());
+    this.ports.set(name, listenPort);
+    const place = { brokerName: SET.brokerName, listenPort, storePathRootDir: this.store(name), fileReservedTime: 1_000_000 };
+    return { ...STORE_SIZES, ...this.addresses, ...place, ...config };
+  }
+
+  private async run<B extends Broker | Replica>(broker: B): Promise<B> {
+    this.brokers.push(broker);
+    await broker.start();
+    return broker;
   }
 }

@@ -175,7 +175,7 @@ describe('a slave that joins', () => {
     await single.follow(master, 1, { onForeignLog: (reason) => reasons.push(reason) });
     await bed.run();
     expect([reasons[0], await single.bodies(), single.epochs.lastEpoch]).toEqual([
-      expect.stringContaining('start this broker first'),
+      expect.stringContaining('under another brokerName'),
       names('b', 3),
       0,
     ]);

@@ -1,3 +1,4 @@
+import { innerRefusal } from '../../auth/index.js';
 import { crc32, messageOf, OperationFailed } from '../../base/index.js';
 import { RegisterBroker, ResponseCode, UnregisterBroker, type TopicConfig } from '../../protocol/index.js';
 import type { RemotingClient } from '../../remoting/index.js';
@@ -151,7 +152,7 @@ export class NameServerLink {
         timeoutMs: settings.registerBrokerTimeoutMills,
         signal: this.stopping.signal,
       });
-      if (answer.code !== ResponseCode.SUCCESS) throw new OperationFailed('refused', `code ${answer.code}: ${answer.remark ?? ''}`);
+      if (answer.code !== ResponseCode.SUCCESS) throw new OperationFailed('refused', innerRefusal(answer));
       this.registered = true;
       if (!wasRegistered) logger.log('info', 'registered', { nameServer: address, broker: brokerAddr });
       this.options.onAnswer(answer.body);

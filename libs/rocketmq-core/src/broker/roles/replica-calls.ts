@@ -1,3 +1,4 @@
+import { innerRefusal } from '../../auth/index.js';
 import { OperationFailed } from '../../base/index.js';
 import {
   decodeGetBrokerMemberGroupResponseBody,
@@ -17,7 +18,7 @@ export type Call = <C extends Command>(command: C, header: HeaderOf<C['request']
 
 function succeeded<C extends Command>(command: C, answer: Answer<C>): Answer<C> {
   if (answer.code === ResponseCode.SUCCESS) return answer;
-  throw new OperationFailed('refused', `${command.name} was answered with code ${answer.code}: ${answer.remark ?? ''}`);
+  throw new OperationFailed('refused', `${command.name} was answered with ${innerRefusal(answer)}`);
 }
 
 export function callsTo(address: string, { client }: Pick<RoleParts, 'client'>, signal: AbortSignal): Call {

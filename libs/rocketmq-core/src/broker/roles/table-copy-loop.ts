@@ -7,7 +7,7 @@ import { ProblemLog } from './problem-log.js';
 import { masterLogEnd, ProgressCopy } from './progress-copy.js';
 import { callsTo, type Call } from './replica-calls.js';
 import type { RoleParts } from './role-parts.js';
-import { settingDifferences } from './shared-settings.js';
+import { type SettingDifferences, settingDifferences } from './shared-settings.js';
 import { copyUsers } from './user-copy.js';
 
 /** The copies from one master. */
@@ -21,7 +21,7 @@ interface Source {
   /** The copied topics are newer than the records before this offset. Undefined before the first copy and while the master is silent. */
   topicsEnd?: number | undefined;
   /** Read once: the master changes these settings only by a restart. */
-  differences?: readonly string[];
+  differences?: SettingDifferences;
 }
 
 /** Half of the second within which a change reaches the slave. */
@@ -53,7 +53,8 @@ export class TableCopyLoop implements TableGate {
   }
 
   get problem(): string | undefined {
-    return this.source?.differences?.[0] ?? this.problems.problem;
+    const [difference] = this.source?.differences?.values() ?? [];
+    return difference ?? this.problems.problem;
   }
 
   start(): void {
@@ -133,7 +134,10 @@ export class TableCopyLoop implements TableGate {
       // Without TLS this copy always fails for the passwords, and the slave must join nevertheless.
       config.authenticationEnabled ? copyUsers(source.call, users) : Promise.resolve(),
     ]);
-    if (results.slice(0, needed.length).every(({ status }) => status === 'fulfilled')) wait?.end();
+    // With another segment size, this slave could be elected and then write a log that no other replica can copy.
+    // The other differences do not keep it out, or they could not be changed by a rolling restart.
+    const mayJoin = source.differences?.has('mappedFileSizeCommitLog') !== true;
+    if (mayJoin && results.slice(0, needed.length).every(({ status }) => status === 'fulfilled')) wait?.end();
     const failed = results.find((result) => result.status === 'rejected');
     return failed && messageOf(failed.reason);
   }
@@ -142,7 +146,7 @@ export class TableCopyLoop implements TableGate {
     if (source.differences !== undefined) return;
     const { config, logger } = this.parts;
     source.differences = await settingDifferences(source.call, config);
-    for (const reason of source.differences) logger.log('error', 'a setting differs within the set', { reason });
+    for (const reason of source.differences.values()) logger.log('error', 'a setting differs within the set', { reason });
   }
 
   private async copyTopics(source: Source): Promise<void> {

@@ -1,3 +1,4 @@
+import { innerRefusal } from '../../auth/index.js';
 import { isOperationFailed, messageOf, RequestRejected } from '../../base/index.js';
 import { ControllerMessage, defineCommand, required, ResponseCode, string } from '../../protocol/index.js';
 import type { RemotingClient, Request } from '../../remoting/index.js';
@@ -35,7 +36,7 @@ export class PeerLinks {
     const address = addressOf(member);
     const options = { body: ControllerMessage.encode(message), timeoutMs: CALL_TIMEOUT_MS, failWhenFull: true };
     this.client.invoke(address, ControllerPeerMessage, { membership }, options).then(
-      ({ code, remark }) => (code === ResponseCode.SUCCESS ? this.answered(address) : this.failed(address, `${code}: ${remark}`)),
+      (answer) => (answer.code === ResponseCode.SUCCESS ? this.answered(address) : this.failed(address, innerRefusal(answer))),
       (error: unknown) => {
         if (!isOperationFailed(error) || error.retriable || error.reason === 'refused') this.failed(address, messageOf(error));
       },
@@ -48,10 +49,11 @@ export class PeerLinks {
     const { kind, ...message } = ControllerMessage.decode(body);
     const isPeer = message.from !== self.id && members.some(({ id }) => id === message.from);
     if (kind !== undefined && isPeer && message.to === self.id && header.membership === membership) return { kind, ...message };
-    throw new RequestRejected(
-      ResponseCode.CONTROLLER_INVALID_REQUEST,
-      `this is ${self.id} of ${membership}: compare controllerDLegerPeers`,
-    );
+    const advice =
+      header.membership === membership
+        ? `but the message is from ${message.from} to ${message.to}: each controllerDLegerSelfId must name its address in controllerDLegerPeers`
+        : `not of ${header.membership}: compare controllerDLegerGroup and controllerDLegerPeers`;
+    throw new RequestRejected(ResponseCode.CONTROLLER_INVALID_REQUEST, `this is ${self.id} of ${membership}, ${advice}`);
   }
 
   private answered(address: string): void {
