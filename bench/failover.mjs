@@ -1,6 +1,6 @@
 // Time without a master: from the loss of the master's machine to the first acknowledgement of a send that began afterwards. Each of three machines
 // runs name server, controller and broker. The Java client with its default settings needs up to a minute, so only the first runs wait for it.
-// Usage: node bench/failover.mjs [--runs n] [--apache-runs n] [--slow-runs n] [--only ours,apache] [--faults kill,freeze] [--save]
+// Usage: node bench/failover.mjs [--runs n] [--apache-runs n] [--slow-runs n] [--only ours,apache] [--faults kill,freeze] [--margin factor] [--save]
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -18,6 +18,7 @@ const { values: flags } = parseArgs({
     'apache-runs': { type: 'string', default: '5' },
     'slow-runs': { type: 'string', default: '2' },
     only: { type: 'string', default: 'ours,apache' },
+    margin: { type: 'string', default: '1' },
     faults: { type: 'string', default: 'kill,freeze' },
     save: { type: 'boolean', default: false },
   },
@@ -117,7 +118,8 @@ async function outages(probes) {
 const notes = [];
 
 async function measure(name, fault) {
-  const { signal, goalSeconds } = faults[fault];
+  const { signal } = faults[fault];
+  const goalSeconds = faults[fault].goalSeconds * Number(flags.margin);
   const folder = mkdtempSync(join(tmpdir(), 'rocketmq-bench-'));
   const { namesrvAddr, controllerAddr, machines } = await planCluster(folder);
   for (const machine of machines) machine.processes = servers[name](machine);

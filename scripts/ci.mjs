@@ -18,6 +18,7 @@ const short = {
   interop: 'npm run --silent test:interop',
   services: 'npm run --silent test:services',
   root: 'npm run --silent test:root',
+  outage: 'node bench/failover.mjs --only ours --runs 5 --slow-runs 0 --margin 2',
 };
 
 // `scenarios` runs them again with Apache's default times instead of short ones.
