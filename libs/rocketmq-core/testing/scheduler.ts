@@ -7,6 +7,8 @@ interface Event {
 
 const START_MS = Date.UTC(2024, 0, 1);
 const UNTIL_MAX_MS = 60_000;
+/** Code that polls in every turn would keep the time from passing. */
+const EVENTS_AT_ONCE_MAX = 1_000_000;
 
 // Called from a microtask, `nextTick` runs when no microtask is left.
 const afterMicrotasks = () => new Promise<void>((resolve) => process.nextTick(resolve));
@@ -18,6 +20,7 @@ const afterMicrotasks = () => new Promise<void>((resolve) => process.nextTick(re
 export class Scheduler {
   nowMs = 0;
   eventCount = 0;
+  private eventsAtOnce = 0;
   /** The next event is the last. Events with the same time run in the order of their creation. */
   private readonly events: Event[] = [];
 
@@ -52,6 +55,8 @@ export class Scheduler {
       }
       this.events.pop();
       if (event.run === undefined) continue;
+      this.eventsAtOnce = event.dueMs === this.nowMs ? this.eventsAtOnce + 1 : 0;
+      if (this.eventsAtOnce > EVENTS_AT_ONCE_MAX) throw new Error(`the time stands still at ${this.nowMs} ms`);
       this.nowMs = event.dueMs;
       this.eventCount += 1;
       event.run();
