@@ -7,6 +7,9 @@ import { constants } from 'node:os';
 const tailMax = 40;
 const ticksPerSecond = 100;
 
+// Ends the servers also when the bench fails.
+const running = new Set();
+process.on('exit', () => running.forEach((child) => child.kill('SIGKILL')));
 // Node emits no `exit` when a signal ends it, and the servers would stay behind.
 for (const signal of ['SIGINT', 'SIGTERM']) process.once(signal, () => process.exit(128 + constants.signals[signal]));
 
@@ -18,10 +21,8 @@ export function launch(title, command, args, options = {}) {
     tail.push(...text.split('\n').filter((line) => line !== ''));
     tail.splice(0, Math.max(0, tail.length - tailMax));
   };
-  // Ends the servers also when the bench fails.
-  const end = () => child.kill('SIGKILL');
-  process.on('exit', end);
-  child.on('close', () => process.off('exit', end));
+  running.add(child);
+  child.on('close', () => running.delete(child));
   child.stdin.on('error', () => undefined);
   child.stderr.setEncoding('utf8').on('data', keep);
   child.stdout.setEncoding('utf8').on('data', keep);
