@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { STORE_SIZES } from '../../../../tools/capture-release/observe.mjs';
 import { Broker, Replica, type ReplicaConfig } from '../../src/broker/index.js';
 import { NameServer, type NamesrvConfig } from '../../src/namesrv/index.js';
+import { systemNetwork } from '../../src/remoting/index.js';
 import { freeListenPort } from '../../testing/free-ports.js';
 import { type Login, SET, SetWatch } from './set-watch.js';
 
@@ -40,8 +41,8 @@ export class ReplicaBed {
     return join(this.folder, name);
   }
 
-  async replica(name: string, config: Partial<ReplicaConfig> = {}): Promise<Replica> {
-    return this.run(new Replica({ config: await this.configOf(name, config) }));
+  async replica(name: string, config: Partial<ReplicaConfig> = {}, network = systemNetwork): Promise<Replica> {
+    return this.run(new Replica({ config: await this.configOf(name, config), network }));
   }
 
   /** A broker without controller mode. */

@@ -134,10 +134,10 @@ export class TableCopyLoop implements TableGate {
       // Without TLS this copy always fails for the passwords, and the slave must join nevertheless.
       config.authenticationEnabled ? copyUsers(source.call, users) : Promise.resolve(),
     ]);
-    // With another segment size, this slave could be elected and then write a log that no other replica can copy.
+    // With another segment size, this slave could be elected and then write a log that no other replica can copy. So it waits until it knows.
     // The other differences do not keep it out, or they could not be changed by a rolling restart.
-    const mayJoin = source.differences?.has('mappedFileSizeCommitLog') !== true;
-    if (mayJoin && results.slice(0, needed.length).every(({ status }) => status === 'fulfilled')) wait?.end();
+    const hasSameSegments = source.differences?.has('mappedFileSizeCommitLog') === false;
+    if (hasSameSegments && results.slice(0, needed.length).every(({ status }) => status === 'fulfilled')) wait?.end();
     const failed = results.find((result) => result.status === 'rejected');
     return failed && messageOf(failed.reason);
   }
