@@ -184,14 +184,15 @@ describe('three controllers', () => {
   });
 
   it.each<[Partial<NamesrvConfig>, string]>([
-    [{ controllerDLegerSelfId: 'n1', bindAddress: '127.0.0.2' }, 'from n0 to n2: each controllerDLegerSelfId must'],
-    [{ controllerDLegerSelfId: 'n2', bindAddress: '127.0.0.2', controllerDLegerGroup: 'other' }, 'compare controllerDLegerGroup'],
+    [{ controllerDLegerSelfId: 'n1' }, 'from n0 to n2: each controllerDLegerSelfId must'],
+    [{ controllerDLegerSelfId: 'n2', controllerDLegerGroup: 'other' }, 'compare controllerDLegerGroup'],
   ])('name the setting when the third has %j', async (config, advice) => {
-    const [first, port] = await Promise.all([freeListenPort(), freeListenPort()]);
-    const controllerDLegerPeers = `n0-127.0.0.1:${first};n1-127.0.0.1:${port};n2-127.0.0.2:${port}`;
+    const [first, second, third] = await Promise.all([freeListenPort(), freeListenPort(), freeListenPort()]);
+    const peers = (n1: number, n2: number) => `n0-127.0.0.1:${first};n1-127.0.0.1:${n1};n2-127.0.0.1:${n2}`;
     const reasons: unknown[] = [];
-    await start({ controllerDLegerPeers, ...config });
-    await start({ controllerDLegerPeers }, undefined, { log: (_, __, fields) => reasons.push(fields?.reason) });
+    // Whatever its id, it listens where the first looks for n2.
+    await start({ controllerDLegerPeers: config.controllerDLegerSelfId === 'n1' ? peers(third, second) : peers(second, third), ...config });
+    await start({ controllerDLegerPeers: peers(second, third) }, undefined, { log: (_, __, fields) => reasons.push(fields?.reason) });
     await until(advice, () => reasons.join().includes(advice));
   });
 
