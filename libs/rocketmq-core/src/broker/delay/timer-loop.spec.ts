@@ -1,117 +1,9 @@
 import { FakeClock } from '../../../testing/fake-clock.js';
-import { crashPolicies, MemoryFileSystem } from '../../../testing/memory-file-system.js';
+import { crashPolicies } from '../../../testing/memory-file-system.js';
 import { SeededRandom } from '../../../testing/seeded-random.js';
 import { SlowReadFileSystem } from '../../../testing/slow-read-file-system.js';
-import { makeStore, messageDraft } from '../../../testing/store-fixtures.js';
-import { printProperties, PropertyName, TIMER_TOPIC, type MessageExt } from '../../protocol/index.js';
-import { silentLogger } from '../../runtime/index.js';
-import { TimerFiles, type AppendOutcome, type MessageDraft, type MessageStore } from '../../store/index.js';
-import { MessageWriter } from '../sending/message-writer.js';
-import { QueueReader } from '../sending/queue-reader.js';
-import { TopicCountTable } from '../tables/topic-count-table.js';
-import { TimerLoop } from './timer-loop.js';
-import { timerRedirect, congestion } from './timer-redirect.js';
-
-const NOW = Date.UTC(2024, 0, 1);
-const settings = { timerWheelEnable: true, timerPrecisionMs: 1000, timerMaxDelaySec: 3600, timerCongestNumEachSlot: 0x7fffffff };
-/** The maximum number of event loop turns for a read from the disk in memory. */
-const READ_TURNS = 4;
-type Refuse = ((draft: MessageDraft) => AppendOutcome | undefined) | undefined;
-
-/** A timer with its store, files and writer. */
-class TimerBed {
-  readonly disk: MemoryFileSystem;
-  readonly clock: FakeClock;
-  readonly counts: TopicCountTable;
-  store!: MessageStore;
-  writer!: MessageWriter;
-  loop!: TimerLoop;
-  refuse: Refuse;
-
-  constructor(
-    from?: { disk: MemoryFileSystem; clock: FakeClock },
-    private readonly more: { timerCongestNumEachSlot?: number; rollWindowSlots?: number; timerWheelEnable?: boolean } = {},
-  ) {
-    this.disk = from?.disk ?? new MemoryFileSystem();
-    this.clock = from?.clock ?? new FakeClock(NOW);
-    this.counts = new TopicCountTable(() => this.clock.now());
-  }
-
-  async open(): Promise<this> {
-    const { disk, clock, counts } = this;
-    disk.makeFolderSync('/store/config');
-    for (const folder of ['/', '/store']) disk.syncFolderSync(folder);
-    this.store = makeStore(disk, { mappedFileSizeCommitLog: 4 * 1024 * 1024, mappedFileSizeConsumeQueue: 20 * 10_000 }, { clock });
-    await this.store.open();
-    const { rollWindowSlots = 500 } = this.more;
-    const files = new TimerFiles({
-      files: disk,
-      logger: silentLogger,
-      root: '/store',
-      precisionMs: 1000,
-      logFileSize: 65_536,
-      rollWindowSlots,
-      slotsTotal: 4000,
-    });
-    const own = { ...settings, ...this.more };
-    const isCongested = congestion(own, new SeededRandom(1), (timeMs) => files.countAt(timeMs));
-    this.writer = new MessageWriter(this.store, [timerRedirect(own, () => clock.now(), isCongested)]);
-    this.loop = new TimerLoop({
-      files,
-      store: this.store,
-      reader: new QueueReader(this.store, silentLogger),
-      counts,
-      clock,
-      writer: { append: (draft) => Promise.resolve(this.refuse?.(draft) ?? this.writer.append(draft)) },
-      stats: { countPut: () => undefined },
-      logger: silentLogger,
-      precisionMs: 1000,
-      flushIntervalMs: 1000,
-    });
-    this.loop.start();
-    return this;
-  }
-
-  async close(): Promise<void> {
-    await this.loop.stop();
-    await this.store.close();
-  }
-
-  /** Kills the process and keeps the disk. */
-  async killed(): Promise<TimerBed> {
-    const disk = this.disk.crash('everything', new SeededRandom(1));
-    const { clock } = this;
-    await this.close().catch(() => undefined);
-    return new TimerBed({ disk, clock }, this.more).open();
-  }
-
-  async restarted(): Promise<TimerBed> {
-    await this.close();
-    return new TimerBed(this, this.more).open();
-  }
-
-  /** Advances the clock. Background reads from the disk finish within each millisecond. */
-  async pass(ms: number): Promise<void> {
-    for (let passed = 0; passed < ms; passed += 1) {
-      await this.clock.advance(1);
-      for (let turn = 0; turn < READ_TURNS; turn += 1) await new Promise<void>((resolve) => this.clock.nextTurn(resolve));
-    }
-  }
-
-  send(body: string, properties: Record<string, string>): Promise<AppendOutcome> {
-    const text = printProperties(new Map(Object.entries({ UNIQ_KEY: body, ...properties })));
-    return this.writer.write(messageDraft({ body: Buffer.from(body), properties: text }));
-  }
-
-  async messages(topic = 'TopicTest'): Promise<readonly MessageExt[]> {
-    const reader = new QueueReader(this.store, silentLogger);
-    return (await reader.read({ topic, queueId: 0, queueOffset: 0, maxMessages: 10_000 })).messages;
-  }
-
-  async delivered(): Promise<string[]> {
-    return (await this.messages()).map((message) => message.body.toString());
-  }
-}
+import { NOW, TimerBed } from '../../../testing/timer-bed.js';
+import { PropertyName, TIMER_TOPIC } from '../../protocol/index.js';
 
 describe('the timer', () => {
   let bed: TimerBed;
@@ -208,6 +100,54 @@ describe('the timer', () => {
     bed = await new TimerBed(bed).open();
     await bed.clock.advance(1100);
     expect(await bed.delivered()).toEqual(['b']);
+  });
+
+  it('recalls a message that had to enter the timer again while the broker was down', async () => {
+    for (const body of ['a', 'b']) await bed.send(body, { TIMER_DELAY_SEC: '600' });
+    await bed.clock.advance(200_000);
+    await bed.send('recall', { TIMER_DELIVER_MS: String(NOW + 599_001), TIMER_DEL_UNIQKEY: 'a' });
+    await bed.close();
+    await bed.clock.advance(500_000);
+    bed = await new TimerBed(bed).open();
+    await bed.pass(100);
+    expect(await bed.delivered()).toEqual(['b']);
+  });
+
+  describe('of a replica', () => {
+    const sendRecall = () => void bed.send('recall', { TIMER_DELIVER_MS: String(NOW + 2001), TIMER_DEL_UNIQKEY: 'a' });
+    const deliveredOnceConfirmed = async () => {
+      bed.store.confirm(Infinity);
+      await bed.pass(200);
+      return bed.delivered();
+    };
+
+    beforeEach(async () => {
+      await bed.close();
+      bed = await new TimerBed(undefined, { role: 'elected-master' }).open();
+      bed.store.confirm(0);
+      for (const body of ['a', 'b']) void bed.send(body, { TIMER_DELAY_SEC: '3' });
+      await bed.clock.advance(1);
+    });
+
+    it('waits for a recall that came in time, but is confirmed late', async () => {
+      bed.store.confirm(bed.store.maxPhysicalOffset);
+      await bed.clock.advance(1100);
+      sendRecall();
+      await bed.clock.advance(5000);
+      expect(await deliveredOnceConfirmed()).toEqual(['b']);
+    });
+
+    it('does not count ticks as delivered whose messages it hides as a slave', async () => {
+      sendRecall();
+      await bed.clock.advance(1);
+      await bed.close();
+      // The creation of the timer files was interrupted, so they have no delivery time.
+      bed.disk.openSync('/store/timerwheel', 'create').closeSync();
+      await bed.clock.advance(5000);
+      await (await new TimerBed(bed, { role: 'elected-slave' }).open()).close();
+      bed = await new TimerBed(bed, { role: 'elected-master' }).open();
+      expect(await deliveredOnceConfirmed()).toEqual(['b']);
+    });
   });
 
   it('delivers overdue messages at once after a restart, each once and in order', async () => {

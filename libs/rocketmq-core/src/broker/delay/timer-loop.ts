@@ -1,3 +1,4 @@
+import { TIMER_TOPIC } from '../../protocol/index.js';
 import { Loop, type Clock, type Logger } from '../../runtime/index.js';
 import type { MessageStore, TimerFiles, TimerProgress, TimerStart } from '../../store/index.js';
 import type { StatsTable } from '../stats/stats-table.js';
@@ -12,7 +13,14 @@ export interface TimerLoopOptions {
   readonly files: TimerFiles;
   readonly store: Pick<
     MessageStore,
-    'minPhysicalOffset' | 'maxPhysicalOffset' | 'minQueueOffset' | 'maxQueueOffset' | 'recordAt' | 'findRecords' | 'flush'
+    | 'minPhysicalOffset'
+    | 'maxPhysicalOffset'
+    | 'minQueueOffset'
+    | 'maxQueueOffset'
+    | 'nextQueueOffset'
+    | 'recordAt'
+    | 'findRecords'
+    | 'flush'
   >;
   readonly reader: Pick<QueueReader, 'read'>;
   readonly writer: Pick<MessageWriter, 'append'>;
@@ -24,7 +32,7 @@ export interface TimerLoopOptions {
   readonly flushIntervalMs: number;
 }
 
-/** A message is written at most this long after the end of its tick. */
+/** A message is written at most this long after the end of its tick, unless the timer's queue waits for the disk or a slave. */
 const PERIOD_MS = 50;
 
 /** Runs the timer: adds new messages to the wheel, delivers those whose tick has ended, and flushes the files. */
@@ -35,6 +43,10 @@ export class TimerLoop {
   private readonly flushing: Loop;
   /** The present tick. Units cannot be added to earlier ones. */
   private writeTimeMs = 0;
+  /** Ticks before this one may be delivered. */
+  private dueBeforeMs = 0;
+  /** The next value of `dueBeforeMs`, and the end of the timer's queue when that tick had come. */
+  private pending: { readonly tickMs: number; readonly queueEnd: number } | undefined;
   private stopped = false;
   private startedMs = 0;
 
@@ -90,8 +102,12 @@ export class TimerLoop {
   ): number {
     if (readTimeMs > 0) return readTimeMs;
     // The checkpoint has no delivery time, so new messages may be due in any tick that the wheel covers.
-    const backMs = this.enqueue.behind > 0 ? this.options.files.halfTurnMs : 0;
+    const backMs = this.queueEnd > this.enqueue.queueOffset ? this.options.files.halfTurnMs : 0;
     return Math.min(oldestMs, this.writeTimeMs - backMs);
+  }
+
+  private get queueEnd(): number {
+    return this.options.store.nextQueueOffset(TIMER_TOPIC, 0);
   }
 
   async stop(): Promise<void> {
@@ -131,11 +147,14 @@ export class TimerLoop {
 
   private async run(): Promise<void> {
     this.followClock();
+    this.followQueue();
     const isStopped = () => this.stopped;
     // Writes units that an earlier run could not write.
     this.options.files.commit();
-    const ticks = { writeTimeMs: this.writeTimeMs, openFromMs: this.dequeue.openFromMs };
-    if (await this.enqueue.run(ticks, isStopped)) await this.dequeue.run(this.writeTimeMs, isStopped);
+    const { enqueue, dequeue, writeTimeMs, dueBeforeMs } = this;
+    while (await enqueue.run({ writeTimeMs, openFromMs: dequeue.openFromMs }, isStopped)) {
+      if ((await dequeue.run(Math.min(dueBeforeMs, writeTimeMs), isStopped)) === 'ended') return;
+    }
   }
 
   // When the wall clock is set back, its ticks repeat. They are empty, because delivery clears a tick.
@@ -146,6 +165,16 @@ export class TimerLoop {
       this.dequeue.readTimeMs = Math.min(this.dequeue.readTimeMs, tick);
     }
     this.writeTimeMs = tick;
+  }
+
+  // A recall counts from its append on, but is readable only later. So a tick waits for all that the queue has taken before its end.
+  private followQueue(): void {
+    const { writeTimeMs, queueEnd } = this;
+    if (writeTimeMs !== this.dueBeforeMs) this.pending ??= { tickMs: writeTimeMs, queueEnd };
+    // A write that fails gives its offsets back.
+    if (this.pending === undefined || this.options.store.maxQueueOffset(TIMER_TOPIC, 0) < Math.min(this.pending.queueEnd, queueEnd)) return;
+    this.dueBeforeMs = this.pending.tickMs;
+    this.pending = undefined;
   }
 
   private async flush(): Promise<void> {

@@ -1,5 +1,5 @@
 import type { Clock, Timer } from '../../runtime/index.js';
-import type { DispatchRequest } from '../dispatch/builders.js';
+import { isQueued, type DispatchRequest } from '../dispatch/builders.js';
 import type { ReputLoop } from '../dispatch/reput-loop.js';
 import type { MessageDraft } from '../message-draft.js';
 import type { AppendAcceptance, AppendOutcome } from '../outcomes.js';
@@ -162,8 +162,8 @@ export class ConfirmGate {
     reput.commit();
   }
 
-  /** Records of the log that the queues do not have yet. */
-  get unconfirmed(): readonly DispatchRequest[] {
-    return this.held;
+  /** The last record that the log has for a queue, unless the queue has it too. */
+  lastHeld(topic: string, queueId: number): DispatchRequest | undefined {
+    return this.held.findLast((one) => one.queueId === queueId && one.topic === topic && isQueued(one.sysFlag));
   }
 }
