@@ -89,6 +89,11 @@ describe('recallMessage', () => {
     expect(written).toEqual([]);
   });
 
+  it.each(['flush-disk-timeout', 'flush-slave-timeout'] as const)('is not acknowledged after %s', async (kind) => {
+    const { recall } = setUp({}, { kind, ...placed });
+    expect(await recall()).toMatchObject({ code: ResponseCode.SYSTEM_ERROR, message: expect.stringContaining(kind) });
+  });
+
   it('says that it failed when the store refuses', async () => {
     const { recall } = setUp({}, { kind: 'not-writable', reason: 'full' });
     expect(await recall()).toMatchObject({ code: ResponseCode.SYSTEM_ERROR });

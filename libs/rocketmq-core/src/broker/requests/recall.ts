@@ -55,6 +55,8 @@ export function recallMessage(options: RecallMessageOptions): Handler<typeof Rec
     const outcome = await writer.write(draft);
     if (!isAccepted(outcome)) refuse(ResponseCode.SYSTEM_ERROR, 'execute error');
     stats.countPut(draft.topic, 1, outcome, 'delay');
+    // Java answers SUCCESS, although a fail-over or a power cut can still take this recall away.
+    if (outcome.kind !== 'ok') refuse(ResponseCode.SYSTEM_ERROR, `it is stored, but may get lost (${outcome.kind}): repeat it`);
     return { code: ResponseCode.SUCCESS, header: { msgId: handle.messageId }, ext };
   };
 }
