@@ -42,6 +42,8 @@ export interface BrokerOptions {
   readonly assignment?: RoleAssignment;
   /** Users to create at the start unless they exist. */
   readonly newUsers?: () => Promise<readonly NewUser[]>;
+  /** For simulations, which start often: slots of half the timer wheel. A store opens only with the number that it was made with. */
+  readonly timerWheelSlots?: number;
   /** Replaces routes at the start, for tests that need a slow broker or lost answers. */
   readonly intercept?: (route: BrokerRoute) => BrokerRoute;
 }
@@ -68,10 +70,10 @@ export class Broker {
     const config = brokerConfigOf(options.config ?? {});
     const problem = settingsProblem(config);
     if (problem !== undefined) throw new OperationFailed('refused', problem);
-    const { network = systemNetwork, assignment } = options;
+    const { network = systemNetwork, assignment, timerWheelSlots } = options;
     if (config.enableControllerMode && assignment === undefined)
       throw new OperationFailed('refused', 'enableControllerMode=true is refused: a Broker has one role, so use createBroker or Replica');
-    this.parts = new Parts(config, { clock, files, logger, random, network }, assignment);
+    this.parts = new Parts(config, { clock, files, logger, random, network, timerWheelSlots }, assignment);
     this.stages = this.stagesOf();
   }
 

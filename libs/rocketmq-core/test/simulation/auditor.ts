@@ -2,19 +2,15 @@ import { inspectRecord } from '../../src/protocol/index.js';
 import type { Machine } from './machine.js';
 
 export interface Sighting {
+  readonly topic: string;
   readonly queueId: number;
   readonly queueOffset: number;
   readonly physicalOffset: number;
   readonly body: string;
-  /** A delayed message gets its place in the queue later, and may get several. */
-  readonly isDelayed?: boolean;
 }
 
-function holds(machine: Machine, { physicalOffset, body }: Sighting): boolean {
-  const { bytes, position } = machine.segmentAt(physicalOffset);
-  const record = inspectRecord(bytes, position, { physicalOffset, checkCrc: true });
-  return record.kind === 'record' && record.body.toString().trimEnd() === body;
-}
+/** Retries and dead letters have the body of their original. */
+export const nameOf = ({ topic, body }: Pick<Sighting, 'topic' | 'body'>): string => `${body} in ${topic}`;
 
 /** Checks the promises of a set against the answers that clients get and the bytes on the disks. */
 export class Auditor {
@@ -22,7 +18,14 @@ export class Auditor {
   violation: string | undefined;
   readonly acknowledged: (Sighting & { readonly epoch: number })[] = [];
   readonly ledEpochs = new Set<number>();
-  private readonly bodies = new Map<string, string>();
+  /** Names of the messages that wait outside the queues, and that nobody has read yet. */
+  readonly awaited = new Set<string>();
+  /** By queue and offset. A deferred message gets its place later, and may get several. */
+  private readonly places = new Map<string, Sighting>();
+  /** By host: the start of the log according to its retention. A file that cannot be deleted stays on the disk. */
+  private readonly logStarts = new Map<string, number>();
+  private readonly seen = new Set<string>();
+  private readonly bans = new Map<string, { readonly reason: string; readonly untilMs: number }>();
 
   /** @param isVolatile whether a power cut may take reported bytes, as with ASYNC_FLUSH */
   constructor(
@@ -34,21 +37,56 @@ export class Auditor {
     this.violation ??= violation;
   }
 
-  shown(machine: Machine, { queueId, queueOffset, body }: Sighting): void {
-    const place = `offset ${queueOffset} of queue ${queueId}`;
-    const earlier = this.bodies.get(place) ?? body;
+  /** The highest start of a log that retention has brought about. */
+  get expiredBelow(): number {
+    return Math.max(0, ...this.logStarts.values());
+  }
+
+  expire(host: string, logStart: number): void {
+    this.logStarts.set(host, Math.max(logStart, this.logStarts.get(host) ?? 0));
+  }
+
+  /** The message must reach its queue. */
+  expect(topic: string, body: string): void {
+    const name = nameOf({ topic, body });
+    if (!this.seen.has(name)) this.awaited.add(name);
+  }
+
+  /** The message must not reach its queue before a time of the wall clock. Replaces an earlier ban. */
+  forbid(body: string, reason: string, untilMs = Infinity): void {
+    this.bans.set(body, { reason, untilMs });
+  }
+
+  shown(machine: Machine, message: Sighting, storedMs = Infinity): void {
+    const { topic, queueId, queueOffset, body } = message;
+    const place = `offset ${queueOffset} of queue ${topic} ${queueId}`;
+    const earlier = this.places.get(place)?.body ?? body;
     if (earlier !== body) this.fail(`two values: ${place} was ${earlier}, and is ${body} at ${machine.host}`);
-    this.bodies.set(place, body);
+    const ban = this.bans.get(body);
+    if (ban !== undefined && storedMs < ban.untilMs) this.fail(`delivered: ${machine.host} shows ${body} ${ban.reason}`);
+    this.places.set(place, message);
+    this.seen.add(nameOf(message));
+    this.awaited.delete(nameOf(message));
   }
 
   acknowledge(master: Machine, message: Sighting, sentMs: number): void {
     this.acknowledged.push({ ...message, epoch: master.ledEpoch });
-    if (message.isDelayed !== true) this.shown(master, message);
-    const copies = this.machines.filter((one) => holds(one, message) || (this.isVolatile && one.powerCutMs >= sentMs));
+    const copies = this.machines.filter((one) => this.holds(one, message) || (this.isVolatile && one.powerCutMs >= sentMs));
     if (copies.length < 2) this.fail(`too few copies: ${master.host} acknowledges ${message.body} with ${copies.length}`);
     const lacking = this.machines.find((one) => !copies.includes(one) && this.isElectable(one));
     if (lacking !== undefined) this.fail(`not in sync: ${lacking.host} could be elected without the acknowledged ${message.body}`);
     for (const one of this.machines) if (one.isLeading && one.ledEpoch > master.ledEpoch) this.checkMaster(one);
+  }
+
+  private holds(machine: Machine, message: Sighting): boolean {
+    const { physicalOffset, body } = message;
+    const { bytes, position } = machine.segmentAt(physicalOffset);
+    const record = inspectRecord(bytes, position, { physicalOffset, checkCrc: true });
+    return record.kind === 'record' ? record.body.toString().trimEnd() === body : this.hasExpired(machine, message);
+  }
+
+  private hasExpired(machine: Machine, { physicalOffset }: Sighting): boolean {
+    return physicalOffset < this.expiredBelow && physicalOffset < Math.max(machine.logStart, this.logStarts.get(machine.host) ?? 0);
   }
 
   /** A single controller may be behind or ahead, so a replica counts only if all of them list it. */
@@ -64,13 +102,13 @@ export class Auditor {
   }
 
   private checkMaster(master: Machine): void {
-    const lost = this.acknowledged.find((message) => message.epoch < master.ledEpoch && !holds(master, message));
+    const lost = this.acknowledged.find((message) => message.epoch < master.ledEpoch && !this.holds(master, message));
     if (lost !== undefined) this.fail(`lost: ${master.host} leads epoch ${master.ledEpoch} without ${lost.body} of epoch ${lost.epoch}`);
   }
 
-  /** @param bodies all that a consumer gets from the machine */
-  checkReadable(machine: Machine, bodies: ReadonlySet<string>): void {
-    const missing = [...this.bodies.values(), ...this.acknowledged.map(({ body }) => body)].find((body) => !bodies.has(body));
-    if (missing !== undefined) this.fail(`lost: ${missing} was acknowledged or read, but ${machine.host} does not serve it`);
+  /** @param names all that a consumer gets from the machine */
+  checkReadable(machine: Machine, names: ReadonlySet<string>): void {
+    const missing = [...this.places.values()].find((message) => !names.has(nameOf(message)) && !this.hasExpired(machine, message));
+    if (missing !== undefined) this.fail(`lost: ${nameOf(missing)} was acknowledged or read, but ${machine.host} does not serve it`);
   }
 }

@@ -1,13 +1,16 @@
+import { ControllerElectMaster } from '../../src/protocol/index.js';
 import type { Random } from '../../src/runtime/index.js';
 import { crashPolicies } from '../../testing/memory-file-system.js';
 import { calmNetwork, type MemoryNetwork } from '../../testing/memory-network.js';
-import { CONTROLLER_PORT, HA_PORT, type Machine } from './machine.js';
+import { CONTROLLER_PORT, HA_PORT, SET_NAME, type Machine } from './machine.js';
+import type { Sender } from './sender.js';
 
 interface Scene {
   readonly victim: Machine;
   readonly others: readonly Machine[];
   readonly network: MemoryNetwork;
   readonly random: Random;
+  readonly operator: Pick<Sender, 'call'>;
 }
 
 /** Starts a fault. @returns what ends it, if it lasts */
@@ -44,6 +47,16 @@ export const faults = {
     cutPower([victim], random)();
     for (const machine of others) machine.kill();
     return () => others.forEach((machine) => machine.start());
+  },
+  'replacement by an empty machine'({ victim }) {
+    victim.loseDisk();
+    return () => victim.start();
+  },
+  'manual election'({ victim, others, operator }) {
+    if (victim.running?.replica.readiness().status !== 'up') return;
+    const header = { brokerName: SET_NAME, brokerId: victim.brokerId, designateElect: true };
+    for (const { host } of [victim, ...others])
+      void operator.call({ address: `${host}:${CONTROLLER_PORT}` }, ControllerElectMaster, header);
   },
   pause({ victim: { running } }) {
     running?.process.pause();

@@ -9,11 +9,14 @@ import { MemoryFileSystem, type CrashPolicy } from '../../testing/memory-file-sy
 import type { MemoryNetwork } from '../../testing/memory-network.js';
 import { SimulatedProcess } from '../../testing/scheduler.js';
 
+export const SET_NAME = 'set';
 export const CONTROLLER_PORT = 9878;
 const BROKER_PORT = 10_911;
 export const HA_PORT = BROKER_PORT + 1;
 const SEGMENT_SIZE = 8192;
 const EMPTY_SEGMENT = Buffer.alloc(SEGMENT_SIZE);
+/** Each start reads the whole wheel, and the usual one has 37 MiB. */
+const WHEEL_SLOTS = 512;
 const RESTART_DELAY_MS = 1000;
 
 export interface MachineOptions {
@@ -65,7 +68,7 @@ export class Machine {
     const process = new SimulatedProcess(scheduler);
     this.connectDisk(process);
     const runtime = { clock: process, files: this.files, random, logger, network: this.connectNetwork(process) };
-    const replica = new Replica({ ...runtime, config: this.brokerConfig(), bootId: String(this.boots) });
+    const replica = new Replica({ ...runtime, config: this.brokerConfig(), bootId: String(this.boots), timerWheelSlots: WHEEL_SLOTS });
     const controller = this.hasController ? new Controller({ ...runtime, config: this.controllerConfig() }) : undefined;
     this.running = { process, replica, controller };
     const exit = (error: unknown) => process.nextTurn(() => this.exit(messageOf(error)));
@@ -94,17 +97,26 @@ export class Machine {
     this.boots += 1;
   }
 
+  loseDisk(): void {
+    this.cutPower('nothing');
+    this.files = new MemoryFileSystem();
+  }
+
   /** Reads the log from the disk, without asking the broker. */
   segmentAt(physicalOffset: number): { readonly bytes: Buffer; readonly position: number } {
     const position = physicalOffset % SEGMENT_SIZE;
     return { bytes: this.files.readFileSync(`/store/commitlog/${segmentName(physicalOffset - position)}`) ?? Buffer.alloc(0), position };
   }
 
-  /** All segments with a record. */
-  log(): Buffer {
+  get logStart(): number {
+    return Number(this.files.listSync('/store/commitlog').find((name) => /^\d+$/.test(name)) ?? 0);
+  }
+
+  /** The segments with a record, from that at `start` on. */
+  log(start: number): Buffer {
     const segments: Buffer[] = [];
     for (;;) {
-      const { bytes } = this.segmentAt(segments.length * SEGMENT_SIZE);
+      const { bytes } = this.segmentAt(start + segments.length * SEGMENT_SIZE);
       if (bytes.equals(EMPTY_SEGMENT.subarray(0, bytes.length))) return Buffer.concat(segments);
       segments.push(bytes);
     }
@@ -157,7 +169,7 @@ export class Machine {
 
   private brokerConfig(): Partial<ReplicaConfig> {
     return {
-      brokerName: 'set',
+      brokerName: SET_NAME,
       bindAddress: this.host,
       listenPort: BROKER_PORT,
       allowAnonymous: true,
@@ -169,7 +181,6 @@ export class Machine {
       maxHashSlotNum: 16,
       maxIndexNum: 128,
       messageDelayLevel: '1s',
-      // Each start would read the 37 MiB of the wheel.
       timerWheelEnable: false,
       ...this.options.config,
     };

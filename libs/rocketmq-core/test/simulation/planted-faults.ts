@@ -1,8 +1,14 @@
+import { TimerDequeue } from '../../src/broker/delay/timer-dequeue.js';
+import { TimerEnqueue } from '../../src/broker/delay/timer-enqueue.js';
 import { BootFile } from '../../src/broker/replicas/boot-file.js';
 import { SetKeeper } from '../../src/broker/replicas/set-keeper.js';
+import { Transactions } from '../../src/broker/transactions/transactions.js';
 import { StateFile } from '../../src/controller/group/state-file.js';
+import { TRANSACTION_GROUP } from '../../src/protocol/index.js';
 import { LogAlignment } from '../../src/replication/log-alignment.js';
+import type { TimerProgress } from '../../src/store/index.js';
 import { ConfirmGate } from '../../src/store/replica/confirm-gate.js';
+import { RetentionLoop } from '../../src/store/retention/retention-loop.js';
 import { StoreParts } from '../../src/store/store-parts.js';
 
 /** Replaces methods and getters of a class. @returns a function that restores them */
@@ -63,6 +69,40 @@ export const plantedFaults = {
         return state.term === 0 ? original.save.call(this, state) : Promise.resolve();
       },
     })),
+  'a slave leaves waiting messages out of its timer': () =>
+    patch(TimerEnqueue, () => ({
+      follow({ queueOffset }: TimerProgress) {
+        this.queueOffset = queueOffset;
+        return Promise.resolve();
+      },
+    })),
+  'a new master skips the open transactions': () =>
+    patch(Transactions, (original) => ({
+      startOf(topic: string) {
+        const { offsets, store } = this['options'];
+        offsets.commit({ group: TRANSACTION_GROUP, topic, queueId: 0 }, store.maxQueueOffset(topic, 0));
+        return original['startOf'].call(this, topic);
+      },
+    })),
+  'the timer passes a tick before the messages that roll into it': () =>
+    patch(TimerDequeue, (original) => ({
+      async run(...parameters: Parameters<TimerDequeue['run']>) {
+        while ((await original.run.apply(this, parameters)) === 'rolled');
+        return 'ended';
+      },
+    })),
+  'retention deletes unconfirmed records': () =>
+    patch(RetentionLoop, () => ({
+      mayDropFirst() {
+        return this['options'].log.segments.segments.length > 1;
+      },
+    })),
 } satisfies Record<string, () => () => void>;
 
 export type PlantedFault = keyof typeof plantedFaults;
+
+/** The search for a fault that few seeds show begins at the seed that showed it last. After a change of the product it may have to go on. */
+export const firstSeeds: Partial<Record<PlantedFault, number>> = {
+  'a slave joins before it has caught up': 408,
+  'a replica stands for election after it lost unsynced bytes': 158,
+};

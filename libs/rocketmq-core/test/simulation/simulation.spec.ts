@@ -4,7 +4,8 @@ import { faultNames } from './faults.js';
 import type { tasks } from './tasks.js';
 
 const { SEED, SEEDS } = process.env;
-const seedCount = SEED === undefined ? Number(SEEDS ?? (isLong ? 200_000 : 2000)) : 1;
+const usualCount = isLong ? 200_000 : 2000;
+const seedCount = Number(SEEDS ?? (SEED === undefined ? usualCount : 1));
 const TIMEOUT_MS = (isLong || SEEDS !== undefined ? 48 : 1) * 3_600_000;
 
 const apart = new Apart<typeof tasks>('test/simulation/tasks.js');

@@ -7,7 +7,8 @@ import { SeededRandom } from '../../testing/seeded-random.js';
 import { Auditor } from './auditor.js';
 import { faultNames, faults, pick, type FaultName } from './faults.js';
 import { CONTROLLER_PORT, Machine } from './machine.js';
-import { Workload } from './workload.js';
+import { Sender } from './sender.js';
+import { profiles, Workload, type Profile } from './workload.js';
 
 export interface RunResult {
   readonly violation: string | undefined;
@@ -25,6 +26,8 @@ const CHECK_PERIOD_MS = 100;
 const QUIET_MS = 3000;
 const FAULT_DURATIONS_MS = [100, 1500, 5000, 8000];
 
+const PROFILES: readonly Profile[] = ['plain', 'deferring', 'expiring'];
+
 const inSyncSlaves = (health: BrokerHealth) =>
   health.status === 'up' ? health.replication?.slaves?.filter(({ isInSync }) => isInSync).length : undefined;
 
@@ -38,6 +41,7 @@ export class Simulation {
   private readonly machines: readonly Machine[];
   private readonly auditor: Auditor;
   private readonly workload: Workload;
+  private readonly operator: Sender;
   private readonly isVolatile: boolean;
   private readonly injected: FaultName[] = [];
   private openFaults = 0;
@@ -54,10 +58,12 @@ export class Simulation {
     const hosts = Array.from({ length: seed % 4 === 0 ? 5 : 3 }, (_, i) => `10.0.0.${i + 1}`);
     const controllerHosts = hosts.slice(0, pick(random, [3, 5]));
     this.isVolatile = random.below(2) === 0;
+    const profile = PROFILES[seed % PROFILES.length] ?? 'plain';
     const config = {
       flushDiskType: this.isVolatile ? 'ASYNC_FLUSH' : 'SYNC_FLUSH',
       haTransferBatchSize: pick(random, [100, 32_768]),
       flushConsumeQueueThoroughInterval: pick(random, [2000, 60_000]),
+      ...profiles[profile],
     } as const;
     const onLead = (machine: Machine) => this.auditor.elected(machine);
     const onFailure = (reason: string) => this.auditor.fail(reason);
@@ -65,16 +71,17 @@ export class Simulation {
       (host) => new Machine({ host, controllerHosts, network, config, logger: this.loggerOf(host), onLead, onFailure }),
     );
     this.auditor = new Auditor(this.machines, this.isVolatile);
-    this.workload = new Workload(network, this.machines, this.auditor);
+    this.workload = new Workload(network, this.machines, this.auditor, profile);
+    this.operator = new Sender(network, this.auditor, 'o');
     this.note(`${hosts.length} brokers, ${controllerHosts.length} controllers, ${JSON.stringify(config)}`);
   }
 
   async run(): Promise<RunResult> {
-    const { auditor, machines, scheduler } = this;
+    const { auditor, scheduler } = this;
     for (const phase of [() => this.start(), () => this.disturb(), () => this.compare(), () => this.loseMachine()]) {
       if (auditor.violation === undefined) await phase();
     }
-    const fingerprint = `${scheduler.eventCount} ${hash('sha1', Buffer.concat(machines.map((machine) => machine.log())))}`;
+    const fingerprint = `${scheduler.eventCount} ${hash('sha1', Buffer.concat(this.logs()))}`;
     const { violation, acknowledged, ledEpochs } = auditor;
     return { violation, acknowledged: acknowledged.length, masters: ledEpochs.size, faults: this.injected, fingerprint };
   }
@@ -91,9 +98,8 @@ export class Simulation {
     // A few kinds for each run make their combinations more frequent than all kinds would.
     const kinds = Array.from({ length: 4 }, () => pick(random, faultNames));
     // A wrong wall clock may postpone a delayed message beyond the end of the run.
-    workload.sendsDelayed = !kinds.includes('clock jump');
-    if (this.isVolatile && this.isSetFull && random.below(2) === 0)
-      this.inject(pick(random, ['power cut', 'power cut of one, kill of the others']));
+    workload.defers = !kinds.includes('clock jump');
+    if (this.isSetFull && random.below(this.isVolatile ? 2 : 6) === 0) this.inject(pick(random, this.lossFaults));
     for (let count = 3 + random.below(6); count > 0; count -= 1) {
       // Brokers and controllers log their changes of state, and races lie just after those.
       const awaitedLine = random.below(2) === 0 ? this.logCount + 1 + random.below(12) : Infinity;
@@ -101,18 +107,25 @@ export class Simulation {
       workload.sendToMasters();
       await this.advance(random.below(10));
       const name = pick(random, kinds);
-      // ASYNC_FLUSH promises to survive the power cut of one machine in a healthy set, and no more.
-      this.inject(this.isVolatile && name.startsWith('power cut') ? 'kill' : name);
+      this.inject(this.lossFaults.includes(name) || (this.isVolatile && name === 'power cut of all') ? 'kill' : name);
     }
     await this.waitFor('the faults end', () => this.openFaults === 0);
   }
 
+  /** Faults that take reported bytes from one machine. A set promises to survive one of them while it is healthy, and no more. */
+  private get lossFaults(): readonly FaultName[] {
+    return [
+      'replacement by an empty machine',
+      ...(this.isVolatile ? (['power cut', 'power cut of one, kill of the others'] as const) : []),
+    ];
+  }
+
   private inject(name: FaultName): void {
-    const { network, random, scheduler } = this;
+    const { network, random, scheduler, operator } = this;
     const victim = this.pickVictim();
     this.note(`FAULT ${name} at ${victim.host}`);
     this.injected.push(name);
-    const end = faults[name]({ victim, others: this.machines.filter((one) => one !== victim), network, random });
+    const end = faults[name]({ victim, others: this.machines.filter((one) => one !== victim), network, random, operator });
     this.openFaults += 1;
     scheduler.after(random.below(pick(random, FAULT_DURATIONS_MS)), () => {
       this.note(`END of ${name} at ${victim.host}`);
@@ -129,10 +142,16 @@ export class Simulation {
   private async compare(): Promise<void> {
     const { machines, workload, auditor } = this;
     await this.awaitFullSet();
-    workload.isActive = false;
-    await this.waitFor('the logs are equal', () => this.isSetFull && areEqual(machines.map((machine) => machine.log())), QUIET_MS);
+    workload.isSending = false;
+    await this.waitFor('deferred messages arrive', () => auditor.awaited.size === 0);
+    workload.isReading = false;
+    await this.waitFor('the logs are equal', () => this.isSetFull && areEqual(this.logs()), QUIET_MS);
     for (const machine of machines) auditor.checkReadable(machine, await this.scheduler.until(workload.readAll(machine)));
-    workload.isActive = true;
+    workload.isSending = workload.isReading = true;
+  }
+
+  private logs(): Buffer[] {
+    return this.machines.map((machine) => machine.log(this.auditor.expiredBelow));
   }
 
   private async loseMachine(): Promise<void> {
@@ -167,7 +186,7 @@ export class Simulation {
       await this.advance(CHECK_PERIOD_MS);
     }
     const states = this.machines.map(({ running }) => [running?.replica.role, running?.replica.readiness()]);
-    this.auditor.fail(`not within ${RECOVERY_MAX_MS} ms: ${what}. ${JSON.stringify(states)}`);
+    this.auditor.fail(`not within ${RECOVERY_MAX_MS} ms: ${what}. ${JSON.stringify(states)}, awaited: ${[...this.auditor.awaited].join()}`);
   }
 
   private async advance(ms: number, isDone = () => false): Promise<void> {
@@ -180,6 +199,7 @@ export class Simulation {
       log: (level, message, fields) => {
         if (level === 'debug') return;
         this.logCount += 1;
+        if (message === 'a commit log file is deleted') this.auditor.expire(host, Number(fields?.minOffset));
         if (level === 'info' && this.openFaults > 0) this.scheduler.after(this.random.below(5), () => this.workload.sendToMasters());
         if (this.trace !== undefined) this.note(`${host} ${level} ${message} ${JSON.stringify(fields ?? {})}`);
       },

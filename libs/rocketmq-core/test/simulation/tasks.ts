@@ -1,5 +1,5 @@
 import type { FaultName } from './faults.js';
-import { plantedFaults, type PlantedFault } from './planted-faults.js';
+import { firstSeeds, plantedFaults, type PlantedFault } from './planted-faults.js';
 import { Simulation, type RunResult } from './simulation.js';
 
 const repeatLine = (seed: number) => `SEED=${seed} npm run jest -- --selectProjects suites -t 'keeps its promises' -- simulation.spec`;
@@ -20,10 +20,10 @@ async function run(seed: number, trace?: (line: string) => void): Promise<RunRes
   return result;
 }
 
-/** @returns the first seed that fails with the fault, and what the same seed gives without it */
+/** @returns a seed that fails with the fault, and what the same seed gives without it */
 async function find(fault: PlantedFault, seedsMax: number) {
   const restore = plantedFaults[fault]();
-  let seed = 0;
+  let seed = (firstSeeds[fault] ?? 1) - 1;
   let violation: string | undefined;
   while (violation === undefined && seed < seedsMax) {
     seed += 1;

@@ -1,27 +1,15 @@
-import { readInt64 } from '../../src/base/index.js';
-import { PullMessage, readRecords, ResponseCode, SendMessageV2 } from '../../src/protocol/index.js';
-import { RemotingClient } from '../../src/remoting/index.js';
-import { silentLogger } from '../../src/runtime/index.js';
+import { DeleteExpiredCommitlog, PullMessage, readRecords, ResponseCode } from '../../src/protocol/index.js';
 import type { MemoryNetwork } from '../../testing/memory-network.js';
-import { SimulatedProcess } from '../../testing/scheduler.js';
-import type { Auditor } from './auditor.js';
+import { nameOf, type Auditor, type Sighting } from './auditor.js';
+import { DeferredLoad, deferringConfig } from './deferred-load.js';
+import { pick } from './faults.js';
 import type { Machine } from './machine.js';
+import { CONSUMER_GROUP, QUEUE_COUNT, Sender, TOPIC } from './sender.js';
 
-const QUEUE_COUNT = 2;
-const TIMEOUT_MS = 5000;
 const PAUSE_MAX_MS = 250;
-const SEND = {
-  producerGroup: 'P',
-  topic: 'T',
-  defaultTopic: 'TBW102',
-  defaultTopicQueueNums: QUEUE_COUNT,
-  sysFlag: 0,
-  bornTimestamp: 1,
-  flag: 0,
-};
+const LARGE_SIZE = 1500;
 const PULL = {
-  consumerGroup: 'G',
-  topic: 'T',
+  consumerGroup: CONSUMER_GROUP,
   maxMsgNums: 32,
   sysFlag: 4,
   commitOffset: 0,
@@ -30,84 +18,100 @@ const PULL = {
   subscription: '*',
 };
 
-/** A client that reaches every machine. It sends to all that take themselves for the master, and reads from all. */
+/** What a run does besides sending and reading, and the settings that this needs. Retention would delete messages that wait. */
+export const profiles = {
+  plain: {},
+  deferring: deferringConfig,
+  expiring: { fileReservedTime: 0, deleteWhen: '', cleanResourceInterval: 1000 },
+} as const;
+
+type Queue = Pick<Sighting, 'topic' | 'queueId'>;
+export type Profile = keyof typeof profiles;
+
+/** Sends to all machines that take themselves for the master, and reads from all. */
 export class Workload {
-  isActive = true;
-  sendsDelayed = false;
-  private readonly client: RemotingClient;
+  isSending = true;
+  isReading = true;
+  /** Whether messages may wait for a time of the wall clock. */
+  defers = false;
+  private readonly sender: Sender;
+  private readonly deferred: DeferredLoad | undefined;
+  private readonly queues: readonly Queue[];
   private readonly positions = new Map<string, number>();
-  private count = 0;
 
   constructor(
     private readonly network: MemoryNetwork,
     private readonly machines: readonly Machine[],
     private readonly auditor: Auditor,
+    private readonly profile: Profile,
   ) {
-    const clock = new SimulatedProcess(network.scheduler);
-    this.client = new RemotingClient({ clock, logger: silentLogger, network: network.attach('10.0.1.1', clock) });
+    this.sender = new Sender(network, auditor, 'm');
+    this.deferred = profile === 'deferring' ? new DeferredLoad(network, machines, auditor) : undefined;
+    this.queues = [...Array.from({ length: QUEUE_COUNT }, (_, queueId) => ({ topic: TOPIC, queueId })), ...(this.deferred?.queues ?? [])];
   }
 
   start(): void {
+    const { machines, sender } = this;
     const { scheduler, random } = this.network;
     scheduler.after(random.below(PAUSE_MAX_MS), () => this.start());
-    if (!this.isActive) return;
-    this.sendToMasters();
-    const machine = this.machines[random.below(this.machines.length)];
-    if (this.count > 0 && machine?.running !== undefined) void this.readOn(machine, random.below(QUEUE_COUNT));
+    if (!this.isReading) return;
+    this.deferred?.greetMasters();
+    if (this.isSending) this.sendToMasters();
+    const machine = pick(random, machines);
+    const hasSent = sender.count > 0 || this.auditor.awaited.size > 0;
+    if (hasSent && machine.running !== undefined) void this.readOn(machine, pick(random, this.queues));
+    if (this.profile === 'expiring' && random.below(20) === 0) void sender.call(machine, DeleteExpiredCommitlog, {});
   }
 
   sendToMasters(): void {
     for (const machine of this.machines) if (machine.isLeading) void this.send(machine);
   }
 
+  /** @returns the names of all messages that the machine serves */
   async readAll(machine: Machine): Promise<Set<string>> {
     // The first request after a power cut only finds out that its connection is gone.
-    await this.pull(machine, 0, 0);
-    const all = new Set<string>();
-    for (let queueId = 0; queueId < QUEUE_COUNT; queueId += 1) {
-      for (let offset = 0, count = 1; count > 0; offset += count) {
-        const bodies = await this.pull(machine, queueId, offset);
-        for (const body of bodies) all.add(body);
-        count = bodies.length;
+    await this.pull(machine, { topic: TOPIC, queueId: 0 }, 0);
+    const names = new Set<string>();
+    for (const queue of this.queues) {
+      for (let offset = 0, isAtEnd = false; !isAtEnd;) {
+        const { messages, nextOffset } = await this.pull(machine, queue, offset);
+        for (const message of messages) names.add(nameOf(message));
+        isAtEnd = nextOffset === offset;
+        offset = nextOffset;
       }
     }
-    return all;
+    return names;
   }
 
   private async send(machine: Machine): Promise<void> {
-    const { scheduler, random } = this.network;
-    this.count += 1;
-    const body = `m${this.count}`;
-    const queueId = random.below(QUEUE_COUNT);
-    const sentMs = scheduler.nowMs;
-    // Most records have one size, so that logs that have parted still have their records at the same offsets.
-    const options = { body: Buffer.from(body.padEnd(random.below(10) === 0 ? 1500 : 20)), timeoutMs: TIMEOUT_MS };
-    const isDelayed = this.sendsDelayed && random.below(4) === 0;
-    // A key that the broker makes contains the id of the real process.
-    const key = `UNIQ_KEY\u0001${String(this.count).padStart(32, '0')}\u0002`;
-    const header = { ...SEND, queueId, properties: isDelayed ? `DELAY\u00011\u0002${key}` : key };
-    const answer = await this.client.invoke(machine.address, SendMessageV2, header, options).catch(() => undefined);
-    if (answer?.code !== ResponseCode.SUCCESS) return;
-    const { msgId = '', queueOffset = -1 } = answer.header;
-    const physicalOffset = readInt64(Buffer.from(msgId, 'hex').subarray(-8), 0);
-    this.auditor.acknowledge(machine, { queueId, queueOffset, physicalOffset, body, isDelayed }, sentMs);
+    const { sender, deferred, profile, defers } = this;
+    const { random } = this.network;
+    if (defers && deferred !== undefined && random.below(2) === 0) return deferred.send(machine);
+    const isLarge = random.below(profile === 'expiring' ? 2 : 10) === 0;
+    const isDelayed = defers && profile !== 'expiring' && random.below(4) === 0;
+    const draft = { body: sender.nextBody(), ...(isLarge && { size: LARGE_SIZE }), ...(isDelayed && { deferral: { DELAY: '1' } }) };
+    if ((await sender.send(machine, draft)) !== undefined && isDelayed) this.auditor.expect(TOPIC, draft.body);
   }
 
-  private async readOn(machine: Machine, queueId: number): Promise<void> {
-    const key = `${machine.host} ${queueId}`;
-    const offset = this.positions.get(key) ?? 0;
-    const bodies = await this.pull(machine, queueId, offset);
-    this.positions.set(key, offset + bodies.length);
+  private async readOn(machine: Machine, queue: Queue): Promise<void> {
+    const key = `${machine.host} ${queue.topic} ${queue.queueId}`;
+    const { messages, nextOffset } = await this.pull(machine, queue, this.positions.get(key) ?? 0);
+    this.positions.set(key, nextOffset);
+    const [first] = messages;
+    if (first?.topic === TOPIC && this.isSending && this.defers) await this.deferred?.sendBack(first);
   }
 
-  private async pull(machine: Machine, queueId: number, queueOffset: number): Promise<string[]> {
-    const header = { ...PULL, queueId, queueOffset };
-    const answer = await this.client.invoke(machine.address, PullMessage, header, { timeoutMs: TIMEOUT_MS }).catch(() => undefined);
-    if (answer?.code !== ResponseCode.SUCCESS || answer.body === undefined) return [];
-    return readRecords(answer.body).map((record, i) => {
-      const body = record.body.toString().trimEnd();
-      this.auditor.shown(machine, { queueId, queueOffset: queueOffset + i, physicalOffset: record.physicalOffset, body });
-      return body;
+  private async pull(machine: Machine, queue: Queue, queueOffset: number): Promise<{ messages: Sighting[]; nextOffset: number }> {
+    const answer = await this.sender.call(machine, PullMessage, { ...PULL, ...queue, queueOffset });
+    if (answer?.code !== ResponseCode.SUCCESS) return { messages: [], nextOffset: Math.max(queueOffset, answer?.header.minOffset ?? 0) };
+    const records = readRecords(answer.body ?? Buffer.alloc(0));
+    // A read passes over the messages that have just expired.
+    const first = (this.auditor.expiredBelow > 0 ? records[0]?.queueOffset : undefined) ?? queueOffset;
+    const messages = records.map(({ body, physicalOffset, storeTimestamp }, i) => {
+      const message = { ...queue, queueOffset: first + i, physicalOffset, body: body.toString().trimEnd() };
+      this.auditor.shown(machine, message, storeTimestamp);
+      return message;
     });
+    return { messages, nextOffset: first + records.length };
   }
 }

@@ -28,6 +28,7 @@ export interface DelayedDeliveryOptions {
   readonly reader: QueueReader;
   readonly writer: Pick<MessageWriter, 'append'>;
   readonly stats: StatsTable;
+  readonly timerWheelSlots?: number | undefined;
 }
 
 /** How far a master has delivered. */
@@ -89,7 +90,15 @@ export class DelayedDelivery {
     });
     this.levelLoop = new LevelLoop({ ...options, levels: this.levels, delaysMs: this.delaysMs });
     const { timerPrecisionMs: precisionMs, mappedFileSizeTimerLog: logFileSize, timerRollWindowSlot: rollWindowSlots } = config;
-    this.timerFiles = new TimerFiles({ files, logger, root, precisionMs, logFileSize, rollWindowSlots });
+    this.timerFiles = new TimerFiles({
+      files,
+      logger,
+      root,
+      precisionMs,
+      logFileSize,
+      rollWindowSlots,
+      slotsTotal: options.timerWheelSlots,
+    });
     const timer = {
       ...options,
       files: this.timerFiles,

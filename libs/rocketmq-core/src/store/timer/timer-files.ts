@@ -20,7 +20,7 @@ export interface TimerFilesOptions {
   /** Number of ticks after which a unit is written again if its message is not due yet. */
   readonly rollWindowSlots: number;
   /** Slots of half a revolution of the wheel. Default: a week of seconds. */
-  readonly slotsTotal?: number;
+  readonly slotsTotal?: number | undefined;
 }
 
 /** A message to add to the timer. */

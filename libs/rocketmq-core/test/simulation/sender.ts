@@ -1,0 +1,77 @@
+import { readInt64 } from '../../src/base/index.js';
+import { printProperties, ResponseCode, SendMessageV2, type Command, type HeaderOf } from '../../src/protocol/index.js';
+import { RemotingClient, type Answer, type Route } from '../../src/remoting/index.js';
+import { silentLogger } from '../../src/runtime/index.js';
+import type { MemoryNetwork } from '../../testing/memory-network.js';
+import { SimulatedProcess } from '../../testing/scheduler.js';
+import type { Auditor, Sighting } from './auditor.js';
+import type { Machine } from './machine.js';
+
+export const TOPIC = 'T';
+export const PRODUCER_GROUP = 'P';
+export const CONSUMER_GROUP = 'G';
+export const QUEUE_COUNT = 2;
+const TIMEOUT_MS = 5000;
+const SEND = { producerGroup: PRODUCER_GROUP, topic: TOPIC, defaultTopic: 'TBW102', defaultTopicQueueNums: QUEUE_COUNT, flag: 0 };
+
+interface Draft {
+  /** From `nextBody`. */
+  readonly body: string;
+  readonly size?: number;
+  readonly sysFlag?: number;
+  /** Each of these makes the message wait outside its queue. */
+  readonly deferral?: Readonly<Record<string, string>>;
+}
+
+/** One client process that reaches every machine. The auditor learns of each of its acknowledged messages. */
+export class Sender {
+  readonly clock: SimulatedProcess;
+  count = 0;
+  private readonly client: RemotingClient;
+
+  /** @param name starts the bodies of its messages */
+  constructor(
+    private readonly network: MemoryNetwork,
+    private readonly auditor: Auditor,
+    private readonly name: string,
+    routes: readonly Route[] = [],
+  ) {
+    const clock = (this.clock = new SimulatedProcess(network.scheduler));
+    this.client = new RemotingClient({ clock, logger: silentLogger, routes, network: network.attach('10.0.1.1', clock) });
+  }
+
+  nextBody(): string {
+    this.count += 1;
+    return `${this.name}${this.count}`;
+  }
+
+  /** @returns undefined without an answer */
+  call<C extends Command>(
+    { address }: Pick<Machine, 'address'>,
+    command: C,
+    header: HeaderOf<C['request']>,
+    body?: Buffer,
+  ): Promise<Answer<C> | undefined> {
+    return this.client.invoke(address, command, header, { timeoutMs: TIMEOUT_MS, ...(body && { body }) }).catch(() => undefined);
+  }
+
+  /** @returns undefined unless the message is acknowledged */
+  async send(machine: Machine, draft: Draft): Promise<(Sighting & { readonly recallHandle: string | undefined }) | undefined> {
+    const { scheduler, random } = this.network;
+    // Most records have one size, so that logs that have parted still have their records at the same offsets.
+    const { body, size = 20, sysFlag = 0, deferral } = draft;
+    const queueId = random.below(QUEUE_COUNT);
+    const sentMs = scheduler.nowMs;
+    // A key that the broker makes contains the id of the real process.
+    const properties = printProperties(new Map([...Object.entries(deferral ?? {}), ['UNIQ_KEY', body.padStart(32, '0')]]));
+    const header = { ...SEND, queueId, sysFlag, properties, bornTimestamp: this.clock.now() };
+    const answer = await this.call(machine, SendMessageV2, header, Buffer.from(body.padEnd(size)));
+    if (answer?.code !== ResponseCode.SUCCESS) return undefined;
+    const { msgId = '', queueOffset = -1, recallHandle } = answer.header;
+    const physicalOffset = readInt64(Buffer.from(msgId, 'hex').subarray(-8), 0);
+    const message = { topic: TOPIC, queueId, queueOffset, physicalOffset, body };
+    this.auditor.acknowledge(machine, message, sentMs);
+    if (deferral === undefined) this.auditor.shown(machine, message);
+    return { ...message, recallHandle };
+  }
+}
