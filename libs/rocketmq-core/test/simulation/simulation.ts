@@ -200,6 +200,7 @@ export class Simulation {
         if (level === 'debug') return;
         this.logCount += 1;
         if (message === 'a commit log file is deleted') this.auditor.expire(host, Number(fields?.minOffset));
+        if (message.startsWith('a topic was restored')) this.workload.isTopicRestored = true;
         if (level === 'info' && this.openFaults > 0) this.scheduler.after(this.random.below(5), () => this.workload.sendToMasters());
         if (this.trace !== undefined) this.note(`${host} ${level} ${message} ${JSON.stringify(fields ?? {})}`);
       },

@@ -1,4 +1,4 @@
-import { DeleteExpiredCommitlog, PullMessage, readRecords, ResponseCode } from '../../src/protocol/index.js';
+import { DeleteExpiredCommitlog, PullMessage, readRecords, ResponseCode, UpdateAndCreateTopic } from '../../src/protocol/index.js';
 import type { MemoryNetwork } from '../../testing/memory-network.js';
 import { nameOf, type Auditor, type Sighting } from './auditor.js';
 import { DeferredLoad, deferringConfig } from './deferred-load.js';
@@ -8,6 +8,15 @@ import { CONSUMER_GROUP, QUEUE_COUNT, Sender, TOPIC } from './sender.js';
 
 const PAUSE_MAX_MS = 250;
 const LARGE_SIZE = 1500;
+const TOPIC_CONFIG = {
+  topic: TOPIC,
+  defaultTopic: 'TBW102',
+  readQueueNums: QUEUE_COUNT,
+  writeQueueNums: QUEUE_COUNT,
+  perm: 6,
+  topicFilterType: 'SINGLE_TAG',
+  order: false,
+};
 const PULL = {
   consumerGroup: CONSUMER_GROUP,
   maxMsgNums: 32,
@@ -34,6 +43,8 @@ export class Workload {
   isReading = true;
   /** Whether messages may wait for a time of the wall clock. */
   defers = false;
+  /** Whether a master has asked its operator to check the number of queues. */
+  isTopicRestored = false;
   private readonly sender: Sender;
   private readonly deferred: DeferredLoad | undefined;
   private readonly queues: readonly Queue[];
@@ -56,6 +67,7 @@ export class Workload {
     scheduler.after(random.below(PAUSE_MAX_MS), () => this.start());
     if (!this.isReading) return;
     this.deferred?.greetMasters();
+    if (this.isTopicRestored) for (const one of machines) if (one.isLeading) void sender.call(one, UpdateAndCreateTopic, TOPIC_CONFIG);
     if (this.isSending) this.sendToMasters();
     const machine = pick(random, machines);
     const hasSent = sender.count > 0 || this.auditor.awaited.size > 0;
