@@ -169,10 +169,11 @@ export class TimerLoop {
 
   // A recall counts from its append on, but is readable only later. So a tick waits for all that the queue has taken before its end.
   private followQueue(): void {
+    if (this.pending === undefined && this.writeTimeMs === this.dueBeforeMs) return;
     const { writeTimeMs, queueEnd } = this;
-    if (writeTimeMs !== this.dueBeforeMs) this.pending ??= { tickMs: writeTimeMs, queueEnd };
+    this.pending ??= { tickMs: writeTimeMs, queueEnd };
     // A write that fails gives its offsets back.
-    if (this.pending === undefined || this.options.store.maxQueueOffset(TIMER_TOPIC, 0) < Math.min(this.pending.queueEnd, queueEnd)) return;
+    if (this.options.store.maxQueueOffset(TIMER_TOPIC, 0) < Math.min(this.pending.queueEnd, queueEnd)) return;
     this.dueBeforeMs = this.pending.tickMs;
     this.pending = undefined;
   }
