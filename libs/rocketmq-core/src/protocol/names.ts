@@ -37,6 +37,8 @@ const systemTopics: ReadonlySet<string> = new Set([
   CHECKPOINT_TOPIC,
 ]);
 
+const relayTopics: ReadonlySet<string> = new Set([SCHEDULE_TOPIC, TIMER_TOPIC, TRANS_HALF_TOPIC, TRANS_CHECK_MAX_TIME_TOPIC]);
+
 /** The group under which a broker keeps how far it has checked its half messages. As Java: MixAll.CID_SYS_RMQ_TRANS. */
 export const TRANSACTION_GROUP = 'CID_RMQ_SYS_TRANS';
 
@@ -63,6 +65,8 @@ export const isDlqTopic = (topic: string): boolean => topic.startsWith(DLQ_PREFI
 export const isSystemTopic = (topic: string): boolean => systemTopics.has(topic) || topic.startsWith(SYSTEM_TOPIC_PREFIX);
 /** Whether clients may send to the topic. */
 export const isSendableTopic = (topic: string): boolean => !notSendableTopics.has(topic);
+/** Whether messages wait in this topic, for their time or their transaction, on the way to the queue that their properties name. */
+export const isRelayTopic = (topic: string): boolean => relayTopics.has(topic);
 export const isPredefinedGroup = (group: string): boolean => predefinedGroups.has(group);
 export const isSystemGroup = (group: string): boolean => group.startsWith(SYSTEM_GROUP_PREFIX);
 
