@@ -2,11 +2,13 @@ import {
   CheckTransactionState,
   ConsumerSendMsgBack,
   decodeRecord,
+  dlqTopic,
   encodeHeartbeatData,
   EndTransaction,
   HeartBeat,
   RecallMessage,
   ResponseCode,
+  retryTopic,
   SysFlag,
 } from '../../src/protocol/index.js';
 import { route, type Request } from '../../src/remoting/index.js';
@@ -18,8 +20,8 @@ import { CONSUMER_GROUP, PRODUCER_GROUP, Sender, TOPIC } from './sender.js';
 
 /** The longest delay passes the roll window twice. */
 const DELAYS_MS = [600, 1500, 3000, 5000];
-const RETRY_TOPIC = `%RETRY%${CONSUMER_GROUP}`;
-const DEAD_LETTER_TOPIC = `%DLQ%${CONSUMER_GROUP}`;
+const RETRY_TOPIC = retryTopic(CONSUMER_GROUP);
+const DEAD_LETTER_TOPIC = dlqTopic(CONSUMER_GROUP);
 const END = { topic: TOPIC, producerGroup: PRODUCER_GROUP, msgId: 'unused' };
 const HEARTBEAT = encodeHeartbeatData({
   clientID: 'simulated',

@@ -12,6 +12,8 @@ export const PRODUCER_GROUP = 'P';
 export const CONSUMER_GROUP = 'G';
 export const QUEUE_COUNT = 2;
 const TIMEOUT_MS = 5000;
+/** Most records have one size, so that logs that have parted still have their records at the same offsets. */
+const USUAL_SIZE = 20;
 const SEND = { producerGroup: PRODUCER_GROUP, topic: TOPIC, defaultTopic: 'TBW102', defaultTopicQueueNums: QUEUE_COUNT, flag: 0 };
 
 interface Draft {
@@ -58,8 +60,7 @@ export class Sender {
   /** @returns undefined unless the message is acknowledged */
   async send(machine: Machine, draft: Draft): Promise<(Sighting & { readonly recallHandle: string | undefined }) | undefined> {
     const { scheduler, random } = this.network;
-    // Most records have one size, so that logs that have parted still have their records at the same offsets.
-    const { body, size = 20, sysFlag = 0, deferral } = draft;
+    const { body, size = USUAL_SIZE, sysFlag = 0, deferral } = draft;
     const queueId = random.below(QUEUE_COUNT);
     const sentMs = scheduler.nowMs;
     // A key that the broker makes contains the id of the real process.

@@ -26,7 +26,7 @@ const CHECK_PERIOD_MS = 100;
 const QUIET_MS = 3000;
 const FAULT_DURATIONS_MS = [100, 1500, 5000, 8000];
 
-const PROFILES: readonly Profile[] = ['plain', 'deferring', 'expiring'];
+const profileNames = Object.keys(profiles) as Profile[];
 
 const inSyncSlaves = (health: BrokerHealth) =>
   health.status === 'up' ? health.replication?.slaves?.filter(({ isInSync }) => isInSync).length : undefined;
@@ -58,7 +58,7 @@ export class Simulation {
     const hosts = Array.from({ length: seed % 4 === 0 ? 5 : 3 }, (_, i) => `10.0.0.${i + 1}`);
     const controllerHosts = hosts.slice(0, pick(random, [3, 5]));
     this.isVolatile = random.below(2) === 0;
-    const profile = PROFILES[seed % PROFILES.length] ?? 'plain';
+    const profile = profileNames[seed % profileNames.length] ?? 'plain';
     const config = {
       flushDiskType: this.isVolatile ? 'ASYNC_FLUSH' : 'SYNC_FLUSH',
       haTransferBatchSize: pick(random, [100, 32_768]),

@@ -43,7 +43,7 @@ export class Workload {
   isReading = true;
   /** Whether messages may wait for a time of the wall clock. */
   defers = false;
-  /** Whether a master has asked its operator to check the number of queues. */
+  /** Whether a master has asked its operator to check the number of queues. Stays set: a later master may have the wrong number. */
   isTopicRestored = false;
   private readonly sender: Sender;
   private readonly deferred: DeferredLoad | undefined;
@@ -65,9 +65,9 @@ export class Workload {
     const { machines, sender } = this;
     const { scheduler, random } = this.network;
     scheduler.after(random.below(PAUSE_MAX_MS), () => this.start());
+    if (this.isTopicRestored) for (const one of machines) if (one.isLeading) void sender.call(one, UpdateAndCreateTopic, TOPIC_CONFIG);
     if (!this.isReading) return;
     this.deferred?.greetMasters();
-    if (this.isTopicRestored) for (const one of machines) if (one.isLeading) void sender.call(one, UpdateAndCreateTopic, TOPIC_CONFIG);
     if (this.isSending) this.sendToMasters();
     const machine = pick(random, machines);
     const hasSent = sender.count > 0 || this.auditor.awaited.size > 0;
@@ -102,7 +102,7 @@ export class Workload {
     const isLarge = random.below(profile === 'expiring' ? 2 : 10) === 0;
     const isDelayed = defers && profile !== 'expiring' && random.below(4) === 0;
     const draft = { body: sender.nextBody(), ...(isLarge && { size: LARGE_SIZE }), ...(isDelayed && { deferral: { DELAY: '1' } }) };
-    if ((await sender.send(machine, draft)) !== undefined && isDelayed) this.auditor.expect(TOPIC, draft.body);
+    if ((await sender.send(machine, draft)) !== undefined && isDelayed) this.auditor.expectDelayed(TOPIC, draft.body);
   }
 
   private async readOn(machine: Machine, queue: Queue): Promise<void> {
