@@ -34,6 +34,7 @@ export class TimerBed {
       rollWindowSlots?: number;
       timerWheelEnable?: boolean;
       role?: StoreRole;
+      flushDiskType?: 'ASYNC_FLUSH' | 'SYNC_FLUSH';
     } = {},
   ) {
     this.disk = from?.disk ?? new MemoryFileSystem();
@@ -45,11 +46,11 @@ export class TimerBed {
     const { disk, clock, counts } = this;
     disk.makeFolderSync('/store/config');
     for (const folder of ['/', '/store']) disk.syncFolderSync(folder);
-    const { rollWindowSlots = 500, role } = this.more;
+    const { rollWindowSlots = 500, role, flushDiskType = 'ASYNC_FLUSH' } = this.more;
     const replication = role && { role, config: { slaveTimeout: 60_000 } };
     this.store = makeStore(
       disk,
-      { mappedFileSizeCommitLog: 4 * 1024 * 1024, mappedFileSizeConsumeQueue: 20 * 10_000 },
+      { mappedFileSizeCommitLog: 4 * 1024 * 1024, mappedFileSizeConsumeQueue: 20 * 10_000, flushDiskType },
       { clock, replication },
     );
     await this.store.open();

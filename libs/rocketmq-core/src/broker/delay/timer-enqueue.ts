@@ -5,6 +5,7 @@ import type { QueueReader } from '../sending/queue-reader.js';
 import type { Delivery } from './delivery.js';
 import type { TopicCountTable } from '../tables/topic-count-table.js';
 import { deliveredDraft, NEVER_ENQUEUED } from './timer-drafts.js';
+import { isRecall } from './timer-recalls.js';
 
 export interface TimerEnqueueOptions {
   readonly files: TimerFiles;
@@ -31,7 +32,6 @@ const BATCH_MESSAGES = 256;
 
 /** When a message in the timer's topic is due, ms; NaN when the property is missing. */
 export const outMsOfMessage = (message: MessageExt): number => Number(message.properties.get(PropertyName.TIMER_OUT_MS) ?? NaN);
-const isRecall = (message: MessageExt): boolean => message.properties.has(PropertyName.TIMER_DEL_UNIQKEY);
 
 /** Reads messages from the timer's topic into the wheel. As Java: TimerMessageStore.enqueue and its services. */
 export class TimerEnqueue {

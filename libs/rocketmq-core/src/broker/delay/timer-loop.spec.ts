@@ -102,15 +102,34 @@ describe('the timer', () => {
     expect(await bed.delivered()).toEqual(['b']);
   });
 
-  it('recalls a message that had to enter the timer again while the broker was down', async () => {
-    for (const body of ['a', 'b']) await bed.send(body, { TIMER_DELAY_SEC: '600' });
-    await bed.clock.advance(200_000);
-    await bed.send('recall', { TIMER_DELIVER_MS: String(NOW + 599_001), TIMER_DEL_UNIQKEY: 'a' });
-    await bed.close();
-    await bed.clock.advance(500_000);
-    bed = await new TimerBed(bed).open();
-    await bed.pass(100);
-    expect(await bed.delivered()).toEqual(['b']);
+  describe('that was down when a message had to roll and when it was due', () => {
+    async function recallAndRestart(properties: Record<string, string>, flushDiskType: 'ASYNC_FLUSH' | 'SYNC_FLUSH') {
+      for (const body of ['a', 'b']) await bed.send(body, { TIMER_DELAY_SEC: '600' });
+      await bed.clock.advance(200_000);
+      await bed.send('recall', { TIMER_DELIVER_MS: String(NOW + 599_001), TIMER_DEL_UNIQKEY: 'a', ...properties });
+      await bed.close();
+      await bed.clock.advance(500_000);
+      bed = await new TimerBed(bed, { flushDiskType }).open();
+      await bed.pass(100);
+    }
+
+    it.each(['ASYNC_FLUSH', 'SYNC_FLUSH'] as const)('recalls it with %s', async (flushDiskType) => {
+      await recallAndRestart({}, flushDiskType);
+      expect(await bed.delivered()).toEqual(['b']);
+    });
+
+    it('writes no copy of a recalled message, which a replica that has passed the recall would deliver', async () => {
+      const { counts: before } = bed;
+      await recallAndRestart({ UNIQ_KEY: 'a' }, 'ASYNC_FLUSH');
+      expect((await bed.messages(TIMER_TOPIC)).map(({ body }) => body.toString())).toEqual(['a', 'b', 'recall', 'b']);
+      expect(await bed.delivered()).toEqual(['b']);
+      expect(before.countOf('TopicTest') + bed.counts.countOf('TopicTest')).toBe(0);
+    });
+
+    it('delivers it when the recall is for another time', async () => {
+      await recallAndRestart({ UNIQ_KEY: 'a', TIMER_DELIVER_MS: String(NOW + 650_001) }, 'ASYNC_FLUSH');
+      expect(await bed.delivered()).toEqual(['a', 'b']);
+    });
   });
 
   describe('of a replica', () => {

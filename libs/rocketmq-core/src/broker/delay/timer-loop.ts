@@ -20,6 +20,7 @@ export interface TimerLoopOptions {
     | 'nextQueueOffset'
     | 'recordAt'
     | 'findRecords'
+    | 'queryByKey'
     | 'flush'
   >;
   readonly reader: Pick<QueueReader, 'read'>;
@@ -151,10 +152,20 @@ export class TimerLoop {
     const isStopped = () => this.stopped;
     // Writes units that an earlier run could not write.
     this.options.files.commit();
-    const { enqueue, dequeue, writeTimeMs, dueBeforeMs } = this;
+    const { enqueue, dequeue, writeTimeMs } = this;
     while (await enqueue.run({ writeTimeMs, openFromMs: dequeue.openFromMs }, isStopped)) {
-      if ((await dequeue.run(Math.min(dueBeforeMs, writeTimeMs), isStopped)) === 'ended') return;
+      if ((await dequeue.run(Math.min(this.dueBeforeMs, writeTimeMs), isStopped)) === 'ended') return;
+      await this.followRolls();
     }
+  }
+
+  /** Later ticks wait until the rolled messages are readable. With SYNC_FLUSH their append is answered before that. */
+  private async followRolls(): Promise<void> {
+    const { store } = this.options;
+    this.dueBeforeMs = this.dequeue.readTimeMs;
+    this.pending = undefined;
+    if (store.maxQueueOffset(TIMER_TOPIC, 0) < this.queueEnd) await store.flush();
+    this.followQueue();
   }
 
   // When the wall clock is set back, its ticks repeat. They are empty, because delivery clears a tick.

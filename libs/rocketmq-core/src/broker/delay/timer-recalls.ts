@@ -1,0 +1,26 @@
+import { decodeRecord, PropertyName, TIMER_TOPIC, type MessageExt } from '../../protocol/index.js';
+import type { MessageStore } from '../../store/index.js';
+
+/** The newest records of a message are enough, because its recall rolls as often as it does. */
+const RECORDS_MAX = 32;
+
+export const isRecall = (message: MessageExt): boolean => message.properties.has(PropertyName.TIMER_DEL_UNIQKEY);
+
+/** @param recalled TIMER_DEL_UNIQKEY of recalls. Releases before 5.4 write topic and key, later ones only the key. Both forms count */
+export function isRecalled(message: MessageExt, recalled: ReadonlySet<string>): boolean {
+  const key = message.properties.get(PropertyName.UNIQ_KEY);
+  if (key === undefined || recalled.size === 0) return false;
+  return recalled.has(key) || recalled.has(`${message.properties.get(PropertyName.REAL_TOPIC)}+${key}`);
+}
+
+/** Looks for a recall without the wheel. The index has it under the UNIQ_KEY of its message. @throws OperationFailed `io` */
+export async function hasIndexedRecall(message: MessageExt, store: Pick<MessageStore, 'queryByKey'>): Promise<boolean> {
+  const key = message.properties.get(PropertyName.UNIQ_KEY);
+  if (key === undefined || isRecall(message)) return false;
+  const query = { topic: TIMER_TOPIC, key, type: 'unique', maxNum: RECORDS_MAX, beginMs: 0, endMs: Number.MAX_SAFE_INTEGER } as const;
+  const outMs = message.properties.get(PropertyName.TIMER_OUT_MS);
+  const ofSameTick = (await store.queryByKey(query)).records
+    .map((record) => decodeRecord(record).properties)
+    .filter((properties) => properties.get(PropertyName.TIMER_OUT_MS) === outMs);
+  return isRecalled(message, new Set(ofSameTick.flatMap((properties) => properties.get(PropertyName.TIMER_DEL_UNIQKEY) ?? [])));
+}
