@@ -158,6 +158,10 @@ export class HaMaster {
     const ends = this.fed.filter((link) => this.isNear(link)).map((link) => (link.reportCount > 1 ? link.ackOffset : 0));
     const end = needed > 0 ? ends.sort((a, b) => b - a)[needed - 1] : Infinity;
     if (end !== undefined) store.confirm(end);
-    else store.confirm(0, `too few slaves are in sync: ${ends.length}, and inSyncReplicas=${config.inSyncReplicas} needs ${needed}`);
+    else
+      store.confirm(
+        0,
+        `too few slaves are in sync: ${ends.length}, and inSyncReplicas=${config.inSyncReplicas} needs ${needed} beside the master`,
+      );
   }
 }

@@ -76,7 +76,7 @@ describe('a cluster that accepts only TLS, with certificates of all clients', ()
   it('tells a client without TLS what is wrong', async () => {
     const client = new ClientInstance({ namesrvAddr: nameServer.address });
     await client.start();
-    await expect(client.admin().topics.list()).rejects.toThrow('Servers that accept only TLS do so: set the option tls');
+    await expect(client.admin().topics.list()).rejects.toThrow('Servers that accept only TLS do so too: they need the option tls');
     await client.shutdown(0);
     expect(problems).toEqual([expect.stringContaining('the client does not use TLS')]);
   });

@@ -94,8 +94,13 @@ describe('recallMessage', () => {
     expect(await recall()).toMatchObject({ code: ResponseCode.SYSTEM_ERROR, message: expect.stringContaining(kind) });
   });
 
-  it('says that it failed when the store refuses', async () => {
+  it('says why the store refuses', async () => {
     const { recall } = setUp({}, { kind: 'not-writable', reason: 'full' });
-    expect(await recall()).toMatchObject({ code: ResponseCode.SYSTEM_ERROR });
+    expect(await recall()).toMatchObject({ code: ResponseCode.SYSTEM_ERROR, remark: 'recall failed, execute error: full' });
+  });
+
+  it('says that it comes too late', async () => {
+    const answer = await setUp().recall('T', encodeRecallHandle({ ...handle, time: String(NOW) }));
+    expect(answer).toMatchObject({ message: expect.stringContaining('due or delivered already') });
   });
 });

@@ -53,7 +53,7 @@ export function recallMessage(options: RecallMessageOptions): Handler<typeof Rec
     const handle = checkedHandle(request, options);
     const draft = recallDraft(handle, { group: request.header.producerGroup ?? '', bornHost: request.peer.remote }, options);
     const outcome = await writer.write(draft);
-    if (!isAccepted(outcome)) refuse(ResponseCode.SYSTEM_ERROR, 'execute error');
+    if (!isAccepted(outcome)) refuse(ResponseCode.SYSTEM_ERROR, `execute error: ${outcome.reason}`);
     stats.countPut(draft.topic, 1, outcome, 'delay');
     // Java answers SUCCESS, although a fail-over or a power cut can still take this recall away.
     if (outcome.kind !== 'ok') refuse(ResponseCode.SYSTEM_ERROR, `it is stored, but may get lost (${outcome.kind}): repeat it`);
@@ -76,8 +76,9 @@ function checkedHandle({ header }: Request<typeof RecallMessage>, options: Recal
   if (handle === undefined) throw new RequestRejected(ResponseCode.ILLEGAL_OPERATION, 'recall handle is invalid');
   if (handle.topic !== topic) refuse(ResponseCode.ILLEGAL_OPERATION, 'topic not match');
   if (handle.brokerName !== identity().brokerName) refuse(ResponseCode.ILLEGAL_OPERATION, 'broker service not available');
-  const leftMs = /^\d{1,15}$/.test(handle.time) ? Number(handle.time) - clock.now() : 0;
-  if (leftMs <= 0 || leftMs >= config.timerMaxDelaySec * 1000) refuse(ResponseCode.ILLEGAL_OPERATION, 'timestamp invalid');
+  const leftMs = /^\d{1,15}$/.test(handle.time) ? Number(handle.time) - clock.now() : Infinity;
+  if (leftMs <= 0) refuse(ResponseCode.ILLEGAL_OPERATION, 'timestamp invalid: the message is due or delivered already');
+  if (leftMs >= config.timerMaxDelaySec * 1000) refuse(ResponseCode.ILLEGAL_OPERATION, 'timestamp invalid');
   return handle;
 }
 

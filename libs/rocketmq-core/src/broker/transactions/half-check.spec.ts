@@ -216,18 +216,21 @@ describe('the check of half messages', () => {
     expect(readUpTo(halfQueue)).toBe(3);
   });
 
-  it('keeps a half message in its place when the store refuses its copy', async () => {
-    await open();
+  it('keeps half messages in their place when the store refuses their copies, and warns once a round', async () => {
+    const lines: unknown[] = [];
+    await open({}, { logger: { log: (...line) => void lines.push(line) } });
     fixture.connect();
     await fixture.half('a');
+    await fixture.half('b');
     const append = fixture.writer.append.bind(fixture.writer);
     fixture.writer.append = () => Promise.resolve({ kind: 'not-writable', reason: 'full' });
     await rounds(3);
     expect(asked()).toEqual([]);
     expect(readUpTo(halfQueue)).toBe(0);
+    expect(lines).toEqual(Array(3).fill(['warn', 'transaction checks wait for the store', { reason: 'full' }]));
     fixture.writer.append = append;
     await rounds(1);
-    expect(asked()).toEqual(['a']);
+    expect(asked()).toEqual(['a', 'b']);
   });
 
   it('keeps a half message when the store refuses to give it up', async () => {

@@ -21,7 +21,7 @@ export interface DialOptions {
 }
 
 /** Appended to the reason when a server closes the connection before it has sent anything. */
-const SILENT_PLAIN = '. Servers that accept only TLS do so: set the option tls';
+const SILENT_PLAIN = '. The server may be stopping. Servers that accept only TLS do so too: they need the option tls';
 const SILENT_TLS =
   ' after the TLS handshake. The server is stopping, or does not accept the certificate of this client: see tls.cert and tls.key, on a broker tls.client.certPath';
 
