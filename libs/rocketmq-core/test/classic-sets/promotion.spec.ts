@@ -1,3 +1,5 @@
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
 import * as protocol from '../../src/protocol/index.js';
 import { route } from '../../src/remoting/index.js';
 import { decodeTimerCheckpoint } from '../../src/store/index.js';
@@ -127,6 +129,21 @@ describe('the store of a slave that becomes the master', () => {
     const heartbeat = { ...heartbeatOf('producer', 'G', []), producerDataSet: [{ groupName: 'P' }] };
     await slave.client('producer', [onCheck]).call(protocol.HeartBeat, {}, { body: protocol.encodeHeartbeatData(heartbeat) });
     await holds(slave, ['committed', 'level', 'open', 'timer']);
+  });
+
+  it('lets no group skip messages of a topic that was deleted and used again, although only the log has arrived', async () => {
+    const slave = await set.addSlave(master);
+    for (const body of ['old 1', 'old 2']) await master.caller.send('T', body);
+    await master.commit('T', 2);
+    await settled(async () => expect([await slave.offset('T'), await slave.bodies('T')]).toEqual([2, ['old 1', 'old 2']]));
+    await slave.runAs('SLAVE', { brokerName: 'unknown', haMasterAddress: await relay.to(master) });
+    await master.caller.call(protocol.DeleteTopicInBroker, { topic: 'T' });
+    for (const body of ['a', 'b', 'c']) await master.caller.send('T', body);
+    await holds(slave, ['a', 'b', 'c']);
+    const saved = protocol.ConsumerOffsetSerializeWrapper.decode(readFileSync(join(slave.root, 'config/consumerOffset.json')));
+    expect(saved.offsetTable.get('T@G')?.get(0)).toBe(0);
+    await promote(slave);
+    expect(await slave.offset('T')).toBe(0);
   });
 
   it('restores a topic of which only messages have arrived', async () => {

@@ -54,7 +54,7 @@ export class ConfigCopy {
   }
 
   /** The log does not record the deletion of a topic. A missing row alone is no proof of one, so the queues of the master must be gone too. */
-  async copyDeletions(): Promise<void> {
+  async copyDeletions(beforeDeletion: (topic: string) => Promise<void>): Promise<void> {
     const { store, tables, isSystem } = this.parts;
     const endsOf = (topic: string) => store.queueIdsOf(topic).map((queueId) => store.maxQueueOffset(topic, queueId));
     for (const topic of [...store.topics()]) {
@@ -63,7 +63,9 @@ export class ConfigCopy {
       if (await this.masterHasMessages(topic)) continue;
       // A topic that is new since the last copy can have messages here before the master shows them.
       await this.copyTopics();
-      if (tables.topics.find(topic) === undefined && ends === String(endsOf(topic))) await store.deleteTopics([topic]);
+      const isDeleted = () => tables.topics.find(topic) === undefined && ends === String(endsOf(topic));
+      if (isDeleted()) await beforeDeletion(topic);
+      if (isDeleted()) await store.deleteTopics([topic]);
     }
   }
 

@@ -44,6 +44,7 @@ export class ProgressCopy {
   private waiting: Progress | undefined;
   private offsets: OffsetSnapshot | undefined;
   private roundsToSkip = 0;
+  private outdatings = 0;
 
   constructor(
     private readonly parts: Pick<RoleParts, 'tables' | 'store' | 'delays' | 'config'>,
@@ -71,12 +72,20 @@ export class ProgressCopy {
     await delays.follow(waiting);
   }
 
+  /** Offsets that are on their way from the master must not be used. */
+  outdateOffsets(): void {
+    this.outdatings += 1;
+    this.roundsToSkip = 0;
+  }
+
   private async copyOffsets(): Promise<OffsetSnapshot> {
     if (this.offsets !== undefined && this.roundsToSkip > 0) {
       this.roundsToSkip -= 1;
       return this.offsets;
     }
+    const { outdatings } = this;
     const { body } = await this.call(GetAllConsumerOffset, {});
+    if (outdatings !== this.outdatings) return this.copyOffsets();
     this.roundsToSkip = Math.floor((body?.length ?? 0) / OFFSETS_SIZE_PER_ROUND);
     this.offsets = parseOffsets(body);
     this.parts.tables.offsets.replace(this.offsets, (group) => group !== TRANSACTION_GROUP);

@@ -1,7 +1,7 @@
 import { messageOf } from '../../base/index.js';
 import type { TableGate } from '../../replication/index.js';
 import { Loop } from '../../runtime/index.js';
-import type { NewQueueListener } from '../../store/index.js';
+import type { TopicListener } from '../../store/index.js';
 import { ConfigCopy } from './config-copy.js';
 import { ProblemLog } from './problem-log.js';
 import { masterLogEnd, ProgressCopy } from './progress-copy.js';
@@ -79,13 +79,26 @@ export class TableCopyLoop implements TableGate {
   }
 
   /** A message waits for its topic: a promoted slave could restore neither the empty queues nor the attributes from the log. */
-  readonly beforeQueue: NewQueueListener = ({ topic, queueId, physicalOffset }) => {
+  readonly beforeQueue: TopicListener['beforeQueue'] = ({ topic, queueId, physicalOffset }) => {
     const { tables, isSystem, clock } = this.parts;
     if (queueId < (tables.topics.find(topic)?.writeQueueNums ?? 0) || isSystem(topic)) return undefined;
     if (physicalOffset < (this.source?.topicsEnd ?? Infinity)) return undefined;
     const timer = clock.after(TOPIC_WAIT_MS, () => this.wait?.end());
     return this.waitFor('topics').finally(() => timer.cancel());
   };
+
+  /**
+   * From an offset of the deleted topic, a group would skip messages of its successor after a promotion. The next copy brings the offsets
+   * that hold. Until then they are 0, because a group without one may start at the end of a queue.
+   */
+  async beforeDeletion(topic: string): Promise<void> {
+    const { offsets, offsetSaver } = this.parts.tables;
+    this.source?.progress.outdateOffsets();
+    for (const group of offsets.groupsOf(topic))
+      for (const queueId of offsets.ofTopic(group, topic)?.keys() ?? []) offsets.commit({ group, topic, queueId }, 0);
+    // The file may have offsets that the table has dropped already.
+    await offsetSaver.save();
+  }
 
   private waitFor(what: 'topics' | 'tables'): Promise<void> {
     this.wait?.end();
@@ -129,7 +142,7 @@ export class TableCopyLoop implements TableGate {
     const needed = [topics, source.config.copyGroups(), source.progress.copy()];
     const results = await Promise.allSettled([
       ...needed,
-      topics.then(() => source.config.copyDeletions()),
+      topics.then(() => source.config.copyDeletions((topic) => this.beforeDeletion(topic))),
       this.compareSettings(source),
       // Without TLS this copy always fails for the passwords, and the slave must join nevertheless.
       config.authenticationEnabled ? copyUsers(source.call, users) : Promise.resolve(),
