@@ -18,10 +18,10 @@ export class Auditor {
   violation: string | undefined;
   readonly acknowledged: (Sighting & { readonly epoch: number })[] = [];
   readonly ledEpochs = new Set<number>();
-  /** Names of the messages that wait outside the queues, and that no consumer has read yet. */
+  /** Names of the messages that a consumer must get, and that none has read yet. */
   readonly awaited = new Set<string>();
-  /** Names of the messages with a delay level, which is over before the logs have come to rest. */
-  private readonly delayed = new Set<string>();
+  /** Names of further messages that every machine must serve once the logs have come to rest. A delay level is over by then. */
+  readonly due = new Set<string>();
   /** By queue and offset. A deferred message gets its place later, and may get several. */
   private readonly places = new Map<string, Sighting>();
   /** By host: the start of the log according to its retention. A file that cannot be deleted stays on the disk. */
@@ -52,11 +52,6 @@ export class Auditor {
   expect(topic: string, body: string): void {
     const name = nameOf({ topic, body });
     if (!this.seen.has(name)) this.awaited.add(name);
-  }
-
-  /** The message must be in its queue once the logs have come to rest. */
-  expectDelayed(topic: string, body: string): void {
-    this.delayed.add(nameOf({ topic, body }));
   }
 
   /** The message must not reach its queue before a time of the wall clock. Replaces an earlier ban. */
@@ -92,7 +87,7 @@ export class Auditor {
     return record.kind === 'record' ? record.body.toString().trimEnd() === body : this.hasExpired(machine, message);
   }
 
-  private hasExpired(machine: Machine, { physicalOffset }: Sighting): boolean {
+  hasExpired(machine: Machine, { physicalOffset }: Sighting): boolean {
     return physicalOffset < this.expiredBelow && physicalOffset < Math.max(machine.logStart, this.logStarts.get(machine.host) ?? 0);
   }
 
@@ -117,7 +112,7 @@ export class Auditor {
   checkReadable(machine: Machine, names: ReadonlySet<string>): void {
     const missing = [...this.places.values()].find((message) => !names.has(nameOf(message)) && !this.hasExpired(machine, message));
     if (missing !== undefined) this.fail(`lost: ${nameOf(missing)} was acknowledged or read, but ${machine.host} does not serve it`);
-    const late = [...this.delayed].find((name) => !names.has(name));
-    if (late !== undefined) this.fail(`late: ${machine.host} does not serve ${late}, whose delay level is over`);
+    const absent = [...this.due].find((name) => !names.has(name));
+    if (absent !== undefined) this.fail(`late or lost: ${machine.host} does not serve ${absent}`);
   }
 }

@@ -83,8 +83,11 @@ export class DeferredLoad {
     auditor.forbid(body, 'before its time', deliverMs);
     const sent = await sender.send(machine, { body, deferral: { TIMER_DELIVER_MS: String(deliverMs) } });
     if (sent === undefined) return;
-    if (sent.recallHandle === undefined || network.random.below(3) > 0) return auditor.expect(TOPIC, body);
-    const answer = await sender.call(machine, RecallMessage, { topic: TOPIC, recallHandle: sent.recallHandle });
+    if (sent.recallHandle === undefined || network.random.below(2) > 0) return auditor.expect(TOPIC, body);
+    // A late recall waits in the tick of the delivery while its message still has to roll.
+    await sender.pause(network.random.below(Math.max(1, deliverMs - sender.clock.now())));
+    const master = this.machines.find(({ isLeading }) => isLeading) ?? machine;
+    const answer = await sender.call(master, RecallMessage, { topic: TOPIC, recallHandle: sent.recallHandle });
     if (answer?.code === ResponseCode.SUCCESS) auditor.forbid(body, 'although it was recalled');
   }
 

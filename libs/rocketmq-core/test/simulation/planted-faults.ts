@@ -2,6 +2,7 @@ import { TimerDequeue } from '../../src/broker/delay/timer-dequeue.js';
 import { TimerEnqueue } from '../../src/broker/delay/timer-enqueue.js';
 import { BootFile } from '../../src/broker/replicas/boot-file.js';
 import { SetKeeper } from '../../src/broker/replicas/set-keeper.js';
+import { TableCopyLoop } from '../../src/broker/roles/table-copy-loop.js';
 import { Transactions } from '../../src/broker/transactions/transactions.js';
 import { StateFile } from '../../src/controller/group/state-file.js';
 import { TRANSACTION_GROUP } from '../../src/protocol/index.js';
@@ -91,6 +92,7 @@ export const plantedFaults = {
         return 'ended';
       },
     })),
+  'a slave keeps the offsets of a deleted topic': () => patch(TableCopyLoop, () => ({ beforeDeletion: () => Promise.resolve() })),
   'retention deletes unconfirmed records': () =>
     patch(RetentionLoop, () => ({
       mayDropFirst() {
@@ -103,6 +105,7 @@ export type PlantedFault = keyof typeof plantedFaults;
 
 /** The search for a fault that few seeds show begins at the seed that showed it last. After a change of the product it may have to go on. */
 export const firstSeeds: Partial<Record<PlantedFault, number>> = {
-  'a slave joins before it has caught up': 408,
-  'a replica stands for election after it lost unsynced bytes': 158,
+  'a slave joins before it has caught up': 502,
+  'a proposed slave does not count yet': 93,
+  'a replica stands for election after it lost unsynced bytes': 72,
 };

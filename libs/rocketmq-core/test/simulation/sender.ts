@@ -1,5 +1,14 @@
 import { readInt64 } from '../../src/base/index.js';
-import { printProperties, ResponseCode, SendMessageV2, type Command, type HeaderOf } from '../../src/protocol/index.js';
+import {
+  printProperties,
+  PullMessage,
+  QueryMessage,
+  readRecords,
+  ResponseCode,
+  SendMessageV2,
+  type Command,
+  type HeaderOf,
+} from '../../src/protocol/index.js';
 import { RemotingClient, type Answer, type Route } from '../../src/remoting/index.js';
 import { silentLogger } from '../../src/runtime/index.js';
 import type { MemoryNetwork } from '../../testing/memory-network.js';
@@ -14,11 +23,26 @@ export const QUEUE_COUNT = 2;
 const TIMEOUT_MS = 5000;
 /** Most records have one size, so that logs that have parted still have their records at the same offsets. */
 const USUAL_SIZE = 20;
-const SEND = { producerGroup: PRODUCER_GROUP, topic: TOPIC, defaultTopic: 'TBW102', defaultTopicQueueNums: QUEUE_COUNT, flag: 0 };
+const SEND = { producerGroup: PRODUCER_GROUP, defaultTopic: 'TBW102', defaultTopicQueueNums: QUEUE_COUNT, flag: 0 };
+const PULL = {
+  consumerGroup: CONSUMER_GROUP,
+  maxMsgNums: 32,
+  sysFlag: 4,
+  commitOffset: 0,
+  suspendTimeoutMillis: 0,
+  subVersion: 0,
+  subscription: '*',
+};
+
+const QUERY = { maxNum: 32, beginTimestamp: 0, endTimestamp: Number.MAX_SAFE_INTEGER, _UNIQUE_KEY_QUERY: true };
+
+const keyOf = (body: string) => body.padStart(32, '0');
 
 interface Draft {
   /** From `nextBody`. */
   readonly body: string;
+  /** Default `TOPIC`, which is never deleted. */
+  readonly topic?: string;
   readonly size?: number;
   readonly sysFlag?: number;
   /** Each of these makes the message wait outside its queue. */
@@ -28,6 +52,8 @@ interface Draft {
 /** One client process that reaches every machine. The auditor learns of each of its acknowledged messages. */
 export class Sender {
   readonly clock: SimulatedProcess;
+  /** Its acknowledged messages that went straight into a queue of `TOPIC`. */
+  readonly stored: Sighting[] = [];
   count = 0;
   private readonly client: RemotingClient;
 
@@ -47,6 +73,10 @@ export class Sender {
     return `${this.name}${this.count}`;
   }
 
+  pause(ms: number): Promise<void> {
+    return new Promise((resolve) => this.network.scheduler.after(ms, resolve));
+  }
+
   /** @returns undefined without an answer */
   call<C extends Command>(
     { address }: Pick<Machine, 'address'>,
@@ -57,22 +87,38 @@ export class Sender {
     return this.client.invoke(address, command, header, { timeoutMs: TIMEOUT_MS, ...(body && { body }) }).catch(() => undefined);
   }
 
+  /** @returns no offsets without an answer that has them */
+  async pull(machine: Machine, { topic, queueId }: Pick<Sighting, 'topic' | 'queueId'>, queueOffset: number) {
+    const answer = await this.call(machine, PullMessage, { ...PULL, topic, queueId, queueOffset });
+    const records = answer?.code === ResponseCode.SUCCESS ? readRecords(answer.body ?? Buffer.alloc(0)) : [];
+    return { records, minOffset: answer?.header.minOffset, nextOffset: answer?.header.nextBeginOffset };
+  }
+
+  /** Whether the index of the machine has the message. */
+  async finds(machine: Machine, { topic, body, physicalOffset }: Sighting): Promise<boolean> {
+    const answer = await this.call(machine, QueryMessage, { ...QUERY, topic, key: keyOf(body) });
+    return readRecords(answer?.body ?? Buffer.alloc(0)).some((record) => record.physicalOffset === physicalOffset);
+  }
+
   /** @returns undefined unless the message is acknowledged */
   async send(machine: Machine, draft: Draft): Promise<(Sighting & { readonly recallHandle: string | undefined }) | undefined> {
     const { scheduler, random } = this.network;
-    const { body, size = USUAL_SIZE, sysFlag = 0, deferral } = draft;
+    const { body, topic = TOPIC, size = USUAL_SIZE, sysFlag = 0, deferral } = draft;
     const queueId = random.below(QUEUE_COUNT);
     const sentMs = scheduler.nowMs;
     // A key that the broker makes contains the id of the real process.
-    const properties = printProperties(new Map([...Object.entries(deferral ?? {}), ['UNIQ_KEY', body.padStart(32, '0')]]));
-    const header = { ...SEND, queueId, sysFlag, properties, bornTimestamp: this.clock.now() };
+    const properties = printProperties(new Map([...Object.entries(deferral ?? {}), ['UNIQ_KEY', keyOf(body)]]));
+    const header = { ...SEND, topic, queueId, sysFlag, properties, bornTimestamp: this.clock.now() };
     const answer = await this.call(machine, SendMessageV2, header, Buffer.from(body.padEnd(size)));
     if (answer?.code !== ResponseCode.SUCCESS) return undefined;
     const { msgId = '', queueOffset = -1, recallHandle } = answer.header;
     const physicalOffset = readInt64(Buffer.from(msgId, 'hex').subarray(-8), 0);
-    const message = { topic: TOPIC, queueId, queueOffset, physicalOffset, body };
+    const message = { topic, queueId, queueOffset, physicalOffset, body };
     this.auditor.acknowledge(machine, message, sentMs);
-    if (deferral === undefined) this.auditor.shown(machine, message);
+    if (deferral === undefined && topic === TOPIC) {
+      this.auditor.shown(machine, message);
+      this.stored.push(message);
+    }
     return { ...message, recallHandle };
   }
 }

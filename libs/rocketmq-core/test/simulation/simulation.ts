@@ -55,7 +55,7 @@ export class Simulation {
     const random = (this.random = new SeededRandom(seed));
     const network = (this.network = new MemoryNetwork(this.scheduler, random));
     network.unreliablePorts.add(CONTROLLER_PORT);
-    const hosts = Array.from({ length: seed % 4 === 0 ? 5 : 3 }, (_, i) => `10.0.0.${i + 1}`);
+    const hosts = Array.from({ length: seed % 5 === 0 ? 5 : 3 }, (_, i) => `10.0.0.${i + 1}`);
     const controllerHosts = hosts.slice(0, pick(random, [3, 5]));
     this.isVolatile = random.below(2) === 0;
     const profile = profileNames[seed % profileNames.length] ?? 'plain';
@@ -143,10 +143,11 @@ export class Simulation {
     const { machines, workload, auditor } = this;
     await this.awaitFullSet();
     workload.isSending = false;
-    await this.waitFor('deferred messages arrive', () => auditor.awaited.size === 0);
+    await this.waitFor('awaited messages arrive', () => auditor.awaited.size === 0);
     workload.isReading = false;
     await this.waitFor('the logs are equal', () => this.isSetFull && areEqual(this.logs()), QUIET_MS);
     for (const machine of machines) auditor.checkReadable(machine, await this.scheduler.until(workload.readAll(machine)));
+    await this.scheduler.until(workload.checkIndex(pick(this.random, machines)));
     workload.isSending = workload.isReading = true;
   }
 
@@ -201,6 +202,7 @@ export class Simulation {
         this.logCount += 1;
         if (message === 'a commit log file is deleted') this.auditor.expire(host, Number(fields?.minOffset));
         if (message.startsWith('a topic was restored')) this.workload.isTopicRestored = true;
+        if (message === 'message keys cannot be written to the index') this.workload.failedIndexes.add(host);
         if (level === 'info' && this.openFaults > 0) this.scheduler.after(this.random.below(5), () => this.workload.sendToMasters());
         if (this.trace !== undefined) this.note(`${host} ${level} ${message} ${JSON.stringify(fields ?? {})}`);
       },

@@ -1,10 +1,11 @@
-import { DeleteExpiredCommitlog, PullMessage, readRecords, ResponseCode, UpdateAndCreateTopic } from '../../src/protocol/index.js';
+import { DeleteExpiredCommitlog, UpdateAndCreateTopic } from '../../src/protocol/index.js';
 import type { MemoryNetwork } from '../../testing/memory-network.js';
 import { nameOf, type Auditor, type Sighting } from './auditor.js';
 import { DeferredLoad, deferringConfig } from './deferred-load.js';
 import { pick } from './faults.js';
 import type { Machine } from './machine.js';
-import { CONSUMER_GROUP, QUEUE_COUNT, Sender, TOPIC } from './sender.js';
+import { RecreatedLoad } from './recreated-load.js';
+import { QUEUE_COUNT, Sender, TOPIC } from './sender.js';
 
 const PAUSE_MAX_MS = 250;
 const LARGE_SIZE = 1500;
@@ -17,21 +18,13 @@ const TOPIC_CONFIG = {
   topicFilterType: 'SINGLE_TAG',
   order: false,
 };
-const PULL = {
-  consumerGroup: CONSUMER_GROUP,
-  maxMsgNums: 32,
-  sysFlag: 4,
-  commitOffset: 0,
-  suspendTimeoutMillis: 0,
-  subVersion: 0,
-  subscription: '*',
-};
 
 /** What a run does besides sending and reading, and the settings that this needs. Retention would delete messages that wait. */
 export const profiles = {
   plain: {},
   deferring: deferringConfig,
   expiring: { fileReservedTime: 0, deleteWhen: '', cleanResourceInterval: 1000 },
+  recreating: {},
 } as const;
 
 type Queue = Pick<Sighting, 'topic' | 'queueId'>;
@@ -45,8 +38,11 @@ export class Workload {
   defers = false;
   /** Whether a master has asked its operator to check the number of queues. Stays set: a later master may have the wrong number. */
   isTopicRestored = false;
+  /** Hosts that have reported a disk error of their index, which may then lack keys until the next start. */
+  readonly failedIndexes = new Set<string>();
   private readonly sender: Sender;
   private readonly deferred: DeferredLoad | undefined;
+  private readonly recreated: RecreatedLoad | undefined;
   private readonly queues: readonly Queue[];
   private readonly positions = new Map<string, number>();
 
@@ -58,13 +54,19 @@ export class Workload {
   ) {
     this.sender = new Sender(network, auditor, 'm');
     this.deferred = profile === 'deferring' ? new DeferredLoad(network, machines, auditor) : undefined;
+    this.recreated = profile === 'recreating' ? new RecreatedLoad(network, machines, auditor, this) : undefined;
     this.queues = [...Array.from({ length: QUEUE_COUNT }, (_, queueId) => ({ topic: TOPIC, queueId })), ...(this.deferred?.queues ?? [])];
   }
 
   start(): void {
+    this.recreated?.start();
+    this.step();
+  }
+
+  private step(): void {
     const { machines, sender } = this;
     const { scheduler, random } = this.network;
-    scheduler.after(random.below(PAUSE_MAX_MS), () => this.start());
+    scheduler.after(random.below(PAUSE_MAX_MS), () => this.step());
     if (this.isTopicRestored) for (const one of machines) if (one.isLeading) void sender.call(one, UpdateAndCreateTopic, TOPIC_CONFIG);
     if (!this.isReading) return;
     this.deferred?.greetMasters();
@@ -83,7 +85,7 @@ export class Workload {
   async readAll(machine: Machine): Promise<Set<string>> {
     // The first request after a power cut only finds out that its connection is gone.
     await this.pull(machine, { topic: TOPIC, queueId: 0 }, 0);
-    const names = new Set<string>();
+    const names = new Set(await this.recreated?.readAll(machine));
     for (const queue of this.queues) {
       for (let offset = 0, isAtEnd = false; !isAtEnd;) {
         const { messages, nextOffset } = await this.pull(machine, queue, offset);
@@ -95,6 +97,14 @@ export class Workload {
     return names;
   }
 
+  async checkIndex(machine: Machine): Promise<void> {
+    const { sender, auditor } = this;
+    if (this.failedIndexes.has(machine.host)) return;
+    for (const message of sender.stored)
+      if (!(await sender.finds(machine, message)) && !auditor.hasExpired(machine, message))
+        auditor.fail(`not indexed: ${machine.host} does not find ${nameOf(message)} by its key`);
+  }
+
   private async send(machine: Machine): Promise<void> {
     const { sender, deferred, profile, defers } = this;
     const { random } = this.network;
@@ -102,7 +112,7 @@ export class Workload {
     const isLarge = random.below(profile === 'expiring' ? 2 : 10) === 0;
     const isDelayed = defers && profile !== 'expiring' && random.below(4) === 0;
     const draft = { body: sender.nextBody(), ...(isLarge && { size: LARGE_SIZE }), ...(isDelayed && { deferral: { DELAY: '1' } }) };
-    if ((await sender.send(machine, draft)) !== undefined && isDelayed) this.auditor.expectDelayed(TOPIC, draft.body);
+    if ((await sender.send(machine, draft)) !== undefined && isDelayed) this.auditor.due.add(nameOf({ topic: TOPIC, body: draft.body }));
   }
 
   private async readOn(machine: Machine, queue: Queue): Promise<void> {
@@ -114,9 +124,8 @@ export class Workload {
   }
 
   private async pull(machine: Machine, queue: Queue, queueOffset: number): Promise<{ messages: Sighting[]; nextOffset: number }> {
-    const answer = await this.sender.call(machine, PullMessage, { ...PULL, ...queue, queueOffset });
-    if (answer?.code !== ResponseCode.SUCCESS) return { messages: [], nextOffset: Math.max(queueOffset, answer?.header.minOffset ?? 0) };
-    const records = readRecords(answer.body ?? Buffer.alloc(0));
+    const { records, minOffset = 0 } = await this.sender.pull(machine, queue, queueOffset);
+    if (records.length === 0) return { messages: [], nextOffset: Math.max(queueOffset, minOffset) };
     // A read passes over the messages that have just expired.
     const first = (this.auditor.expiredBelow > 0 ? records[0]?.queueOffset : undefined) ?? queueOffset;
     const messages = records.map(({ body, physicalOffset, storeTimestamp }, i) => {
