@@ -157,11 +157,8 @@ export class HaMaster {
     // A request confirms nothing: without epochs it does not show that the bytes of the slave are those of this master.
     const ends = this.fed.filter((link) => this.isNear(link)).map((link) => (link.reportCount > 1 ? link.ackOffset : 0));
     const end = needed > 0 ? ends.sort((a, b) => b - a)[needed - 1] : Infinity;
-    if (end !== undefined) store.confirm(end);
-    else
-      store.confirm(
-        0,
-        `too few slaves are in sync: ${ends.length}, and inSyncReplicas=${config.inSyncReplicas} needs ${needed} beside the master`,
-      );
+    if (end !== undefined) return store.confirm(end);
+    const demand = `inSyncReplicas=${config.inSyncReplicas} needs ${needed} beside the master`;
+    store.confirm(0, `too few slaves are in sync: ${ends.length}, and ${demand}`);
   }
 }

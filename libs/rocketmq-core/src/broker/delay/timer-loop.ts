@@ -162,9 +162,10 @@ export class TimerLoop {
   /** Later ticks wait until the rolled messages are readable. With SYNC_FLUSH their append is answered before that. */
   private async followRolls(): Promise<void> {
     const { store } = this.options;
+    const { writeTimeMs: tickMs, queueEnd } = this;
     this.dueBeforeMs = this.dequeue.readTimeMs;
-    this.pending = undefined;
-    if (store.maxQueueOffset(TIMER_TOPIC, 0) < this.queueEnd) await store.flush();
+    this.pending = { tickMs, queueEnd };
+    if (store.maxQueueOffset(TIMER_TOPIC, 0) < queueEnd) await store.flush();
     this.followQueue();
   }
 

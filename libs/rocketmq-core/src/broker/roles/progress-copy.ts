@@ -44,6 +44,7 @@ export class ProgressCopy {
   private waiting: Progress | undefined;
   private offsets: OffsetSnapshot | undefined;
   private roundsToSkip = 0;
+  /** Calls of `outdateOffsets`. */
   private outdatings = 0;
 
   constructor(
