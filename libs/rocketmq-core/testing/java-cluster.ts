@@ -158,6 +158,10 @@ export async function startJavaBroker(options: JavaBrokerOptions): Promise<JavaS
     // Apache refuses sends that have waited for 200 ms, which happens on a busy machine and is not what these tests compare.
     brokerFastFailureEnable: false,
     osPageCacheBusyTimeOutMills: 60_000,
+    // TransactionMetricsFlushService spins on a processor until its first interval, by default 10 s, has passed.
+    transactionMetricFlushInterval: 500,
+    // TimerWheel.flush compares 38 MB byte by byte, which takes half a second without the optimizing compiler. The default is 1 s.
+    timerFlushIntervalMs: 30_000,
     ...options.conf,
   });
   const nameServers = options.nameServers.split(';');

@@ -15,7 +15,7 @@ const version = '5.5.0';
 const TIMEOUT_MS = 240_000;
 /** An Apache slave that has missed its first copy of the tables makes the next one a minute later. */
 const COPY_MS = 150_000;
-const common = { brokerClusterName: 'C', mappedFileSizeCommitLog: 256 * 1024, maxMessageSize: 128 * 1024 };
+const common = { brokerClusterName: 'C', mappedFileSizeCommitLog: 256 * 1024, maxMessageSize: 128 * 1024, timerFlushIntervalMs: 1000 };
 
 const endOf = async (master: TestClient) =>
   protocol.decodeHARuntimeInfo((await master.call(protocol.GetBrokerHaStatus, {})).body).masterCommitLogMaxOffset;

@@ -10,6 +10,7 @@ import { compileCore } from '../crash-process/compiled-core.js';
 import { isLong, ourBroker, ourConf } from './clusters.js';
 
 const conf = {
+  timerFlushIntervalMs: 1000,
   mappedFileSizeCommitLog: 256 * 1024,
   maxMessageSize: 128 * 1024,
   // Small files, so that the waiting messages span several.
