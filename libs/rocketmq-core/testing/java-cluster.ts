@@ -7,8 +7,8 @@ import { type ApacheArtifact, apacheClassPath } from './java-artifacts.js';
 import { type JavaExit, JavaProcess } from './java-process.js';
 import { registered, sampled } from './java-registration.js';
 
-/** Keys of broker.conf or namesrv.conf. */
-export type JavaConf = Readonly<Record<string, string | number | boolean>>;
+/** Keys of broker.conf or namesrv.conf. One that is undefined is left to the server. */
+export type JavaConf = Readonly<Record<string, string | number | boolean | undefined>>;
 
 export interface JavaServerOptions {
   /** Version of Apache RocketMQ, such as `5.5.0`. */
@@ -70,7 +70,7 @@ export class JavaHome {
 
   file(name: string, content: JavaConf): string {
     const path = join(this.folder, name);
-    const lines = Object.entries(content).map(([key, value]) => `${key}=${value}\n`);
+    const lines = Object.entries(content).flatMap(([key, value]) => (value === undefined ? [] : [`${key}=${value}\n`]));
     writeFileSync(path, lines.join(''));
     return path;
   }

@@ -1,5 +1,6 @@
 import { ClientInstance } from '../../src/client/index.js';
 import { eventually } from '../../testing/eventually.js';
+import type { JavaConf } from '../../testing/java-cluster.js';
 import { JavaTools } from '../../testing/java-tools.js';
 import { apacheServers, type Cluster, type ClusterKind, servers } from './clusters.js';
 
@@ -23,8 +24,8 @@ class Side {
     readonly client: ClientInstance,
   ) {}
 
-  static async start(kind: ClusterKind): Promise<Side> {
-    const cluster = await kind.start();
+  static async start(kind: ClusterKind, conf: JavaConf = {}): Promise<Side> {
+    const cluster = await kind.start({ conf });
     const tools = await JavaTools.start('5.5.0', cluster.nameServers);
     const client = new ClientInstance({ namesrvAddr: cluster.nameServers, instanceName: 'parity' });
     await client.start();
@@ -156,7 +157,9 @@ describe('mqadmin on our cluster and on Apache’s in the same state', () => {
 
   beforeAll(async () => {
     if (ourServer === undefined || apacheServer === undefined) throw new Error('no servers');
-    [ours, apache] = await Promise.all([Side.start(ourServer), Side.start(apacheServer)]);
+    // Other suites change these, and this one compares defaults.
+    const defaults = { timerFlushIntervalMs: undefined, transactionMetricFlushInterval: undefined };
+    [ours, apache] = await Promise.all([Side.start(ourServer), Side.start(apacheServer, defaults)]);
     await Promise.all([ours.fill(), apache.fill()]);
   }, startMs);
   afterAll(() => Promise.all([ours.stop(), apache.stop()]), startMs);
