@@ -16,6 +16,7 @@ import {
 } from '../../src/protocol/index.js';
 import { RemotingClient, type Answer, type CallOptions, type Route } from '../../src/remoting/index.js';
 import { silentLogger, SystemClock } from '../../src/runtime/index.js';
+import { PLAIN_PULL } from '../../testing/pull-fields.js';
 
 const TIMEOUT_MS = 10_000;
 const MIB = 1024 * 1024;
@@ -69,12 +70,7 @@ export class TestClient {
       topic,
       queueId: 0,
       queueOffset,
-      maxMsgNums: 32,
-      sysFlag: 4,
-      commitOffset: 0,
-      suspendTimeoutMillis: 0,
-      subVersion: 0,
-      subscription: '*',
+      ...PLAIN_PULL,
       ...more,
     };
     return this.call(PullMessage, header);

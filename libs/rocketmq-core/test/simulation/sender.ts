@@ -13,6 +13,7 @@ import { RemotingClient, type Answer, type Route } from '../../src/remoting/inde
 import { silentLogger } from '../../src/runtime/index.js';
 import type { MemoryNetwork } from '../../testing/memory-network.js';
 import { SimulatedProcess } from '../../testing/scheduler.js';
+import { PLAIN_PULL } from '../../testing/pull-fields.js';
 import type { Auditor, Sighting } from './auditor.js';
 import type { Machine } from './machine.js';
 
@@ -24,16 +25,7 @@ const TIMEOUT_MS = 5000;
 /** Most records have one size, so that logs that have parted still have their records at the same offsets. */
 const USUAL_SIZE = 20;
 const SEND = { producerGroup: PRODUCER_GROUP, defaultTopic: 'TBW102', defaultTopicQueueNums: QUEUE_COUNT, flag: 0 };
-const PULL = {
-  consumerGroup: CONSUMER_GROUP,
-  maxMsgNums: 32,
-  sysFlag: 4,
-  commitOffset: 0,
-  suspendTimeoutMillis: 0,
-  subVersion: 0,
-  subscription: '*',
-};
-
+const PULL = { ...PLAIN_PULL, consumerGroup: CONSUMER_GROUP };
 const QUERY = { maxNum: 32, beginTimestamp: 0, endTimestamp: Number.MAX_SAFE_INTEGER, _UNIQUE_KEY_QUERY: true };
 
 const keyOf = (body: string) => body.padStart(32, '0');

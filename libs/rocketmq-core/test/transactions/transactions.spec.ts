@@ -18,6 +18,7 @@ import {
   parseOffsetMessageId,
   TRANS_CHECK_MAX_TIME_TOPIC,
 } from '../../src/protocol/index.js';
+import { PLAIN_PULL } from '../../testing/pull-fields.js';
 import { TestClient } from '../broker/broker-fixture.js';
 import { Cluster, eventually, Inbox } from '../client/cluster.js';
 
@@ -233,12 +234,7 @@ describe('transactions', () => {
       topic: 'SCHEDULE_TOPIC_XXXX',
       queueId: 0,
       queueOffset: 0,
-      maxMsgNums: 32,
-      sysFlag: 4,
-      commitOffset: 0,
-      suspendTimeoutMillis: 0,
-      subVersion: 0,
-      subscription: '*',
+      ...PLAIN_PULL,
     });
     expect(waiting.code).toBe(ResponseCode.SUCCESS);
     await consume();
