@@ -304,6 +304,16 @@ describe('the timer', () => {
     expect(await bed.delivered()).toEqual(['a', 'c', 'b']);
   });
 
+  it('counts a recalled message once although the store refuses its batch', async () => {
+    let refusals = 5;
+    bed.refuse = ({ body }) => (body.toString() === 'b' && refusals-- > 0 ? { kind: 'not-writable', reason: 'full' } : undefined);
+    for (const body of ['a', 'b']) await bed.send(body, { TIMER_DELIVER_MS: String(NOW + 1000) });
+    await bed.send('later', { TIMER_DELAY_SEC: '60' });
+    await bed.send('recall', { TIMER_DELIVER_MS: String(NOW + 1000), TIMER_DEL_UNIQKEY: 'a' });
+    await bed.clock.advance(3000);
+    expect([await bed.delivered(), bed.counts.countOf('TopicTest')]).toEqual([['b'], 1]);
+  });
+
   it('refuses messages above the limit of a tick', async () => {
     await bed.close();
     bed = await new TimerBed(undefined, { timerCongestNumEachSlot: 10 }).open();
