@@ -91,12 +91,12 @@ describe('recallMessage', () => {
 
   it.each(['flush-disk-timeout', 'flush-slave-timeout'] as const)('is not acknowledged after %s', async (kind) => {
     const { recall } = setUp({}, { kind, ...placed });
-    expect(await recall()).toMatchObject({ code: ResponseCode.SYSTEM_ERROR, message: expect.stringContaining(kind) });
+    expect(await recall()).toMatchObject({ code: ResponseCode.SERVICE_NOT_AVAILABLE, message: expect.stringContaining(kind) });
   });
 
   it('says why the store refuses', async () => {
     const { recall } = setUp({}, { kind: 'not-writable', reason: 'full' });
-    expect(await recall()).toMatchObject({ code: ResponseCode.SYSTEM_ERROR, remark: 'recall failed, execute error: full' });
+    expect(await recall()).toMatchObject({ code: ResponseCode.SERVICE_NOT_AVAILABLE, remark: 'recall failed, full' });
   });
 
   it('says that it comes too late', async () => {

@@ -53,10 +53,11 @@ export function recallMessage(options: RecallMessageOptions): Handler<typeof Rec
     const handle = checkedHandle(request, options);
     const draft = recallDraft(handle, { group: request.header.producerGroup ?? '', bornHost: request.peer.remote }, options);
     const outcome = await writer.write(draft);
+    if (outcome.kind === 'not-writable') refuse(ResponseCode.SERVICE_NOT_AVAILABLE, outcome.reason);
     if (!isAccepted(outcome)) refuse(ResponseCode.SYSTEM_ERROR, `execute error: ${outcome.reason}`);
     stats.countPut(draft.topic, 1, outcome, 'delay');
     // Java answers SUCCESS, although a fail-over or a power cut can still take this recall away.
-    if (outcome.kind !== 'ok') refuse(ResponseCode.SYSTEM_ERROR, `it is stored, but may get lost (${outcome.kind}): repeat it`);
+    if (outcome.kind !== 'ok') refuse(ResponseCode.SERVICE_NOT_AVAILABLE, `it is stored, but may get lost (${outcome.kind}): repeat it`);
     return { code: ResponseCode.SUCCESS, header: { msgId: handle.messageId }, ext };
   };
 }
