@@ -3,7 +3,7 @@ import type { MemoryNetwork } from '../../testing/memory-network.js';
 import { nameOf, type Auditor } from './auditor.js';
 import { pick } from './faults.js';
 import type { Machine } from './machine.js';
-import { CONSUMER_GROUP, QUEUE_COUNT, Sender } from './sender.js';
+import { CONSUMER_GROUP, QUEUE_COUNT, queuesOf, Sender } from './sender.js';
 
 const TOPIC = 'R';
 const PAUSE_MAX_MS = 120;
@@ -35,17 +35,11 @@ export class RecreatedLoad {
   /** @returns the names of all messages of the topic that the machine serves */
   async readAll(machine: Machine): Promise<string[]> {
     const names: string[] = [];
-    // The first request after a power cut only finds out that its connection is gone.
-    await this.sender.pull(machine, { topic: TOPIC, queueId: 0 }, 0);
-    for (let queueId = 0; queueId < QUEUE_COUNT; queueId += 1) {
-      for (let offset = 0, isAtEnd = false; !isAtEnd;) {
-        const { records, minOffset = 0 } = await this.sender.pull(machine, { topic: TOPIC, queueId }, offset);
-        const nextOffset = Math.max(offset + records.length, minOffset);
-        names.push(...records.map(nameOfRecord));
-        isAtEnd = nextOffset === offset;
-        offset = nextOffset;
-      }
-    }
+    await this.sender.readToEnd(machine, queuesOf(TOPIC), async (queue, offset) => {
+      const { records, minOffset = 0 } = await this.sender.pull(machine, queue, offset);
+      names.push(...records.map(nameOfRecord));
+      return Math.max(offset + records.length, minOffset);
+    });
     return names;
   }
 

@@ -30,6 +30,10 @@ const QUERY = { maxNum: 32, beginTimestamp: 0, endTimestamp: Number.MAX_SAFE_INT
 
 const keyOf = (body: string) => body.padStart(32, '0');
 
+export type Queue = Pick<Sighting, 'topic' | 'queueId'>;
+
+export const queuesOf = (topic: string): Queue[] => Array.from({ length: QUEUE_COUNT }, (_, queueId) => ({ topic, queueId }));
+
 interface Draft {
   /** From `nextBody`. */
   readonly body: string;
@@ -80,10 +84,19 @@ export class Sender {
   }
 
   /** @returns no offsets without an answer that has them */
-  async pull(machine: Machine, { topic, queueId }: Pick<Sighting, 'topic' | 'queueId'>, queueOffset: number) {
+  async pull(machine: Machine, { topic, queueId }: Queue, queueOffset: number) {
     const answer = await this.call(machine, PullMessage, { ...PULL, topic, queueId, queueOffset });
     const records = answer?.code === ResponseCode.SUCCESS ? readRecords(answer.body ?? Buffer.alloc(0)) : [];
     return { records, minOffset: answer?.header.minOffset, nextOffset: answer?.header.nextBeginOffset };
+  }
+
+  /** @param read pulls once, and returns the next offset */
+  async readToEnd(machine: Machine, queues: readonly Queue[], read: (queue: Queue, offset: number) => Promise<number>): Promise<void> {
+    // The first request after a power cut only finds out that its connection is gone.
+    await this.pull(machine, { topic: TOPIC, queueId: 0 }, 0);
+    for (const queue of queues) {
+      for (let offset = 0, before = -1; offset !== before; offset = await read(queue, offset)) before = offset;
+    }
   }
 
   /** Whether the index of the machine has the message. */

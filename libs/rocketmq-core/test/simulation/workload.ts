@@ -5,7 +5,7 @@ import { DeferredLoad, deferringConfig } from './deferred-load.js';
 import { pick } from './faults.js';
 import type { Machine } from './machine.js';
 import { RecreatedLoad } from './recreated-load.js';
-import { QUEUE_COUNT, Sender, TOPIC } from './sender.js';
+import { QUEUE_COUNT, queuesOf, Sender, TOPIC, type Queue } from './sender.js';
 
 const PAUSE_MAX_MS = 250;
 const LARGE_SIZE = 1500;
@@ -27,7 +27,6 @@ export const profiles = {
   recreating: {},
 } as const;
 
-type Queue = Pick<Sighting, 'topic' | 'queueId'>;
 export type Profile = keyof typeof profiles;
 
 /** Sends to all machines that take themselves for the master, and reads from all. */
@@ -55,7 +54,7 @@ export class Workload {
     this.sender = new Sender(network, auditor, 'm');
     this.deferred = profile === 'deferring' ? new DeferredLoad(network, machines, auditor) : undefined;
     this.recreated = profile === 'recreating' ? new RecreatedLoad(network, machines, auditor, this) : undefined;
-    this.queues = [...Array.from({ length: QUEUE_COUNT }, (_, queueId) => ({ topic: TOPIC, queueId })), ...(this.deferred?.queues ?? [])];
+    this.queues = [...queuesOf(TOPIC), ...(this.deferred?.queues ?? [])];
   }
 
   start(): void {
@@ -83,17 +82,12 @@ export class Workload {
 
   /** @returns the names of all messages that the machine serves */
   async readAll(machine: Machine): Promise<Set<string>> {
-    // The first request after a power cut only finds out that its connection is gone.
-    await this.pull(machine, { topic: TOPIC, queueId: 0 }, 0);
     const names = new Set(await this.recreated?.readAll(machine));
-    for (const queue of this.queues) {
-      for (let offset = 0, isAtEnd = false; !isAtEnd;) {
-        const { messages, nextOffset } = await this.pull(machine, queue, offset);
-        for (const message of messages) names.add(nameOf(message));
-        isAtEnd = nextOffset === offset;
-        offset = nextOffset;
-      }
-    }
+    await this.sender.readToEnd(machine, this.queues, async (queue, offset) => {
+      const { messages, nextOffset } = await this.pull(machine, queue, offset);
+      for (const message of messages) names.add(nameOf(message));
+      return nextOffset;
+    });
     return names;
   }
 
