@@ -39,9 +39,10 @@ export const setRequests = [
       maxOffset = 0,
       electionPriority = INT32_MAX,
       heartbeatTimeoutMills: timeoutMs = DEFAULT_HEARTBEAT_TIMEOUT_MS,
+      claimsSet = false,
     } = header;
     const key = { brokerName: need(header, 'brokerName'), brokerId: need(header, 'brokerId') };
-    heartbeats.beat(key, { epoch, maxOffset, electionPriority, timeoutMs }, peer, clock.monotonic());
+    heartbeats.beat(key, { epoch, maxOffset, electionPriority, timeoutMs, claimsSet }, peer, clock.monotonic());
     return { code: SUCCESS };
   }),
 

@@ -5,7 +5,7 @@ import { calmNetwork, type MemoryNetwork } from '../../testing/memory-network.js
 import { CONTROLLER_PORT, HA_PORT, SET_NAME, type Machine } from './machine.js';
 import type { Sender } from './sender.js';
 
-interface Scene {
+export interface Scene {
   readonly victim: Machine;
   readonly others: readonly Machine[];
   readonly network: MemoryNetwork;
@@ -106,5 +106,23 @@ export const faults = {
   },
 } satisfies Record<string, Fault>;
 
+/** Ways to lose one machine of a healthy set for good. Each leaves replicas that have every acknowledged message. */
+export const losses = {
+  'power cut': ({ victim }) => victim.cutPower('nothing'),
+  // The controllers may elect the lost machine, whose heartbeat has not expired yet.
+  'power cut, then resets at the master'({ victim, others, network }) {
+    victim.cutPower('nothing');
+    const master = others.find(({ isLeading }) => isLeading);
+    for (const socket of network.sockets) if (socket.place.host === master?.host) socket.abort(true);
+  },
+  async 'power cut while replication is down'({ victim, others, network, random }, advance) {
+    for (const machine of [victim, ...others]) congestReplication(network, machine, 2500);
+    await advance(random.below(3000));
+    victim.cutPower('nothing');
+    network.congestion.clear();
+  },
+} satisfies Record<string, (scene: Scene, advance: (ms: number) => Promise<void>) => Promise<void> | void>;
+
+export const lossNames = Object.keys(losses) as (keyof typeof losses)[];
 export type FaultName = keyof typeof faults;
 export const faultNames = Object.keys(faults) as FaultName[];

@@ -5,6 +5,7 @@ import { SetKeeper } from '../../src/broker/replicas/set-keeper.js';
 import { TableCopyLoop } from '../../src/broker/roles/table-copy-loop.js';
 import { Transactions } from '../../src/broker/transactions/transactions.js';
 import { StateFile } from '../../src/controller/group/state-file.js';
+import { HeartbeatTable } from '../../src/controller/sets/heartbeat-table.js';
 import { TRANSACTION_GROUP } from '../../src/protocol/index.js';
 import { LogAlignment } from '../../src/replication/log-alignment.js';
 import type { TimerProgress } from '../../src/store/index.js';
@@ -63,6 +64,18 @@ export const plantedFaults = {
     })),
   'a proposed slave does not count yet': () => patch(SetKeeper, () => ({ proposedSlaves: () => [] })),
   'a stalled slave stays in the set': () => patch(SetKeeper, () => ({ keepsUp: () => true })),
+  'a master without slaves reduces its set to itself': () =>
+    patch(SetKeeper, (original) => ({
+      changes() {
+        return this.activeCount === 1 && this.members.length > 1 ? [[this['options'].masterId]] : original['changes'].call(this);
+      },
+    })),
+  'an election leaves only its winner in the set': () =>
+    patch(HeartbeatTable, (original) => ({
+      beat(...[key, heartbeat, ...rest]: Parameters<HeartbeatTable['beat']>) {
+        original.beat.call(this, key, { ...heartbeat, claimsSet: false }, ...rest);
+      },
+    })),
   'a replica stands for election after it lost unsynced bytes': () => patch(BootFile, () => ({ load: () => undefined })),
   'a controller does not save its state': () =>
     patch(StateFile, (original) => ({
@@ -105,7 +118,9 @@ export type PlantedFault = keyof typeof plantedFaults;
 
 /** The search for a fault that few seeds show begins at the seed that showed it last. After a change of the product it may have to go on. */
 export const firstSeeds: Partial<Record<PlantedFault, number>> = {
-  'a slave joins before it has caught up': 502,
-  'a proposed slave does not count yet': 93,
+  'replicas count bytes before their sync': 61,
+  'a slave joins before it has caught up': 59,
+  'an election leaves only its winner in the set': 59,
   'a replica stands for election after it lost unsynced bytes': 72,
+  'a slave keeps the offsets of a deleted topic': 99,
 };

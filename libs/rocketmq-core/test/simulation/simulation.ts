@@ -5,7 +5,7 @@ import { MemoryNetwork } from '../../testing/memory-network.js';
 import { Scheduler } from '../../testing/scheduler.js';
 import { SeededRandom } from '../../testing/seeded-random.js';
 import { Auditor } from './auditor.js';
-import { faultNames, faults, pick, type FaultName } from './faults.js';
+import { faultNames, faults, losses, lossNames, pick, type FaultName, type Scene } from './faults.js';
 import { CONTROLLER_PORT, Machine } from './machine.js';
 import { Sender } from './sender.js';
 import { profiles, Workload, type Profile } from './workload.js';
@@ -121,11 +121,12 @@ export class Simulation {
   }
 
   private inject(name: FaultName): void {
-    const { network, random, scheduler, operator } = this;
-    const victim = this.pickVictim();
+    const { random, scheduler } = this;
+    const scene = this.pickScene();
+    const { victim } = scene;
     this.note(`FAULT ${name} at ${victim.host}`);
     this.injected.push(name);
-    const end = faults[name]({ victim, others: this.machines.filter((one) => one !== victim), network, random, operator });
+    const end = faults[name](scene);
     this.openFaults += 1;
     scheduler.after(random.below(pick(random, FAULT_DURATIONS_MS)), () => {
       this.note(`END of ${name} at ${victim.host}`);
@@ -134,9 +135,11 @@ export class Simulation {
     });
   }
 
-  private pickVictim(): Machine {
-    const masters = this.machines.filter(({ isLeading }) => isLeading);
-    return pick(this.random, masters.length > 0 && this.random.below(2) === 0 ? masters : this.machines);
+  private pickScene(): Scene {
+    const { machines, network, random, operator } = this;
+    const masters = machines.filter(({ isLeading }) => isLeading);
+    const victim = pick(random, masters.length > 0 && random.below(2) === 0 ? masters : machines);
+    return { victim, others: machines.filter((one) => one !== victim), network, random, operator };
   }
 
   private async compare(): Promise<void> {
@@ -156,9 +159,10 @@ export class Simulation {
   }
 
   private async loseMachine(): Promise<void> {
-    const victim = this.pickVictim();
-    this.note(`LOSS of ${victim.host}`);
-    victim.cutPower('nothing');
+    const scene = this.pickScene();
+    const name = pick(this.random, lossNames);
+    this.note(`LOSS of ${scene.victim.host} by ${name}`);
+    await losses[name](scene, (ms) => this.advance(ms));
     await this.awaitSend('sends go on after the loss of a machine');
   }
 

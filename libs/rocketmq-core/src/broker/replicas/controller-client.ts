@@ -132,7 +132,7 @@ export class ControllerClient {
   /** Goes to every controller, so that a new leader knows at once which brokers are alive. The next heartbeat replaces a lost one. */
   heartbeat(heartbeat: Heartbeat): void {
     const { controllerHeartBeatTimeoutMills: heartbeatTimeoutMills, brokerElectionPriority: electionPriority } = this.options.settings;
-    const header = { ...this.names, ...heartbeat, heartbeatTimeoutMills, electionPriority };
+    const header = { ...this.names, ...heartbeat, heartbeatTimeoutMills, electionPriority, claimsSet: true };
     for (const address of this.addresses) {
       this.options.heartbeatClient.oneway(address, BrokerHeartbeat, header, { timeoutMs: CALL_TIMEOUT_MS }).catch(() => undefined);
     }

@@ -24,6 +24,8 @@ interface Member {
   readonly address: string;
   /** This process may lead only in later epochs: its log may differ from the one for which it was elected. */
   readonly spentEpoch: number;
+  /** The last epoch in which it has been the master. */
+  ledEpoch: number;
   view: SetView;
 }
 
@@ -32,7 +34,9 @@ const HURRIED_PERIOD_MS = 200;
 
 /** Within an epoch a set can lose its master, but not get another. */
 const isOlder = (view: SetView, known: SetView): boolean =>
-  view.masterEpoch < known.masterEpoch || (view.masterEpoch === known.masterEpoch && known.master === undefined);
+  view.masterEpoch === known.masterEpoch
+    ? known.master === undefined || view.set.syncStateSetEpoch < known.set.syncStateSetEpoch
+    : view.masterEpoch < known.masterEpoch;
 
 /** Joins the set, sends heartbeats, and passes the decisions of the controller on to the role host. As Java: ReplicasManager. */
 export class MembershipLoop {
@@ -126,7 +130,7 @@ export class MembershipLoop {
       return undefined;
     }
     const view = await controller.view();
-    return { brokerId, address: host.address, view, spentEpoch: Math.max(epochs.lastEpoch, view.masterEpoch) };
+    return { brokerId, address: host.address, view, ledEpoch: 0, spentEpoch: Math.max(epochs.lastEpoch, view.masterEpoch) };
   }
 
   private async keepUp(member: Member): Promise<void> {
@@ -145,12 +149,21 @@ export class MembershipLoop {
 
   private async refresh(member: Member): Promise<void> {
     const { controller, host } = this.options;
-    const latest = await controller.view();
-    if (!isOlder(latest, member.view)) member.view = latest;
+    learn(member, await controller.view());
+    if (hasToClaim(member)) await this.claim(member);
     const { brokerId, view } = member;
+    const role = leads(member) && !hasToClaim(member) ? 'master' : 'slave';
+    if (role === 'master') member.ledEpoch = view.masterEpoch;
     // A slave is accepted into the sync state set only after its first heartbeat.
     if (this.problem !== undefined) this.beat();
-    if (view.master !== undefined || host.role !== 'standby') host.assign({ role: leads(member) ? 'master' : 'slave', brokerId, view });
+    if (view.master !== undefined || host.role !== 'standby') host.assign({ role, brokerId, view });
+  }
+
+  /** A master shows all of its log, so the replicas that may lack its end must no longer be electable. */
+  private async claim(member: Member): Promise<void> {
+    const { brokerId, view } = member;
+    const set = await this.options.controller.alter(brokerId, view.masterEpoch, { ...view.set, syncStateSet: [brokerId] });
+    if (set !== 'failed') learn(member, { ...view, set });
   }
 
   private async markComplete(): Promise<void> {
@@ -172,6 +185,14 @@ export class MembershipLoop {
 /** The address counts too: a copy of the store has the same id. */
 const leads = ({ view, brokerId, address, spentEpoch }: Member): boolean =>
   view.master?.brokerId === brokerId && view.master.address === address && view.masterEpoch > spentEpoch;
+
+/** Our controller leaves the sync state set as it was at an election, see `withMaster`. */
+const hasToClaim = (member: Member): boolean =>
+  leads(member) && member.ledEpoch < member.view.masterEpoch && member.view.set.syncStateSet.length > 1;
+
+function learn(member: Member, view: SetView): void {
+  if (!isOlder(view, member.view)) member.view = view;
+}
 
 /** Whether the controller takes an earlier process of this replica for the master. */
 const isFormerMaster = (member: Member): boolean => member.view.master?.brokerId === member.brokerId && !leads(member);

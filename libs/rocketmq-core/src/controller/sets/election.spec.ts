@@ -6,7 +6,7 @@ import { alterSyncStateSet, applyBrokerId, newSet, registerReplica, removeReplic
 const fresh = [1, 2, 3].reduce((set, id) => applyBrokerId(set, id, `host:${id};0`), newSet('C'));
 const running: ReplicaSet = { ...fresh, masterId: 1, masterEpoch: 4, syncStateSet: [1, 2, 3], syncStateSetEpoch: 7 };
 const key = (brokerId: number) => ({ brokerName: 'b', brokerId });
-const usual = { epoch: 4, maxOffset: 100, electionPriority: 5, timeoutMs: 2000 };
+const usual = { epoch: 4, maxOffset: 100, electionPriority: 5, timeoutMs: 2000, claimsSet: false };
 
 function heard(beats: Record<number, Partial<Heartbeat>>, atMs: number, table = new HeartbeatTable(0)): HeartbeatTable {
   for (const [id, beat] of Object.entries(beats)) table.beat(key(Number(id)), { ...usual, ...beat }, { closed: false }, atMs);
@@ -32,6 +32,15 @@ describe('the election of a master', () => {
       syncStateSet: [3],
       syncStateSetEpoch: 8,
     });
+  });
+
+  it('goes on to the next in-sync replica when the winner dies before it claims the set', () => {
+    const claiming = { claimsSet: true };
+    const first = elect(running, only({ 2: claiming, 3: claiming }));
+    expect(first).toMatchObject({ masterId: 2, syncStateSet: [1, 2, 3], syncStateSetEpoch: 8 });
+    expect(elect(first, only({ 3: claiming })).masterId).toBe(3);
+    const claim = { masterId: 2, masterEpoch: 5, syncStateSet: [2], syncStateSetEpoch: 8 };
+    expect(elect(alterSyncStateSet(first, claim, only({ 2: claiming })), only({ 3: claiming })).masterId).toBeUndefined();
   });
 
   it('has no master rather than one that is not in sync', () => {

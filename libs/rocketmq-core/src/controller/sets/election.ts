@@ -40,8 +40,11 @@ function candidatesOf({ syncStateSet, replicas }: ReplicaSet, liveness: Liveness
   return liveness.isSettled && ids.every((id) => liveness.alive.has(id) || liveness.isDead(id)) ? ids : [];
 }
 
+/** The winner may have died since its last heartbeat. If it claims the set by itself, the others stay electable until it has done so. */
 function withMaster(set: ReplicaSet, masterId: number, { alive }: Liveness): ReplicaSet {
   // Logs that were written under other controllers have epochs that these have not counted.
   const masterEpoch = Math.max(set.masterEpoch, ...[...alive.values()].map(({ epoch }) => epoch)) + 1;
-  return { ...set, masterId, masterEpoch, syncStateSet: [masterId], syncStateSetEpoch: set.syncStateSetEpoch + 1 };
+  const keepsSet = set.syncStateSet.includes(masterId) && alive.get(masterId)?.claimsSet === true;
+  const syncStateSet = keepsSet ? set.syncStateSet : [masterId];
+  return { ...set, masterId, masterEpoch, syncStateSet, syncStateSetEpoch: set.syncStateSetEpoch + 1 };
 }

@@ -5,6 +5,8 @@ export interface Heartbeat {
   readonly maxOffset: number;
   readonly electionPriority: number;
   readonly timeoutMs: number;
+  /** Whether it reduces the sync state set to itself before it leads. Apache's brokers expect that of the election. */
+  readonly claimsSet: boolean;
 }
 
 /** The replicas of one set at one moment. A replica may be neither alive nor dead: the controller has not listened for long enough. */

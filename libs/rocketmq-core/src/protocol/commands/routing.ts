@@ -74,6 +74,8 @@ export const BrokerHeartbeat = defineCommand({
     confirmOffset: optional(offset),
     heartbeatTimeoutMills: optional(limit),
     electionPriority: optional(int),
+    // An extension that Apache ignores: once elected, the broker reduces the sync state set to itself before it leads.
+    claimsSet: optional(boolean),
   },
   response: {},
 });
