@@ -33,6 +33,7 @@ export class Auditor {
   constructor(
     private readonly machines: readonly Machine[],
     private readonly isVolatile: boolean,
+    private readonly copiesMin: number,
   ) {}
 
   fail(violation: string): void {
@@ -74,7 +75,7 @@ export class Auditor {
   acknowledge(master: Machine, message: Sighting, sentMs: number): void {
     this.acknowledged.push({ ...message, epoch: master.ledEpoch });
     const copies = this.machines.filter((one) => this.holds(one, message) || (this.isVolatile && one.powerCutMs >= sentMs));
-    if (copies.length < 2) this.fail(`too few copies: ${master.host} acknowledges ${message.body} with ${copies.length}`);
+    if (copies.length < this.copiesMin) this.fail(`too few copies: ${master.host} acknowledges ${message.body} with ${copies.length}`);
     const lacking = this.machines.find((one) => !copies.includes(one) && this.isElectable(one));
     if (lacking !== undefined) this.fail(`not in sync: ${lacking.host} could be elected without the acknowledged ${message.body}`);
     for (const one of this.machines) if (one.isLeading && one.ledEpoch > master.ledEpoch) this.checkMaster(one);

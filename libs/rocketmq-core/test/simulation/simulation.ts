@@ -28,6 +28,13 @@ const FAULT_DURATIONS_MS = [100, 1500, 5000, 8000];
 
 const profileNames = Object.keys(profiles) as Profile[];
 
+const brokerCountOf = (seed: number) => (seed % 5 === 0 ? 5 : 3);
+
+function minInSyncReplicasOf(seed: number): number {
+  if (seed % 7 === 0) return 1;
+  return brokerCountOf(seed) === 5 && seed % 3 === 0 ? 3 : 2;
+}
+
 const inSyncSlaves = (health: BrokerHealth) =>
   health.status === 'up' ? health.replication?.slaves?.filter(({ isInSync }) => isInSync).length : undefined;
 
@@ -43,6 +50,7 @@ export class Simulation {
   private readonly workload: Workload;
   private readonly operator: Sender;
   private readonly isVolatile: boolean;
+  private readonly minInSyncReplicas: number;
   private readonly injected: FaultName[] = [];
   private openFaults = 0;
   private logCount = 0;
@@ -55,12 +63,14 @@ export class Simulation {
     const random = (this.random = new SeededRandom(seed));
     const network = (this.network = new MemoryNetwork(this.scheduler, random));
     network.unreliablePorts.add(CONTROLLER_PORT);
-    const hosts = Array.from({ length: seed % 5 === 0 ? 5 : 3 }, (_, i) => `10.0.0.${i + 1}`);
+    const hosts = Array.from({ length: brokerCountOf(seed) }, (_, i) => `10.0.0.${i + 1}`);
     const controllerHosts = hosts.slice(0, pick(random, [3, 5]));
     this.isVolatile = random.below(2) === 0;
+    this.minInSyncReplicas = minInSyncReplicasOf(seed);
     const profile = profileNames[seed % profileNames.length] ?? 'plain';
     const config = {
       flushDiskType: this.isVolatile ? 'ASYNC_FLUSH' : 'SYNC_FLUSH',
+      minInSyncReplicas: this.minInSyncReplicas,
       haTransferBatchSize: pick(random, [100, 32_768]),
       flushConsumeQueueThoroughInterval: pick(random, [2000, 60_000]),
       ...profiles[profile],
@@ -70,7 +80,7 @@ export class Simulation {
     this.machines = hosts.map(
       (host) => new Machine({ host, controllerHosts, network, config, logger: this.loggerOf(host), onLead, onFailure }),
     );
-    this.auditor = new Auditor(this.machines, this.isVolatile);
+    this.auditor = new Auditor(this.machines, this.isVolatile, this.minInSyncReplicas);
     this.workload = new Workload(network, this.machines, this.auditor, profile);
     this.operator = new Sender(network, this.auditor, 'o');
     this.note(`${hosts.length} brokers, ${controllerHosts.length} controllers, ${JSON.stringify(config)}`);
@@ -160,7 +170,9 @@ export class Simulation {
 
   private async loseMachine(): Promise<void> {
     const scene = this.pickScene();
-    const name = pick(this.random, lossNames);
+    // A master that may acknowledge alone takes the only copy with it.
+    const names = lossNames.filter((one) => this.minInSyncReplicas > 1 || one !== 'power cut while replication is down');
+    const name = pick(this.random, names);
     this.note(`LOSS of ${scene.victim.host} by ${name}`);
     await losses[name](scene, (ms) => this.advance(ms));
     await this.awaitSend('sends go on after the loss of a machine');
