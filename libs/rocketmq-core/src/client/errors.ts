@@ -67,6 +67,13 @@ export class CallRefused extends OperationFailed {
 }
 export const isCallRefused = (error: unknown): error is CallRefused => isKind(error, 'call-refused');
 
+/** The routes lack a broker that was named by a queue or a handle. That passes with its restart or a fail-over. */
+export const unknownBroker = (brokerName: string): OperationFailed =>
+  new OperationFailed('unavailable', `broker ${brokerName} is not known`, { retriable: true });
+
+export const missingMaster = (brokerName: string): OperationFailed =>
+  new OperationFailed('unavailable', `broker ${brokerName} has no master`, { retriable: true });
+
 /** Describes a failed send. */
 export interface SendFailure {
   readonly reason: OperationReason;

@@ -1,4 +1,3 @@
-import { OperationFailed } from '../../base/index.js';
 import {
   AddWritePermOfBroker,
   type ClusterInfo,
@@ -15,7 +14,7 @@ import {
   WipeWritePermOfBroker,
 } from '../../protocol/index.js';
 import { printPropertiesText, readPropertiesText, sleep } from '../../runtime/index.js';
-import { CallRefused, InvalidInput, isCallRefused } from '../errors.js';
+import { CallRefused, InvalidInput, isCallRefused, unknownBroker } from '../errors.js';
 import { compareText } from '../message-queues.js';
 import type { AdminCall, AdminCallLimits } from './admin-call.js';
 import { type BrokerFigures, brokerFigures } from './broker-figures.js';
@@ -72,7 +71,7 @@ export class ClusterAdmin {
   /** The address of the master, `host:port`. @throws OperationFailed `unavailable` when the name servers do not know the broker */
   async masterOf(brokerName: string, limits: AdminCallLimits = {}): Promise<string> {
     const [address] = await this.call.masters({ brokerName }, limits);
-    if (address === undefined) throw new OperationFailed('unavailable', `broker ${brokerName} is not known`);
+    if (address === undefined) throw unknownBroker(brokerName);
     return address;
   }
 

@@ -120,7 +120,7 @@ export class OffsetAdmin {
 
   private async addressOf(queue: MessageQueue, limits: AdminCallLimits): Promise<string> {
     const [address] = await this.call.masters({ brokerName: queue.brokerName }, limits);
-    if (address === undefined) throw new OperationFailed('unavailable', `${queueText(queue)} has no master`);
+    if (address === undefined) throw new OperationFailed('unavailable', `${queueText(queue)} has no master`, { retriable: true });
     return address;
   }
 }

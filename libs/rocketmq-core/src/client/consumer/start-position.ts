@@ -1,6 +1,7 @@
-import { assert, OperationFailed, unreachable } from '../../base/index.js';
+import { assert, unreachable } from '../../base/index.js';
 import { isRetryTopic, MASTER_ID, type MessageQueue } from '../../protocol/index.js';
 import type { ConsumeFromWhere } from '../config/consumer-options.js';
+import { unknownBroker } from '../errors.js';
 import type { BrokerCalls } from '../instance/calls.js';
 import type { RouteTable } from '../instance/route-table.js';
 import type { GroupOffsets } from '../offsets/group-offsets.js';
@@ -56,7 +57,7 @@ async function firstPosition(
   // the messages that were sent back before the first commit.
   const retry = isRetryTopic(queue.topic);
   const address = table.readAddress(queue.brokerName, MASTER_ID)?.address;
-  if (address === undefined) throw new OperationFailed('unavailable', `broker ${queue.brokerName} is not known`, { retriable: true });
+  if (address === undefined) throw unknownBroker(queue.brokerName);
   switch (consumeFromWhere) {
     case 'CONSUME_FROM_LAST_OFFSET':
       return retry ? 0 : calls.maxOffset(address, queue, { timeoutMs });

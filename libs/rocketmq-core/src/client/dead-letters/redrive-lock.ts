@@ -1,6 +1,7 @@
 import { OperationFailed } from '../../base/index.js';
 import type { MessageQueue } from '../../protocol/index.js';
 import type { Clock } from '../../runtime/index.js';
+import { unknownBroker } from '../errors.js';
 import type { BrokerCalls } from '../instance/calls.js';
 import { byBroker } from '../message-queues.js';
 
@@ -58,7 +59,7 @@ export class RedriveLock {
 
   private addressOf(brokerName: string): string {
     const address = this.parts.addressOf(brokerName);
-    if (address === undefined) throw new OperationFailed('unavailable', `broker ${brokerName} is not known`);
+    if (address === undefined) throw unknownBroker(brokerName);
     return address;
   }
 }

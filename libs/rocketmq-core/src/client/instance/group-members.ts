@@ -23,7 +23,7 @@ export async function groupMembers(
 ): Promise<readonly string[]> {
   const addresses = table.brokersOf(topic);
   const start = random.below(Math.max(1, addresses.length));
-  let failure: unknown = new OperationFailed('unavailable', `no broker of topic ${topic} is known`);
+  let failure: unknown = new OperationFailed('unavailable', `no broker of topic ${topic} is known`, { retriable: true });
   for (const address of [...addresses.slice(start), ...addresses.slice(0, start)]) {
     try {
       // A broker that was met with a new topic refuses this question until it has got a heartbeat.

@@ -1,7 +1,7 @@
-import { messageOf, OperationFailed } from '../../base/index.js';
+import { messageOf } from '../../base/index.js';
 import { MASTER_ID, type MessageQueue } from '../../protocol/index.js';
 import type { Logger } from '../../runtime/index.js';
-import { levelOfRepeated } from '../errors.js';
+import { levelOfRepeated, unknownBroker } from '../errors.js';
 import type { BrokerCalls } from '../instance/calls.js';
 import type { RouteFinder } from '../instance/route-finder.js';
 import type { RouteTable } from '../instance/route-table.js';
@@ -83,6 +83,6 @@ export class RemoteOffsets extends OffsetTable implements GroupOffsets {
     await routes.refresh(queue.topic);
     const found = table.readAddress(queue.brokerName, MASTER_ID);
     if (found !== undefined) return found.address;
-    throw new OperationFailed('unavailable', `broker ${queue.brokerName} is not known`, { retriable: true });
+    throw unknownBroker(queue.brokerName);
   }
 }

@@ -1,6 +1,5 @@
-import { OperationFailed } from '../../base/index.js';
 import { decodeRecallHandle } from '../../protocol/index.js';
-import { InvalidInput } from '../errors.js';
+import { InvalidInput, missingMaster } from '../errors.js';
 import type { BrokerCalls, CallLimits } from '../instance/calls.js';
 import { findMaster } from '../instance/find-master.js';
 import type { RouteFinder } from '../instance/route-finder.js';
@@ -36,7 +35,7 @@ export class Recaller {
 
   private async addressOf(brokerName: string, topic: string): Promise<string> {
     const address = await findMaster({ brokerName, topic }, this.parts.table, this.parts.routes);
-    if (address === undefined) throw new OperationFailed('unavailable', `broker ${brokerName} has no master`);
+    if (address === undefined) throw missingMaster(brokerName);
     return address;
   }
 }

@@ -9,7 +9,7 @@ import {
 } from '../../protocol/index.js';
 import type { Logger } from '../../runtime/index.js';
 import type { TransactionSettings } from '../config/transaction-options.js';
-import { InvalidInput } from '../errors.js';
+import { InvalidInput, missingMaster } from '../errors.js';
 import type { BrokerCalls } from '../instance/calls.js';
 import { within } from '../instance/deadline.js';
 import type { RouteFinder } from '../instance/route-finder.js';
@@ -169,7 +169,7 @@ export class TransactionProducer extends Producer {
       const address = table.masterAddress(result.queue.brokerName);
       if (place === undefined)
         throw new OperationFailed('refused', `the broker answered with ${result.offsetMessageId}, which is not an offset id`);
-      if (address === undefined) throw new OperationFailed('unavailable', `broker ${result.queue.brokerName} has no master`);
+      if (address === undefined) throw missingMaster(result.queue.brokerName);
       await calls.endTransaction(address, {
         topic: result.queue.topic,
         producerGroup: this.group,

@@ -48,7 +48,8 @@ export class QueueReader {
 
   private async addressOf(queue: MessageQueue): Promise<string> {
     const address = await findMaster(queue, this.parts.table, this.parts.routes);
-    if (address === undefined) throw new OperationFailed('unavailable', `the broker of ${queueText(queue)} is not known`);
+    if (address === undefined)
+      throw new OperationFailed('unavailable', `the broker of ${queueText(queue)} is not known`, { retriable: true });
     return address;
   }
 }

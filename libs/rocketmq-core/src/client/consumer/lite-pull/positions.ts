@@ -1,6 +1,5 @@
-import { OperationFailed } from '../../../base/index.js';
 import type { MessageQueue } from '../../../protocol/index.js';
-import { InvalidInput } from '../../errors.js';
+import { InvalidInput, unknownBroker } from '../../errors.js';
 import type { BrokerCalls, CallLimits } from '../../instance/calls.js';
 import { findMaster } from '../../instance/find-master.js';
 import type { RouteFinder } from '../../instance/route-finder.js';
@@ -38,6 +37,6 @@ export class LitePullPositions {
   private async addressOf(queue: MessageQueue): Promise<string> {
     const found = await findMaster(queue, this.table, this.routes);
     if (found !== undefined) return found;
-    throw new OperationFailed('unavailable', `broker ${queue.brokerName} is not known`, { retriable: true });
+    throw unknownBroker(queue.brokerName);
   }
 }

@@ -1,8 +1,8 @@
-import { messageOf, OperationFailed } from '../../../base/index.js';
+import { messageOf } from '../../../base/index.js';
 import { ResponseCode } from '../../../protocol/index.js';
 import type { Clock, Logger, LogLevel } from '../../../runtime/index.js';
 import type { LitePullSettings } from '../../config/lite-pull-options.js';
-import { levelOfRepeated } from '../../errors.js';
+import { levelOfRepeated, unknownBroker } from '../../errors.js';
 import type { BrokerCalls, LitePullHeader } from '../../instance/calls.js';
 import type { RouteFinder } from '../../instance/route-finder.js';
 import { queueText } from '../../message-queues.js';
@@ -137,7 +137,7 @@ export class LitePullLoop {
     const broker = this.source.next();
     if (broker === undefined) {
       await routes.refresh(queue.topic);
-      throw new OperationFailed('unavailable', `broker ${queue.brokerName} is not known`);
+      throw unknownBroker(queue.brokerName);
     }
     const limits = { timeoutMs: settings.consumerTimeoutMsWhenSuspend, signal: this.interruption.signal };
     const answer = await calls.litePull(broker.address, this.header(queueOffset, subscription), limits);

@@ -1,7 +1,7 @@
-import { messageOf, OperationFailed } from '../../../base/index.js';
+import { messageOf } from '../../../base/index.js';
 import { isRetryTopic, MASTER_ID, ResponseCode } from '../../../protocol/index.js';
 import type { Clock, Logger, LogLevel, Timer } from '../../../runtime/index.js';
-import { levelOfRepeated } from '../../errors.js';
+import { levelOfRepeated, unknownBroker } from '../../errors.js';
 import type { BrokerCalls } from '../../instance/calls.js';
 import type { RouteFinder } from '../../instance/route-finder.js';
 import { queueText } from '../../message-queues.js';
@@ -114,7 +114,7 @@ export class PullLoop {
     const broker = this.source.next();
     if (broker === undefined) {
       await parts.routes.refresh(queue.topic);
-      throw new OperationFailed('unavailable', `broker ${queue.brokerName} is not known`);
+      throw unknownBroker(queue.brokerName);
     }
     const { pullBatchSize, pullBatchSizeInBytes } = parts.limits;
     // A slave takes offsets only from the periodic commit.

@@ -11,7 +11,7 @@ import type { PushConsumerSettings } from '../../config/consumer-options.js';
 import { ranged } from '../../config/ranges.js';
 import { DoublingBarrier } from '../../doubling/doubling-barrier.js';
 import type { DoublingPlan } from '../../doubling/doubling-plan.js';
-import { isNoPermission } from '../../errors.js';
+import { isNoPermission, unknownBroker } from '../../errors.js';
 import type { BrokerCalls } from '../../instance/calls.js';
 import { groupMembers } from '../../instance/group-members.js';
 import type { ConsumerMembership } from '../../instance/membership.js';
@@ -376,7 +376,7 @@ export class PushConsumer implements GroupConsumer {
       plan: doublingPlan,
       consumed: async (queue) => {
         const broker = table.readAddress(queue.brokerName, MASTER_ID);
-        if (broker === undefined) throw new OperationFailed('unavailable', `broker ${queue.brokerName} is not known`);
+        if (broker === undefined) throw unknownBroker(queue.brokerName);
         return calls.consumerOffset(broker.address, { group, queue }, { timeoutMs });
       },
       released: () => this.assignment.resumed(),
