@@ -4,7 +4,7 @@ import { UsageError } from './definition/errors.js';
 
 /** The other commands in MQAdminStartup.initCommand of Apache 5.5.0. */
 const onlyInMqadmin = `
-  addBroker allocateMQ brokerConsumeStats checkMsgSendRT checkRocksdbCqWriteProgress cleanBrokerMetadata cleanExpiredCQ cleanUnusedTopic
+  addBroker allocateMQ brokerConsumeStats checkMsgSendRT checkRocksdbCqWriteProgress cleanExpiredCQ cleanUnusedTopic
   clusterRT copyAcl copyUser deleteExpiredCommitLog deleteKvConfig dumpCompactionLog exportConfigs exportMetadata exportMetadataInRocksDB
   exportMetrics exportPopRecord getBrokerLiteInfo getColdDataFlowCtrInfo getControllerConfig getLiteClientInfo getLiteGroupInfo
   getLiteTopicInfo getParentTopicInfo queryCq remappingStaticTopic removeBroker removeColdDataFlowCtrGroupConfig resetMasterFlushOffset
@@ -26,7 +26,7 @@ export function withCanonicalNames(args: readonly string[], program: Command): s
   const name = canonicalName(word, ['help', ...program.commands.map((command) => command.name())]);
   let rest = args.slice(index + 1);
   if (name === 'help') rest = withCanonicalNames(rest, program);
-  if (name === 'electMaster') rest = rest.map((option) => (option === '-bn' ? '--brokerName' : option));
+  if (name === 'electMaster' || name === 'cleanBrokerMetadata') rest = rest.map((option) => (option === '-bn' ? '--brokerName' : option));
   return [...args.slice(0, index), name, ...rest];
 }
 

@@ -51,9 +51,12 @@ export class CliBed {
     return jsonRows(this.expand(line), { env: { ROCKETMQ_ACCESS_KEY: credentials.accessKey, ROCKETMQ_SECRET_KEY: credentials.secretKey } });
   }
 
-  /** Waits for a master with a slave in sync. */
+  /** Waits for a master with a slave in sync. The master is asked first: until it leads, the controller lists the set of its predecessor. */
   async replicaSet() {
-    const ask = async () => (await this.admin.replication.syncStateSets(this.words.controller, ['broker-a'])).get('broker-a');
+    const { replication } = this.admin;
+    const ask = async () => (await replication.syncStateSets(this.words.controller, ['broker-a'])).get('broker-a');
+    const askMaster = async () => replication.haStatus((await ask())?.masterAddress ?? '');
+    await eventually('a slave in sync', askMaster, ({ haConnectionInfo }) => haConnectionInfo.some(({ inSync }) => inSync));
     return eventually('two replicas in sync', ask, (set) => set?.inSyncReplicas.length === 2);
   }
 

@@ -26,7 +26,7 @@ const asLines = (facts: readonly unknown[][]) => facts.map((fact) => fact.join('
 
 it('every command of mqadmin that rocketmq has is compared', () => {
   const compared = [...readings, ...Object.values(scripts).flat()].map(([line]) => line.split(' ')[0]);
-  expect(new Set([...compared, 'electMaster'])).toEqual(new Set(shared.map(({ name }) => name)));
+  expect(new Set([...compared, 'electMaster', 'cleanBrokerMetadata'])).toEqual(new Set(shared.map(({ name }) => name)));
 });
 
 describe.each(servers)('rocketmq and mqadmin on $title', (kind) => {
@@ -45,8 +45,8 @@ describe.each(servers)('rocketmq and mqadmin on $title', (kind) => {
         if (!isKnown) missing.push(`${name} ${short} ${long}`);
       }
     }
-    // The first is "--print msg" in mqadmin; the second is rewritten before parsing.
-    expect(missing).toEqual(['printMsgByQueue -p --print', 'electMaster -bn --brokerName']);
+    // The first is "--print msg" in mqadmin; the others are rewritten before parsing.
+    expect(missing).toEqual(['printMsgByQueue -p --print', 'electMaster -bn --brokerName', 'cleanBrokerMetadata -bn --brokerName']);
   });
 
   it.each(readings)('read the same: %s', async (line, pattern, factsOf) => {
@@ -91,5 +91,18 @@ describe.each(servers)('rocketmq and mqadmin on $title', (kind) => {
     const [elected] = await bed.rocketmq(`${elect} 2`);
     expect(await bed.replicaSet()).toMatchObject({ ...elected, masterBrokerId: 2, masterEpoch: 2 });
     expect(await bed.mqadmin(`${elect} 1`)).toContain('#MasterEpoch 3');
+  });
+
+  it('remove a replica, and a running one only when told to', async () => {
+    const clean = 'cleanBrokerMetadata -a $controller -c DefaultCluster -bn broker-a -b';
+    const ids = async () => {
+      const sets = await bed.admin.replication.syncStateSets(bed.words.controller, ['broker-a']);
+      return [...sets.values()].flatMap((set) => [...set.inSyncReplicas, ...set.notInSyncReplicas]).map(({ brokerId }) => brokerId);
+    };
+    await expect(bed.rocketmq(`${clean} 2`)).rejects.toThrow('broker 2 is still alive');
+    await bed.rocketmq(`${clean} 2;7 -l`);
+    expect(await ids()).toEqual([1]);
+    await bed.mqadmin(`${clean} 1 -l`);
+    expect(await ids()).toEqual([]);
   });
 });

@@ -1,12 +1,18 @@
 import type { HARuntimeInfo } from 'rocketmq-core/protocol';
-import { defineCommand, optional, repeatable, required } from '../definition/command.js';
+import { defineCommand, flag, optional, repeatable, required } from '../definition/command.js';
 import { NotFound } from '../definition/errors.js';
-import { address, integer, name } from '../definition/values.js';
+import { address, integer, listOf, name } from '../definition/values.js';
 import { askBrokers, clusterOption, findBrokers, targetOptions } from './lookups.js';
 import { dateOf, sortedByName } from './rows.js';
 
 const controllerOption = required('a', address, 'a controller, or several separated by ;');
 const setOptions = { brokerName: optional('b', name, 'only this replica set'), clusterName: clusterOption, ...repeatable };
+
+const oneSetOptions = {
+  controllerAddress: controllerOption,
+  clusterName: required('c', name, 'the cluster'),
+  brokerName: required('', name, 'the replica set; short form -bn'),
+};
 
 const masterStatus = ({ masterCommitLogMaxOffset, inSyncSlaveNums, haConnectionInfo }: HARuntimeInfo) => ({
   role: 'master',
@@ -97,14 +103,23 @@ const getControllerMetaData = defineCommand({
 const electMaster = defineCommand({
   name: 'electMaster',
   summary: 'Make an in-sync replica the master',
-  options: {
-    controllerAddress: controllerOption,
-    clusterName: required('c', name, 'the cluster'),
-    brokerName: required('', name, 'the replica set; short form -bn'),
-    brokerId: required('b', integer(), 'the id that getSyncStateSet shows'),
-  },
+  options: { ...oneSetOptions, brokerId: required('b', integer(), 'the id that getSyncStateSet shows') },
   run: ({ controllerAddress, clusterName, brokerName, brokerId }, { admin }) =>
     admin.replication.electMaster(controllerAddress, { clusterName, brokerName, brokerId }),
 });
 
-export const replicationCommands = [haStatus, getSyncStateSet, getBrokerEpoch, getControllerMetaData, electMaster];
+const cleanBrokerMetadata = defineCommand({
+  name: 'cleanBrokerMetadata',
+  summary: 'Make the controllers forget lost replicas',
+  options: {
+    ...oneSetOptions,
+    brokerControllerIdsToClean: required('b', listOf(integer(), ';'), 'ids of getSyncStateSet, separated by ;'),
+    cleanLivingBroker: flag('l', 'also replicas that still run'),
+  },
+  async run({ controllerAddress, clusterName, brokerName, brokerControllerIdsToClean: brokerIds, cleanLivingBroker }, { admin }) {
+    await admin.replication.removeReplicas(controllerAddress, { clusterName, brokerName, brokerIds, force: cleanLivingBroker === true });
+    return { brokerName, removed: brokerIds };
+  },
+});
+
+export const replicationCommands = [haStatus, getSyncStateSet, getBrokerEpoch, getControllerMetaData, electMaster, cleanBrokerMetadata];
