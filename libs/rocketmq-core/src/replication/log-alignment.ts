@@ -48,9 +48,15 @@ export class LogAlignment {
     const common = commonEnd({ epochs: file.epochs, end }, master) ?? start;
     if (common === end) return;
     if (common <= start) return this.restart(0, 'the log has no record in common with that of the master');
-    if (common >= store.confirmOffset) logger.log('info', 'uncommitted records are cut off the log', { from: common, to: end });
-    else logger.log('error', 'the master lacks committed records: they are cut off the log', { from: common, to: end });
-    await store.reopen({ kind: 'cut', end: common });
+    const range = { from: common, to: end };
+    if (common >= store.confirmOffset) {
+      logger.log('info', 'uncommitted records are cut off the log', range);
+      await store.reopen({ kind: 'cut', end: common });
+    } else {
+      const asideName = this.newAsideName();
+      logger.log('error', 'the master lacks committed records: they are moved to a subfolder of the log', { ...range, folder: asideName });
+      await store.reopen({ kind: 'cut', end: common, asideName });
+    }
     onCut?.();
     await file.extend(master.epochs, store);
   }
@@ -92,10 +98,14 @@ export class LogAlignment {
     throw new OperationFailed('refused', reason);
   }
 
+  private newAsideName(): string {
+    return `aside-${this.options.clock.now()}`;
+  }
+
   private async restart(start: number, reason: string): Promise<void> {
-    const { store, clock, logger, onCut } = this.options;
+    const { store, logger, onCut } = this.options;
     if (this.isEmpty) return store.reopen({ kind: 'restart', start });
-    const asideName = `aside-${clock.now()}`;
+    const asideName = this.newAsideName();
     await store.reopen({ kind: 'restart', start, asideName });
     logger.log('warn', 'the commit log starts again; its old segments stay in a subfolder until you delete it', {
       folder: asideName,

@@ -139,6 +139,22 @@ describe('a slave that joins', () => {
     expect(await old.findings()).toEqual([]);
   });
 
+  it('keeps the segments of a committed tail aside, and none of an uncommitted one', async () => {
+    const committed = await failOver('committed');
+    const folder = '/store/commitlog';
+    const read = (path: string) => committed.old.files.readFileSync(path)?.toString('latin1') ?? '';
+    const withTail = committed.old.files
+      .listSync(folder)
+      .map((name) => read(`${folder}/${name}`))
+      .filter((text) => text.includes('tail'));
+    const uncommitted = await failOver('uncommitted');
+    for (const { old, next } of [committed, uncommitted]) await old.follow(next, 2);
+    await bed.run();
+    const aside = committed.old.files.listSync(folder).find((name) => name.startsWith('aside-'));
+    const kept = committed.old.segmentsAside.map((name) => read(`${folder}/${aside}/${name}`));
+    expect([withTail.length > 1, kept.slice(0, withTail.length), uncommitted.old.segmentsAside]).toEqual([true, withTail, []]);
+  });
+
   it('does not follow a replaced master', async () => {
     const { old, next } = await failOver('uncommitted');
     const log = await next.log();

@@ -205,7 +205,7 @@ export class Recovery {
     throw new Corruption(
       log.segments.folder,
       0,
-      `the folder has no segments, but the consume queues contain messages up to ${physicalEnd}`,
+      `the folder has no segments, but the consume queues contain messages up to ${physicalEnd}. Restore them, or empty the whole store`,
     );
   }
 

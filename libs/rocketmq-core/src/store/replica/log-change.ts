@@ -1,4 +1,5 @@
-import type { FileSystem } from '../../runtime/index.js';
+import { MIB } from '../../base/index.js';
+import type { FileHandle, FileSystem } from '../../runtime/index.js';
 import type { CheckpointFile } from '../checkpoint/checkpoint-file.js';
 import { deletionFile, printDeletions } from '../deletion/deletion-file.js';
 import { makeDurableFolders } from '../durable-folders.js';
@@ -7,8 +8,8 @@ import type { SegmentList } from '../segments/segment-list.js';
 
 /** What a slave does to its log so that the log of its master continues it. */
 export type LogChange =
-  /** Removes the records from `end` on. */
-  | { readonly kind: 'cut'; readonly end: number }
+  /** Removes the records from `end` on. With `asideName`, their segments are kept in a folder of this name beside the others. */
+  | { readonly kind: 'cut'; readonly end: number; readonly asideName?: string }
   /** Starts an empty log at the start of a segment. The old segments are deleted, or moved to a folder of this name beside them. */
   | { readonly kind: 'restart'; readonly start: number; readonly asideName?: string };
 
@@ -28,13 +29,14 @@ export async function changeLog(change: LogChange, store: LogFiles): Promise<voi
   store.segments.load(true);
   const start = store.segments.first?.baseOffset ?? 0;
   if (change.kind === 'restart') await restart(change, store);
-  else if (change.end <= start) await restart({ start }, store);
-  else await cut(change.end, store);
+  else if (change.end <= start) await restart({ ...change, start }, store);
+  else await cut(change, store);
   store.segments.syncSync();
   store.segments.close();
 }
 
-async function cut(end: number, { segments, checkpoint }: LogFiles): Promise<void> {
+async function cut({ end, asideName }: { end: number; asideName?: string }, store: LogFiles): Promise<void> {
+  const { segments, checkpoint } = store;
   const { logicsPhysicalOffset, confirmPhyOffset } = checkpoint.values;
   // The only known start of a record before the cut. In the checkpoint, 1 stands for offset 0.
   const segmentStart = Math.max(1, segments.find(end - 1)?.baseOffset ?? 0);
@@ -42,7 +44,41 @@ async function cut(end: number, { segments, checkpoint }: LogFiles): Promise<voi
     logicsPhysicalOffset: logicsPhysicalOffset < end ? logicsPhysicalOffset : segmentStart,
     confirmPhyOffset: Math.min(confirmPhyOffset, end),
   });
+  if (asideName !== undefined) await keepAside(end, asideFolder(asideName, store), store);
   segments.cutAt(end);
+}
+
+/** Inside the folder of the log, which may be a mount point. */
+function asideFolder(name: string, { files, paths }: LogFiles): string {
+  const folder = `${paths.commitLog}/${name}`;
+  makeDurableFolders(files, [folder]);
+  return folder;
+}
+
+/** Copies the segment that `end` lies in, and moves the later ones, the last one first. */
+async function keepAside(end: number, folder: string, { files, segments }: LogFiles): Promise<void> {
+  for (const { path, baseOffset } of segments.segments.toReversed()) {
+    const target = `${folder}/${segmentName(baseOffset)}`;
+    if (baseOffset >= end) files.renameSync(path, target);
+    else if (baseOffset + segments.segmentSize > end) await copyDurably(files, path, target);
+  }
+  files.syncFolderSync(folder);
+}
+
+async function copyDurably(files: FileSystem, from: string, to: string): Promise<void> {
+  const source = files.openSync(from, 'read');
+  let target: FileHandle | undefined;
+  try {
+    target = files.openSync(to, 'create');
+    const size = source.sizeSync();
+    const chunk = Buffer.allocUnsafe(Math.min(size, MIB));
+    for (let position = 0; position < size; position += chunk.length)
+      await target.write(chunk.subarray(0, await source.read(chunk, 0, chunk.length, position)), position);
+    await target.datasync();
+  } finally {
+    source.closeSync();
+    target?.closeSync();
+  }
 }
 
 async function restart({ start, asideName }: { start: number; asideName?: string }, store: LogFiles): Promise<void> {
@@ -56,9 +92,7 @@ async function restart({ start, asideName }: { start: number; asideName?: string
     logicsPhysicalOffset: 0,
   });
   for (const folder of [paths.consumeQueue, paths.index]) empty(files, folder);
-  // Inside the folder of the log, which may be a mount point.
-  const aside = asideName === undefined ? undefined : `${paths.commitLog}/${asideName}`;
-  if (aside !== undefined) makeDurableFolders(files, [aside]);
+  const aside = asideName === undefined ? undefined : asideFolder(asideName, store);
   const old = segments.segments;
   segments.close();
   for (const { path, baseOffset } of old) {
