@@ -19,8 +19,8 @@ import { settingsProblem } from './config/settings-problem.js';
 import { connectionLimits } from './flow-control/broker-lanes.js';
 import { Parts } from './parts.js';
 import { holdLoop } from './pulling/hold-loop.js';
+import { masterRoute, slaveRoute } from './requests/role-refusals.js';
 import type { BrokerRoute } from './requests/serve.js';
-import { slaveRoute } from './requests/slave-refusals.js';
 import { brokerRoutes, vipRoutes } from './requests/table.js';
 import type { RoleAssignment } from './roles/assignment.js';
 import type { Stage } from './roles/role.js';
@@ -228,8 +228,10 @@ export class Broker {
   }
 
   private serverStages(): Stage[] {
-    const { config } = this.parts;
-    const routes = brokerRoutes(this.parts.requestParts()).map((route) => (isMaster(config) ? route : slaveRoute(route)));
+    const { config, role } = this.parts;
+    const routes = brokerRoutes(this.parts.requestParts()).map((route) =>
+      isMaster(config) ? masterRoute(route, role) : slaveRoute(route),
+    );
     const main = this.newServer(routes, this.options.assignment?.boundPort ?? config.listenPort);
     const vipPort = vipPortOf(config.listenPort);
     const server: Stage = {

@@ -22,7 +22,7 @@ export class ReplicaBed {
     private readonly folder: string,
     readonly addresses: Addresses,
     readonly watch: SetWatch,
-    private readonly nameServer: NameServer | undefined,
+    readonly nameServer: NameServer | undefined,
   ) {}
 
   /** @param external default: one name server of ours with a controller */

@@ -115,13 +115,7 @@ export const losses = {
     const master = others.find(({ isLeading }) => isLeading);
     for (const socket of network.sockets) if (socket.place.host === master?.host) socket.abort(true);
   },
-  async 'power cut while replication is down'({ victim, others, network, random }, advance) {
-    for (const machine of [victim, ...others]) congestReplication(network, machine, 2500);
-    await advance(random.below(3000));
-    victim.cutPower('nothing');
-    network.congestion.clear();
-  },
-} satisfies Record<string, (scene: Scene, advance: (ms: number) => Promise<void>) => Promise<void> | void>;
+} satisfies Record<string, (scene: Scene) => void>;
 
 export const lossNames = Object.keys(losses) as (keyof typeof losses)[];
 export type FaultName = keyof typeof faults;

@@ -64,12 +64,6 @@ export const plantedFaults = {
     })),
   'a proposed slave does not count yet': () => patch(SetKeeper, () => ({ proposedSlaves: () => [] })),
   'a stalled slave stays in the set': () => patch(SetKeeper, () => ({ keepsUp: () => true })),
-  'a master without slaves reduces its set to itself': () =>
-    patch(SetKeeper, (original) => ({
-      changes() {
-        return this.activeCount === 1 && this.members.length > 1 ? [[this['options'].masterId]] : original['changes'].call(this);
-      },
-    })),
   'an election leaves only its winner in the set': () =>
     patch(HeartbeatTable, (original) => ({
       beat(...[key, heartbeat, ...rest]: Parameters<HeartbeatTable['beat']>) {

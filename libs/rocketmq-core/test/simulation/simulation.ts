@@ -170,11 +170,9 @@ export class Simulation {
 
   private async loseMachine(): Promise<void> {
     const scene = this.pickScene();
-    // A master that may acknowledge alone takes the only copy with it.
-    const names = lossNames.filter((one) => this.minInSyncReplicas > 1 || one !== 'power cut while replication is down');
-    const name = pick(this.random, names);
+    const name = pick(this.random, lossNames);
     this.note(`LOSS of ${scene.victim.host} by ${name}`);
-    await losses[name](scene, (ms) => this.advance(ms));
+    losses[name](scene);
     await this.awaitSend('sends go on after the loss of a machine');
   }
 

@@ -50,10 +50,14 @@ export class ElectedMasterLoop implements MasterLink {
     return `fewer than minInSyncReplicas=${this.parts.config.minInSyncReplicas} replicas are in sync`;
   }
 
+  get isCutOff(): boolean {
+    return this.keeper.isCutOff;
+  }
+
   /** Whether this master cannot write, while the other members are enough to go on. */
   get shouldYield(): boolean {
     const { store, config } = this.parts;
-    return this.state === 'leading' && store.writeProblem !== undefined && this.keeper.activeCount > config.minInSyncReplicas;
+    return this.state === 'leading' && store.writeProblem !== undefined && this.keeper.members.length > config.minInSyncReplicas;
   }
 
   async start(port: number): Promise<{ readonly port: number }> {
@@ -80,7 +84,7 @@ export class ElectedMasterLoop implements MasterLink {
   }
 
   runtimeInfo(): HARuntimeInfo {
-    return this.port.runtimeInfo(({ brokerId }) => this.keeper.isActive(brokerId));
+    return this.port.runtimeInfo(({ brokerId }) => this.keeper.members.includes(brokerId));
   }
 
   // One synchronous step, so that no record is confirmed between the check of a slave and its proposal.

@@ -61,7 +61,7 @@ export class MembershipLoop {
     const { host, boot } = this.options;
     if (member === undefined) return this.lastError ?? 'the broker has not joined its set yet';
     if (boot.mayHaveLostBytes) return lostBytesAdvice(boot);
-    if (member.view.master === undefined) return 'the set has no master';
+    if (member.view.master === undefined) return vacancyOf(member.view);
     return host.master === undefined ? this.slaveProblem(member) : host.master.refusal;
   }
 
@@ -196,6 +196,9 @@ function learn(member: Member, view: SetView): void {
 
 /** Whether the controller takes an earlier process of this replica for the master. */
 const isFormerMaster = (member: Member): boolean => member.view.master?.brokerId === member.brokerId && !leads(member);
+
+const vacancyOf = ({ set: { syncStateSet } }: SetView): string =>
+  syncStateSet.length === 0 ? 'the set has no master' : `the set has no master: it waits for in-sync replica ${syncStateSet.join(' or ')}`;
 
 const lostBytesAdvice = ({ path }: BootFile): string =>
   'the machine went down before the log was synced, so the broker waits for a master to refill it. If the set has none, ' +

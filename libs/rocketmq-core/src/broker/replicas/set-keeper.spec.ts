@@ -46,30 +46,9 @@ describe('SetKeeper', () => {
   it('refuses writes as soon as its last slave is gone, and confirms no waiting record', () => {
     const keeper = keeperWith(2);
     keeper.disconnected(2);
-    expect([keeper.acceptsWrites, keeper.isActive(2), keeper.confirmOffset(200)]).toEqual([false, false, 100]);
-  });
-
-  it('leaves its last slave electable until another has caught up', () => {
-    const keeper = keeperWith(2);
-    keeper.disconnected(2);
-    keeper.reported(3, 99);
-    expect(keeper.propose()).toBeUndefined();
-    keeper.reported(3, 100);
-    expect(keeper.propose()).toEqual(setOf(1, 1, 3));
-  });
-
-  it('removes its last slave when that returns without confirmed records', () => {
-    const keeper = keeperWith(2);
-    keeper.disconnected(2);
-    keeper.reported(2, 50);
-    expect(keeper.propose()).toBeUndefined();
-    keeper.reported(2, 99);
-    expect(keeper.propose()).toEqual(setOf(1, 1));
-  });
-
-  it('removes its last slave when it may confirm alone', () => {
-    const keeper = new SetKeeper({ ...options, agreed: setOf(1, 1, 2), settings: { ...settings, minInSyncReplicas: 1 } });
-    expect(keeper.propose()).toEqual(setOf(1, 1));
+    expect([keeper.acceptsWrites, keeper.isCutOff, keeper.propose()]).toEqual([false, true, setOf(1, 1)]);
+    keeper.settled(setOf(2, 1));
+    expect([keeper.confirmOffset(200), keeper.isCutOff]).toEqual([100, false]);
   });
 
   it('counts a refused slave until the epoch of the set moves, because a duplicate of the proposal may be accepted', () => {

@@ -11,8 +11,6 @@ export interface SetKeeperOptions {
 
 /** A connected slave. */
 interface Progress {
-  /** Its first report. Our slaves ask for their last bytes again, so it may lie before the end of the log. */
-  readonly request: number;
   end: number;
   /** An end of the master's log, and since when the slave has to reach it. */
   due: { readonly end: number; readonly sinceMs: number } | undefined;
@@ -52,19 +50,16 @@ export class SetKeeper {
     return this.awaited.length === 0;
   }
 
-  /** How many members can be expected to get a record that is written now. */
-  get activeCount(): number {
+  /** Whether a record that is written now can be expected to reach enough replicas. */
+  get acceptsWrites(): boolean {
     let count = 0;
     for (const id of this.members) if (this.keepsUp(id)) count += 1;
-    return count;
+    return count >= this.options.settings.minInSyncReplicas;
   }
 
-  get acceptsWrites(): boolean {
-    return this.activeCount >= this.options.settings.minInSyncReplicas;
-  }
-
-  isActive(id: number): boolean {
-    return this.members.includes(id) && this.keepsUp(id);
+  /** Whether the controller may elect a slave, although none keeps up. It lasts until the controller has agreed to their removal. */
+  get isCutOff(): boolean {
+    return this.members.length > 1 && !this.members.some((id) => id !== this.options.masterId && this.keepsUp(id));
   }
 
   /** The end of the committed records. It never falls, and stands still while the set is too small. */
@@ -79,7 +74,7 @@ export class SetKeeper {
   reported(brokerId: number, end: number): void {
     const slave = this.slaves.get(brokerId);
     if (slave === undefined) {
-      this.slaves.set(brokerId, { request: end, end, due: undefined, isStalled: false });
+      this.slaves.set(brokerId, { end, due: undefined, isStalled: false });
       return;
     }
     slave.end = Math.max(slave.end, end);
@@ -136,24 +131,15 @@ export class SetKeeper {
     return id === this.options.masterId || this.slaves.get(id)?.isStalled === false;
   }
 
-  private hasLostRecords(id: number): boolean {
-    const slave = this.slaves.get(id);
-    return slave !== undefined && slave.end > slave.request && slave.end < this.confirmed;
-  }
-
   private changes(): (readonly number[])[] {
     const { members } = this;
-    const complete = members.filter((id) => !this.hasLostRecords(id));
-    const active = complete.filter((id) => this.keepsUp(id));
-    // A smaller set could confirm nothing, so the absent members remain complete, and one of them can replace a lost master.
-    const staying = active.length < this.options.settings.minInSyncReplicas ? complete : active;
+    const staying = members.filter((id) => this.keepsUp(id));
     if (staying.length < members.length) return [staying];
     const changes: (readonly number[])[] = [];
     for (const [id, { end, isStalled }] of this.slaves) {
-      if (!members.includes(id) && !isStalled && end >= this.confirmed) changes.push([...active, id]);
+      if (!members.includes(id) && !isStalled && end >= this.confirmed) changes.push([...members, id]);
     }
-    const isBlockedByDoubt = this.acceptsWrites && [...this.inDoubt].some((id) => !this.keepsUp(id));
-    return isBlockedByDoubt ? [...changes, ...this.waysOutOfDoubt()] : changes;
+    return [...this.inDoubt].every((id) => this.keepsUp(id)) ? changes : [...changes, ...this.waysOutOfDoubt()];
   }
 
   /**

@@ -17,6 +17,8 @@ export interface LinkParts {
 
 /** Sends the log to slaves. */
 export interface MasterLink {
+  /** Controller mode: whether slaves that do not follow this master may replace it. */
+  readonly isCutOff?: boolean;
   /** Runs before the first append. @returns the bound port */
   start(port: number): Promise<{ readonly port: number }>;
   /** For a master that acknowledges before its slaves have a record: resolves when they have all, at the latest with `stop`. */

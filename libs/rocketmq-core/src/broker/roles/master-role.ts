@@ -29,6 +29,10 @@ export class MasterRole implements Role {
     this.roleFile = new RoleFile(parts);
   }
 
+  get isCutOff(): boolean {
+    return this.link?.isCutOff === true;
+  }
+
   stages(): readonly Stage[] {
     const { delays, transactions } = this.parts;
     return [

@@ -13,6 +13,8 @@ export interface Stage {
 export interface Role {
   /** The port at which slaves connect; undefined when none is open. */
   readonly haPort: number | undefined;
+  /** Master: see `MasterLink.isCutOff`. */
+  readonly isCutOff?: boolean;
   /** The stages between the loading of the tables and the opening of the server. */
   stages(): readonly Stage[];
   /** Called once the broker has tried to register. */
