@@ -81,6 +81,15 @@ export class Auditor {
     for (const one of this.machines) if (one.isLeading && one.ledEpoch > master.ledEpoch) this.checkMaster(one);
   }
 
+  /** A replica that has just joined the set must have what was acknowledged without it. */
+  checkMembers(): void {
+    const last = this.acknowledged.at(-1);
+    if (last === undefined) return;
+    const intact = this.machines.filter(({ powerCutMs }) => !this.isVolatile || powerCutMs < 0);
+    const lacking = intact.find((one) => this.isElectable(one) && !this.holds(one, last));
+    if (lacking !== undefined) this.fail(`joined too early: ${lacking.host} could be elected without the acknowledged ${last.body}`);
+  }
+
   private holds(machine: Machine, message: Sighting): boolean {
     const { physicalOffset, body } = message;
     const { bytes, position } = machine.segmentAt(physicalOffset);

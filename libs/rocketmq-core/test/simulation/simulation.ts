@@ -215,6 +215,7 @@ export class Simulation {
         if (level === 'debug') return;
         this.logCount += 1;
         if (message === 'a commit log file is deleted') this.auditor.expire(host, Number(fields?.minOffset));
+        if (message === 'the sync state set has changed') this.auditor.checkMembers();
         if (message.startsWith('a topic was restored')) this.workload.isTopicRestored = true;
         if (message === 'message keys cannot be written to the index') this.workload.failedIndexes.add(host);
         if (level === 'info' && this.openFaults > 0) this.scheduler.after(this.random.below(5), () => this.workload.sendToMasters());
