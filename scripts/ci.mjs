@@ -1,13 +1,18 @@
-// Runs suites one after the other with their output, then prints the minutes and counts of each and, as the last line, the totals.
+// Runs the suites with their output, then prints the minutes and counts of each and, as the last line, the totals.
 // Usage: node scripts/ci.mjs [suite ...]             what continuous integration runs
 //        node scripts/ci.mjs --long [suite ...]      the long sets, which take hours
 import { run } from './run.mjs';
 
 const jest = (project, more = '') => `npm run --silent jest -- --selectProjects ${project} ${more}`.trimEnd();
 
+// The simulation has its own clock and needs only processor time. Most of its 2,000 seeds therefore use what the other suites leave while they wait.
+const BACKGROUND = 'simulation';
+const seeds = jest('suites', "-t 'keeps its promises' -- simulation.spec");
+
 // The fastest checks come first, so that failures show early.
 const short = {
-  test: 'npm test',
+  [BACKGROUND]: `node scripts/prepare.mjs install && SEED=201 SEEDS=1800 nice -n 19 ${seeds}`,
+  test: 'SEEDS=200 npm test',
   failover: 'node scripts/check-failover-times.mjs',
   check: 'npm run --silent check',
   build: 'npm run --silent build',
@@ -55,16 +60,30 @@ function count({ code, output }) {
 
 const total = { passed: 0, failed: 0 };
 const rows = [];
-for (const [name, command] of Object.entries(suites)) {
-  if (wanted.length > 0 && !wanted.includes(name)) continue;
-  console.log(`\n=== ${name}: ${command}`);
-  const ended = await run(command, (text) => process.stdout.write(text));
+
+function record(name, ended) {
   const { passed, failed } = count(ended);
   const minutes = (ended.seconds / 60).toFixed(1);
   total.passed += passed;
   total.failed += failed;
   rows.push(`${name.padEnd(10)} ${minutes.padStart(6)} min  ${passed} passed, ${failed} failed`);
   console.log(`=== ${name} took ${minutes} min`);
+}
+
+const chosen = Object.keys(suites).filter((name) => wanted.length === 0 || wanted.includes(name));
+const announce = (name) => console.log(`\n=== ${name}: ${suites[name]}`);
+const began = performance.now();
+const background = chosen.includes(BACKGROUND) ? run(suites[BACKGROUND]) : undefined;
+for (const name of chosen.filter((one) => one !== BACKGROUND)) {
+  announce(name);
+  record(name, await run(suites[name], (text) => process.stdout.write(text)));
+}
+if (background !== undefined) {
+  announce(BACKGROUND);
+  const ended = await background;
+  process.stdout.write(ended.output);
+  record(BACKGROUND, ended);
+  rows.push(`${BACKGROUND} ran beside the others; all took ${((performance.now() - began) / 60_000).toFixed(1)} min`);
 }
 console.log(`\n${rows.join('\n')}\n`);
 console.log(`${total.passed} passed, ${total.failed} failed`);
