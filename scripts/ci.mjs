@@ -7,7 +7,7 @@ const jest = (project, more = '') => `npm run --silent jest -- --selectProjects 
 
 // The simulation has its own clock and needs only processor time. Most of its 2,000 seeds therefore use what the other suites leave while they wait.
 const BACKGROUND = 'simulation';
-const seeds = jest('suites', "-t 'keeps its promises' -- simulation.spec");
+const seeds = jest('suites', '-- simulation.spec');
 
 // The fastest checks come first, so that failures show early.
 const short = {
