@@ -93,7 +93,7 @@ describe.each(servers)('rocketmq and mqadmin on $title', (kind) => {
     expect(await bed.mqadmin(`${elect} 1`)).toContain('#MasterEpoch 3');
   });
 
-  it('remove a replica, and a running one only when told to', async () => {
+  it('remove a replica, and a running one only with -l', async () => {
     const clean = 'cleanBrokerMetadata -a $controller -c DefaultCluster -bn broker-a -b';
     const ids = async () => {
       const sets = await bed.admin.replication.syncStateSets(bed.words.controller, ['broker-a']);

@@ -55,7 +55,7 @@ function asideFolder(name: string, { files, paths }: LogFiles): string {
   return folder;
 }
 
-/** Copies the segment that `end` lies in, and moves the later ones, the last one first. */
+/** Copies the segment that contains `end`, and moves the later ones, the last one first. */
 async function keepAside(end: number, folder: string, { files, segments }: LogFiles): Promise<void> {
   for (const { path, baseOffset } of segments.segments.toReversed()) {
     const target = `${folder}/${segmentName(baseOffset)}`;
