@@ -3,9 +3,9 @@ import { type AdminClient, ClientInstance } from 'rocketmq-core/client';
 import { NameServer } from 'rocketmq-core/namesrv';
 import { eventually, freeListenPort, MemoryFileSystem } from 'rocketmq-core/testing';
 import type { ClusterKind } from '../../../../libs/rocketmq-core/test/interop/clusters.js';
-import { startJavaBroker } from '../../../../libs/rocketmq-core/testing/java-cluster.js';
-import { userProviders } from '../../../../libs/rocketmq-core/testing/java-secured-cluster.js';
-import { JavaTools } from '../../../../libs/rocketmq-core/testing/java-tools.js';
+import { startJavaBroker } from '../../../../libs/rocketmq-core/test/kit/java-cluster.js';
+import { userProviders } from '../../../../libs/rocketmq-core/test/kit/java-secured-cluster.js';
+import { JavaTools } from '../../../../libs/rocketmq-core/test/kit/java-tools.js';
 import { jsonRows, type Row } from '../cli/terminal.js';
 
 const version = '5.5.0';

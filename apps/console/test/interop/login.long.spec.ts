@@ -1,4 +1,4 @@
-import { type SecuredCluster, startSecuredCluster, users } from '../../../../libs/rocketmq-core/testing/java-secured-cluster.js';
+import { type SecuredCluster, startSecuredCluster, users } from '../../../../libs/rocketmq-core/test/kit/java-secured-cluster.js';
 import { type RunningConsole, startConsole } from '../../src/index.js';
 import { ApiClient } from '../server/api-client.js';
 

@@ -3,7 +3,7 @@ import { jest } from '@jest/globals';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { type JavaServer, startJavaBroker, startJavaNameServer } from '../../../rocketmq-core/testing/java-cluster.js';
+import { type JavaServer, startJavaBroker, startJavaNameServer } from '../../../rocketmq-core/test/kit/java-cluster.js';
 import { featureConf } from '../features/feature-world.js';
 import { describeFeatures } from '../features/features.suite.js';
 import { storeFeatures } from './stores.suite.js';

@@ -11,7 +11,7 @@ import {
   type TransactionListener,
 } from 'rocketmq-core/client';
 import { eventually } from 'rocketmq-core/testing';
-import { type SecuredCluster, startSecuredCluster, users } from '../../../rocketmq-core/testing/java-secured-cluster.js';
+import { type SecuredCluster, startSecuredCluster, users } from '../../../rocketmq-core/test/kit/java-secured-cluster.js';
 import { RocketMQListener, RocketMQModule, RocketMQTemplate } from '../../src/index.js';
 
 jest.setTimeout(120_000);

@@ -1,7 +1,7 @@
 import { transform } from '@swc/core';
 import { mkdir, readFile, writeFile } from 'node:fs/promises';
 import { dirname, join, resolve } from 'node:path';
-import { compileCore } from '../../../rocketmq-core/test/crash-process/compiled-core.js';
+import { compileCore } from '../../../rocketmq-core/test/kit/compiled-core.js';
 
 const sources = resolve(import.meta.dirname, '../../src');
 

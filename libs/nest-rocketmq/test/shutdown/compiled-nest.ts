@@ -2,7 +2,7 @@ import { transform } from '@swc/core';
 import { mkdir, readdir, readFile, symlink, writeFile } from 'node:fs/promises';
 import { dirname, join, resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
-import { compileCore } from '../../../rocketmq-core/test/crash-process/compiled-core.js';
+import { compileCore } from '../../../rocketmq-core/test/kit/compiled-core.js';
 
 const library = resolve(import.meta.dirname, '../..');
 

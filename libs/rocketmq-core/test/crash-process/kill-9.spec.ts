@@ -2,7 +2,7 @@ import { jest } from '@jest/globals';
 import { readdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import { SeededRandom } from '../../testing/index.js';
-import { testFolder } from '../faults/test-folder.js';
+import { testFolder } from '../kit/test-folder.js';
 import { Audit } from './audit.js';
 import { BrokerProcess } from './broker-process.js';
 import { Ledger } from './ledger.js';

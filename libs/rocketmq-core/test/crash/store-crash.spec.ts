@@ -1,4 +1,4 @@
-import { Apart, APART_TIMEOUT_MS, isLong, report } from './apart.js';
+import { Apart, APART_TIMEOUT_MS, isLong, report } from '../kit/apart.js';
 import { flushes } from './crash-runs.js';
 import type { Flush } from './store-script.js';
 import type { tasks } from './tasks.js';

@@ -1,4 +1,4 @@
-import { Apart, APART_TIMEOUT_MS, isLong, report } from '../crash/apart.js';
+import { Apart, APART_TIMEOUT_MS, isLong, report } from '../kit/apart.js';
 import type { tasks } from './damage-tasks.js';
 
 const COUNT = isLong ? 10_000 : 1000;

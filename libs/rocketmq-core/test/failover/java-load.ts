@@ -1,5 +1,5 @@
-import type { JavaSendResult } from '../../testing/java-driver-lines.js';
-import { JavaDriver } from '../../testing/java-driver.js';
+import type { JavaSendResult } from '../kit/java-driver-lines.js';
+import { JavaDriver } from '../kit/java-driver.js';
 import { Auditor } from '../faults/auditor.js';
 import type { Load } from './fault-run.js';
 import { until, type SetWatch } from './set-watch.js';

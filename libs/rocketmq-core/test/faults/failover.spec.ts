@@ -2,7 +2,7 @@ import { mkdir, rm, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { cutOff, freeze, kill, repeated, runFaults, stop } from '../failover/fault-run.js';
 import { MixedLoad } from '../failover/mixed-load.js';
-import { testFolder } from './test-folder.js';
+import { testFolder } from '../kit/test-folder.js';
 
 /** `scripts/check-failover-times.mjs` judges these times. */
 const timesFile = join(import.meta.dirname, '../../../../.cache/failover-times.json');

@@ -4,7 +4,7 @@ import { SeededRandom } from '../../testing/index.js';
 import { nothingFound } from './checkers.js';
 import { QueueOrder } from './queue-order.js';
 import { LOCK_LIFE_MS, StormRun } from './storm-run.js';
-import { testFolder } from './test-folder.js';
+import { testFolder } from '../kit/test-folder.js';
 
 const isLong = process.env.TEST_LONG === '1';
 const events = isLong ? 200 : 40;

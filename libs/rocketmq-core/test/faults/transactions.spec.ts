@@ -2,7 +2,7 @@ import { jest } from '@jest/globals';
 import { SeededRandom } from '../../testing/index.js';
 import { nothingFound } from './checkers.js';
 import { deadlyPoints } from './deadly-points.js';
-import { testFolder } from './test-folder.js';
+import { testFolder } from '../kit/test-folder.js';
 import { TransactionRun } from './transaction-run.js';
 
 const LONG = process.env.TEST_LONG === '1';

@@ -4,7 +4,7 @@ import { delimiter } from 'node:path';
 import { brokerSettings } from '../../src/broker/config/broker-config.js';
 import { namesrvSettings } from '../../src/namesrv/config.js';
 import { apacheSettings } from '../../src/service/apache-settings.js';
-import { apacheClassPath, compiledClasses } from '../../testing/java-artifacts.js';
+import { apacheClassPath, compiledClasses } from '../kit/java-artifacts.js';
 
 /** Keys that users bring although no class of Apache has them. */
 const others = [

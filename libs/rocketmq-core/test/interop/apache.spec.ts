@@ -1,6 +1,6 @@
-import { type JavaServer, startJavaBroker, startJavaNameServer } from '../../testing/java-cluster.js';
-import { JavaDriver } from '../../testing/java-driver.js';
-import { JavaTools } from '../../testing/java-tools.js';
+import { type JavaServer, startJavaBroker, startJavaNameServer } from '../kit/java-cluster.js';
+import { JavaDriver } from '../kit/java-driver.js';
+import { JavaTools } from '../kit/java-tools.js';
 import { expectAliOnsToSendAndReceive } from '../ali-ons/ali-ons-run.js';
 import { createTopic } from './our-clients.js';
 

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { Broker, type BrokerConfig } from '../../src/broker/index.js';
 import { NameServer } from '../../src/namesrv/index.js';
 import { freeListenPort } from '../../testing/free-ports.js';
-import { type JavaConf, type JavaServer, startJavaBroker, startJavaNameServer } from '../../testing/java-cluster.js';
+import { type JavaConf, type JavaServer, startJavaBroker, startJavaNameServer } from '../kit/java-cluster.js';
 
 /** A name server and a broker for the suites, ours or Apache's. */
 export interface Cluster {

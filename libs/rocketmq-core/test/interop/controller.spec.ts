@@ -2,8 +2,8 @@ import { jest } from '@jest/globals';
 import { ClientInstance } from '../../src/client/index.js';
 import { NameServer } from '../../src/namesrv/index.js';
 import { eventually, freeListenPort, MemoryFileSystem } from '../../testing/index.js';
-import { startJavaBroker } from '../../testing/java-cluster.js';
-import { JavaTools } from '../../testing/java-tools.js';
+import { startJavaBroker } from '../kit/java-cluster.js';
+import { JavaTools } from '../kit/java-tools.js';
 
 jest.setTimeout(300_000);
 

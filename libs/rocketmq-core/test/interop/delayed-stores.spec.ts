@@ -4,9 +4,9 @@ import { join } from 'node:path';
 import { ClientInstance, type Producer, type ReceivedMessage } from '../../src/client/index.js';
 import { NameServer } from '../../src/namesrv/index.js';
 import { freeListenPort } from '../../testing/free-ports.js';
-import { startJavaBroker } from '../../testing/java-cluster.js';
+import { startJavaBroker } from '../kit/java-cluster.js';
 import { BrokerProcess } from '../crash-process/broker-process.js';
-import { compileCore } from '../crash-process/compiled-core.js';
+import { compileCore } from '../kit/compiled-core.js';
 import { isLong, ourBroker, ourConf } from './clusters.js';
 
 const conf = {

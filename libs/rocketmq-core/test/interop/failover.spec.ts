@@ -1,6 +1,6 @@
 import { freeze, kill, repeated, runFaults, stop } from '../failover/fault-run.js';
 import { JavaLoad } from '../failover/java-load.js';
-import { testFolder } from '../faults/test-folder.js';
+import { testFolder } from '../kit/test-folder.js';
 
 const isLong = process.env.TEST_LONG === '1';
 

@@ -1,6 +1,6 @@
 import { compileSql } from '../../src/filter/index.js';
 import { SeededRandom } from '../../testing/index.js';
-import { JavaFilters } from '../../testing/java-filters.js';
+import { JavaFilters } from '../kit/java-filters.js';
 import { printSql, SqlSamples } from '../../testing/sql-samples.js';
 
 const rounds = process.env.TEST_LONG ? 200_000 : 10_000;

@@ -1,4 +1,4 @@
-import type { JavaConf } from '../../testing/java-cluster.js';
+import type { JavaConf } from '../kit/java-cluster.js';
 import { Inspected } from '../inspection/inspected.js';
 import { followGivenUpTransaction, givingUpConf } from '../inspection/suite.js';
 import { apacheServers } from './clusters.js';

@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto';
-import type { JavaMessage } from '../../testing/java-driver-lines.js';
-import { JavaDriver } from '../../testing/java-driver.js';
+import type { JavaMessage } from '../kit/java-driver-lines.js';
+import { JavaDriver } from '../kit/java-driver.js';
 import { type Cluster, clientVersions, servers } from './clusters.js';
 
 const bodyOf = (key: string, size = 0): Buffer => Buffer.from(key.padEnd(size, ' '));

@@ -1,5 +1,5 @@
-import { compiledClasses } from '../../testing/java-artifacts.js';
-import { type JavaRunResult, javaRun } from '../../testing/java-cluster.js';
+import { compiledClasses } from '../kit/java-artifacts.js';
+import { type JavaRunResult, javaRun } from '../kit/java-cluster.js';
 import { type Cluster, servers } from './clusters.js';
 
 const version = '5.5.0';

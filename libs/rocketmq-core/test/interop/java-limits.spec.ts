@@ -7,7 +7,7 @@ import { exceededLimit, queueLimits } from '../../src/client/consumer/pull-limit
 import { ENTRY_SIZE, writeEntry } from '../../src/store/consume-queue/entry-layout.js';
 import { selectEntries } from '../../src/store/reading/entry-selection.js';
 import { FakeClock, SeededRandom } from '../../testing/index.js';
-import { JavaTables } from '../../testing/java-tables.js';
+import { JavaTables } from '../kit/java-tables.js';
 
 const rounds = process.env.TEST_LONG ? 2000 : 200;
 const seed = Number(process.env.TEST_SEED ?? 1);

@@ -6,7 +6,7 @@ import { allocate, type AllocateStrategy } from '../../src/client/rebalance/allo
 import { allocateByConfig } from '../../src/client/rebalance/allocate.js';
 import { allocateByMachineRoom, allocateNearby } from '../../src/client/rebalance/machine-rooms.js';
 import { SeededRandom } from '../../testing/index.js';
-import { JavaTables } from '../../testing/java-tables.js';
+import { JavaTables } from '../kit/java-tables.js';
 
 const rounds = process.env.TEST_LONG ? 5000 : 300;
 const seed = Number(process.env.TEST_SEED ?? 1);

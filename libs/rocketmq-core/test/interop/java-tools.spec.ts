@@ -1,6 +1,6 @@
 import { eventually } from '../../testing/eventually.js';
-import { JavaDriver } from '../../testing/java-driver.js';
-import { JavaTools } from '../../testing/java-tools.js';
+import { JavaDriver } from '../kit/java-driver.js';
+import { JavaTools } from '../kit/java-tools.js';
 import { type Cluster, clientVersions, servers } from './clusters.js';
 
 /** Rows of a printed table as cells, without its head. */

@@ -1,13 +1,13 @@
 // Controller mode with Apache 5.5.0 as controller, master and slave.
 import { UpdateConsumerOffset } from '../../src/protocol/index.js';
 import { freeListenPort } from '../../testing/free-ports.js';
-import { startJavaBroker, startJavaNameServer } from '../../testing/java-cluster.js';
-import { JavaTools } from '../../testing/java-tools.js';
+import { startJavaBroker, startJavaNameServer } from '../kit/java-cluster.js';
+import { JavaTools } from '../kit/java-tools.js';
 import { TestClient } from '../broker/broker-fixture.js';
 import { settled } from '../classic-sets/classic-set.js';
 import { ReplicaBed } from '../failover/replica-bed.js';
 import { SET, type SetWatch, until } from '../failover/set-watch.js';
-import { testFolder } from '../faults/test-folder.js';
+import { testFolder } from '../kit/test-folder.js';
 import { tablesOf } from './broker-tables.js';
 
 const version = '5.5.0';

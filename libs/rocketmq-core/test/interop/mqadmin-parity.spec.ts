@@ -1,7 +1,7 @@
 import { ClientInstance } from '../../src/client/index.js';
 import { eventually } from '../../testing/eventually.js';
-import type { JavaConf } from '../../testing/java-cluster.js';
-import { JavaTools } from '../../testing/java-tools.js';
+import type { JavaConf } from '../kit/java-cluster.js';
+import { JavaTools } from '../kit/java-tools.js';
 import { apacheServers, type Cluster, type ClusterKind, servers } from './clusters.js';
 
 const startMs = 240_000;

@@ -9,8 +9,8 @@ import {
   AuthUpdateUser,
   type Command,
 } from '../../src/protocol/index.js';
-import { userProviders } from '../../testing/java-secured-cluster.js';
-import { JavaTools } from '../../testing/java-tools.js';
+import { userProviders } from '../kit/java-secured-cluster.js';
+import { JavaTools } from '../kit/java-tools.js';
 import { signedBy, SigningClient } from '../access/access-fixture.js';
 import { apacheServers, type Cluster, servers } from './clusters.js';
 

@@ -1,9 +1,9 @@
 import { NameServer } from '../../src/namesrv/index.js';
 import { decodeTopicRouteData } from '../../src/protocol/index.js';
 import { eventually } from '../../testing/eventually.js';
-import { type JavaServer, startJavaBroker } from '../../testing/java-cluster.js';
-import { JavaDriver } from '../../testing/java-driver.js';
-import { JavaTools } from '../../testing/java-tools.js';
+import { type JavaServer, startJavaBroker } from '../kit/java-cluster.js';
+import { JavaDriver } from '../kit/java-driver.js';
+import { JavaTools } from '../kit/java-tools.js';
 
 // Apache brokers and tools with two name servers of ours.
 const brokers = process.env.TEST_LONG === '1' ? ['5.5.0', '5.3.3', '4.9.7'] : ['5.5.0', '4.9.7'];

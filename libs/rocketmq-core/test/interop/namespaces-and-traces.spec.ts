@@ -1,7 +1,7 @@
 import type { ReceivedMessage } from '../../src/client/index.js';
 import { eventually } from '../../testing/eventually.js';
-import { JavaDriver } from '../../testing/java-driver.js';
-import { JavaTools } from '../../testing/java-tools.js';
+import { JavaDriver } from '../kit/java-driver.js';
+import { JavaTools } from '../kit/java-tools.js';
 import { apacheServers, type Cluster, type ClusterKind, servers } from './clusters.js';
 import { createTopic, OurClient } from './our-clients.js';
 

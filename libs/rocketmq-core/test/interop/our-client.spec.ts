@@ -1,8 +1,8 @@
 import { createHash } from 'node:crypto';
 import type { Producer, ReceivedMessage } from '../../src/client/index.js';
 import { eventually } from '../../testing/eventually.js';
-import { startJavaProxy } from '../../testing/java-cluster.js';
-import { JavaDriver } from '../../testing/java-driver.js';
+import { startJavaProxy } from '../kit/java-cluster.js';
+import { JavaDriver } from '../kit/java-driver.js';
 import { apacheServers, type Cluster, isLong } from './clusters.js';
 import { createTopic, OurClient } from './our-clients.js';
 

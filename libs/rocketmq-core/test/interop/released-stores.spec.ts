@@ -6,7 +6,7 @@ import { unpackFolder } from '../../../../tools/capture-release/folder-image.mjs
 import { messagesOf, STORE_SIZES, type Found } from '../../../../tools/capture-release/observe.mjs';
 import { ClientInstance } from '../../src/client/index.js';
 import { NameServer } from '../../src/namesrv/index.js';
-import { startJavaBroker } from '../../testing/java-cluster.js';
+import { startJavaBroker } from '../kit/java-cluster.js';
 
 const released = resolve(import.meta.dirname, '../../../../released');
 const stores = readdirSync(released).flatMap((release) => ['stopped', 'killed'].map((end) => ({ release, end })));

@@ -2,10 +2,10 @@ import { createReply, type Credentials, isNoPermission, type TransactionListener
 import { NameServer } from '../../src/namesrv/index.js';
 import { TestAuthority } from '../../testing/certificates.js';
 import { eventually } from '../../testing/eventually.js';
-import { startJavaBroker } from '../../testing/java-cluster.js';
-import { JavaDriver } from '../../testing/java-driver.js';
-import { userProviders, users } from '../../testing/java-secured-cluster.js';
-import { JavaTools } from '../../testing/java-tools.js';
+import { startJavaBroker } from '../kit/java-cluster.js';
+import { JavaDriver } from '../kit/java-driver.js';
+import { userProviders, users } from '../kit/java-secured-cluster.js';
+import { JavaTools } from '../kit/java-tools.js';
 import { temporaryFolder } from '../../testing/temporary-folder.js';
 import { isLong, ourBroker } from './clusters.js';
 import { OurClient } from './our-clients.js';

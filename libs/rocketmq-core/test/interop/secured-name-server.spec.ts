@@ -1,5 +1,5 @@
 import { NameServer } from '../../src/namesrv/index.js';
-import { type JavaServer, startJavaBroker } from '../../testing/java-cluster.js';
+import { type JavaServer, startJavaBroker } from '../kit/java-cluster.js';
 import { passwordOf, signedBy, SigningClient } from '../access/access-fixture.js';
 import { GetRouteinfoByTopic } from '../../src/protocol/index.js';
 

@@ -5,13 +5,13 @@ import type { Broker } from '../../src/broker/index.js';
 import { NameServer } from '../../src/namesrv/index.js';
 import { freeListenPort } from '../../testing/free-ports.js';
 import { eventually } from '../../testing/eventually.js';
-import { startJavaBroker } from '../../testing/java-cluster.js';
-import type { JavaMessage } from '../../testing/java-driver-lines.js';
-import { JavaDriver } from '../../testing/java-driver.js';
-import { JavaTools } from '../../testing/java-tools.js';
+import { startJavaBroker } from '../kit/java-cluster.js';
+import type { JavaMessage } from '../kit/java-driver-lines.js';
+import { JavaDriver } from '../kit/java-driver.js';
+import { JavaTools } from '../kit/java-tools.js';
 import { storeFindings } from '../../testing/store-findings.js';
 import { BrokerProcess } from '../crash-process/broker-process.js';
-import { compileCore } from '../crash-process/compiled-core.js';
+import { compileCore } from '../kit/compiled-core.js';
 import { isLong, ourBroker, ourConf } from './clusters.js';
 
 // Small files, so that a store has several of each.

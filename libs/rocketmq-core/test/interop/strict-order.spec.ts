@@ -5,8 +5,8 @@ import { ClientInstance, type ReceivedMessage } from '../../src/client/index.js'
 import { NameServer } from '../../src/namesrv/index.js';
 import { eventually } from '../../testing/eventually.js';
 import { freeListenPort } from '../../testing/free-ports.js';
-import { type JavaServer, startJavaBroker, startJavaNameServer } from '../../testing/java-cluster.js';
-import { JavaDriver } from '../../testing/java-driver.js';
+import { type JavaServer, startJavaBroker, startJavaNameServer } from '../kit/java-cluster.js';
+import { JavaDriver } from '../kit/java-driver.js';
 import { ourBroker } from './clusters.js';
 import { JavaParty } from './scenarios/java-party.js';
 import { OurParty } from './scenarios/our-party.js';

@@ -5,7 +5,7 @@ import { ClientInstance, type ReceivedMessage, type TransactionState } from '../
 import { NameServer } from '../../src/namesrv/index.js';
 import { eventually } from '../../testing/eventually.js';
 import { freeListenPort } from '../../testing/free-ports.js';
-import { startJavaBroker } from '../../testing/java-cluster.js';
+import { startJavaBroker } from '../kit/java-cluster.js';
 import { isLong, ourBroker } from './clusters.js';
 
 type Side = 'ours' | 'Apache';

@@ -1,7 +1,7 @@
 import { rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { compileCore } from '../crash-process/compiled-core.js';
-import { isLong } from '../crash/apart.js';
+import { compileCore } from '../kit/compiled-core.js';
+import { isLong } from '../kit/apart.js';
 import { cutOff, freeze, kill, repeated, runFaults, together, type Fault, type Step } from '../failover/fault-run.js';
 import { JavaLoad } from '../failover/java-load.js';
 import { MixedLoad } from '../failover/mixed-load.js';

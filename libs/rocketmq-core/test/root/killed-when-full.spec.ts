@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import type { StoreConfig } from '../../src/store/index.js';
 import { messageDraft } from '../../testing/store-fixtures.js';
 import { SeededRandom } from '../../testing/index.js';
-import { compileCore } from '../crash-process/compiled-core.js';
+import { compileCore } from '../kit/compiled-core.js';
 import { fillDisk } from './ballast.js';
 import { Disks, type Disk } from './disks.js';
 import { Ledger } from './ledger.js';

@@ -3,7 +3,7 @@ import { readdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { StoreConfig } from '../../src/store/index.js';
 import { SeededRandom } from '../../testing/index.js';
-import { compileCore } from '../crash-process/compiled-core.js';
+import { compileCore } from '../kit/compiled-core.js';
 import { Disks, type Disk } from './disks.js';
 import { Ledger } from './ledger.js';
 import { NOTE_SIZE } from './notes.js';

@@ -1,4 +1,4 @@
-import { Apart, APART_TIMEOUT_MS, report } from '../crash/apart.js';
+import { Apart, APART_TIMEOUT_MS, report } from '../kit/apart.js';
 import { plantedFaults, type PlantedFault } from './planted-faults.js';
 import type { Findings, tasks } from './tasks.js';
 

@@ -1,5 +1,5 @@
 import { availableParallelism } from 'node:os';
-import { Apart, isLong, report } from '../crash/apart.js';
+import { Apart, isLong, report } from '../kit/apart.js';
 import { faultNames } from './faults.js';
 import type { tasks } from './tasks.js';
 

@@ -17,7 +17,7 @@ import { FakeClock } from '../../testing/fake-clock.js';
 import { MemoryFileSystem } from '../../testing/memory-file-system.js';
 import { makeStore, messageDraft } from '../../testing/store-fixtures.js';
 import { temporaryFolder } from '../../testing/temporary-folder.js';
-import { compileCore } from '../crash-process/compiled-core.js';
+import { compileCore } from '../kit/compiled-core.js';
 import { goldenBytes, goldenRows } from '../golden-set.js';
 
 interface FileRow {

@@ -1,5 +1,5 @@
 import type { AdminClient, ClientInstance, ClientOptions, SubscriptionGroupConfig, TopicSettings } from '../../../src/client/index.js';
-import type { JavaDriver } from '../../../testing/java-driver.js';
+import type { JavaDriver } from '../../kit/java-driver.js';
 import type { Party, PartyKind } from './party.js';
 
 export type TargetKind = 'ours' | 'apache';

@@ -1,5 +1,5 @@
-import type { JavaMessage, JavaSendResult } from '../../../testing/java-driver-lines.js';
-import type { JavaConsumer, JavaDriver, JavaSend } from '../../../testing/java-driver.js';
+import type { JavaMessage, JavaSendResult } from '../../kit/java-driver-lines.js';
+import type { JavaConsumer, JavaDriver, JavaSend } from '../../kit/java-driver.js';
 import type { Consuming, ConsumePlan, LitePulling, LitePullPlan, Party, Seen, SendPlan, Sent, Transacting, TransactPlan } from './party.js';
 import { pollAll } from './poll-all.js';
 import { answerTimeoutMs } from './short-settings.js';

@@ -1,5 +1,5 @@
 import type { ClientOptions, PushConsumerOptions } from '../../../src/client/index.js';
-import { type JavaConf } from '../../../testing/java-cluster.js';
+import { type JavaConf } from '../../kit/java-cluster.js';
 
 /** With TEST_DEFAULTS=1 the scenarios run with Apache's default times. */
 export const hasShortTimes = process.env.TEST_DEFAULTS !== '1';

@@ -1,4 +1,4 @@
-import type { JavaConf } from '../../../testing/java-cluster.js';
+import type { JavaConf } from '../../kit/java-cluster.js';
 import { apacheServers, type ClusterKind, isLong, servers } from '../clusters.js';
 import { everyPair, type Pair, type Scenario } from './frame.js';
 import { patienceMs } from './short-settings.js';

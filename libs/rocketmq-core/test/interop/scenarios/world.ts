@@ -11,8 +11,8 @@ import {
   type TopicSettings,
 } from '../../../src/client/index.js';
 import { eventually } from '../../../testing/eventually.js';
-import type { JavaConf } from '../../../testing/java-cluster.js';
-import { JavaDriver } from '../../../testing/java-driver.js';
+import type { JavaConf } from '../../kit/java-cluster.js';
+import { JavaDriver } from '../../kit/java-driver.js';
 import type { Cluster, ClusterKind } from '../clusters.js';
 import type { Pair, RouteSettings, Scenario, ScenarioWorld, TargetKind } from './frame.js';
 import { JavaParty } from './java-party.js';

@@ -1,6 +1,6 @@
-import { NameServer } from '../src/namesrv/index.js';
+import { NameServer } from '../../src/namesrv/index.js';
 import { type JavaConf, startJavaBroker } from './java-cluster.js';
-import type { Credentials } from '../src/client/index.js';
+import type { Credentials } from '../../src/client/index.js';
 
 /** The users of both clusters. A broker of 4.9 accepts no key of 6 characters or less. */
 export const users = {

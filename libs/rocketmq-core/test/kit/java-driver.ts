@@ -1,4 +1,4 @@
-import { eventually } from './eventually.js';
+import { eventually } from '../../testing/eventually.js';
 import { apacheClassPath, compiledClasses } from './java-artifacts.js';
 import { type JavaMessage, type JavaSendResult, javaMessage, javaSendResult, textField } from './java-driver-lines.js';
 import { JavaHome } from './java-cluster.js';

@@ -3,7 +3,7 @@ import { once } from 'node:events';
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { compileCore } from '../crash-process/compiled-core.js';
+import { compileCore } from './compiled-core.js';
 
 export const isLong = process.env.TEST_LONG === '1';
 /** Long enough for the long sets on a slow machine. */
@@ -43,7 +43,7 @@ export class Apart<T extends TaskTable> {
 
   /** @returns the result of the task; rejects with its error */
   async run<N extends keyof T & string>(name: N, argument: Parameters<T[N]>[0]): Promise<Awaited<ReturnType<T[N]>>> {
-    const program = join(import.meta.dirname, 'crash-child.mjs');
+    const program = join(import.meta.dirname, 'apart-child.mjs');
     const args = [...HEAP, program, join(this.folder, this.module), name, JSON.stringify(argument)];
     const child = spawn(process.execPath, args, { stdio: ['pipe', 'pipe', 'pipe'] });
     this.children.add(child);

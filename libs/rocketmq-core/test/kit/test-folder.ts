@@ -1,7 +1,7 @@
 import { mkdir, mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { compileCore } from '../crash-process/compiled-core.js';
+import { compileCore } from './compiled-core.js';
 
 /** A folder for the tests of one `describe`, with the compiled core for the processes that they kill. */
 export function testFolder(name: string) {

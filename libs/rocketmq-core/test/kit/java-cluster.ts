@@ -2,7 +2,7 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { ConnectionOptions } from 'node:tls';
-import { freeListenPort } from './free-ports.js';
+import { freeListenPort } from '../../testing/free-ports.js';
 import { type ApacheArtifact, apacheClassPath } from './java-artifacts.js';
 import { type JavaExit, JavaProcess } from './java-process.js';
 import { registered, sampled } from './java-registration.js';
