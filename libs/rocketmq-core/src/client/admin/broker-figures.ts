@@ -1,6 +1,6 @@
 /** The main rows of `mqadmin brokerStatus` as numbers. Times are milliseconds since the epoch. */
 export interface BrokerFigures {
-  /** For example `V5_5_0` or `rocketmq-core-0.1.0`. */
+  /** For example `V5_5_0` or `rocketmq-core-0.3.0`. */
   readonly version: string;
   readonly bootTimestamp: number;
   /** Messages stored per second, over the last ten seconds. */
