@@ -2,10 +2,10 @@ import { simpleSql } from '../../testing/simple-sql.js';
 import { SeededRandom } from '../../testing/seeded-random.js';
 import { printSql, SqlSamples } from '../../testing/sql-samples.js';
 import { printProperties } from '../protocol/index.js';
+import { seed, sizes } from '../../test/kit/sizes.js';
 import { compileSql } from './sql-filter.js';
 
-const rounds = process.env.TEST_LONG ? 1_000_000 : 10_000;
-const seed = Number(process.env.TEST_SEED ?? 1);
+const rounds = sizes.sqlExpressions;
 
 describe(`SQL92 beside a second evaluator, seed ${seed}`, () => {
   it('agrees on what is accepted and on every value', () => {

@@ -13,9 +13,9 @@ import {
 import { NodeFileSystem, silentLogger } from '../../src/runtime/index.js';
 import { ScriptedPeer, SeededRandom } from '../../testing/index.js';
 import { temporaryFolder } from '../../testing/temporary-folder.js';
+import { seed, sizes } from '../kit/sizes.js';
 import { bodyNaming, headerNaming, signedBy, SigningClient, userOf } from './access-fixture.js';
 
-const ROUNDS = process.env.TEST_LONG === '1' ? 20 : 2;
 const GROWTH_MAX = 128 * 1024 * 1024;
 
 function frameOf(command: Command, username: string, body = bodyNaming('gardens', command.name)): Buffer {
@@ -62,7 +62,7 @@ describe('random and damaged frames at a broker with access control', () => {
   ])(
     'do not disturb an honest client %s a login',
     async (when, username, loginCode) => {
-      const random = new SeededRandom(16);
+      const random = new SeededRandom(seed);
       const send = {
         producerGroup: 'P',
         topic: `orders-${when}`,
@@ -74,7 +74,7 @@ describe('random and damaged frames at a broker with access control', () => {
         flag: 0,
       };
       const before = process.memoryUsage().arrayBuffers;
-      for (const [queueOffset, command] of Array.from({ length: ROUNDS }, () => allCommands)
+      for (const [queueOffset, command] of Array.from({ length: sizes.damagedFrameRounds }, () => allCommands)
         .flat()
         .entries()) {
         const peer = await ScriptedPeer.connect(Number(broker.address.split(':')[1]));

@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { compileCore } from './compiled-core.js';
 
-export const isLong = process.env.TEST_LONG === '1';
+export { isLong } from './sizes.js';
 /** Long enough for the long sets on a slow machine. */
 export const APART_TIMEOUT_MS = 6 * 3_600_000;
 

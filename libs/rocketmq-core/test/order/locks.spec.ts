@@ -3,9 +3,9 @@ import { LockLoop } from '../../src/client/consumer/push/lock-loop.js';
 import type { MessageQueue } from '../../src/protocol/index.js';
 import { silentLogger, sleep } from '../../src/runtime/index.js';
 import { FakeClock, SeededRandom } from '../../testing/index.js';
+import { seed, sizes } from '../kit/sizes.js';
 
-const rounds = process.env.TEST_LONG ? 2000 : 100;
-const seed = Number(process.env.TEST_SEED ?? 1);
+const rounds = sizes.lockRounds;
 const queues: readonly MessageQueue[] = [0, 1, 2].map((queueId) => ({ topic: 'T', brokerName: 'b', queueId }));
 /** Apache's times: the client renews every 20 s and trusts a lock for 30 s, the broker keeps it for 60 s. */
 const times = { periodMs: 20_000, lifeMs: 30_000 };

@@ -1,5 +1,6 @@
 import { SeededRandom } from '../../../testing/seeded-random.js';
 import type { SyncStateSet } from '../../protocol/index.js';
+import { seedsOf, sizes } from '../../../test/kit/sizes.js';
 import { SetKeeper, type SetKeeperOptions } from './set-keeper.js';
 
 const setOf = (syncStateSetEpoch: number, ...syncStateSet: number[]): SyncStateSet => ({ syncStateSet, syncStateSetEpoch });
@@ -181,13 +182,16 @@ describe.each([
   ['our controller', true],
   ['the controller of Apache', false],
 ])('SetKeeper in random histories with the rules of %s', (_, acceptsUnchanged) => {
-  const seeds = process.env.TEST_LONG === '1' ? 50_000 : 500;
-  const histories = (newKeeper: () => SetKeeper) => () => {
-    for (let seed = 1; seed <= seeds; seed += 1) new World(newKeeper(), seed, acceptsUnchanged).run();
-  };
+  // The same at every size and commit. The search ends at the first seed that finds the planted fault.
+  const fixedSeeds = Array.from({ length: 500 }, (_, i) => i + 1);
+  const histories =
+    (newKeeper: () => SetKeeper, seeds = fixedSeeds) =>
+    () => {
+      for (const seed of seeds) new World(newKeeper(), seed, acceptsUnchanged).run();
+    };
 
   it('confirms only what every electable replica has, and goes on when a slave is gone for good', () => {
-    expect(histories(() => new SetKeeper(options))).not.toThrow();
+    expect(histories(() => new SetKeeper(options), seedsOf(sizes.setKeeperSeeds))).not.toThrow();
   });
 
   it('is caught when it forgets a proposal without an answer', () => {

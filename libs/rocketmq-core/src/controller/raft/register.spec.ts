@@ -1,8 +1,7 @@
 import { SeededRandom } from '../../../testing/seeded-random.js';
+import { seedsOf, sizes } from '../../../test/kit/sizes.js';
 import type { DurableState } from './durable-state.js';
 import { ELECTION_TICKS, type Message, Register } from './register.js';
-
-const seeds = process.env.TEST_LONG ? 50_000 : 200;
 
 /** Each change appends to the text, so a committed value must be a prefix of all later ones. */
 type Node = Register<string>;
@@ -125,7 +124,7 @@ function settled(): { group: Simulation; leader: string; follower: string } {
 describe('Register', () => {
   it.each([3, 5])('of %i nodes loses no committed change, and goes on without any one node', (size) => {
     let changes = 0;
-    for (let seed = 1; seed <= seeds; seed += 1) {
+    for (const seed of seedsOf(sizes.raftSeeds)) {
       const group = new Simulation(size, seed);
       group.storm(1500);
       changes += group.committed.split(',').length - 1;
@@ -140,7 +139,7 @@ describe('Register', () => {
       const values = new Set(group.ids.filter((id) => id !== gone).map((id) => group.node(id).state.value));
       expect([seed, group.committed.endsWith('last'), ...values]).toEqual([seed, true, group.committed]);
     }
-    expect(changes).toBeGreaterThan(seeds);
+    expect(changes).toBeGreaterThan(sizes.raftSeeds);
   });
 
   it.each<[string, Planted]>([
