@@ -50,7 +50,7 @@ export const accessSettings = {
     unit: 'bytes',
     min: 1024,
   }),
-  loginRequestsMax: int(16, 'Requests of a connection being handled before the first signed one. Not in Java.', { min: 1 }),
+  loginRequestsMax: int(16, 'Maximum number of unanswered requests of a connection before its first signed one. Not in Java.', { min: 1 }),
 } as const;
 
 export type AccessSettings = SettingsOf<typeof accessSettings>;

@@ -16,8 +16,8 @@ export function managementSettings(port: number) {
     managementCertPath: text('', 'Certificate for it, in PEM form. Empty: that of tls.server.certPath.'),
     managementKeyPath: keyPath('Private key of this certificate, in PEM form.'),
     managementKeyPassword: password('Password of this private key.'),
-    logLevel: choice(['debug', 'info', 'warn', 'error'], 'info', 'Least level that is logged.'),
-    logFormat: choice(['json', 'pretty'], 'json', 'How a log line looks.'),
+    logLevel: choice(['debug', 'info', 'warn', 'error'], 'info', 'Lowest level that is logged.'),
+    logFormat: choice(['json', 'pretty'], 'json', 'Whether log lines are JSON for programs or text for people.'),
   } as const;
 }
 

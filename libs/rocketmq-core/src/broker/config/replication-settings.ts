@@ -34,7 +34,10 @@ const linkSettings = {
 const controllerModeSettings = {
   enableControllerMode: bool(false, 'Whether controllers assign the role and the id, in place of brokerRole and brokerId.'),
   controllerAddr: text('', 'Controllers as host:port, separated by `;`.'),
-  allAckInSyncStateSet: bool(true, 'Controller mode: whether a send waits for every in-sync replica. Java: false.'),
+  allAckInSyncStateSet: bool(
+    true,
+    'Controller mode: a send waits for every in-sync replica. The start is refused with false, which is the default of Java.',
+  ),
   minInSyncReplicas: int(2, 'Controller mode: with fewer in-sync replicas, including the master, sends are refused. Java: 1.', {
     correct: within(1),
   }),

@@ -84,8 +84,8 @@ export function brokerMetrics(source: MetricsSource): Metric[] {
     gauge('topic_number', 'Topics of the broker.', source.topicCount),
     gauge('consumer_group_number', 'Consumer groups of the broker.', source.groupCount),
     metric('processor_watermark', 'gauge', 'Requests being handled, by lane.', laneDrafts(source.lanes)),
-    metric('messages_in_total', 'counter', 'Messages stored.', inDrafts(source, 'messages')),
-    metric('throughput_in_total', 'counter', 'Bytes stored.', inDrafts(source, 'bytes')),
+    metric('messages_in_total', 'counter', 'Messages stored, without retries and dead letters.', inDrafts(source, 'messages')),
+    metric('throughput_in_total', 'counter', 'Bytes stored, without retries and dead letters.', inDrafts(source, 'bytes')),
     metric('messages_out_total', 'counter', 'Messages delivered.', outDrafts(source, 'messages')),
     metric('throughput_out_total', 'counter', 'Bytes delivered.', outDrafts(source, 'bytes')),
     metric('send_to_dlq_messages_total', 'counter', 'Messages that became dead letters.', deadLetterDrafts(source)),
@@ -93,9 +93,9 @@ export function brokerMetrics(source: MetricsSource): Metric[] {
     metric('consumer_connections', 'gauge', 'Connections of consumers.', consumerDrafts(source)),
     metric('consumer_lag_messages', 'gauge', 'Messages a group has not consumed.', lags.messages),
     metric('consumer_lag_latency_milliseconds', 'gauge', 'Age of the oldest message a group has not consumed.', lags.latency),
-    metric('consumer_inflight_messages', 'gauge', 'Messages delivered to a group and not acknowledged.', lags.inflight),
+    metric('consumer_inflight_messages', 'gauge', 'Messages that a group has pulled and not yet committed.', lags.inflight),
     metric('consumer_ready_messages', 'gauge', 'Messages that wait for a group to pull them.', lags.ready),
-    metric('consumer_queueing_latency_milliseconds', 'gauge', 'Age of the oldest of them.', lags.queueing),
+    metric('consumer_queueing_latency_milliseconds', 'gauge', 'Age of the oldest message that a group has not pulled.', lags.queueing),
     metric('half_messages', 'gauge', 'Transactions that wait for their end.', openDrafts(source)),
     metric('commit_messages_total', 'counter', 'Transactions committed.', byTopic(source.transactions.ends.commit)),
     metric('rollback_messages_total', 'counter', 'Transactions rolled back.', byTopic(source.transactions.ends.rollback)),
@@ -125,7 +125,7 @@ function replicationMetrics({ replication }: MetricsSource): (readonly [name: st
     ['role', 'Always 1; the labels name the role.', [[{ role, broker_id: String(brokerId) }, 1]]],
     ['max_offset', 'End of the commit log.', only(maxOffset)],
     ['confirm_offset', 'End of the confirmed part of the commit log.', only(confirmOffset)],
-    ['lag_bytes', 'What this slave, or the slowest connected slave of this master, lacks.', only(lagBytes)],
+    ['lag_bytes', 'Bytes that this slave, or the slowest connected slave of this master, lacks.', only(lagBytes)],
     // Only the one of this role: a gauge without samples is printed as 0, which is the value to alert on.
     master === undefined
       ? ['in_sync_slaves', 'Slaves that are connected to this master and in sync.', only(slaves.filter(({ isInSync }) => isInSync).length)]
@@ -152,9 +152,19 @@ function timerMetrics({ timer }: MetricsSource): (readonly [name: string, type: 
   const waiting = [...counts.snapshot().counts].map(([topic, { count }]) => [topic, count] as const);
   return [
     ['timer_enqueue_lag', 'gauge', 'Delayed messages that are not in the timer yet.', [[{}, timer.enqueueLag]]],
-    ['timer_enqueue_latency_milliseconds', 'gauge', 'Age of the oldest of them.', [[{}, timer.enqueueLatencyMs]]],
+    [
+      'timer_enqueue_latency_milliseconds',
+      'gauge',
+      'Age of the oldest delayed message that is not in the timer yet.',
+      [[{}, timer.enqueueLatencyMs]],
+    ],
     ['timer_dequeue_lag', 'gauge', 'Messages in the timer.', [[{}, timer.dequeueLag]]],
-    ['timer_dequeue_latency_milliseconds', 'gauge', 'Time since the last delivered tick.', [[{}, timer.dequeueLatencyMs]]],
+    [
+      'timer_dequeue_latency_milliseconds',
+      'gauge',
+      'How far the delivery of delayed messages is behind the clock.',
+      [[{}, timer.dequeueLatencyMs]],
+    ],
     ['timing_messages', 'gauge', 'Messages in the timer, by topic.', byTopic(waiting)],
     ['timer_enqueue_total', 'counter', 'Messages that entered the timer.', byTopic(counts.totals.added)],
     ['timer_dequeue_total', 'counter', 'Messages that left the timer.', byTopic(counts.totals.removed)],
