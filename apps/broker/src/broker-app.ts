@@ -21,7 +21,12 @@ const STOP_TIMEOUT_MS = 5000;
 const MANAGEMENT_PORT = 10_915;
 
 /** Every key of broker.conf, of the environment and of the command line. */
-const brokerAppSettings = { ...replicaSettings, ...managementSettings(MANAGEMENT_PORT), ...migrationSettings, ...innerNamesrvSettings };
+export const brokerAppSettings = {
+  ...replicaSettings,
+  ...managementSettings(MANAGEMENT_PORT),
+  ...migrationSettings,
+  ...innerNamesrvSettings,
+};
 type BrokerAppSettings = SettingsOf<typeof brokerAppSettings>;
 
 /** Lets tests replace the disk, the clock and other ports. */

@@ -22,7 +22,7 @@ const STOP_TIMEOUT_MS = 5000;
 const MANAGEMENT_PORT = 9877;
 
 /** Every key of namesrv.conf, of the environment and of the command line. */
-const namesrvAppSettings = {
+export const namesrvAppSettings = {
   ...namesrvSettings,
   kvConfigPath: text(join(homedir(), 'namesrv', 'kvConfig.json'), 'File of the KV settings. Empty: they are kept in memory.'),
   controllerStorePath: text(join(homedir(), 'controller'), namesrvSettings.controllerStorePath.doc),
