@@ -13,13 +13,12 @@ import {
   type Random,
 } from '../runtime/index.js';
 import { idleLoop } from './clients/idle-loop.js';
-import { brokerConfigOf, isMaster, type BrokerConfig } from './config/broker-config.js';
+import { brokerConfigOf, type BrokerConfig } from './config/broker-config.js';
 import { addressOf, advertisedIp, resolvedHost, vipPortOf, type AdvertisedHost } from './config/listen-address.js';
 import { settingsProblem } from './config/settings-problem.js';
 import { connectionLimits } from './flow-control/broker-lanes.js';
 import { Parts } from './parts.js';
 import { holdLoop } from './pulling/hold-loop.js';
-import { masterRoute, slaveRoute } from './requests/role-refusals.js';
 import type { BrokerRoute } from './requests/serve.js';
 import { brokerRoutes, vipRoutes } from './requests/table.js';
 import type { RoleAssignment } from './roles/assignment.js';
@@ -228,10 +227,8 @@ export class Broker {
   }
 
   private serverStages(): Stage[] {
-    const { config, role } = this.parts;
-    const routes = brokerRoutes(this.parts.requestParts()).map((route) =>
-      isMaster(config) ? masterRoute(route, role) : slaveRoute(route),
-    );
+    const { config } = this.parts;
+    const routes = brokerRoutes(this.parts.requestParts());
     const main = this.newServer(routes, this.options.assignment?.boundPort ?? config.listenPort);
     const vipPort = vipPortOf(config.listenPort);
     const server: Stage = {

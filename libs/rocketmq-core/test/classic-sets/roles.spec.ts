@@ -61,6 +61,16 @@ describe('a slave', () => {
     expect(replication?.role).toBe('slave');
   });
 
+  it('ends no transaction, and says whether a group may read but does not change it', async () => {
+    const { caller } = await set.add('SLAVE');
+    const commit = { producerGroup: 'P', tranStateTableOffset: 0, commitLogOffset: 0, commitOrRollback: 8, msgId: 'm' };
+    expect((await caller.call(protocol.EndTransaction, commit)).code).toBe(ResponseCode.SLAVE_NOT_AVAILABLE);
+    const forbidden = (readable?: boolean) =>
+      caller.call(protocol.UpdateAndGetGroupForbidden, { group: 'TOOLS_CONSUMER', topic: 'T', readable });
+    expect(await forbidden(false)).toMatchObject({ code: ResponseCode.SYSTEM_ERROR, remark: expect.stringMatching(/at the master/) });
+    expect(protocol.GroupForbidden.decode((await forbidden()).body)).toMatchObject({ readable: true });
+  });
+
   it('serves a consumer while the master is gone, and hands its offset to the returning master', async () => {
     const master = await set.add('SYNC_MASTER');
     const slave = await set.addSlave(master);

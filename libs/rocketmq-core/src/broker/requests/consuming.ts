@@ -30,6 +30,7 @@ import {
 import type { QueuePosition } from '../tables/offset-table.js';
 import { invokeBrokerToResetOffset } from './reset-offset.js';
 import { serve, serveWith, type RequestParts, type Requests } from './serve.js';
+import { anyBroker, anyBrokerChange } from './served-by.js';
 
 type ConsumingParts = Pick<
   RequestParts,
@@ -61,6 +62,7 @@ export const consumingRequests = {
   QueryConsumerOffset: serve(
     QueryConsumerOffset,
     'consumerManage',
+    anyBroker,
     async ({ header }, { offsets, store, topics, firstMessageInMemory }) => {
       const topic = need(header, 'topic');
       const queueId = need(header, 'queueId');
@@ -75,7 +77,7 @@ export const consumingRequests = {
   ),
 
   /** As Java: ConsumerManageProcessor.updateConsumerOffset. */
-  UpdateConsumerOffset: serve(UpdateConsumerOffset, 'consumerManage', ({ header }, { groups, topics, offsets }) => {
+  UpdateConsumerOffset: serve(UpdateConsumerOffset, 'consumerManage', anyBroker, ({ header }, { groups, topics, offsets }) => {
     const group = need(header, 'consumerGroup');
     const topic = need(header, 'topic');
     if (groups.find(group) === undefined) {
@@ -97,13 +99,13 @@ export const consumingRequests = {
     return { code: ResponseCode.SUCCESS };
   }),
 
-  InvokeBrokerToResetOffset: serveWith(InvokeBrokerToResetOffset, 'admin', invokeBrokerToResetOffset),
+  InvokeBrokerToResetOffset: serveWith(InvokeBrokerToResetOffset, 'admin', anyBrokerChange, invokeBrokerToResetOffset),
 
   /**
    * Copies the offsets of one group to another, for one topic or for all that the group ever committed in. As Java:
    * AdminBrokerProcessor.cloneGroupOffset, which without a topic copies nothing, because it passes on the missing name instead of each topic's.
    */
-  CloneGroupOffset: serve(CloneGroupOffset, 'admin', async ({ header }, { topics, consumers, offsets, offsetsSaved }) => {
+  CloneGroupOffset: serve(CloneGroupOffset, 'admin', anyBrokerChange, async ({ header }, { topics, consumers, offsets, offsetsSaved }) => {
     const source = need(header, 'srcGroup');
     const destination = need(header, 'destGroup');
     const { topic = '', offline = false } = header;
@@ -117,7 +119,7 @@ export const consumingRequests = {
   }),
 
   /** The text of consumerOffset.json, for replicas. */
-  GetAllConsumerOffset: serve(GetAllConsumerOffset, 'admin', (_, { offsets }) => {
+  GetAllConsumerOffset: serve(GetAllConsumerOffset, 'admin', anyBroker, (_, { offsets }) => {
     const { dataVersion, offsets: offsetTable } = offsets.snapshot();
     return { code: ResponseCode.SUCCESS, body: encodeConsumerOffsetSerializeWrapper({ dataVersion, offsetTable }) };
   }),
@@ -126,7 +128,7 @@ export const consumingRequests = {
    * The smallest offset of any group in each queue, unless `compareGroup` is behind it. Groups in `filterGroups` do not count. As Java:
    * AdminBrokerProcessor.queryCorrectionOffset, which deletes the offsets of the groups that it is asked to leave out.
    */
-  QueryCorrectionOffset: serve(QueryCorrectionOffset, 'admin', ({ header }, { offsets, store }) => {
+  QueryCorrectionOffset: serve(QueryCorrectionOffset, 'admin', anyBroker, ({ header }, { offsets, store }) => {
     const topic = need(header, 'topic');
     const leftOut = new Set((header.filterGroups ?? '').split(',').filter((group) => group !== ''));
     const correctionOffsets = new Map<number, number>();
@@ -145,7 +147,7 @@ export const consumingRequests = {
   }),
 
   /** How far a group is behind, by queue. As Java: AdminBrokerProcessor.getConsumeStats. */
-  GetConsumeStats: serve(GetConsumeStats, 'admin', async ({ header }, broker) => {
+  GetConsumeStats: serve(GetConsumeStats, 'admin', anyBroker, async ({ header }, broker) => {
     const { topics, offsets, stats, config } = broker;
     const group = need(header, 'consumerGroup');
     const offsetTable: [MessageQueue, OffsetWrapper][] = [];
@@ -169,7 +171,7 @@ export const consumingRequests = {
   }),
 
   /** How far every group is in every topic it committed in. As Java: AdminBrokerProcessor.fetchAllConsumeStatsInBroker. */
-  GetBrokerConsumeStats: serve(GetBrokerConsumeStats, 'admin', async ({ header }, broker) => {
+  GetBrokerConsumeStats: serve(GetBrokerConsumeStats, 'admin', anyBroker, async ({ header }, broker) => {
     const consumeStatsList: Map<string, ConsumeStats[]>[] = [];
     const topicsByGroup = broker.offsets.topicsByGroup();
     // One after the other: old messages are read from the disk, which consumers that are behind need too.
@@ -184,7 +186,7 @@ export const consumingRequests = {
   }),
 
   /** Store times of the first, the last and the last consumed message of each queue. */
-  QueryConsumeTimeSpan: serve(QueryConsumeTimeSpan, 'admin', async ({ header }, broker) => {
+  QueryConsumeTimeSpan: serve(QueryConsumeTimeSpan, 'admin', anyBroker, async ({ header }, broker) => {
     const topic = need(header, 'topic');
     const group = need(header, 'group');
     const topicConfig = broker.topics.find(topic);
@@ -197,14 +199,14 @@ export const consumingRequests = {
   }),
 
   /** Groups that are online for the topic, and groups that ever committed there. */
-  QueryTopicConsumeByWho: serve(QueryTopicConsumeByWho, 'admin', ({ header }, { consumers, offsets }) => {
+  QueryTopicConsumeByWho: serve(QueryTopicConsumeByWho, 'admin', anyBroker, ({ header }, { consumers, offsets }) => {
     const topic = need(header, 'topic');
     const groupList = [...new Set([...consumers.groupsOf(topic), ...offsets.groupsOf(topic)])];
     return { code: ResponseCode.SUCCESS, body: encodeGroupList({ groupList }) };
   }),
 
   /** Topics in which the group ever committed. */
-  QueryTopicsByConsumer: serve(QueryTopicsByConsumer, 'admin', ({ header }, { offsets, identity }) => {
+  QueryTopicsByConsumer: serve(QueryTopicsByConsumer, 'admin', anyBroker, ({ header }, { offsets, identity }) => {
     const topicList = offsets.topicsOf(need(header, 'group'));
     return { code: ResponseCode.SUCCESS, body: encodeTopicList({ brokerAddr: identity().address, topicList }) };
   }),

@@ -1,25 +1,21 @@
-import { RequestRejected } from '../../base/index.js';
 import { need, ResponseCode, transactionType, type EndTransaction } from '../../protocol/index.js';
 import type { Handler } from '../../remoting/index.js';
-import { isMaster, type BrokerConfig } from '../config/broker-config.js';
 import { refusal } from '../sending/append-reply.js';
 import { TransactionEnds, type TransactionEndsOptions } from '../transactions/transaction-ends.js';
 import type { RequestParts } from './serve.js';
 
 export interface EndTransactionOptions extends TransactionEndsOptions {
   readonly checkTopic: RequestParts['checkTopic'];
-  readonly config: Pick<BrokerConfig, 'brokerRole' | 'transactionTimeOut'>;
 }
 
 const NO_EXT: ReadonlyMap<string, string> = new Map();
 
 /** END_TRANSACTION. As Java: EndTransactionProcessor. */
 export function endTransaction(options: EndTransactionOptions): Handler<typeof EndTransaction> {
-  const { config, logger, checkTopic } = options;
+  const { logger, checkTopic } = options;
   const ends = new TransactionEnds(options);
   return async (request) => {
     const { header, peer, frame } = request;
-    if (!isMaster(config)) throw new RequestRejected(ResponseCode.SLAVE_NOT_AVAILABLE, 'a slave ends no transactions');
     const verdict = transactionType(need(header, 'commitOrRollback'));
     const { producerGroup: group, tranStateTableOffset: queueOffset, fromTransactionCheck: isChecked = false } = header;
     if (verdict !== 'commit' && verdict !== 'rollback') {

@@ -15,17 +15,18 @@ import {
   ViewBrokerStatsData,
 } from '../../protocol/index.js';
 import { printPropertiesText, readPropertiesText } from '../../runtime/index.js';
-import { serve, type Requests } from './serve.js';
+import { partly, serve, type Requests } from './serve.js';
+import { anyBroker } from './served-by.js';
 
 /** Figures and settings of the broker, its delay tables, and removal of expired files. */
 export const operationRequests = {
-  GetBrokerRuntimeInfo: serve(GetBrokerRuntimeInfo, 'admin', async (_, { runtimeInfo }) => ({
+  GetBrokerRuntimeInfo: serve(GetBrokerRuntimeInfo, 'admin', anyBroker, async (_, { runtimeInfo }) => ({
     code: ResponseCode.SUCCESS,
     body: encodeKVTable({ table: await runtimeInfo() }),
   })),
 
   /** All settings as Java properties. */
-  GetBrokerConfig: serve(GetBrokerConfig, 'admin', (_, { live }) => ({
+  GetBrokerConfig: serve(GetBrokerConfig, 'admin', anyBroker, (_, { live }) => ({
     code: ResponseCode.SUCCESS,
     header: { version: live.versionText },
     body: Buffer.from(printPropertiesText(live.rows())),
@@ -35,10 +36,9 @@ export const operationRequests = {
    * Takes only settings that may change in a running broker, and only when that is allowed: any client that reaches the port may ask. The change
    * lasts until the next start; no file is written.
    */
-  UpdateBrokerConfig: serve(
-    UpdateBrokerConfig,
-    'admin',
-    ({ body, peer }, { live, config, logger }) => {
+  UpdateBrokerConfig: partly(
+    'only with updateBrokerConfigEnable; settings on a list, until the next start',
+    serve(UpdateBrokerConfig, 'admin', anyBroker, ({ body, peer }, { live, config, logger }) => {
       if (!config.updateBrokerConfigEnable) {
         return { code: ResponseCode.NO_PERMISSION, remark: 'settings are not changed by request: updateBrokerConfigEnable=false' };
       }
@@ -47,11 +47,10 @@ export const operationRequests = {
       if (problem !== undefined) return { code: ResponseCode.NO_PERMISSION, remark: problem };
       logger.log('info', 'settings changed by request', { peer: peer.address, settings: Object.fromEntries(wanted) });
       return { code: ResponseCode.SUCCESS };
-    },
-    'only with updateBrokerConfigEnable; settings on a list, until the next start',
+    }),
   ),
 
-  ViewBrokerStatsData: serve(ViewBrokerStatsData, 'admin', ({ header }, { stats }) => {
+  ViewBrokerStatsData: serve(ViewBrokerStatsData, 'admin', anyBroker, ({ header }, { stats }) => {
     const name = need(header, 'statsName');
     const key = need(header, 'statsKey');
     const found = stats.view(name, key);
@@ -61,32 +60,32 @@ export const operationRequests = {
   }),
 
   /** As Java: DefaultMessageStore.cleanExpiredConsumerQueue, which also forgets at which offset a queue goes on when all of it has expired. */
-  CleanExpiredConsumequeue: serve(CleanExpiredConsumequeue, 'admin', (_, { store }) => {
+  CleanExpiredConsumequeue: serve(CleanExpiredConsumequeue, 'admin', anyBroker, (_, { store }) => {
     store.cleanExpiredQueues();
     return { code: ResponseCode.SUCCESS };
   }),
 
   /** Answered before the files are gone. As Java: DefaultMessageStore.executeDeleteFilesManually. */
-  DeleteExpiredCommitlog: serve(DeleteExpiredCommitlog, 'admin', (_, { store }) => {
+  DeleteExpiredCommitlog: serve(DeleteExpiredCommitlog, 'admin', anyBroker, (_, { store }) => {
     store.expireNow();
     return { code: ResponseCode.SUCCESS };
   }),
 
   /** The text of delayOffset.json. */
-  GetAllDelayOffset: serve(GetAllDelayOffset, 'admin', (_, { delays }) => ({
+  GetAllDelayOffset: serve(GetAllDelayOffset, 'admin', anyBroker, (_, { delays }) => ({
     code: ResponseCode.SUCCESS,
     body: Buffer.from(delays.levelText()),
   })),
 
   /** The fields of timercheck. */
-  GetTimerCheckPoint: serve(GetTimerCheckPoint, 'admin', (_, { delays }) => {
+  GetTimerCheckPoint: serve(GetTimerCheckPoint, 'admin', anyBroker, (_, { delays }) => {
     const body = delays.timerCheckpoint();
     if (body === undefined) throw new RequestRejected(ResponseCode.SYSTEM_ERROR, 'The checkpoint is null');
     return { code: ResponseCode.SUCCESS, body };
   }),
 
   /** The text of timermetrics. */
-  GetTimerMetrics: serve(GetTimerMetrics, 'admin', (_, { delays }) => {
+  GetTimerMetrics: serve(GetTimerMetrics, 'admin', anyBroker, (_, { delays }) => {
     if (delays.timerCheckpoint() === undefined) throw new RequestRejected(ResponseCode.SYSTEM_ERROR, 'The timerMessageStore is null');
     return { code: ResponseCode.SUCCESS, body: Buffer.from(delays.timerCountText()) };
   }),

@@ -15,41 +15,41 @@ import {
   type ConsumeQueueData,
 } from '../../protocol/index.js';
 import { decodeRequestBody } from './request-body.js';
-import { serve, type RequestParts, type Requests } from './serve.js';
+import { partly, serve, type RequestParts, type Requests } from './serve.js';
+import { anyBroker } from './served-by.js';
 
 /** An answer with more entries would be longer than clients accept. */
 const ENTRIES_MAX = 10_000;
 
 /** Offsets, entries and locks of single queues. */
 export const queueRequests = {
-  GetMaxOffset: serve(GetMaxOffset, 'admin', ({ header }, { store }) => {
+  GetMaxOffset: serve(GetMaxOffset, 'admin', anyBroker, ({ header }, { store }) => {
     const offset = Math.max(0, store.maxQueueOffset(need(header, 'topic'), need(header, 'queueId')));
     return { code: ResponseCode.SUCCESS, header: { offset } };
   }),
 
-  GetMinOffset: serve(GetMinOffset, 'admin', ({ header }, { store }) => {
+  GetMinOffset: serve(GetMinOffset, 'admin', anyBroker, ({ header }, { store }) => {
     const offset = Math.max(0, store.minQueueOffset(need(header, 'topic'), need(header, 'queueId')));
     return { code: ResponseCode.SUCCESS, header: { offset } };
   }),
 
   /** LOWER: the first offset stored at or after the time. UPPER: the last one stored at or before it. */
-  SearchOffsetByTimestamp: serve(SearchOffsetByTimestamp, 'admin', async ({ header }, { store }) => {
+  SearchOffsetByTimestamp: serve(SearchOffsetByTimestamp, 'admin', anyBroker, async ({ header }, { store }) => {
     const boundary = header.boundaryType?.toUpperCase() === 'UPPER' ? 'UPPER' : 'LOWER';
     const offset = await store.queueOffsetByTime(need(header, 'topic'), need(header, 'queueId'), need(header, 'timestamp'), boundary);
     return { code: ResponseCode.SUCCESS, header: { offset } };
   }),
 
   /** -1 when the queue is empty. */
-  GetEarliestMsgStoretime: serve(GetEarliestMsgStoretime, 'admin', async ({ header }, { store }) => {
+  GetEarliestMsgStoretime: serve(GetEarliestMsgStoretime, 'admin', anyBroker, async ({ header }, { store }) => {
     const timestamp = await store.earliestStoreTime(need(header, 'topic'), need(header, 'queueId'));
     return { code: ResponseCode.SUCCESS, header: { timestamp } };
   }),
 
   /** Entries of a consume queue as they are on disk. As Java: AdminBrokerProcessor.queryConsumeQueue. */
-  QueryConsumeQueue: serve(
-    QueryConsumeQueue,
-    'admin',
-    async ({ header }, { topics, consumers, store }) => {
+  QueryConsumeQueue: partly(
+    `entries have no extension and no filter data; at most ${ENTRIES_MAX} of them`,
+    serve(QueryConsumeQueue, 'admin', anyBroker, async ({ header }, { topics, consumers, store }) => {
       const topic = need(header, 'topic');
       const { queueId = 0, index = 0, count = 0, consumerGroup } = header;
       const { readQueueNums = 0, writeQueueNums = 0 } = topics.find(topic) ?? {};
@@ -71,18 +71,17 @@ export const queueRequests = {
       const subscription = consumerGroup === undefined ? {} : subscriptionOf(consumers, consumerGroup, topic);
       const body = encodeQueryConsumeQueueResponseBody({ minQueueIndex, maxQueueIndex, queueData, ...subscription });
       return { code: ResponseCode.SUCCESS, body };
-    },
-    `entries have no extension and no filter data; at most ${ENTRIES_MAX} of them`,
+    }),
   ),
 
   /** Answers with the queues that the client may consume in order now. */
-  LockBatchMq: serve(LockBatchMq, 'admin', ({ body }, { locks, clock }) => {
+  LockBatchMq: serve(LockBatchMq, 'admin', anyBroker, ({ body }, { locks, clock }) => {
     const { consumerGroup: group, clientId, mqSet } = decodeRequestBody(decodeLockBatchRequestBody, body);
     const lockOKMQSet = locks.lock({ group, clientId }, mqSet, clock.monotonic());
     return { code: ResponseCode.SUCCESS, body: encodeLockBatchResponseBody({ lockOKMQSet }) };
   }),
 
-  UnlockBatchMq: serve(UnlockBatchMq, 'admin', ({ body }, { locks }) => {
+  UnlockBatchMq: serve(UnlockBatchMq, 'admin', anyBroker, ({ body }, { locks }) => {
     const { consumerGroup: group, clientId, mqSet } = decodeRequestBody(decodeUnlockBatchRequestBody, body);
     locks.unlock({ group, clientId }, mqSet);
     return { code: ResponseCode.SUCCESS };

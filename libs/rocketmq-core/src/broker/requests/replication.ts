@@ -12,36 +12,37 @@ import {
 } from '../../protocol/index.js';
 import { isMaster } from '../config/broker-config.js';
 import { serve, type Requests } from './serve.js';
+import { anyBroker } from './served-by.js';
 
 /** Requests of other replicas, of controllers, and of administrators about them. */
 export const replicationRequests = {
   /** A master names its addresses. A slave takes those in a request only as a reason to look its master up, so that no client can redirect it. */
-  ExchangeBrokerHaInfo: serve(ExchangeBrokerHaInfo, 'admin', ({ header }, { role, config, identity }) => {
+  ExchangeBrokerHaInfo: serve(ExchangeBrokerHaInfo, 'admin', anyBroker, ({ header }, { role, config, identity }) => {
     if (header.masterHaAddress !== undefined) role.findMaster?.();
     if (header.masterHaAddress !== undefined || !isMaster(config)) return { code: ResponseCode.SUCCESS, header: {} };
     const { address: masterAddress, haAddress: masterHaAddress } = identity();
     return { code: ResponseCode.SUCCESS, header: { masterAddress, masterHaAddress, masterFlushOffset: 0 } };
   }),
 
-  GetBrokerHaStatus: serve(GetBrokerHaStatus, 'admin', (_, { role }) => ({
+  GetBrokerHaStatus: serve(GetBrokerHaStatus, 'admin', anyBroker, (_, { role }) => ({
     code: ResponseCode.SUCCESS,
     body: encodeHARuntimeInfo(role.runtimeInfo()),
   })),
 
   /** Apache's slaves copy this table. It lists the groups that pop, so it is empty here. */
-  GetAllMessageRequestMode: serve(GetAllMessageRequestMode, 'admin', () => ({
+  GetAllMessageRequestMode: serve(GetAllMessageRequestMode, 'admin', anyBroker, () => ({
     code: ResponseCode.SUCCESS,
     body: encodeMessageRequestModeSerializeWrapper({ messageRequestModeMap: new Map() }),
   })),
 
-  GetBrokerEpochCache: serve(GetBrokerEpochCache, 'admin', (_, { assignment }) => {
+  GetBrokerEpochCache: serve(GetBrokerEpochCache, 'admin', anyBroker, (_, { assignment }) => {
     if (assignment === undefined)
       throw new RequestRejected(ResponseCode.SYSTEM_ERROR, 'a broker has epochs only with enableControllerMode');
     return { code: ResponseCode.SUCCESS, body: encodeEpochEntryCache(assignment.epochs()) };
   }),
 
   /** As Java, a broker outside controller mode ignores it. */
-  NotifyBrokerRoleChanged: serve(NotifyBrokerRoleChanged, 'admin', ({ header, body }, { assignment }) => {
+  NotifyBrokerRoleChanged: serve(NotifyBrokerRoleChanged, 'admin', anyBroker, ({ header, body }, { assignment }) => {
     assignment?.roleChanged(header, body);
     return { code: ResponseCode.SUCCESS };
   }),

@@ -1,6 +1,6 @@
 import * as protocol from '../../protocol/index.js';
-import { route } from '../../remoting/index.js';
-import type { Requests, Row } from './serve.js';
+import { serve, type Requests, type Row } from './serve.js';
+import { anyBroker } from './served-by.js';
 
 /** A missing feature (`… is`, `… are`), and the reason. */
 interface MissingFeature {
@@ -22,8 +22,8 @@ const LISTS: MissingFeature = { feature: 'deleting by list is', reason: '5.5.0 r
 
 function refuse(command: protocol.Command, { feature, reason }: MissingFeature): Row<unknown> {
   const remark = `${command.name}: ${feature} not supported by this broker`;
-  const answer = () => ({ code: protocol.ResponseCode.REQUEST_CODE_NOT_SUPPORTED, remark });
-  return () => ({ ...route(command, answer, 'admin'), unsupported: `${feature} missing: ${reason}` });
+  const row = serve(command, 'admin', anyBroker, () => ({ code: protocol.ResponseCode.REQUEST_CODE_NOT_SUPPORTED, remark }));
+  return (parts) => ({ ...row(parts), unsupported: `${feature} missing: ${reason}` });
 }
 
 /** Requests that the broker refuses on purpose. */

@@ -141,12 +141,6 @@ describe('END_TRANSACTION', () => {
     expect(topics).toEqual(['T']);
     expect(await fixture.visible()).toEqual([]);
   });
-
-  it('is refused by a slave', async () => {
-    await open({ brokerRole: 'SLAVE', brokerId: 1 });
-    const half = await fixture.half('a');
-    await expect(fixture.end(half, 'commit')).rejects.toMatchObject({ code: ResponseCode.SLAVE_NOT_AVAILABLE });
-  });
 });
 
 describe('the first half of a transaction', () => {
