@@ -2,9 +2,9 @@
 FROM node:22-bookworm-slim AS build
 WORKDIR /src
 COPY . .
-RUN npm ci --include=dev --loglevel=error && npm run build --silent
+RUN node scripts/prepare.mjs pages
 # Installs once more, only what the programs need at run time. The builds stay.
-RUN npm ci --omit=dev --loglevel=error -w apps/broker -w apps/namesrv -w apps/console -w libs/rocketmq-core -w libs/rocketmq-server
+RUN npm ci --omit=dev --loglevel=error -w rocketmq-broker -w rocketmq-namesrv -w rocketmq-console -w rocketmq-core -w rocketmq-server
 
 FROM node:22-bookworm-slim
 # The store and the settings of the name server are below the home folder.
@@ -17,14 +17,12 @@ COPY --from=build /src/libs/rocketmq-core/package.json libs/rocketmq-core/
 COPY --from=build /src/libs/rocketmq-core/dist libs/rocketmq-core/dist
 COPY --from=build /src/libs/rocketmq-server/package.json libs/rocketmq-server/
 COPY --from=build /src/libs/rocketmq-server/dist libs/rocketmq-server/dist
-COPY --from=build /src/libs/rocketmq-server/node_modules libs/rocketmq-server/node_modules
 COPY --from=build /src/apps/broker/package.json apps/broker/
 COPY --from=build /src/apps/broker/dist apps/broker/dist
 COPY --from=build /src/apps/namesrv/package.json apps/namesrv/
 COPY --from=build /src/apps/namesrv/dist apps/namesrv/dist
 COPY --from=build /src/apps/console/package.json apps/console/
 COPY --from=build /src/apps/console/dist apps/console/dist
-COPY --from=build /src/apps/console/node_modules apps/console/node_modules
 COPY LICENSE NOTICE ./
 COPY docker/entrypoint.sh /usr/local/bin/rocketmq
 USER rocketmq

@@ -4,14 +4,15 @@
 // exit code other than 0. Without settings the service uses the documented ports, which must be free on this machine.
 import { execFileSync, spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { connect, createServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { launchBrowser } from '../tools/browser.mjs';
 
-const clone = mkdtempSync(join(tmpdir(), 'check-start-'));
+const scratch = mkdtempSync(join(tmpdir(), 'check-start-'));
+// A checkout in which nothing is installed is a fresh clone, and the later steps of CI use its install and build.
+const clone = existsSync('node_modules') ? join(scratch, 'clone') : '.';
 const ports = { HTTP_PORT: '23000', NAMESRV_PORT: '29876', BROKER_PORT: '20911' };
 const defaultPorts = [3000, 9876, 10911, 10909];
 /**
@@ -23,7 +24,7 @@ if (curl === undefined) throw new Error('README.md has no curl line');
 
 // A separate process group, as in a terminal, so that remaining processes can be found and ended.
 function npmStart(settings) {
-  const env = { ...process.env, ...settings };
+  const env = { ...process.env, DATA_DIR: join(scratch, 'data'), ...settings };
   const child = spawn('npm', ['start'], { cwd: clone, env, stdio: ['ignore', 'pipe', 'pipe'], detached: true });
   const run = { child, output: '' };
   for (const stream of [child.stdout, child.stderr]) stream.on('data', (text) => (run.output += text));
@@ -59,6 +60,9 @@ async function findOrderInConsole({ output, answer }) {
     if (address === undefined) throw new Error(`npm start does not print the address of the ${name}:\n${output}`);
     return address;
   };
+  // Only now, so that the first start had nothing but its own install.
+  execFileSync(process.execPath, ['scripts/prepare.mjs', 'install'], { stdio: 'inherit' });
+  const { launchBrowser } = await import('../tools/browser.mjs');
   const browser = await launchBrowser();
   try {
     const page = await browser.newPage();
@@ -68,10 +72,18 @@ async function findOrderInConsole({ output, answer }) {
     await page.waitForURL(({ href }) => href.startsWith(printed('console')));
     // The body, because the console also shows the key that it searches for.
     await page.getByText(`"orderId":"${answer.id}","customer":"ada"`).first().waitFor();
-    return performance.now();
   } finally {
     await browser.close();
   }
+}
+
+async function checkFirstStart(run) {
+  const steps = run.output.match(/^.* took \d+ s$/gm) ?? [];
+  if (steps.length !== 3 || run.output.includes('Mapped {')) throw new Error(`npm start prints other than its three steps:\n${run.output}`);
+  console.log(steps.join('\n'));
+  const tools = ['jest', 'eslint', 'typescript'].filter((name) => existsSync(join(clone, 'node_modules', name)));
+  if (tools.length > 0) throw new Error(`npm start has installed ${tools.join(', ')}`);
+  await findOrderInConsole(run);
 }
 
 function endGroup({ child }, what) {
@@ -128,11 +140,9 @@ async function failToStart(patienceSeconds) {
 }
 
 try {
-  const began = performance.now();
-  execFileSync('git', ['clone', '--quiet', '.', clone]);
+  if (clone !== '.') execFileSync('git', ['clone', '--quiet', '.', clone]);
   const first = await start(patience.onFreshClone);
-  const seen = await findOrderInConsole(first).finally(() => stop(first, 'SIGTERM'));
-  console.log(`from git clone to the first order in the console: ${((seen - began) / 1000).toFixed(1)} s`);
+  await checkFirstStart(first).finally(() => stop(first, 'SIGTERM'));
   await failToStart(patience.again);
   const second = await start(patience.again);
   await stop(second, 'SIGINT');
@@ -141,5 +151,5 @@ try {
   const seconds = [first, second].map((run) => run.seconds.toFixed(1));
   console.log(`npm start answered after ${seconds[0]} s on a fresh clone and after ${seconds[1]} s again`);
 } finally {
-  rmSync(clone, { recursive: true, force: true });
+  rmSync(scratch, { recursive: true, force: true });
 }

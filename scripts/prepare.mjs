@@ -1,67 +1,100 @@
-// Lets `npm start` and `npm test` work on a fresh clone: installs from the lock file and builds, each only after changes.
-// Usage: node scripts/prepare.mjs install | build      (build installs first)
-import { execSync } from 'node:child_process';
+// Installs and builds what a command needs, so that every command works on a fresh clone. It does only what is missing or outdated, and prints a
+// line for each step on stderr.
+// Usage: node scripts/prepare.mjs servers      what the servers and the command line run
+//        node scripts/prepare.mjs pages        the same, and the page of the console
+//        node scripts/prepare.mjs install      the tools of contributors
+//        node scripts/prepare.mjs build        everything, with declarations and CommonJS
+import { spawn } from 'node:child_process';
 import { createHash } from 'node:crypto';
-import { existsSync, readFileSync, readdirSync, statSync, writeFileSync } from 'node:fs';
+import { once } from 'node:events';
+import { existsSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { lock } from './lock.mjs';
+import { installCommand } from './build/install.mjs';
+import { lock } from './build/lock.mjs';
+import { filesUnder, namesIn, projects } from './build/tree.mjs';
 
-const goal = process.argv[2];
-if (goal !== 'install' && goal !== 'build') throw new Error('usage: node scripts/prepare.mjs install | build');
+const PAGE = 'apps/console/web';
+const settingsIn = (folder) => namesIn(folder).flatMap((name) => (/^tsconfig.*\.json$/.test(name) ? [join(folder, name)] : []));
+const sources = () => [
+  ...['.', ...projects()].flatMap(settingsIn),
+  ...projects().flatMap((project) => ['src', 'testing', 'schematics'].flatMap((part) => filesUnder(join(project, part)))),
+  ...filesUnder('apps/sample-order/web'),
+];
 
-const run = (command) => execSync(command, { stdio: ['ignore', 2, 2] });
-const hash = (...parts) => createHash('sha256').update(parts.join('\n')).digest('hex');
-const list = (folder) => (existsSync(folder) ? readdirSync(folder, { withFileTypes: true }) : []);
-const workspaces = ['libs', 'apps'].flatMap((top) =>
-  list(top)
-    .filter((entry) => entry.isDirectory())
-    .map((entry) => join(top, entry.name)),
-);
+const modules = {
+  name: 'modules',
+  title: 'compiling the sources',
+  command: 'node scripts/build/modules.mjs',
+  inputs: sources,
+  outputs: () => projects().map((project) => join(project, 'dist')),
+};
+const page = {
+  name: 'page',
+  title: 'building the page of the console',
+  command: `npm run --silent build --prefix ${PAGE}`,
+  inputs: () => [...filesUnder(PAGE), ...filesUnder('apps/console/src/api')],
+  outputs: () => ['apps/console/dist/web'],
+};
+const declarations = {
+  name: 'declarations',
+  title: 'writing declarations and CommonJS',
+  command: 'node scripts/build/declarations.mjs',
+  inputs: sources,
+  // The step `modules` removes them.
+  outputs: () => ['apps/console/dist/cjs'],
+};
 
-function filesUnder(folder) {
-  return list(folder).flatMap((entry) => (entry.isDirectory() ? filesUnder(join(folder, entry.name)) : [join(folder, entry.name)]));
+/** The steps of a chain run one after the other, the chains side by side. */
+const goals = {
+  servers: { withTools: false, chains: [[modules]] },
+  pages: { withTools: false, chains: [[modules], [page]] },
+  install: { withTools: true, chains: [] },
+  build: { withTools: true, chains: [[modules, declarations], [page]] },
+};
+
+async function run(title, command) {
+  const began = performance.now();
+  console.error(`${title} ...`);
+  const [code] = await once(spawn(command, { shell: true, stdio: ['ignore', 2, 2] }), 'close');
+  if (code !== 0) throw new Error(`${title} failed: ${command}`);
+  console.error(`${title} took ${((performance.now() - began) / 1000).toFixed(0)} s`);
 }
 
-function buildInputs() {
-  const isSetting = (name) => /^(tsconfig.*|nest-cli|package)\.json$/.test(name);
-  const settings = ['.', ...workspaces].flatMap((folder) =>
-    list(folder)
-      .filter((entry) => isSetting(entry.name))
-      .map((entry) => join(folder, entry.name)),
-  );
-  const sources = workspaces
-    .flatMap((folder) => ['src', 'testing', 'schematics', 'web'].flatMap((part) => filesUnder(join(folder, part))))
-    .filter((file) => !file.endsWith('.spec.ts'));
-  return [...settings, ...filesUnder('scripts'), ...sources].sort().map((file) => {
+function stampOf({ inputs }) {
+  const hash = createHash('sha256').update(readFileSync('package-lock.json'));
+  for (const file of [...filesUnder('scripts/build'), ...inputs()].filter((path) => !path.endsWith('.spec.ts')).sort()) {
     const { mtimeMs, size } = statSync(file);
-    return `${file} ${mtimeMs} ${size}`;
-  });
+    hash.update(`${file} ${mtimeMs} ${size}\n`);
+  }
+  return hash.digest('hex');
 }
 
-// The stamps are in node_modules, which `npm ci` empties, so a build follows every new install.
-function once(name, stamp, isDone, work) {
-  const file = `node_modules/.${name}`;
-  if (isDone() && existsSync(file) && readFileSync(file, 'utf8') === stamp) return;
-  work();
-  writeFileSync(file, stamp);
+async function build(chain) {
+  for (const step of chain) {
+    const [file, stamp] = [`.cache/${step.name}.stamp`, stampOf(step)];
+    if (step.outputs().every(existsSync) && existsSync(file) && readFileSync(file, 'utf8') === stamp) continue;
+    // A step that is interrupted must not look done.
+    rmSync(file, { force: true });
+    await run(step.title, step.command);
+    writeFileSync(file, stamp);
+  }
 }
 
-// Two programs that start together would prepare the same folders.
-const lockFile = '.cache/prepare.lock';
-await lock(lockFile, (pid) => console.error(`waiting for process ${pid}, which installs or builds here (${lockFile})`));
+async function prepare({ withTools, chains }) {
+  // Two programs that start together would prepare the same folders.
+  const lockFile = '.cache/prepare.lock';
+  await lock(lockFile, (pid) => console.error(`waiting for process ${pid}, which installs or builds here (${lockFile})`));
+  const install = installCommand(withTools);
+  if (install !== undefined) await run(withTools ? 'installing packages and tools' : 'installing packages', install);
+  // The lock is kept until every chain has ended.
+  const failure = (await Promise.allSettled(chains.map(build))).find(({ status }) => status === 'rejected');
+  if (failure !== undefined) throw failure.reason;
+}
 
-const installStamp = hash(process.version, process.platform, process.arch, readFileSync('package-lock.json', 'utf8'));
-once(
-  'installed',
-  installStamp,
-  () => true,
-  () => run('npm ci --include=dev --loglevel=error'),
-);
-if (goal === 'build') {
-  once(
-    'built',
-    hash(installStamp, ...buildInputs()),
-    () => workspaces.every((folder) => existsSync(join(folder, 'dist'))),
-    () => run('npm run build --silent'),
-  );
+try {
+  if (!Object.hasOwn(goals, process.argv[2])) throw new Error(`usage: node scripts/prepare.mjs ${Object.keys(goals).join(' | ')}`);
+  await prepare(goals[process.argv[2]]);
+} catch (error) {
+  console.error(error.message);
+  process.exitCode = 1;
 }

@@ -8,6 +8,8 @@ const violations = [];
 const read = (path) => readFileSync(path, 'utf8');
 const root = JSON.parse(read('package.json'));
 const projects = Object.values(JSON.parse(read('nest-cli.json')).projects).map((project) => project.root);
+// A folder would also select the workspaces below it.
+const nameOf = (project) => JSON.parse(read(join(project, 'package.json'))).name;
 const lines = read('Dockerfile')
   .replace(/^\s*#.*\n/gm, '')
   .replaceAll(/\\\n/g, ' ')
@@ -38,7 +40,7 @@ for (const command of of('RUN').flatMap((line) => line.split('&&').map((part) =>
   const script = /^npm run (\S+)/.exec(command)?.[1];
   expect(script === undefined || Object.hasOwn(root.scripts, script), `RUN ${command}: package.json has no script ${script}`);
   for (const [, workspace] of command.matchAll(/-w (\S+)/g))
-    expect(existsSync(join(workspace, 'package.json')), `RUN ${command}: there is no workspace ${workspace}`);
+    expect(projects.map(nameOf).includes(workspace), `RUN ${command}: there is no workspace ${workspace}`);
 }
 
 // npm installs a package in the folder of a workspace when the root has another version of it.
@@ -65,7 +67,7 @@ for (const [word, workspace, name] of programs) {
   expect(file === bin, `for ${word} the entry point starts ${file}, the bin is ${bin}`);
   for (const part of ['dist', 'package.json']) expect(inImage.includes(`${workspace}/${part}`), `the image has no ${workspace}/${part}`);
   expect(
-    of('RUN').some((line) => line.includes(`-w ${workspace}`)),
+    of('RUN').some((line) => line.includes(`-w ${nameOf(workspace)}`)),
     `the image lacks the dependencies of ${workspace}`,
   );
 }

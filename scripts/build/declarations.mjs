@@ -1,0 +1,19 @@
+// Adds what only users of the packages need: declarations, and the CommonJS form in `dist/cjs`. One run of tsc writes both. The location of a
+// declaration file decides which form it describes, so each one is copied beside its ES module.
+import { execFileSync } from 'node:child_process';
+import { cpSync, existsSync, statSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { projects } from './tree.mjs';
+
+const tsc = (...args) => execFileSync(process.execPath, ['node_modules/typescript/bin/tsc', ...args], { stdio: 'inherit' });
+const isDeclaration = (path) => /\.d\.c?ts$/.test(path) || (statSync(path).isDirectory() && !path.endsWith('schematics'));
+
+// nest-cli.json lists a project after those that it imports.
+for (const project of projects()) {
+  const [settings, dist, commonjs] = ['tsconfig.cjs.json', 'dist', 'dist/cjs'].map((name) => join(project, name));
+  if (existsSync(settings)) {
+    tsc('-p', settings);
+    writeFileSync(join(commonjs, 'package.json'), '{ "type": "commonjs" }\n');
+    cpSync(commonjs, dist, { recursive: true, filter: isDeclaration });
+  } else if (project.startsWith('libs/')) tsc('-p', join(project, 'tsconfig.build.json'), '--noCheck', '--emitDeclarationOnly');
+}

@@ -1,0 +1,27 @@
+// Compares node_modules with the lock file, by npm's own record of what it has installed.
+import { existsSync, readFileSync } from 'node:fs';
+
+const packagesOf = (file) => (existsSync(file) ? JSON.parse(readFileSync(file, 'utf8')).packages : {});
+const fits = (names, name) => names?.some((one) => !one.startsWith('!')) !== true || names.includes(name);
+
+/**
+ * @param withTools whether the development dependencies are needed too
+ * @returns the command that installs what is missing; undefined when nothing is
+ */
+export function installCommand(withTools) {
+  const installed = packagesOf('node_modules/.package-lock.json');
+  const entries = Object.values(installed);
+  // npm leaves out optional packages that do not fit the machine, and those that only such a package needs.
+  const isRequired = ({ dev, devOptional, optional }) => !optional && (withTools || !(dev || devOptional));
+  const isMissing = ([path, wanted]) => {
+    const found = installed[path];
+    return path.includes('node_modules/') && (found === undefined ? isRequired(wanted) : found.version !== wanted.version);
+  };
+  const isOfThisMachine = entries.length > 0 && entries.every(({ os, cpu }) => fits(os, process.platform) && fits(cpu, process.arch));
+  if (isOfThisMachine && !Object.entries(packagesOf('package-lock.json')).some(isMissing)) return undefined;
+  // `npm ci` empties node_modules, from which a server may be running. `npm install` follows the lock file too, and changes only what differs.
+  const verb = isOfThisMachine ? 'install --no-save' : 'ci';
+  const tools = withTools || entries.some(({ dev }) => dev) ? '--include=dev' : '--omit=dev';
+  // No dependency needs its install script.
+  return `npm ${verb} ${tools} --ignore-scripts --prefer-offline --no-audit --no-fund --loglevel=error`;
+}

@@ -1,0 +1,37 @@
+// Compiles every library and application to ES modules in its `dist`, file by file and without a type check, which is `npm run typecheck`.
+// The tests run the output of the same compiler.
+import { transformFile } from '@swc/core';
+import { mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { dirname, join, relative } from 'node:path';
+import { filesUnder, isSource, namesIn, projects } from './tree.mjs';
+
+async function compile(source, target) {
+  const { code } = await transformFile(source, {
+    swcrc: false,
+    module: source.endsWith('.cts') ? { type: 'commonjs', exportInteropAnnotation: true } : { type: 'es6' },
+    jsc: {
+      target: 'es2023',
+      parser: { syntax: 'typescript', decorators: true },
+      transform: { legacyDecorator: true, decoratorMetadata: true },
+      keepClassNames: true,
+    },
+  });
+  mkdirSync(dirname(target), { recursive: true });
+  writeFileSync(target, code);
+}
+
+/** [source, target] of the files that `tsconfig.build.json` of a project names. */
+function filesOf(project) {
+  const { compilerOptions, include, exclude } = JSON.parse(readFileSync(join(project, 'tsconfig.build.json'), 'utf8'));
+  const [root, dist] = [compilerOptions.rootDir, compilerOptions.outDir].map((folder) => join(project, folder));
+  return include
+    .flatMap((folder) => filesUnder(join(project, folder)))
+    .filter((file) => isSource(file) && !exclude.some((folder) => file.startsWith(join(project, folder, '/'))))
+    .map((file) => [file, join(dist, relative(root, file)).replace(/ts$/, 'js')]);
+}
+
+// The output of a deleted source must not stay. The pages in `web` are built apart.
+for (const dist of projects().map((project) => join(project, 'dist')))
+  for (const name of namesIn(dist)) if (name !== 'web') rmSync(join(dist, name), { recursive: true });
+const files = [...projects().flatMap(filesOf), ['apps/sample-order/web/page.ts', 'apps/sample-order/dist/web/page.js']];
+await Promise.all(files.map(([source, target]) => compile(source, target)));

@@ -1,0 +1,22 @@
+// Installed from git, the root package holds the others as folders, and npm installs no dependencies of a folder. So the root repeats them. This checks
+// that it repeats exactly those, and that all packages have one version.
+import assert from 'node:assert/strict';
+import { projects } from './build/tree.mjs';
+import { manifest } from './packages/projects.mjs';
+
+const root = manifest('.');
+const folders = Object.values(root.dependencies).flatMap((spec) => /^file:(.*)/.exec(spec)?.[1] ?? []);
+const packages = folders.map(manifest);
+// The application brings Nest, whose release may differ from that of the server programs.
+const isNest = (name) => /^(@nestjs\/|reflect-metadata$|rxjs$)/.test(name);
+
+const dependencies = packages.flatMap((one) => Object.entries(one.dependencies ?? {})).filter(([name]) => !isNest(name));
+const peers = packages
+  .flatMap((one) => Object.entries(one.peerDependencies ?? {}).filter(([name]) => one.peerDependenciesMeta?.[name]?.optional !== true))
+  .filter(([name]) => !packages.some((one) => one.name === name));
+const lines = (entries) => [...new Set(entries.map((entry) => entry.join('@')))].sort();
+const repeated = Object.entries(root.dependencies).filter(([, spec]) => !spec.startsWith('file:'));
+assert.deepEqual(lines(repeated), lines(dependencies), 'the dependencies of the root are not those of its packages');
+assert.deepEqual(lines(Object.entries(root.peerDependencies)), lines(peers), 'the peers of the root are not those of its packages');
+for (const project of projects()) assert.equal(manifest(project).version, root.version, `${project} has another version than the root`);
+console.log(`the root repeats ${repeated.length} dependencies of ${packages.length} packages`);
