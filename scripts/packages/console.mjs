@@ -1,30 +1,9 @@
 // Runs the installed console against a broker: its commands in a project without Nest, then its module in a CommonJS application.
 import assert from 'node:assert/strict';
-import { spawn } from 'node:child_process';
-import { once } from 'node:events';
 import { copyFileSync, existsSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { join } from 'node:path';
-import { nestOf, run } from './projects.mjs';
-
-const TIMEOUT_MS = 120_000;
-
-/** Starts a program and calls `use` at its first output. @returns the exit code or the signal, and the standard error */
-async function whileRunning([command, ...args], options, use) {
-  const child = spawn(command, args, { ...options, timeout: TIMEOUT_MS, killSignal: 'SIGKILL' });
-  let stderr = '';
-  child.stderr.on('data', (text) => (stderr += text));
-  const closed = once(child, 'close');
-  try {
-    const [output] = await Promise.race([once(child.stdout, 'data'), closed.then(() => [])]);
-    assert.ok(output, `${command} ${args.join(' ')} printed nothing: ${stderr}`);
-    await use(child, String(output));
-    const [code, signal] = await closed;
-    return { end: signal ?? code, stderr };
-  } finally {
-    child.kill('SIGKILL');
-  }
-}
+import { nestOf, run, whileRunning } from './projects.mjs';
 
 async function fetchPageAndStop(child, output) {
   const [url] = /http:\S+/.exec(output);

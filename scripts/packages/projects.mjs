@@ -1,28 +1,48 @@
 // Creates projects as users have them, with packages from npm, and runs programs in them.
-import { execFile } from 'node:child_process';
+import assert from 'node:assert/strict';
+import { execFile, spawn } from 'node:child_process';
+import { once } from 'node:events';
 import { copyFileSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { promisify } from 'node:util';
 
 const started = promisify(execFile);
-const TIMEOUT_MS = 300_000;
+/** Ends a program that hangs. The longest one installs from git, which takes minutes on a busy machine. */
+const TIMEOUT_MS = 900_000;
 
 export const manifest = (path) => JSON.parse(readFileSync(join(path, 'package.json'), 'utf8'));
 const { devDependencies } = manifest('libs/nest-rocketmq');
 
 /** @returns the output of the command @throws Error with both outputs when it fails or takes too long */
-export async function run(command, args, { cwd = '.', env = process.env, timeoutMs = TIMEOUT_MS } = {}) {
+export async function run(command, args, { cwd = '.', env = process.env } = {}) {
   try {
-    const { stdout } = await started(command, args, { cwd, env, timeout: timeoutMs, maxBuffer: 1 << 26 });
+    const { stdout } = await started(command, args, { cwd, env, timeout: TIMEOUT_MS, maxBuffer: 1 << 26 });
     return stdout;
   } catch (error) {
     throw new Error(`${command} ${args.join(' ')} in ${cwd} failed:\n${error.stdout ?? ''}${error.stderr ?? error}`, { cause: error });
   }
 }
 
+/** Starts a program and calls `use` at its first output. @returns the exit code or the signal, and the standard error */
+export async function whileRunning([command, ...args], options, use) {
+  const child = spawn(command, args, { ...options, timeout: TIMEOUT_MS, killSignal: 'SIGKILL' });
+  let stderr = '';
+  child.stderr.on('data', (text) => (stderr += text));
+  const closed = once(child, 'close');
+  try {
+    const [output] = await Promise.race([once(child.stdout, 'data'), closed.then(() => [])]);
+    assert.ok(output, `${command} ${args.join(' ')} printed nothing: ${stderr}`);
+    await use(child, String(output));
+    const [code, signal] = await closed;
+    return { end: signal ?? code, stderr };
+  } finally {
+    child.kill('SIGKILL');
+  }
+}
+
 /** Packs a workspace into a folder. @returns the tarball */
 export async function pack(workspace, folder) {
-  const [tarball] = JSON.parse(await run('npm', ['pack', '--json', '--pack-destination', folder, '--workspace', workspace]));
+  const [tarball] = JSON.parse(await run('npm', ['pack', '--json', '--pack-destination', folder, resolve(workspace)]));
   return join(folder, tarball.filename);
 }
 
@@ -35,10 +55,16 @@ export function nestOf(range) {
   return { ...Object.fromEntries(names), 'reflect-metadata': reflectMetadata, rxjs };
 }
 
-/** Creates a project and installs the tarballs into it. @returns its folder */
-export async function project(path, { dependencies, type = 'module' }, tarballs = []) {
+/** Creates a project without installing anything. @returns its folder */
+export function emptyProject(path, { dependencies, type = 'module' }) {
   mkdirSync(path);
   writeFileSync(join(path, 'package.json'), JSON.stringify({ name: 'project', private: true, type, dependencies }));
+  return path;
+}
+
+/** Creates a project and installs the tarballs into it. @returns its folder */
+export async function project(path, settings, tarballs = []) {
+  emptyProject(path, settings);
   await run('npm', ['install', '--loglevel=error', '--no-audit', '--no-fund', '--prefer-offline', ...tarballs], { cwd: path });
   return path;
 }
@@ -79,7 +105,7 @@ const runners = {
     const config = {
       testEnvironment: 'node',
       testMatch: ['**/*.spec.js'],
-      testTimeout: 30_000,
+      testTimeout: 180_000,
       ...(compiled === undefined ? { transform: {} } : compiledToCommonjs(compiled)),
     };
     writeFileSync(join(path, 'jest.config.json'), JSON.stringify(config));
@@ -87,7 +113,7 @@ const runners = {
     return [...flags, resolve('node_modules/jest/bin/jest.js'), '--rootDir', path, '--config', join(path, 'jest.config.json')];
   },
   vitest: (path, _, vitest) => {
-    const test = { globals: true, testTimeout: 30_000, hookTimeout: 30_000, include: ['contract/*.spec.js'] };
+    const test = { globals: true, testTimeout: 180_000, hookTimeout: 180_000, include: ['contract/*.spec.js'] };
     writeFileSync(join(path, 'vitest.config.mjs'), `export default { test: ${JSON.stringify(test)} };\n`);
     return [join(vitest, 'node_modules/vitest/vitest.mjs'), 'run', '--root', path];
   },
