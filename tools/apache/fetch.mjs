@@ -1,7 +1,7 @@
 // Fetches the Apache artifacts that the interoperability tests and the bench run against, with Maven, into .cache/apache/<kind>-<version>/lib.
 // Usage: node tools/apache/fetch.mjs [<kind>-<version> …]      (default: all; artifacts in the cache are not fetched again)
-import { spawn, spawnSync } from 'node:child_process';
-import { existsSync, mkdirSync, readdirSync, renameSync, rmSync, writeFileSync } from 'node:fs';
+import { spawnSync } from 'node:child_process';
+import { existsSync, mkdirSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 
@@ -35,39 +35,40 @@ function needTool(command, versionFlag) {
   }
 }
 
-function maven(args) {
-  return new Promise((resolve) => {
-    const child = spawn('mvn', args, { stdio: ['ignore', 'pipe', 'pipe'] });
-    let output = '';
-    for (const stream of [child.stdout, child.stderr]) stream.setEncoding('utf8').on('data', (text) => (output += text));
-    child.on('error', (error) => resolve({ code: 1, output: String(error) }));
-    child.on('close', (code) => resolve({ code, output }));
-  });
+/** Writes a Maven project with one module for each artifact. Each module resolves its dependencies alone, as a user's project would. */
+function writeProject(folder, names) {
+  const template = readFileSync(join(here, 'pom.xml'), 'utf8');
+  for (const name of names) {
+    const [, kind, version] = /^([a-z-]+)-(\d.*)$/.exec(name);
+    const values = { name, kind, version, group: version.startsWith('3.') ? 'com.alibaba' : 'org.apache' };
+    mkdirSync(join(folder, name), { recursive: true });
+    writeFileSync(
+      join(folder, name, 'pom.xml'),
+      template.replaceAll(/@(\w+)@/g, (_, key) => values[key]),
+    );
+  }
+  const modules = `<modules>${names.map((name) => `<module>${name}</module>`).join('')}</modules>`;
+  writeFileSync(join(folder, 'pom.xml'), template.replace('@name@', 'all').replace(/<dependencies>[^]*<\/dependencies>/, modules));
 }
 
-async function fetchOne(name) {
-  const [, kind, version] = /^([a-z-]+)-(\d.*)$/.exec(name);
-  const target = join(cache, name);
-  // Fetched into a temporary folder that is renamed when it is complete, so that interrupted or parallel runs leave no incomplete set.
-  const partial = join(cache, `.${name}-${process.pid}`);
-  mkdirSync(partial, { recursive: true });
-  const { code, output } = await maven([
-    ...['-q', '-B', '-f', join(here, 'pom.xml'), 'dependency:copy-dependencies'],
-    ...[`-Dapache.group=${version.startsWith('3.') ? 'com.alibaba' : 'org.apache'}.rocketmq`],
-    ...[`-Dapache.kind=${kind}`, `-Dapache.version=${version}`, '-DincludeScope=runtime', `-DoutputDirectory=${join(partial, 'lib')}`],
-  ]);
-  if (code !== 0) {
-    rmSync(partial, { recursive: true, force: true });
-    fail(`Maven could not fetch rocketmq-${kind} ${version}:\n${output.trim()}`);
-  }
-  const jars = readdirSync(join(partial, 'lib')).length;
-  writeFileSync(join(partial, 'complete'), `${jars} jars\n`);
-  if (existsSync(join(target, 'complete'))) rmSync(partial, { recursive: true, force: true });
-  else {
-    rmSync(target, { recursive: true, force: true });
-    renameSync(partial, target);
-  }
-  return jars;
+/** One run of Maven for all, because its start costs more than an artifact. */
+function fetchAll(names) {
+  // Each folder is renamed when it is complete, so that interrupted or parallel runs leave no incomplete set.
+  const partial = join(cache, `.fetch-${process.pid}`);
+  writeProject(partial, names);
+  // The optimizing compiler would double the processor time of so short a run.
+  const env = { ...process.env, MAVEN_OPTS: `-XX:TieredStopAtLevel=1 -XX:+UseSerialGC ${process.env.MAVEN_OPTS ?? ''}` };
+  const maven = spawnSync('mvn', ['-q', '-B', 'dependency:copy-dependencies'], { cwd: partial, env, encoding: 'utf8' });
+  if (maven.status === 0) for (const name of names) publish(join(partial, name), join(cache, name));
+  rmSync(partial, { recursive: true, force: true });
+  if (maven.status !== 0) fail(`Maven could not fetch ${names.join(', ')}:\n${maven.error?.message ?? maven.stdout + maven.stderr}`);
+}
+
+function publish(folder, target) {
+  writeFileSync(join(folder, 'complete'), `${readdirSync(join(folder, 'lib')).length} jars\n`);
+  if (existsSync(join(target, 'complete'))) return;
+  rmSync(target, { recursive: true, force: true });
+  renameSync(folder, target);
 }
 
 const wanted = process.argv.length > 2 ? process.argv.slice(2) : artifacts;
@@ -77,9 +78,7 @@ const missing = wanted.filter((name) => !existsSync(join(cache, name, 'complete'
 if (missing.length > 0) {
   needTool('java', '-version');
   needTool('mvn', '-v');
-}
-for (const [at, name] of missing.entries()) {
-  process.stdout.write(`apache: ${at + 1}/${missing.length} ${name} … `);
-  console.log(`${await fetchOne(name)} jars`);
+  console.log(`apache: fetching ${missing.join(', ')}`);
+  fetchAll(missing);
 }
 console.log(`apache: ${wanted.length} artifacts in ${cache}`);
