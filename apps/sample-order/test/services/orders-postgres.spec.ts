@@ -3,10 +3,10 @@ import { jest } from '@jest/globals';
 import { Logger } from '@nestjs/common';
 import pg from 'pg';
 import request from 'supertest';
+import { Postgres } from '../../../../libs/rocketmq-core/test/kit/postgres.js';
 import { OrdersService } from '../../src/orders/orders.service.js';
 import { startOrderService } from '../order-service.js';
 import { ordersSuite } from '../orders.suite.js';
-import { Postgres } from './postgres.js';
 
 describe('the order service on PostgreSQL', () => {
   let postgres: Postgres;

@@ -3,29 +3,32 @@ import { Logger } from '@nestjs/common';
 import { Redis } from 'ioredis';
 import { RocketMQTemplate } from 'nest-rocketmq';
 import { RocketMQTesting } from 'nest-rocketmq/testing';
+import { Postgres } from '../../../../libs/rocketmq-core/test/kit/postgres.js';
+import { RedisServer } from '../../../../libs/rocketmq-core/test/kit/redis-server.js';
 import { topics } from '../../src/orders/order-messages.js';
 import { OrdersService } from '../../src/orders/orders.service.js';
 import { PointsService } from '../../src/points/points.service.js';
-import { freePort } from '../free-port.js';
 import { nextDelivery, startOrderService, type OrderService } from '../order-service.js';
-import { startRedis } from './redis.js';
 
 describe('points with Redis', () => {
-  let port: number;
-  let stopRedis: () => Promise<void>;
+  let server: RedisServer;
+  let postgres: Postgres;
   let testing: RocketMQTesting;
   let service: OrderService;
 
   beforeAll(async () => {
-    port = await freePort();
-    stopRedis = await startRedis(port);
+    // PostgreSQL, because the embedded database needs ten times as long to start.
+    [server, postgres] = await Promise.all([RedisServer.start(), Postgres.start()]);
     testing = await RocketMQTesting.start();
-    service = await startOrderService({ NAMESRV_ADDR: testing.namesrvAddr, REDIS_URL: `redis://127.0.0.1:${port}` });
+    service = await startOrderService({
+      NAMESRV_ADDR: testing.namesrvAddr,
+      DATABASE_URL: postgres.url,
+      REDIS_URL: `redis://127.0.0.1:${server.port}`,
+    });
   }, 120_000);
   afterAll(async () => {
     await service.stop();
-    await testing.stop();
-    await stopRedis();
+    await Promise.all([testing.stop(), server.stop(), postgres.stop()]);
   });
 
   const deliveries = () => Promise.all(['order-points', 'order-confirmation'].map((group) => nextDelivery(service, group)));
@@ -39,7 +42,7 @@ describe('points with Redis', () => {
     await duplicate();
     expect(await balance('ada')).toBe(20);
 
-    const redis = new Redis(port, '127.0.0.1');
+    const redis = new Redis(server.port, '127.0.0.1');
     const key = `rocketmq:idempotency:order-points:${id}`;
     const ttlSeconds = await redis.ttl(key);
     await redis.expire(key, 0);
@@ -53,13 +56,13 @@ describe('points with Redis', () => {
 
   it('confirms orders while Redis is down, and awards their points afterwards', async () => {
     Logger.overrideLogger(false);
-    await stopRedis();
+    await server.stop();
     const order = { customer: 'grace', sku: 'book', quantity: 1 };
     const [reports] = await Promise.all([deliveries(), service.app.get(OrdersService).place(order, 'second')]);
     expect(reports.map(({ fate }) => fate)).toEqual(['retry', 'consumed']);
     expect(await balance('grace')).toBe(0);
 
-    stopRedis = await startRedis(port);
+    server = await RedisServer.start(server.port);
     while ((await balance('grace')) === 0) {
       await testing.advance(11_000);
       await testing.drain({ timeoutMs: 30_000 });

@@ -17,7 +17,8 @@ import { drizzleQueries, PostgresOutboxStore, type PgQueries } from '../../src/o
 import { Cluster } from '../cluster.js';
 import { compileOutbox } from './compiled-outbox.js';
 import { PgBouncer } from './pgbouncer.js';
-import { Postgres } from './postgres.js';
+import { Postgres } from '../../../rocketmq-core/test/kit/postgres.js';
+import { sizes } from '../../../rocketmq-core/test/kit/sizes.js';
 
 describe('the outbox on PostgreSQL', () => {
   let postgres: Postgres;
@@ -270,8 +271,7 @@ describe('the outbox on PostgreSQL', () => {
       if (child.stdout) await once(child.stdout, 'data');
     };
     const ids: string[] = [];
-    const lives = process.env.TEST_LONG ? 20 : 4;
-    for (let life = 0; life < lives; life += 1) {
+    for (let life = 0; life < sizes.outboxRelayKills; life += 1) {
       await relay();
       for (let at = 0; at < 50; at += 1) {
         const key = `k${at % 5}`;

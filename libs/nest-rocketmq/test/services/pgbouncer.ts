@@ -1,9 +1,10 @@
 import { execFileSync, spawn, type ChildProcess } from 'node:child_process';
 import { once } from 'node:events';
-import { chmod, mkdtemp, rm, writeFile } from 'node:fs/promises';
+import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { freeListenPort } from 'rocketmq-core/testing';
+import { tethered } from '../../../rocketmq-core/test/kit/tethered.js';
 
 /** PgBouncer with transaction pooling before a PostgreSQL server, on a free loopback port. */
 export class PgBouncer {
@@ -29,14 +30,11 @@ export class PgBouncer {
     ];
     await writeFile(settings, `${lines.join('\n')}\n`);
     // PgBouncer refuses to run as root.
-    const asRoot = process.getuid?.() === 0;
-    if (asRoot) execFileSync('chown', ['-R', 'postgres', folder]);
-    else await chmod(folder, 0o700);
-    const as = asRoot ? ['setpriv', '--reuid', 'postgres', '--regid', 'postgres', '--clear-groups'] : [];
-    const [command = '', ...args] = [...as, 'pgbouncer', settings];
+    const user = process.getuid?.() === 0 ? 'postgres' : undefined;
+    if (user !== undefined) execFileSync('chown', ['-R', user, folder]);
     // Debian installs it into a folder that is not in the PATH of every user.
     const env = { ...process.env, PATH: `${process.env.PATH}:/usr/sbin` };
-    const pooler = spawn(command, args, { stdio: ['ignore', 'ignore', 'pipe'], cwd: folder, env });
+    const pooler = spawn(...tethered('pgbouncer', [settings], user), { stdio: ['ignore', 'ignore', 'pipe'], cwd: folder, env });
     await new Promise<void>((resolve, reject) => {
       pooler.stderr.on('data', (text: Buffer) => {
         if (text.includes('process up')) resolve();

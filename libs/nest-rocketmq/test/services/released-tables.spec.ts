@@ -20,8 +20,8 @@ import {
 import { RocketMQModule, RocketMQOutboxModule } from '../../src/index.js';
 import { PostgresOutboxStore } from '../../src/outbox/postgres/index.js';
 import { Cluster } from '../cluster.js';
-import { Postgres } from './postgres.js';
-import { RedisServer } from './redis-server.js';
+import { Postgres } from '../../../rocketmq-core/test/kit/postgres.js';
+import { RedisServer } from '../../../rocketmq-core/test/kit/redis-server.js';
 
 const released = resolve(import.meta.dirname, '../../../../released');
 const nothing = () => Promise.resolve();

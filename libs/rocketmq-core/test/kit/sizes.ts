@@ -26,6 +26,10 @@ export const sizes = {
   // Real disks and networks, as root.
 
   // Apache's servers and clients, databases, the browser.
+  sqlExpressionsBesideJava: row(10_000, 10_000, 200_000),
+  javaLimitRounds: row(200, 200, 2000),
+  javaTableRounds: row(300, 300, 5000),
+  outboxRelayKills: row(4, 4, 20),
 } as const;
 
 /** The seed of this run: 1 at the size `quick`, otherwise derived from the commit. `TEST_SEED` sets it. */

@@ -1,9 +1,10 @@
 import { execFileSync, spawn, type ChildProcess } from 'node:child_process';
 import { once } from 'node:events';
-import { chmod, mkdtemp, readdir, rm } from 'node:fs/promises';
+import { mkdtemp, readdir, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { freePort } from '../free-port.js';
+import { freeListenPort } from '../../testing/free-ports.js';
+import { tethered } from './tethered.js';
 
 async function binaries(): Promise<string> {
   const root = '/usr/lib/postgresql';
@@ -24,18 +25,17 @@ export class Postgres {
   static async start(): Promise<Postgres> {
     const bin = await binaries();
     const folder = await mkdtemp(join(tmpdir(), 'postgres-'));
-    const port = await freePort();
+    const port = await freeListenPort();
     // PostgreSQL refuses to run as root.
-    const asRoot = process.getuid?.() === 0;
-    const as = asRoot ? ['setpriv', '--reuid', 'postgres', '--regid', 'postgres', '--clear-groups'] : [];
-    if (asRoot) execFileSync('chown', ['postgres', folder]);
-    else await chmod(folder, 0o700);
-    const run = (...args: string[]) => [...as, ...args] as [string, ...string[]];
-    const [init, ...initArgs] = run(join(bin, 'initdb'), '-D', join(folder, 'data'), '-A', 'trust', '-U', 'postgres', '--no-sync');
-    execFileSync(init, initArgs, { stdio: 'ignore', cwd: folder });
-    const settings = ['listen_addresses=127.0.0.1', `unix_socket_directories=${folder}`].flatMap((setting) => ['-c', setting]);
-    const [command, ...args] = run(join(bin, 'postgres'), '-D', join(folder, 'data'), '-p', String(port), ...settings);
-    const server = spawn(command, args, { stdio: ['ignore', 'ignore', 'pipe'], cwd: folder });
+    const user = process.getuid?.() === 0 ? 'postgres' : undefined;
+    if (user !== undefined) execFileSync('chown', [user, folder]);
+    const data = ['-D', join(folder, 'data')];
+    const init = tethered(join(bin, 'initdb'), [...data, '-A', 'trust', '-U', 'postgres', '--no-sync'], user);
+    execFileSync(...init, { stdio: 'ignore', cwd: folder });
+    // No test cuts the power, so the server need not wait for the disk.
+    const settings = ['listen_addresses=127.0.0.1', `port=${port}`, `unix_socket_directories=${folder}`, 'fsync=off'];
+    const command = tethered(join(bin, 'postgres'), [...data, ...settings.flatMap((setting) => ['-c', setting])], user);
+    const server = spawn(...command, { stdio: ['ignore', 'ignore', 'pipe'], cwd: folder });
     await new Promise<void>((resolve, reject) => {
       server.stderr.on('data', (text: Buffer) => {
         if (text.includes('ready to accept connections')) resolve();
@@ -45,9 +45,10 @@ export class Postgres {
     return new Postgres(`postgres://postgres@127.0.0.1:${port}/postgres`, server, folder);
   }
 
-  async stop(): Promise<void> {
+  /** @param signal SIGINT ends the connections that are open, SIGTERM waits for them to end */
+  async stop(signal: 'SIGINT' | 'SIGTERM' = 'SIGINT'): Promise<void> {
     const ended = once(this.server, 'exit');
-    this.server.kill('SIGINT');
+    this.server.kill(signal);
     await ended;
     await rm(this.folder, { recursive: true, force: true });
   }
