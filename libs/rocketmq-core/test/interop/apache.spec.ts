@@ -1,14 +1,14 @@
 import { type JavaServer, startJavaBroker, startJavaNameServer } from '../kit/java-cluster.js';
 import { JavaDriver } from '../kit/java-driver.js';
 import { JavaTools } from '../kit/java-tools.js';
+import { isLong } from '../kit/sizes.js';
 import { expectAliOnsToSendAndReceive } from '../ali-ons/ali-ons-run.js';
 import { createTopic } from './our-clients.js';
 
 // The oracle by itself: what the other suites compare with must answer on this machine, with each of its clients.
-const clusters: readonly { server: string; clients: readonly string[] }[] =
-  process.env.TEST_LONG === '1'
-    ? ['5.5.0', '5.3.3', '4.9.7'].map((server) => ({ server, clients: ['5.5.0', '5.3.3', '4.9.8'] }))
-    : [{ server: '5.5.0', clients: ['4.9.8'] }];
+const clusters: readonly { server: string; clients: readonly string[] }[] = isLong
+  ? ['5.5.0', '5.3.3', '4.9.7'].map((server) => ({ server, clients: ['5.5.0', '5.3.3', '4.9.8'] }))
+  : [{ server: '5.5.0', clients: ['4.9.8'] }];
 
 describe.each(clusters)('Apache RocketMQ $server', ({ server, clients }) => {
   let nameServer: JavaServer;
@@ -24,8 +24,7 @@ describe.each(clusters)('Apache RocketMQ $server', ({ server, clients }) => {
   }, 240_000);
 
   afterAll(async () => {
-    await broker.stop();
-    await nameServer.kill();
+    await Promise.all([broker.kill(), nameServer.kill()]);
   }, 240_000);
 
   it.each(clients)(

@@ -5,6 +5,7 @@ import { Broker, type BrokerConfig } from '../../src/broker/index.js';
 import { NameServer } from '../../src/namesrv/index.js';
 import { freeListenPort } from '../../testing/free-ports.js';
 import { type JavaConf, type JavaServer, startJavaBroker, startJavaNameServer } from '../kit/java-cluster.js';
+import { isLong } from '../kit/sizes.js';
 
 /** A name server and a broker for the suites, ours or Apache's. */
 export interface Cluster {
@@ -116,8 +117,6 @@ const apache = (version: string, clientVersion = version): ApacheKind => ({
   clientVersion,
   start: (options) => startApacheCluster(version, options),
 });
-
-export const isLong = process.env.TEST_LONG === '1';
 
 /** The servers for the suites of Java clients and tools. The long sets add Apache's server, which shows that the expectations are right. */
 export const servers: readonly ClusterKind[] = [

@@ -2,7 +2,8 @@ import type { DeadLetter, Producer, ReceivedMessage } from '../../src/client/ind
 import { eventually } from '../../testing/eventually.js';
 import { inspectedConf } from '../inspection/inspected.js';
 import { inspectionSuite } from '../inspection/suite.js';
-import { apacheServers, type Cluster, isLong } from './clusters.js';
+import { isLong } from '../kit/sizes.js';
+import { apacheServers, type Cluster } from './clusters.js';
 import { createTopic, OurClient } from './our-clients.js';
 
 const servers = apacheServers.slice(0, isLong ? undefined : 1);

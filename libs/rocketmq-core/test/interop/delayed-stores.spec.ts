@@ -7,7 +7,8 @@ import { freeListenPort } from '../../testing/free-ports.js';
 import { startJavaBroker } from '../kit/java-cluster.js';
 import { BrokerProcess } from '../crash-process/broker-process.js';
 import { compileCore } from '../kit/compiled-core.js';
-import { isLong, ourBroker, ourConf } from './clusters.js';
+import { isLong } from '../kit/sizes.js';
+import { ourBroker, ourConf } from './clusters.js';
 
 const conf = {
   timerFlushIntervalMs: 1000,
@@ -94,7 +95,8 @@ describe.each(versions)('messages that wait in a store shared with Apache %s', (
 
   const change = async (to: Side): Promise<void> => {
     await broker?.end();
-    await open(to, 'stop');
+    // The test ends with this broker, and Apache's takes ten seconds to stop.
+    await open(to, to === 'Apache' ? 'kill' : 'stop');
   };
 
   const consumeAll = async (count: number): Promise<readonly ReceivedMessage[]> => {

@@ -1,8 +1,7 @@
 import { freeze, kill, repeated, runFaults, stop } from '../failover/fault-run.js';
 import { JavaLoad } from '../failover/java-load.js';
 import { testFolder } from '../kit/test-folder.js';
-
-const isLong = process.env.TEST_LONG === '1';
+import { isLong } from '../kit/sizes.js';
 
 describe('a fail-over', () => {
   const folder = testFolder('failover-java');

@@ -1,10 +1,10 @@
 import { compileSql } from '../../src/filter/index.js';
 import { SeededRandom } from '../../testing/index.js';
 import { JavaFilters } from '../kit/java-filters.js';
+import { isLong, seed, sizes } from '../kit/sizes.js';
 import { printSql, SqlSamples } from '../../testing/sql-samples.js';
 
-const rounds = process.env.TEST_LONG ? 200_000 : 10_000;
-const seed = Number(process.env.TEST_SEED ?? 1);
+const rounds = sizes.sqlExpressionsBesideJava;
 const BATCH = 500;
 
 interface Case {
@@ -18,7 +18,7 @@ function oursOf({ text, properties }: Case): { readonly value: string; readonly 
   return { value: String(compilation.filter.evaluate((name) => properties.get(name))), reason: '' };
 }
 
-describe.each(process.env.TEST_LONG ? ['5.5.0', '5.3.3'] : ['5.5.0'])(`SQL92 beside Apache %s, seed ${seed}`, (version) => {
+describe.each(isLong ? ['5.5.0', '5.3.3'] : ['5.5.0'])(`SQL92 beside Apache %s, seed ${seed}`, (version) => {
   let java: JavaFilters;
   beforeAll(async () => {
     java = await JavaFilters.start(version);

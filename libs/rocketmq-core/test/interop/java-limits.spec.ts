@@ -8,9 +8,9 @@ import { ENTRY_SIZE, writeEntry } from '../../src/store/consume-queue/entry-layo
 import { selectEntries } from '../../src/store/reading/entry-selection.js';
 import { FakeClock, SeededRandom } from '../../testing/index.js';
 import { JavaTables } from '../kit/java-tables.js';
+import { seed, sizes } from '../kit/sizes.js';
 
-const rounds = process.env.TEST_LONG ? 2000 : 200;
-const seed = Number(process.env.TEST_SEED ?? 1);
+const rounds = sizes.javaLimitRounds;
 const MIB = 1024 * 1024;
 const SYSTEM_BUSY = 2;
 

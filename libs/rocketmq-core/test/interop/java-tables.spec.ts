@@ -7,9 +7,9 @@ import { allocateByConfig } from '../../src/client/rebalance/allocate.js';
 import { allocateByMachineRoom, allocateNearby } from '../../src/client/rebalance/machine-rooms.js';
 import { SeededRandom } from '../../testing/index.js';
 import { JavaTables } from '../kit/java-tables.js';
+import { seed, sizes } from '../kit/sizes.js';
 
-const rounds = process.env.TEST_LONG ? 5000 : 300;
-const seed = Number(process.env.TEST_SEED ?? 1);
+const rounds = sizes.javaTableRounds;
 const rooms = ['a', 'b', 'c'];
 const inner = ['AVG', 'AVG_BY_CIRCLE', 'CONSISTENT_HASH'] as const;
 

@@ -4,9 +4,10 @@ import { eventually } from '../../testing/eventually.js';
 import { type JavaServer, startJavaBroker } from '../kit/java-cluster.js';
 import { JavaDriver } from '../kit/java-driver.js';
 import { JavaTools } from '../kit/java-tools.js';
+import { isLong } from '../kit/sizes.js';
 
 // Apache brokers and tools with two name servers of ours.
-const brokers = process.env.TEST_LONG === '1' ? ['5.5.0', '5.3.3', '4.9.7'] : ['5.5.0', '4.9.7'];
+const brokers = isLong ? ['5.5.0', '5.3.3', '4.9.7'] : ['5.5.0', '4.9.7'];
 const toolsOf = (broker: string) => (broker === '4.9.7' ? '4.9.8' : broker);
 
 describe.each(brokers)('our name servers with an Apache broker %s', (version) => {
@@ -24,7 +25,7 @@ describe.each(brokers)('our name servers with an Apache broker %s', (version) =>
 
   afterAll(async () => {
     await tools.stop();
-    await broker.stop();
+    await broker.kill();
     await Promise.all(nameServers.map((one) => one.stop(1000)));
   }, 240_000);
 

@@ -3,7 +3,8 @@ import type { Producer, ReceivedMessage } from '../../src/client/index.js';
 import { eventually } from '../../testing/eventually.js';
 import { startJavaProxy } from '../kit/java-cluster.js';
 import { JavaDriver } from '../kit/java-driver.js';
-import { apacheServers, type Cluster, isLong } from './clusters.js';
+import { isLong } from '../kit/sizes.js';
+import { apacheServers, type Cluster } from './clusters.js';
 import { createTopic, OurClient } from './our-clients.js';
 
 const md5 = (body: Uint8Array): string => createHash('md5').update(body).digest('hex');

@@ -6,8 +6,9 @@ import { startJavaBroker } from '../kit/java-cluster.js';
 import { JavaDriver } from '../kit/java-driver.js';
 import { userProviders, users } from '../kit/java-secured-cluster.js';
 import { JavaTools } from '../kit/java-tools.js';
+import { isLong } from '../kit/sizes.js';
 import { temporaryFolder } from '../../testing/temporary-folder.js';
-import { isLong, ourBroker } from './clusters.js';
+import { ourBroker } from './clusters.js';
 import { OurClient } from './our-clients.js';
 
 const version = '5.5.0';

@@ -33,7 +33,7 @@ describe('our name server with access control', () => {
     });
   }, 240_000);
   afterAll(async () => {
-    await broker.stop();
+    await broker.kill();
     await nameServer.stop(1000);
   }, 240_000);
 

@@ -12,7 +12,8 @@ import { JavaTools } from '../kit/java-tools.js';
 import { storeFindings } from '../../testing/store-findings.js';
 import { BrokerProcess } from '../crash-process/broker-process.js';
 import { compileCore } from '../kit/compiled-core.js';
-import { isLong, ourBroker, ourConf } from './clusters.js';
+import { isLong } from '../kit/sizes.js';
+import { ourBroker, ourConf } from './clusters.js';
 
 // Small files, so that a store has several of each.
 const sizes = { mappedFileSizeCommitLog: 256 * 1024, mappedFileSizeConsumeQueue: 20 * 100, maxMessageSize: 128 * 1024 };

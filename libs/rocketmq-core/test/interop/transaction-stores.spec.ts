@@ -6,7 +6,8 @@ import { NameServer } from '../../src/namesrv/index.js';
 import { eventually } from '../../testing/eventually.js';
 import { freeListenPort } from '../../testing/free-ports.js';
 import { startJavaBroker } from '../kit/java-cluster.js';
-import { isLong, ourBroker } from './clusters.js';
+import { isLong } from '../kit/sizes.js';
+import { ourBroker } from './clusters.js';
 
 type Side = 'ours' | 'Apache';
 

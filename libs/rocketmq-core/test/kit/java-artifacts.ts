@@ -57,7 +57,8 @@ export function compiledClasses(
   if (existsSync(target)) return target;
   const partial = `${target}.${process.pid}`;
   mkdirSync(partial, { recursive: true });
-  const options = ['-nowarn', '-Xlint:-deprecation', '-encoding', 'UTF-8', '-d', partial, '-cp', apacheClassPath(kind, version)];
+  const quickStart = ['-J-XX:TieredStopAtLevel=1', '-J-XX:+UseSerialGC', '-proc:none'];
+  const options = [...quickStart, '-nowarn', '-encoding', 'UTF-8', '-d', partial, '-cp', apacheClassPath(kind, version)];
   const compiled = spawnSync('javac', [...options, ...sourcesFor(version, files, partial)], { encoding: 'utf8' });
   if (compiled.status !== 0)
     throw new Error(`javac failed for ${program} with ${kind} ${version}: ${compiled.error?.message ?? compiled.stderr}`);

@@ -98,7 +98,8 @@ async function launch({ kind, mainClass, home, confFile, port, options, args = [
     mainClass,
     classPath: [home.conf, apacheClassPath(kind, options.version)],
     args,
-    jvm: [`-Drocketmq.home.dir=${home.folder}`, ...(options.jvm ?? [])],
+    // In the default mode a server generates an RSA key and a certificate, which is half of the work of its start. A later option wins.
+    jvm: [`-Drocketmq.home.dir=${home.folder}`, '-Dtls.server.mode=disabled', ...(options.jvm ?? [])],
     env: { ROCKETMQ_HOME: home.folder, RMQ_PROXY_HOME: home.folder },
     homeFolder: home.folder,
   });

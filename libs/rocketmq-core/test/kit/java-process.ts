@@ -1,5 +1,6 @@
 import { type ChildProcess, spawn } from 'node:child_process';
 import { createInterface } from 'node:readline';
+import { tethered } from './tethered.js';
 
 export interface JavaProcessOptions {
   /** Shown in error messages. */
@@ -22,9 +23,13 @@ export interface JavaExit {
 
 const tailMax = 200;
 
-// For a small heap and a quick start. Netty and the mapped files of 4.9 use packages that the JDK closes from version 9 on.
 const jvmDefaults = [
-  ...['-Xms64m', '-Xmx512m', '-XX:MaxDirectMemorySize=512m', '-XX:+UseSerialGC', '-XX:TieredStopAtLevel=1', '-Xshare:auto'],
+  ...['-Xms64m', '-Xmx512m', '-XX:MaxDirectMemorySize=512m', '-XX:+UseSerialGC'],
+  // These processes live for seconds, so neither the optimizing compiler nor the verification of classes pays off.
+  ...['-XX:TieredStopAtLevel=1', '-XX:+UnlockDiagnosticVMOptions', '-XX:-BytecodeVerificationRemote'],
+  // A killed process would leave its file of counters behind.
+  '-XX:-UsePerfData',
+  // Netty and the mapped files of 4.9 use packages that the JDK closes from version 9 on.
   ...[
     '--add-opens=java.base/java.nio=ALL-UNNAMED',
     '--add-opens=java.base/sun.nio.ch=ALL-UNNAMED',
@@ -46,7 +51,7 @@ export class JavaProcess {
     const separator = process.platform === 'win32' ? ';' : ':';
     const jvm = [...jvmDefaults, `-Duser.home=${options.homeFolder}`, ...(options.jvm ?? [])];
     const args = [...jvm, '-cp', options.classPath.join(separator), options.mainClass, ...(options.args ?? [])];
-    this.child = spawn('java', args, { env: { ...process.env, ...options.env }, cwd: options.homeFolder, stdio: 'pipe' });
+    this.child = spawn(...tethered('java', args), { env: { ...process.env, ...options.env }, cwd: options.homeFolder, stdio: 'pipe' });
     for (const stream of [this.child.stdout, this.child.stderr]) {
       if (stream !== null) createInterface({ input: stream }).on('line', (line) => this.take(line));
     }

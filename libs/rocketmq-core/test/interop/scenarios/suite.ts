@@ -1,5 +1,6 @@
 import type { JavaConf } from '../../kit/java-cluster.js';
-import { apacheServers, type ClusterKind, isLong, servers } from '../clusters.js';
+import { isLong } from '../../kit/sizes.js';
+import { apacheServers, type ClusterKind, servers } from '../clusters.js';
 import { everyPair, type Pair, type Scenario } from './frame.js';
 import { patienceMs } from './short-settings.js';
 import { Stage } from './world.js';
