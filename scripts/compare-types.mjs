@@ -120,6 +120,8 @@ export class TypeComparison {
       const now = this.checker.getTypeArguments(is);
       return this.checker.getTypeArguments(was).flatMap((type, index) => this.compare(type, now[index], flow, path));
     }
+    // The members of an array lead to ever new array types, so the compiler decides.
+    if ([was, is].some((type) => this.checker.isArrayType(type))) return this.#compareLeaves(was, is, flow, path);
     // Programs get the instances of a class from the library, so a new member does not break them.
     return this.#compareMembers(was, is, isClass(was) && isClass(is) ? 'received' : flow, path);
   }
@@ -200,4 +202,30 @@ export class TypeComparison {
     });
     return [...parameters, ...this.compare(was.getReturnType(), is.getReturnType(), flow, `${path}()`)];
   }
+}
+
+/**
+ * Compares all exports of entry points. Each of `entries` has a `name`, and the files of `program` that it `was` and `is`.
+ * @returns the number of exports, and a sentence for each change that breaks programs
+ */
+export function compareEntries(program, entries) {
+  const checker = program.getTypeChecker();
+  const comparison = new TypeComparison(checker);
+  const exportsOf = (file) => {
+    const source = file === undefined ? undefined : program.getSourceFile(file);
+    const symbol = source === undefined ? undefined : checker.getSymbolAtLocation(source);
+    return new Map((symbol === undefined ? [] : checker.getExportsOfModule(symbol)).map((one) => [one.name, one]));
+  };
+  let count = 0;
+  /** Entry points by what breaks: many of them lead to the same types. */
+  const breaks = new Map();
+  for (const { name, was, is } of entries) {
+    const today = exportsOf(is);
+    for (const [exported, symbol] of exportsOf(was)) {
+      count++;
+      const found = today.has(exported) ? comparison.exports(exported, symbol, today.get(exported)) : [`${exported} is gone`];
+      for (const text of found) breaks.set(text, (breaks.get(text) ?? new Set()).add(name));
+    }
+  }
+  return { count, breaks: [...breaks].map(([text, names]) => `${text} (${[...names].join(', ')})`) };
 }

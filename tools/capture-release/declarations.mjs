@@ -1,18 +1,28 @@
 // Joins the declarations that the entry points of the packages lead to into one module, sorted by name, so that two releases can be compared as text.
 // Comments and private members are left out; names that two modules declare get a number.
-import { existsSync, readFileSync, realpathSync } from 'node:fs';
+import { existsSync, readdirSync, readFileSync, realpathSync } from 'node:fs';
 import { join } from 'node:path';
 import ts from 'typescript';
+import { compareEntries } from '../../scripts/compare-types.mjs';
 
-const PACKAGES = ['rocketmq-core', 'nest-rocketmq', 'rocketmq-server'];
+const PACKAGES = ['libs/rocketmq-core', 'libs/nest-rocketmq', 'libs/rocketmq-server', 'apps/console'];
+const COMPILER_OPTIONS = {
+  module: ts.ModuleKind.NodeNext,
+  moduleResolution: ts.ModuleResolutionKind.NodeNext,
+  target: ts.ScriptTarget.ES2023,
+  strict: true,
+  lib: ['lib.es2023.d.ts'],
+  types: ['node'],
+  skipLibCheck: true,
+};
 
 /** [name that a program imports, declaration file] of every entry point of a built clone. */
 function entriesOf(clone) {
   return PACKAGES.flatMap((folder) => {
-    const { name, exports } = JSON.parse(readFileSync(join(clone, 'libs', folder, 'package.json'), 'utf8'));
+    const { name, exports } = JSON.parse(readFileSync(join(clone, folder, 'package.json'), 'utf8'));
     return Object.entries(exports)
       .filter(([, target]) => target.import?.types !== undefined)
-      .map(([path, target]) => [name + path.slice(1), join(clone, 'libs', folder, target.import.types)]);
+      .map(([path, target]) => [name + path.slice(1), join(clone, folder, target.import.types)]);
   });
 }
 
@@ -54,12 +64,17 @@ class Collector {
 
   constructor(checker, clone) {
     this.checker = checker;
-    this.libraries = join(realpathSync(clone), 'libs');
+    this.clone = realpathSync(clone);
+  }
+
+  #isOurFile(file) {
+    const path = realpathSync(file.fileName);
+    return path.startsWith(`${this.clone}/`) && !path.includes('/node_modules/');
   }
 
   #isOurs(symbol) {
-    const file = symbol.declarations?.[0]?.getSourceFile().fileName;
-    return file !== undefined && realpathSync(file).startsWith(this.libraries) && !file.includes('/node_modules/@');
+    const file = symbol.declarations?.[0]?.getSourceFile();
+    return file !== undefined && this.#isOurFile(file);
   }
 
   /** @returns the name of a symbol in the joined module; undefined for what a program has without an import */
@@ -113,7 +128,7 @@ class Collector {
       }
       ts.forEachChild(node, visit);
     };
-    for (const file of files) if (realpathSync(file.fileName).startsWith(this.libraries)) visit(file);
+    for (const file of files) if (this.#isOurFile(file)) visit(file);
   }
 
   finish() {
@@ -188,11 +203,9 @@ export function declarationsOf(clone) {
   const entries = entriesOf(clone);
   const missing = entries.filter(([, file]) => !existsSync(file));
   if (missing.length > 0) throw new Error(`${clone} is not built: ${missing[0][1]} is missing`);
-  const { NodeNext } = ts.ModuleKind;
-  const options = { module: NodeNext, moduleResolution: ts.ModuleResolutionKind.NodeNext, target: ts.ScriptTarget.ES2023, strict: true };
   const program = ts.createProgram(
     entries.map(([, file]) => file),
-    { ...options, lib: ['lib.es2023.d.ts'], types: ['node'], typeRoots: [join(clone, 'node_modules/@types')], skipLibCheck: true },
+    { ...COMPILER_OPTIONS, typeRoots: [join(clone, 'node_modules/@types')] },
   );
   const checker = program.getTypeChecker();
   const collector = new Collector(checker, clone);
@@ -216,4 +229,20 @@ export function declarationsOf(clone) {
   }
   files.set('declarations.d.ts', collector.finish());
   return files;
+}
+
+/**
+ * Compares the declarations in the folder `earlier` with `files` of `declarationsOf`, as if those were in `folder` already.
+ * @returns the number of exports, and a sentence for each change that breaks programs
+ */
+export function uncoveredBy(files, folder, earlier) {
+  const texts = new Map([...files].map(([name, text]) => [join(folder, name), text]));
+  const host = ts.createCompilerHost(COMPILER_OPTIONS);
+  host.directoryExists = (path) => path === folder || ts.sys.directoryExists(path);
+  host.fileExists = (path) => texts.has(path) || ts.sys.fileExists(path);
+  host.readFile = (path) => texts.get(path) ?? ts.sys.readFile(path);
+  const entries = readdirSync(earlier)
+    .filter((name) => name !== 'declarations.d.ts')
+    .map((name) => ({ name, was: join(earlier, name), is: join(folder, name) }));
+  return compareEntries(ts.createProgram([...entries.map(({ was }) => was), ...texts.keys()], COMPILER_OPTIONS, host), entries);
 }

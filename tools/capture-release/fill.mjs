@@ -1,16 +1,16 @@
 // A program against the client of a release: leaves messages in every state that a store can hold.
 // It runs against the release to make its store, and against the servers of today for the names of their metrics.
+import { startClient } from './cluster.mjs';
 
 const BODY = 'a body that repeats itself so that it can be compressed, '.repeat(4);
 /** Levels of the default `messageDelayLevel`: 10 minutes, 1 hour. */
 const [TEN_MINUTES, ONE_HOUR] = [14, 17];
 
-/** `client`: the module `rocketmq-core/client`; `look` is awaited while producers and a consumer are connected. */
-export async function fillStore({ ClientInstance }, namesrvAddr, look = () => undefined) {
-  const instance = new ClientInstance({ namesrvAddr, clientIP: '127.0.0.1', instanceName: 'fill' });
-  await instance.start();
-  await configure(instance.admin(), await addressOf(instance));
-  const producer = instance.producer({ group: 'shop', compressMsgBodyOverHowmuch: 100 });
+/** `connection`: options of a client. `look` is awaited while producers and a consumer are connected. */
+export async function fillStore(core, connection, look = () => undefined) {
+  const instance = await startClient(core, { ...connection, instanceName: 'fill' });
+  await configure(instance.admin());
+  const producer = instance.producer({ group: 'shop', compressMsgBodyOverHowmuch: 100, sendMsgTimeoutMs: 60_000 });
   await producer.start();
   const send = (topic, body, more = {}, options = {}) => producer.send({ topic, body, keys: body, tags: 'A', ...more }, options);
 
@@ -34,21 +34,15 @@ export async function fillStore({ ClientInstance }, namesrvAddr, look = () => un
   await instance.shutdown(5000);
 }
 
-async function addressOf(instance) {
-  const route = await instance.admin().topics.route('TBW102');
-  return [...route.brokerDatas[0].brokerAddrs.values()][0];
-}
-
 /** Topics and groups whose settings are not the defaults. */
-async function configure({ topics, groups, orderConf }, address) {
-  const target = { address };
+async function configure({ topics, groups, orderConf }) {
   for (const topic of ['orders', 'batches', 'delayed', 'failing', 'dying', 'paid'])
-    await topics.createOrUpdate({ topic, readQueueNums: 1, writeQueueNums: 1 }, target);
-  await topics.createOrUpdate({ topic: 'steps', readQueueNums: 3, writeQueueNums: 3, order: true }, target);
-  await topics.createOrUpdate({ topic: 'archive', readQueueNums: 2, writeQueueNums: 2, perm: 4 }, target);
+    await topics.createOrUpdate({ topic, readQueueNums: 1, writeQueueNums: 1 });
+  await topics.createOrUpdate({ topic: 'steps', readQueueNums: 3, writeQueueNums: 3, order: true });
+  await topics.createOrUpdate({ topic: 'archive', readQueueNums: 2, writeQueueNums: 2, perm: 4 });
   await orderConf.set('steps', new Map([['broker-a', 3]]));
-  await groups.createOrUpdate({ groupName: 'billing', retryMaxTimes: 5, consumeBroadcastEnable: false }, target);
-  await groups.createOrUpdate({ groupName: 'stepping', consumeMessageOrderly: true }, target);
+  await groups.createOrUpdate({ groupName: 'billing', retryMaxTimes: 5, consumeBroadcastEnable: false });
+  await groups.createOrUpdate({ groupName: 'stepping', consumeMessageOrderly: true });
 }
 
 /** One is committed, one rolled back, and one stays a half message, because its listener always answers `unknown`. */
@@ -57,7 +51,7 @@ async function sendInTransactions(instance) {
     executeLocalTransaction: (_message, state) => state,
     checkLocalTransaction: () => 'unknown',
   };
-  const producer = instance.transactionProducer({ group: 'payments', listeners: { payments: listener } });
+  const producer = instance.transactionProducer({ group: 'payments', listeners: { payments: listener }, sendMsgTimeoutMs: 60_000 });
   await producer.start();
   for (const state of ['commit', 'rollback', 'unknown'])
     await producer.sendInTransaction({ topic: 'paid', body: `to-${state}`, keys: state }, state, { listener: 'payments' });
@@ -86,5 +80,41 @@ async function consume(instance, { group, topic, count, result, ...options }) {
   });
   await consumer.start();
   await enough;
-  await consumer.shutdown(500);
+  // A held message takes the whole deadline. A failed one ends the wait as soon as the broker has it back.
+  await consumer.shutdown(result === undefined ? 500 : 60_000);
+}
+
+/** Users of each type and status, with policies of each type and decision. */
+export async function fillUsers({ users, acls }) {
+  await users.create({ username: 'shop', password: 'secret-of-shop' });
+  await users.create({ username: 'operator', password: 'secret-of-operator', userType: 'Super' });
+  await users.create({ username: 'retired', password: 'secret-of-retired' });
+  await users.update({ username: 'retired', userStatus: 'disable' });
+  await acls.put('shop', [
+    { resource: 'Topic:order*', actions: ['Pub', 'Sub', 'Get'], decision: 'Allow', sourceIps: ['127.0.0.0/8', '10.0.0.7'] },
+    { resource: 'Topic:paid', actions: ['All'], decision: 'Deny' },
+    { resource: 'Group:billing', actions: ['Sub'], decision: 'Allow' },
+    { resource: 'Topic:*', actions: ['Get'], decision: 'Allow', policyType: 'Default' },
+  ]);
+}
+
+/** With such long names, few rows take a table beyond the 64 KiB from which it has a journal. */
+const fillerName = (number) => `filler-${number}-`.padEnd(120, 'x');
+const FILLERS = 170;
+
+export async function fillTables({ topics, groups }) {
+  for (let number = 0; number < FILLERS; number++) {
+    await topics.createOrUpdate({ topic: fillerName(number), readQueueNums: 1, writeQueueNums: 1 });
+    await groups.createOrUpdate({ groupName: fillerName(number) });
+  }
+}
+
+/** Adds, changes and removes a row of both large tables. After a kill only their journals have these changes. */
+export async function changeTables({ topics, groups }) {
+  await topics.createOrUpdate({ topic: 'journaled', readQueueNums: 5, writeQueueNums: 5 });
+  await topics.createOrUpdate({ topic: fillerName(0), readQueueNums: 2, writeQueueNums: 2 });
+  await topics.delete(fillerName(1));
+  await groups.createOrUpdate({ groupName: 'journaled', retryMaxTimes: 7 });
+  await groups.createOrUpdate({ groupName: fillerName(0), retryMaxTimes: 2 });
+  await groups.delete(fillerName(1));
 }

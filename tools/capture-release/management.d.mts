@@ -1,5 +1,13 @@
-export interface Shown {
-  readonly routes: Readonly<Record<string, unknown>>;
-  readonly metrics: Readonly<Record<string, unknown>>;
-}
-export function managementOf(url: string): Promise<Shown>;
+import type { Core } from './core.mjs';
+
+export type StartProgram = (
+  name: 'broker' | 'namesrv',
+  settings: Readonly<Record<string, string | number | boolean>>,
+) => Promise<{ readonly address: string; readonly management: string; end(): Promise<unknown> }>;
+
+export function playScene(
+  scene: string,
+  core: Core,
+  start: StartProgram,
+  look: (read: () => Promise<unknown>) => Promise<unknown>,
+): Promise<void>;

@@ -1,15 +1,18 @@
-import type { ClientInstance } from 'rocketmq-core/client';
+import type { ClientInstance, Credentials } from 'rocketmq-core/client';
+import type { Core } from './core.mjs';
 
-interface Modules {
-  readonly client: typeof import('rocketmq-core/client');
-  readonly broker: typeof import('rocketmq-core/broker');
-  readonly namesrv: typeof import('rocketmq-core/namesrv');
-}
 /** One line for each message, by topic. */
 type Messages = Readonly<Record<string, readonly string[]>>;
-export interface Found {
-  readonly messages: Messages;
+
+/** The JSON file beside the image of a store. */
+export interface StoreRecord {
+  readonly writtenAt: number;
+  /** Of a super user, when the store has users. */
+  readonly credentials?: Credentials;
+  /** What the release itself has read from the image. */
+  readonly found: { readonly messages: Messages };
 }
+
 export const STORE_SIZES: Readonly<Record<string, number>>;
 export function messagesOf(instance: ClientInstance, topics: readonly string[]): Promise<Messages>;
-export function observeStore(modules: Modules, folder: string, writtenAt: number): Promise<Found>;
+export function observeStore(core: Core, folder: string, record: StoreRecord): Promise<StoreRecord['found']>;

@@ -1,4 +1,5 @@
-// Reads a store through a broker and a client, both from the given modules.
+// Reads a store through a broker and a client, both from `core`: the modules of a release, or today's.
+import { LOGIN, startClient } from './cluster.mjs';
 
 /** Small files, so that the store has several of each kind. A store is opened with the sizes with which it was written. */
 export const STORE_SIZES = {
@@ -24,21 +25,26 @@ export function clockAt(startMs) {
   };
 }
 
-/** `modules`: `client`, `broker` and `namesrv` of rocketmq-core. @returns a running broker on the store, and a client of it */
-export async function openStore({ client, broker, namesrv }, storePathRootDir, { clock, config = {} }) {
-  const nameServer = new namesrv.NameServer({ config: { listenPort: 0 } });
+/** @returns a running broker on the store, and a client of it */
+async function openStore(core, storePathRootDir, { clock, credentials, config = {} }) {
+  const nameServer = new core.namesrv.NameServer({ config: { listenPort: 0 } });
   await nameServer.start();
-  const settings = { ...STORE_SIZES, storePathRootDir, listenPort: 0, namesrvAddr: nameServer.address, ...config };
-  const server = new broker.Broker({ config: settings, clock });
+  const namesrvAddr = nameServer.address;
+  const settings = { ...STORE_SIZES, ...(credentials && LOGIN), storePathRootDir, listenPort: 0, namesrvAddr, ...config };
+  const server = new core.broker.Broker({ config: settings, clock });
   await server.start();
-  const instance = new client.ClientInstance({ namesrvAddr: nameServer.address });
-  await instance.start();
+  const instance = await startClient(core, { namesrvAddr, credentials });
   const close = async () => {
     await instance.shutdown(1000);
     await server.stop(5000);
     await nameServer.stop(1000);
   };
-  return { instance, server, address: server.address, close };
+  await core.testing.eventually(
+    'the broker has registered',
+    () => instance.admin().cluster.brokers(),
+    (brokers) => brokers.length > 0,
+  );
+  return { instance, namesrvAddr, address: server.address, close };
 }
 
 const lineOf = ({ queue, queueOffset, body, keys, tags, properties }) =>
@@ -72,7 +78,7 @@ export async function tablesOf(instance, address) {
     !/^(TBW102|SELF_TEST|DefaultCluster|broker-a|BenchmarkTest|OFFSET_MOVED|rmq_|RMQ_|SCHEDULE|CID_|TOOLS|FILTERSRV|observer|.*observer$)/.test(
       name,
     );
-  const sorted = (entries) => Object.fromEntries([...entries].filter(named).sort(([a], [b]) => (a < b ? -1 : 1)));
+  const sorted = (entries) => withFillersCounted([...entries].filter(named).sort(([a], [b]) => (a < b ? -1 : 1)));
   const progress = {};
   for (const group of ['billing', 'stepping', 'retrying', 'burying'])
     progress[group] = (await groups.progress(group))
@@ -89,33 +95,75 @@ export async function tablesOf(instance, address) {
   };
 }
 
-const TWO_HOURS = 7_200_000;
-const TOPICS = ['orders', 'steps', 'batches', 'delayed', 'failing', 'paid', '%DLQ%burying'];
-
-/** Opens a store on the day on which it was written, and two hours later, when all delays have passed. */
-export async function observeStore(modules, folder, writtenAt) {
-  const opened = await openStore(modules, folder, { clock: clockAt(writtenAt) });
-  const tables = await tablesOf(opened.instance, opened.address);
-  const messages = await messagesOf(opened.instance, TOPICS);
-  await opened.close();
-
-  const config = { transactionCheckInterval: 200, transactionTimeOut: 100 };
-  const later = await openStore(modules, folder, { clock: clockAt(writtenAt + TWO_HOURS), config });
-  const listener = { executeLocalTransaction: () => 'unknown', checkLocalTransaction: () => 'commit' };
-  const producer = later.instance.transactionProducer({ group: 'payments', listeners: { payments: listener }, topics: ['paid'] });
-  await producer.start();
-  const waited = { delayed: 2, paid: 2, '%RETRY%retrying': 1 };
-  for (const [topic, count] of Object.entries(waited)) await arrived(later.instance, topic, count);
-  const arrivals = await messagesOf(later.instance, Object.keys(waited));
-  await later.close();
-  return { tables, messages, twoHoursLater: arrivals };
+/** The rows of `fillTables` are many and alike, so they are counted. */
+function withFillersCounted(rows) {
+  const counted = {};
+  for (const [name, row] of rows) {
+    if (name.startsWith('filler-')) counted[`fillers with ${row}`] = (counted[`fillers with ${row}`] ?? 0) + 1;
+    else counted[name] = row;
+  }
+  return counted;
 }
 
-/** Resolves when the topic has so many messages. It has no deadline: the test runner sets one. */
-async function arrived(instance, topic, count) {
-  for (let found = 0; found < count;) {
-    const queues = await instance.admin().topics.stats(topic);
-    found = queues.reduce((sum, [, { minOffset, maxOffset }]) => sum + maxOffset - minOffset, 0);
-    if (found < count) await new Promise((resolve) => setTimeout(resolve, 50));
+/** The users and policies of a broker, and what they let their users do. The passwords are those of `fillUsers`. */
+export async function accessOf(core, { instance, namesrvAddr, address }) {
+  const admin = instance.admin();
+  const users = {};
+  for (const { username, userType, userStatus } of await admin.users.list(address)) {
+    const user = await startClient(core, { namesrvAddr, credentials: { accessKey: username, secretKey: `secret-of-${username}` } });
+    const reads = [];
+    for (const topic of ['orders', 'paid', 'steps']) if (await mayRead(core, user, topic, address)) reads.push(topic);
+    await user.shutdown(0);
+    users[username] = `${userType}, ${userStatus}, reads ${reads.join(' ') || 'nothing'}`;
   }
+  const policies = (await admin.acls.list(address)).flatMap(({ subject, policies }) =>
+    policies.flatMap(({ policyType, entries }) =>
+      entries.map(
+        ({ decision, actions, resource, sourceIps }) =>
+          `${subject}, ${policyType}: ${decision} ${actions.join(' ')} on ${resource} from ${sourceIps?.join(' ') || 'anywhere'}`,
+      ),
+    ),
+  );
+  return { users, policies: policies.sort() };
+}
+
+async function mayRead({ client }, user, topic, address) {
+  try {
+    return (await user.admin().topics.config(topic, address)) !== undefined;
+  } catch (error) {
+    if (client.isNoPermission(error)) return false;
+    throw error;
+  }
+}
+
+const TWO_HOURS = 7_200_000;
+export const TOPICS = ['orders', 'steps', 'batches', 'delayed', 'failing', 'paid', '%DLQ%burying'];
+
+/** Opens a store on the day on which it was written, and two hours later, when all delays have passed. A store with users has `credentials`. */
+export async function observeStore(core, folder, { writtenAt, credentials }) {
+  const opened = await openStore(core, folder, { clock: clockAt(writtenAt), credentials });
+  const found = {};
+  try {
+    found.tables = await tablesOf(opened.instance, opened.address);
+    found.messages = await messagesOf(opened.instance, TOPICS);
+    if (credentials !== undefined) found.access = await accessOf(core, opened);
+  } finally {
+    await opened.close();
+  }
+  const config = { transactionCheckInterval: 200, transactionTimeOut: 100, transactionCheckMax: 1000 };
+  const later = await openStore(core, folder, { clock: clockAt(writtenAt + TWO_HOURS), credentials, config });
+  return { ...found, twoHoursLater: await arrivalsOf(core, later.instance).finally(later.close) };
+}
+
+/** Waits for the delayed messages, the open transaction and the retry. */
+async function arrivalsOf({ testing }, instance) {
+  const listener = { executeLocalTransaction: () => 'unknown', checkLocalTransaction: () => 'commit' };
+  await instance.transactionProducer({ group: 'payments', listeners: { payments: listener }, topics: ['paid'] }).start();
+  const waited = { delayed: 2, paid: 2, '%RETRY%retrying': 1 };
+  const countOf = (queues) => queues.reduce((sum, [, { minOffset, maxOffset }]) => sum + maxOffset - minOffset, 0);
+  for (const [topic, count] of Object.entries(waited)) {
+    const ask = () => instance.admin().topics.stats(topic);
+    await testing.eventually(`${topic} has ${count} messages`, ask, (queues) => countOf(queues) >= count);
+  }
+  return messagesOf(instance, Object.keys(waited));
 }

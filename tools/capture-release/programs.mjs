@@ -1,9 +1,20 @@
-// Runs the server programs of a built clone.
+// Loads the modules of a built clone, and runs its server programs.
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { homedir } from 'node:os';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
+import { pathToFileURL } from 'node:url';
+
+export const load = (clone, path) => import(pathToFileURL(join(clone, path)).href);
+
+/** The entry points of rocketmq-core, as `core.d.mts` describes them. */
+export async function coreOf(clone) {
+  const [client, broker, namesrv, testing] = await Promise.all(
+    ['src/client', 'src/broker', 'src/namesrv', 'testing'].map((path) => load(clone, `libs/rocketmq-core/dist/${path}/index.js`)),
+  );
+  return { client, broker, namesrv, testing };
+}
 
 /** Runs a program that ends by itself. @returns its exit code and what it printed */
 export async function runProgram(clone, name, argv) {
@@ -19,7 +30,11 @@ export async function startProgram(clone, name, settings) {
   const flags = Object.entries(settings).map(([key, value]) => `--${key}=${value}`);
   const child = spawn(process.execPath, [join(clone, 'apps', name, 'dist/main.js'), ...flags], { stdio: ['ignore', 'pipe', 'inherit'] });
   const ended = once(child, 'exit');
-  const end = async (signal) => {
+  // A capture that fails must not leave its servers behind.
+  const kill = () => child.kill('SIGKILL');
+  process.once('exit', kill);
+  const end = async (signal = 'SIGTERM') => {
+    process.off('exit', kill);
     child.kill(signal);
     const [code] = await ended;
     return code;
@@ -28,7 +43,7 @@ export async function startProgram(clone, name, settings) {
     const line = JSON.parse(text);
     if (line.msg !== 'ready') continue;
     child.stdout.resume();
-    return { address: line.address, management: line.management, end };
+    return { address: line.address, management: line.management, end, freeze: () => child.kill('SIGSTOP') };
   }
   throw new Error(`${name} has ended with ${await end()}`);
 }

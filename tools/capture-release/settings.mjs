@@ -2,19 +2,18 @@
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { pathToFileURL } from 'node:url';
 import { consumerDefaults, producerDefaults } from './client-defaults.mjs';
-import { runProgram } from './programs.mjs';
+import { load, runProgram } from './programs.mjs';
 
 /** Command lines that end by themselves, for their exit codes. */
 const COMMAND_LINES = [['--version'], ['--help'], ['-p'], ['--noSuchFlag=1'], ['--listenPort=none'], ['-c', '/no/such/file'], ['surplus']];
 const NUMBERS = [0, 1, 2, 7, 10, 50, 100, 1000, 4096, 20_000, 60_000, 1_048_576, 2 ** 31 - 1];
 
-const load = (clone, path) => import(pathToFileURL(join(clone, 'libs/rocketmq-core/dist/src', path, 'index.js')).href);
+const loadCore = (clone, path) => load(clone, `libs/rocketmq-core/dist/src/${path}.js`);
 
 /** Values that a setting accepts beside its default: the words and limits that its description names, and common ones. */
 function othersOf({ accepts, fallback, parse, print }) {
-  if (accepts === 'text') return [];
+  if (parse('any-text') !== undefined) return [];
   const candidates = ['true', 'false', ...(accepts.match(/-?\w+/g) ?? []), ...NUMBERS.map(String)];
   const values = candidates.filter((text) => parse(text) !== undefined && print(parse(text)) !== print(fallback));
   return typeof fallback === 'number' ? [values[0], values.at(-1)].filter((text) => text !== undefined) : [...new Set(values)];
@@ -30,12 +29,12 @@ function variantsOf(table) {
 
 /** @returns the text of each file to keep, by its name */
 export async function settingsOf(clone) {
-  const [{ managementSettings }, { brokerSettings }, { namesrvSettings }] = await Promise.all(
-    ['service', 'broker', 'namesrv'].map((path) => load(clone, path)),
+  const [{ managementSettings }, { replicaSettings }, { namesrvSettings }] = await Promise.all(
+    ['service', 'broker', 'namesrv'].map((path) => loadCore(clone, `${path}/index`)),
   );
   const files = new Map();
   const folder = mkdtempSync(join(tmpdir(), 'settings-'));
-  for (const [name, table] of Object.entries({ broker: brokerSettings, namesrv: namesrvSettings })) {
+  for (const [name, table] of Object.entries({ broker: replicaSettings, namesrv: namesrvSettings })) {
     files.set(`${name}.defaults.properties`, (await runProgram(clone, name, ['-p'])).text);
     for (const [at, text] of variantsOf({ ...table, ...managementSettings(0) }).entries()) {
       const path = join(folder, 'server.conf');
@@ -44,14 +43,14 @@ export async function settingsOf(clone) {
       if (code !== 0) throw new Error(`${name} does not take ${text}`);
       files.set(`${name}.others-${at + 1}.properties`, printed);
     }
-    const flags = (await runProgram(clone, name, ['--help'])).text.match(/(?<=^ +|, )--?\w+/gm);
+    const flags = (await runProgram(clone, name, ['--help'])).text.match(/(?<=^ +|, )--?[\w.]+/gm);
     const codes = [];
     for (const argv of COMMAND_LINES) codes.push([argv.join(' '), (await runProgram(clone, name, argv)).code]);
     files.set(`${name}.command-line.json`, JSON.stringify({ flags, exitCodes: Object.fromEntries(codes) }));
   }
   rmSync(folder, { recursive: true });
-  files.set('consumers.json', JSON.stringify(consumerDefaults(await load(clone, 'client'))));
-  const options = (name) => import(pathToFileURL(join(clone, `libs/rocketmq-core/dist/src/client/config/${name}-options.js`)).href);
+  files.set('consumers.json', JSON.stringify(consumerDefaults(await loadCore(clone, 'client/index'))));
+  const options = (name) => loadCore(clone, `client/config/${name}-options`);
   files.set('producers.json', JSON.stringify(producerDefaults(await options('client'), await options('producer'))));
   return files;
 }

@@ -1,47 +1,60 @@
 // Has the servers of a release write two stores, of which one is closed in order and one killed, and reads them with the release.
-import { mkdtempSync, rmSync } from 'node:fs';
+import { existsSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { pathToFileURL } from 'node:url';
-import { fillStore } from './fill.mjs';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { FIRST_USER, LOGIN, ROOT, startClient } from './cluster.mjs';
+import { changeTables, fillStore, fillTables, fillUsers } from './fill.mjs';
 import { packFolder, unpackFolder } from './folder-image.mjs';
-import { managementOf } from './management.mjs';
 import { observeStore, STORE_SIZES } from './observe.mjs';
-import { startProgram } from './programs.mjs';
+import { coreOf, startProgram } from './programs.mjs';
 
 const SHORT_PAUSES = { flushConsumerOffsetInterval: 100, flushDelayOffsetInterval: 100, timerFlushIntervalMs: 100 };
-const SAVED_AFTER_MS = 2000;
+export const BROKER = { listenPort: 0, managementPort: -1, ...LOGIN, ...FIRST_USER, ...STORE_SIZES, ...SHORT_PAUSES };
+/** By then a broker with these pauses has saved its offsets, and its slaves have copied its tables. */
+export const SAVED_AFTER_MS = 2000;
 
-/** @returns the text or bytes of each file to keep, by its name */
-export async function storesOf(clone) {
-  const load = (name) => import(pathToFileURL(join(clone, 'libs/rocketmq-core/dist/src', name, 'index.js')).href);
-  const modules = { client: await load('client'), broker: await load('broker'), namesrv: await load('namesrv') };
+/**
+ * `write(folder, signal)` fills the folder, ends its servers with the signal, and returns what `observe` needs to know.
+ * @returns for a stop and for a kill the image of the folder, and what the release finds in it
+ */
+export async function imagesOf(core, write, observe) {
   const files = new Map();
-  for (const [name, signal] of [
-    ['stopped', 'SIGTERM'],
-    ['killed', 'SIGKILL'],
-  ]) {
-    const folder = mkdtempSync(join(tmpdir(), 'store-'));
-    const nameServer = await startProgram(clone, 'namesrv', { listenPort: 0, managementPort: 0, kvConfigPath: '' });
-    const settings = { listenPort: 0, managementPort: 0, namesrvAddr: nameServer.address, storePathRootDir: folder };
-    const broker = await startProgram(clone, 'broker', { ...settings, ...STORE_SIZES, ...SHORT_PAUSES });
-    const shown = {};
-    await fillStore(modules.client, nameServer.address, async () => {
-      shown.broker = await managementOf(broker.management);
-      shown.namesrv = await managementOf(nameServer.management);
-    });
-    await new Promise((resolve) => setTimeout(resolve, SAVED_AFTER_MS));
-    const writtenAt = Date.now();
-    await broker.end(signal);
-    await nameServer.end('SIGTERM');
-
+  for (const [name, signal] of Object.entries({ stopped: 'SIGTERM', killed: 'SIGKILL' })) {
+    const folder = mkdtempSync(join(tmpdir(), 'capture-'));
+    const record = { ...(await write(folder, signal)), writtenAt: Date.now(), credentials: ROOT };
     const image = packFolder(folder);
     rmSync(folder, { recursive: true });
     unpackFolder(image, folder);
     files.set(`${name}.image`, image);
-    files.set(`${name}.json`, JSON.stringify({ writtenAt, found: await observeStore(modules, folder, writtenAt) }));
-    files.set('management.json', JSON.stringify(shown));
+    files.set(`${name}.json`, JSON.stringify({ ...record, found: await observe(core, folder, record) }));
     rmSync(folder, { recursive: true });
   }
   return files;
+}
+
+/** @returns the text or bytes of each file to keep, by its name */
+export async function storesOf(clone) {
+  const core = await coreOf(clone);
+  const write = async (folder, signal) => {
+    const nameServer = await startProgram(clone, 'namesrv', { listenPort: 0, managementPort: -1, kvConfigPath: '' });
+    const connection = { namesrvAddr: nameServer.address, credentials: ROOT };
+    const broker = await startProgram(clone, 'broker', { ...BROKER, namesrvAddr: nameServer.address, storePathRootDir: folder });
+    const instance = await startClient(core, connection);
+    await fillStore(core, connection);
+    await fillUsers(instance.admin());
+    await fillTables(instance.admin());
+    await sleep(SAVED_AFTER_MS);
+    // The broker folds its journals into the tables every 5 s, so the time just after that is the safest for the last changes.
+    const journals = () => ['topics', 'subscriptionGroup'].filter((table) => existsSync(join(folder, `config/${table}.json.journal`)));
+    await instance.admin().groups.createOrUpdate({ groupName: 'journaled' });
+    while (journals().length > 0) await sleep(20);
+    await changeTables(instance.admin());
+    await broker.end(signal);
+    if (signal === 'SIGKILL' && journals().length < 2)
+      throw new Error('the killed store lacks a journal: capture again on an idle machine');
+    await instance.shutdown(0);
+    await nameServer.end();
+  };
+  return imagesOf(core, write, observeStore);
 }

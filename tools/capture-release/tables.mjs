@@ -6,7 +6,7 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { pathToFileURL } from 'node:url';
+import { load } from './programs.mjs';
 
 const CENTURY = 100 * 365 * 86_400_000;
 
@@ -35,13 +35,13 @@ async function fillOutbox({ RocketMQConnection, RocketMQOutbox }, { PostgresOutb
   return store.schema;
 }
 
-const entry = (key, ttlMs, leaseMs = CENTURY) => ({ group: 'billing', key, ttlMs, leaseMs });
+const keyEntry = (key, ttlMs, leaseMs = CENTURY) => ({ group: 'billing', key, ttlMs, leaseMs });
 
 async function fillSqlKeys({ pgTransactions, SqlIdempotencyStore }, pool) {
   const store = new SqlIdempotencyStore({ transactions: pgTransactions(pool) });
   await store.createTable();
-  await store.run(entry('done', CENTURY), () => Promise.resolve());
-  await store.run(entry('expired', -1), () => Promise.resolve());
+  await store.run(keyEntry('done', CENTURY), () => Promise.resolve());
+  await store.run(keyEntry('expired', -1), () => Promise.resolve());
   return `${store.createTableSql};\n`;
 }
 
@@ -66,9 +66,9 @@ async function redisKeysOf({ RedisIdempotencyStore }) {
   });
   const client = new Redis({ path });
   const store = new RedisIdempotencyStore({ client });
-  await store.run(entry('done', CENTURY), () => Promise.resolve());
+  await store.run(keyEntry('done', CENTURY), () => Promise.resolve());
   const keys = {};
-  await store.run(entry('leased', CENTURY), async () => {
+  await store.run(keyEntry('leased', CENTURY), async () => {
     for (const key of (await client.keys('*')).sort()) keys[key] = await client.get(key);
   });
   client.disconnect();
@@ -80,14 +80,14 @@ async function redisKeysOf({ RedisIdempotencyStore }) {
 
 /** @returns the text of each file to keep, by its name */
 export async function tablesOf(clone) {
-  const load = (path) => import(pathToFileURL(join(clone, 'libs/nest-rocketmq/dist/src', path, 'index.js')).href);
+  const entry = (path) => load(clone, `libs/nest-rocketmq/dist/src/${path}/index.js`);
   const pool = poolOf(new PGlite());
-  const outbox = await fillOutbox(await load('.'), await load('outbox/postgres'), pool);
-  const keys = await fillSqlKeys(await load('idempotency/sql'), pool);
+  const outbox = await fillOutbox(await entry('.'), await entry('outbox/postgres'), pool);
+  const keys = await fillSqlKeys(await entry('idempotency/sql'), pool);
   const sequence = `SELECT setval('rocketmq_outbox_position_seq', (SELECT max(position) FROM rocketmq_outbox));\n`;
   return new Map([
     ['outbox.sql', `${outbox}\n${await insertsOf(pool, 'rocketmq_outbox')}${sequence}`],
     ['idempotency.sql', keys + (await insertsOf(pool, 'rocketmq_idempotency'))],
-    ['redis.json', JSON.stringify(await redisKeysOf(await load('idempotency/redis')))],
+    ['redis.json', JSON.stringify(await redisKeysOf(await entry('idempotency/redis')))],
   ]);
 }

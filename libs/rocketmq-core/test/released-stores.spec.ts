@@ -1,24 +1,37 @@
-// Stores of every release that is kept in `released`, one closed in order and one killed: each message is found in the state in which it was left.
-import { mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
+// Stores and replica sets of every release that is kept in `released`, stopped in order and killed: today's servers find what the release found.
+import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { join, resolve } from 'node:path';
-import { observeStore } from '../../../tools/capture-release/observe.mjs';
+import { join } from 'node:path';
 import { unpackFolder } from '../../../tools/capture-release/folder-image.mjs';
+import { observeSet, type SetRecord } from '../../../tools/capture-release/observe-set.mjs';
+import { observeStore, type StoreRecord } from '../../../tools/capture-release/observe.mjs';
+import { releasedJson, releasedPath, releasesSince } from '../../../tools/capture-release/releases.mjs';
 import * as broker from '../src/broker/index.js';
 import * as client from '../src/client/index.js';
 import * as namesrv from '../src/namesrv/index.js';
+import * as testing from '../testing/index.js';
 
-const released = resolve(import.meta.dirname, '../../../released');
-const stores = readdirSync(released).flatMap((release) => ['stopped', 'killed'].map((end) => ({ release, end })));
+const core = { client, broker, namesrv, testing };
+const imagesOf = (part: string) => releasesSince(part).flatMap((release) => ['stopped', 'killed'].map((end) => ({ release, end })));
+let folder: string;
 
-describe.each(stores)('a store of $release that was $end', ({ release, end }) => {
-  const file = (extension: string) => readFileSync(join(released, release, 'stores', `${end}.${extension}`));
+beforeEach(() => {
+  folder = mkdtempSync(join(tmpdir(), 'released-'));
+});
+afterEach(() => rmSync(folder, { recursive: true }));
 
-  it('has all messages, settings and offsets, and continues with what waits', async () => {
-    const folder = mkdtempSync(join(tmpdir(), 'released-'));
-    unpackFolder(file('image'), folder);
-    const { writtenAt, found } = JSON.parse(file('json').toString()) as { writtenAt: number; found: unknown };
-    expect(await observeStore({ client, broker, namesrv }, folder, writtenAt)).toEqual(found);
-    rmSync(folder, { recursive: true });
+describe.each(imagesOf('stores'))('a store of $release that was $end', ({ release, end }) => {
+  it('has all messages, settings, offsets and users, and continues with what waits', async () => {
+    unpackFolder(readFileSync(releasedPath(release, 'stores', `${end}.image`)), folder);
+    const record = releasedJson<StoreRecord>(release, 'stores', `${end}.json`);
+    expect(await observeStore(core, folder, record)).toEqual(record.found);
+  });
+});
+
+describe.each(imagesOf('sets'))('a set of three of $release that was $end', ({ release, end }) => {
+  it('keeps its ids, epochs, users and acknowledged messages, elects a master and takes a message', async () => {
+    unpackFolder(readFileSync(releasedPath(release, 'sets', `${end}.image`)), folder);
+    const record = releasedJson<SetRecord>(release, 'sets', `${end}.json`);
+    expect(await observeSet(core, folder, record)).toEqual(record.found);
   });
 });

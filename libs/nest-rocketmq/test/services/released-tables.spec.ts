@@ -5,10 +5,10 @@ import { NestFactory } from '@nestjs/core';
 import { sql } from 'drizzle-orm';
 import { drizzle } from 'drizzle-orm/node-postgres';
 import { Redis } from 'ioredis';
-import { readdirSync, readFileSync } from 'node:fs';
-import { join, resolve } from 'node:path';
+import { readFileSync } from 'node:fs';
 import pg from 'pg';
 import { DataSource } from 'typeorm';
+import { releasedPath, releases } from '../../../../tools/capture-release/releases.mjs';
 import { RedisIdempotencyStore } from '../../src/idempotency/redis/index.js';
 import {
   drizzleTransactions,
@@ -23,12 +23,11 @@ import { Cluster } from '../cluster.js';
 import { Postgres } from '../../../rocketmq-core/test/kit/postgres.js';
 import { RedisServer } from '../../../rocketmq-core/test/kit/redis-server.js';
 
-const released = resolve(import.meta.dirname, '../../../../released');
 const nothing = () => Promise.resolve();
 const entry = (key: string) => ({ group: 'billing', key, ttlMs: 60_000, leaseMs: 60_000 });
 
-describe.each(readdirSync(released))('data of %s', (release) => {
-  const textOf = (file: string) => readFileSync(join(released, release, 'tables', file), 'utf8');
+describe.each(releases())('data of %s', (release) => {
+  const textOf = (file: string) => readFileSync(releasedPath(release, 'tables', file), 'utf8');
   let server: Postgres;
   let pool: pg.Pool;
 

@@ -1,23 +1,21 @@
 // Apache opens the stores of every release that is kept in `released`.
-import { mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
+import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { join, resolve } from 'node:path';
+import { join } from 'node:path';
 import { unpackFolder } from '../../../../tools/capture-release/folder-image.mjs';
-import { messagesOf, STORE_SIZES, type Found } from '../../../../tools/capture-release/observe.mjs';
+import { messagesOf, STORE_SIZES, type StoreRecord } from '../../../../tools/capture-release/observe.mjs';
+import { releasedJson, releasedPath, releases } from '../../../../tools/capture-release/releases.mjs';
 import { ClientInstance } from '../../src/client/index.js';
 import { NameServer } from '../../src/namesrv/index.js';
 import { startJavaBroker } from '../kit/java-cluster.js';
 
-const released = resolve(import.meta.dirname, '../../../../released');
-const stores = readdirSync(released).flatMap((release) => ['stopped', 'killed'].map((end) => ({ release, end })));
+const stores = releases().flatMap((release) => ['stopped', 'killed'].map((end) => ({ release, end })));
 
 describe.each(stores)('a store of $release that was $end', ({ release, end }) => {
-  const file = (extension: string) => readFileSync(join(released, release, 'stores', `${end}.${extension}`));
-
   it('has the same messages under Apache 5.5.0', async () => {
     const storeFolder = mkdtempSync(join(tmpdir(), 'released-'));
-    unpackFolder(file('image'), storeFolder);
-    const { messages } = (JSON.parse(file('json').toString()) as { found: Found }).found;
+    unpackFolder(readFileSync(releasedPath(release, 'stores', `${end}.image`)), storeFolder);
+    const { messages } = releasedJson<StoreRecord>(release, 'stores', `${end}.json`).found;
     const nameServer = new NameServer({ config: { listenPort: 0 } });
     await nameServer.start();
     // Apache uses real time, so messages must not expire however long ago they were written.

@@ -1,34 +1,57 @@
 import type { BaseRpcContext } from '@nestjs/microservices';
+import type { CanActivate } from '@nestjs/common';
 import type { ClientProxy } from '@nestjs/microservices';
 import type { ConfigurableModuleAsyncOptions } from '@nestjs/common';
 import type { CustomTransportStrategy } from '@nestjs/microservices';
 import type { DiscoveryService } from '@nestjs/core';
 import type { DynamicModule } from '@nestjs/common';
 import type { EventEmitter } from 'node:events';
+import type { ExecutionContext } from '@nestjs/common';
 import type { FactoryProvider } from '@nestjs/common';
 import type { HealthIndicatorResult } from '@nestjs/terminus';
+import type { HttpAdapterHost } from '@nestjs/core';
+import type { IncomingMessage } from 'node:http';
 import type { MessageHandler } from '@nestjs/microservices';
 import type { ModuleMetadata } from '@nestjs/common';
+import type { NestModule } from '@nestjs/common';
 import type { Observable } from 'rxjs';
 import type { OnApplicationBootstrap } from '@nestjs/common';
 import type { OnApplicationShutdown } from '@nestjs/common';
+import type { OnModuleDestroy } from '@nestjs/common';
 import type { OnModuleInit } from '@nestjs/common';
 import type { PacketId } from '@nestjs/microservices';
+import type { PeerCertificate } from 'node:tls';
 import type { ProducerDeserializer } from '@nestjs/microservices';
 import type { ReadPacket } from '@nestjs/microservices';
 import type { RpcException } from '@nestjs/microservices';
+import type { SecureContextOptions } from 'node:tls';
+import type { SecureVersion } from 'node:tls';
 import type { Serializer } from '@nestjs/microservices';
 import type { Server } from '@nestjs/microservices';
+import type { ServerResponse } from 'node:http';
 import type { Socket } from 'node:net';
+import type { TLSSocket } from 'node:tls';
 import type { Transport } from '@nestjs/microservices';
 import type { Type } from '@nestjs/common';
 import type { WritePacket } from '@nestjs/microservices';
 
+export declare const ACCESS_KEY = 'AccessKey';
 export declare const AUTO_CREATE_TOPIC = 'TBW102';
 export type Access = 'pub' | 'sub' | 'admin' | 'any';
+export interface AccessOptions {
+  readonly actions: RequestAction | readonly RequestAction[];
+  readonly inBody?: (body: Buffer | undefined) => NamedResources;
+  readonly mayNameNone?: true;
+}
+export interface AccessRule {
+  readonly actions: readonly RequestAction[];
+  readonly fields: readonly ResourceField[];
+  readonly inBody: AccessOptions['inBody'];
+  readonly mayNameNone: boolean;
+}
 export declare const Ack: Outcome;
-export declare const AckLiteMessage: Command<{}, {}>;
-export declare const AckMessage: Command<
+export declare const AckLiteMessage: CheckedCommand<{}, {}>;
+export declare const AckMessage: CheckedCommand<
   {
     readonly lo: {
       kind: Kind<boolean>;
@@ -88,6 +111,25 @@ export declare const AckMessage: Command<
   },
   {}
 >;
+export declare class AclAdmin {
+  protected constructor();
+  put(username: string, policies: readonly PolicySettings[], target?: AdminTarget, limits?: AdminCallLimits): Promise<void>;
+  delete(
+    username: string,
+    options?: AdminCallLimits &
+      Partial<Pick<PolicySettings, 'resource' | 'policyType'>> & {
+        readonly target?: AdminTarget;
+      },
+  ): Promise<void>;
+  get(username: string, address: string, limits?: AdminCallLimits): Promise<AclInfo | undefined>;
+  list(
+    address: string,
+    options?: AdminCallLimits & {
+      readonly subject?: string;
+      readonly resource?: string;
+    },
+  ): Promise<readonly AclInfo[]>;
+}
 export declare const AclInfo: Body<
   Fielded<{
     readonly policies: BodyField<
@@ -125,7 +167,7 @@ export declare const AclList: Body<
     readonly subject: BodyField<string>;
   }>[]
 >;
-export declare const AddBroker: Command<
+export declare const AddBroker: CheckedCommand<
   {
     readonly configPath: {
       kind: Kind<string>;
@@ -135,7 +177,7 @@ export declare const AddBroker: Command<
   },
   {}
 >;
-export declare const AddWritePermOfBroker: Command<
+export declare const AddWritePermOfBroker: CheckedCommand<
   {
     readonly brokerName: {
       kind: Kind<string>;
@@ -151,20 +193,32 @@ export declare const AddWritePermOfBroker: Command<
     };
   }
 >;
-export declare const AdjustConsumerThreadPool: Command<{}, {}>;
+export type AddedFields = readonly (readonly [name: string, value: string])[];
+export declare const AdjustConsumerThreadPool: CheckedCommand<{}, {}>;
 export declare class AdminCall {
   protected constructor();
   get clock(): Clock;
+  get namespace(): Namespace | undefined;
   get nameServerAddresses(): readonly string[];
+  nameInCluster(name: string): string;
   broker<C extends Command>(
     address: string,
     command: C,
     header: HeaderOf<C['request']>,
     limits?: AdminCallLimits & Pick<CallOptions, 'body'>,
   ): Promise<Answer_3<C>>;
+  read(
+    address: string,
+    place: Omit<QueuePlace, 'group'> & {
+      readonly group?: string | undefined;
+    },
+    limits: AdminCallLimits,
+  ): Promise<QueuePage>;
   nameServer<C extends Command>(command: C, header: HeaderOf<C['request']>, limits?: AdminCallLimits): Promise<Answer_3<C>>;
   nameServerSuccess<C extends Command>(command: C, header: HeaderOf<C['request']>, limits?: AdminCallLimits): Promise<Answer_3<C>>;
   clusterInfo(limits?: AdminCallLimits): Promise<ClusterInfo>;
+  brokers(limits: AdminCallLimits): Promise<readonly BrokerAddress[]>;
+  readerOf(brokerName: string, limits: AdminCallLimits): Promise<string>;
   masters(target: AdminTarget, limits?: AdminCallLimits): Promise<readonly string[]>;
 }
 export interface AdminCallLimits {
@@ -177,16 +231,26 @@ export declare class AdminClient {
   readonly offsets: OffsetAdmin;
   readonly orderConf: OrderConfAdmin;
   readonly cluster: ClusterAdmin;
+  readonly replication: ReplicationAdmin;
   readonly clients: ClientAdmin;
   readonly figures: FigureAdmin;
+  readonly catalog: CatalogAdmin;
+  readonly messages: MessageAdmin;
+  readonly members: MemberAdmin;
+  readonly delayed: DelayedAdmin;
   readonly transactions: TransactionAdmin;
+  readonly users: UserAdmin;
+  readonly acls: AclAdmin;
+  readonly traces: TraceAdmin;
   readonly procedures: Procedures;
   protected constructor();
 }
 export interface AdminParts {
-  readonly calls: Pick<BrokerCalls, 'ask'>;
+  readonly calls: Pick<BrokerCalls, 'ask'> | Pick<BrokerCalls, 'ask' | 'pull'>;
   readonly nameServers: Pick<NameServers, 'invoke' | 'addresses'>;
   readonly clock: Clock;
+  readonly namespace?: Namespace | undefined;
+  readonly traceTopic?: string | undefined;
 }
 export type AdminTarget =
   | {
@@ -216,6 +280,7 @@ export interface AllocationInput {
   readonly clientId: string;
   readonly queues: readonly MessageQueue[];
   readonly clientIds: readonly string[];
+  readonly nameInCluster?: (topic: string) => string;
 }
 export type AlwaysKeys<F extends BodyFields> = {
   [K in keyof F]: F[K] extends {
@@ -224,13 +289,13 @@ export type AlwaysKeys<F extends BodyFields> = {
     ? K
     : never;
 }[keyof F];
-export type Answer<Reply> = Reply | Outcome;
+export type Answer = (packet: WritePacket) => void;
 export declare class AnswerPrinter {
   readonly bytes: Buffer<ArrayBuffer>;
   constructor(language: string);
   print<C extends Command>(command: C, answer: PlainAnswer<C>): number;
 }
-export type Answer_2 = (packet: WritePacket) => void;
+export type Answer_2<Reply> = Reply | Outcome;
 export interface Answer_3<C extends Command> {
   readonly code: number;
   readonly remark: string | undefined;
@@ -238,6 +303,55 @@ export interface Answer_3<C extends Command> {
   readonly ext: ReadonlyMap<string, string>;
   readonly body: Buffer | undefined;
   readonly version: number;
+}
+export type AppendAcceptance = {
+  readonly kind: 'ok' | 'flush-disk-timeout' | 'flush-slave-timeout' | 'slave-not-available';
+} & Placement;
+export declare class AppendBatch {
+  pieces: Piece[];
+  requests: DispatchRequest[];
+  waiters: Waiter[];
+  allAwaitSync: boolean;
+  start: number;
+  end: number;
+  constructor(segmentSize: number, appendPropertyCrc: boolean);
+  get isEmpty(): boolean;
+  get size(): number;
+  reset(end: number): void;
+  await(waiter: Waiter): void;
+  bytesOf(piece: Piece): Buffer;
+  pageBytesOf(piece: Piece): Buffer;
+  sizeOf(content: RecordContent): number;
+  roomFor(content: RecordContent): number;
+  place(size: number): void;
+  encode(content: RecordContent, queueOffset: number, storeTimestamp: number): number;
+}
+export type AppendOutcome = AppendAcceptance | AppendRefusal;
+export type AppendRefusal =
+  | {
+      readonly kind: 'message-illegal';
+      readonly reason: string;
+    }
+  | {
+      readonly kind: 'timer-refused';
+      readonly reason: string;
+    }
+  | {
+      readonly kind: 'not-writable';
+      readonly reason: string;
+    }
+  | {
+      readonly kind: 'sync-failed';
+      readonly reason: string;
+    };
+export interface ArrivalListener {
+  arrived(message: {
+    readonly topic: string;
+    readonly queueId: number;
+    readonly queueOffset: number;
+    readonly tagsCode: number;
+    readonly properties: string;
+  }): void;
 }
 export interface ArrivedMessage {
   readonly body: Buffer;
@@ -251,7 +365,7 @@ export interface ArrivedMessage {
   readonly storeHost: string;
 }
 export type AttributeValue = string | number | string[];
-export declare const AuthCreateAcl: Command<
+export declare const AuthCreateAcl: CheckedCommand<
   {
     readonly subject: {
       kind: Kind<string>;
@@ -261,7 +375,7 @@ export declare const AuthCreateAcl: Command<
   },
   {}
 >;
-export declare const AuthCreateUser: Command<
+export declare const AuthCreateUser: CheckedCommand<
   {
     readonly username: {
       kind: Kind<string>;
@@ -271,7 +385,7 @@ export declare const AuthCreateUser: Command<
   },
   {}
 >;
-export declare const AuthDeleteAcl: Command<
+export declare const AuthDeleteAcl: CheckedCommand<
   {
     readonly subject: {
       kind: Kind<string>;
@@ -291,7 +405,7 @@ export declare const AuthDeleteAcl: Command<
   },
   {}
 >;
-export declare const AuthDeleteUser: Command<
+export declare const AuthDeleteUser: CheckedCommand<
   {
     readonly username: {
       kind: Kind<string>;
@@ -301,7 +415,7 @@ export declare const AuthDeleteUser: Command<
   },
   {}
 >;
-export declare const AuthGetAcl: Command<
+export declare const AuthGetAcl: CheckedCommand<
   {
     readonly subject: {
       kind: Kind<string>;
@@ -311,7 +425,7 @@ export declare const AuthGetAcl: Command<
   },
   {}
 >;
-export declare const AuthGetUser: Command<
+export declare const AuthGetUser: CheckedCommand<
   {
     readonly username: {
       kind: Kind<string>;
@@ -321,7 +435,7 @@ export declare const AuthGetUser: Command<
   },
   {}
 >;
-export declare const AuthListAcl: Command<
+export declare const AuthListAcl: CheckedCommand<
   {
     readonly subjectFilter: {
       kind: Kind<string>;
@@ -336,7 +450,7 @@ export declare const AuthListAcl: Command<
   },
   {}
 >;
-export declare const AuthListUser: Command<
+export declare const AuthListUser: CheckedCommand<
   {
     readonly filter: {
       kind: Kind<string>;
@@ -346,7 +460,37 @@ export declare const AuthListUser: Command<
   },
   {}
 >;
-export declare const AuthUpdateAcl: Command<
+export declare const AuthMetadata: Body<
+  Fielded<{
+    readonly users: BodyField<
+      readonly Fielded<{
+        readonly password: BodyField<string>;
+        readonly userStatus: BodyField<string>;
+        readonly userType: BodyField<string>;
+        readonly username: BodyField<string>;
+      }>[]
+    >;
+    readonly acls: BodyField<
+      readonly Fielded<{
+        readonly policies: BodyField<
+          readonly Fielded<{
+            readonly entries: BodyField<
+              readonly Fielded<{
+                readonly actions: BodyField<readonly string[]>;
+                readonly decision: BodyField<string>;
+                readonly resource: BodyField<string>;
+                readonly sourceIps: BodyField<readonly string[]>;
+              }>[]
+            >;
+            readonly policyType: BodyField<string>;
+          }>[]
+        >;
+        readonly subject: BodyField<string>;
+      }>[]
+    >;
+  }>
+>;
+export declare const AuthUpdateAcl: CheckedCommand<
   {
     readonly subject: {
       kind: Kind<string>;
@@ -356,7 +500,7 @@ export declare const AuthUpdateAcl: Command<
   },
   {}
 >;
-export declare const AuthUpdateUser: Command<
+export declare const AuthUpdateUser: CheckedCommand<
   {
     readonly username: {
       kind: Kind<string>;
@@ -368,8 +512,22 @@ export declare const AuthUpdateUser: Command<
 >;
 export declare const BENCHMARK_TOPIC = 'BenchmarkTest';
 export declare const BLANK_SIZE_MIN = 8;
+export declare class BackgroundLimit {
+  constructor(runningMax: number);
+  queue(): BackgroundQueue;
+  get isFree(): boolean;
+  acquire(): boolean;
+  release(): void;
+}
+export declare class BackgroundQueue {
+  protected constructor();
+  get isFree(): boolean;
+  get hasWaiting(): boolean;
+  run<T>(work: () => Promise<T>): Promise<T>;
+  startNext(): void;
+}
 export type BatchAck = BodyOf<typeof BatchAck_2>;
-export declare const BatchAckMessage: Command<{}, {}>;
+export declare const BatchAckMessage: CheckedCommand<{}, {}>;
 export declare const BatchAckMessageRequestBody: Body<
   Fielded<{
     readonly acks: DefaultedField<
@@ -402,6 +560,9 @@ export declare const BatchAck_2: Body<
     readonly t: DefaultedField<string>;
   }>
 >;
+export interface BatchDraft extends Omit<MessageDraft, keyof BatchItem_2 | 'isCopy'> {
+  readonly messages: readonly BatchItem_2[];
+}
 export interface BatchItem {
   readonly flag: number;
   readonly body: Buffer;
@@ -417,6 +578,7 @@ export type BatchItemResult =
       readonly messageId: string;
       readonly error: Error;
     };
+export type BatchItem_2 = Pick<RecordContent, 'body' | 'properties' | 'flag'>;
 export type BatchListener = (messages: readonly ReceivedMessage[], context: ConsumeContext) => BatchResult | Promise<BatchResult>;
 export type BatchListenerOptions = TopicListenerOptions & Required<Pick<TopicListenerOptions, 'batch'>>;
 export interface BatchOptions {
@@ -428,6 +590,7 @@ export interface Body<T> {
   readonly name: string;
   readonly kind: BodyKind<T>;
   readonly encode: (value: T, style?: JsonStyle) => Buffer;
+  readonly pieces: (value: T, style?: JsonStyle) => Iterable<Buffer>;
   readonly decode: (source: Buffer | string | undefined, limits?: Partial<JsonLimits>) => T;
 }
 export interface BodyField<T> {
@@ -443,12 +606,14 @@ export interface BodyKind<T> {
   readonly names?: readonly string[];
   read(json: JsonValue, field: string): T | undefined;
   write(value: T, out: JsonWriter): void;
+  steps?(value: T, out: JsonWriter): Iterable<void>;
 }
 export type BodyOf<B> = B extends {
   readonly kind: BodyKind<infer T>;
 }
   ? T
   : never;
+export type Boundary = 'LOWER' | 'UPPER';
 export declare abstract class BrandedError extends Error {
   abstract readonly [family]: ErrorFamily;
 }
@@ -461,13 +626,19 @@ export declare class Broker {
   constructor(options?: BrokerOptions);
   get address(): string;
   health(): BrokerHealth;
+  follow(masterAddress: string | undefined): void;
   readiness(): BrokerHealth;
+  mayRead(login: Login): boolean;
   onFailure(listener: (reason: string) => void): void;
   metrics(): Promise<Metric[]>;
   start(): Promise<void>;
   stop(deadlineMs: number): Promise<void>;
 }
 export interface BrokerAddress {
+  readonly brokerName: string;
+  readonly address: string;
+}
+export interface BrokerAddress_2 {
   readonly brokerName: string;
   readonly brokerId: number;
   readonly address: string;
@@ -489,7 +660,17 @@ export declare class BrokerCalls {
   checkClientConfig(address: string, check: ClientCheck, limits: CallLimits): Promise<void>;
   unregister(address: string, header: HeaderOf<(typeof UnregisterClient)['request']>, limits: CallLimits): Promise<void>;
   consumerIds(address: string, group: string, limits: CallLimits): Promise<readonly string[]>;
-  consumerOffset(address: string, of: GroupQueue, limits: CallLimits): Promise<number | undefined>;
+  runningInfo(address: string, group: string, clientId: string, limits: CallLimits): Promise<ConsumerRunningInfo>;
+  consumerOffset(
+    address: string,
+    {
+      onlyCommitted,
+      ...of
+    }: GroupQueue & {
+      readonly onlyCommitted?: boolean;
+    },
+    limits: CallLimits,
+  ): Promise<number | undefined>;
   commitOffset(address: string, of: GroupQueue, commitOffset: number, limits: CallLimits): Promise<void>;
   commitOffsetOneway(address: string, of: GroupQueue, commitOffset: number): Promise<void>;
   maxOffset(address: string, queue: MessageQueue, limits: CallLimits): Promise<number>;
@@ -508,22 +689,45 @@ export declare const BrokerData: Body<
   }>
 >;
 export type BrokerData = BodyOf<typeof BrokerData>;
+export interface BrokerFailure extends BrokerAddress {
+  readonly error: Error;
+}
 export declare class BrokerFaults {
   constructor(clock: { after(delayMs: number, callback: () => void): unknown });
   dropAcks(count?: number): void;
   slow(delayMs: number): void;
   clear(): void;
+  written(): Promise<void>;
   readonly intercept: Intercept;
+}
+export interface BrokerFigures {
+  readonly version: string;
+  readonly bootTimestamp: number;
+  readonly putPerSecond: number;
+  readonly getPerSecond: number;
+  readonly putTotal: number;
+  readonly getTotal: number;
+  readonly putBytesTotal: number;
+  readonly putToday: number;
+  readonly getToday: number;
+  readonly diskUsedRatio: number | undefined;
+  readonly diskTotalBytes: number | undefined;
+  readonly diskFreeBytes: number | undefined;
+  readonly commitLogBytes: number;
+  readonly dispatchBehindBytes: number;
+  readonly earliestMessageAt: number | undefined;
+  readonly all: ReadonlyMap<string, string>;
 }
 export type BrokerHealth =
   | {
       readonly status: 'up';
+      readonly replication?: ReplicationStatus;
     }
   | {
       readonly status: 'down';
       readonly reason: string;
     };
-export declare const BrokerHeartbeat: Command<
+export declare const BrokerHeartbeat: CheckedCommand<
   {
     readonly clusterName: {
       kind: Kind<string>;
@@ -570,6 +774,11 @@ export declare const BrokerHeartbeat: Command<
       optional: true;
       short: string | undefined;
     };
+    readonly claimsSet: {
+      kind: Kind<boolean>;
+      optional: true;
+      short: string | undefined;
+    };
   },
   {}
 >;
@@ -582,12 +791,21 @@ export declare const BrokerMemberGroup: Body<
 >;
 export type BrokerMemberGroup = BodyOf<typeof BrokerMemberGroup>;
 export declare const BrokerNameList: Body<readonly string[]>;
+export interface BrokerNode extends BrokerAddress {
+  readonly cluster: string;
+  readonly brokerId: number;
+  readonly role: 'master' | 'slave';
+}
 export interface BrokerOptions {
   readonly config?: Partial<BrokerConfig>;
   readonly clock?: Clock;
   readonly files?: FileSystem;
   readonly logger?: Logger;
   readonly random?: Random;
+  readonly network?: Network;
+  readonly assignment?: RoleAssignment;
+  readonly newUsers?: () => Promise<readonly NewUser[]>;
+  readonly timerWheelSlots?: number;
   readonly intercept?: (route: BrokerRoute) => BrokerRoute;
 }
 export declare const BrokerReplicasInfo: Body<
@@ -660,6 +878,11 @@ export declare const BrokerStatsItem_2: Body<
     readonly tps: DefaultedField<number>;
   }>
 >;
+export interface BrokerStatus {
+  readonly address: string;
+  readonly answers: boolean;
+  readonly reason: string | undefined;
+}
 export declare const BrokerSyncInfo: Body<
   Fielded<{
     readonly masterAddress: BodyField<string>;
@@ -668,13 +891,18 @@ export declare const BrokerSyncInfo: Body<
   }>
 >;
 export type BrokerSyncInfo = BodyOf<typeof BrokerSyncInfo>;
-export declare class BrokerVersionTable {
-  note(address: string, version: number): void;
-  of(address: string): number | undefined;
+export interface BrowseOptions extends ScanOptions, MessageCriteria {
+  readonly queue?: Omit<MessageQueue, 'topic'> | undefined;
+}
+export interface Builder {
+  readonly name: string;
+  add(request: DispatchRequest): void;
+  commit?(): void;
 }
 export interface ByteStream {
   readonly remote: HostAddress;
   readonly local: HostAddress;
+  readonly isEncrypted?: boolean;
   readonly pendingSize: number;
   attach(listener: StreamListener): void;
   write(buffers: readonly Buffer[], written?: () => void): void;
@@ -685,11 +913,6 @@ export interface ByteStream {
 }
 export declare const CHECKPOINT_TOPIC = 'CHECKPOINT_TOPIC';
 export declare const COMPRESSION_LEVEL = 5;
-export interface Call {
-  readonly payload: unknown;
-  readonly arg: unknown;
-  readonly work?: LocalWork | undefined;
-}
 export interface CallLimits {
   readonly timeoutMs: number;
   readonly signal?: AbortSignal | undefined;
@@ -708,16 +931,41 @@ export declare class CallRefused extends OperationFailed {
   readonly responseCode: number;
   readonly remark: string | undefined;
   readonly address: string;
-  constructor(
-    request: string,
-    address: string,
-    answer: {
-      readonly code: number;
-      readonly remark: string | undefined;
-    },
-  );
+  constructor(request: string, address: string, answer: Refusal);
 }
-export declare const ChangeMessageInvisibletime: Command<
+export declare class CatalogAdmin {
+  protected constructor();
+  topics(limits?: AdminCallLimits): Promise<ClusterResult<TopicSummary>>;
+  groups(limits?: AdminCallLimits): Promise<ClusterResult<GroupSummary>>;
+  lags(limits?: AdminCallLimits): Promise<ClusterResult<GroupLag>>;
+  queues(topic: string, limits?: AdminCallLimits): Promise<ClusterResult<TopicQueue>>;
+  progress(
+    group: string,
+    {
+      topic,
+      ...limits
+    }?: AdminCallLimits & {
+      readonly topic?: string;
+    },
+  ): Promise<ClusterResult<GroupProgress> & Pick<GroupLag, 'perSecond'>>;
+}
+export declare class CertificateLoop {
+  constructor(options: CertificateLoopOptions);
+  get context(): SecureContextOptions;
+  start(server: { setSecureContext(context: SecureContextOptions): void }): void;
+  stop(): Promise<void>;
+}
+export interface CertificateLoopOptions {
+  readonly material: TlsMaterial;
+  readonly files: FileSystem;
+  readonly clock: Clock;
+  readonly logger: Logger;
+}
+export type CertificateSettings = TlsSettings &
+  Record<'managementCertPath' | 'managementKeyPath' | 'managementKeyPassword', string> & {
+    readonly managementHttps: boolean;
+  };
+export declare const ChangeMessageInvisibletime: CheckedCommand<
   {
     readonly lo: {
       kind: Kind<boolean>;
@@ -803,7 +1051,7 @@ export declare const ChangeMessageInvisibletime: Command<
     };
   }
 >;
-export declare const CheckClientConfig: Command<{}, {}>;
+export declare const CheckClientConfig: CheckedCommand<{}, {}>;
 export declare const CheckClientRequestBody: Body<
   Fielded<{
     readonly clientId: DefaultedField<string>;
@@ -827,6 +1075,7 @@ export interface CheckOptions {
   readonly maxMessageSize: number;
   readonly messageId: string;
   readonly shardingKey?: string | undefined;
+  readonly isFifo?: boolean | undefined;
   readonly system?: Iterable<readonly [name: string, value: string]> | undefined;
 }
 export interface CheckQuestion {
@@ -834,7 +1083,7 @@ export interface CheckQuestion {
   readonly message: ReceivedMessage;
   readonly answer: (state: TransactionState) => void;
 }
-export declare const CheckRocksdbCqWriteProgress: Command<
+export declare const CheckRocksdbCqWriteProgress: CheckedCommand<
   {
     readonly topic: {
       kind: Kind<string>;
@@ -856,7 +1105,7 @@ export declare const CheckRocksdbCqWriteResult: Body<
   }>
 >;
 export type CheckRocksdbCqWriteResult = BodyOf<typeof CheckRocksdbCqWriteResult>;
-export declare const CheckTransactionState: Command<
+export declare const CheckTransactionState: CheckedCommand<
   {
     readonly ns: {
       kind: Kind<string>;
@@ -911,7 +1160,10 @@ export declare const CheckTransactionState: Command<
   },
   {}
 >;
-export declare const CleanBrokerData: Command<
+export interface CheckedCommand<Q extends Fields = Fields, R extends Fields = Fields> extends Command<Q, R> {
+  readonly accessRule: AccessRule;
+}
+export declare const CleanBrokerData: CheckedCommand<
   {
     readonly clusterName: {
       kind: Kind<string>;
@@ -941,8 +1193,8 @@ export declare const CleanBrokerData: Command<
   },
   {}
 >;
-export declare const CleanExpiredConsumequeue: Command<{}, {}>;
-export declare const CleanUnusedTopic: Command<{}, {}>;
+export declare const CleanExpiredConsumequeue: CheckedCommand<{}, {}>;
+export declare const CleanUnusedTopic: CheckedCommand<{}, {}>;
 export declare class ClientAdmin {
   protected constructor();
   runningInfo({ group, clientId }: ConsumerChoice, limits?: AdminCallLimits): Promise<ConsumerRunningInfo>;
@@ -958,6 +1210,7 @@ export declare class ClientAdmin {
     messageId: string,
     options?: {
       readonly topic?: string;
+      readonly address?: string;
     } & AdminCallLimits,
   ): Promise<ConsumeMessageDirectlyResult>;
   producerConnections(group: string, address: string, limits?: AdminCallLimits): Promise<ProducerConnection>;
@@ -970,6 +1223,7 @@ export interface ClientCheck {
 }
 export interface ClientHook {
   before?(call: OutgoingCall): void;
+  addedFields?(command: Command, header: Readonly<Record<string, unknown>>, body: readonly Buffer[]): [string, string][] | undefined;
   after?(call: OutgoingCall, code: number | undefined, durationMs: number): void;
 }
 export declare class ClientInstance {
@@ -978,7 +1232,10 @@ export declare class ClientInstance {
   get namesrvAddresses(): readonly string[];
   get reachability(): Reachability;
   onReachability(listener: (reachability: Reachability) => void): () => void;
+  get unreachableBrokers(): readonly BrokerStatus[];
+  onBrokerStatus(listener: (status: BrokerStatus) => void): () => void;
   start(): Promise<void>;
+  checkAccess(): Promise<void>;
   producer(options: ProducerOptions): Producer;
   transactionProducer(options: TransactionProducerOptions): TransactionProducer;
   pushConsumer(options: PushConsumerOptions): PushConsumer;
@@ -992,6 +1249,10 @@ export interface ClientOptions {
   readonly namesrvAddresses?: readonly string[];
   readonly env?: Readonly<Record<string, string | undefined>>;
   readonly namesrvEndpoint?: string;
+  readonly credentials?: CredentialsSource | undefined;
+  readonly namespace?: string | undefined;
+  readonly enableMsgTrace?: boolean;
+  readonly customizedTraceTopic?: string | undefined;
   readonly instanceName?: string;
   readonly unitName?: string;
   readonly clientIP?: string;
@@ -999,6 +1260,7 @@ export interface ClientOptions {
   readonly heartbeatBrokerIntervalMs?: number;
   readonly mqClientApiTimeoutMs?: number;
   readonly vipChannelEnabled?: boolean;
+  readonly tls?: boolean | TlsOptions | undefined;
   readonly files?: FileSystem;
   readonly clock?: Clock;
   readonly logger?: Logger;
@@ -1011,7 +1273,7 @@ export interface Clock {
   nextTurn(callback: () => void): void;
 }
 export type Clock_2 = NonNullable<NonNullable<RocketMQConnectionOptions['client']>['clock']>;
-export declare const CloneGroupOffset: Command<
+export declare const CloneGroupOffset: CheckedCommand<
   {
     readonly ns: {
       kind: Kind<string>;
@@ -1077,9 +1339,14 @@ export interface CloudEventsOptions {
 export declare class ClusterAdmin {
   protected constructor();
   info(limits?: AdminCallLimits): Promise<ClusterInfo>;
+  brokers(limits?: AdminCallLimits): Promise<readonly BrokerNode[]>;
+  status(limits?: AdminCallLimits): Promise<ClusterResult<BrokerNode & BrokerFigures>>;
+  figures(address: string, limits?: AdminCallLimits): Promise<BrokerFigures>;
   masterOf(brokerName: string, limits?: AdminCallLimits): Promise<string>;
   runtimeInfo(address: string, limits?: AdminCallLimits): Promise<ReadonlyMap<string, string>>;
   brokerConfig(address: string, limits?: AdminCallLimits): Promise<string>;
+  settings(address: string, limits?: AdminCallLimits): Promise<ReadonlyMap<string, string>>;
+  nameServerSettings(address: string, limits?: AdminCallLimits): Promise<ReadonlyMap<string, string>>;
   updateBrokerConfig(address: string, settings: Readonly<Record<string, string>>, limits?: AdminCallLimits): Promise<void>;
   wipeWritePermission(brokerName: string, limits?: AdminCallLimits): Promise<number>;
   addWritePermission(brokerName: string, limits?: AdminCallLimits): Promise<void>;
@@ -1118,6 +1385,10 @@ export declare const ClusterInfo: Body<
   }>
 >;
 export type ClusterInfo = BodyOf<typeof ClusterInfo>;
+export interface ClusterResult<T> {
+  readonly items: readonly T[];
+  readonly failures: readonly BrokerFailure[];
+}
 export interface Codec {
   encode(payload: unknown, about: OutgoingAbout): Encoded | Promise<Encoded>;
   decode(body: Buffer, message: IncomingAbout): unknown;
@@ -1127,7 +1398,9 @@ export interface Command<Q extends Fields = Fields, R extends Fields = Fields> {
   readonly code: number;
   readonly name: string;
   readonly access: Access;
+  readonly accessRule?: AccessRule;
   readonly naming: Naming;
+  readonly needsKnownLanguage?: boolean | undefined;
   readonly request: Q;
   readonly response: R;
   readonly readRequest: ((ext: ScannedExt) => Received<Q> | undefined) | undefined;
@@ -1144,6 +1417,51 @@ export type CommandLine =
   | {
       readonly kind: 'answered' | 'refused';
     };
+export interface CommandRow<Q extends Fields, R extends Fields> {
+  code: number;
+  name: string;
+  naming?: Naming;
+  needsKnownLanguage?: boolean;
+  request: Q;
+  response: R;
+  readRequest?: (ext: ScannedExt) => Received<NoInfer<Q>> | undefined;
+}
+export declare class CommitLog {
+  readonly segments: SegmentList;
+  readonly filler: ZeroFiller;
+  written: number;
+  flushed: number;
+  openOffset: number;
+  onMove: (() => void) | undefined;
+  protected constructor();
+  get minOffset(): number;
+  startAt(end: number): void;
+  write(batch: Pick<AppendBatch, 'pieces' | 'bytesOf' | 'pageBytesOf' | 'end'>): void;
+  eraseFailedWrite(): boolean;
+  prepareAhead(): void;
+  flush(): Promise<void>;
+  flushUnused(): Promise<void>;
+  durableStart(): Promise<number>;
+  readSync(from: number, to: number, bytes?: Buffer): Buffer;
+  read(from: number, to: number): Promise<Buffer>;
+  hasRoomFor(physicalOffset: number, size: number, end?: number): boolean;
+  recordAt(physicalOffset: number, end?: number): InspectedRecord | undefined;
+  storeTimeAt(physicalOffset: number): number;
+  close(): Promise<void>;
+}
+export interface CommitLogOptions {
+  readonly files: FileSystem;
+  readonly logger: Logger;
+  readonly health: StoreHealth;
+  readonly folder: string;
+  readonly segmentSize: number;
+  readonly zerosAhead?: boolean;
+}
+export interface Common {
+  readonly timestamp: number;
+  readonly group: string;
+  readonly messageId: string;
+}
 export type CompressionType = 'zlib' | 'lz4' | 'zstd';
 export declare const ConfigurableModuleClass: import('@nestjs/common').ConfigurableModuleCls<
   RocketMQMetricsOptions<never>,
@@ -1164,25 +1482,53 @@ export declare const ConfigurableModuleClass_3: import('@nestjs/common').Configu
   {}
 >;
 export declare const ConfigurableModuleClass_4: import('@nestjs/common').ConfigurableModuleCls<
-  RocketMQConnectionOptions,
-  'forRoot',
-  'create',
-  RocketMQModuleExtras
->;
-export declare const ConfigurableModuleClass_5: import('@nestjs/common').ConfigurableModuleCls<
   RocketMQOutboxModuleOptions,
   'forRoot',
   'create',
   RocketMQOutboxModuleExtras
 >;
+export declare const ConfigurableModuleClass_5: import('@nestjs/common').ConfigurableModuleCls<
+  RocketMQConnectionOptions,
+  'forRoot',
+  'create',
+  RocketMQModuleExtras
+>;
 export interface ConfiguredListener extends ListenerConfiguration {
-  readonly deadLettersOf?: Setting<string>;
+  readonly deadLettersOf?: Setting_2<string>;
 }
 export declare class ConfiguredListeners {
   constructor(first?: false | Readonly<Record<string, ConfiguredListener>>);
-  get areNeeded(): boolean;
+  get areRequired(): boolean;
   add(more: Readonly<Record<string, ConfiguredListener>>): void;
   get(key: string): ConfiguredListener | undefined;
+}
+export declare class ConfirmGate {
+  protected constructor();
+  startAt(end: number, unconfirmed: readonly DispatchRequest[]): void;
+  get confirmOffset(): number;
+  confirm(replicatedOffset: number, refusal?: string): void;
+  close(reason: string): void;
+  admit(draft: Pick<MessageDraft, 'waitForStore' | 'isCopy'>, done: Done): Done | undefined;
+  dispatch(requests: readonly DispatchRequest[], end: number): void;
+  commit(): void;
+  release(end: number): void;
+  lastHeld(topic: string, queueId: number): DispatchRequest | undefined;
+}
+export interface ConfirmGateOptions extends StoreReplication {
+  readonly clock: Clock;
+  readonly reput: ReputLoop;
+  readonly durableOffset: () => number;
+  readonly showsUnconfirmed: boolean;
+}
+export interface ConnectedClient {
+  readonly clientId: string;
+  readonly address: string;
+  readonly language: string | undefined;
+  readonly version: string;
+}
+export interface ConnectedProducer extends ConnectedClient {
+  readonly group: string;
+  readonly lastSentAt: number | undefined;
 }
 export declare const Connection: Body<
   Fielded<{
@@ -1204,8 +1550,26 @@ export declare class ConnectionStatus {
   get changes(): Observable<ConnectionState>;
   become(phase: ConnectionPhase, error?: unknown): void;
   trouble(error: unknown): void;
-  reaches(reachability: Reachability): void;
+  reaches(reachability: Reachability, reason?: () => string | undefined): void;
   moves(group: string, moving: boolean): void;
+}
+export interface ConsoleHandler {
+  handle(request: IncomingMessage, response: ServerResponse, mount?: Mount): Promise<void>;
+  start(): void;
+  close(): Promise<void>;
+}
+export interface ConsoleMountOptions {
+  readonly path?: string;
+  readonly guard?: Guard | readonly Guard[];
+  readonly imports?: ModuleMetadata['imports'];
+}
+export interface ConsoleOptions {
+  readonly connection: ClientOptions;
+  readonly readOnly?: boolean;
+  readonly allowedHosts?: readonly string[];
+  readonly webRoot?: string;
+  readonly logger?: Logger;
+  readonly clock?: Clock;
 }
 export declare const ConsumeByWho: Body<
   Fielded<{
@@ -1223,6 +1587,14 @@ export interface ConsumeContext {
   readonly attempt: number;
   readonly signal: AbortSignal;
 }
+export type ConsumeEnd = (typeof consumeEnds)[number];
+export interface ConsumeEndTrace extends Common, Pick<Labelled, 'keys'> {
+  readonly type: 'SubAfter';
+  readonly requestId: string;
+  readonly durationMs: number;
+  readonly success: boolean;
+  readonly end: ConsumeEnd;
+}
 export type ConsumeFrom =
   | 'first'
   | 'last'
@@ -1231,7 +1603,7 @@ export type ConsumeFrom =
     };
 export type ConsumeFromWhere = (typeof consumeFromWheres)[number];
 export type ConsumeFromWhere_2 = 'CONSUME_FROM_LAST_OFFSET' | 'CONSUME_FROM_FIRST_OFFSET' | 'CONSUME_FROM_TIMESTAMP';
-export declare const ConsumeMessageDirectly: Command<
+export declare const ConsumeMessageDirectly: CheckedCommand<
   {
     readonly lo: {
       kind: Kind<boolean>;
@@ -1306,6 +1678,49 @@ export declare const ConsumeMessageDirectlyResult: Body<
   }>
 >;
 export type ConsumeMessageDirectlyResult = BodyOf<typeof ConsumeMessageDirectlyResult>;
+export declare class ConsumeQueue {
+  readonly topic: string;
+  readonly queueId: number;
+  readonly segments: SegmentList;
+  minOffset: number;
+  maxOffset: number;
+  nextOffset: number;
+  physicalEnd: number;
+  openOffset: number;
+  isDropped: boolean;
+  dirtyBytes: number;
+  protected constructor();
+  add(entry: Entry): void;
+  endsAt(physicalOffset: number): boolean;
+  get hiddenCount(): number;
+  commit(): void;
+  makeVisible(): void;
+  get hasUnwritten(): boolean;
+  drain(): void;
+  drop(): void;
+  get isDirty(): boolean;
+  takeDirty(): Segment[];
+  putBackDirty(segments: readonly Segment[], bytes: number): void;
+  readSync(queueOffset: number, count: number): Buffer;
+  read(queueOffset: number, count: number): Promise<Buffer>;
+  at(queueOffset: number):
+    | {
+        readonly physicalOffset: number;
+        readonly size: number;
+      }
+    | undefined;
+  entries(queueOffset: number, count: number): QueueEntry[];
+  cutAt(queueOffset: number): void;
+  get isTorn(): boolean;
+  eraseBehind(): void;
+  recover(trustedPhysicalOffset: number): void;
+  holds(queueOffset: number, physicalOffset: number): boolean;
+  opened(): void;
+  followMin(physicalMin: number, background: Pick<BackgroundQueue, 'run'>): Promise<void> | undefined;
+  correctMin(physicalMin: number): void;
+  takeExpired(): Segment | undefined;
+  firstFrom(physicalOffset: number): number;
+}
 export type ConsumeQueueData = BodyOf<typeof ConsumeQueueData_2>;
 export declare const ConsumeQueueData_2: Body<
   Fielded<{
@@ -1328,6 +1743,12 @@ export type ConsumeResult_2 =
       readonly deadLetter: true;
       readonly reason?: string;
     };
+export interface ConsumeStartTrace extends Common, Pick<Labelled, 'keys'> {
+  readonly type: 'SubBefore';
+  readonly regionId: string;
+  readonly requestId: string;
+  readonly reconsumeTimes: number;
+}
 export declare const ConsumeStats: Body<
   Fielded<{
     readonly consumeTps: DefaultedField<number>;
@@ -1520,6 +1941,10 @@ export interface ConsumerGroup {
     readonly version: number;
   }[];
 }
+export interface ConsumerMembership extends Membership {
+  announce(): Promise<void>;
+  knownAt(address: string): Promise<void>;
+}
 export declare const ConsumerOffsetSerializeWrapper: Body<
   Fielded<{
     readonly dataVersion: BodyField<
@@ -1543,7 +1968,7 @@ export declare class ConsumerOrchestrator {
   unregister(endpoint: ListenerEndpoint): Promise<void>;
   start(): Promise<void>;
   drain(): Promise<void>;
-  change<T>(task: () => T | Promise<T>): Promise<T>;
+  runExclusively<T>(task: () => T | Promise<T>): Promise<T>;
 }
 export declare const ConsumerRunningInfo: Body<
   Fielded<{
@@ -1606,7 +2031,7 @@ export declare const ConsumerRunningInfo: Body<
   }>
 >;
 export type ConsumerRunningInfo = BodyOf<typeof ConsumerRunningInfo>;
-export declare const ConsumerSendMsgBack: Command<
+export declare const ConsumerSendMsgBack: CheckedCommand<
   {
     readonly ns: {
       kind: Kind<string>;
@@ -1696,7 +2121,7 @@ export interface ContextParts {
   readonly connection: string;
   readonly signal: () => AbortSignal;
 }
-export declare const ControllerAlterSyncStateSet: Command<
+export declare const ControllerAlterSyncStateSet: CheckedCommand<
   {
     readonly brokerName: {
       kind: Kind<string>;
@@ -1727,7 +2152,7 @@ export declare const ControllerAlterSyncStateSet: Command<
     };
   }
 >;
-export declare const ControllerApplyBrokerId: Command<
+export declare const ControllerApplyBrokerId: CheckedCommand<
   {
     readonly clusterName: {
       kind: Kind<string>;
@@ -1763,7 +2188,7 @@ export declare const ControllerApplyBrokerId: Command<
     };
   }
 >;
-export declare const ControllerElectMaster: Command<
+export declare const ControllerElectMaster: CheckedCommand<
   {
     readonly clusterName: {
       kind: Kind<string>;
@@ -1814,7 +2239,7 @@ export declare const ControllerElectMaster: Command<
     };
   }
 >;
-export declare const ControllerGetMetadataInfo: Command<
+export declare const ControllerGetMetadataInfo: CheckedCommand<
   {},
   {
     readonly group: {
@@ -1844,7 +2269,7 @@ export declare const ControllerGetMetadataInfo: Command<
     };
   }
 >;
-export declare const ControllerGetNextBrokerId: Command<
+export declare const ControllerGetNextBrokerId: CheckedCommand<
   {
     readonly clusterName: {
       kind: Kind<string>;
@@ -1875,7 +2300,7 @@ export declare const ControllerGetNextBrokerId: Command<
     };
   }
 >;
-export declare const ControllerGetReplicaInfo: Command<
+export declare const ControllerGetReplicaInfo: CheckedCommand<
   {
     readonly brokerName: {
       kind: Kind<string>;
@@ -1901,8 +2326,51 @@ export declare const ControllerGetReplicaInfo: Command<
     };
   }
 >;
-export declare const ControllerGetSyncStateData: Command<{}, {}>;
-export declare const ControllerRegisterBroker: Command<
+export declare const ControllerGetSyncStateData: CheckedCommand<{}, {}>;
+export interface ControllerGroup {
+  readonly group: string;
+  readonly leaderId: string;
+  readonly leaderAddress: string;
+  readonly peers: ReadonlyMap<string, string>;
+}
+export declare const ControllerMessage: Body<
+  Fielded<{
+    readonly kind: BodyField<'pre-vote' | 'pre-voted' | 'vote' | 'voted' | 'append' | 'appended' | 'recover' | 'state'>;
+    readonly from: DefaultedField<string>;
+    readonly to: DefaultedField<string>;
+    readonly term: DefaultedField<number>;
+    readonly version: DefaultedField<
+      Fielded<{
+        readonly term: DefaultedField<number>;
+        readonly index: DefaultedField<number>;
+      }>
+    >;
+    readonly value: BodyField<
+      ReadonlyMap<
+        string,
+        Fielded<{
+          readonly cluster: DefaultedField<string>;
+          readonly replicas: DefaultedField<
+            ReadonlyMap<
+              number,
+              Fielded<{
+                readonly address: DefaultedField<string>;
+                readonly checkCode: DefaultedField<string>;
+              }>
+            >
+          >;
+          readonly nextBrokerId: DefaultedField<number>;
+          readonly masterId: BodyField<number>;
+          readonly masterEpoch: DefaultedField<number>;
+          readonly syncStateSet: DefaultedField<readonly number[]>;
+          readonly syncStateSetEpoch: DefaultedField<number>;
+        }>
+      >
+    >;
+    readonly nonce: BodyField<number>;
+  }>
+>;
+export declare const ControllerRegisterBroker: CheckedCommand<
   {
     readonly clusterName: {
       kind: Kind<string>;
@@ -1963,6 +2431,50 @@ export declare const ControllerRegisterBroker: Command<
     };
   }
 >;
+export declare const ControllerState: Body<
+  Fielded<{
+    readonly membership: DefaultedField<string>;
+    readonly term: DefaultedField<number>;
+    readonly vote: BodyField<string>;
+    readonly version: DefaultedField<
+      Fielded<{
+        readonly term: DefaultedField<number>;
+        readonly index: DefaultedField<number>;
+      }>
+    >;
+    readonly value: DefaultedField<
+      ReadonlyMap<
+        string,
+        Fielded<{
+          readonly cluster: DefaultedField<string>;
+          readonly replicas: DefaultedField<
+            ReadonlyMap<
+              number,
+              Fielded<{
+                readonly address: DefaultedField<string>;
+                readonly checkCode: DefaultedField<string>;
+              }>
+            >
+          >;
+          readonly nextBrokerId: DefaultedField<number>;
+          readonly masterId: BodyField<number>;
+          readonly masterEpoch: DefaultedField<number>;
+          readonly syncStateSet: DefaultedField<readonly number[]>;
+          readonly syncStateSetEpoch: DefaultedField<number>;
+        }>
+      >
+    >;
+  }>
+>;
+export interface ControllerStatus {
+  readonly id: string;
+  readonly role: 'leader' | 'follower' | 'candidate';
+  readonly leaderId: string | undefined;
+  readonly term: number;
+  readonly problem: string | undefined;
+  readonly elections: number;
+  readonly sets: readonly ReplicaSetStatus[];
+}
 export type CrashPolicy = 'nothing' | 'everything' | 'prefix' | 'torn' | 'scattered' | 'extended';
 export declare const CreateTopicListRequestBody: Body<
   Fielded<{
@@ -1981,6 +2493,12 @@ export declare const CreateTopicListRequestBody: Body<
   }>
 >;
 export type CreateTopicListRequestBody = BodyOf<typeof CreateTopicListRequestBody>;
+export interface Credentials {
+  readonly accessKey: string;
+  readonly secretKey: string;
+  readonly securityToken?: string | undefined;
+}
+export type CredentialsSource = Credentials | (() => Credentials);
 export declare const DLQ_PREFIX = '%DLQ%';
 export type DataOperation =
   | {
@@ -2023,7 +2541,7 @@ export interface DeadLetterListOptions {
 }
 export declare function DeadLetterListener(options: DeadLetterListenerOptions | string): MethodDecorator;
 export interface DeadLetterListenerOptions extends Omit<RocketMQListenerOptions, 'topic' | 'selector'> {
-  readonly of?: Setting<string>;
+  readonly of?: Setting_2<string>;
 }
 export interface DeadLetterPage {
   readonly letters: readonly DeadLetter[];
@@ -2031,6 +2549,7 @@ export interface DeadLetterPage {
 }
 export interface DeadLetterParts {
   readonly admin: AdminClient;
+  readonly store: StoreReader;
   readonly calls: Pick<BrokerCalls, 'lockQueues' | 'unlockQueues'>;
   readonly table: Pick<RouteTable, 'masterAddress'>;
   readonly refresh: (topic: string) => Promise<unknown>;
@@ -2040,6 +2559,7 @@ export interface DeadLetterParts {
   readonly clock: Clock;
   readonly callTimeoutMs: number;
   readonly sendTimeoutMs: number;
+  readonly namespace: Namespace | undefined;
 }
 export interface DeadLetterPeekOptions extends PeekOptions {
   readonly codec?: Codec;
@@ -2049,6 +2569,14 @@ export interface DeadLetterPlace {
   readonly queueId: number;
   readonly queueOffset: number;
 }
+export interface DeadLetterReason extends Pick<DeadLetter, 'reason' | 'originTopic'> {
+  readonly count: number;
+  readonly lastAt: number;
+}
+export interface DeadLetterReasons extends ClusterResult<DeadLetterReason> {
+  readonly scanned: number;
+  readonly isComplete: boolean;
+}
 export interface DeadLetterRedriveOptions<T = unknown> extends Omit<RedriveOptions, 'select' | 'onEach'> {
   readonly select?: (letter: RocketMQDeadLetter<T>) => boolean | Promise<boolean>;
   readonly onEach?: (letter: RocketMQDeadLetter<T>, fate: RedriveFate) => void | Promise<void>;
@@ -2057,6 +2585,14 @@ export interface DeadLetterRedriveOptions<T = unknown> extends Omit<RedriveOptio
 export declare class DeadLetters {
   protected constructor();
   list(groups?: readonly string[], limits?: AdminCallLimits): Promise<readonly DeadLetterCount[]>;
+  counts({
+    groups,
+    ...limits
+  }?: AdminCallLimits & {
+    readonly groups?: readonly string[] | undefined;
+  }): Promise<ClusterResult<DeadLetterCount>>;
+  browse(group: string, options?: BrowseOptions): Promise<MessagePage<DeadLetter>>;
+  reasons(group: string, { scanMax, ...limits }?: Omit<ScanOptions, 'limit' | 'cursor'>): Promise<DeadLetterReasons>;
   peek(group: string, { from, limit, ...limits }?: PeekOptions): Promise<DeadLetterPage>;
   redrive(group: string, options?: RedriveOptions): Promise<RedriveResult>;
 }
@@ -2089,8 +2625,33 @@ export interface DelayOptions {
   readonly delayMs?: number;
   readonly deliverAt?: Date | number;
 }
-export declare const DeleteExpiredCommitlog: Command<{}, {}>;
-export declare const DeleteKvConfig: Command<
+export declare class DelayedAdmin {
+  protected constructor();
+  counts(limits?: AdminCallLimits): Promise<ClusterResult<DelayedCounts>>;
+  list(options?: WaitingOptions): Promise<MessagePage<DelayedMessage>>;
+}
+export interface DelayedCounts {
+  readonly brokerName: string;
+  readonly levels: readonly {
+    readonly level: number;
+    readonly delayMs: number;
+    readonly waiting: number;
+  }[];
+  readonly timers:
+    | readonly {
+        readonly topic: string;
+        readonly waiting: number;
+      }[]
+    | undefined;
+}
+export interface DelayedMessage {
+  readonly message: ReceivedMessage;
+  readonly topic: string;
+  readonly dueAt: number;
+  readonly level: number | undefined;
+}
+export declare const DeleteExpiredCommitlog: CheckedCommand<{}, {}>;
+export declare const DeleteKvConfig: CheckedCommand<
   {
     readonly namespace: {
       kind: Kind<string>;
@@ -2105,8 +2666,8 @@ export declare const DeleteKvConfig: Command<
   },
   {}
 >;
-export declare const DeleteSubscriptionGroupList: Command<{}, {}>;
-export declare const DeleteSubscriptiongroup: Command<
+export declare const DeleteSubscriptionGroupList: CheckedCommand<{}, {}>;
+export declare const DeleteSubscriptiongroup: CheckedCommand<
   {
     readonly ns: {
       kind: Kind<string>;
@@ -2141,7 +2702,7 @@ export declare const DeleteSubscriptiongroup: Command<
   },
   {}
 >;
-export declare const DeleteTopicInBroker: Command<
+export declare const DeleteTopicInBroker: CheckedCommand<
   {
     readonly lo: {
       kind: Kind<boolean>;
@@ -2176,8 +2737,8 @@ export declare const DeleteTopicInBroker: Command<
   },
   {}
 >;
-export declare const DeleteTopicInBrokerList: Command<{}, {}>;
-export declare const DeleteTopicInNamesrv: Command<
+export declare const DeleteTopicInBrokerList: CheckedCommand<{}, {}>;
+export declare const DeleteTopicInNamesrv: CheckedCommand<
   {
     readonly lo: {
       kind: Kind<boolean>;
@@ -2217,6 +2778,7 @@ export declare const DeleteTopicInNamesrv: Command<
   },
   {}
 >;
+export type DeletionEnds = ReadonlyMap<string, number>;
 export type DeliveryEnd =
   | 'returned'
   | 'returned Ack'
@@ -2252,11 +2814,34 @@ export interface DeliveryReport {
   readonly durationMs: number;
 }
 export type Destination<In = unknown, Reply = unknown> = string | TopicRef<In, unknown, Reply>;
+export type Destination_2 = Pick<DispatchRequest, 'topic' | 'queueId' | 'physicalOffset'>;
+export interface DialOptions {
+  readonly timeoutMs: number;
+  readonly clock: Clock;
+  readonly signal: AbortSignal;
+  readonly tls: TlsClient | undefined;
+}
 export interface DiskOperation {
   readonly index: number;
   readonly kind: 'create' | 'write' | 'truncate' | 'sync' | 'rename' | 'remove' | 'make-folder' | 'remove-folder' | 'sync-folder';
   readonly path: string;
 }
+export interface DiskUse {
+  readonly commitLog: number;
+  readonly consumeQueue: number;
+}
+export interface DispatchRequest {
+  readonly topic: string;
+  readonly queueId: number;
+  readonly queueOffset: number;
+  readonly physicalOffset: number;
+  readonly size: number;
+  readonly tagsCode: number;
+  readonly storeTimestamp: number;
+  readonly sysFlag: number;
+  readonly properties: string;
+}
+export type Done = (outcome: AppendOutcome) => void;
 export interface DoublingPlan {
   readonly from: number;
   readonly barriers: ReadonlyMap<string, number> | undefined;
@@ -2306,6 +2891,9 @@ export declare class EmbeddedRocketMQ implements OnApplicationShutdown {
   get namesrvAddr(): string;
   get brokerAddr(): string;
   health(): ReturnType<Broker['health']>;
+  stopMaster(): Promise<void>;
+  waitForMaster(timeoutMs?: number): Promise<void>;
+  restartReplicas(): Promise<void>;
   onApplicationShutdown(): Promise<void>;
 }
 export declare class EmbeddedRocketMQModule extends ConfigurableModuleClass_3 {
@@ -2315,8 +2903,9 @@ export interface EmbeddedRocketMQOptions {
   readonly dataDir?: string;
   readonly namesrvPort?: number;
   readonly brokerPort?: number;
+  readonly replicas?: number;
   readonly namesrv?: Partial<NamesrvConfig>;
-  readonly broker?: Partial<BrokerConfig>;
+  readonly broker?: Partial<SingleBrokerConfig>;
   readonly clock?: BrokerOptions['clock'];
   readonly intercept?: BrokerOptions['intercept'];
   readonly onFailure?: (reason: string) => void;
@@ -2339,7 +2928,7 @@ export type Encoded =
       readonly body: Buffer;
       readonly properties: Readonly<Record<string, string>>;
     };
-export declare const EndTransaction: Command<
+export declare const EndTransaction: CheckedCommand<
   {
     readonly ns: {
       kind: Kind<string>;
@@ -2404,8 +2993,18 @@ export declare const EndTransaction: Command<
   },
   {}
 >;
+export interface Endpoint {
+  readonly host: string;
+  readonly port: number;
+}
 export interface EndpointCall {
   readonly signal: AbortSignal;
+}
+export interface Entry {
+  readonly queueOffset: number;
+  readonly physicalOffset: number;
+  readonly size: number;
+  readonly tagsCode: number;
 }
 export declare const EpochEntry: Body<
   Fielded<{
@@ -2433,7 +3032,7 @@ export declare const EpochEntryCache: Body<
 export type EpochEntryCache = BodyOf<typeof EpochEntryCache>;
 export type ErrorClass = (abstract new (...args: never[]) => unknown) | string;
 export type ErrorFamily = 'rejected' | 'protocol' | 'corruption' | 'operation';
-export declare const ExchangeBrokerHaInfo: Command<
+export declare const ExchangeBrokerHaInfo: CheckedCommand<
   {
     readonly masterHaAddress: {
       kind: Kind<string>;
@@ -2469,7 +3068,7 @@ export declare const ExchangeBrokerHaInfo: Command<
     };
   }
 >;
-export declare const ExportRocksdbConfigToJson: Command<
+export declare const ExportRocksdbConfigToJson: CheckedCommand<
   {
     readonly configType: {
       kind: Kind<string>;
@@ -2479,16 +3078,37 @@ export declare const ExportRocksdbConfigToJson: Command<
   },
   {}
 >;
+export interface Extent {
+  readonly physicalOffset: number;
+  readonly size: number;
+}
+export declare const FIRST_RETRY_LEVEL = 3;
 export interface FailedDelivery {
   readonly error: Error;
   readonly end: DeliveryEnd;
   readonly message: ReceivedMessage;
   readonly attempt: number;
 }
-export interface FailedMessage extends RetryWish {
+export interface FailedMessage extends RetryRequest {
   readonly message: MessageExt;
   readonly queue: MessageQueue;
   readonly localFailures: number;
+}
+export declare class FailoverLoop {
+  protected constructor();
+  start(): void;
+  stop(): Promise<void>;
+  isFailingOver(brokerName: string): boolean;
+  lost(address: string): void;
+  suspect(brokerName: string, isUnreachable?: boolean): void;
+  awaitsMaster(brokerName: string): Promise<boolean>;
+}
+export interface FailoverLoopParts {
+  readonly table: RouteTable;
+  readonly fetchRoute: (topic: string) => Promise<TopicRouteData | undefined>;
+  readonly switchNameServer: () => void;
+  readonly clock: Clock;
+  readonly logger: Logger;
 }
 export declare class FakeClock implements Clock {
   constructor(startMs?: number);
@@ -2522,6 +3142,7 @@ export type Fielded<F extends BodyFields> = {
   readonly [K in Exclude<keyof F, AlwaysKeys<F>>]?: ValueOf<F[K]>;
 };
 export type Fields = Readonly<Record<string, Field<any>>>;
+export type Fields_2 = Readonly<Record<string, unknown>>;
 export declare class FigureAdmin {
   protected constructor();
   timeSpan(group: string, topic: string, limits?: AdminCallLimits): Promise<readonly QueueTimeSpan[]>;
@@ -2571,10 +3192,11 @@ export interface FileStatus {
   readonly allocated: number;
   readonly modifiedMs: number;
   readonly isDirectory: boolean;
+  readonly permissions?: number;
 }
 export interface FileSystem {
   folderOf(path: string): string;
-  openSync(path: string, mode: 'read' | 'write' | 'create'): FileHandle;
+  openSync(path: string, mode: 'read' | 'write' | 'create', permissions?: number): FileHandle;
   existsSync(path: string): boolean;
   statSync(path: string): FileStatus | undefined;
   listSync(folder: string): string[];
@@ -2590,10 +3212,6 @@ export interface FileSystem {
     readonly total: number;
     readonly free: number;
   };
-}
-export interface FindMasterParts {
-  readonly table: Pick<RouteTable, 'masterAddress'>;
-  readonly routes: Pick<RouteFinder, 'refresh'>;
 }
 export interface Frame extends FrameHeader {
   readonly body: Buffer | undefined;
@@ -2618,20 +3236,24 @@ export interface FrameLimits {
   readonly extFieldsMax: number;
 }
 export declare class FrameSplitter {
+  limits: FrameLimits;
   constructor(limits?: FrameLimits);
   get bufferedSize(): number;
   push(chunk: Buffer, deliver: (frame: Buffer) => void): void;
+}
+export interface FrequentEntry extends LogEntry {
+  readonly kind: string;
 }
 export interface Gauge {
   set(labels: Labels, value: number): void;
   reset(): void;
 }
 export type GaugeCallback = (result: { observe(value: number, attributes: MeteredAttributes): void }) => Promise<void>;
-export declare const GetAllConsumerOffset: Command<{}, {}>;
-export declare const GetAllDelayOffset: Command<{}, {}>;
-export declare const GetAllMessageRequestMode: Command<{}, {}>;
-export declare const GetAllProducerInfo: Command<{}, {}>;
-export declare const GetAllSubscriptiongroupConfig: Command<
+export declare const GetAllConsumerOffset: CheckedCommand<{}, {}>;
+export declare const GetAllDelayOffset: CheckedCommand<{}, {}>;
+export declare const GetAllMessageRequestMode: CheckedCommand<{}, {}>;
+export declare const GetAllProducerInfo: CheckedCommand<{}, {}>;
+export declare const GetAllSubscriptiongroupConfig: CheckedCommand<
   {
     readonly groupSeq: {
       kind: Kind<number>;
@@ -2657,7 +3279,7 @@ export declare const GetAllSubscriptiongroupConfig: Command<
     };
   }
 >;
-export declare const GetAllTopicConfig: Command<
+export declare const GetAllTopicConfig: CheckedCommand<
   {
     readonly topicSeq: {
       kind: Kind<number>;
@@ -2683,9 +3305,9 @@ export declare const GetAllTopicConfig: Command<
     };
   }
 >;
-export declare const GetAllTopicListFromNameserver: Command<{}, {}>;
-export declare const GetBrokerClusterInfo: Command<{}, {}>;
-export declare const GetBrokerConfig: Command<
+export declare const GetAllTopicListFromNameserver: CheckedCommand<{}, {}>;
+export declare const GetBrokerClusterInfo: CheckedCommand<{}, {}>;
+export declare const GetBrokerConfig: CheckedCommand<
   {},
   {
     readonly version: {
@@ -2695,19 +3317,24 @@ export declare const GetBrokerConfig: Command<
     };
   }
 >;
-export declare const GetBrokerConsumeStats: Command<
+export declare const GetBrokerConsumeStats: CheckedCommand<
   {
     readonly isOrder: {
       kind: Kind<boolean>;
       optional: false;
       short: string | undefined;
     };
+    readonly sumByTopic: {
+      kind: Kind<boolean>;
+      optional: true;
+      short: string | undefined;
+    };
   },
   {}
 >;
-export declare const GetBrokerEpochCache: Command<{}, {}>;
-export declare const GetBrokerHaStatus: Command<{}, {}>;
-export declare const GetBrokerLiteInfo: Command<{}, {}>;
+export declare const GetBrokerEpochCache: CheckedCommand<{}, {}>;
+export declare const GetBrokerHaStatus: CheckedCommand<{}, {}>;
+export declare const GetBrokerLiteInfo: CheckedCommand<{}, {}>;
 export declare const GetBrokerLiteInfoResponseBody: Body<
   Fielded<{
     readonly cqTableSize: DefaultedField<number>;
@@ -2723,7 +3350,7 @@ export declare const GetBrokerLiteInfoResponseBody: Body<
   }>
 >;
 export type GetBrokerLiteInfoResponseBody = BodyOf<typeof GetBrokerLiteInfoResponseBody>;
-export declare const GetBrokerMemberGroup: Command<
+export declare const GetBrokerMemberGroup: CheckedCommand<
   {
     readonly clusterName: {
       kind: Kind<string>;
@@ -2750,10 +3377,10 @@ export declare const GetBrokerMemberGroupResponseBody: Body<
   }>
 >;
 export type GetBrokerMemberGroupResponseBody = BodyOf<typeof GetBrokerMemberGroupResponseBody>;
-export declare const GetBrokerRuntimeInfo: Command<{}, {}>;
-export declare const GetClientConfig: Command<{}, {}>;
-export declare const GetColdDataFlowCtrInfo: Command<{}, {}>;
-export declare const GetConsumeStats: Command<
+export declare const GetBrokerRuntimeInfo: CheckedCommand<{}, {}>;
+export declare const GetClientConfig: CheckedCommand<{}, {}>;
+export declare const GetColdDataFlowCtrInfo: CheckedCommand<{}, {}>;
+export declare const GetConsumeStats: CheckedCommand<
   {
     readonly lo: {
       kind: Kind<boolean>;
@@ -2798,7 +3425,7 @@ export declare const GetConsumeStats: Command<
   },
   {}
 >;
-export declare const GetConsumerConnectionList: Command<
+export declare const GetConsumerConnectionList: CheckedCommand<
   {
     readonly ns: {
       kind: Kind<string>;
@@ -2828,7 +3455,7 @@ export declare const GetConsumerConnectionList: Command<
   },
   {}
 >;
-export declare const GetConsumerListByGroup: Command<
+export declare const GetConsumerListByGroup: CheckedCommand<
   {
     readonly ns: {
       kind: Kind<string>;
@@ -2864,7 +3491,7 @@ export declare const GetConsumerListByGroupResponseBody: Body<
   }>
 >;
 export type GetConsumerListByGroupResponseBody = BodyOf<typeof GetConsumerListByGroupResponseBody>;
-export declare const GetConsumerRunningInfo: Command<
+export declare const GetConsumerRunningInfo: CheckedCommand<
   {
     readonly ns: {
       kind: Kind<string>;
@@ -2911,7 +3538,7 @@ export declare const GetConsumerStatusBody: Body<
   }>
 >;
 export type GetConsumerStatusBody = BodyOf<typeof GetConsumerStatusBody>;
-export declare const GetConsumerStatusFromClient: Command<
+export declare const GetConsumerStatusFromClient: CheckedCommand<
   {
     lo: {
       kind: Kind<boolean>;
@@ -2956,8 +3583,8 @@ export declare const GetConsumerStatusFromClient: Command<
   },
   {}
 >;
-export declare const GetControllerConfig: Command<{}, {}>;
-export declare const GetEarliestMsgStoretime: Command<
+export declare const GetControllerConfig: CheckedCommand<{}, {}>;
+export declare const GetEarliestMsgStoretime: CheckedCommand<
   {
     readonly lo: {
       kind: Kind<boolean>;
@@ -3003,9 +3630,9 @@ export declare const GetEarliestMsgStoretime: Command<
     };
   }
 >;
-export declare const GetHasUnitSubTopicList: Command<{}, {}>;
-export declare const GetHasUnitSubUnunitTopicList: Command<{}, {}>;
-export declare const GetKvConfig: Command<
+export declare const GetHasUnitSubTopicList: CheckedCommand<{}, {}>;
+export declare const GetHasUnitSubUnunitTopicList: CheckedCommand<{}, {}>;
+export declare const GetKvConfig: CheckedCommand<
   {
     readonly namespace: {
       kind: Kind<string>;
@@ -3026,7 +3653,7 @@ export declare const GetKvConfig: Command<
     };
   }
 >;
-export declare const GetKvlistByNamespace: Command<
+export declare const GetKvlistByNamespace: CheckedCommand<
   {
     readonly namespace: {
       kind: Kind<string>;
@@ -3036,7 +3663,7 @@ export declare const GetKvlistByNamespace: Command<
   },
   {}
 >;
-export declare const GetLiteClientInfo: Command<
+export declare const GetLiteClientInfo: CheckedCommand<
   {
     readonly parentTopic: {
       kind: Kind<string>;
@@ -3073,7 +3700,7 @@ export declare const GetLiteClientInfoResponseBody: Body<
   }>
 >;
 export type GetLiteClientInfoResponseBody = BodyOf<typeof GetLiteClientInfoResponseBody>;
-export declare const GetLiteGroupInfo: Command<
+export declare const GetLiteGroupInfo: CheckedCommand<
   {
     readonly group: {
       kind: Kind<string>;
@@ -3125,7 +3752,7 @@ export declare const GetLiteGroupInfoResponseBody: Body<
   }>
 >;
 export type GetLiteGroupInfoResponseBody = BodyOf<typeof GetLiteGroupInfoResponseBody>;
-export declare const GetLiteTopicInfo: Command<
+export declare const GetLiteTopicInfo: CheckedCommand<
   {
     readonly parentTopic: {
       kind: Kind<string>;
@@ -3161,7 +3788,7 @@ export declare const GetLiteTopicInfoResponseBody: Body<
   }>
 >;
 export type GetLiteTopicInfoResponseBody = BodyOf<typeof GetLiteTopicInfoResponseBody>;
-export declare const GetMaxOffset: Command<
+export declare const GetMaxOffset: CheckedCommand<
   {
     readonly lo: {
       kind: Kind<boolean>;
@@ -3212,7 +3839,7 @@ export declare const GetMaxOffset: Command<
     };
   }
 >;
-export declare const GetMinOffset: Command<
+export declare const GetMinOffset: CheckedCommand<
   {
     readonly lo: {
       kind: Kind<boolean>;
@@ -3258,8 +3885,18 @@ export declare const GetMinOffset: Command<
     };
   }
 >;
-export declare const GetNamesrvConfig: Command<{}, {}>;
-export declare const GetParentTopicInfo: Command<
+export declare const GetNamesrvConfig: CheckedCommand<{}, {}>;
+export interface GetOutcome {
+  readonly status: GetStatus;
+  readonly nextBeginOffset: number;
+  readonly minOffset: number;
+  readonly maxOffset: number;
+  readonly records: readonly Buffer[];
+  readonly messageCount: number;
+  readonly sizeTotal: number;
+  readonly release?: () => void;
+}
+export declare const GetParentTopicInfo: CheckedCommand<
   {
     readonly topic: {
       kind: Kind<string>;
@@ -3279,7 +3916,7 @@ export declare const GetParentTopicInfoResponseBody: Body<
   }>
 >;
 export type GetParentTopicInfoResponseBody = BodyOf<typeof GetParentTopicInfoResponseBody>;
-export declare const GetProducerConnectionList: Command<
+export declare const GetProducerConnectionList: CheckedCommand<
   {
     readonly ns: {
       kind: Kind<string>;
@@ -3309,7 +3946,17 @@ export declare const GetProducerConnectionList: Command<
   },
   {}
 >;
-export declare const GetRouteinfoByTopic: Command<
+export interface GetRequest {
+  readonly topic: string;
+  readonly queueId: number;
+  readonly queueOffset: number;
+  readonly maxMessages: number;
+  readonly maxBytes?: number;
+  readonly matches?: (tagsCode: bigint) => boolean;
+  readonly matchesProperties?: (propertyText: string) => boolean;
+  readonly isInternal?: boolean;
+}
+export declare const GetRouteinfoByTopic: CheckedCommand<
   {
     readonly lo: {
       kind: Kind<boolean>;
@@ -3349,7 +3996,17 @@ export declare const GetRouteinfoByTopic: Command<
   },
   {}
 >;
-export declare const GetSubscriptiongroupConfig: Command<
+export type GetStatus =
+  | 'found'
+  | 'no-matched-message'
+  | 'message-was-removing'
+  | 'no-matched-logic-queue'
+  | 'no-message-in-queue'
+  | 'offset-found-null'
+  | 'offset-overflow-one'
+  | 'offset-overflow-badly'
+  | 'offset-too-small';
+export declare const GetSubscriptiongroupConfig: CheckedCommand<
   {
     readonly ns: {
       kind: Kind<string>;
@@ -3379,11 +4036,11 @@ export declare const GetSubscriptiongroupConfig: Command<
   },
   {}
 >;
-export declare const GetSystemTopicListFromBroker: Command<{}, {}>;
-export declare const GetSystemTopicListFromNs: Command<{}, {}>;
-export declare const GetTimerCheckPoint: Command<{}, {}>;
-export declare const GetTimerMetrics: Command<{}, {}>;
-export declare const GetTopicConfig: Command<
+export declare const GetSystemTopicListFromBroker: CheckedCommand<{}, {}>;
+export declare const GetSystemTopicListFromNs: CheckedCommand<{}, {}>;
+export declare const GetTimerCheckPoint: CheckedCommand<{}, {}>;
+export declare const GetTimerMetrics: CheckedCommand<{}, {}>;
+export declare const GetTopicConfig: CheckedCommand<
   {
     readonly lo: {
       kind: Kind<boolean>;
@@ -3418,9 +4075,9 @@ export declare const GetTopicConfig: Command<
   },
   {}
 >;
-export declare const GetTopicConfigList: Command<{}, {}>;
-export declare const GetTopicNameList: Command<{}, {}>;
-export declare const GetTopicStatsInfo: Command<
+export declare const GetTopicConfigList: CheckedCommand<{}, {}>;
+export declare const GetTopicNameList: CheckedCommand<{}, {}>;
+export declare const GetTopicStatsInfo: CheckedCommand<
   {
     readonly lo: {
       kind: Kind<boolean>;
@@ -3455,7 +4112,7 @@ export declare const GetTopicStatsInfo: Command<
   },
   {}
 >;
-export declare const GetTopicsByCluster: Command<
+export declare const GetTopicsByCluster: CheckedCommand<
   {
     readonly cluster: {
       kind: Kind<string>;
@@ -3465,7 +4122,7 @@ export declare const GetTopicsByCluster: Command<
   },
   {}
 >;
-export declare const GetUnitTopicList: Command<{}, {}>;
+export declare const GetUnitTopicList: CheckedCommand<{}, {}>;
 export declare class GroupAdmin {
   protected constructor();
   createOrUpdate(
@@ -3499,6 +4156,65 @@ export declare class GroupAdmin {
   progressAt(address: string, group: string, topic: string, limits?: AdminCallLimits): Promise<readonly GroupProgress[]>;
   lag(group: string, topic?: string, limits?: AdminCallLimits): Promise<number>;
 }
+export declare const GroupChanges: Body<
+  Fielded<{
+    readonly forbiddenTable: DefaultedField<ReadonlyMap<string, ReadonlyMap<string, number>>>;
+    readonly subscriptionGroupTable: DefaultedField<
+      ReadonlyMap<
+        string,
+        Fielded<{
+          readonly attributes: DefaultedField<ReadonlyMap<string, string>>;
+          readonly brokerId: DefaultedField<number>;
+          readonly consumeBroadcastEnable: DefaultedField<boolean>;
+          readonly consumeEnable: DefaultedField<boolean>;
+          readonly consumeFromMinEnable: DefaultedField<boolean>;
+          readonly consumeMessageOrderly: DefaultedField<boolean>;
+          readonly consumeTimeoutMinute: DefaultedField<number>;
+          readonly groupName: DefaultedField<string>;
+          readonly groupRetryPolicy: DefaultedField<
+            Fielded<{
+              readonly customizedRetryPolicy: BodyField<
+                Fielded<{
+                  readonly next: DefaultedField<readonly number[]>;
+                }>
+              >;
+              readonly exponentialRetryPolicy: BodyField<
+                Fielded<{
+                  readonly initial: DefaultedField<number>;
+                  readonly max: DefaultedField<number>;
+                  readonly multiplier: DefaultedField<number>;
+                }>
+              >;
+              readonly type: DefaultedField<'EXPONENTIAL' | 'CUSTOMIZED'>;
+            }>
+          >;
+          readonly groupSysFlag: DefaultedField<number>;
+          readonly notifyConsumerIdsChangedEnable: DefaultedField<boolean>;
+          readonly retryMaxTimes: DefaultedField<number>;
+          readonly retryQueueNums: DefaultedField<number>;
+          readonly subscriptionDataSet: BodyField<
+            readonly Fielded<{
+              readonly expression: DefaultedField<string>;
+              readonly expressionType: DefaultedField<string>;
+              readonly topic: DefaultedField<string>;
+              readonly version: DefaultedField<number>;
+            }>[]
+          >;
+          readonly whichBrokerWhenConsumeSlowly: DefaultedField<number>;
+        }>
+      >
+    >;
+    readonly changed: DefaultedField<readonly string[]>;
+    readonly dataVersion: DefaultedField<
+      Fielded<{
+        readonly counter: DefaultedField<number>;
+        readonly stateVersion: DefaultedField<number>;
+        readonly timestamp: DefaultedField<number>;
+      }>
+    >;
+  }>
+>;
+export type GroupChanges = BodyOf<typeof GroupChanges>;
 export interface GroupConsumer extends AdministeredConsumer {
   readonly group: string;
   readonly subscribed: ConsumerGroup['subscribed'];
@@ -3513,15 +4229,32 @@ export declare const GroupForbidden: Body<
   }>
 >;
 export type GroupForbidden = BodyOf<typeof GroupForbidden>;
+export interface GroupLag {
+  readonly group: string;
+  readonly lag: number;
+  readonly perSecond: number;
+  readonly topics: readonly {
+    readonly topic: string;
+    readonly lag: number;
+  }[];
+}
 export declare const GroupList: Body<
   Fielded<{
     readonly groupList: DefaultedField<readonly string[]>;
   }>
 >;
 export type GroupList = BodyOf<typeof GroupList>;
+export interface GroupMember extends ConnectedClient {
+  readonly report: MemberReport | undefined;
+}
+export interface GroupMembers
+  extends ClusterResult<GroupMember>, Pick<ConsumerConnection, 'consumeType' | 'messageModel' | 'consumeFromWhere'> {
+  readonly subscriptions: readonly MemberSubscription[];
+  readonly conflicts: readonly SubscriptionConflict[];
+}
 export interface GroupOffsets {
   load(): Promise<void>;
-  fetch(queue: MessageQueue): Promise<number | undefined>;
+  fetch(queue: MessageQueue, onlyCommitted?: boolean): Promise<number | undefined>;
   read(queue: MessageQueue): number | undefined;
   advance(queue: MessageQueue, offset: number): void;
   set(queue: MessageQueue, offset: number): void;
@@ -3533,8 +4266,8 @@ export interface GroupOffsets {
 export interface GroupOptions {
   readonly consumeFrom?: ConsumeFrom;
   readonly broadcasting?: boolean;
-  readonly maxReconsumeTimes?: Setting<number>;
-  readonly consumeTimeoutMs?: Setting<number>;
+  readonly maxReconsumeTimes?: Setting_2<number>;
+  readonly consumeTimeoutMs?: Setting_2<number>;
   readonly consumer?: ConsumerTuning;
 }
 export interface GroupProgress {
@@ -3573,8 +4306,9 @@ export declare class GroupRunner {
     readonly running: number;
     readonly concurrency: number | undefined;
   };
+  get conflictingMember(): string | undefined;
   get topics(): readonly string[];
-  get startsItself(): boolean;
+  get startsAutomatically(): boolean;
   join(endpoints: readonly ListenerEndpoint[]): void;
   leave(endpoint: ListenerEndpoint): void;
   start(): Promise<void>;
@@ -3586,6 +4320,15 @@ export declare class GroupRunner {
   setConcurrency(concurrency: number, endpoints: readonly ListenerEndpoint[]): void;
 }
 export type GroupState = 'waiting' | 'running' | 'paused' | 'drained';
+export interface GroupSummary {
+  readonly group: string;
+  readonly isSystem: boolean;
+  readonly brokers: readonly {
+    readonly brokerName: string;
+    readonly config: SubscriptionGroupConfig;
+  }[];
+}
+export type Guard = CanActivate | Type<CanActivate>;
 export declare const HARuntimeInfo: Body<
   Fielded<{
     readonly haClientRuntimeInfo: DefaultedField<
@@ -3614,7 +4357,17 @@ export declare const HARuntimeInfo: Body<
   }>
 >;
 export type HARuntimeInfo = BodyOf<typeof HARuntimeInfo>;
+export declare class HandleCache {
+  constructor(files: FileSystem, capacity: number, mode?: 'read' | 'write');
+  get(path: string): FileHandle;
+  create(path: string): FileHandle;
+  close(path: string): void;
+  closeAll(): void;
+}
 export type Handler<C extends Command> = (request: Request<C>) => Reply<C> | Promise<Reply<C>> | LaterReply<C>;
+export interface HandlerOptions extends ConsoleOptions {
+  readonly guarded?: boolean;
+}
 export declare class HandlerTimeoutError extends Error {
   readonly name = 'HandlerTimeoutError';
   constructor(name: string, timeoutMs: number);
@@ -3637,7 +4390,11 @@ export declare class HeaderTexts {
   plain(bytes: Buffer, from: number, to: number): string;
   escaped(bytes: Buffer, from: number, to: number): string;
 }
-export declare const HeartBeat: Command<
+export interface HealthEnvironment {
+  readonly showsDegraded?: () => boolean;
+  readonly embedded?: EmbeddedServers | undefined;
+}
+export declare const HeartBeat: CheckedCommand<
   {
     readonly ns: {
       kind: Kind<string>;
@@ -3753,6 +4510,8 @@ export interface IncomingAbout {
   readonly tags: string | undefined;
   readonly properties: ReadonlyMap<string, string>;
 }
+export type IndexQuery = HeaderOf<(typeof QueryMessage)['request']>;
+export type IndexType = 'unique' | 'key' | 'tag';
 export declare const InjectRocketMQConnection: (connection?: string) => ParameterDecorator & PropertyDecorator;
 export declare const InjectRocketMQDeadLetters: (connection?: string) => ParameterDecorator & PropertyDecorator;
 export declare const InjectRocketMQRegistry: (connection?: string) => ParameterDecorator & PropertyDecorator;
@@ -3825,6 +4584,7 @@ export interface InstrumentSettings {
 export interface IntTraits extends SettingTraits {
   readonly min?: number;
   readonly max?: number;
+  readonly correct?: (value: number) => number;
 }
 export type Intercept = NonNullable<EmbeddedRocketMQOptions['intercept']>;
 export declare class InvalidInput extends OperationFailed {
@@ -3833,7 +4593,7 @@ export declare class InvalidInput extends OperationFailed {
   readonly [kind] = 'invalid-input';
   constructor(field: string, message: string);
 }
-export declare const InvokeBrokerToGetConsumerStatus: Command<
+export declare const InvokeBrokerToGetConsumerStatus: CheckedCommand<
   {
     lo: {
       kind: Kind<boolean>;
@@ -3878,7 +4638,7 @@ export declare const InvokeBrokerToGetConsumerStatus: Command<
   },
   {}
 >;
-export declare const InvokeBrokerToResetOffset: Command<
+export declare const InvokeBrokerToResetOffset: CheckedCommand<
   {
     lo: {
       kind: Kind<boolean>;
@@ -3967,6 +4727,8 @@ export declare class JsonWriter {
   integer(value: number | bigint): void;
   double(value: number): void;
   word(value: boolean | null): void;
+  get length(): number;
+  take(): Buffer;
   finish(): string;
 }
 export declare const KVConfigSerializeWrapper: Body<
@@ -3981,13 +4743,39 @@ export declare const KVTable: Body<
   }>
 >;
 export type KVTable = BodyOf<typeof KVTable>;
+export interface KeyQuery extends AdminCallLimits, StorePeriod {
+  readonly limit?: number | undefined;
+}
+export interface KeyQueryResult {
+  readonly records: readonly Buffer[];
+  readonly indexLastUpdateTimestamp: number;
+  readonly indexLastUpdatePhysicalOffset: number;
+}
+export interface KeyQuery_2 {
+  readonly topic: string;
+  readonly key: string;
+  readonly type: IndexType;
+  readonly maxNum: number;
+  readonly beginMs: number;
+  readonly endMs: number;
+}
+export interface Keys {
+  readonly accessKey: string;
+  readonly secretKey: string;
+  readonly securityToken?: string | undefined;
+}
 export interface Kind<T> {
   parse(text: string, field: string): T;
   print(value: T): string;
   readonly scan?: (bytes: Buffer, from: number, to: number) => T | undefined;
   write(target: Buffer, at: number, value: T): number;
+  readonly resource?: ResourceMark;
 }
 export declare const LMQ_PREFIX = '%LMQ%';
+export interface Labelled {
+  readonly tags: string | undefined;
+  readonly keys: string | undefined;
+}
 export type Labels = Record<string, string>;
 export declare class Lane {
   readonly name: string;
@@ -4065,17 +4853,39 @@ export interface Likeness {
   readonly pattern: ScannedExt;
   readonly changed: number;
 }
+export declare class LimitedLog {
+  constructor(clock: Pick<Clock, 'after' | 'monotonic'>, intervalMs: number, entriesMax: number);
+  write(entry: FrequentEntry): void;
+  close(): void;
+}
+export interface LinkParts {
+  readonly config: BrokerConfig;
+  readonly store: MessageStore;
+  readonly clock: Clock;
+  readonly files: FileSystem;
+  readonly logger: Logger;
+  readonly network: Network;
+}
+export interface ListenOptions {
+  readonly onStream: (stream: ByteStream) => void;
+  readonly onError: (error: Error) => void;
+  readonly clock: Clock;
+  readonly tls: TlsServer | undefined;
+}
+export interface Listener extends Endpoint {
+  close(): Promise<void>;
+}
 export type ListenerClass<Out> = new (...parts: never[]) => RocketMQTransactionListener<Out, any>;
 export interface ListenerConfiguration extends GroupOptions {
-  readonly topic?: Setting<string | readonly string[]>;
-  readonly group?: Setting<string>;
+  readonly topic?: Setting_2<string | readonly string[]>;
+  readonly group?: Setting_2<string>;
   readonly selector?: ListenerSelector;
-  readonly concurrency?: Setting<number>;
+  readonly concurrency?: Setting_2<number>;
   readonly batch?: BatchOptions;
   readonly codec?: Codec;
   readonly retry?: RetryPolicy;
-  readonly handlerTimeoutMs?: Setting<number>;
-  readonly autoStart?: Setting<boolean>;
+  readonly handlerTimeoutMs?: Setting_2<number>;
+  readonly autoStart?: Setting_2<boolean>;
 }
 export declare class ListenerConfigurationError extends Error {
   readonly name = 'ListenerConfigurationError';
@@ -4086,8 +4896,12 @@ export declare class ListenerConflictError extends Error {
 export interface ListenerEndpoint {
   readonly settings: ListenerSettings;
   readonly prepare?: () => Promise<void>;
-  readonly handleOne: (message: ReceivedMessage, call: EndpointCall) => Promise<ConsumeResult_2>;
-  readonly handle: (messages: readonly [ReceivedMessage, ...ReceivedMessage[]], call: EndpointCall) => Promise<readonly ConsumeResult_2[]>;
+  readonly handleOne: (message: ReceivedMessage, call: EndpointCall, redelivery?: RedeliveryRule) => Promise<ConsumeResult_2>;
+  readonly handle: (
+    messages: readonly [ReceivedMessage, ...ReceivedMessage[]],
+    call: EndpointCall,
+    redelivery?: RedeliveryRule,
+  ) => Promise<readonly ConsumeResult_2[]>;
 }
 export interface ListenerInfo {
   readonly id: string;
@@ -4107,21 +4921,19 @@ export interface ListenerInfo {
   readonly concurrency: number | undefined;
   readonly running: number;
   readonly sharedWith: readonly string[];
+  readonly conflictingMember?: string | undefined;
 }
 export type ListenerResult = void | ConsumeResult_2;
 export type ListenerSelector =
   | {
-      readonly tag: Setting<string>;
+      readonly tag: Setting_2<string>;
       readonly sql?: never;
     }
   | {
-      readonly sql: Setting<string>;
+      readonly sql: Setting_2<string>;
       readonly tag?: never;
     };
-export interface ListenerSettings extends Omit<
-  ListenerConfiguration,
-  'topic' | 'group' | 'selector' | 'concurrency' | 'maxReconsumeTimes' | 'consumeTimeoutMs' | 'handlerTimeoutMs' | 'autoStart'
-> {
+export interface ListenerSettings extends Resolved<Omit<ListenerConfiguration, 'topic' | 'group' | 'selector'>> {
   readonly id: string;
   readonly name: string;
   readonly topics: readonly string[];
@@ -4134,11 +4946,6 @@ export interface ListenerSettings extends Omit<
         readonly sql: string;
       };
   readonly orderly: boolean;
-  readonly concurrency?: number;
-  readonly maxReconsumeTimes?: number;
-  readonly consumeTimeoutMs?: number;
-  readonly handlerTimeoutMs?: number;
-  readonly autoStart?: boolean;
 }
 export interface ListenerShare {
   readonly concurrency?: number;
@@ -4214,17 +5021,16 @@ export interface LitePullConsumerParts {
   readonly table: RouteTable;
   readonly routes: RouteFinder;
   readonly offsets: GroupOffsets;
-  readonly membership: Membership & {
-    announce(): Promise<void>;
-  };
+  readonly membership: ConsumerMembership;
   readonly callTimeoutMs: number;
   readonly nameServers: () => readonly string[];
   readonly clock: Clock;
   readonly random: Random;
   readonly logger: Logger;
+  readonly trace?: TraceSource;
 }
 export type LitePullHeader = HeaderOf<(typeof LitePullMessage)['request']>;
-export declare const LitePullMessage: Command<
+export declare const LitePullMessage: CheckedCommand<
   {
     lo: {
       kind: Kind<boolean>;
@@ -4374,7 +5180,7 @@ export interface LitePullSettings extends Readonly<Required<Omit<LitePullConsume
   readonly consumeTimestamp: number | undefined;
 }
 export type LiteSubscription = BodyOf<typeof LiteSubscriptionDTO>;
-export declare const LiteSubscriptionCtl: Command<
+export declare const LiteSubscriptionCtl: CheckedCommand<
   {
     readonly ns: {
       kind: Kind<string>;
@@ -4453,7 +5259,7 @@ export interface LocalTransaction {
   readonly transactionId: string;
 }
 export type LocalWork<T = unknown> = (message: TransactionMessage<T>) => unknown;
-export declare const LockBatchMq: Command<
+export declare const LockBatchMq: CheckedCommand<
   {
     readonly ns: {
       kind: Kind<string>;
@@ -4493,7 +5299,25 @@ export declare const LockBatchResponseBody: Body<
   }>
 >;
 export type LockBatchResponseBody = BodyOf<typeof LockBatchResponseBody>;
+export type LogChange =
+  | {
+      readonly kind: 'cut';
+      readonly end: number;
+      readonly asideName?: string;
+    }
+  | {
+      readonly kind: 'restart';
+      readonly start: number;
+      readonly asideName?: string;
+    };
+export interface LogEntry {
+  readonly context: string;
+  readonly level: LogLevel_2;
+  readonly text: string;
+  readonly fields: Fields_2;
+}
 export type LogLevel = 'debug' | 'info' | 'warn' | 'error';
+export type LogLevel_2 = 'debug' | 'log' | 'warn' | 'error';
 export type LogLine = Readonly<Record<string, unknown>> & {
   readonly level: string;
   readonly msg: string;
@@ -4518,6 +5342,11 @@ export declare const LogicQueueMappingItem: Body<
   }>
 >;
 export type LogicQueueMappingItem = BodyOf<typeof LogicQueueMappingItem>;
+export interface Login {
+  readonly username: string;
+  readonly password: string;
+  readonly address: string;
+}
 export declare class Loop {
   constructor(options: LoopOptions);
   start(): void;
@@ -4532,9 +5361,13 @@ export interface LoopOptions {
   readonly initialDelayMs?: number;
   readonly run: () => void | Promise<void>;
 }
+export declare class LoopbackGuard implements CanActivate {
+  canActivate(context: ExecutionContext): boolean;
+}
 export declare const MAGIC_BLANK: number;
 export declare const MAGIC_V1: number;
 export declare const MAGIC_V2: number;
+export declare const MASTER_ID = 0;
 export interface MachineRooms {
   brokerRoom(queue: MessageQueue): string;
   consumerRoom(clientId: string): string;
@@ -4546,12 +5379,16 @@ export interface Management {
 export interface ManagementOptions {
   readonly managementAddress: string;
   readonly managementPort: number;
+  readonly isPortDefault?: boolean;
   readonly logger: Logger;
+  readonly mayRead?: MayRead | undefined;
+  readonly certificate?: ReturnType<typeof managementCertificate>;
 }
 export interface ManagementSettings {
   readonly managementAddress: string;
   readonly managementPort: number;
   readonly allowAnonymous: boolean;
+  readonly authenticationEnabled?: boolean;
 }
 export declare class Marks {
   constructor(numbers?: number[], end?: number);
@@ -4568,9 +5405,47 @@ export declare class Marks {
   valueEnd(mark: number): number;
   has(bytes: Buffer, base: number, nameFrom: number, nameTo: number): boolean;
 }
+export interface MasterChange {
+  readonly brokerName: string;
+  readonly before: string | undefined;
+  readonly after: string | undefined;
+}
+export interface MasterLink {
+  readonly isCutOff?: boolean;
+  start(port: number): Promise<{
+    readonly port: number;
+  }>;
+  drain?(): Promise<void>;
+  stop(): Promise<void>;
+  runtimeInfo(): HARuntimeInfo;
+}
+export type MayRead = (login: { readonly username: string; readonly password: string; readonly address: string }) => boolean;
 export interface Measured {
   readonly connection: RocketMQConnection;
   readonly registry: RocketMQListenerRegistry;
+}
+export declare class MemberAdmin {
+  protected constructor();
+  ofGroup(
+    group: string,
+    {
+      reports,
+      ...limits
+    }?: AdminCallLimits & {
+      readonly reports?: boolean;
+    },
+  ): Promise<GroupMembers>;
+  producersOf(topic: string, limits?: AdminCallLimits): Promise<ClusterResult<ConnectedProducer>>;
+}
+export interface MemberReport {
+  readonly subscriptions: readonly MemberSubscription[];
+  readonly queues: readonly MessageQueue[];
+  readonly isOrderly: boolean;
+}
+export interface MemberSubscription {
+  readonly topic: string;
+  readonly type: string;
+  readonly expression: string;
 }
 export interface Membership {
   join(): Promise<void>;
@@ -4579,6 +5454,7 @@ export interface Membership {
 export declare class MemoryFileSystem implements FileSystem {
   fault: ((operation: DiskOperation) => string | undefined) | undefined;
   openFault: ((path: string) => string | undefined) | undefined;
+  latency: () => Promise<void>;
   space: {
     total: number;
     free: number;
@@ -4627,6 +5503,7 @@ export declare class MemoryIdempotencyStore implements IdempotencyStore {
 export declare class MemoryStream implements ByteStream {
   readonly local: HostAddress;
   readonly remote: HostAddress;
+  readonly isEncrypted = false;
   peer: MemoryStream;
   constructor(clock: Clock, local: HostAddress, remote: HostAddress);
   get pendingSize(): number;
@@ -4648,8 +5525,56 @@ export interface Message {
   readonly properties: ReadonlyMap<string, string>;
 }
 export type MessageAddress = Pick<ReceivedMessage, 'topic' | 'tags' | 'queue'>;
+export declare class MessageAdmin {
+  protected constructor();
+  browse(topic: string, options?: BrowseOptions): Promise<MessagePage<ReceivedMessage>>;
+  byKey(topic: string, key: string, options?: KeyQuery): Promise<ClusterResult<ReceivedMessage>>;
+  byId(
+    id: string,
+    {
+      topic,
+      ...limits
+    }?: AdminCallLimits & {
+      readonly topic?: string | undefined;
+    },
+  ): Promise<ClusterResult<ReceivedMessage>>;
+  at(queue: MessageQueue, queueOffset: number, limits?: AdminCallLimits): Promise<ReceivedMessage | undefined>;
+  read(
+    queue: MessageQueue,
+    queueOffset: number,
+    {
+      limit,
+      group,
+      ...limits
+    }?: AdminCallLimits & {
+      readonly limit?: number | undefined;
+      readonly group?: string | undefined;
+    },
+  ): Promise<{
+    readonly messages: readonly ReceivedMessage[];
+    readonly nextOffset: number;
+  }>;
+  consumption(message: ReceivedMessage, limits?: AdminCallLimits): Promise<readonly MessageConsumption[]>;
+}
 export declare const MessageAttempt: () => ParameterDecorator;
 export declare const MessageBody: () => ParameterDecorator;
+export interface MessageConsumption {
+  readonly group: string;
+  readonly state: 'pending' | 'consumed' | 'filtered' | 'retried' | 'dead-letter' | 'broadcast';
+  readonly isOnline: boolean;
+  readonly consumeType: ConsumerConnection['consumeType'];
+  readonly retries: number;
+  readonly trackType: 'CONSUMED' | 'CONSUMED_BUT_FILTERED' | 'NOT_CONSUME_YET' | 'CONSUME_BROADCASTING' | 'PULL' | 'NOT_ONLINE' | 'UNKNOWN';
+}
+export interface MessageCriteria extends StorePeriod {
+  readonly tag?: string;
+  readonly key?: string;
+  readonly text?: string;
+}
+export interface MessageDraft extends RecordContent {
+  readonly waitForStore: boolean;
+  readonly isCopy?: boolean;
+}
 export interface MessageExt {
   readonly topic: string;
   readonly queueId: number;
@@ -4671,7 +5596,8 @@ export interface MessageExt {
 }
 export declare const MessageId: () => ParameterDecorator;
 export declare const MessageKeys: () => ParameterDecorator;
-export interface MessageKind {
+export type MessageKind = (typeof messageKinds)[number];
+export interface MessageKind_2 {
   readonly messageId?: string;
   readonly properties?: CheckOptions['system'];
   readonly sysFlag?: number;
@@ -4690,6 +5616,11 @@ export interface MessageOptions extends DelayOptions {
   readonly codec?: Codec;
   readonly timeoutMs?: number;
   readonly signal?: AbortSignal;
+}
+export interface MessagePage<T> extends ClusterResult<T> {
+  readonly cursor: string | undefined;
+  readonly scanned: number;
+  readonly ended: 'all' | 'limit' | 'scan-limit';
 }
 export declare const MessageProperties: (name?: string) => ParameterDecorator;
 export interface MessageQueue {
@@ -4730,8 +5661,73 @@ export interface MessageSelector {
   readonly expression: string;
 }
 export declare const MessageSignal: () => ParameterDecorator;
+export declare class MessageStore {
+  constructor(options: MessageStoreOptions);
+  open(): Promise<void>;
+  close(): Promise<void>;
+  reopen(change: LogChange): Promise<void>;
+  get isReopening(): boolean;
+  append(draft: MessageDraft): Promise<AppendOutcome>;
+  appendThen(draft: MessageDraft, done: (outcome: AppendOutcome) => void): void;
+  appendBatch(draft: BatchDraft): Promise<AppendOutcome>;
+  rawAppender(listener?: TopicListener_2): RawAppender;
+  get writeProblem(): string | undefined;
+  get role(): StoreRole | undefined;
+  confirm(replicatedOffset: number, refusal?: string): void;
+  resign(reason: string): void;
+  get confirmOffset(): number;
+  get durableOffset(): number;
+  get segmentSize(): number;
+  watchLog(listener: (() => void) | undefined): void;
+  readLog(from: number, to: number): Buffer | Promise<Buffer>;
+  flush(): Promise<void>;
+  get writeBlockedSinceMs(): number | undefined;
+  get(request: GetRequest): GetOutcome | Promise<GetOutcome>;
+  get minPhysicalOffset(): number;
+  get maxPhysicalOffset(): number;
+  minQueueOffset(topic: string, queueId: number): number;
+  maxQueueOffset(topic: string, queueId: number): number;
+  nextQueueOffset(topic: string, queueId: number): number;
+  queueOffsetByTime(topic: string, queueId: number, timestampMs: number, boundary: Boundary): Promise<number>;
+  storeTimeAt(topic: string, queueId: number, queueOffset: number): Promise<number>;
+  earliestStoreTime(topic: string, queueId: number): Promise<number>;
+  logStartTime(): Promise<number>;
+  entriesOf(
+    topic: string,
+    queueId: number,
+    range: {
+      readonly from: number;
+      readonly countMax: number;
+    },
+  ): Promise<readonly QueueEntry[]>;
+  findRecord(physicalOffset: number): Promise<Buffer | undefined>;
+  findRecords(places: readonly Extent[]): Promise<readonly (Buffer | undefined)[]>;
+  recordAt(physicalOffset: number): Buffer | undefined;
+  queryByKey(query: KeyQuery_2): Promise<KeyQueryResult>;
+  topics(): Iterable<string>;
+  queueIdsOf(topic: string): number[];
+  deleteTopics(topics: readonly string[]): Promise<void>;
+  expireNow(): void;
+  cleanExpiredQueues(): void;
+  get status(): StoreStatus;
+  onFailure(listener: (reason: string) => void): void;
+  figures(): StoreFigures;
+}
+export interface MessageStoreOptions {
+  readonly config: StoreConfig;
+  readonly files: FileSystem;
+  readonly clock: Clock;
+  readonly logger: Logger;
+  readonly arrivals?: ArrivalListener;
+  readonly replication?: StoreReplication | undefined;
+  readonly onWriteUnblocked?: () => void;
+  readonly memoryTotal?: number;
+}
 export declare const MessageTag: () => ParameterDecorator;
 export declare const MessageTopic: () => ParameterDecorator;
+export type MessageTrace = TraceRecord & {
+  readonly clientHost: string;
+};
 export declare const Message_2: () => ParameterDecorator;
 export declare const Messages: () => ParameterDecorator;
 export type MeteredAttributes = Record<string, string>;
@@ -4764,6 +5760,15 @@ export interface Metric_2<Registry> {
   readonly labelNames: string[];
   readonly registers?: Registry[];
 }
+export interface Metric_3 {
+  readonly name: string;
+  readonly help: string;
+  readonly type: 'counter' | 'gauge';
+  readonly samples: readonly {
+    readonly labels: ReadonlyMap<string, string>;
+    readonly value: number;
+  }[];
+}
 export interface MetricsApi {
   readonly metrics: {
     getMeter(name: string): MetricsMeter;
@@ -4775,11 +5780,24 @@ export interface MetricsMeter {
   createHistogram(name: string, settings: InstrumentSettings): MetricHistogram;
   createObservableGauge(name: string, settings: InstrumentSettings): MetricGauge;
 }
+export interface MigratedUser {
+  readonly username: string;
+  readonly password: string;
+  readonly userType: 'Super' | 'Normal';
+  readonly policies: readonly {
+    readonly policyType: 'Custom' | 'Default';
+    readonly entries: readonly PolicyEntry[];
+  }[];
+}
 export declare class MissingTopicsError extends Error {
   readonly topics: readonly string[];
   readonly name = 'MissingTopicsError';
-  readonly [brand_6] = true;
+  readonly [missingTopics] = true;
   constructor(topics: readonly string[], connection: string);
+}
+export interface Mount {
+  readonly basePath?: string;
+  readonly body?: unknown;
 }
 export interface MovePileUpOptions {
   readonly group: string;
@@ -4788,13 +5806,18 @@ export interface MovePileUpOptions {
   readonly keyOf?: (message: ReceivedMessage) => string | undefined;
   readonly consumer?: Partial<Omit<PushConsumerOptions, 'group' | 'subscriptions' | 'onMessage' | 'onBatch' | 'orderly'>>;
 }
+export declare const NAME_END = '\u0001';
+export declare const NOT_READY_REMARK = 'name server not ready';
 export declare class NameServer {
-  constructor({ config, clock, files, logger }: NameServerOptions);
+  constructor(options: NameServerOptions);
   get address(): string;
+  get controllerAddress(): string;
   get port(): number;
   start(): Promise<void>;
   stop(deadlineMs: number): Promise<void>;
+  mayRead(login: Login): boolean;
   figures(): NameServerFigures;
+  controllerStatus(): ControllerStatus | undefined;
 }
 export interface NameServerFigures {
   readonly connections: number;
@@ -4806,6 +5829,8 @@ export interface NameServerOptions {
   readonly clock?: Clock;
   readonly files?: FileSystem;
   readonly logger?: Logger;
+  readonly random?: Random;
+  readonly network?: Network;
 }
 export type NameServerSource =
   | {
@@ -4819,6 +5844,7 @@ export type NameServerSource =
 export declare class NameServers {
   protected constructor();
   get addresses(): readonly string[];
+  rotate(): void;
   start(): Promise<void>;
   startAnyway(): Promise<void>;
   stop(): Promise<void>;
@@ -4826,10 +5852,14 @@ export declare class NameServers {
 }
 export interface NameServersOptions {
   readonly source: NameServerSource;
-  readonly client: RemotingClient;
+  readonly client: Pick<RemotingClient, 'invoke'>;
   readonly clock: Clock;
   readonly logger: Logger;
   readonly random: Random;
+}
+export interface NamedResources {
+  readonly topics?: readonly string[];
+  readonly groups?: readonly string[];
 }
 export interface NamedTransactionListener {
   readonly name: string;
@@ -4839,8 +5869,37 @@ export interface NamedTransactionListener {
   readonly codec: Codec | undefined;
   readonly instance: RocketMQTransactionListener;
 }
+export declare class Namespace {
+  readonly name: string;
+  constructor(name: string, sharedTopic?: string | undefined);
+  has(name: string): boolean;
+  add(name: string): string;
+  remove(name: string): string;
+  removeIn(text: string): string;
+}
 export type NamesrvConfig = SettingsOf<typeof namesrvSettings>;
 export type Naming = 'long' | 'short';
+export interface Network {
+  listen(endpoint: Endpoint, options: ListenOptions): Promise<Listener>;
+  dial(endpoint: Endpoint, options: DialOptions): Promise<ByteStream>;
+}
+export interface NewUser {
+  readonly username: string;
+  readonly password: string;
+  readonly userType?: string;
+  readonly policies?: NonNullable<AclInfo['policies']>;
+}
+export type NextDelivery =
+  | {
+      readonly kind: 'retry';
+      readonly afterMs: number;
+    }
+  | {
+      readonly kind: 'dead letter';
+    }
+  | {
+      readonly kind: 'dropped';
+    };
 export declare class NoReply extends OperationFailed {
   readonly name = 'NoReply';
   readonly [kind] = 'no-reply';
@@ -4856,7 +5915,7 @@ export declare class NoReply extends OperationFailed {
     },
   );
 }
-export declare const Notification: Command<
+export declare const Notification: CheckedCommand<
   {
     readonly lo: {
       kind: Kind<boolean>;
@@ -4952,7 +6011,7 @@ export declare const Notification: Command<
     };
   }
 >;
-export declare const NotifyBrokerRoleChanged: Command<
+export declare const NotifyBrokerRoleChanged: CheckedCommand<
   {
     readonly masterAddress: {
       kind: Kind<string>;
@@ -4977,7 +6036,7 @@ export declare const NotifyBrokerRoleChanged: Command<
   },
   {}
 >;
-export declare const NotifyConsumerIdsChanged: Command<
+export declare const NotifyConsumerIdsChanged: CheckedCommand<
   {
     readonly ns: {
       kind: Kind<string>;
@@ -5007,7 +6066,7 @@ export declare const NotifyConsumerIdsChanged: Command<
   },
   {}
 >;
-export declare const NotifyMinBrokerIdChange: Command<
+export declare const NotifyMinBrokerIdChange: CheckedCommand<
   {
     readonly minBrokerId: {
       kind: Kind<number>;
@@ -5037,7 +6096,7 @@ export declare const NotifyMinBrokerIdChange: Command<
   },
   {}
 >;
-export declare const NotifyUnsubscribeLite: Command<
+export declare const NotifyUnsubscribeLite: CheckedCommand<
   {
     readonly ns: {
       kind: Kind<string>;
@@ -5078,6 +6137,11 @@ export declare const NotifyUnsubscribeLite: Command<
   {}
 >;
 export declare const OFFSET_MOVED_TOPIC = 'OFFSET_MOVED_EVENT';
+export declare const OP_TAG = 'd';
+export interface Observations {
+  isDown(address: string): boolean;
+  isFailingOver(brokerName: string): boolean;
+}
 export interface Observer extends DeliveryObserver, SendObserver {}
 export declare class Observers {
   add(observer: Observer): () => void;
@@ -5086,9 +6150,14 @@ export declare class Observers {
   ended(report: DeliveryReport): void;
   sent(report: SendReport): void;
 }
+export interface OfTopic extends Common {
+  readonly regionId: string;
+  readonly topic: string;
+}
 export declare class OffsetAdmin {
   protected constructor();
   reset(group: string, topic: string, options?: ResetOptions): Promise<readonly (readonly [MessageQueue, number])[]>;
+  previewReset(group: string, topic: string, options?: Omit<ResetOptions, 'force'>): Promise<ResetPreview>;
   clone(
     source: string,
     destination: string,
@@ -5141,6 +6210,13 @@ export declare const OffsetWrapper: Body<
   }>
 >;
 export type OffsetWrapper = BodyOf<typeof OffsetWrapper>;
+export interface OpenTransaction {
+  readonly message: ReceivedMessage;
+  readonly topic: string;
+  readonly producerGroup: string;
+  readonly transactionId: string;
+  readonly checks: number;
+}
 export declare class OperationFailed extends BrandedError {
   readonly reason: OperationReason;
   readonly name: string;
@@ -5273,6 +6349,7 @@ export interface PacketOptions {
   readonly serializer?: Serializer;
   readonly deserializer?: ProducerDeserializer;
 }
+export type ParsedDestination = Pick<TopicRef, 'topic'> & Partial<Pick<TopicRef, 'tag' | 'codec'>>;
 export type PartlyConsumed = {
   readonly ackIndex: number;
 } & RetryChoice;
@@ -5288,6 +6365,7 @@ export interface Payload {
   readonly body: Buffer;
   readonly batch: boolean;
   readonly reply?: boolean;
+  readonly needsTimer?: boolean;
   readonly reconsumeTimes: number;
   readonly maxReconsumeTimes?: number | undefined;
 }
@@ -5310,7 +6388,7 @@ export type PayloadOrRecord<T> = T | RocketMQRecord<T>;
 export interface PayloadType<T> {
   readonly '~payload'?: T;
 }
-export declare const PeekMessage: Command<
+export declare const PeekMessage: CheckedCommand<
   {
     readonly lo: {
       kind: Kind<boolean>;
@@ -5405,12 +6483,22 @@ export interface Peer {
   readonly address: string;
   readonly remote: HostAddress;
   readonly local: HostAddress;
+  readonly isEncrypted?: boolean;
   readonly closed: boolean;
+  readonly isCongested?: boolean;
   onClose(listener: () => void): void;
   invoke<C extends Command>(command: C, header: HeaderOf<C['request']>, options: CallOptions): Promise<Answer_3<C>>;
   oneway<C extends Command>(command: C, header: HeaderOf<C['request']>, options?: Pick<CallOptions, 'body' | 'ext'>): boolean;
   close(reason: string): void;
 }
+export type PemSource = string | Uint8Array;
+export declare const Permission: {
+  readonly PRIORITY: 8;
+  readonly READ: 4;
+  readonly WRITE: 2;
+  readonly READ_WRITE: 6;
+  readonly INHERIT: 1;
+};
 export interface PgClient {
   query(
     text: string,
@@ -5429,6 +6517,7 @@ export interface PgPool<Client extends PgClient> {
   >;
 }
 export interface PgPoolClient extends PgQueries {
+  readonly processID?: number | null;
   on(event: 'notification' | 'error' | 'end', listener: () => void): unknown;
   removeListener(event: 'error' | 'end', listener: () => void): unknown;
   release(destroy?: boolean): void;
@@ -5444,6 +6533,11 @@ export interface PgQueries {
     rows: unknown[];
   }>;
 }
+export interface Piece {
+  readonly physicalOffset: number;
+  readonly from: number;
+  to: number;
+}
 export interface PileUpClient {
   pushConsumer(options: PushConsumerOptions): PushConsumer;
   producer(options: { readonly group: string; readonly autoCreateTopic?: boolean }): Producer;
@@ -5452,7 +6546,13 @@ export interface PileUpMove {
   readonly moved: number;
   stop(): Promise<void>;
 }
-export type Place = Pick<TopicRef, 'topic'> & Partial<Pick<TopicRef, 'tag' | 'codec'>>;
+export interface Placement {
+  readonly physicalOffset: number;
+  readonly queueOffset: number;
+  readonly storeTimestamp: number;
+  readonly size: number;
+  readonly physicalOffsets: readonly number[] | undefined;
+}
 export interface PlainAnswer<C extends Command> {
   readonly code: number;
   readonly opaque: number;
@@ -5464,8 +6564,21 @@ export interface PlainRequest<C extends Command> {
   readonly opaque: number;
   readonly flag: number;
   readonly bodySize: number;
+  readonly added?: (() => AddedFields | undefined) | undefined;
 }
-export declare const PollingInfo: Command<
+export interface PolicyEntry {
+  readonly resource: string;
+  readonly actions: readonly string[];
+  readonly decision: 'Allow' | 'Deny';
+}
+export interface PolicySettings {
+  readonly resource: string;
+  readonly actions: readonly ('All' | 'Pub' | 'Sub' | 'Create' | 'Update' | 'Delete' | 'Get' | 'List')[];
+  readonly sourceIps?: readonly string[];
+  readonly decision: 'Allow' | 'Deny';
+  readonly policyType?: 'Custom' | 'Default';
+}
+export declare const PollingInfo: CheckedCommand<
   {
     readonly lo: {
       kind: Kind<boolean>;
@@ -5516,7 +6629,7 @@ export declare const PollingInfo: Command<
     };
   }
 >;
-export declare const PopLiteMessage: Command<
+export declare const PopLiteMessage: CheckedCommand<
   {
     readonly ns: {
       kind: Kind<string>;
@@ -5612,7 +6725,7 @@ export declare const PopLiteMessage: Command<
     };
   }
 >;
-export declare const PopMessage: Command<
+export declare const PopMessage: CheckedCommand<
   {
     readonly lo: {
       kind: Kind<boolean>;
@@ -5746,7 +6859,7 @@ export declare const PopProcessQueueInfo_2: Body<
     readonly waitAckCount: DefaultedField<number>;
   }>
 >;
-export declare const PopRollback: Command<{}, {}>;
+export declare const PopRollback: CheckedCommand<{}, {}>;
 export interface PostgresOutboxOptions {
   readonly pool: PgPool_2;
   readonly table?: string;
@@ -5815,7 +6928,7 @@ export declare class Producer {
   start(): Promise<void>;
   shutdown(deadlineMs?: number): Promise<void>;
   send(message: OutgoingMessage, options?: SendOptions): Promise<SendResult>;
-  protected sendAs(message: OutgoingMessage, options: SendOptions, kind?: MessageKind): Promise<SendResult>;
+  protected sendAs(message: OutgoingMessage, options: SendOptions, kind?: MessageKind_2): Promise<SendResult>;
   recall(topic: string, recallHandle: string, options?: Pick<SendOptions, 'timeoutMs' | 'signal'>): Promise<string>;
   sendOneway(message: OutgoingMessage, options?: SendOptions): Promise<void>;
   request(message: OutgoingMessage, options?: RequestOptions): Promise<ReplyMessage>;
@@ -5870,6 +6983,7 @@ export interface ProducerOptions {
   readonly autoCreateTopic?: boolean;
   readonly createTopicKey?: string;
   readonly defaultTopicQueueNums?: number;
+  readonly fifoShardingKey?: boolean;
   readonly sendLatencyFaultEnable?: boolean;
   readonly inFlightMax?: number;
   readonly inFlightBytesMax?: number;
@@ -5929,10 +7043,10 @@ export interface Program<T extends SettingTable> {
   readonly name: string;
   readonly table: T;
   readonly readCommandLine: (door: ProcessDoor) => CommandLine;
-  readonly readFile: (path: string) => string;
+  readonly readFile: (path: string) => string | Uint8Array;
   readonly problem: (settings: SettingsOf<T>) => string | undefined;
   readonly openLogger: (settings: SettingsOf<T>, door: ProcessDoor) => Promise<Logger>;
-  readonly build: (settings: SettingsOf<T>, logger: Logger) => Service;
+  readonly build: (settings: SettingsOf<T>, logger: Logger, isGiven: (key: keyof T & string) => boolean) => Service;
   readonly stopTimeoutMs: number;
   readonly clock?: Clock;
 }
@@ -6037,13 +7151,15 @@ export interface PublishedMessage<T = unknown> {
   readonly queueId: number;
   readonly queueOffset: number;
 }
-export type PullAnswer = Answer_3<typeof PullMessage>;
+export type PullAnswer = Answer_3<typeof PullMessage> & {
+  readonly namespace?: Namespace;
+};
 export interface PullCallLimits {
   readonly timeoutMs?: number;
   readonly signal?: AbortSignal;
 }
 export type PullHeader = HeaderOf<(typeof PullMessage)['request']>;
-export declare const PullMessage: Command<
+export declare const PullMessage: CheckedCommand<
   {
     lo: {
       kind: Kind<boolean>;
@@ -6194,7 +7310,7 @@ export interface PulledPayload<T = unknown> {
   readonly undecodable: Error | undefined;
   readonly message: ReceivedMessage;
 }
-export declare class PushConsumer implements AdministeredConsumer {
+export declare class PushConsumer implements GroupConsumer {
   readonly startedAt: number;
   protected constructor();
   get group(): string;
@@ -6202,7 +7318,9 @@ export declare class PushConsumer implements AdministeredConsumer {
   get runningListeners(): number;
   get concurrency(): number;
   share(number: number): ShareFigures;
+  nextDelivery(attempt: number, request: RetryChoice, groupLimit?: number): NextDelivery;
   get subscribed(): readonly Subscription[];
+  get conflictingMember(): string | undefined;
   figures(): readonly QueueFigures[];
   start(): Promise<void>;
   pause(): void;
@@ -6242,18 +7360,15 @@ export interface PushConsumerOptions extends ListenerShare, OrderOptions, Broadc
 export interface PushConsumerParts {
   readonly settings: PushConsumerSettings;
   readonly clientId: string;
-  readonly localId: string;
+  readonly localOffsets: () => GroupOffsets;
   readonly calls: BrokerCalls;
   readonly table: RouteTable;
   readonly routes: RouteFinder;
-  readonly membership: Membership & {
-    announce(): Promise<void>;
-  };
+  readonly membership: ConsumerMembership;
   readonly redelivery: Redelivery;
   readonly callTimeoutMs: number;
   readonly nameServers: () => readonly string[];
   readonly doublingPlan: (topic: string) => Promise<DoublingPlan | undefined>;
-  readonly files: FileSystem;
   readonly clock: Clock;
   readonly random: Random;
   readonly logger: Logger;
@@ -6271,7 +7386,7 @@ export interface PushConsumerSettings extends Readonly<
   readonly onDropped: PushConsumerOptions['onDropped'] | undefined;
   readonly levelsMs: readonly number[];
 }
-export declare const PushReplyMessageToClient: Command<
+export declare const PushReplyMessageToClient: CheckedCommand<
   {
     readonly lo: {
       kind: Kind<boolean>;
@@ -6371,7 +7486,7 @@ export declare const PushReplyMessageToClient: Command<
   },
   {}
 >;
-export declare const PutKvConfig: Command<
+export declare const PutKvConfig: CheckedCommand<
   {
     readonly namespace: {
       kind: Kind<string>;
@@ -6391,7 +7506,7 @@ export declare const PutKvConfig: Command<
   },
   {}
 >;
-export declare const QueryAssignment: Command<{}, {}>;
+export declare const QueryAssignment: CheckedCommand<{}, {}>;
 export declare const QueryAssignmentRequestBody: Body<
   Fielded<{
     readonly clientId: DefaultedField<string>;
@@ -6414,8 +7529,8 @@ export declare const QueryAssignmentResponseBody: Body<
   }>
 >;
 export type QueryAssignmentResponseBody = BodyOf<typeof QueryAssignmentResponseBody>;
-export declare const QueryBrokerOffset: Command<{}, {}>;
-export declare const QueryConsumeQueue: Command<
+export declare const QueryBrokerOffset: CheckedCommand<{}, {}>;
+export declare const QueryConsumeQueue: CheckedCommand<
   {
     readonly lo: {
       kind: Kind<boolean>;
@@ -6500,7 +7615,7 @@ export declare const QueryConsumeQueueResponseBody: Body<
   }>
 >;
 export type QueryConsumeQueueResponseBody = BodyOf<typeof QueryConsumeQueueResponseBody>;
-export declare const QueryConsumeTimeSpan: Command<
+export declare const QueryConsumeTimeSpan: CheckedCommand<
   {
     readonly lo: {
       kind: Kind<boolean>;
@@ -6557,7 +7672,7 @@ export declare const QueryConsumeTimeSpanBody: Body<
   }>
 >;
 export type QueryConsumeTimeSpanBody = BodyOf<typeof QueryConsumeTimeSpanBody>;
-export declare const QueryConsumerOffset: Command<
+export declare const QueryConsumerOffset: CheckedCommand<
   {
     readonly lo: {
       kind: Kind<boolean>;
@@ -6613,7 +7728,7 @@ export declare const QueryConsumerOffset: Command<
     };
   }
 >;
-export declare const QueryCorrectionOffset: Command<
+export declare const QueryCorrectionOffset: CheckedCommand<
   {
     readonly lo: {
       kind: Kind<boolean>;
@@ -6664,7 +7779,7 @@ export declare const QueryCorrectionOffsetBody: Body<
   }>
 >;
 export type QueryCorrectionOffsetBody = BodyOf<typeof QueryCorrectionOffsetBody>;
-export declare const QueryDataVersion: Command<
+export declare const QueryDataVersion: CheckedCommand<
   {
     readonly brokerName: {
       kind: Kind<string>;
@@ -6695,7 +7810,7 @@ export declare const QueryDataVersion: Command<
     };
   }
 >;
-export declare const QueryMessage: Command<
+export declare const QueryMessage: CheckedCommand<
   {
     readonly lo: {
       kind: Kind<boolean>;
@@ -6776,7 +7891,7 @@ export declare const QueryMessage: Command<
     };
   }
 >;
-export declare const QuerySubscriptionByConsumer: Command<
+export declare const QuerySubscriptionByConsumer: CheckedCommand<
   {
     readonly lo: {
       kind: Kind<boolean>;
@@ -6834,7 +7949,7 @@ export declare const QuerySubscriptionResponseBody: Body<
   }>
 >;
 export type QuerySubscriptionResponseBody = BodyOf<typeof QuerySubscriptionResponseBody>;
-export declare const QueryTopicConsumeByWho: Command<
+export declare const QueryTopicConsumeByWho: CheckedCommand<
   {
     readonly lo: {
       kind: Kind<boolean>;
@@ -6869,7 +7984,7 @@ export declare const QueryTopicConsumeByWho: Command<
   },
   {}
 >;
-export declare const QueryTopicsByConsumer: Command<
+export declare const QueryTopicsByConsumer: CheckedCommand<
   {
     readonly ns: {
       kind: Kind<string>;
@@ -6910,6 +8025,11 @@ export declare const QueueData: Body<
 >;
 export type QueueData = BodyOf<typeof QueueData>;
 export type QueueEntries<T> = readonly (readonly [MessageQueue, T])[];
+export interface QueueEntry {
+  readonly physicalOffset: number;
+  readonly size: number;
+  readonly tagsCode: bigint;
+}
 export interface QueueFigures {
   readonly queue: MessageQueue;
   readonly heldCount: number;
@@ -6933,15 +8053,53 @@ export interface QueuePlace {
   readonly queueOffset: number;
   readonly countMax: number;
 }
+export interface QueueRange {
+  readonly address: string;
+  readonly queue: MessageQueue;
+  readonly from: number;
+  readonly to: number;
+}
 export declare class QueueReader {
   protected constructor();
-  read({ group, queue, queueOffset, countMax }: QueuePlace, signal?: AbortSignal): Promise<QueuePage>;
+  read(place: QueuePlace, signal?: AbortSignal): Promise<QueuePage>;
 }
-export interface QueueReaderParts extends FindMasterParts {
+export interface QueueReaderParts {
   readonly calls: Pick<BrokerCalls, 'pull'>;
+  readonly table: Pick<RouteTable, 'masterAddress'>;
+  readonly routes: Pick<RouteFinder, 'refresh'>;
   readonly timeoutMs: number;
 }
+export interface QueueReset {
+  readonly queue: MessageQueue;
+  readonly current: number;
+  readonly target: number;
+  readonly minOffset: number;
+  readonly maxOffset: number;
+}
 export type QueueSelector<A = unknown> = (queues: readonly MessageQueue[], message: OutgoingMessage, arg: A) => MessageQueue;
+export declare class QueueTable {
+  readonly folder: string;
+  readonly handles: HandleCache;
+  constructor(options: QueueTableOptions);
+  load(afterCrash: boolean): boolean;
+  recover(trustedPhysicalOffset: number): boolean;
+  dropBroken(): void;
+  find(topic: string, queueId: number): ConsumeQueue | undefined;
+  getOrCreate(topic: string, queueId: number): ConsumeQueue;
+  topics(): Iterable<string>;
+  queueIdsOf(topic: string): number[];
+  queues(): Iterable<ConsumeQueue>;
+  has(topic: string): boolean;
+  remove(topic: string, physicalOffset: number): string | undefined;
+  physicalEnd(): number;
+  close(): void;
+}
+export interface QueueTableOptions {
+  readonly files: FileSystem;
+  readonly logger: Logger;
+  readonly folder: string;
+  readonly fileSize: number;
+}
 export type QueueTimeSpan = BodyOf<typeof QueueTimeSpan_2>;
 export declare const QueueTimeSpan_2: Body<
   Fielded<{
@@ -6966,6 +8124,20 @@ export interface Random {
   below(bound: number): number;
   bytes(size: number): Buffer;
 }
+export declare class RawAppender {
+  protected constructor();
+  append(chunk: Buffer): Promise<void>;
+  flush(): Promise<void>;
+}
+export interface RawAppenderOptions {
+  readonly log: CommitLog;
+  readonly queues: QueueTable;
+  readonly deletions: TopicDeletions;
+  readonly gate: ConfirmGate;
+  readonly health: StoreHealth;
+  readonly delays: readonly number[];
+  readonly listener: TopicListener_2 | undefined;
+}
 export type Reachability = 'connected' | 'reconnecting' | 'disconnected';
 export interface ReadHeader {
   readonly header: FrameHeader;
@@ -6975,9 +8147,9 @@ export interface ReadHeader {
 }
 export declare class ReadyGate {
   get isOpen(): boolean;
-  wait(task: Task): void;
-  pass(): Promise<void>;
-  static passed(): ReadyGate;
+  whenOpen(task: Task): void;
+  open(): Promise<void>;
+  static alreadyOpen(): ReadyGate;
 }
 export interface RecallHandle {
   readonly topic: string;
@@ -6985,7 +8157,7 @@ export interface RecallHandle {
   readonly time: string;
   readonly messageId: string;
 }
-export declare const RecallMessage: Command<
+export declare const RecallMessage: CheckedCommand<
   {
     readonly lo: {
       kind: Kind<boolean>;
@@ -7036,13 +8208,21 @@ export declare const RecallMessage: Command<
     };
   }
 >;
+export interface RecallTrace extends OfTopic {
+  readonly type: 'Recall';
+  readonly success: boolean;
+}
 export declare class Recaller {
   protected constructor();
   recall(topic: string, recallHandle: string, limits: CallLimits): Promise<string>;
 }
-export interface RecallerParts extends FindMasterParts {
+export interface RecallerParts {
   readonly group: string;
   readonly calls: Pick<BrokerCalls, 'recall'>;
+  readonly table: Pick<RouteTable, 'masterAddress'>;
+  readonly routes: Pick<RouteFinder, 'refresh'>;
+  readonly namespace?: Namespace | undefined;
+  readonly trace?: TraceSource;
 }
 export interface ReceiveOptions {
   readonly group?: string;
@@ -7115,10 +8295,11 @@ export interface RedeliveryParts {
   readonly levelsMs: readonly number[];
   readonly calls: Pick<BrokerCalls, 'sendBack'>;
   readonly table: Pick<RouteTable, 'masterAddress'>;
-  readonly versions: Pick<BrokerVersionTable, 'of'>;
+  readonly versions: Pick<ReadonlyMap<string, number>, 'get'>;
   readonly sender: Pick<Sender, 'send'>;
   readonly logger: Logger;
 }
+export type RedeliveryRule = (attempt: number, request: RetryOptions) => NextDelivery;
 export interface RedisClient {
   set(key: string, value: string, px: 'PX', ttlMs: number, nx: 'NX'): Promise<string | null>;
   eval(script: string, keyCount: number, ...keysAndArguments: (string | number)[]): Promise<unknown>;
@@ -7132,10 +8313,8 @@ export declare class RedisIdempotencyStore implements IdempotencyStore {
   run({ group, key, ttlMs, leaseMs }: IdempotencyEntry, work: () => Promise<void>): Promise<IdempotencyResult>;
 }
 export type RedriveFate = 'redriven' | 'left' | 'unroutable';
-export interface RedriveOptions {
+export interface RedriveOptions extends MessageCriteria {
   readonly to?: RedriveTarget;
-  readonly tag?: string;
-  readonly key?: string;
   readonly select?: (letter: DeadLetter) => boolean | Promise<boolean>;
   readonly limit?: number;
   readonly ratePerSecond?: number;
@@ -7154,7 +8333,11 @@ export interface RedriveResult {
   readonly error?: Error;
 }
 export type RedriveTarget = 'group' | 'topic';
-export declare const RegisterBroker: Command<
+export interface Refusal {
+  readonly code: number;
+  readonly remark: string | undefined;
+}
+export declare const RegisterBroker: CheckedCommand<
   {
     readonly brokerName: {
       kind: Kind<string>;
@@ -7297,9 +8480,9 @@ export declare const RegisterBrokerBody: Body<
   }>
 >;
 export type RegisterBrokerBody = BodyOf<typeof RegisterBrokerBody>;
-export declare const RegisterFilterServer: Command<{}, {}>;
-export declare const RegisterMessageFilterClass: Command<{}, {}>;
-export declare const RegisterTopicInNamesrv: Command<
+export declare const RegisterFilterServer: CheckedCommand<{}, {}>;
+export declare const RegisterMessageFilterClass: CheckedCommand<{}, {}>;
+export declare const RegisterTopicInNamesrv: CheckedCommand<
   {
     readonly lo: {
       kind: Kind<boolean>;
@@ -7334,14 +8517,9 @@ export declare const RegisterTopicInNamesrv: Command<
   },
   {}
 >;
-export interface RegistryParts {
-  readonly connection: RocketMQConnection;
-  readonly orchestrator: ConsumerOrchestrator;
-  readonly resolving: ResolvingParts;
-}
 export declare const Reject: (reason?: string) => Outcome;
 export declare class RejectException extends RpcException implements OutcomeException {
-  readonly [brand_5] = true;
+  readonly [exceptionBrand] = true;
   readonly outcome: Outcome;
   constructor(
     message: string,
@@ -7369,7 +8547,8 @@ export interface RelayParts {
 export type Remoting = Pick<RemotingClient, 'invoke' | 'oneway'>;
 export declare class RemotingClient {
   protected constructor();
-  onClose(listener: (address: string) => void): void;
+  onClose(listener: (address: string, reason: string) => void): void;
+  onReplace(listener: (address: string) => void): void;
   isConnected(address: string): boolean;
   invoke<C extends Command>(address: string, command: C, header: HeaderOf<C['request']>, options: CallOptions): Promise<Answer_3<C>>;
   oneway<C extends Command>(
@@ -7390,6 +8569,8 @@ export interface RemotingClientOptions {
   readonly hooks?: readonly ClientHook[];
   readonly serverHooks?: readonly ServerHook[];
   readonly identity?: Partial<Identity>;
+  readonly tls?: TlsClient | undefined;
+  readonly network?: Network | undefined;
 }
 export interface RemotingLimits extends FrameLimits {
   readonly connectionsMax: number;
@@ -7404,7 +8585,7 @@ export interface RemotingLimits extends FrameLimits {
   readonly frameTimeoutMs: number;
   readonly connectTimeoutMs: number;
 }
-export declare const RemoveBroker: Command<
+export declare const RemoveBroker: CheckedCommand<
   {
     readonly brokerName: {
       kind: Kind<string>;
@@ -7424,7 +8605,104 @@ export declare const RemoveBroker: Command<
   },
   {}
 >;
-export declare const RemoveColdDataFlowCtrConfig: Command<{}, {}>;
+export declare const RemoveColdDataFlowCtrConfig: CheckedCommand<{}, {}>;
+export declare class Replica {
+  constructor(options: ReplicaOptions);
+  get address(): string;
+  get role(): 'master' | 'slave' | 'standby';
+  health(): BrokerHealth;
+  readiness(): BrokerHealth;
+  mayRead(login: Login): boolean;
+  onFailure(listener: (reason: string) => void): void;
+  metrics(): Promise<Metric[]>;
+  start(): Promise<void>;
+  stop(deadlineMs: number): Promise<void>;
+}
+export interface ReplicaOptions extends Omit<BrokerOptions, 'assignment'> {
+  readonly bootId?: string;
+}
+export type ReplicaSet = BodyOf<typeof ReplicaSet_2>;
+export interface ReplicaSetName {
+  readonly clusterName: string;
+  readonly brokerName: string;
+}
+export interface ReplicaSetStatus {
+  readonly cluster: string;
+  readonly brokerName: string;
+  readonly masterId: number | undefined;
+  readonly masterEpoch: number;
+  readonly inSync: readonly number[];
+  readonly alive: readonly number[];
+}
+export declare const ReplicaSet_2: Body<
+  Fielded<{
+    readonly cluster: DefaultedField<string>;
+    readonly replicas: DefaultedField<
+      ReadonlyMap<
+        number,
+        Fielded<{
+          readonly address: DefaultedField<string>;
+          readonly checkCode: DefaultedField<string>;
+        }>
+      >
+    >;
+    readonly nextBrokerId: DefaultedField<number>;
+    readonly masterId: BodyField<number>;
+    readonly masterEpoch: DefaultedField<number>;
+    readonly syncStateSet: DefaultedField<readonly number[]>;
+    readonly syncStateSetEpoch: DefaultedField<number>;
+  }>
+>;
+export declare class ReplicationAdmin {
+  protected constructor();
+  haStatus(address: string, limits?: AdminCallLimits): Promise<HARuntimeInfo>;
+  epochs(address: string, limits?: AdminCallLimits): Promise<EpochEntryCache>;
+  controllers(controllerAddr: string, limits?: AdminCallLimits): Promise<ControllerGroup>;
+  syncStateSets(
+    controllerAddr: string,
+    brokerNames: readonly string[],
+    limits?: AdminCallLimits,
+  ): Promise<BrokerReplicasInfo['replicasInfoTable']>;
+  electMaster(
+    controllerAddr: string,
+    replica: ReplicaSetName & {
+      readonly brokerId: number;
+    },
+    limits?: AdminCallLimits,
+  ): Promise<{
+    readonly masterAddress: string;
+    readonly masterEpoch: number;
+  }>;
+  removeReplicas(
+    controllerAddr: string,
+    {
+      brokerIds,
+      force,
+      ...set
+    }: ReplicaSetName & {
+      readonly brokerIds: readonly number[] | 'all';
+      readonly force?: boolean;
+    },
+    limits?: AdminCallLimits,
+  ): Promise<void>;
+}
+export interface ReplicationStatus {
+  readonly role: 'master' | 'slave';
+  readonly brokerId: number;
+  readonly maxOffset: number;
+  readonly confirmOffset: number;
+  readonly lagBytes: number;
+  readonly slaves?: readonly {
+    readonly address: string;
+    readonly lagBytes: number;
+    readonly isInSync: boolean;
+  }[];
+  readonly master?: {
+    readonly address: string | undefined;
+    readonly isConnected: boolean;
+    readonly problem: string | undefined;
+  };
+}
 export interface Reply<C extends Command = Command> {
   readonly code: number;
   readonly remark?: string;
@@ -7459,14 +8737,45 @@ export declare class ReplyTable {
   expect(correlationId: string, answered: (reply: ReplyMessage) => void): () => void;
   settle(reply: ReplyMessage): boolean;
 }
+export declare class ReputLoop {
+  dispatchedOffset: number;
+  last:
+    | {
+        readonly physicalOffset: number;
+        readonly storeTimestamp: number;
+      }
+    | undefined;
+  addedOffset: number;
+  constructor(options: ReputOptions);
+  startAt(physicalOffset: number, last: ReputLoop['last']): void;
+  stop(): Promise<void>;
+  get isRefused(): boolean;
+  congestionOf(
+    queue:
+      | {
+          readonly hiddenCount: number;
+        }
+      | undefined,
+  ): string | undefined;
+  dispatch(requests: readonly DispatchRequest[], end: number): void;
+  commit(): void;
+}
+export interface ReputOptions {
+  readonly builders: readonly Builder[];
+  readonly arrivals: ArrivalListener | undefined;
+  readonly clock: Clock;
+  readonly logger: Logger;
+}
 export interface Request<C extends Command> {
   readonly header: Received<C['request']>;
   readonly ext: ReadonlyMap<string, string>;
   readonly body: Buffer | undefined;
   readonly peer: Peer;
   readonly frame: Frame;
+  user?: string | undefined;
   hold(): void;
 }
+export type RequestAction = 'Pub' | 'Sub' | 'Create' | 'Update' | 'Delete' | 'Get' | 'List';
 export declare const RequestCode: {
   readonly SEND_MESSAGE: 10;
   readonly PULL_MESSAGE: 11;
@@ -7650,7 +8959,7 @@ export interface RequestPlan extends CallLimits {
 export declare class RequestPrinter {
   readonly bytes: Buffer<ArrayBuffer>;
   constructor(language: string);
-  print<C extends Command>(command: C, { header, opaque, flag, bodySize }: PlainRequest<C>): number;
+  print<C extends Command>(command: C, { header, opaque, flag, bodySize, added }: PlainRequest<C>): number;
 }
 export declare class Requester {
   protected constructor();
@@ -7662,14 +8971,14 @@ export declare class Requester {
 export interface RequesterParts {
   readonly clientId: string;
   readonly replies: ReplyTable;
-  readonly introduce: (topic: string) => Promise<void>;
+  readonly registerClient: (topic: string) => Promise<void>;
   readonly ids: {
     next(): string;
   };
   readonly clock: Clock;
   readonly waitingMax: number;
 }
-export declare const ResetConsumerClientOffset: Command<
+export declare const ResetConsumerClientOffset: CheckedCommand<
   {
     lo: {
       kind: Kind<boolean>;
@@ -7729,9 +9038,9 @@ export declare const ResetConsumerClientOffset: Command<
   },
   {}
 >;
-export declare const ResetConsumerOffsetInBroker: Command<{}, {}>;
-export declare const ResetConsumerOffsetInConsumer: Command<{}, {}>;
-export declare const ResetMasterFlushOffset: Command<
+export declare const ResetConsumerOffsetInBroker: CheckedCommand<{}, {}>;
+export declare const ResetConsumerOffsetInConsumer: CheckedCommand<{}, {}>;
+export declare const ResetMasterFlushOffset: CheckedCommand<
   {
     readonly masterFlushOffset: {
       kind: Kind<number>;
@@ -7767,9 +9076,21 @@ export interface ResetOptions extends AdminCallLimits {
   readonly offset?: number;
 }
 export type ResetPosition = 'first' | 'last' | Date;
-export interface ResolvingParts {
-  readonly configured: Pick<ConfiguredListeners, 'get' | 'areNeeded'>;
-  readonly source: SettingSource;
+export interface ResetPreview extends ClusterResult<QueueReset> {
+  readonly repeated: number;
+  readonly skipped: number;
+}
+export type Resolved<Options> = {
+  readonly [Key in keyof Options]: Exclude<Options[Key], (source: SettingSource) => unknown>;
+};
+export interface ResourceField {
+  readonly name: string;
+  readonly mark: ResourceMark;
+  readonly optional: boolean;
+}
+export interface ResourceMark {
+  readonly type: 'Topic' | 'Group' | 'Cluster';
+  readonly separator?: string;
 }
 export declare const ResponseCode: {
   readonly SUCCESS: 0;
@@ -7841,7 +9162,7 @@ export declare const ResponseCode: {
   readonly RPC_SEND_TO_CHANNEL_FAILED: -1004;
   readonly RPC_TIME_OUT: -1006;
 };
-export declare const ResumeCheckHalfMessage: Command<
+export declare const ResumeCheckHalfMessage: CheckedCommand<
   {
     readonly topic: {
       kind: Kind<string>;
@@ -7856,14 +9177,14 @@ export declare const ResumeCheckHalfMessage: Command<
   },
   {}
 >;
-export declare const ResumeConsumer: Command<{}, {}>;
+export declare const ResumeConsumer: CheckedCommand<{}, {}>;
 export declare const Retry: (options?: RetryOptions) => Outcome;
 export interface RetryChoice {
   readonly delayLevel?: number;
   readonly delayMs?: number;
 }
 export declare class RetryException extends RpcException implements OutcomeException {
-  readonly [brand_5] = true;
+  readonly [exceptionBrand] = true;
   readonly outcome: Outcome;
   constructor(
     message: string,
@@ -7887,7 +9208,7 @@ export interface RetryPolicy {
   readonly retryOn?: readonly ErrorClass[];
   readonly backoff?: readonly number[] | ((failed: FailedDelivery) => number | undefined);
 }
-export interface RetryWish {
+export interface RetryRequest {
   readonly delayLevel?: number | undefined;
   readonly delayMs?: number | undefined;
   readonly reason?: string | undefined;
@@ -7899,7 +9220,7 @@ export declare class RocketMQClient extends ClientProxy<RocketMQClientEvents> {
   close(): Promise<void>;
   on<E extends keyof RocketMQClientEvents>(event: E, listener: RocketMQClientEvents[E]): void;
   unwrap<T = ClientInstance>(): T;
-  protected publish(packet: ReadPacket & Partial<PacketId>, callback: Answer_2): () => void;
+  protected publish(packet: ReadPacket & Partial<PacketId>, callback: Answer): () => void;
   protected dispatchEvent<T = SendResult>(packet: ReadPacket): Promise<T>;
 }
 export interface RocketMQClientEvents extends Record<string, (...args: never[]) => void> {
@@ -7919,9 +9240,12 @@ export declare class RocketMQConnection {
   readonly name: string;
   readonly options: RocketMQConnectionOptions;
   readonly codec: Codec;
+  readonly roundedNumbers: RoundedNumbers;
   readonly status: ConnectionStatus;
   readonly observers: Observers;
   readonly clock: Clock;
+  readonly log: LimitedLog;
+  readonly repeatedLog: LimitedLog;
   readonly sends: SendPath;
   constructor(name: string, options: RocketMQConnectionOptions);
   start(): Promise<ClientInstance>;
@@ -7955,8 +9279,18 @@ export interface RocketMQConnectionOptions {
   readonly topics?: readonly (string | TopicSettings)[];
   readonly drainTimeoutMs?: number;
 }
+export interface RocketMQConsoleAsyncOptions extends ConsoleMountOptions, Pick<FactoryProvider<ConsoleOptions>, 'useFactory' | 'inject'> {}
+export declare class RocketMQConsoleModule implements NestModule, OnApplicationBootstrap, OnModuleDestroy {
+  constructor(handler: ConsoleHandler, controller: Type, host: HttpAdapterHost);
+  static forRoot({ path, guard, imports, ...options }: RocketMQConsoleOptions): DynamicModule;
+  static forRootAsync({ path, guard, imports, inject, useFactory }: RocketMQConsoleAsyncOptions): DynamicModule;
+  configure(): void;
+  onApplicationBootstrap(): void;
+  onModuleDestroy(): Promise<void>;
+}
+export interface RocketMQConsoleOptions extends ConsoleMountOptions, ConsoleOptions {}
 export declare class RocketMQContext extends BaseRpcContext<[ReceivedMessage, string]> {
-  readonly [brand] = true;
+  readonly [brand_3] = true;
   failure:
     | {
         readonly error: unknown;
@@ -7969,6 +9303,7 @@ export declare class RocketMQContext extends BaseRpcContext<[ReceivedMessage, st
     | undefined;
   outcome: Outcome | readonly unknown[] | undefined;
   entered: boolean;
+  redelivery: RedeliveryRule | undefined;
   constructor(parts: ContextParts);
   getMessage(): ReceivedMessage;
   getMessages(): readonly ReceivedMessage[];
@@ -8039,7 +9374,7 @@ export declare class RocketMQHealthIndicator {
     connection: RocketMQConnection,
     registry: RocketMQListenerRegistry,
     options?: RocketMQHealthOptions,
-    surroundings?: Surroundings,
+    environment?: HealthEnvironment,
   );
   check<Key extends string = 'rocketmq'>(key?: Key): Promise<RocketMQHealth<Key>>;
 }
@@ -8058,7 +9393,7 @@ export declare function RocketMQListener(options: RocketMQListenerOptions | stri
 export interface RocketMQListenerOptions extends ListenerConfiguration {
   readonly listener?: string;
   readonly id?: string;
-  readonly connection?: Setting<string>;
+  readonly connection?: Setting_2<string>;
   readonly globalEnhancers?: boolean;
 }
 export declare class RocketMQListenerRegistry {
@@ -8096,7 +9431,7 @@ export interface RocketMQMetricsOptions<Registry> {
   readonly lag?: boolean;
   readonly buckets?: readonly number[];
 }
-export declare class RocketMQModule extends ConfigurableModuleClass_4 {
+export declare class RocketMQModule extends ConfigurableModuleClass_5 {
   static forFeature({ connection, listeners }: RocketMQFeatureOptions): DynamicModule;
 }
 export interface RocketMQModuleExtras {
@@ -8119,7 +9454,7 @@ export declare class RocketMQOutbox<Tx> {
     options?: OutboxOptions,
   ): Promise<readonly string[]>;
 }
-export declare class RocketMQOutboxModule extends ConfigurableModuleClass_5 {}
+export declare class RocketMQOutboxModule extends ConfigurableModuleClass_4 {}
 export interface RocketMQOutboxModuleExtras {
   connection?: string;
   isGlobal?: boolean;
@@ -8134,7 +9469,7 @@ export interface RocketMQPatternExtras extends Omit<RocketMQListenerOptions, 'to
 export declare class RocketMQRecord<T = unknown> {
   readonly payload: T;
   readonly options: MessageOptions;
-  readonly [brand_3] = true;
+  readonly [brand_2] = true;
   constructor(payload: T, options: MessageOptions);
 }
 export declare class RocketMQRecordBuilder<T> {
@@ -8156,6 +9491,7 @@ export declare class RocketMQServer extends Server<RocketMQEvents, RocketMQStatu
   readonly propagatesEventHandlerErrors = true;
   protected constructor();
   static standalone(options: RocketMQConnectionOptions): RocketMQServer;
+  get isConnected(): boolean;
   get isListening(): boolean;
   setTransportId(transportId: Transport | symbol): void;
   adoptHandlers(discovery: DiscoveryService): void;
@@ -8193,7 +9529,7 @@ export declare class RocketMQTemplate {
     options?: MessageOptions,
   ): Promise<void>;
   recall(
-    destination: string | Place,
+    destination: string | ParsedDestination,
     recallHandle: string,
     { timeoutMs, signal }?: Pick<MessageOptions, 'timeoutMs' | 'signal'>,
   ): Promise<string>;
@@ -8211,7 +9547,7 @@ export declare class RocketMQTemplate {
 export declare class RocketMQTesting implements OnApplicationShutdown {
   readonly faults: BrokerFaults;
   private constructor();
-  static start({ broker, topics }?: RocketMQTestingOptions): Promise<RocketMQTesting>;
+  static start({ broker, replicas, topics, credentials }?: RocketMQTestingOptions): Promise<RocketMQTesting>;
   get namesrvAddr(): string;
   get connectionOptions(): RocketMQConnectionOptions;
   createTopic(topic: string, queues?: number): Promise<void>;
@@ -8225,6 +9561,9 @@ export declare class RocketMQTesting implements OnApplicationShutdown {
   advance(ms: number): Promise<void>;
   now(): number;
   rebalance(group: string, { timeoutMs }?: WaitOptions): Promise<void>;
+  stopMaster(): Promise<void>;
+  waitForMaster({ timeoutMs }?: WaitOptions): Promise<void>;
+  restartReplicas(): Promise<void>;
   stop(): Promise<void>;
   onApplicationShutdown(): Promise<void>;
 }
@@ -8245,11 +9584,33 @@ export interface RocketMQTestingModuleOptions extends RocketMQTestingOptions {
 }
 export interface RocketMQTestingOptions {
   readonly broker?: EmbeddedRocketMQOptions['broker'];
+  readonly replicas?: number;
   readonly topics?: readonly string[];
+  readonly credentials?: NonNullable<RocketMQConnectionOptions['client']>['credentials'];
 }
 export interface RocketMQTransactionListener<T = unknown, A = unknown> {
   executeLocalTransaction(message: TransactionMessage<T>, arg: A): TransactionState | Promise<TransactionState>;
   checkLocalTransaction(message: TransactionMessage<T>): TransactionState | Promise<TransactionState>;
+}
+export interface RoleAssignment {
+  readonly masterEpoch: number;
+  readonly masterAddress?: string | undefined;
+  readonly isStandby?: boolean;
+  readonly boundPort?: number | undefined;
+  masterLink(parts: LinkParts): MasterLink;
+  slaveLink(parts: LinkParts, tableGate: TableGate): SlaveLink;
+  epochs(): EpochEntryCache;
+  roleChanged(header: Received<(typeof NotifyBrokerRoleChanged)['request']>, body: Buffer | undefined): void;
+}
+export declare class RoundedNumbers {
+  check(
+    payload: unknown,
+    {
+      topic,
+    }: {
+      readonly topic: string;
+    },
+  ): unknown;
 }
 export interface Route {
   readonly command: Command;
@@ -8258,52 +9619,66 @@ export interface Route {
 }
 export declare class RouteFinder {
   protected constructor();
+  get missing(): readonly string[];
   onChange(listener: (topic: string) => void): () => void;
   watch(topics: readonly string[]): () => void;
   refresh(topic: string): Promise<boolean>;
   refreshAll(): Promise<void>;
   publishQueues(topic: string, defaults: TopicDefaults | undefined): Promise<readonly MessageQueue[]>;
 }
-export interface RouteFinderOptions {
-  readonly table: RouteTable;
-  readonly source: RouteSource;
-  readonly logger: Logger;
-}
-export interface RouteSource {
-  route(topic: string): Promise<TopicRouteData | undefined>;
-}
 export declare class RouteTable {
+  constructor(seen?: Observations);
+  get brokerNames(): string[];
   get topics(): string[];
   has(topic: string): boolean;
   isAssumed(topic: string): boolean;
   set(topic: string, route: TopicRouteData, assumed?: boolean): boolean;
+  setAddresses(broker: BrokerData): void;
+  onMasterChange(listener: (change: MasterChange) => void): () => void;
+  isReplicated(brokerName: string): boolean;
+  hasLiveMaster(brokerName: string): boolean;
+  topicsAt(brokerName: string): string[];
+  remove(topic: string): void;
   publishQueues(topic: string): readonly MessageQueue[];
   subscribeQueues(topic: string): readonly MessageQueue[];
   masterAddress(brokerName: string): string | undefined;
-  readAddress(brokerName: string, brokerId: number): BrokerAddress | undefined;
+  readAddress(brokerName: string, brokerId: number): BrokerAddress_2 | undefined;
   brokersOf(topic: string): readonly string[];
   clustersOf(topic: string): readonly string[];
-  get allBrokers(): readonly BrokerAddress[];
+  get allBrokers(): readonly BrokerAddress_2[];
+}
+export interface RunningConsole {
+  readonly url: string;
+  close(): Promise<void>;
 }
 export interface RuntimeListener<T = unknown> extends ListenerConfiguration {
   readonly id: string;
   readonly orderly?: boolean;
-  readonly deadLettersOf?: Setting<string>;
+  readonly deadLettersOf?: Setting_2<string>;
   readonly idempotent?: IdempotentOptions;
   readonly handler: (payload: T, context: RocketMQContext) => unknown;
 }
 export declare const SCHEDULE_TOPIC = 'SCHEDULE_TOPIC_XXXX';
+export declare const SECURITY_TOKEN = 'SecurityToken';
 export declare const SELF_TEST_TOPIC = 'SELF_TEST_TOPIC';
+export declare const SIGNATURE = 'Signature';
 export declare const SYSTEM_TOPIC_PREFIX = 'rmq_sys_';
+export interface ScanOptions extends AdminCallLimits {
+  readonly limit?: number | undefined;
+  readonly scanMax?: number | undefined;
+  readonly cursor?: string | undefined;
+}
 export declare class ScannedExt implements ReadonlyMap<string, string> {
   protected constructor();
   get size(): number;
   find(name: string): number;
   textAt(mark: number): string;
+  writeValue(target: Buffer, at: number, mark: number): number;
   get hasMarks(): boolean;
   firstMark(): number;
   nextMark(mark: number): number;
   letterAt(mark: number): number;
+  marksByName(): Map<string, number>;
   get pattern(): ScannedExt | undefined;
   differs(mark: number): boolean;
   remembered<T>(read: (ext: ScannedExt) => T): T;
@@ -8316,6 +9691,7 @@ export declare class ScannedExt implements ReadonlyMap<string, string> {
   entries(): MapIterator<[string, string]>;
   [Symbol.iterator](): MapIterator<[string, string]>;
   forEach(each: (value: string, name: string, map: ReadonlyMap<string, string>) => void): void;
+  isNamed(mark: number, name: string): boolean;
 }
 export interface ScannedExtParts {
   readonly bytes: Buffer;
@@ -8358,7 +9734,7 @@ export declare class ScriptedServer {
   accept(): Promise<ScriptedPeer>;
   close(): Promise<void>;
 }
-export declare const SearchOffsetByTimestamp: Command<
+export declare const SearchOffsetByTimestamp: CheckedCommand<
   {
     readonly lo: {
       kind: Kind<boolean>;
@@ -8425,9 +9801,46 @@ export declare class SeededRandom implements Random {
   below(bound: number): number;
   bytes(size: number): Buffer;
 }
+export interface Segment {
+  readonly path: string;
+  readonly baseOffset: number;
+}
+export declare class SegmentList {
+  readonly folder: string;
+  readonly segmentSize: number;
+  protected constructor();
+  get segments(): readonly Segment[];
+  get first(): Segment | undefined;
+  get last(): Segment | undefined;
+  get capacityEnd(): number;
+  load(afterCrash: boolean): void;
+  get startOnDisk(): number;
+  find(offset: number): Segment | undefined;
+  handleOf(segment: Segment): FileHandle;
+  create(offset?: number): Segment;
+  writeSync(bytes: Buffer, offset: number): void;
+  readSync(target: Buffer, length: number, offset: number): number;
+  read(target: Buffer, length: number, offset: number): Promise<number>;
+  cutAt(end: number): void;
+  eraseBehind(end: number): boolean;
+  isUsedBehind(end: number): boolean;
+  syncSync(): void;
+  removeAll(): void;
+  takeFirst(): Segment | undefined;
+  syncFolderSync(): void;
+  syncFolder(): Promise<void>;
+  get needsFolderSync(): boolean;
+  close(): void;
+}
+export interface SegmentListOptions {
+  readonly files: FileSystem;
+  readonly handles: HandleCache;
+  readonly folder: string;
+  readonly segmentSize: number;
+}
 export type Send<T> = (messages: readonly OutgoingMessage[]) => Promise<T>;
 export type SendAnswer = Answer_3<typeof SendMessageV2>;
-export declare const SendBatchMessage: Command<
+export declare const SendBatchMessage: CheckedCommand<
   {
     bname: {
       kind: Kind<string>;
@@ -8584,7 +9997,7 @@ export interface SendFailure {
 export type SendHeader = HeaderOf<(typeof SendMessageV2)['request']>;
 export type SendInterceptor = (sending: Sending, next: (messages?: readonly OutgoingMessage[]) => Promise<unknown>) => Promise<unknown>;
 export type SendKind = 'send' | 'oneway' | 'batch' | 'request' | 'transaction';
-export declare const SendMessage: Command<
+export declare const SendMessage: CheckedCommand<
   {
     bname: {
       kind: Kind<string>;
@@ -8720,7 +10133,7 @@ export declare const SendMessage: Command<
     };
   }
 >;
-export declare const SendMessageV2: Command<
+export declare const SendMessageV2: CheckedCommand<
   {
     bname: {
       kind: Kind<string>;
@@ -8888,7 +10301,7 @@ export declare class SendQueue {
   leave(size: number): void;
   idle(): Promise<void>;
 }
-export declare const SendReplyMessage: Command<
+export declare const SendReplyMessage: CheckedCommand<
   {
     bname: {
       kind: Kind<string>;
@@ -9024,7 +10437,7 @@ export declare const SendReplyMessage: Command<
     };
   }
 >;
-export declare const SendReplyMessageV2: Command<
+export declare const SendReplyMessageV2: CheckedCommand<
   {
     bname: {
       kind: Kind<string>;
@@ -9178,6 +10591,18 @@ export interface SendResult {
   readonly recallHandle?: string | undefined;
 }
 export type SendStatus = 'SEND_OK' | 'FLUSH_DISK_TIMEOUT' | 'FLUSH_SLAVE_TIMEOUT' | 'SLAVE_NOT_AVAILABLE';
+export interface SendTrace extends OfTopic, Labelled {
+  readonly type: 'Pub';
+  readonly storeHost: string;
+  readonly bodyLength: number;
+  readonly durationMs: number;
+  readonly kind: MessageKind;
+  readonly offsetMessageId: string;
+  readonly success: boolean;
+}
+export interface SendTracer {
+  sent(trace: SentTrace): void;
+}
 export declare class Sender {
   protected constructor();
   send(payload: Payload, target: Target, limits: CallLimits): Promise<Stored>;
@@ -9188,13 +10613,23 @@ export interface SenderParts {
   readonly table: Pick<RouteTable, 'masterAddress' | 'publishQueues'>;
   readonly routes: Pick<RouteFinder, 'publishQueues'>;
   readonly calls: Pick<BrokerCalls, 'send' | 'sendOneway' | 'sendReply' | 'sendReplyOneway'>;
+  readonly failover: Pick<FailoverLoop, 'suspect' | 'awaitsMaster'>;
+  readonly brokerVersion: (address: string) => Promise<number | undefined>;
   readonly clock: Clock;
   readonly random: Random;
   readonly logger: Logger;
+  readonly trace?: (() => SendTracer | undefined) | undefined;
 }
 export interface Sending {
   readonly kind: SendKind;
   readonly messages: readonly OutgoingMessage[];
+}
+export interface SentTrace {
+  readonly group: string;
+  readonly payload: Payload;
+  readonly stored: Stored;
+  readonly storeHost: string;
+  readonly durationMs: number;
 }
 export type Serialization = 'JSON' | 'ROCKETMQ';
 export interface ServerHook {
@@ -9205,7 +10640,7 @@ export interface ServerParts {
   readonly connection: RocketMQConnection;
   readonly orchestrator: ConsumerOrchestrator;
   readonly gate: ReadyGate;
-  readonly resolving: ResolvingParts;
+  readonly sources: SettingSources;
   readonly discovery?: DiscoveryService;
 }
 export interface Service {
@@ -9213,7 +10648,7 @@ export interface Service {
   stop(deadlineMs: number): Promise<void>;
   onFailure(listener: (reason: string) => void): void;
 }
-export declare const SetCommitlogReadMode: Command<
+export declare const SetCommitlogReadMode: CheckedCommand<
   {
     readonly READ_AHEAD_MODE: {
       kind: Kind<string>;
@@ -9223,7 +10658,7 @@ export declare const SetCommitlogReadMode: Command<
   },
   {}
 >;
-export declare const SetMessageRequestMode: Command<{}, {}>;
+export declare const SetMessageRequestMode: CheckedCommand<{}, {}>;
 export declare const SetMessageRequestModeRequestBody: Body<
   Fielded<{
     readonly consumerGroup: DefaultedField<string>;
@@ -9233,25 +10668,38 @@ export declare const SetMessageRequestModeRequestBody: Body<
   }>
 >;
 export type SetMessageRequestModeRequestBody = BodyOf<typeof SetMessageRequestModeRequestBody>;
-export type Setting<T extends string | number | boolean | readonly string[]> = T | ((source: SettingSource) => T);
-export interface SettingSource {
-  readonly get: <T>(token: Type<T> | string | symbol) => T;
-}
-export type SettingTable = Readonly<Record<string, Setting_2<any>>>;
-export interface SettingTraits {
-  readonly changeable?: boolean;
-  readonly unit?: string;
-}
-export interface Setting_2<T> extends SettingTraits {
+export interface Setting<T> extends SettingTraits {
   readonly fallback: T;
   readonly doc: string;
   readonly accepts: string;
   parse(text: string): T | undefined;
   print(value: T): string;
 }
+export interface SettingSource {
+  readonly get: <T>(token: Type<T> | string | symbol) => T;
+}
+export interface SettingSources {
+  readonly configured: ConfiguredListeners;
+  readonly source: SettingSource;
+}
+export type SettingTable = Readonly<Record<string, Setting<any>>>;
+export interface SettingTraits {
+  readonly changeable?: boolean;
+  readonly unit?: string;
+  readonly secret?: boolean;
+}
+export type Setting_2<T extends string | number | boolean | readonly string[]> = T | ((source: SettingSource) => T);
 export type SettingsOf<T extends SettingTable> = {
-  -readonly [K in keyof T]: T[K] extends Setting_2<infer V> ? V : never;
+  -readonly [K in keyof T]: T[K] extends Setting<infer V> ? V : never;
 };
+export interface SettingsReview {
+  readonly refusals: readonly string[];
+  readonly warnings: readonly SettingsWarning[];
+}
+export interface SettingsWarning {
+  readonly message: string;
+  readonly keys: readonly string[];
+}
 export type Shape = PayloadType<unknown> | StandardSchema;
 export interface ShareFigures {
   readonly concurrency: number;
@@ -9268,6 +10716,23 @@ export interface ShrinkOptions extends ProcedureOptions {
 export interface SignalSource {
   on(signal: StopSignal, listener: () => void): unknown;
   off(signal: StopSignal, listener: () => void): unknown;
+}
+export declare class Signer {
+  isSmall(body: readonly Buffer[]): boolean;
+  verify(ext: ReadonlyMap<string, string>, body: readonly Buffer[], secretKey: string): boolean;
+  sign(ext: ReadonlyMap<string, string>, body: readonly Buffer[], secretKey: string): string;
+  signHeader(command: Command, header: Readonly<Record<string, unknown>>, body: readonly Buffer[], keys: Keys): string | undefined;
+}
+export type SingleBrokerConfig = SettingsOf<typeof singleBrokerSettings>;
+export interface SlaveLink {
+  readonly status: {
+    readonly isConnected: boolean;
+    readonly masterOffset: number;
+    readonly problem: string | undefined;
+  };
+  follow(haAddress: string | undefined): void;
+  stop(): Promise<void>;
+  runtimeInfo(): HARuntimeInfo;
 }
 export interface SpanSettings {
   readonly kind: number;
@@ -9328,8 +10793,81 @@ export interface StandardSchema<Input = unknown, Output = Input> {
       | undefined;
   };
 }
+export interface StartOptions extends ConsoleOptions {
+  readonly host?: string;
+  readonly port?: number;
+  readonly allowAnonymous?: boolean;
+}
 export type StartupMode = 'fail' | 'retry' | 'background';
 export type StopSignal = 'SIGTERM' | 'SIGINT';
+export type StoreConfig = SettingsOf<typeof storeSettings>;
+export interface StoreFigures {
+  readonly minPhysicalOffset: number;
+  readonly maxPhysicalOffset: number;
+  readonly flushedPhysicalOffset: number;
+  readonly dispatchBehindBytes: number;
+  readonly putTimes: number;
+  readonly putSize: number;
+  readonly putFailedTimes: number;
+  readonly putTimeMaxMs: number;
+  readonly putDistribution: readonly (readonly [name: string, count: number])[];
+  readonly putLatencies: readonly number[];
+  readonly getFoundTimes: number;
+  readonly getMissTimes: number;
+  readonly getMessageCount: number;
+  readonly getTimeMaxMs: number;
+  readonly diskRatio: DiskUse;
+}
+export declare class StoreHealth {
+  constructor(logger: Logger);
+  get status(): StoreStatus;
+  get isRunning(): boolean;
+  get isWritable(): boolean;
+  get reason(): string;
+  started(): void;
+  closed(): void;
+  diskFull(reason: string): void;
+  diskHasRoom(): void;
+  fail(reason: string): void;
+  syncFailed(error: unknown): void;
+  onFailure(listener: (reason: string) => void): void;
+}
+export interface StorePeriod {
+  readonly begin?: number | undefined;
+  readonly end?: number | undefined;
+}
+export declare class StoreReader {
+  protected constructor();
+  brokersOf(topic: string, limits: AdminCallLimits): Promise<readonly BrokerAddress[]>;
+  queues(address: string, topic: string, limits: AdminCallLimits): Promise<readonly TopicQueue[]>;
+  ranges(address: string, topic: string, limits: AdminCallLimits): Promise<readonly QueueRange[]>;
+  offsetAt(address: string, queue: MessageQueue, timestamp: number, limits: AdminCallLimits): Promise<number>;
+  committed(address: string, queue: MessageQueue, group: string, limits: AdminCallLimits): Promise<number>;
+  read({ address, queue, from, to }: QueueRange, limits: AdminCallLimits): AsyncIterable<MessageExt>;
+  withKey(address: string, query: IndexQuery, limits: AdminCallLimits): Promise<readonly MessageExt[]>;
+  withId(address: string, topic: string, id: string, limits: AdminCallLimits): Promise<readonly MessageExt[]>;
+}
+export interface StoreReplication {
+  readonly role: StoreRole;
+  readonly config: {
+    readonly slaveTimeout: number;
+  };
+}
+export type StoreRole = 'sync-master' | 'slave' | 'elected-master' | 'elected-slave';
+export type StoreStatus =
+  | {
+      readonly kind: 'new';
+    }
+  | {
+      readonly kind: 'running';
+    }
+  | {
+      readonly kind: 'failed';
+      readonly reason: string;
+    }
+  | {
+      readonly kind: 'closed';
+    };
 export interface Stored {
   readonly status: SendStatus;
   readonly queue: MessageQueue;
@@ -9351,6 +10889,13 @@ export interface Subscription {
   readonly tags: ReadonlySet<string>;
   readonly tagCodes: readonly number[];
   readonly version: number;
+}
+export interface SubscriptionConflict {
+  readonly topic: string;
+  readonly variants: readonly {
+    readonly expression: string | undefined;
+    readonly clientIds: readonly string[];
+  }[];
 }
 export declare const SubscriptionData: Body<
   Fielded<{
@@ -9512,12 +11057,8 @@ export declare const SubscriptionGroupWrapper: Body<
   }>
 >;
 export type SubscriptionGroupWrapper = BodyOf<typeof SubscriptionGroupWrapper>;
-export interface Surroundings {
-  readonly showsDegraded?: () => boolean;
-  readonly embedded?: EmbeddedServers | undefined;
-}
-export declare const SuspendConsumer: Command<{}, {}>;
-export declare const SwitchTimerEngine: Command<
+export declare const SuspendConsumer: CheckedCommand<{}, {}>;
+export declare const SwitchTimerEngine: CheckedCommand<
   {
     readonly E_T: {
       kind: Kind<string>;
@@ -9556,10 +11097,15 @@ export declare class SystemClock implements Clock {
 }
 export declare const TIMER_TOPIC = 'rmq_sys_wheel_timer';
 export declare const TRACE_TOPIC = 'RMQ_SYS_TRACE_TOPIC';
+export declare const TRANSACTION_GROUP = 'CID_RMQ_SYS_TRANS';
 export declare const TRANSIENT_PREFIX = '__RMQ.TRANSIENT.';
 export declare const TRANS_CHECK_MAX_TIME_TOPIC = 'TRANS_CHECK_MAX_TIME_TOPIC';
 export declare const TRANS_HALF_TOPIC = 'RMQ_SYS_TRANS_HALF_TOPIC';
 export declare const TRANS_OP_HALF_TOPIC = 'RMQ_SYS_TRANS_OP_HALF_TOPIC';
+export interface TableGate extends TopicListener_2 {
+  copied(): Promise<void>;
+  readonly problem: string | undefined;
+}
 export type Target = 'any' | ((queues: readonly MessageQueue[]) => MessageQueue | undefined);
 export type Task = () => Promise<void>;
 export interface Timer {
@@ -9587,6 +11133,40 @@ export declare const TimerMetricsSerializeWrapper: Body<
 >;
 export type TimerMetricsSerializeWrapper = BodyOf<typeof TimerMetricsSerializeWrapper>;
 export type Timer_2 = ReturnType<Clock_2['after']>;
+export declare class TlsClient {
+  constructor(options: TlsClientOptions, files: FileSystem);
+  secure(socket: Socket, host: string): Promise<TLSSocket>;
+}
+export interface TlsClientOptions extends TlsMaterial {
+  readonly servername?: string | undefined;
+  readonly rejectUnauthorized?: boolean | undefined;
+  readonly checkServerIdentity?: ((host: string, certificate: PeerCertificate) => Error | undefined) | undefined;
+}
+export interface TlsMaterial {
+  readonly ca?: PemSource | readonly PemSource[] | undefined;
+  readonly cert?: PemSource | undefined;
+  readonly key?: PemSource | undefined;
+  readonly passphrase?: string | undefined;
+  readonly ciphers?: string | undefined;
+  readonly minVersion?: SecureVersion | undefined;
+  readonly maxVersion?: SecureVersion | undefined;
+}
+export interface TlsOptions extends TlsClientOptions {
+  readonly configFile?: string | undefined;
+}
+export declare class TlsServer {
+  constructor(options: TlsServerOptions);
+  start(): void;
+  stop(): Promise<void>;
+  greet(socket: Socket, serve: (socket: Socket, first?: Buffer) => void): void;
+}
+export interface TlsServerOptions {
+  readonly settings: TlsSettings;
+  readonly files: FileSystem;
+  readonly clock: Clock;
+  readonly logger: Logger;
+}
+export type TlsSettings = SettingsOf<typeof tlsSettings>;
 export type Topic<Out> = string | TopicRef<never, Out>;
 export declare class TopicAdmin {
   protected constructor();
@@ -9600,8 +11180,37 @@ export declare class TopicAdmin {
   stats(topic: string, limits?: AdminCallLimits): Promise<readonly (readonly [MessageQueue, TopicOffset])[]>;
   queuesAt(topic: string, address: string, limits?: AdminCallLimits): Promise<readonly MessageQueue[]>;
   groups(topic: string, limits?: AdminCallLimits): Promise<readonly string[]>;
+  groupsAt(topic: string, address: string, limits?: AdminCallLimits): Promise<readonly string[]>;
   brokersOf(topic: string, limits?: AdminCallLimits): Promise<readonly string[]>;
 }
+export declare const TopicChanges: Body<
+  Fielded<{
+    readonly topicConfigTable: DefaultedField<
+      ReadonlyMap<
+        string,
+        Fielded<{
+          attributes: DefaultedField<ReadonlyMap<string, string>>;
+          order: DefaultedField<boolean>;
+          perm: DefaultedField<number>;
+          readQueueNums: DefaultedField<number>;
+          topicFilterType: DefaultedField<'SINGLE_TAG' | 'MULTI_TAG'>;
+          topicName: DefaultedField<string>;
+          topicSysFlag: DefaultedField<number>;
+          writeQueueNums: DefaultedField<number>;
+        }>
+      >
+    >;
+    readonly changed: DefaultedField<readonly string[]>;
+    readonly dataVersion: DefaultedField<
+      Fielded<{
+        readonly counter: DefaultedField<number>;
+        readonly stateVersion: DefaultedField<number>;
+        readonly timestamp: DefaultedField<number>;
+      }>
+    >;
+  }>
+>;
+export type TopicChanges = BodyOf<typeof TopicChanges>;
 export declare const TopicConfig: Body<
   Fielded<{
     attributes: DefaultedField<ReadonlyMap<string, string>>;
@@ -9769,7 +11378,29 @@ export interface TopicDefinition {
   readonly reply?: Shape;
   readonly codec?: Codec;
 }
+export declare class TopicDeletions {
+  ends: DeletionEnds;
+  protected constructor();
+  load(): void;
+  has(message: { readonly topic: string; readonly physicalOffset: number }): boolean;
+  delete(topics: readonly string[], before?: number): Promise<void>;
+  complete(): Promise<void>;
+  settle(logEnd: number): Promise<void>;
+  drained(): Promise<void>;
+}
+export interface TopicDeletionsOptions {
+  readonly files: FileSystem;
+  readonly root: string;
+  readonly log: {
+    readonly minOffset: number;
+    durableStart(): Promise<number>;
+    flush(): Promise<void>;
+  };
+  readonly queues: QueueTable;
+  readonly addedOffset: () => number;
+}
 export type TopicFilterType = (typeof topicFilterTypes)[number];
+export type TopicKind = 'normal' | 'retry' | 'dead-letter' | 'system';
 export declare const TopicList: Body<
   Fielded<{
     readonly brokerAddr: BodyField<string>;
@@ -9786,10 +11417,14 @@ export declare function TopicListener<In, Out, Reply>(
   options: TopicListenerOptions,
 ): TopicMethodDecorator<Out, Reply>;
 export type TopicListenerOptions = Omit<RocketMQListenerOptions, 'topic' | 'selector' | 'codec'>;
+export interface TopicListener_2 {
+  beforeQueue(record: Destination_2): Promise<void> | undefined;
+  beforeDeletion(topic: string): Promise<void> | undefined;
+}
 export type TopicMethod<Payload, Reply> = (
   payload: Payload,
   ...more: never[]
-) => Answer<Reply> | Promise<Answer<Reply>> | Observable<Answer<Reply>>;
+) => Answer_2<Reply> | Promise<Answer_2<Reply>> | Observable<Answer_2<Reply>>;
 export type TopicMethodDecorator<Payload, Reply> = <M extends TopicMethod<Payload, Reply>>(
   target: object,
   key: string | symbol,
@@ -9804,6 +11439,9 @@ export declare const TopicOffset: Body<
 >;
 export type TopicOffset = BodyOf<typeof TopicOffset>;
 export type TopicProvisioning = 'create' | 'check' | 'off';
+export interface TopicQueue extends TopicOffset {
+  readonly queue: MessageQueue;
+}
 export declare const TopicQueueMappingDetail: Body<
   Fielded<{
     readonly hostedQueues: DefaultedField<
@@ -9888,7 +11526,7 @@ export interface TopicRef<In = unknown, Out = In, Reply = unknown> {
   readonly topic: string;
   readonly tag: string | undefined;
   readonly codec: Codec;
-  readonly [brand_2]: TopicTypes<In, Out, Reply>;
+  readonly [brand]: TopicTypes<In, Out, Reply>;
 }
 export declare const TopicRouteData: Body<
   Fielded<{
@@ -9952,6 +11590,20 @@ export declare const TopicStatsTable: Body<
   }>
 >;
 export type TopicStatsTable = BodyOf<typeof TopicStatsTable>;
+export interface TopicSummary {
+  readonly topic: string;
+  readonly kind: TopicKind;
+  readonly readQueues: number;
+  readonly writeQueues: number;
+  readonly brokers: readonly {
+    readonly brokerName: string;
+    readonly config: TopicConfig;
+  }[];
+}
+export declare const TopicSysFlag: {
+  readonly UNIT: 1;
+  readonly UNIT_SUB: 2;
+};
 export interface TopicTypes<In, Out, Reply> {
   readonly send?: (payload: In) => void;
   readonly receive?: Out;
@@ -9968,6 +11620,23 @@ export type Topics<D extends Readonly<Record<string, TopicDefinition>>> = {
       : unknown
   >;
 };
+export declare class TraceAdmin {
+  protected constructor();
+  ofMessage(messageId: string, options?: TraceQuery): Promise<readonly MessageTrace[]>;
+}
+export interface TraceQuery extends AdminCallLimits {
+  readonly traceTopic?: string;
+  readonly begin?: number;
+  readonly end?: number;
+  readonly maxNum?: number;
+}
+export type TraceRecord = SendTrace | ConsumeStartTrace | ConsumeEndTrace | TransactionTrace | RecallTrace;
+export type TraceSource<T extends Tracer = Tracer> = (() => T | undefined) | undefined;
+export interface Tracer {
+  polled(group: string, messages: readonly ReceivedMessage[]): void;
+  recalled(recall: Promise<string>, about: Pick<RecallTrace, 'group' | 'topic' | 'messageId'>): Promise<string>;
+  transactionEnded(about: Omit<TransactionTrace, 'type' | 'timestamp' | 'regionId' | 'kind'>): void;
+}
 export interface TracingApi {
   readonly trace: {
     getTracer(name: string): {
@@ -10002,6 +11671,8 @@ export interface TracingSpan {
 }
 export declare class TransactionAdmin {
   protected constructor();
+  open(options?: WaitingOptions): Promise<MessagePage<OpenTransaction>>;
+  givenUp(options?: WaitingOptions): Promise<MessagePage<OpenTransaction>>;
   resumeCheck(
     topic: string,
     offsetMessageId: string,
@@ -10013,16 +11684,21 @@ export declare class TransactionAdmin {
     },
   ): Promise<void>;
 }
+export interface TransactionCall {
+  readonly payload: unknown;
+  readonly arg: unknown;
+  readonly work?: LocalWork | undefined;
+}
 export interface TransactionListener<A = unknown> {
   executeLocalTransaction(message: OutgoingMessage, arg: A, transaction: LocalTransaction): TransactionState | Promise<TransactionState>;
   checkLocalTransaction(message: ReceivedMessage): TransactionState | Promise<TransactionState>;
 }
 export interface TransactionListenerOptions<In = unknown, Out = In> {
   readonly name?: string;
-  readonly topic?: Setting<string> | TopicRef<In, Out>;
-  readonly tag?: Setting<string>;
+  readonly topic?: Setting_2<string> | TopicRef<In, Out>;
+  readonly tag?: Setting_2<string>;
   readonly codec?: Codec;
-  readonly connection?: Setting<string>;
+  readonly connection?: Setting_2<string>;
 }
 export declare const TransactionListener_2: <In, Out>(
   options?: TransactionListenerOptions<In, Out>,
@@ -10080,6 +11756,7 @@ export interface TransactionProducerParts extends ProducerParts {
   readonly table: Pick<RouteTable, 'masterAddress'>;
   readonly routes: Pick<RouteFinder, 'watch' | 'refresh'>;
   readonly logger: Logger;
+  readonly trace?: TraceSource;
 }
 export interface TransactionSendOptions extends Pick<SendOptions, 'timeoutMs' | 'signal' | 'queue' | 'selector' | 'shardingKey'> {
   readonly listener?: string;
@@ -10090,11 +11767,11 @@ export interface TransactionSendResult extends SendResult {
   readonly localError?: unknown;
 }
 export declare class TransactionSender implements OnModuleInit, OnApplicationBootstrap {
-  constructor(connection: RocketMQConnection, find: () => readonly NamedTransactionListener[]);
+  constructor(connection: RocketMQConnection, findListeners: () => readonly NamedTransactionListener[]);
   onModuleInit(): void;
   onApplicationBootstrap(): Promise<void>;
   listenerFor(name: string | undefined, topic: string, tag: string | undefined): NamedTransactionListener;
-  send(message: OutgoingMessage, call: Call, options: TransactionSendOptions): Promise<TransactionSendResult>;
+  send(message: OutgoingMessage, call: TransactionCall, options: TransactionSendOptions): Promise<TransactionSendResult>;
 }
 export interface TransactionSettings {
   readonly producer: ProducerSettings;
@@ -10104,13 +11781,21 @@ export interface TransactionSettings {
   readonly topics: readonly string[];
 }
 export type TransactionState = 'commit' | 'rollback' | 'unknown';
+export interface TransactionTrace extends OfTopic, Labelled {
+  readonly type: 'EndTransaction';
+  readonly storeHost: string;
+  readonly kind: MessageKind;
+  readonly transactionId: string | undefined;
+  readonly state: 'commit' | 'rollback' | 'unknown';
+  readonly fromCheck: boolean;
+}
 export type TransactionType = 'none' | 'prepared' | 'commit' | 'rollback';
 export interface TransactionalMessage<In = unknown> extends Omit<MessageOptions, keyof DelayOptions> {
   readonly destination: Destination<In>;
   readonly payload: PayloadOrRecord<In>;
 }
-export declare const TriggerDeleteFiles: Command<{}, {}>;
-export declare const TriggerLiteDispatch: Command<
+export declare const TriggerDeleteFiles: CheckedCommand<{}, {}>;
+export declare const TriggerLiteDispatch: CheckedCommand<
   {
     readonly group: {
       kind: Kind<string>;
@@ -10144,7 +11829,7 @@ export interface UniqueIdSource {
   readonly pid: number;
   readonly salt: number;
 }
-export declare const UnlockBatchMq: Command<
+export declare const UnlockBatchMq: CheckedCommand<
   {
     readonly ns: {
       kind: Kind<string>;
@@ -10178,7 +11863,7 @@ export declare const UnlockBatchRequestBody: Body<
   }>
 >;
 export type UnlockBatchRequestBody = BodyOf<typeof UnlockBatchRequestBody>;
-export declare const UnregisterBroker: Command<
+export declare const UnregisterBroker: CheckedCommand<
   {
     readonly brokerName: {
       kind: Kind<string>;
@@ -10203,7 +11888,7 @@ export declare const UnregisterBroker: Command<
   },
   {}
 >;
-export declare const UnregisterClient: Command<
+export declare const UnregisterClient: CheckedCommand<
   {
     readonly ns: {
       kind: Kind<string>;
@@ -10243,7 +11928,7 @@ export declare const UnregisterClient: Command<
   },
   {}
 >;
-export declare const UpdateAndCreateStaticTopic: Command<
+export declare const UpdateAndCreateStaticTopic: CheckedCommand<
   {
     lo: {
       kind: Kind<boolean>;
@@ -10323,9 +12008,9 @@ export declare const UpdateAndCreateStaticTopic: Command<
   },
   {}
 >;
-export declare const UpdateAndCreateSubscriptiongroup: Command<{}, {}>;
-export declare const UpdateAndCreateSubscriptiongroupList: Command<{}, {}>;
-export declare const UpdateAndCreateTopic: Command<
+export declare const UpdateAndCreateSubscriptiongroup: CheckedCommand<{}, {}>;
+export declare const UpdateAndCreateSubscriptiongroupList: CheckedCommand<{}, {}>;
+export declare const UpdateAndCreateTopic: CheckedCommand<
   {
     lo: {
       kind: Kind<boolean>;
@@ -10405,7 +12090,7 @@ export declare const UpdateAndCreateTopic: Command<
   },
   {}
 >;
-export declare const UpdateAndCreateTopicList: Command<
+export declare const UpdateAndCreateTopicList: CheckedCommand<
   {
     readonly ns: {
       kind: Kind<string>;
@@ -10430,7 +12115,7 @@ export declare const UpdateAndCreateTopicList: Command<
   },
   {}
 >;
-export declare const UpdateAndGetGroupForbidden: Command<
+export declare const UpdateAndGetGroupForbidden: CheckedCommand<
   {
     readonly lo: {
       kind: Kind<boolean>;
@@ -10475,9 +12160,9 @@ export declare const UpdateAndGetGroupForbidden: Command<
   },
   {}
 >;
-export declare const UpdateBrokerConfig: Command<{}, {}>;
-export declare const UpdateColdDataFlowCtrConfig: Command<{}, {}>;
-export declare const UpdateConsumerOffset: Command<
+export declare const UpdateBrokerConfig: CheckedCommand<{}, {}>;
+export declare const UpdateColdDataFlowCtrConfig: CheckedCommand<{}, {}>;
+export declare const UpdateConsumerOffset: CheckedCommand<
   {
     readonly lo: {
       kind: Kind<boolean>;
@@ -10527,8 +12212,25 @@ export declare const UpdateConsumerOffset: Command<
   },
   {}
 >;
-export declare const UpdateControllerConfig: Command<{}, {}>;
-export declare const UpdateNamesrvConfig: Command<{}, {}>;
+export declare const UpdateControllerConfig: CheckedCommand<{}, {}>;
+export declare const UpdateNamesrvConfig: CheckedCommand<{}, {}>;
+export declare class UserAdmin {
+  protected constructor();
+  create(user: UserSettings, target?: AdminTarget, limits?: AdminCallLimits): Promise<void>;
+  update(user: UserSettings, target?: AdminTarget, limits?: AdminCallLimits): Promise<void>;
+  delete(username: string, target?: AdminTarget, limits?: AdminCallLimits): Promise<void>;
+  get(username: string, address: string, limits?: AdminCallLimits): Promise<UserInfo | undefined>;
+  checkLogin(address: string, limits?: AdminCallLimits): Promise<boolean>;
+  list(
+    address: string,
+    {
+      filter,
+      ...limits
+    }?: AdminCallLimits & {
+      readonly filter?: string;
+    },
+  ): Promise<readonly UserInfo[]>;
+}
 export declare const UserInfo: Body<
   Fielded<{
     readonly password: BodyField<string>;
@@ -10546,6 +12248,13 @@ export declare const UserList: Body<
     readonly username: BodyField<string>;
   }>[]
 >;
+export interface UserSettings {
+  readonly username: string;
+  readonly password?: string;
+  readonly userType?: 'Super' | 'Normal';
+  readonly userStatus?: 'enable' | 'disable';
+}
+export declare const VALUE_END = '\u0002';
 export declare const VERSION = 479;
 export type ValueOf<F> = F extends {
   readonly kind: BodyKind<infer T>;
@@ -10560,13 +12269,15 @@ export type ValueOf_2<F> = F extends {
 export declare const VersionGate: {
   readonly REGISTER_BODY: 37;
   readonly MAX_RECONSUME_TIMES: 121;
+  readonly UNKNOWN_LANGUAGES: 232;
   readonly SQL92: 232;
+  readonly SIGNS_UNIQUE_KEY_QUERY: 400;
   readonly STANDARD_ROUTE: 401;
   readonly MAPPING_IN_REGISTRATION: 413;
   readonly TIMERS: 413;
   readonly GO_AWAY: 475;
 };
-export declare const ViewBrokerStatsData: Command<
+export declare const ViewBrokerStatsData: CheckedCommand<
   {
     readonly statsName: {
       kind: Kind<string>;
@@ -10581,7 +12292,7 @@ export declare const ViewBrokerStatsData: Command<
   },
   {}
 >;
-export declare const ViewMessageById: Command<
+export declare const ViewMessageById: CheckedCommand<
   {
     readonly topic: {
       kind: Kind<string>;
@@ -10602,17 +12313,25 @@ export declare class VirtualClock implements Clock_2 {
   after(delayMs: number, callback: () => void): Timer_2;
   nextTurn(callback: () => void): void;
   end(): void;
-  advance(ms: number): Promise<void>;
+  advance(ms: number, settled?: () => Promise<void>): Promise<void>;
 }
 export interface WaitOptions {
   readonly timeoutMs?: number;
+}
+export interface Waiter {
+  readonly acceptance: AppendAcceptance;
+  readonly waitForStore: boolean;
+  readonly done: (outcome: AppendOutcome) => void;
+}
+export interface WaitingOptions extends ScanOptions {
+  readonly topic?: string | undefined;
 }
 export interface WaitingRequest {
   start(): void;
   refuse(remark: string): void;
 }
-export declare const WhoConsumeTheMessage: Command<{}, {}>;
-export declare const WipeWritePermOfBroker: Command<
+export declare const WhoConsumeTheMessage: CheckedCommand<{}, {}>;
+export declare const WipeWritePermOfBroker: CheckedCommand<
   {
     readonly brokerName: {
       kind: Kind<string>;
@@ -10628,6 +12347,17 @@ export declare const WipeWritePermOfBroker: Command<
     };
   }
 >;
+export declare class ZeroFiller {
+  protected constructor();
+  advance(end: number): void;
+  conflictingWrite(start: number, end: number): Promise<void> | undefined;
+  stop(): Promise<void>;
+  resume(): void;
+}
+export declare function acrossBrokers<B extends BrokerAddress, T>(
+  brokers: readonly B[],
+  ask: (broker: B) => Promise<readonly T[]>,
+): Promise<ClusterResult<T>>;
 export declare const allBodies: readonly Body<any>[];
 export declare const allCommands: readonly Command[];
 export declare function allocateByConfig(listed: readonly MessageQueue[]): AllocateFunction;
@@ -10638,169 +12368,225 @@ export declare function appendProperty(text: string, name: string, value: string
 export declare function attemptOf(message: Pick<ReceivedMessage, 'reconsumeTimes'> & Partial<Pick<ReceivedMessage, 'queue'>>): number;
 export declare function batchItemSize(item: BatchItem): number;
 export declare function birthTimeOf(id: UniqueIdParts, nowMs: number): number;
+export declare function bool(fallback: boolean, doc: string, traits?: SettingTraits): Setting<boolean>;
 export declare const boolean: Kind<boolean>;
 export declare const brand: unique symbol;
 export declare const brand_2: unique symbol;
 export declare const brand_3: unique symbol;
 export declare const brand_4: unique symbol;
-export declare const brand_5: unique symbol;
-export declare const brand_6: unique symbol;
 export declare const brokerSettings: {
-  readonly flushIntervalCommitLog: Setting_2<number>;
-  readonly flushIntervalConsumeQueue: Setting_2<number>;
-  readonly storePathRootDir: Setting_2<string>;
-  readonly storePathCommitLog: Setting_2<string>;
-  readonly mappedFileSizeCommitLog: Setting_2<number>;
-  readonly mappedFileSizeConsumeQueue: Setting_2<number>;
-  readonly messageIndexEnable: Setting_2<boolean>;
-  readonly maxHashSlotNum: Setting_2<number>;
-  readonly maxIndexNum: Setting_2<number>;
-  readonly maxMsgsNumBatch: Setting_2<number>;
-  readonly defaultQueryMaxNum: Setting_2<number>;
-  readonly flushDiskType: Setting_2<'ASYNC_FLUSH' | 'SYNC_FLUSH'>;
-  readonly flushCommitLogLeastPages: Setting_2<number>;
-  readonly flushCommitLogThoroughInterval: Setting_2<number>;
-  readonly syncFlushTimeout: Setting_2<number>;
-  readonly flushConsumeQueueLeastPages: Setting_2<number>;
-  readonly flushConsumeQueueThoroughInterval: Setting_2<number>;
-  readonly osPageCacheBusyTimeOutMills: Setting_2<number>;
-  readonly maxMessageSize: Setting_2<number>;
-  readonly maxTransferBytesOnMessageInMemory: Setting_2<number>;
-  readonly maxTransferCountOnMessageInMemory: Setting_2<number>;
-  readonly maxTransferBytesOnMessageInDisk: Setting_2<number>;
-  readonly maxTransferCountOnMessageInDisk: Setting_2<number>;
-  readonly accessMessageInMemoryMaxRatio: Setting_2<number>;
-  readonly maxFilterMessageSize: Setting_2<number>;
-  readonly fileReservedTime: Setting_2<number>;
-  readonly deleteWhen: Setting_2<string>;
-  readonly cleanResourceInterval: Setting_2<number>;
-  readonly deleteFileBatchMax: Setting_2<number>;
-  readonly deleteCommitLogFilesInterval: Setting_2<number>;
-  readonly deleteConsumeQueueFilesInterval: Setting_2<number>;
-  readonly redeleteHangedFileInterval: Setting_2<number>;
-  readonly diskMaxUsedSpaceRatio: Setting_2<number>;
-  readonly diskSpaceCleanForciblyRatio: Setting_2<number>;
-  readonly diskSpaceWarningLevelRatio: Setting_2<number>;
-  readonly cleanFileForciblyEnable: Setting_2<boolean>;
-  readonly checkCRCOnRecover: Setting_2<boolean>;
-  readonly enabledAppendPropCRC: Setting_2<boolean>;
-  readonly messageDelayLevel: Setting_2<string>;
-  readonly readUnCommitted: Setting_2<boolean>;
-  readonly brokerFastFailureEnable: Setting_2<boolean>;
-  readonly waitTimeMillsInSendQueue: Setting_2<number>;
-  readonly waitTimeMillsInPullQueue: Setting_2<number>;
-  readonly waitTimeMillsInLitePullQueue: Setting_2<number>;
-  readonly waitTimeMillsInHeartbeatQueue: Setting_2<number>;
-  readonly waitTimeMillsInTransactionQueue: Setting_2<number>;
-  readonly waitTimeMillsInAckQueue: Setting_2<number>;
-  readonly waitTimeMillsInAdminBrokerQueue: Setting_2<number>;
-  readonly pullMessageThreadPoolNums: Setting_2<number>;
-  readonly litePullMessageThreadPoolNums: Setting_2<number>;
-  readonly queryMessageThreadPoolNums: Setting_2<number>;
-  readonly serverChannelMaxIdleTimeSeconds: Setting_2<number>;
-  readonly serverConnectionsMax: Setting_2<number>;
-  readonly connectionRequestsMax: Setting_2<number>;
-  readonly connectionInputSizeMax: Setting_2<number>;
-  readonly serverInputSizeMax: Setting_2<number>;
-  readonly connectionOutputSizeMax: Setting_2<number>;
-  readonly serverOutputSizeMax: Setting_2<number>;
-  readonly sendThreadPoolQueueCapacity: Setting_2<number>;
-  readonly pullThreadPoolQueueCapacity: Setting_2<number>;
-  readonly litePullThreadPoolQueueCapacity: Setting_2<number>;
-  readonly ackThreadPoolQueueCapacity: Setting_2<number>;
-  readonly replyThreadPoolQueueCapacity: Setting_2<number>;
-  readonly queryThreadPoolQueueCapacity: Setting_2<number>;
-  readonly clientManagerThreadPoolQueueCapacity: Setting_2<number>;
-  readonly consumerManagerThreadPoolQueueCapacity: Setting_2<number>;
-  readonly heartbeatThreadPoolQueueCapacity: Setting_2<number>;
-  readonly endTransactionPoolQueueCapacity: Setting_2<number>;
-  readonly adminBrokerThreadPoolQueueCapacity: Setting_2<number>;
-  readonly transactionTimeOut: Setting_2<number>;
-  readonly transactionCheckMax: Setting_2<number>;
-  readonly transactionCheckInterval: Setting_2<number>;
-  readonly transactionOpMsgMaxSize: Setting_2<number>;
-  readonly transactionOpBatchInterval: Setting_2<number>;
-  readonly transactionMetricFlushInterval: Setting_2<number>;
-  readonly registerNameServerPeriod: Setting_2<number>;
-  readonly registerBrokerTimeoutMills: Setting_2<number>;
-  readonly compressedRegister: Setting_2<boolean>;
-  readonly flushDelayOffsetInterval: Setting_2<number>;
-  readonly timerWheelEnable: Setting_2<boolean>;
-  readonly timerPrecisionMs: Setting_2<number>;
-  readonly timerMaxDelaySec: Setting_2<number>;
-  readonly timerRollWindowSlot: Setting_2<number>;
-  readonly timerCongestNumEachSlot: Setting_2<number>;
-  readonly timerFlushIntervalMs: Setting_2<number>;
-  readonly mappedFileSizeTimerLog: Setting_2<number>;
-  readonly appendTopicForTimerDeleteKey: Setting_2<boolean>;
-  readonly recallMessageEnable: Setting_2<boolean>;
-  readonly allowRecallWhenBrokerNotWriteable: Setting_2<boolean>;
-  readonly longPollingEnable: Setting_2<boolean>;
-  readonly shortPollingTimeMills: Setting_2<number>;
-  readonly pullHeldMax: Setting_2<number>;
-  readonly pullBatchMaxMessageCount: Setting_2<number>;
-  readonly storeReplyMessageEnable: Setting_2<boolean>;
-  readonly litePullMessageEnable: Setting_2<boolean>;
-  readonly rejectPullConsumerEnable: Setting_2<boolean>;
-  readonly notifyConsumerIdsChangedEnable: Setting_2<boolean>;
-  readonly useServerSideResetOffset: Setting_2<boolean>;
-  readonly enablePropertyFilter: Setting_2<boolean>;
-  readonly filterSupportRetry: Setting_2<boolean>;
-  readonly filterDataCleanTimeSpan: Setting_2<number>;
-  readonly maxErrorRateOfBloomFilter: Setting_2<number>;
-  readonly expectConsumerNumUseFilter: Setting_2<number>;
-  readonly channelExpiredTimeout: Setting_2<number>;
-  readonly subscriptionExpiredTimeout: Setting_2<number>;
-  readonly flushConsumerOffsetInterval: Setting_2<number>;
-  readonly rebalanceLockMaxLiveTime: Setting_2<number>;
-  readonly rejectTransactionMessage: Setting_2<boolean>;
-  readonly startAcceptSendRequestTimeStamp: Setting_2<number>;
-  readonly updateBrokerConfigEnable: Setting_2<boolean>;
-  readonly brokerPermission: Setting_2<number>;
-  readonly autoCreateTopicEnable: Setting_2<boolean>;
-  readonly defaultTopicQueueNums: Setting_2<number>;
-  readonly autoCreateSubscriptionGroup: Setting_2<boolean>;
-  readonly enableCreateSysGroup: Setting_2<boolean>;
-  readonly clusterTopicEnable: Setting_2<boolean>;
-  readonly brokerTopicEnable: Setting_2<boolean>;
-  readonly traceTopicEnable: Setting_2<boolean>;
-  readonly msgTraceTopicName: Setting_2<string>;
-  readonly validateSystemTopicWhenUpdateTopic: Setting_2<boolean>;
-  readonly enableMixedMessageType: Setting_2<boolean>;
-  readonly enableSplitMetadata: Setting_2<boolean>;
-  readonly splitMetadataSize: Setting_2<number>;
-  readonly brokerClusterName: Setting_2<string>;
-  readonly brokerName: Setting_2<string>;
-  readonly brokerId: Setting_2<number>;
-  readonly brokerRole: {
-    accepts: string;
-    fallback: 'ASYNC_MASTER';
-    doc: string;
-    parse(text: string): 'ASYNC_MASTER' | undefined;
-    print(value: 'ASYNC_MASTER'): string;
-    changeable?: boolean;
-    unit?: string;
+  readonly flushIntervalCommitLog: Setting<number>;
+  readonly flushIntervalConsumeQueue: Setting<number>;
+  readonly storePathRootDir: Setting<string>;
+  readonly storePathCommitLog: {
+    readonly accepts: 'one folder without a comma, because the log cannot be spread over several,';
+    readonly parse: (path: string) => string | undefined;
+    readonly fallback: string;
+    readonly doc: string;
+    readonly print: (value: string) => string;
+    readonly changeable?: boolean;
+    readonly unit?: string;
+    readonly secret?: boolean;
   };
-  readonly namesrvAddr: Setting_2<string>;
-  readonly namesrvEndpoint: Setting_2<string>;
-  readonly bindAddress: Setting_2<string>;
-  readonly allowAnonymous: Setting_2<boolean>;
-  readonly listenPort: Setting_2<number>;
-  readonly brokerIP1: Setting_2<string>;
-  readonly brokerIP2: Setting_2<string>;
-  readonly haListenPort: Setting_2<number>;
-  readonly regionId: Setting_2<string>;
-  readonly traceOn: Setting_2<boolean>;
+  readonly mappedFileSizeCommitLog: Setting<number>;
+  readonly mappedFileSizeConsumeQueue: Setting<number>;
+  readonly messageIndexEnable: Setting<boolean>;
+  readonly maxHashSlotNum: Setting<number>;
+  readonly maxIndexNum: Setting<number>;
+  readonly maxMsgsNumBatch: Setting<number>;
+  readonly defaultQueryMaxNum: Setting<number>;
+  readonly flushDiskType: Setting<'ASYNC_FLUSH' | 'SYNC_FLUSH'>;
+  readonly flushCommitLogLeastPages: Setting<number>;
+  readonly flushCommitLogThoroughInterval: Setting<number>;
+  readonly syncFlushTimeout: Setting<number>;
+  readonly flushConsumeQueueLeastPages: Setting<number>;
+  readonly flushConsumeQueueThoroughInterval: Setting<number>;
+  readonly osPageCacheBusyTimeOutMills: Setting<number>;
+  readonly maxMessageSize: Setting<number>;
+  readonly maxTransferBytesOnMessageInMemory: Setting<number>;
+  readonly maxTransferCountOnMessageInMemory: Setting<number>;
+  readonly maxTransferBytesOnMessageInDisk: Setting<number>;
+  readonly maxTransferCountOnMessageInDisk: Setting<number>;
+  readonly accessMessageInMemoryMaxRatio: Setting<number>;
+  readonly maxFilterMessageSize: Setting<number>;
+  readonly fileReservedTime: Setting<number>;
+  readonly deleteWhen: Setting<string>;
+  readonly cleanResourceInterval: Setting<number>;
+  readonly deleteFileBatchMax: Setting<number>;
+  readonly deleteCommitLogFilesInterval: Setting<number>;
+  readonly deleteConsumeQueueFilesInterval: Setting<number>;
+  readonly redeleteHangedFileInterval: Setting<number>;
+  readonly diskMaxUsedSpaceRatio: Setting<number>;
+  readonly diskSpaceCleanForciblyRatio: Setting<number>;
+  readonly diskSpaceWarningLevelRatio: Setting<number>;
+  readonly cleanFileForciblyEnable: Setting<boolean>;
+  readonly checkCRCOnRecover: Setting<boolean>;
+  readonly enabledAppendPropCRC: Setting<boolean>;
+  readonly messageDelayLevel: Setting<string>;
+  readonly readUnCommitted: Setting<boolean>;
+  readonly 'tls.server.mode': Setting<'disabled' | 'permissive' | 'enforcing'>;
+  readonly 'tls.config.file': Setting<string>;
+  readonly 'tls.server.certPath': Setting<string>;
+  readonly 'tls.server.keyPath': Setting<string>;
+  readonly 'tls.server.keyPassword': Setting<string>;
+  readonly 'tls.server.need.client.auth': Setting<'optional' | 'none' | 'require'>;
+  readonly 'tls.server.authClient': Setting<boolean>;
+  readonly 'tls.server.trustCertPath': Setting<string>;
+  readonly useTLS: Setting<boolean | undefined>;
+  readonly 'tls.enable': Setting<boolean | undefined>;
+  readonly 'tls.client.certPath': Setting<string>;
+  readonly 'tls.client.keyPath': Setting<string>;
+  readonly 'tls.client.keyPassword': Setting<string>;
+  readonly 'tls.client.authServer': Setting<boolean>;
+  readonly 'tls.client.trustCertPath': Setting<string>;
+  readonly 'tls.client.serverName': Setting<string>;
+  readonly 'tls.ciphers': Setting<string>;
+  readonly 'tls.protocols': Setting<string>;
+  readonly brokerFastFailureEnable: Setting<boolean>;
+  readonly waitTimeMillsInSendQueue: Setting<number>;
+  readonly waitTimeMillsInPullQueue: Setting<number>;
+  readonly waitTimeMillsInLitePullQueue: Setting<number>;
+  readonly waitTimeMillsInHeartbeatQueue: Setting<number>;
+  readonly waitTimeMillsInTransactionQueue: Setting<number>;
+  readonly waitTimeMillsInAckQueue: Setting<number>;
+  readonly waitTimeMillsInAdminBrokerQueue: Setting<number>;
+  readonly pullMessageThreadPoolNums: Setting<number>;
+  readonly litePullMessageThreadPoolNums: Setting<number>;
+  readonly queryMessageThreadPoolNums: Setting<number>;
+  readonly serverChannelMaxIdleTimeSeconds: Setting<number>;
+  readonly serverConnectionsMax: Setting<number>;
+  readonly connectionRequestsMax: Setting<number>;
+  readonly connectionInputSizeMax: Setting<number>;
+  readonly serverInputSizeMax: Setting<number>;
+  readonly connectionOutputSizeMax: Setting<number>;
+  readonly serverOutputSizeMax: Setting<number>;
+  readonly sendThreadPoolQueueCapacity: Setting<number>;
+  readonly pullThreadPoolQueueCapacity: Setting<number>;
+  readonly litePullThreadPoolQueueCapacity: Setting<number>;
+  readonly ackThreadPoolQueueCapacity: Setting<number>;
+  readonly replyThreadPoolQueueCapacity: Setting<number>;
+  readonly queryThreadPoolQueueCapacity: Setting<number>;
+  readonly clientManagerThreadPoolQueueCapacity: Setting<number>;
+  readonly consumerManagerThreadPoolQueueCapacity: Setting<number>;
+  readonly heartbeatThreadPoolQueueCapacity: Setting<number>;
+  readonly endTransactionPoolQueueCapacity: Setting<number>;
+  readonly adminBrokerThreadPoolQueueCapacity: Setting<number>;
+  readonly transactionTimeOut: Setting<number>;
+  readonly transactionCheckMax: Setting<number>;
+  readonly transactionCheckInterval: Setting<number>;
+  readonly transactionOpMsgMaxSize: Setting<number>;
+  readonly transactionOpBatchInterval: Setting<number>;
+  readonly transactionMetricFlushInterval: Setting<number>;
+  readonly enableControllerMode: Setting<boolean>;
+  readonly controllerAddr: Setting<string>;
+  readonly allAckInSyncStateSet: Setting<boolean>;
+  readonly minInSyncReplicas: Setting<number>;
+  readonly haMaxTimeSlaveNotCatchup: Setting<number>;
+  readonly syncFromLastFile: Setting<boolean>;
+  readonly asyncLearner: Setting<boolean>;
+  readonly brokerElectionPriority: Setting<number>;
+  readonly brokerHeartbeatInterval: Setting<number>;
+  readonly controllerHeartBeatTimeoutMills: Setting<number>;
+  readonly checkSyncStateSetPeriod: Setting<number>;
+  readonly syncBrokerMetadataPeriod: Setting<number>;
+  readonly syncControllerMetadataPeriod: Setting<number>;
+  readonly haAllowedAddresses: Setting<string>;
+  readonly haTlsEnable: Setting<boolean>;
+  readonly haMasterAddress: Setting<string>;
+  readonly haSendHeartbeatInterval: Setting<number>;
+  readonly haHousekeepingInterval: Setting<number>;
+  readonly haTransferBatchSize: Setting<number>;
+  readonly haFlowControlEnable: Setting<boolean>;
+  readonly maxHaTransferByteInSecond: Setting<number>;
+  readonly haMaxGapNotInSync: Setting<number>;
+  readonly inSyncReplicas: Setting<number>;
+  readonly slaveTimeout: Setting<number>;
+  readonly slaveReadEnable: Setting<boolean>;
+  readonly registerNameServerPeriod: Setting<number>;
+  readonly registerBrokerTimeoutMills: Setting<number>;
+  readonly compressedRegister: Setting<boolean>;
+  readonly flushDelayOffsetInterval: Setting<number>;
+  readonly timerWheelEnable: Setting<boolean>;
+  readonly timerPrecisionMs: Setting<number>;
+  readonly timerMaxDelaySec: Setting<number>;
+  readonly timerRollWindowSlot: Setting<number>;
+  readonly timerCongestNumEachSlot: Setting<number>;
+  readonly timerFlushIntervalMs: Setting<number>;
+  readonly mappedFileSizeTimerLog: Setting<number>;
+  readonly appendTopicForTimerDeleteKey: Setting<boolean>;
+  readonly recallMessageEnable: Setting<boolean>;
+  readonly allowRecallWhenBrokerNotWriteable: Setting<boolean>;
+  readonly longPollingEnable: Setting<boolean>;
+  readonly shortPollingTimeMills: Setting<number>;
+  readonly pullHeldMax: Setting<number>;
+  readonly pullBatchMaxMessageCount: Setting<number>;
+  readonly storeReplyMessageEnable: Setting<boolean>;
+  readonly litePullMessageEnable: Setting<boolean>;
+  readonly rejectPullConsumerEnable: Setting<boolean>;
+  readonly notifyConsumerIdsChangedEnable: Setting<boolean>;
+  readonly useServerSideResetOffset: Setting<boolean>;
+  readonly enablePropertyFilter: Setting<boolean>;
+  readonly filterSupportRetry: Setting<boolean>;
+  readonly filterDataCleanTimeSpan: Setting<number>;
+  readonly maxErrorRateOfBloomFilter: Setting<number>;
+  readonly expectConsumerNumUseFilter: Setting<number>;
+  readonly channelExpiredTimeout: Setting<number>;
+  readonly subscriptionExpiredTimeout: Setting<number>;
+  readonly flushConsumerOffsetInterval: Setting<number>;
+  readonly rebalanceLockMaxLiveTime: Setting<number>;
+  readonly rejectTransactionMessage: Setting<boolean>;
+  readonly startAcceptSendRequestTimeStamp: Setting<number>;
+  readonly updateBrokerConfigEnable: Setting<boolean>;
+  readonly brokerPermission: Setting<number>;
+  readonly autoCreateTopicEnable: Setting<boolean>;
+  readonly defaultTopicQueueNums: Setting<number>;
+  readonly autoCreateSubscriptionGroup: Setting<boolean>;
+  readonly enableCreateSysGroup: Setting<boolean>;
+  readonly clusterTopicEnable: Setting<boolean>;
+  readonly brokerTopicEnable: Setting<boolean>;
+  readonly traceTopicEnable: Setting<boolean>;
+  readonly msgTraceTopicName: Setting<string>;
+  readonly validateSystemTopicWhenUpdateTopic: Setting<boolean>;
+  readonly enableMixedMessageType: Setting<boolean>;
+  readonly enableSplitMetadata: Setting<boolean>;
+  readonly splitMetadataSize: Setting<number>;
+  readonly authenticationEnabled: Setting<boolean>;
+  readonly authorizationEnabled: Setting<boolean>;
+  readonly initAuthenticationUser: Setting<string>;
+  readonly innerClientAuthenticationCredentials: Setting<string>;
+  readonly authConfigPath: Setting<string>;
+  readonly authenticationWhitelist: Setting<string>;
+  readonly authorizationWhitelist: Setting<string>;
+  readonly loginTimeout: Setting<number>;
+  readonly loginFrameSizeMax: Setting<number>;
+  readonly loginRequestsMax: Setting<number>;
+  readonly brokerClusterName: Setting<string>;
+  readonly brokerName: Setting<string>;
+  readonly brokerId: Setting<number>;
+  readonly brokerRole: Setting<'ASYNC_MASTER' | 'SYNC_MASTER' | 'SLAVE'>;
+  readonly namesrvAddr: Setting<string>;
+  readonly namesrvEndpoint: Setting<string>;
+  readonly bindAddress: Setting<string>;
+  readonly allowAnonymous: Setting<boolean>;
+  readonly listenPort: Setting<number>;
+  readonly brokerIP1: Setting<string>;
+  readonly brokerIP2: Setting<string>;
+  readonly haListenPort: Setting<number>;
+  readonly regionId: Setting<string>;
+  readonly traceOn: Setting<boolean>;
 };
 export declare const bySql: (expression: string) => MessageSelector;
 export declare const byTag: (expression: string) => MessageSelector;
+export declare function choiceOption<C extends string>(field: string, value: C | undefined, choices: readonly [C, ...C[]]): C;
 export declare function cloudEventsCodec(options: CloudEventsOptions): Codec;
+export declare const cluster: Kind<string>;
 export declare const commandByCode: (code: number) => Command | undefined;
 export declare function compareDataVersions(one: DataVersion, other: DataVersion): number;
 export declare function compress(body: Buffer, type: CompressionType, level?: number): Buffer;
 export declare function compressionType(sysFlag: number): CompressionType | undefined;
 export declare const configFileBodies: readonly Body<any>[];
 export declare const connectionToken: (connection?: string) => symbol;
+export declare const consumeEnds: readonly ['success', 'timeout', 'exception', 'null', 'failed'];
 export declare const consumeFromWheres: readonly [
   'CONSUME_FROM_LAST_OFFSET',
   'CONSUME_FROM_LAST_OFFSET_AND_FROM_MIN_WHEN_BOOT_FIRST',
@@ -10818,13 +12604,28 @@ export declare const consumeResults: readonly [
   'CR_RETURN_NULL',
 ];
 export declare const consumeTypes: readonly ['CONSUME_ACTIVELY', 'CONSUME_PASSIVELY', 'CONSUME_POP'];
+export declare function controllerMetrics({ id, role, term, elections, sets }: ControllerStatus): Metric_3[];
+export declare function controllerReadiness(
+  status:
+    | {
+        readonly role: string;
+        readonly problem: string | undefined;
+      }
+    | undefined,
+): {
+  status: string;
+  role: string;
+};
 export declare const crashPolicies: readonly CrashPolicy[];
+export declare function createBroker(options?: ReplicaOptions): Broker | Replica;
+export declare function createConsole(options: HandlerOptions): ConsoleHandler;
 export declare function createReply(
   { properties }: Pick<ReceivedMessage, 'properties'>,
   body: OutgoingMessage['body'],
   more?: Pick<OutgoingMessage, 'tags' | 'keys' | 'properties' | 'flag'>,
 ): OutgoingMessage;
 export declare function currentDelivery(): RocketMQContext | undefined;
+export declare function deadLetterOf(group: string, message: ReceivedMessage): DeadLetter;
 export declare const deadLettersToken: (connection?: string) => symbol;
 export declare const decodeAclInfo: (
   source: Buffer | string | undefined,
@@ -11802,6 +13603,7 @@ export declare const decodeSyncStateSet: (
   readonly syncStateSet: DefaultedField<readonly number[]>;
   readonly syncStateSetEpoch: DefaultedField<number>;
 }>;
+export declare function decodeText(bytes: Uint8Array): string;
 export declare const decodeTopicConfig: (
   source: Buffer | string | undefined,
   limits?: Partial<JsonLimits>,
@@ -12116,15 +13918,14 @@ export declare const decodeUserList: (
 }>[];
 export declare function decompress(bytes: Buffer, type: CompressionType, sizeMax: number): Buffer;
 export declare const defaultFrameLimits: FrameLimits;
-export declare function defineCommand<const Q extends Fields, const R extends Fields>(row: {
-  code: number;
-  name: string;
-  access: Access;
-  naming?: Naming;
-  request: Q;
-  response: R;
-  readRequest?: (ext: ScannedExt) => Received<NoInfer<Q>> | undefined;
-}): Command<Q, R>;
+export declare function defineCommand<const Q extends Fields, const R extends Fields>(
+  row: CommandRow<Q, R> & {
+    access: Access;
+  },
+): Command<Q, R>;
+export declare function defineCommand<const Q extends Fields, const R extends Fields>(
+  row: CommandRow<Q, R> & AccessOptions,
+): CheckedCommand<Q, R>;
 export declare function defineTopics<const D extends Readonly<Record<string, TopicDefinition>>>(definitions: D): Topics<D>;
 export declare function deliveryLogFields(): DeliveryLogFields | undefined;
 export declare const dlqTopic: (group: string) => string;
@@ -12142,6 +13943,7 @@ export declare function drizzleTransactions<Tx, Sql>(
     execute(query: Sql): PromiseLike<unknown>;
   }
 >;
+export declare function duration(field: string, value: number | undefined, fallback: number, min?: number): number;
 export declare const encodeAclInfo: (
   value: Fielded<{
     readonly policies: BodyField<
@@ -13519,27 +15321,35 @@ export declare function eventually<T>(
   isExpected: (answer: T) => boolean,
   { timeoutMs, pauseMs }?: Patience,
 ): Promise<T>;
+export declare const exceptionBrand: unique symbol;
 export declare function expectsReply(message: Pick<ReceivedMessage, 'properties'>): boolean;
 export declare const family: unique symbol;
 export declare function formatHost(host: HostAddress): string;
 export declare function formatIp(ip: Buffer): string;
 export declare function freeListenPort(): Promise<number>;
+export declare const group: Kind<string>;
 export declare const groupProblem: (group: string) => string | undefined;
 export declare const groupRetryPolicyTypes: readonly ['EXPONENTIAL', 'CUSTOMIZED'];
+export declare const groups: (separator: string) => Kind<string>;
 export declare function heartbeatFingerprint(heartbeat: HeartbeatData): number;
 export declare const id: Kind<number>;
 export declare const initialDataVersion: DataVersion;
 export declare function inspectRecord(buffer: Buffer, position: number, options?: InspectOptions): Inspection;
 export declare const int: Kind<number>;
-export declare function int_2(fallback: number, doc: string, traits?: IntTraits): Setting_2<number>;
+export declare function int_2(fallback: number, doc: string, traits?: IntTraits): Setting<number>;
 export declare const isCallRefused: (error: unknown) => error is CallRefused;
 export declare function isCompressed(sysFlag: number): boolean;
 export declare const isDlqTopic: (topic: string) => boolean;
+export declare const isInherited: (perm: number) => boolean;
 export declare const isInvalidInput: (error: unknown) => error is InvalidInput;
+export declare function isLoopback(address: string): boolean;
+export declare const isNoPermission: (error: unknown) => error is CallRefused | SendFailed;
 export declare const isNoReply: (error: unknown) => error is NoReply;
 export declare const isOperationFailed: (error: unknown) => error is OperationFailed;
 export declare function isOutcome(value: unknown): value is Outcome;
 export declare const isPredefinedGroup: (group: string) => boolean;
+export declare const isReadable: (perm: number) => boolean;
+export declare const isRelayTopic: (topic: string) => boolean;
 export declare function isReservedProperty(name: string): boolean;
 export declare const isRetryTopic: (topic: string) => boolean;
 export declare function isRocketMQContext(context: unknown): context is RocketMQContext;
@@ -13547,6 +15357,7 @@ export declare const isSendFailed: (error: unknown) => error is SendFailed;
 export declare const isSendableTopic: (topic: string) => boolean;
 export declare const isSystemGroup: (group: string) => boolean;
 export declare const isSystemTopic: (topic: string) => boolean;
+export declare const isWriteable: (perm: number) => boolean;
 export declare function javaHashCode(text: string): number;
 export declare function javaHashOn(hash: number, text: string, start: number, end: number): number;
 export declare const jsonCodec: {
@@ -13554,47 +15365,115 @@ export declare const jsonCodec: {
   decode: (body: Buffer) => unknown;
 };
 export declare const kind: unique symbol;
+export declare function languageFor(version: number, name: LanguageName): LanguageName;
 export declare const limit: Kind<number>;
 export declare const liteSubscriptionActions: readonly ['PARTIAL_ADD', 'PARTIAL_REMOVE', 'COMPLETE_ADD', 'COMPLETE_REMOVE'];
-export declare function managementProblem({ managementAddress, managementPort, allowAnonymous }: ManagementSettings): string | undefined;
-export declare function managementSettings(port: number): {
-  readonly managementAddress: Setting_2<string>;
-  readonly managementPort: Setting_2<number>;
-  readonly logLevel: Setting_2<'debug' | 'info' | 'warn' | 'error'>;
-  readonly logFormat: Setting_2<'pretty' | 'json'>;
+export declare const longAsTextCodec: {
+  encode: (payload: unknown) => Buffer;
+  decode: (body: Buffer) => unknown;
 };
+export declare const managementAsks: ({ managementAddress, authenticationEnabled }: ManagementSettings) => boolean;
+export declare function managementCertificate(settings: CertificateSettings, logger: Logger): CertificateLoop | undefined;
+export declare function managementProblem({
+  managementAddress,
+  managementPort,
+  allowAnonymous,
+  authenticationEnabled,
+}: ManagementSettings): string | undefined;
+export declare function managementSettings(port: number): {
+  readonly managementAddress: Setting<string>;
+  readonly managementPort: Setting<number>;
+  readonly managementHttps: Setting<boolean>;
+  readonly managementCertPath: Setting<string>;
+  readonly managementKeyPath: Setting<string>;
+  readonly managementKeyPassword: Setting<string>;
+  readonly logLevel: Setting<'info' | 'debug' | 'warn' | 'error'>;
+  readonly logFormat: Setting<'pretty' | 'json'>;
+};
+export declare const messageKinds: readonly ['normal', 'half', 'commit', 'delayed', 'ordered'];
 export declare const messageModels: readonly ['BROADCASTING', 'CLUSTERING', 'LITE_SELECTIVE'];
 export declare const messageRequestModes: readonly ['PULL', 'POP'];
+export declare function messageTest(criteria: MessageCriteria): (message: ReceivedMessage) => boolean;
+export declare const missingTopics: unique symbol;
 export declare function movePileUp(client: PileUpClient, options: MovePileUpOptions): Promise<PileUpMove>;
 export declare const namesrvSettings: {
-  listenPort: Setting_2<number>;
-  bindAddress: Setting_2<string>;
-  allowAnonymous: Setting_2<boolean>;
-  kvConfigPath: Setting_2<string>;
-  orderMessageEnable: Setting_2<boolean>;
-  returnOrderTopicConfigToBroker: Setting_2<boolean>;
-  supportActingMaster: Setting_2<boolean>;
-  notifyMinBrokerIdChanged: Setting_2<boolean>;
-  enableAllTopicList: Setting_2<boolean>;
-  enableTopicList: Setting_2<boolean>;
-  deleteTopicWithBrokerRegistration: Setting_2<boolean>;
-  needWaitForService: Setting_2<boolean>;
-  waitSecondsForService: Setting_2<number>;
-  scanNotActiveBrokerInterval: Setting_2<number>;
-  clientRequestThreadPoolQueueCapacity: Setting_2<number>;
-  defaultThreadPoolQueueCapacity: Setting_2<number>;
-  serverChannelMaxIdleTimeSeconds: Setting_2<number>;
+  controllerDLegerGroup: Setting<string>;
+  controllerDLegerPeers: Setting<string>;
+  controllerDLegerSelfId: Setting<string>;
+  controllerStorePath: Setting<string>;
+  controllerRequestThreadPoolQueueCapacity: Setting<number>;
+  scanInactiveMasterInterval: Setting<number>;
+  enableControllerInNamesrv: Setting<boolean>;
+  'tls.server.mode': Setting<'disabled' | 'permissive' | 'enforcing'>;
+  'tls.config.file': Setting<string>;
+  'tls.server.certPath': Setting<string>;
+  'tls.server.keyPath': Setting<string>;
+  'tls.server.keyPassword': Setting<string>;
+  'tls.server.need.client.auth': Setting<'optional' | 'none' | 'require'>;
+  'tls.server.authClient': Setting<boolean>;
+  'tls.server.trustCertPath': Setting<string>;
+  useTLS: Setting<boolean | undefined>;
+  'tls.enable': Setting<boolean | undefined>;
+  'tls.client.certPath': Setting<string>;
+  'tls.client.keyPath': Setting<string>;
+  'tls.client.keyPassword': Setting<string>;
+  'tls.client.authServer': Setting<boolean>;
+  'tls.client.trustCertPath': Setting<string>;
+  'tls.client.serverName': Setting<string>;
+  'tls.ciphers': Setting<string>;
+  'tls.protocols': Setting<string>;
+  loginFrameSizeMax: {
+    fallback: number;
+    doc: string;
+    accepts: string;
+    parse(text: string): number | undefined;
+    print(value: number): string;
+    changeable?: boolean;
+    unit?: string;
+    secret?: boolean;
+  };
+  clusterName: Setting<string>;
+  kvConfigPath: Setting<string>;
+  orderMessageEnable: Setting<boolean>;
+  returnOrderTopicConfigToBroker: Setting<boolean>;
+  supportActingMaster: Setting<boolean>;
+  notifyMinBrokerIdChanged: Setting<boolean>;
+  enableAllTopicList: Setting<boolean>;
+  enableTopicList: Setting<boolean>;
+  deleteTopicWithBrokerRegistration: Setting<boolean>;
+  needWaitForService: Setting<boolean>;
+  waitSecondsForService: Setting<number>;
+  scanNotActiveBrokerInterval: Setting<number>;
+  clientRequestThreadPoolQueueCapacity: Setting<number>;
+  defaultThreadPoolQueueCapacity: Setting<number>;
+  serverChannelMaxIdleTimeSeconds: Setting<number>;
+  authenticationEnabled: Setting<boolean>;
+  authorizationEnabled: Setting<boolean>;
+  initAuthenticationUser: Setting<string>;
+  innerClientAuthenticationCredentials: Setting<string>;
+  authConfigPath: Setting<string>;
+  authenticationWhitelist: Setting<string>;
+  authorizationWhitelist: Setting<string>;
+  loginTimeout: Setting<number>;
+  loginRequestsMax: Setting<number>;
+  listenPort: Setting<number>;
+  bindAddress: Setting<string>;
+  allowAnonymous: Setting<boolean>;
 };
+export declare function nearestName(name: string, known: readonly string[], distanceMax?: number): string | undefined;
 export declare function need<H extends object, K extends keyof H & string>(header: H, name: K): Exclude<H[K], undefined>;
 export declare const newGroupProblem: (group: string) => string | undefined;
 export declare function nextDataVersion(version: DataVersion, nowMs: number, stateVersion?: number): DataVersion;
 export declare const offset: Kind<number>;
 export declare function offsetMessageId(host: HostAddress, physicalOffset: number): string;
 export declare const offsetOptionTypes: readonly ['POLICY', 'OFFSET', 'TAIL_N', 'TIMESTAMP'];
+export declare function opBody(queueOffsets: readonly number[]): Buffer;
+export declare function opOffsets({ body, properties }: Pick<MessageExt, 'body' | 'properties'>): number[];
+export declare const opSize: (queueOffset: number) => number;
 export declare function openLogger({ logLevel, logFormat }: LogSettings, { stdout }: Pick<ProcessDoor, 'stdout'>): Promise<Logger>;
 export declare function openManagement(
   module: DynamicModule,
-  { managementAddress, managementPort, logger }: ManagementOptions,
+  { managementAddress, managementPort, isPortDefault, logger, mayRead, certificate }: ManagementOptions,
 ): Promise<Management>;
 export declare const optional: <T>(
   kind: Kind<T>,
@@ -13623,6 +15502,7 @@ export declare const payloadOf: <T>() => PayloadType<T>;
 export declare function pgTransactions<Client extends PgClient>(pool: PgPool<Client>): SqlTransactions<Client>;
 export declare const predefinedGroups: ReadonlySet<string>;
 export declare function printProperties(properties: ReadonlyMap<string, string>): string;
+export declare const progressGroupOf: (group: string) => string;
 export declare const propertyItem: (name: string, value: string) => string;
 export declare function propertyOf(text: string, name: string): string | undefined;
 export declare function propertyProblem(name: string, value: string): string | undefined;
@@ -13632,6 +15512,7 @@ export declare const rawCodec: {
 };
 export declare function readCommandLine(table: SettingTable, { argv, stdout, stderr }: ProcessDoor, manifest: URL): CommandLine;
 export declare function readJson(source: string | Buffer, limits?: Partial<JsonLimits>): JsonValue;
+export declare function readPlainAclFiles(home: string, logger: Logger): readonly MigratedUser[];
 export declare function readRecords(buffer: Buffer): InspectedRecord[];
 export declare function recordProblem(
   content: RecordContent,
@@ -13656,18 +15537,323 @@ export declare const required: <T>(
   short: string | undefined;
 };
 export declare const retryTopic: (group: string) => string;
+export declare function reviewConfig(table: SettingTable, config: object): SettingsReview;
+export declare function runMain(run: (door: ProcessDoor) => Promise<number>): Promise<number>;
 export declare function runProgram<T extends SettingTable>(program: Program<T>, door: ProcessDoor): Promise<number>;
 export declare function sameDataVersion(one: DataVersion, other: DataVersion): boolean;
 export declare const serverToken: (connection?: string) => symbol;
+export declare function settingsOfFile<T extends SettingTable>(
+  source: Pick<Program<T>, 'table' | 'readFile'>,
+  file: string,
+  logger: Logger,
+): SettingsOf<T>;
+export declare function signatureOf(ext: ReadonlyMap<string, string>, body: readonly Buffer[], secretKey: string): string;
+export declare const singleBrokerSettings: {
+  brokerRole: {
+    accepts: string;
+    fallback: 'ASYNC_MASTER';
+    doc: string;
+    parse(text: string): 'ASYNC_MASTER' | undefined;
+    print(value: 'ASYNC_MASTER'): string;
+    changeable?: boolean;
+    unit?: string;
+    secret?: boolean;
+  };
+  flushIntervalCommitLog: Setting<number>;
+  flushIntervalConsumeQueue: Setting<number>;
+  storePathRootDir: Setting<string>;
+  storePathCommitLog: {
+    readonly accepts: 'one folder without a comma, because the log cannot be spread over several,';
+    readonly parse: (path: string) => string | undefined;
+    readonly fallback: string;
+    readonly doc: string;
+    readonly print: (value: string) => string;
+    readonly changeable?: boolean;
+    readonly unit?: string;
+    readonly secret?: boolean;
+  };
+  mappedFileSizeCommitLog: Setting<number>;
+  mappedFileSizeConsumeQueue: Setting<number>;
+  messageIndexEnable: Setting<boolean>;
+  maxHashSlotNum: Setting<number>;
+  maxIndexNum: Setting<number>;
+  maxMsgsNumBatch: Setting<number>;
+  defaultQueryMaxNum: Setting<number>;
+  flushDiskType: Setting<'ASYNC_FLUSH' | 'SYNC_FLUSH'>;
+  flushCommitLogLeastPages: Setting<number>;
+  flushCommitLogThoroughInterval: Setting<number>;
+  syncFlushTimeout: Setting<number>;
+  flushConsumeQueueLeastPages: Setting<number>;
+  flushConsumeQueueThoroughInterval: Setting<number>;
+  osPageCacheBusyTimeOutMills: Setting<number>;
+  maxMessageSize: Setting<number>;
+  maxTransferBytesOnMessageInMemory: Setting<number>;
+  maxTransferCountOnMessageInMemory: Setting<number>;
+  maxTransferBytesOnMessageInDisk: Setting<number>;
+  maxTransferCountOnMessageInDisk: Setting<number>;
+  accessMessageInMemoryMaxRatio: Setting<number>;
+  maxFilterMessageSize: Setting<number>;
+  fileReservedTime: Setting<number>;
+  deleteWhen: Setting<string>;
+  cleanResourceInterval: Setting<number>;
+  deleteFileBatchMax: Setting<number>;
+  deleteCommitLogFilesInterval: Setting<number>;
+  deleteConsumeQueueFilesInterval: Setting<number>;
+  redeleteHangedFileInterval: Setting<number>;
+  diskMaxUsedSpaceRatio: Setting<number>;
+  diskSpaceCleanForciblyRatio: Setting<number>;
+  diskSpaceWarningLevelRatio: Setting<number>;
+  cleanFileForciblyEnable: Setting<boolean>;
+  checkCRCOnRecover: Setting<boolean>;
+  enabledAppendPropCRC: Setting<boolean>;
+  messageDelayLevel: Setting<string>;
+  readUnCommitted: Setting<boolean>;
+  'tls.server.mode': Setting<'disabled' | 'permissive' | 'enforcing'>;
+  'tls.config.file': Setting<string>;
+  'tls.server.certPath': Setting<string>;
+  'tls.server.keyPath': Setting<string>;
+  'tls.server.keyPassword': Setting<string>;
+  'tls.server.need.client.auth': Setting<'optional' | 'none' | 'require'>;
+  'tls.server.authClient': Setting<boolean>;
+  'tls.server.trustCertPath': Setting<string>;
+  useTLS: Setting<boolean | undefined>;
+  'tls.enable': Setting<boolean | undefined>;
+  'tls.client.certPath': Setting<string>;
+  'tls.client.keyPath': Setting<string>;
+  'tls.client.keyPassword': Setting<string>;
+  'tls.client.authServer': Setting<boolean>;
+  'tls.client.trustCertPath': Setting<string>;
+  'tls.client.serverName': Setting<string>;
+  'tls.ciphers': Setting<string>;
+  'tls.protocols': Setting<string>;
+  brokerFastFailureEnable: Setting<boolean>;
+  waitTimeMillsInSendQueue: Setting<number>;
+  waitTimeMillsInPullQueue: Setting<number>;
+  waitTimeMillsInLitePullQueue: Setting<number>;
+  waitTimeMillsInHeartbeatQueue: Setting<number>;
+  waitTimeMillsInTransactionQueue: Setting<number>;
+  waitTimeMillsInAckQueue: Setting<number>;
+  waitTimeMillsInAdminBrokerQueue: Setting<number>;
+  pullMessageThreadPoolNums: Setting<number>;
+  litePullMessageThreadPoolNums: Setting<number>;
+  queryMessageThreadPoolNums: Setting<number>;
+  serverChannelMaxIdleTimeSeconds: Setting<number>;
+  serverConnectionsMax: Setting<number>;
+  connectionRequestsMax: Setting<number>;
+  connectionInputSizeMax: Setting<number>;
+  serverInputSizeMax: Setting<number>;
+  connectionOutputSizeMax: Setting<number>;
+  serverOutputSizeMax: Setting<number>;
+  sendThreadPoolQueueCapacity: Setting<number>;
+  pullThreadPoolQueueCapacity: Setting<number>;
+  litePullThreadPoolQueueCapacity: Setting<number>;
+  ackThreadPoolQueueCapacity: Setting<number>;
+  replyThreadPoolQueueCapacity: Setting<number>;
+  queryThreadPoolQueueCapacity: Setting<number>;
+  clientManagerThreadPoolQueueCapacity: Setting<number>;
+  consumerManagerThreadPoolQueueCapacity: Setting<number>;
+  heartbeatThreadPoolQueueCapacity: Setting<number>;
+  endTransactionPoolQueueCapacity: Setting<number>;
+  adminBrokerThreadPoolQueueCapacity: Setting<number>;
+  transactionTimeOut: Setting<number>;
+  transactionCheckMax: Setting<number>;
+  transactionCheckInterval: Setting<number>;
+  transactionOpMsgMaxSize: Setting<number>;
+  transactionOpBatchInterval: Setting<number>;
+  transactionMetricFlushInterval: Setting<number>;
+  enableControllerMode: Setting<boolean>;
+  controllerAddr: Setting<string>;
+  allAckInSyncStateSet: Setting<boolean>;
+  minInSyncReplicas: Setting<number>;
+  haMaxTimeSlaveNotCatchup: Setting<number>;
+  syncFromLastFile: Setting<boolean>;
+  asyncLearner: Setting<boolean>;
+  brokerElectionPriority: Setting<number>;
+  brokerHeartbeatInterval: Setting<number>;
+  controllerHeartBeatTimeoutMills: Setting<number>;
+  checkSyncStateSetPeriod: Setting<number>;
+  syncBrokerMetadataPeriod: Setting<number>;
+  syncControllerMetadataPeriod: Setting<number>;
+  haAllowedAddresses: Setting<string>;
+  haTlsEnable: Setting<boolean>;
+  haMasterAddress: Setting<string>;
+  haSendHeartbeatInterval: Setting<number>;
+  haHousekeepingInterval: Setting<number>;
+  haTransferBatchSize: Setting<number>;
+  haFlowControlEnable: Setting<boolean>;
+  maxHaTransferByteInSecond: Setting<number>;
+  haMaxGapNotInSync: Setting<number>;
+  inSyncReplicas: Setting<number>;
+  slaveTimeout: Setting<number>;
+  slaveReadEnable: Setting<boolean>;
+  registerNameServerPeriod: Setting<number>;
+  registerBrokerTimeoutMills: Setting<number>;
+  compressedRegister: Setting<boolean>;
+  flushDelayOffsetInterval: Setting<number>;
+  timerWheelEnable: Setting<boolean>;
+  timerPrecisionMs: Setting<number>;
+  timerMaxDelaySec: Setting<number>;
+  timerRollWindowSlot: Setting<number>;
+  timerCongestNumEachSlot: Setting<number>;
+  timerFlushIntervalMs: Setting<number>;
+  mappedFileSizeTimerLog: Setting<number>;
+  appendTopicForTimerDeleteKey: Setting<boolean>;
+  recallMessageEnable: Setting<boolean>;
+  allowRecallWhenBrokerNotWriteable: Setting<boolean>;
+  longPollingEnable: Setting<boolean>;
+  shortPollingTimeMills: Setting<number>;
+  pullHeldMax: Setting<number>;
+  pullBatchMaxMessageCount: Setting<number>;
+  storeReplyMessageEnable: Setting<boolean>;
+  litePullMessageEnable: Setting<boolean>;
+  rejectPullConsumerEnable: Setting<boolean>;
+  notifyConsumerIdsChangedEnable: Setting<boolean>;
+  useServerSideResetOffset: Setting<boolean>;
+  enablePropertyFilter: Setting<boolean>;
+  filterSupportRetry: Setting<boolean>;
+  filterDataCleanTimeSpan: Setting<number>;
+  maxErrorRateOfBloomFilter: Setting<number>;
+  expectConsumerNumUseFilter: Setting<number>;
+  channelExpiredTimeout: Setting<number>;
+  subscriptionExpiredTimeout: Setting<number>;
+  flushConsumerOffsetInterval: Setting<number>;
+  rebalanceLockMaxLiveTime: Setting<number>;
+  rejectTransactionMessage: Setting<boolean>;
+  startAcceptSendRequestTimeStamp: Setting<number>;
+  updateBrokerConfigEnable: Setting<boolean>;
+  brokerPermission: Setting<number>;
+  autoCreateTopicEnable: Setting<boolean>;
+  defaultTopicQueueNums: Setting<number>;
+  autoCreateSubscriptionGroup: Setting<boolean>;
+  enableCreateSysGroup: Setting<boolean>;
+  clusterTopicEnable: Setting<boolean>;
+  brokerTopicEnable: Setting<boolean>;
+  traceTopicEnable: Setting<boolean>;
+  msgTraceTopicName: Setting<string>;
+  validateSystemTopicWhenUpdateTopic: Setting<boolean>;
+  enableMixedMessageType: Setting<boolean>;
+  enableSplitMetadata: Setting<boolean>;
+  splitMetadataSize: Setting<number>;
+  authenticationEnabled: Setting<boolean>;
+  authorizationEnabled: Setting<boolean>;
+  initAuthenticationUser: Setting<string>;
+  innerClientAuthenticationCredentials: Setting<string>;
+  authConfigPath: Setting<string>;
+  authenticationWhitelist: Setting<string>;
+  authorizationWhitelist: Setting<string>;
+  loginTimeout: Setting<number>;
+  loginFrameSizeMax: Setting<number>;
+  loginRequestsMax: Setting<number>;
+  brokerClusterName: Setting<string>;
+  brokerName: Setting<string>;
+  brokerId: Setting<number>;
+  namesrvAddr: Setting<string>;
+  namesrvEndpoint: Setting<string>;
+  bindAddress: Setting<string>;
+  allowAnonymous: Setting<boolean>;
+  listenPort: Setting<number>;
+  brokerIP1: Setting<string>;
+  brokerIP2: Setting<string>;
+  haListenPort: Setting<number>;
+  regionId: Setting<string>;
+  traceOn: Setting<boolean>;
+};
 export declare function sleep(clock: Clock, delayMs: number, signal?: AbortSignal): Promise<void>;
+export declare const springCodec: {
+  encode: (payload: unknown) => Buffer;
+  decode: (body: Buffer) => unknown;
+};
+export declare function startConsole({ host, port, allowAnonymous, ...options }: StartOptions): Promise<RunningConsole>;
+export declare const storeSettings: {
+  readonly storePathRootDir: Setting<string>;
+  readonly storePathCommitLog: {
+    readonly accepts: 'one folder without a comma, because the log cannot be spread over several,';
+    readonly parse: (path: string) => string | undefined;
+    readonly fallback: string;
+    readonly doc: string;
+    readonly print: (value: string) => string;
+    readonly changeable?: boolean;
+    readonly unit?: string;
+    readonly secret?: boolean;
+  };
+  readonly mappedFileSizeCommitLog: Setting<number>;
+  readonly mappedFileSizeConsumeQueue: Setting<number>;
+  readonly messageIndexEnable: Setting<boolean>;
+  readonly maxHashSlotNum: Setting<number>;
+  readonly maxIndexNum: Setting<number>;
+  readonly maxMsgsNumBatch: Setting<number>;
+  readonly defaultQueryMaxNum: Setting<number>;
+  readonly flushDiskType: Setting<'ASYNC_FLUSH' | 'SYNC_FLUSH'>;
+  readonly flushIntervalCommitLog: Setting<number>;
+  readonly flushCommitLogLeastPages: Setting<number>;
+  readonly flushCommitLogThoroughInterval: Setting<number>;
+  readonly syncFlushTimeout: Setting<number>;
+  readonly flushIntervalConsumeQueue: Setting<number>;
+  readonly flushConsumeQueueLeastPages: Setting<number>;
+  readonly flushConsumeQueueThoroughInterval: Setting<number>;
+  readonly osPageCacheBusyTimeOutMills: Setting<number>;
+  readonly maxMessageSize: Setting<number>;
+  readonly maxTransferBytesOnMessageInMemory: Setting<number>;
+  readonly maxTransferCountOnMessageInMemory: Setting<number>;
+  readonly maxTransferBytesOnMessageInDisk: Setting<number>;
+  readonly maxTransferCountOnMessageInDisk: Setting<number>;
+  readonly accessMessageInMemoryMaxRatio: Setting<number>;
+  readonly maxFilterMessageSize: Setting<number>;
+  readonly fileReservedTime: Setting<number>;
+  readonly deleteWhen: Setting<string>;
+  readonly cleanResourceInterval: Setting<number>;
+  readonly deleteFileBatchMax: Setting<number>;
+  readonly deleteCommitLogFilesInterval: Setting<number>;
+  readonly deleteConsumeQueueFilesInterval: Setting<number>;
+  readonly redeleteHangedFileInterval: Setting<number>;
+  readonly diskMaxUsedSpaceRatio: Setting<number>;
+  readonly diskSpaceCleanForciblyRatio: Setting<number>;
+  readonly diskSpaceWarningLevelRatio: Setting<number>;
+  readonly cleanFileForciblyEnable: Setting<boolean>;
+  readonly checkCRCOnRecover: Setting<boolean>;
+  readonly enabledAppendPropCRC: Setting<boolean>;
+  readonly messageDelayLevel: Setting<string>;
+  readonly readUnCommitted: Setting<boolean>;
+};
 export declare function streamPair(clock: Clock): [MemoryStream, MemoryStream];
 export declare const string: Kind<string>;
+export declare function switchOption(field: string, value: boolean | undefined, fallback: boolean): boolean;
 export declare function tagsCodeOf(tags: string | undefined): bigint;
 export declare const templateToken: (connection?: string) => symbol;
-export declare function text(fallback: string, doc: string, traits?: SettingTraits): Setting_2<string>;
+export declare function text(fallback: string, doc: string, traits?: SettingTraits): Setting<string>;
 export declare const time: Kind<number>;
+export declare const tlsInEffect: (settings: TlsSettings) => TlsSettings;
+export declare const tlsSettings: {
+  readonly 'tls.server.mode': Setting<'disabled' | 'permissive' | 'enforcing'>;
+  readonly 'tls.config.file': Setting<string>;
+  readonly 'tls.server.certPath': Setting<string>;
+  readonly 'tls.server.keyPath': Setting<string>;
+  readonly 'tls.server.keyPassword': Setting<string>;
+  readonly 'tls.server.need.client.auth': Setting<'optional' | 'none' | 'require'>;
+  readonly 'tls.server.authClient': Setting<boolean>;
+  readonly 'tls.server.trustCertPath': Setting<string>;
+  readonly useTLS: Setting<boolean | undefined>;
+  readonly 'tls.enable': Setting<boolean | undefined>;
+  readonly 'tls.client.certPath': Setting<string>;
+  readonly 'tls.client.keyPath': Setting<string>;
+  readonly 'tls.client.keyPassword': Setting<string>;
+  readonly 'tls.client.authServer': Setting<boolean>;
+  readonly 'tls.client.trustCertPath': Setting<string>;
+  readonly 'tls.client.serverName': Setting<string>;
+  readonly 'tls.ciphers': Setting<string>;
+  readonly 'tls.protocols': Setting<string>;
+};
+export declare const topic: Kind<string>;
 export declare const topicFilterTypes: readonly ['SINGLE_TAG', 'MULTI_TAG'];
+export declare function topicKind(
+  topic: string,
+  brokers?: readonly {
+    readonly cluster: string;
+    readonly brokerName: string;
+  }[],
+): TopicKind;
 export declare function topicProblem(topic: string): string | undefined;
+export declare const topics: (separator: string) => Kind<string>;
 export declare function transactionType(sysFlag: number): TransactionType;
 export declare function typeOrmTransactions<Manager extends TypeOrmManager>(
   dataSource: TypeOrmDataSource<Manager>,

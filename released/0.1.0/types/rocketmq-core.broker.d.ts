@@ -1,1 +1,0 @@
-export { Broker, BrokerConfig, BrokerHealth, BrokerOptions, Metric, MetricSample, brokerSettings } from './declarations.js';

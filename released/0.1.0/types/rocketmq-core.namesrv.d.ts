@@ -1,1 +1,0 @@
-export { NameServer, NameServerFigures, NameServerOptions, NamesrvConfig, namesrvSettings } from './declarations.js';

@@ -1,1 +1,0 @@
-export { Management, ManagementOptions, openManagement } from './declarations.js';

@@ -1,1 +1,0 @@
-export { LogSettings, openLogger, readCommandLine } from './declarations.js';

@@ -1,0 +1,10 @@
+export {
+  ConsoleHandler,
+  ConsoleOptions,
+  HandlerOptions,
+  Mount,
+  RunningConsole,
+  StartOptions,
+  createConsole,
+  startConsole,
+} from './declarations.js';

@@ -1,0 +1,7 @@
+export {
+  ConsoleMountOptions,
+  LoopbackGuard,
+  RocketMQConsoleAsyncOptions,
+  RocketMQConsoleModule,
+  RocketMQConsoleOptions,
+} from './declarations.js';

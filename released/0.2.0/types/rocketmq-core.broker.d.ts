@@ -1,0 +1,16 @@
+export {
+  Broker,
+  BrokerConfig as ReplicaConfig,
+  BrokerHealth,
+  BrokerOptions,
+  Metric,
+  MetricSample,
+  NewUser,
+  Replica,
+  ReplicaOptions,
+  ReplicationStatus,
+  SingleBrokerConfig as BrokerConfig,
+  brokerSettings as replicaSettings,
+  createBroker,
+  singleBrokerSettings as brokerSettings,
+} from './declarations.js';

@@ -1,0 +1,10 @@
+export {
+  ControllerStatus,
+  NameServer,
+  NameServerFigures,
+  NameServerOptions,
+  NamesrvConfig,
+  ReplicaSetStatus,
+  controllerMetrics,
+  namesrvSettings,
+} from './declarations.js';

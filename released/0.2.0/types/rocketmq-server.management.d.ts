@@ -1,0 +1,1 @@
+export { Management, ManagementOptions, controllerReadiness, openManagement } from './declarations.js';

@@ -1,0 +1,1 @@
+export { readPlainAclFiles } from './declarations.js';

@@ -1,0 +1,1 @@
+export { LogSettings, openLogger, readCommandLine, runMain } from './declarations.js';

@@ -1,0 +1,157 @@
+// The calls whose answers a release promises, in the order in which they run against `ConsoleCluster`, each with its exit code or HTTP status.
+// Every command and route needs one, and another for each option that changes the form of its answer.
+
+const json = (line, exitCode = 0) => [{ line: `rocketmq ${line} --json` }, exitCode];
+const plain = (line, exitCode = 0) => [{ line }, exitCode];
+const http = (route, input, status = 200) => [{ route, input }, status];
+const change = (route, input) => http(route, input, 204);
+
+const CLUSTER = '-c DefaultCluster';
+const orders = { topic: 'orders' };
+const billing = { group: 'billing' };
+const firstOrder = { ...orders, brokerName: 'broker-a', queueId: 0, queueOffset: 0 };
+
+const readingCommands = [
+  'clusterList',
+  'clusterList -m',
+  'brokerStatus -b $master',
+  'getBrokerConfig -b $master',
+  'getNamesrvConfig',
+  'topicList',
+  'topicList -c',
+  'topicRoute -t orders',
+  'topicRoute -t orders -l',
+  'topicStatus -t orders',
+  'topicClusterList -t orders',
+  'statsAll -t orders',
+  'consumerProgress',
+  'consumerProgress -g billing -s true',
+  'getConsumerConfig -g billing',
+  'consumerConnection -g billing',
+  'consumerStatus -g billing',
+  'producerConnection -g shop -t orders',
+  'producer -b $master',
+  'queryMsgById -i $offsetMessageId',
+  'queryMsgById -i $offsetMessageId -g billing -d $clientId',
+  'queryMsgByUniqueKey -t orders -i $messageId',
+  'queryMsgByKey -t orders -k consumed',
+  'queryMsgByOffset -t orders -b broker-a -i 0 -o 0',
+  'queryMsgTraceById -i $messageId',
+  'printMsg -t orders',
+  'printMsgByQueue -t orders -a broker-a -i 0 -f true',
+  'consumeMessage -t orders -c 1',
+  'deadLetterList',
+  'printDeadLetter -g billing',
+  'resendDeadLetter -g billing --dryRun',
+  'resetOffsetByTime -g billing -t orders -s 0 --dryRun',
+  'haStatus -b $master',
+  'haStatus -b $slave',
+  'getSyncStateSet -a $controller',
+  'getBrokerEpoch',
+  'getControllerMetaData -a $controller',
+].map((line) => json(line));
+
+const otherEnds = [
+  plain('rocketmq --version'),
+  plain('rocketmq help'),
+  plain('rocketmq TOPICLIST'),
+  ...['bash', 'zsh', 'fish'].map((shell) => plain(`rocketmq completion ${shell}`)),
+  json('getSyncStateSet -a $master', 1),
+  json('noSuchCommand', 2),
+  json('topicList --noSuchFlag', 2),
+  json('topicStatus', 2),
+  json('topicStatus -t missing', 3),
+  [{ line: 'rocketmq topicList', isInterrupted: true }, 130],
+  plain('rocketmq-console --help'),
+  plain('rocketmq-console --port 0 --readOnly --allowedHosts mq.example'),
+  plain('rocketmq-console --port $consolePort', 1),
+  plain('rocketmq-console --port none', 2),
+  plain('rocketmq-console --noSuchFlag', 2),
+];
+
+const readingRoutes = [
+  http('GET session'),
+  http('GET topics', undefined, 401),
+  http('POST session', { username: 'root', password: 'wrong' }, 401),
+  http('POST session', { username: 'root', password: 'secret-of-root' }),
+  http('GET overview'),
+  http('GET rates'),
+  http('GET settings', { address: '$master' }),
+  http('GET topics'),
+  http('GET topic', orders),
+  http('GET topic/producers', orders),
+  http('GET groups'),
+  http('GET group', billing),
+  http('GET group/lag', billing),
+  http('GET group/reset', { ...billing, ...orders, to: 'first' }),
+  http('GET messages', { ...orders, tag: 'A', limit: 1 }),
+  http('GET messages.csv', orders),
+  http('GET message', firstOrder),
+  http('GET message/track', firstOrder),
+  http('GET dead-letter-groups'),
+  http('GET dead-letters', billing),
+  http('GET dead-letters.csv', billing),
+  http('GET delayed'),
+  http('GET transactions'),
+  http('GET topic', { topic: 'missing' }, 404),
+  http('GET topic', {}, 400),
+  [{ route: 'DELETE topic', input: orders, headers: {} }, 403],
+];
+
+const changingRoutes = [
+  change('PUT setting', { address: '$master', name: 'brokerPermission', value: '6' }),
+  change('POST topic', { topic: 'by-route', readQueueNums: 1, writeQueueNums: 1, messageType: 'NORMAL' }),
+  http('GET topic', { topic: 'by-route' }),
+  http('POST topic', { topic: 'by-route', readQueueNums: 1, writeQueueNums: 1 }, 409),
+  change('PUT topic', { topic: 'by-route', readQueueNums: 2, writeQueueNums: 2 }),
+  http('POST message', { topic: 'by-route', body: 'text' }),
+  change('DELETE topic', { topic: 'by-route' }),
+  http('POST resend', { ...billing, dryRun: true }),
+  http('GET resends'),
+  http('DELETE resend', { id: '$id' }),
+  change('POST transaction/check', { ...orders, brokerName: 'broker-a', offsetMessageId: '$givenUpId' }),
+  json(`updateSubGroup ${CLUSTER} -g by-route`),
+  change('PUT group', { group: 'by-route', retryMaxTimes: 3 }),
+  change('POST group/reset', { group: 'by-route', ...orders, to: 'last' }),
+  change('DELETE group', { group: 'by-route' }),
+  change('POST user', { username: 'by-route', password: 'secret-of-route' }),
+  change('PUT user', { username: 'by-route', userStatus: 'disable' }),
+  change('PUT policy', { username: 'by-route', resource: 'Topic:orders', actions: ['Pub'], decision: 'Allow', sourceIps: ['10.0.0.7'] }),
+  http('GET users'),
+  change('DELETE policy', { username: 'by-route', resource: 'Topic:orders' }),
+  change('DELETE user', { username: 'by-route' }),
+  change('DELETE session'),
+];
+
+const changingCommands = [
+  `updateBrokerConfig ${CLUSTER} -k brokerPermission -v 6`,
+  `updateTopic ${CLUSTER} -t by-command`,
+  'topicStatus -t by-command',
+  'sendMessage -t by-command -p -',
+  'updateOrderConf -t by-command -m put -v broker-a:8',
+  `updateTopicPerm ${CLUSTER} -t by-command -p 4`,
+  `deleteTopic ${CLUSTER} -t by-command`,
+  `updateSubGroup ${CLUSTER} -g by-command`,
+  'cloneGroupOffset -s billing -d by-command -t orders',
+  'resetOffsetByTime -g by-command -t orders -s 0',
+  'skipAccumulatedMessage -g by-command -t orders',
+  `deleteSubGroup ${CLUSTER} -g by-command`,
+  'resendDeadLetter -g billing',
+  // Only the master: its slave may copy a change before the command has reached it.
+  'createUser -b $master -u by-command -p -',
+  'updateUser -b $master -u by-command -s disable',
+  'getUser -u by-command',
+  'listUser',
+  'createAcl -b $master -s User:by-command -r Topic:orders -a Pub,Sub -d Allow -i 10.0.0.7',
+  'getAcl -s User:by-command',
+  'listAcl',
+  'updateAcl -b $master -s User:by-command -r Topic:orders -a Pub -d Deny',
+  'deleteAcl -b $master -s User:by-command',
+  'deleteUser -b $master -u by-command',
+  'wipeWritePerm -b broker-a',
+  'addWritePerm -b broker-a',
+  `electMaster -a $controller ${CLUSTER} -bn broker-a -b 2`,
+  `cleanBrokerMetadata -a $controller ${CLUSTER} -bn broker-a -b 1 -l`,
+].map((line) => json(line));
+
+export const calls = [...readingCommands, ...otherEnds, ...readingRoutes, ...changingRoutes, ...changingCommands];

@@ -1,0 +1,4 @@
+export function releasedPath(release: string, ...path: readonly string[]): string;
+export function releasedJson<T = unknown>(release: string, ...path: readonly string[]): T;
+export function releases(): string[];
+export function releasesSince(part: string): string[];

@@ -1,0 +1,22 @@
+// The releases that are kept in `released`.
+import { existsSync, readdirSync, readFileSync } from 'node:fs';
+import { join, resolve } from 'node:path';
+
+const RELEASED = resolve(import.meta.dirname, '../../released');
+
+export const compareVersions = (a, b) => a.localeCompare(b, 'en', { numeric: true });
+
+export const releasedPath = (release, ...path) => join(RELEASED, release, ...path);
+
+export const releasedJson = (release, ...path) => JSON.parse(readFileSync(releasedPath(release, ...path), 'utf8'));
+
+/** The versions, the oldest first. */
+export const releases = () => readdirSync(RELEASED).sort(compareVersions);
+
+/** The first release that has a part, and all later ones. A later release that lacks the part then fails its tests instead of skipping them. */
+export function releasesSince(part) {
+  const all = releases();
+  const first = all.findIndex((release) => existsSync(releasedPath(release, part)));
+  if (first === -1) throw new Error(`no release in ${RELEASED} has ${part}`);
+  return all.slice(first);
+}

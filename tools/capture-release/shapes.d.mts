@@ -1,0 +1,1 @@
+export function breaksOf(released: unknown, today: unknown): string[];
