@@ -142,9 +142,11 @@ export class TimerWheel {
 
   /** All slots with messages. */
   *slots(): Generator<Slot> {
+    const zeros = Buffer.alloc(Math.min(READ_SLOTS, this.slotCount) * SLOT_SIZE);
     for (let start = 0; start < this.slotCount; start += READ_SLOTS) {
       const count = Math.min(READ_SLOTS, this.slotCount - start);
       const bytes = this.bytesOf(start, count);
+      if (!this.hasChanges && bytes.equals(zeros.subarray(0, bytes.length))) continue;
       for (let i = 0; i < count; i++) {
         const known = this.hasChanges ? this.known(start + i) : undefined;
         // Of more than a million slots nearly all are empty. For these, only the tick is read.
