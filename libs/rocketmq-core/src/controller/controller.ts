@@ -18,7 +18,7 @@ import { electionLoop } from './election-loop.js';
 import { groupRequests } from './group-requests.js';
 import { addressOf, type Group, groupOf, type Member } from './group/members.js';
 import { PeerLinks } from './group/peer-links.js';
-import { RegisterLoop } from './group/register-loop.js';
+import { RaftLoop } from './group/raft-loop.js';
 import { type ReplicaSets, StateFile } from './group/state-file.js';
 import type { DurableState } from './raft/durable-state.js';
 import { Register } from './raft/register.js';
@@ -113,7 +113,7 @@ export class Controller {
     const { config, group, client, file } = this;
     const { clock, random, logger } = this.options;
     const links = new PeerLinks(group, client, logger);
-    const register = new RegisterLoop({
+    const register = new RaftLoop({
       register: new Register({ id: group.self.id, members: group.members.map(({ id }) => id), state, random }),
       save: (next) => file.save(next),
       send: (message) => links.send(message),

@@ -2,13 +2,13 @@ import { messageOf, RequestRejected } from '../base/index.js';
 import { encodeSyncStateSet, NotifyBrokerRoleChanged, type ReplicaSet, ResponseCode } from '../protocol/index.js';
 import type { RemotingClient } from '../remoting/index.js';
 import type { Clock, Logger } from '../runtime/index.js';
-import type { RegisterLoop } from './group/register-loop.js';
+import type { RaftLoop } from './group/raft-loop.js';
 import type { ReplicaSets } from './group/state-file.js';
 import { elect } from './sets/election.js';
 import type { HeartbeatTable, Liveness } from './sets/heartbeat-table.js';
 
 export interface CoordinatorParts {
-  readonly register: Pick<RegisterLoop<ReplicaSets>, 'change'>;
+  readonly register: Pick<RaftLoop<ReplicaSets>, 'change'>;
   readonly heartbeats: Pick<HeartbeatTable, 'of'>;
   readonly client: Pick<RemotingClient, 'oneway'>;
   readonly clock: Clock;
@@ -44,7 +44,7 @@ export class Coordinator {
     return this.parts.heartbeats.of(brokerName, this.parts.clock.monotonic());
   }
 
-  /** A set without replicas is deleted. @throws RequestRejected of the rule, or of `RegisterLoop.change` */
+  /** A set without replicas is deleted. @throws RequestRejected of the rule, or of `RaftLoop.change` */
   async change(brokerName: string, rule: (set: ReplicaSet | undefined, liveness: Liveness) => ReplicaSet): Promise<SetChange> {
     let change!: SetChange;
     await this.parts.register.change((sets) => {

@@ -1,13 +1,13 @@
 import { isRequestRejected } from '../base/index.js';
 import { type Clock, type Logger, Loop } from '../runtime/index.js';
 import type { Coordinator } from './coordinator.js';
-import type { RegisterLoop } from './group/register-loop.js';
+import type { RaftLoop } from './group/raft-loop.js';
 import type { ReplicaSets } from './group/state-file.js';
 import type { HeartbeatTable } from './sets/heartbeat-table.js';
 
 export interface ElectionLoopOptions {
   readonly coordinator: Pick<Coordinator, 'electAll'>;
-  readonly register: Pick<RegisterLoop<ReplicaSets>, 'isLeading' | 'local'>;
+  readonly register: Pick<RaftLoop<ReplicaSets>, 'isLeading' | 'local'>;
   readonly heartbeats: HeartbeatTable;
   readonly periodMs: number;
   readonly clock: Clock;

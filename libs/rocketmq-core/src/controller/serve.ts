@@ -5,7 +5,7 @@ import type { ControllerConfig } from './config.js';
 import type { Coordinator } from './coordinator.js';
 import type { Member } from './group/members.js';
 import type { PeerLinks } from './group/peer-links.js';
-import type { RegisterLoop } from './group/register-loop.js';
+import type { RaftLoop } from './group/raft-loop.js';
 import type { ReplicaSets } from './group/state-file.js';
 import type { HeartbeatTable } from './sets/heartbeat-table.js';
 
@@ -15,7 +15,7 @@ export interface ControllerParts {
   /** With the ports in use. */
   readonly members: () => readonly Member[];
   readonly links: PeerLinks;
-  readonly register: RegisterLoop<ReplicaSets>;
+  readonly register: RaftLoop<ReplicaSets>;
   readonly coordinator: Coordinator;
   readonly heartbeats: HeartbeatTable;
   readonly clock: Clock;

@@ -4,7 +4,7 @@ import { type Clock, type Logger, Loop, SerialQueue } from '../../runtime/index.
 import type { DurableState } from '../raft/durable-state.js';
 import type { Message, Register } from '../raft/register.js';
 
-export interface RegisterLoopParts<T> {
+export interface RaftLoopParts<T> {
   readonly register: Register<T>;
   readonly save: (state: DurableState<T>) => Promise<void>;
   readonly send: (message: Message<T>) => void;
@@ -15,7 +15,7 @@ export interface RegisterLoopParts<T> {
 const TICK_MS = 150;
 
 /** Gives a register its time, disk and network. Steps run one at a time, and nothing of a step shows before its state is durable. */
-export class RegisterLoop<T> {
+export class RaftLoop<T> {
   private readonly loop: Loop;
   private readonly steps = new SerialQueue();
   private readonly changes = new SerialQueue();
@@ -27,7 +27,7 @@ export class RegisterLoop<T> {
   private diskError: string | undefined;
   private stopped = false;
 
-  constructor(private readonly parts: RegisterLoopParts<T>) {
+  constructor(private readonly parts: RaftLoopParts<T>) {
     const { register, clock, logger } = parts;
     this.saved = register.state;
     this.loop = new Loop({ name: 'tick of the controller', clock, logger, periodMs: TICK_MS, run: () => this.tick() });
