@@ -1,0 +1,4 @@
+// For the other packages of this project. Any release may change these names.
+export { messageOf } from '../base/index.js';
+export { SystemClock } from '../runtime/index.js';
+export { runService } from '../service/service-run.js';
