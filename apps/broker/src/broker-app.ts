@@ -11,9 +11,8 @@ import {
   type Service,
   type SettingsOf,
 } from 'rocketmq-core/service';
-import type { Management } from 'rocketmq-server/management';
+import { BrokerHost, type Management, serveManagement } from 'rocketmq-server/monitoring';
 import { openLogger, readCommandLine } from 'rocketmq-server/program';
-import { BrokerHost } from './broker.host.js';
 import { innerNamesrv, innerNamesrvSettings } from './inner-namesrv.js';
 import { migratedUsers, migrationSettings } from './migrated-users.js';
 
@@ -80,12 +79,9 @@ class BrokerService implements Service {
     this.host.onFailure(listener);
   }
 
-  // Loaded on demand, because Nest takes half of the memory of this process.
-  private async openManagement(): Promise<Management> {
-    const { openManagement } = await import('rocketmq-server/management');
-    const { BrokerAppModule } = await import('./broker-app.module.js');
+  private openManagement(): Promise<Management> {
     const mayRead = managementAsks(this.settings) ? this.host.mayRead.bind(this.host) : undefined;
     const certificate = managementCertificate(this.settings, this.logger);
-    return openManagement(BrokerAppModule.forRoot(this.host), { ...this.settings, logger: this.logger, mayRead, certificate });
+    return serveManagement(this.host, { ...this.settings, logger: this.logger, mayRead, certificate });
   }
 }

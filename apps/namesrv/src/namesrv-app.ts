@@ -14,9 +14,9 @@ import {
   type Service,
   type SettingsOf,
 } from 'rocketmq-core/service';
-import type { Management } from 'rocketmq-server/management';
+import { type Management, serveManagement } from 'rocketmq-server/monitoring';
 import { openLogger, readCommandLine } from 'rocketmq-server/program';
-import { NamesrvHost } from './namesrv.host.js';
+import { NamesrvHost } from './namesrv-host.js';
 
 const STOP_TIMEOUT_MS = 5000;
 const MANAGEMENT_PORT = 9877;
@@ -75,12 +75,9 @@ class NamesrvService implements Service {
     // A name server has no store that could fail.
   }
 
-  // Loaded on demand, because Nest takes half of the memory of this process.
-  private async openManagement(): Promise<Management> {
-    const { openManagement } = await import('rocketmq-server/management');
-    const { NamesrvAppModule } = await import('./namesrv-app.module.js');
+  private openManagement(): Promise<Management> {
     const mayRead = managementAsks(this.settings) ? this.host.mayRead.bind(this.host) : undefined;
     const certificate = managementCertificate(this.settings, this.logger);
-    return openManagement(NamesrvAppModule.forRoot(this.host), { ...this.settings, logger: this.logger, mayRead, certificate });
+    return serveManagement(this.host, { ...this.settings, logger: this.logger, mayRead, certificate });
   }
 }

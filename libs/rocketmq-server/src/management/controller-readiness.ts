@@ -1,12 +1,16 @@
 import { ServiceUnavailableException } from '@nestjs/common';
+import { controllerHealth } from '../monitoring/routes.js';
 
 /**
- * The answer of `/readyz/controller`.
+ * The answer of `/readyz/controller`, for a Nest controller.
  * @param status undefined when the process runs no controller
  * @throws ServiceUnavailableException unless the controller takes part in fail-overs
  */
-export function controllerReadiness(status: { readonly role: string; readonly problem: string | undefined } | undefined) {
-  if (status === undefined) throw new ServiceUnavailableException({ status: 'off' });
-  if (status.problem !== undefined) throw new ServiceUnavailableException({ status: 'down', reason: status.problem });
-  return { status: 'ready', role: status.role };
+export function controllerReadiness(status: { readonly role: string; readonly problem: string | undefined } | undefined): {
+  status: string;
+  role: string;
+} {
+  const health = controllerHealth(status);
+  if (health.status !== 'ready') throw new ServiceUnavailableException(health);
+  return health;
 }

@@ -1,2 +1,3 @@
+export type { Management, ManagementOptions } from '../monitoring/management-port.js';
 export { controllerReadiness } from './controller-readiness.js';
-export { openManagement, type Management, type ManagementOptions } from './management.js';
+export { openManagement } from './management.js';

@@ -2,39 +2,19 @@ import 'reflect-metadata';
 import type { DynamicModule, LoggerService } from '@nestjs/common';
 import { NestFactory } from '@nestjs/core';
 import type { NestExpressApplication } from '@nestjs/platform-express';
+import type { IncomingMessage, ServerResponse } from 'node:http';
 import type { Server } from 'node:https';
-import { loginRequired, type MayRead } from './login.js';
-import type { Logger, managementCertificate } from 'rocketmq-core/service';
-
-/** As on the other ports. Node's default is two minutes. */
-const HANDSHAKE_MS = 10_000;
-
-export interface ManagementOptions {
-  readonly managementAddress: string;
-  readonly managementPort: number;
-  /** Whether any free port will do when this one is taken, because the operator has not chosen it. */
-  readonly isPortDefault?: boolean;
-  readonly logger: Logger;
-  /** Decides who may read more than the health. Undefined: any client. */
-  readonly mayRead?: MayRead | undefined;
-  /** For HTTPS. Undefined: HTTP. */
-  readonly certificate?: ReturnType<typeof managementCertificate>;
-}
-
-export interface Management {
-  readonly url: string;
-  close(): Promise<void>;
-}
+import type { Logger } from 'rocketmq-core/service';
+import { isAllowed, LOGIN_CHALLENGE } from '../monitoring/login.js';
+import { httpsOptionsOf, type Management, type ManagementOptions, openPort } from '../monitoring/management-port.js';
 
 /**
- * Serves the controllers of the module.
+ * Serves the controllers of a Nest module at a management address. The servers of this project use `serveManagement`, which loads no Nest.
  * @throws Error that names the setting when the port cannot be opened
  */
-export async function openManagement(
-  module: DynamicModule,
-  { managementAddress, managementPort, isPortDefault = false, logger, mayRead, certificate }: ManagementOptions,
-): Promise<Management> {
-  const httpsOptions = certificate && { ...certificate.context, handshakeTimeout: HANDSHAKE_MS };
+export async function openManagement(module: DynamicModule, options: ManagementOptions): Promise<Management> {
+  const { managementAddress, logger, mayRead, certificate } = options;
+  const httpsOptions = httpsOptionsOf(options);
   const app = await NestFactory.create<NestExpressApplication>(module, {
     logger: nestLogger(logger),
     abortOnError: false,
@@ -43,30 +23,22 @@ export async function openManagement(
     ...(httpsOptions && { httpsOptions }),
   });
   app.disable('x-powered-by');
-  if (mayRead !== undefined) app.use(loginRequired(mayRead));
-  try {
-    await app.listen(managementPort, managementAddress).catch(async (error: unknown) => {
-      if (!isPortDefault || (error as NodeJS.ErrnoException).code !== 'EADDRINUSE') throw error;
-      await app.listen(0, managementAddress);
-      logger.log('warn', 'managementPort is taken, so a free port is used', {
-        taken: managementPort,
-        management: await app.getUrl(),
-      });
-    });
-  } catch (error) {
-    await app.close();
-    const reason = error instanceof Error ? error.message : String(error);
-    throw new Error(
-      `managementPort=${managementPort} cannot be opened: ${reason}. Set another managementPort; 0 takes any that is free, -1 opens none`,
-      { cause: error },
+  if (mayRead !== undefined) {
+    app.use((request: IncomingMessage & { readonly path: string }, response: ServerResponse, next: () => void) =>
+      isAllowed(request.path, request, mayRead) ? next() : response.writeHead(401, LOGIN_CHALLENGE).end(),
     );
   }
+  const listen = (port: number) => app.listen(port, managementAddress).then(() => app.getUrl());
+  const url = await openPort(listen, options).catch(async (error: unknown) => {
+    await app.close();
+    throw error;
+  });
   certificate?.start(app.getHttpServer() as Server);
   const close = async () => {
     await certificate?.stop();
     await app.close();
   };
-  return { url: await app.getUrl(), close };
+  return { url, close };
 }
 
 /** Passes on the messages of Nest. Its reports about the start are useful to developers only, so they get level `debug`. */

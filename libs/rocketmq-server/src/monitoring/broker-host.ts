@@ -1,18 +1,19 @@
 import type { Broker, BrokerHealth, Metric, Replica } from 'rocketmq-core/broker';
 import { controllerMetrics, type ControllerStatus, type NameServer } from 'rocketmq-core/namesrv';
+import type { Health, MonitoredServer } from './routes.js';
 
 /** Within the time that a program has after its deadline. */
 const NAMESRV_STOP_MS = 1000;
 
-/** The state of the broker for the management endpoints. */
-export class BrokerHost {
+/** Starts and stops a broker, with the name server in its process if it has one, and tells the management address how they are. */
+export class BrokerHost implements MonitoredServer {
   private failure: string | undefined;
   private started = false;
 
   /** @param givesReasons whether anonymous callers may read why the broker is unhealthy */
   constructor(
     private readonly broker: Broker | Replica,
-    readonly givesReasons = true,
+    private readonly givesReasons = true,
     private readonly namesrv?: NameServer,
   ) {
     broker.onFailure((reason) => (this.failure = reason));
@@ -23,25 +24,24 @@ export class BrokerHost {
   }
 
   /** A broker is alive until its store fails, also during recovery and shutdown. */
-  health(): BrokerHealth {
-    if (this.failure !== undefined) return { status: 'down', reason: `the store has failed: ${this.failure}` };
+  health(): Health {
+    if (this.failure !== undefined) return this.shown({ status: 'down', reason: `the store has failed: ${this.failure}` });
     const health = this.started ? this.broker.health() : undefined;
-    return health?.status === 'up' ? health : { status: 'up' };
+    return this.shown(health?.status === 'up' ? health : { status: 'up' });
   }
 
   mayRead(login: Parameters<Broker['mayRead']>[0]): boolean {
     return this.broker.mayRead(login);
   }
 
-  readiness(): BrokerHealth {
-    return this.broker.readiness();
+  readiness(): Health {
+    return this.shown(this.broker.readiness());
   }
 
   controllerStatus(): ControllerStatus | undefined {
     return this.namesrv?.controllerStatus();
   }
 
-  /** @returns undefined while the store is not open yet */
   async metrics(): Promise<Metric[] | undefined> {
     if (!this.started) return undefined;
     const controller = this.controllerStatus();
@@ -60,5 +60,9 @@ export class BrokerHost {
 
   onFailure(listener: (reason: string) => void): void {
     this.broker.onFailure(listener);
+  }
+
+  private shown(health: BrokerHealth): Health {
+    return this.givesReasons ? health : { status: health.status };
   }
 }

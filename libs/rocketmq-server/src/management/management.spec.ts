@@ -1,11 +1,16 @@
 import { Controller, Get, Module } from '@nestjs/common';
-import { openManagement, type Management } from './management.js';
+import { controllerReadiness, type Management, openManagement } from './index.js';
 
 @Controller()
 class Pages {
   @Get('healthz')
   health() {
     return { status: 'up' };
+  }
+
+  @Get('readyz/controller')
+  controller() {
+    return controllerReadiness({ role: 'candidate', problem: 'no majority' });
   }
 
   @Get('metrics')
@@ -17,7 +22,7 @@ class Pages {
 @Module({ controllers: [Pages] })
 class PagesModule {}
 
-describe('a management address that asks for a user', () => {
+describe('a management address with Nest controllers that asks for a user', () => {
   let management: Management;
   beforeAll(async () => {
     management = await openManagement(
@@ -47,6 +52,23 @@ describe('a management address that asks for a user', () => {
 
   it('tells load balancers whether the server is well', async () => {
     expect(await ask('healthz')).toEqual([200, '{"status":"up"}']);
+  });
+
+  it('answers 503 for a controller that takes no part', async () => {
+    expect(await ask('readyz/controller')).toEqual([503, '{"status":"down","reason":"no majority"}']);
+    expect(controllerReadiness({ role: 'leader', problem: undefined })).toEqual({ status: 'ready', role: 'leader' });
+  });
+
+  it('names a port that is taken, and gives way when that is the default', async () => {
+    const options = {
+      managementAddress: '127.0.0.1',
+      managementPort: Number(new URL(management.url).port),
+      logger: { log: () => undefined },
+    };
+    await expect(openManagement({ module: PagesModule }, options)).rejects.toThrow(/^managementPort=\d+ cannot be opened: .*EADDRINUSE/);
+    const other = await openManagement({ module: PagesModule }, { ...options, isPortDefault: true });
+    expect(await (await fetch(`${other.url}/metrics`)).text()).toBe('figures');
+    await other.close();
   });
 
   it('names the way to log in', async () => {

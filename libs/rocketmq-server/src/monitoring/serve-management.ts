@@ -1,0 +1,53 @@
+import { once } from 'node:events';
+import { createServer } from 'node:http';
+import { createServer as createHttpsServer } from 'node:https';
+import { type AddressInfo, isIPv6, type Socket } from 'node:net';
+import { getRequestListener } from '@hono/node-server';
+import { httpsOptionsOf, type Management, type ManagementOptions, openPort } from './management-port.js';
+import { managementRoutes, type MonitoredServer } from './routes.js';
+
+const LOOPBACK_OF_WILDCARD: ReadonlyMap<string, string> = new Map([
+  ['0.0.0.0', '127.0.0.1'],
+  ['::', '::1'],
+]);
+
+/**
+ * Serves `/healthz`, `/readyz`, `/readyz/controller` and `/metrics` of a server.
+ * @throws Error that names the setting when the port cannot be opened
+ */
+export async function serveManagement(monitored: MonitoredServer, options: ManagementOptions): Promise<Management> {
+  const { managementAddress, certificate, logger } = options;
+  const listener = getRequestListener(managementRoutes(monitored, options).fetch, {
+    // The checks of load balancers may speak HTTP/1.0, without a Host header.
+    hostname: 'localhost',
+    // By default the adapter replaces Request and Response for the whole process.
+    overrideGlobalObjects: false,
+  });
+  const httpsOptions = httpsOptionsOf(options);
+  const secure = httpsOptions && createHttpsServer(httpsOptions);
+  const server = secure ?? createServer();
+  server.on('request', (request, response) => void listener(request, response));
+  // `closeAllConnections` would miss those that are still in their TLS handshake.
+  const sockets = new Set<Socket>();
+  server.on('connection', (socket: Socket) => sockets.add(socket.on('close', () => sockets.delete(socket))));
+  const url = await openPort(async (port) => {
+    await once(server.listen(port, managementAddress), 'listening');
+    return urlOf(secure ? 'https' : 'http', server.address() as AddressInfo);
+  }, options);
+  server.on('error', ({ message }) => logger.log('error', 'a connection was not accepted', { error: message }));
+  if (secure) certificate?.start(secure);
+  return {
+    url,
+    async close() {
+      await certificate?.stop();
+      const closed = new Promise((resolve) => server.close(resolve));
+      for (const socket of sockets) socket.destroy();
+      await closed;
+    },
+  };
+}
+
+function urlOf(scheme: string, { address, port }: AddressInfo): string {
+  const host = LOOPBACK_OF_WILDCARD.get(address) ?? address;
+  return `${scheme}://${isIPv6(host) ? `[${host}]` : host}:${port}`;
+}
