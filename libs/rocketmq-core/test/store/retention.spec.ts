@@ -317,6 +317,20 @@ describe('a full disk', () => {
     await opened.store.close();
   });
 
+  it('is not full while it has diskSpaceAmpleSize free, and loses no message then', async () => {
+    const opened = await open({ diskSpaceAmpleSize: 40, cleanFileForciblyEnable: true });
+    await fill(opened, 40);
+    const before = log(opened);
+    opened.files.space = { total: 1000, free: 40 };
+    await pass(opened, 70_000);
+    expect(log(opened)).toEqual(before);
+    expect(await opened.store.append(messageDraft())).toMatchObject({ kind: 'ok', queueOffset: 40 });
+    opened.files.space = { total: 1000, free: 39 };
+    await pass(opened, 10_000);
+    expect(await opened.store.append(messageDraft())).toMatchObject({ kind: 'not-writable' });
+    await opened.store.close();
+  });
+
   it('loses the oldest messages where that is allowed', async () => {
     const opened = await open({ cleanFileForciblyEnable: true });
     await fill(opened, 40);

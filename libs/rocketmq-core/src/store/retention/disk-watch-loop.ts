@@ -56,13 +56,20 @@ export class DiskWatchLoop {
     return total === 0 ? 0 : (total - free) / total;
   }
 
+  /** The used share as far as it calls for action: 0 while the disk has ample space. */
+  private pressingShare(folder: string): number {
+    const { config, files } = this.options;
+    const isAmple = config.diskSpaceAmpleSize > 0 && files.spaceSync(folder).free >= config.diskSpaceAmpleSize;
+    return isAmple ? 0 : this.usedShare(folder);
+  }
+
   check(): DiskPressure {
     const { health, log, folders } = this.options;
-    const used = this.used;
-    const pressure = this.pressureOf(Math.max(used.commitLog, used.consumeQueue));
+    const [commitLog, consumeQueue] = [this.pressingShare(folders.commitLog), this.pressingShare(folders.consumeQueue)];
+    const share = Math.max(commitLog, consumeQueue);
+    const pressure = this.pressureOf(share);
     if (pressure === 'full') {
-      const [share, folder] =
-        used.commitLog >= used.consumeQueue ? [used.commitLog, folders.commitLog] : [used.consumeQueue, folders.consumeQueue];
+      const folder = commitLog >= consumeQueue ? folders.commitLog : folders.consumeQueue;
       health.diskFull(`the disk of ${folder} is full: ${(share * 100).toFixed(1)} % used`);
     } else {
       health.diskHasRoom();
