@@ -25,6 +25,7 @@ async function runPrograms(path, namesrvAddr) {
   assert.deepEqual(await whileRunning(watch, options, (child) => child.stdout.destroy()), { end: 0, stderr: '' });
   assert.match(await run(`${rocketmq}-console`, ['--help'], options), /--namesrvAddr/);
   assert.equal((await whileRunning([rocketmq, 'console', '--port', '0'], options, fetchPageAndStop)).end, 0);
+  await assert.rejects(run(rocketmq, ['dev', '--temporary'], options), /rocketmq dev: the package rocketmq-server is missing/);
 
   const nest = Object.entries(nestOf('^11')).map((entry) => entry.join('@'));
   await run('npm', ['install', '--no-audit', '--no-fund', '--prefer-offline', ...nest, '@nestjs/platform-fastify@^11'], options);

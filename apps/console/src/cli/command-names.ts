@@ -14,6 +14,8 @@ const onlyInMqadmin = `
   .trim()
   .split(/\s+/);
 
+const LOCAL_CLUSTER = 'To start a whole local RocketMQ, run: rocketmq dev';
+
 /**
  * Rewrites what mqadmin accepts and Commander does not: command names in any case, and the two-letter option `-bn`.
  * @throws UsageError for an unknown command
@@ -35,7 +37,9 @@ function canonicalName(word: string, names: readonly string[]): string {
   const name = names.find(isMeant);
   if (name !== undefined) return name;
   if (onlyInMqadmin.some(isMeant)) throw new UsageError(`${word} is not supported: use Apache's mqadmin for it`);
-  if (word === 'broker' || word === 'namesrv') throw new UsageError(`this server is a separate package and command: rocketmq-${word}`);
+  if (word === 'broker' || word === 'namesrv')
+    throw new UsageError(`this server is a separate package and command: rocketmq-${word}. ${LOCAL_CLUSTER}`);
+  if (['start', 'up', 'run', 'serve', 'server'].some(isMeant)) throw new UsageError(`unknown command ${word}. ${LOCAL_CLUSTER}`);
   const nearest = nearestName(word, names);
   throw new UsageError(`unknown command ${word}: ${nearest === undefined ? 'rocketmq help lists all' : `did you mean ${nearest}?`}`);
 }

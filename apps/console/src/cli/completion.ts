@@ -5,7 +5,7 @@ const optionsOf = (command: Command): Option[] => command.createHelp().visibleOp
 const flagsOf = ({ short, long }: Option): string[] => [short, long].filter((flag) => flag !== undefined);
 /** The words of a placeholder such as `<true|false>`. */
 const choicesOf = ({ flags }: Option): string => /<(.+\|.+)>/.exec(flags)?.[1]?.replaceAll('|', ' ') ?? '';
-const takesFile = ({ flags }: Option): boolean => flags.endsWith('<file>');
+const takesFile = ({ flags }: Option): boolean => /<(file|folder)>$/.test(flags);
 const quoted = (text: string): string => `'${text.replaceAll("'", "'\\''")}'`;
 
 function argumentsOf(command: Command, program: Command): string[] {

@@ -1,6 +1,4 @@
 #!/usr/bin/env node
-import { runCli } from './run-cli.js';
-
 const interrupt = new AbortController();
 const signals = ['SIGINT', 'SIGTERM'] as const;
 
@@ -17,7 +15,10 @@ function onSignal(signal: NodeJS.Signals): void {
 if (process.argv[2] === 'console') {
   process.argv.splice(2, 1);
   await import('../main.js');
+} else if (process.argv[2] === 'dev') {
+  await import('../dev/main.js');
 } else {
+  const { runCli } = await import('./run-cli.js');
   for (const signal of signals) process.on(signal, onSignal);
   const { stdout, stderr, env } = process;
   // Writes report their errors to their callers. Without a listener, a closed pipe would also be an uncaught exception.

@@ -8,6 +8,7 @@ import { completionScripts } from './completion.js';
 import type { CommandDefinition } from './definition/command.js';
 import { messageOf, UsageError } from './definition/errors.js';
 import { Session } from './definition/session.js';
+import { devCommand } from './dev-command.js';
 import { execute, ExitCode, exitCodeOf } from './execute.js';
 import { Output, type Sink } from './output/output.js';
 import { printable, printableLines } from './output/printable.js';
@@ -44,7 +45,7 @@ export async function runCli(args: readonly string[], { stdin, stdout, stderr, e
 function createProgram(stdout: Sink, stderr: Sink, run: (command: CommandDefinition, flags: Flags) => Promise<void>): Command {
   const { version } = createRequire(import.meta.url)('../../package.json') as { version: string };
   const program = new Command('rocketmq')
-    .description('Manages a RocketMQ cluster with the commands and options of mqadmin.')
+    .description('Runs a local RocketMQ (rocketmq dev), and manages a cluster with the commands and options of mqadmin.')
     .version(version)
     .enablePositionalOptions()
     .exitOverride()
@@ -55,6 +56,7 @@ function createProgram(stdout: Sink, stderr: Sink, run: (command: CommandDefinit
       outputError: (text, write) => write(text.replace(/^error:/, 'rocketmq:')),
     });
   addCommonOptions(program);
+  addServers(program);
   for (const [heading, definitions] of Object.entries(commandGroups)) {
     program.commandsGroup(`${heading}:`);
     for (const definition of definitions) {
@@ -74,15 +76,19 @@ function addCommonOptions(command: Command): void {
   for (const option of connectionOptions()) command.addOption(option.helpGroup('Connection:'));
 }
 
+/** main.ts starts these, which have their own parsers and signal handlers. */
+function addServers(program: Command): void {
+  program.commandsGroup('Servers:');
+  for (const command of [devCommand(), new Command('console').description('Serve the web console; see rocketmq console --help')]) {
+    program.addCommand(command.copyInheritedSettings(program));
+    command.action(() => {
+      throw new UsageError(`${command.name()} must be the first word: rocketmq ${command.name()} [options]`);
+    });
+  }
+}
+
 function addOtherCommands(program: Command, stdout: Sink): void {
   program.commandsGroup('Other:');
-  // main.ts starts the console, which has its own parser and signal handlers.
-  program
-    .command('console')
-    .description('Serve the web console; see rocketmq console --help')
-    .action(() => {
-      throw new UsageError('console must be the first word: rocketmq console [options]');
-    });
   program
     .command('completion')
     .description('Print the completion script for a shell')

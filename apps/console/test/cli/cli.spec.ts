@@ -68,6 +68,9 @@ describe('the command line', () => {
     ['topicLst', 2, 'did you mean topicList?'],
     ['exportmetrics', 2, "use Apache's mqadmin"],
     ['broker', 2, 'rocketmq-broker'],
+    ['namesrv', 2, 'run: rocketmq dev'],
+    ['start', 2, 'run: rocketmq dev'],
+    ['--json dev', 2, 'dev must be the first word'],
     ['printMsg -t orders -l parent', 2, 'light message queues'],
     ['topicStatus', 2, '--topic'],
     ['topicList --accessKey ann', 2, 'ROCKETMQ_SECRET_KEY'],
@@ -101,6 +104,7 @@ describe('the command line', () => {
     ['updateTopic --re', '--readQueueNums'],
     ['createAcl -d D', 'Deny'],
     ['completion f', 'fish'],
+    ['dev --te', '--temporary'],
   ])('bash completes "%s"', async (typed, word) => {
     const call = `COMP_WORDS=(rocketmq ${typed}); COMP_CWORD=${typed.split(' ').length}; _rocketmq; echo "\${COMPREPLY[*]}"`;
     expect(execFileSync('bash', ['--norc'], { input: (await run('completion bash')).stdout + call, encoding: 'utf8' })).toBe(`${word}\n`);

@@ -1,5 +1,6 @@
 import type { Login, NewUser } from '../auth/index.js';
 import { messageOf, OperationFailed } from '../base/index.js';
+import { AUTO_CREATE_TOPIC, isDlqTopic, isRetryTopic, topicProblem } from '../protocol/index.js';
 import { RemotingServer, systemNetwork, type Network } from '../remoting/index.js';
 import {
   countdown,
@@ -53,6 +54,8 @@ export type BrokerHealth =
 
 /** The start waits at most this long for the first registration. */
 const REGISTER_WAIT_MS = 3000;
+/** As Java: DefaultMQProducer.defaultTopicQueueNums. */
+const PRODUCER_DEFAULT_QUEUES = 4;
 
 /** A broker: starts its parts in order, and stops them in reverse order. */
 export class Broker {
@@ -104,6 +107,19 @@ export class Broker {
   /** Whether a user may read the figures of this broker. Always false without authenticationEnabled. */
   mayRead(login: Login): boolean {
     return this.parts.access.mayRead(login);
+  }
+
+  /**
+   * For `rocketmq dev`: creates a missing topic as its first message would, and waits for the name servers to learn of it. Ignores invalid names, and
+   * those of the topics that the broker creates for itself.
+   * @internal
+   */
+  async ensureTopic(topic: string): Promise<void> {
+    const { tables, config, unsaved, isSystem } = this.parts;
+    if (topicProblem(topic) !== undefined || isRetryTopic(topic) || isDlqTopic(topic) || isSystem(topic)) return;
+    const wanted = { topic, queues: PRODUCER_DEFAULT_QUEUES, topicSysFlag: 0 };
+    if (tables.topics.find(topic) === undefined) tables.topics.createFrom(AUTO_CREATE_TOPIC, wanted, config.autoCreateTopicEnable);
+    await unsaved.pendingOf(topic);
   }
 
   /** Called when the store has failed and refuses all messages until the broker is started again. */

@@ -7,6 +7,9 @@ import type { KvContent, KvTable } from '../tables/kv-table.js';
 import type { LiveBrokerTable } from '../tables/live-broker-table.js';
 import type { RouteTable } from '../tables/route-table.js';
 
+/** @param language of the client, as its request names it */
+export type UnknownTopicListener = (topic: string, language: string | undefined) => Promise<void> | undefined;
+
 /** The parts of a name server that its requests may use. Each file of requests names those that it does use. */
 export interface NamesrvParts {
   readonly routes: RouteTable;
@@ -19,6 +22,8 @@ export interface NamesrvParts {
   readonly config: NamesrvConfig;
   /** When routes are answered: brokers may need time to register first. Monotonic. */
   readonly routesReadyAtMs: number;
+  /** See `NameServerOptions`. */
+  readonly onUnknownTopic: UnknownTopicListener | undefined;
   readonly clock: Clock;
   readonly logger: Logger;
 }

@@ -27,21 +27,14 @@ const listDisabled = { code: ResponseCode.SYSTEM_ERROR, remark: 'disable' };
 
 /** Routes and lists of topics. */
 export const topicRequests = {
-  GetRouteinfoByTopic: serve(GetRouteinfoByTopic, 'route', ({ header, frame }, { routes, live, kv, config, routesReadyAtMs, clock }) => {
+  GetRouteinfoByTopic: serve(GetRouteinfoByTopic, 'route', ({ header, frame }, parts) => {
+    const { routes, routesReadyAtMs, onUnknownTopic, clock } = parts;
     if (clock.monotonic() < routesReadyAtMs) return { code: ResponseCode.SYSTEM_ERROR, remark: NOT_READY_REMARK };
     const topic = need(header, 'topic');
-    const route = routes.route(topic);
-    if (route === undefined)
-      return { code: ResponseCode.TOPIC_NOT_EXIST, remark: `No topic route info in name server for the topic: ${topic.slice(0, 255)}` };
-    const body = {
-      brokerDatas: config.supportActingMaster ? withActingMasters(topic, route.brokers, route.queues) : route.brokers,
-      queueDatas: route.queues,
-      filterServerTable: filterServersOf(route, live),
-      orderTopicConf: config.orderMessageEnable ? kv.get(ORDER_TOPIC_NAMESPACE, topic) : undefined,
-      topicQueueMappingByBroker: route.mappings,
-    };
     const quotedKeys = frame.version >= VersionGate.STANDARD_ROUTE || header.acceptStandardJsonOnly === true;
-    return { code: ResponseCode.SUCCESS, body: encodeTopicRouteData(body, { quotedKeys }) };
+    const answer = () => routeAnswer(topic, quotedKeys, parts);
+    const creation = onUnknownTopic !== undefined && routes.route(topic) === undefined ? onUnknownTopic(topic, frame.language) : undefined;
+    return creation === undefined ? answer() : creation.then(answer);
   }),
 
   GetAllTopicListFromNameserver: serve(GetAllTopicListFromNameserver, 'default', (_, { routes, config }) => {
@@ -95,7 +88,22 @@ export const topicRequests = {
     else for (const brokerName of routes.brokersOfCluster(header.clusterName)) routes.removeQueues(topic, brokerName);
     return { code: ResponseCode.SUCCESS };
   }),
-} satisfies Requests<'clock' | 'config' | 'kv' | 'live' | 'routes' | 'routesReadyAtMs'>;
+} satisfies Requests<'clock' | 'config' | 'kv' | 'live' | 'routes' | 'routesReadyAtMs' | 'onUnknownTopic'>;
+
+function routeAnswer(topic: string, quotedKeys: boolean, parts: Pick<NamesrvParts, 'routes' | 'live' | 'kv' | 'config'>) {
+  const { routes, live, kv, config } = parts;
+  const route = routes.route(topic);
+  if (route === undefined)
+    return { code: ResponseCode.TOPIC_NOT_EXIST, remark: `No topic route info in name server for the topic: ${topic.slice(0, 255)}` };
+  const body = {
+    brokerDatas: config.supportActingMaster ? withActingMasters(topic, route.brokers, route.queues) : route.brokers,
+    queueDatas: route.queues,
+    filterServerTable: filterServersOf(route, live),
+    orderTopicConf: config.orderMessageEnable ? kv.get(ORDER_TOPIC_NAMESPACE, topic) : undefined,
+    topicQueueMappingByBroker: route.mappings,
+  };
+  return { code: ResponseCode.SUCCESS, body: encodeTopicRouteData(body, { quotedKeys }) };
+}
 
 function filterServersOf({ brokers }: TopicRoute, live: LiveBrokerTable): Map<string, readonly string[]> {
   const table = new Map<string, readonly string[]>();

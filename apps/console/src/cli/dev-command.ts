@@ -1,0 +1,50 @@
+import { isIP } from 'node:net';
+import { Command, Option } from 'commander';
+import { expected, integer, listOf, name, type ValueType } from './definition/values.js';
+
+/** The parsed options of `devCommand`. */
+export interface DevFlags {
+  readonly namesrvPort: number;
+  readonly brokerPort: number;
+  readonly consolePort: number;
+  readonly managementPort?: number;
+  readonly dataDir?: string;
+  readonly temporary?: true;
+  readonly host: string;
+  readonly advertisedHost?: string;
+  readonly allowedHosts?: readonly string[];
+  readonly allowAnonymous?: true;
+  readonly json?: true;
+  readonly verbose?: true;
+}
+
+const port: ValueType<number> = { ...integer(0, 65_535), placeholder: 'port' };
+
+/** A name whose last part is a number is a mistyped address. */
+const hostName = (word: string): string => (/^([\w-]+\.)*(?!\d+$)[\w-]+$/.test(word) ? word : expected('a host name, without a port'));
+
+const host: ValueType<string> = { placeholder: 'host', parse: (word) => (isIP(word) === 0 ? hostName(word) : word) };
+
+const option = <T>(long: string, type: ValueType<T>, help: string): Option =>
+  new Option(`--${long} <${type.placeholder}>`, help).argParser(type.parse);
+
+/** The options of `rocketmq dev`, for its parser, the help and the completion scripts. */
+export const devCommand = (): Command =>
+  new Command('dev')
+    .description('Run a local RocketMQ: name server, broker and console')
+    .optionsGroup('Ports (0 takes a free one):')
+    .addOption(option('namesrvPort', port, 'of the name server').default(9876))
+    .addOption(option('brokerPort', port, 'of the broker, which also opens the port two below').default(10_911))
+    .addOption(option('consolePort', port, 'of the console').default(8082))
+    .addOption(option('managementPort', port, 'of /healthz, /readyz and /metrics (default: 10915, else a free one)'))
+    .optionsGroup('Data:')
+    .addOption(option('dataDir', { ...name, placeholder: 'folder' }, 'the folder of the data (default: ~/.rocketmq/dev)'))
+    .addOption(new Option('--temporary', 'start empty, and remove the data at the end').conflicts('dataDir'))
+    .optionsGroup('For containers and other machines:')
+    .addOption(option('host', host, 'the address to listen on').default('127.0.0.1'))
+    .addOption(new Option('--allowAnonymous', 'confirm a host beyond loopback: everybody who reaches it may do everything'))
+    .addOption(option('advertisedHost', host, 'the address or name at which clients reach the broker (default: one of this machine)'))
+    .addOption(option('allowedHosts', listOf({ ...host, parse: hostName }), 'further names under which browsers open the console'))
+    .optionsGroup('Output:')
+    .addOption(new Option('--json', 'print the addresses as one line of JSON'))
+    .addOption(new Option('--verbose', 'log more than warnings and errors'));

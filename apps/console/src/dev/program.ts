@@ -1,0 +1,62 @@
+import { isIPv6 } from 'node:net';
+import { homedir } from 'node:os';
+import { join } from 'node:path';
+import { CommanderError } from 'commander';
+import { isLoopback, OperationFailed } from 'rocketmq-core/client';
+import type { ProcessDoor } from 'rocketmq-core/service';
+import type { DevOptions } from 'rocketmq-server/dev';
+import { messageOf, UsageError } from '../cli/definition/errors.js';
+import { devCommand, type DevFlags } from '../cli/dev-command.js';
+import { ExitCode, exitCodeOf } from '../cli/execute.js';
+import { startConsole } from '../server/index.js';
+
+/** The program `rocketmq dev`. @returns the exit code, with which the caller must end the process at once */
+export async function runDevProgram(door: ProcessDoor): Promise<number> {
+  try {
+    const options = devOptionsOf(parseFlags(door));
+    const { runDev } = await import('rocketmq-server/dev').catch(explainMissingServers);
+    await runDev(options, door);
+    return ExitCode.done;
+  } catch (error) {
+    if (error instanceof CommanderError) return error.exitCode === 0 ? ExitCode.done : ExitCode.usage;
+    door.stderr.write(`rocketmq dev: ${messageOf(error)}\n`);
+    return exitCodeOf(error);
+  }
+}
+
+const parseFlags = ({ argv, stdout, stderr }: ProcessDoor): DevFlags =>
+  devCommand()
+    .name('rocketmq dev')
+    .exitOverride()
+    .configureOutput({
+      writeOut: (text) => stdout.write(text),
+      writeErr: (text) => stderr.write(text),
+      outputError: (text, write) => write(text.replace(/^error:/, 'rocketmq dev:')),
+    })
+    .parse(argv, { from: 'user' })
+    .opts<DevFlags>();
+
+function devOptionsOf({ consolePort: port, temporary, allowedHosts = [], ...flags }: DevFlags): DevOptions {
+  const { host, advertisedHost, allowAnonymous, dataDir = join(homedir(), '.rocketmq', 'dev') } = flags;
+  if (!isLoopback(host) && !allowAnonymous)
+    throw new UsageError(
+      `there is no login, so everybody who reaches ${host} may read and change everything. Confirm it with --allowAnonymous`,
+    );
+  // The console accepts IP addresses anyway, and takes only names here.
+  const ownNames = [host, advertisedHost ?? host].filter((name) => !isIPv6(name));
+  const page = { host, port, allowAnonymous, allowedHosts: [...allowedHosts, ...ownNames] };
+  return {
+    ...flags,
+    dataDir: temporary ? undefined : dataDir,
+    // Without the environment, whose variables may describe another cluster.
+    startConsole: (namesrvAddr, logger) => startConsole({ ...page, connection: { namesrvAddr, env: {} }, logger }),
+  };
+}
+
+/** The servers are an optional peer, because the console and the other commands work without them. */
+function explainMissingServers(cause: NodeJS.ErrnoException): never {
+  const isMissing = cause.code === 'ERR_MODULE_NOT_FOUND' && cause.message.includes("package 'rocketmq-server'");
+  if (!isMissing) throw cause;
+  const message = 'the package rocketmq-server is missing. Install it beside rocketmq-console, from the same release';
+  throw new OperationFailed('unavailable', message, { cause });
+}

@@ -1,0 +1,126 @@
+import { join } from 'node:path';
+import { Broker } from 'rocketmq-core/broker';
+import { messageOf } from 'rocketmq-core/internal';
+import { NameServer } from 'rocketmq-core/namesrv';
+import { type Logger, OperationFailed } from 'rocketmq-core/service';
+import { BrokerHost, serveManagement } from '../monitoring/index.js';
+import { devBrokerSettings } from './dev-settings.js';
+
+const MANAGEMENT_PORT = 10_915;
+
+/** The flags of `rocketmq dev`, under their names, and its console. */
+export interface DevOptions {
+  readonly host: string;
+  readonly advertisedHost?: string | undefined;
+  readonly allowAnonymous?: boolean | undefined;
+  readonly namesrvPort: number;
+  readonly brokerPort: number;
+  /** Undefined: 10915, or a free port when that one is taken. */
+  readonly managementPort?: number | undefined;
+  /** Undefined: a temporary folder. */
+  readonly dataDir: string | undefined;
+  readonly json?: boolean | undefined;
+  readonly verbose?: boolean | undefined;
+  /** The package of the console depends on this one, so it hands the console in. */
+  readonly startConsole: (namesrvAddr: string, logger: Logger) => Promise<{ readonly url: string; close(): Promise<void> }>;
+}
+
+export interface DevAddresses {
+  readonly namesrvAddr: string;
+  readonly brokerAddr: string;
+  readonly console: string;
+  readonly management: string;
+}
+
+/** The servers of `rocketmq dev`: starts them in order, and stops them in reverse order. */
+export class DevCluster {
+  private readonly stops: ((deadlineMs: number) => Promise<void>)[] = [];
+  /** Set once it is registered. */
+  private broker: Broker | undefined;
+
+  constructor(
+    private readonly options: DevOptions & { readonly dataDir: string },
+    private readonly logger: Logger,
+  ) {}
+
+  /**
+   * The management address opens last, so that `/readyz` covers all servers.
+   * @param onFailure called when a disk error has stopped the store
+   * @throws OperationFailed that names the flag to change
+   */
+  async start(onFailure: (reason: string) => void): Promise<DevAddresses> {
+    const namesrv = await this.explained('--namesrvPort', this.startNamesrv());
+    const host = await this.explained('--brokerPort', this.startBroker(namesrv.address));
+    host.onFailure(onFailure);
+    const page = await this.explained('--consolePort', this.options.startConsole(namesrv.address, this.logger));
+    this.stops.push(() => page.close());
+    const { host: managementAddress, managementPort } = this.options;
+    const port = { managementAddress, managementPort: managementPort ?? MANAGEMENT_PORT, isPortDefault: managementPort === undefined };
+    const management = await this.explained('--managementPort', serveManagement(host, { ...port, logger: this.logger }));
+    this.stops.push(() => management.close());
+    // Clients reach both servers at the host that the broker advertises.
+    const namesrvAddr = host.address.replace(/\d+$/, String(namesrv.port));
+    return { namesrvAddr, brokerAddr: host.address, console: page.url, management: management.url };
+  }
+
+  /** Also after a failed start. */
+  async stop(deadlineMs: number): Promise<void> {
+    this.broker = undefined;
+    for (const stop of this.stops.splice(0).reverse()) await stop(deadlineMs);
+  }
+
+  private async startNamesrv(): Promise<NameServer> {
+    const { host: bindAddress, allowAnonymous = false, namesrvPort: listenPort, dataDir } = this.options;
+    const namesrv = new NameServer({
+      config: { bindAddress, allowAnonymous, listenPort, kvConfigPath: join(dataDir, 'namesrv', 'kvConfig.json') },
+      logger: this.logger,
+      // Without its topic, a consumer in Go fails to start and one in Java waits for half a minute. The client of this project needs no such help,
+      // and the console asks for routes only to see whether a topic exists.
+      onUnknownTopic: (topic, language) => (language === 'NODE_JS' ? undefined : this.broker?.ensureTopic(topic)),
+    });
+    this.stops.push(() => namesrv.stop(0));
+    await namesrv.start();
+    return namesrv;
+  }
+
+  private async startBroker(namesrvAddr: string): Promise<BrokerHost> {
+    const { host: bindAddress, advertisedHost: brokerIP1 = '', allowAnonymous = false, brokerPort: listenPort, dataDir } = this.options;
+    const addresses = { namesrvAddr, bindAddress, allowAnonymous, brokerIP1, listenPort };
+    const broker = new Broker({
+      config: { ...devBrokerSettings, ...addresses, storePathRootDir: join(dataDir, 'store') },
+      logger: this.logger,
+    });
+    const host = new BrokerHost(broker);
+    this.stops.push((deadlineMs) => host.stop(deadlineMs));
+    await host.start();
+    this.broker = broker;
+    return host;
+  }
+
+  private async explained<T>(portFlag: string, start: Promise<T>): Promise<T> {
+    try {
+      return await start;
+    } catch (cause) {
+      throw new OperationFailed('refused', this.problemOf(cause, portFlag), { cause });
+    }
+  }
+
+  /** The servers name their settings, where users of `rocketmq dev` need its flags. */
+  private problemOf(error: unknown, portFlag: string): string {
+    const { host, advertisedHost, brokerPort, dataDir } = this.options;
+    const { syscall, code, port, hostname } = ((error as Error).cause ?? {}) as NodeJS.ErrnoException & {
+      port?: number;
+      hostname?: string;
+    };
+    if (syscall === 'getaddrinfo')
+      return `the name ${hostname} is unknown (${code}). Choose another ${hostname === advertisedHost ? '--advertisedHost' : '--host'}`;
+    if (syscall !== 'listen')
+      return `the folder ${dataDir} cannot be used: ${messageOf(error)}. Choose another with --dataDir, or --temporary`;
+    if (code !== 'EADDRINUSE' && code !== 'EACCES') return `this machine cannot listen at ${host} (${code}). Choose another --host`;
+    const which =
+      portFlag === '--brokerPort' && port !== brokerPort
+        ? `port ${port}, the broker's second port two below ${brokerPort},`
+        : `port ${port}`;
+    return `${which} is ${code === 'EACCES' ? 'not permitted' : 'taken'}. Choose another with ${portFlag}; 0 takes a free one`;
+  }
+}

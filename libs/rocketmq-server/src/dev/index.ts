@@ -1,0 +1,2 @@
+export type { DevOptions } from './dev-cluster.js';
+export { runDev } from './run-dev.js';
