@@ -1,4 +1,5 @@
-# One image for `namesrv`, `broker`, `console` and the commands of `rocketmq`. docker/compose.yaml starts both servers with users that log in.
+# One image for `namesrv`, `broker`, `dev`, `console` and the commands of `rocketmq`.
+# docker/compose.yaml starts both servers with users that log in, docker/compose.dev.yaml a local RocketMQ without a login.
 FROM node:22-bookworm-slim AS build
 WORKDIR /src
 COPY . .
@@ -7,7 +8,7 @@ RUN node scripts/prepare.mjs pages
 RUN npm ci --omit=dev --loglevel=error -w rocketmq-broker -w rocketmq-namesrv -w rocketmq-console -w rocketmq-core -w rocketmq-server
 
 FROM node:22-bookworm-slim
-# The store and the settings of the name server are below the home folder.
+# The store, the settings of the name server and the data of `dev` are below the home folder.
 ENV NODE_ENV=production HOME=/data
 RUN useradd --system --uid 10001 --home-dir /data --create-home rocketmq
 WORKDIR /app
@@ -27,7 +28,7 @@ COPY LICENSE NOTICE ./
 COPY docker/entrypoint.sh /usr/local/bin/rocketmq
 USER rocketmq
 VOLUME /data
-# Name server, broker, its VIP channel, its port for slaves, console.
-EXPOSE 9876 10911 10909 10912 8082
+# Name server, broker, its VIP channel, its port for slaves, console, health of `dev`.
+EXPOSE 9876 10911 10909 10912 8082 10915
 ENTRYPOINT ["rocketmq"]
 CMD ["broker"]

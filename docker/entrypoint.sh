@@ -1,5 +1,5 @@
 #!/bin/sh
-# rocketmq broker|namesrv|console|<command> [arguments]
+# rocketmq broker|namesrv|dev|console|<command> [arguments]
 set -eu
 [ $# -gt 0 ] || set -- broker
 # Node takes the place of the shell, so that the signals of `docker stop` arrive.

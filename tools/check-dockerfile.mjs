@@ -1,4 +1,4 @@
-// Checks the Dockerfile and its entry point against the tree, because continuous integration cannot build the image. Copied files exist or are built,
+// Checks the Dockerfile, its entry point and compose.dev.yaml against the tree, because continuous integration cannot build the image. Copied files exist or are built,
 // scripts and workspaces are in package.json, run-time dependencies are copied, the ports are the defaults, and the packages support the release of
 // Node.
 import { existsSync, readFileSync } from 'node:fs';
@@ -75,12 +75,26 @@ for (const [word, workspace, name] of programs) {
 const ports = { namesrv: 'libs/rocketmq-core/src/namesrv/config.ts', broker: 'libs/rocketmq-core/src/broker/config/broker-config.ts' };
 const portOf = (path) => Number(/listenPort: int\(([\d_]+)/.exec(read(path))?.[1].replaceAll('_', ''));
 const consolePort = /DEFAULT_PORT = (\d+)/.exec(read('apps/console/src/server/start-console.ts'))?.[1];
-const wanted = [portOf(ports.namesrv), portOf(ports.broker), portOf(ports.broker) - 2, portOf(ports.broker) + 1, consolePort].join(' ');
+const managementPort = /MANAGEMENT_PORT = ([\d_]+)/.exec(read('libs/rocketmq-server/src/dev/dev-cluster.ts'))?.[1].replaceAll('_', '');
+const [namesrvPort, brokerPort] = [portOf(ports.namesrv), portOf(ports.broker)];
+const wanted = [namesrvPort, brokerPort, brokerPort - 2, brokerPort + 1, consolePort, managementPort].join(' ');
 expect(of('EXPOSE').join(' ') === wanted, `EXPOSE ${of('EXPOSE').join(' ')}: the ports are ${wanted}`);
 for (const image of of('FROM')) {
   const major = /^node:(\d+)-/.exec(image)?.[1];
   expect(root.engines.node.includes(`^${major}.`), `FROM ${image}: package.json asks for Node ${root.engines.node}`);
 }
+
+// `rocketmq dev` has no login, so its compose file publishes ports on loopback only.
+const dev = read('docker/compose.dev.yaml');
+const published = [...(/^ +ports: \[([^\]]*)\]/m.exec(dev)?.[1] ?? '').matchAll(/[\d.:]+/g)].join(' ');
+const devPorts = [namesrvPort, brokerPort, brokerPort - 2, consolePort, managementPort]
+  .map((port) => `127.0.0.1:${port}:${port}`)
+  .join(' ');
+expect(published === devPorts, `compose.dev.yaml publishes ${published}: the ports are ${devPorts}`);
+expect(dev.includes(`:${managementPort}/readyz`), `the health check of compose.dev.yaml does not ask port ${managementPort}`);
+for (const [flag, name] of dev.matchAll(/--(\w+)/g))
+  expect(new RegExp(`'(--)?${name}'`).test(read('apps/console/src/cli/dev-command.ts')), `compose.dev.yaml: rocketmq dev has no ${flag}`);
+expect(inImage.includes('libs/rocketmq-server/dist'), 'the image lacks rocketmq-server, which `rocketmq dev` loads');
 
 for (const violation of violations) console.error(violation);
 if (violations.length > 0) process.exitCode = 1;
