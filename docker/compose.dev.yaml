@@ -1,4 +1,6 @@
 # A whole RocketMQ without a login, for clients on this machine: docs/dev.md.
+name: rocketmq-dev
+
 services:
   rocketmq:
     build: ..
