@@ -16,7 +16,7 @@ if (process.argv[2] === 'console') {
   process.argv.splice(2, 1);
   await import('../main.js');
 } else if (process.argv[2] === 'dev') {
-  await import('../dev/main.js');
+  await import('./dev-main.js');
 } else {
   const { runCli } = await import('./run-cli.js');
   for (const signal of signals) process.on(signal, onSignal);

@@ -1,5 +1,5 @@
 import type { ProcessDoor } from 'rocketmq-core/service';
-import { runDevProgram } from './program.js';
+import { runDevProgram } from './dev-program.js';
 
 const { argv, env, stdout, stderr } = process;
 // A reader that has left, or a closed terminal, must not end the process before its data is closed or removed.

@@ -5,9 +5,9 @@ import { CommanderError } from 'commander';
 import { isLoopback, OperationFailed } from 'rocketmq-core/client';
 import type { ProcessDoor } from 'rocketmq-core/service';
 import type { DevOptions } from 'rocketmq-server/dev';
-import { messageOf, UsageError } from '../cli/definition/errors.js';
-import { devCommand, type DevFlags } from '../cli/dev-command.js';
-import { ExitCode, exitCodeOf } from '../cli/execute.js';
+import { messageOf, UsageError } from './definition/errors.js';
+import { devCommand, type DevFlags } from './dev-command.js';
+import { ExitCode, exitCodeOf } from './execute.js';
 import { startConsole } from '../server/index.js';
 
 /** The program `rocketmq dev`. @returns the exit code, with which the caller must end the process at once */

@@ -8,7 +8,7 @@ import { bySql, ClientInstance, type ClientOptions, SystemClock } from 'rocketmq
 import { decodeTopicRouteData, GetRouteinfoByTopic, ResponseCode } from 'rocketmq-core/protocol';
 import { eventually, freeListenPort, ScriptedProcess } from 'rocketmq-core/testing';
 import { RemotingClient } from '../../../../libs/rocketmq-core/src/remoting/index.js';
-import { runDevProgram } from '../../src/dev/program.js';
+import { runDevProgram } from '../../src/cli/dev-program.js';
 import { ApiClient } from '../server/api-client.js';
 
 type Addresses = Readonly<Record<'namesrvAddr' | 'brokerAddr' | 'console' | 'management' | 'dataDir', string>>;
