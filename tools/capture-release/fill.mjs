@@ -9,6 +9,15 @@ const [TEN_MINUTES, ONE_HOUR] = [14, 17];
 /** `connection`: options of a client. `look` is awaited while producers and a consumer are connected. */
 export async function fillStore(core, connection, look = () => undefined) {
   const instance = await startClient(core, { ...connection, instanceName: 'fill' });
+  try {
+    await leaveMessages(instance);
+    await look();
+  } finally {
+    await instance.shutdown(5000);
+  }
+}
+
+async function leaveMessages(instance) {
   await configure(instance.admin());
   const producer = instance.producer({ group: 'shop', compressMsgBodyOverHowmuch: 100, sendMsgTimeoutMs: 60_000 });
   await producer.start();
@@ -30,8 +39,6 @@ export async function fillStore(core, connection, look = () => undefined) {
   await consume(instance, { group: 'burying', topic: 'dying', count: 1, result: { retry: true }, maxReconsumeTimes: 0 });
   const idle = { group: 'idle', subscriptions: new Map([['archive', '*']]), onMessage: () => undefined };
   await instance.pushConsumer(idle).start();
-  await look();
-  await instance.shutdown(5000);
 }
 
 /** Topics and groups whose settings are not the defaults. */
@@ -89,6 +96,7 @@ export async function fillUsers({ users, acls }) {
   await users.create({ username: 'shop', password: 'secret-of-shop' });
   await users.create({ username: 'operator', password: 'secret-of-operator', userType: 'Super' });
   await users.create({ username: 'retired', password: 'secret-of-retired' });
+  await acls.put('retired', [{ resource: 'Topic:*', actions: ['Get'], decision: 'Allow' }]);
   await users.update({ username: 'retired', userStatus: 'disable' });
   await acls.put('shop', [
     { resource: 'Topic:order*', actions: ['Pub', 'Sub', 'Get'], decision: 'Allow', sourceIps: ['127.0.0.0/8', '10.0.0.7'] },
