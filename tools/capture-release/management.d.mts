@@ -9,5 +9,5 @@ export function playScene(
   scene: string,
   core: Core,
   start: StartProgram,
-  look: (read: () => Promise<unknown>) => Promise<unknown>,
+  look: (read: () => Promise<unknown>) => Promise<void>,
 ): Promise<void>;

@@ -93,12 +93,9 @@ describe('the management addresses', () => {
       .map(({ release }) => ({ release, record: releasedJson(release, 'management', `${scene}.json`) }));
     const breaksIn = (today: unknown) =>
       promised.flatMap(({ release, record }) => breaksOf(record, today).map((text) => `${release}: ${text}`));
-    await playScene(scene, { client, broker, namesrv, testing }, startProgram, (read) =>
-      testing.eventually(
-        'nothing is removed or changed',
-        () => read().then(breaksIn),
-        (breaks) => breaks.length === 0,
-      ),
-    );
+    await playScene(scene, { client, broker, namesrv, testing }, startProgram, async (read) => {
+      const ask = async () => breaksIn(await read());
+      await testing.eventually('nothing is removed or changed', ask, (breaks) => breaks.length === 0);
+    });
   });
 });
