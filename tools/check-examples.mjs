@@ -1,5 +1,6 @@
 // Type-checks the TypeScript examples (```ts) of the README files and the pages under docs/ against the sources of the packages.
 // An example need not import what the main entry points export, nor declare the names of tools/example-names.d.ts.
+// An example whose first line is a comment such as `// src/main.ts` can be imported under that name by the other examples of its page.
 // Usage: node tools/check-examples.mjs [page ...]      prints each error with page and line; exit code 1 when there is one
 import { readdirSync, readFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
@@ -30,6 +31,7 @@ const host = ts.createCompilerHost(options, true);
 const { readFile, fileExists, getSourceFile } = host;
 const parsed = new Map();
 host.fileExists = (path) => examples.has(path) || fileExists(path);
+host.directoryExists = (path) => path.startsWith(PLACE) || ts.sys.directoryExists(path);
 host.readFile = (path) => examples.get(path) ?? readFile(path);
 host.getSourceFile = (path, ...more) => {
   if (!parsed.has(path)) parsed.set(path, getSourceFile(path, ...more));
@@ -81,11 +83,13 @@ for (const page of pages) {
       .map((name) => `import { ${name} } from '${exported.get(name)}';`);
     const line = text.slice(0, index).split('\n').length;
     // The example keeps its line, so that an error names the line of the page.
-    examples.set(join(PLACE, `${page}.${line}.mts`), `${imports.join(' ')} export {};${'\n'.repeat(line)}${code}`);
+    examples.set(join(PLACE, page, `${line}.mts`), `${imports.join(' ')} export {};${'\n'.repeat(line)}${code}`);
+    const name = /^\/\/ src\/(\S+\.ts)\n/.exec(code)?.[1];
+    if (name !== undefined) examples.set(join(PLACE, page, name), `export * from './${line}.mjs';`);
   }
 }
 
-const roots = [...examples.keys()].filter((path) => path.includes('.md.'));
+const roots = [...examples.keys()].filter((path) => /\.md\/\d+\.mts$/.test(path));
 const program = ts.createProgram([NAMES, ...roots], options, host);
 const errors = [NAMES, ...roots].flatMap((path) => {
   const file = program.getSourceFile(path);
@@ -94,7 +98,7 @@ const errors = [NAMES, ...roots].flatMap((path) => {
 for (const { file, start, messageText } of errors) {
   const line = file.getLineAndCharacterOfPosition(start).line + 1;
   console.error(
-    `${file.fileName.replace(`${PLACE}/`, '').replace(/\.\d+\.mts$/, '')}:${line}: ${ts.flattenDiagnosticMessageText(messageText, ' ')}`,
+    `${file.fileName.replace(`${PLACE}/`, '').replace(/\/\d+\.mts$/, '')}:${line}: ${ts.flattenDiagnosticMessageText(messageText, ' ')}`,
   );
 }
 if (errors.length > 0) process.exitCode = 1;
