@@ -1,7 +1,7 @@
-// Checks the documents against the tree: every path in ARCHITECTURE.md exists, every byte layout has its page, and every relative link leads to an
-// existing page and heading. Prints each violation; exit code 1 when there is one.
+// Checks the documents against the tree: every path in ARCHITECTURE.md exists, every byte layout has its page, every relative link leads to an
+// existing page and heading, the index names every page, and both languages of the README correspond. Prints each violation; exit code 1 when there is one.
 import { existsSync, readFileSync, readdirSync } from 'node:fs';
-import { dirname, join, relative } from 'node:path';
+import { dirname, join, relative, sep } from 'node:path';
 
 const violations = [];
 const skipped = new Set(['node_modules', 'dist', '.git', '.cache', 'data', 'coverage', 'golden']);
@@ -35,15 +35,46 @@ const anchorsOf = (page) =>
       .replaceAll(' ', '-'),
   );
 
+const relativeLinksOf = (path) => [...text(path).matchAll(/\]\((?!https?:|mailto:)([^)#\s]*)(?:#([^)]*))?\)/g)];
+
 // The generated pages of docs/api link to anchors inside tables.
-for (const path of files.filter((path) => path.endsWith('.md') && !path.startsWith(join('docs', 'api')))) {
-  for (const [, target, anchor] of text(path).matchAll(/\]\((?!https?:|mailto:)([^)#\s]*)(?:#([^)]*))?\)/g)) {
+const pages = files.filter((path) => path.endsWith('.md') && !path.startsWith(join('docs', 'api')));
+for (const path of pages) {
+  for (const [, target, anchor] of relativeLinksOf(path)) {
     const page = target === '' ? path : join(dirname(path), target);
     if (!existsSync(page)) violations.push(`${path} links to ${target}, which does not exist`);
     else if (anchor !== undefined && page.endsWith('.md') && !anchorsOf(text(page)).includes(anchor)) {
       violations.push(`${path} links to ${target}#${anchor}, which is no heading there`);
     }
   }
+}
+
+const index = join('docs', 'README.md');
+const indexed = new Set([index, ...relativeLinksOf(index).map(([, target]) => join('docs', target))]);
+for (const path of pages.filter((path) => path.startsWith(`docs${sep}`) && !indexed.has(path)))
+  violations.push(`${index} does not name ${path}`);
+
+/** The parts of a README that a translation leaves as they are. Their order counts, except within a sentence. */
+function untranslatedParts(path) {
+  const fenced = /^```[^]*?^```$/gm;
+  const prose = text(path).replaceAll(fenced, '');
+  const withoutComments = (block) => block.replaceAll(/ +(?:#|\/\/) .*$/gm, '');
+  return {
+    'code blocks': text(path).match(fenced)?.map(withoutComments),
+    'headings and list items': prose.match(/^(?:#+|-) /gm),
+    // Each language links to the other one.
+    links: prose.match(/(?<=\]\()(?!README)[^)]+|(?<=<)https?:[^>]+/g),
+    'names in backticks': prose.match(/`[^`]+`/g)?.sort(),
+    numbers: prose.match(/\d+(?:\.\d+)*/g)?.sort(),
+  };
+}
+
+const [english, chinese] = ['README.md', 'README.zh-CN.md'].map(untranslatedParts);
+for (const kind of Object.keys(english)) {
+  const [parts, others] = [english[kind] ?? [], chinese[kind] ?? []];
+  const at = (parts.length > others.length ? parts : others).findIndex((_, place) => parts[place] !== others[place]);
+  if (at >= 0)
+    violations.push(`the ${kind} of README.md and README.zh-CN.md differ: ${parts[at] ?? 'nothing'} against ${others[at] ?? 'nothing'}`);
 }
 
 for (const violation of violations) console.error(violation);
