@@ -3,12 +3,12 @@ import { FakeClock } from '../../../testing/fake-clock.js';
 import { MemoryFileSystem } from '../../../testing/memory-file-system.js';
 import { makeStore, messageDraft } from '../../../testing/store-fixtures.js';
 import { writeInt64 } from '../../base/index.js';
-import { decodeRecords } from '../../protocol/index.js';
+import { decodeRecords, RecordPosition } from '../../protocol/index.js';
 import type { Logger } from '../../runtime/index.js';
 import type { MessageStore } from '../message-store.js';
 
 const TOPIC = 'TopicTest';
-const QUEUE_OFFSET_AT = 20;
+const LEFT_OUT = 'error a record with an implausible place is left out';
 const logPath = '/store/commitlog/00000000000000000000';
 
 describe('a place that a record claims', () => {
@@ -50,31 +50,90 @@ describe('a place that a record claims', () => {
     await store.close();
     return found;
   };
-  /** The disk after a crash before any queue entry was written. */
-  const withoutQueues = () => {
-    files.removeSync('/store/consumequeue');
+  /** Closes the store, and leaves the disk as after a crash before any queue entry was written. */
+  const dropQueues = async (store: MessageStore) => {
+    await store.close();
+    files.removeFolderSync('/store/consumequeue');
     writeAt(files, '/store/checkpoint', 0, Buffer.alloc(48));
+  };
+  /** @returns the physical offsets of the messages a to e */
+  const fiveWithoutQueues = async () => {
+    const store = await open();
+    const places = await send(store, ['a', 'b', 'c', 'd', 'e']);
+    await dropQueues(store);
+    return places;
   };
   const claim = (physicalOffset: number, queueOffset: number) => {
     const bytes = Buffer.alloc(8);
     writeInt64(bytes, queueOffset, 0);
-    writeAt(files, logPath, physicalOffset + QUEUE_OFFSET_AT, bytes);
+    writeAt(files, logPath, physicalOffset + RecordPosition.queueOffset, bytes);
   };
+  const lineAbout = (text: string, offset: number | undefined, more: object) =>
+    `${text} ${JSON.stringify({ file: logPath, offset, topic: TOPIC, queueId: 0, ...more })}`;
+  const errors = () => logged.filter((line) => line.startsWith('error'));
+  const all = ['a 0', 'b 1', 'c 2', 'd 3', 'e 4'];
+  const allBut = (index: number) => all.filter((_, i) => i !== index);
 
   it.each([
-    ['far ahead', 1 + 2 ** 40],
-    ['a little ahead', 3],
-    ['where another is', 0],
-  ])('%s is logged, and only its record is left out', async (_, queueOffset) => {
+    ['far ahead', 1, 1 + 2 ** 40],
+    ['a little ahead', 1, 3],
+    ['where another is', 1, 0],
+    ['where the one before is', 3, 2],
+    ['far ahead at the start of a queue', 0, 2 ** 40],
+    ['beyond every file at the start of a queue', 0, 2 ** 50],
+    ['a little ahead at the start of a queue', 0, 2],
+    ['where the second is, at the start of a queue', 0, 1],
+    ['far ahead at the end of a queue', 4, 4 + 2 ** 30],
+  ])('%s is logged, and only its record is left out', async (_, index, queueOffset) => {
+    const places = await fiveWithoutQueues();
+    claim(places[index]!, queueOffset);
+    expect(await recovered()).toEqual(allBut(index));
+    expect(errors()).toEqual([lineAbout(LEFT_OUT, places[index], { queueOffset })]);
+  });
+
+  it('far below the following ones is left out, although it is the first of its queue', async () => {
+    const places = await fiveWithoutQueues();
+    const first = 2 ** 30;
+    for (const index of [1, 2, 3, 4]) claim(places[index]!, first + index);
+    expect(await recovered()).toEqual(['b', 'c', 'd', 'e'].map((body, i) => `${body} ${first + i + 1}`));
+    expect(errors()).toEqual([lineAbout(LEFT_OUT, places[0], { queueOffset: 0 })]);
+  });
+
+  it.each([2 ** 50, 2 ** 30, 1])('is left out when the only entry of the queue says otherwise: %d', async (queueOffset) => {
     const store = await open();
-    const places = await send(store, ['a', 'b', 'c', 'd', 'e']);
+    await send(store, ['a']);
     await store.close();
-    withoutQueues();
-    claim(places[1]!, queueOffset);
-    expect(await recovered()).toEqual(['a 0', 'c 2', 'd 3', 'e 4']);
-    const line = 'error a record with an implausible queue offset is left out';
-    const about = { file: logPath, offset: places[1], topic: TOPIC, queueId: 0, queueOffset };
-    expect(logged).toContain(`${line} ${JSON.stringify(about)}`);
+    claim(0, queueOffset);
+    const again = await open();
+    expect(again.maxQueueOffset(TOPIC, 0)).toBe(0);
+    await again.close();
+    expect(errors()).toContain(lineAbout(LEFT_OUT, 0, { queueOffset }));
+  });
+
+  // The body has one byte.
+  const TOPIC_AT = 90;
+  it.each([
+    ['a negative queue id', RecordPosition.queueId, 0x80, { queueId: -(2 ** 31) }],
+    ['a topic that is no folder name', TOPIC_AT + 1, 0x2f, { topic: 'T/picTest' }],
+    ['the flag of a record that is in no queue', RecordPosition.sysFlag + 3, 4, {}],
+  ])('with %s is logged, and only its record is left out', async (_, at, byte, claimed) => {
+    const places = await fiveWithoutQueues();
+    writeAt(files, logPath, places[2]! + at, Buffer.from([byte]));
+    expect(await recovered()).toEqual(allBut(2));
+    expect(errors()).toContain(lineAbout(LEFT_OUT, places[2], { ...claimed, queueOffset: 2 }));
+  });
+
+  it.each([
+    ['queue', RecordPosition.queueId + 3, 8, { queueId: 8 }],
+    ['topic', TOPIC_AT, 0x55, { topic: 'UopicTest' }],
+  ])('in another %s is logged, as is the gap in its own queue', async (_, at, byte, claimed) => {
+    const places = await fiveWithoutQueues();
+    writeAt(files, logPath, places[2]! + at, Buffer.from([byte]));
+    expect(await recovered()).toEqual(allBut(2));
+    expect(logged).toContain(lineAbout('warn no other record confirms the place of a record', places[2], { ...claimed, queueOffset: 2 }));
+    expect(errors()).toEqual([
+      lineAbout('error earlier records of a queue are missing or name another queue', places[3], { queueOffset: 3 }),
+    ]);
   });
 
   it('may begin again at 0: the topic was deleted and used again', async () => {
@@ -82,9 +141,42 @@ describe('a place that a record claims', () => {
     await send(store, ['a', 'b', 'c']);
     await store.deleteTopics([TOPIC]);
     await send(store, ['d', 'e']);
-    await store.close();
-    withoutQueues();
+    await dropQueues(store);
     expect(await recovered()).toEqual(['d 0', 'e 1']);
-    expect(logged.filter((line) => line.startsWith('error'))).toEqual([]);
+    expect(errors()).toEqual([]);
+  });
+
+  it.each([0, 50])('may begin again at 0 without a note of the deletion, as Apache leaves it, after a life from %i on', async (first) => {
+    const places = await fiveWithoutQueues();
+    for (const [index, queueOffset] of [first, first + 1, first + 2, 0, 1].entries()) claim(places[index]!, queueOffset);
+    expect(await recovered()).toEqual(['d 0', 'e 1']);
+    expect(errors()).toEqual([]);
+  });
+
+  describe('on a replica that waits for the confirmation of the record', () => {
+    const replica = () => makeStore(files, {}, { logger, replication: { role: 'elected-slave', config: { slaveTimeout: 3000 } } });
+
+    it.each([
+      [0, 2 ** 30],
+      [2, 2 + 2 ** 30],
+      [2, 0],
+      [4, 0],
+      [4, 5],
+    ])('refuses the start with file and offset when message %i claims offset %d', async (index, queueOffset) => {
+      const places = await fiveWithoutQueues();
+      claim(places[index]!, queueOffset);
+      markKilled(files);
+      await expect(replica().open()).rejects.toMatchObject({ name: 'Corruption', file: logPath, offset: places[index] });
+    });
+
+    it('lets the replica start when it is plausible', async () => {
+      await fiveWithoutQueues();
+      markKilled(files);
+      const store = replica();
+      await store.open();
+      store.confirm(Infinity);
+      expect([store.maxQueueOffset(TOPIC, 0), errors()]).toEqual([5, []]);
+      await store.close();
+    });
   });
 });

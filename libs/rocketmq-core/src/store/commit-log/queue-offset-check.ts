@@ -1,72 +1,190 @@
+import { Corruption } from '../../base/index.js';
 import type { InspectedRecord } from '../../protocol/index.js';
 import type { Logger } from '../../runtime/index.js';
-import type { ConsumeQueue } from '../consume-queue/consume-queue.js';
+import { GAP_MAX, type ConsumeQueue } from '../consume-queue/consume-queue.js';
+import type { QueueTable } from '../consume-queue/queue-table.js';
+import { isQueued } from '../dispatch/builders.js';
+import { folderProblem } from '../paths.js';
 import type { CommitLog } from './commit-log.js';
+
+export interface QueueOffsetCheckOptions {
+  readonly log: CommitLog;
+  readonly queues: QueueTable;
+  readonly logger: Logger;
+  /** Whether the log is read from its start. Only then can a queue start again at 0, because its topic was deleted and created again. */
+  readonly isWholeLog: boolean;
+  /** Records from this physical offset on wait for a master's confirmation and have no entries yet. */
+  readonly unconfirmedFrom: number;
+}
+
+type Claim = Pick<InspectedRecord, 'topic' | 'queueId' | 'queueOffset' | 'physicalOffset'>;
+
+/** What the records of one queue have claimed so far. */
+interface Claims {
+  /** The last plausible offset. */
+  last?: number;
+  /** Number of records left out since the last gap. */
+  rejectedCount: number;
+  /** The record with which the queue begins after offset 0, until the next one agrees with it. */
+  alone?: Claim | undefined;
+}
+
+/** A record `begins` its queue when the entries so far have to go. */
+type Verdict = 'continues' | 'begins' | 'implausible';
 
 /** In bytes: how far the search for the next record of a queue goes. */
 const LOOK_AHEAD_MAX = 64 * 1024 * 1024;
+/** The position of an entry in its files has to be a safe integer. A million messages a second reach this offset after nine years. */
+const QUEUE_OFFSET_MAX = 2 ** 48;
 
 /**
- * Checks the queue offsets that records claim while recovery dispatches them again. In Apache's format no checksum covers them, except with
- * `enabledAppendPropCRC`: a single changed bit moves a message into another queue, or millions of messages ahead. Implausible records are
- * left out and logged; the message's own queue then has an empty entry.
+ * Checks the places that records claim while recovery dispatches them again. In Apache's format no checksum covers topic, queue id, queue
+ * offset and flags, except with `enabledAppendPropCRC`: a single changed bit moves a message into another queue, or millions of messages
+ * ahead. Implausible records are left out and logged; the message's own queue then has an empty entry.
  */
 export class QueueOffsetCheck {
-  /** The last plausible offset of each queue. */
-  private readonly last = new Map<ConsumeQueue, number>();
-  private readonly rejectedCounts = new Map<ConsumeQueue, number>();
+  private readonly claims = new Map<ConsumeQueue, Claims>();
 
-  /**
-   * @param isWholeLog whether the log is read from its start. Only then can a queue start again at 0, because its topic was deleted and
-   *   created again
-   */
-  constructor(
-    private readonly log: CommitLog,
-    private readonly logger: Logger,
-    private readonly isWholeLog: boolean,
-  ) {}
+  constructor(private readonly options: QueueOffsetCheckOptions) {}
 
-  // Runs for every record that recovery dispatches. Nearly all of them directly follow the previous record of their queue.
-  /** @returns false when the record has to be left out */
-  accept(record: InspectedRecord, queue: ConsumeQueue): boolean {
-    const last = this.last.get(queue);
-    const isPlausible = (last !== undefined && record.queueOffset === last + 1) || this.isPlausible(record, queue, last);
-    if (isPlausible) this.last.set(queue, record.queueOffset);
-    else this.reject(record, queue);
-    return isPlausible;
+  /** Whether entries are missing between the end of the queue and the record. */
+  leavesGap({ queueOffset }: InspectedRecord, queue: ConsumeQueue): boolean {
+    return queueOffset > queue.nextOffset && queueOffset > this.expectedIn(queue);
   }
 
-  private isPlausible(record: InspectedRecord, queue: ConsumeQueue, last: number | undefined): boolean {
-    const expected = last === undefined ? queue.nextOffset : last + 1;
+  // Runs for every record that recovery dispatches. Nearly all of them directly follow the previous record of their queue.
+  /**
+   * @param known the queue that the record names, if it exists
+   * @returns false when the record has to be left out
+   * @throws Corruption instead, for an unconfirmed record: the other replicas have it intact, so the set need not lose it
+   */
+  accept(record: InspectedRecord, known: ConsumeQueue | undefined): boolean {
+    if (known === undefined && (record.queueId < 0 || folderProblem(record.topic) !== undefined)) return this.reject(record);
+    const queue = known ?? this.options.queues.getOrCreate(record.topic, record.queueId);
+    const claims = this.claimsOf(queue);
+    const verdict = this.verdictOf(record, queue, claims);
+    if (verdict === 'implausible') {
+      claims.rejectedCount += 1;
+      return this.reject(record);
+    }
+    if (verdict === 'begins') this.begin(record, queue);
+    else {
+      claims.last = record.queueOffset;
+      claims.alone = undefined;
+    }
+    return true;
+  }
+
+  /** Logs the queues that consist of one record after offset 0. A record with a damaged topic or queue id makes such a queue. */
+  finish(): void {
+    for (const { alone } of this.claims.values()) if (alone) this.note('warn', 'no other record confirms the place of a record', alone);
+  }
+
+  private claimsOf(queue: ConsumeQueue): Claims {
+    let claims = this.claims.get(queue);
+    if (claims === undefined) this.claims.set(queue, (claims = { rejectedCount: 0 }));
+    return claims;
+  }
+
+  private expectedIn(queue: ConsumeQueue): number {
+    const last = this.claims.get(queue)?.last;
+    return last === undefined ? queue.nextOffset : last + 1;
+  }
+
+  private verdictOf(record: InspectedRecord, queue: ConsumeQueue, claims: Claims): Verdict {
     const { queueOffset } = record;
-    if (queueOffset < expected) return this.beginsAgain(record) || !this.isTaken(record, queue);
-    if (queueOffset === expected || !this.isInLog(queue)) return true;
-    const missing = this.rejectedCounts.get(queue) ?? 0;
-    this.rejectedCounts.delete(queue);
-    return queueOffset - expected === missing || this.nextClaim(record) === queueOffset + 1;
+    // A record that is in no queue has offset 0, so its flags or its offset are damaged.
+    if (!isQueued(record.sysFlag) || queueOffset > QUEUE_OFFSET_MAX) return 'implausible';
+    const expected = this.expectedIn(queue);
+    if (queueOffset === expected) return 'continues';
+    // The searches below have to see the entries that this scan has added.
+    queue.makeVisible();
+    return queueOffset < expected ? this.verdictOfStepBack(record, queue, claims) : this.verdictOfGap(record, queue, claims);
+  }
+
+  private verdictOfStepBack(record: InspectedRecord, queue: ConsumeQueue, claims: Claims): Verdict {
+    const isTaken = this.isTaken(record, queue);
+    if (this.isUnconfirmed(record))
+      return isTaken || record.queueOffset >= queue.nextOffset ? this.blameFirst(record, claims) : 'continues';
+    if (!isTaken) return 'continues';
+    return this.beginsAgain(record) || this.outvotesFirst(record, queue) ? 'begins' : 'implausible';
+  }
+
+  private verdictOfGap(record: InspectedRecord, queue: ConsumeQueue, claims: Claims): Verdict {
+    const expected = this.expectedIn(queue);
+    const gap = record.queueOffset - expected;
+    if (queue.at(expected)?.physicalOffset === record.physicalOffset) return 'implausible';
+    if (claims.last === undefined && !this.isInLog(queue)) {
+      const mayHaveExpired = this.options.isWholeLog && this.options.log.minOffset > 0;
+      if (!mayHaveExpired) this.note('warn', 'a queue begins without its earlier records', record);
+      return 'begins';
+    }
+    if (gap > GAP_MAX) return this.outvotesFirst(record, queue) ? 'begins' : this.blameFirst(record, claims);
+    const { rejectedCount } = claims;
+    claims.rejectedCount = 0;
+    if (gap === rejectedCount) return 'continues';
+    if (this.nextClaim(record) !== record.queueOffset + 1) return 'implausible';
+    this.note('error', 'earlier records of a queue are missing or name another queue', record);
+    return 'continues';
   }
 
   private beginsAgain(record: InspectedRecord): boolean {
-    if (record.queueOffset > 0 || !this.isWholeLog || (this.nextClaim(record) ?? 1) !== 1) return false;
-    this.logger.log('warn', 'a queue starts again at 0', this.fieldsOf(record));
+    if (record.queueOffset > 0 || !this.options.isWholeLog || (this.nextClaim(record) ?? 1) !== 1) return false;
+    this.note('warn', 'a queue starts again at 0', record);
     return true;
+  }
+
+  // The first record of a queue is accepted without a look ahead, which would take a time quadratic in the number of queues.
+  /** Leaves out the only message of the queue if the record is more plausible than that message. */
+  private outvotesFirst(record: InspectedRecord, queue: ConsumeQueue): boolean {
+    const { topic, queueId, minOffset, nextOffset } = queue;
+    const first = nextOffset === minOffset + 1 ? queue.at(minOffset) : undefined;
+    if (first === undefined || queue.holds(minOffset, first.physicalOffset) || !this.isMorePlausible(record, minOffset)) return false;
+    this.reject({ topic, queueId, queueOffset: minOffset, physicalOffset: first.physicalOffset });
+    return true;
+  }
+
+  /** Makes a refusal name the first record of the queue if that one is damaged. */
+  private blameFirst(record: InspectedRecord, { alone }: Claims): 'implausible' {
+    if (alone && this.isUnconfirmed(alone) && this.isMorePlausible(record, alone.queueOffset)) this.reject(alone);
+    return 'implausible';
+  }
+
+  // Without a third record the lower offset wins: most bits of an offset are 0, so damage usually raises it.
+  private isMorePlausible(record: InspectedRecord, thanOffset: number): boolean {
+    const next = this.nextClaim(record);
+    return next === undefined ? record.queueOffset < thanOffset : next === record.queueOffset + 1;
+  }
+
+  private begin({ topic, queueId, queueOffset, physicalOffset }: InspectedRecord, old: ConsumeQueue): void {
+    const { queues } = this.options;
+    this.claims.delete(old);
+    if (old.nextOffset > 0 || old.segments.last !== undefined) queues.forget(old);
+    const alone = queueOffset > 0 ? { topic, queueId, queueOffset, physicalOffset } : undefined;
+    this.claims.set(queues.getOrCreate(topic, queueId), { last: queueOffset, rejectedCount: 0, alone });
+  }
+
+  private isUnconfirmed({ physicalOffset }: Claim): boolean {
+    return physicalOffset >= this.options.unconfirmedFrom;
   }
 
   /** Whether the previous record of the queue must be in the log. If it can have expired, so can others. */
   private isInLog(queue: ConsumeQueue): boolean {
-    return queue.nextOffset > queue.minOffset && queue.physicalEnd > this.log.minOffset;
+    return queue.nextOffset > queue.minOffset && queue.physicalEnd > this.options.log.minOffset;
   }
 
-  private isTaken({ queueOffset, physicalOffset }: InspectedRecord, queue: ConsumeQueue): boolean {
+  /** Whether an earlier record has the offset, or begins the queue after it. */
+  private isTaken(claim: Claim, queue: ConsumeQueue): boolean {
+    const queueOffset = Math.max(claim.queueOffset, queue.minOffset);
     const there = queue.at(queueOffset);
-    if (there === undefined || there.physicalOffset >= physicalOffset) return false;
+    if (there === undefined || there.physicalOffset >= claim.physicalOffset) return false;
     const record = this.recordAt(there.physicalOffset);
     return record?.queueOffset === queueOffset && isOf(record, queue);
   }
 
   /** @returns the queue offset in the next record of the same queue */
   private nextClaim({ topic, queueId, physicalOffset, size }: InspectedRecord): number | undefined {
-    const { segments } = this.log;
+    const { segments } = this.options.log;
     const end = Math.min(segments.capacityEnd, physicalOffset + LOOK_AHEAD_MAX);
     for (let at = physicalOffset + size; at < end;) {
       const next = this.recordAt(at);
@@ -83,20 +201,25 @@ export class QueueOffsetCheck {
   }
 
   private recordAt(physicalOffset: number): InspectedRecord | undefined {
-    const { log } = this;
+    const { log } = this.options;
     return log.recordAt(physicalOffset, log.segments.capacityEnd);
   }
 
-  private reject(record: InspectedRecord, queue: ConsumeQueue): void {
-    this.rejectedCounts.set(queue, (this.rejectedCounts.get(queue) ?? 0) + 1);
-    this.logger.log('error', 'a record with an implausible queue offset is left out', this.fieldsOf(record));
+  private reject(claim: Claim): false {
+    if (this.isUnconfirmed(claim)) {
+      const { file, offset, topic, queueId, queueOffset } = this.fieldsOf(claim);
+      throw new Corruption(file, offset, `the record is damaged: it cannot be message ${queueOffset} of queue ${queueId} of ${topic}`);
+    }
+    this.note('error', 'a record with an implausible place is left out', claim);
+    return false;
   }
 
-  private fieldsOf({ topic, queueId, queueOffset, physicalOffset }: InspectedRecord) {
-    const { segments } = this.log;
-    const segment = segments.find(physicalOffset);
-    const place = { file: segment?.path ?? segments.folder, offset: physicalOffset - (segment?.baseOffset ?? 0) };
-    return { ...place, topic, queueId, queueOffset };
+  private note(level: 'warn' | 'error', message: string, claim: Claim): void {
+    this.options.logger.log(level, message, this.fieldsOf(claim));
+  }
+
+  private fieldsOf({ topic, queueId, queueOffset, physicalOffset }: Claim) {
+    return { ...this.options.log.segments.placeOf(physicalOffset), topic, queueId, queueOffset };
   }
 }
 

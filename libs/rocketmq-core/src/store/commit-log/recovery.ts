@@ -247,11 +247,12 @@ export class Recovery {
     return isLong && log.recordAt(checkpointed, segments.capacityEnd) !== undefined ? position : 0;
   }
 
-  private scan(start: Segment): Promise<ScanResult> {
-    const { log, logger, checkCrc } = this.options;
+  private async scan(start: Segment): Promise<ScanResult> {
+    const { log, queues, logger, checkCrc } = this.options;
     this.start = start;
-    const offsetCheck = new QueueOffsetCheck(log, logger, this.rebuilding);
-    return scanLog(start, {
+    this.unconfirmed.length = 0;
+    const offsetCheck = new QueueOffsetCheck({ log, queues, logger, isWholeLog: this.rebuilding, unconfirmedFrom: this.unconfirmedFrom });
+    const result = await scanLog(start, {
       position: this.positionIn(start),
       segments: log.segments,
       checkCrc,
@@ -259,6 +260,8 @@ export class Recovery {
       onRecord: (record) => this.restore(record, offsetCheck),
       onPortion: () => this.commit(),
     });
+    if (!result.stopped) offsetCheck.finish();
+    return result;
   }
 
   // Commits after each portion, so memory contains only the entries that a crash has left unwritten and never whole queues.
@@ -281,25 +284,29 @@ export class Recovery {
   /** @returns false when earlier entries are missing that only an earlier part of the log contains */
   private restore(record: InspectedRecord, offsetCheck: QueueOffsetCheck): boolean {
     this.last = record;
-    if (record.physicalOffset >= this.unconfirmedFrom) return this.hold(record);
-    this.lastRestored = record;
-    const { topic, queueId, queueOffset, physicalOffset, sysFlag } = record;
-    const isOfQueue = isQueued(sysFlag) && !this.options.deletions.has(record);
-    const queue = isOfQueue ? this.options.queues.find(topic, queueId) : undefined;
-    const isInPlace = !isOfQueue || queue?.holds(queueOffset, physicalOffset) === true;
-    if (!isInPlace && queue !== undefined) {
-      if (queueOffset > queue.nextOffset && !this.rebuilding) return false;
+    const { queueOffset, physicalOffset } = record;
+    const isUnconfirmed = physicalOffset >= this.unconfirmedFrom;
+    if (!isUnconfirmed) this.lastRestored = record;
+    const isOfQueue = this.claimsPlace(record);
+    const queue = isOfQueue ? this.options.queues.find(record.topic, record.queueId) : undefined;
+    const isInPlace = !isOfQueue || (!isUnconfirmed && queue?.holds(queueOffset, physicalOffset) === true);
+    if (!isInPlace) {
+      if (!this.rebuilding && queue !== undefined && offsetCheck.leavesGap(record, queue)) return false;
       if (!offsetCheck.accept(record, queue)) return true;
     }
-    this.dispatch(record, isInPlace);
+    if (isUnconfirmed) this.hold(record);
+    else this.dispatch(record, isInPlace);
     return true;
   }
 
-  private hold(record: InspectedRecord): true {
+  private claimsPlace(record: InspectedRecord): boolean {
+    return (isQueued(record.sysFlag) || record.queueOffset > 0) && !this.options.deletions.has(record);
+  }
+
+  private hold(record: InspectedRecord): void {
     const { builders, delays } = this.options;
-    if (this.unconfirmed.push(dispatchRequestOf(record, delays)) < UNCONFIRMED_MAX) return true;
+    if (this.unconfirmed.push(dispatchRequestOf(record, delays)) < UNCONFIRMED_MAX) return;
     for (const request of this.unconfirmed.splice(0, UNCONFIRMED_MAX / 2)) for (const builder of builders) builder.add(request);
-    return true;
   }
 
   private dispatch(record: InspectedRecord, isInPlace: boolean): void {
@@ -344,14 +351,18 @@ export class Recovery {
     let valid = queue.maxOffset;
     while (valid > queue.minOffset && !this.pointsToItsRecord(queue, valid - 1, end)) valid -= 1;
     if (valid < queue.maxOffset) {
-      const { folder } = queue.segments;
-      const fields = { file: folder, offset: valid * ENTRY_SIZE, log: this.options.log.segments.folder };
-      if (this.isCheckpointed(queue, valid)) this.options.logger.log('error', 'messages of a queue are missing in the commit log', fields);
+      if (this.isCheckpointed(queue, valid)) this.logMissing(queue, valid);
       queue.cutAt(valid);
     }
     if (!this.areQueuesClean || this.damaged.has(queue)) queue.eraseBehind();
     queue.correctMin(this.options.log.minOffset);
     queue.opened();
+  }
+
+  private logMissing(queue: ConsumeQueue, queueOffset: number): void {
+    const { log, logger } = this.options;
+    const place = log.segments.placeOf(queue.at(queueOffset)?.physicalOffset ?? -1);
+    logger.log('error', 'messages of a queue are missing in the commit log', { ...place, queue: queue.segments.folder, queueOffset });
   }
 
   private pointsToItsRecord(queue: ConsumeQueue, queueOffset: number, end: number): boolean {

@@ -26,7 +26,7 @@ const CHUNK_ENTRIES = 4096;
 /** As many entries as fit into a page. In a store with thousands of queues most have no more than this, and a start reads all of them. */
 const PAGE_ENTRIES = 204;
 /** Limit of missing entries that are filled with blanks. A record that claims a larger gap is damaged. */
-const GAP_MAX = 10_000_000;
+export const GAP_MAX = 10_000_000;
 /** Limit of consecutive blank entries that a search skips. Each one belongs to a damaged record. */
 const EMPTY_MAX = 64;
 /**
@@ -56,7 +56,8 @@ export class ConsumeQueue {
 
   isDropped = false;
 
-  private trustedPhysicalOffset = Infinity;
+  /** See `recover`. A queue without files has no entries to trust. */
+  private trustedPhysicalOffset = -1;
   /** First offset of the log when `minOffset` was last updated. */
   private correctedTo = -1;
   /** Known without reading the oldest entries, which may only be on the disk. */

@@ -149,7 +149,8 @@ export class QueueTable {
     return this.folder;
   }
 
-  private forget(queue: ConsumeQueue): void {
+  /** Removes a queue with its files. */
+  forget(queue: ConsumeQueue): void {
     this.byTopic.get(queue.topic)?.delete(queue.queueId);
     queue.drop();
     this.options.files.removeFolderSync(queue.segments.folder);

@@ -1,4 +1,4 @@
-import { ENTRY_SIZE, writeEntry } from '../consume-queue/entry-layout.js';
+import { blankEntries, ENTRY_SIZE, writeEntry } from '../consume-queue/entry-layout.js';
 import { selectEntries, spansOf, type SelectionRules } from './entry-selection.js';
 
 const rules: SelectionRules = {
@@ -30,6 +30,11 @@ describe('selectEntries', () => {
     const zeros = Buffer.alloc(ENTRY_SIZE);
     expect(select(zeros)).toEqual(['message-was-removing', 1, []]);
     expect(select(Buffer.concat([zeros, six]), { maxMessages: 2 })).toEqual(['found', 3, [0, 100]]);
+  });
+
+  it('passes over a blank entry, and not over the messages of the first segment', () => {
+    const { extents, invalidEntries } = selectEntries(Buffer.concat([blankEntries(1), entriesAt(200, 300)]), rules);
+    expect([extents.map(({ physicalOffset }) => physicalOffset), invalidEntries]).toEqual([[200, 300], []]);
   });
 
   it.each([

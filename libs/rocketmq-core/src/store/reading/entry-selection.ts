@@ -77,21 +77,13 @@ export function selectEntries(entries: Buffer, rules: SelectionRules, already = 
 }
 
 /**
- * Whether the entry is corrupt, which says nothing about its neighbours. The blank entries that fill a file up to its first message are
- * valid.
- */
-function isInvalid({ physicalOffset, size }: Extent, readable: SelectionRules['readable']): boolean {
-  const isBlank = physicalOffset === 0 && size === BLANK_ENTRY_SIZE;
-  return !isBlank && (size <= 0 || physicalOffset < 0 || physicalOffset + size > readable.to);
-}
-
-/**
  * @returns undefined for a readable record; else the physical offset up to which nothing can be read, because whole segments expire. As in
- *   Java. For a corrupt entry -Infinity: it says nothing about the next one
+ *   Java. 0 for a blank entry and -Infinity for a corrupt one: they say nothing about the next entry
  */
 function unreadableUpTo({ physicalOffset, size }: Extent, { readable, segmentSize }: SelectionRules): number | undefined {
-  if (isInvalid({ physicalOffset, size }, readable)) return -Infinity;
-  if (physicalOffset >= readable.from && physicalOffset + size <= readable.to) return undefined;
+  if (physicalOffset === 0 && size === BLANK_ENTRY_SIZE) return 0;
+  if (size <= 0 || physicalOffset < 0 || physicalOffset + size > readable.to) return -Infinity;
+  if (physicalOffset >= readable.from) return undefined;
   return physicalOffset - (physicalOffset % segmentSize) + segmentSize;
 }
 
