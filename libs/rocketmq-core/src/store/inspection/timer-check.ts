@@ -1,6 +1,6 @@
 import { readUnit, isBlankUnit, outMsOf, UNIT_SIZE, type TimerUnit } from '../timer/log-layout.js';
 import { decodeTimerCheckpoint } from '../timer/timer-checkpoint-file.js';
-import { isEmptySlot, readSlot, SLOT_SIZE } from '../timer/wheel-layout.js';
+import { isEmptySlot, readSlot, SLOT_SIZE, type Slot } from '../timer/wheel-layout.js';
 import type { FileReader } from './file-reader.js';
 import type { Report } from './finding.js';
 import type { LogView } from './log-view.js';
@@ -71,19 +71,28 @@ function unitProblem(unit: TimerUnit, at: number, log: LogView): string | undefi
   return record?.size === unit.size ? undefined : `it points to ${unit.physicalOffset}, where no message of its size starts`;
 }
 
+const PORTION_SLOTS = 2048;
+
 type SlotProblem = (tick: number, first: number, last: number) => string | undefined;
 
 function checkWheel(reader: FileReader, path: string, problemOf: SlotProblem, report: Report): void {
   const size = reader.sizeOf(path);
   if (size % SLOT_SIZE !== 0) report(path, size, `${size} bytes are not a whole number of slots`);
   const slotCount = Math.floor(size / SLOT_SIZE);
-  for (let index = 0; index < slotCount; index += 1) {
-    const bytes = reader.peek(path, index * SLOT_SIZE, SLOT_SIZE);
-    if (isEmptySlot(bytes, 0)) continue;
-    const { tick, firstPosition, lastPosition } = readSlot(bytes, 0);
+  for (const [index, { tick, firstPosition, lastPosition }] of usedSlots(reader, path, slotCount)) {
     const problem =
       tick % slotCount === index ? problemOf(tick, firstPosition, lastPosition) : `contains tick ${tick}, which belongs to another slot`;
     if (problem !== undefined) report(path, index * SLOT_SIZE, `slot ${index} ${problem}`);
+  }
+}
+
+/** Of more than a million slots nearly all are empty, so whole portions of zeros are passed over. */
+function* usedSlots(reader: FileReader, path: string, slotCount: number): Generator<[index: number, slot: Slot]> {
+  const zeros = Buffer.alloc(PORTION_SLOTS * SLOT_SIZE);
+  for (let first = 0; first < slotCount; first += PORTION_SLOTS) {
+    const bytes = reader.read(path, first * SLOT_SIZE, Math.min(PORTION_SLOTS, slotCount - first) * SLOT_SIZE);
+    if (bytes.equals(zeros)) continue;
+    for (let at = 0; at < bytes.length; at += SLOT_SIZE) if (!isEmptySlot(bytes, at)) yield [first + at / SLOT_SIZE, readSlot(bytes, at)];
   }
 }
 
