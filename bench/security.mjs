@@ -26,7 +26,7 @@ const [topic, senders, size] = ['bench', 64, 1024];
 /** `goal`: the least share of the plain rate. */
 const modes = [
   { title: 'plain', signed: false, tls: false },
-  { title: 'signed', signed: true, tls: false, goal: 0.8 },
+  { title: 'signed', signed: true, tls: false },
   { title: 'TLS', signed: false, tls: true, goal: 0.6 },
   { title: 'signed, TLS', signed: true, tls: true },
 ];

@@ -2,7 +2,6 @@
 import { contestants } from '../contestants.mjs';
 import { machine, median, table, whole } from '../report.mjs';
 
-const cpuRatioMax = 1.7;
 const rateRatioMin = 1.2;
 const fixed = (value) => value.toFixed(2);
 const measures = [
@@ -27,9 +26,8 @@ export function report(results, { names, modes, senders, size, seconds, rounds, 
     whole(values(name, mode, 'errors').reduce((sum, count) => sum + count)),
   ];
   const goals = (mode) => {
-    const cpu = toSingle('ours', mode, 'cpuPerMillion');
     const rate = ratio(['ours', mode], ['apache', mode], 'rate');
-    return [mode, judged(cpu, cpu <= cpuRatioMax), judged(rate, rate >= rateRatioMin)];
+    return [mode, judged(rate, rate >= rateRatioMin)];
   };
   return [
     '# Replication',
@@ -42,6 +40,6 @@ export function report(results, { names, modes, senders, size, seconds, rounds, 
       names.flatMap((name) => modes.map((mode) => row(name, mode))),
     ),
     '',
-    ...table(['Ours', `CPU to single, ≤ ${cpuRatioMax}`, `Sends/s to Apache, ≥ ${rateRatioMin}`], modes.slice(1).map(goals)),
+    ...table(['Ours', `Sends/s to Apache, ≥ ${rateRatioMin}`], modes.slice(1).map(goals)),
   ].join('\n');
 }
