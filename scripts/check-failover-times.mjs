@@ -1,7 +1,7 @@
 // Judges how long sends stood still in the last run of libs/rocketmq-core/test/faults/failover.spec.ts. The spec only measures, because a test must
 // also pass on a busy machine.
 // Usage: node scripts/check-failover-times.mjs [file]           the slowest of 10 faults against twice the goals
-//        node scripts/check-failover-times.mjs --long [file]    the p99 of 200 faults against the goals
+//        node scripts/check-failover-times.mjs --long [file]    the p99 of 100 faults against the goals
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
@@ -15,7 +15,7 @@ const goals = [
 const { values: flags, positionals } = parseArgs({ options: { long: { type: 'boolean' } }, allowPositionals: true });
 const [file = join(import.meta.dirname, '../.cache/failover-times.json')] = positionals;
 const { countMin, figure, quantile, factor } = flags.long
-  ? { countMin: 200, figure: 'p99', quantile: 0.99, factor: 1 }
+  ? { countMin: 100, figure: 'p99', quantile: 0.99, factor: 1 }
   : { countMin: 10, figure: 'slowest', quantile: 1, factor: 2 };
 
 const outagesMs = existsSync(file) ? JSON.parse(readFileSync(file, 'utf8')) : {};

@@ -18,7 +18,7 @@ describe('the check of fail-over times', () => {
     ['refuses a missing file', [], undefined, 1, '0 of 10 times'],
     ['accepts one slow time in a hundred of the long set', ['--long'], [times(100, 60_000), times(100)], 0, 'p99 of 100 is 900 ms'],
     ['refuses two', ['--long'], [times(100, 5001, 5001), times(100)], 1, 'limit 5000 ms: missed'],
-    ['refuses a short run as the long set', ['--long'], [times(6), times(4)], 1, '10 of 200 times'],
+    ['refuses a short run as the long set', ['--long'], [times(6), times(4)], 1, '10 of 100 times'],
   ])('%s', (_, flags, measured, status, line) => {
     const file = join(folder, 'times.json');
     if (measured) writeFileSync(file, JSON.stringify({ 'kill master': measured[0], 'freeze master': measured[1] }));

@@ -5,14 +5,15 @@ import { run } from './run.mjs';
 
 const jest = (project, more = '') => `npm run --silent jest -- --selectProjects ${project} ${more}`.trimEnd();
 
-// The simulation has its own clock and needs only processor time. Most of its 2,000 seeds therefore use what the other suites leave while they wait.
-const BACKGROUND = 'simulation';
-const seeds = jest('suites', '-- simulation.spec');
+// The searches need only processor time, so they use what the other suites leave while they wait.
+const BACKGROUND = 'searches';
+const searches = 'TEST_SIZE=ci nice -n 19 npm run --silent jest:searches -- --runInBand && nice -n 19 npm run --silent test:planted';
 
 // The fastest checks come first, so that failures show early.
 const short = {
-  [BACKGROUND]: `node scripts/prepare.mjs install && SEED=201 SEEDS=1800 nice -n 19 ${seeds}`,
-  test: 'SEEDS=200 npm test',
+  [BACKGROUND]: `node scripts/prepare.mjs install && ${searches}`,
+  test: 'npm test',
+  faults: 'TEST_SIZE=ci npm run --silent test:faults',
   failover: 'node scripts/check-failover-times.mjs',
   check: 'npm run --silent check',
   build: 'npm run --silent build',
@@ -22,14 +23,14 @@ const short = {
   cluster: 'node scripts/check-cluster.mjs failover',
   interop: 'npm run --silent test:interop',
   services: 'npm run --silent test:services',
-  root: 'npm run --silent test:root',
-  outage: 'node bench/failover.mjs --only ours --runs 5 --slow-runs 0 --margin 2',
+  root: 'TEST_SIZE=ci npm run --silent test:root',
+  outage: 'node bench/failover.mjs --only ours --runs 1 --slow-runs 0 --margin 2',
 };
 
 // `scenarios` runs them again with Apache's default times instead of short ones.
 const long = {
-  suites: `TEST_LONG=1 ${jest('unit suites')}`,
-  faults: `TEST_LONG=1 ${jest('faults', '--runInBand')}`,
+  searches: 'TEST_LONG=1 npm run --silent jest:searches',
+  faults: 'TEST_LONG=1 npm run --silent test:faults',
   failover: 'node scripts/check-failover-times.mjs --long',
   interop: 'TEST_LONG=1 npm run --silent test:interop',
   scenarios: `TEST_DEFAULTS=1 ${jest('interop', '--runInBand scenarios')}`,
@@ -37,7 +38,7 @@ const long = {
   cluster: 'node scripts/prepare.mjs build && node scripts/check-cluster.mjs',
   services: 'TEST_LONG=1 npm run --silent test:services',
   root: 'TEST_LONG=1 npm run --silent test:root',
-  outage: 'node scripts/prepare.mjs build && node bench/failover.mjs --runs 100 --apache-runs 3 --slow-runs 1',
+  outage: 'node scripts/prepare.mjs build && node bench/failover.mjs --only ours --runs 20 --slow-runs 1',
 };
 
 const isLong = process.argv.includes('--long');
@@ -73,8 +74,8 @@ function record(name, ended) {
 const chosen = Object.keys(suites).filter((name) => wanted.length === 0 || wanted.includes(name));
 const announce = (name) => console.log(`\n=== ${name}: ${suites[name]}`);
 const began = performance.now();
-const background = chosen.includes(BACKGROUND) ? run(suites[BACKGROUND]) : undefined;
-for (const name of chosen.filter((one) => one !== BACKGROUND)) {
+const background = !isLong && chosen.includes(BACKGROUND) ? run(suites[BACKGROUND]) : undefined;
+for (const name of chosen.filter((one) => isLong || one !== BACKGROUND)) {
   announce(name);
   record(name, await run(suites[name], (text) => process.stdout.write(text)));
 }

@@ -17,6 +17,7 @@ export function searchEnvironment(env, root) {
   if (!/^\d+$/.test(seed) || Number(seed) >= SEED_LIMIT) {
     throw new RangeError(`TEST_SEED is "${seed}"; a seed is a whole number from 0 to ${SEED_LIMIT - 1}`);
   }
+  if (!/^[1-9]\d*$/.test(env.TEST_FACTOR ?? '1')) throw new RangeError(`TEST_FACTOR is "${env.TEST_FACTOR}"; it is a whole number from 1`);
   return { TEST_SIZE: size, TEST_SEED: seed };
 }
 
@@ -33,11 +34,12 @@ export default class RepeatReporter {
   }
 
   onRunComplete(_contexts, { testResults }) {
-    const { TEST_SIZE, TEST_SEED } = process.env;
+    const names = ['TEST_SIZE', 'TEST_SEED', 'TEST_FACTOR', 'SEED', 'SEEDS'].filter((name) => process.env[name] !== undefined);
+    const variables = names.map((name) => `${name}=${process.env[name]}`).join(' ');
     for (const { testFilePath, numFailingTests, testExecError } of testResults) {
       if (numFailingTests === 0 && !testExecError) continue;
       const file = relative(this.rootDir, testFilePath);
-      process.stderr.write(`To repeat: TEST_SIZE=${TEST_SIZE} TEST_SEED=${TEST_SEED} npm run jest -- ${file}\n`);
+      process.stderr.write(`To repeat: ${variables} npm run jest -- ${file}\n`);
     }
   }
 }

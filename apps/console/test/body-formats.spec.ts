@@ -1,5 +1,5 @@
-import fc from 'fast-check';
 import { decodeText, hexDump, indentJson } from '../web/src/message/body-formats.js';
+import { fc, runs } from '../../../libs/rocketmq-core/test/kit/fast-check.js';
 
 const indented = (json: string) =>
   indentJson(json)
@@ -10,7 +10,7 @@ describe('the views of a message body', () => {
   it('indents JSON as JSON.stringify does', () => {
     fc.assert(
       fc.property(fc.jsonValue({ maxDepth: 6 }), (value) => indented(JSON.stringify(value)) === JSON.stringify(value, null, 2)),
-      { seed: 1, numRuns: 500 },
+      { numRuns: runs(500) },
     );
   });
 

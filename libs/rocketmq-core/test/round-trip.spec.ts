@@ -1,4 +1,3 @@
-import fc from 'fast-check';
 import * as protocol from '../src/protocol/index.js';
 import {
   allCommands,
@@ -19,6 +18,7 @@ import {
   type Kind,
   type Serialization,
 } from '../src/protocol/index.js';
+import { fc, runs } from './kit/fast-check.js';
 
 const unit = fc.oneof(
   fc.constantFrom('"', '\\', '\u0001', '\u0002', ' ', 'a', 'é', '中', '😀'),
@@ -86,7 +86,7 @@ function check(command: Command, direction: 'request' | 'response'): void {
       expect(received?.serialization).toBe(sent.code > 32_767 ? 'JSON' : serialization);
       expect(decodeFields(fields, received?.ext, naming)).toEqual(header);
     }),
-    { numRuns: 40 },
+    { numRuns: runs(40) },
   );
 }
 

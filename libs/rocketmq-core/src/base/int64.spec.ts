@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import { fc } from '../../test/kit/fast-check.js';
 import { readInt64, writeInt32, writeInt64 } from './int64.js';
 
 describe('big-endian numbers', () => {

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import { fc, runs } from '../../test/kit/fast-check.js';
 import { AnswerPrinter } from './answer-printer.js';
 import { defineCommand, encodeAnswer, boolean, limit, offset, optional, required, string, type HeaderOf } from './command.js';
 import { encodeFrame, FrameFlag } from './frame.js';
@@ -50,7 +50,7 @@ describe('AnswerPrinter', () => {
         expect(size > 0).toBe(!isTwice);
         if (size > 0) expect(printer.bytes.subarray(0, size).equals(encoded(answer))).toBe(true);
       }),
-      { numRuns: 1000 },
+      { numRuns: runs(1000) },
     );
   });
 
@@ -70,7 +70,7 @@ describe('AnswerPrinter', () => {
           if (size > 0) expect(printer.bytes.subarray(0, size).equals(encoded(answer))).toBe(true);
         }
       }),
-      { numRuns: 1000 },
+      { numRuns: runs(1000) },
     );
   });
 
@@ -80,7 +80,7 @@ describe('AnswerPrinter', () => {
         const size = printer.print(Ask, answer);
         if (size > 0) expect(printer.bytes.subarray(0, size).equals(encoded(answer))).toBe(true);
       }),
-      { numRuns: 1000 },
+      { numRuns: runs(1000) },
     );
   });
 

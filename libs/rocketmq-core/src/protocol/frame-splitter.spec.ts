@@ -1,5 +1,5 @@
-import fc from 'fast-check';
 import { ProtocolViolation } from '../base/index.js';
+import { fc } from '../../test/kit/fast-check.js';
 import { defaultFrameLimits } from './frame-limits.js';
 import { FrameSplitter } from './frame-splitter.js';
 

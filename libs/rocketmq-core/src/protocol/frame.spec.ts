@@ -1,5 +1,5 @@
-import fc from 'fast-check';
 import { isProtocolViolation } from '../base/index.js';
+import { fc, runs } from '../../test/kit/fast-check.js';
 import { decodeFrame, encodeFrame, FrameFlag, type Frame } from './frame.js';
 import { defaultFrameLimits } from './frame-limits.js';
 
@@ -134,7 +134,7 @@ describe('a frame', () => {
       fc.property(fc.oneof(broken, framed, noise), (bytes) => {
         expect(['number', 'violation']).toContain(outcome(bytes));
       }),
-      { numRuns: 2000 },
+      { numRuns: runs(2000) },
     );
   });
 

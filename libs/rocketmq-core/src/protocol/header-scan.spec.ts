@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import { fc, runs } from '../../test/kit/fast-check.js';
 import type { FrameHeader } from './frame-header.js';
 import { defaultFrameLimits } from './frame-limits.js';
 import { parseJsonHeader, printJsonHeader } from './header-json.js';
@@ -46,7 +46,7 @@ describe('scanJsonHeader', () => {
         const scanned = plain(scan(printed));
         if (scanned !== undefined) expect(scanned).toEqual(plain(parseJsonHeader(printed, defaultFrameLimits)));
       }),
-      { numRuns: 2000 },
+      { numRuns: runs(2000) },
     );
   });
 
@@ -59,7 +59,7 @@ describe('scanJsonHeader', () => {
         const scanned = plain(scan(damaged));
         if (scanned !== undefined) expect(scanned).toEqual(plain(parseJsonHeader(damaged.toString('utf8'), defaultFrameLimits)));
       }),
-      { numRuns: 5000 },
+      { numRuns: runs(5000) },
     );
   });
 
@@ -155,7 +155,7 @@ describe('headers of one connection', () => {
           if (found !== undefined) expect(found).toEqual(parsed(printed));
         }
       }),
-      { numRuns: 1000 },
+      { numRuns: runs(1000) },
     );
   });
 });

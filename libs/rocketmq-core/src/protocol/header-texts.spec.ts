@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import { fc, runs } from '../../test/kit/fast-check.js';
 import { HeaderTexts } from './header-texts.js';
 
 const latin1 = fc.string({ unit: fc.integer({ min: 0, max: 255 }).map((code) => String.fromCharCode(code)), maxLength: 50 });
@@ -11,7 +11,7 @@ describe('HeaderTexts', () => {
         const bytes = Buffer.from(`<${text}>`);
         expect(texts.plain(bytes, 1, bytes.length - 1)).toBe(text);
       }),
-      { numRuns: 2000 },
+      { numRuns: runs(2000) },
     );
   });
 
@@ -24,7 +24,7 @@ describe('HeaderTexts', () => {
           expect(texts.escaped(bytes, 1, bytes.length - 1)).toBe(text);
         }
       }),
-      { numRuns: 1000 },
+      { numRuns: runs(1000) },
     );
   });
 

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import { fc, runs } from '../../test/kit/fast-check.js';
 import { boolean, defineCommand, encodeRequest, limit, offset, optional, required, string, type HeaderOf } from './command.js';
 import { encodeFrame } from './frame.js';
 import { RequestPrinter } from './request-printer.js';
@@ -47,7 +47,7 @@ describe('RequestPrinter', () => {
       fc.property(given(text), (request) => {
         expect(printed(request)?.equals(encoded(request))).toBe(true);
       }),
-      { numRuns: 1000 },
+      { numRuns: runs(1000) },
     );
   });
 
@@ -57,7 +57,7 @@ describe('RequestPrinter', () => {
         const bytes = printed(request);
         if (bytes !== undefined) expect(bytes.equals(encoded(request))).toBe(true);
       }),
-      { numRuns: 1000 },
+      { numRuns: runs(1000) },
     );
   });
 

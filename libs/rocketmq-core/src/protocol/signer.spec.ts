@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import { fc, runs } from '../../test/kit/fast-check.js';
 import { boolean, defineCommand, encodeRequest, offset, optional, string } from './command.js';
 import { defaultFrameLimits } from './frame-limits.js';
 import { decodeFrame, encodeFrame } from './frame.js';
@@ -39,8 +39,8 @@ describe('Signer', () => {
         for (const one of [ext, received]) expect(signer.sign(one, body, key)).toBe(signatureOf(ext, body, key));
       }
     });
-    fc.assert(property, { seed: 2104, numRuns: 300 });
-    expect(withPattern).toBeGreaterThan(300);
+    fc.assert(property, { numRuns: runs(300) });
+    expect(withPattern).toBeGreaterThan(runs(300));
   });
 
   it.each([10, 20_000])('accepts only the whole signature of %i bytes, also right after it has seen that', (size) => {
@@ -79,6 +79,6 @@ describe('Signer', () => {
       if (keys.securityToken !== undefined) ext.set(SECURITY_TOKEN, keys.securityToken);
       expect(signer.signHeader(Ask, header, body, keys)).toBe(size > 1024 ? undefined : signatureOf(ext, body, keys.secretKey));
     });
-    fc.assert(property, { seed: 2104, numRuns: 300 });
+    fc.assert(property, { numRuns: runs(300) });
   });
 });

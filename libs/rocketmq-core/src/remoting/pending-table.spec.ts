@@ -1,5 +1,5 @@
-import fc from 'fast-check';
 import type { Frame } from '../protocol/index.js';
+import { fc, runs } from '../../test/kit/fast-check.js';
 import { type PendingCall, PendingTable } from './pending-table.js';
 
 /** @returns its opaque */
@@ -83,7 +83,7 @@ describe('PendingTable', () => {
           expect(table.size).toBe(waiting.length);
         }
       }),
-      { numRuns: 100 },
+      { numRuns: runs(100) },
     );
   });
 });

@@ -3,14 +3,13 @@ import { readdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import { SeededRandom } from '../../testing/index.js';
 import { testFolder } from '../kit/test-folder.js';
+import { sampleOf, SEARCH_TIMEOUT_MS, seed, sizes } from '../kit/sizes.js';
 import { Audit } from './audit.js';
 import { BrokerProcess } from './broker-process.js';
 import { Ledger } from './ledger.js';
 import { Load } from './load.js';
 
-const LONG = process.env.TEST_LONG === '1';
-/** For each flush mode. */
-const CYCLES = LONG ? 500 : 25;
+const CYCLES = sizes.killsUnderLoad;
 const QUEUES = 4;
 const PRODUCERS = 3;
 /** A new topic is created after this many cycles, so that kills also hit its creation. */
@@ -19,8 +18,10 @@ const CYCLES_PER_TOPIC = 4;
 const CYCLES_PER_DELETION = 3;
 /** Every n-th start is killed during recovery. */
 const CYCLES_PER_BROKEN_START = 5;
+/** One cycle has at least this many, so that the shortest run fills several files too. */
+const FILLING_MESSAGES = 1200;
 
-jest.setTimeout(CYCLES * 10_000);
+jest.setTimeout(SEARCH_TIMEOUT_MS);
 
 describe('kill -9 of a broker under load', () => {
   const folder = testFolder('kill');
@@ -31,10 +32,9 @@ describe('kill -9 of a broker under load', () => {
     await running?.end();
   });
 
-  it.each(['ASYNC_FLUSH', 'SYNC_FLUSH'])(
+  it.each(sampleOf(['SYNC_FLUSH', 'ASYNC_FLUSH'], sizes.killedFlushModesOneIn))(
     'with %s keeps every acknowledged message, invents none and keeps their order',
     async (flushDiskType) => {
-      const seed = Number(process.env.TEST_SEED ?? Date.now() % 1_000_000);
       const random = new SeededRandom(seed);
       const ledger = new Ledger(random);
       const audit = new Audit(ledger);
@@ -59,7 +59,7 @@ describe('kill -9 of a broker under load', () => {
           audit.addTopic(`crash-${cycle}`, QUEUES);
         }
         if (cycle % CYCLES_PER_DELETION === 2) await audit.deleteTopic(address, topics.at(-1) ?? '');
-        const target = 1 + random.below(cycle % 2 === 0 ? 50 : 1000);
+        const target = (cycle === 1 ? FILLING_MESSAGES : 1) + random.below(cycle % 2 === 0 ? 50 : 1000);
         const acknowledged = (count: number) => count === target && broker.kill();
         await new Load({ address, topics: topics.slice(-2), queueCount: QUEUES, producerCount: PRODUCERS, ledger, acknowledged }).run();
         broker.kill();

@@ -40,16 +40,12 @@ export async function severalAtATime<T>(items: IterableIterator<T>, work: (item:
   await Promise.all(Array.from({ length: AT_A_TIME }, () => workOn().catch(fail)));
 }
 
-/** Longer scripts contain no O, because T restarts the store too. */
-const LONG_SCRIPT = 5;
-
 export function scriptsUpTo(length: number): Step[][] {
   if (length === 0) return [[]];
   const shorter = scriptsUpTo(length - 1);
   const longest = shorter
     .filter((script) => script.length === length - 1)
-    .flatMap((script) => steps.map((step): Step[] => [...script, step]))
-    .filter((script) => length < LONG_SCRIPT || !script.includes('O'));
+    .flatMap((script) => steps.map((step): Step[] => [...script, step]));
   return [...shorter, ...longest];
 }
 
@@ -123,17 +119,25 @@ export async function verifyImage({ disk, history, ending, what }: Image, setup:
   });
 }
 
-/** Makes every operation of the script fail in turn, once or from then on. @returns the number of runs */
+interface Failing {
+  readonly code: string;
+  readonly isDue: (operation: DiskOperation, n: number) => boolean;
+  /** The operations `first`, `first + step` and so on fail. Default: all. */
+  readonly first?: number;
+  readonly step?: number;
+}
+
+/** Makes the operations of the script fail in turn, once or from then on. @returns the number of operations */
 export async function failEverywhere(
   script: readonly Step[],
   flush: Flush,
-  { code, isDue }: { readonly code: string; readonly isDue: (operation: DiskOperation, n: number) => boolean },
+  { code, isDue, first = 0, step = 1 }: Failing,
   makeDisk: MakeDisk = () => new MemoryFileSystem(),
 ): Promise<number> {
-  for (let n = 0; ; n += 1) {
+  for (let n = first; ; n += step) {
     const run = await runOn(makeDisk(), script, flush, (operation) => (isDue(operation, n) ? code : undefined));
     await verifyEveryEnding(run, { flush }, n + 1, `${script.join('')} with ${code} at operation ${n}`);
-    if (run.operations <= n) return n;
+    if (run.operations <= n) return run.operations;
   }
 }
 

@@ -2,16 +2,12 @@ import { FakeClock } from '../../testing/fake-clock.js';
 import { crashPolicies, MemoryFileSystem, type CrashPolicy } from '../../testing/memory-file-system.js';
 import { SeededRandom } from '../../testing/seeded-random.js';
 import type { MessageExt } from '../../src/protocol/index.js';
+import { isLong, sampleOf, SEARCH_TIMEOUT_MS, seedsOf, sizes } from '../kit/sizes.js';
 import { flushes } from './crash-runs.js';
 import { DelayBed, delayScript, type Delayed } from './delay-script.js';
 
-const isLong = process.env['TEST_LONG'] === '1';
-const TIMEOUT_MS = isLong ? 3_600_000 : 120_000;
-/** In CI the disk stops at every n-th operation of the script. */
-const STEP = isLong ? 1 : 11;
 /** The message that is sent after the crash. */
 const AFTER = 'after';
-const SEEDS = isLong ? 5000 : 8;
 const LIVES = 5;
 
 function newDisk(): MemoryFileSystem {
@@ -129,21 +125,20 @@ describe('messages that wait when the machine stops', () => {
     async () => {
       const operations = await operationsOf();
       expect(operations).toBeGreaterThan(100);
-      for (let operation = 3; operation < operations; operation += STEP) {
-        const policies = isLong
-          ? crashPolicies
-          : crashPolicies.filter((_, at) => at === Math.floor(operation / STEP) % crashPolicies.length);
+      const cuts = sampleOf([...Array(operations).keys()].slice(3), sizes.delayCutsOneIn);
+      for (const [number, operation] of cuts.entries()) {
+        const policies = crashPolicies.filter((_, at) => isLong || at === number % crashPolicies.length);
         for (const policy of policies) await cutAt(operation, policy);
       }
     },
-    TIMEOUT_MS,
+    SEARCH_TIMEOUT_MS,
   );
 
   it(
     'are delivered, each once, after several crashes at random operations',
     async () => {
-      for (let seed = 1; seed <= SEEDS; seed += 1) await liveThrough(seed);
+      for (const seed of seedsOf(sizes.delayCrashSeeds)) await liveThrough(seed);
     },
-    TIMEOUT_MS,
+    SEARCH_TIMEOUT_MS,
   );
 });

@@ -56,6 +56,8 @@ export class DelayBed {
       store: this.store,
       reader: this.reader,
       writer: { append },
+      // Each start reads the whole wheel, which has 38 MB by default.
+      timerWheelSlots: 512,
       stats: new StatsTable('C', () => clock.monotonic()),
     });
     this.writer = new MessageWriter(this.store, this.delays.redirects());

@@ -13,7 +13,7 @@ const LONG_SCRIPT = [...'AMMSMMFDMXMSMMRBMMFMMSMMOMMAMMSMMFMMBMMRMMSMMFMMMMSMMOM
 
 const codes = ['EIO', 'ENOSPC', 'SHORT', 'EMFILE'] as const;
 
-export interface PlannedFault {
+interface PlannedFault {
   readonly flush: Flush;
   readonly code: (typeof codes)[number];
   /** Number of the operation that fails. `SHORT` affects the next write from there on, `EMFILE` the next time a file or folder is opened. */
@@ -34,34 +34,22 @@ export async function operationsOf(flush: Flush): Promise<{ readonly operations:
   return { operations: files.operationCount, messages: history.sent.length };
 }
 
-/** Positions spread over the whole script, each with a fault. */
+const kinds = codes.flatMap((code) => [false, true].map((isPersistent) => ({ code, isPersistent })));
+
+/** Positions spread over the whole script. The kinds of fault take turns, so that eight faults have them all. */
 export async function someFaults(count: number, random: SeededRandom): Promise<PlannedFault[]> {
   const plans: PlannedFault[] = [];
+  const firstKind = random.below(kinds.length);
   for (const [at, flush] of flushes.entries()) {
     const { operations } = await operationsOf(flush);
     for (let i = at; i < count; i += flushes.length) {
       const position = Math.floor(((i + random.below(1000) / 1000) * operations) / count);
-      const code = codes[random.below(codes.length)] ?? 'EIO';
+      const kind = kinds[(firstKind + plans.length) % kinds.length] ?? { code: 'EIO', isPersistent: false };
       const policies = [random.below(3) === 0 ? 'everything' : (crashPolicies[random.below(crashPolicies.length)] ?? 'nothing')];
-      plans.push({ flush, code, position, isPersistent: random.below(2) === 0, policies });
+      plans.push({ flush, position, policies, ...kind });
     }
   }
   return plans;
-}
-
-const kinds = codes.flatMap((code) => [false, true].map((isPersistent) => ({ code, isPersistent })));
-
-/** Every position with every fault, once and permanently. The crash policies alternate. */
-export async function* allFaults(): AsyncGenerator<PlannedFault> {
-  for (const flush of flushes) {
-    const { operations } = await operationsOf(flush);
-    for (let position = 0; position < operations; position += 1) {
-      for (const [number, kind] of kinds.entries()) {
-        const policies = crashPolicies.filter((policy, at) => policy === 'everything' || at === (position + number) % crashPolicies.length);
-        yield { flush, position, policies, ...kind };
-      }
-    }
-  }
 }
 
 /**

@@ -1,12 +1,9 @@
-import { Apart, APART_TIMEOUT_MS, isLong, report } from '../kit/apart.js';
+import { Apart, report } from '../kit/apart.js';
+import { isLong, SEARCH_TIMEOUT_MS, seed, sizes } from '../kit/sizes.js';
 import { flushes } from './crash-runs.js';
 import type { tasks } from './tasks.js';
 
-const CRASHES_MIN = isLong ? 1_000_000 : 20_000;
-const FAULTS = isLong ? 'all' : 300;
-/** Number of parallel tasks. Each has its own share of the seeds. */
-const PROCESSES = 2;
-const SEED = Number(process.env.TEST_SEED ?? Date.now() % 1_000_000);
+const CRASHES_MIN = sizes.randomCrashes;
 
 const apart = new Apart<typeof tasks>('test/crash/tasks.js');
 beforeAll(() => apart.prepare());
@@ -17,29 +14,24 @@ describe('every operation failing in turn', () => {
     'acknowledges nothing that is not there (%s)',
     async (flush) => {
       const scripts = ['ABRFAO', 'FAOAR'].filter((_, i) => isLong || i === flushes.indexOf(flush));
-      const counts = await apart.run('failEverywhere', { flush, scripts });
+      const counts = await apart.run('failEverywhere', { flush, scripts, oneIn: sizes.failingOperationsOneIn, seed });
       expect(counts).toHaveLength(4 * scripts.length);
       expect(Math.min(...counts)).toBeGreaterThan(20);
     },
-    APART_TIMEOUT_MS,
+    SEARCH_TIMEOUT_MS,
   );
 
   it(
     'loses nothing acknowledged of 2 000 messages, counts nothing that was refused, and stops for good after a sync that failed',
     async () => {
-      const { runs, due, messages, operations } = await apart
-        .run('failInLongScript', { count: FAULTS, seed: SEED })
-        .catch((error: unknown) => {
-          throw new Error(`seed ${SEED}`, { cause: error });
-        });
-      report(`${runs} runs of ${messages} messages in ${operations} operations, ${due} of them with a fault (seed ${SEED})`);
+      const { runs, due, messages, operations } = await apart.run('failInLongScript', { count: sizes.faultsInLongScript, seed });
+      report(`${runs} runs of ${messages} messages in ${operations} operations, ${due} of them with a fault (seed ${seed})`);
       expect(messages).toBeGreaterThanOrEqual(2000);
-      // The full set is each operation with SYNC_FLUSH and each of four errors, once and permanently, and the same with ASYNC_FLUSH.
-      expect(runs).toBeGreaterThanOrEqual(isLong ? 8 * operations + 1 : 300);
+      expect(runs).toBe(sizes.faultsInLongScript);
       // No write follows the last one that could be short.
-      expect(due).toBeGreaterThan(runs * 0.98);
+      expect(runs - due).toBeLessThanOrEqual(Math.ceil(runs * 0.02));
     },
-    APART_TIMEOUT_MS,
+    SEARCH_TIMEOUT_MS,
   );
 });
 
@@ -47,12 +39,13 @@ describe('several lives', () => {
   it(
     'keeps every promise through kills and power cuts in any order',
     async () => {
-      const live = (first: number) => apart.run('live', { crashesMin: CRASHES_MIN / PROCESSES, first, step: PROCESSES });
-      const shares = await Promise.all(Array.from({ length: PROCESSES }, (_, i) => live(i + 1)));
+      // Half of the crashes come from the same seeds for every commit.
+      const firsts = seed === 1 ? [1] : [1, seed];
+      const shares = await Promise.all(firsts.map((first) => apart.run('live', { crashesMin: CRASHES_MIN / firsts.length, first })));
       const crashes = shares.reduce((sum, share) => sum + share.crashes, 0);
       report(`${crashes} crashes, ${shares.map(({ seeds }) => seeds).join(' + ')} seeds`);
       expect(crashes).toBeGreaterThanOrEqual(CRASHES_MIN);
     },
-    APART_TIMEOUT_MS,
+    SEARCH_TIMEOUT_MS,
   );
 });

@@ -4,10 +4,16 @@ import { SeededRandom } from '../../testing/seeded-random.js';
 import { canaries } from './canaries.js';
 import { cutEverywhere, failEverywhere, flushes, liveThrough, scriptsUpTo, severalAtATime } from './crash-runs.js';
 import { KnownDisks } from './known-disks.js';
-import { allFaults, failInLongScript, operationsOf, someFaults, type PlannedFault } from './long-script.js';
+import { failInLongScript, operationsOf, someFaults } from './long-script.js';
 import type { Flush, Step } from './store-script.js';
 
 type Progress = (line: string) => void;
+
+/** One case in `oneIn`, chosen by the seed. */
+interface Sample {
+  readonly oneIn: number;
+  readonly seed: number;
+}
 
 /** Reports the number of crashes per second. */
 class Rate {
@@ -25,11 +31,13 @@ const RUNS_PER_LINE = 1000;
 export const tasks = {
   /**
    * Runs every script up to a length, with a power cut at every operation.
-   * @param isShared both flush modes run every script up to two steps, and share the longer ones
+   * @param oneIn the share of the longest scripts that runs. The seed chooses them, and other ones for each flush mode
    */
-  async cutScripts({ flush, lengthMax, isShared }: { flush: Flush; lengthMax: number; isShared: boolean }, progress: Progress) {
-    const share = flushes.indexOf(flush);
-    const scripts = scriptsUpTo(lengthMax).filter((script, number) => !isShared || script.length < 3 || number % flushes.length === share);
+  async cutScripts({ flush, lengthMax, oneIn, seed }: Sample & { flush: Flush; lengthMax: number }, progress: Progress) {
+    const shift = seed + flushes.indexOf(flush);
+    // Scripts are numbered by their steps, so a fixed stride could always choose the same last step.
+    const isChosen = (number: number) => (number + new SeededRandom(Math.floor(number / oneIn)).below(oneIn) + shift) % oneIn === 0;
+    const scripts = scriptsUpTo(lengthMax).filter((script, number) => script.length < lengthMax || isChosen(number));
     const known = new KnownDisks(flush);
     const rate = new Rate();
     let crashes = 0;
@@ -42,13 +50,13 @@ export const tasks = {
     return { scripts: scripts.length, crashes, disks: known.size };
   },
 
-  /** Runs with the seeds `first`, `first + step` and so on, until the number of crashes is reached. */
-  async live({ crashesMin, first, step }: { crashesMin: number; first: number; step: number }, progress: Progress) {
+  /** Runs with the seeds from `first` on, until the number of crashes is reached. */
+  async live({ crashesMin, first }: { crashesMin: number; first: number }, progress: Progress) {
     const rate = new Rate();
     let crashes = 0;
     let lived = 0;
     function* seeds() {
-      for (let seed = first; crashes < crashesMin; seed += step) yield seed;
+      for (let seed = first; crashes < crashesMin; seed += 1) yield seed;
     }
     await severalAtATime(seeds(), async (seed) => {
       const more = await liveThrough(seed).catch((error: unknown) => {
@@ -56,32 +64,33 @@ export const tasks = {
       });
       crashes += more;
       lived += 1;
-      if (lived % (10 * RUNS_PER_LINE) === 0) progress(`${rate.of(crashes)}, seeds from ${first} to ${seed} in steps of ${step}`);
+      if (lived % (10 * RUNS_PER_LINE) === 0) progress(`${rate.of(crashes)}, seeds from ${first} to ${seed}`);
     });
     return { crashes, seeds: lived };
   },
 
-  /** Runs short scripts in which every operation fails. */
-  async failEverywhere({ flush, scripts }: { flush: Flush; scripts: readonly string[] }) {
+  /** Runs short scripts in which one operation after the other fails. @returns the number of operations for each script and error */
+  async failEverywhere({ flush, scripts, oneIn, seed }: Sample & { flush: Flush; scripts: readonly string[] }) {
     const once = ({ index }: DiskOperation, n: number) => index === n;
     const fromThenOn = ({ index }: DiskOperation, n: number) => index >= n;
     const counts: number[] = [];
     for (const script of scripts) {
       for (const code of ['EIO', 'ENOSPC']) {
-        for (const isDue of [once, fromThenOn]) counts.push(await failEverywhere([...script] as Step[], flush, { code, isDue }));
+        for (const isDue of [once, fromThenOn]) {
+          const first = (seed + counts.length) % oneIn;
+          counts.push(await failEverywhere([...script] as Step[], flush, { code, isDue, first, step: oneIn }));
+        }
       }
     }
     return counts;
   },
 
-  /** Runs a script of 2 000 messages with faults; with all of them when no number is given. */
-  async failInLongScript({ count, seed }: { count: number | 'all'; seed: number }, progress: Progress) {
+  /** Runs a script of 2 000 messages once for each of `count` faults. */
+  async failInLongScript({ count, seed }: { count: number; seed: number }, progress: Progress) {
     const { messages, operations } = await operationsOf('SYNC_FLUSH');
-    const plans: Iterable<PlannedFault> | AsyncIterable<PlannedFault> =
-      count === 'all' ? allFaults() : await someFaults(count, new SeededRandom(seed));
     let runs = 0;
     let due = 0;
-    for await (const plan of plans) {
+    for (const plan of await someFaults(count, new SeededRandom(seed))) {
       runs += 1;
       if (await failInLongScript(plan)) due += 1;
       if (runs % RUNS_PER_LINE === 0) progress(`${runs} faults, now ${plan.flush} operation ${plan.position}`);

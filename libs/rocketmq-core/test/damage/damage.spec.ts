@@ -1,12 +1,12 @@
-import { Apart, APART_TIMEOUT_MS, isLong, report } from '../kit/apart.js';
+import { Apart, report } from '../kit/apart.js';
+import { sampleOf, SEARCH_TIMEOUT_MS, seedsOf, sizes } from '../kit/sizes.js';
 import type { tasks } from './damage-tasks.js';
 
-const COUNT = isLong ? 10_000 : 1000;
-const SEED = Number(process.env.TEST_SEED ?? Date.now() % 1_000_000);
+/** Seeds that have found a fault. 759182 raises the queue offset of the only half message by 2^50. */
+const KNOWN_SEEDS = [759_182];
 
 /** Those of the queue id, and of the queue offset behind the flag. */
 const PLACE_BITS = [...Array(32).keys(), ...Array.from({ length: 64 }, (_, i) => 64 + i)];
-const SOME_PLACE_BITS = [0, 31, 64, 70, 100, 107, 115, 122, 127];
 
 const apart = new Apart<typeof tasks>('test/damage/damage-tasks.js');
 beforeAll(() => apart.prepare());
@@ -16,24 +16,35 @@ describe('a store of which the disk has changed something', () => {
   it(
     'is repaired, or refused with file and offset, or says what it cannot deliver; no wrong byte is delivered',
     async () => {
-      const counts = await apart.run('damage', { from: SEED, count: COUNT });
+      const counts = await apart.run('damage', { seeds: [...KNOWN_SEEDS, ...seedsOf(sizes.damages)] });
       const lines = Object.entries(counts).map(([kind, outcomes]) => `${kind}: ${JSON.stringify(outcomes)}`);
-      report(`${COUNT} damages from seed ${SEED} on\n  ${lines.sort().join('\n  ')}`);
+      report(`${sizes.damages} damages\n  ${lines.sort().join('\n  ')}`);
       expect(Object.keys(counts).sort()).toEqual(
         ['abort', 'backup', 'checkpoint', 'commit log', 'consume queue', 'index', 'settings', 'system queue', 'timer'].sort(),
       );
     },
-    APART_TIMEOUT_MS,
+    SEARCH_TIMEOUT_MS,
+  );
+
+  it(
+    'loses no message silently when one bit changes in a field that no checksum covers',
+    async () => {
+      const counts = await apart.run('flipFields', { seeds: seedsOf(sizes.flippedFields) });
+      report(`flipped: ${JSON.stringify(counts)}`);
+      expect(Object.keys(counts).sort()).toEqual(['queue id', 'queue offset', 'store time', 'system flags', 'topic']);
+    },
+    SEARCH_TIMEOUT_MS,
   );
 
   it(
     'loses no checkpointed message, and starts, whatever queue offset a later record claims',
     async () => {
-      const counts = await apart.run('misplace', { bits: isLong ? PLACE_BITS : SOME_PLACE_BITS });
+      const bits = sampleOf(PLACE_BITS, sizes.misplacedBitsOneIn);
+      const counts = await apart.run('misplace', { bits });
       report(`misplaced: ${JSON.stringify(counts)}`);
       expect(Object.keys(counts)).toEqual(['whole']);
-      expect(counts.whole).toBeGreaterThan(isLong ? 1500 : 140);
+      expect(counts.whole).toBeGreaterThan(bits.length * 15);
     },
-    APART_TIMEOUT_MS,
+    SEARCH_TIMEOUT_MS,
   );
 });

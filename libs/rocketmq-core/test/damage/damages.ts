@@ -7,7 +7,7 @@ const PAGE = 512;
 const TIMER_ONE_IN = 4;
 
 /** File patterns by kind. Every kind is damaged equally often, except for the timer. */
-const kinds = {
+export const kinds = {
   'commit log': /^\/store\/commitlog\//,
   'consume queue': /^\/store\/consumequeue\/(Orders|Payments)\//,
   'system queue': /^\/store\/consumequeue\/(?!Orders|Payments)/,
@@ -37,11 +37,11 @@ function filesBelow(files: FileSystem, folder = ROOT): string[] {
   });
 }
 
-/** Damages one file of the store. @returns undefined when the file has not changed */
-export function damageOne(files: FileSystem, random: Random): Damage | undefined {
+/** Damages one file of the store. @param wanted a kind that the store has; default: any @returns undefined when the file has not changed */
+export function damageOne(files: FileSystem, random: Random, wanted?: FileKind): Damage | undefined {
   const all = filesBelow(files);
   const present = (Object.keys(kinds) as FileKind[]).filter((kind) => all.some((path) => kinds[kind].test(path)));
-  const kind = pick(present, random);
+  const kind = wanted ?? pick(present, random);
   // The timer wheel has 38 MB, so checking it takes much longer than the other files.
   if (kind === 'timer' && random.below(TIMER_ONE_IN) > 0) return undefined;
   const path = pick(
@@ -76,7 +76,7 @@ export function flipInLog(files: FileSystem, physicalOffset: number, bit: number
   return { kind: 'commit log', shape: 'bit flip', path, at };
 }
 
-function pick<T>(from: readonly T[], random: Random): T {
+export function pick<T>(from: readonly T[], random: Random): T {
   const one = from[random.below(from.length)];
   if (one === undefined) throw new Error('nothing to choose from');
   return one;

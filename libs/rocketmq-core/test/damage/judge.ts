@@ -67,28 +67,46 @@ function refusal(error: unknown, { path }: Damage, before: MemoryFileSystem): Ou
   return 'refused';
 }
 
-async function look(bed: DamageBed, { damage, stored, withPropertyCrc, checkpointed }: Case, logged: readonly string[]): Promise<Outcome> {
+/** @returns the places of the delivered messages, and the messages that were delivered at another place */
+async function readAll(bed: DamageBed, { damage, stored, withPropertyCrc, checkpointed }: Case) {
   const wanted = new Map(stored.map((message) => [placeOf(message), message]));
   const misplaced =
     damage.kind === 'commit log' && !withPropertyCrc ? stored.filter((message) => message.physicalOffset > checkpointed) : [];
   const delivered = new Set<string>();
-  for (const topic of TOPICS) {
-    for (const queueId of QUEUES) {
-      const records = await readQueue(bed, topic, queueId);
-      for (const bytes of records.filter((one) => !misplaced.some((message) => isMisplaced(one, message))))
-        delivered.add(checkRecord(bytes, { topic, queueId }, wanted, withPropertyCrc));
+  const elsewhere: Stored[] = [];
+  for (const { topic, queueId } of TOPICS.flatMap((topic) => QUEUES.map((queueId) => ({ topic, queueId })))) {
+    for (const bytes of await readQueue(bed, topic, queueId)) {
+      const moved = misplaced.find((message) => isMisplaced(bytes, message));
+      if (moved === undefined) delivered.add(checkRecord(bytes, { topic, queueId }, wanted, withPropertyCrc));
+      else elsewhere.push(moved);
     }
   }
+  return { delivered, elsewhere };
+}
+
+async function look(bed: DamageBed, one: Case, logged: readonly string[]): Promise<Outcome> {
+  const { damage, stored, withPropertyCrc, checkpointed } = one;
+  const { delivered, elsewhere } = await readAll(bed, one);
   const mayBeCut = (message: Stored) => damage.kind === 'commit log' && message.physicalOffset > checkpointed;
-  const missing = stored.filter((message) => !delivered.has(placeOf(message)) && !mayBeCut(message));
+  const absent = stored.filter((message) => !delivered.has(placeOf(message)) && !elsewhere.includes(message));
+  const missing = absent.filter((message) => !mayBeCut(message));
+  // One bit looks like the torn end of the log only in the last record.
+  const mustBeLogged = damage.shape === 'bit flip' ? absent.filter((message) => !mayBeCut(message) || message !== stored.at(-1)) : missing;
   const isLogged = logged.some((line) => line.includes(`${ROOT}/commitlog`) || line.includes(`${ROOT}/consumequeue`));
-  if (missing.length > 0 && !isLogged) throw new Error(`silently lost: ${missing.map(placeOf).join()}`);
+  if (mustBeLogged.length > 0 && !isLogged) throw new Error(`silently lost: ${mustBeLogged.map(placeOf).join()}`);
+  if (damage.kind === 'commit log' && damage.shape === 'bit flip') checkExtent(absent, logged);
   const there = stored.filter((message) => delivered.has(placeOf(message)));
   const areKeysMissing = await lookForKeys(bed, there, withPropertyCrc);
   const areTagsMissing = missing.length === 0 && damage.kind === 'consume queue' && (await lookForTags(bed, there));
   await appendToAll(bed, there);
   const outcomes = { logged: missing.length > 0, 'tags missing': areTagsMissing, 'keys missing': areKeysMissing };
   return (Object.keys(outcomes) as (keyof typeof outcomes)[]).find((outcome) => outcomes[outcome]) ?? 'whole';
+}
+
+/** One bit costs its own message, and at most one more whose place it takes or hides, unless the broker says that it drops more. */
+function checkExtent(absent: readonly Stored[], logged: readonly string[]): void {
+  const isAnnounced = logged.some((line) => /the commit log is cut|a queue starts again/.test(line));
+  if (absent.length > 2 && !isAnnounced) throw new Error(`one bit has cost ${absent.map(placeOf).join()}`);
 }
 
 const placeOf = ({ topic, queueId, queueOffset }: Pick<Stored, 'topic' | 'queueId' | 'queueOffset'>) =>

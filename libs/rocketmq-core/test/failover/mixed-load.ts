@@ -1,7 +1,7 @@
 import { ClientInstance, isSendFailed, type SendResult } from '../../src/client/index.js';
 import { Auditor, pause } from '../faults/auditor.js';
-import { History, nothingFound } from '../faults/checkers.js';
-import { DueTimes } from '../faults/due-times.js';
+import { History, nothingFound } from '../checkers/checkers.js';
+import { DueTimes } from '../checkers/due-times.js';
 import type { Load } from './fault-run.js';
 import { SET, until, type SetWatch } from './set-watch.js';
 

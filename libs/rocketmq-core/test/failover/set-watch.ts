@@ -11,7 +11,7 @@ export const SET = { clusterName: 'DefaultCluster', brokerName: 'broker-a' };
 
 /** Waits for a state of the set, and gives up before the test does. */
 export const until = <T>(what: string, ask: () => T | Promise<T>, isExpected: (answer: T) => boolean = () => true): Promise<T> =>
-  eventually(what, async () => ask(), isExpected, { timeoutMs: 50_000, pauseMs: 100 });
+  eventually(what, async () => ask(), isExpected, { pauseMs: 100 });
 
 function logDigest(store: string, end: number): string {
   const folder = join(store, 'commitlog');

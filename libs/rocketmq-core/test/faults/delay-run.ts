@@ -4,12 +4,12 @@ import { NameServer } from '../../src/namesrv/index.js';
 import { type MessageExt, SCHEDULE_TOPIC } from '../../src/protocol/index.js';
 import { freeListenPort } from '../../testing/free-ports.js';
 import { Auditor, createTopic, pause } from './auditor.js';
-import { type Fate, History } from './checkers.js';
-import { DueTimes } from './due-times.js';
+import { type Fate, History } from '../checkers/checkers.js';
+import { DueTimes } from '../checkers/due-times.js';
 import { MortalLives } from './mortal-lives.js';
 import { type DeadlyPoint, MortalProcess } from './mortal-process.js';
 import { bodyOf } from './numbered-body.mjs';
-import { Watchdog } from './watchdog.js';
+import { Watchdog } from '../checkers/watchdog.js';
 
 export interface DelayRunOptions {
   /** Folder of the compiled core. */

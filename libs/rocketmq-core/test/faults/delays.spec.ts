@@ -1,14 +1,13 @@
 import { jest } from '@jest/globals';
 import { SeededRandom } from '../../testing/index.js';
-import { nothingFound } from './checkers.js';
+import { SEARCH_TIMEOUT_MS, seed, sizes } from '../kit/sizes.js';
+import { nothingFound } from '../checkers/checkers.js';
 import { deadlyPoints } from './deadly-points.js';
 import { testFolder } from '../kit/test-folder.js';
 import { DelayRun } from './delay-run.js';
 
-const LONG = process.env.TEST_LONG === '1';
-const MESSAGES = LONG ? 100_000 : 2000;
-const ROUNDS = LONG ? 5 : 1;
-const MINUTE_MS = 60_000;
+const MESSAGES = sizes.messagesBetweenKills;
+const ROUNDS = sizes.killRounds;
 /** What a message waits for goes by its number; of eight these wait for a level. */
 const KINDS = 8;
 const LEVEL_KINDS = [0, 2];
@@ -28,14 +27,13 @@ const brokerPoints = {
 const producerPoints = { often: ['a message is sent'], seldom: ['a recall is sent'] };
 const consumerPoints = { often: ['a message is told'], seldom: ['an offset is committed'] };
 
-const TIMEOUT_MS = LONG ? 180 * MINUTE_MS : 5 * MINUTE_MS;
-const limitMs = TIMEOUT_MS - MINUTE_MS;
+/** The run reports its state before Jest ends it. */
+const limitMs = SEARCH_TIMEOUT_MS / 4;
 
-jest.setTimeout(TIMEOUT_MS);
+jest.setTimeout(SEARCH_TIMEOUT_MS);
 
 describe('kill -9 while messages wait for their time', () => {
   const folder = testFolder('delays');
-  const seed = Number(process.env.TEST_SEED ?? Date.now() % 1_000_000);
   const random = new SeededRandom(seed);
 
   it('loses no message, delivers none early, and none that is taken back', async () => {

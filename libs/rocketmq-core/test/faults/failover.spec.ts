@@ -3,11 +3,11 @@ import { dirname, join } from 'node:path';
 import { cutOff, freeze, kill, repeated, runFaults, stop } from '../failover/fault-run.js';
 import { MixedLoad } from '../failover/mixed-load.js';
 import { testFolder } from '../kit/test-folder.js';
+import { SEARCH_TIMEOUT_MS, sizes } from '../kit/sizes.js';
 
 /** `scripts/check-failover-times.mjs` judges these times. */
 const timesFile = join(import.meta.dirname, '../../../../.cache/failover-times.json');
-const rounds = process.env.TEST_LONG === '1' ? 20 : 1;
-const steps = repeated(rounds, [
+const steps = repeated(sizes.failoverRounds, [
   [kill, 'master'],
   [freeze, 'master'],
   [kill, 'slave'],
@@ -34,6 +34,6 @@ describe('three processes with name server, controller and replica', () => {
       await writeFile(timesFile, JSON.stringify(report.outagesMs));
       expect(report.acknowledged).toBeGreaterThan(steps.length * 10);
     },
-    rounds * 400_000,
+    SEARCH_TIMEOUT_MS,
   );
 });

@@ -1,15 +1,12 @@
 import { jest } from '@jest/globals';
 import { QueueLockTable } from '../../src/broker/clients/queue-lock-table.js';
 import { SeededRandom } from '../../testing/index.js';
-import { nothingFound } from './checkers.js';
-import { QueueOrder } from './queue-order.js';
+import { SEARCH_TIMEOUT_MS, seed, sizes } from '../kit/sizes.js';
+import { nothingFound } from '../checkers/checkers.js';
 import { LOCK_LIFE_MS, StormRun } from './storm-run.js';
 import { testFolder } from '../kit/test-folder.js';
 
-const isLong = process.env.TEST_LONG === '1';
-const events = isLong ? 200 : 40;
-const cleanEvents = isLong ? 60 : 10;
-const seed = Number(process.env.TEST_SEED ?? 1);
+const EVENTS = ['join', 'leave', 'kill', 'freeze', 'pause'] as const;
 
 describe(`a storm of rebalances, seed ${seed}`, () => {
   const folder = testFolder('storm');
@@ -32,17 +29,18 @@ describe(`a storm of rebalances, seed ${seed}`, () => {
     'loses nothing while members come, go, die, freeze and pause (orderly: %s)',
     async (orderly) => {
       const { storm, load } = await begin(orderly);
-      for (let count = 0; count < events; count += 1) {
-        await storm.disturb(['join', 'leave', 'kill', 'freeze', 'pause']);
+      for (let count = 0; count < sizes.stormEvents; count += 1) {
+        await storm.disturb(EVENTS);
         await storm.calm(20);
       }
       await storm.drain();
       await load;
       await storm.settled();
+      expect(storm.kinds).toEqual(new Set(EVENTS));
       expect(storm.history.findings()).toEqual(nothingFound);
       if (orderly) expect(storm.order.findings()).toMatchObject({ overlaps: [], backward: [] });
     },
-    isLong ? 1_800_000 : 300_000,
+    SEARCH_TIMEOUT_MS,
   );
 
   it.each([false, true])(
@@ -60,7 +58,7 @@ describe(`a storm of rebalances, seed ${seed}`, () => {
       expect(isQuiet).toBe(true);
       const before = storm.order.count;
       const duplicatesBefore = storm.history.duplicates;
-      for (let count = 0; count < cleanEvents; count += 1) {
+      for (let count = 0; count < sizes.calmStormEvents; count += 1) {
         await storm.disturb(['join', 'leave']);
         await storm.calm(50);
       }
@@ -73,7 +71,7 @@ describe(`a storm of rebalances, seed ${seed}`, () => {
       if (orderly) expect(storm.order.findings(before)).toEqual({ overlaps: [], backward: [], repeated: 0 });
       expect(repeated).toBeLessThanOrEqual(orderly ? 0 : storm.inFlightAtEvents());
     },
-    isLong ? 900_000 : 300_000,
+    SEARCH_TIMEOUT_MS,
   );
 
   describe('with a member that freezes for longer than its locks live', () => {
@@ -87,57 +85,16 @@ describe(`a storm of rebalances, seed ${seed}`, () => {
     };
 
     it('gives its queues to another, and it goes on with none of them', async () => {
-      expect(await handOver(30 * LOCK_LIFE_MS)).toEqual({ isShared: true, isOrdered: true, missing: 0 });
-    }, 120_000);
+      expect(await handOver(Infinity)).toEqual({ isShared: true, isOrdered: true, missing: 0 });
+    });
 
     it('finds a broker whose locks never expire', async () => {
       jest.spyOn(QueueLockTable.prototype as unknown as { isLive: () => boolean }, 'isLive').mockReturnValue(true);
       expect(await handOver(2 * LOCK_LIFE_MS)).toMatchObject({ isShared: false });
-    }, 120_000);
+    });
 
     it('finds a member that trusts locks that have expired', async () => {
-      expect(await handOver(30 * LOCK_LIFE_MS, true)).toMatchObject({ isShared: true, isOrdered: false });
-    }, 120_000);
-  });
-});
-
-describe('the checker of order', () => {
-  it('finds calls that overlap, messages that come too late, and repetitions', () => {
-    const order = new QueueOrder();
-    const call = (member: string, queueOffset: number, [beganAt, endedAt]: [number, number]) => {
-      order.began(member, 0, queueOffset, beganAt);
-      order.ended(member, 0, queueOffset, endedAt);
-    };
-    call('a', 0, [0, 10]);
-    call('a', 1, [10, 30]);
-    expect(order.findings()).toEqual({ overlaps: [], backward: [], repeated: 0 });
-    call('b', 3, [29, 40]);
-    call('b', 2, [40, 50]);
-    call('b', 3, [50, 60]);
-    expect(order.findings()).toEqual({ overlaps: ['0@3 by b during 0@1 by a'], backward: ['0@2 by b behind 3'], repeated: 1 });
-  });
-
-  it('counts what runs at once', () => {
-    const order = new QueueOrder();
-    for (const [queueId, beganAt, endedAt] of [
-      [0, 0, 10],
-      [1, 5, 15],
-      [2, 8, 9],
-      [3, 10, 12],
-    ] as const) {
-      order.began('a', queueId, 0, beganAt);
-      order.ended('a', queueId, 0, endedAt);
-    }
-    expect([order.inFlightMax(0, 20), order.inFlightMax(9, 9), order.inFlightMax(11, 20), order.inFlightMax(16, 20)]).toEqual([3, 3, 2, 0]);
-  });
-
-  it('does not hold against a process what it finished after it was frozen', () => {
-    const order = new QueueOrder();
-    order.began('a', 0, 0, 0);
-    order.halted('a', 5);
-    order.began('b', 0, 0, 100);
-    order.ended('b', 0, 0, 110);
-    order.ended('a', 0, 0, 200);
-    expect(order.findings()).toEqual({ overlaps: [], backward: [], repeated: 1 });
+      expect(await handOver(Infinity, true)).toMatchObject({ isShared: true, isOrdered: false });
+    });
   });
 });

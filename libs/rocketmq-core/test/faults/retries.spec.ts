@@ -1,14 +1,13 @@
 import { jest } from '@jest/globals';
 import { SeededRandom } from '../../testing/index.js';
-import { nothingFound } from './checkers.js';
+import { SEARCH_TIMEOUT_MS, seed, sizes } from '../kit/sizes.js';
+import { nothingFound } from '../checkers/checkers.js';
 import { deadlyPoints } from './deadly-points.js';
 import { testFolder } from '../kit/test-folder.js';
 import { RetryRun } from './retry-run.js';
 
-const LONG = process.env.TEST_LONG === '1';
-const MESSAGES = LONG ? 100_000 : 2000;
-const ROUNDS = LONG ? 5 : 1;
-const MINUTE_MS = 60_000;
+const MESSAGES = sizes.messagesBetweenKills;
+const ROUNDS = sizes.killRounds;
 
 /** Points that are reached once for each message, and points that are reached a few times a second. */
 const brokerPoints = {
@@ -17,14 +16,13 @@ const brokerPoints = {
 };
 const consumerPoints = { often: ['a message is sent back'], seldom: ['an offset is committed'], points: ['in the listener'] };
 
-const TIMEOUT_MS = LONG ? 180 * MINUTE_MS : 5 * MINUTE_MS;
-const limitMs = TIMEOUT_MS - MINUTE_MS;
+/** The run reports its state before Jest ends it. */
+const limitMs = SEARCH_TIMEOUT_MS / 4;
 
-jest.setTimeout(TIMEOUT_MS);
+jest.setTimeout(SEARCH_TIMEOUT_MS);
 
 describe('kill -9 between a failure and the dead letter', () => {
   const folder = testFolder('retries');
-  const seed = Number(process.env.TEST_SEED ?? Date.now() % 1_000_000);
   const random = new SeededRandom(seed);
 
   it('loses no message, changes none, and counts its failures right', async () => {

@@ -4,10 +4,10 @@ import { type MessageExt } from '../../src/protocol/index.js';
 import { freeListenPort } from '../../testing/free-ports.js';
 import type { SeededRandom } from '../../testing/index.js';
 import { Auditor, insist, pause } from './auditor.js';
-import { History } from './checkers.js';
+import { History } from '../checkers/checkers.js';
 import { MortalLives } from './mortal-lives.js';
 import { type DeadlyPoint, MortalProcess } from './mortal-process.js';
-import { Watchdog } from './watchdog.js';
+import { Watchdog } from '../checkers/watchdog.js';
 
 export interface RetryRunOptions {
   /** Folder of the compiled core. */

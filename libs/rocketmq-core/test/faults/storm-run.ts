@@ -1,9 +1,9 @@
 import { type ClientInstance, isSendFailed, type Producer } from '../../src/client/index.js';
 import type { SeededRandom } from '../../testing/index.js';
 import { Cluster } from '../client/cluster.js';
-import { History } from './checkers.js';
+import { History } from '../checkers/checkers.js';
 import { MortalProcess } from './mortal-process.js';
-import { QueueOrder } from './queue-order.js';
+import { QueueOrder } from '../checkers/queue-order.js';
 
 export interface StormOptions {
   /** Folder of the compiled core. */
@@ -46,7 +46,8 @@ const now = () => Number(process.hrtime.bigint() / 1000n);
 export class StormRun {
   readonly history = new History();
   readonly order = new QueueOrder();
-  readonly events: string[] = [];
+  /** The kinds of event that have occurred. */
+  readonly kinds = new Set<Event>();
   private readonly eventTimes: number[] = [];
   private readonly members = new Map<string, Member>();
   private readonly ends: Promise<unknown>[] = [];
@@ -90,7 +91,7 @@ export class StormRun {
     const thaw = await this.freezeNow(first);
     const second = await this.join();
     const hasShare = () => this.order.queuesOf(second.name).size >= QUEUES / 2;
-    for (let waitedMs = 0; !hasShare() && waitedMs < waitMaxMs; waitedMs += 10) await sleep(10);
+    for (let waitedMs = 0; !hasShare() && !this.stopped && waitedMs < waitMaxMs; waitedMs += 10) await sleep(10);
     const isShared = hasShare();
     thaw();
     if (isShared) await this.until(() => this.history.missing === 0);
@@ -133,7 +134,7 @@ export class StormRun {
     const awake = [...this.members.values()].filter(({ frozen }) => !frozen);
     const event = awake.length < MEMBERS_MIN ? 'join' : this.choose(events);
     const member = this.one(awake.length > 0 ? awake : [...this.members.values()]);
-    this.events.push(`${event} ${event === 'join' ? `member-${this.names}` : member.name}`);
+    this.kinds.add(event);
     this.eventTimes.push(now());
     if (event === 'join') {
       await this.join();
@@ -201,7 +202,10 @@ export class StormRun {
 
   private choose(events: readonly Event[]): Event {
     if (this.members.size <= MEMBERS_MIN) return 'join';
-    return this.one(this.members.size >= MEMBERS_MAX ? events.filter((event) => event !== 'join') : events);
+    const possible = this.members.size >= MEMBERS_MAX ? events.filter((event) => event !== 'join') : events;
+    // A short storm has every kind too.
+    const missing = possible.filter((event) => !this.kinds.has(event));
+    return this.one(missing.length > 0 ? missing : possible);
   }
 
   private one<T>(all: readonly T[]): T {

@@ -4,11 +4,11 @@ import { NameServer } from '../../src/namesrv/index.js';
 import { type MessageExt, TRANS_HALF_TOPIC } from '../../src/protocol/index.js';
 import { freeListenPort } from '../../testing/free-ports.js';
 import { Auditor, createTopic, pause } from './auditor.js';
-import { History } from './checkers.js';
+import { History } from '../checkers/checkers.js';
 import { MortalLives } from './mortal-lives.js';
 import { type DeadlyPoint, MortalProcess } from './mortal-process.js';
 import { bodyOf } from './numbered-body.mjs';
-import { Watchdog } from './watchdog.js';
+import { Watchdog } from '../checkers/watchdog.js';
 
 export interface TransactionRunOptions {
   /** Folder of the compiled core. */

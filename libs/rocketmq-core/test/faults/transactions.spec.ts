@@ -1,14 +1,13 @@
 import { jest } from '@jest/globals';
 import { SeededRandom } from '../../testing/index.js';
-import { nothingFound } from './checkers.js';
+import { SEARCH_TIMEOUT_MS, seed, sizes } from '../kit/sizes.js';
+import { nothingFound } from '../checkers/checkers.js';
 import { deadlyPoints } from './deadly-points.js';
 import { testFolder } from '../kit/test-folder.js';
 import { TransactionRun } from './transaction-run.js';
 
-const LONG = process.env.TEST_LONG === '1';
-const TRANSACTIONS = LONG ? 100_000 : 2000;
-const ROUNDS = LONG ? 20 : 1;
-const MINUTE_MS = 60_000;
+const TRANSACTIONS = sizes.messagesBetweenKills;
+const ROUNDS = sizes.killRounds;
 
 /** Points that are reached once for each transaction, and points that are reached a few times a second. */
 const brokerPoints = {
@@ -17,14 +16,13 @@ const brokerPoints = {
 };
 const producerPoints = { often: ['a half is sent', 'the local transaction', 'the end is told', 'a check'], seldom: [] };
 
-const TIMEOUT_MS = LONG ? 180 * MINUTE_MS : 5 * MINUTE_MS;
-const limitMs = TIMEOUT_MS - MINUTE_MS;
+/** The run reports its state before Jest ends it. */
+const limitMs = SEARCH_TIMEOUT_MS / 4;
 
-jest.setTimeout(TIMEOUT_MS);
+jest.setTimeout(SEARCH_TIMEOUT_MS);
 
 describe('kill -9 between the first half of a transaction and its end', () => {
   const folder = testFolder('transactions');
-  const seed = Number(process.env.TEST_SEED ?? Date.now() % 1_000_000);
   const random = new SeededRandom(seed);
 
   it('delivers what was committed, nothing that was rolled back, and leaves nothing open', async () => {

@@ -2,6 +2,7 @@ import { encodeFrame, type Frame, HeartBeat, GetConsumerListByGroup } from '../.
 import { RemotingClient, RemotingServer, route } from '../../src/remoting/index.js';
 import { type Logger, silentLogger } from '../../src/runtime/index.js';
 import { FakeClock, ScriptedPeer, SeededRandom } from '../../testing/index.js';
+import { seed } from '../kit/sizes.js';
 
 const FRAME_TIMEOUT_MS = 10_000;
 const word = (value: number): Buffer => {
@@ -133,7 +134,7 @@ describe('bytes that no honest peer sends', () => {
   });
 
   it('random bytes: every connection ends', async () => {
-    const random = new SeededRandom(20_240_101);
+    const random = new SeededRandom(seed);
     const peers = await Promise.all(Array.from({ length: 100 }, () => scene.connect()));
     await Promise.all(peers.map((peer) => peer.send(random.bytes(8 + random.below(4000)))));
     // What looked like the beginning of a long frame is given up after the time a frame may take.
@@ -143,7 +144,7 @@ describe('bytes that no honest peer sends', () => {
   });
 
   it('flipped bits: each frame is answered or its connection ends', async () => {
-    const random = new SeededRandom(7);
+    const random = new SeededRandom(seed);
     const [head = Buffer.alloc(0), body = Buffer.alloc(0)] = encodeFrame(heartbeat);
     const frame = Buffer.concat([head, body]);
     const peers = await Promise.all(Array.from({ length: 200 }, () => scene.connect()));

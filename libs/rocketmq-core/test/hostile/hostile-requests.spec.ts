@@ -18,9 +18,10 @@ import { type Logger, silentLogger, SystemClock } from '../../src/runtime/index.
 import { ScriptedPeer, SeededRandom } from '../../testing/index.js';
 import { TestClient } from '../broker/broker-fixture.js';
 import { goldenBytes, goldenFiles } from '../golden-set.js';
+import { seed, sizes } from '../kit/sizes.js';
 
 const MIB = 1024 * 1024;
-const REQUESTS = 4000;
+const REQUESTS = sizes.hostileRequests;
 const PEERS = 4;
 /** Requests of a peer that wait for their answer at most. */
 const WINDOW = 50;
@@ -282,7 +283,7 @@ describe('requests that no honest peer makes', () => {
       }
       return sent;
     })();
-    const answered = await storm(Number(broker.address.split(':')[1]), 20_240_102).finally(() => (storming.isOver = true));
+    const answered = await storm(Number(broker.address.split(':')[1]), seed).finally(() => (storming.isOver = true));
     expect(answered).toBeGreaterThan(REQUESTS * 0.9);
     expect(await asking).toBeGreaterThanOrEqual(10);
     const after = process.memoryUsage();
@@ -308,7 +309,7 @@ describe('requests that no honest peer makes', () => {
       }
       return asked;
     })();
-    const answered = await storm(server.port, 20_240_103).finally(() => (storming.isOver = true));
+    const answered = await storm(server.port, seed + 1).finally(() => (storming.isOver = true));
     expect(answered).toBeGreaterThan(REQUESTS * 0.9);
     expect(await asking).toBeGreaterThanOrEqual(10);
     expect(errors).toEqual([]);

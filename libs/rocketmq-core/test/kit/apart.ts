@@ -5,10 +5,6 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { compileCore } from './compiled-core.js';
 
-export { isLong } from './sizes.js';
-/** Long enough for the long sets on a slow machine. */
-export const APART_TIMEOUT_MS = 6 * 3_600_000;
-
 /** Prints the figures of a run. */
 export function report(text: string): void {
   process.stderr.write(`${text}\n`);

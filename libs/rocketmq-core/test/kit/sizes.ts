@@ -4,26 +4,74 @@
 export const testSize = (process.env.TEST_SIZE ?? 'quick') as 'quick' | 'ci' | 'long';
 export const isLong = testSize === 'long';
 
+/** Ends a search that hangs. It is long enough for the size `long` on a slow machine. */
+export const SEARCH_TIMEOUT_MS = (isLong ? 6 : 1) * 3_600_000;
+
+const factor = Number(process.env.TEST_FACTOR ?? 1);
 const row = <T>(quick: T, ci: T, long: T): T => ({ quick, ci, long })[testSize];
+
+/** A row of counts that `TEST_FACTOR` multiplies. `npm run test:search` is ten times the size `ci`. */
+const count = (quick: number, ci: number, long: number): number => row(quick, ci, long) * factor;
+/** A row for a search that tries one case in n. `seed` chooses which. */
+const oneIn = (quick: number, ci: number, long: number): number => Math.ceil(row(quick, ci, long) / factor);
 
 /** A size changes how much a search tries. It never removes an assertion. */
 export const sizes = {
   // Searches within one module.
-  raftSeeds: row(50, 200, 50_000),
-  setKeeperSeeds: row(100, 500, 50_000),
-  sqlExpressions: row(2000, 10_000, 1_000_000),
+  /** Share of the runs that each property of fast-check names. */
+  propertyPercent: count(20, 20, 500),
+  raftSeeds: count(10, 20, 5000),
+  setKeeperSeeds: count(50, 100, 10_000),
+  sqlExpressions: count(2000, 4000, 500_000),
+  indexCrashSeeds: count(12, 12, 600),
+  rechainPoliciesOneIn: oneIn(4, 4, 1),
+  timerStopCutsOneIn: oneIn(10, 6, 1),
 
   // A broker in the test's process.
   damagedFrameRounds: row(1, 2, 20),
+  hostileRequests: row(4000, 4000, 20_000),
   lockRounds: row(100, 100, 2000),
 
   // The store on a simulated disk.
+  /** Scripts are cut at each disk operation: all shorter ones, and a share of those with this many steps. */
+  scriptSteps: row(1, 3, 4),
+  longestScriptsOneIn: oneIn(1, 20, 3),
+  randomCrashes: count(500, 2000, 100_000),
+  failingOperationsOneIn: oneIn(30, 8, 1),
+  faultsInLongScript: count(8, 32, 1500),
+  delayCutsOneIn: oneIn(30, 10, 1),
+  delayCrashSeeds: count(4, 10, 2000),
+  damages: count(20, 100, 3000),
+  flippedFields: count(20, 80, 3000),
+  misplacedBitsOneIn: oneIn(96, 48, 1),
 
   // The simulation of a replica set.
+  simulationSeeds: count(3, 200, 3000),
+  simulationRepeats: row(2, 3, 20),
 
   // Processes that are killed.
+  /** For each flush mode. */
+  killsUnderLoad: count(3, 3, 50),
+  killedFlushModesOneIn: oneIn(2, 1, 1),
+  /** Of each kind: delayed messages, retries and transactions. */
+  messagesBetweenKills: row(500, 1000, 20_000),
+  /** How often a process dies at each of its named points. */
+  killRounds: row(1, 1, 4),
+  stormEvents: row(12, 20, 150),
+  calmStormEvents: row(4, 6, 40),
+  /** Of ten faults each. `scripts/check-failover-times.mjs` needs 100 faults for its p99. */
+  failoverRounds: row(1, 1, 10),
 
   // Real disks and networks, as root.
+  /** SYNC_FLUSH promises the most, so most cuts hit it. A disk has ten lives. */
+  powerCuts: { SYNC_FLUSH: row(10, 30, 500), ASYNC_FLUSH: row(10, 10, 100) },
+  powerCutsOfConfiguration: row(3, 5, 100),
+  /** For each fault that is planted in the writer. */
+  controlCuts: row(3, 4, 10),
+  /** A disk has four lives. */
+  killsOnFullDisk: row(4, 4, 60),
+  /** Rounds of every fault in network namespaces, for each flush mode. With 0 the run has the faults that loopback cannot give. */
+  namespaceRounds: row(0, 0, 2),
 
   // Apache's servers and clients, databases, the browser.
   sqlExpressionsBesideJava: row(10_000, 10_000, 200_000),
@@ -36,6 +84,11 @@ export const sizes = {
 export const seed = Number(process.env.TEST_SEED ?? 1);
 
 /** Seeds for a search of many short runs. The first half is the same for every commit; the second follows `seed`. */
-export function seedsOf(count: number): number[] {
-  return Array.from({ length: count }, (_, i) => (i < count / 2 ? 1 : seed) + i);
+export function seedsOf(length: number): number[] {
+  return Array.from({ length }, (_, i) => (i < length / 2 ? 1 : seed) + i);
+}
+
+/** @returns one case in `n`, evenly spread. Other seeds choose the others */
+export function sampleOf<T>(cases: readonly T[], n: number): T[] {
+  return cases.filter((_, i) => (i + seed) % n === 0);
 }

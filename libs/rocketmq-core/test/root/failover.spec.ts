@@ -1,7 +1,7 @@
 import { rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { compileCore } from '../kit/compiled-core.js';
-import { isLong } from '../kit/apart.js';
+import { SEARCH_TIMEOUT_MS, sizes } from '../kit/sizes.js';
 import { cutOff, freeze, kill, repeated, runFaults, together, type Fault, type Step } from '../failover/fault-run.js';
 import { JavaLoad } from '../failover/java-load.js';
 import { MixedLoad } from '../failover/mixed-load.js';
@@ -14,7 +14,8 @@ interface Run {
   readonly steps: readonly Step[];
 }
 
-const DISK_MIB = isLong ? 192 : 96;
+const ROUNDS = sizes.namespaceRounds;
+const DISK_MIB = ROUNDS > 0 ? 192 : 96;
 
 describe('three machines with a disk and a network namespace each', () => {
   let disks: Disks;
@@ -61,8 +62,8 @@ describe('three machines with a disk and a network namespace each', () => {
     [fault, 'slave'],
   ]);
   const longRuns: Run[] = [
-    { flushDiskType: 'ASYNC_FLUSH', steps: repeated(9, ofOne) },
-    { flushDiskType: 'SYNC_FLUSH', steps: repeated(10, [...ofOne, [powerCut, 'all']]) },
+    { flushDiskType: 'ASYNC_FLUSH', steps: repeated(ROUNDS, ofOne) },
+    { flushDiskType: 'SYNC_FLUSH', steps: repeated(ROUNDS, [...ofOne, [powerCut, 'all']]) },
   ];
   const shortRun: Run = {
     flushDiskType: 'SYNC_FLUSH',
@@ -74,7 +75,7 @@ describe('three machines with a disk and a network namespace each', () => {
     ],
   };
 
-  it.each(isLong ? longRuns : [shortRun])(
+  it.each(ROUNDS > 0 ? longRuns : [shortRun])(
     'lose no acknowledged message with $flushDiskType through $steps.length faults',
     async ({ flushDiskType, steps }) => {
       mounted = await Promise.all([1, 2, 3].map(() => disks.ext4(DISK_MIB)));
@@ -86,6 +87,6 @@ describe('three machines with a disk and a network namespace each', () => {
       process.stdout.write(`fail-over with ${flushDiskType}: ${JSON.stringify(report)}\n`);
       expect(report.acknowledged).toBeGreaterThan(steps.length);
     },
-    isLong ? 3_600_000 : 400_000,
+    SEARCH_TIMEOUT_MS,
   );
 });

@@ -1,4 +1,3 @@
-import { jest } from '@jest/globals';
 import { rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { PropertyName } from '../../src/protocol/index.js';
@@ -21,8 +20,6 @@ class Unmeasured extends NodeFileSystem {
     return { total: 100, free: 100 };
   }
 }
-
-jest.setTimeout(60_000);
 
 describe('a full disk', () => {
   let disks: Disks | undefined;

@@ -7,6 +7,7 @@ import type { StoreConfig } from '../../src/store/index.js';
 import { messageDraft } from '../../testing/store-fixtures.js';
 import { SeededRandom } from '../../testing/index.js';
 import { compileCore } from '../kit/compiled-core.js';
+import { SEARCH_TIMEOUT_MS, seed, sizes } from '../kit/sizes.js';
 import { fillDisk } from './ballast.js';
 import { Disks, type Disk } from './disks.js';
 import { Ledger } from './ledger.js';
@@ -15,19 +16,17 @@ import { makePlan, planQueues } from './plan.js';
 import { readQueues, realStore } from './read-back.js';
 import type { Writing } from './writer.js';
 
-const isLong = process.env.TEST_LONG === '1';
-const KILLS = isLong ? 500 : 4;
+const KILLS = sizes.killsOnFullDisk;
 /** Each kill leaves a few megabytes more on the disk. */
 const LIVES_PER_DISK = 4;
 const DISK_MIB = 32;
 const ROOM = 4 * 1024 * 1024;
 const LANES = 8;
-const SEED = Number(process.env.TEST_SEED ?? Date.now() % 1_000_000);
 
-jest.setTimeout(KILLS * 15_000);
+jest.setTimeout(SEARCH_TIMEOUT_MS);
 
 describe('a broker that is killed while its disk is full', () => {
-  const random = new SeededRandom(SEED);
+  const random = new SeededRandom(seed);
   const plan = makePlan(random);
   let disks: Disks;
   let common: Pick<Writing, 'compiled' | 'plan' | 'flaw' | 'laneCount' | 'notes'>;
@@ -87,7 +86,7 @@ describe('a broker that is killed while its disk is full', () => {
         const { messages, faults } = await readQueues(full, planQueues);
         await full.close();
         faults.push(...ledger.check(messages));
-        expect({ seed: SEED, kill, life, faults }).toEqual({ seed: SEED, kill, life, faults: [] });
+        expect({ seed, kill, life, faults }).toEqual({ seed, kill, life, faults: [] });
         rmSync(ballast);
         const store = realStore(config);
         await store.open();
@@ -98,7 +97,7 @@ describe('a broker that is killed while its disk is full', () => {
       await disk.unmount();
       await disks.discard(disk);
     }
-    process.stderr.write(`${KILLS} kills on a full disk: ${acknowledged} messages acknowledged, none lost (seed ${SEED})\n`);
+    process.stderr.write(`${KILLS} kills on a full disk: ${acknowledged} messages acknowledged, none lost (seed ${seed})\n`);
     expect(acknowledged).toBeGreaterThan(KILLS * 100);
   });
 });

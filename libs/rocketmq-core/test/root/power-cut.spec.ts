@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import type { StoreConfig } from '../../src/store/index.js';
 import { SeededRandom } from '../../testing/index.js';
 import { compileCore } from '../kit/compiled-core.js';
+import { SEARCH_TIMEOUT_MS, seed, sizes } from '../kit/sizes.js';
 import { Disks, type Disk } from './disks.js';
 import { Ledger } from './ledger.js';
 import { NOTE_SIZE } from './notes.js';
@@ -13,27 +14,25 @@ import { readBack } from './read-back.js';
 import { SavedNumbers } from './saved-numbers.js';
 import { writeUntilCut, type Writing } from './writer.js';
 
-const isLong = process.env.TEST_LONG === '1';
-/** SYNC_FLUSH has the strongest guarantee, so most runs use it. */
-const CUTS = isLong ? { SYNC_FLUSH: 2000, ASYNC_FLUSH: 400, configuration: 400 } : { SYNC_FLUSH: 100, ASYNC_FLUSH: 20, configuration: 20 };
 /** Parallel disks: a run mostly waits for a process to start and for a disk. */
 const DISKS_AT_ONCE = 2;
-const CONTROL_CYCLES = 10;
-const CAUGHT_LEAST = 9;
+const CONTROL_CYCLES = sizes.controlCuts;
+const CAUGHT_LEAST = CONTROL_CYCLES - 1;
 /** After this many lives a disk is replaced, so that cuts also hit the first start of a store. */
 const LIVES_PER_DISK = 10;
 const DISK_MIB = 256;
 const LANES = 16;
+/** They fill several files. One life of each disk has this many. */
+const APPENDS_MAX = 1500;
 const DELAY_US_MAX = 15_000;
 const SAVES_ENDLESS = 1e9;
-const SEED = Number(process.env.TEST_SEED ?? Date.now() % 1_000_000);
 // The last two keep more of the unsynced data, which is allowed.
 const JOURNALS = ['data=ordered', 'data=writeback', 'data=ordered,nodelalloc', 'data=journal'] as const;
 
-jest.setTimeout(CUTS.SYNC_FLUSH * 10_000);
+jest.setTimeout(SEARCH_TIMEOUT_MS);
 
 describe('a power cut', () => {
-  const random = new SeededRandom(SEED);
+  const random = new SeededRandom(seed);
   const plan: Plan = makePlan(random);
   let disks: Disks | undefined;
   let power: PowerSwitch;
@@ -61,7 +60,7 @@ describe('a power cut', () => {
   });
 
   /** With few appends, the cut hits the first ones of a life. Without appends, it hits the start of the store. */
-  const appendsBeforeCut = (chance: SeededRandom) => chance.below([1, 10, 300, 1500][chance.below(4)] ?? 1);
+  const appendsBeforeCut = (chance: SeededRandom) => chance.below([1, 10, 300, APPENDS_MAX][chance.below(4)] ?? 1);
   const notesOf = (disk: Disk) => `${disk.path}.notes`;
 
   /** Runs one writer after the other on a disk, each until its power is cut. Checks the content from time to time. */
@@ -70,15 +69,19 @@ describe('a power cut', () => {
     const saved = new SavedNumbers();
     const folder = join(disk.path, 'store');
     let segments = 0;
+    // Journals and kinds of loss take turns, so that each disk sees them all.
+    const turn = chance.below(12);
+    const longLife = 1 + chance.below(LIVES_PER_DISK);
     for (let life = 1; life <= LIVES_PER_DISK; life += 1) {
-      await disk.mount(JOURNALS[chance.below(JOURNALS.length)]);
+      await disk.mount(JOURNALS[(turn + life) % JOURNALS.length]);
       // The syncs of a save make renames in other folders durable too, and would hide that the store misses a sync.
       const saves = life % 2 === 0 ? { count: SAVES_ENDLESS, pauseMs: 0 } : undefined;
       const notesPath = notesOf(disk);
       const writing = { ...common, notes: notesPath, folder: disk.path, life, store: configOf(folder, flush), laneCount: LANES, saves };
       // A writer that saves does this once before it opens the store.
-      const size = NOTE_SIZE * (1 + (saves === undefined ? 0 : 1) + appendsBeforeCut(chance));
-      const loses = chance.below(3) === 0 ? 'data' : 'all';
+      const appends = life === longLife ? APPENDS_MAX : appendsBeforeCut(chance);
+      const size = NOTE_SIZE * (1 + (saves === undefined ? 0 : 1) + appends);
+      const loses = (turn + life) % 3 === 0 ? 'data' : 'all';
       const notes = await writeUntilCut(writing, power, { path: disk.path, size, delayUs: chance.below(DELAY_US_MAX), loses });
       await disk.unmount();
       ledger.add(life, notes);
@@ -88,7 +91,7 @@ describe('a power cut', () => {
       await disk.mount();
       const { messages, faults } = await readBack(configOf(folder, flush), planQueues);
       faults.push(...ledger.check(messages), ...saved.check(disk.path));
-      expect({ seed: SEED, life, loses, faults }).toEqual({ seed: SEED, life, loses, faults: [] });
+      expect({ seed, life, loses, faults }).toEqual({ seed, life, loses, faults: [] });
       segments = readdirSync(join(folder, 'commitlog')).length;
       await disk.unmount();
     }
@@ -96,13 +99,13 @@ describe('a power cut', () => {
   }
 
   it.each(['SYNC_FLUSH', 'ASYNC_FLUSH'] as const)('takes nothing that %s has promised, and invents nothing', async (flush) => {
-    const cuts = CUTS[flush];
+    const cuts = sizes.powerCuts[flush];
     const sum = { acknowledged: 0, lost: 0, saves: 0, segments: 0 };
     let number = 0;
     const nextDisks = async (): Promise<void> => {
       while (number < cuts / LIVES_PER_DISK) {
         number += 1;
-        const chance = new SeededRandom(SEED + number);
+        const chance = new SeededRandom(seed + number);
         const disk = await mustHave(disks).ext4(DISK_MIB);
         const { acknowledged, lost, saves, segments } = await liveOn(disk, chance, flush);
         await mustHave(disks).discard(disk);
@@ -110,7 +113,7 @@ describe('a power cut', () => {
         sum.lost += lost;
         sum.saves += saves;
         sum.segments += segments;
-        if (isLong && number % 20 === 0) report(`${flush}, ${number * LIVES_PER_DISK} of ${cuts} cuts`);
+        if (number % 20 === 0) report(`${flush}, ${number * LIVES_PER_DISK} of ${cuts} cuts`);
       }
     };
     await Promise.all(Array.from({ length: DISKS_AT_ONCE }, nextDisks));
@@ -151,12 +154,12 @@ describe('a power cut', () => {
   it('leaves the last configuration that was saved', async () => {
     const disk = await mustHave(disks).ext4(DISK_MIB);
     const saved = new SavedNumbers();
-    for (let life = 1; life <= CUTS.configuration; life += 1) {
+    for (let life = 1; life <= sizes.powerCutsOfConfiguration; life += 1) {
       const faults = await saveAndHold(disk, life, saved, 'none');
-      expect({ seed: SEED, life, faults }).toEqual({ seed: SEED, life, faults: [] });
+      expect({ seed, life, faults }).toEqual({ seed, life, faults: [] });
     }
     await mustHave(disks).discard(disk);
-    report(`configuration, ${CUTS.configuration} cuts: ${saved.acknowledged} saves`);
+    report(`configuration, ${sizes.powerCutsOfConfiguration} cuts: ${saved.acknowledged} saves`);
   });
 
   describe('the harness itself', () => {
@@ -214,5 +217,5 @@ function mustHave(disks: Disks | undefined): Disks {
 
 /** Prints the figures of a run. */
 function report(text: string): void {
-  process.stderr.write(`${text} (seed ${SEED})\n`);
+  process.stderr.write(`${text} (seed ${seed})\n`);
 }

@@ -1,20 +1,29 @@
-import { Apart, APART_TIMEOUT_MS, report } from '../kit/apart.js';
+import { readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { Apart, report } from '../kit/apart.js';
+import { SEARCH_TIMEOUT_MS } from '../kit/sizes.js';
 import { plantedFaults, type PlantedFault } from './planted-faults.js';
-import type { Findings, tasks } from './tasks.js';
+import type { Findings, PlantedSeeds, tasks } from './tasks.js';
+
+/** For each fault a seed that finds it. A change of the product can give a seed another course; the test then searches for a new one. */
+const seedsFile = join(import.meta.dirname, 'planted-seeds.json');
+const SEEDS_MAX = 2000;
 
 const apart = new Apart<typeof tasks>('test/simulation/tasks.js');
-beforeAll(() => apart.prepare(), APART_TIMEOUT_MS);
+beforeAll(() => apart.prepare());
 afterAll(() => apart.dispose());
 
 describe('the simulation', () => {
   const planted = Object.keys(plantedFaults) as PlantedFault[];
+  const known = JSON.parse(readFileSync(seedsFile, 'utf8')) as PlantedSeeds;
   let findings: Findings;
 
   beforeAll(async () => {
-    const findHalf = (half: number) => apart.run('find', { faults: planted.filter((_, i) => i % 2 === half), seedsMax: 2000 });
-    const [even, odd] = await Promise.all([findHalf(0), findHalf(1)]);
-    findings = { ...even, ...odd };
-  }, APART_TIMEOUT_MS);
+    findings = await apart.run('find', { known, seedsMax: SEEDS_MAX });
+    const found = Object.fromEntries(planted.map((fault) => [fault, findings[fault]?.seed]));
+    if (process.env.UPDATE_SEEDS === '1') writeFileSync(seedsFile, `${JSON.stringify(found, undefined, 2)}\n`);
+    else if (planted.some((fault) => found[fault] !== known[fault])) report('To keep the new seeds: UPDATE_SEEDS=1 npm run test:planted');
+  }, SEARCH_TIMEOUT_MS);
 
   it.each(planted)('fails when %s', (fault) => {
     const found = findings[fault];

@@ -109,11 +109,3 @@ export const plantedFaults = {
 } satisfies Record<string, () => () => void>;
 
 export type PlantedFault = keyof typeof plantedFaults;
-
-/** The search for a fault that few seeds show begins at the seed that showed it last. After a change of the product it may have to go on. */
-export const firstSeeds: Partial<Record<PlantedFault, number>> = {
-  'replicas count bytes before their sync': 61,
-  'a proposed slave does not count yet': 56,
-  'a replica stands for election after it lost unsynced bytes': 72,
-  'a slave keeps the offsets of a deleted topic': 99,
-};

@@ -1,11 +1,11 @@
 import type { FaultName } from './faults.js';
-import { firstSeeds, plantedFaults, type PlantedFault } from './planted-faults.js';
+import { plantedFaults, type PlantedFault } from './planted-faults.js';
 import { Simulation, type RunResult } from './simulation.js';
 
 const repeatLine = (seed: number) => `SEED=${seed} npm run jest -- --selectProjects suites -t 'keeps its promises' -- simulation.spec`;
 const FAILURES_MAX = 10;
 const STACK_FRAMES = 20;
-const PROGRESS_SEEDS = 5000;
+const PROGRESS_SEEDS = 500;
 
 async function run(seed: number, trace?: (line: string) => void): Promise<RunResult> {
   // Most errors are expected ones, such as timeouts, and their stacks are costly. A traced run has stacks.
@@ -20,32 +20,37 @@ async function run(seed: number, trace?: (line: string) => void): Promise<RunRes
   return result;
 }
 
-/** @returns a seed that fails with the fault, and what the same seed gives without it */
-async function find(fault: PlantedFault, seedsMax: number) {
+/**
+ * Tries the seed that is written down, and then those from 1 on.
+ * @returns a seed that fails with the fault, and what the same seed gives without it
+ */
+async function find(fault: PlantedFault, known: number | undefined, seedsMax: number) {
   const restore = plantedFaults[fault]();
-  let seed = (firstSeeds[fault] ?? 1) - 1;
-  let violation: string | undefined;
-  while (violation === undefined && seed < seedsMax) {
-    seed += 1;
+  let seed = known ?? 1;
+  let { violation } = await run(seed);
+  for (let next = 1; violation === undefined && next <= seedsMax; next += 1) {
+    seed = next;
     ({ violation } = await run(seed));
   }
   restore();
   return violation === undefined ? undefined : { seed, violation, isSoundWithout: (await run(seed)).violation === undefined };
 }
 
+export type PlantedSeeds = Partial<Record<PlantedFault, number>>;
 export type Findings = Partial<Record<PlantedFault, Awaited<ReturnType<typeof find>>>>;
 
 export const tasks = {
-  /** Runs the seeds from `first` on. A single seed prints its course. */
-  async seeds({ first, count }: { first: number; count: number }, progress: (line: string) => void) {
+  /** A single seed prints its course. */
+  async seeds(seeds: readonly number[], progress: (line: string) => void) {
     const total = { failures: [] as string[], acknowledged: 0, masters: 0, faults: {} as Partial<Record<FaultName, number>> };
-    for (let seed = first; seed < first + count && total.failures.length < FAILURES_MAX; seed += 1) {
-      const { violation, acknowledged, masters, faults } = await run(seed, count === 1 ? progress : undefined);
+    for (const [done, seed] of seeds.entries()) {
+      if (total.failures.length === FAILURES_MAX) break;
+      const { violation, acknowledged, masters, faults } = await run(seed, seeds.length === 1 ? progress : undefined);
       if (violation !== undefined) total.failures.push(`${violation}\n${repeatLine(seed)}`);
       total.acknowledged += acknowledged;
       total.masters += masters;
       for (const name of faults) total.faults[name] = (total.faults[name] ?? 0) + 1;
-      if (seed % PROGRESS_SEEDS === 0) progress(`simulation: seed ${seed}`);
+      if ((done + 1) % PROGRESS_SEEDS === 0) progress(`simulation: ${done + 1} of ${seeds.length} seeds`);
     }
     return total;
   },
@@ -57,9 +62,9 @@ export const tasks = {
   },
 
   /** Plants one fault after the other. They share a process, because its first seeds run unoptimized and cost several times as much. */
-  async find({ faults, seedsMax }: { faults: readonly PlantedFault[]; seedsMax: number }): Promise<Findings> {
+  async find({ known, seedsMax }: { known: PlantedSeeds; seedsMax: number }): Promise<Findings> {
     const findings: Findings = {};
-    for (const fault of faults) findings[fault] = await find(fault, seedsMax);
+    for (const fault of Object.keys(plantedFaults) as PlantedFault[]) findings[fault] = await find(fault, known[fault], seedsMax);
     return findings;
   },
 };

@@ -1,5 +1,5 @@
-import fc from 'fast-check';
 import stringWidth from 'string-width';
+import { fc, runs } from '../../../../../libs/rocketmq-core/test/kit/fast-check.js';
 import { printableJson } from './printable.js';
 import { reportLines } from './report.js';
 
@@ -45,7 +45,7 @@ describe('reports', () => {
       expect(lines.filter((line) => stringWidth(line) > width)).toEqual([]);
       expect(characters(lines.slice(1))).toBe(characters([a, b]));
     });
-    fc.assert(property, { seed: 1, numRuns: 40 });
+    fc.assert(property, { numRuns: runs(40) });
   });
 
   it.each([0x00, 0x07, 0x0a, 0x0d, 0x1b, 0x7f, 0x9b, 0x2028, 0x202e, 0x2066])('escape character %d in names, values and JSON', (code) => {

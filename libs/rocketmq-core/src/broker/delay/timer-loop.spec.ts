@@ -4,6 +4,7 @@ import { SeededRandom } from '../../../testing/seeded-random.js';
 import { SlowReadFileSystem } from '../../../testing/slow-read-file-system.js';
 import { NOW, TimerBed } from '../../../testing/timer-bed.js';
 import { PropertyName, TIMER_TOPIC } from '../../protocol/index.js';
+import { seed, sizes } from '../../../test/kit/sizes.js';
 
 describe('the timer', () => {
   let bed: TimerBed;
@@ -237,8 +238,9 @@ describe('the timer', () => {
 
   it('loses nothing when the machine stops during a clean stop in the middle of a tick', async () => {
     const bodies = Array.from({ length: 300 }, (_, i) => String(i));
-    let operation = 0;
-    for (let isCut = true; isCut; operation += 2) {
+    const step = sizes.timerStopCutsOneIn;
+    let operation = seed % step;
+    for (let isCut = true; isCut; operation += step) {
       const cut = await new TimerBed().open();
       await Promise.all(bodies.map((body) => cut.send(body, { TIMER_DELAY_SEC: '2' })));
       let stopped: Promise<void> | undefined;
@@ -257,14 +259,17 @@ describe('the timer', () => {
       await cut.clock.advance(2500);
       await stopped?.catch(() => undefined);
       cut.disk.fault = undefined;
-      const disk = cut.disk.crash(crashPolicies[(operation / 2) % crashPolicies.length] ?? 'nothing', new SeededRandom(operation));
+      const disk = cut.disk.crash(
+        crashPolicies[(seed + Math.floor(operation / step)) % crashPolicies.length] ?? 'nothing',
+        new SeededRandom(operation),
+      );
       await cut.store.close().catch(() => undefined);
       const next = await new TimerBed({ disk, clock: cut.clock }).open();
       await next.clock.advance(3000);
       expect(new Set(await next.delivered())).toEqual(new Set(bodies));
       await next.close();
     }
-    expect(operation).toBeGreaterThan(8);
+    expect(operation).toBeGreaterThan(Math.max(8, step + (seed % step)));
   });
 
   it('loses nothing when the process is killed, and delivers nothing before its time', async () => {

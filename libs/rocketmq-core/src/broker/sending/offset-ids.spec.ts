@@ -1,5 +1,5 @@
-import fc from 'fast-check';
 import { offsetMessageId } from '../../protocol/index.js';
+import { fc, runs } from '../../../test/kit/fast-check.js';
 import { offsetIdsOf } from './offset-ids.js';
 
 describe('offsetIdsOf', () => {
@@ -10,7 +10,7 @@ describe('offsetIdsOf', () => {
       fc.property(fc.oneof(fc.nat(), fc.maxSafeNat()), (physicalOffset) => {
         expect(idOf(physicalOffset)).toBe(offsetMessageId(host, physicalOffset));
       }),
-      { numRuns: 1000 },
+      { numRuns: runs(1000) },
     );
   });
 });

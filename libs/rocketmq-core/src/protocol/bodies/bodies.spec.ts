@@ -1,6 +1,5 @@
-import fc from 'fast-check';
-
 import { isProtocolViolation } from '../../base/index.js';
+import { fc, runs } from '../../../test/kit/fast-check.js';
 import { allBodies, configFileBodies } from './all.js';
 import type { BodyKind } from './body-kinds.js';
 import type { BodyFields, ObjectKind } from './define-body.js';
@@ -53,7 +52,7 @@ describe.each(bodies.map((body) => [body.name, body] as const))('%s', (_name, bo
       fc.property(values, fc.boolean(), fc.boolean(), (value, pretty, quotedKeys) => {
         expect(body.decode(body.encode(value, { pretty, quotedKeys }))).toEqual(value);
       }),
-      { numRuns: 30 },
+      { numRuns: runs(30) },
     );
   });
 
@@ -70,7 +69,7 @@ describe.each(bodies.map((body) => [body.name, body] as const))('%s', (_name, bo
           }
         }
       }),
-      { numRuns: 30 },
+      { numRuns: runs(30) },
     );
   });
 });

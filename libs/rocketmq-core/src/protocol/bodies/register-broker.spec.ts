@@ -1,7 +1,6 @@
-import fc from 'fast-check';
-
 import { ByteWriter, isProtocolViolation } from '../../base/index.js';
 import { compress } from '../message/compression.js';
+import { fc } from '../../../test/kit/fast-check.js';
 import {
   decodeRegisterBrokerBody,
   encodeCompressedRegisterBrokerBody,

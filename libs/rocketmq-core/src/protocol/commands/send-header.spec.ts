@@ -1,10 +1,10 @@
-import fc from 'fast-check';
 import { decodeRequest } from '../command.js';
 import { defaultFrameLimits } from '../frame-limits.js';
 import { printJsonHeader } from '../header-json.js';
 import { HeaderMemory } from '../header-memory.js';
 import { scanJsonHeader } from '../header-scan.js';
 import { ScannedExt } from '../scanned-ext.js';
+import { fc, runs } from '../../../test/kit/fast-check.js';
 import { SendMessageV2 } from './messaging.js';
 
 function scanned(ext: ReadonlyMap<string, string>, memory = new HeaderMemory()) {
@@ -37,7 +37,7 @@ describe('a scanned send', () => {
         const ext = new Map(pairs);
         expect(outcome(scanned(ext))).toEqual(outcome(ext));
       }),
-      { numRuns: 3000 },
+      { numRuns: runs(3000) },
     );
   });
 
@@ -57,7 +57,7 @@ describe('a scanned send', () => {
           }
         }
       }),
-      { numRuns: 1000 },
+      { numRuns: runs(1000) },
     );
   });
 

@@ -1,6 +1,5 @@
-import fc from 'fast-check';
-
 import { isProtocolViolation } from '../../base/index.js';
+import { fc, runs } from '../../../test/kit/fast-check.js';
 import { readJson, type JsonLimits } from './json-reader.js';
 import { JsonObject, type JsonKey, type JsonValue } from './json-value.js';
 import { writeJson } from './json-writer.js';
@@ -168,7 +167,7 @@ describe('readJson', () => {
       fc.property(fc.array(pieces, { maxLength: 30 }), (parts) => {
         expect(outcome(parts.join(''))).toBeDefined();
       }),
-      { numRuns: 3000 },
+      { numRuns: runs(3000) },
     );
     fc.assert(fc.property(fc.uint8Array({ maxLength: 60 }), (bytes) => void outcome(Buffer.from(bytes))));
   });

@@ -1,6 +1,5 @@
-import fc from 'fast-check';
-
 import { isProtocolViolation } from '../../base/index.js';
+import { fc } from '../../../test/kit/fast-check.js';
 import { batchItemSize, decodeBatchBody, encodeBatchBody } from './batch.js';
 
 const items = fc.array(

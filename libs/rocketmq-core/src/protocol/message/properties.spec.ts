@@ -1,5 +1,4 @@
-import fc from 'fast-check';
-
+import { fc, runs } from '../../../test/kit/fast-check.js';
 import { appendProperty, parseProperties, printProperties, propertyOf, propertyProblem, removeProperty } from './properties.js';
 import { isReservedProperty } from './property-name.js';
 
@@ -41,7 +40,7 @@ describe('property text', () => {
       fc.property(anyText, fc.constantFrom('a', 'b', 'ab', 'aba'), (text, name) => {
         expect(propertyOf(text, name)).toBe(parseProperties(text).get(name));
       }),
-      { numRuns: 2000 },
+      { numRuns: runs(2000) },
     );
   });
 

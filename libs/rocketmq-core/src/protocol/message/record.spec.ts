@@ -1,6 +1,5 @@
-import fc from 'fast-check';
-
 import { isProtocolViolation } from '../../base/index.js';
+import { fc } from '../../../test/kit/fast-check.js';
 import { compress } from './compression.js';
 import type { MessageExt } from './message.js';
 import { printProperties, propertyProblem } from './properties.js';

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import { fc, runs } from '../../../test/kit/fast-check.js';
 import { LogTail } from './log-tail.js';
 
 const MIB = 1024 * 1024;
@@ -67,7 +67,7 @@ describe('LogTail', () => {
         const found = read(tail, from, to);
         return isThere ? found?.equals(logBytes(from, to)) === true : found === undefined;
       }),
-      { numRuns: 30 },
+      { numRuns: runs(30) },
     );
   });
 });

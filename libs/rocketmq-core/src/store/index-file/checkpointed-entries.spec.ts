@@ -3,6 +3,7 @@ import { crashPolicies, MemoryFileSystem, type CrashPolicy } from '../../../test
 import { SeededRandom } from '../../../testing/seeded-random.js';
 import { SlowReadFileSystem } from '../../../testing/slow-read-file-system.js';
 import { silentLogger } from '../../runtime/index.js';
+import { seedsOf, sizes } from '../../../test/kit/sizes.js';
 import { indexHash } from './index-keys.js';
 import { entryPosition, INDEX_SLOT_SIZE, indexFileSize, writeIndexEntry } from './index-layout.js';
 import { MessageIndex } from './message-index.js';
@@ -65,7 +66,7 @@ async function checkAll(index: MessageIndex, last: number): Promise<void> {
 
 describe('an index file behind a checkpoint', () => {
   it.each(crashPolicies)('leads to all messages after a crash that leaves %s, and another one', async (policy) => {
-    for (let seed = 0; seed < 60; seed += 1) await crashTwice(policy, new SeededRandom(seed));
+    for (const seed of seedsOf(sizes.indexCrashSeeds)) await crashTwice(policy, new SeededRandom(seed));
   });
 
   async function crashTwice(policy: CrashPolicy, random: SeededRandom): Promise<void> {

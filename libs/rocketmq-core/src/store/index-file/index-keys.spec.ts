@@ -1,5 +1,5 @@
-import fc from 'fast-check';
 import { propertyOf } from '../../protocol/index.js';
+import { fc } from '../../../test/kit/fast-check.js';
 import { hasIndexKey, indexHash, KeyHasher } from './index-keys.js';
 
 const hashesOf = (topic: string, properties: string, hasher = new KeyHasher()): number[] => [...hasher.hashes(topic, properties)];

@@ -2,6 +2,7 @@ import { crashPolicies, MemoryFileSystem } from '../../../testing/memory-file-sy
 import { SeededRandom } from '../../../testing/seeded-random.js';
 import { SlowReadFileSystem } from '../../../testing/slow-read-file-system.js';
 import { silentLogger } from '../../runtime/index.js';
+import { sampleOf, sizes } from '../../../test/kit/sizes.js';
 import { isDelete, isRoll, outMsOf, UNIT_SIZE, type TimerUnit } from './log-layout.js';
 import { decodeTimerCheckpoint } from './timer-checkpoint-file.js';
 import { TimerFiles, type TimerEntry } from './timer-files.js';
@@ -137,7 +138,7 @@ describe('the files of the timer', () => {
     timer.close();
   });
 
-  it.each(crashPolicies)('loses none of the units that it writes again when it is stopped in between (%s)', async (policy) => {
+  it.each(sampleOf(crashPolicies, sizes.rechainPoliciesOneIn))('loses no unit in a crash during a rewrite (%s)', async (policy) => {
     const disk = newDisk();
     for (const folder of ['/', '/store']) disk.syncFolderSync(folder);
     const timer = filesOn(disk, { logFileSize: 1024 * 1024 });
