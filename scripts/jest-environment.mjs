@@ -1,14 +1,28 @@
-// Jest's environment for Node, which also disables the AsyncLocalStorages of a test file at its end. jest-circus enables a new one for each file
-// and never disables it. Before Node 24 every promise of a process visits all enabled ones, so a worker got slower with each file: a spec of
-// two seconds took a minute.
+// Jest's environment for Node, without three costs that have nothing to do with the tests.
 import { AsyncLocalStorage } from 'node:async_hooks';
+import vm from 'node:vm';
 import { TestEnvironment } from 'jest-environment-node';
 
 const { prototype } = AsyncLocalStorage;
 const { run } = prototype;
+const { createContext } = vm;
+
+/** Jest compares buffers as objects with one property for each byte, which takes seconds for a megabyte. */
+const areEqualBuffers = (a, b) => (Buffer.isBuffer(a) && Buffer.isBuffer(b) ? a.equals(b) : undefined);
 
 export default class Environment extends TestEnvironment {
   #storages = new Set();
+  #hasTester = false;
+
+  constructor(config, context) {
+    // An ordinary global object. Jest's own is a proxy, through which each read of `Buffer`, `Math` or `Map` would go.
+    vm.createContext = () => createContext(vm.constants.DONT_CONTEXTIFY);
+    try {
+      super(config, context);
+    } finally {
+      vm.createContext = createContext;
+    }
+  }
 
   async setup() {
     await super.setup();
@@ -20,9 +34,24 @@ export default class Environment extends TestEnvironment {
     };
   }
 
+  handleTestEvent({ name }) {
+    if (name !== 'setup' || this.#hasTester) return;
+    this.#hasTester = true;
+    this.global.expect.addEqualityTesters([areEqualBuffers]);
+  }
+
   async teardown() {
+    this.disableStorages();
+    await super.teardown();
+  }
+
+  /**
+   * jest-circus enables a new AsyncLocalStorage for each file and never disables it. Before Node 24 every promise of a process visits all enabled
+   * ones, so a worker would get slower with each file.
+   */
+  disableStorages() {
     prototype.run = run;
     for (const storage of this.#storages) storage.disable();
-    await super.teardown();
+    this.#storages.clear();
   }
 }
