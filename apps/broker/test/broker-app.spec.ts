@@ -1,26 +1,11 @@
-import { jest } from '@jest/globals';
 import { mkdir, mkdtemp, readdir, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { ClientInstance, type Clock } from 'rocketmq-core/client';
+import { ClientInstance } from 'rocketmq-core/client';
 import { NameServer } from 'rocketmq-core/namesrv';
 import { eventually, freeListenPort, MemoryFileSystem, ScriptedProcess } from 'rocketmq-core/testing';
 import { runBroker, type BrokerRuntime } from '../src/broker-app.js';
 import { apacheMetrics } from './apache-metrics.js';
-
-// The first start loads Nest, which is slow on a busy machine.
-jest.setTimeout(30_000);
-
-/** Real time, except that requests to name servers are repeated at once. */
-const hastyClock: Clock = {
-  now: () => Date.now(),
-  monotonic: () => performance.now(),
-  after: (delayMs, callback) => {
-    const timer = setTimeout(callback, delayMs === 5000 ? 20 : delayMs);
-    return { cancel: () => clearTimeout(timer) };
-  },
-  nextTurn: (callback) => void setImmediate(callback),
-};
 
 describe('rocketmq-broker', () => {
   let folder = '';
@@ -90,7 +75,7 @@ describe('rocketmq-broker', () => {
 
   it('is ready when a name server knows it', async () => {
     const port = await freeListenPort();
-    const { process } = start([...flags(), '-n', `127.0.0.1:${port}`], { clock: hastyClock });
+    const { process } = start([...flags(), '-n', `127.0.0.1:${port}`]);
     const { management } = await process.line('ready');
     expect(await ask(management, 'readyz')).toEqual({
       status: 503,

@@ -1,9 +1,11 @@
+import { jest } from '@jest/globals';
 import { execFileSync } from 'node:child_process';
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { get } from 'node:https';
 import { connect } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { TLSSocket } from 'node:tls';
 import { ScriptedProcess } from 'rocketmq-core/testing';
 import { runBroker } from '../src/broker-app.js';
 
@@ -46,10 +48,15 @@ describe('a management address with managementHttps=true', () => {
     const process = new ScriptedProcess();
     const ended = runBroker(process.door([...flags, '--managementCertPath', cert, '--managementKeyPath', key]));
     const { management } = await process.line('ready');
+    // Node limits a handshake with this method. On the timers of the test, its default of two minutes is longer than a test may wait.
+    const limit = jest.spyOn(TLSSocket.prototype, 'setTimeout').mockImplementation(function (this: TLSSocket, ms, onTimeout) {
+      if (onTimeout !== undefined) setTimeout(onTimeout.bind(this), ms);
+      return this;
+    });
     const socket = connect(Number(new URL(String(management)).port), '127.0.0.1').resume();
     socket.write(Buffer.from(hex, 'hex'));
-    // Without a limit Node waits for two minutes, which is longer than a test may take.
     await new Promise((resolve) => socket.on('error', () => undefined).on('close', resolve));
+    limit.mockRestore();
     expect(await statusOf(`${String(management)}/healthz`)).toBe(200);
     process.signals.emit('SIGTERM');
     expect(await ended).toBe(0);

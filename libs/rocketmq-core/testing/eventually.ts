@@ -6,12 +6,26 @@ export interface Patience {
   readonly pauseMs?: number;
 }
 
+const CONDITION_PAUSE_MS = 10;
+
+/**
+ * Waits for a state that no event reports.
+ * @throws Error with the source text of the condition when it is still false after two minutes
+ */
+export function eventually(holds: () => boolean | Promise<boolean>): Promise<void>;
 /**
  * Repeats a request until its answer is the expected one, and returns the answer. A broker or name server may report a change only some time after it
  * acknowledged the change: queues are built from the log in the background, and topics reach the name server even later.
  * @throws Error with the last answer or error when the time is over
  */
-export async function eventually<T>(
+export function eventually<T>(what: string, ask: () => Promise<T>, isExpected: (answer: T) => boolean, patience?: Patience): Promise<T>;
+export async function eventually<T>(...args: [holds: () => boolean | Promise<boolean>] | Parameters<typeof repeat<T>>): Promise<T | void> {
+  if (args.length !== 1) return repeat(...args);
+  const [holds] = args;
+  await repeat(String(holds), async () => holds(), Boolean, { pauseMs: CONDITION_PAUSE_MS });
+}
+
+async function repeat<T>(
   what: string,
   ask: () => Promise<T>,
   isExpected: (answer: T) => boolean,

@@ -1,11 +1,12 @@
+import { jest } from '@jest/globals';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { deferred } from '../../src/base/index.js';
 import { ClientInstance, type Clock, type PushConsumerOptions, type Timer } from '../../src/client/index.js';
 import { SystemClock } from '../../src/runtime/index.js';
-import { FakeClock } from '../../testing/index.js';
-import { Cluster, eventually } from './cluster.js';
+import { eventually, FakeClock } from '../../testing/index.js';
+import { Cluster } from './cluster.js';
 import { ScriptedBroker } from './scripted-broker.js';
 
 /** The system clock. Counts the waiting timers. */
@@ -110,10 +111,11 @@ describe('shutdown', () => {
     await Promise.all(members.map(({ member }) => member.start()));
     await Promise.all(members.map(({ member }) => member.shutdown(1000)));
     await cluster.stop();
+    expect(jest.getTimerCount()).toBe(0);
     await eventually(() =>
       ['TCPSocketWrap', 'TCPServerWrap', 'Timeout'].every((kind) => (resources().get(kind) ?? 0) <= (before.get(kind) ?? 0)),
     );
-  }, 30_000);
+  });
 
   describe.each(Object.keys(kinds))('of a %s', (kind) => {
     let cluster: Cluster;
@@ -153,7 +155,7 @@ describe('shutdown', () => {
       await expect(own.member.use()).rejects.toMatchObject({ reason: 'closed' });
       await expect(own.member.start()).rejects.toMatchObject({ reason: 'closed' });
       await expectNothingLeft(own, before);
-    }, 30_000);
+    });
 
     it('comes with that of its client', async () => {
       const before = sockets();
@@ -161,14 +163,14 @@ describe('shutdown', () => {
       await own.member.start();
       await expectNothingLeft(own, before);
       await expect(own.member.use()).rejects.toMatchObject({ reason: 'closed' });
-    }, 30_000);
+    });
 
     it('is nothing to do before the start', async () => {
       const before = sockets();
       const own = await connected();
       await own.member.shutdown(1000);
       await expectNothingLeft(own, before);
-    }, 30_000);
+    });
 
     it('during the start ends the start', async () => {
       const before = sockets();
@@ -177,7 +179,7 @@ describe('shutdown', () => {
       await own.member.shutdown(1000);
       expect(await start).toMatchObject({ reason: 'closed' });
       await expectNothingLeft(own, before);
-    }, 30_000);
+    });
 
     it('after a start that failed leaves nothing either', async () => {
       const before = sockets();
@@ -189,7 +191,7 @@ describe('shutdown', () => {
       expect(failed).toBe(needsNameServer(kind));
       await own.member.shutdown(1000);
       await expectNothingLeft(own, before);
-    }, 30_000);
+    });
 
     it('concerns no other client of the process', async () => {
       const [one, other] = [await connected(), await connected()];
@@ -198,7 +200,7 @@ describe('shutdown', () => {
       await other.member.use();
       await other.client.shutdown(1000);
       expect([one.clock.pending, other.clock.pending]).toEqual([0, 0]);
-    }, 30_000);
+    });
   });
 
   describe.each([
@@ -240,7 +242,7 @@ describe('shutdown', () => {
       gate.resolve();
       await shutdown;
       expect(await committed()).toBe(1);
-    }, 30_000);
+    });
 
     it('waits no longer than its deadline, tells the listener, and commits nothing that was not consumed', async () => {
       const begun = deferred<AbortSignal>();
@@ -252,7 +254,7 @@ describe('shutdown', () => {
       await consumer.shutdown(50);
       expect(signal.aborted).toBe(true);
       expect(await committed()).toBe(0);
-    }, 30_000);
+    });
   });
 
   describe.each(['concurrent consumer', 'lite pull consumer that subscribes'])('of a %s whose broker does not answer', (kind) => {
@@ -277,7 +279,6 @@ describe('shutdown', () => {
         await clock.until(ended);
         await clock.until(client.shutdown(0));
       },
-      30_000,
     );
   });
 });

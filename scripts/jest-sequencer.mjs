@@ -1,0 +1,13 @@
+// Without the times of an earlier run Jest starts the largest files first, so a short file that starts servers could run alone at the end.
+import TestSequencer from '@jest/test-sequencer';
+
+const isUnit = ({ context }) => context.config.displayName?.name === 'unit';
+
+export default class Sequencer extends TestSequencer {
+  /** On a first run the unit specs come last: they are quick, and so the workers end together. */
+  sort(tests) {
+    const sorted = super.sort(tests);
+    const hasTimes = sorted.some(({ duration }) => duration !== undefined);
+    return hasTimes ? sorted : sorted.sort((a, b) => isUnit(a) - isUnit(b));
+  }
+}
