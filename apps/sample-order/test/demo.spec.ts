@@ -13,7 +13,7 @@ describe('the demonstration page and the console', () => {
 
   beforeAll(async () => {
     service = await startOrderService();
-  }, 120_000);
+  });
   afterAll(() => service.stop());
 
   const http = (app = service.app) => request(app.getHttpServer() as Parameters<typeof request>[0]);
@@ -65,5 +65,5 @@ describe('the demonstration page and the console', () => {
     } finally {
       await app.close();
     }
-  }, 120_000);
+  });
 });

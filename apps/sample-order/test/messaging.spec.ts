@@ -17,7 +17,7 @@ describe('the messages of the order service', () => {
   beforeAll(async () => {
     testing = await RocketMQTesting.start();
     service = await startOrderService({ NAMESRV_ADDR: testing.namesrvAddr, PAYMENT_TIMEOUT_S: '60' });
-  }, 120_000);
+  });
   afterAll(async () => {
     await service.stop();
     await testing.stop();
@@ -42,7 +42,7 @@ describe('the messages of the order service', () => {
     await http().post(`/orders/${unpaid}/pay`).expect(409);
     expect((await http().get(`/orders/${unpaid}/history`)).body).toEqual(['confirmed', 'cancelled']);
     expect((await http().get(`/orders/${paid}/history`)).body).toEqual(['confirmed', 'paid']);
-  }, 120_000);
+  });
 
   it('publishes nothing for an order that could not be stored', async () => {
     const before = (await testing.published(topics.placed)).length;
@@ -53,7 +53,7 @@ describe('the messages of the order service', () => {
     await changed(id, 'confirmed');
     await testing.drain();
     expect((await testing.published(topics.placed)).length).toBe(before + 1);
-  }, 120_000);
+  });
 
   it('awards points once for each order, however often its message is sent', async () => {
     const template = service.app.get(RocketMQTemplate);
@@ -66,7 +66,7 @@ describe('the messages of the order service', () => {
     await http()
       .get('/points')
       .expect(400, /customer/);
-  }, 120_000);
+  });
 
   it('ships once, however often its payment is reported', async () => {
     const id = await placed();
@@ -77,7 +77,7 @@ describe('the messages of the order service', () => {
     const isOurs = ({ payload }: { readonly payload: { readonly orderId: string } }) => payload.orderId === id;
     expect((await testing.published(topics.shipment)).filter(isOurs)).toHaveLength(1);
     expect((await testing.published(topics.changed)).filter(isOurs).map(({ payload }) => payload.event)).toEqual(['confirmed', 'paid']);
-  }, 120_000);
+  });
 
   it('tries a carrier that is down again, and keeps what it refuses', async () => {
     const ship = jest.spyOn(service.app.get(Carrier), 'ship');
@@ -92,5 +92,5 @@ describe('the messages of the order service', () => {
     await testing.waitFor('%DLQ%order-shipping');
     await testing.drain({ timeoutMs: 15_000 });
     expect(shipping.refused).toEqual([id]);
-  }, 120_000);
+  });
 });

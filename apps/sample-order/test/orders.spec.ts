@@ -25,7 +25,7 @@ describe('the order service on PGlite', () => {
     const second = await startOrderService({}, first.folder);
     expect((await post(second)).body).toEqual(answer.body);
     await second.stop();
-  }, 120_000);
+  });
 
   it('ends what it has started when its HTTP port is taken', async () => {
     const taken = createServer().listen(0, '127.0.0.1');
@@ -38,5 +38,5 @@ describe('the order service on PGlite', () => {
     // Uses the same port and folder again: this fails if a name server, a broker or a database is still running.
     const service = await startOrderService(ports, folder);
     await service.stop();
-  }, 120_000);
+  });
 });

@@ -16,7 +16,6 @@ export function ordersSuite(start: () => Promise<OrderService>): void {
   const confirmed = new EventEmitter();
   const seen = new Set<string>();
 
-  // PostgreSQL as WebAssembly takes half a minute to start on a busy machine.
   beforeAll(async () => {
     service = await start();
     const orders = service.app.get(OrdersService);
@@ -28,7 +27,7 @@ export function ordersSuite(start: () => Promise<OrderService>): void {
       confirmed.emit(event.orderId);
       return result;
     };
-  }, 120_000);
+  });
   afterAll(() => service.stop());
 
   const http = () => request(service.app.getHttpServer() as Parameters<typeof request>[0]);

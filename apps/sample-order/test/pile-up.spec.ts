@@ -21,7 +21,7 @@ describe('the pile-up command', () => {
       '16 queues, 16 of 16',
     ]);
     expect(lines.at(-1)).toContain('4,040 sent, 0 lost');
-  }, 120_000);
+  });
 
   it('deletes its topics from a cluster, also when it is interrupted', async () => {
     const testing = await RocketMQTesting.start();
