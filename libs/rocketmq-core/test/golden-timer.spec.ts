@@ -113,10 +113,10 @@ describe('the files of the timer', () => {
 
 function usedSlots(wheel: Buffer): Map<number, string> {
   const used = new Map<number, string>();
-  const empty = Buffer.alloc(SLOT);
-  for (let at = 0; at < wheel.length; at += SLOT) {
-    const slot = wheel.subarray(at, at + SLOT);
-    if (!slot.equals(empty)) used.set(at / SLOT, slot.toString('hex'));
+  for (let at = 0; at < wheel.length; at += 1) {
+    if (wheel[at] === 0) continue;
+    const slot = Math.floor(at / SLOT);
+    used.set(slot, wheel.toString('hex', slot * SLOT, (slot + 1) * SLOT));
   }
   return used;
 }

@@ -17,7 +17,8 @@ import {
 
 const [form, namesrvAddr = '', topic = '', handlers, drainTimeoutMs] = process.argv.slice(2);
 const say = (line: string) => process.stdout.write(`${line}\n`);
-const options = { namesrvAddr, drainTimeoutMs: Number(drainTimeoutMs) };
+// No request may time out because the process of the test, which has the broker, is slow.
+const options = { namesrvAddr, drainTimeoutMs: Number(drainTimeoutMs), client: { mqClientApiTimeoutMs: 600_000 } };
 const quiet = { logger: ['error' as const, 'warn' as const] };
 
 class Listens implements OnModuleDestroy {

@@ -4,11 +4,12 @@ import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
+import { sampleOf, sizes } from '../../../rocketmq-core/test/kit/sizes.js';
 import { Arrivals, Cluster } from '../listening.js';
 import { compileNest } from './compiled-nest.js';
 
 /** Longer than any test here waits. */
-const NEVER_MS = 60_000;
+const NEVER_MS = 3_600_000;
 
 interface ChildOptions {
   readonly form: string;
@@ -26,7 +27,7 @@ describe('an application that gets SIGTERM', () => {
   beforeAll(async () => {
     folder = await mkdtemp(join(tmpdir(), 'sigterm-'));
     [cluster, [program]] = await Promise.all([Cluster.start(), compileNest(folder, ['test/shutdown/listening-child'])]);
-  }, 120_000);
+  });
   afterAll(async () => {
     for (const child of children) child.kill('SIGKILL');
     await cluster.stop();
@@ -51,9 +52,8 @@ describe('an application that gets SIGTERM', () => {
   const waiting = async (topic: string) => (await cluster.beside.start()).admin().groups.lag(topic, topic);
   const bySignal = [null, 'SIGTERM'];
 
-  it.each(['context', 'hybrid', 'microservice'])(
-    'ends its running handler, commits, and exits by the signal; the next process goes on behind it: %s',
-    async (form) => {
+  describe.each(sampleOf(['context', 'hybrid', 'microservice'], sizes.applicationFormsOneIn))('as %s', (form) => {
+    it('ends its running handler, commits, and exits by the signal; the next process goes on behind it', async () => {
       const topic = `sigterm-${form}`;
       await cluster.createTopic(topic, 1);
       await cluster.send(topic, ['1']);
@@ -72,27 +72,24 @@ describe('an application that gets SIGTERM', () => {
       expect(await next.end()).toEqual(bySignal);
       expect(next.lines.items).toEqual(['handling 2', 'handled 2', 'draining', 'destroyed']);
       expect(await waiting(topic)).toBe(0);
-    },
-    120_000,
-  );
+    });
 
-  it.each(['context', 'hybrid', 'microservice'])(
-    'tells a handler that outlives the drain to stop; its message is delivered again to the next process: %s',
-    async (form) => {
+    it('tells a handler that outlives the drain to stop; its message is delivered again to the next process', async () => {
       const topic = `outlived-${form}`;
       await cluster.createTopic(topic, 1);
       await cluster.send(topic, ['1']);
       const first = start({ form, topic, handlers: 'endless', drainTimeoutMs: 50 });
       await first.lines.atLeast(1);
       expect(await first.end()).toEqual(bySignal);
-      expect(first.lines.items).toEqual(['handling 1', 'draining', 'aborted 1', 'destroyed']);
+      // The child runs in real time, where so short a drain may also end before its first rebalance does. That is a warning.
+      const lines = first.lines.items.filter((line) => !line.includes('the shutdown continues without waiting any longer'));
+      expect(lines).toEqual(['handling 1', 'draining', 'aborted 1', 'destroyed']);
       expect(await waiting(topic)).toBe(1);
 
       const next = start({ form, topic, handlers: 'quick' });
       expect(await next.lines.atLeast(2)).toEqual(['handling 1', 'handled 1']);
       expect(await next.end()).toEqual(bySignal);
       expect(await waiting(topic)).toBe(0);
-    },
-    120_000,
-  );
+    });
+  });
 });

@@ -1,5 +1,6 @@
 import { crashPolicies } from '../../testing/memory-file-system.js';
 import { SeededRandom } from '../../testing/seeded-random.js';
+import { sampleOf, sizes } from '../kit/sizes.js';
 import { int32, int64, LinkBed, names, type StoreNode } from './link-bed.js';
 
 let bed: LinkBed;
@@ -221,30 +222,26 @@ describe('a power cut at each disk operation', () => {
     ['the cut of uncommitted records', cut('uncommitted')],
     ['the cut of committed records', cut('committed')],
     ['a restart behind retention', behindRetention],
-  ])(
-    'of %s leaves a slave that opens and catches up',
-    async (_, prepare) => {
-      const { old, next, kept } = await prepare();
+  ])('of %s leaves a slave that opens and catches up', async (_, prepare) => {
+    const { old, next, kept } = await prepare();
+    await old.follow(next, 2);
+    const { files } = old;
+    const random = new SeededRandom(7);
+    const disks = new Map<string, typeof files>();
+    files.fault = () => {
+      for (const disk of crashPolicies.map((policy) => files.picture(policy, random))) disks.set(disk.digest(), disk);
+      return undefined;
+    };
+    await bed.run();
+    await old.stop();
+    expect(disks.size).toBeGreaterThan(30);
+    const wanted = [await next.log(), await next.bodies(), next.epochs.lastEpoch, []];
+    for (const disk of sampleOf([...disks.values()], sizes.slaveCrashesOneIn)) {
+      old.files = disk;
       await old.follow(next, 2);
-      const { files } = old;
-      const random = new SeededRandom(7);
-      const disks = new Map<string, typeof files>();
-      files.fault = () => {
-        for (const disk of crashPolicies.map((policy) => files.picture(policy, random))) disks.set(disk.digest(), disk);
-        return undefined;
-      };
-      await bed.run();
-      await old.stop();
-      expect(disks.size).toBeGreaterThan(30);
-      const wanted = [await next.log(), await next.bodies(), next.epochs.lastEpoch, []];
-      for (const disk of disks.values()) {
-        old.files = disk;
-        await old.follow(next, 2);
-        expect((await old.bodies()).slice(0, kept.length)).toEqual(kept);
-        await bed.run(200);
-        expect([await old.log(), await old.bodies(), old.epochs.lastEpoch, await old.findings()]).toEqual(wanted);
-      }
-    },
-    120_000,
-  );
+      expect((await old.bodies()).slice(0, kept.length)).toEqual(kept);
+      await bed.run(200);
+      expect([await old.log(), await old.bodies(), old.epochs.lastEpoch, await old.findings()]).toEqual(wanted);
+    }
+  });
 });

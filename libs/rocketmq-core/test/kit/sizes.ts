@@ -26,6 +26,10 @@ export const sizes = {
   indexCrashSeeds: count(12, 12, 600),
   rechainPoliciesOneIn: oneIn(4, 4, 1),
   timerStopCutsOneIn: oneIn(10, 6, 1),
+  recoveryCutsOneIn: oneIn(7, 2, 1),
+  slaveCrashesOneIn: oneIn(5, 2, 1),
+  /** Of ten queues each. */
+  manyTopics: row(300, 1000, 1000),
 
   // A broker in the test's process.
   damagedFrameRounds: row(1, 2, 20),
@@ -50,6 +54,8 @@ export const sizes = {
   simulationRepeats: row(2, 3, 20),
 
   // Processes that are killed.
+  /** Of the three kinds of Nest application that get SIGTERM. */
+  applicationFormsOneIn: row(3, 1, 1),
   /** For each flush mode. */
   killsUnderLoad: count(3, 3, 50),
   killedFlushModesOneIn: oneIn(2, 1, 1),

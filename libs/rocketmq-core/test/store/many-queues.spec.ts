@@ -4,6 +4,7 @@ import { decodeRecords } from '../../src/protocol/index.js';
 import type { MessageStore } from '../../src/store/index.js';
 import { LightFileSystem } from '../../testing/light-file-system.js';
 import { makeStore, messageDraft } from '../../testing/store-fixtures.js';
+import { sizes } from '../kit/sizes.js';
 
 setFlagsFromString('--expose-gc');
 const collectGarbage = runInNewContext('gc') as () => void;
@@ -16,7 +17,7 @@ function memoryInUse(): number {
   return heapUsed + external;
 }
 
-const topicCount = 1000;
+const topicCount = sizes.manyTopics;
 const queuesPerTopic = 10;
 const queueCount = topicCount * queuesPerTopic;
 const queues = Array.from({ length: queueCount }, (_, n) => ({ topic: `topic-${n % topicCount}`, queueId: Math.floor(n / topicCount) }));
@@ -24,7 +25,7 @@ const queues = Array.from({ length: queueCount }, (_, n) => ({ topic: `topic-${n
 const handlesMax = 1024 + 16;
 const bytesPerQueueMax = 4 * 1024;
 
-describe('ten thousand queues in a thousand topics', () => {
+describe(`${queueCount} queues in ${topicCount} topics`, () => {
   let files: LightFileSystem;
   let store: MessageStore | undefined;
 
@@ -84,7 +85,7 @@ describe('ten thousand queues in a thousand topics', () => {
     await appendToAll(again, 'three');
     expect(await queuesWith(again, 'one,two,three')).toBe(queueCount);
     expect(files.openMost).toBeLessThanOrEqual(handlesMax);
-  }, 120_000);
+  });
 
   it('cost a few kilobytes each', async () => {
     // All files exist, so closing the store creates no others.
@@ -99,5 +100,5 @@ describe('ten thousand queues in a thousand topics', () => {
     const bytesPerQueue = (withStore - memoryInUse()) / queueCount;
     expect(bytesPerQueue).toBeGreaterThan(100);
     expect(bytesPerQueue).toBeLessThan(bytesPerQueueMax);
-  }, 120_000);
+  });
 });

@@ -3,7 +3,9 @@ import { LogTail } from './log-tail.js';
 
 const MIB = 1024 * 1024;
 /** Every byte of the log is derived from its offset. */
-const logBytes = (from: number, to: number) => Buffer.from(Array.from({ length: to - from }, (_, i) => (from + i) % 251));
+/** Each byte is its offset modulo a prime. */
+const logBytes = (from: number, to: number) =>
+  Buffer.alloc(to - from, Buffer.from(Array.from({ length: 251 }, (_, i) => (from + i) % 251)));
 const read = (tail: LogTail, from: number, to: number) => tail.read(from, to, Buffer.alloc(to - from));
 
 describe('LogTail', () => {

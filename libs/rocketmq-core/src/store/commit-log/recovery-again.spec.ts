@@ -1,3 +1,4 @@
+import { sampleOf, sizes } from '../../../test/kit/sizes.js';
 import { cleanStore, markKilled, writeAt } from '../../../testing/disk-pictures.js';
 import { MemoryFileSystem } from '../../../testing/memory-file-system.js';
 import { SeededRandom } from '../../../testing/seeded-random.js';
@@ -8,6 +9,16 @@ import { segmentName } from '../paths.js';
 const queueFile = (base: number) => `/store/consumequeue/TopicTest/0/${segmentName(base)}`;
 const COUNT = 40;
 const OTHERS = 30;
+
+/** The operations before which the machine stops. */
+function stopsBetween(from: number, to: number): number[] {
+  const stops = sampleOf(
+    Array.from({ length: to - from }, (_, i) => from + i),
+    sizes.recoveryCutsOneIn,
+  );
+  expect(stops).not.toEqual([]);
+  return stops;
+}
 
 describe('a recovery that is cut short', () => {
   let base: MemoryFileSystem;
@@ -68,7 +79,7 @@ describe('a recovery that is cut short', () => {
     const { doubted, all } = await operationsOf(base.picture('everything', random));
     const losses: string[] = [];
     // A damaged entry can only be distinguished from an incomplete write while the previous stop counts as clean.
-    for (let stop = name.endsWith('gone') ? 0 : doubted; stop < all; stop += 1) {
+    for (const stop of stopsBetween(name.endsWith('gone') ? 0 : doubted, all)) {
       for (const policy of ['nothing', 'scattered', 'everything'] as const) {
         const files = base.picture('everything', random);
         files.fault = ({ index }) => void (index === stop && files.halt());
@@ -89,7 +100,7 @@ describe('a recovery that is cut short', () => {
     const whole = base.picture('everything', random);
     expect(await keyCountIn(whole)).toBe(COUNT + OTHERS);
     const losses: string[] = [];
-    for (let stop = 0; stop < whole.operationCount; stop += 1) {
+    for (const stop of stopsBetween(0, whole.operationCount)) {
       const files = base.picture('everything', random);
       files.fault = ({ index }) => void (index === stop && files.halt());
       await keyCountIn(files).catch(() => undefined);
