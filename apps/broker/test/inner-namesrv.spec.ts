@@ -1,4 +1,3 @@
-import { jest } from '@jest/globals';
 import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -7,8 +6,6 @@ import { settingsOfFile } from 'rocketmq-core/service';
 import { freeListenPort, ScriptedProcess } from 'rocketmq-core/testing';
 import { runBroker } from '../src/broker-app.js';
 import { innerNamesrv } from '../src/inner-namesrv.js';
-
-jest.setTimeout(60_000);
 
 describe('rocketmq-broker with namesrvConfigFile', () => {
   let folder = '';

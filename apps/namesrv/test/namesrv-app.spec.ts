@@ -1,4 +1,3 @@
-import { jest } from '@jest/globals';
 import { once } from 'node:events';
 import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { createServer, type AddressInfo } from 'node:net';
@@ -6,9 +5,6 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { ScriptedProcess } from 'rocketmq-core/testing';
 import { runNamesrv } from '../src/namesrv-app.js';
-
-// The first start loads Nest, which is slow on a busy machine.
-jest.setTimeout(30_000);
 
 describe('rocketmq-namesrv', () => {
   let folder = '';

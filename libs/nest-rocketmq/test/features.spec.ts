@@ -1,13 +1,10 @@
 import 'reflect-metadata';
-import { jest } from '@jest/globals';
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { EmbeddedRocketMQ } from '../src/embedded/index.js';
 import { featureConf } from './features/feature-world.js';
 import { describeFeatures } from './features/features.suite.js';
-
-jest.setTimeout(60_000);
 
 describeFeatures('the bundled broker', async () => {
   const dataDir = await mkdtemp(join(tmpdir(), 'nest-features-'));

@@ -6,6 +6,7 @@ import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { dlqTopic } from 'rocketmq-core/client';
+import { eventually } from 'rocketmq-core/testing';
 import { EmbeddedRocketMQ } from '../src/embedded/index.js';
 import { RocketMQConnection, RocketMQContext, RocketMQListener, RocketMQModule, RocketMQTemplate } from '../src/index.js';
 
@@ -70,7 +71,7 @@ describe('a listener that fails', () => {
       [7, 1],
       [7, 2],
     ]);
-    while ((await client.admin().topics.route(dlqTopic('failing'))) === undefined) await new Promise((resolve) => setTimeout(resolve, 20));
+    await eventually(async () => (await client.admin().topics.route(dlqTopic('failing'))) !== undefined);
     await reader.start();
     expect(await letters.all).toEqual(['{"id":7} 2']);
     await app.close();

@@ -159,6 +159,5 @@ export class AppModule {}
     expect(`${second.stdout}${second.stderr}`).toContain(' src/pay/pay.transaction-listener.spec.ts');
     expect(await readFile(join(root, 'src/app.module.ts'), 'utf8')).toContain('providers: [OrdersListener, PayTransactionListener],');
     await rm(root, { recursive: true, force: true });
-    // Runs the CLI twice, in two processes.
-  }, 180_000);
+  });
 });

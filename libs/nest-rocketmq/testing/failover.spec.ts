@@ -1,5 +1,4 @@
 import 'reflect-metadata';
-import { jest } from '@jest/globals';
 import { Injectable, Logger } from '@nestjs/common';
 import { Payload } from '@nestjs/microservices';
 import { Test } from '@nestjs/testing';
@@ -7,7 +6,6 @@ import { eventually } from 'rocketmq-core/testing';
 import { OrderlyListener, RocketMQListener, RocketMQTemplate, TransactionListener } from '../src/index.js';
 import { RocketMQTesting, RocketMQTestingModule } from './index.js';
 
-jest.setTimeout(180_000);
 const patiently = { timeoutMs: 60_000 };
 
 @Injectable()
@@ -54,13 +52,12 @@ describe('RocketMQTesting with replicas', () => {
     await app.init();
     const [testing, template, shop] = [app.get<RocketMQTesting>(RocketMQTesting), app.get(RocketMQTemplate), app.get(Shop)];
     const step = (n: number) => template.send('steps', { n }, { shardingKey: 'order' });
-    const until = (holds: () => boolean) => eventually(String(holds), () => Promise.resolve(holds()), Boolean, patiently);
 
     await step(1);
     await template.send('reminders', {}, { delayMs: 40_000 });
     await template.sendInTransaction({ destination: 'payments', payload: {} }, undefined);
     await template.send('poison', {});
-    await until(() => shop.failures > 0);
+    await eventually(() => shop.failures > 0);
 
     await testing.stopMaster();
     await step(2);
@@ -68,7 +65,7 @@ describe('RocketMQTesting with replicas', () => {
     await testing.stopMaster();
     await testing.waitForMaster(patiently);
     await step(3);
-    await until(() => shop.steps.size === 3);
+    await eventually(() => shop.steps.size === 3);
     expect([...shop.steps]).toEqual([1, 2, 3]);
 
     app.get(Payments).isDecided = true;

@@ -63,10 +63,7 @@ export class ConsoleFixture {
 
   /** Moves the time of the consoles, which ends their caches, until the answer is the expected one. */
   until<T>(ask: () => Promise<T>, isExpected: (answer: T) => boolean): Promise<T> {
-    return eventually('the answer of the console', () => this.clock.advance(5000).then(ask), isExpected, {
-      timeoutMs: 30_000,
-      pauseMs: 20,
-    });
+    return eventually('the answer of the console', () => this.clock.advance(5000).then(ask), isExpected, { pauseMs: 200 });
   }
 
   async closeConsoles(): Promise<void> {

@@ -49,7 +49,7 @@ describe('the life of an application', () => {
     Logger.overrideLogger(false);
     testing = await RocketMQTesting.start();
     sender = new RocketMQConnection('sender', testing.connectionOptions);
-  }, 60_000);
+  });
   afterAll(async () => {
     await sender.close();
     await testing.stop();

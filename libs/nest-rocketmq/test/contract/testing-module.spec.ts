@@ -29,7 +29,7 @@ describe('the testing module', () => {
     expect(await other.testing.published('orders')).toEqual([]);
     await Promise.all([two, own, other].map(({ app }) => app.close()));
     await common.stop();
-  }, 60_000);
+  });
 
   it('moves delays and retries, and waits until all is consumed', async () => {
     const seen: string[] = [];
@@ -53,5 +53,5 @@ describe('the testing module', () => {
     await testing.drain();
     expect(seen).toEqual(['1 1', '1 2']);
     await app.close();
-  }, 60_000);
+  });
 });

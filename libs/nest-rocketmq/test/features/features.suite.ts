@@ -21,7 +21,7 @@ export function describeFeatures(
     beforeAll(async () => {
       started = await FeatureWorld.start(startCluster);
     }, 240_000);
-    afterAll(() => started?.stop(), 60_000);
+    afterAll(() => started?.stop());
 
     describe('every day', () => everydayFeatures(world));
     describe('that send', () => sendingFeatures(world));

@@ -59,39 +59,35 @@ describe('random and damaged frames at a broker with access control', () => {
   it.each([
     ['before', 'stranger', ResponseCode.NO_PERMISSION],
     ['after', 'neighbour', ResponseCode.SUCCESS],
-  ])(
-    'do not disturb an honest client %s a login',
-    async (when, username, loginCode) => {
-      const random = new SeededRandom(seed);
-      const send = {
-        producerGroup: 'P',
-        topic: `orders-${when}`,
-        defaultTopic: 'TBW102',
-        defaultTopicQueueNums: 1,
-        queueId: 0,
-        sysFlag: 0,
-        bornTimestamp: 1,
-        flag: 0,
-      };
-      const before = process.memoryUsage().arrayBuffers;
-      for (const [queueOffset, command] of Array.from({ length: sizes.damagedFrameRounds }, () => allCommands)
-        .flat()
-        .entries()) {
-        const peer = await ScriptedPeer.connect(Number(broker.address.split(':')[1]));
-        await peer.send(frameOf(GetMaxOffset, username));
-        expect((await peer.receive()).code).toBe(loginCode);
-        // Only a body that is damaged before it is signed reaches its parser.
-        const signedDamage = frameOf(command, username, damaged(bodyNaming('gardens', command.name), random));
-        await peer.send(signedDamage, damaged(frameOf(command, username), random), random.bytes(1 + random.below(2000)));
-        expect(await honest.call(SendMessageV2, send, Buffer.from('paid'))).toMatchObject({
-          code: ResponseCode.SUCCESS,
-          header: { queueOffset },
-        });
-        peer.close();
-      }
-      expect(errors).toEqual([]);
-      expect(process.memoryUsage().arrayBuffers - before).toBeLessThan(GROWTH_MAX);
-    },
-    120_000,
-  );
+  ])('do not disturb an honest client %s a login', async (when, username, loginCode) => {
+    const random = new SeededRandom(seed);
+    const send = {
+      producerGroup: 'P',
+      topic: `orders-${when}`,
+      defaultTopic: 'TBW102',
+      defaultTopicQueueNums: 1,
+      queueId: 0,
+      sysFlag: 0,
+      bornTimestamp: 1,
+      flag: 0,
+    };
+    const before = process.memoryUsage().arrayBuffers;
+    for (const [queueOffset, command] of Array.from({ length: sizes.damagedFrameRounds }, () => allCommands)
+      .flat()
+      .entries()) {
+      const peer = await ScriptedPeer.connect(Number(broker.address.split(':')[1]));
+      await peer.send(frameOf(GetMaxOffset, username));
+      expect((await peer.receive()).code).toBe(loginCode);
+      // Only a body that is damaged before it is signed reaches its parser.
+      const signedDamage = frameOf(command, username, damaged(bodyNaming('gardens', command.name), random));
+      await peer.send(signedDamage, damaged(frameOf(command, username), random), random.bytes(1 + random.below(2000)));
+      expect(await honest.call(SendMessageV2, send, Buffer.from('paid'))).toMatchObject({
+        code: ResponseCode.SUCCESS,
+        header: { queueOffset },
+      });
+      peer.close();
+    }
+    expect(errors).toEqual([]);
+    expect(process.memoryUsage().arrayBuffers - before).toBeLessThan(GROWTH_MAX);
+  });
 });

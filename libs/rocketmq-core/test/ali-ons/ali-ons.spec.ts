@@ -14,5 +14,5 @@ describe('our broker with ali-ons', () => {
     const { topics } = (await cluster.client()).admin();
     await topics.createOrUpdate({ topic: 'from-node', readQueueNums: 4, writeQueueNums: 4 });
     await expectAliOnsToSendAndReceive(cluster.namesrvAddr, 'from-node');
-  }, 240_000);
+  });
 });

@@ -13,7 +13,7 @@ import { BrokerFixture } from '../broker/broker-fixture.js';
 /** Repeats assertions until they hold. */
 export async function settled(assertions: () => unknown, timeoutMs = 40_000): Promise<void> {
   const attempt = async () => void (await assertions());
-  await eventually('the assertions', attempt, () => true, { timeoutMs, pauseMs: 20 });
+  await eventually('the assertions', attempt, () => true, { timeoutMs });
 }
 
 /** A digest of each segment of a commit log up to `end`. Brokers create later segments in advance. */

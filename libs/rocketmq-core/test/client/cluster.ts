@@ -5,7 +5,6 @@ import { Broker, type BrokerConfig, type ReplicaConfig } from '../../src/broker/
 import { ClientInstance, type ClientOptions } from '../../src/client/index.js';
 import { NameServer, type NamesrvConfig } from '../../src/namesrv/index.js';
 
-const POLL_MS = 10;
 const SEGMENT_SIZE = 4 * 1024 * 1024;
 
 /** A name server, brokers and clients in this process; `stop` ends all of them. */
@@ -89,9 +88,4 @@ export class Inbox<T> {
     if (this.items.length < count) await new Promise<void>((resolve) => this.waiting.push({ count, resolve }));
     return this.items;
   }
-}
-
-/** Polls for a state that no event reports. */
-export async function eventually(check: () => boolean | Promise<boolean>): Promise<void> {
-  while (!(await check())) await new Promise((resolve) => setTimeout(resolve, POLL_MS));
 }

@@ -2,7 +2,7 @@ import { inspect } from 'node:util';
 import { RequestRejected } from '../../src/base/index.js';
 import { ClientInstance, isNoPermission } from '../../src/client/index.js';
 import { commandByCode, ResponseCode, SIGNATURE, signatureOf } from '../../src/protocol/index.js';
-import { eventually } from './cluster.js';
+import { eventually } from '../../testing/eventually.js';
 import { ScriptedBroker } from './scripted-broker.js';
 
 describe('a client with credentials', () => {

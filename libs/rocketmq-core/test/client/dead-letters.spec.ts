@@ -1,4 +1,3 @@
-import { jest } from '@jest/globals';
 import {
   type ClientInstance,
   type ConsumeResult,
@@ -9,9 +8,8 @@ import {
   type PushConsumerOptions,
   type ReceivedMessage,
 } from '../../src/client/index.js';
-import { Cluster, eventually, Inbox } from './cluster.js';
-
-jest.setTimeout(30_000);
+import { eventually } from '../../testing/eventually.js';
+import { Cluster, Inbox } from './cluster.js';
 
 const bodyOf = ({ message }: DeadLetter) => message.body.toString();
 const numbered = (count: number) => Array.from({ length: count }, (_, at) => `m${at}`);

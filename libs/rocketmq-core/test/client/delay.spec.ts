@@ -1,9 +1,6 @@
 import type { Producer, ReceivedMessage } from '../../src/client/index.js';
 import { Cluster } from './cluster.js';
 
-/** Enough for a loaded machine; nothing is asserted about it. */
-const TEST_MS = 60_000;
-
 describe('delayed messages from client to client', () => {
   let cluster: Cluster;
   let producer: Producer;
@@ -31,32 +28,28 @@ describe('delayed messages from client to client', () => {
     });
     await consumer.start();
     await until(1);
-  }, TEST_MS);
+  });
   afterAll(() => cluster.stop());
 
-  it(
-    'come after their delay: by level, in seconds, in milliseconds, at a time; what was taken back does not come',
-    async () => {
-      const deliverAt = new Date(Date.now() + 4000);
-      const level = await producer.send({ topic: 'Delay', body: 'level', delayTimeLevel: 1 });
-      expect(level.recallHandle).toBeUndefined();
-      await producer.send({ topic: 'Delay', body: 'sec', delaySec: 1 });
-      await producer.send({ topic: 'Delay', body: 'ms', delayMs: 1500 });
-      await producer.send({ topic: 'Delay', body: 'at', deliverAt });
-      const recalled = await producer.send({ topic: 'Delay', body: 'recalled', deliverAt });
-      expect(await producer.recall('Delay', recalled.recallHandle ?? '')).toBe(recalled.messageId);
-      await producer.send({ topic: 'Delay', body: 'last', deliverAt: deliverAt.getTime() + 1000 });
-      await until(6);
-      const bodies = seen.slice(1).map(({ body }) => body.toString());
-      expect([...bodies].sort()).toEqual(['at', 'last', 'level', 'ms', 'sec']);
-      for (const { body, bornTimestamp, storeTimestamp } of seen.slice(1)) {
-        const leastMs = { level: 1000, sec: 1000, ms: 1500 }[body.toString()] ?? 0;
-        expect(storeTimestamp - bornTimestamp).toBeGreaterThanOrEqual(leastMs);
-      }
-      expect(seen.find(({ body }) => body.toString() === 'at')?.storeTimestamp).toBeGreaterThanOrEqual(deliverAt.getTime());
-    },
-    TEST_MS,
-  );
+  it('come after their delay: by level, in seconds, in milliseconds, at a time; what was taken back does not come', async () => {
+    const deliverAt = new Date(Date.now() + 4000);
+    const level = await producer.send({ topic: 'Delay', body: 'level', delayTimeLevel: 1 });
+    expect(level.recallHandle).toBeUndefined();
+    await producer.send({ topic: 'Delay', body: 'sec', delaySec: 1 });
+    await producer.send({ topic: 'Delay', body: 'ms', delayMs: 1500 });
+    await producer.send({ topic: 'Delay', body: 'at', deliverAt });
+    const recalled = await producer.send({ topic: 'Delay', body: 'recalled', deliverAt });
+    expect(await producer.recall('Delay', recalled.recallHandle ?? '')).toBe(recalled.messageId);
+    await producer.send({ topic: 'Delay', body: 'last', deliverAt: deliverAt.getTime() + 1000 });
+    await until(6);
+    const bodies = seen.slice(1).map(({ body }) => body.toString());
+    expect([...bodies].sort()).toEqual(['at', 'last', 'level', 'ms', 'sec']);
+    for (const { body, bornTimestamp, storeTimestamp } of seen.slice(1)) {
+      const leastMs = { level: 1000, sec: 1000, ms: 1500 }[body.toString()] ?? 0;
+      expect(storeTimestamp - bornTimestamp).toBeGreaterThanOrEqual(leastMs);
+    }
+    expect(seen.find(({ body }) => body.toString() === 'at')?.storeTimestamp).toBeGreaterThanOrEqual(deliverAt.getTime());
+  });
 
   it('are refused by the broker when the delay is too long', async () => {
     await expect(producer.send({ topic: 'Delay', body: 'x', delaySec: 4 * 24 * 3600 })).rejects.toMatchObject({ responseCode: 13 });

@@ -1,10 +1,7 @@
-import { jest } from '@jest/globals';
 import { ClientInstance } from '../../src/client/index.js';
 import { ResponseCode } from '../../src/protocol/index.js';
 import { eventually, FakeClock } from '../../testing/index.js';
 import { ScriptedBroker } from './scripted-broker.js';
-
-jest.setTimeout(30_000);
 
 const HOUR_MS = 3_600_000;
 const message = { topic: 'T', body: 'm' };

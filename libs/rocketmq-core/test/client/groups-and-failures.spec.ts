@@ -1,5 +1,6 @@
 import type { ClientInstance, Producer, PushConsumer, PushConsumerOptions, ReceivedMessage } from '../../src/client/index.js';
-import { Cluster, eventually, Inbox } from './cluster.js';
+import { eventually } from '../../testing/eventually.js';
+import { Cluster, Inbox } from './cluster.js';
 
 const queuesOf = (consumer: PushConsumer, topic = 'T') =>
   consumer
@@ -138,7 +139,7 @@ describe('groups and failures', () => {
     const [first] = consumer.figures().filter(({ queue, heldCount }) => queue.topic === 'T' && heldCount > 0);
     if (first !== undefined) expect(first.commitOffset ?? 0).toBe(0);
     expect((await attempts.until(2))[1]).toBe(2);
-  }, 30_000);
+  });
 
   it('finds a topic that appears after the consumer', async () => {
     await start();
@@ -146,7 +147,7 @@ describe('groups and failures', () => {
     await client.admin().topics.createOrUpdate({ topic: 'T' });
     await producer.send({ topic: 'T', body: 'x' });
     await inbox.until(1);
-  }, 30_000);
+  });
 
   it('consumes on when its broker comes back at the same address', async () => {
     await start();
@@ -164,7 +165,7 @@ describe('groups and failures', () => {
     );
     const messages = await inbox.until(2);
     expect(messages.at(-1)!.body.toString()).toBe('2');
-  }, 30_000);
+  });
 
   it('goes where the broker says when it has not the offset of the group', async () => {
     await start();

@@ -2,7 +2,8 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { ClientInstance, LitePullConsumer, LitePullConsumerOptions, MessageQueue, Producer } from '../../src/client/index.js';
-import { Cluster, eventually } from './cluster.js';
+import { eventually } from '../../testing/eventually.js';
+import { Cluster } from './cluster.js';
 
 const FIRST = 'CONSUME_FROM_FIRST_OFFSET' as const;
 const bodyOf = (message: { readonly body: Buffer }) => message.body.toString();
@@ -72,7 +73,7 @@ describe('lite pull consumer', () => {
     await send(1, { from: 99 });
     const second = await subscriber();
     expect(await poll(second, 1)).toEqual(['0-99']);
-  }, 30_000);
+  });
 
   it('gives what was not confirmed again', async () => {
     await send(5);
@@ -81,7 +82,7 @@ describe('lite pull consumer', () => {
     await first.shutdown();
     const second = await subscriber();
     expect(await poll(second, 5)).toHaveLength(5);
-  }, 30_000);
+  });
 
   it('gives what the first member of a group had and did not commit to the next one', async () => {
     await cluster.stop();
@@ -98,7 +99,7 @@ describe('lite pull consumer', () => {
     await first.shutdown();
     const second = await subscriber(options);
     expect(await poll(second, 3)).toEqual(['0-2', '0-3', '0-4']);
-  }, 30_000);
+  });
 
   it('shares the queues with the group and hands over at the committed place', async () => {
     await send(10);
@@ -113,7 +114,7 @@ describe('lite pull consumer', () => {
     await send(3, { to: 1, from: 50 });
     const [a, b] = await Promise.all([poll(first, 3), poll(second, 3)]);
     expect([...a, ...b].sort()).toEqual(['0-50', '0-51', '0-52', '1-50', '1-51', '1-52']);
-  }, 30_000);
+  });
 
   it('reads assigned queues, with a filter, and leaves the others alone', async () => {
     await send(4, { tags: 'A' });
@@ -129,7 +130,7 @@ describe('lite pull consumer', () => {
     expect(one.assignment).toEqual([queue(1)]);
     await one.poll(50);
     await one.shutdown();
-  }, 30_000);
+  });
 
   it('commits past what other tags filled', async () => {
     await send(3, { tags: 'A' });
@@ -142,7 +143,7 @@ describe('lite pull consumer', () => {
     await eventually(async () => (await other.poll(10)).length === 0 && other.position(queue(0)) === 6);
     await other.commit();
     expect(await client.admin().offsets.consumerOffset('G', queue(0))).toBe(6);
-  }, 30_000);
+  });
 
   it('seeks to offsets, the begin, the end and a time', async () => {
     await send(10);
@@ -161,7 +162,7 @@ describe('lite pull consumer', () => {
     expect(await one.offsetForTimestamp(queue(0), 0)).toBe(0);
     await expect(one.seek(queue(0), 12)).rejects.toMatchObject({ name: 'InvalidInput', field: 'offset' });
     await expect(one.seek(queue(1), 0)).rejects.toMatchObject({ name: 'InvalidInput', field: 'queue' });
-  }, 30_000);
+  });
 
   it('commits by hand: everything, some queues, or chosen offsets', async () => {
     await send(4);
@@ -182,7 +183,7 @@ describe('lite pull consumer', () => {
     await expect(one.commit(new Map([[queue(0), -1]]))).rejects.toMatchObject({ field: 'offset' });
     await one.shutdown();
     expect(await stored()).toEqual([4, 4]);
-  }, 30_000);
+  });
 
   it('gives nothing of a paused queue', async () => {
     const one = await reader([queue(0), queue(1)]);
@@ -193,14 +194,14 @@ describe('lite pull consumer', () => {
     expect(await one.poll(100)).toEqual([]);
     one.resume([queue(0)]);
     expect(await poll(one, 2)).toEqual(['0-0', '0-1']);
-  }, 30_000);
+  });
 
   it('does not fetch more than it may hold', async () => {
     await send(60);
     const one = await reader([queue(0)], { pullThresholdForQueue: 15 });
     await eventually(() => one.runningInfo().mqTable[0]?.[1].cachedMsgCount === 20);
     expect(await poll(one, 60)).toHaveLength(60);
-  }, 30_000);
+  });
 
   it('is a sequence of messages; asking for the next confirms the last', async () => {
     await send(5);
@@ -222,7 +223,7 @@ describe('lite pull consumer', () => {
     expect(bodies.slice(3)).toEqual(['0-2', '0-3', '0-4']);
     await second.shutdown();
     expect(await client.admin().offsets.consumerOffset('G', queue(0))).toBe(5);
-  }, 30_000);
+  });
 
   it('ends a poll that waits: by its time, its signal and the shutdown', async () => {
     const one = await reader([queue(0)]);
@@ -241,7 +242,7 @@ describe('lite pull consumer', () => {
     expect(await waiting).toEqual([]);
     expect(await loop).toMatchObject({ reason: 'closed' });
     await expect(one.poll()).rejects.toMatchObject({ reason: 'closed' });
-  }, 30_000);
+  });
 
   it('reports queues that a topic gained', async () => {
     const watching = (await cluster.client({ pollNameServerIntervalMs: 20 })).litePullConsumer({ group: 'W' });
@@ -254,7 +255,7 @@ describe('lite pull consumer', () => {
     await eventually(() => reported.length > 0);
     expect(reported).toEqual([3]);
     end();
-  }, 30_000);
+  });
 
   it('subscribes and unsubscribes while it runs', async () => {
     const one = await consumer();
@@ -265,7 +266,7 @@ describe('lite pull consumer', () => {
     expect(await poll(one, 1)).toEqual(['0-0']);
     await one.unsubscribe('T');
     expect([one.assignment, one.subscribed]).toEqual([[], []]);
-  }, 30_000);
+  });
 
   it('broadcasts: every member reads everything and keeps its own place in a file', async () => {
     const folder = mkdtempSync(join(tmpdir(), 'rocketmq-offsets-'));
@@ -284,5 +285,5 @@ describe('lite pull consumer', () => {
     } finally {
       rmSync(folder, { recursive: true, force: true });
     }
-  }, 30_000);
+  });
 });

@@ -1,8 +1,6 @@
-import { jest } from '@jest/globals';
 import type { ClientInstance, MessageTrace, ReceivedMessage } from '../../src/client/index.js';
-import { Cluster, eventually, Inbox } from './cluster.js';
-
-jest.setTimeout(30_000);
+import { eventually } from '../../testing/eventually.js';
+import { Cluster, Inbox } from './cluster.js';
 
 const settings = {
   traceTopicEnable: true,

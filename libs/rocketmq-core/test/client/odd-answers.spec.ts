@@ -1,6 +1,6 @@
 import { ClientInstance, createReply, type Producer } from '../../src/client/index.js';
 import { parseProperties, printProperties, PropertyName, PushReplyMessageToClient, ResponseCode } from '../../src/protocol/index.js';
-import { eventually } from './cluster.js';
+import { eventually } from '../../testing/eventually.js';
 import { ScriptedBroker } from './scripted-broker.js';
 
 const queue = { topic: 'T', brokerName: 'b', queueId: 0 };

@@ -6,7 +6,7 @@ import {
   NotifyConsumerIdsChanged,
   ResponseCode,
 } from '../../src/protocol/index.js';
-import { eventually } from './cluster.js';
+import { eventually } from '../../testing/eventually.js';
 import { ScriptedBroker } from './scripted-broker.js';
 
 describe('client of a scripted broker', () => {

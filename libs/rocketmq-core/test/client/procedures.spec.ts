@@ -1,14 +1,11 @@
-import { jest } from '@jest/globals';
 import { ResponseCode } from '../../src/protocol/index.js';
 import { movePileUp, type ClientInstance, type ReceivedMessage } from '../../src/client/index.js';
-import { Cluster, eventually, Inbox } from './cluster.js';
-
-// These tests wait for several clients one after the other, possibly on a busy machine.
-jest.setTimeout(30_000);
+import { eventually } from '../../testing/eventually.js';
+import { Cluster, Inbox } from './cluster.js';
 
 /** Clients that refresh their routes often, so that producers soon have the new one. */
-const quick = { pollNameServerIntervalMs: 50 };
-const settled = { settleMs: 300, pollMs: 20 };
+const quick = { pollNameServerIntervalMs: 100 };
+const settled = { settleMs: 300, pollMs: 100 };
 
 let cluster: Cluster;
 let client: ClientInstance;
@@ -174,7 +171,6 @@ describe('draining a broker', () => {
     const producer = client.transactionProducer({ group: 'P', topics: ['Held'], listeners: { listener } });
     await producer.start();
     await producer.sendInTransaction({ topic: 'Held', body: Buffer.from('half') }, undefined);
-    // The message must wait longer than the first drain takes on a busy machine.
     await producer.send({ topic: 'Held', body: Buffer.from('timer'), delayMs: 5000 });
     const seen: string[] = [];
     await consumer('Late', 'Held', ({ body, reconsumeTimes }) => {

@@ -1,6 +1,7 @@
 import { randomBytes } from 'node:crypto';
 import type { ClientInstance, Producer, PushConsumerOptions, ReceivedMessage } from '../../src/client/index.js';
-import { Cluster, eventually, Inbox } from './cluster.js';
+import { eventually } from '../../testing/eventually.js';
+import { Cluster, Inbox } from './cluster.js';
 
 const texts = (messages: readonly ReceivedMessage[]) => messages.map((message) => message.body.toString()).sort();
 

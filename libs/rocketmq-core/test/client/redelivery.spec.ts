@@ -1,4 +1,3 @@
-import { jest } from '@jest/globals';
 import type { BrokerConfig } from '../../src/broker/index.js';
 import {
   type ClientInstance,
@@ -8,12 +7,11 @@ import {
   type PushConsumerOptions,
   type ReceivedMessage,
 } from '../../src/client/index.js';
-import { Cluster, eventually, Inbox } from './cluster.js';
+import { eventually } from '../../testing/eventually.js';
+import { Cluster, Inbox } from './cluster.js';
 
 /** Every level takes a second, except the last one, which takes a minute and is not awaited here. */
 const messageDelayLevel = '1s 1s 1s 1s 1s 1s 1m';
-
-jest.setTimeout(30_000);
 
 describe('redelivery', () => {
   let cluster: Cluster;

@@ -1,5 +1,6 @@
 import { createReply, expectsReply, type ClientInstance, type Producer, type ReceivedMessage } from '../../src/client/index.js';
-import { Cluster, eventually, Inbox } from './cluster.js';
+import { eventually } from '../../testing/eventually.js';
+import { Cluster, Inbox } from './cluster.js';
 
 describe('request and reply', () => {
   let cluster: Cluster;
@@ -46,7 +47,7 @@ describe('request and reply', () => {
     const replyQueue = { topic: 'DefaultCluster_REPLY_TOPIC', brokerName: 'broker-a', queueId: 0 };
     // A reply is sent to the requester before it is stored.
     await eventually(async () => (await offsets.max(replyQueue)) === 21);
-  }, 30_000);
+  });
 
   it('finds its way back through whichever broker the replier takes', async () => {
     await start(['broker-a', 'broker-b']);
@@ -54,7 +55,7 @@ describe('request and reply', () => {
     for (let at = 0; at < 6; at += 1) {
       expect((await asker.request({ topic: 'Ask', body: `${at}` }, { timeoutMs: 20_000 })).body.toString()).toBe('yes');
     }
-  }, 30_000);
+  });
 
   it('tells a caller that no reply came, and drops what comes too late', async () => {
     await start();
@@ -66,7 +67,7 @@ describe('request and reply', () => {
     const late = await asker.send(createReply(question!, 'late'));
     expect(late.status).toBe('SEND_OK');
     expect(asker.waitingRequests).toBe(0);
-  }, 30_000);
+  });
 
   it('ends the waiting of a caller that gives up', async () => {
     await start();
@@ -75,7 +76,7 @@ describe('request and reply', () => {
     const request = asker.request({ topic: 'Ask', body: 'x' }, { timeoutMs: 20_000, signal: controller.signal });
     await expect(request).rejects.toMatchObject({ reason: 'aborted' });
     expect(await inbox.until(1)).toHaveLength(1);
-  }, 30_000);
+  });
 
   it('tells a replier that the requester is gone', async () => {
     await start(undefined, { storeReplyMessageEnable: false });
@@ -99,5 +100,5 @@ describe('request and reply', () => {
     const [failure] = await failures.until(1);
     expect(failure).toMatchObject({ name: 'SendFailed', responseCode: 1, outcome: 'failed' });
     await eventually(() => asker.waitingRequests === 0);
-  }, 30_000);
+  });
 });

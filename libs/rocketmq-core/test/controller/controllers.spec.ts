@@ -1,4 +1,3 @@
-import { jest } from '@jest/globals';
 import { ClientInstance, type ClientOptions } from '../../src/client/index.js';
 import { NameServer, type NamesrvConfig } from '../../src/namesrv/index.js';
 import {
@@ -21,8 +20,6 @@ import { type FileSystem, NodeFileSystem, silentLogger as logger } from '../../s
 import { TestAuthority } from '../../testing/certificates.js';
 import { eventually, FakeClock, freeListenPort, MemoryFileSystem, SeededRandom } from '../../testing/index.js';
 import { temporaryFolder } from '../../testing/temporary-folder.js';
-
-jest.setTimeout(60_000);
 
 const names = { clusterName: 'C', brokerName: 'b' };
 const TIMEOUT_MS = 3_600_000;

@@ -289,7 +289,7 @@ describe('requests that no honest peer makes', () => {
     const after = process.memoryUsage();
     expect(after.heapUsed + after.arrayBuffers - before.heapUsed - before.arrayBuffers).toBeLessThan(MEMORY_MAX);
     expect(errors).toEqual([]);
-  }, 60_000);
+  });
 
   it('get one answer each from a name server, and an honest client beside them notices nothing', async () => {
     // No search for silent brokers: some requests register a broker with a heartbeat timeout of 0 ms, and the search rightly closes its connection.
@@ -313,5 +313,5 @@ describe('requests that no honest peer makes', () => {
     expect(answered).toBeGreaterThan(REQUESTS * 0.9);
     expect(await asking).toBeGreaterThanOrEqual(10);
     expect(errors).toEqual([]);
-  }, 60_000);
+  });
 });

@@ -23,7 +23,7 @@ export const settled = <T extends object>(ask: () => Promise<T>, expected: objec
     expect(result).toMatchObject(expected);
     return result;
   };
-  return eventually('the expected result', checked, () => true, { timeoutMs: 50_000 });
+  return eventually('the expected result', checked, () => true);
 };
 
 export async function allPages<T>(next: (cursor: string | undefined) => Promise<MessagePage<T>>): Promise<MessagePage<T>[]> {

@@ -1,7 +1,6 @@
 import type { BrowseOptions, MessagePage, ReceivedMessage, SendResult } from '../../src/client/index.js';
 import { allPages, bodiesOf, Inspected, settled } from './inspected.js';
 
-const TEST_MS = 120_000;
 const HOUR_MS = 3_600_000;
 const numbers = Array.from({ length: 100 }, (_, n) => n);
 const newest = (isChosen: (n: number) => boolean = () => true) =>
@@ -24,7 +23,7 @@ export function inspectionSuite(nameServers: () => string): void {
   let world: Inspected;
   let sent: SendResult[];
   const browse = (options: BrowseOptions = {}) => world.admin.messages.browse('orders', { limit: 1024, ...options });
-  const check: Check = (title, body) => it(title, () => body({ world, sent, browse }), TEST_MS);
+  const check: Check = (title, body) => it(title, () => body({ world, sent, browse }));
 
   beforeAll(async () => {
     world = await Inspected.start(nameServers());
@@ -35,7 +34,7 @@ export function inspectionSuite(nameServers: () => string): void {
       keys: [`k${n}`, n < 3 ? 'Aa' : 'BB'].slice(0, n < 6 ? 2 : 1),
     });
     sent = await world.fill('orders', numbers.map(order));
-  }, TEST_MS);
+  });
   afterAll(() => world.stop());
 
   catalogChecks(check);

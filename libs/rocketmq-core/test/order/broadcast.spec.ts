@@ -2,7 +2,8 @@ import { existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { ClientInstance, DroppedMessage, Producer, PushConsumerOptions, ReceivedMessage } from '../../src/client/index.js';
-import { Cluster, eventually, Inbox } from '../client/cluster.js';
+import { eventually } from '../../testing/eventually.js';
+import { Cluster, Inbox } from '../client/cluster.js';
 
 const bodies = (messages: readonly ReceivedMessage[]) => messages.map((message) => message.body.toString()).sort();
 

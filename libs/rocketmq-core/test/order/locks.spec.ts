@@ -78,7 +78,7 @@ describe(`queue locks between clients and a broker, seed ${seed}`, () => {
     await Promise.all(stopped);
     expect(granted).toBeGreaterThan(rounds / 20);
     expect(clients.flatMap(({ lost }) => lost).length).toBeGreaterThan(0);
-  }, 120_000);
+  });
 
   it('lets another client have the queue of one that died, sixty seconds after its last word', async () => {
     const clock = new FakeClock();

@@ -11,7 +11,8 @@ import {
 import { encodeLockBatchRequestBody, encodeUnlockBatchRequestBody, LockBatchMq, UnlockBatchMq } from '../../src/protocol/index.js';
 import { RemotingClient } from '../../src/remoting/index.js';
 import { silentLogger, SystemClock } from '../../src/runtime/index.js';
-import { Cluster, eventually, Inbox } from '../client/cluster.js';
+import { eventually } from '../../testing/eventually.js';
+import { Cluster, Inbox } from '../client/cluster.js';
 
 const QUEUES = 4;
 const quick = {

@@ -20,7 +20,8 @@ import {
 } from '../../src/protocol/index.js';
 import { PLAIN_PULL } from '../../testing/pull-fields.js';
 import { TestClient } from '../broker/broker-fixture.js';
-import { Cluster, eventually, Inbox } from '../client/cluster.js';
+import { eventually } from '../../testing/eventually.js';
+import { Cluster, Inbox } from '../client/cluster.js';
 
 const settings = {
   transactionTimeOut: 200,
