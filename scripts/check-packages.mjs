@@ -1,30 +1,21 @@
 // Checks what users get from `npm install`, not the work tree. Packs every published workspace, checks it with publint and attw, and installs the
 // tarballs into separate projects. There it loads every entry by `import`, by `require`, which fails for a graph with a top-level await, and by both
 // in one process. It runs each bin, a small service as an ES module and as CommonJS, a service with a health route for each Terminus, and the
-// contract specs of the Nest layer on the lowest and newest Nest, in both forms, with both test runners. It runs the commands of the README that
-// install the packages, and checks the license and the pages that the README names.
+// contract specs of the Nest layer on the lowest and newest Nest, in both forms, with both test runners. It runs the commands of docs/install.md,
+// the tutorial, and Apache's Java client against the installed `rocketmq dev`, and checks the license and the pages that each README names.
 // Usage: node scripts/check-packages.mjs              what continuous integration runs
 //        node scripts/check-packages.mjs console      only the console
-//        TEST_LONG=1 node scripts/check-packages.mjs  the other combinations of Nest, form and runner, and of Nest and Terminus; the install from a new clone
-import {
-  copyFileSync,
-  existsSync,
-  mkdirSync,
-  mkdtempSync,
-  readdirSync,
-  readFileSync,
-  realpathSync,
-  rmSync,
-  symlinkSync,
-  writeFileSync,
-} from 'node:fs';
-import { createRequire } from 'node:module';
+//        TEST_LONG=1 node scripts/check-packages.mjs  the other combinations of Nest, form and runner, and of Nest and Terminus; Nest 11 from git
+import { copyFileSync, existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join, resolve } from 'node:path';
 import { combinations, furtherCombinations, furtherHealthChecks, healthChecks, VITEST } from './packages/combinations.mjs';
 import { runConsole } from './packages/console.mjs';
 import { filesOf } from './packages/imports.mjs';
+import { bareApplication, install, newApplication, ways } from './packages/installs.mjs';
+import { runJavaClient } from './packages/java-client.mjs';
 import { compile, manifest, nestOf, pack, project, run, runContract } from './packages/projects.mjs';
+import { runTutorial } from './packages/tutorial.mjs';
 
 const libraries = ['libs/rocketmq-core', 'libs/nest-rocketmq'];
 /** The servers and their library, which are ES modules only. */
@@ -41,7 +32,8 @@ async function each(tasks) {
   const worker = async () => {
     for (let task = waiting.shift(); task !== undefined && failures.length === 0; task = waiting.shift()) {
       try {
-        console.log(await task());
+        const began = performance.now();
+        console.log(`${await task()} (${((performance.now() - began) / 1000).toFixed(0)} s)`);
       } catch (error) {
         failures.push(error);
       }
@@ -84,37 +76,29 @@ async function runService(path) {
   return `a service runs with Nest ${version}, as an ES module, as CommonJS, and as both in one process`;
 }
 
-/** The commands of the README that install the packages into an application, beside which a clone is in `../rocketmq`. */
-function installCommands() {
-  const commands = [...readFileSync('README.md', 'utf8').matchAll(/^(?:npm|git) .*\.\.\/rocketmq\/libs\b.*$/gm)].map(([line]) => line);
-  if (commands.length !== 3) throw new Error(`the README has ${commands.length} commands that install the packages, not 3`);
-  return commands;
-}
-
-/** Runs a command of the README in an application outside of this clone, then a service there. */
-async function installAsDocumented(path, command, nest) {
-  mkdirSync(path);
-  // As after `nest new`: the command has to bring the @nestjs/microservices that fits.
-  const dependencies = { ...nestOf(nest), '@nestjs/microservices': undefined };
-  const application = await project(join(path, 'application'), { dependencies });
-  if (!command.startsWith('git clone')) symlinkSync(resolve('.'), join(path, 'rocketmq'));
-  // Installs and builds a clone, which takes minutes on a busy machine.
-  await run('sh', ['-c', command.replace('<url>', `file://${resolve('.')}`)], { cwd: application, timeoutMs: 900_000 });
-  // Without its setting, this replaces copied folders by links, through which the library finds the Nest of the clone.
-  await run('npm', ['install', '--prefer-offline'], { cwd: application });
-  const library = createRequire(realpathSync(join(application, 'node_modules/nest-rocketmq/package.json')));
-  if (library.resolve('@nestjs/core') !== createRequire(join(application, 'package.json')).resolve('@nestjs/core'))
-    throw new Error(`there are two copies of Nest after: ${command}`);
-  return `${await runService(application)}, after: ${command}`;
+/** Installs as the manual says, and runs a service there. */
+async function installAndRun(way, nest) {
+  const application = bareApplication(join(folder, way), nest);
+  await install(application, ways[way]);
+  return `${await runService(application)}, after: ${ways[way]}`;
 }
 
 /** One after the other, because packing a workspace of this clone replaces the pages in its folder. */
-async function installAllAsDocumented() {
+async function installFromClone() {
   const lines = [];
-  // A clone takes minutes to build, and check-start.mjs builds one in every run.
-  const commands = installCommands().filter((command) => process.env.TEST_LONG || !command.startsWith('git clone'));
-  for (const [at, command] of commands.entries())
-    lines.push(await installAsDocumented(join(folder, `documented-${at}`), command, at === 0 ? '^11' : '^12'));
+  for (const [way, nest] of Object.entries({ oneTarball: '^11', tarballs: '^11', pnpm: '^12', folders: '^12' }))
+    lines.push(await installAndRun(way, nest));
+  return lines.join('\n');
+}
+
+/** What a new user does: `nest new`, the README's command, and the tutorial. */
+async function installFromGit() {
+  const application = await newApplication(join(folder, 'tutorial'));
+  const began = performance.now();
+  await install(application, ways.git);
+  const lines = [`${ways.git} took ${((performance.now() - began) / 1000).toFixed(0)} s`, await loadEntries(application)];
+  for (const workspace of [...libraries, consoleWorkspace]) checkContent(application, workspace);
+  lines.push(await runTutorial(application), await runJavaClient(application), await runService(application));
   return lines.join('\n');
 }
 
@@ -191,9 +175,8 @@ async function checkComplete(tarballs) {
   return [loaded, await checkClient(path), await checkSchematics(path)].join('\n');
 }
 
-/** @param core the tarball of rocketmq-core */
-async function checkConsole(core) {
-  const tarball = await pack(consoleWorkspace, folder);
+/** The console needs only the tarball of rocketmq-core beside its own. */
+async function checkConsole(core, tarball) {
   const path = await project(join(folder, 'console'), { dependencies: {} }, [core, tarball]);
   checkContent(path, consoleWorkspace);
   return [await runConsole(path), await judge(consoleWorkspace, tarball)].join('\n');
@@ -203,26 +186,30 @@ async function checkAll() {
   const workspaces = [...libraries, ...programs];
   const tarballs = await Promise.all(workspaces.map((path) => pack(path, folder)));
   if (readdirSync(folder).length !== tarballs.length) throw new Error('two packages have one name');
+  const consoleTarball = await pack(consoleWorkspace, folder);
   // Only the libraries and their required dependencies.
   const alone = tarballs.slice(0, libraries.length);
   const vitest = await project(join(folder, 'vitest'), { dependencies: { vitest: VITEST } });
   const contract = (one, at) => () => runContract(join(folder, `contract-${at}`), one, { tarballs: alone, vitest });
   const health = (one, at) => () => runHealth(join(folder, `health-${at}`), one, alone);
-  if (process.env.TEST_LONG) await each([installAllAsDocumented, ...furtherHealthChecks.map(health), ...furtherCombinations.map(contract)]);
+  // The same package as `oneTarball`, which is built only once.
+  const gitWithNest11 = () => installAndRun('git', '^11');
+  if (process.env.TEST_LONG) await each([gitWithNest11, ...furtherHealthChecks.map(health), ...furtherCombinations.map(contract)]);
   else
     await each([
-      installAllAsDocumented,
+      installFromGit,
+      installFromClone,
       ...workspaces.map((path, at) => () => judge(path, tarballs[at])),
       () => checkComplete(tarballs),
-      () => checkConsole(tarballs[0]),
-      async () => runService(await project(join(folder, 'nest-11'), { dependencies: nestOf('^11') }, alone)),
+      () => checkConsole(tarballs[0], consoleTarball),
       ...healthChecks.map(health),
       ...combinations.map(contract),
     ]);
 }
 
 try {
-  if (process.argv[2] === 'console') console.log(await checkConsole(await pack(libraries[0], folder)));
+  if (process.argv[2] === 'console')
+    console.log(await checkConsole(await pack(libraries[0], folder), await pack(consoleWorkspace, folder)));
   else await checkAll();
 } finally {
   rmSync(folder, { recursive: true, force: true });

@@ -9,15 +9,15 @@ const lowest = { nest: '11.0.0', without: ['factory.spec.ts'] };
 /** `node10` is the module resolution of projects from before Nest 11.1. It ignores `exports`. */
 export const combinations = [
   { ...lowest, form: 'commonjs', runner: 'jest', resolution: 'node10' },
-  { nest: '^11', form: 'commonjs', runner: 'jest' },
   { nest: '^11', form: 'module', runner: 'vitest' },
-  { nest: '12.0.1', form: 'module', runner: 'vitest' },
-  { nest: '^12', form: 'module', runner: 'vitest' },
   { nest: '^12', form: 'module', runner: 'jest' },
 ];
 
 /** The other combinations, for the long run. `compiled`: packages that are compiled to CommonJS for Jest. */
 export const furtherCombinations = [
+  { nest: '^11', form: 'commonjs', runner: 'jest' },
+  { nest: '12.0.1', form: 'module', runner: 'vitest' },
+  { nest: '^12', form: 'module', runner: 'vitest' },
   { ...lowest, form: 'module', runner: 'vitest' },
   { ...lowest, form: 'module', runner: 'jest' },
   { ...lowest, form: 'commonjs', runner: 'vitest' },
@@ -43,5 +43,6 @@ export const furtherHealthChecks = [
   { nest: '12.0.1', terminus: '12.0.0' },
 ];
 
-/** Vitest is used only here; the repository itself uses Jest. */
+// These are used only here; the repository itself uses Jest and npm.
 export const VITEST = '4.1.12';
+export const PNPM = '10';

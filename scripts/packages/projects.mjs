@@ -129,10 +129,8 @@ export async function runContract(path, combination, { tarballs, vitest }) {
   mkdirSync(join(path, 'contract'));
   for (const file of files) copyFileSync(join(SPECS, '..', file), join(path, file));
   await compile(path, files, { resolution, types: ['node', 'jest'] });
-  const began = performance.now();
   await run(process.execPath, runners[runner](path, combination, vitest), { cwd: path, env: { ...process.env, FORCE_COLOR: '0' } });
-  const seconds = ((performance.now() - began) / 1000).toFixed(0);
   const installed = manifest(join(path, 'node_modules/@nestjs/core')).version;
   const more = [...(resolution === undefined ? [] : [resolution]), ...(compiled === undefined ? [] : [`${compiled} compiled to CommonJS`])];
-  return `the contract holds with Nest ${[installed, form, runner, ...more].join(', ')} (${seconds} s)`;
+  return `the contract holds with Nest ${[installed, form, runner, ...more].join(', ')}`;
 }
