@@ -1,4 +1,4 @@
-// Installed from git, the root package holds the others as folders, and npm installs no dependencies of a folder. So the root repeats them. This checks
+// Installed from git, the root package holds the others as folders, whose dependencies npm does not see when it plans the install. So the root repeats them. This checks
 // that it repeats exactly those, and that all packages have one version.
 import assert from 'node:assert/strict';
 import { projects } from './build/tree.mjs';
@@ -7,10 +7,11 @@ import { manifest } from './packages/projects.mjs';
 const root = manifest('.');
 const folders = Object.values(root.dependencies).flatMap((spec) => /^file:(.*)/.exec(spec)?.[1] ?? []);
 const packages = folders.map(manifest);
-// The application brings Nest, whose release may differ from that of the server programs.
-const isNest = (name) => /^(@nestjs\/|reflect-metadata$|rxjs$)/.test(name);
+// The next install in the application does read the folders. It would fetch their development dependencies, among them a second Nest.
+for (const { name, devDependencies } of packages)
+  assert.equal(devDependencies, undefined, `move the devDependencies of ${name} to the root`);
 
-const dependencies = packages.flatMap((one) => Object.entries(one.dependencies ?? {})).filter(([name]) => !isNest(name));
+const dependencies = packages.flatMap((one) => Object.entries(one.dependencies ?? {}));
 const peers = packages
   .flatMap((one) => Object.entries(one.peerDependencies ?? {}).filter(([name]) => one.peerDependenciesMeta?.[name]?.optional !== true))
   .filter(([name]) => !packages.some((one) => one.name === name));

@@ -33,8 +33,8 @@ export async function install(application, command) {
   const env = { ...process.env, npm_config_prefer_offline: 'true', npm_config_audit: 'false', npm_config_fund: 'false' };
   const typed = command.replace('<git URL>', `git+file://${resolve('.')}`).replace('pnpm ', `npx --yes pnpm@${PNPM} `);
   await run('sh', ['-c', typed], { cwd: application, env });
-  // A later install must not replace a package by a link, through which it would find the Nest of the clone.
-  if (command !== pnpm) await run('npm', ['install'], { cwd: application, env });
+  // A later install must neither add packages nor replace one by a link, through which it would find the Nest of the clone.
+  if (command !== pnpm) assert.match(await run('npm', ['install'], { cwd: application, env }), /^up to date/m, `after: ${command}`);
   const nestOfPackage = (path) => createRequire(realpathSync(join(path, 'package.json'))).resolve('@nestjs/core');
   assert.equal(
     nestOfPackage(join(application, 'node_modules/nest-rocketmq')),

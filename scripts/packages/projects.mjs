@@ -11,7 +11,7 @@ const started = promisify(execFile);
 const TIMEOUT_MS = 900_000;
 
 export const manifest = (path) => JSON.parse(readFileSync(join(path, 'package.json'), 'utf8'));
-const { devDependencies } = manifest('libs/nest-rocketmq');
+const { devDependencies } = manifest('.');
 
 /** @returns the output of the command @throws Error with both outputs when it fails or takes too long */
 export async function run(command, args, { cwd = '.', env = process.env } = {}) {
