@@ -3,9 +3,12 @@
 import { execFileSync } from 'node:child_process';
 import { cpSync, existsSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { fileURLToPath } from 'node:url';
 import { projects } from './tree.mjs';
 
-const tsc = (...args) => execFileSync(process.execPath, ['node_modules/typescript/bin/tsc', ...args], { stdio: 'inherit' });
+// TypeScript 7 takes a quarter of the time, for which every install from git waits. ESLint and the Nest CLI need the API of TypeScript 6.
+const compiler = fileURLToPath(new URL('bin/tsc', import.meta.resolve('typescript/package.json')));
+const tsc = (...args) => execFileSync(process.execPath, [compiler, ...args], { stdio: 'inherit' });
 const isDeclaration = (path) => /\.d\.c?ts$/.test(path) || (statSync(path).isDirectory() && !path.endsWith('schematics'));
 
 // nest-cli.json lists a project after those that it imports.
