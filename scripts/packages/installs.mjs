@@ -34,7 +34,7 @@ export async function install(application, command) {
   const typed = command.replace('<git URL>', `git+file://${resolve('.')}`).replace('pnpm ', `npx --yes pnpm@${PNPM} `);
   await run('sh', ['-c', typed], { cwd: application, env });
   // A later install must neither add packages nor replace one by a link, through which it would find the Nest of the clone.
-  if (command !== pnpm) assert.match(await run('npm', ['install'], { cwd: application, env }), /^up to date/m, `after: ${command}`);
+  if (command !== pnpm) assert.doesNotMatch(await run('npm', ['install'], { cwd: application, env }), /added|changed/, `after: ${command}`);
   const nestOfPackage = (path) => createRequire(realpathSync(join(path, 'package.json'))).resolve('@nestjs/core');
   assert.equal(
     nestOfPackage(join(application, 'node_modules/nest-rocketmq')),

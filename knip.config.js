@@ -1,0 +1,75 @@
+import { readFileSync } from 'node:fs';
+
+// The root repeats the dependencies of its packages for installs from git. scripts/check-manifests.mjs compares them.
+const repeated = Object.keys(JSON.parse(readFileSync('package.json', 'utf8')).dependencies);
+
+export default {
+  // The libraries load their optional peers only in the entry points that need them.
+  rules: { optionalPeerDependencies: 'off' },
+  workspaces: {
+    '.': {
+      entry: [
+        'scripts/*.mjs',
+        'tools/*.mjs',
+        'tools/*/*.mjs',
+        'bench/*.mjs',
+        'bench/{builds,console,growth,semantics,store}/**/*.mjs',
+        '.dependency-cruiser*.cjs',
+      ],
+      ignore: [
+        'scripts/packages/{order-app.ts,health-app.ts,both-forms.mjs,console-*.cjs}',
+        'bench/nest/**',
+        'released/**',
+        'tools/**/*.d.mts',
+      ],
+      ignoreDependencies: [...repeated, '@nestjs/cli', 'publint', '@arethetypeswrong/cli', 'typedoc-plugin-markdown'],
+      ignoreBinaries: ['java', 'javac', 'mkfifo', 'mvn', 'openssl', 'redis-server'],
+    },
+    'scripts/build': {
+      entry: ['{as-dependency,declarations,modules}.mjs'],
+    },
+    'apps/console/web': {},
+    'libs/rocketmq-core': {
+      entry: [
+        'src/{protocol,client,broker,namesrv,service,internal}/index.ts',
+        'test/**/*.spec.ts',
+        'src/**/*.spec.ts',
+        'testing/**/*.spec.ts',
+        'test/**/*.mjs',
+      ],
+      project: ['src/**/*.ts', 'testing/**/*.ts', 'test/**/*.ts'],
+    },
+    'libs/nest-rocketmq': {
+      entry: [
+        'src/index.ts',
+        'src/{embedded,health,metrics,idempotency/redis,idempotency/sql,outbox/postgres}/index.ts',
+        'test/**/*.{spec.ts,mjs}',
+        'test/shutdown/*-child.ts',
+        '{src,testing}/**/*.spec.ts',
+        'schematics/*listener.ts',
+        'test/recipes/*.ts',
+      ],
+      project: ['src/**/*.ts', 'testing/**/*.ts', 'test/**/*.ts', 'schematics/**/*.ts'],
+    },
+    'libs/rocketmq-server': {
+      entry: ['src/{program,management,monitoring,dev}/index.ts'],
+      project: ['src/**/*.ts'],
+    },
+    'apps/*': {
+      entry: ['src/main.ts', 'test/**/*.spec.ts'],
+      project: ['src/**/*.ts', 'test/**/*.ts'],
+    },
+    'apps/console': {
+      entry: ['src/{index,main}.ts', 'src/nest/index.ts', 'src/cli/main.ts', '{src,test}/**/*.spec.ts'],
+      project: ['src/**/*.{ts,cts}', 'test/**/*.ts'],
+    },
+    'apps/sample-order': {
+      entry: ['src/main.ts', 'src/pile-up/main.ts', 'web/page.ts', 'test/**/*.spec.ts'],
+      project: ['{src,test,web}/**/*.ts'],
+    },
+    'apps/broker': {
+      entry: ['src/main.ts', '{src,test}/**/*.spec.ts'],
+      project: ['src/**/*.ts', 'test/**/*.ts'],
+    },
+  },
+};
