@@ -9,7 +9,7 @@ export default {
   workspaces: {
     '.': {
       entry: [
-        'scripts/*.mjs',
+        'scripts/*.{mjs,cjs}',
         'tools/*.mjs',
         'tools/*/*.mjs',
         'bench/*.mjs',

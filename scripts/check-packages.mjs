@@ -9,7 +9,7 @@
 import { copyFileSync, existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join, resolve } from 'node:path';
-import { combinations, furtherCombinations, furtherHealthChecks, healthChecks, VITEST } from './packages/combinations.mjs';
+import { combinations, furtherCombinations, furtherHealthChecks, installs, VITEST } from './packages/combinations.mjs';
 import { runConsole } from './packages/console.mjs';
 import { filesOf } from './packages/imports.mjs';
 import { bareApplication, install, newApplication, ways } from './packages/installs.mjs';
@@ -76,18 +76,19 @@ async function runService(path) {
   return `a service runs with Nest ${version}, as an ES module, as CommonJS, and as both in one process`;
 }
 
-/** Installs as the manual says, and runs a service there. */
-async function installAndRun(way, nest) {
-  const application = bareApplication(join(folder, way), nest);
+/** Installs as the manual says, and runs a service there, and one with a health route if the application has Terminus. */
+async function installAndRun(way, { nest, terminus }) {
+  const application = bareApplication(join(folder, way), { ...nestOf(nest), '@nestjs/terminus': terminus });
   await install(application, ways[way]);
-  return `${await runService(application)}, after: ${ways[way]}`;
+  const lines = [ways[way], await runService(application)];
+  if (terminus !== undefined) lines.push(await runHealth(application));
+  return lines.join('\n');
 }
 
 /** One after the other, because packing a workspace of this clone replaces the pages in its folder. */
 async function installFromClone() {
   const lines = [];
-  for (const [way, nest] of Object.entries({ oneTarball: '^11', tarballs: '^11', pnpm: '^12', folders: '^12' }))
-    lines.push(await installAndRun(way, nest));
+  for (const [way, releases] of Object.entries(installs)) lines.push(await installAndRun(way, releases));
   return lines.join('\n');
 }
 
@@ -114,8 +115,7 @@ async function checkClient(path) {
 }
 
 /** Requests the health indicator over HTTP, through a route of Terminus. */
-async function runHealth(path, { nest, terminus }, tarballs) {
-  await project(path, { dependencies: { ...nestOf(nest), '@nestjs/terminus': terminus } }, tarballs);
+async function runHealth(path) {
   for (const name of ['health.mts', 'health.cts']) copyFileSync('scripts/packages/health-app.ts', join(path, name));
   await compile(path, ['health.mts', 'health.cts']);
   for (const file of ['health.mjs', 'health.cjs']) {
@@ -191,9 +191,12 @@ async function checkAll() {
   const alone = tarballs.slice(0, libraries.length);
   const vitest = await project(join(folder, 'vitest'), { dependencies: { vitest: VITEST } });
   const contract = (one, at) => () => runContract(join(folder, `contract-${at}`), one, { tarballs: alone, vitest });
-  const health = (one, at) => () => runHealth(join(folder, `health-${at}`), one, alone);
+  const health =
+    ({ nest, terminus }, at) =>
+    async () =>
+      runHealth(await project(join(folder, `health-${at}`), { dependencies: { ...nestOf(nest), '@nestjs/terminus': terminus } }, alone));
   // The same package as `oneTarball`, which is built only once.
-  const gitWithNest11 = () => installAndRun('git', '^11');
+  const gitWithNest11 = () => installAndRun('git', { nest: '^11' });
   if (process.env.TEST_LONG) await each([gitWithNest11, ...furtherHealthChecks.map(health), ...furtherCombinations.map(contract)]);
   else
     await each([
@@ -202,7 +205,6 @@ async function checkAll() {
       ...workspaces.map((path, at) => () => judge(path, tarballs[at])),
       () => checkComplete(tarballs),
       () => checkConsole(tarballs[0], consoleTarball),
-      ...healthChecks.map(health),
       ...combinations.map(contract),
     ]);
 }

@@ -30,11 +30,13 @@ export const furtherCombinations = [
   { nest: '^12', form: 'commonjs', runner: 'jest', compiled: '@nestjs' },
 ];
 
-/** The releases of Terminus that check the health indicator. */
-export const healthChecks = [
-  { nest: '^11', terminus: '^11' },
-  { nest: '^12', terminus: '^12' },
-];
+/** What the application has in which each command of docs/install.md runs. With Terminus it also checks the health indicator. */
+export const installs = {
+  oneTarball: { nest: '^11', terminus: '^11' },
+  tarballs: { nest: '^11' },
+  pnpm: { nest: '^12' },
+  folders: { nest: '^12', terminus: '^12' },
+};
 
 /** Terminus 11 requires Nest 11; Terminus 12 accepts Nest 11 and 12. */
 export const furtherHealthChecks = [

@@ -4,7 +4,7 @@ import { mkdirSync, readFileSync, realpathSync, symlinkSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { join, resolve } from 'node:path';
 import { PNPM } from './combinations.mjs';
-import { emptyProject, nestOf, run } from './projects.mjs';
+import { emptyProject, run } from './projects.mjs';
 
 const commands = [...readFileSync('docs/install.md', 'utf8').matchAll(/^```sh\n(.*)\n```$/gm)].map(([, line]) => line);
 const [git, oneTarball, tarballs, pnpm, folders, ...unknown] = commands;
@@ -13,10 +13,10 @@ assert.ok(readFileSync('README.md', 'utf8').includes(`\n${git}`), `the README la
 
 export const ways = { git, oneTarball, tarballs, pnpm, folders };
 
-/** @returns the folder of an application with the dependencies of `nest new`: the command has to bring the @nestjs/microservices that fits */
-export function bareApplication(path, nest) {
+/** @returns the folder of an application that lacks, as after `nest new`, Nest's transports: the command has to bring the @nestjs/microservices that fits */
+export function bareApplication(path, dependencies) {
   mkdirSync(path);
-  return emptyProject(join(path, 'application'), { dependencies: { ...nestOf(nest), '@nestjs/microservices': undefined } });
+  return emptyProject(join(path, 'application'), { dependencies: { ...dependencies, '@nestjs/microservices': undefined } });
 }
 
 /** @returns the folder of an application that the Nest CLI has made */

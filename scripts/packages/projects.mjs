@@ -69,7 +69,7 @@ export async function project(path, settings, tarballs = []) {
   return path;
 }
 
-/** Compiles against the installed declarations, not those of the work tree. */
+/** Compiles against the installed declarations, not those of the work tree. The faster TypeScript 7 lacks the older resolutions. */
 export async function compile(path, files, { resolution, types = ['node'] } = {}) {
   const older = { module: 'commonjs', moduleResolution: resolution, ignoreDeprecations: '6.0' };
   const compilerOptions = {
@@ -86,7 +86,8 @@ export async function compile(path, files, { resolution, types = ['node'] } = {}
     typeRoots: [resolve('node_modules/@types')],
   };
   writeFileSync(join(path, 'tsconfig.json'), JSON.stringify({ compilerOptions, files }));
-  await run(process.execPath, [resolve('node_modules/typescript/bin/tsc')], { cwd: path });
+  const compiler = resolve(resolution === undefined ? 'scripts/build' : '.', 'node_modules/typescript/bin/tsc');
+  await run(process.execPath, [compiler], { cwd: path });
 }
 
 const SPECS = 'libs/nest-rocketmq/test/contract';
