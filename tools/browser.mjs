@@ -5,7 +5,8 @@ import { chromium } from 'playwright-core';
 
 function findChromium() {
   const folders = (process.env.PATH ?? '').split(delimiter);
-  const found = ['chromium', 'chromium-browser', 'google-chrome']
+  // The headless shell draws no window around the page, and so needs much less processor time.
+  const found = ['chromium-headless-shell', 'chromium', 'chromium-browser', 'google-chrome']
     .flatMap((name) => folders.map((folder) => join(folder, name)))
     .find((file) => existsSync(file));
   if (found === undefined) throw new Error('Chromium is not on the PATH: install it, or set CHROMIUM_PATH to its executable');

@@ -3,30 +3,36 @@ import { Logger } from '@nestjs/common';
 import axe from 'axe-core';
 import { RocketMQTesting } from 'nest-rocketmq/testing';
 import type { Browser, Page } from 'playwright-core';
+import { Postgres } from '../../../../libs/rocketmq-core/test/kit/postgres.js';
 import { launchBrowser } from '../../../../tools/browser.mjs';
 import { startOrderService, type OrderService } from '../order-service.js';
 
 describe('the page of the order service', () => {
   let testing: RocketMQTesting;
+  let postgres: Postgres;
   let service: OrderService;
   let browser: Browser;
   let page: Page;
   const errors: string[] = [];
 
   beforeAll(async () => {
-    testing = await RocketMQTesting.start();
-    [browser, service] = await Promise.all([launchBrowser(), startOrderService({ NAMESRV_ADDR: testing.namesrvAddr })]);
+    // PostgreSQL, because the embedded database needs ten times as long to start.
+    [testing, postgres] = await Promise.all([RocketMQTesting.start(), Postgres.start()]);
+    [browser, service] = await Promise.all([
+      launchBrowser(),
+      startOrderService({ NAMESRV_ADDR: testing.namesrvAddr, DATABASE_URL: postgres.url }),
+    ]);
     Logger.overrideLogger(false);
     page = await browser.newPage();
     page.on('pageerror', ({ message }) => errors.push(message));
     await page.goto(await service.app.getUrl());
     await page.getByRole('status').getByText('live').waitFor();
-  }, 120_000);
+  });
   afterEach(() => expect(errors).toEqual([]));
   afterAll(async () => {
     await browser.close();
     await service.stop();
-    await testing.stop();
+    await Promise.all([testing.stop(), postgres.stop()]);
   });
 
   async function place(customer: string) {

@@ -1,0 +1,380 @@
+import type { Browser } from 'playwright-core';
+import type { Cluster, ClusterKind } from '../../../../libs/rocketmq-core/test/interop/clusters.js';
+import { isLong } from '../../../../libs/rocketmq-core/test/kit/sizes.js';
+import { launchBrowser } from '../../../../tools/browser.mjs';
+import { type RunningConsole, startConsole } from '../../src/index.js';
+import { numbered, Traffic } from './traffic.js';
+import { expectSoon, Viewer, webRoot } from './viewer.js';
+
+const credentials = { accessKey: 'operator', secretKey: 'secret-of-the-operator' };
+const conf = {
+  authenticationEnabled: true,
+  authorizationEnabled: true,
+  initAuthenticationUser: JSON.stringify({ username: credentials.accessKey, password: credentials.secretKey }),
+  innerClientAuthenticationCredentials: JSON.stringify(credentials),
+  updateBrokerConfigEnable: true,
+  traceTopicEnable: true,
+  transactionTimeOut: 500,
+  transactionCheckInterval: 500,
+  transactionCheckMax: 2,
+};
+const apacheConf = {
+  ...conf,
+  authenticationMetadataProvider: 'org.apache.rocketmq.auth.authentication.provider.LocalAuthenticationMetadataProvider',
+  authorizationMetadataProvider: 'org.apache.rocketmq.auth.authorization.provider.LocalAuthorizationMetadataProvider',
+};
+const confirmation = 'Type the name to confirm';
+
+/** As typed into a time field of the viewer, whose zone is UTC+8. */
+const localTime = (ms: number) => new Date(ms + 8 * 3_600_000).toISOString().slice(0, 16);
+const twoMinutesMs = 120_000;
+
+/** Uses every page of the console on one cluster. */
+export function pagesSuite(server: ClusterKind): void {
+  let browser: Browser;
+  let cluster: Cluster;
+  let traffic: Traffic;
+  let running: RunningConsole;
+  let viewer: Viewer;
+
+  const screenshot = (name: string) => viewer.screenshot(`${server.isOurs ? 'bundled' : 'apache'}/${name}`);
+  const startTraffic = (instanceName: string) =>
+    new Traffic({ namesrvAddr: cluster.nameServers, credentials, instanceName, enableMsgTrace: true }).start();
+
+  async function logIn(username = credentials.accessKey, password = credentials.secretKey) {
+    await viewer.page.getByRole('heading', { name: 'Log in' }).waitFor();
+    await viewer.fill({ Username: username, Password: password });
+    await viewer.click('Log in');
+  }
+
+  async function search(fields: Record<string, string>) {
+    await viewer.click('Clear', viewer.page.getByRole('search'));
+    await viewer.fill(fields);
+    await viewer.click('Search');
+  }
+
+  beforeAll(async () => {
+    [browser, cluster] = await Promise.all([launchBrowser(), server.start({ conf: server.isOurs ? conf : apacheConf })]);
+    traffic = await startTraffic('shop');
+    running = await startConsole({ connection: { namesrvAddr: cluster.nameServers, mqClientApiTimeoutMs: 30_000 }, port: 0, webRoot });
+    for (const topic of ['orders', 'comments', 'stock', 'payments', 'reminders']) await traffic.createTopic(topic);
+    viewer = await Viewer.start(browser, running.url);
+    await viewer.open('overview');
+    await logIn();
+    await viewer.sees('Log out operator');
+  });
+  afterEach(() => expect(viewer.errors.splice(0)).toEqual([]));
+  // Separate hooks, so that a failed start still stops the servers.
+  afterAll(() => browser.close());
+  afterAll(() => running.close());
+  afterAll(() => traffic.client.shutdown());
+  afterAll(() => cluster.stop());
+
+  it('creates a topic, sends to it, changes and deletes it', async () => {
+    const config = () => traffic.admin.topics.config('invoices', cluster.brokerAddress);
+    await viewer.open('topics');
+    await viewer.rows('Topics', 'orders').waitFor();
+    await screenshot('topics');
+    await viewer.click('Create topic');
+    await viewer.fill({ Name: '<b>invoices</b>' });
+    await viewer.click('Create');
+    await viewer.sees('The input is not valid');
+    await viewer.submit({ Name: 'invoices', 'Write queues': '1', 'Read queues': '1' });
+
+    await viewer.click('Send message');
+    await viewer.click('Add header');
+    await viewer.submit({ Body: '发票', Tag: 'issued', Keys: 'a, b', Name: 'tenant', Value: 'acme' });
+    await viewer.seesColumn('Queues', 'Messages', ['1']);
+    const sent = (await traffic.admin.messages.browse('invoices')).items[0]!;
+    expect([sent.body.toString(), sent.tags, sent.keys, sent.properties.get('tenant')]).toEqual(['发票', 'issued', ['a', 'b'], 'acme']);
+
+    await viewer.click('Edit');
+    await viewer.choose('Read only');
+    await viewer.submit({ 'Write queues': '2', 'Read queues': '3' });
+    await viewer.seesColumn('Brokers', 'Permission', ['Read only']);
+    expect(await config()).toMatchObject({ writeQueueNums: 2, readQueueNums: 3, perm: 4 });
+
+    await viewer.click('Delete');
+    await viewer.sees('all its messages (1) will be lost');
+    await viewer.fill({ [confirmation]: 'invoice' });
+    await viewer.click('Delete', viewer.dialog);
+    await viewer.sees('The name does not match');
+    await screenshot('delete-topic');
+    expect(await config()).toBeDefined();
+    await viewer.submit({ [confirmation]: 'invoices' });
+    expect(await config()).toBeUndefined();
+  });
+
+  it('shows the settings of a broker without their secrets, and changes one', async () => {
+    await viewer.open('settings?search=auth');
+    await viewer.rows('Configuration', /^authenticationEnabledtrue/).waitFor();
+    expect(await viewer.page.content()).not.toContain(credentials.secretKey);
+    await screenshot('settings');
+    await viewer.fill({ Search: 'shortPollingTimeMills' });
+    await viewer.click('Edit', viewer.rows('Configuration', 'shortPollingTimeMills'));
+    await viewer.submit({ Value: '1234' });
+    await viewer.seesColumn('Configuration', 'Value', ['1234']);
+    await viewer.choose('Runtime status');
+    await viewer.fill({ Search: 'bootTime' });
+    await viewer.seesColumn('Runtime status', 'Name', ['bootTimestamp']);
+  });
+
+  // The project `interop` shows on each change that the admin client behind these pages works with Apache.
+  if (server.isOurs || isLong) {
+    it('finds messages, and shows their producers, consumers and trace', async () => {
+      const keys = numbered('order', 60);
+      const ids = await traffic.send('orders', keys, { tags: 'placed' });
+      await traffic.send('orders', ['refund'], { tags: 'refunded' });
+      await traffic.consume('shipping', { orders: '*' });
+      await viewer.open('topics?topic=orders');
+      await viewer.rows('Producers', 'checkout').first().waitFor();
+      await screenshot('topic');
+      await viewer.click('Browse');
+      await viewer.seesColumn('Messages', 'Keys', ['refund', ...keys.toReversed().slice(0, 49)]);
+      await screenshot('messages');
+      await viewer.click('Load older');
+      await viewer.sees('61 shown');
+
+      const [past, future] = [localTime(Date.now() - 10 * twoMinutesMs), localTime(Date.now() + twoMinutesMs)];
+      const searches: [Record<string, string>, string][] = [
+        [{ Key: 'order-7' }, 'order-7'],
+        [{ Tag: 'refunded', From: past, Until: future }, 'refund'],
+        [{ 'Body contains': 'order-42' }, 'order-42'],
+        [{ 'Message ID': ids[3]! }, 'order-3'],
+      ];
+      await search({ From: future });
+      await viewer.sees('Nothing matches');
+      for (const [fields, key] of searches) {
+        await search(fields);
+        await viewer.seesColumn('Messages', 'Keys', [key]);
+      }
+
+      await traffic.hasLag('shipping', 'orders', 0);
+      await expectSoon(async () => (await traffic.admin.traces.ofMessage(ids[3]!)).length >= 3, true);
+      await viewer.rows('Messages').getByRole('link').click();
+      await viewer.page.reload();
+      await viewer.sees('orders / broker-a / 0, offset 3');
+      expect(await viewer.dialog.getByLabel('Body').textContent()).toBe('{\n  "id": "order-3"\n}');
+      await viewer.rows('Consumption', /shipping.*Consumed/).waitFor();
+      await viewer.rows('Trace', /Sent.*checkout/).waitFor();
+      await viewer.rows('Trace', /Consumed.*shipping/).waitFor();
+      await screenshot('message');
+    });
+
+    it('keeps markup, formulas and binary bodies inert', async () => {
+      const markup = '<img/src=x><script>document.title=1</script><a/href=javascript:1>x</a>';
+      const binary = Buffer.alloc(200_000, 'b6a9b5a5', 'hex');
+      await traffic.send('comments', [markup], { body: markup, tags: markup, properties: { [markup]: markup } });
+      await traffic.send('comments', ['formula'], { body: '=1+1' });
+      await traffic.send('comments', ['binary'], { body: binary });
+      await viewer.open('messages?topic=comments');
+      await viewer.seesColumn('Messages', 'Keys', ['binary', 'formula', markup]);
+      expect(String(await viewer.download('Export CSV'))).toContain("'=1+1");
+
+      await viewer.rows('Messages', markup).getByRole('link').click();
+      // The body, the key, the tag, and the name and the value of the header.
+      await expectSoon(() => viewer.dialog.getByText(markup, { exact: true }).count(), 5);
+      expect(await viewer.page.locator('body script, [src=x], [href^=javascript]').count()).toBe(0);
+      await viewer.choose('Bytes');
+      await viewer.sees('3c 69 6d 67');
+      await viewer.click('Close');
+
+      await viewer.rows('Messages', 'binary').getByRole('link').click();
+      await viewer.sees('These are the first 64 KiB');
+      await viewer.choose('GBK');
+      await viewer.sees('订单订单');
+      expect((await viewer.download('Download')).equals(binary)).toBe(true);
+
+      await viewer.open(`topics?topic=${encodeURIComponent(markup)}`);
+      await expectSoon(() => viewer.page.getByRole('heading', { level: 1 }).textContent(), markup);
+    });
+
+    it('shows the lag of a group, resets it after a preview, pauses and deletes the group', async () => {
+      await traffic.send('stock', numbered('old', 3));
+      const consumer = await traffic.consume('warehouse', { stock: '*' });
+      await traffic.hasLag('warehouse', 'stock', 0);
+      await consumer.shutdown();
+      await traffic.send('stock', numbered('new', 5));
+      await viewer.open('groups');
+      await viewer.rows('Groups', /warehouse5Offline/).waitFor();
+      await screenshot('groups');
+      await viewer.click('warehouse');
+
+      await viewer.click('Reset offsets');
+      await viewer.choose('The end');
+      await viewer.sees('Messages to skip without consuming: 5');
+      await viewer.choose('A point in time');
+      await viewer.fill({ Time: localTime(Date.now() - 10 * twoMinutesMs) });
+      await viewer.sees('Messages to consume again: 3');
+      await screenshot('reset');
+      await traffic.hasLag('warehouse', 'stock', 5);
+      await viewer.submit();
+      await traffic.hasLag('warehouse', 'stock', 8);
+
+      const config = async () => (await traffic.admin.groups.configs(cluster.brokerAddress)).get('warehouse');
+      await viewer.click('Edit');
+      await viewer.choose('Deliver messages to this group');
+      await viewer.submit({ 'Max retries': '3' });
+      await viewer.sees('Delivery to this group is paused');
+      expect(await config()).toMatchObject({ consumeEnable: false, retryMaxTimes: 3 });
+
+      await viewer.click('Delete');
+      await viewer.sees('Unconsumed messages: 8');
+      await viewer.submit({ [confirmation]: 'warehouse' });
+      expect(await config()).toBeUndefined();
+    });
+
+    it('marks members that contradict each other', async () => {
+      const other = await startTraffic('other');
+      try {
+        await traffic.consume('audit', { stock: 'added' });
+        await other.consume('audit', { stock: 'removed' });
+        await viewer.open('groups?group=audit');
+        await viewer.sees('The members subscribe differently to stock');
+        await viewer.rows('Subscriptions', /added.*shop.*Contradiction/).waitFor();
+        await viewer.rows('Subscriptions', /removed.*other.*Contradiction/).waitFor();
+        expect(await viewer.rows('Members').count()).toBe(2);
+        await screenshot('group');
+      } finally {
+        await other.client.shutdown();
+      }
+    });
+
+    it('explains dead letters, resends some of them, and stops a slow resend', async () => {
+      const resent: string[] = [];
+      let isRepaired = false;
+      await traffic.send('payments', [...numbered('declined', 120), ...numbered('timeout', 2)]);
+      await traffic.consume('billing', { payments: '*' }, ({ keys }) => {
+        if (!isRepaired) return { deadLetter: true, reason: `card ${keys[0]!.split('-')[0]}` };
+        resent.push(keys[0]!);
+        return undefined;
+      });
+      await traffic.hasDeadLetters('billing', 122);
+      isRepaired = true;
+      await viewer.open('dead-letters');
+      await viewer.seesColumn('Groups', 'Pending', ['122']);
+      await viewer.click('billing');
+      await viewer.sees('× card declined');
+      await search({ Reason: 'timeout' });
+      await viewer.seesColumn('Dead letters', 'Reason', ['card timeout', 'card timeout']);
+
+      await viewer.click('Resend matching');
+      await viewer.choose('Only count, send nothing');
+      await viewer.submit();
+      await viewer.sees(/Done.*2 would be resent/);
+      await viewer.click('Resend matching');
+      await viewer.submit();
+      await viewer.sees(/Done[^D]*2 resent/);
+      await viewer.click('Resend', viewer.rows('Dead letters', 'timeout-1'));
+      await viewer.submit();
+      await viewer.sees(/Done[^D]*1 resent/);
+      await expectSoon(() => Promise.resolve(resent.toSorted()), ['timeout-0', 'timeout-1', 'timeout-1']);
+
+      await viewer.click('Clear');
+      await viewer.click('Resend all');
+      await viewer.submit({ 'Messages per second': '1' });
+      await viewer.sees(/^[1-9]\d? of 122 read/);
+      await screenshot('dead-letters');
+      await viewer.click('Stop');
+      await viewer.sees('Stopped');
+      const [count] = await traffic.client.deadLetters().list(['billing']);
+      expect(count!.pending).toBeGreaterThan(0);
+      expect(count!.pending).toBeLessThan(122);
+    });
+
+    it('lists delayed messages and open transactions, and resumes the checks of a transaction', async () => {
+      let decision: 'unknown' | 'commit' = 'unknown';
+      const listener = { executeLocalTransaction: () => decision, checkLocalTransaction: () => decision };
+      const producer = traffic.client.transactionProducer({
+        group: 'ledger',
+        listeners: { listener },
+        topics: ['reminders'],
+        sendMsgTimeoutMs: 30_000,
+      });
+      await producer.start();
+      await producer.sendInTransaction({ topic: 'reminders', keys: 'undecided', body: 'half' }, undefined);
+      await expectSoon(async () => (await traffic.admin.transactions.givenUp()).items.length, 1);
+      // Apache counts checks during the immunity time as well.
+      if (!server.isOurs) await traffic.admin.cluster.updateBrokerConfig(cluster.brokerAddress, { transactionCheckMax: '100000' });
+      const properties = { CHECK_IMMUNITY_TIME_IN_SECONDS: '3600' };
+      await producer.sendInTransaction({ topic: 'reminders', keys: 'unchecked', body: 'half', properties }, undefined);
+      await traffic.send('reminders', ['in-two-hours'], { delayTimeLevel: 18 });
+      await viewer.open('messages?topic=reminders');
+      await viewer.click('Send message');
+      await viewer.submit({ Body: 'wake up', Keys: 'in-one-hour', 'Delay in seconds': '3600' });
+
+      await viewer.open('waiting');
+      await viewer.rows('Delayed messages', 'in-two-hours').waitFor();
+      await viewer.rows('Delayed messages', /in-one-hour.*(5\d|60) min/).waitFor();
+      await viewer
+        .rows('Open transactions', /unchecked.*ledger.*Open/)
+        .first()
+        .waitFor();
+      await screenshot('waiting');
+      await viewer.rows('Delayed messages', 'in-one-hour').getByRole('link').first().click();
+      await viewer.dialog.getByText('wake up').waitFor();
+
+      decision = 'commit';
+      await viewer.click('Close');
+      await viewer.click('Check again');
+      await viewer.submit();
+      await viewer.open('messages?topic=reminders');
+      await viewer.choose('Live');
+      await viewer.rows('Messages', 'undecided').first().waitFor();
+    });
+
+    it('manages users and permissions, and shows each user only what the cluster allows', async () => {
+      const row = viewer.rows('Users', 'reporter');
+      await viewer.open('users');
+      await viewer.click('Create user');
+      await viewer.submit({ Username: 'reporter', Password: 'secret-of-the-reporter' });
+      await viewer.click('Set permission', row);
+      await viewer.choose('Sub');
+      await viewer.submit({ Resource: 'Topic:orders' });
+      await viewer.rows('Permissions', /reporterTopic:ordersSub.*Allow/).waitFor();
+      await screenshot('users');
+
+      await viewer.click('Log out operator');
+      await logIn('reporter', 'wrong');
+      await viewer.sees('The username or password is wrong');
+      await screenshot('login');
+      await logIn('reporter', 'secret-of-the-reporter');
+      await viewer.sees('This user lacks the permission');
+      expect(await viewer.rows('Users').count()).toBe(0);
+      await viewer.page.context().clearCookies();
+      await viewer.open('groups');
+      await logIn();
+      await viewer.open('users');
+
+      await viewer.click('Remove');
+      await viewer.submit();
+      await viewer.sees('No permissions are set');
+      await viewer.click('Edit', row);
+      await viewer.choose('Disabled');
+      await viewer.submit();
+      await row.getByText('Disabled').waitFor();
+      await viewer.click('Delete', row);
+      await viewer.submit({ [confirmation]: 'reporter' });
+      await viewer.seesColumn('Users', 'Username', ['operator']);
+    });
+  }
+
+  it('shows the broker in both languages, and notices when it goes away', async () => {
+    await viewer.open('overview');
+    await viewer
+      .rows('Brokers', /broker-aUpMaster.*\d%/)
+      .getByText(server.isOurs ? 'rocketmq-' : 'V5_5_0')
+      .waitFor();
+    await viewer.page.getByRole('img', { name: /Messages in per second: \d/ }).waitFor();
+    await screenshot('overview');
+    await viewer.click('中文');
+    await viewer.seesColumn('Broker', '角色', ['主节点']);
+    await viewer.click('English');
+
+    await traffic.client.shutdown();
+    await cluster.killBroker();
+    await viewer.seesColumn('Brokers', 'State', ['Down']);
+    await viewer.sees('Check that the broker is running');
+    await screenshot('broker-down');
+  });
+}
