@@ -13,7 +13,7 @@ describe('the order service on PostgreSQL', () => {
 
   beforeAll(async () => {
     postgres = await Postgres.start();
-  }, 120_000);
+  });
   // Runs after the `afterAll` of the suite, which closes the connections.
   afterAll(() => postgres.stop());
 

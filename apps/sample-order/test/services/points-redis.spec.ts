@@ -25,7 +25,7 @@ describe('points with Redis', () => {
       DATABASE_URL: postgres.url,
       REDIS_URL: `redis://127.0.0.1:${server.port}`,
     });
-  }, 120_000);
+  });
   afterAll(async () => {
     await service.stop();
     await Promise.all([testing.stop(), server.stop(), postgres.stop()]);

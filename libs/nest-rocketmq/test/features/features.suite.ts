@@ -23,11 +23,12 @@ export function describeFeatures(
     }, 240_000);
     afterAll(() => started?.stop());
 
-    describe('every day', () => everydayFeatures(world));
-    describe('that send', () => sendingFeatures(world));
     describe('with handlers', () => handlingFeatures(world));
     describe('with rules for payloads', () => validationFeatures(world));
     describe('that start, run and end', () => runningFeatures(world));
     more(world);
+    // These have transactions and come last, because after one Apache's broker keeps a processor busy.
+    describe('every day', () => everydayFeatures(world));
+    describe('that send', () => sendingFeatures(world));
   });
 }

@@ -1,5 +1,4 @@
 import 'reflect-metadata';
-import { jest } from '@jest/globals';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -7,8 +6,6 @@ import { type JavaServer, startJavaBroker, startJavaNameServer } from '../../../
 import { featureConf } from '../features/feature-world.js';
 import { describeFeatures } from '../features/features.suite.js';
 import { storeFeatures } from './stores.suite.js';
-
-jest.setTimeout(120_000);
 
 async function startApache() {
   const version = '5.5.0';

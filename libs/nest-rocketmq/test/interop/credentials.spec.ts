@@ -1,5 +1,4 @@
 import 'reflect-metadata';
-import { jest } from '@jest/globals';
 import { Injectable, Logger, Module, type Type } from '@nestjs/common';
 import { NestFactory } from '@nestjs/core';
 import {
@@ -14,156 +13,147 @@ import { eventually } from 'rocketmq-core/testing';
 import { type SecuredCluster, startSecuredCluster, users } from '../../../rocketmq-core/test/kit/java-secured-cluster.js';
 import { RocketMQListener, RocketMQModule, RocketMQTemplate } from '../../src/index.js';
 
-jest.setTimeout(120_000);
-
 const versions = ['5.5.0', '4.9.7'] as const;
 const wrong: Credentials = { accessKey: users.shop.accessKey, secretKey: 'secret-of-yesterday' };
 const topics = ['plain', 'asked', 'deals', 'nested'];
 const errorOf = (work: Promise<unknown>): Promise<unknown> => work.then(() => 'it did not fail').catch((error: unknown) => error);
 
-describe('our clients at Apache brokers with access control', () => {
-  const clusters = new Map<string, SecuredCluster>();
+describe.each(versions)('our clients at Apache brokers %s with access control', (version) => {
   const clients: ClientInstance[] = [];
+  let cluster: SecuredCluster;
+  let namesrvAddr: string;
+  let shop: ClientInstance;
+  let admin: ClientInstance;
+
+  async function loggedIn(credentials: Credentials | undefined): Promise<ClientInstance> {
+    const client = new ClientInstance({ namesrvAddr, credentials, mqClientApiTimeoutMs: 20_000 });
+    clients.push(client);
+    await client.start();
+    return client;
+  }
+
+  /** Starts a consumer at the first message. @returns the messages that arrive, as they arrive */
+  async function consume(client: ClientInstance, topic: string, onMessage: (message: ReceivedMessage) => unknown = () => undefined) {
+    const texts: string[] = [];
+    const consumer = client.pushConsumer({
+      group: `${topic}-readers`,
+      subscriptions: new Map([[topic, '*']]),
+      consumeFromWhere: 'CONSUME_FROM_FIRST_OFFSET',
+      maxReconsumeTimes: 1,
+      onMessage: async (message) => {
+        texts.push(message.body.toString());
+        await onMessage(message);
+      },
+    });
+    await consumer.start();
+    const arrived = (count: number) =>
+      eventually(
+        `${count} messages of ${topic}`,
+        () => Promise.resolve(texts.length),
+        (length) => length >= count,
+      );
+    return { texts, arrived };
+  }
 
   beforeAll(async () => {
     Logger.overrideLogger(false);
-    const conf = { messageDelayLevel: '1s 1s 1s', transactionTimeOut: 500, transactionCheckInterval: 500 };
-    await Promise.all(versions.map(async (version) => clusters.set(version, await startSecuredCluster(version, conf))));
+    cluster = await startSecuredCluster(version, { messageDelayLevel: '1s 1s 1s', transactionTimeOut: 500, transactionCheckInterval: 500 });
+    namesrvAddr = cluster.nameServers;
+    admin = await loggedIn(users.admin);
+    shop = await loggedIn(users.shop);
+    for (const topic of topics) await admin.admin().topics.createOrUpdate({ topic, readQueueNums: 2, writeQueueNums: 2 });
+    for (const topic of topics)
+      await eventually(
+        `a route to ${topic}`,
+        () => admin.admin().topics.route(topic),
+        (route) => route !== undefined,
+      );
   });
   afterAll(async () => {
     await Promise.all(clients.map((client) => client.shutdown(1000)));
-    await Promise.all([...clusters.values()].map((cluster) => cluster.stop()));
+    await cluster.stop();
   });
 
-  describe.each(versions)('%s', (version) => {
-    let namesrvAddr: string;
-    let shop: ClientInstance;
-    let admin: ClientInstance;
-
-    async function loggedIn(credentials: Credentials | undefined): Promise<ClientInstance> {
-      const client = new ClientInstance({ namesrvAddr, credentials, mqClientApiTimeoutMs: 20_000 });
-      clients.push(client);
-      await client.start();
-      return client;
-    }
-
-    /** Starts a consumer at the first message. @returns the messages that arrive, as they arrive */
-    async function consume(client: ClientInstance, topic: string, onMessage: (message: ReceivedMessage) => unknown = () => undefined) {
-      const texts: string[] = [];
-      const consumer = client.pushConsumer({
-        group: `${topic}-readers`,
-        subscriptions: new Map([[topic, '*']]),
-        consumeFromWhere: 'CONSUME_FROM_FIRST_OFFSET',
-        maxReconsumeTimes: 1,
-        onMessage: async (message) => {
-          texts.push(message.body.toString());
-          await onMessage(message);
-        },
-      });
-      await consumer.start();
-      const arrived = (count: number) =>
-        eventually(
-          `${count} messages of ${topic}`,
-          () => Promise.resolve(texts.length),
-          (length) => length >= count,
-        );
-      return { texts, arrived };
-    }
-
-    beforeAll(async () => {
-      namesrvAddr = clusters.get(version)?.nameServers ?? '';
-      admin = await loggedIn(users.admin);
-      shop = await loggedIn(users.shop);
-      for (const topic of topics) await admin.admin().topics.createOrUpdate({ topic, readQueueNums: 2, writeQueueNums: 2 });
-      for (const topic of topics)
-        await eventually(
-          `a route to ${topic}`,
-          () => admin.admin().topics.route(topic),
-          (route) => route !== undefined,
-        );
+  it('accept what a user sends and consumes, with its retry and its dead letter', async () => {
+    const producer = shop.producer({ group: 'shop' });
+    await producer.start();
+    const { arrived } = await consume(shop, 'plain', () => {
+      throw new Error('not today');
     });
+    await producer.sendOneway({ topic: 'plain', body: 'ü' });
+    await arrived(2);
+    const letters = admin.deadLetters();
+    await eventually(
+      'a dead letter',
+      () => letters.list(['plain-readers']),
+      ([row]) => row?.messages === 1,
+    );
+  });
 
-    it('accept what a user sends and consumes, with its retry and its dead letter', async () => {
-      const producer = shop.producer({ group: 'shop' });
-      await producer.start();
-      const { arrived } = await consume(shop, 'plain', () => {
-        throw new Error('not today');
-      });
-      await producer.sendOneway({ topic: 'plain', body: 'ü' });
-      await arrived(2);
-      const letters = admin.deadLetters();
-      await eventually(
-        'a dead letter',
-        () => letters.list(['plain-readers']),
-        ([row]) => row?.messages === 1,
-      );
-    });
+  it('carry a request and its reply', async () => {
+    const producer = shop.producer({ group: 'asking' });
+    await producer.start();
+    await consume(shop, 'asked', (request) => producer.send(createReply(request, `${request.body.toString()}!`)));
+    const reply = await producer.request({ topic: 'asked', body: 'ready' }, { timeoutMs: 20_000 });
+    expect(reply.body.toString()).toBe('ready!');
+  });
 
-    it('ask a user about its transaction', async () => {
-      const { texts, arrived } = await consume(shop, 'deals');
-      const listener: TransactionListener = { executeLocalTransaction: () => 'unknown', checkLocalTransaction: () => 'commit' };
-      const producer = shop.transactionProducer({ group: 'deals', listeners: { listener } });
-      await producer.start();
-      await producer.sendInTransaction({ topic: 'deals', body: 'deal' }, undefined);
-      await arrived(1);
-      expect(texts).toEqual(['deal']);
-    });
+  it.each([
+    ['a wrong key', wrong],
+    ['no key', undefined],
+  ])('refuse %s with one error, whatever is asked', async (_what, credentials) => {
+    const client = await loggedIn(credentials);
+    const producer = client.producer({ group: 'stranger' });
+    await producer.start();
+    const refusals = [
+      await errorOf(client.checkAccess()),
+      await errorOf(producer.send({ topic: 'plain', body: 'x' })),
+      await errorOf(client.admin().topics.createOrUpdate({ topic: 'mine', readQueueNums: 1, writeQueueNums: 1 })),
+    ];
+    expect(refusals.map(isNoPermission)).toEqual([true, true, true]);
+    expect(refusals[1]).toMatchObject({ name: 'SendFailed', outcome: 'failed', responseCode: 16 });
+    const [status] = await eventually(
+      'the broker is known to refuse',
+      () => Promise.resolve(client.unreachableBrokers),
+      ({ length }) => length === 1,
+    );
+    expect(status?.reason).toContain('code 16');
+  });
 
-    it('carry a request and its reply', async () => {
-      const producer = shop.producer({ group: 'asking' });
-      await producer.start();
-      await consume(shop, 'asked', (request) => producer.send(createReply(request, `${request.body.toString()}!`)));
-      const reply = await producer.request({ topic: 'asked', body: 'ready' }, { timeoutMs: 20_000 });
-      expect(reply.body.toString()).toBe('ready!');
-    });
-
-    it.each([
-      ['a wrong key', wrong],
-      ['no key', undefined],
-    ])('refuse %s with one error, whatever is asked', async (_what, credentials) => {
-      const client = await loggedIn(credentials);
-      const producer = client.producer({ group: 'stranger' });
-      await producer.start();
-      const refusals = [
-        await errorOf(client.checkAccess()),
-        await errorOf(producer.send({ topic: 'plain', body: 'x' })),
-        await errorOf(client.admin().topics.createOrUpdate({ topic: 'mine', readQueueNums: 1, writeQueueNums: 1 })),
-      ];
-      expect(refusals.map(isNoPermission)).toEqual([true, true, true]);
-      expect(refusals[1]).toMatchObject({ name: 'SendFailed', outcome: 'failed', responseCode: 16 });
-      const [status] = await eventually(
-        'the broker is known to refuse',
-        () => Promise.resolve(client.unreachableBrokers),
-        ({ length }) => length === 1,
-      );
-      expect(status?.reason).toContain('code 16');
-    });
-
-    it('let a reader consume and not send, also in a Nest application', async () => {
-      const received: string[] = [];
-      @Injectable()
-      class Listener {
-        @RocketMQListener({ topic: 'nested', group: 'nested-readers', consumeFrom: 'first' })
-        take(text: string) {
-          received.push(text);
-        }
+  it('let a reader consume and not send, also in a Nest application', async () => {
+    const received: string[] = [];
+    @Injectable()
+    class Listener {
+      @RocketMQListener({ topic: 'nested', group: 'nested-readers', consumeFrom: 'first' })
+      take(text: string) {
+        received.push(text);
       }
-      const application = (credentials: Credentials, providers: Type[] = []) => {
-        @Module({ imports: [RocketMQModule.forRoot({ namesrvAddr, client: { credentials, mqClientApiTimeoutMs: 20_000 } })], providers })
-        class App {}
-        return NestFactory.createApplicationContext(App, { logger: false, abortOnError: false });
-      };
-      const sending = await application(users.shop);
-      await sending.get(RocketMQTemplate).send('nested', 'hello');
-      const reading = await application(users.reader, [Listener]);
-      await eventually(
-        'the message',
-        () => Promise.resolve(received),
-        ({ length }) => length === 1,
-      );
-      expect(isNoPermission(await errorOf(reading.get(RocketMQTemplate).send('nested', 'x')))).toBe(true);
-      expect(isNoPermission(await errorOf(application(wrong)))).toBe(true);
-      await Promise.all([sending.close(), reading.close()]);
-    });
+    }
+    const application = (credentials: Credentials, providers: Type[] = []) => {
+      @Module({ imports: [RocketMQModule.forRoot({ namesrvAddr, client: { credentials, mqClientApiTimeoutMs: 20_000 } })], providers })
+      class App {}
+      return NestFactory.createApplicationContext(App, { logger: false, abortOnError: false });
+    };
+    const sending = await application(users.shop);
+    await sending.get(RocketMQTemplate).send('nested', 'hello');
+    const reading = await application(users.reader, [Listener]);
+    await eventually(
+      'the message',
+      () => Promise.resolve(received),
+      ({ length }) => length === 1,
+    );
+    expect(isNoPermission(await errorOf(reading.get(RocketMQTemplate).send('nested', 'x')))).toBe(true);
+    expect(isNoPermission(await errorOf(application(wrong)))).toBe(true);
+    await Promise.all([sending.close(), reading.close()]);
+  });
+
+  it('ask a user about its transaction', async () => {
+    const { texts, arrived } = await consume(shop, 'deals');
+    const listener: TransactionListener = { executeLocalTransaction: () => 'unknown', checkLocalTransaction: () => 'commit' };
+    const producer = shop.transactionProducer({ group: 'deals', listeners: { listener } });
+    await producer.start();
+    await producer.sendInTransaction({ topic: 'deals', body: 'deal' }, undefined);
+    await arrived(1);
+    expect(texts).toEqual(['deal']);
   });
 });

@@ -35,7 +35,7 @@ describe.each(releases())('data of %s', (release) => {
     Logger.overrideLogger(false);
     server = await Postgres.start();
     pool = new pg.Pool({ connectionString: server.url });
-  }, 120_000);
+  });
   afterAll(async () => {
     await pool.end();
     await server.stop('SIGTERM');

@@ -1,10 +1,8 @@
-import { execFileSync } from 'node:child_process';
-import { tmpdir } from 'node:os';
-import { delimiter } from 'node:path';
-import { brokerSettings } from '../../src/broker/config/broker-config.js';
+import { brokerConfigOf, brokerSettings } from '../../src/broker/config/broker-config.js';
 import { namesrvSettings } from '../../src/namesrv/config.js';
 import { apacheSettings } from '../../src/service/apache-settings.js';
-import { apacheClassPath, compiledClasses } from '../kit/java-artifacts.js';
+import { compiledClasses } from '../kit/java-artifacts.js';
+import { javaRun } from '../kit/java-cluster.js';
 
 /** Keys that users bring although no class of Apache has them. */
 const others = [
@@ -16,10 +14,11 @@ const others = [
 
 describe('the settings of Apache 5.5.0', () => {
   let defaults: ReadonlyMap<string, string>;
-  beforeAll(() => {
-    const classPath = [compiledClasses('settings', 'broker', '5.5.0'), apacheClassPath('broker', '5.5.0')].join(delimiter);
-    const printed = execFileSync('java', ['-cp', classPath, 'Settings'], { encoding: 'utf8', cwd: tmpdir() });
-    defaults = new Map([...printed.matchAll(/^= (\w+)=(.*)$/gm)].map(([, key = '', value = '']) => [key, value]));
+  beforeAll(async () => {
+    const classes = [compiledClasses('settings', 'broker', '5.5.0')];
+    const { code, lines } = await javaRun({ kind: 'broker', version: '5.5.0', mainClass: 'Settings', classes, nameServers: '' });
+    expect(code).toBe(0);
+    defaults = new Map([...lines.join('\n').matchAll(/^= (\w+)=(.*)$/gm)].map(([, key = '', value = '']) => [key, value]));
   }, 240_000);
 
   it('either work here or have a row that says what is missing', () => {
@@ -31,6 +30,11 @@ describe('the settings of Apache 5.5.0', () => {
       ...others,
     ]);
     expect(defaults.size).toBeGreaterThan(480);
+  });
+
+  // mqadmin-parity.spec.ts compares all other defaults on running brokers.
+  it.each(['timerFlushIntervalMs', 'transactionMetricFlushInterval'] as const)('have our default of %s, which the tests change', (key) => {
+    expect(String(brokerConfigOf({})[key])).toBe(defaults.get(key));
   });
 
   it('are refused and warned of only with another value than the default', () => {

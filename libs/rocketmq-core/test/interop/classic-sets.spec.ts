@@ -3,6 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import * as protocol from '../../src/protocol/index.js';
 import { decodeTimerCheckpoint } from '../../src/store/index.js';
+import { eventually } from '../../testing/eventually.js';
 import { freeListenPort } from '../../testing/free-ports.js';
 import { startJavaBroker, type JavaConf, type JavaServer } from '../kit/java-cluster.js';
 import { JavaDriver } from '../kit/java-driver.js';
@@ -13,9 +14,9 @@ import { tablesOf } from './broker-tables.js';
 
 const version = '5.5.0';
 const TIMEOUT_MS = 240_000;
-/** An Apache slave that has missed its first copy of the tables makes the next one a minute later. */
+/** An Apache slave makes its first copy of the tables a minute after its start. */
 const COPY_MS = 150_000;
-const common = { brokerClusterName: 'C', mappedFileSizeCommitLog: 256 * 1024, maxMessageSize: 128 * 1024, timerFlushIntervalMs: 1000 };
+const common = { brokerClusterName: 'C', mappedFileSizeCommitLog: 256 * 1024, maxMessageSize: 128 * 1024 };
 
 const endOf = async (master: TestClient) =>
   protocol.decodeHARuntimeInfo((await master.call(protocol.GetBrokerHaStatus, {})).body).masterCommitLogMaxOffset;
@@ -92,7 +93,8 @@ describe('a classic set with Apache', () => {
       const end = await endOf(master.caller);
       expect(logDigests(slave.storeFolder, end)).toEqual(logDigests(master.root, end));
       expect(await tools.run('haStatus', '-b', master.broker.address)).toMatch(new RegExp(`#InSyncSlaveNum\\s+1[^]*\\s${end}\\s+0\\s.*OK`));
-      await settled(async () => expect(await tablesOf(slave.caller, 'first')).toEqual(await tablesOf(master.caller, 'first')), COPY_MS);
+      const hasCopy = async () => expect(await tablesOf(slave.caller, 'first')).toEqual(await tablesOf(master.caller, 'first'));
+      await eventually('the copy of the tables', hasCopy, () => true, { timeoutMs: COPY_MS, pauseMs: 1000 });
       await master.stop();
       await carriesOn('first');
       await slave.server.kill();
@@ -106,6 +108,8 @@ describe('a classic set with Apache', () => {
       const brokerName = 'apache-leads';
       const master = await startApache(brokerName, {
         brokerRole: 'SYNC_MASTER',
+        // The slave learns the timer's progress from the checkpoint.
+        timerFlushIntervalMs: 1000,
         inSyncReplicas: 2,
         totalReplicas: 2,
         slaveTimeout: 20_000,

@@ -129,3 +129,6 @@ export const apacheServers: readonly ApacheKind[] = [apache('5.5.0'), apache('5.
 
 /** The Apache clients and tools for the tests of our servers. */
 export const clientVersions = ['5.5.0', '5.3.3', '4.9.8'] as const;
+
+/** Outside the long set, older releases only send and receive, and play the scenes in which they differ from the newest. */
+export const playsEveryScene = (version: string): boolean => isLong || version === '5.5.0';

@@ -2,7 +2,7 @@ import { jest } from '@jest/globals';
 import { ClientInstance } from '../../src/client/index.js';
 import { NameServer } from '../../src/namesrv/index.js';
 import { eventually, freeListenPort, MemoryFileSystem } from '../../testing/index.js';
-import { startJavaBroker } from '../kit/java-cluster.js';
+import { startJavaBroker, withoutTimer } from '../kit/java-cluster.js';
 import { JavaTools } from '../kit/java-tools.js';
 
 jest.setTimeout(300_000);
@@ -40,6 +40,7 @@ it('Apache’s brokers fail over under our controllers, which mqadmin manages', 
       (set) => set?.inSyncReplicas.length === inSync && inSync + set.notInSyncReplicas.filter(({ alive }) => alive).length === all,
     );
   const conf = {
+    ...withoutTimer,
     enableControllerMode: true,
     controllerAddr,
     brokerIP2: '127.0.0.1',

@@ -15,7 +15,8 @@ describe.each(servers)('dead letters on $title', (server) => {
   let producer: Producer;
 
   beforeAll(async () => {
-    cluster = await server.start({ conf: inspectedConf });
+    // The list of delayed messages follows the timer's checkpoint.
+    cluster = await server.start({ conf: { ...inspectedConf, timerFlushIntervalMs: 5000 } });
     ours = await OurClient.start({ namesrvAddr: cluster.nameServers });
     producer = ours.instance.producer({ group: 'P', sendMsgTimeoutMs: 20_000 });
     await producer.start();
@@ -76,7 +77,7 @@ describe.each(servers)('dead letters on $title', (server) => {
       expect([message.topic, message.reconsumeTimes, message.properties.get('own')]).toEqual(['T', 0, message.keys[0]]);
     expect(await letters.list(['plain'])).toMatchObject([{ messages: 3, pending: 0 }]);
     expect(await letters.redrive('plain')).toMatchObject({ seen: 0, ended: 'all' });
-  }, 120_000);
+  });
 
   it('redrives those of a group that consumes in order to the topic, and refuses its retry topic', async () => {
     const { letters, received } = await die('ordered', true);
@@ -88,7 +89,7 @@ describe.each(servers)('dead letters on $title', (server) => {
       (count) => count >= 3,
     );
     expect(received.map(({ keys }) => keys[0])).toEqual(['loud', 'quiet', 'last']);
-  }, 120_000);
+  });
 
   // Here, to save the start of another Apache cluster.
   if (server === apacheServers[0]) describe('inspection', () => inspectionSuite(() => cluster.nameServers));

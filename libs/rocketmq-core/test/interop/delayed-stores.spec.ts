@@ -7,7 +7,7 @@ import { freeListenPort } from '../../testing/free-ports.js';
 import { startJavaBroker } from '../kit/java-cluster.js';
 import { BrokerProcess } from '../crash-process/broker-process.js';
 import { compileCore } from '../kit/compiled-core.js';
-import { isLong } from '../kit/sizes.js';
+import { isLong, sizes } from '../kit/sizes.js';
 import { ourBroker, ourConf } from './clusters.js';
 
 const conf = {
@@ -118,14 +118,15 @@ describe.each(versions)('messages that wait in a store shared with Apache %s', (
     return seen;
   };
 
+  // The first two have both directions and both ends.
   const waits: readonly (readonly [Side, End, Side])[] = [
-    ['ours', 'stop', 'Apache'],
     ['ours', 'kill', 'Apache'],
     ['Apache', 'stop', 'ours'],
+    ['ours', 'stop', 'Apache'],
     ['Apache', 'kill', 'ours'],
   ];
 
-  it.each(waits)(
+  it.each(waits.slice(0, sizes.storeHandovers))(
     'are kept by %s until a %s and delivered by %s',
     async (from, end, to) => {
       await open(from, end);

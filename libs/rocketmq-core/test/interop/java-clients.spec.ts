@@ -1,7 +1,8 @@
 import { createHash } from 'node:crypto';
 import type { JavaMessage } from '../kit/java-driver-lines.js';
 import { JavaDriver } from '../kit/java-driver.js';
-import { type Cluster, clientVersions, servers } from './clusters.js';
+import { type Cluster, clientVersions, playsEveryScene, servers } from './clusters.js';
+import { javaClientProperties } from './scenarios/short-settings.js';
 
 const bodyOf = (key: string, size = 0): Buffer => Buffer.from(key.padEnd(size, ' '));
 const md5 = (body: Buffer): string => createHash('md5').update(body).digest('hex');
@@ -22,7 +23,9 @@ describe.each(servers)('$title with Java clients', (server) => {
 
   beforeAll(async () => {
     cluster = await server.start();
-    const started = await Promise.all(clientVersions.map((version) => JavaDriver.start(version, cluster.nameServers)));
+    const started = await Promise.all(
+      clientVersions.map((version) => JavaDriver.start(version, cluster.nameServers, javaClientProperties)),
+    );
     for (const [at, version] of clientVersions.entries()) {
       const driver = started[at];
       if (driver === undefined) continue;
@@ -101,6 +104,8 @@ describe.each(servers)('$title with Java clients', (server) => {
       );
       await driver.stopConsumer(consumer);
     }, 240_000);
+
+    if (!playsEveryScene(version)) return;
 
     it('filters by tag', async () => {
       const driver = driverOf(version);

@@ -1,5 +1,6 @@
 import { compiledClasses } from '../kit/java-artifacts.js';
 import { type JavaRunResult, javaRun } from '../kit/java-cluster.js';
+import { isLong } from '../kit/sizes.js';
 import { type Cluster, servers } from './clusters.js';
 
 const version = '5.5.0';
@@ -48,7 +49,7 @@ describe.each(servers)('$title with the examples of Apache RocketMQ 5.5.0, unmod
 
   beforeAll(async () => {
     // OnewayProducer has localhost:9876 in its source.
-    cluster = await server.start({ nameServerPort: 9876 });
+    cluster = await server.start(isLong ? { nameServerPort: 9876 } : {});
   }, 240_000);
 
   afterAll(() => cluster.stop(), 240_000);
@@ -58,16 +59,6 @@ describe.each(servers)('$title with the examples of Apache RocketMQ 5.5.0, unmod
     expect(await consuming('quickstart.Consumer', inTopic)).toBeGreaterThanOrEqual(inTopic);
   }, 240_000);
 
-  it('produces synchronously, asynchronously and without answers, and consumes', async () => {
-    // One after the other: the asynchronous one gives its answers five seconds.
-    inTopic += await producing('simple.Producer', 128, acknowledged);
-    // It says nothing about its hundred messages.
-    await producing('simple.OnewayProducer', 0, () => 0);
-    inTopic += 100;
-    await producing('simple.AsyncProducer', 100, (lines) => lines.filter((line) => /^\d+ +OK [0-9A-F]+/.test(line)).length);
-    expect(await consuming('simple.PushConsumer', inTopic)).toBeGreaterThanOrEqual(inTopic);
-  }, 240_000);
-
   it('commits in any order with RandomAsyncCommit', async () => {
     const { code, lines } = await javaRun({
       kind: 'example',
@@ -75,7 +66,7 @@ describe.each(servers)('$title with the examples of Apache RocketMQ 5.5.0, unmod
       mainClass: 'CommitInAnyOrder',
       classes: [compiledClasses('example', 'example', version)],
       // The group is known to the broker from the test before.
-      args: ['TopicTest', 'CID_JODIE_1'],
+      args: ['TopicTest', 'please_rename_unique_group_name_4'],
       nameServers: cluster.nameServers,
     });
     expect(code).toBe(0);
@@ -86,5 +77,18 @@ describe.each(servers)('$title with the examples of Apache RocketMQ 5.5.0, unmod
       // All but the last message of the queue were finished.
       expect(Number(committed)).toBe(Number(pulled) - 1);
     }
+  }, 240_000);
+
+  // java-clients.spec.ts sends in these ways on each change.
+  if (!isLong) return;
+
+  it('produces synchronously, asynchronously and without answers, and consumes', async () => {
+    // One after the other: the asynchronous one gives its answers five seconds.
+    inTopic += await producing('simple.Producer', 128, acknowledged);
+    // It says nothing about its hundred messages.
+    await producing('simple.OnewayProducer', 0, () => 0);
+    inTopic += 100;
+    await producing('simple.AsyncProducer', 100, (lines) => lines.filter((line) => /^\d+ +OK [0-9A-F]+/.test(line)).length);
+    expect(await consuming('simple.PushConsumer', inTopic)).toBeGreaterThanOrEqual(inTopic);
   }, 240_000);
 });

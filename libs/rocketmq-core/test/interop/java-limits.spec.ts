@@ -118,7 +118,7 @@ describe(`what Java 5.5.0 holds back, seed ${seed}`, () => {
       block();
       expect([busyMs, timeoutMs, String(ours.get('send').rejects)]).toEqual([busyMs, timeoutMs, theirs]);
     }
-  }, 120_000);
+  });
 
   it('refuses the same of what waits, with the same words', async () => {
     for (let round = 0; round < rounds; round += 1) {
@@ -173,7 +173,7 @@ describe(`what Java 5.5.0 holds back, seed ${seed}`, () => {
       const rules = { maxMessages, sizeMax, recentFrom, recent, old, readable: { from: 0, to: end }, segmentSize: MIB, matches: undefined };
       expect([round, String(selectEntries(entries, rules).extents.length)]).toEqual([round, theirs]);
     }
-  }, 120_000);
+  });
 
   it('holds back the pulls of a push consumer', async () => {
     const optional = (max: number) => (inputs.random.below(2) === 0 ? undefined : 1 + inputs.upTo(max));

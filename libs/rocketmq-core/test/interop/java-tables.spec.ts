@@ -79,19 +79,15 @@ describe(`the choices of the Java client 5.5.0, seed ${seed}`, () => {
     ...inner.map((name): JavaName => [`NEARBY-${name}`, () => ({ strategy: allocateNearby(name, nearRooms), more: '' })]),
   ];
 
-  it.each(javaNames)(
-    '%s allocates the same queues',
-    async (name, ours) => {
-      for (let round = 0; round < rounds; round += 1) {
-        const [queues, clientIds] = [inputs.queues(), inputs.clientIds()];
-        const clientId = inputs.one(clientIds);
-        const { strategy, more } = ours(queues);
-        const theirs = await java.ask('allocate', name, clientId, clientIds.join(','), text(queues), more);
-        expect([round, text(allocate(strategy, { group: 'G', clientId, queues, clientIds }))]).toEqual([round, theirs]);
-      }
-    },
-    120_000,
-  );
+  it.each(javaNames)('%s allocates the same queues', async (name, ours) => {
+    for (let round = 0; round < rounds; round += 1) {
+      const [queues, clientIds] = [inputs.queues(), inputs.clientIds()];
+      const clientId = inputs.one(clientIds);
+      const { strategy, more } = ours(queues);
+      const theirs = await java.ask('allocate', name, clientId, clientIds.join(','), text(queues), more);
+      expect([round, text(allocate(strategy, { group: 'G', clientId, queues, clientIds }))]).toEqual([round, theirs]);
+    }
+  });
 
   it('chooses the same queue for a sharding key', async () => {
     // The text whose hash is the smallest int32: taking the absolute value before the remainder would be negative.
@@ -106,7 +102,7 @@ describe(`the choices of the Java client 5.5.0, seed ${seed}`, () => {
           .replaceAll(/\s/g, '_');
       expect([key, text([queueByKey(queues, key)!])]).toEqual([key, await java.ask('hash', key, text(queues))]);
     }
-  }, 120_000);
+  });
 
   it('goes through the queues in the same order when brokers were slow, refused or did not answer', async () => {
     for (let round = 0; round < rounds; round += 1) {

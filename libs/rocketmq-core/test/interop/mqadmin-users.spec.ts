@@ -9,6 +9,7 @@ import {
   AuthUpdateUser,
   type Command,
 } from '../../src/protocol/index.js';
+import { withoutTimer } from '../kit/java-cluster.js';
 import { userProviders } from '../kit/java-secured-cluster.js';
 import { JavaTools } from '../kit/java-tools.js';
 import { signedBy, SigningClient } from '../access/access-fixture.js';
@@ -31,15 +32,14 @@ interface Side {
   readonly tools: JavaTools;
 }
 
-async function start(kind: (typeof servers)[number] | undefined): Promise<Side> {
+function start(kind: (typeof servers)[number] | undefined): Promise<Cluster> {
   if (kind === undefined) throw new Error('no server');
-  const cluster = await kind.start({ conf: kind.isOurs ? conf : { ...conf, ...userProviders } });
-  return { cluster, tools: await JavaTools.start('5.5.0', cluster.nameServers, login) };
+  return kind.start({ conf: kind.isOurs ? conf : { ...conf, ...userProviders, ...withoutTimer } });
 }
 
 /** What a command prints, with addresses named alike. Of a failure only the response code: the texts are our own. */
 async function mqadmin({ cluster, tools }: Side, ...args: readonly string[]): Promise<string[]> {
-  const printed = await tools.run(...args.map((word) => word.replace('BROKER', cluster.brokerAddress)));
+  const printed = await tools.run(...args.map((word) => word.replace('BROKER', cluster.brokerAddress)), '-n', cluster.nameServers);
   const refusal = /CODE: \d+/.exec(printed);
   if (refusal !== null) return [refusal[0]];
   return printed
@@ -54,14 +54,12 @@ describe('mqadmin manages the users of our broker as those of Apache’s', () =>
   let apache: Side;
 
   beforeAll(async () => {
-    [ours, apache] = await Promise.all([start(servers[0]), start(apacheServers[0])]);
+    const [ourCluster, apacheCluster] = await Promise.all([start(servers[0]), start(apacheServers[0])]);
+    const tools = await JavaTools.start('5.5.0', ourCluster.nameServers, login);
+    ours = { cluster: ourCluster, tools };
+    apache = { cluster: apacheCluster, tools };
   }, startMs);
-  afterAll(async () => {
-    for (const side of [ours, apache]) {
-      await side.tools.stop();
-      await side.cluster.stop();
-    }
-  }, startMs);
+  afterAll(() => Promise.all([ours.tools.stop(), ours.cluster.stop(), apache.cluster.stop()]), startMs);
 
   const commands: readonly (readonly string[])[] = [
     ['listUser', '-b', 'BROKER'],
@@ -113,15 +111,11 @@ describe('mqadmin manages the users of our broker as those of Apache’s', () =>
     ['listUser', '-b', 'BROKER'],
   ];
 
-  it.each(commands.map((args) => [args.join(' '), args] as const))(
-    '%s',
-    async (_, args) => {
-      const [mine, theirs] = await Promise.all([mqadmin(ours, ...args), mqadmin(apache, ...args)]);
-      expect(mine.join('\n')).not.toMatch(/Caused by|usage:/);
-      expect(mine).toEqual(theirs);
-    },
-    60_000,
-  );
+  it.each(commands.map((args) => [args.join(' '), args] as const))('%s', async (_, args) => {
+    const [mine, theirs] = await Promise.all([mqadmin(ours, ...args), mqadmin(apache, ...args)]);
+    expect(mine.join('\n')).not.toMatch(/Caused by|usage:/);
+    expect(mine).toEqual(theirs);
+  });
 
   // As AclServiceImpl of rocketmq-dashboard: empty filters and lists instead of missing ones, whole users, one request for each resource.
   it('answers the requests of the dashboard’s ACL page alike', async () => {
@@ -157,7 +151,7 @@ describe('mqadmin manages the users of our broker as those of Apache’s', () =>
     const mine = await answersOf(ours);
     expect(mine.filter(({ code }) => code !== 0)).toEqual([]);
     expect(mine).toEqual(await answersOf(apache));
-  }, 60_000);
+  });
 
   it('moves users and policies to Apache’s broker and back', async () => {
     const [here, there] = [ours.cluster.brokerAddress, apache.cluster.brokerAddress];
@@ -191,5 +185,5 @@ describe('mqadmin manages the users of our broker as those of Apache’s', () =>
     await mqadmin(apache, 'copyUser', '-f', there, '-t', here, '-u', 'mover');
     await mqadmin(apache, 'copyAcl', '-f', there, '-t', here, '-s', 'User:mover');
     expect(await show(ours)).toEqual(before);
-  }, 120_000);
+  });
 });

@@ -1,13 +1,13 @@
 import { NameServer } from '../../src/namesrv/index.js';
 import { decodeTopicRouteData } from '../../src/protocol/index.js';
 import { eventually } from '../../testing/eventually.js';
-import { type JavaServer, startJavaBroker } from '../kit/java-cluster.js';
+import { type JavaServer, startJavaBroker, withoutTimer } from '../kit/java-cluster.js';
 import { JavaDriver } from '../kit/java-driver.js';
 import { JavaTools } from '../kit/java-tools.js';
 import { isLong } from '../kit/sizes.js';
 
 // Apache brokers and tools with two name servers of ours.
-const brokers = isLong ? ['5.5.0', '5.3.3', '4.9.7'] : ['5.5.0', '4.9.7'];
+const brokers = isLong ? ['5.5.0', '5.3.3', '4.9.7'] : ['5.5.0'];
 const toolsOf = (broker: string) => (broker === '4.9.7' ? '4.9.8' : broker);
 
 describe.each(brokers)('our name servers with an Apache broker %s', (version) => {
@@ -19,7 +19,11 @@ describe.each(brokers)('our name servers with an Apache broker %s', (version) =>
   beforeAll(async () => {
     await Promise.all(nameServers.map((one) => one.start()));
     addresses = nameServers.map(({ address }) => address).join(';');
-    broker = await startJavaBroker({ version, nameServers: addresses, conf: { mappedFileSizeCommitLog: 16 * 1024 * 1024 } });
+    broker = await startJavaBroker({
+      version,
+      nameServers: addresses,
+      conf: { ...withoutTimer, mappedFileSizeCommitLog: 16 * 1024 * 1024 },
+    });
     tools = await JavaTools.start(toolsOf(version), addresses);
   }, 240_000);
 

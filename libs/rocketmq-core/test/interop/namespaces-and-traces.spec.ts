@@ -1,5 +1,6 @@
 import type { ReceivedMessage } from '../../src/client/index.js';
 import { eventually } from '../../testing/eventually.js';
+import { withoutTimer } from '../kit/java-cluster.js';
 import { JavaDriver } from '../kit/java-driver.js';
 import { JavaTools } from '../kit/java-tools.js';
 import { apacheServers, type Cluster, type ClusterKind, servers } from './clusters.js';
@@ -22,7 +23,7 @@ describe('beside Java clients of 5.5.0', () => {
   let ours: OurClient;
 
   beforeAll(async () => {
-    apache = apacheServer.start({ conf });
+    apache = apacheServer.start({ conf: { ...conf, ...withoutTimer } });
     apache.catch(() => undefined);
     cluster = await ourServer.start({ conf });
     [java, tools, ours] = await Promise.all([
@@ -56,7 +57,7 @@ describe('beside Java clients of 5.5.0', () => {
       ([row]) => row?.messages === 1,
     );
     expect((await letters.peek('G')).letters).toMatchObject([{ originTopic: 'T', message: { keys: ['to-us-1'] } }]);
-  }, 120_000);
+  });
 
   it('a Java consumer gets, retries and gives up what our producer of its namespace sends', async () => {
     await java.consumer({
@@ -81,33 +82,29 @@ describe('beside Java clients of 5.5.0', () => {
       ([row]) => row?.messages === 1,
     );
     expect((await letters.peek('J')).letters).toMatchObject([{ originTopic: 'T', message: { messageId } }]);
-  }, 120_000);
+  });
 
-  it.each([ourServer, apacheServer])(
-    'mqadmin shows the way of a message that our client has traced on $title',
-    async ({ isOurs }) => {
-      const { nameServers } = isOurs ? cluster : await apache;
-      if (!isOurs) await createTopic(nameServers, 'dev%T');
-      const tracing = await OurClient.start({ namesrvAddr: nameServers, namespace, enableMsgTrace: true });
-      const producer = tracing.instance.producer({ group: 'PT' });
-      await producer.start();
-      const { messageId } = await producer.send({ topic: 'T', tags: 'traced', keys: 'traced', body: 'x' });
-      const { received } = await tracing.consumer({
-        group: 'GT',
-        topic: 'T',
-        expression: 'traced',
-        refuse: ({ reconsumeTimes }) => reconsumeTimes === 0,
-      });
-      await tracing.until('delivered twice', () => received.length === 2);
-      await tracing.stop();
-      const printed = await eventually(
-        'the trace in the index',
-        () => tools.run('queryMsgTraceById', '-n', nameServers, '-i', messageId),
-        (text) => text.includes('success') && text.includes('failed'),
-      );
-      const rows = printed.split('\n').flatMap((line) => /^(Pub|Sub) +(\S+) .* (\S+) *$/.exec(line)?.slice(1).join(' ') ?? []);
-      expect(rows.toSorted()).toEqual(['Pub PT success', 'Sub GT failed', 'Sub GT success']);
-    },
-    120_000,
-  );
+  it.each([ourServer, apacheServer])('mqadmin shows the way of a message that our client has traced on $title', async ({ isOurs }) => {
+    const { nameServers } = isOurs ? cluster : await apache;
+    if (!isOurs) await createTopic(nameServers, 'dev%T');
+    const tracing = await OurClient.start({ namesrvAddr: nameServers, namespace, enableMsgTrace: true });
+    const producer = tracing.instance.producer({ group: 'PT' });
+    await producer.start();
+    const { messageId } = await producer.send({ topic: 'T', tags: 'traced', keys: 'traced', body: 'x' });
+    const { received } = await tracing.consumer({
+      group: 'GT',
+      topic: 'T',
+      expression: 'traced',
+      refuse: ({ reconsumeTimes }) => reconsumeTimes === 0,
+    });
+    await tracing.until('delivered twice', () => received.length === 2);
+    await tracing.stop();
+    const printed = await eventually(
+      'the trace in the index',
+      () => tools.run('queryMsgTraceById', '-n', nameServers, '-i', messageId),
+      (text) => text.includes('success') && text.includes('failed'),
+    );
+    const rows = printed.split('\n').flatMap((line) => /^(Pub|Sub) +(\S+) .* (\S+) *$/.exec(line)?.slice(1).join(' ') ?? []);
+    expect(rows.toSorted()).toEqual(['Pub PT success', 'Sub GT failed', 'Sub GT success']);
+  });
 });

@@ -3,8 +3,7 @@ import type { Producer, ReceivedMessage } from '../../src/client/index.js';
 import { eventually } from '../../testing/eventually.js';
 import { startJavaProxy } from '../kit/java-cluster.js';
 import { JavaDriver } from '../kit/java-driver.js';
-import { isLong } from '../kit/sizes.js';
-import { apacheServers, type Cluster } from './clusters.js';
+import { apacheServers, type Cluster, playsEveryScene } from './clusters.js';
 import { createTopic, OurClient } from './our-clients.js';
 
 const md5 = (body: Uint8Array): string => createHash('md5').update(body).digest('hex');
@@ -122,6 +121,9 @@ describe.each(apacheServers)('our client with $title', (server) => {
     expect(again.received.length).toBeLessThan(72);
     await again.consumer.shutdown();
   }, 240_000);
+
+  // A broker of 4.9 lacks the timer and several requests, for which the client has other ways.
+  if (!playsEveryScene(server.clientVersion) && server.clientVersion !== '4.9.8') return;
 
   it('receives the first message of a topic that did not exist when its consumer started', async () => {
     const topic = 'appears';
@@ -312,7 +314,7 @@ describe.each(apacheServers)('our client with $title', (server) => {
   }
 
   // An Apache broker takes ten seconds and more to end.
-  if (server.title === 'Apache 5.5.0' || isLong) {
+  if (playsEveryScene(server.clientVersion)) {
     it('keeps its promises while the broker is restarted', async () => {
       const topic = 'restarted';
       await createTopic(cluster.nameServers, topic);

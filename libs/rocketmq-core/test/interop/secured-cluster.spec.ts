@@ -2,7 +2,7 @@ import { createReply, type Credentials, isNoPermission, type TransactionListener
 import { NameServer } from '../../src/namesrv/index.js';
 import { TestAuthority } from '../../testing/certificates.js';
 import { eventually } from '../../testing/eventually.js';
-import { startJavaBroker } from '../kit/java-cluster.js';
+import { startJavaBroker, withoutTimer } from '../kit/java-cluster.js';
 import { JavaDriver } from '../kit/java-driver.js';
 import { userProviders, users } from '../kit/java-secured-cluster.js';
 import { JavaTools } from '../kit/java-tools.js';
@@ -20,12 +20,13 @@ const conf = { ...access, bindAddress: '127.0.0.1', transactionTimeOut: 500, tra
 
 const asProperties = (values: object) => Object.entries(values).map(([key, value]) => `-D${key}=${String(value)}`);
 
+// Apache's broker meets our client with users in credentials.spec.ts and with TLS in tls.spec.ts; the long set combines both.
 const clusters = [
   { title: 'our broker with users and TLS', isOurs: true, useTls: true },
   { title: 'Apache’s broker with users and TLS', isOurs: false, useTls: true },
   { title: 'our broker with users', isOurs: true, useTls: false },
   { title: 'Apache’s broker with users', isOurs: false, useTls: false },
-].filter(({ useTls }) => useTls || isLong);
+].filter(({ isOurs, useTls }) => (isOurs && useTls) || isLong);
 
 // The cluster of docs/security.md. Both brokers register with our secured name server.
 describe.each(clusters)('$title', ({ isOurs, useTls }) => {
@@ -57,7 +58,13 @@ describe.each(clusters)('$title', ({ isOurs, useTls }) => {
       await broker.start();
       closing.push(() => broker.stop(0));
     } else {
-      const broker = await startJavaBroker({ version, nameServers: namesrvAddr, conf: { ...conf, ...userProviders }, jvm, tls });
+      const broker = await startJavaBroker({
+        version,
+        nameServers: namesrvAddr,
+        conf: { ...conf, ...userProviders, ...withoutTimer },
+        jvm,
+        tls,
+      });
       closing.push(() => broker.kill());
     }
     return { namesrvAddr, jvm, tls };
@@ -110,30 +117,6 @@ describe.each(clusters)('$title', ({ isOurs, useTls }) => {
   }, timeoutMs);
 
   it(
-    'checks the transactions of both clients, and delivers them to both',
-    async () => {
-      const topic = 'shop-deals';
-      const listener: TransactionListener = { executeLocalTransaction: () => 'unknown', checkLocalTransaction: () => 'commit' };
-      const producer = ours.instance.transactionProducer({ group: 'deals', listeners: { listener }, sendMsgTimeoutMs: 20_000 });
-      await producer.start();
-      await producer.sendInTransaction({ topic, body: 'ours-0' }, undefined);
-      const { received } = await ours.consumer({ group: 'shop-ours', topic });
-      await ours.until('the transaction of our client', () => received.length > 0, 60_000);
-      // Apache's broker names this topic in a check, and its client repeats the name in the answer.
-      const halves = { resource: 'Topic:RMQ_SYS_TRANS_HALF_TOPIC', actions: ['Pub'], decision: 'Allow' } as const;
-      if (!isOurs) await (await connect(admin)).instance.admin().acls.put(shop.accessKey, [halves]);
-      await java.producer({ name: 'deals', outcomes: 'unknown', checks: 'commit' });
-      expect((await java.send({ name: 'deals', topic, mode: 'transaction', prefix: 'java' })).failures).toEqual([]);
-      await java.consumer({ name: 'reader', group: 'shop-java', topic });
-      const bodiesOf = (messages: readonly { readonly body?: unknown }[]) => new Set(messages.map(({ body }) => String(body)));
-      await ours.until('both at our client', () => bodiesOf(received).size === 2);
-      await java.until('both at the Java client', () => bodiesOf(java.received('reader')).size === 2);
-      for (const messages of [received, java.received('reader')]) expect(bodiesOf(messages)).toEqual(new Set(['java-0', 'ours-0']));
-    },
-    timeoutMs,
-  );
-
-  it(
     'carries requests and replies in both directions',
     async () => {
       const producer = ours.instance.producer({ group: 'asking', sendMsgTimeoutMs: 20_000 });
@@ -168,6 +151,30 @@ describe.each(clusters)('$title', ({ isOurs, useTls }) => {
         await producer.start();
         expect(await producer.send({ topic, body: 'x' }).catch(isNoPermission)).toBe(true);
       }
+    },
+    timeoutMs,
+  );
+
+  it(
+    'checks the transactions of both clients, and delivers them to both',
+    async () => {
+      const topic = 'shop-deals';
+      const listener: TransactionListener = { executeLocalTransaction: () => 'unknown', checkLocalTransaction: () => 'commit' };
+      const producer = ours.instance.transactionProducer({ group: 'deals', listeners: { listener }, sendMsgTimeoutMs: 20_000 });
+      await producer.start();
+      await producer.sendInTransaction({ topic, body: 'ours-0' }, undefined);
+      const { received } = await ours.consumer({ group: 'shop-ours', topic });
+      await ours.until('the transaction of our client', () => received.length > 0, 60_000);
+      // Apache's broker names this topic in a check, and its client repeats the name in the answer.
+      const halves = { resource: 'Topic:RMQ_SYS_TRANS_HALF_TOPIC', actions: ['Pub'], decision: 'Allow' } as const;
+      if (!isOurs) await (await connect(admin)).instance.admin().acls.put(shop.accessKey, [halves]);
+      await java.producer({ name: 'deals', outcomes: 'unknown', checks: 'commit' });
+      expect((await java.send({ name: 'deals', topic, mode: 'transaction', prefix: 'java' })).failures).toEqual([]);
+      await java.consumer({ name: 'reader', group: 'shop-java', topic });
+      const bodiesOf = (messages: readonly { readonly body?: unknown }[]) => new Set(messages.map(({ body }) => String(body)));
+      await ours.until('both at our client', () => bodiesOf(received).size === 2);
+      await java.until('both at the Java client', () => bodiesOf(java.received('reader')).size === 2);
+      for (const messages of [received, java.received('reader')]) expect(bodiesOf(messages)).toEqual(new Set(['java-0', 'ours-0']));
     },
     timeoutMs,
   );

@@ -1,5 +1,5 @@
 import { NameServer } from '../../src/namesrv/index.js';
-import { type JavaServer, startJavaBroker } from '../kit/java-cluster.js';
+import { type JavaServer, startJavaBroker, withoutTimer } from '../kit/java-cluster.js';
 import { passwordOf, signedBy, SigningClient } from '../access/access-fixture.js';
 import { GetRouteinfoByTopic } from '../../src/protocol/index.js';
 
@@ -26,6 +26,7 @@ describe('our name server with access control', () => {
       version: '5.5.0',
       nameServers: nameServer.address,
       conf: {
+        ...withoutTimer,
         mappedFileSizeCommitLog: 16 * 1024 * 1024,
         authenticationMetadataProvider: 'org.apache.rocketmq.auth.authentication.provider.LocalAuthenticationMetadataProvider',
         innerClientAuthenticationCredentials: keys(passwordOf('cluster')),

@@ -12,11 +12,11 @@ import { JavaTools } from '../kit/java-tools.js';
 import { storeFindings } from '../../testing/store-findings.js';
 import { BrokerProcess } from '../crash-process/broker-process.js';
 import { compileCore } from '../kit/compiled-core.js';
-import { isLong } from '../kit/sizes.js';
+import { isLong, sizes } from '../kit/sizes.js';
 import { ourBroker, ourConf } from './clusters.js';
 
 // Small files, so that a store has several of each.
-const sizes = { mappedFileSizeCommitLog: 256 * 1024, mappedFileSizeConsumeQueue: 20 * 100, maxMessageSize: 128 * 1024 };
+const smallFiles = { mappedFileSizeCommitLog: 256 * 1024, mappedFileSizeConsumeQueue: 20 * 100, maxMessageSize: 128 * 1024 };
 const topics = ['first', 'second', 'third'] as const;
 /** The driver pulls as this group, so both brokers know it. */
 const committed = { group: 'asking', topic: 'first', queueId: 1 } as const;
@@ -106,7 +106,7 @@ describe.each(versions)('a store shared with Apache %s', (version) => {
   }, 240_000);
 
   const openOurs = async (end: End): Promise<Running> => {
-    const conf = { ...sizes, namesrvAddr: nameServer.address, listenPort: port };
+    const conf = { ...smallFiles, namesrvAddr: nameServer.address, listenPort: port };
     if (end === 'stop') {
       const broker = ourBroker(store, conf);
       await broker.start();
@@ -122,7 +122,7 @@ describe.each(versions)('a store shared with Apache %s', (version) => {
     };
   };
   const openApache = async (end: End): Promise<Running> => {
-    const broker = await startJavaBroker({ version, nameServers: nameServer.address, port, storeFolder: store, conf: sizes });
+    const broker = await startJavaBroker({ version, nameServers: nameServer.address, port, storeFolder: store, conf: smallFiles });
     return { end: () => broker[end]() };
   };
   const open = async (side: Side, end: End): Promise<Running> => {
@@ -185,14 +185,15 @@ describe.each(versions)('a store shared with Apache %s', (version) => {
   };
   const segments = (folder: string): number => readdirSync(join(store, folder)).length;
 
+  // A round hands the store over in both directions, so in the first two each side takes over after a stop and after a kill.
   const rounds: { first: Side; second: Side; end: End }[] = [
     { first: 'ours', second: 'Apache', end: 'stop' },
+    { first: 'Apache', second: 'ours', end: 'kill' },
     { first: 'Apache', second: 'ours', end: 'stop' },
     { first: 'ours', second: 'Apache', end: 'kill' },
-    { first: 'Apache', second: 'ours', end: 'kill' },
   ];
 
-  it.each(rounds)(
+  it.each(rounds.slice(0, sizes.storeHandovers))(
     'is written by $first, read completely and continued by $second, and read again by $first ($end)',
     async ({ first, second, end }) => {
       const writer = await open(first, end);
@@ -242,16 +243,16 @@ describe.each(versions)('a store shared with Apache %s', (version) => {
 
   it('is refused by each side while the other has it open', async () => {
     const apache = await open('Apache', 'kill');
-    const refused: Broker = ourBroker(store, { ...sizes, listenPort: 0, namesrvAddr: '' });
+    const refused: Broker = ourBroker(store, { ...smallFiles, listenPort: 0, namesrvAddr: '' });
     await expect(refused.start()).rejects.toMatchObject({
       name: 'OperationFailed',
       message: expect.stringMatching(/lock|in use/i) as string,
     });
     await close(apache);
 
-    const ours = ourBroker(store, { ...sizes, listenPort: 0, namesrvAddr: nameServer.address });
+    const ours = ourBroker(store, { ...smallFiles, listenPort: 0, namesrvAddr: nameServer.address });
     await ours.start();
-    await expect(startJavaBroker({ version, nameServers: nameServer.address, storeFolder: store, conf: sizes })).rejects.toThrow(
+    await expect(startJavaBroker({ version, nameServers: nameServer.address, storeFolder: store, conf: smallFiles })).rejects.toThrow(
       /Lock failed,\s*MQ already started/,
     );
     await ours.stop(1000);

@@ -5,8 +5,9 @@ import { ClientInstance, type ReceivedMessage } from '../../src/client/index.js'
 import { NameServer } from '../../src/namesrv/index.js';
 import { eventually } from '../../testing/eventually.js';
 import { freeListenPort } from '../../testing/free-ports.js';
-import { type JavaServer, startJavaBroker, startJavaNameServer } from '../kit/java-cluster.js';
+import { type JavaServer, startJavaBroker, startJavaNameServer, withoutTimer } from '../kit/java-cluster.js';
 import { JavaDriver } from '../kit/java-driver.js';
+import { isLong } from '../kit/sizes.js';
 import { ourBroker } from './clusters.js';
 import { JavaParty } from './scenarios/java-party.js';
 import { OurParty } from './scenarios/our-party.js';
@@ -14,6 +15,7 @@ import type { Party } from './scenarios/party.js';
 import { javaClientProperties, ourClientSettings, ourConsumerSettings } from './scenarios/short-settings.js';
 import { WatchedList } from './scenarios/watched-list.js';
 
+const version = '5.5.0';
 const brokerNames = ['broker-a', 'broker-b'] as const;
 const queuesOfEach = 2;
 const shardingKeys = ['one', 'two', 'three', 'four', 'five', 'six', 'seven', 'eight'];
@@ -30,9 +32,23 @@ interface TwoBrokers {
 
 const twoPorts = async (): Promise<readonly [number, number]> => [await freeListenPort(), await freeListenPort()];
 
-async function startOurs(folder: string): Promise<TwoBrokers> {
-  const nameServer = new NameServer({ config: { listenPort: 0, orderMessageEnable: true } });
-  await nameServer.start();
+interface StrictNameServer {
+  readonly address: string;
+  stop(): Promise<void>;
+}
+
+async function ourNameServer(): Promise<StrictNameServer> {
+  const server = new NameServer({ config: { listenPort: 0, orderMessageEnable: true } });
+  await server.start();
+  return { address: server.address, stop: () => server.stop(1000) };
+}
+
+async function apacheNameServer(): Promise<StrictNameServer> {
+  const server = await startJavaNameServer({ version, conf: { orderMessageEnable: true } });
+  return { address: server.address, stop: () => server.kill() };
+}
+
+async function ourBrokers(folder: string, nameServer: StrictNameServer): Promise<TwoBrokers> {
   const ports = await twoPorts();
   const start = async (at: 0 | 1) => {
     const brokerName = brokerNames[at];
@@ -50,14 +66,12 @@ async function startOurs(folder: string): Promise<TwoBrokers> {
     },
     async stop() {
       await Promise.all([first.stop(1000), second.stop(1000)]);
-      await nameServer.stop(1000);
+      await nameServer.stop();
     },
   };
 }
 
-async function startApache(folder: string): Promise<TwoBrokers> {
-  const version = '5.5.0';
-  const nameServer = await startJavaNameServer({ version, conf: { orderMessageEnable: true } });
+async function apacheBrokers(folder: string, nameServer: StrictNameServer): Promise<TwoBrokers> {
   const ports = await twoPorts();
   const start = (at: 0 | 1): Promise<JavaServer> =>
     startJavaBroker({
@@ -65,7 +79,7 @@ async function startApache(folder: string): Promise<TwoBrokers> {
       nameServers: nameServer.address,
       port: ports[at],
       storeFolder: join(folder, brokerNames[at]),
-      conf: { brokerName: brokerNames[at], mappedFileSizeCommitLog: 16 * 1024 * 1024 },
+      conf: { ...withoutTimer, brokerName: brokerNames[at], mappedFileSizeCommitLog: 16 * 1024 * 1024 },
     });
   const [first, started] = await Promise.all([start(0), start(1)]);
   let second = started;
@@ -75,7 +89,7 @@ async function startApache(folder: string): Promise<TwoBrokers> {
     async startSecond() {
       second = await start(1);
     },
-    stop: async () => void (await Promise.all([first.kill(), second.kill(), nameServer.kill()])),
+    stop: async () => void (await Promise.all([first.kill(), second.kill(), nameServer.stop()])),
   };
 }
 
@@ -97,10 +111,11 @@ async function sendRound(party: Party, topic: string, round: number): Promise<re
   return taken;
 }
 
+// Strict order is a matter of name server and client, so Apache's brokers take part only in the long set.
 describe.each([
-  ['our brokers', startOurs],
-  ['Apache 5.5.0', startApache],
-])('strict order with %s', (_, start) => {
+  ['our servers', ourNameServer, ourBrokers],
+  ['Apache’s name server', apacheNameServer, isLong ? apacheBrokers : ourBrokers],
+])('strict order with %s', (_, startNameServer, startBrokers) => {
   const folder = mkdtempSync(join(tmpdir(), 'rocketmq-strict-'));
   let cluster: TwoBrokers;
   let client: ClientInstance;
@@ -108,10 +123,10 @@ describe.each([
   let parties: readonly Party[];
 
   beforeAll(async () => {
-    cluster = await start(folder);
+    cluster = await startBrokers(folder, await startNameServer());
     client = new ClientInstance({ namesrvAddr: cluster.nameServers, ...ourClientSettings });
     await client.start();
-    java = await JavaDriver.start('5.5.0', cluster.nameServers, javaClientProperties);
+    java = await JavaDriver.start(version, cluster.nameServers, javaClientProperties);
     const named = (what: string) => what;
     parties = [
       new OurParty({ named, client: () => Promise.resolve(client), folder: () => folder }),

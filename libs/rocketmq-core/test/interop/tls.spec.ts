@@ -2,7 +2,7 @@ import type { Broker } from '../../src/broker/index.js';
 import { NameServer } from '../../src/namesrv/index.js';
 import { type TestCertificate, TestAuthority } from '../../testing/certificates.js';
 import { freeListenPort } from '../../testing/free-ports.js';
-import { type JavaServer, startJavaBroker, startJavaNameServer } from '../kit/java-cluster.js';
+import { type JavaServer, startJavaBroker, startJavaNameServer, withoutTimer } from '../kit/java-cluster.js';
 import { JavaDriver } from '../kit/java-driver.js';
 import { JavaTools } from '../kit/java-tools.js';
 import { temporaryFolder } from '../../testing/temporary-folder.js';
@@ -89,7 +89,7 @@ describe('TLS only, with certificates of both ends', () => {
       passphrase: PASSWORD,
     };
     try {
-      running.push(await startJavaBroker({ version: VERSION, nameServers, jvm, tls: ready }));
+      running.push(await startJavaBroker({ version: VERSION, nameServers, conf: withoutTimer, jvm, tls: ready }));
       const ours = await OurClient.start({ namesrvAddr: nameServers, tls: { ca: authority.cert, ...client, passphrase: PASSWORD } });
       const producer = ours.instance.producer({ group: 'p', sendMsgTimeoutMs: 20_000 });
       await producer.start();

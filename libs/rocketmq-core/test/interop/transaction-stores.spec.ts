@@ -5,7 +5,7 @@ import { ClientInstance, type ReceivedMessage, type TransactionState } from '../
 import { NameServer } from '../../src/namesrv/index.js';
 import { eventually } from '../../testing/eventually.js';
 import { freeListenPort } from '../../testing/free-ports.js';
-import { startJavaBroker } from '../kit/java-cluster.js';
+import { startJavaBroker, withoutTimer } from '../kit/java-cluster.js';
 import { isLong } from '../kit/sizes.js';
 import { ourBroker } from './clusters.js';
 
@@ -54,11 +54,17 @@ describe.each(versions)('open transactions of a store shared with Apache %s', (v
     rmSync(store, { recursive: true, force: true });
   });
 
-  const withBroker = async (side: Side, conf: typeof patient | typeof curious, work: () => Promise<void>): Promise<void> => {
-    const settings = { ...sizes, ...conf };
+  /** @param end of an Apache broker, which takes ten seconds to stop */
+  const withBroker = async (
+    side: Side,
+    conf: typeof patient | typeof curious,
+    work: () => Promise<unknown>,
+    end: 'stop' | 'kill' = 'stop',
+  ): Promise<void> => {
+    const settings = { ...sizes, ...conf, ...withoutTimer };
     if (side === 'Apache') {
       const broker = await startJavaBroker({ version, nameServers: nameServer.address, port, storeFolder: store, conf: settings });
-      await work().finally(() => broker.stop());
+      await work().finally(() => broker[end]());
     } else {
       const broker = ourBroker(store, { ...settings, namesrvAddr: nameServer.address, listenPort: port });
       await broker.start();
@@ -120,9 +126,7 @@ describe.each(versions)('open transactions of a store shared with Apache %s', (v
       // What the second one has ended stays ended; what is open is asked for again.
       asked.length = 0;
       verdicts.set('later', 'commit');
-      await withBroker(first, curious, async () => {
-        await holds('the message that was decided last', () => seen.includes('later'));
-      });
+      await withBroker(first, curious, () => holds('the message that was decided last', () => seen.includes('later')), 'kill');
       expect(new Set(asked)).toEqual(new Set(['later']));
       expect(new Set(seen)).toEqual(new Set(['committed', 'kept', 'later']));
       await producer.shutdown();

@@ -44,6 +44,12 @@ export interface JavaServer {
   kill(): Promise<void>;
 }
 
+/**
+ * The timer scans its wheel of 38 MB at the start and at each flush, a fifth of a broker's work in a short test.
+ * Without it 5.5.0 fails to delete a topic.
+ */
+export const withoutTimer = { timerWheelEnable: false } as const;
+
 const startTimeoutMs = 180_000;
 
 // Writes warnings to standard error and no log files. 5.x reads rmq.logback.xml from the class path, 4.9 reads files below ROCKETMQ_HOME/conf.
@@ -101,6 +107,7 @@ async function launch({ kind, mainClass, home, confFile, port, options, args = [
     // In the default mode a server generates an RSA key and a certificate, which is half of the work of its start. A later option wins.
     jvm: [`-Drocketmq.home.dir=${home.folder}`, '-Dtls.server.mode=disabled', ...(options.jvm ?? [])],
     env: { ROCKETMQ_HOME: home.folder, RMQ_PROXY_HOME: home.folder },
+    hasCoarseTimers: kind === 'broker',
     homeFolder: home.folder,
   });
   void java.exited.then(() => home.remove());
@@ -136,7 +143,11 @@ export async function startJavaNameServer(options: JavaServerOptions): Promise<J
   return launch({ kind: 'namesrv', mainClass: 'org.apache.rocketmq.namesrv.NamesrvStartup', home, confFile, port, options });
 }
 
-/** @throws Error with the output when the broker does not start, for example because its store is locked */
+/**
+ * Once a transaction has ended, a broker of 5.x keeps a processor busy until its own end: TransactionalMessageServiceImpl.batchSendOpMessage
+ * schedules its next run from the time of the last write. Specs therefore run their transactions last.
+ * @throws Error with the output when the broker does not start, for example because its store is locked
+ */
 export async function startJavaBroker(options: JavaBrokerOptions): Promise<JavaServer> {
   const home = new JavaHome();
   const port = options.port ?? (await freeListenPort());

@@ -262,7 +262,7 @@ export class JavaDriver {
     });
   }
 
-  /** Shuts down all producers and consumers. */
+  /** Ends the process. @throws Error when it had failed before */
   async stop(): Promise<void> {
     this.java.write('quit');
     const timer = setTimeout(() => void this.java.kill(), 90_000);

@@ -14,6 +14,8 @@ export interface JavaProcessOptions {
   readonly env?: Readonly<Record<string, string>>;
   /** Replaces the home folder of the user, into which Java programs write files. */
   readonly homeFolder: string;
+  /** Lets timers fire up to 10 ms late, for a process that polls much. */
+  readonly hasCoarseTimers?: boolean;
 }
 
 export interface JavaExit {
@@ -38,6 +40,15 @@ const jvmDefaults = [
   ...['--add-opens=java.base/java.util=ALL-UNNAMED', '--add-exports=java.base/jdk.internal.ref=ALL-UNNAMED', '-Dfile.encoding=UTF-8'],
 ];
 
+/**
+ * An idle Apache broker wakes more than a thousand times a second. Linux may serve timers up to 10 ms late and together, which halves that work
+ * (see `timerslack_ns` in proc(5)).
+ */
+function withCoarseTimers(command: string, args: readonly string[]): [string, readonly string[]] {
+  if (process.platform !== 'linux') return [command, args];
+  return ['sh', ['-c', 'echo 10000000 >/proc/self/timerslack_ns; exec "$@"', 'sh', command, ...args]];
+}
+
 /** A Java process with events for its lines and a promise for its end. */
 export class JavaProcess {
   private static readonly running = new Set<JavaProcess>();
@@ -51,7 +62,12 @@ export class JavaProcess {
     const separator = process.platform === 'win32' ? ';' : ':';
     const jvm = [...jvmDefaults, `-Duser.home=${options.homeFolder}`, ...(options.jvm ?? [])];
     const args = [...jvm, '-cp', options.classPath.join(separator), options.mainClass, ...(options.args ?? [])];
-    this.child = spawn(...tethered('java', args), { env: { ...process.env, ...options.env }, cwd: options.homeFolder, stdio: 'pipe' });
+    const command = options.hasCoarseTimers === true ? tethered(...withCoarseTimers('java', args)) : tethered('java', args);
+    this.child = spawn(...command, {
+      env: { ...process.env, ...options.env },
+      cwd: options.homeFolder,
+      stdio: 'pipe',
+    });
     for (const stream of [this.child.stdout, this.child.stderr]) {
       if (stream !== null) createInterface({ input: stream }).on('line', (line) => this.take(line));
     }

@@ -1,5 +1,5 @@
 import { NameServer } from '../../src/namesrv/index.js';
-import { type JavaConf, startJavaBroker } from './java-cluster.js';
+import { type JavaConf, startJavaBroker, withoutTimer } from './java-cluster.js';
 import type { Credentials } from '../../src/client/index.js';
 
 /** The users of both clusters. A broker of 4.9 accepts no key of 6 characters or less. */
@@ -52,7 +52,7 @@ export async function startSecuredCluster(version: string, conf: JavaConf = {}):
   const nameServer = new NameServer({ config: { listenPort: 0 } });
   await nameServer.start();
   const nameServers = nameServer.address;
-  const all = { mappedFileSizeCommitLog: 16 * 1024 * 1024, ...settings[version], ...conf };
+  const all = { mappedFileSizeCommitLog: 16 * 1024 * 1024, ...withoutTimer, ...settings[version], ...conf };
   const broker = await startJavaBroker({ version, nameServers, conf: all, plainAcl }).catch(async (error: unknown) => {
     await nameServer.stop(0);
     throw error;

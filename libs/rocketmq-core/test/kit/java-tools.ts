@@ -9,6 +9,8 @@ const commandTimeoutMs = 180_000;
 
 /** Runs all commands of one Apache version's `mqadmin` in one process, because starting Java takes longer than most commands. */
 export class JavaTools {
+  private last: Promise<unknown> = Promise.resolve();
+
   private constructor(private readonly java: JavaProcess) {}
 
   /**
@@ -47,6 +49,17 @@ export class JavaTools {
    * @throws Error when it does not end
    */
   run(...args: readonly string[]): Promise<string> {
+    const printed = this.last.then(() => this.runNow(args));
+    this.last = printed.catch(() => undefined);
+    return printed;
+  }
+
+  async stop(): Promise<void> {
+    this.java.write('quit');
+    await this.java.exited;
+  }
+
+  private runNow(args: readonly string[]): Promise<string> {
     return new Promise((resolve, reject) => {
       const lines: string[] = [];
       const finish = (settle: () => void): void => {
@@ -64,10 +77,5 @@ export class JavaTools {
       });
       this.java.write(args.map(encodeURIComponent).join(' '));
     });
-  }
-
-  async stop(): Promise<void> {
-    this.java.write('quit');
-    await this.java.exited;
   }
 }

@@ -83,6 +83,7 @@ export const sizes = {
   sqlExpressionsBesideJava: row(10_000, 10_000, 200_000),
   javaLimitRounds: row(200, 200, 2000),
   javaTableRounds: row(300, 300, 5000),
+  storeHandovers: row(2, 2, 4),
   outboxRelayKills: row(4, 4, 20),
 } as const;
 

@@ -18,10 +18,11 @@ const features: readonly (readonly [string, readonly Scenario[]])[] = [
   ['groups and offsets', groupsAndOffsetsScenarios],
   ['retry', retryScenarios],
   ['consuming', consumingScenarios],
-  ['transactions', transactionScenarios],
   ['filtering', filteringScenarios],
   ['pull and request', pullAndRequestScenarios],
   ['pull refusals', pullRefusalScenarios],
+  // Last: see `startJavaBroker`.
+  ['transactions', transactionScenarios],
 ];
 
 describeScenarios({ title: 'the scenarios with', features });

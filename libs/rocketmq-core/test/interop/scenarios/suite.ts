@@ -29,8 +29,17 @@ interface Run {
 const titleOf = (feature: string, { name }: Scenario, { from, to }: Pair): string =>
   `${feature}: ${name} (${from === to ? from : `${from} to ${to}`})`;
 
-/** Pairs without our client only show that the expectations are right, so they run only in the long sets. */
-const hasOurs = ({ from, to }: Pair): boolean => from === 'ours' || to === 'ours';
+/**
+ * The long set runs every pair. Otherwise the fewest run that put each client into each of its roles: at our broker both clients, and at Apache's
+ * only ours, because Java with Java only shows there that the expectations are right.
+ */
+function pairsOn(target: ClusterKind, pairs: readonly Pair[]): readonly Pair[] {
+  if (isLong) return pairs;
+  const mixed = pairs.filter(({ from, to }) => from !== to);
+  if (target.isOurs) return mixed.length === 2 ? mixed : pairs;
+  const ours = pairs.filter(({ from, to }) => from === 'ours' && to === 'ours');
+  return ours.length > 0 ? ours : mixed;
+}
 
 const runsOf = ({ features }: ScenarioSuite, target: ClusterKind): readonly Run[] =>
   features.flatMap(([feature, scenarios]) =>
@@ -38,7 +47,7 @@ const runsOf = ({ features }: ScenarioSuite, target: ClusterKind): readonly Run[
       .filter((scenario) => isLong || scenario.isLong !== true)
       .filter((scenario) => scenario.targets?.includes(target.isOurs ? 'ours' : 'apache') ?? true)
       .flatMap((scenario) => {
-        const pairs = (scenario.pairs ?? everyPair).filter((pair) => isLong || target.isOurs || hasOurs(pair));
+        const pairs = pairsOn(target, scenario.pairs ?? everyPair);
         return pairs.map((pair) => ({ title: titleOf(feature, scenario, pair), scenario, pair }));
       }),
   );
@@ -58,10 +67,12 @@ export function describeScenarios(suite: ScenarioSuite): void {
     const alone = runs.filter(({ scenario }) => scenario.isAlone === true);
     const restarting = runs.filter(({ scenario }) => scenario.restarts === true);
     const beside = runs.filter((run) => !alone.includes(run) && !restarting.includes(run));
+    describe('alone', () => {
+      for (const { title, scenario, pair } of alone) it(title, () => stage.run(scenario, pair), timeoutMs);
+    });
     for (const { title, scenario, pair } of beside) it.concurrent(title, () => stage.run(scenario, pair), timeoutMs);
     describe('over a restart', () => {
       for (const { title, scenario, pair } of restarting) it.concurrent(title, () => stage.run(scenario, pair), timeoutMs);
     });
-    for (const { title, scenario, pair } of alone) it(title, () => stage.run(scenario, pair), timeoutMs);
   });
 }

@@ -157,15 +157,6 @@ final class Consumers {
         }
     }
 
-    void shutdown() {
-        for (String name : new ArrayList<>(started.keySet())) {
-            stop(name);
-        }
-        for (DefaultMQPullConsumer consumer : pulling.values()) {
-            consumer.shutdown();
-        }
-    }
-
     void queues(Line command, Line reply) throws Exception {
         reply.with("queues", text(sorted(puller(command), command.need("topic"))));
     }

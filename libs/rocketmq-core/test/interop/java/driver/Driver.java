@@ -32,9 +32,7 @@ public final class Driver {
             Line command = Line.parse(text);
             workers.execute(() -> driver.answer(command));
         }
-        driver.producers.shutdown();
-        driver.consumers.shutdown();
-        driver.litePulls.shutdown();
+        // Without a shutdown of the clients that are left, each of which would wait up to three seconds for its event thread.
         System.exit(0);
     }
 

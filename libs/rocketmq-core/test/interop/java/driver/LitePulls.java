@@ -73,12 +73,6 @@ final class LitePulls {
         }
     }
 
-    void shutdown() {
-        for (String name : new ArrayList<>(started.keySet())) {
-            stop(name);
-        }
-    }
-
     void poll(Line command, Line reply) {
         List<MessageExt> messages = named(command).consumer.poll(command.number("timeoutMs", 1000));
         Shown.messages(command.need("name"), messages);

@@ -67,12 +67,6 @@ final class Producers {
         }
     }
 
-    void shutdown() {
-        for (String name : new ArrayList<>(started.keySet())) {
-            stop(name);
-        }
-    }
-
     void send(Line command, Line reply) throws Exception {
         DefaultMQProducer producer = named(command.need("name"));
         int first = (int) command.number("first", 0);

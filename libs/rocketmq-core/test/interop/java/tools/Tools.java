@@ -3,6 +3,7 @@ import java.io.InputStreamReader;
 import java.lang.reflect.Field;
 import java.net.URLDecoder;
 import java.nio.charset.StandardCharsets;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
@@ -35,6 +36,16 @@ public final class Tools {
         }, 0, 20, TimeUnit.MILLISECONDS);
     }
 
+    /** Some commands keep their client after its shutdown and would fail the second time. main0 makes new ones, but takes the first in its list. */
+    private static void forgetCommands() throws ReflectiveOperationException {
+        for (Field field : MQAdminStartup.class.getDeclaredFields()) {
+            if (field.getType() == List.class) {
+                field.setAccessible(true);
+                ((List<?>) field.get(null)).clear();
+            }
+        }
+    }
+
     public static void main(String[] args) throws Exception {
         System.setErr(System.out);
         if (Boolean.getBoolean("tools.quickShutdown")) {
@@ -48,6 +59,7 @@ public final class Tools {
             for (int i = 0; i < words.length; i++) {
                 words[i] = URLDecoder.decode(words[i], "UTF-8");
             }
+            forgetCommands();
             MQAdminStartup.main0(words, null);
             System.out.println();
             System.out.println("end of command");

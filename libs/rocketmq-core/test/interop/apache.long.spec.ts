@@ -1,16 +1,12 @@
 import { type JavaServer, startJavaBroker, startJavaNameServer } from '../kit/java-cluster.js';
 import { JavaDriver } from '../kit/java-driver.js';
 import { JavaTools } from '../kit/java-tools.js';
-import { isLong } from '../kit/sizes.js';
 import { expectAliOnsToSendAndReceive } from '../ali-ons/ali-ons-run.js';
+import { clientVersions } from './clusters.js';
 import { createTopic } from './our-clients.js';
 
 // The oracle by itself: what the other suites compare with must answer on this machine, with each of its clients.
-const clusters: readonly { server: string; clients: readonly string[] }[] = isLong
-  ? ['5.5.0', '5.3.3', '4.9.7'].map((server) => ({ server, clients: ['5.5.0', '5.3.3', '4.9.8'] }))
-  : [{ server: '5.5.0', clients: ['4.9.8'] }];
-
-describe.each(clusters)('Apache RocketMQ $server', ({ server, clients }) => {
+describe.each(['5.5.0', '5.3.3', '4.9.7'])('Apache RocketMQ %s', (server) => {
   let nameServer: JavaServer;
   let broker: JavaServer;
 
@@ -27,7 +23,7 @@ describe.each(clusters)('Apache RocketMQ $server', ({ server, clients }) => {
     await Promise.all([broker.kill(), nameServer.kill()]);
   }, 240_000);
 
-  it.each(clients)(
+  it.each(clientVersions)(
     'serves the Java client %s',
     async (client) => {
       const topic = `oracle-${client.replaceAll('.', '-')}`;
@@ -74,7 +70,7 @@ describe.each(clusters)('Apache RocketMQ $server', ({ server, clients }) => {
   }, 240_000);
 
   it('lists its cluster', async () => {
-    const tools = await JavaTools.start(clients[0] ?? server, nameServer.address);
+    const tools = await JavaTools.start('5.5.0', nameServer.address);
     try {
       expect(await tools.run('clusterList')).toContain(broker.address);
     } finally {

@@ -1,0 +1,30 @@
+// The order of the files of the project `interop`. Without times from an earlier run Jest begins with the largest files, so a fresh clone would
+// end with one worker that waits for Java while the others are idle.
+import { basename } from 'node:path';
+
+/** The files that take longest, in that order. */
+const LONGEST = [
+  'stores',
+  'scenarios',
+  'our-client',
+  'classic-sets',
+  'java-clients',
+  'java-examples',
+  'transaction-stores',
+  'apache',
+  'secured-cluster',
+  'mqadmin-parity',
+];
+
+function rankOf({ path }) {
+  const rank = LONGEST.indexOf(basename(path, '.spec.ts'));
+  return rank === -1 ? LONGEST.length : rank;
+}
+
+export default class LongestFirst {
+  sort(tests) {
+    return tests.toSorted((a, b) => rankOf(a) - rankOf(b));
+  }
+
+  cacheResults() {}
+}
