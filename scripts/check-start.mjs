@@ -9,10 +9,11 @@ import { connect, createServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { commitCopy } from './ci/work-tree.mjs';
 
 const scratch = mkdtempSync(join(tmpdir(), 'check-start-'));
 // A checkout in which nothing is installed is a fresh clone, and the later steps of CI use its install and build.
-const clone = existsSync('node_modules') ? join(scratch, 'clone') : '.';
+const clone = existsSync('node_modules') ? commitCopy(join(scratch, 'clone')) : '.';
 const ports = { HTTP_PORT: '23000', NAMESRV_PORT: '29876', BROKER_PORT: '20911' };
 const defaultPorts = [3000, 9876, 10911, 10909];
 /**
@@ -140,7 +141,6 @@ async function failToStart(patienceSeconds) {
 }
 
 try {
-  if (clone !== '.') execFileSync('git', ['clone', '--quiet', '.', clone]);
   const first = await start(patience.onFreshClone);
   await checkFirstStart(first).finally(() => stop(first, 'SIGTERM'));
   await failToStart(patience.again);

@@ -1,7 +1,7 @@
 // Runs scripts of package.json in parallel, one for each processor, and prints the output of each when it ends.
 // Usage: node scripts/side-by-side.mjs <script ...>      the longest first; exit code 1 when one of them fails
 import { availableParallelism } from 'node:os';
-import { run } from './run.mjs';
+import { run } from './ci/run.mjs';
 
 const waiting = process.argv.slice(2);
 if (waiting.length === 0) throw new Error('usage: node scripts/side-by-side.mjs <script ...>');

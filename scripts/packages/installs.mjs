@@ -3,6 +3,7 @@ import assert from 'node:assert/strict';
 import { mkdirSync, readFileSync, realpathSync, symlinkSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { join, resolve } from 'node:path';
+import { commitCopy } from '../ci/work-tree.mjs';
 import { PNPM } from './combinations.mjs';
 import { emptyProject, run } from './projects.mjs';
 
@@ -27,11 +28,12 @@ export async function newApplication(path) {
   return join(path, 'shop');
 }
 
-/** Runs a command of the manual in an application, beside which this clone is `../rocketmq`. From git, npm takes the last commit. */
+/** Runs a command of the manual in an application, beside which this clone is `../rocketmq`. */
 export async function install(application, command) {
   symlinkSync(resolve('.'), join(application, '../rocketmq'));
   const env = { ...process.env, npm_config_prefer_offline: 'true', npm_config_audit: 'false', npm_config_fund: 'false' };
-  const typed = command.replace('<git URL>', `git+file://${resolve('.')}`).replace('pnpm ', `npx --yes pnpm@${PNPM} `);
+  const gitUrl = () => `git+file://${commitCopy(join(application, '../repository'))}`;
+  const typed = command.replace('<git URL>', gitUrl).replace('pnpm ', `npx --yes pnpm@${PNPM} `);
   await run('sh', ['-c', typed], { cwd: application, env });
   // A later install must neither add packages nor replace one by a link, through which it would find the Nest of the clone.
   if (command !== pnpm) assert.doesNotMatch(await run('npm', ['install'], { cwd: application, env }), /added|changed/, `after: ${command}`);

@@ -34,7 +34,7 @@ export function consoleApp(access: Access, settings: ConsoleSettings): Hono<Cons
     await next();
   });
   app.route('/api', apiApp(access, settings));
-  app.get('*', (context) => {
+  app.get('*', async (context) => {
     const { pathname, search } = new URL(context.req.url);
     // The relative URLs of the page need the final slash.
     if (context.req.path === '/' && !pathname.endsWith('/'))

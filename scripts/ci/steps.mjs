@@ -1,0 +1,54 @@
+// The steps of continuous integration and of the long set.
+
+// What a step reads, as pathspecs of git. Every step also depends on `tooling`.
+export const tooling = [':(glob)*.json', 'jest.config.mjs', '.npmrc', 'scripts'];
+const everything = ['.'];
+const code = ['.', ':!*.md', ':!docs', ':!bench'];
+const core = ['libs/rocketmq-core', 'released', 'tools', ':!*.md'];
+const programs = ['libs', 'apps', 'conf', ':!*.md', ':!*.spec.ts', ':!*/test/*'];
+const servers = [...programs, ':!libs/nest-rocketmq', ':!apps/console', ':!apps/sample-order'];
+
+const npm = (script) => `npm run --silent ${script}`;
+const built = (command) => `${npm('build')} && ${command}`;
+
+/**
+ * In the order in which they run. Steps with `isBackground` need only processor time and have no deadline inside, so they run one after the other
+ * at the lowest priority and use what the others leave while they wait. A step with `isAlone` waits for their end.
+ */
+export const ciSteps = {
+  start: { command: 'node scripts/check-start.mjs', inputs: [...programs, 'README.md', 'tools'] },
+  fetch: { command: 'node tools/apache/fetch.mjs', inputs: ['tools/apache'], isBackground: true },
+  build: { command: npm('build'), inputs: programs },
+  test: { command: 'TEST_SIZE=quick npm test', inputs: everything },
+  check: { command: npm('check'), inputs: everything, isBackground: true },
+  searches: { command: npm('jest:searches -- --runInBand'), inputs: [...core, 'libs/nest-rocketmq'], isBackground: true },
+  planted: { command: npm('test:planted'), inputs: core, isBackground: true },
+  faults: { command: `${npm('test:faults')} && node scripts/check-failover-times.mjs`, inputs: core },
+  cluster: { command: built('node scripts/check-cluster.mjs failover'), inputs: servers },
+  services: { command: npm('test:services'), inputs: code },
+  root: { command: npm('test:root'), inputs: core },
+  browser: { command: built(npm('test:browser')), inputs: code },
+  interop: { command: npm('test:interop'), inputs: code },
+  packages: { command: built('node scripts/check-packages.mjs'), inputs: ['.', ':!bench', ':!released', ':!libs/rocketmq-core/test/*.ts'] },
+  outage: {
+    command: built('node bench/failover.mjs --only ours --runs 1 --slow-runs 0 --margin 2'),
+    inputs: [...servers, 'bench', 'tools'],
+    isAlone: true,
+  },
+};
+
+export const longSteps = {
+  searches: { command: npm('jest:searches') },
+  faults: { command: `${npm('test:faults')} && node scripts/check-failover-times.mjs --long` },
+  interop: { command: npm('test:interop') },
+  // The same scenes with Apache's default times instead of short ones.
+  scenarios: { command: `TEST_SIZE=ci TEST_DEFAULTS=1 ${npm('jest -- --selectProjects interop --runInBand scenarios')}` },
+  packages: { command: built('node scripts/check-packages.mjs') },
+  cluster: { command: built('node scripts/check-cluster.mjs') },
+  services: { command: npm('test:services') },
+  browser: { command: built(npm('test:browser')) },
+  root: { command: npm('test:root') },
+  outage: { command: built('node bench/failover.mjs --only ours --runs 20 --slow-runs 1') },
+  // `npm run build` does not use the Nest CLI, whose project file must work too.
+  nest: { command: `${npm('build')} && npx nest build --all` },
+};
