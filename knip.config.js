@@ -1,7 +1,9 @@
 import { readFileSync } from 'node:fs';
 
 // The root repeats the dependencies of its packages for installs from git. scripts/check-manifests.mjs compares them.
-const repeated = Object.keys(JSON.parse(readFileSync('package.json', 'utf8')).dependencies).filter((name) => !/rocketmq|prom-client/.test(name));
+const repeated = Object.keys(JSON.parse(readFileSync('package.json', 'utf8')).dependencies).filter(
+  (name) => !/rocketmq|prom-client/.test(name),
+);
 
 export default {
   // The libraries load their optional peers only in the entry points that need them.
