@@ -24,14 +24,21 @@ interface PlannedFault {
   readonly policies: readonly CrashPolicy[];
 }
 
-/** @returns the number of operations in the script without a fault */
-export async function operationsOf(flush: Flush): Promise<{ readonly operations: number; readonly messages: number }> {
+/** @returns the number of operations in the script without a fault, and the last position at which each fault can still occur */
+export async function operationsOf(flush: Flush) {
   const files = new MemoryFileSystem();
+  const last = { EIO: 0, ENOSPC: 0, SHORT: 0, EMFILE: 0 };
+  files.fault = ({ index, kind }) => {
+    last.EIO = last.ENOSPC = index;
+    if (kind === 'write') last.SHORT = index;
+    return undefined;
+  };
+  files.openFault = () => void (last.EMFILE = files.operationCount);
   const history = newHistory();
   await new StoreDriver(files, { flush, sizes: SMALL }, history).run(LONG_SCRIPT);
   const refused = history.sent.filter(({ acknowledged }) => !acknowledged);
   if (refused.length > 0) throw new Error(`${refused.length} messages were refused although nothing failed`);
-  return { operations: files.operationCount, messages: history.sent.length };
+  return { operations: files.operationCount, messages: history.sent.length, last };
 }
 
 const kinds = codes.flatMap((code) => [false, true].map((isPersistent) => ({ code, isPersistent })));
@@ -41,10 +48,10 @@ export async function someFaults(count: number, random: SeededRandom): Promise<P
   const plans: PlannedFault[] = [];
   const firstKind = random.below(kinds.length);
   for (const [at, flush] of flushes.entries()) {
-    const { operations } = await operationsOf(flush);
+    const { operations, last } = await operationsOf(flush);
     for (let i = at; i < count; i += flushes.length) {
-      const position = Math.floor(((i + random.below(1000) / 1000) * operations) / count);
       const kind = kinds[(firstKind + plans.length) % kinds.length] ?? { code: 'EIO', isPersistent: false };
+      const position = Math.min(Math.floor(((i + random.below(1000) / 1000) * operations) / count), last[kind.code]);
       const policies = [random.below(3) === 0 ? 'everything' : (crashPolicies[random.below(crashPolicies.length)] ?? 'nothing')];
       plans.push({ flush, position, policies, ...kind });
     }

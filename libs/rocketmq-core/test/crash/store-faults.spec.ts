@@ -28,8 +28,7 @@ describe('every operation failing in turn', () => {
       report(`${runs} runs of ${messages} messages in ${operations} operations, ${due} of them with a fault (seed ${seed})`);
       expect(messages).toBeGreaterThanOrEqual(2000);
       expect(runs).toBe(sizes.faultsInLongScript);
-      // No write follows the last one that could be short.
-      expect(runs - due).toBeLessThanOrEqual(Math.ceil(runs * 0.02));
+      expect(due).toBe(runs);
     },
     SEARCH_TIMEOUT_MS,
   );
