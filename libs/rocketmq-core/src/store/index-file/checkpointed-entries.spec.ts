@@ -69,6 +69,21 @@ describe('an index file behind a checkpoint', () => {
     for (const seed of seedsOf(sizes.indexCrashSeeds)) await crashTwice(policy, new SeededRandom(seed));
   });
 
+  it('leads to all keys of a message whose entries continued in a lost file', async () => {
+    // Two messages and the first key of the third fill a file.
+    const sizes = { slotCount: 8, entryCount: 6 };
+    const disk = new MemoryFileSystem();
+    disk.makeFolderSync('/index');
+    const index = indexOn(disk, sizes);
+    add(index, 1, 4);
+    expect(await index.flush()).toBe(true);
+    const [, second] = disk.listSync('/index');
+    disk.removeSync(`/index/${second}`);
+    const again = indexOn(disk, sizes);
+    add(again, load(again, 4, 4), 4);
+    await checkAll(again, 4);
+  });
+
   async function crashTwice(policy: CrashPolicy, random: SeededRandom): Promise<void> {
     const sizes = { slotCount: 1 + random.below(40), entryCount: 64 + random.below(200) };
     const disk = new MemoryFileSystem();

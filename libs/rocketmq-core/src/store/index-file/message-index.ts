@@ -39,6 +39,8 @@ export class MessageIndex implements Builder {
   readonly name = 'message index';
   /** Records up to this physical offset are indexed; -1 when there are none. */
   private indexedUpTo = -1;
+  /** The record that is added again after a start, and the hashes that it has in a full file already. */
+  private split: { readonly physicalOffset: number; readonly hashes: readonly number[] } | undefined;
   private readonly list: IndexFile[] = [];
   /** Paths of unusable files that still have to be removed. */
   private dropped: string[] = [];
@@ -75,7 +77,7 @@ export class MessageIndex implements Builder {
     const { files, folder } = this.options;
     for (const name of files.listSync(folder).filter(isIndexFileName)) this.list.push(this.fileAt(`${folder}/${name}`));
     const fileCount = this.list.length;
-    const resumeAt = this.settle(physicalEnd, durable);
+    const resumeAt = this.includeSplitRecord(this.settle(physicalEnd, durable));
     this.indexedUpTo = resumeAt - 1;
     return { resumeAt, hasDropped: this.list.length < fileCount || fileCount === 0 };
   }
@@ -93,6 +95,16 @@ export class MessageIndex implements Builder {
       }
     }
     return resumeAt;
+  }
+
+  /** The keys of the last record of a full file may have continued in a file that is lost. @returns where to resume instead */
+  private includeSplitRecord(resumeAt: number): number {
+    const last = this.list.at(-1);
+    const physicalOffset = resumeAt - 1;
+    const hashes = last?.isFull === true ? last.lastHashesOf(physicalOffset) : [];
+    if (hashes.length === 0) return resumeAt;
+    this.split = { physicalOffset, hashes };
+    return physicalOffset;
   }
 
   /** @returns undefined when the file is invalid or unreadable. The log still contains its data */
@@ -120,6 +132,7 @@ export class MessageIndex implements Builder {
   cutAt(physicalEnd: number): void {
     // Also needed when no file has to be cut: `load` may have removed torn entries at the end of a file.
     this.indexedUpTo = Math.min(this.indexedUpTo, physicalEnd - 1);
+    if (this.split !== undefined && this.split.physicalOffset >= physicalEnd) this.split = undefined;
     const position = this.list.findIndex((file) => file.header.endPhysicalOffset >= physicalEnd);
     const file = this.list[position];
     if (file === undefined) return;
@@ -162,7 +175,8 @@ export class MessageIndex implements Builder {
     const { physicalOffset, storeTimestamp } = request;
     if (physicalOffset <= this.indexedUpTo || !isIndexed(request) || this.incomplete) return;
     const hashes = this.hasher.hashes(request.topic, request.properties);
-    for (const keyHash of hashes) this.take(keyHash, physicalOffset, storeTimestamp);
+    const present = physicalOffset === this.split?.physicalOffset ? this.split.hashes : undefined;
+    for (const keyHash of hashes) if (present?.includes(keyHash) !== true) this.take(keyHash, physicalOffset, storeTimestamp);
     if (hashes.length === 0) this.take(NO_KEY, physicalOffset, storeTimestamp);
     this.indexedUpTo = physicalOffset;
   }
