@@ -28,6 +28,8 @@ export interface TimerStart {
   readonly isWaiting: (physicalOffset: number) => boolean;
   /** Messages below this queue offset that were due before `readTimeMs` are delivered. So not every message from `queueOffset` on is new. */
   readonly deliveredBelow: number;
+  /** The queue offset after the last message for which `isWaiting` is true; 0 without one. */
+  readonly waitingBelow: number;
 }
 
 /** Number of units at the end of the log that may have no message, because the commit log has lost its own end. */
@@ -58,6 +60,7 @@ export function recoverTimer(options: TimerRecoveryOptions): TimerStart {
     queueOffset,
     isWaiting: (physicalOffset) => replay.recent.has(physicalOffset),
     deliveredBelow: checkpoint.queueOffset,
+    waitingBelow: replay.newest === undefined ? 0 : (options.queueOffsetOf(replay.newest) ?? -1) + 1,
   };
 }
 
@@ -100,6 +103,8 @@ function clearDangling(wheel: TimerWheel, end: number): number | undefined {
 class Replay {
   /** Messages with units written after the last checkpoint. */
   readonly recent = new Set<number>();
+  /** The unit of the last of these messages. */
+  newest: TimerUnit | undefined;
   private readonly last: TimerUnit[] = [];
   private readonly firstTick: number;
 
@@ -113,7 +118,10 @@ class Replay {
     if (!hasRecord(unit, physicalEnd)) return false;
     this.last.push(unit);
     if (this.last.length >= LAST_UNITS * 2) this.last.splice(0, LAST_UNITS);
-    if (position >= checkpoint.logFlushedPosition) this.recent.add(unit.physicalOffset);
+    if (position >= checkpoint.logFlushedPosition) {
+      this.recent.add(unit.physicalOffset);
+      if (unit.physicalOffset > (this.newest?.physicalOffset ?? -1)) this.newest = unit;
+    }
     const outMs = outMsOf(unit);
     if (wheel.tickOf(outMs) >= this.firstTick) this.revise(unit, position, outMs);
     return true;

@@ -69,6 +69,8 @@ export class TimerFiles {
   readonly halfTurnMs: number;
   private isOpen = false;
   private flushed: TimerProgress | undefined;
+  /** See `TimerStart`. */
+  private waitingBelow = 0;
   /** Files taken out of the log that still have to be removed, in log order. */
   private readonly expired: string[] = [];
 
@@ -99,9 +101,11 @@ export class TimerFiles {
     const hadCheckpoint = checkpoint.exists;
     this.make();
     const { logger } = this.options;
-    return wheel.whileInMemory(() =>
+    const start = wheel.whileInMemory(() =>
       recoverTimer({ log, wheel, checkpoint: checkpoint.values, hadWheel, hadCheckpoint, logger, queueOffsetOf, physicalEnd }),
     );
+    this.waitingBelow = start.waitingBelow;
+    return start;
   }
 
   // Makes the names durable before units are written. Otherwise a power failure could remove a folder together with its units.
@@ -270,12 +274,15 @@ export class TimerFiles {
   }
 
   checkpointOf({ readTimeMs, queueOffset }: TimerProgress, nowMs: number): TimerCheckpoint {
-    const { dataVersion } = this.checkpoint.values;
+    const { dataVersion, logFlushedPosition } = this.checkpoint.values;
+    // A start recognises the messages from `queueOffset` on that have a unit by the units after this position. So the position stays until
+    // the offset has passed those of the last crash; otherwise another restart would file them twice.
+    const isBehindUnits = queueOffset < this.waitingBelow;
     return {
       readTimeMs,
       queueOffset,
       masterQueueOffset: queueOffset,
-      logFlushedPosition: this.log.end,
+      logFlushedPosition: isBehindUnits ? logFlushedPosition : this.log.end,
       dataVersion: nextDataVersion(dataVersion, nowMs),
     };
   }
