@@ -28,8 +28,10 @@ export class TestAuthority {
     const path = (extension: string) => this.at(`${this.issued}.${extension}`);
     writeFileSync(path('ext'), `subjectAltName=${names}\n`);
     this.openssl('req', '-new', ...EC_KEY, '-keyout', path('key'), '-subj', `/CN=test-${this.issued}`, '-out', path('csr'));
-    const signed = ['-CA', this.cert, '-CAkey', this.at('ca.key'), '-CAcreateserial', '-days', expired ? '-1' : '2'];
-    this.openssl('x509', '-req', '-in', path('csr'), ...signed, '-extfile', path('ext'), '-out', path('pem'));
+    const signer = expired
+      ? this.signerOfThePast()
+      : ['x509', '-req', '-CA', this.cert, '-CAkey', this.at('ca.key'), '-CAcreateserial', '-days', '2'];
+    this.openssl(...signer, '-in', path('csr'), '-extfile', path('ext'), '-out', path('pem'));
     return { cert: path('pem'), key: path('key') };
   }
 
@@ -56,11 +58,21 @@ export class TestAuthority {
     this.home.remove();
   }
 
+  /** Only the command `ca` takes dates in all versions of openssl: 3.6 refuses `x509 -days -1`, and 3.0 has no `x509 -not_after`. */
+  private signerOfThePast(): string[] {
+    const config = ['[ca]', 'default_ca=own', '[own]', 'database=index', 'serial=serial', 'policy=names', '[names]', 'commonName=supplied'];
+    writeFileSync(this.at('ca.conf'), config.join('\n'));
+    writeFileSync(this.at('index'), '');
+    const dates = ['-startdate', '200101000000Z', '-enddate', '200102000000Z'];
+    const keys = ['-cert', this.cert, '-keyfile', this.at('ca.key'), '-md', 'sha256'];
+    return ['ca', '-batch', '-notext', '-config', 'ca.conf', '-outdir', '.', '-create_serial', ...keys, ...dates];
+  }
+
   private at(name: string): string {
     return join(this.home.folder, name);
   }
 
   private openssl(...args: readonly string[]): void {
-    execFileSync('openssl', args, { stdio: ['ignore', 'ignore', 'pipe'] });
+    execFileSync('openssl', args, { cwd: this.home.folder, stdio: ['ignore', 'ignore', 'pipe'] });
   }
 }
