@@ -1,7 +1,7 @@
 // The volume of every search, in three sizes: `quick` for `npm test`, `ci` for each change, `long` for the long set.
 // `scripts/jest-search.mjs` chooses the size and the seed of a run and hands both on in the environment.
 
-export const testSize = (process.env.TEST_SIZE ?? 'quick') as 'quick' | 'ci' | 'long';
+const testSize = (process.env.TEST_SIZE ?? 'quick') as 'quick' | 'ci' | 'long';
 export const isLong = testSize === 'long';
 
 /** Ends a search that hangs. It is long enough for the size `long` on a slow machine. */
