@@ -31,6 +31,12 @@ export const brokerSettings: JavaConf = hasShortTimes
     }
   : switches;
 
+/**
+ * Two threads of Java's client can each open a connection (NettyRemotingClient.createChannelAsync), of which one stays open and silent. Apache's
+ * broker lists the client once for each (ConsumerGroupInfo.getAllClientId), so some queues have no consumer until the silent one expires.
+ */
+export const apacheSettings: JavaConf = hasShortTimes ? { channelExpiredTimeout: 30_000 } : {};
+
 /** System properties of an Apache broker. */
 export const javaBrokerProperties: readonly string[] = [];
 

@@ -19,7 +19,14 @@ import { JavaParty } from './java-party.js';
 import { OurParty } from './our-party.js';
 import type { Party, PartyKind } from './party.js';
 import { RestartGate } from './restart-gate.js';
-import { answerTimeoutMs, brokerSettings, javaBrokerProperties, javaClientProperties, ourClientSettings } from './short-settings.js';
+import {
+  answerTimeoutMs,
+  apacheSettings,
+  brokerSettings,
+  javaBrokerProperties,
+  javaClientProperties,
+  ourClientSettings,
+} from './short-settings.js';
 
 const javaClient = '5.5.0';
 
@@ -37,7 +44,10 @@ export class Stage {
 
   /** @param conf keys of broker.conf in addition to the short settings */
   static async start(kind: ClusterKind, version: string, conf: JavaConf = {}): Promise<Stage> {
-    const cluster = await kind.start({ conf: { ...brokerSettings, ...conf }, jvm: javaBrokerProperties });
+    const cluster = await kind.start({
+      conf: { ...brokerSettings, ...(!kind.isOurs && apacheSettings), ...conf },
+      jvm: javaBrokerProperties,
+    });
     const administrator = new ClientInstance({ namesrvAddr: cluster.nameServers });
     const java = await JavaDriver.start(javaClient, cluster.nameServers, javaClientProperties).catch(async (error: unknown) => {
       await cluster.stop();
