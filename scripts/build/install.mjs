@@ -21,7 +21,8 @@ export function installCommand(withTools) {
   if (isOfThisMachine && !Object.entries(packagesOf('package-lock.json')).some(isMissing)) return undefined;
   // `npm ci` empties node_modules, from which a server may be running. `npm install` follows the lock file too, and changes only what differs.
   const verb = isOfThisMachine ? 'install --no-save' : 'ci';
-  const tools = withTools || entries.some(({ dev }) => dev) ? '--include=dev' : '--omit=dev';
+  // Without --legacy-peer-deps npm also installs those tools that are optional peers of a package, such as TypeORM.
+  const tools = withTools || entries.some(({ dev }) => dev) ? '--include=dev' : '--omit=dev --legacy-peer-deps';
   // No dependency needs its install script.
   return `npm ${verb} ${tools} --ignore-scripts --prefer-offline --no-audit --no-fund --loglevel=error`;
 }
