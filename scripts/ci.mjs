@@ -59,14 +59,14 @@ async function runStep([name, step]) {
 
 const steps = Object.entries(table).filter(([name]) => wanted.length === 0 || wanted.includes(name));
 const began = performance.now();
-let background = Promise.resolve();
+const background = [];
 for (const entry of steps) {
   const [, { isBackground, isAlone }] = entry;
-  if (isAlone) await background;
-  if (isBackground) background = background.then(() => runStep(entry));
+  if (isAlone) await Promise.all(background);
+  if (isBackground) background.push(runStep(entry));
   else await runStep(entry);
 }
-await background;
+await Promise.all(background);
 console.log(`\n${steps.map(([name]) => `${name.padEnd(10)} ${rows.get(name)}`).join('\n')}`);
 console.log(`${'all'.padEnd(10)} ${minutesOf((performance.now() - began) / 1000).padStart(5)} min\n`);
 console.log(`${total.passed} passed, ${total.failed} failed`);

@@ -1,7 +1,12 @@
-// Jest's environment for Node, without three costs that have nothing to do with the tests.
+// Jest's environment for Node, without four costs that have nothing to do with the tests.
 import { AsyncLocalStorage } from 'node:async_hooks';
+import { setFlagsFromString } from 'node:v8';
 import vm from 'node:vm';
 import { TestEnvironment } from 'jest-environment-node';
+
+// Most code of a test runs briefly, so optimizing it costs more than it saves. That holds most for PGlite's WebAssembly.
+// Later versions of V8 have a cheaper first optimizer, and other flags.
+if (process.versions.v8.startsWith('11.')) setFlagsFromString('--interrupt-budget=2000000 --wasm-tiering-budget=2000000000');
 
 const { prototype } = AsyncLocalStorage;
 const { run } = prototype;

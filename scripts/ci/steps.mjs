@@ -12,7 +12,7 @@ const npm = (script) => `npm run --silent ${script}`;
 const built = (command) => `${npm('build')} && ${command}`;
 
 /**
- * In the order in which they run. Steps with `isBackground` need only processor time and have no deadline inside, so they run one after the other
+ * In the order in which they start. Steps with `isBackground` need only processor time and have no deadline inside, so they run
  * at the lowest priority and use what the others leave while they wait. A step with `isAlone` waits for their end.
  */
 export const ciSteps = {

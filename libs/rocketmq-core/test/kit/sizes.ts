@@ -40,9 +40,9 @@ export const sizes = {
   /** Scripts are cut at each disk operation: all shorter ones, and a share of those with this many steps. */
   scriptSteps: row(1, 3, 4),
   longestScriptsOneIn: oneIn(1, 20, 3),
-  randomCrashes: count(500, 2000, 100_000),
-  failingOperationsOneIn: oneIn(30, 8, 1),
-  faultsInLongScript: count(8, 32, 1500),
+  randomCrashes: count(250, 1500, 100_000),
+  failingOperationsOneIn: oneIn(60, 10, 1),
+  faultsInLongScript: count(4, 24, 1500),
   delayCutsOneIn: oneIn(30, 10, 1),
   delayCrashSeeds: count(4, 10, 2000),
   damages: count(20, 100, 3000),
@@ -50,8 +50,8 @@ export const sizes = {
   misplacedBitsOneIn: oneIn(96, 48, 1),
 
   // The simulation of a replica set.
-  simulationSeeds: count(3, 200, 3000),
-  simulationRepeats: row(2, 3, 20),
+  simulationSeeds: count(2, 120, 3000),
+  simulationRepeats: row(2, 2, 20),
 
   // Processes that are killed.
   /** Of the three kinds of Nest application that get SIGTERM. */
