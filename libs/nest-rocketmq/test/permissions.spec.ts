@@ -122,7 +122,7 @@ describe('the operations of an application at servers with access control', () =
     using(RocketMQConnection, (connection) => firstValueFrom(new RocketMQClient({ connection })[method](topic, 1)));
 
   const listen =
-    (options: { orderly?: true; followQueueDoubling?: true }): Operation =>
+    (options: { topic?: string; orderly?: true; followQueueDoubling?: true }): Operation =>
     (keys) =>
       new Promise((resolve, reject) => {
         @Injectable()
@@ -151,10 +151,16 @@ describe('the operations of an application at servers with access control', () =
     });
   }
 
+  const denyTopics = { resource: 'Topic:*', actions: ['All'], decision: 'Deny' } as const;
   // The permissions of the table in docs/nest/module.md.
   const sending = allow(['Pub'], 'Topic:orders', 'Topic:prices');
   const consuming = allow(['Sub'], 'Topic:bills', 'Group:readers*');
-  const repairing = allow(['Get', 'Sub'], 'Group:billing', 'Group:billing_redrive', 'Group:TOOLS_CONSUMER');
+  const repairingByGroup = allow(['Get', 'Sub'], 'Group:billing', 'Group:billing_redrive', 'Group:TOOLS_CONSUMER');
+  const repairing = [
+    ...repairingByGroup,
+    ...allow(['Get', 'Sub'], 'Topic:%DLQ%billing'),
+    { ...denyTopics, policyType: 'Default' } as const,
+  ];
   const message = { destination: 'orders', payload: 1 };
 
   it.each<[string, PolicySettings[], Operation]>([
@@ -175,6 +181,8 @@ describe('the operations of an application at servers with access control', () =
     ['list of dead letters', repairing, letters((one) => one.list({ groups: ['billing'] }))],
     ['peek at dead letters', repairing, letters((one) => one.peek('billing'))],
     ['redrive of dead letters', repairing, letters(redrive)],
+    ['redrive with policies for the groups alone', repairingByGroup, letters(redrive)],
+    ['a listener of dead letters', allow(['Get', 'Sub'], 'Topic:%DLQ%billing', 'Group:readers*'), listen({ topic: '%DLQ%billing' })],
   ])('%s needs its permissions and no more', async (_, policies, operation) => {
     const outcomeOf = (keys: Credentials) =>
       operation(keys).then(

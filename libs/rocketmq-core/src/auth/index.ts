@@ -14,7 +14,7 @@ export {
   type NewUser,
 } from './user-changes.js';
 export { SavedUsers, type UserSource } from './saved-users.js';
-export { UserFile, usersOf } from './user-file.js';
+export { UserFile, userOf } from './user-file.js';
 export type { RequestCheck } from './request-check.js';
 export { innerSigning, serverAccess, type Login, type ServerAccess } from './server-access.js';
 export { accessProblem, accessSettings } from './settings.js';

@@ -24,9 +24,12 @@ describe('the needs of a request', () => {
     ]);
   });
 
-  it('treat retry and dead-letter topics as their group, whose consumers may send there', () => {
+  it('treat a retry topic as its group, whose consumers may send there, and a dead-letter topic as a topic', () => {
     expect(needs(RequestCode.SEND_MESSAGE_V2, { topic: '%RETRY%G' })).toEqual(['Sub Group:G']);
-    expect(needs(RequestCode.PULL_MESSAGE, { consumerGroup: 'mine', topic: '%DLQ%other' })).toEqual(['Sub Group:mine', 'Sub Group:other']);
+    expect(needs(RequestCode.PULL_MESSAGE, { consumerGroup: 'mine', topic: '%DLQ%other' })).toEqual([
+      'Sub Group:mine',
+      'Sub Topic:%DLQ%other',
+    ]);
   });
 
   it('are on the cluster when the request names nothing', () => {

@@ -1,17 +1,16 @@
-import { DLQ_PREFIX, isDlqTopic, isRetryTopic, need, RETRY_PREFIX, type AccessRule, type RequestAction } from '../protocol/index.js';
+import { isRetryTopic, need, RETRY_PREFIX, type AccessRule, type RequestAction } from '../protocol/index.js';
 import type { Need } from './access-control.js';
 
 type Header = Readonly<Record<string, unknown>>;
 
-/**
- * What a client needs for a topic. A retry or dead-letter topic belongs to the consumers of its group, who also send to it. As Java:
- * DefaultAuthorizationContextBuilder, which does so for retry topics only.
- */
+/** What a client needs for a topic. A retry topic counts as its group. As Java: DefaultAuthorizationContextBuilder. */
 export function needOfTopic(topic: string, actions: readonly RequestAction[]): Need {
-  const isRetry = isRetryTopic(topic);
-  if (!isRetry && !isDlqTopic(topic)) return { type: 'Topic', name: topic, actions };
-  const name = topic.slice((isRetry ? RETRY_PREFIX : DLQ_PREFIX).length);
-  return { type: 'Group', name, actions: actions.map((action) => (action === 'Pub' ? 'Sub' : action)) };
+  return isRetryTopic(topic) ? needOfOwner(topic.slice(RETRY_PREFIX.length), actions) : { type: 'Topic', name: topic, actions };
+}
+
+/** The need on the group that owns a topic. Its consumers also send to that topic. */
+export function needOfOwner(group: string, actions: Need['actions']): Need {
+  return { type: 'Group', name: group, actions: actions.map((action) => (action === 'Pub' ? 'Sub' : action)) };
 }
 
 /**

@@ -1,4 +1,6 @@
+import { DLQ_PREFIX, isDlqTopic } from '../protocol/index.js';
 import type { Action, Need } from './access-control.js';
+import { needOfOwner } from './needs.js';
 import { compareResourcePatterns, matchesResource, type ResourcePattern } from './resource-pattern.js';
 import { isInRange, type SourceRange } from './source-range.js';
 
@@ -50,10 +52,30 @@ export class Permissions {
 
   /** @returns undefined when no policy applies, which denies as well */
   decide(need: Need, ip: Buffer): Decision | undefined {
+    return need.type === 'Topic' && isDlqTopic(need.name) ? this.decideDeadLetters(need, ip) : this.entryFor(need, ip)?.decision;
+  }
+
+  /**
+   * Apache judges a dead-letter topic as a topic, and policies that were written for release 0.2.0 name only its group. Both forms open it. A pattern
+   * for all topics or all groups does not open it alone, because it holds messages of topics that the user may be denied.
+   */
+  private decideDeadLetters(need: Need, ip: Buffer): Decision | undefined {
+    const ofTopic = this.entryFor(need, ip);
+    if (ofTopic?.resource.type === 'Topic' && (ofTopic.resource.match !== 'any' || ofTopic.decision === 'Deny')) return ofTopic.decision;
+    const ofGroup = this.entryFor(needOfOwner(need.name.slice(DLQ_PREFIX.length), need.actions), ip);
+    return ofGroup !== undefined && onlyFreesGroupNames(ofGroup) && ofTopic?.decision !== 'Allow' ? undefined : ofGroup?.decision;
+  }
+
+  private entryFor(need: Need, ip: Buffer): PolicyEntry | undefined {
     for (const entries of this.byType) {
       const first = entries.find((entry) => appliesTo(entry, need, ip));
-      if (first !== undefined) return first.decision;
+      if (first !== undefined) return first;
     }
     return undefined;
   }
+}
+
+/** `Sub` on `Group:*` lets a consumer choose any group name. With `Get` it is the permission of an operator who inspects all groups. */
+function onlyFreesGroupNames({ resource, actions, decision }: PolicyEntry): boolean {
+  return decision === 'Allow' && resource.match === 'any' && !actions.includes('Get') && !actions.includes('All');
 }

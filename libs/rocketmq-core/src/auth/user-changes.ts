@@ -4,6 +4,7 @@ import { policiesOf } from './acl-info.js';
 import { policyTypes, type Policy, type PolicyEntry, type PolicyType } from './policy.js';
 import { namedIn, printResourcePattern, type ResourcePattern } from './resource-pattern.js';
 import { userStatuses, userTypes, type User, type UserStatus, type UserType } from './user.js';
+import { voidPolicies } from './void-policies.js';
 
 // Administrative changes, as functions from a user to the changed user. As Java: AuthenticationMetadataManagerImpl, AuthorizationMetadataManagerImpl.
 
@@ -73,25 +74,25 @@ export function changedUser(now: User, { password, userType, userStatus }: Wante
 
 const keyOf = ({ resource }: PolicyEntry): string => printResourcePattern(resource);
 
-/** An entry replaces the first one for the same resource. */
+/** The added entries for a resource take the place of all old ones for it. Java keeps one of them, so that a new `Deny` can get lost. */
 function withEntries(entries: readonly PolicyEntry[], added: readonly PolicyEntry[]): PolicyEntry[] {
-  const all = [...entries];
-  for (const entry of added) {
-    const at = all.findIndex((one) => keyOf(one) === keyOf(entry));
-    if (at < 0) all.push(entry);
-    else all[at] = entry;
-  }
-  return all;
+  const keys = new Set([...entries, ...added].map(keyOf));
+  const addedKeys = new Set(added.map(keyOf));
+  return [...keys].flatMap((key) => (addedKeys.has(key) ? added : entries).filter((entry) => keyOf(entry) === key));
 }
 
+const entriesOf = (policies: readonly Policy[], type: PolicyType): PolicyEntry[] =>
+  policies.filter(({ policyType }) => policyType === type).flatMap(({ entries }) => entries);
+
+/** @throws RequestRejected when one of the added policies cannot have an effect */
 export function withPolicies(now: User, added: readonly Policy[]): User {
-  const policies = [...now.policies];
-  for (const policy of added) {
-    const at = policies.findIndex(({ policyType }) => policyType === policy.policyType);
-    const old = policies[at];
-    if (old === undefined) policies.push(policy);
-    else policies[at] = { ...old, entries: withEntries(old.entries, policy.entries) };
-  }
+  const problems = voidPolicies({ userType: now.userType, policies: added });
+  if (problems.length > 0) throw refused(problems.join('; '));
+  const types = new Set([...now.policies, ...added].map(({ policyType }) => policyType));
+  const policies = [...types].map((policyType) => ({
+    policyType,
+    entries: withEntries(entriesOf(now.policies, policyType), entriesOf(added, policyType)),
+  }));
   return { ...now, policies };
 }
 
@@ -102,12 +103,11 @@ export function policiesMatching(policies: readonly Policy[], resourceText: stri
     .filter(({ entries }) => entries.length > 0);
 }
 
-/** Removes the first entry for the resource. */
+/** Removes every entry for the resource. */
 export function withoutPolicy(now: User, type: PolicyType, resource: ResourcePattern): User {
   const key = printResourcePattern(resource);
-  const policies = now.policies.map((policy) => {
-    const at = policy.policyType === type ? policy.entries.findIndex((entry) => keyOf(entry) === key) : -1;
-    return at < 0 ? policy : { ...policy, entries: policy.entries.filter((_, index) => index !== at) };
-  });
+  const policies = now.policies.map((policy) =>
+    policy.policyType === type ? { ...policy, entries: policy.entries.filter((entry) => keyOf(entry) !== key) } : policy,
+  );
   return { ...now, policies: policies.filter(({ entries }) => entries.length > 0) };
 }

@@ -48,7 +48,7 @@ function readUsers(text: string): readonly User[] {
 }
 
 /** Joins users and their policies. @throws Error when one of them is not valid */
-export function usersOf(users: readonly UserInfo[], acls: readonly AclInfo[]): readonly User[] {
+function usersOf(users: readonly UserInfo[], acls: readonly AclInfo[]): readonly User[] {
   const policies = new Map(acls.map((acl) => [usernameOf(acl.subject), policiesOf(acl)]));
   return users.map((info) => ({ ...userOf(info), policies: policies.get(info.username) ?? [] }));
 }
@@ -64,7 +64,8 @@ function decoded(text: string): ReturnType<typeof AuthMetadata.decode> {
   throw new Error(place ?? 'a field has the wrong type');
 }
 
-function userOf({ username = '', password = '', userType, userStatus }: UserInfo): Omit<User, 'policies'> {
+/** @throws Error when a field is missing or unknown */
+export function userOf({ username = '', password = '', userType, userStatus }: UserInfo): Omit<User, 'policies'> {
   const type = namedIn(userTypes, userType);
   const status = namedIn(userStatuses, userStatus);
   if (username === '' || password === '' || type === undefined || status === undefined)

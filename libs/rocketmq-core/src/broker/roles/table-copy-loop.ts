@@ -145,7 +145,7 @@ export class TableCopyLoop implements TableGate {
       topics.then(() => source.config.copyDeletions((topic) => this.beforeDeletion(topic))),
       this.compareSettings(source),
       // Without TLS this copy always fails for the passwords, and the slave must join nevertheless.
-      config.authenticationEnabled ? copyUsers(source.call, users) : Promise.resolve(),
+      config.authenticationEnabled ? copyUsers(source.call, users, config.authorizationEnabled) : Promise.resolve(),
     ]);
     // With another segment size, this slave could be elected and then write a log that no other replica can copy. So it waits until it knows.
     // The other differences do not keep it out, or they could not be changed by a rolling restart.

@@ -1,7 +1,35 @@
-import { usersOf, type SavedUsers } from '../../auth/index.js';
-import { OperationFailed } from '../../base/index.js';
-import { AuthListAcl, AuthListUser, decodeAclList, decodeUserList, type UserInfo } from '../../protocol/index.js';
+import { policiesOf, userOf, usernameOf, type SavedUsers, type User } from '../../auth/index.js';
+import { messageOf, OperationFailed } from '../../base/index.js';
+import { AuthListAcl, AuthListUser, decodeAclList, decodeUserList, type AclInfo, type UserInfo } from '../../protocol/index.js';
 import type { Call } from './replica-calls.js';
+
+/** Apache takes a resource with a star inside, such as `Topic:*_test`, as a plain name, which no topic or group can have. */
+const MATCHES_NOTHING = /\*.*[^*]$/;
+
+/**
+ * Replaces users and policies by those of the master. Trouble with one user, or with the policies, does not hold up the other changes: a user that
+ * the master has disabled must not go on here. Where the master withholds passwords, known users keep theirs and new ones are left out.
+ * @param checksPolicies whether this broker needs the policies. An Apache master that checks only logins may have no store for them
+ * @throws OperationFailed `refused` when the copy is incomplete
+ */
+export async function copyUsers(call: Call, users: SavedUsers, checksPolicies: boolean): Promise<void> {
+  const listed = readUsers((await call(AuthListUser, {})).body);
+  // An empty table would lock every client out.
+  if (listed.length === 0) throw new OperationFailed('refused', 'the master has no users: set authenticationEnabled=true there too');
+  const problems = new Set<string>();
+  const acls = await fetchAcls(call).catch((error: unknown) => {
+    if (checksPolicies) problems.add(`the users keep their old policies: ${messageOf(error)}`);
+    return undefined;
+  });
+  const copies = listed.flatMap((info) => {
+    const known = users.table.find(info.username ?? '');
+    const user = withPassword(info, known, problems);
+    if (user === undefined) return [];
+    return [{ ...user, policies: acls === undefined ? (known?.policies ?? []) : readPolicies(acls.get(user.username), problems) }];
+  });
+  await users.replaceAll(copies);
+  if (problems.size > 0) throw new OperationFailed('refused', [...problems].join('; '));
+}
 
 /** Errors do not quote the body, which has passwords. */
 function readUsers(body: Buffer | undefined): readonly UserInfo[] {
@@ -12,21 +40,34 @@ function readUsers(body: Buffer | undefined): readonly UserInfo[] {
   }
 }
 
-/**
- * Replaces users and policies by those of the master. Where the master withholds passwords, known users keep theirs and new ones are left out.
- * @throws OperationFailed `refused` when the copy is incomplete for that reason
- */
-export async function copyUsers(call: Call, users: SavedUsers): Promise<void> {
-  const listed = readUsers((await call(AuthListUser, {})).body);
-  // An empty table would lock every client out.
-  if (listed.length === 0) throw new OperationFailed('refused', 'the master has no users: set authenticationEnabled=true there too');
+/** By the name of the user. */
+async function fetchAcls(call: Call): Promise<ReadonlyMap<string | undefined, AclInfo>> {
   const { body } = await call(AuthListAcl, {});
   const acls = body === undefined || body.length === 0 ? [] : decodeAclList(body);
-  const complete = listed.flatMap((user) => {
-    const password = user.password || users.table.find(user.username ?? '')?.password;
-    return password === undefined ? [] : [{ ...user, password }];
-  });
-  await users.replaceAll(usersOf(complete, acls));
-  if (listed.some(({ password = '' }) => password === ''))
-    throw new OperationFailed('refused', 'the master sends passwords only by TLS: set useTLS=true, or set them on every broker');
+  return new Map(acls.map((acl) => [usernameOf(acl.subject), acl]));
+}
+
+/** @returns undefined when the user has to be left out */
+function withPassword(info: UserInfo, known: User | undefined, problems: Set<string>): Omit<User, 'policies'> | undefined {
+  if (!info.password) problems.add('the master sends passwords only by TLS: set useTLS=true, or set them on every broker');
+  const password = info.password || known?.password;
+  try {
+    return password === undefined ? undefined : userOf({ ...info, password });
+  } catch (error) {
+    problems.add(messageOf(error));
+    return undefined;
+  }
+}
+
+/** One unreadable policy takes all policies from its user, because it may be a `Deny`. */
+function readPolicies(acl: AclInfo | undefined, problems: Set<string>): User['policies'] {
+  const policies = (acl?.policies ?? [])
+    .map((policy) => ({ ...policy, entries: (policy.entries ?? []).filter(({ resource = '' }) => !MATCHES_NOTHING.test(resource)) }))
+    .filter(({ entries }) => entries.length > 0);
+  try {
+    return policiesOf({ policies });
+  } catch (error) {
+    problems.add(`${acl?.subject ?? ''} has no permissions on this broker: ${messageOf(error)}`);
+    return [];
+  }
 }

@@ -1,0 +1,48 @@
+import { DLQ_PREFIX, groupProblem, isDlqTopic, isRetryTopic, RETRY_PREFIX, topicProblem } from '../protocol/index.js';
+import type { Action } from './access-control.js';
+import type { PolicyEntry } from './policy.js';
+import { printResourcePattern, type ResourcePattern } from './resource-pattern.js';
+import type { User } from './user.js';
+
+/** The actions that requests need on each type of resource. */
+const checkedActions: Readonly<Record<'Topic' | 'Group' | 'Cluster', readonly Action[]>> = {
+  Topic: ['Pub', 'Sub', 'Create', 'Update', 'Delete', 'Get'],
+  Group: ['Sub', 'Create', 'Update', 'Delete', 'Get'],
+  Cluster: ['Update', 'Get', 'List'],
+};
+
+/** One sentence for each policy that can never have an effect, with the reason. */
+export function voidPolicies({ userType, policies }: Pick<User, 'userType' | 'policies'>): string[] {
+  return policies
+    .flatMap(({ entries }) => entries)
+    .flatMap((entry) => {
+      const reason = userType === 'Super' ? superUserProblem(entry) : (nameProblem(entry.resource) ?? actionProblem(entry));
+      return reason === undefined ? [] : [`the policy for ${printResourcePattern(entry.resource)} has no effect: ${reason}`];
+    });
+}
+
+/** A plain `Allow` is true of a super user, and prepares its change to a normal one. */
+function superUserProblem({ decision, sources }: PolicyEntry): string | undefined {
+  return decision === 'Deny' || sources.length > 0 ? 'a super user may do everything, so make the user a normal one first' : undefined;
+}
+
+function nameProblem(resource: ResourcePattern): string | undefined {
+  const { type, match, name } = resource;
+  if (match === 'any' || (type !== 'Topic' && type !== 'Group')) return undefined;
+  if (isRetryTopic(name)) {
+    const group = printResourcePattern({ ...resource, type: 'Group', name: name.slice(RETRY_PREFIX.length) });
+    return `a retry topic counts as its group, so name ${group}`;
+  }
+  if (type === 'Group' && isDlqTopic(name))
+    return `${DLQ_PREFIX} begins the name of a topic, so name ${printResourcePattern({ ...resource, type: 'Topic' })}`;
+  return type === 'Topic' ? topicProblem(name) : groupProblem(name);
+}
+
+function actionProblem({ resource: { type }, actions }: PolicyEntry): string | undefined {
+  if (type === 'Any') return undefined;
+  if (type === 'Namespace')
+    return 'no request is checked against a namespace, so name its topics and groups, as in Topic:dev%* and Group:dev%*';
+  const checked = checkedActions[type];
+  if (actions.some((action) => action === 'All' || checked.includes(action))) return undefined;
+  return `requests need only ${checked.join(', ')} on a ${type.toLowerCase()}`;
+}
