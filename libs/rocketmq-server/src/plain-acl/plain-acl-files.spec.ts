@@ -41,17 +41,19 @@ const expected = [
         policyType: 'Custom',
         entries: [
           { resource: 'Topic:topicA', actions: ['All'], decision: 'Deny' },
-          { resource: 'Topic:topicB', actions: ['Pub', 'Sub'], decision: 'Allow' },
-          { resource: 'Topic:topicC', actions: ['Sub'], decision: 'Allow' },
+          { resource: 'Topic:topicB', actions: ['Pub', 'Sub', 'Get'], decision: 'Allow' },
+          { resource: 'Topic:topicC', actions: ['Sub', 'Get'], decision: 'Allow' },
           { resource: 'Group:groupA', actions: ['All'], decision: 'Deny' },
-          { resource: 'Group:groupB', actions: ['Pub', 'Sub'], decision: 'Allow' },
+          { resource: 'Group:groupB', actions: ['Sub', 'Get'], decision: 'Allow' },
+          { resource: 'Topic:RMQ_SYS_TRACE_TOPIC', actions: ['Pub'], decision: 'Allow' },
         ],
       },
       {
         policyType: 'Default',
         entries: [
+          { resource: 'Topic:%DLQ%*', actions: ['All'], decision: 'Deny' },
           { resource: 'Topic:*', actions: ['All'], decision: 'Deny' },
-          { resource: 'Group:*', actions: ['Sub'], decision: 'Allow' },
+          { resource: 'Group:*', actions: ['Sub', 'Get'], decision: 'Allow' },
         ],
       },
     ],
@@ -78,6 +80,7 @@ describe('the accounts of RocketMQ 4.x', () => {
   it.each<[string, string | Uint8Array]>([
     ['as Apache ships it', shipped],
     ['with the line ends of Windows', shipped.replaceAll('\n', '\r\n')],
+    ['with CR alone as line end, after a comment', `# accounts\n${shipped}`.replaceAll('\n', '\r')],
     ['with a byte order mark', `\uFEFF${shipped}`],
     ['in UTF-16', Buffer.from(`\uFEFF${shipped}`, 'utf16le')],
     ['with quotes', shipped.replace('12345678', "'12345678'").replace('topicB=PUB|SUB', '"topicB=PUB|SUB"')],
@@ -86,7 +89,7 @@ describe('the accounts of RocketMQ 4.x', () => {
   ])('become users from a file %s', (_, content) => {
     write('plain_acl.yml', content);
     expect(read()).toEqual(expected);
-    expect(warnings).toEqual([expect.stringContaining('["10.10.103.*","192.168.0.*"]')]);
+    expect(warnings).toEqual([expect.stringContaining('["10.10.103.*","192.168.0.*"]'), expect.stringContaining('_REPLY_TOPIC')]);
   });
 
   it('keep a password that YAML could take for a number or a date', () => {
@@ -106,6 +109,18 @@ describe('the accounts of RocketMQ 4.x', () => {
       ['admin', 'admin-secret'],
       ['shop', 'new-secret'],
     ]);
+    expect(warnings).toContainEqual(expect.stringMatching(/second account.*shop/));
+  });
+
+  it.each([
+    ['admin: true, topicPerms: [orders=PUB]', 'no super user'],
+    ['topicPerms: [orders=PUB, orders=SUB]', 'orders is listed more than once'],
+    ['groupPerms: ["%RETRY%billing=SUB"]', '%RETRY%billing in groupPerms had no effect'],
+    ['topicPerms: [RMQ_SYS_TRACE_TOPIC=DENY]', 'refuses its message traces'],
+  ])('name what differs from the text of an account with %s', (more, difference) => {
+    write('plain_acl.yml', `accounts:\n- {accessKey: shop, secretKey: secret, ${more}}\n`);
+    read();
+    expect(warnings).toContainEqual(expect.stringContaining(difference));
   });
 
   it.each<[string, string | Uint8Array, string]>([
@@ -132,5 +147,6 @@ describe('the accounts of RocketMQ 4.x', () => {
     expect(warnings).toEqual([expect.stringContaining('there is no file with accounts')]);
     write('plain_acl.yml', '# nothing\n');
     expect(read()).toEqual([]);
+    expect(warnings[1]).toContain('the files have no accounts');
   });
 });

@@ -1,7 +1,16 @@
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { decodeText, type Logger } from 'rocketmq-core/service';
-import { readPlainAcl, type MigratedUser } from './plain-acl.js';
+import type { MigratedUser } from './account-policies.js';
+import { readPlainAcl, type MigratedAccount } from './plain-acl.js';
+
+/** RocketMQ 4.x checks no permission for these requests. */
+const NO_LONGER_FREE = [
+  'answering requests needs Pub on Topic:<cluster>_REPLY_TOPIC',
+  'sending batches and ending transactions need Pub on the topic',
+  'resetting offsets needs Update on the group and the topic',
+  'reading lists, settings and figures needs Get on the cluster, or on a topic or group that the account may not consume',
+];
 
 /**
  * Reads the accounts of RocketMQ 4.x: every YAML file below `conf/acl`, then `conf/plain_acl.yml`. The first account with a name counts. As Java:
@@ -19,8 +28,28 @@ export function readPlainAclFiles(home: string, logger: Logger): readonly Migrat
     logger.log('warn', 'white lists of addresses are not migrated: these clients now need an AccessKey and a SecretKey', {
       whiteAddresses,
     });
+  const users = usersOf(
+    read.flatMap((file) => file.accounts),
+    logger,
+  );
+  if (paths.length > 0 && users.length === 0)
+    logger.log('warn', 'migrateAuthFromV1Enabled=true, but the files have no accounts', { paths });
+  if (users.some(({ userType }) => userType === 'Normal'))
+    logger.log('warn', 'some requests that RocketMQ 4.x allowed to every account now need a policy', { needs: NO_LONGER_FREE });
+  return users;
+}
+
+function usersOf(accounts: readonly MigratedAccount[], logger: Logger): MigratedUser[] {
   const users = new Map<string, MigratedUser>();
-  for (const user of read.flatMap((file) => file.users)) if (!users.has(user.username)) users.set(user.username, user);
+  for (const { user, differences } of accounts) {
+    const { username } = user;
+    if (users.has(username)) {
+      logger.log('warn', 'a second account with the same accessKey is not migrated', { username });
+      continue;
+    }
+    users.set(username, user);
+    if (differences.length > 0) logger.log('warn', 'an account is not migrated as it is written', { username, differences });
+  }
   return [...users.values()];
 }
 
@@ -33,7 +62,8 @@ function yamlFilesBelow(folder: string): string[] {
 }
 
 function textOf(path: string): string {
-  const text = decodeText(readFileSync(path));
+  // Java's parser takes a lone CR for a line end, as YAML 1.1 does.
+  const text = decodeText(readFileSync(path)).replace(/\r(?!\n)/g, '\n');
   const damagedAt = text.indexOf('\uFFFD');
   if (damagedAt < 0) return text;
   const line = text.slice(0, damagedAt).split('\n').length;

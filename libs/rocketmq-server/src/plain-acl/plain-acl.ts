@@ -1,21 +1,16 @@
+import { isRetryTopic, RETRY_PREFIX, TRACE_TOPIC } from 'rocketmq-core/internal';
+import { rightsOf, type Account, type MigratedUser, type Permission } from './account-policies.js';
 import { YamlFile } from './yaml-file.js';
 
-interface PolicyEntry {
-  readonly resource: string;
-  readonly actions: readonly string[];
-  readonly decision: 'Allow' | 'Deny';
-}
-
-/** An account of RocketMQ 4.x as a user with its policies, in the words of `mqadmin`. */
-export interface MigratedUser {
-  readonly username: string;
-  readonly password: string;
-  readonly userType: 'Super' | 'Normal';
-  readonly policies: readonly { readonly policyType: 'Custom' | 'Default'; readonly entries: readonly PolicyEntry[] }[];
+export interface MigratedAccount {
+  readonly user: MigratedUser;
+  /** What a reader of the file would expect and the user does not get. */
+  readonly differences: readonly string[];
+  readonly whiteAddress: string | undefined;
 }
 
 export interface PlainAcl {
-  readonly users: readonly MigratedUser[];
+  readonly accounts: readonly MigratedAccount[];
   /** Clients at these addresses needed no signature. Users of 5.x always do. */
   readonly whiteAddresses: readonly string[];
 }
@@ -32,16 +27,18 @@ const accountKeys = [
   'groupPerms',
 ] as const;
 
-const permissions: ReadonlyMap<string, Omit<PolicyEntry, 'resource'>> = new Map([
-  ['DENY', { actions: ['All'], decision: 'Deny' }],
-  ['PUB', { actions: ['Pub'], decision: 'Allow' }],
-  ['SUB', { actions: ['Sub'], decision: 'Allow' }],
-  ['PUB|SUB', { actions: ['Pub', 'Sub'], decision: 'Allow' }],
-  ['SUB|PUB', { actions: ['Pub', 'Sub'], decision: 'Allow' }],
+type AccountFields = Partial<Record<(typeof accountKeys)[number], unknown>>;
+
+const permissions: ReadonlyMap<string, Permission> = new Map([
+  ['DENY', []],
+  ['PUB', ['Pub']],
+  ['SUB', ['Sub']],
+  ['PUB|SUB', ['Pub', 'Sub']],
+  ['SUB|PUB', ['Pub', 'Sub']],
 ]);
 
 /**
- * Reads a `plain_acl.yml`. As Java: AuthMigrator.
+ * Reads a `plain_acl.yml`. As Java 4.9: PlainPermissionManager.
  * @throws Error that names the line
  */
 export function readPlainAcl(path: string, text: string): PlainAcl {
@@ -50,48 +47,63 @@ export function readPlainAcl(path: string, text: string): PlainAcl {
   const read = file.items(accounts).map((account) => readAccount(file, account));
   const ofAll = file.items(globalWhiteRemoteAddresses).map((address) => file.text(address));
   const whiteAddresses = [...ofAll, ...read.map(({ whiteAddress }) => whiteAddress)].filter((address) => address !== undefined);
-  return { users: read.map(({ user }) => user), whiteAddresses };
+  return { accounts: read, whiteAddresses };
 }
 
-function readAccount(file: YamlFile, node: unknown): { readonly user: MigratedUser; readonly whiteAddress: string | undefined } {
+function readAccount(file: YamlFile, node: unknown): MigratedAccount {
   const fields = file.fields(node, accountKeys);
   const username = file.text(fields.accessKey)?.trim() ?? '';
   const password = file.text(fields.secretKey) ?? '';
   if (username === '' || password.trim() === '') throw file.problem(node, 'an account needs an accessKey and a secretKey');
-  const custom = [...resourcePermissions(file, 'Topic', fields.topicPerms), ...resourcePermissions(file, 'Group', fields.groupPerms)];
-  const fallback = [
-    ...defaultPermission(file, 'Topic', fields.defaultTopicPerm),
-    ...defaultPermission(file, 'Group', fields.defaultGroupPerm),
-  ];
-  const policies = [
-    { policyType: 'Custom', entries: custom },
-    { policyType: 'Default', entries: fallback },
-  ] as const;
-  const isAdmin = /^(true|yes|on)$/i.test(file.text(fields.admin) ?? '');
+  const differences: string[] = [];
+  const account = { isAdmin: /^(true|yes|on)$/i.test(file.text(fields.admin) ?? ''), ...readPermissions(file, fields, differences) };
+  if (account.isAdmin && account.hasLists)
+    differences.push('this admin has topicPerms or groupPerms, so it becomes a normal user who may administer, and no super user');
+  if (account.topics.listed.get(TRACE_TOPIC)?.includes('Pub') === false)
+    differences.push(`its entry for ${TRACE_TOPIC} now refuses its message traces`);
+  return { user: { username, password, ...rightsOf(account) }, differences, whiteAddress: file.text(fields.whiteRemoteAddress) };
+}
+
+/** 4.x keeps one table, in which a group stands as its retry topic. It reads the groups first, and the last line for a name counts. */
+function readPermissions(file: YamlFile, fields: AccountFields, differences: string[]): Omit<Account, 'isAdmin'> {
+  const [ofGroups, ofTopics] = [namedPermissions(file, 'group', fields.groupPerms), namedPermissions(file, 'topic', fields.topicPerms)];
+  const [topics, groups] = [new Map<string, Permission>(), new Map<string, Permission>()];
+  const put = (table: Map<string, Permission>, name: string, permission: Permission) => {
+    if (table.has(name)) differences.push(`${name} is listed more than once, and only the last line counts`);
+    table.set(name, permission);
+  };
+  const ofGroup = (permission: Permission) => permission.filter((action) => action === 'Sub');
+  for (const [name, permission] of ofGroups) {
+    if (isRetryTopic(name)) differences.push(`${name} in groupPerms had no effect and is dropped`);
+    else put(groups, name, ofGroup(permission));
+  }
+  for (const [name, permission] of ofTopics) {
+    if (isRetryTopic(name)) put(groups, name.slice(RETRY_PREFIX.length), ofGroup(permission));
+    else put(topics, name, permission);
+  }
   return {
-    user: { username, password, userType: isAdmin ? 'Super' : 'Normal', policies: policies.filter(({ entries }) => entries.length > 0) },
-    whiteAddress: file.text(fields.whiteRemoteAddress),
+    hasLists: ofGroups.length + ofTopics.length > 0,
+    topics: { listed: topics, others: defaultPermission(file, fields.defaultTopicPerm) },
+    groups: { listed: groups, others: ofGroup(defaultPermission(file, fields.defaultGroupPerm)) },
   };
 }
 
 /** `topicA=PUB|SUB` in each line. */
-function resourcePermissions(file: YamlFile, type: 'Topic' | 'Group', list: unknown): PolicyEntry[] {
+function namedPermissions(file: YamlFile, what: 'topic' | 'group', list: unknown): (readonly [string, Permission])[] {
   return file.items(list).map((item) => {
     const [name = '', permission, ...more] = (file.text(item) ?? '').split('=').map((part) => part.trim());
-    if (name === '' || name.includes('*') || permission === undefined || more.length > 0)
-      throw file.problem(item, `a name and a permission expected, as in ${type.toLowerCase()}A=PUB|SUB`);
-    const resource = type === 'Group' ? name.replace(/^%RETRY%/, '') : name;
-    return { resource: `${type}:${resource}`, ...permissionOf(file, item, permission) };
+    if (name === '' || name === RETRY_PREFIX || name.includes('*') || permission === undefined || more.length > 0)
+      throw file.problem(item, `a name and a permission expected, as in ${what}A=PUB|SUB`);
+    return [name, permissionOf(file, item, permission)];
   });
 }
 
-function defaultPermission(file: YamlFile, type: 'Topic' | 'Group', node: unknown): PolicyEntry[] {
-  const permission = file.text(node)?.trim() ?? '';
-  return permission === '' ? [] : [{ resource: `${type}:*`, ...permissionOf(file, node, permission) }];
+function defaultPermission(file: YamlFile, node: unknown): Permission {
+  return permissionOf(file, node, file.text(node)?.trim() || 'DENY');
 }
 
 /** RocketMQ 4.x denies everything for a permission that it does not know; AuthMigrator would allow everything. */
-function permissionOf(file: YamlFile, node: unknown, text: string): Omit<PolicyEntry, 'resource'> {
+function permissionOf(file: YamlFile, node: unknown, text: string): Permission {
   const permission = permissions.get(text);
   if (permission === undefined) throw file.problem(node, `the permission is not one of ${[...permissions.keys()].join(', ')}`);
   return permission;
