@@ -99,6 +99,35 @@ describe('a client with a namespace', () => {
     expect(await producer.recall('orders', recallHandle)).toBe(messageId);
   });
 
+  it('keeps a topic to itself whose name only looks like that for replies', async () => {
+    await producer.send({ topic: 'PAYMENT_REPLY_TOPIC', body: 'mine' });
+    const { inbox } = await consume(plain, { group: 'Watch', topic: 'dev%PAYMENT_REPLY_TOPIC' }, () => undefined);
+    await inbox.until(1);
+    const [name] = (await plain.admin().cluster.info()).clusterAddrTable.keys();
+    const fresh = await cluster.client({ namespace: 'prod' });
+    expect(await fresh.admin().topics.route('PAYMENT_REPLY_TOPIC')).toBeUndefined();
+    expect(await fresh.admin().topics.route(`${name}_REPLY_TOPIC`)).toBeDefined();
+  });
+
+  it('gives and takes policies for the topics and groups of its namespace', async () => {
+    const [name] = (await plain.admin().cluster.info()).clusterAddrTable.keys();
+    const [address = ''] = await plain.admin().topics.brokersOf('TBW102');
+    const { users, acls } = (await cluster.client({ namespace: 'dev' })).admin();
+    const put = (...resources: string[]) =>
+      acls.put(
+        'shop',
+        resources.map((resource) => ({ resource, actions: ['All'], decision: 'Allow' })),
+      );
+    await users.create({ username: 'shop', password: 'secret' }, { address });
+    const shared = [`Topic:${name}_REPLY_TOPIC`, 'Topic:RMQ_SYS_TRACE_TOPIC', 'Group:TOOLS_CONSUMER', `Cluster:${name}`];
+    await put(...shared, 'Topic:orders', 'Topic:%DLQ%bill*', 'Group:*', 'Topic:gone');
+    await acls.delete('shop', { resource: 'Topic:gone' });
+    const entries = (await acls.get('shop', address))?.policies?.[0]?.entries ?? [];
+    expect(entries.map(({ resource }) => resource)).toEqual([...shared, 'Topic:dev%orders', 'Topic:%DLQ%dev%bill*', 'Group:dev%*']);
+    await expect(put('*')).rejects.toThrow('beyond the namespace dev');
+    await expect(put('Cluster:Mistyped')).rejects.toThrow(`the clusters are ${name}`);
+  });
+
   it('is polled for messages', async () => {
     await producer.send({ topic: 'orders', body: 'x' });
     const consumer = dev.litePullConsumer({ group: 'L', consumeFromWhere: 'CONSUME_FROM_FIRST_OFFSET' });

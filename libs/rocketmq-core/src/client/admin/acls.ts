@@ -8,11 +8,12 @@ import {
   decodeAclList,
   encodeAclInfo,
 } from '../../protocol/index.js';
+import { InvalidInput } from '../errors.js';
 import type { AdminCall, AdminCallLimits, AdminTarget } from './admin-call.js';
 
 /** What a user may do with some resources. */
 export interface PolicySettings {
-  /** `Topic:orders`, `Topic:orders*`, `Topic:*`, the same with `Group` and `Cluster`, or `*` for everything. */
+  /** `Topic:orders`, `Topic:orders*`, `Topic:*`, the same with `Group` and `Cluster`, or `*` for everything. In a client with a namespace, topics and groups are those of the namespace. */
   readonly resource: string;
   readonly actions: readonly ('All' | 'Pub' | 'Sub' | 'Create' | 'Update' | 'Delete' | 'Get' | 'List')[];
   /** IP addresses and CIDR blocks of clients. Default: all. */
@@ -28,7 +29,7 @@ export class AclAdmin {
 
   /**
    * Gives policies to a user on every broker of the target. A policy replaces an earlier one of its type for the same resource.
-   * @throws CallRefused when there is no such user, OperationFailed
+   * @throws CallRefused when there is no such user or a policy cannot have an effect, InvalidInput, OperationFailed
    */
   async put(
     username: string,
@@ -37,7 +38,12 @@ export class AclAdmin {
     limits: AdminCallLimits = {},
   ): Promise<void> {
     const subject = subjectOf(username);
-    const body = encodeAclInfo({ subject, policies: policyInfosOf(policies) });
+    const inCluster: PolicySettings[] = [];
+    for (const policy of policies) {
+      await this.checkResource(policy.resource, target, limits);
+      inCluster.push({ ...policy, resource: await this.resourceInCluster(policy.resource, limits) });
+    }
+    const body = encodeAclInfo({ subject, policies: policyInfosOf(inCluster) });
     for (const address of await this.call.masters(target, limits))
       await this.call.broker(address, AuthCreateAcl, { subject }, { ...limits, body });
   }
@@ -50,13 +56,13 @@ export class AclAdmin {
     const { resource, policyType, target = 'all', ...limits } = options;
     const header = {
       subject: subjectOf(username),
-      ...(resource !== undefined && { resource }),
+      ...(resource !== undefined && { resource: await this.resourceInCluster(resource, limits) }),
       ...(policyType !== undefined && { policyType }),
     };
     for (const address of await this.call.masters(target, limits)) await this.call.broker(address, AuthDeleteAcl, header, limits);
   }
 
-  /** The policies of a user on one broker. @returns undefined when it has none @throws CallRefused when there is no such user */
+  /** The policies of a user on one broker, with the long names of all namespaces. @returns undefined when it has none @throws CallRefused when there is no such user */
   async get(username: string, address: string, limits: AdminCallLimits = {}): Promise<AclInfo | undefined> {
     const { body } = await this.call.broker(address, AuthGetAcl, { subject: subjectOf(username) }, limits);
     return body === undefined ? undefined : decodeAclInfo(body);
@@ -74,6 +80,32 @@ export class AclAdmin {
     };
     const { body } = await this.call.broker(address, AuthListAcl, header, limits);
     return body === undefined ? [] : decodeAclList(body);
+  }
+
+  /** Refuses what a broker cannot know to be wrong. @throws InvalidInput */
+  private async checkResource(resource: string, target: AdminTarget, limits: AdminCallLimits): Promise<void> {
+    const { namespace } = this.call;
+    if (namespace !== undefined && /^(any:)?\*$/i.test(resource))
+      throw new InvalidInput(
+        'resource',
+        `* reaches beyond the namespace ${namespace.name}: name Topic:* and Group:*, or use a client without a namespace`,
+      );
+    const [, name, star] = /^cluster:([^*]+)(\*)?$/i.exec(resource) ?? [];
+    // A broker that is named by its address may have no name server.
+    if (name === undefined || (typeof target === 'object' && 'address' in target)) return;
+    const clusters = [...(await this.call.clusterInfo(limits)).clusterAddrTable.keys()];
+    if (clusters.length > 0 && !clusters.some((cluster) => (star === undefined ? cluster === name : cluster.startsWith(name))))
+      throw new InvalidInput('resource', `the policy for ${resource} has no effect: the clusters are ${clusters.join(', ')}`);
+  }
+
+  /** `Topic:dev%orders` for `Topic:orders`, and `Topic:dev%*` for `Topic:*`. */
+  private async resourceInCluster(resource: string, limits: AdminCallLimits): Promise<string> {
+    const { namespace } = this.call;
+    const [, type, name] = /^(topic|group):(.+)$/i.exec(resource) ?? [];
+    if (namespace === undefined || name === undefined) return resource;
+    // The answer teaches the namespace the names of the clusters.
+    if (namespace.mayBeReplyTopic(name)) await this.call.clusterInfo(limits);
+    return `${type}:${namespace.add(name)}`;
   }
 }
 

@@ -17,10 +17,25 @@ describe('a namespace', () => {
     expect([dev.has(full), dev.has(short)]).toEqual([true, false]);
   });
 
-  it.each(['', 'TBW102', 'RMQ_SYS_TRACE_TOPIC', 'rmq_sys_wheel_timer', 'CID_RMQ_SYS_x', 'TOOLS_CONSUMER', 'DefaultCluster_REPLY_TOPIC'])(
+  it.each(['', 'TBW102', 'RMQ_SYS_TRACE_TOPIC', 'rmq_sys_wheel_timer', 'CID_RMQ_SYS_x', 'TOOLS_CONSUMER'])(
     'leaves %j alone, which every namespace shares',
     (name) => expect(dev.add(name)).toBe(name),
   );
+
+  it('shares only the topics for replies that belong to a cluster', () => {
+    const prod = new Namespace('prod');
+    prod.noteCluster('East');
+    expect(['East_REPLY_TOPIC', 'PAYMENT_REPLY_TOPIC'].map((name) => prod.add(name))).toEqual([
+      'East_REPLY_TOPIC',
+      'prod%PAYMENT_REPLY_TOPIC',
+    ]);
+  });
+
+  it.each([
+    ['topic[dev%orders] not exist', 'topic[orders] not exist'],
+    ['User:shop has no permission to access Topic:%DLQ%dev%G from 10.0.0.1', undefined],
+    ['No default permission for group=dev%G', undefined],
+  ])('leaves the texts of brokers, except for resources: %s', (text, short) => expect(dev.removeIn(text)).toBe(short ?? text));
 
   it.each(['a%b', 'ä', 'a b', 'x'.repeat(65)])('is not %j', (name) => {
     expect(() => resolveClientOptions({ namesrvAddr: '127.0.0.1:9876', namespace: name })).toThrow(

@@ -13,6 +13,8 @@ import { InvalidInput } from '../errors.js';
 const SEPARATOR = '%';
 const LENGTH_MAX = 64;
 const REPLY_TOPIC_END = replyTopic('');
+/** What stands before a name in a refusal of access control, in 5.x and in 4.9. */
+const RESOURCE_START = /(?:Topic:|Group:|permission for (?:topic|group)=)(?:%DLQ%|%RETRY%)?$/;
 
 /**
  * Converts the names of topics and groups between the form of the application, `orders`, and that of the cluster, `dev%orders`. As Java:
@@ -20,6 +22,8 @@ const REPLY_TOPIC_END = replyTopic('');
  */
 export class Namespace {
   private readonly prefix: string;
+  /** The topics for replies of the clusters that a name server has named. Applications have names of the same form. */
+  private readonly replyTopics = new Set<string>();
 
   /** @param sharedTopic a topic that belongs to no namespace @throws InvalidInput */
   constructor(
@@ -39,7 +43,7 @@ export class Namespace {
 
   /** Leaves a name unchanged that has the namespace already, or that all namespaces share. */
   add(name: string): string {
-    if (name === '' || name === this.sharedTopic || this.has(name) || isShared(name)) return name;
+    if (name === '' || name === this.sharedTopic || this.has(name) || isShared(name) || this.replyTopics.has(name)) return name;
     const end = kindEnd(name);
     return name.slice(0, end) + this.prefix + name.slice(end);
   }
@@ -50,9 +54,19 @@ export class Namespace {
     return name.startsWith(this.prefix, end) ? name.slice(0, end) + name.slice(end + this.prefix.length) : name;
   }
 
-  /** Removes the namespace from the names in a text of a broker. */
+  /** Removes the namespace from the names in a text of a broker. A resource keeps it, because its readers copy it into a policy. */
   removeIn(text: string): string {
-    return text.replaceAll(this.prefix, '');
+    return text.replaceAll(this.prefix, (prefix, at: number) => (RESOURCE_START.test(text.slice(0, at)) ? prefix : ''));
+  }
+
+  /** Unlike in Java, all namespaces share the topic for the replies of a cluster: it would have to be created for each one. */
+  noteCluster(cluster: string): void {
+    this.replyTopics.add(replyTopic(cluster));
+  }
+
+  /** Whether the form of the name in the cluster depends on the names of the clusters. */
+  mayBeReplyTopic(name: string): boolean {
+    return name.endsWith(REPLY_TOPIC_END) && kindEnd(name) === 0 && this.add(name) !== name;
   }
 }
 
@@ -63,6 +77,5 @@ function kindEnd(name: string): number {
   return isDlqTopic(name) ? DLQ_PREFIX.length : 0;
 }
 
-// Unlike Java, also the groups that every broker has and the topics for replies: with a namespace these would have to be created first.
-const isShared = (name: string): boolean =>
-  isSystemTopic(name) || isSystemGroup(name) || isPredefinedGroup(name) || name.endsWith(REPLY_TOPIC_END);
+// Unlike Java, also the groups that every broker has: with a namespace these would have to be created first.
+const isShared = (name: string): boolean => isSystemTopic(name) || isSystemGroup(name) || isPredefinedGroup(name);

@@ -1,4 +1,12 @@
-import type { Command, HeaderOf } from '../../protocol/index.js';
+import {
+  type Command,
+  decodeClusterInfo,
+  decodeTopicRouteData,
+  GetBrokerClusterInfo,
+  GetRouteinfoByTopic,
+  type HeaderOf,
+  ResponseCode,
+} from '../../protocol/index.js';
 import { type Answer, type CallOptions, type RemotingClient, type Reply, type Route, route } from '../../remoting/index.js';
 import type { Namespace } from './namespace.js';
 import { renamedAnswerBody, renamedHeader, renamedRequestBody } from './wire-names.js';
@@ -22,7 +30,12 @@ export class NamespacedRemoting implements Remoting {
   }
 
   async invoke<C extends Command>(address: string, command: C, header: HeaderOf<C['request']>, options: CallOptions): Promise<Answer<C>> {
+    const { topic } = header as { readonly topic?: string };
+    // Each use of a topic begins with its route. The route of the name as it is shows whether a cluster has it for its replies.
+    if (command === (GetRouteinfoByTopic as Command) && this.namespace.mayBeReplyTopic(topic ?? ''))
+      this.noteClusters(command, await this.remoting.invoke(address, command, header, options));
     const answer = await this.remoting.invoke(address, command, this.header(command, header), this.options(command, options));
+    this.noteClusters(command, answer);
     const remark = answer.remark === undefined ? undefined : this.namespace.removeIn(answer.remark);
     const body = answer.body && renamedAnswerBody(command, answer.body, this.remove);
     return { ...answer, remark, body };
@@ -35,6 +48,14 @@ export class NamespacedRemoting implements Remoting {
     options: Partial<Omit<CallOptions, 'failWhenFull'>> = {},
   ): Promise<void> {
     return this.remoting.oneway(address, command, this.header(command, header), this.options(command, options));
+  }
+
+  private noteClusters(command: Command, { code, body }: Pick<Answer<Command>, 'code' | 'body'>): void {
+    if (code !== ResponseCode.SUCCESS) return;
+    if (command === GetRouteinfoByTopic)
+      for (const { cluster } of decodeTopicRouteData(body).brokerDatas) this.namespace.noteCluster(cluster);
+    if (command === GetBrokerClusterInfo)
+      for (const cluster of decodeClusterInfo(body).clusterAddrTable.keys()) this.namespace.noteCluster(cluster);
   }
 
   private header<C extends Command>(command: C, header: HeaderOf<C['request']>): HeaderOf<C['request']> {
