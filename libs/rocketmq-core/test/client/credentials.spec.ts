@@ -45,6 +45,26 @@ describe('a client with credentials', () => {
     expect(received[0]?.fields).toMatchObject({ AccessKey: 'shop', SecurityToken: 'token' });
   });
 
+  it('sends half of a surrogate pair as the character that it signs', async () => {
+    const producer = client.producer({ group: 'P' });
+    await producer.start();
+    for (const body of ['x', 'x'.repeat(4000)]) await producer.send({ topic: 'T', body, properties: { preview: 'thanks 😀'.slice(0, 8) } });
+    const sent = { isSigned: true, fields: { i: expect.stringContaining('thanks \uFFFD') as unknown } };
+    expect(received.filter(({ name }) => name === 'SEND_MESSAGE_V2')).toMatchObject([sent, sent]);
+  });
+
+  it('does not start a new group that may not ask where it begins, but one that has an offset', async () => {
+    broker.check = ({ frame }) => {
+      if (commandByCode(frame.code)?.name === 'GET_MAX_OFFSET') throw new RequestRejected(ResponseCode.NO_PERMISSION, 'no');
+    };
+    const options = { group: 'C', subscriptions: new Map([['T', '*']]), consumeFromWhere: 'CONSUME_FROM_TIMESTAMP' } as const;
+    const consumer = client.pushConsumer({ ...options, onMessage: () => undefined });
+    broker.hasOffset = false;
+    await expect(consumer.start()).rejects.toMatchObject({ responseCode: 16, remark: expect.stringContaining('needs Get') as unknown });
+    broker.hasOffset = true;
+    await consumer.start();
+  });
+
   it('uses the keys of now', async () => {
     const producer = client.producer({ group: 'P' });
     await producer.start();

@@ -44,6 +44,8 @@ export class ScriptedBroker {
   replicas: Record<number, ScriptedBroker> = { 0: this };
   /** Whether the topic is there. */
   hasTopic = true;
+  /** Whether groups have a committed offset. */
+  hasOffset = true;
   /** Heartbeats are answered after this. */
   heartbeatGate: Promise<unknown> = Promise.resolve();
   private address = '';
@@ -100,7 +102,7 @@ export class ScriptedBroker {
       }),
       on(UnregisterClient, () => ({ code: 0 })),
       on(GetConsumerListByGroup, () => ({ code: 0, body: encodeGetConsumerListByGroupResponseBody({ consumerIdList: [this.clientId] }) })),
-      on(QueryConsumerOffset, () => ({ code: 0, header: { offset: 7 } })),
+      on(QueryConsumerOffset, () => (this.hasOffset ? { code: 0, header: { offset: 7 } } : { code: ResponseCode.QUERY_NOT_FOUND })),
       on(UpdateConsumerOffset, () => ({ code: this.commitCode, remark: 'as the test wants' })),
       on(GetMinOffset, () => ({ code: 0, header: { offset: 3 } })),
       on(GetMaxOffset, () => ({ code: 0, header: { offset: 9 } })),

@@ -2,6 +2,7 @@ import { setImmediate as turn } from 'node:timers/promises';
 import { OperationFailed } from '../../base/index.js';
 import type { ConsumerRunningInfo } from '../../protocol/index.js';
 import type { LogLevel } from '../../runtime/index.js';
+import { CallRefused } from '../errors.js';
 import { subscriptionData } from '../instance/group-table.js';
 import { SubscriptionCheck } from './subscription-check.js';
 import { subscribe } from './subscription-table.js';
@@ -12,6 +13,7 @@ type Members = Record<string, string | Error>;
 function create(clientId: string, members: Members) {
   const asked: string[] = [];
   const errors: Record<string, unknown>[] = [];
+  const warnings: string[] = [];
   const subscribed = (tags: string) => [subscribe('T', tags, 1), subscribe('%RETRY%G', '*', 1)];
   const check = new SubscriptionCheck({
     group: 'G',
@@ -25,15 +27,21 @@ function create(clientId: string, members: Members) {
         if (tags instanceof Error) return Promise.reject(tags);
         return Promise.resolve({ subscriptionSet: subscribed(tags).map(subscriptionData) } as unknown as ConsumerRunningInfo);
       },
+      groupSubscriptions: () => Promise.resolve(subscribed('of the group').map(subscriptionData)),
     },
     timeoutMs: 1000,
-    logger: { log: (level: LogLevel, _text, fields = {}) => void (level === 'error' && errors.push({ ...fields })) },
+    logger: {
+      log: (level: LogLevel, text, fields = {}) => {
+        if (level === 'error') errors.push({ ...fields });
+        if (level === 'warn') warnings.push(text);
+      },
+    },
   });
   const observe = async () => {
     check.observe('T', Object.keys(members));
     await turn();
   };
-  return { asked, errors, check, observe };
+  return { asked, errors, warnings, check, observe };
 }
 
 describe('SubscriptionCheck', () => {
@@ -73,5 +81,21 @@ describe('SubscriptionCheck', () => {
     members.b = 'y';
     await observe();
     expect(errors).toHaveLength(1);
+  });
+
+  it('compares with the subscriptions of the group behind a proxy, which cannot ask a member', async () => {
+    const { errors, observe } = create('a', { a: 'x', b: new CallRefused('R', 'h:1', { code: 3, remark: 'not supported' }) });
+    await observe();
+    expect(errors).toMatchObject([{ subscriptions: 'T: x', otherSubscriptions: 'T: of the group' }]);
+  });
+
+  it('says once that it lacks the permission', async () => {
+    const refusal = new CallRefused('R', 'h:1', { code: 16, remark: 'no' });
+    const members: Members = { a: 'x', c: refusal };
+    const { asked, warnings, observe } = create('a', members);
+    await observe();
+    members.b = refusal;
+    await observe();
+    expect([asked, warnings]).toEqual([['c', 'b'], [expect.stringContaining('Get on the group')]]);
   });
 });

@@ -1,7 +1,7 @@
 import { messageOf } from '../../base/index.js';
-import { type ConsumerRunningInfo, isRetryTopic, type SubscriptionData } from '../../protocol/index.js';
+import { isRetryTopic, ResponseCode, type SubscriptionData } from '../../protocol/index.js';
 import type { Logger } from '../../runtime/index.js';
-import { isCallRefused } from '../errors.js';
+import { isCallRefused, isNoPermission } from '../errors.js';
 import type { BrokerCalls } from '../instance/calls.js';
 import { subscriptionData } from '../instance/group-table.js';
 import type { RouteTable } from '../instance/route-table.js';
@@ -12,7 +12,7 @@ export interface SubscriptionCheckParts {
   readonly clientId: string;
   readonly subscribed: () => readonly Subscription[];
   readonly table: Pick<RouteTable, 'brokersOf'>;
-  readonly calls: Pick<BrokerCalls, 'runningInfo'>;
+  readonly calls: Pick<BrokerCalls, 'runningInfo' | 'groupSubscriptions'>;
   readonly timeoutMs: number;
   readonly logger: Logger;
 }
@@ -27,6 +27,7 @@ export class SubscriptionCheck {
   private compared: string | undefined;
   private readonly reported = new Set<string>();
   private conflict: string | undefined;
+  private hasWarned = false;
 
   constructor(private readonly parts: SubscriptionCheckParts) {}
 
@@ -49,18 +50,37 @@ export class SubscriptionCheck {
   }
 
   private async compare(topic: string, other: string): Promise<void> {
-    const { table, calls, group, timeoutMs, logger } = this.parts;
+    const { table, group, logger } = this.parts;
     const [address] = table.brokersOf(topic);
     try {
-      if (address !== undefined) this.judge(other, await calls.runningInfo(address, group, other, { timeoutMs }));
+      if (address !== undefined) this.judge(other, await this.subscriptionsOf(other, address));
     } catch (error) {
       logger.log('debug', 'the subscriptions of another member are not known', { group, clientId: other, error: messageOf(error) });
+      if (isNoPermission(error)) this.warnOnce(error);
       // A broker that refuses the request, for example for want of permission, would refuse it again.
       if (!isCallRefused(error) && this.compared === other) this.compared = undefined;
     }
   }
 
-  private judge(other: string, { subscriptionSet }: ConsumerRunningInfo): void {
+  /** Apache's proxy cannot ask a member. The subscriptions of the group then stand in: they are those of the member that joined last. */
+  private async subscriptionsOf(other: string, address: string): Promise<readonly SubscriptionData[]> {
+    const { calls, group, timeoutMs } = this.parts;
+    try {
+      return (await calls.runningInfo(address, group, other, { timeoutMs })).subscriptionSet;
+    } catch (error) {
+      if (!isCallRefused(error) || error.responseCode !== ResponseCode.REQUEST_CODE_NOT_SUPPORTED) throw error;
+      return calls.groupSubscriptions(address, group, { timeoutMs });
+    }
+  }
+
+  private warnOnce(refusal: Error): void {
+    if (this.hasWarned) return;
+    this.hasWarned = true;
+    const text = 'members with different subscriptions, which lose messages, cannot be found: allow this user Get on the group';
+    this.parts.logger.log('warn', text, { group: this.parts.group, error: refusal.message });
+  }
+
+  private judge(other: string, subscriptionSet: readonly SubscriptionData[]): void {
     const { group, clientId, subscribed, logger } = this.parts;
     const own = textOf(subscribed().map(subscriptionData));
     const others = textOf(subscriptionSet);

@@ -68,6 +68,12 @@ const lost = (sent: boolean) => new OperationFailed('connection', 'lost', { sent
 const [V4_9_7, V5_0_0] = [407, 413];
 
 describe('Sender', () => {
+  it('names the group of a retry topic as the producer group, by which Apache 4.9 and 5.3.3 judge the send', async () => {
+    const { sender, payloadOf, limits, sent } = create([]);
+    for (const topic of ['%RETRY%billing', 'T']) await sender.send(payloadOf({ topic }), 'any', limits);
+    expect(sent.map(({ header }) => header.producerGroup)).toEqual(['billing', 'P']);
+  });
+
   it.each<Partial<OutgoingMessage>>([{ delayMs: 90_000 }, { delaySec: 90 }, { deliverAt: 1_900_000_000_000 }])(
     'does not send %j to a broker without a timer, which would deliver it at once',
     async (delay) => {
