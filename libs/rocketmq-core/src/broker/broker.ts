@@ -214,6 +214,7 @@ export class Broker {
       { name: 'saving of offsets', start: () => saving.start(), stop: () => saving.stop() },
       { name: 'calls to name servers', start: () => parts.nameServers?.startAnyway(), stop: () => this.closeCalls() },
       ...parts.role.stages(),
+      { name: 'retention', start: () => undefined, stop: () => store.stopRetention() },
       { name: 'sampling', start: () => sampling.start(), stop: () => sampling.stop() },
       { name: 'silent clients', start: () => silence.start(), stop: () => silence.stop() },
       { name: 'timers', start: () => undefined, stop: () => parts.stopTimers() },

@@ -12,6 +12,7 @@ export type StoreStatus =
 export class StoreHealth {
   private current: StoreStatus = { kind: 'new' };
   private fullReason: string | undefined;
+  private hasReserve = false;
   private readonly listeners: ((reason: string) => void)[] = [];
 
   constructor(private readonly logger: Logger) {}
@@ -25,6 +26,10 @@ export class StoreHealth {
   /** Whether messages are accepted. */
   get isWritable(): boolean {
     return this.current.kind === 'running' && this.fullReason === undefined;
+  }
+  /** Whether the broker may write stored messages again, and a slave the log of its master. */
+  get acceptsCopies(): boolean {
+    return this.isWritable || (this.isRunning && this.hasReserve);
   }
   /** Why messages are not accepted. */
   get reason(): string {
@@ -40,8 +45,9 @@ export class StoreHealth {
     if (this.current.kind !== 'failed') this.current = { kind: 'closed' };
   }
 
-  /** Refuses new messages until `diskHasRoom`. */
-  diskFull(reason: string): void {
+  /** Refuses new messages until `diskHasRoom`. @param hasReserve whether copies are still accepted */
+  diskFull(reason: string, hasReserve = false): void {
+    this.hasReserve = hasReserve;
     if (this.fullReason === undefined) this.logger.log('error', 'appends are refused until there is room on the disk', { reason });
     this.fullReason = reason;
   }

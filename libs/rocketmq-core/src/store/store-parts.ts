@@ -16,7 +16,7 @@ import { ConsumeQueueBuilder, type Builder } from './dispatch/builders.js';
 import { ReputLoop } from './dispatch/reput-loop.js';
 import { MessageIndex } from './index-file/message-index.js';
 import { storePaths, type StorePaths } from './paths.js';
-import type { ArrivalListener } from './ports.js';
+import type { ArrivalListener, OwedMessages } from './ports.js';
 import { MessageReader } from './reading/message-reader.js';
 import { DiskWatchLoop } from './retention/disk-watch-loop.js';
 import { RetentionLoop } from './retention/retention-loop.js';
@@ -32,6 +32,8 @@ export interface MessageStoreOptions {
   readonly clock: Clock;
   readonly logger: Logger;
   readonly arrivals?: ArrivalListener;
+  /** Retention keeps the segments of these messages. Default: no message is owed. */
+  readonly owed?: OwedMessages;
   /** Default: appends wait for no replica. */
   readonly replication?: StoreReplication | undefined;
   /** Called when appends continue after `writeBlockedSinceMs` had a value. */
@@ -113,6 +115,7 @@ export class StoreParts {
       queues,
       index,
       disk,
+      owed: options.owed,
       background: background.queue(),
       checkpoint: () => checkpoint.values,
     });
@@ -243,13 +246,15 @@ export class StoreParts {
 
   private async shutDown(): Promise<void> {
     if (this.lock === undefined) return;
+    // Before anything is awaited: a read for retention would wait for the reopening that waits for this close.
+    const retentionStopped = this.retention.stop();
     await this.appends.drain();
     this.gate?.close('the store is closed');
     await this.deletions.drained();
     const wasRunning = this.health.isRunning;
     this.health.closed();
     await this.disk.stop();
-    await this.retention.stop();
+    await retentionStopped;
     await this.logFlush.stop();
     await this.queueFlush.stop();
     await this.reput.stop();

@@ -6,7 +6,7 @@ import { ClientInstance, type ClientOptions } from '../../src/client/index.js';
 import { NameServer, type NamesrvConfig } from '../../src/namesrv/index.js';
 import { decodeRecords, QueryConsumerOffset, UpdateConsumerOffset } from '../../src/protocol/index.js';
 import { systemNetwork, type Network } from '../../src/remoting/index.js';
-import { SystemClock, type Logger } from '../../src/runtime/index.js';
+import { NodeFileSystem, SystemClock, type Logger } from '../../src/runtime/index.js';
 import { eventually } from '../../testing/eventually.js';
 import { BrokerFixture } from '../broker/broker-fixture.js';
 
@@ -36,6 +36,15 @@ class SettableClock extends SystemClock {
   }
 }
 
+/** The real disk, with a used share that tests set. */
+class FillableFileSystem extends NodeFileSystem {
+  usedShare = 0;
+
+  override spaceSync(): { total: number; free: number } {
+    return { total: 1000, free: 1000 * (1 - this.usedShare) };
+  }
+}
+
 /** A store that runs as one broker after the other, and a client of the running one. */
 export class Member extends BrokerFixture {
   readonly caller = this.client();
@@ -51,13 +60,13 @@ export class Member extends BrokerFixture {
   }
 
   async runAs(brokerRole: ReplicaConfig['brokerRole'], config: Partial<ReplicaConfig> = {}): Promise<this> {
-    const { nameServer, clock, common } = this.set;
+    const { nameServer, clock, files, common, timerWheelSlots } = this.set;
     const logger: Logger = { log: (_, message, fields) => void this.logs.push(`${message} ${JSON.stringify(fields)}`) };
     const small = { mappedFileSizeCommitLog: 64 * 1024, maxHashSlotNum: 100, maxIndexNum: 10_000, mappedFileSizeTimerLog: 65_536 };
     await this.stop();
     await this.start(
       { ...small, namesrvAddr: nameServer.address, brokerRole, brokerId: 1, ...common, ...config },
-      { clock, logger, network },
+      { clock, files, logger, network, ...(timerWheelSlots && { timerWheelSlots }) },
     );
     return this;
   }
@@ -83,6 +92,9 @@ export class Member extends BrokerFixture {
 /** A name server, brokers and clients in this process; `close` ends all of them. */
 export class ClassicSet {
   readonly clock = new SettableClock();
+  readonly files = new FillableFileSystem();
+  /** A small wheel is read faster. Default: that of Apache. */
+  timerWheelSlots: number | undefined;
   private readonly members: Member[] = [];
   private readonly clients: ClientInstance[] = [];
 

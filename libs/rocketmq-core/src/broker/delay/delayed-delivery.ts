@@ -1,8 +1,9 @@
-import { parseDelayLevels, SCHEDULE_TOPIC, TIMER_TOPIC } from '../../protocol/index.js';
+import { parseDelayLevels, SCHEDULE_TOPIC, TIMER_TOPIC, type MessageExt } from '../../protocol/index.js';
 import type { Clock, FileSystem, JsonFile, Logger, Random } from '../../runtime/index.js';
 import { encodeTimerCheckpoint, TimerFiles, type MessageStore, type TimerProgress } from '../../store/index.js';
 import type { BrokerConfig } from '../config/broker-config.js';
 import type { MessageWriter, Redirect } from '../sending/message-writer.js';
+import { stayMaxMs, type MessageHolder, type OwedScan } from '../sending/owed-scan.js';
 import type { QueueReader } from '../sending/queue-reader.js';
 import type { TimerFigures } from '../stats/metrics.js';
 import type { StatsTable } from '../stats/stats-table.js';
@@ -11,10 +12,10 @@ import { PersistLoop } from '../tables/persist-loop.js';
 import { TableSaver } from '../tables/table-saver.js';
 import { TopicCountTable, type TopicCounts } from '../tables/topic-count-table.js';
 import { LevelLoop } from './level-loop.js';
-import { levelRedirect, queueOfLevel } from './level-redirect.js';
+import { levelOfQueue, levelRedirect, queueOfLevel } from './level-redirect.js';
 import { LevelTable, levelFile, levelFileText, type LevelSnapshot } from './level-table.js';
 import { TimerLoop } from './timer-loop.js';
-import { timerRedirect, congestion } from './timer-redirect.js';
+import { congestion, tickBefore, timerRedirect } from './timer-redirect.js';
 
 export interface DelayedDeliveryOptions {
   readonly config: BrokerConfig;
@@ -61,7 +62,7 @@ function distributionOf(
 }
 
 /** Delayed messages: connects the delay levels and the timer. */
-export class DelayedDelivery {
+export class DelayedDelivery implements MessageHolder {
   readonly levels: LevelTable;
   readonly timerCounts: TopicCountTable;
   private readonly delaysMs: readonly number[];
@@ -121,7 +122,22 @@ export class DelayedDelivery {
   redirects(): readonly Redirect[] {
     const { config, clock, random } = this.options;
     const isCongested = congestion(config, random, (timeMs) => this.timerFiles.countAt(timeMs));
-    return [levelRedirect(this.delaysMs.length), timerRedirect(config, () => clock.now(), isCongested)];
+    const levels = levelRedirect(this.delaysMs.length, (level) => this.timerTickOf(level));
+    return [levels, timerRedirect(config, () => clock.now(), isCongested)];
+  }
+
+  /** The queue of a level holds up retention for its whole delay, the timer only until it writes a message again. */
+  private timerTickOf(level: number): number | undefined {
+    const { config, clock } = this.options;
+    const delayMs = this.delaysMs[level - 1] ?? 0;
+    if (this.timer === undefined || delayMs <= Math.max(stayMaxMs(config), this.timerFiles.rollWindowMs)) return undefined;
+    return tickBefore(clock.now() + delayMs, config.timerPrecisionMs);
+  }
+
+  async *owed(scan: OwedScan): AsyncGenerator<MessageExt> {
+    for (const queueId of this.options.store.queueIdsOf(SCHEDULE_TOPIC))
+      yield* scan.messagesFrom({ topic: SCHEDULE_TOPIC, queueId, queueOffset: this.levels.offsetOf(levelOfQueue(queueId)) ?? 0 });
+    if (this.timer !== undefined) yield* this.timer.owed(scan);
   }
 
   /** The present content of delayOffset.json. */
@@ -183,6 +199,13 @@ export class DelayedDelivery {
     this.startTables();
     this.levelLoop.start();
     this.timer?.start();
+    this.warnOfIdleTimer();
+  }
+
+  private warnOfIdleTimer(): void {
+    const { store, logger } = this.options;
+    if (this.timer !== undefined || store.maxQueueOffset(TIMER_TOPIC, 0) === store.minQueueOffset(TIMER_TOPIC, 0)) return;
+    logger.log('warn', 'timerWheelEnable=false: messages that still wait in the timer are not delivered, and retention deletes them', {});
   }
 
   /** Delivers nothing: `follow` keeps the files in a state from which `start` continues. @throws Corruption as `start` */

@@ -1,7 +1,7 @@
 import { SCHEDULE_TOPIC } from '../../protocol/index.js';
 import { Loop } from '../../runtime/index.js';
 import { LevelDelivery, type LevelDeliveryParts } from './level-delivery.js';
-import { queueOfLevel } from './level-redirect.js';
+import { levelOfQueue, queueOfLevel } from './level-redirect.js';
 
 export interface LevelLoopOptions extends LevelDeliveryParts {
   /** Delays of level 1, 2, …, ms. */
@@ -16,12 +16,16 @@ const PERIOD_MS = 50;
  * others. As Java: ScheduleMessageService.
  */
 export class LevelLoop {
-  private readonly deliveries: readonly LevelDelivery[];
-  private readonly loops: readonly Loop[];
+  private deliveries: readonly LevelDelivery[] = [];
+  private loops: readonly Loop[] = [];
 
-  constructor(private readonly options: LevelLoopOptions) {
-    this.deliveries = options.delaysMs.map((delayMs, i) => new LevelDelivery(options, i + 1, delayMs));
-    this.loops = this.deliveries.map((delivery, i) => this.loopOf(delivery, i + 1));
+  constructor(private readonly options: LevelLoopOptions) {}
+
+  /** Messages of a level that messageDelayLevel no longer has wait as long as those of the highest level. */
+  private delaysInUse(): readonly number[] {
+    const { delaysMs, store } = this.options;
+    const length = Math.max(delaysMs.length, ...store.queueIdsOf(SCHEDULE_TOPIC).map(levelOfQueue));
+    return Array.from({ length }, (_, i) => delaysMs[i] ?? delaysMs.at(-1) ?? 0);
   }
 
   private loopOf(delivery: LevelDelivery, level: number): Loop {
@@ -34,6 +38,8 @@ export class LevelLoop {
   }
 
   start(): void {
+    this.deliveries = this.delaysInUse().map((delayMs, i) => new LevelDelivery(this.options, i + 1, delayMs));
+    this.loops = this.deliveries.map((delivery, i) => this.loopOf(delivery, i + 1));
     this.correctOffsets();
     for (const loop of this.loops) loop.start();
   }
@@ -45,8 +51,8 @@ export class LevelLoop {
 
   /** An offset outside its queue would stop the level for good. As Java: ScheduleMessageService.correctDelayOffset. */
   private correctOffsets(): void {
-    const { levels, delaysMs, store, logger } = this.options;
-    for (let level = 1; level <= delaysMs.length; level++) {
+    const { levels, store, logger } = this.options;
+    for (let level = 1; level <= this.deliveries.length; level++) {
       const queueOffset = levels.offsetOf(level);
       const min = store.minQueueOffset(SCHEDULE_TOPIC, queueOfLevel(level));
       const max = store.maxQueueOffset(SCHEDULE_TOPIC, queueOfLevel(level));

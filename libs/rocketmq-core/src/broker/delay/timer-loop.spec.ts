@@ -103,6 +103,17 @@ describe('the timer', () => {
     expect(await bed.delivered()).toEqual(['b']);
   });
 
+  it('loses no message after a stop of one revolution of the wheel, when a new message needs its slot', async () => {
+    await bed.send('old', { TIMER_DELAY_SEC: '100' });
+    await bed.clock.advance(1100);
+    await bed.close();
+    bed.clock.skip(8_000_000);
+    bed = await new TimerBed(bed).open();
+    await bed.send('new', { TIMER_DELIVER_MS: String(NOW + 8_100_000) });
+    await bed.clock.advance(101_000);
+    expect(await bed.delivered()).toEqual(['old', 'new']);
+  });
+
   describe('that was down when a message had to roll and when it was due', () => {
     async function recallAndRestart(properties: Record<string, string>, flushDiskType: 'ASYNC_FLUSH' | 'SYNC_FLUSH') {
       for (const body of ['a', 'b']) await bed.send(body, { TIMER_DELAY_SEC: '600' });

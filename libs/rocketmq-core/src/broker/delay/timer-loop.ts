@@ -1,8 +1,9 @@
-import { TIMER_TOPIC } from '../../protocol/index.js';
+import { TIMER_TOPIC, type MessageExt } from '../../protocol/index.js';
 import { Loop, type Clock, type Logger } from '../../runtime/index.js';
 import type { MessageStore, TimerFiles, TimerProgress, TimerStart } from '../../store/index.js';
 import type { StatsTable } from '../stats/stats-table.js';
 import type { MessageWriter } from '../sending/message-writer.js';
+import type { OwedScan } from '../sending/owed-scan.js';
 import type { QueueReader } from '../sending/queue-reader.js';
 import { Delivery } from './delivery.js';
 import type { TopicCountTable } from '../tables/topic-count-table.js';
@@ -87,6 +88,21 @@ export class TimerLoop {
     await this.enqueue.follow(master);
   }
 
+  /** Before the start, every message in the timer's queue counts. */
+  async *owed(scan: OwedScan): AsyncGenerator<MessageExt> {
+    const { files, store } = this.options;
+    // The queue comes first, because its messages move into the wheel meanwhile.
+    yield* scan.messagesFrom({ topic: TIMER_TOPIC, queueId: 0, queueOffset: this.enqueue.queueOffset });
+    for await (const units of files.waitingUnits(this.dequeue.readTimeMs, store.minPhysicalOffset)) {
+      scan.assertActive();
+      for (const unit of units) {
+        if (unit.physicalOffset >= scan.physicalEnd) return;
+        const message = messageOfUnit(unit, (await store.findRecords([unit]))[0]);
+        if (message !== undefined) yield message;
+      }
+    }
+  }
+
   private open(queueEnd?: number): void {
     const { files, store } = this.options;
     // Nothing is appended before this call: a message could get the physical offset of one that a power failure has removed.
@@ -153,6 +169,10 @@ export class TimerLoop {
     // Writes units that an earlier run could not write.
     this.options.files.commit();
     const { enqueue, dequeue, writeTimeMs } = this;
+    // After a stop of more than half a revolution, a new unit could take the slot of a tick that still waits. Those ticks come first.
+    const reusedBeforeMs = writeTimeMs - this.options.files.halfTurnMs;
+    while (dequeue.readTimeMs < reusedBeforeMs)
+      if ((await dequeue.run(reusedBeforeMs, isStopped)) === 'ended' && dequeue.readTimeMs < reusedBeforeMs) return;
     while (await enqueue.run({ writeTimeMs, openFromMs: dequeue.openFromMs }, isStopped)) {
       if ((await dequeue.run(Math.min(this.dueBeforeMs, writeTimeMs), isStopped)) === 'ended') return;
       await this.followRolls();

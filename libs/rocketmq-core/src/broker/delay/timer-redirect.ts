@@ -18,7 +18,7 @@ const timerRequests = [
 ] as const;
 
 /** The last tick that ends before the message may be delivered. As Java: HookUtils.transformTimerMessage. */
-function tickBefore(deliverMs: number, precisionMs: number): number {
+export function tickBefore(deliverMs: number, precisionMs: number): number {
   const rest = deliverMs % precisionMs;
   return rest === 0 ? deliverMs - precisionMs : deliverMs - rest;
 }
@@ -46,7 +46,7 @@ export function timerRedirect(settings: TimerSettings, now: () => number, isCong
   };
 }
 
-function inTimer(draft: MessageDraft, outMs: number): MessageDraft {
+export function inTimer(draft: MessageDraft, outMs: number): MessageDraft {
   const properties = parseProperties(draft.properties);
   properties.set(PropertyName.TIMER_OUT_MS, String(outMs));
   properties.set(PropertyName.REAL_TOPIC, draft.topic);

@@ -105,7 +105,7 @@ describe('the check of half messages', () => {
     expect(await fixture.visible()).toEqual([]);
   });
 
-  it('waits for a producer as long as messages are kept, without counts and writes', async () => {
+  it('waits for a producer without counting checks, and writes a half message again only when it is as old as the retention time', async () => {
     await open({ fileReservedTime: 2 });
     await fixture.half('a');
     await rounds(200);
@@ -115,7 +115,9 @@ describe('the check of half messages', () => {
     expect(asked()).toEqual(['a']);
     await fixture.half('b', { properties: { PGROUP: 'Q' } });
     await rounds(242);
-    expect((await fixture.messages(TRANS_CHECK_MAX_TIME_TOPIC)).map(({ body }) => body.toString())).toContain('b');
+    const copiesIn = async (topic: string) => (await fixture.messages(topic)).filter(({ body }) => body.toString() === 'b');
+    expect(await copiesIn(TRANS_HALF_TOPIC)).toHaveLength(2);
+    expect(await copiesIn(TRANS_CHECK_MAX_TIME_TOPIC)).toEqual([]);
   });
 
   it('asks once per round about half messages that follow one that has to stay', async () => {

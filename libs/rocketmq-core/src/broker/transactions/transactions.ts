@@ -16,6 +16,7 @@ import type { BrokerConfig } from '../config/broker-config.js';
 import type { BrokerIdentity } from '../config/listen-address.js';
 import { isAccepted } from '../sending/append-reply.js';
 import type { MessageWriter } from '../sending/message-writer.js';
+import type { MessageHolder, OwedScan } from '../sending/owed-scan.js';
 import type { QueueReader } from '../sending/queue-reader.js';
 import { CountLoop, transactionCounts } from '../tables/count-loop.js';
 import type { OffsetTable } from '../tables/offset-table.js';
@@ -51,7 +52,7 @@ export interface TransactionsOptions {
 const STAY_DISTANCE_MAX = 100_000;
 
 /** Connects the parts that handle the transactions of a broker. */
-export class Transactions {
+export class Transactions implements MessageHolder {
   readonly halves = new HalfTable();
   readonly counts: TransactionCountTable;
   readonly ops: OpBatchLoop;
@@ -126,6 +127,10 @@ export class Transactions {
     const outcome = await writer.append(half);
     if (isAccepted(outcome)) this.counts.add(draft.topic, 1);
     return outcome;
+  }
+
+  owed(scan: OwedScan): AsyncIterable<MessageExt> {
+    return this.check.owed(scan);
   }
 
   async messageAt(physicalOffset: number): Promise<MessageExt | undefined> {

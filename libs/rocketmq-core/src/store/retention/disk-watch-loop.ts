@@ -30,6 +30,8 @@ const clamped = (percent: number, min: number, max: number): number => Math.min(
  * DefaultMessageStore.CleanCommitLogService.isSpaceFull, which checks every 10 s.
  */
 export class DiskWatchLoop {
+  /** Whether retention waits for owed messages. Only their delivery makes room then, so it may use half of the space that is left. */
+  isRetentionHeld = false;
   private readonly loop: Loop;
 
   constructor(private readonly options: DiskWatchOptions) {
@@ -70,7 +72,8 @@ export class DiskWatchLoop {
     const pressure = this.pressureOf(share);
     if (pressure === 'full') {
       const folder = commitLog >= consumeQueue ? folders.commitLog : folders.consumeQueue;
-      health.diskFull(`the disk of ${folder} is full: ${(share * 100).toFixed(1)} % used`);
+      const hasReserve = this.isRetentionHeld && share < (1 + this.fullShare) / 2;
+      health.diskFull(`the disk of ${folder} is full: ${(share * 100).toFixed(1)} % used`, hasReserve);
     } else {
       health.diskHasRoom();
       // The filler stops at the first write that fails for lack of space.
@@ -79,9 +82,13 @@ export class DiskWatchLoop {
     return pressure;
   }
 
+  private get fullShare(): number {
+    return clamped(this.options.config.diskSpaceWarningLevelRatio, 35, 90);
+  }
+
   private pressureOf(share: number): DiskPressure {
-    const { diskSpaceWarningLevelRatio, diskSpaceCleanForciblyRatio, diskMaxUsedSpaceRatio } = this.options.config;
-    if (share > clamped(diskSpaceWarningLevelRatio, 35, 90)) return 'full';
+    const { diskSpaceCleanForciblyRatio, diskMaxUsedSpaceRatio } = this.options.config;
+    if (share > this.fullShare) return 'full';
     if (share > clamped(diskSpaceCleanForciblyRatio, 30, 85)) return 'force';
     return share > clamped(diskMaxUsedSpaceRatio, 10, 95) ? 'expire' : 'none';
   }

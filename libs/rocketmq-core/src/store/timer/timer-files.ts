@@ -71,6 +71,8 @@ export class TimerFiles {
   private flushed: TimerProgress | undefined;
   /** See `TimerStart`. */
   private waitingBelow = 0;
+  /** No unit before this position of the log waits. */
+  private waitingFrom = 0;
   /** Files taken out of the log that still have to be removed, in log order. */
   private readonly expired: string[] = [];
 
@@ -136,10 +138,15 @@ export class TimerFiles {
     this.wheel.chain(outMs, this.log.append(unit), isDelete ? -1 : 1);
   }
 
+  /** The longest time for which the timer needs one record of a message. */
+  get rollWindowMs(): number {
+    return this.rollSlots * this.options.precisionMs;
+  }
+
   /** @returns when a message beyond the range of the wheel has to be written again; undefined for a message within the range */
   rolledOutMs({ outMs, writeTimeMs }: Pick<TimerEntry, 'outMs' | 'writeTimeMs'>): number | undefined {
     const { precisionMs } = this.options;
-    const windowMs = this.rollSlots * precisionMs;
+    const windowMs = this.rollWindowMs;
     const beyondMs = outMs - writeTimeMs - windowMs;
     if (beyondMs < 0) return undefined;
     // As in Java: a message that is due shortly after the window is written again after half of it, so that the second wait is not too
@@ -202,6 +209,27 @@ export class TimerFiles {
    */
   unit(position: number): TimerUnit | undefined | Promise<TimerUnit | undefined> {
     return this.units.read(position);
+  }
+
+  /**
+   * The units that wait, in the order of their records and in portions that may be empty.
+   * @param readTimeMs all ticks before this time are delivered
+   * @param physicalMin first offset of the commit log
+   * @throws OperationFailed `io`
+   */
+  async *waitingUnits(readTimeMs: number, physicalMin: number): AsyncGenerator<readonly TimerUnit[]> {
+    if (!this.isOpen) return;
+    this.log.commit();
+    let hasFound = false;
+    for await (const portion of this.log.portions(this.waitingFrom, this.log.written)) {
+      const waiting = portion.filter(({ position, unit }) => {
+        const outMs = outMsOf(unit);
+        return outMs >= readTimeMs && unit.physicalOffset >= physicalMin && this.lastPositionAt(outMs) >= position;
+      });
+      if (!hasFound) this.waitingFrom = (waiting[0] ?? portion.at(-1))?.position ?? this.waitingFrom;
+      hasFound ||= waiting.length > 0;
+      yield waiting.map(({ unit }) => unit);
+    }
   }
 
   /** Removes all messages of a tick. */

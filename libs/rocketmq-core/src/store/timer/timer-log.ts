@@ -138,15 +138,28 @@ export class TimerLog {
   // A clean shutdown writes units again, after those of newer messages. So the last unit does not always belong to the newest message.
   private async newestIn(segment: Segment): Promise<number> {
     if (this.newest?.segment === segment) return this.newest.physicalOffset;
-    const end = segment.baseOffset + this.segments.segmentSize;
-    const bytes = Buffer.alloc(UNIT_SIZE * READ_UNITS);
     let physicalOffset = -1;
-    for (let at = segment.baseOffset; at < end; at += bytes.length) {
-      const read = await this.segments.read(bytes, Math.min(bytes.length, end - at), at);
-      for (let i = 0; i < read; i += UNIT_SIZE) physicalOffset = Math.max(physicalOffset, readUnit(bytes, i)?.physicalOffset ?? -1);
-    }
+    for await (const portion of this.portions(segment.baseOffset, segment.baseOffset + this.segments.segmentSize))
+      for (const { unit } of portion) physicalOffset = Math.max(physicalOffset, unit.physicalOffset);
     this.newest = { segment, physicalOffset };
     return physicalOffset;
+  }
+
+  /** Reads the units between two positions in the background, without those of expired files. @throws OperationFailed `io` */
+  async *portions(from: number, to: number): AsyncGenerator<{ readonly position: number; readonly unit: TimerUnit }[]> {
+    const { segments } = this;
+    const bytes = Buffer.alloc(UNIT_SIZE * READ_UNITS);
+    for (let at = Math.max(from, segments.first?.baseOffset ?? to); at < to;) {
+      const size = Math.min(bytes.length, to - at, segments.segmentSize - (at % segments.segmentSize));
+      const read = await segments.read(bytes, size, at);
+      const portion = [];
+      for (let i = 0; i + UNIT_SIZE <= read; i += UNIT_SIZE) {
+        const unit = readUnit(bytes, i);
+        if (unit !== undefined) portion.push({ position: at + i, unit });
+      }
+      yield portion;
+      at = Math.max(at + size, segments.first?.baseOffset ?? to);
+    }
   }
 
   /**

@@ -1,0 +1,69 @@
+import { OperationFailed } from '../../base/index.js';
+import { offsetMessageId, PropertyName, SCHEDULE_TOPIC, TRANS_HALF_TOPIC, type MessageExt } from '../../protocol/index.js';
+import type { OwedMessage, OwedMessages } from '../../store/index.js';
+import type { QueueRead, QueueReader, QueueReadRequest } from './queue-reader.js';
+
+/** A part of the broker that keeps messages in the log until it delivers them. On a slave it knows the progress of the master. */
+export interface MessageHolder {
+  owed(scan: OwedScan): AsyncIterable<MessageExt>;
+}
+
+const HOUR_MS = 3_600_000;
+const READ_MAX = 32;
+
+/** A message that would wait longer is written again in time, so that retention goes on. At least an hour, which limits the copies. */
+export const stayMaxMs = ({ fileReservedTime }: { readonly fileReservedTime: number }): number => Math.max(fileReservedTime, 1) * HOUR_MS;
+
+/** One search for the owed messages whose records begin before `physicalEnd`. */
+export class OwedScan {
+  constructor(
+    private readonly reader: Pick<QueueReader, 'read'>,
+    readonly physicalEnd: number,
+    private readonly signal: AbortSignal,
+  ) {}
+
+  /** @throws OperationFailed `unavailable` when the store is being closed */
+  assertActive(): void {
+    if (this.signal.aborted) throw new OperationFailed('unavailable', 'retention is stopped');
+  }
+
+  /** @throws OperationFailed */
+  read(request: QueueReadRequest): Promise<QueueRead> {
+    this.assertActive();
+    return this.reader.read(request);
+  }
+
+  /** The messages of a queue from an offset on, as far as they concern this search. @throws OperationFailed */
+  async *messagesFrom(start: Pick<QueueReadRequest, 'topic' | 'queueId' | 'queueOffset'>): AsyncGenerator<MessageExt> {
+    // The first message usually ends the search.
+    for (let { queueOffset } = start, maxMessages = 1; ; maxMessages = READ_MAX) {
+      const { messages, nextOffset } = await this.read({ ...start, queueOffset, maxMessages });
+      for (const message of messages) {
+        if (message.physicalOffset >= this.physicalEnd) return;
+        yield message;
+      }
+      if (nextOffset <= queueOffset) return;
+      queueOffset = nextOffset;
+    }
+  }
+}
+
+function kindOf({ topic, properties }: MessageExt): OwedMessage['kind'] {
+  if (topic === TRANS_HALF_TOPIC) return 'open transaction';
+  if (topic === SCHEDULE_TOPIC) return 'message with a delay level';
+  return properties.has(PropertyName.TIMER_DEL_UNIQKEY) ? 'recall' : 'timer message';
+}
+
+/** What retention has to keep. */
+export async function* owedMessages(holders: readonly MessageHolder[], scan: OwedScan): ReturnType<OwedMessages> {
+  for (const holder of holders) {
+    for await (const message of holder.owed(scan)) {
+      const { properties, storeHost, physicalOffset } = message;
+      yield {
+        kind: kindOf(message),
+        topic: properties.get(PropertyName.REAL_TOPIC) ?? '',
+        messageId: properties.get(PropertyName.UNIQ_KEY) ?? offsetMessageId(storeHost, physicalOffset),
+      };
+    }
+  }
+}

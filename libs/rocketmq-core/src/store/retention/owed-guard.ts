@@ -1,0 +1,69 @@
+import { isOperationFailed, messageOf } from '../../base/index.js';
+import type { Logger } from '../../runtime/index.js';
+import type { OwedMessage } from '../ports.js';
+
+/** The first file of the commit log. */
+interface FirstFile {
+  readonly path: string;
+  readonly physicalEnd: number;
+}
+
+/** The owed messages of one kind and topic in a file. */
+interface Loss extends Pick<OwedMessage, 'kind' | 'topic'> {
+  count: number;
+  readonly messageIds: string[];
+}
+
+const LOGGED_IDS_MAX = 100;
+
+const heldUntil: Record<OwedMessage['kind'], string> = {
+  'timer message': 'it is due, or is written again after timerRollWindowSlot',
+  recall: 'its message is due, or it is written again after timerRollWindowSlot',
+  'message with a delay level': 'its delay in messageDelayLevel has passed',
+  'open transaction': 'it ends, or a check writes it again',
+};
+
+/** Decides whether a file of the commit log has to stay for a message that the broker owes, and logs what stays and what is lost. */
+export class OwedGuard {
+  private loggedPath: string | undefined;
+
+  constructor(
+    private readonly owedBefore: (physicalEnd: number) => AsyncIterable<OwedMessage>,
+    private readonly logger: Logger,
+  ) {}
+
+  /** Warns once for each file that stays. @throws OperationFailed */
+  async holds({ path, physicalEnd }: FirstFile): Promise<boolean> {
+    for await (const message of this.owedBefore(physicalEnd)) {
+      const fields = { file: path, ...message, until: heldUntil[message.kind] };
+      if (this.loggedPath !== path)
+        this.logger.log('warn', 'a commit log file and all later ones are kept for a message that waits', fields);
+      this.loggedPath = path;
+      return true;
+    }
+    return false;
+  }
+
+  /** Call it before a file is deleted regardless of its owed messages. */
+  async logLosses({ path, physicalEnd }: FirstFile): Promise<void> {
+    const losses = new Map<string, Loss>();
+    try {
+      for await (const { kind, topic, messageId } of this.owedBefore(physicalEnd)) {
+        const key = `${kind} ${topic}`;
+        const loss = losses.get(key) ?? { kind, topic, count: 0, messageIds: [] };
+        losses.set(key, loss);
+        loss.count += 1;
+        if (loss.count <= LOGGED_IDS_MAX) loss.messageIds.push(messageId);
+      }
+    } catch (error) {
+      if (!isOperationFailed(error) || error.reason !== 'io') throw error;
+      // An unreadable file must not keep the disk full.
+      this.logger.log('error', 'a file that is deleted cannot be read: more waiting messages may be lost', {
+        file: path,
+        error: messageOf(error),
+      });
+    }
+    for (const loss of losses.values())
+      this.logger.log('error', 'waiting messages are lost: the disk is full and cleanFileForciblyEnable is set', { file: path, ...loss });
+  }
+}
