@@ -18,16 +18,19 @@ export class TestAuthority {
   /** Path of its certificate. */
   readonly cert = this.at('ca.pem');
 
-  constructor() {
-    this.openssl('req', '-x509', ...EC_KEY, '-keyout', this.at('ca.key'), '-subj', '/CN=Test authority', '-days', '2', '-out', this.cert);
+  /** @param root the authority that signs this one. Default: it signs itself */
+  constructor(root?: TestAuthority) {
+    const subject = ['-subj', `/CN=Test ${root === undefined ? '' : 'issuing '}authority`];
+    const signer = root === undefined ? [] : ['-CA', root.cert, '-CAkey', root.at('ca.key')];
+    this.openssl('req', '-x509', ...EC_KEY, '-keyout', this.at('ca.key'), ...subject, ...signer, '-days', '2', '-out', this.cert);
   }
 
-  /** @param names the subject alternative names, for example `IP:127.0.0.1` */
-  issue(names: string, { expired = false } = {}): TestCertificate {
+  /** @param names the subject alternative names, for example `IP:127.0.0.1`; empty for none */
+  issue(names: string, { expired = false, commonName = `test-${this.issued + 1}` } = {}): TestCertificate {
     this.issued += 1;
     const path = (extension: string) => this.at(`${this.issued}.${extension}`);
-    writeFileSync(path('ext'), `subjectAltName=${names}\n`);
-    this.openssl('req', '-new', ...EC_KEY, '-keyout', path('key'), '-subj', `/CN=test-${this.issued}`, '-out', path('csr'));
+    writeFileSync(path('ext'), names === '' ? 'basicConstraints=CA:FALSE\n' : `subjectAltName=${names}\n`);
+    this.openssl('req', '-new', ...EC_KEY, '-keyout', path('key'), '-subj', `/CN=${commonName}`, '-out', path('csr'));
     const signer = expired
       ? this.signerOfThePast()
       : ['x509', '-req', '-CA', this.cert, '-CAkey', this.at('ca.key'), '-CAcreateserial', '-days', '2'];

@@ -19,6 +19,7 @@ export { TlsClient, type TlsClientOptions } from './sockets/tls-client.js';
 export { TlsServer } from './sockets/tls-server.js';
 export {
   clientTlsOptions,
+  tlsClientOf,
   keyPath,
   materialOf,
   outgoingTls,

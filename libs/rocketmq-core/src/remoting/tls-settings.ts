@@ -119,8 +119,12 @@ export function clientCheckGaps(settings: TlsSettings): string[] {
 export function outgoingTls(given: TlsSettings, files: FileSystem): TlsClient | undefined {
   const settings = withConfigFile(given, files);
   const isUsed = settings.useTLS ?? settings['tls.enable'] ?? settings['tls.server.mode'] === 'enforcing';
-  return isUsed ? new TlsClient(clientTlsOptions(settings), files) : undefined;
+  return isUsed ? tlsClientOf(settings, files) : undefined;
 }
+
+/** The TLS client of a server. Its errors name the settings of the server. @throws OperationFailed as `outgoingTls` */
+export const tlsClientOf = (settings: TlsSettings, files: FileSystem): TlsClient =>
+  new TlsClient(clientTlsOptions(settings), files, { ca: 'tls.client.trustCertPath', servername: 'tls.client.serverName' });
 
 export function clientTlsOptions(settings: TlsSettings): TlsClientOptions {
   const servername = unlessEmpty(settings['tls.client.serverName']);

@@ -1,7 +1,7 @@
 // The HA port has no login. A peer that it accepts can read every message and acknowledge records.
 import { isInRange, parseSourceRange } from '../auth/index.js';
 import { OperationFailed } from '../base/index.js';
-import { clientTlsOptions, isLoopback, TlsClient, TlsServer, withConfigFile, type TlsSettings } from '../remoting/index.js';
+import { isLoopback, tlsClientOf, TlsServer, withConfigFile, type TlsClient, type TlsSettings } from '../remoting/index.js';
 import type { HaConfig, HaOptions } from './ha-options.js';
 
 type GuardSettings = Pick<HaConfig, 'bindAddress' | 'haAllowedAddresses' | 'haTlsEnable'>;
@@ -48,7 +48,7 @@ export function haTlsClient({ config, files }: HaOptions): TlsClient | undefined
   if (!config.haTlsEnable) return undefined;
   const settings = withConfigFile(config, files);
   requireSettings(settings, ['tls.client.certPath', 'tls.client.keyPath']);
-  return new TlsClient(clientTlsOptions(settings), files);
+  return tlsClientOf(settings, files);
 }
 
 function requireSettings(settings: TlsSettings, keys: readonly (keyof TlsSettings)[]): void {

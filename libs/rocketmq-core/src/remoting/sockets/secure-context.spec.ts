@@ -1,3 +1,4 @@
+import { dirname } from 'node:path';
 import { createPrivateKey, X509Certificate } from 'node:crypto';
 import { NodeFileSystem } from '../../runtime/index.js';
 import { type TestCertificate, TestAuthority } from '../../../testing/certificates.js';
@@ -32,7 +33,9 @@ describe('certificates and keys', () => {
   });
 
   it('say how to convert a key whose cipher OpenSSL has given up', () => {
-    expect(check({ ...own, key: RC4_KEY, passphrase: 'secret' })).toThrow('convert it with openssl pkcs8 -topk8');
+    expect(check({ ...own, key: RC4_KEY, passphrase: 'secret' })).toThrow(
+      'convert it with openssl pkcs8 -topk8 -provider legacy -provider default',
+    );
   });
 
   it('name the file that is wrong', () => {
@@ -42,6 +45,7 @@ describe('certificates and keys', () => {
     expect(check({ ...own, key: other.key })).toThrow(`the private key in ${other.key} does not belong to the certificate in ${own.cert}`);
     expect(check({ cert: own.cert })).toThrow('a certificate without its private key');
     expect(check({ key: own.key })).toThrow('a private key without its certificate');
+    expect(check({ ca: dirname(own.cert) })).toThrow(`the file of the trusted certificate, ${dirname(own.cert)}, cannot be read`);
     expect(check({ ca: '/nowhere/ca.pem' })).toThrow('the file of the trusted certificate, /nowhere/ca.pem, does not exist');
   });
 

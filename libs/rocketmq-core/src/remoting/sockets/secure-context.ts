@@ -3,6 +3,7 @@ import { createSecureContext, type SecureContextOptions, type SecureVersion } fr
 import { messageOf, OperationFailed } from '../../base/index.js';
 import type { FileSystem } from '../../runtime/index.js';
 import { pemBlocks } from './pem.js';
+import { asTrustAnchor } from './trust-anchors.js';
 
 /** PEM text, its bytes, or the path of a PEM file. */
 type PemSource = string | Uint8Array;
@@ -40,7 +41,8 @@ export function secureContextOptions(material: TlsMaterial, files: FileSystem): 
   for (const pem of trusted ?? []) certificateOf('trusted certificate', pem);
   const options = {
     ...identityOf(material, files),
-    ca: trusted?.map(({ blocks }) => blocks.join('')),
+    ca: trusted?.map(({ blocks }) => blocks.map(asTrustAnchor).join('')),
+    allowPartialTrustChain: trusted !== undefined,
     ciphers,
     minVersion,
     maxVersion,
@@ -73,9 +75,17 @@ function readPem(what: string, source: PemSource, files: FileSystem): Pem {
   // A key without its first and last line must not reach a log as the name of a missing file.
   if (/\n|-----END|^[\w+/=]{100,}$|^[A-Za-z0-9+/]{64}(\\n| )/.test(source))
     throw refusal(`the ${what} is neither PEM text nor the path of a file`);
-  const bytes = files.readFileSync(source);
+  const bytes = readFile(what, source, files);
   if (bytes === undefined) throw refusal(`the file of the ${what}, ${source}, does not exist`);
   return { blocks: pemBlocks(bytes), place: ` in ${source}` };
+}
+
+function readFile(what: string, path: string, files: FileSystem): Buffer | undefined {
+  try {
+    return files.readFileSync(path);
+  } catch (cause) {
+    throw new OperationFailed('io', `the file of the ${what}, ${path}, cannot be read: ${messageOf(cause)}`, { cause });
+  }
 }
 
 /** Checks every certificate, because OpenSSL ignores the rest of a list after a damaged one. @returns the first */
@@ -101,7 +111,7 @@ function keyProblem(code: string, passphrase: string | undefined): string {
   if (WRONG_PASSWORD.has(code))
     return passphrase === undefined ? 'is encrypted and needs its password' : 'cannot be opened with this password';
   if (code === OLD_CIPHER)
-    return 'is encrypted with a cipher that is no longer safe: convert it with openssl pkcs8 -topk8 -in old.key -out new.key';
+    return 'is encrypted with a cipher that is no longer safe: convert it with openssl pkcs8 -topk8 -provider legacy -provider default -in old.key -out new.key';
   return 'is not a private key in PEM form';
 }
 

@@ -1,11 +1,13 @@
 import { once } from 'node:events';
 import { createServer as createPlainServer, type Server } from 'node:net';
 import { createServer, type TlsOptions, type TLSSocket } from 'node:tls';
+import { defaultsOf } from '../../base/index.js';
 import { defineCommand, encodeFrame, type Frame, ResponseCode } from '../../protocol/index.js';
 import { NodeFileSystem, silentLogger, SystemClock } from '../../runtime/index.js';
 import { type TestCertificate, TestAuthority } from '../../../testing/certificates.js';
 import { ScriptedPeer } from '../../../testing/index.js';
 import { RemotingClient } from '../client.js';
+import { outgoingTls, tlsSettings, type TlsSettings } from '../tls-settings.js';
 import { TlsClient, type TlsClientOptions } from './tls-client.js';
 
 const Ask = defineCommand({ code: 9001, name: 'ASK', access: 'any', request: {}, response: {} });
@@ -86,6 +88,9 @@ describe('a client with TLS', () => {
       {},
       /is for DNS:broker, not for 127\.0\.0\.1: set tls\.servername/,
     ],
+    ['a certificate with only a common name', () => authority.issue('', { commonName: 'MQ' }), {}, /is for CN=MQ, .*servername.* to MQ/],
+    ['a common name that no host can have', () => authority.issue('', { commonName: 'My MQ' }), {}, /with subjectAltName=IP:127\.0\.0\.1/],
+    ['a certificate for another address', () => local, { servername: '::1' }, /is for IP Address:127\.0\.0\.1, not for ::1/],
     ['a certificate for another name', () => local, { servername: 'broker' }, /is for IP Address:127\.0\.0\.1, not for broker/],
   ])('refuses %s', async (_, issue, options, message) => {
     const address = await serve(issue());
@@ -98,6 +103,29 @@ describe('a client with TLS', () => {
     const address = await serve(authority.issue('DNS:broker'));
     await expect(ask(address, { ca: authority.cert, servername: 'broker' })).resolves.toBe(ResponseCode.SUCCESS);
     await expect(ask(address, { ca: authority.cert, checkServerIdentity: () => undefined })).resolves.toBe(ResponseCode.SUCCESS);
+  });
+
+  it('compares an address that is given as the name, and does not send it to the server', async () => {
+    const sent: string[] = [];
+    const SNICallback: TlsOptions['SNICallback'] = (name, done) => (sent.push(name), done(null));
+    const address = await serve(authority.issue('IP:2001:db8::7,DNS:broker'), { SNICallback });
+    for (const servername of ['2001:db8:0::7', 'broker'])
+      await expect(ask(address, { ca: authority.cert, servername })).resolves.toBe(ResponseCode.SUCCESS);
+    expect(sent).toEqual(['broker']);
+  });
+
+  it('names the settings of a server in its advice to a server', async () => {
+    const address = await serve(authority.issue('', { commonName: 'MQ' }));
+    const askAs = (settings: Partial<TlsSettings>) => {
+      const tls = outgoingTls({ ...defaultsOf(tlsSettings), useTLS: true, ...settings }, files);
+      const client = new RemotingClient({ clock: new SystemClock(), logger: silentLogger, tls });
+      closing.push(() => client.close(0));
+      return client.invoke(address, Ask, {}, { timeoutMs: 5000 });
+    };
+    const trusting = { 'tls.client.trustCertPath': authority.cert };
+    await expect(askAs({})).rejects.toThrow('set tls.client.trustCertPath to');
+    await expect(askAs(trusting)).rejects.toThrow('set tls.client.serverName to MQ');
+    await expect(askAs({ ...trusting, 'tls.client.serverName': 'MQ' })).resolves.toMatchObject({ code: ResponseCode.SUCCESS });
   });
 
   it('accepts every certificate when it is told to', async () => {

@@ -1,3 +1,4 @@
+import { X509Certificate } from 'node:crypto';
 import { isIP, type Socket } from 'node:net';
 import { checkServerIdentity, connect, createSecureContext, type PeerCertificate, type TLSSocket } from 'node:tls';
 import type { FileSystem } from '../../runtime/index.js';
@@ -13,12 +14,18 @@ export interface TlsClientOptions extends TlsMaterial {
   readonly checkServerIdentity?: ((host: string, certificate: PeerCertificate) => Error | undefined) | undefined;
 }
 
+/** What the user of a connection calls two of its options, for the advice in errors. */
+type TlsOptionNames = Readonly<Record<'ca' | 'servername', string>>;
+
+const clientNames: TlsOptionNames = { ca: 'tls.ca (--tlsCa)', servername: 'tls.servername (--tlsServerName)' };
+
 /** Starts TLS on connections that this process has opened. */
 export class TlsClient {
   /** @throws OperationFailed with reason `refused` or `io` when a certificate or key cannot be used */
   constructor(
     private readonly options: TlsClientOptions,
     private readonly files: FileSystem,
+    private readonly names = clientNames,
   ) {
     secureContextOptions(options, files);
   }
@@ -29,35 +36,41 @@ export class TlsClient {
    * @throws Error with one sentence that says why there is no connection
    */
   async secure(socket: Socket, host: string): Promise<TLSSocket> {
-    const { servername = isIP(host) > 0 ? '' : host, rejectUnauthorized = true } = this.options;
+    const { servername = host, rejectUnauthorized = true } = this.options;
     const secureContext = createSecureContext(secureContextOptions(this.options, this.files));
     const secure = connect({
       socket,
-      host,
-      servername,
+      host: servername || host,
+      // RFC 6066 allows no address here. Node then compares the certificate with `host`.
+      servername: isIP(servername) > 0 ? '' : servername,
       secureContext,
       rejectUnauthorized,
-      checkServerIdentity: this.options.checkServerIdentity ?? checkServerIdentity,
+      checkServerIdentity: this.options.checkServerIdentity ?? identityProblem,
     });
     return new Promise((resolve, reject) => {
-      secure.on('error', (error: HandshakeError) => reject(new Error(handshakeProblem(error), { cause: error })));
+      secure.on('error', (error: HandshakeError) => reject(new Error(handshakeProblem(error, this.names), { cause: error })));
       secure.once('secureConnect', () => resolve(secure));
     });
   }
 }
 
-const UNTRUSTED = 'is not signed by an authority that this client trusts: set tls.ca to the certificate of the authority';
+const WRONG_NAME = 'ERR_TLS_CERT_ALTNAME_INVALID';
 
-/** Codes of OpenSSL and Node for certificates, as the end of "the certificate of the server ...". */
-const certificateProblems: ReadonlyMap<string, string> = new Map([
-  ['DEPTH_ZERO_SELF_SIGNED_CERT', UNTRUSTED],
-  ['SELF_SIGNED_CERT_IN_CHAIN', UNTRUSTED],
-  ['UNABLE_TO_GET_ISSUER_CERT', UNTRUSTED],
-  ['UNABLE_TO_GET_ISSUER_CERT_LOCALLY', UNTRUSTED],
-  ['UNABLE_TO_VERIFY_LEAF_SIGNATURE', UNTRUSTED],
-  ['CERT_SIGNATURE_FAILURE', UNTRUSTED],
-  ['CERT_HAS_EXPIRED', 'has expired'],
-  ['CERT_NOT_YET_VALID', 'is not valid yet'],
+/** OpenSSL compares addresses here, because some releases of Node 22 and 24 match no IPv6 address. */
+function identityProblem(host: string, cert: PeerCertificate): Error | undefined {
+  if (isIP(host) === 0) return checkServerIdentity(host, cert);
+  if (new X509Certificate(cert.raw).checkIP(host.replace(/%.*/, '')) !== undefined) return undefined;
+  return Object.assign(new Error(`the certificate is not for ${host}`), { code: WRONG_NAME, host, cert });
+}
+
+/** Codes of OpenSSL for a certificate without a chain to a trusted one. */
+const untrusted: ReadonlySet<string> = new Set([
+  'DEPTH_ZERO_SELF_SIGNED_CERT',
+  'SELF_SIGNED_CERT_IN_CHAIN',
+  'UNABLE_TO_GET_ISSUER_CERT',
+  'UNABLE_TO_GET_ISSUER_CERT_LOCALLY',
+  'UNABLE_TO_VERIFY_LEAF_SIGNATURE',
+  'CERT_SIGNATURE_FAILURE',
 ]);
 
 interface HandshakeError extends NodeJS.ErrnoException {
@@ -66,12 +79,29 @@ interface HandshakeError extends NodeJS.ErrnoException {
   readonly cert?: PeerCertificate;
 }
 
-function handshakeProblem(error: HandshakeError): string {
-  const { code = '', host, cert } = error;
-  const certificateProblem = certificateProblems.get(code);
-  if (certificateProblem !== undefined) return `the certificate of the server ${certificateProblem}`;
-  if (code === 'ERR_TLS_CERT_ALTNAME_INVALID')
-    return `the certificate of the server is for ${cert?.subjectaltname ?? 'no name'}, not for ${host}: set tls.servername to a name that it has`;
+/** @returns the end of "the certificate of the server ..."; undefined for an error that has another cause */
+function certificateProblem({ code = '', host = '', cert }: HandshakeError, names: TlsOptionNames): string | undefined {
+  if (untrusted.has(code))
+    return `is not signed by an authority that this client trusts: set ${names.ca} to the certificate of the authority`;
+  if (code === 'CERT_HAS_EXPIRED') return 'has expired';
+  if (code === 'CERT_NOT_YET_VALID') return 'is not valid yet';
+  return code === WRONG_NAME && cert !== undefined ? wrongName(host, cert, names) : undefined;
+}
+
+function wrongName(host: string, cert: PeerCertificate, names: TlsOptionNames): string {
+  if (cert.subjectaltname !== undefined)
+    return `is for ${cert.subjectaltname}, not for ${host}: set ${names.servername} to a name that it has`;
+  // The common name counts only if it can be a host name. A certificate without a subject has no such field.
+  const commonName = String((cert.subject as Partial<PeerCertificate['subject']> | undefined)?.CN ?? '');
+  if (commonName !== '' && identityProblem(commonName, cert) === undefined)
+    return `is for CN=${commonName}, not for ${host}: set ${names.servername} to ${commonName}`;
+  return `has no name that a host can have: give the server a certificate with subjectAltName=${isIP(host) > 0 ? 'IP' : 'DNS'}:${host}`;
+}
+
+function handshakeProblem(error: HandshakeError, names: TlsOptionNames): string {
+  const { code = '' } = error;
+  const problem = certificateProblem(error, names);
+  if (problem !== undefined) return `the certificate of the server ${problem}`;
   const text = openSslText(error);
   if (code.includes('_ALERT_')) return `the server refuses the TLS handshake: ${text}`;
   if (code === 'ECONNRESET' || code.startsWith('ERR_SSL_'))

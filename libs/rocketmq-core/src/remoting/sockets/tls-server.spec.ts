@@ -145,6 +145,18 @@ describe('a server with TLS', () => {
       ]);
     });
 
+    it.each(['an authority below a root', 'the certificate itself'])('trusts %s, and so does the client', async (what) => {
+      await clock.advance(Date.now() + 3_600_000 - clock.now());
+      const issuing = new TestAuthority(authority);
+      closing.push(() => issuing.remove());
+      const [own, expired] = [issuing.issue('IP:127.0.0.1'), issuing.issue('IP:127.0.0.1', { expired: true })];
+      const ca = what === 'the certificate itself' ? issuing.read(own.cert) + issuing.read(expired.cert) : issuing.cert;
+      const port = await serve({ ...settings(), ...withCertificate(own), 'tls.server.trustCertPath': ca });
+      await expect(ask(port, { ...own, ca })).resolves.toBe(ResponseCode.SUCCESS);
+      for (const other of [expired, local]) await expect(ask(port, { ...other, ca })).rejects.toThrow(/certificate of th(e|is) client/);
+      await expect(ask(await serve(), { ca })).rejects.toThrow('not signed by an authority that this client trusts');
+    });
+
     it('does not check it when it is told so, and does without it when it is optional', async () => {
       const unchecked = await serve({ ...settings(), 'tls.server.authClient': false });
       await expect(ask(unchecked, foreign.issue('DNS:client'))).resolves.toBe(ResponseCode.SUCCESS);

@@ -6,6 +6,7 @@ import { withLimitedWarnings } from '../limited-warnings.js';
 import { clientCheckGaps, materialOf, type TlsSettings, withConfigFile } from '../tls-settings.js';
 import { CertificateLoop } from './certificate-loop.js';
 import { openSslText } from './secure-context.js';
+import { isPinned } from './trust-anchors.js';
 
 export interface TlsServerOptions {
   readonly settings: TlsSettings;
@@ -123,8 +124,10 @@ export class TlsServer {
   private clientProblem(secure: TLSSocket): string | undefined {
     const { 'tls.server.need.client.auth': need, 'tls.server.authClient': isChecked } = this.settings;
     if (need === 'none') return undefined;
-    if (secure.getPeerX509Certificate() === undefined) return need === 'require' ? 'the client shows no certificate' : undefined;
-    return isChecked && !secure.authorized ? `the certificate of the client is not valid: ${String(secure.authorizationError)}` : undefined;
+    const shown = secure.getPeerX509Certificate();
+    if (shown === undefined) return need === 'require' ? 'the client shows no certificate' : undefined;
+    if (!isChecked || secure.authorized || isPinned(shown, String(this.certificate.context.ca), this.options.clock.now())) return undefined;
+    return `the certificate of the client is not valid: ${String(secure.authorizationError)}`;
   }
 }
 
