@@ -136,6 +136,24 @@ describe('a registration', () => {
     expect(world.logs.filter((line) => line.startsWith('two brokers claim one id'))).toHaveLength(1);
   });
 
+  it('gives a name to a second cluster only when the first has left it', () => {
+    const world = new World();
+    world.register();
+    const second = { cluster: 'D', address: 'n:1', peerId: 2, stateVersion: 9 };
+    expect(world.register(second).kind).toBe('name-taken');
+    expect(world.addresses()).toEqual(['0=m:1']);
+    world.registry.peerClosed(1);
+    expect(world.register(second).kind).toBe('registered');
+  });
+
+  it('takes a slave that names another cluster than its master, and warns once', () => {
+    const world = new World();
+    world.register();
+    for (let i = 0; i < 2; i += 1) world.register({ cluster: 'D', address: 'n:1', brokerId: 1 });
+    expect(world.addresses()).toEqual(['0=m:1', '1=n:1']);
+    expect(world.logs.filter((line) => line === 'brokers of two clusters have one name')).toHaveLength(1);
+  });
+
   it('keeps no route to a slave that claims the role of a newer master', () => {
     const world = new World();
     world.register({ address: 'n:1', brokerId: 2, stateVersion: 3 });

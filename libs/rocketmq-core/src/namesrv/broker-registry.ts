@@ -35,7 +35,9 @@ export type RegistrationOutcome =
   /** Another address holds this broker id with a newer state version. */
   | { readonly kind: 'outdated' }
   /** A single topic of a broker that has not registered as a whole: the rest of its topics would seem not to exist. */
-  | { readonly kind: 'incomplete' };
+  | { readonly kind: 'incomplete' }
+  /** A broker of another cluster has this name and id. Routes name brokers without their cluster, so one would get the other's messages. */
+  | { readonly kind: 'name-taken'; readonly reason: string };
 
 /** The broker with the smallest id of its name is another one now. */
 export interface SmallestIdChange {
@@ -62,6 +64,8 @@ export class BrokerRegistry {
 
   register(registration: Registration): RegistrationOutcome {
     const { routes, live, clock, logger } = this.options;
+    const reason = this.nameProblem(registration);
+    if (reason !== undefined) return { kind: 'name-taken', reason };
     const refusal = this.refusalOf(registration);
     if (refusal !== undefined) return { kind: refusal };
     const { cluster, brokerName, brokerId, address, dataVersion, topics, zoneName } = registration;
@@ -117,6 +121,25 @@ export class BrokerRegistry {
       this.options.logger.log('warn', 'broker lost', { brokerName: broker.brokerName, address: broker.address, reason });
       this.unregister(broker, broker.brokerName);
     }
+  }
+
+  /** Only the same id is refused. A slave with another cluster name than its master is a common mistake that does no harm. */
+  private nameProblem({ cluster, brokerName, brokerId, address }: Registration): string | undefined {
+    const { routes, live, logger } = this.options;
+    if (live.get({ cluster, address }) !== undefined) return undefined;
+    const addresses = [...routes.addressesOf(brokerName).values()].filter((other) => other !== address);
+    const otherClusters = routes.clusterNames.filter((other) => other !== cluster);
+    const others = otherClusters.flatMap((other) => addresses.flatMap((at) => live.get({ cluster: other, address: at }) ?? []));
+    const holder = others.find((other) => other.brokerId === brokerId);
+    const other = holder ?? others[0];
+    if (other === undefined) return undefined;
+    const reason = `brokerName=${brokerName} is in use by ${other.address} of the cluster ${other.cluster}: names must differ also between clusters`;
+    logger.log('warn', holder === undefined ? 'brokers of two clusters have one name' : 'registration refused', {
+      cluster,
+      address,
+      reason,
+    });
+    return holder && reason;
   }
 
   private refusalOf({ cluster, brokerName, brokerId, address, dataVersion, topics }: Registration): 'outdated' | 'incomplete' | undefined {

@@ -8,7 +8,7 @@ import {
   UpdateAndCreateTopic,
 } from '../../src/protocol/index.js';
 import { RemotingClient } from '../../src/remoting/index.js';
-import { silentLogger, SystemClock } from '../../src/runtime/index.js';
+import { silentLogger, SystemClock, type Logger } from '../../src/runtime/index.js';
 import { FakeClock, HttpEndpoint } from '../../testing/index.js';
 import { BrokerFixture } from './broker-fixture.js';
 
@@ -54,6 +54,34 @@ const topicHeader = (topic: string) => ({
 });
 
 describe('registration', () => {
+  it('takes names of broker and cluster that no topic can have, also at the next start', async () => {
+    const nameServer = await startNameServer();
+    const config = { namesrvAddr: nameServer.address, brokerName: 'east@mq-1.example', brokerClusterName: '生产.eu' };
+    await fixture.start(config);
+    await fixture.stop();
+    const warnings: string[] = [];
+    await fixture.start(config, { logger: { log: (level, message) => void (level === 'warn' && warnings.push(message)) } });
+    expect((await fixture.client().send('T', 'a')).code).toBe(ResponseCode.SUCCESS);
+    expect((await routeOf(nameServer, 'T'))?.brokerDatas).toMatchObject([{ brokerName: 'east@mq-1.example', cluster: '生产.eu' }]);
+    expect(warnings).toEqual([]);
+  });
+
+  it('is refused while a broker of another cluster has the name, and the broker logs why', async () => {
+    const nameServer = await startNameServer();
+    const first = await fixture.start({ namesrvAddr: nameServer.address, brokerClusterName: 'Production' });
+    const other = new BrokerFixture();
+    const errors: unknown[] = [];
+    try {
+      const logger: Logger = { log: (_, message, fields) => void (message === 'registration failed' && errors.push(fields?.error)) };
+      const second = await other.start({ namesrvAddr: nameServer.address, brokerClusterName: 'Staging' }, { logger });
+      expect(errors).toEqual([expect.stringContaining(`brokerName=b is in use by ${first.address} of the cluster Production`)]);
+      expect(second.readiness().status).toBe('down');
+      expect((await routeOf(nameServer, 'TBW102'))?.brokerDatas[0]?.brokerAddrs.get(0)).toBe(first.address);
+    } finally {
+      await other.close();
+    }
+  });
+
   it('is done with every name server when the broker has started, and undone when it stops', async () => {
     const [one, two] = [await startNameServer(), await startNameServer()];
     const broker = await fixture.start({ namesrvAddr: `${one.address};${two.address}` });

@@ -1,15 +1,19 @@
 import { accessProblem } from '../../auth/index.js';
-import { MASTER_ID, parseIp, topicProblem } from '../../protocol/index.js';
+import { MASTER_ID, parseIp } from '../../protocol/index.js';
 import { bindProblem } from '../../remoting/index.js';
 import { brokerSettings, PORT_MAX, type BrokerConfig } from './broker-config.js';
 import { asksForReplication, closedHaPortReason } from './ha-port.js';
 import { isHostName } from './listen-address.js';
 
+/** A blank separates the fields of a recall handle, and # those of the file brokerIdentity. Apache puts the names into paths. */
+const NAME = /^[^\s\p{Cc}/\\#]{1,127}$/u;
+
 /** @returns why a broker cannot start with these settings, or undefined */
 export function settingsProblem(config: BrokerConfig): string | undefined {
-  const { brokerName, brokerClusterName } = config;
-  const nameProblem = topicProblem(brokerName) ?? topicProblem(brokerClusterName);
-  if (nameProblem !== undefined) return `brokerName and brokerClusterName must be valid topic names: ${nameProblem}`;
+  for (const key of ['brokerName', 'brokerClusterName'] as const) {
+    if (!NAME.test(config[key]))
+      return `${key}=${JSON.stringify(config[key])} is refused: 1 to 127 characters are expected, without blanks, slashes and #`;
+  }
   for (const key of ['brokerIP1', 'brokerIP2'] as const) {
     const host = config[key];
     if (host !== '' && parseIp(host) === undefined && !isHostName(host)) return `${key}=${host} is neither an IP address nor a host name`;

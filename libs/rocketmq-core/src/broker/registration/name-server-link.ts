@@ -1,5 +1,5 @@
 import { innerRefusal } from '../../auth/index.js';
-import { crc32, messageOf, OperationFailed } from '../../base/index.js';
+import { crc32, isOperationFailed, messageOf, OperationFailed } from '../../base/index.js';
 import { RegisterBroker, ResponseCode, UnregisterBroker, type TopicConfig } from '../../protocol/index.js';
 import type { RemotingClient } from '../../remoting/index.js';
 import { Loop, type Clock, type Logger, type Timer } from '../../runtime/index.js';
@@ -38,7 +38,7 @@ export class NameServerLink {
   private readonly changed = new Map<string, TopicConfig>();
   private waiting: (() => void)[] = [];
   private registered = false;
-  private failureReported = false;
+  private loggedFailure: 'refusal' | 'outage' | undefined;
   private sentAllMs = 0;
   private retryMs = FIRST_RETRY_MS;
   private retry: Timer | undefined;
@@ -158,14 +158,15 @@ export class NameServerLink {
       this.options.onAnswer(answer.body);
     } catch (error) {
       this.registered = false;
-      // Logged once for each outage, not for each attempt.
-      if (!this.failureReported && !this.stopping.signal.aborted)
+      // Logged once, not for each attempt. A refusal after an outage has a cause of its own.
+      const failure = isOperationFailed(error) && error.reason === 'refused' ? 'refusal' : 'outage';
+      if (this.loggedFailure !== failure && !this.stopping.signal.aborted)
         logger.log('warn', 'registration failed', { nameServer: address, error: messageOf(error) });
-      this.failureReported = true;
+      this.loggedFailure = failure;
       this.retrySoon();
       return;
     }
-    this.failureReported = false;
+    this.loggedFailure = undefined;
     this.retryMs = FIRST_RETRY_MS;
   }
 

@@ -11,6 +11,7 @@ import {
   SELF_TEST_TOPIC,
   SYSTEM_TOPIC_PREFIX,
   TIMER_TOPIC,
+  topicProblem,
   TRANS_HALF_TOPIC,
   TRANS_OP_HALF_TOPIC,
 } from '../../protocol/index.js';
@@ -62,7 +63,8 @@ export function systemTopicsOf(settings: SystemTopicSettings): SystemTopic[] {
     { name: ROCKSDB_TRANS_OP_HALF_TOPIC, queues: 1, perm: Permission.READ_WRITE },
     settings.timerWheelEnable && { name: TIMER_TOPIC, queues: 1, perm: Permission.READ_WRITE },
   ];
-  return topics.filter((topic) => topic !== false);
+  // The name of a broker or cluster need not be valid for a topic. Apache lists such topics, but refuses every message for them.
+  return topics.filter((topic) => topic !== false).filter(({ name }) => topicProblem(name) === undefined);
 }
 
 /** Tells which topics administrators must not change or delete: Apache's system topics, and those named after this broker and its cluster. */

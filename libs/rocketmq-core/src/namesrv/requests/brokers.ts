@@ -46,6 +46,7 @@ export const brokerRequests = {
       peerId: peer.id,
     });
     if (outcome.kind === 'incomplete') return { code: ResponseCode.SYSTEM_ERROR, remark: 'register broker failed' };
+    if (outcome.kind === 'name-taken') return { code: ResponseCode.SYSTEM_ERROR, remark: outcome.reason };
     const { masterAddr, haServerAddr } = outcome.kind === 'registered' ? outcome : {};
     const orders = config.returnOrderTopicConfigToBroker ? kv.all(ORDER_TOPIC_NAMESPACE) : undefined;
     return { code: ResponseCode.SUCCESS, header: { masterAddr, haServerAddr }, body: orders && encodeKVTable({ table: orders }) };
