@@ -26,7 +26,8 @@ COPY --from=build /src/apps/console/package.json apps/console/
 COPY --from=build /src/apps/console/dist apps/console/dist
 COPY LICENSE NOTICE ./
 COPY docker/entrypoint.sh /usr/local/bin/rocketmq
-USER rocketmq
+# As a number, because runAsNonRoot of Kubernetes cannot verify a name.
+USER 10001
 VOLUME /data
 # Name server, broker, its VIP channel, its port for slaves, console, health of `dev`.
 EXPOSE 9876 10911 10909 10912 8082 10915

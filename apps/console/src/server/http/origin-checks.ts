@@ -16,10 +16,9 @@ export function assertAllowedHost({ req }: RequestContext, allowedHosts: readonl
 /** Also checks reads, because the application that mounts the console may allow CORS. */
 export function assertSameOrigin({ req }: RequestContext, allowedHosts: readonly string[]): void {
   const origin = req.header('Origin');
-  // A reverse proxy may have replaced Host.
-  const ownHosts = [new URL(req.url).host, ...allowedHosts];
-  if (origin !== undefined && !(URL.canParse(origin) && ownHosts.includes(new URL(origin).host))) {
-    throw new ApiError('cross-site', `the origin ${origin} is neither this host nor in allowedHosts`);
+  if (origin !== undefined && !isOwnOrigin(origin, { req }, allowedHosts)) {
+    const remedy = URL.canParse(origin) ? `. If it is yours, add ${new URL(origin).host} to allowedHosts` : '';
+    throw new ApiError('cross-site', `the origin ${origin} is neither this host nor in allowedHosts${remedy}`);
   }
   if (!['same-origin', 'none'].includes(req.header('Sec-Fetch-Site') ?? 'none')) {
     throw new ApiError('cross-site', 'the request comes from a page of another origin');
@@ -27,4 +26,13 @@ export function assertSameOrigin({ req }: RequestContext, allowedHosts: readonly
   if (!['GET', 'HEAD'].includes(req.method) && req.header(CHANGE_HEADER) !== '1') {
     throw new ApiError('cross-site', `a change needs the header ${CHANGE_HEADER}: 1`);
   }
+}
+
+/** A reverse proxy may have replaced Host, or removed its port. */
+function isOwnOrigin(origin: string, { req }: Pick<RequestContext, 'req'>, allowedHosts: readonly string[]): boolean {
+  if (!URL.canParse(origin)) return false;
+  const { host, hostname } = new URL(origin);
+  if (host === new URL(req.url).host || allowedHosts.includes(host)) return true;
+  // Another port of an allowed name may belong to another application, so the browser has to confirm that the page is the console's.
+  return allowedHosts.includes(hostname) && req.header('Sec-Fetch-Site') === 'same-origin';
 }
