@@ -29,9 +29,9 @@ describe('rocketmq-broker', () => {
       mappedFileSizeCommitLog: '1048576',
       ...more,
     }).flatMap(([key, value]) => [`--${key}`, value]);
-  function start(argv: readonly string[], runtime?: BrokerRuntime) {
+  function start(argv: readonly string[], runtime?: BrokerRuntime, env: Record<string, string> = {}) {
     const process = new ScriptedProcess();
-    const end = runBroker(process.door(argv), runtime);
+    const end = runBroker(process.door(argv, env), runtime);
     running.push({ process, end });
     return { process, end };
   }
@@ -39,6 +39,16 @@ describe('rocketmq-broker', () => {
     const response = await fetch(`${String(management)}/${path}`);
     return { status: response.status, body: await response.json() };
   };
+
+  it('starts without TLS options of Java whose files are missing, unless they demand TLS', async () => {
+    const JAVA_OPT = `-Xmx1g -Dtls.server.certPath=${folder}/mq.pem -Dtls.server.keyPath=${folder}/mq.key`;
+    const enforcing = start(flags(), undefined, { JAVA_OPT, JAVA_OPT_EXT: '-Dtls.server.mode=enforcing' });
+    expect(await enforcing.end).toBe(1);
+    expect(enforcing.process.stderr).toContain('mq.pem, does not exist');
+    const { process } = start(flags(), undefined, { JAVA_OPT });
+    await process.line('ready');
+    expect(process.stdout).toContain('does not exist. These options are ignored: -Dtls.server.certPath in JAVA_OPT');
+  });
 
   it('serves from start to SIGTERM and leaves a cleanly closed store', async () => {
     const { process, end } = start(flags({ brokerName: 'b1', brokerClusterName: 'c1' }));

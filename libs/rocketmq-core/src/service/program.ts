@@ -2,7 +2,8 @@ import { messageOf, OperationFailed, type SettingsOf, type SettingTable, printSe
 import { printPropertiesText, SystemClock, type Clock, type Logger } from '../runtime/index.js';
 import { runService, type Service, type ServiceEnd, type SignalSource } from './service-run.js';
 import { reviewSettings, type SettingsWarning } from './settings-review.js';
-import { collectSettings, type CollectedSettings } from './settings-source.js';
+import { collectSettings, type CollectedSettings, type SettingSources } from './settings-source.js';
+import { optionalTlsProblem } from './tls-in-effect.js';
 
 /** The parts of its process that a server program uses. */
 export interface ProcessDoor {
@@ -112,7 +113,7 @@ function readSettings<T extends SettingTable>(
 ): Settings<T> {
   let collected: CollectedSettings<T>;
   try {
-    collected = collectSettings(table, { file: file === undefined ? undefined : readFile(file), env, flags });
+    collected = collectUsable(table, { file: file === undefined ? undefined : readFile(file), env, flags });
   } catch (error) {
     return { kind: 'refused', message: `the configuration file cannot be read: ${messageOf(error)}` };
   }
@@ -122,6 +123,16 @@ function readSettings<T extends SettingTable>(
   if (problems.length > 0) return { kind: 'refused', message: `these settings are wrong:\n  ${problems.join('\n  ')}` };
   const message = problem(values);
   return message === undefined ? { kind: 'settings', values, warnings, isGiven: (key) => given.has(key) } : { kind: 'refused', message };
+}
+
+/** Apache starts with TLS options whose files are missing, and so did the releases that ignored them. Only those that demand TLS end the start. */
+function collectUsable<T extends SettingTable>(table: T, sources: SettingSources): CollectedSettings<T> {
+  const collected = collectSettings(table, sources);
+  const options = collected.fromJava.filter(({ key }) => key.startsWith('tls.')).map(({ source }) => source);
+  const problem = options.length === 0 ? undefined : optionalTlsProblem(collected.values);
+  if (problem === undefined) return collected;
+  const without = collectSettings(table, { ...sources, ignoresJavaTls: true });
+  return { ...without, doubts: [...without.doubts, `${problem}. These options are ignored: ${options.join(', ')}`] };
 }
 
 function report(end: ServiceEnd, { name, logger, door }: { name: string; logger: Logger; door: ProcessDoor }): number {

@@ -1,4 +1,4 @@
-import { int, text } from '../base/index.js';
+import { int, text, within } from '../base/index.js';
 import { apacheSettings } from './apache-settings.js';
 import { reviewSettings } from './settings-review.js';
 import { collectSettings } from './settings-source.js';
@@ -50,4 +50,23 @@ describe('reviewSettings', () => {
       },
     ]);
   });
+});
+
+describe('a number that a setting corrects', () => {
+  const ranged = { period: int(30, 'Period.', { correct: within(10, 60) }), limit: int(1, 'Limit.') };
+  const warningsOf = (file: string) => reviewSettings(ranged, collectSettings(ranged, { file, env: {}, flags: new Map() })).warnings;
+
+  it('is named with the number in effect', () => {
+    expect(warningsOf('period=5')).toEqual([{ message: 'period=5 (line 1 of the file): the value in effect is 10', keys: [] }]);
+  });
+
+  it('is not one within the range, nor the largest number of Java', () => {
+    expect(warningsOf('period=+010\nlimit=9223372036854775807')).toEqual([]);
+  });
+});
+
+it('warns of hours in deleteWhen that never come', () => {
+  const hours = { deleteWhen: text('04', 'Hours.') };
+  const doubtsOf = (value: string) => collectSettings(hours, { file: `deleteWhen=${value}`, env: {}, flags: new Map() }).doubts;
+  expect(['04', '0;4; 23;', '', '04:00', '4,5', '24'].map((value) => doubtsOf(value).length)).toEqual([0, 0, 0, 1, 1, 1]);
 });

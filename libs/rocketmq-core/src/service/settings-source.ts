@@ -1,6 +1,7 @@
 import { nearestName, parseSettings, type ParsedSettings, type SettingTable } from '../base/index.js';
 import { readSettingsFile } from '../runtime/index.js';
 import { apacheSettings } from './apache-settings.js';
+import { javaSettings, type JavaSetting } from './java-options.js';
 
 export interface SettingSources {
   /** Content of a `.conf` file: Java properties. */
@@ -8,6 +9,8 @@ export interface SettingSources {
   readonly env: Readonly<Record<string, string | undefined>>;
   /** From the command line. */
   readonly flags: ReadonlyMap<string, string>;
+  /** Leaves out the TLS options of Java's variables. */
+  readonly ignoresJavaTls?: boolean;
 }
 
 /** The values that an operator has set. */
@@ -21,6 +24,8 @@ export interface CollectedSettings<T extends SettingTable> extends ParsedSetting
   readonly given: ReadonlyMap<string, GivenValue>;
   /** One sentence for each value or variable that is probably not what its author means. */
   readonly doubts: readonly string[];
+  /** The `-D` options that are in effect. */
+  readonly fromJava: readonly JavaSetting[];
 }
 
 /** `storePathRootDir` as the name of an environment variable: `ROCKETMQ_STORE_PATH_ROOT_DIR`; `tls.server.mode`: `ROCKETMQ_TLS_SERVER_MODE`. */
@@ -32,13 +37,16 @@ export function environmentName(key: string): string {
 }
 
 /**
- * Flags take precedence over ROCKETMQ_ variables, those over the file, the file over Apache's own variable NAMESRV_ADDR, and that over the defaults. An
- * empty variable is not set: docker compose passes on `${NAME}` as an empty text when NAME does not exist.
+ * Flags take precedence over ROCKETMQ_ variables, those over the file, the file over the `-D` options in Java's variables, those over Apache's
+ * own variable NAMESRV_ADDR, and that over the defaults. An empty variable is not set: docker compose passes on `${NAME}` as an empty text when NAME
+ * does not exist.
  * @throws Error when the file cannot be read as text
  */
-export function collectSettings<T extends SettingTable>(table: T, { file = '', env, flags }: SettingSources): CollectedSettings<T> {
+export function collectSettings<T extends SettingTable>(table: T, sources: SettingSources): CollectedSettings<T> {
+  const { file = '', env, flags, ignoresJavaTls = false } = sources;
   const given = new Map<string, GivenValue>();
-  const doubts: string[] = [];
+  const { settings: allOfJava, doubts } = javaSettings(table, env);
+  const ofJava = allOfJava.filter(({ key }) => !ignoresJavaTls || !key.startsWith('tls.'));
   // An empty value where the setting needs one, such as `listenPort=`, is not set either.
   const set = (key: string, value: string, place: string) => {
     const row = Object.hasOwn(table, key) ? table[key] : undefined;
@@ -57,13 +65,17 @@ export function collectSettings<T extends SettingTable>(table: T, { file = '', e
     if (value.trim() !== '') setWritten(key, value, name);
   };
   for (const { line, key, value } of readSettingsFile(file)) setWritten(key, value, `line ${line} of the file`);
+  for (const { key, value, source } of ofJava) if (!given.get(key)?.value.trim()) set(key, value, ` (${source})`);
   if ('namesrvAddr' in table && !given.get('namesrvAddr')?.value.trim()) setFromEnvironment('namesrvAddr', 'NAMESRV_ADDR');
   const keys = [...Object.keys(table), ...apacheSettings.keys()];
   for (const key of keys) setFromEnvironment(key, environmentName(key));
   doubts.push(...misspelledVariables(Object.keys(env), keys));
   for (const [key, value] of flags) set(key, value, '');
+  const fromJava = ofJava.filter(({ key, value }) => given.get(key)?.value.trim() === value);
+  for (const { key, source } of ofJava.filter((one) => !fromJava.includes(one)))
+    doubts.push(`${source} is ignored, because ${key} is set too${given.get(key)?.place ?? ''}`);
   const source = new Map([...given].map(([key, { value }]) => [key, value]));
-  return { ...parseSettings(table, source, (key) => given.get(key)?.place ?? ''), given, doubts };
+  return { ...parseSettings(table, source, (key) => given.get(key)?.place ?? ''), given, doubts, fromJava };
 }
 
 /** Only names that almost match: applications, the other server and Kubernetes (for each service) set ROCKETMQ_ variables, too. */
@@ -82,5 +94,7 @@ function doubtAbout(key: string, value: string): string | undefined {
   if (/\s[#!]/.test(value)) return 'the comment belongs to the value. Give it a line of its own';
   if (/[；：]/.test(value)) return 'full-width characters separate nothing. Write ; and :';
   if (key.includes('Path') && /^[A-Za-z]:(?![\\/])/.test(value)) return 'a single backslash is not part of the path. Write / or \\\\';
+  if (key === 'deleteWhen' && !value.split(';').every((hour) => /^\s*([01]?\d|2[0-3])?\s*$/.test(hour)))
+    return 'only whole hours from 0 to 23 count, separated by ;';
   return undefined;
 }

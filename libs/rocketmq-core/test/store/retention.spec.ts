@@ -317,6 +317,19 @@ describe('a full disk', () => {
     await opened.store.close();
   });
 
+  it('is full only above a raised limit, and loses no message below one', async () => {
+    const opened = await open({ diskSpaceWarningLevelRatio: 98, diskSpaceCleanForciblyRatio: 96, cleanFileForciblyEnable: true });
+    await fill(opened, 20);
+    full(opened.files, 0.95);
+    opened.store.expireNow();
+    await pass(opened, 5100);
+    expect(await opened.store.append(messageDraft())).toMatchObject({ kind: 'ok' });
+    expect(log(opened)[0]).toBe(0);
+    full(opened.files, 0.99);
+    await pass(opened, 5100);
+    expect(await opened.store.append(messageDraft())).toMatchObject({ kind: 'not-writable' });
+  });
+
   it('is not full while it has diskSpaceAmpleSize free, and loses no message then', async () => {
     const opened = await open({ diskSpaceAmpleSize: 40, cleanFileForciblyEnable: true });
     await fill(opened, 40);

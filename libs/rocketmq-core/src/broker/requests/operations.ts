@@ -45,7 +45,8 @@ export const operationRequests = {
       const wanted = new Map(readPropertiesText(body?.toString('utf8') ?? ''));
       const problem = live.change(wanted);
       if (problem !== undefined) return { code: ResponseCode.NO_PERMISSION, remark: problem };
-      logger.log('info', 'settings changed by request', { peer: peer.address, settings: Object.fromEntries(wanted) });
+      const settings = Object.fromEntries([...live.rows()].filter(([key]) => wanted.has(key)));
+      logger.log('info', 'settings changed by request', { peer: peer.address, settings });
       return { code: ResponseCode.SUCCESS };
     }),
   ),

@@ -1,6 +1,6 @@
 import { Loop, type Clock, type FileSystem, type Logger } from '../../runtime/index.js';
 import type { CommitLog } from '../commit-log/commit-log.js';
-import type { StoreConfig } from '../config/store-config.js';
+import { diskLimitsMin, type StoreConfig } from '../config/store-config.js';
 import type { StoreHealth } from '../store-health.js';
 
 export interface DiskWatchOptions {
@@ -23,7 +23,6 @@ export interface DiskUse {
 export type DiskPressure = 'none' | 'expire' | 'force' | 'full';
 
 const PERIOD_MS = 5000;
-const clamped = (percent: number, min: number, max: number): number => Math.min(Math.max(percent, min), max) / 100;
 
 /**
  * Checks the free disk space. Refuses appends while the disk is fuller than `diskSpaceWarningLevelRatio`. Reads continue. As Java:
@@ -72,7 +71,7 @@ export class DiskWatchLoop {
     const pressure = this.pressureOf(share);
     if (pressure === 'full') {
       const folder = commitLog >= consumeQueue ? folders.commitLog : folders.consumeQueue;
-      const hasReserve = this.isRetentionHeld && share < (1 + this.fullShare) / 2;
+      const hasReserve = this.isRetentionHeld && share < (1 + this.limit('diskSpaceWarningLevelRatio')) / 2;
       health.diskFull(`the disk of ${folder} is full: ${(share * 100).toFixed(1)} % used`, hasReserve);
     } else {
       health.diskHasRoom();
@@ -82,14 +81,13 @@ export class DiskWatchLoop {
     return pressure;
   }
 
-  private get fullShare(): number {
-    return clamped(this.options.config.diskSpaceWarningLevelRatio, 35, 90);
+  private limit(key: keyof typeof diskLimitsMin): number {
+    return Math.max(this.options.config[key], diskLimitsMin[key]) / 100;
   }
 
   private pressureOf(share: number): DiskPressure {
-    const { diskSpaceCleanForciblyRatio, diskMaxUsedSpaceRatio } = this.options.config;
-    if (share > this.fullShare) return 'full';
-    if (share > clamped(diskSpaceCleanForciblyRatio, 30, 85)) return 'force';
-    return share > clamped(diskMaxUsedSpaceRatio, 10, 95) ? 'expire' : 'none';
+    if (share > this.limit('diskSpaceWarningLevelRatio')) return 'full';
+    if (share > this.limit('diskSpaceCleanForciblyRatio')) return 'force';
+    return share > this.limit('diskMaxUsedSpaceRatio') ? 'expire' : 'none';
   }
 }
