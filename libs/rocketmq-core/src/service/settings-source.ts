@@ -65,18 +65,21 @@ export function collectSettings<T extends SettingTable>(table: T, sources: Setti
     if (value.trim() !== '') setWritten(key, value, name);
   };
   for (const { line, key, value } of readSettingsFile(file)) setWritten(key, value, `line ${line} of the file`);
-  for (const { key, value, source } of ofJava) if (!given.get(key)?.value.trim()) set(key, value, ` (${source})`);
-  if ('namesrvAddr' in table && !given.get('namesrvAddr')?.value.trim()) setFromEnvironment('namesrvAddr', 'NAMESRV_ADDR');
+  const isUnset = ({ key }: { key: string }) => !given.get(key)?.value.trim();
+  for (const { key, value, source } of ofJava.filter(isUnset)) set(key, value, ` (${source})`);
+  if ('namesrvAddr' in table && isUnset({ key: 'namesrvAddr' })) setFromEnvironment('namesrvAddr', 'NAMESRV_ADDR');
   const keys = [...Object.keys(table), ...apacheSettings.keys()];
   for (const key of keys) setFromEnvironment(key, environmentName(key));
   doubts.push(...misspelledVariables(Object.keys(env), keys));
   for (const [key, value] of flags) set(key, value, '');
   const fromJava = ofJava.filter(({ key, value }) => given.get(key)?.value.trim() === value);
-  for (const { key, source } of ofJava.filter((one) => !fromJava.includes(one)))
-    doubts.push(`${source} is ignored, because ${key} is set too${given.get(key)?.place ?? ''}`);
+  doubts.push(...ofJava.filter((one) => !fromJava.includes(one)).map((one) => overridden(one, given)));
   const source = new Map([...given].map(([key, { value }]) => [key, value]));
   return { ...parseSettings(table, source, (key) => given.get(key)?.place ?? ''), given, doubts, fromJava };
 }
+
+const overridden = ({ key, source }: JavaSetting, given: ReadonlyMap<string, GivenValue>): string =>
+  `${source} is ignored, because ${key} is set too${given.get(key)?.place ?? ''}`;
 
 /** Only names that almost match: applications, the other server and Kubernetes (for each service) set ROCKETMQ_ variables, too. */
 function misspelledVariables(names: readonly string[], keys: readonly string[]): string[] {

@@ -1,3 +1,4 @@
+import { X509Certificate } from 'node:crypto';
 import { once } from 'node:events';
 import { connect as connectPlain, type Socket } from 'node:net';
 import { connect, type ConnectionOptions, type TLSSocket } from 'node:tls';
@@ -146,10 +147,10 @@ describe('a server with TLS', () => {
     });
 
     it.each(['an authority below a root', 'the certificate itself'])('trusts %s, and so does the client', async (what) => {
-      await clock.advance(Date.now() + 3_600_000 - clock.now());
       const issuing = new TestAuthority(authority);
       closing.push(() => issuing.remove());
       const [own, expired] = [issuing.issue('IP:127.0.0.1'), issuing.issue('IP:127.0.0.1', { expired: true })];
+      await clock.advance(Date.parse(new X509Certificate(issuing.read(own.cert)).validFrom) - clock.now());
       const ca = what === 'the certificate itself' ? issuing.read(own.cert) + issuing.read(expired.cert) : issuing.cert;
       const port = await serve({ ...settings(), ...withCertificate(own), 'tls.server.trustCertPath': ca });
       await expect(ask(port, { ...own, ca })).resolves.toBe(ResponseCode.SUCCESS);
