@@ -1,7 +1,7 @@
 import { once } from 'node:events';
 import { createServer } from 'node:http';
 import { type AddressInfo, isIPv6 } from 'node:net';
-import { InvalidInput, isLoopback, OperationFailed, switchOption } from 'rocketmq-core/client';
+import { detached, InvalidInput, isLoopback, OperationFailed, switchOption } from 'rocketmq-core/client';
 import { createConsole } from './create-console.js';
 import type { ConsoleOptions } from './options.js';
 
@@ -38,7 +38,7 @@ export async function startConsole({
   const handler = createConsole({ ...options, guarded: switchOption('allowAnonymous', allowAnonymous, false) || isLoopback(host) });
   const server = createServer({ requestTimeout: REQUEST_TIMEOUT_MS }, (request, response) => void handler.handle(request, response));
   server.maxConnections = CONNECTIONS_MAX;
-  await once(server.listen(port, host), 'listening').catch(async (cause: Error) => {
+  await detached(() => once(server.listen(port, host), 'listening')).catch(async (cause: Error) => {
     await handler.close();
     throw new OperationFailed('io', `the console needs another host or port: ${cause.message}`, { cause });
   });

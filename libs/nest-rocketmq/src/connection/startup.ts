@@ -1,4 +1,4 @@
-import { isCallRefused, isInvalidInput, isNoPermission, isOperationFailed, sleep, type Clock } from 'rocketmq-core/client';
+import { type Clock, detached, isCallRefused, isInvalidInput, isNoPermission, isOperationFailed, sleep } from 'rocketmq-core/client';
 import { isMissingTopics } from '../errors.js';
 import type { StartupMode } from '../rocketmq.options.js';
 
@@ -36,12 +36,12 @@ export class Startup {
   async run(attempt: () => Promise<void>): Promise<void> {
     const { mode, timeoutMs, clock, onBackgroundFailure } = this.parts;
     if (mode === 'fail') return attempt();
-    const deadlineMs = mode === 'retry' ? clock.monotonic() + timeoutMs : Infinity;
-    const whole = this.repeat(attempt, deadlineMs);
-    if (mode === 'retry') return whole;
-    this.running = whole.catch((error: unknown) => {
-      if (!this.stopped.signal.aborted) onBackgroundFailure(error);
-    });
+    if (mode === 'retry') return this.repeat(attempt, clock.monotonic() + timeoutMs);
+    this.running = detached(() =>
+      this.repeat(attempt, Infinity).catch((error: unknown) => {
+        if (!this.stopped.signal.aborted) onBackgroundFailure(error);
+      }),
+    );
   }
 
   /** Prevents further attempts and resolves when the running one has ended. */

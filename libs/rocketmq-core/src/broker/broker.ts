@@ -3,15 +3,16 @@ import { messageOf, OperationFailed } from '../base/index.js';
 import { AUTO_CREATE_TOPIC, isDlqTopic, isRetryTopic, topicProblem } from '../protocol/index.js';
 import { RemotingServer, systemNetwork, type Network } from '../remoting/index.js';
 import {
+  type Clock,
   countdown,
+  detached,
+  type FileSystem,
+  type Logger,
   NodeFileSystem,
+  type Random,
   silentLogger,
   SystemClock,
   SystemRandom,
-  type Clock,
-  type FileSystem,
-  type Logger,
-  type Random,
 } from '../runtime/index.js';
 import { idleLoop } from './clients/idle-loop.js';
 import { brokerConfigOf, type BrokerConfig } from './config/broker-config.js';
@@ -140,7 +141,7 @@ export class Broker {
   start(): Promise<void> {
     if (this.state !== 'new') throw new OperationFailed('refused', 'a broker can be started only once');
     this.state = 'starting';
-    this.starting = this.run();
+    this.starting = detached(() => this.run());
     return this.starting;
   }
 

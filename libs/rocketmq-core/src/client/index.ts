@@ -26,7 +26,7 @@ export {
   type UserInfo,
 } from '../protocol/index.js';
 export { isLoopback } from '../remoting/index.js';
-export { Loop, sleep, SystemClock, type Clock, type Logger, type LogLevel, type Random, type Timer } from '../runtime/index.js';
+export { detached, Loop, sleep, SystemClock, type Clock, type Logger, type LogLevel, type Random, type Timer } from '../runtime/index.js';
 export type { AclAdmin, PolicySettings } from './admin/acls.js';
 export type { AdminCallLimits, AdminTarget } from './admin/admin-call.js';
 export { AdminClient } from './admin/admin-client.js';

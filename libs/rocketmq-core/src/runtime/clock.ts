@@ -1,4 +1,5 @@
 import { OperationFailed } from '../base/index.js';
+import { detached } from './detached.js';
 
 export interface Timer {
   /** Idempotent; the callback does not run afterwards. */
@@ -20,6 +21,7 @@ export interface Clock {
 // setTimeout fires at once for a delay above 2^31-1 ms.
 const LONGEST_TIMER_MS = 0x7fffffff;
 
+/** Callbacks run outside of the caller's AsyncLocalStorages: one timer often serves many calls. */
 export class SystemClock implements Clock {
   now(): number {
     return Date.now();
@@ -28,11 +30,11 @@ export class SystemClock implements Clock {
     return performance.now();
   }
   after(delayMs: number, callback: () => void): Timer {
-    const handle = setTimeout(callback, Math.min(Math.max(delayMs, 0), LONGEST_TIMER_MS));
+    const handle = detached(() => setTimeout(callback, Math.min(Math.max(delayMs, 0), LONGEST_TIMER_MS)));
     return { cancel: () => clearTimeout(handle) };
   }
   nextTurn(callback: () => void): void {
-    setImmediate(callback);
+    detached(() => setImmediate(callback));
   }
 }
 

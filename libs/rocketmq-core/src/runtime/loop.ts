@@ -1,5 +1,6 @@
 import { messageOf } from '../base/index.js';
 import type { Clock, Timer } from './clock.js';
+import { detached } from './detached.js';
 import type { Logger } from './logger.js';
 
 export interface LoopOptions {
@@ -15,7 +16,7 @@ export interface LoopOptions {
 
 /**
  * Calls `run` repeatedly, never twice at the same time. A kick during a run causes another run, so no kick is lost.
- * An error of `run` is logged, and the loop continues.
+ * An error of `run` is logged, and the loop continues. No run sees the AsyncLocalStorages of the caller of `start` or `kick`.
  */
 export class Loop {
   private state: 'idle' | 'started' | 'stopped' = 'idle';
@@ -53,12 +54,14 @@ export class Loop {
   private launch(): void {
     this.timer?.cancel();
     this.timer = undefined;
-    this.running = this.runOnce().finally(() => {
-      this.running = undefined;
-      if (this.state !== 'started') return;
-      if (this.kicked) this.launch();
-      else this.schedule(this.options.periodMs);
-    });
+    this.running = detached(() => this.runOnce().finally(() => this.ended()));
+  }
+
+  private ended(): void {
+    this.running = undefined;
+    if (this.state !== 'started') return;
+    if (this.kicked) this.launch();
+    else this.schedule(this.options.periodMs);
   }
 
   private async runOnce(): Promise<void> {

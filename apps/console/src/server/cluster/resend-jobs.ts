@@ -1,5 +1,5 @@
 import { randomUUID } from 'node:crypto';
-import { type ClientInstance, type Clock, type DeadLetter, progressGroupOf, type RedriveOptions } from 'rocketmq-core/client';
+import { type ClientInstance, type Clock, type DeadLetter, detached, progressGroupOf, type RedriveOptions } from 'rocketmq-core/client';
 import type { ParsedInput, ResendJob } from '../../api/index.js';
 import { ApiError, failureOf } from '../api-error.js';
 import { type LetterFilter, letterMatcher } from './letter-filter.js';
@@ -57,7 +57,7 @@ export class ResendJobs {
       unroutable: 0,
     };
     const stopping = new AbortController();
-    const ended = this.run(status, { ...selection, to, ratePerSecond, limit, dryRun, signal: stopping.signal });
+    const ended = detached(() => this.run(status, { ...selection, to, ratePerSecond, limit, dryRun, signal: stopping.signal }));
     this.jobs.set(status.id, { status, stopping, ended });
     return { ...status };
   }

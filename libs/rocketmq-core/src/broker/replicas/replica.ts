@@ -2,7 +2,7 @@ import { innerSigning, type Login } from '../../auth/index.js';
 import { messageOf, OperationFailed } from '../../base/index.js';
 import { outgoingTls, RemotingClient, systemNetwork } from '../../remoting/index.js';
 import { EpochFile } from '../../replication/index.js';
-import { NodeFileSystem, silentLogger, SystemClock, type Logger } from '../../runtime/index.js';
+import { detached, type Logger, NodeFileSystem, silentLogger, SystemClock } from '../../runtime/index.js';
 import { storePaths } from '../../store/index.js';
 import { Broker, type BrokerHealth, type BrokerOptions } from '../broker.js';
 import { brokerConfigOf } from '../config/broker-config.js';
@@ -103,7 +103,7 @@ export class Replica {
   /** Resolves when store and port are open. The replica joins its set in the background; `readiness` tells when. Throws as `Broker.start`. */
   start(): Promise<void> {
     if ((this.starting ?? this.stopping) !== undefined) throw new OperationFailed('refused', 'a broker can be started only once');
-    return (this.starting = this.run());
+    return (this.starting = detached(() => this.run()));
   }
 
   /** As `Broker.stop`. The controller then replaces a master without waiting for a timeout. */

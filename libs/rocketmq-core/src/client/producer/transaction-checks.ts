@@ -1,5 +1,5 @@
 import { messageOf } from '../../base/index.js';
-import type { Logger } from '../../runtime/index.js';
+import { detached, type Logger } from '../../runtime/index.js';
 import type { ReceivedMessage } from '../message-types.js';
 import type { TransactionState } from '../transaction-types.js';
 import { LISTENER_PROPERTY, type TransactionListeners } from './transaction-listeners.js';
@@ -75,7 +75,7 @@ export class TransactionChecks {
       const question = this.waiting.shift();
       if (question === undefined) return this.notifyIdle();
       this.running += 1;
-      void this.settle(question).finally(() => {
+      void detached(() => this.settle(question)).finally(() => {
         this.running -= 1;
         this.next();
       });

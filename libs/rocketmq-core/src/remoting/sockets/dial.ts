@@ -1,6 +1,6 @@
 import { connect, type Socket } from 'node:net';
 import { messageOf, OperationFailed } from '../../base/index.js';
-import type { Clock } from '../../runtime/index.js';
+import { type Clock, detached } from '../../runtime/index.js';
 import type { ByteStream } from '../byte-stream.js';
 import { streamOf } from './socket-stream.js';
 import type { TlsClient } from './tls-client.js';
@@ -28,7 +28,7 @@ const SILENT_TLS =
 /** @throws OperationFailed with reason `connection`, `timeout` or `closed` */
 export function dial({ host, port }: Endpoint, { timeoutMs, clock, signal, tls }: DialOptions): Promise<ByteStream> {
   return new Promise((resolve, reject) => {
-    const socket = connect({ host, port, noDelay: true });
+    const socket = detached(() => connect({ host, port, noDelay: true }));
     const settle = () => {
       timer.cancel();
       signal.removeEventListener('abort', giveUp);

@@ -1,6 +1,6 @@
 import { createServer, type Server, type Socket } from 'node:net';
 import { OperationFailed } from '../../base/index.js';
-import type { Clock } from '../../runtime/index.js';
+import { type Clock, detached } from '../../runtime/index.js';
 import type { ByteStream } from '../byte-stream.js';
 import type { Endpoint } from './dial.js';
 import { streamOf } from './socket-stream.js';
@@ -63,7 +63,7 @@ export function listen({ host, port }: Endpoint, { onStream, onError, clock, tls
   });
   return new Promise((resolve, reject) => {
     server.once('error', (cause) => reject(new OperationFailed('io', `cannot listen on ${host}:${port}: ${cause.message}`, { cause })));
-    server.listen({ host, port, backlog: BACKLOG }, () => {
+    server.once('listening', () => {
       server.removeAllListeners('error');
       server.on('error', onError);
       const bound = server.address();
@@ -73,5 +73,6 @@ export function listen({ host, port }: Endpoint, { onStream, onError, clock, tls
         close: () => new Promise((closed) => server.close(() => closed())),
       });
     });
+    detached(() => server.listen({ host, port, backlog: BACKLOG }));
   });
 }

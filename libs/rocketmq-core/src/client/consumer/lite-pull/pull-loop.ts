@@ -1,6 +1,6 @@
 import { messageOf } from '../../../base/index.js';
 import { ResponseCode } from '../../../protocol/index.js';
-import type { Clock, Logger, LogLevel } from '../../../runtime/index.js';
+import { type Clock, detached, type Logger, type LogLevel } from '../../../runtime/index.js';
 import type { LitePullSettings } from '../../config/lite-pull-options.js';
 import { levelOfRepeated, unknownBroker } from '../../errors.js';
 import type { BrokerCalls, LitePullHeader } from '../../instance/calls.js';
@@ -66,7 +66,7 @@ export class LitePullLoop {
   }
 
   start(): void {
-    this.running ??= this.run();
+    this.running ??= detached(() => this.run());
   }
 
   /** Aborts a running pull. Resolves when the loop has ended. */

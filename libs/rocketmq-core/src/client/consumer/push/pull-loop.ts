@@ -1,6 +1,6 @@
 import { messageOf } from '../../../base/index.js';
 import { isRetryTopic, MASTER_ID, ResponseCode } from '../../../protocol/index.js';
-import type { Clock, Logger, LogLevel, Timer } from '../../../runtime/index.js';
+import { type Clock, detached, type Logger, type LogLevel, type Timer } from '../../../runtime/index.js';
 import { levelOfRepeated, unknownBroker } from '../../errors.js';
 import type { BrokerCalls } from '../../instance/calls.js';
 import type { RouteFinder } from '../../instance/route-finder.js';
@@ -73,7 +73,7 @@ export class PullLoop {
   }
 
   start(): void {
-    this.running ??= this.run();
+    this.running ??= detached(() => this.run());
   }
 
   private isStopped(): boolean {

@@ -6,7 +6,7 @@ import {
   type MessageExt,
   type MessageQueue,
 } from '../../../protocol/index.js';
-import { Loop, type Clock, type Logger, type Random } from '../../../runtime/index.js';
+import { type Clock, detached, detaching, type Logger, Loop, type Random } from '../../../runtime/index.js';
 import type { PushConsumerSettings } from '../../config/consumer-options.js';
 import { ranged } from '../../config/ranges.js';
 import { DoublingBarrier } from '../../doubling/doubling-barrier.js';
@@ -212,7 +212,7 @@ export class PushConsumer implements GroupConsumer {
   resume(): void {
     if (this.current !== 'paused') return;
     this.current = 'running';
-    this.consumption.delivery.resume();
+    detached(() => this.consumption.delivery.resume());
     this.assignment.resumed();
   }
 
@@ -226,7 +226,7 @@ export class PushConsumer implements GroupConsumer {
     const { delivery } = this.consumption;
     const places = ranged('concurrency', concurrency, concurrency, [1, 1000]);
     for (const share of shareNumber === undefined ? delivery.shares.all : [this.shareOf(shareNumber)]) share.concurrency = places;
-    delivery.placesChanged();
+    detached(() => delivery.placesChanged());
   }
 
   /** Shares the queues among the members now. The client calls it when members or queues have changed. */
@@ -284,7 +284,7 @@ export class PushConsumer implements GroupConsumer {
   consumeDirectly(message: MessageExt, brokerName: string): Promise<ConsumeMessageDirectlyResult> {
     const { settings, clock, logger } = this.parts;
     const { group, listener, orderly, consumeTimeoutMs } = settings;
-    return deliverDirectly(message, brokerName, { group, listener, ordered: orderly, consumeTimeoutMs, clock, logger });
+    return detached(() => deliverDirectly(message, brokerName, { group, listener, ordered: orderly, consumeTimeoutMs, clock, logger }));
   }
 
   private shareOf(number: number): DeliveryShare {
@@ -361,7 +361,7 @@ export class PushConsumer implements GroupConsumer {
   private createConsumption(): Consumption {
     return consumptionOf({
       ...this.parts,
-      listener: this.parts.settings.listener,
+      listener: detaching(this.parts.settings.listener),
       figures: this.consumeFigures,
       progress: (processQueue) => this.assignment.progress(processQueue),
       lost: (queue) => this.assignment.lockLost(queue),
