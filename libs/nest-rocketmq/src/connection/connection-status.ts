@@ -20,6 +20,8 @@ export type ConnectionState = ConnectionPhase | 'disconnected' | 'reconnecting' 
 
 /** The state of one connection, for `status` and health checks. */
 export class ConnectionStatus {
+  /** Describes the declared listeners that the connection has not started and will not start. */
+  unstarted: () => readonly string[] = () => [];
   private readonly states = new BehaviorSubject<ConnectionState>('created');
   private readonly moving = new Set<string>();
   private phase: ConnectionPhase = 'created';

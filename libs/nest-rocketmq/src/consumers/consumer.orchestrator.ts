@@ -118,7 +118,7 @@ export class ConsumerOrchestrator {
       await this.connection.probe();
       await this.connection.unwrap().checkAccess();
       await this.provision(this.groups);
-      for (const runner of this.groups) await this.autoStart(runner);
+      await this.startGroups();
     });
   }
 
@@ -169,12 +169,13 @@ export class ConsumerOrchestrator {
   }
 
   private async startWith(runner: GroupRunner, endpoint: ListenerEndpoint): Promise<void> {
+    const wasRunning = runner.state !== 'waiting';
     try {
       await this.startOrRestart(runner);
     } catch (error) {
-      await this.remove(runner, endpoint).catch((also: unknown) =>
-        this.logger.error(`group ${runner.group} did not restart: ${messageOf(also)}`),
-      );
+      await this.remove(runner, endpoint)
+        .then(() => (wasRunning ? runner.startAgain() : undefined))
+        .catch((also: unknown) => this.logger.error(`group ${runner.group} did not restart: ${messageOf(also)}`));
       throw error;
     }
   }
@@ -227,6 +228,18 @@ export class ConsumerOrchestrator {
       if (this.phase === 'running') status.become('crashed', error);
       throw error;
     }
+  }
+
+  /** An application that starts in the background keeps running when a group fails, so the other groups need not wait for it. */
+  private async startGroups(): Promise<void> {
+    const failures: unknown[] = [];
+    for (const runner of this.groups) {
+      await this.autoStart(runner).catch((error: unknown) => {
+        if (this.connection.options.startup !== 'background') throw error;
+        failures.push(error);
+      });
+    }
+    if (failures.length > 0) throw failures[0];
   }
 
   private async autoStart(runner: GroupRunner): Promise<void> {

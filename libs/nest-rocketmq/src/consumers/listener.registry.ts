@@ -3,7 +3,7 @@ import type { RocketMQConnection } from '../connection/rocketmq.connection.js';
 import type { ListenerEndpoint } from '../listener/listener-endpoint.js';
 import type { SettingSources } from '../listener/resolve-listener.js';
 import type { ConsumerOrchestrator } from './consumer.orchestrator.js';
-import type { GroupRunner, GroupState } from './group-runner.js';
+import type { GroupRunner, GroupState, ListenerProblem } from './group-runner.js';
 import { type RuntimeListener, runtimeEndpoint } from './runtime-listener.js';
 
 /** The current state of a listener. */
@@ -29,6 +29,8 @@ export interface ListenerInfo {
   readonly sharedWith: readonly string[];
   /** The client id of a process whose listeners in this group subscribe to other messages. Some messages of the group then reach no listener. */
   readonly conflictingMember?: string | undefined;
+  /** What keeps the listener from its messages now. */
+  readonly problem?: ListenerProblem | undefined;
 }
 
 /** Where a group continues: at the first stored message, after the last one, or at a time. */
@@ -122,23 +124,27 @@ export class RocketMQListenerRegistry {
 
   /**
    * How many messages wait for the group, over all of its members, as the brokers count them: in the topics of a listener, or in all topics and
-   * retries of a group. Always 0 for a broadcasting listener, whose offsets no broker knows.
-   * @throws OperationFailed, CallRefused
+   * retries of a group. For a broadcasting listener, the messages that wait for this process.
+   * @throws OperationFailed or CallRefused when the lag is not known
    */
   async lag(name: string): Promise<number> {
     const { runner, endpoint } = this.find(name);
     const { group } = runner;
     const { settings } = endpoint;
-    if (settings.broadcasting) return 0;
     const { groups } = (await this.connection.start()).admin();
-    const topics = name === group ? [...runner.topics, retryTopic(group)] : settings.topics;
-    const lags = await Promise.all(topics.map((topic) => groups.lag(group, topic)));
+    const topics = name === group ? runner.topics : settings.topics;
+    const retries = name === group ? [retryTopic(group)] : [];
+    const lags = await Promise.all(
+      settings.broadcasting
+        ? topics.map((topic) => runner.ownLag(topic))
+        : [...topics, ...retries].map((topic) => groups.lag(group, topic)),
+    );
     return lags.reduce((sum, lag) => sum + lag, 0);
   }
 
   /**
    * Moves the offsets of a group, in the topics of a listener or in all topics of the group. This affects every process of the group, whether it runs
-   * or not.
+   * or not; of a broadcasting group only those that run.
    * @throws OperationFailed, CallRefused
    */
   async reset(name: string, to: ResetPosition): Promise<void> {
@@ -178,6 +184,7 @@ export class RocketMQListenerRegistry {
       running,
       sharedWith: runner?.endpoints.map((other) => other.settings.id).filter((other) => other !== id) ?? [],
       conflictingMember: runner?.conflictingMember,
+      problem: runner?.problemOf(endpoint),
     };
   }
 }

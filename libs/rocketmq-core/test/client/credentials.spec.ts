@@ -53,16 +53,21 @@ describe('a client with credentials', () => {
     expect(received.filter(({ name }) => name === 'SEND_MESSAGE_V2')).toMatchObject([sent, sent]);
   });
 
-  it('does not start a new group that may not ask where it begins, but one that has an offset', async () => {
+  it('starts a new group at the end of a queue also where it may not ask for the end', async () => {
     broker.check = ({ frame }) => {
       if (commandByCode(frame.code)?.name === 'GET_MAX_OFFSET') throw new RequestRejected(ResponseCode.NO_PERMISSION, 'no');
     };
-    const options = { group: 'C', subscriptions: new Map([['T', '*']]), consumeFromWhere: 'CONSUME_FROM_TIMESTAMP' } as const;
-    const consumer = client.pushConsumer({ ...options, onMessage: () => undefined });
     broker.hasOffset = false;
-    await expect(consumer.start()).rejects.toMatchObject({ responseCode: 16, remark: expect.stringContaining('needs Get') as unknown });
-    broker.hasOffset = true;
-    await consumer.start();
+    const pulled: (number | undefined)[] = [];
+    const hold = broker.pull;
+    const moved = {
+      code: ResponseCode.PULL_OFFSET_MOVED,
+      header: { nextBeginOffset: 3, minOffset: 3, maxOffset: 9, suggestWhichBrokerId: 0 },
+    };
+    broker.pull = (request) => (pulled.push(request.header.queueOffset) === 1 ? moved : hold(request));
+    await client.pushConsumer({ group: 'C', subscriptions: new Map([['T', '*']]), onMessage: () => undefined }).start();
+    await eventually(() => pulled.length > 1);
+    expect(pulled).toEqual([0, 9]);
   });
 
   it('uses the keys of now', async () => {

@@ -21,9 +21,10 @@ import {
   UpdateAndCreateSubscriptiongroup,
   UpdateAndGetGroupForbidden,
 } from '../../protocol/index.js';
-import { InvalidInput, isCallRefused } from '../errors.js';
+import { InvalidInput, isCallRefused, isNoPermission } from '../errors.js';
 import type { AdminCall, AdminCallLimits, AdminTarget } from './admin-call.js';
 import { everyPage } from './pages.js';
+import { queueLags } from './queue-lags.js';
 import type { TopicAdmin } from './topics.js';
 
 /** The progress of a group in one queue. */
@@ -31,6 +32,13 @@ export interface GroupProgress {
   readonly queue: MessageQueue;
   readonly offsets: OffsetWrapper;
 }
+
+interface StatsHeader {
+  readonly consumerGroup: string;
+  readonly topic?: string;
+}
+
+const sum = (numbers: readonly number[]): number => numbers.reduce((total, number) => total + number, 0);
 
 /** Manages consumer groups. As Java: the group part of DefaultMQAdminExt. */
 export class GroupAdmin {
@@ -142,17 +150,32 @@ export class GroupAdmin {
     return this.rowsAt(address, { consumerGroup: group, topic }, limits);
   }
 
-  /** The number of messages that the group has not consumed. */
+  /**
+   * The number of messages that the group has not consumed, in one topic or in all of its topics. Behind Apache's proxy it needs the topic.
+   * @throws CallRefused or OperationFailed when the lag is not known
+   */
   async lag(group: string, topic?: string, limits: AdminCallLimits = {}): Promise<number> {
-    const rows = await this.progress(group, topic, limits);
-    return rows.reduce((lag, { offsets }) => lag + Math.max(0, offsets.brokerOffset - offsets.consumerOffset), 0);
+    if (topic === undefined) {
+      const known = await this.topics.brokersOf(retryTopic(group), limits);
+      const addresses = known.length > 0 ? known : await this.call.masters('all', limits);
+      return sum(await this.lagsAt(addresses, { consumerGroup: group }, limits));
+    }
+    const addresses = await this.topics.brokersOf(topic, limits);
+    const lags = await this.lagsAt(addresses, { consumerGroup: group, topic }, limits).catch((error: unknown) => {
+      if (isNoPermission(error) || (isCallRefused(error) && error.responseCode === ResponseCode.REQUEST_CODE_NOT_SUPPORTED)) return [];
+      throw error;
+    });
+    // Brokers also leave out a topic that is missing in the last heartbeat of the group.
+    const route = lags.length === 0 && addresses.length > 0 ? await this.topics.route(topic, limits) : undefined;
+    return sum(route === undefined ? lags : await queueLags(this.call, { group, topic, route }, limits));
   }
 
-  private async rowsAt(
-    address: string,
-    header: { readonly consumerGroup: string; readonly topic?: string },
-    limits: AdminCallLimits,
-  ): Promise<GroupProgress[]> {
+  private async lagsAt(addresses: readonly string[], header: StatsHeader, limits: AdminCallLimits): Promise<number[]> {
+    const rows = await Promise.all(addresses.map((address) => this.rowsAt(address, header, limits)));
+    return rows.flat().map(({ offsets }) => Math.max(0, offsets.brokerOffset - offsets.consumerOffset));
+  }
+
+  private async rowsAt(address: string, header: StatsHeader, limits: AdminCallLimits): Promise<GroupProgress[]> {
     const { offsetTable } = decodeConsumeStats((await this.call.broker(address, GetConsumeStats, header, limits)).body);
     return offsetTable.map(([queue, offsets]) => ({ queue, offsets }));
   }

@@ -8,7 +8,7 @@ import { pullHeader, pullOutcome } from './pull.js';
 import { subscribe } from './subscription-table.js';
 
 const queue = { topic: 'T', brokerName: 'b', queueId: 3 };
-const plan = { group: 'G', queue, queueOffset: 7, maxMsgNums: 32, maxMsgBytes: 1024, subscription: subscribe('T', 'A', 99) };
+const plan = { group: 'G', queue, queueOffset: 7, isHeld: true, maxMsgNums: 32, maxMsgBytes: 1024, subscription: subscribe('T', 'A', 99) };
 const answerOf = (code: number, header: Partial<PullAnswer['header']> = {}, body?: Buffer): PullAnswer => ({
   code,
   remark: undefined,

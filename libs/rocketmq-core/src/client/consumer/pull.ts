@@ -1,6 +1,14 @@
 import { ProtocolViolation } from '../../base/index.js';
-import { decodeRecords, type MessageExt, type MessageQueue, PropertyName, readRecords, ResponseCode } from '../../protocol/index.js';
-import { refusalOf } from '../errors.js';
+import {
+  decodeRecords,
+  type MessageExt,
+  type MessageQueue,
+  PropertyName,
+  PullMessage,
+  readRecords,
+  ResponseCode,
+} from '../../protocol/index.js';
+import { CallRefused, type Refusal, refusalOf } from '../errors.js';
 import type { PullAnswer, PullHeader } from '../instance/calls.js';
 import { withoutNamespace } from '../namespace/record-names.js';
 import { unwrapped } from './inner-batch.js';
@@ -8,7 +16,8 @@ import { matches, type Subscription } from './subscription-table.js';
 
 /** Bits of the sysFlag of a pull. As Java: PullSysFlag. */
 const COMMIT_OFFSET = 1;
-const SUSPEND = 2;
+export const SUSPEND = 2;
+export const SUBSCRIPTION = 4;
 
 /** How long the broker may hold a pull for which it has no message, ms. */
 const SUSPEND_MS = 15_000;
@@ -30,18 +39,20 @@ export interface PullPlan {
   readonly maxMsgBytes: number;
   /** Offset of the group that the broker stores with this pull. */
   readonly commitOffset: number | undefined;
+  /** Whether the broker holds the pull until a message arrives. */
+  readonly isHeld: boolean;
 }
 
 // Without the expression, which the broker knows from the heartbeats. As Java: postSubscriptionWhenPull is false.
 export function pullHeader(plan: PullPlan): PullHeader {
-  const { group, queue, queueOffset, subscription, maxMsgNums, maxMsgBytes, commitOffset } = plan;
+  const { group, queue, queueOffset, subscription, maxMsgNums, maxMsgBytes, commitOffset, isHeld } = plan;
   return {
     consumerGroup: group,
     topic: queue.topic,
     queueId: queue.queueId,
     queueOffset,
     maxMsgNums,
-    sysFlag: SUSPEND | (commitOffset === undefined ? 0 : COMMIT_OFFSET),
+    sysFlag: (isHeld ? SUSPEND : 0) | (commitOffset === undefined ? 0 : COMMIT_OFFSET),
     commitOffset: commitOffset ?? 0,
     suspendTimeoutMillis: SUSPEND_MS,
     subVersion: subscription.version,
@@ -85,6 +96,8 @@ export function pullOutcome(answer: PullAnswer, subscription: Subscription, queu
   const messages = chosen(unwrapped(messagesOf(answer), queueOffset), subscription);
   return { kind: 'found', messages, bounds: { minOffset, maxOffset }, ...place };
 }
+
+export const refusedPull = (address: string, refusal: Refusal): CallRefused => new CallRefused(PullMessage.name, address, refusal);
 
 function messagesOf(answer: PullAnswer): readonly MessageExt[] {
   const messages = recordsOf(answer);

@@ -23,6 +23,7 @@ const position = (
   return startPosition(
     { topic, brokerName: 'b', queueId: 0 },
     {
+      group: 'G',
       consumeFromWhere,
       consumeTimestamp: 1000,
       offsets: {
@@ -34,7 +35,11 @@ const position = (
         set: (_, offset) => void (known = offset),
         commit: (queue) => Promise.resolve(void kept.push(`${queue.topic} ${known}`)),
       },
-      calls: { maxOffset: () => Promise.resolve(end), searchOffset: (_, __, timestamp) => Promise.resolve(timestamp === 1000 ? 20 : -1) },
+      calls: {
+        pull: () => Promise.reject(new Error('not needed')),
+        maxOffset: () => Promise.resolve(end),
+        searchOffset: (_, __, timestamp) => Promise.resolve(timestamp === 1000 ? 20 : -1),
+      },
       table: { readAddress: (brokerName, brokerId) => ({ brokerName, brokerId, address: 'h:1' }) },
       timeoutMs: 1000,
       isWanted: () => isWanted,

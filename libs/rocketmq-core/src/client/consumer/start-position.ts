@@ -1,17 +1,19 @@
 import { assert, unreachable } from '../../base/index.js';
 import { isRetryTopic, MASTER_ID, type MessageQueue } from '../../protocol/index.js';
 import type { ConsumeFromWhere } from '../config/consumer-options.js';
-import { unknownBroker } from '../errors.js';
+import { isNoPermission, unknownBroker } from '../errors.js';
 import type { BrokerCalls } from '../instance/calls.js';
 import type { RouteTable } from '../instance/route-table.js';
 import type { GroupOffsets } from '../offsets/group-offsets.js';
+import { PulledPositions } from './pulled-positions.js';
 
 export interface StartPositionParts {
+  readonly group: string;
   readonly consumeFromWhere: ConsumeFromWhere;
   /** Milliseconds since the epoch. */
   readonly consumeTimestamp: number;
   readonly offsets: Pick<GroupOffsets, 'fetch' | 'read' | 'set' | 'commit'>;
-  readonly calls: Pick<BrokerCalls, 'maxOffset' | 'searchOffset'>;
+  readonly calls: Pick<BrokerCalls, 'maxOffset' | 'searchOffset' | 'pull'>;
   readonly table: Pick<RouteTable, 'readAddress'>;
   readonly timeoutMs: number;
   /** Whether the consumer still wants the queue. Another consumer may have it by now. */
@@ -49,23 +51,28 @@ async function commit(queue: MessageQueue, position: number, { offsets }: StartP
 const isSameNextTime = ({ topic }: MessageQueue, { consumeFromWhere }: StartPositionParts): boolean =>
   consumeFromWhere === 'CONSUME_FROM_FIRST_OFFSET' || isRetryTopic(topic);
 
-async function firstPosition(
-  queue: MessageQueue,
-  { consumeFromWhere, consumeTimestamp, calls, table, timeoutMs }: StartPositionParts,
-): Promise<number> {
+async function firstPosition(queue: MessageQueue, parts: StartPositionParts): Promise<number> {
+  const { consumeFromWhere, consumeTimestamp, calls, table, timeoutMs } = parts;
   // This group sent back every message of its retry topic, so it consumes all of them. With CONSUME_FROM_TIMESTAMP, Java starts at the end and loses
   // the messages that were sent back before the first commit.
   const retry = isRetryTopic(queue.topic);
   const address = table.readAddress(queue.brokerName, MASTER_ID)?.address;
   if (address === undefined) throw unknownBroker(queue.brokerName);
+  const byPulling = (find: (positions: PulledPositions) => Promise<number>) => (error: unknown) => {
+    if (!isNoPermission(error)) throw error;
+    return find(new PulledPositions(address, queue, parts));
+  };
   switch (consumeFromWhere) {
     case 'CONSUME_FROM_LAST_OFFSET':
-      return retry ? 0 : calls.maxOffset(address, queue, { timeoutMs });
+      return retry ? 0 : calls.maxOffset(address, queue, { timeoutMs }).catch(byPulling((positions) => positions.end()));
     case 'CONSUME_FROM_FIRST_OFFSET':
       // If the broker has deleted the first messages, its answer to the first pull names the offset to continue from.
       return 0;
     case 'CONSUME_FROM_TIMESTAMP':
-      return retry ? 0 : calls.searchOffset(address, queue, consumeTimestamp, { timeoutMs });
+      if (retry) return 0;
+      return calls
+        .searchOffset(address, queue, consumeTimestamp, { timeoutMs })
+        .catch(byPulling((positions) => positions.at(consumeTimestamp)));
     default:
       return unreachable(consumeFromWhere);
   }

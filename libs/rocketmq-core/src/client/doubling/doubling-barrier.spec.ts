@@ -1,6 +1,7 @@
 import { FakeClock } from '../../../testing/index.js';
 import { silentLogger } from '../../runtime/index.js';
 import type { DoublingPlan } from './doubling-plan.js';
+import { ProblemTable } from '../consumer/problem-table.js';
 import { DoublingBarrier } from './doubling-barrier.js';
 
 const queue = (queueId: number, topic = 'T') => ({ topic, brokerName: 'a', queueId });
@@ -19,6 +20,7 @@ class World {
     },
     consumed: ({ queueId }) => Promise.resolve(this.consumed.get(queueId)),
     released: () => void (this.openings += 1),
+    problems: new ProblemTable({ group: 'G', hasLostBroker: () => false, clock: this.clock, logger: silentLogger }),
     clock: this.clock,
     logger: silentLogger,
   });

@@ -1,6 +1,7 @@
 import { messageOf } from '../../base/index.js';
 import { isRetryTopic, type MessageQueue } from '../../protocol/index.js';
 import { Loop, type Clock, type Logger } from '../../runtime/index.js';
+import type { Attempts, ProblemTable } from '../consumer/problem-table.js';
 import { queueKey, queueText } from '../message-queues.js';
 import { type DoublingPlan, precondition } from './doubling-plan.js';
 
@@ -12,6 +13,7 @@ export interface DoublingBarrierParts {
   readonly consumed: (queue: MessageQueue) => Promise<number | undefined>;
   /** At least one blocked queue may be consumed now. */
   readonly released: () => void;
+  readonly problems: Pick<ProblemTable, 'track'>;
   readonly clock: Clock;
   readonly logger: Logger;
 }
@@ -24,7 +26,7 @@ const POLL_MS = 1000;
  * read.
  */
 export class DoublingBarrier {
-  private readonly blocked = new Map<string, MessageQueue>();
+  private readonly blocked = new Map<string, { readonly queue: MessageQueue; readonly attempts: Attempts }>();
   private readonly loop: Loop;
 
   constructor(private readonly parts: DoublingBarrierParts) {
@@ -43,7 +45,7 @@ export class DoublingBarrier {
   /** The consumer has taken the queue. */
   add(queue: MessageQueue): void {
     if (isRetryTopic(queue.topic)) return;
-    this.blocked.set(queueKey(queue), queue);
+    if (!this.isBlocked(queue)) this.blocked.set(queueKey(queue), { queue, attempts: this.parts.problems.track(queue.topic) });
     this.loop.kick();
   }
 
@@ -55,15 +57,18 @@ export class DoublingBarrier {
     if (this.blocked.size === 0) return;
     let hasReleased = false;
     const plans = new Map<string, DoublingPlan | undefined>();
-    for (const [key, queue] of [...this.blocked]) {
+    for (const [key, { queue, attempts }] of [...this.blocked]) {
       try {
         if (!plans.has(queue.topic)) plans.set(queue.topic, await this.parts.plan(queue.topic));
-        if (!(await this.isPassed(queue, plans.get(queue.topic)))) continue;
+        const isPassed = await this.isPassed(queue, plans.get(queue.topic));
+        attempts.passed();
+        if (!isPassed) continue;
         this.blocked.delete(key);
         hasReleased = true;
       } catch (error) {
         const { logger, group } = this.parts;
-        logger.log('warn', 'a queue stays blocked, because its doubling plan or offset could not be read', {
+        attempts.failed(error);
+        logger.log('debug', 'a queue stays blocked, because its doubling plan or offset could not be read', {
           group,
           queue: queueText(queue),
           error: messageOf(error),

@@ -56,15 +56,13 @@ export class GroupTable {
     this.consumers.delete(group);
   }
 
-  /** @param onlyGroup leaves the other consumer groups out, which stay registered at the broker */
-  heartbeat(clientID: string, onlyGroup?: string): HeartbeatData {
-    const consumers = [...this.consumers].filter(([group]) => onlyGroup === undefined || group === onlyGroup);
+  heartbeat(clientID: string): HeartbeatData {
     return {
       clientID,
       heartbeatFingerprint: 0,
       withoutSub: false,
       producerDataSet: [...this.producers.keys()].map((groupName) => ({ groupName })),
-      consumerDataSet: consumers.map(([, describe]) => consumerData(describe())),
+      consumerDataSet: [...this.consumers.values()].map((describe) => consumerData(describe())),
     };
   }
 }

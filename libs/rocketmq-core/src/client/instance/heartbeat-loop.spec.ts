@@ -22,6 +22,7 @@ function create(overrides: Partial<HeartbeatOptions> = {}) {
       beats.push(address);
       return failing.has(address) ? Promise.reject(new Error('down')) : Promise.resolve();
     },
+    refusalOf: () => undefined,
     reachability: new ReachabilityTable(clock),
     ...overrides,
   });

@@ -1,7 +1,7 @@
 import { messageOf } from '../../base/index.js';
 import { MASTER_ID } from '../../protocol/index.js';
 import { Loop, SerialQueue, type Clock, type Logger, type Timer } from '../../runtime/index.js';
-import { isCallRefused, isNoPermission } from '../errors.js';
+import { type CallRefused, isCallRefused, isNoPermission } from '../errors.js';
 import type { ReachabilityTable } from './reachability-table.js';
 import type { BrokerAddress } from './route-table.js';
 
@@ -15,8 +15,9 @@ export interface HeartbeatOptions {
   readonly hasConsumers: () => boolean;
   /** Whether the client has any group. Without one no heartbeats are sent. */
   readonly hasGroups: () => boolean;
-  /** @param onlyGroup the one consumer group that the heartbeat names; default: all */
-  readonly send: (address: string, onlyGroup?: string) => Promise<void>;
+  readonly send: (address: string) => Promise<void>;
+  /** Why the broker refused a consumer group in the last heartbeat. */
+  readonly refusalOf: (address: string, group: string) => CallRefused | undefined;
   readonly reachability: Pick<ReachabilityTable, 'answered' | 'lost' | 'failed' | 'forgotten'>;
 }
 
@@ -36,8 +37,6 @@ export class HeartbeatLoop {
   private readonly failures = new Map<string, number>();
   /** Addresses that have answered since their connection was made. */
   private readonly registered = new Set<string>();
-  /** Addresses that answered the last heartbeat with NO_PERMISSION. */
-  private readonly forbidding = new Set<string>();
   private stopped = false;
 
   constructor(private readonly options: HeartbeatOptions) {
@@ -72,13 +71,22 @@ export class HeartbeatLoop {
   async introduce(group: string): Promise<void> {
     await this.beat();
     const addresses = this.addresses();
-    const forbidding = addresses.filter((address) => this.forbidding.has(address));
-    if (forbidding.length === 0 || addresses.some((address) => this.registered.has(address))) return;
-    // A broker refuses the whole heartbeat for one forbidden group, which may be another one.
-    const attempts = forbidding.map((address) => this.between(address, () => this.options.send(address, group)));
-    const failure = await Promise.any(attempts).catch((error: AggregateError) => error);
-    const refusal = failure?.errors.find(isNoPermission);
+    const refusals = addresses.map((address) => this.options.refusalOf(address, group));
+    if (addresses.some((address, at) => this.registered.has(address) && refusals[at] === undefined)) return;
+    const refusal = refusals.find(isNoPermission);
     if (refusal !== undefined) throw refusal;
+  }
+
+  /**
+   * Sends a heartbeat to a broker that does not know a consumer group.
+   * @returns whether the broker answered
+   * @throws CallRefused when it refuses the group
+   */
+  async repeatFor(address: string, group: string): Promise<boolean> {
+    const isAnswered = await this.between(address, async () => !this.stopped && (await this.beatOne(address)));
+    const refusal = this.options.refusalOf(address, group);
+    if (refusal !== undefined) throw refusal;
+    return isAnswered;
   }
 
   /** Sends a heartbeat to the brokers that do not know this client yet. */
@@ -141,7 +149,6 @@ export class HeartbeatLoop {
     if (this.stopped) return;
     if (!this.options.hasGroups() || !this.addresses().includes(address)) {
       this.failures.delete(address);
-      this.forbidding.delete(address);
       this.options.reachability.forgotten(address);
       return;
     }
@@ -156,23 +163,24 @@ export class HeartbeatLoop {
       .map((broker) => broker.address);
   }
 
-  private async beatOne(address: string): Promise<void> {
+  /** @returns whether the broker answered */
+  private async beatOne(address: string): Promise<boolean> {
     const { logger, reachability } = this.options;
     try {
       await this.options.send(address);
       this.registered.add(address);
       this.failures.delete(address);
-      this.forbidding.delete(address);
       reachability.answered(address);
+      return true;
     } catch (error) {
       logger.log('debug', 'heartbeat failed', { address, error: messageOf(error) });
-      if (isNoPermission(error)) this.forbidding.add(address);
       // A broker that only answers late still knows the client, as long as the connection is open.
-      if (this.stopped || (this.registered.has(address) && !isCallRefused(error))) return;
+      if (this.stopped || (this.registered.has(address) && !isCallRefused(error))) return false;
       this.registered.delete(address);
       this.failures.set(address, (this.failures.get(address) ?? 0) + 1);
       reachability.failed(address, messageOf(error));
       this.retryLater(address);
+      return false;
     }
   }
 }

@@ -11,4 +11,8 @@ export interface ConsumerMembership extends Membership {
   announce(): Promise<void>;
   /** Resolves when the broker at this address knows the groups of this client, or has not answered. */
   knownAt(address: string): Promise<void>;
+  /** Sends another heartbeat to a broker that does not know this member. @returns whether it answered @throws CallRefused when it refuses the group */
+  renewAt(address: string): Promise<boolean>;
+  /** Whether a broker does not answer this client. */
+  hasLostBroker(): boolean;
 }

@@ -1,5 +1,5 @@
 import { isOperationFailed, messageOf } from '../../base/index.js';
-import type { MessageQueue, TopicRouteData } from '../../protocol/index.js';
+import { AUTO_CREATE_TOPIC, type MessageQueue, type TopicRouteData } from '../../protocol/index.js';
 import type { Logger } from '../../runtime/index.js';
 import type { RouteTable } from './route-table.js';
 
@@ -87,6 +87,14 @@ export class RouteFinder {
     if (exists || defaults === undefined) return table.publishQueues(topic);
     await this.assume(topic, defaults);
     return table.publishQueues(topic);
+  }
+
+  /** Whether a broker creates a topic for its first message. True when the name servers do not tell. */
+  createsTopics(): Promise<boolean> {
+    return this.fetchRoute(AUTO_CREATE_TOPIC).then(
+      (route) => route !== undefined,
+      () => true,
+    );
   }
 
   private async lookUp(topic: string): Promise<boolean> {

@@ -211,7 +211,7 @@ function orderedQueues(topic: string, conf: string): MessageQueue[] {
 }
 
 // As Java: MQClientInstance.topicRouteData2TopicSubscribeInfo.
-function subscribeQueuesOf(topic: string, route: TopicRouteData): MessageQueue[] {
+export function subscribeQueuesOf(topic: string, route: TopicRouteData): MessageQueue[] {
   return route.queueDatas
     .filter((row) => (row.perm & Permission.READ) !== 0)
     .flatMap((row) => queuesOf(topic, row.brokerName, row.readQueueNums))

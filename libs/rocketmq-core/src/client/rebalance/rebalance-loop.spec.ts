@@ -1,6 +1,7 @@
 import { FakeClock } from '../../../testing/index.js';
 import type { MessageQueue } from '../../protocol/index.js';
 import { silentLogger } from '../../runtime/index.js';
+import { ProblemTable } from '../consumer/problem-table.js';
 import { CallRefused } from '../errors.js';
 import { RebalanceLoop, type RebalanceParts } from './rebalance-loop.js';
 
@@ -14,6 +15,7 @@ function create(overrides: Partial<RebalanceParts> = {}) {
   const changed: string[] = [];
   const result = { changed: true, complete: true };
   const members = ['c1', 'me'];
+  const problems = new ProblemTable({ group: 'G', hasLostBroker: () => false, clock, logger: silentLogger });
   const loop = new RebalanceLoop({
     group: 'G',
     clientId: 'me',
@@ -27,12 +29,14 @@ function create(overrides: Partial<RebalanceParts> = {}) {
       return Promise.resolve({ ...result });
     },
     changed: (topic) => Promise.resolve(void changed.push(topic)),
+    checkRoute: () => Promise.resolve(undefined),
     periodMs: 20_000,
+    problems,
     clock,
     logger: silentLogger,
     ...overrides,
   });
-  return { clock, topics, applied, changed, result, members, loop };
+  return { clock, topics, applied, changed, result, members, problems, loop };
 }
 
 describe('RebalanceLoop', () => {
@@ -77,16 +81,29 @@ describe('RebalanceLoop', () => {
     await loop.stop();
   });
 
-  it('warns when it fails, but not every second that a broker refuses the user', async () => {
-    const levels: string[] = [];
-    const failures = [new CallRefused('GET_CONSUMER_LIST_BY_GROUP', 'b:1', { code: 16, remark: undefined }), new Error('another failure')];
-    const { clock, loop } = create({
-      members: () => Promise.reject(failures.shift() ?? new Error('no more')),
-      logger: { log: (level, text) => void (text === 'rebalance failed' && levels.push(level)) },
-    });
+  it('has a problem while a broker keeps refusing the user', async () => {
+    let isRefused = true;
+    const refusal = new CallRefused('GET_CONSUMER_LIST_BY_GROUP', 'b:1', { code: 16, remark: undefined });
+    const { clock, loop, problems } = create({ members: () => (isRefused ? Promise.reject(refusal) : Promise.resolve(['me'])) });
     loop.start();
     await clock.advance(1000);
-    expect(levels).toEqual(['debug', 'warn']);
+    expect(problems.all).toEqual([]);
+    await clock.advance(1000);
+    expect(problems.all).toMatchObject([{ topic: 'T', cause: refusal.message }]);
+    isRefused = false;
+    await clock.advance(1000);
+    expect(problems.all).toEqual([]);
+    await loop.stop();
+  });
+
+  it('has a problem when a queue stays occupied for longer than a lock lives', async () => {
+    const { clock, loop, result, problems } = create();
+    result.complete = false;
+    loop.start();
+    await clock.advance(90_000);
+    expect(problems.all).toEqual([]);
+    await clock.advance(30_000);
+    expect(problems.all).toMatchObject([{ cause: 'a queue of T that belongs to this consumer is still locked' }]);
     await loop.stop();
   });
 

@@ -1,9 +1,18 @@
 import { messageOf } from '../../base/index.js';
 import { isRetryTopic, type MessageQueue } from '../../protocol/index.js';
-import { isNoPermission, levelOfRepeated } from '../errors.js';
+import { type Obstacle, occupiedQueue, unlistedMember } from '../consumer/obstacles.js';
+import type { Attempts, ProblemTable } from '../consumer/problem-table.js';
 import { queueText } from '../message-queues.js';
 import { Loop, type Clock, type Logger, type Timer } from '../../runtime/index.js';
 import { allocate, type AllocateStrategy } from './allocate.js';
+
+export interface AppliedShare {
+  readonly changed: boolean;
+  /** Whether the consumer has all queues of its share. */
+  readonly complete: boolean;
+  /** Why it could not take a queue. Undefined when the queue is only occupied. */
+  readonly failure?: unknown;
+}
 
 export interface RebalanceParts {
   readonly group: string;
@@ -14,18 +23,21 @@ export interface RebalanceParts {
   readonly queues: (topic: string) => readonly MessageQueue[];
   /** Asks the name servers for the route of a topic that has no queues yet. */
   readonly refreshRoute: (topic: string) => Promise<unknown>;
+  /** What is wrong with the route of a topic, if anything. */
+  readonly checkRoute: (topic: string) => Promise<Obstacle | undefined>;
   /**
    * The client ids of the group. Undefined for broadcasting consumers, which do not share the queues. @throws OperationFailed when no broker of the
    * topic answers
    */
   readonly members: ((topic: string) => Promise<readonly string[]>) | undefined;
-  readonly apply: (topic: string, queues: readonly MessageQueue[]) => Promise<{ readonly changed: boolean; readonly complete: boolean }>;
+  readonly apply: (topic: string, queues: readonly MessageQueue[]) => Promise<AppliedShare>;
   /** This consumer has other queues of the topic now. */
   readonly changed: (topic: string) => Promise<void>;
   /** Called with true when the share of this consumer changes, and with false when every topic is balanced. */
   readonly moving?: (moving: boolean) => void;
   /** Time between two rounds, ms; default 20000. */
   readonly periodMs?: number;
+  readonly problems: Pick<ProblemTable, 'track'>;
   readonly clock: Clock;
   readonly logger: Logger;
 }
@@ -44,6 +56,8 @@ export class RebalanceLoop {
   private quickRounds = QUICK_ROUNDS;
   /** The last share of this consumer in each topic, as text. */
   private readonly shares = new Map<string, string>();
+  /** The rounds of each topic. */
+  private readonly attempts = new Map<string, Attempts>();
   private isMoving = false;
 
   constructor(private readonly parts: RebalanceParts) {
@@ -69,6 +83,7 @@ export class RebalanceLoop {
 
   private async round(): Promise<void> {
     this.retry?.cancel();
+    this.forgetUnsubscribed();
     let balanced = true;
     for (const topic of this.parts.topics()) {
       if (this.stopped) return;
@@ -82,26 +97,46 @@ export class RebalanceLoop {
 
   /** @returns whether this consumer has all queues of its share */
   private async rebalance(topic: string): Promise<boolean> {
-    const { group, logger, apply, changed } = this.parts;
-    try {
-      const all = await this.queuesOf(topic);
-      // When a topic disappears, this consumer keeps its queues. As Java: rebalanceByTopic.
-      if (all.length === 0) return this.quickRounds === 0;
-      const mine = await this.shareOf(topic, all);
-      if (mine === undefined) return false;
-      this.noteShare(topic, mine);
-      const result = await apply(topic, mine);
-      if (result.changed && !this.stopped) {
-        logger.log('debug', 'queues changed', { group, topic, queues: mine.length, of: all.length });
-        await changed(topic);
-      }
-      return result.complete;
-    } catch (error) {
-      // A broker that does not tell this client the members of the group refuses its heartbeats, too, and the client reports that once.
-      const level = isNoPermission(error) ? 'debug' : levelOfRepeated(error);
-      logger.log(level, 'rebalance failed', { group, topic, error: messageOf(error) });
-      // The broker of a retry topic may not know the group yet. As Java: doRebalance.
-      return isRetryTopic(topic);
+    const { group, logger, problems } = this.parts;
+    // The broker of a retry topic may not know the group yet. As Java: doRebalance.
+    const { complete, failure } = await this.takeShare(topic).catch((error: unknown) => ({
+      complete: isRetryTopic(topic),
+      failure: error,
+    }));
+    const attempts = this.attempts.get(topic) ?? problems.track(topic);
+    this.attempts.set(topic, attempts);
+    if (failure === undefined) attempts.passed();
+    else {
+      logger.log('debug', 'rebalance failed', { group, topic, error: messageOf(failure) });
+      attempts.failed(failure);
+    }
+    return complete;
+  }
+
+  private async takeShare(topic: string): Promise<Omit<AppliedShare, 'changed'>> {
+    const { group, clientId, strategy, members, logger, apply, changed, checkRoute } = this.parts;
+    const queues = await this.queuesOf(topic);
+    // When a topic disappears, this consumer keeps its queues. As Java: rebalanceByTopic.
+    if (queues.length === 0) return { complete: this.quickRounds === 0, failure: await checkRoute(topic) };
+    const clientIds = await members?.(topic);
+    if (clientIds?.length === 0) return { complete: false, failure: unlistedMember() };
+    const mine = clientIds === undefined ? queues : allocate(strategy, { group, clientId, queues, clientIds });
+    this.noteShare(topic, mine);
+    const result = await apply(topic, mine);
+    if (result.changed && !this.stopped) {
+      logger.log('debug', 'queues changed', { group, topic, queues: mine.length, of: queues.length });
+      await changed(topic);
+    }
+    if (!result.complete) return { complete: false, failure: result.failure ?? occupiedQueue(topic) };
+    return { complete: true, failure: clientIds?.includes(clientId) === false ? unlistedMember() : await checkRoute(topic) };
+  }
+
+  private forgetUnsubscribed(): void {
+    const topics = new Set(this.parts.topics());
+    for (const [topic, attempts] of this.attempts) {
+      if (topics.has(topic)) continue;
+      attempts.passed();
+      this.attempts.delete(topic);
     }
   }
 
@@ -117,13 +152,6 @@ export class RebalanceLoop {
     if (this.isMoving === moving || this.stopped) return;
     this.isMoving = moving;
     this.parts.moving?.(moving);
-  }
-
-  private async shareOf(topic: string, queues: readonly MessageQueue[]): Promise<readonly MessageQueue[] | undefined> {
-    const { group, clientId, strategy, members } = this.parts;
-    if (members === undefined) return queues;
-    const clientIds = await members(topic);
-    return clientIds.length === 0 ? undefined : allocate(strategy, { group, clientId, queues, clientIds });
   }
 
   private async queuesOf(topic: string): Promise<readonly MessageQueue[]> {

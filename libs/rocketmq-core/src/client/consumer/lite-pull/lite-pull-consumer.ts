@@ -5,7 +5,6 @@ import type { LitePullSettings } from '../../config/lite-pull-options.js';
 import { duration } from '../../config/ranges.js';
 import { InvalidInput, isNoPermission } from '../../errors.js';
 import type { BrokerCalls, CallLimits } from '../../instance/calls.js';
-import { groupMembers } from '../../instance/group-members.js';
 import type { TraceSource } from '../../tracer.js';
 import type { ConsumerMembership } from '../../instance/membership.js';
 import type { RouteFinder } from '../../instance/route-finder.js';
@@ -17,6 +16,10 @@ import type { GroupOffsets } from '../../offsets/group-offsets.js';
 import { RebalanceLoop } from '../../rebalance/rebalance-loop.js';
 import { checkFilters } from '../filter-check.js';
 import type { ConsumerState, GroupConsumer } from '../group-consumer.js';
+import { groupMembers } from '../group-members.js';
+import { unknownPullGroup } from '../obstacles.js';
+import { ProblemTable, type ReceiveProblem } from '../problem-table.js';
+import { routeObstacle } from '../route-check.js';
 import { ShutdownTime } from '../shutdown-time.js';
 import { DEFAULT_START_AGE_MS, startPosition } from '../start-position.js';
 import { SubscriptionCheck } from '../subscription-check.js';
@@ -68,6 +71,7 @@ export class LitePullConsumer implements AsyncIterable<ReceivedMessage>, GroupCo
   /** When the consumer was created, milliseconds since the epoch. */
   readonly startedAt: number;
   private readonly subscriptions = new LitePullSubscriptions();
+  private readonly problemTable: ProblemTable;
   private readonly queues: LitePullAssignment;
   private readonly reader: LitePullReader;
   private readonly commits: LitePullCommits;
@@ -84,6 +88,7 @@ export class LitePullConsumer implements AsyncIterable<ReceivedMessage>, GroupCo
     const { settings, calls, table, routes, offsets, clock, logger, trace } = parts;
     const { group } = settings;
     this.startedAt = clock.now();
+    this.problemTable = new ProblemTable({ group, hasLostBroker: () => parts.membership.hasLostBroker(), clock, logger });
     this.positions = new LitePullPositions(calls, table, routes);
     this.queues = new LitePullAssignment({
       group,
@@ -107,6 +112,11 @@ export class LitePullConsumer implements AsyncIterable<ReceivedMessage>, GroupCo
   /** The subscriptions that heartbeats report; none for a consumer with assigned queues. */
   get subscribed(): readonly Subscription[] {
     return this.subscriptions.all;
+  }
+
+  /** What keeps this consumer from messages now. Each problem is logged once, when it begins. */
+  get problems(): readonly ReceiveProblem[] {
+    return this.problemTable.all;
   }
 
   /** The queues that this consumer reads now. */
@@ -175,6 +185,7 @@ export class LitePullConsumer implements AsyncIterable<ReceivedMessage>, GroupCo
     if (!this.subscriptions.remove(topic)) return;
     this.unwatch(topic);
     await this.queues.apply([], topic);
+    this.rebalancing.kick();
     if (this.current === 'running') await this.parts.membership.announce();
   }
 
@@ -361,6 +372,7 @@ export class LitePullConsumer implements AsyncIterable<ReceivedMessage>, GroupCo
   private async end(deadlineMs: number): Promise<void> {
     const joined = this.current !== 'created';
     this.current = 'stopped';
+    this.problemTable.close();
     this.reader.close();
     this.unwatchAll();
     for (const end of [...this.routeListeners]) end();
@@ -426,7 +438,7 @@ export class LitePullConsumer implements AsyncIterable<ReceivedMessage>, GroupCo
     const { settings, calls, table, routes, offsets, callTimeoutMs, clock, logger } = this.parts;
     const { group, consumeFromWhere, consumeTimestamp = clock.now() - DEFAULT_START_AGE_MS } = settings;
     const isWanted = () => !assigned.dropped && this.current !== 'stopped';
-    const position = { consumeFromWhere, consumeTimestamp, offsets, isWanted, calls, table, timeoutMs: callTimeoutMs };
+    const position = { group, consumeFromWhere, consumeTimestamp, offsets, isWanted, calls, table, timeoutMs: callTimeoutMs };
     return new LitePullLoop({
       group,
       assigned,
@@ -435,6 +447,7 @@ export class LitePullConsumer implements AsyncIterable<ReceivedMessage>, GroupCo
       waitingInAll: () => this.queues.waitingCount,
       startOffset: () => startPosition(assigned.queue, position),
       arrived: () => this.reader.queueReady(assigned),
+      attempts: this.problemTable.track(assigned.queue.topic),
       calls,
       table,
       routes,
@@ -448,7 +461,7 @@ export class LitePullConsumer implements AsyncIterable<ReceivedMessage>, GroupCo
     const { group, allocateMessageQueueStrategy: strategy, messageModel } = settings;
     const subscriptionCheck = new SubscriptionCheck({ ...this.parts, group, subscribed: () => this.subscribed, timeoutMs });
     const members = async (topic: string) => {
-      const clientIds = await groupMembers(topic, { ...this.parts, group, timeoutMs });
+      const clientIds = await groupMembers(topic, { ...this.parts, group, ignoredAt: unknownPullGroup, timeoutMs });
       subscriptionCheck.observe(topic, clientIds);
       return clientIds;
     };
@@ -459,10 +472,12 @@ export class LitePullConsumer implements AsyncIterable<ReceivedMessage>, GroupCo
       topics: () => this.subscriptions.topics,
       queues: (topic) => table.subscribeQueues(topic),
       refreshRoute: (topic) => routes.refresh(topic),
+      checkRoute: (topic) => routeObstacle(topic, this.parts),
       members: messageModel === 'BROADCASTING' ? () => Promise.resolve([clientId]) : members,
       apply: (topic, queues) => this.queues.apply(queues, topic),
       changed: () => Promise.resolve(),
       periodMs: settings.rebalanceIntervalMs,
+      problems: this.problemTable,
       clock,
       logger,
     });

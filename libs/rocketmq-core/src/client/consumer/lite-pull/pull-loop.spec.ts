@@ -7,6 +7,7 @@ import { resolveLitePullOptions, type LitePullConsumerOptions } from '../../conf
 import type { CallLimits, LitePullHeader, PullAnswer } from '../../instance/calls.js';
 import { LitePullLoop } from './pull-loop.js';
 import { AssignedQueue } from './assigned-queue.js';
+import { ProblemTable } from '../problem-table.js';
 import { subscribe } from '../subscription-table.js';
 
 const answer = (code: number, nextBeginOffset: number, body?: Buffer): PullAnswer => ({
@@ -53,6 +54,7 @@ function create(options: Partial<LitePullConsumerOptions> = {}, startOffset = ()
     },
     table: { isReplicated: () => false, readAddress: (brokerName, brokerId) => ({ brokerName, brokerId, address: 'h:1' }) },
     routes: { refresh: () => Promise.resolve(true) },
+    attempts: new ProblemTable({ group: 'G', hasLostBroker: () => false, clock, logger: silentLogger }).track('T'),
     clock,
     logger: silentLogger,
   });

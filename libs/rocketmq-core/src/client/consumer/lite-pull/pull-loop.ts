@@ -2,11 +2,12 @@ import { messageOf } from '../../../base/index.js';
 import { ResponseCode } from '../../../protocol/index.js';
 import { type Clock, detached, type Logger, type LogLevel } from '../../../runtime/index.js';
 import type { LitePullSettings } from '../../config/lite-pull-options.js';
-import { levelOfRepeated, unknownBroker } from '../../errors.js';
+import { unknownBroker } from '../../errors.js';
 import type { BrokerCalls, LitePullHeader } from '../../instance/calls.js';
 import type { RouteFinder } from '../../instance/route-finder.js';
 import { queueText } from '../../message-queues.js';
-import { type PullOutcome, pullOutcome } from '../pull.js';
+import type { Attempts } from '../problem-table.js';
+import { type PullOutcome, pullOutcome, refusedPull, SUBSCRIPTION, SUSPEND } from '../pull.js';
 import { exceededLimit } from '../pull-limits.js';
 import { FAILOVER_PAUSE_MS, PullSource, type ReplicaAddresses } from '../pull-source.js';
 import type { Subscription } from '../subscription-table.js';
@@ -38,6 +39,7 @@ export interface LitePullLoopParts {
   readonly calls: Pick<BrokerCalls, 'litePull'>;
   readonly table: ReplicaAddresses;
   readonly routes: Pick<RouteFinder, 'refresh'>;
+  readonly attempts: Attempts;
   readonly clock: Clock;
   readonly logger: Logger;
 }
@@ -48,8 +50,8 @@ const WHEN_PAUSED_MS = 1000;
 const WHEN_BROKER_LIMITS_MS = 20;
 const WHEN_NOT_STARTED_MS = 3000;
 
-/** Bits of the sysFlag: the broker may hold the pull, the subscription is sent along, lite pull. As Java: PullSysFlag. */
-const SYS_FLAG = 2 | 4 | 16;
+/** Bit of the sysFlag. As Java: PullSysFlag. */
+const LITE_PULL = 16;
 const ANY_SIZE = 0x7fffffff;
 
 /** Pulls one queue of a lite pull consumer while the limits leave room. As Java: PullTaskImpl. */
@@ -74,6 +76,7 @@ export class LitePullLoop {
     this.stopped = true;
     this.redirect();
     await this.running;
+    this.parts.attempts.passed();
   }
 
   /** Aborts a running pull, because the queue continues from another offset, or was paused or resumed. */
@@ -125,14 +128,13 @@ export class LitePullLoop {
       if (assigned.seekCount === seekCount && !assigned.dropped) assigned.seek(offset);
       return true;
     } catch (error) {
-      if (!this.stopped)
-        this.report(levelOfRepeated(error), 'the start offset of a queue is not known, it is tried again', messageOf(error));
+      if (!this.stopped) this.reportFailure('the start offset of a queue is not known', error);
       return false;
     }
   }
 
   private async pull(queueOffset: number, subscription: Subscription): Promise<PullOutcome> {
-    const { assigned, settings, calls, routes } = this.parts;
+    const { assigned, settings, calls, routes, attempts } = this.parts;
     const { queue } = assigned;
     const broker = this.source.next();
     if (broker === undefined) {
@@ -141,12 +143,15 @@ export class LitePullLoop {
     }
     const limits = { timeoutMs: settings.consumerTimeoutMsWhenSuspend, signal: this.interruption.signal };
     const answer = await calls.litePull(broker.address, this.header(queueOffset, subscription), limits);
-    return pullOutcome(answer, subscription, queueOffset);
+    const outcome = pullOutcome(answer, subscription, queueOffset);
+    if (outcome.kind !== 'refused') attempts.passed();
+    else if (outcome.code !== ResponseCode.FLOW_CONTROL) this.reportFailure('pull failed', refusedPull(broker.address, outcome));
+    return outcome;
   }
 
   /** As Java: DefaultLitePullConsumerImpl.pullSyncImpl. */
   private header(queueOffset: number, subscription: Subscription): LitePullHeader {
-    const { group, assigned, settings } = this.parts;
+    const { group, assigned, settings, attempts } = this.parts;
     const { queue } = assigned;
     return {
       consumerGroup: group,
@@ -154,7 +159,8 @@ export class LitePullLoop {
       queueId: queue.queueId,
       queueOffset,
       maxMsgNums: settings.pullBatchSize,
-      sysFlag: SYS_FLAG,
+      // After a failure the broker answers at once, so that the end of the problem shows without a new message.
+      sysFlag: LITE_PULL | SUBSCRIPTION | (attempts.isFailing ? 0 : SUSPEND),
       commitOffset: 0,
       suspendTimeoutMillis: settings.brokerSuspendMaxTimeMs,
       subscription: subscription.expression,
@@ -177,10 +183,12 @@ export class LitePullLoop {
     return 0;
   }
 
-  private refused({ code, remark }: Extract<PullOutcome, { kind: 'refused' }>): number {
+  private refused({ code }: Extract<PullOutcome, { kind: 'refused' }>): number {
     if (code === ResponseCode.FLOW_CONTROL) return WHEN_BROKER_LIMITS_MS;
-    this.report('warn', 'pull failed', `code ${code}: ${remark ?? 'no remark'}`);
-    return this.parts.settings.pullTimeDelayMsWhenException;
+    const { routes, assigned, settings } = this.parts;
+    // An administrator may have removed the queue. A new route then takes it from this consumer.
+    routes.refresh(assigned.queue.topic).catch(() => undefined);
+    return settings.pullTimeDelayMsWhenException;
   }
 
   private isStopped(): boolean {
@@ -195,7 +203,7 @@ export class LitePullLoop {
 
   private failed(error: unknown): number {
     if (this.stopped || this.interruption.signal.aborted) return 0;
-    this.report(levelOfRepeated(error), 'pull failed', messageOf(error));
+    this.reportFailure('pull failed', error);
     return this.source.failed(this.parts.settings.pullTimeDelayMsWhenException);
   }
 
@@ -210,6 +218,11 @@ export class LitePullLoop {
       const timer = this.parts.clock.after(ms, end);
       this.endPause = end;
     });
+  }
+
+  private reportFailure(message: string, error: unknown): void {
+    this.report('debug', message, messageOf(error));
+    this.parts.attempts.failed(error);
   }
 
   private report(level: LogLevel, message: string, reason: string): void {

@@ -96,7 +96,11 @@ describe('Assignment', () => {
   it('does not start a queue whose position is not known, and says so', async () => {
     const { assignment, unavailable, ids } = create();
     unavailable.add(1);
-    expect(await assignment.apply('T', [queue(0), queue(1)])).toEqual({ changed: true, complete: false });
+    expect(await assignment.apply('T', [queue(0), queue(1)])).toMatchObject({
+      changed: true,
+      complete: false,
+      failure: { message: 'late' },
+    });
     expect(ids()).toEqual([0]);
     unavailable.clear();
     expect(await assignment.apply('T', [queue(0), queue(1)])).toEqual({ changed: true, complete: true });
@@ -155,7 +159,7 @@ describe('Assignment under lock', () => {
   it('gives the lock back of a queue that it cannot begin with', async () => {
     const { assignment, events, unavailable } = create({ underLock: true });
     unavailable.add(0);
-    expect(await assignment.apply('T', [queue(0)])).toEqual({ changed: false, complete: false });
+    expect(await assignment.apply('T', [queue(0)])).toMatchObject({ changed: false, complete: false, failure: { message: 'late' } });
     expect(events).toEqual(['lock 0', 'unlock 0']);
   });
 

@@ -1,9 +1,9 @@
-import { messageOf } from '../../../base/index.js';
 import type { MessageQueue } from '../../../protocol/index.js';
 import { type Logger, SerialQueue } from '../../../runtime/index.js';
 import { byBroker, queueKey, queueText } from '../../message-queues.js';
 import type { GroupOffsets } from '../../offsets/group-offsets.js';
 import { QueueMap } from '../../queue-map.js';
+import type { AppliedShare } from '../../rebalance/rebalance-loop.js';
 import type { Delivery } from './delivery.js';
 import { ProcessQueue } from './process-queue.js';
 import type { PullLoop } from './pull-loop.js';
@@ -73,16 +73,21 @@ export class Assignment {
     }));
   }
 
-  /** Takes and gives up queues until this consumer has the wanted ones of the topic. `complete`: it has all of them. */
-  apply(topic: string, wanted: readonly MessageQueue[]): Promise<{ readonly changed: boolean; readonly complete: boolean }> {
+  /** Takes and gives up queues until this consumer has the wanted ones of the topic. */
+  apply(topic: string, wanted: readonly MessageQueue[]): Promise<AppliedShare> {
     return this.changes.run(async () => {
       if (this.closed) return { changed: false, complete: true };
       const keys = new Set(wanted.map(queueKey));
       const surplus = this.entries.values().filter(({ processQueue: { queue } }) => queue.topic === topic && !keys.has(queueKey(queue)));
       await Promise.all(surplus.map((entry) => this.giveUp(entry)));
       const missing = wanted.filter((queue) => !this.entries.has(queue));
-      const taken = await Promise.all(missing.map((queue) => this.take(queue)));
-      return { changed: surplus.length > 0 || taken.some(Boolean), complete: taken.every(Boolean) };
+      let failure: unknown;
+      const failed = (error: unknown) => {
+        failure ??= error;
+        return false;
+      };
+      const taken = await Promise.all(missing.map((queue) => this.take(queue).catch(failed)));
+      return { changed: surplus.length > 0 || taken.some(Boolean), complete: taken.every(Boolean), failure };
     });
   }
 
@@ -151,14 +156,17 @@ export class Assignment {
     for (const { pulling } of this.entries.values()) pulling.resumed();
   }
 
-  /** @returns false when the queue cannot be taken now */
+  /** @returns false when the queue is occupied @throws OperationFailed when its lock or its start offset cannot be had */
   private async take(queue: MessageQueue): Promise<boolean> {
     const { parts } = this;
     const { ownership } = parts;
     if (this.leaving.has(queue) || (await ownership?.acquire(queue)) === false) return false;
     parts.offsets.remove(queue);
-    const startOffset = await this.startOffsetOf(queue);
-    if (this.closed || startOffset === undefined || ownership?.owns(queue) === false) {
+    const startOffset = await parts.startPosition(queue).catch(async (error: unknown) => {
+      await ownership?.release(queue);
+      throw error;
+    });
+    if (this.closed || ownership?.owns(queue) === false) {
       await ownership?.release(queue);
       return false;
     }
@@ -168,20 +176,6 @@ export class Assignment {
     parts.logger.log('debug', 'queue taken', { group: parts.group, queue: queueText(queue), startOffset });
     pulling.start();
     return true;
-  }
-
-  private async startOffsetOf(queue: MessageQueue): Promise<number | undefined> {
-    const { group, startPosition, logger } = this.parts;
-    try {
-      return await startPosition(queue);
-    } catch (error) {
-      logger.log('warn', 'the start offset of a queue is not known, it is tried again', {
-        group,
-        queue: queueText(queue),
-        error: messageOf(error),
-      });
-      return undefined;
-    }
   }
 
   private async giveUp(entry: Entry): Promise<void> {

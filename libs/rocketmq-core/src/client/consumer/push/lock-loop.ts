@@ -1,7 +1,7 @@
 import { messageOf } from '../../../base/index.js';
 import type { MessageQueue } from '../../../protocol/index.js';
 import { Loop, type Clock, type Logger, type Timer } from '../../../runtime/index.js';
-import { levelOfRepeated } from '../../errors.js';
+import { missingMaster } from '../../errors.js';
 import type { BrokerCalls } from '../../instance/calls.js';
 import type { RouteTable } from '../../instance/route-table.js';
 import { byBroker, queueKey, queueText } from '../../message-queues.js';
@@ -51,6 +51,8 @@ export class LockLoop {
   private readonly renewing = new Map<string, Promise<boolean>>();
   /** When each set got its new master, monotonic. */
   private readonly handovers = new Map<string, number>();
+  /** Why the last request to each broker failed, by broker name. */
+  private readonly failures = new Map<string, unknown>();
   private unwatch: (() => void) | undefined;
   private stopped = false;
 
@@ -92,6 +94,11 @@ export class LockLoop {
     this.locks.get(queue)?.expiry.cancel();
     this.locks.set(queue, { queue, confirmedMs: startedMs, expiry: this.expiryOf(queue, startedMs) });
     return true;
+  }
+
+  /** Why the broker of the queue did not answer the last request. Undefined when it did. */
+  failureAt({ brokerName }: MessageQueue): unknown {
+    return this.failures.get(brokerName);
   }
 
   /** Releases locks. Does not fail: a broker that cannot be reached lets them expire. */
@@ -149,12 +156,14 @@ export class LockLoop {
   private async request(brokerName: string, queues: readonly MessageQueue[]): Promise<ReadonlySet<string> | undefined> {
     const { group, clientId, calls, table, logger } = this.parts;
     const address = table.masterAddress(brokerName);
-    if (address === undefined) return undefined;
     try {
+      if (address === undefined) throw missingMaster(brokerName);
       const granted = await calls.lockQueues(address, { group, clientId, queues }, { timeoutMs: CALL_TIMEOUT_MS });
+      this.failures.delete(brokerName);
       return new Set(granted.map(queueKey));
     } catch (error) {
-      logger.log(levelOfRepeated(error), 'locking queues failed', { group, broker: brokerName, error: messageOf(error) });
+      this.failures.set(brokerName, error);
+      logger.log('debug', 'locking queues failed', { group, broker: brokerName, error: messageOf(error) });
       return undefined;
     }
   }

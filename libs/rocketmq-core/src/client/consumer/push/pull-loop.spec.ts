@@ -7,6 +7,7 @@ import type { CallLimits, PullAnswer, PullHeader } from '../../instance/calls.js
 import { OffsetTable } from '../../offsets/offset-table.js';
 import { type CachedMessage, ProcessQueue } from './process-queue.js';
 import type { CacheLimits } from '../pull-limits.js';
+import { ProblemTable } from '../problem-table.js';
 import { PullLoop } from './pull-loop.js';
 import { subscribe } from '../subscription-table.js';
 
@@ -60,6 +61,7 @@ function create(steps: Step[], options: { window?: Partial<CacheLimits>; pullInt
       deliver: (messages) => delivered.push([...messages]),
       offsetMoved: (nextOffset) => events.push(`moved ${nextOffset}`),
       unregistered: () => events.push('forgotten'),
+      attempts: new ProblemTable({ group: 'G', hasLostBroker: () => false, clock, logger: silentLogger }).track('T'),
       clock,
       logger: silentLogger,
     },

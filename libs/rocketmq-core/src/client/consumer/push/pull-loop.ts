@@ -1,12 +1,13 @@
 import { messageOf } from '../../../base/index.js';
-import { isRetryTopic, MASTER_ID, ResponseCode } from '../../../protocol/index.js';
-import { type Clock, detached, type Logger, type LogLevel, type Timer } from '../../../runtime/index.js';
-import { levelOfRepeated, unknownBroker } from '../../errors.js';
+import { MASTER_ID, ResponseCode } from '../../../protocol/index.js';
+import { type Clock, detached, type Logger, type Timer } from '../../../runtime/index.js';
+import { unknownBroker } from '../../errors.js';
 import type { BrokerCalls } from '../../instance/calls.js';
 import type { RouteFinder } from '../../instance/route-finder.js';
 import { queueText } from '../../message-queues.js';
 import type { RemoteOffsets } from '../../offsets/remote-offsets.js';
-import { PULL_TIMEOUT_MS, pullHeader, type PullOutcome, pullOutcome } from '../pull.js';
+import type { Attempts } from '../problem-table.js';
+import { PULL_TIMEOUT_MS, pullHeader, type PullOutcome, pullOutcome, refusedPull } from '../pull.js';
 import { type CacheLimits, exceededLimit } from '../pull-limits.js';
 import { FAILOVER_PAUSE_MS, PullSource, type ReplicaAddresses } from '../pull-source.js';
 import type { Subscription } from '../subscription-table.js';
@@ -35,6 +36,7 @@ export interface PullLoopParts {
   readonly offsetMoved: (nextOffset: number) => void;
   /** The broker does not know this group or its subscription. */
   readonly unregistered: () => void;
+  readonly attempts: Attempts;
   readonly clock: Clock;
   readonly logger: Logger;
 }
@@ -85,6 +87,7 @@ export class PullLoop {
     this.ending.abort();
     this.pause?.end();
     await this.running;
+    this.parts.attempts.passed();
   }
 
   /** Messages were consumed. Pulls again when the cache is at most half full. */
@@ -127,13 +130,16 @@ export class PullLoop {
       maxMsgNums: pullBatchSize,
       maxMsgBytes: pullBatchSizeInBytes,
       commitOffset: committed === 0 ? undefined : committed,
+      // After a failure the broker answers at once, so that the end of the problem shows without a new message.
+      isHeld: !parts.attempts.isFailing,
     });
     const answer = await parts.calls.pull(broker.address, header, { timeoutMs: PULL_TIMEOUT_MS, signal: this.ending.signal });
     if (this.isStopped() || parts.processQueue.dropped) return 'ended';
-    return this.apply(pullOutcome(answer, subscription, nextOffset));
+    return this.apply(pullOutcome(answer, subscription, nextOffset), broker.address);
   }
 
-  private apply(outcome: PullOutcome): Pause {
+  private apply(outcome: PullOutcome, address: string): Pause {
+    if (outcome.kind !== 'refused') this.parts.attempts.passed();
     if (!this.source.answered(outcome, this.nextOffset)) return { ms: FAILOVER_PAUSE_MS };
     switch (outcome.kind) {
       case 'found':
@@ -149,7 +155,7 @@ export class PullLoop {
         this.parts.offsetMoved(outcome.nextOffset);
         return 'ended';
       case 'refused':
-        return this.refused(outcome);
+        return this.refused(outcome, address);
     }
   }
 
@@ -170,16 +176,21 @@ export class PullLoop {
     if (processQueue.count === 0) offsets.advance(processQueue.queue, nextOffset);
   }
 
-  private refused({ code, remark }: PullOutcome & { kind: 'refused' }): Pause {
+  private refused(refusal: PullOutcome & { kind: 'refused' }, address: string): Pause {
+    const { code } = refusal;
+    const { unregistered, routes, processQueue } = this.parts;
     if (code === ResponseCode.FLOW_CONTROL) return { ms: WHEN_BROKER_LIMITS_MS };
-    if (code === ResponseCode.SUBSCRIPTION_NOT_EXIST || code === ResponseCode.SUBSCRIPTION_GROUP_NOT_EXIST) this.parts.unregistered();
-    this.log(awaitsHeartbeat.has(code) ? 'debug' : 'warn', `code ${code}: ${remark ?? 'no remark'}`);
-    return { ms: awaitsHeartbeat.has(code) ? this.source.failed(WHEN_FAILED_MS) : WHEN_FAILED_MS };
+    if (code === ResponseCode.SUBSCRIPTION_NOT_EXIST || code === ResponseCode.SUBSCRIPTION_GROUP_NOT_EXIST) unregistered();
+    this.report(refusedPull(address, refusal));
+    if (awaitsHeartbeat.has(code)) return { ms: this.source.failed(WHEN_FAILED_MS) };
+    // An administrator may have removed the queue. A new route then takes it from this consumer.
+    routes.refresh(processQueue.queue.topic).catch(() => undefined);
+    return { ms: WHEN_FAILED_MS };
   }
 
   private failed(error: unknown): Pause {
     if (this.isStopped()) return 'ended';
-    this.log(levelOfRepeated(error), messageOf(error));
+    this.report(error);
     return { ms: this.source.failed(WHEN_FAILED_MS) };
   }
 
@@ -206,9 +217,8 @@ export class PullLoop {
     return { group: this.parts.group, queue: queueText(this.parts.processQueue.queue), offset: this.nextOffset };
   }
 
-  private log(level: LogLevel, reason: string): void {
-    // A retry topic does not exist before its first message, so its failed pulls are normal. As Java: onException.
-    const isNormal = isRetryTopic(this.parts.processQueue.queue.topic);
-    this.parts.logger.log(isNormal ? 'debug' : level, 'pull failed', { ...this.about, reason });
+  private report(error: unknown): void {
+    this.parts.logger.log('debug', 'pull failed', { ...this.about, reason: messageOf(error) });
+    this.parts.attempts.failed(error);
   }
 }

@@ -13,7 +13,6 @@ import { DoublingBarrier } from '../../doubling/doubling-barrier.js';
 import type { DoublingPlan } from '../../doubling/doubling-plan.js';
 import { isNoPermission, unknownBroker } from '../../errors.js';
 import type { BrokerCalls } from '../../instance/calls.js';
-import { groupMembers } from '../../instance/group-members.js';
 import type { ConsumerMembership } from '../../instance/membership.js';
 import type { RouteFinder } from '../../instance/route-finder.js';
 import type { RouteTable } from '../../instance/route-table.js';
@@ -21,7 +20,11 @@ import { RebalanceLoop } from '../../rebalance/rebalance-loop.js';
 import type { RetryChoice } from '../../message-types.js';
 import { checkFilters } from '../filter-check.js';
 import type { ConsumerState, GroupConsumer } from '../group-consumer.js';
+import { groupMembers } from '../group-members.js';
+import { unknownGroup } from '../obstacles.js';
+import { ProblemTable, type ReceiveProblem } from '../problem-table.js';
 import { queueLimits } from '../pull-limits.js';
+import { routeObstacle } from '../route-check.js';
 import { ShutdownTime } from '../shutdown-time.js';
 import { DEFAULT_START_AGE_MS, startPosition } from '../start-position.js';
 import { SubscriptionCheck } from '../subscription-check.js';
@@ -32,6 +35,7 @@ import { type Consumption, consumptionOf } from './consumption.js';
 import type { DeliveryShare } from './delivery-shares.js';
 import { deliverDirectly } from './direct-delivery.js';
 import { nextDelivery, type NextDelivery } from './next-delivery.js';
+import { ownLag } from './own-lag.js';
 import type { CachedMessage, ProcessQueue } from './process-queue.js';
 import type { GroupOffsets } from '../../offsets/group-offsets.js';
 import { PullLoop } from './pull-loop.js';
@@ -74,6 +78,7 @@ export class PushConsumer implements GroupConsumer {
   /** When the consumer was created, milliseconds since the epoch. */
   readonly startedAt: number;
   private readonly subscriptions: SubscriptionTable;
+  private readonly problemTable: ProblemTable;
   private readonly consumeFigures: ConsumeFigures;
   private readonly doublingBarrier: DoublingBarrier | undefined;
   private readonly subscriptionCheck: SubscriptionCheck;
@@ -91,6 +96,7 @@ export class PushConsumer implements GroupConsumer {
     const { settings, clock, logger, table, clientId } = parts;
     const { group } = settings;
     this.startedAt = clock.now();
+    this.problemTable = new ProblemTable({ group, hasLostBroker: () => parts.membership.hasLostBroker(), clock, logger });
     this.consumeFigures = new ConsumeFigures(clock);
     this.doublingBarrier = settings.followQueueDoubling ? this.createDoublingBarrier() : undefined;
     this.subscriptions = new SubscriptionTable(this.isBroadcasting ? undefined : group, settings.subscriptions, clock.now());
@@ -104,11 +110,13 @@ export class PushConsumer implements GroupConsumer {
       topics: () => this.subscriptions.topics,
       queues: (topic) => table.subscribeQueues(topic),
       refreshRoute: (topic) => parts.routes.refresh(topic),
+      checkRoute: (topic) => routeObstacle(topic, parts),
       members: this.isBroadcasting ? undefined : (topic) => this.membersOf(topic),
       apply: (topic, queues) => this.assignment.apply(topic, queues),
       changed: (topic) => this.queuesChanged(topic),
       moving: (moving) => this.notifyRebalance(moving),
       periodMs: settings.rebalanceIntervalMs,
+      problems: this.problemTable,
       clock,
       logger,
     });
@@ -162,9 +170,23 @@ export class PushConsumer implements GroupConsumer {
     return this.subscriptionCheck.conflictingMember;
   }
 
+  /** What keeps this consumer from messages now. Each problem is logged once, when it begins. */
+  get problems(): readonly ReceiveProblem[] {
+    return this.problemTable.all;
+  }
+
   /** The queues that this consumer has now. */
   figures(): readonly QueueFigures[] {
     return this.assignment.figures();
+  }
+
+  /**
+   * How many messages of a topic wait for this consumer in its own queues. This is the only lag that a broadcasting consumer has.
+   * @throws CallRefused, OperationFailed
+   */
+  lag(topic: string): Promise<number> {
+    const queues = this.isBroadcasting ? this.parts.table.subscribeQueues(topic) : this.offsetsOf(topic).map(([queue]) => queue);
+    return ownLag(queues, (queue) => this.consumption.offsets.read(queue), this.parts);
   }
 
   /**
@@ -295,6 +317,7 @@ export class PushConsumer implements GroupConsumer {
   private async end(deadlineMs: number): Promise<void> {
     const joined = this.current === 'running' || this.current === 'paused' || this.current === 'starting';
     this.current = 'stopped';
+    this.problemTable.close();
     this.unwatch();
     if (!joined) return;
     const { clock, logger, membership } = this.parts;
@@ -319,7 +342,7 @@ export class PushConsumer implements GroupConsumer {
 
   private async membersOf(topic: string): Promise<readonly string[]> {
     const { parts, group } = this;
-    const clientIds = await groupMembers(topic, { ...parts, group, timeoutMs: parts.callTimeoutMs });
+    const clientIds = await groupMembers(topic, { ...parts, group, ignoredAt: unknownGroup, timeoutMs: parts.callTimeoutMs });
     this.subscriptionCheck.observe(topic, clientIds);
     return clientIds;
   }
@@ -380,6 +403,7 @@ export class PushConsumer implements GroupConsumer {
         return calls.consumerOffset(broker.address, { group, queue }, { timeoutMs });
       },
       released: () => this.assignment.resumed(),
+      problems: this.problemTable,
       clock,
       logger,
     });
@@ -390,7 +414,7 @@ export class PushConsumer implements GroupConsumer {
     const { consumeFromWhere, consumeTimestamp = clock.now() - DEFAULT_START_AGE_MS } = settings;
     const { offsets } = this.consumption;
     const isWanted = () => this.current !== 'stopped';
-    const position = { consumeFromWhere, consumeTimestamp, offsets, isWanted, calls, table, timeoutMs: callTimeoutMs };
+    const position = { group: this.group, consumeFromWhere, consumeTimestamp, offsets, isWanted, calls, table, timeoutMs: callTimeoutMs };
     return new Assignment({
       group: this.group,
       offsets,
@@ -430,6 +454,7 @@ export class PushConsumer implements GroupConsumer {
       },
       offsetMoved,
       unregistered: () => this.announceAgain(),
+      attempts: this.problemTable.track(queue.topic),
       clock,
       logger,
     };

@@ -1,3 +1,4 @@
+import { isOperationFailed } from '../../../base/index.js';
 import type { MessageQueue } from '../../../protocol/index.js';
 import type { LockLoop } from './lock-loop.js';
 import type { OrderlyDelivery } from './orderly-delivery.js';
@@ -9,13 +10,20 @@ const LISTENER_WAIT_MS = 20_000;
 /** Keeps a queue locked for this consumer from before its offset is read until after its last commit. */
 export class QueueOwnership {
   constructor(
-    private readonly locks: Pick<LockLoop, 'lock' | 'unlock' | 'isLocked'>,
+    private readonly locks: Pick<LockLoop, 'lock' | 'unlock' | 'isLocked' | 'failureAt'>,
     private readonly delivery: Pick<OrderlyDelivery, 'close' | 'isBusy'>,
   ) {}
 
-  /** @returns false when another consumer has the queue, or when a call from an earlier ownership still runs here */
+  /**
+   * @returns false when another consumer has the queue, or when a call from an earlier ownership still runs here
+   * @throws OperationFailed when the broker does not answer, or refuses the request
+   */
   async acquire(queue: MessageQueue): Promise<boolean> {
-    return !this.delivery.isBusy(queue) && (await this.locks.lock(queue));
+    if (this.delivery.isBusy(queue)) return false;
+    if (await this.locks.lock(queue)) return true;
+    const failure = this.locks.failureAt(queue);
+    if (isOperationFailed(failure)) throw failure;
+    return false;
   }
 
   owns(queue: MessageQueue): boolean {

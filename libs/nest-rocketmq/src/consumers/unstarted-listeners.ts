@@ -1,0 +1,90 @@
+import { Logger } from '@nestjs/common';
+import { Loop, type Timer } from 'rocketmq-core/client';
+import type { RocketMQConnection } from '../connection/rocketmq.connection.js';
+import { coreLogger } from '../core-logger.js';
+import { DEFAULT_CONNECTION } from '../rocketmq.tokens.js';
+import type { ListenerExplorer } from './listener.explorer.js';
+
+interface Transport {
+  readonly isConnected: boolean;
+  readonly isListening: boolean;
+}
+
+const CONTEXT = 'RocketMQLifecycle';
+/** Time after the start of the application in which its microservices usually have started, too. */
+const MICROSERVICE_START_MS = 10_000;
+/** Nest does not announce a lazily loaded module, and calls none of its lifecycle hooks. */
+const SEARCH_MS = 10_000;
+
+/** Finds the declared listeners of a connection that nothing starts, and warns about each once. */
+export class UnstartedListeners {
+  private readonly logger = new Logger(CONTEXT);
+  private readonly search: Loop;
+  private readonly ofLazyModules: string[] = [];
+  private known = new Set<string>();
+  private classCount = 0;
+  private lateCheck: Timer | undefined;
+  private withoutMicroservice: string | undefined;
+
+  constructor(
+    private readonly connection: RocketMQConnection,
+    private readonly explorer: ListenerExplorer,
+    private readonly transport: Transport,
+  ) {
+    const { clock } = connection;
+    const run = () => this.searchLazyModules();
+    this.search = new Loop({ name: 'search for listeners', clock, logger: coreLogger(CONTEXT), periodMs: SEARCH_MS, run });
+  }
+
+  /** Call it when the application has started. */
+  start(): void {
+    this.classCount = this.explorer.classCount;
+    this.known = new Set(this.explorer.declaredListeners(this.connection.name));
+    this.search.start();
+    if (!this.transport.isListening) this.warnAboutControllers();
+  }
+
+  stop(): Promise<void> {
+    this.lateCheck?.cancel();
+    return this.search.stop();
+  }
+
+  /** The warnings that still hold. */
+  current(): readonly string[] {
+    this.search.kick();
+    const { withoutMicroservice, ofLazyModules } = this;
+    return withoutMicroservice === undefined || this.transport.isListening ? ofLazyModules : [withoutMicroservice, ...ofLazyModules];
+  }
+
+  private searchLazyModules(): void {
+    const { classCount } = this.explorer;
+    if (classCount === this.classCount) return;
+    this.classCount = classCount;
+    const names = this.explorer.declaredListeners(this.connection.name).filter((name) => !this.known.has(name));
+    if (names.length === 0) return;
+    for (const name of names) this.known.add(name);
+    this.ofLazyModules.push(this.warn(names, 'its module was loaded lazily. Import the module, or use register of the registry'));
+  }
+
+  // An application may start its microservices after `listen`, and a connected one is then expected to follow.
+  private warnAboutControllers(): void {
+    const { connection, explorer, transport } = this;
+    const waiting = explorer.controllerListeners(connection.name);
+    if (waiting.length === 0) return;
+    if (!transport.isConnected) {
+      const token = connection.name === DEFAULT_CONNECTION ? 'RocketMQServer' : `serverToken('${connection.name}')`;
+      // Only a warning: a transport with a connection of its own, or another application of the process, may serve the controllers.
+      this.warn(waiting, `call app.connectMicroservice({ strategy: app.get(${token}) }) and app.startAllMicroservices()`);
+      return;
+    }
+    this.lateCheck = connection.clock.after(MICROSERVICE_START_MS, () => {
+      if (!transport.isListening) this.withoutMicroservice = this.warn(waiting, 'call app.startAllMicroservices()');
+    });
+  }
+
+  private warn(names: readonly string[], remedy: string): string {
+    const warning = `${names.join(', ')} will not consume: ${remedy}`;
+    this.logger.warn(warning);
+    return warning;
+  }
+}

@@ -1,0 +1,105 @@
+import 'reflect-metadata';
+import { Injectable, type INestApplicationContext, Module } from '@nestjs/common';
+import { LazyModuleLoader } from '@nestjs/core';
+import { eventually } from 'rocketmq-core/testing';
+import { RocketMQHealthIndicator, type RocketMQHealthOptions } from '../src/health/index.js';
+import { rawCodec, RocketMQConnection, RocketMQListener, RocketMQListenerRegistry } from '../src/index.js';
+import { Arrivals, Cluster } from './listening.js';
+
+const raw = { codec: rawCodec, consumeFrom: 'first' } as const;
+
+describe('the health of an application with a listener in trouble', () => {
+  let cluster: Cluster;
+  let app: INestApplicationContext;
+  const registry = () => app.get(RocketMQListenerRegistry);
+  const createGroup = async (groupName: string) => (await cluster.beside.start()).admin().groups.createOrUpdate({ groupName });
+  const health = async (options: RocketMQHealthOptions = {}) =>
+    (await new RocketMQHealthIndicator(app.get(RocketMQConnection), registry(), options).check()).rocketmq;
+  const becomes = (wanted: string) => eventually(wanted, health, ({ status }) => status === wanted);
+
+  async function listen(group: string, more = {}): Promise<Arrivals<string>> {
+    const seen = new Arrivals<string>();
+    await registry().register({ ...raw, id: group, group, topic: 'orders', handler: (body) => seen.add(String(body)), ...more });
+    return seen;
+  }
+
+  beforeEach(async () => {
+    cluster = await Cluster.start({ autoCreateSubscriptionGroup: false, enablePropertyFilter: false });
+    await cluster.createTopic('orders', 1);
+    await createGroup('billing');
+  });
+  afterEach(async () => {
+    await app.close();
+    await cluster.stop();
+  });
+
+  it('is degraded with cause and remedy until the group of the listener exists', async () => {
+    app = await cluster.application([]);
+    await Promise.all([listen('billing'), listen('forgotten')]);
+    const error = expect.stringMatching(/^forgotten cannot receive: the group forgotten does not exist .* Remedy: .*updateSubGroup[^;]*$/);
+    expect(await becomes('degraded')).toEqual({ status: 'degraded', error });
+    expect(registry().get('billing')?.problem).toBeUndefined();
+    await createGroup('forgotten');
+    await becomes('up');
+  });
+
+  it('names a listener in a lazily loaded module', async () => {
+    @Injectable()
+    class Late {
+      @RocketMQListener({ topic: 'orders', group: 'billing' })
+      take() {}
+    }
+    @Module({ providers: [Late] })
+    class Lazy {}
+    app = await cluster.application([]);
+    await app.get(LazyModuleLoader).load(() => Lazy);
+    expect(await health()).toEqual({
+      status: 'degraded',
+      error: expect.stringContaining('Late.take will not consume: its module was loaded lazily'),
+    });
+  });
+
+  it('keeps the listeners of a group running when a new one is refused', async () => {
+    app = await cluster.application([]);
+    await cluster.createTopic('news', 1);
+    const seen = await listen('billing');
+    await expect(listen('billing', { id: 'filtered', topic: 'news', selector: { sql: 'size > 3' } })).rejects.toThrow('SQL92');
+    await cluster.send('orders', ['a']);
+    await seen.atLeast(1);
+    expect(await health()).toEqual({ status: 'up' });
+  });
+
+  it('starts the other groups in the background when one is refused', async () => {
+    const seen = new Arrivals<string>();
+    @Injectable()
+    class Listeners {
+      @RocketMQListener({ topic: 'orders', group: 'filtered', selector: { sql: 'size > 3' } })
+      filtered() {}
+      @RocketMQListener({ ...raw, topic: 'orders', group: 'billing' })
+      bill(body: Buffer) {
+        seen.add(String(body));
+      }
+    }
+    app = await cluster.application([Listeners], { startup: 'background' });
+    await cluster.send('orders', ['a']);
+    expect(await seen.atLeast(1)).toEqual(['a']);
+  });
+
+  it('has the lag of a broadcasting listener while it runs, and says when a lag is not known', async () => {
+    await createGroup('cache');
+    app = await cluster.application([]);
+    await listen('billing', { autoStart: false });
+    await listen('cache', { broadcasting: true, consumer: { localOffsetStoreDir: cluster.folder } });
+    await eventually(
+      'the first lag',
+      () => registry().lag('cache'),
+      (lag) => lag === 0,
+    );
+    await registry().pause('cache');
+    await cluster.send('orders', ['a', 'b']);
+    expect(await health({ lagMax: 5 })).toEqual({ status: 'up', lag: { billing: 2, cache: 2 } });
+    await registry().stop('cache');
+    const unknownLag = { cache: 'the lag of the broadcasting group cache is known only while it runs' };
+    expect(await health({ lagMax: 5 })).toEqual({ status: 'degraded', lag: { billing: 2 }, unknownLag });
+  });
+});

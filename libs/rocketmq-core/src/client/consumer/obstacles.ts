@@ -1,0 +1,101 @@
+import { messageOf } from '../../base/index.js';
+import { type MessageQueue, ResponseCode } from '../../protocol/index.js';
+import { type CallRefused, isCallRefused, isInvalidInput } from '../errors.js';
+import { queueText } from '../message-queues.js';
+
+/** How long attempts must keep failing before they count as a problem, ms. */
+const Patience = {
+  CERTAIN: 0,
+  /** A refusal may come from an outdated route, which the next attempt no longer uses. */
+  SECOND_ATTEMPT: 2000,
+  /** Longer than a fail-over or the start of a broker. */
+  OUTAGE: 15_000,
+  /** Longer than a hand-over of a queue and the life of its lock together. */
+  HANDOVER: 120_000,
+} as const;
+
+/** Something that keeps a consumer from its messages, with what an operator can do about it. */
+export class Obstacle extends Error {
+  constructor(
+    cause: string,
+    readonly remedy: string,
+    readonly patienceMs: number,
+  ) {
+    super(cause);
+  }
+}
+
+const createGroup = (group: string) => `create the group with "rocketmq updateSubGroup -c <cluster> -g ${group}"`;
+const createTopic = (topic: string) => `check the name, or create the topic with "rocketmq updateTopic -c <cluster> -t ${topic}"`;
+const openTopic = (topic: string) =>
+  `give the topic ${topic} the permission 6 and as many read queues as write queues, with "rocketmq updateTopic"`;
+
+/** A broker accepts the heartbeat of a group that it does not have, and ignores it. As Java: ClientManageProcessor.heartBeat. */
+export const unknownGroup = (group: string, address: string): Obstacle =>
+  new Obstacle(
+    `the group ${group} does not exist at ${address}, which has autoCreateSubscriptionGroup=false`,
+    createGroup(group),
+    Patience.CERTAIN,
+  );
+
+/** The same for a pull consumer, whose heartbeats a broker may ignore for another reason. */
+export function unknownPullGroup(group: string, address: string): Obstacle {
+  const { message, remedy, patienceMs } = unknownGroup(group, address);
+  return new Obstacle(`${message}, or the broker rejects pull consumers`, `${remedy}, or set rejectPullConsumerEnable=false`, patienceMs);
+}
+
+export const unknownTopic = (topic: string): Obstacle =>
+  new Obstacle(`the topic ${topic} does not exist, and no broker creates topics`, createTopic(topic), Patience.SECOND_ATTEMPT);
+
+/** @param queue one that producers write to; undefined when the topic has no readable queue at all */
+export const unreadableQueue = (topic: string, queue?: MessageQueue): Obstacle =>
+  new Obstacle(
+    queue === undefined ? `the topic ${topic} has no readable queue` : `producers write to ${queueText(queue)}, which is not readable`,
+    openTopic(topic),
+    Patience.CERTAIN,
+  );
+
+export const unlistedMember = (): Obstacle =>
+  new Obstacle('the broker does not list this consumer among the members of its group', 'see the log of the broker', Patience.OUTAGE);
+
+export const occupiedQueue = (topic: string): Obstacle =>
+  new Obstacle(
+    `a queue of ${topic} that belongs to this consumer is still locked`,
+    'end the listener call that hangs, and give all members of the group the same allocateMessageQueueStrategy',
+    Patience.HANDOVER,
+  );
+
+/** What the failure of an attempt to read a topic means for an operator. */
+export function obstacleOf(error: unknown, group: string, topic: string): Obstacle {
+  if (error instanceof Obstacle) return error;
+  if (isInvalidInput(error)) return new Obstacle(error.message, `correct the ${error.field} of the consumer`, Patience.CERTAIN);
+  if (!isCallRefused(error))
+    return new Obstacle(messageOf(error), `check that the brokers of ${topic} run and have a master`, Patience.OUTAGE);
+  const refused = (remedy: string, patienceMs: number = Patience.SECOND_ATTEMPT) => new Obstacle(error.message, remedy, patienceMs);
+  switch (error.responseCode) {
+    case ResponseCode.NO_PERMISSION:
+      return refused(permissionRemedy(error, group, topic));
+    case ResponseCode.SUBSCRIPTION_GROUP_NOT_EXIST:
+      return refused(createGroup(group));
+    case ResponseCode.TOPIC_NOT_EXIST:
+      return refused(createTopic(topic));
+    case ResponseCode.SUBSCRIPTION_PARSE_FAILED:
+    case ResponseCode.FILTER_DATA_NOT_EXIST:
+      return refused('correct the selector; for SQL92 the broker needs enablePropertyFilter=true');
+    case ResponseCode.SUBSCRIPTION_NOT_EXIST:
+    case ResponseCode.SUBSCRIPTION_NOT_LATEST:
+      return refused(`give all members of ${group} the same subscriptions`, Patience.OUTAGE);
+    default:
+      return refused('see the settings and the log of that server', error.retriable ? Patience.OUTAGE : Patience.SECOND_ATTEMPT);
+  }
+}
+
+/** Brokers use one code for access control and for several settings; the remark tells them apart. As Java: PullMessageProcessor. */
+function permissionRemedy({ remark = '' }: CallRefused, group: string, topic: string): string {
+  if (remark.startsWith('subscription group no permission')) return `set consumeEnable of ${group} with "rocketmq updateSubGroup"`;
+  if (remark.includes('by broadcast way')) return `set consumeBroadcastEnable of ${group} with "rocketmq updateSubGroup"`;
+  if (remark.includes('is forbidden for topic')) return `let ${group} read ${topic} again with groups.setMayRead of the admin client`;
+  if (remark.startsWith('the topic[')) return openTopic(topic);
+  if (remark.startsWith('the broker')) return 'check brokerPermission and litePullMessageEnable of that broker';
+  return `check the credentials, and give the user Sub on the topic ${topic} and on the group ${group}`;
+}

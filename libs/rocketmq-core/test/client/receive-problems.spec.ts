@@ -1,0 +1,174 @@
+import type { BrokerConfig } from '../../src/broker/index.js';
+import type { ClientInstance, ClientOptions, PolicySettings, PushConsumerOptions } from '../../src/client/index.js';
+import { eventually } from '../../testing/index.js';
+import { Cluster, Inbox } from './cluster.js';
+
+const keysOf = (accessKey: string) => ({ accessKey, secretKey: `secret-of-${accessKey}` });
+const allow = (...resources: string[]) => resources.map((resource): PolicySettings => ({ resource, actions: ['Sub'], decision: 'Allow' }));
+
+let cluster: Cluster;
+let root: ClientInstance;
+/** The warnings and errors of the consuming client. */
+let lines: Record<string, unknown>[];
+
+async function start(config: Partial<BrokerConfig>, options: Partial<ClientOptions> = {}): Promise<void> {
+  cluster = await Cluster.start(['broker-a'], config);
+  root = await cluster.client(options);
+  lines = [];
+  for (const topic of ['orders', 'news']) await createTopic(topic);
+}
+afterEach(() => cluster.stop());
+
+const createTopic = (topic: string, more = {}) =>
+  root.admin().topics.createOrUpdate({ topic, readQueueNums: 2, writeQueueNums: 2, ...more });
+
+const loggingClient = (options: Partial<ClientOptions> = {}) =>
+  cluster.client({
+    ...options,
+    logger: { log: (level, text, fields) => void (['warn', 'error'].includes(level) && lines.push({ text, ...fields })) },
+  });
+
+async function send(topic: string, ...bodies: string[]): Promise<void> {
+  const producer = root.producer({ group: 'senders' });
+  await producer.start();
+  for (const body of bodies) await producer.send({ topic, body }, { shardingKey: 'one' });
+}
+
+async function listen(client: ClientInstance, group: string, topics: readonly string[], options: Partial<PushConsumerOptions> = {}) {
+  const inbox = new Inbox<string>();
+  const consumer = client.pushConsumer({
+    group,
+    subscriptions: new Map(topics.map((topic) => [topic, '*'])),
+    consumeFromWhere: 'CONSUME_FROM_FIRST_OFFSET',
+    onMessage: ({ body }) => inbox.add(body.toString()),
+    ...options,
+  });
+  await consumer.start();
+  return { inbox, consumer };
+}
+
+describe('a consumer that cannot receive', () => {
+  const createGroup = (more = {}) => root.admin().groups.createOrUpdate({ groupName: 'billing', ...more });
+
+  it.each([
+    {
+      what: 'a missing group',
+      topic: 'orders',
+      arrange: () => undefined,
+      mend: createGroup,
+      remedy: 'updateSubGroup -c <cluster> -g billing',
+    },
+    {
+      what: 'a disabled group',
+      topic: 'orders',
+      arrange: () => createGroup({ consumeEnable: false }),
+      mend: createGroup,
+      remedy: 'consumeEnable',
+    },
+    {
+      what: 'a missing topic',
+      topic: 'bills',
+      arrange: createGroup,
+      mend: () => createTopic('bills'),
+      remedy: 'updateTopic -c <cluster> -t bills',
+    },
+  ])('names $what once, and recovers without a restart', async ({ topic, arrange, mend, remedy }) => {
+    await start({ autoCreateSubscriptionGroup: false, autoCreateTopicEnable: false });
+    await arrange();
+    const { consumer, inbox } = await listen(await loggingClient(), 'billing', [topic]);
+    await eventually(() => consumer.problems.length > 0);
+    const problem = { topic, cause: expect.any(String), remedy: expect.stringContaining(remedy) };
+    expect(consumer.problems).toEqual([problem]);
+    await mend();
+    await eventually(() => consumer.problems.length === 0);
+    await send(topic, 'a');
+    await inbox.until(1);
+    expect(lines).toEqual([{ text: 'a consumer cannot receive', group: 'billing', ...problem }]);
+  });
+
+  it('names a missing group as a pull consumer, too', async () => {
+    await start({ autoCreateSubscriptionGroup: false });
+    const consumer = (await loggingClient()).litePullConsumer({ group: 'billing' });
+    await consumer.subscribe('orders');
+    await consumer.start();
+    await eventually(() => consumer.problems.length > 0);
+    expect(consumer.problems).toMatchObject([{ cause: expect.stringContaining('the group billing does not exist') }]);
+  });
+
+  it('names queues that nobody can read, but not a topic that its first message will create', async () => {
+    await start({});
+    await createTopic('closed', { perm: 2 });
+    await createTopic('wide', { writeQueueNums: 3 });
+    const { consumer } = await listen(await loggingClient(), 'billing', ['later', 'closed', 'wide']);
+    await eventually(() => consumer.problems.length >= 2);
+    expect(consumer.problems.map(({ cause }) => cause)).toEqual([
+      'the topic closed has no readable queue',
+      expect.stringMatching(/^producers write to wide.*2, which is not readable$/),
+    ]);
+  });
+});
+
+describe('a client whose user has few permissions', () => {
+  const credentials = keysOf('root');
+  const access = {
+    authenticationEnabled: true,
+    authorizationEnabled: true,
+    innerClientAuthenticationCredentials: JSON.stringify(credentials),
+  };
+
+  async function startWithUser(policies: readonly PolicySettings[]): Promise<ClientInstance> {
+    await start(access, { credentials });
+    await root.admin().users.create({ username: 'shop', password: keysOf('shop').secretKey });
+    await root.admin().acls.put('shop', policies);
+    return loggingClient({ credentials: keysOf('shop'), heartbeatBrokerIntervalMs: 1000 });
+  }
+
+  it.each([
+    [
+      'another group',
+      [
+        ['reader', 'news'],
+        ['billing', 'orders'],
+      ],
+    ],
+    ['the same group', [['billing', 'news', 'orders']]],
+  ] as const)('keeps receiving when it loses a topic of %s', async (_, groups) => {
+    const shop = await startWithUser(allow('Topic:orders', 'Topic:news', 'Group:billing', 'Group:reader'));
+    const listeners = [];
+    for (const [group, ...topics] of groups) listeners.push(await listen(shop, group, topics));
+    const [refused, served] = [listeners[0]!, listeners.at(-1)!];
+    await eventually(() => refused.consumer.figures().some(({ queue }) => queue.topic === 'news'));
+    await root.admin().acls.delete('shop', { resource: 'Topic:news' });
+    // After a restart the broker knows only what it accepts from now on.
+    const listenPort = Number(cluster.broker().address.split(':')[1]);
+    await cluster.stopBroker();
+    await cluster.startBroker({ ...access, brokerName: 'broker-a', listenPort });
+    await send('orders', 'a');
+    await served.inbox.until(1);
+    await eventually(() => refused.consumer.problems.length > 0);
+    expect(refused.consumer.problems).toMatchObject([{ topic: 'news', remedy: expect.stringContaining('Sub on the topic news') }]);
+    expect(shop.reachability).toBe('connected');
+    expect(lines.filter(({ text }) => text === 'a consumer cannot receive')).toHaveLength(1);
+  });
+
+  it('starts at a time without Get on the topic', async () => {
+    const shop = await startWithUser(allow('Topic:orders', 'Group:billing'));
+    await send('orders', 'old 1', 'old 2', 'old 3');
+    const lastMs = Date.now();
+    await eventually(() => Date.now() > lastMs);
+    const consumeTimestamp = Date.now();
+    await send('orders', 'new 1', 'new 2');
+    const { inbox } = await listen(shop, 'billing', ['orders'], {
+      consumeFromWhere: 'CONSUME_FROM_TIMESTAMP',
+      consumeTimestamp,
+      orderly: true,
+    });
+    expect(await inbox.until(2)).toEqual(['new 1', 'new 2']);
+  });
+
+  it('reads the lag of a group that has no retry topic, also where it may not ask for statistics', async () => {
+    const shop = await startWithUser([...allow('Group:billing'), { resource: 'Topic:orders', actions: ['Sub', 'Get'], decision: 'Allow' }]);
+    await send('orders', 'a', 'b', 'c');
+    expect([await root.admin().groups.lag('billing', 'orders'), await shop.admin().groups.lag('billing', 'orders')]).toEqual([3, 3]);
+  });
+});
