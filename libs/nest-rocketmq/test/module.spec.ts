@@ -86,7 +86,22 @@ describe('RocketMQModule', () => {
       @Module({ imports: [RocketMQModule.forRoot(options)] })
       class App {}
       const starting = NestFactory.createApplicationContext(App, { logger: false, abortOnError: false });
-      await expect(starting).rejects.toThrow(`cannot connect to ${namesrvAddr}`);
+      await expect(starting).rejects.toThrow(
+        new RegExp(`^no name server answers: cannot connect to ${namesrvAddr}.* correct namesrvAddr$`),
+      );
+    });
+
+    it('ends a start that waits for it without an error when the application is closed', async () => {
+      @Module({ imports: [RocketMQModule.forRoot({ namesrvAddr: `127.0.0.1:${await freeListenPort()}` })] })
+      class App {}
+      const warned = signal();
+      const logger = { log: () => undefined, error: () => undefined, warn: () => warned.fire() };
+      const app = await NestFactory.create(App, { logger, abortOnError: false });
+      const starting = app.init();
+      await warned.fired;
+      await app.close();
+      await expect(starting).resolves.toBeDefined();
+      app.useLogger(false);
     });
 
     it('can be closed while it still tries', async () => {

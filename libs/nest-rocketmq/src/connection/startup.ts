@@ -9,6 +9,8 @@ export interface StartupParts {
   readonly clock: Clock;
   /** Called after a failed attempt; the next one begins after `delayMs`. */
   readonly onRetry: (error: unknown, delayMs: number) => void;
+  /** Called when the time of `retry` is over, before `run` rejects. */
+  readonly onTimeout: (timeoutMs: number) => void;
   /** Called when a `background` start fails for good, because the caller of `run` does not wait for it. */
   readonly onBackgroundFailure: (error: unknown) => void;
 }
@@ -30,18 +32,19 @@ export class Startup {
   constructor(private readonly parts: StartupParts) {}
 
   /**
-   * Resolves when the application may continue its start.
+   * Resolves when the application may continue its start, or is being shut down.
    * @throws the error of the last attempt
    */
   async run(attempt: () => Promise<void>): Promise<void> {
     const { mode, timeoutMs, clock, onBackgroundFailure } = this.parts;
     if (mode === 'fail') return attempt();
-    if (mode === 'retry') return this.repeat(attempt, clock.monotonic() + timeoutMs);
-    this.running = detached(() =>
-      this.repeat(attempt, Infinity).catch((error: unknown) => {
-        if (!this.stopped.signal.aborted) onBackgroundFailure(error);
-      }),
-    );
+    // A rejection during a shutdown would end the process before the other shutdown hooks have run.
+    const repeatUntil = (deadlineMs: number) =>
+      this.repeat(attempt, deadlineMs).catch((error: unknown) => {
+        if (!this.stopped.signal.aborted) throw error;
+      });
+    if (mode === 'retry') return repeatUntil(clock.monotonic() + timeoutMs);
+    this.running = detached(() => repeatUntil(Infinity).catch(onBackgroundFailure));
   }
 
   /** Prevents further attempts and resolves when the running one has ended. */
@@ -51,7 +54,7 @@ export class Startup {
   }
 
   private async repeat(attempt: () => Promise<void>, deadlineMs: number): Promise<void> {
-    const { clock, mode, onRetry } = this.parts;
+    const { clock, mode, timeoutMs, onRetry, onTimeout } = this.parts;
     // A background start has no caller to fail, so it retries until an administrator grants the permission.
     const mayHelp = (error: unknown) => isTransient(error) || (mode === 'background' && isNoPermission(error));
     for (let delayMs = FIRST_DELAY_MS; ; delayMs = Math.min(2 * delayMs, LONGEST_DELAY_MS)) {
@@ -59,7 +62,11 @@ export class Startup {
         await attempt();
         return;
       } catch (error) {
-        if (this.stopped.signal.aborted || !mayHelp(error) || clock.monotonic() + delayMs > deadlineMs) throw error;
+        if (this.stopped.signal.aborted || !mayHelp(error)) throw error;
+        if (clock.monotonic() + delayMs > deadlineMs) {
+          onTimeout(timeoutMs);
+          throw error;
+        }
         onRetry(error, delayMs);
       }
       await sleep(clock, delayMs, this.stopped.signal);

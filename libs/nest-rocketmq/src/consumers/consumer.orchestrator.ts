@@ -35,6 +35,7 @@ export class ConsumerOrchestrator {
         const text = `${kind}, next attempt in ${delayMs} ms`;
         repeatedLog.write({ context: ConsumerOrchestrator.name, level: 'warn', text, fields: { error: messageOf(error) }, kind });
       },
+      onTimeout: (timeoutMs) => this.logger.error(`connection ${name} did not start within ${timeoutMs} ms (startupTimeoutMs)`),
       onBackgroundFailure: (error) => {
         status.become('crashed', error);
         this.logger.error(
