@@ -1,6 +1,6 @@
 // Checks the first commands of the README on a fresh clone: `npm start` installs, builds and runs the service, the first `curl` gets its answer,
 // and a browser finds the order in the console.
-// Further starts answer within seconds. SIGTERM to npm and Ctrl-C end all processes. A start whose HTTP port is taken ends with one message and an
+// Further starts answer within seconds. SIGTERM to npm and Ctrl-C end all processes. A start whose port is taken ends with its cause, the remedy and an
 // exit code other than 0. Without settings the service uses the documented ports, which must be free on this machine.
 import { execFileSync, spawn } from 'node:child_process';
 import { once } from 'node:events';
@@ -128,22 +128,22 @@ async function startWithDefaults(patienceSeconds) {
   return run;
 }
 
-async function failToStart(patienceSeconds) {
-  const taken = createServer().listen(Number(ports.HTTP_PORT), '127.0.0.1');
+async function failToStart(patienceSeconds, setting) {
+  const taken = createServer().listen(Number(ports[setting]), '127.0.0.1');
   await once(taken, 'listening');
   const run = npmStart(ports);
   const [code] = await Promise.race([once(run.child, 'close'), sleep(patienceSeconds * 1000, ['late'], { ref: false })]);
   taken.close();
   endGroup(run, 'a start whose port is taken');
   const said = run.output.match(/EADDRINUSE/g)?.length ?? 0;
-  if (code === 0 || said !== 1)
+  if (code === 0 || said !== 1 || !run.output.includes(setting) || /^ +at /m.test(run.output))
     throw new Error(`a start whose port is taken ended with ${code} and said ${said} times why:\n${run.output}`);
 }
 
 try {
   const first = await start(patience.onFreshClone);
   await checkFirstStart(first).finally(() => stop(first, 'SIGTERM'));
-  await failToStart(patience.again);
+  for (const setting of ['HTTP_PORT', 'NAMESRV_PORT']) await failToStart(patience.again, setting);
   const second = await start(patience.again);
   await stop(second, 'SIGINT');
   await startWithDefaults(patience.again);

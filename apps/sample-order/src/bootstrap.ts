@@ -6,7 +6,7 @@ import type { Settings } from './settings.js';
 
 /** Starts the service and its HTTP server. When the HTTP port is taken, it stops the servers and the database that have started, and rejects. */
 export async function startService(settings: Settings, logLevels: LogLevel[]): Promise<INestApplication> {
-  const app = await NestFactory.create(AppModule.forRoot(settings), { logger: new ServiceLogger({ logLevels }) });
+  const app = await NestFactory.create(AppModule.forRoot(settings), { logger: new ServiceLogger({ logLevels }), abortOnError: false });
   app.enableShutdownHooks(['SIGTERM', 'SIGINT']);
   try {
     await app.listen(settings.HTTP_PORT, settings.HTTP_HOST);

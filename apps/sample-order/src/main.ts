@@ -2,6 +2,7 @@ import 'reflect-metadata';
 import { EmbeddedRocketMQ } from 'nest-rocketmq/embedded';
 import { startService } from './bootstrap.js';
 import { demoAddresses } from './demo/demo.module.js';
+import { isListenError } from './service-logger.js';
 import { readSettings, type Settings } from './settings.js';
 
 /** What the service prints when it has started: its addresses, and a first request to try. */
@@ -32,8 +33,8 @@ async function main(): Promise<void> {
 }
 
 main().catch((error: unknown) => {
-  const { message, syscall } = error instanceof Error ? (error as NodeJS.ErrnoException) : { message: String(error) };
-  // Nest has already logged that it cannot listen on the address.
-  if (syscall !== 'listen') console.error(message);
+  // Nest has already logged the address.
+  if (isListenError(error)) console.error('Stop the program that has this port, or set HTTP_PORT, NAMESRV_PORT or BROKER_PORT.');
+  else console.error(error instanceof Error ? error.message : String(error));
   process.exit(1);
 });
