@@ -165,5 +165,7 @@ async function arrivalsOf({ testing }, instance) {
     const ask = () => instance.admin().topics.stats(topic);
     await testing.eventually(`${topic} has ${count} messages`, ask, (queues) => countOf(queues) >= count);
   }
-  return messagesOf(instance, Object.keys(waited));
+  const arrived = await messagesOf(instance, Object.keys(waited));
+  // Both are overdue at the start, so either the delay level or the timer may deliver first.
+  return { ...arrived, delayed: arrived.delayed.map((line) => line.replace(/ at [01]:/, ':')).sort() };
 }
