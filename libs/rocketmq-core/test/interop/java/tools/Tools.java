@@ -1,5 +1,7 @@
 import java.io.BufferedReader;
 import java.io.InputStreamReader;
+import java.io.OutputStream;
+import java.io.PrintStream;
 import java.lang.reflect.Field;
 import java.net.URLDecoder;
 import java.nio.charset.StandardCharsets;
@@ -46,8 +48,28 @@ public final class Tools {
         }
     }
 
-    public static void main(String[] args) throws Exception {
+    /** A client's other threads log too, for example a heartbeat that its shutdown cuts off. That is no output of the command. */
+    private static void printOnlyThisThread() {
+        Thread own = Thread.currentThread();
+        PrintStream out = System.out;
+        System.setOut(new PrintStream(new OutputStream() {
+            @Override
+            public void write(int value) {
+                write(new byte[] {(byte) value}, 0, 1);
+            }
+
+            @Override
+            public void write(byte[] bytes, int offset, int length) {
+                if (Thread.currentThread() == own) {
+                    out.write(bytes, offset, length);
+                }
+            }
+        }));
         System.setErr(System.out);
+    }
+
+    public static void main(String[] args) throws Exception {
+        printOnlyThisThread();
         if (Boolean.getBoolean("tools.quickShutdown")) {
             keepEventThreadsAwake();
         }
