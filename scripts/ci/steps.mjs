@@ -21,7 +21,6 @@ export const ciSteps = {
   build: { command: npm('build'), inputs: programs },
   test: { command: 'TEST_SIZE=quick npm test', inputs: everything },
   check: { command: npm('check'), inputs: everything, isBackground: true },
-  searches: { command: npm('jest:searches -- --runInBand'), inputs: [...core, 'libs/nest-rocketmq'], isBackground: true },
   planted: { command: npm('test:planted'), inputs: core, isBackground: true },
   faults: { command: `${npm('test:faults')} && node scripts/check-failover-times.mjs`, inputs: core },
   cluster: { command: built('node scripts/check-cluster.mjs failover'), inputs: servers },
@@ -30,6 +29,8 @@ export const ciSteps = {
   browser: { command: built(npm('test:browser')), inputs: code },
   interop: { command: npm('test:interop'), inputs: code },
   packages: { command: built('node scripts/check-packages.mjs'), inputs: ['.', ':!bench', ':!released', ':!libs/rocketmq-core/test/*.ts'] },
+  // One processor is left for the end of the background steps.
+  searches: { command: npm('jest:searches -- --runInBand'), inputs: [...core, 'libs/nest-rocketmq'] },
   outage: {
     command: built('node bench/failover.mjs --only ours --runs 1 --slow-runs 0 --margin 2'),
     inputs: [...servers, 'bench', 'tools'],
