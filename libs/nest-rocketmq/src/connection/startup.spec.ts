@@ -15,6 +15,7 @@ async function attemptsWith(failures: Error[], mode: StartupMode = 'retry'): Pro
     timeoutMs: 60_000,
     clock: new SystemClock(),
     onRetry: () => undefined,
+    onTimeout: () => undefined,
     onBackgroundFailure: () => end(),
   });
   await startup
