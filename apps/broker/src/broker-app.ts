@@ -1,5 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { createBroker, replicaSettings, type BrokerOptions } from 'rocketmq-core/broker';
+import { createSystemNetwork } from 'rocketmq-core/internal';
 import {
   managementAsks,
   managementCertificate,
@@ -43,8 +44,9 @@ export function runBroker(door: ProcessDoor, runtime: BrokerRuntime = {}): Promi
       openLogger,
       build: (settings, logger, isGiven) => {
         const newUsers = migratedUsers(settings, door.env, logger);
-        const broker = createBroker({ ...runtime, config: settings, logger, ...(newUsers && { newUsers }) });
-        const host = new BrokerHost(broker, !managementAsks(settings), innerNamesrv(settings, logger));
+        const { network = createSystemNetwork() } = runtime;
+        const broker = createBroker({ ...runtime, config: settings, logger, network, ...(newUsers && { newUsers }) });
+        const host = new BrokerHost(broker, !managementAsks(settings), innerNamesrv(settings, logger, network));
         return new BrokerService(host, { ...settings, isPortDefault: !isGiven('managementPort') }, logger);
       },
       stopTimeoutMs: STOP_TIMEOUT_MS,

@@ -1,7 +1,7 @@
 import type { Login, NewUser } from '../auth/index.js';
 import { messageOf, OperationFailed } from '../base/index.js';
 import { AUTO_CREATE_TOPIC, isDlqTopic, isRetryTopic, topicProblem } from '../protocol/index.js';
-import { RemotingServer, systemNetwork, type Network } from '../remoting/index.js';
+import { createSystemNetwork, RemotingServer, type Network } from '../remoting/index.js';
 import {
   type Clock,
   countdown,
@@ -73,7 +73,7 @@ export class Broker {
     const config = brokerConfigOf(options.config ?? {});
     const problem = settingsProblem(config);
     if (problem !== undefined) throw new OperationFailed('refused', problem);
-    const { network = systemNetwork, assignment, timerWheelSlots } = options;
+    const { network = createSystemNetwork(), assignment, timerWheelSlots } = options;
     if (config.enableControllerMode && assignment === undefined)
       throw new OperationFailed('refused', 'enableControllerMode=true is refused: a Broker has one role, so use createBroker or Replica');
     this.parts = new Parts(config, { clock, files, logger, random, network, timerWheelSlots }, assignment);

@@ -14,7 +14,7 @@ export { RemotingServer } from './server.js';
 export { CertificateLoop } from './sockets/certificate-loop.js';
 export type { DialOptions, Endpoint } from './sockets/dial.js';
 export type { Listener, ListenOptions } from './sockets/listen.js';
-export { systemNetwork, type Network } from './sockets/network.js';
+export { createSystemNetwork, systemNetwork, type Network } from './sockets/network.js';
 export { TlsClient, type TlsClientOptions } from './sockets/tls-client.js';
 export { TlsServer } from './sockets/tls-server.js';
 export {

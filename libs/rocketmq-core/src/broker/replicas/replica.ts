@@ -1,6 +1,6 @@
 import { innerSigning, type Login } from '../../auth/index.js';
 import { messageOf, OperationFailed } from '../../base/index.js';
-import { outgoingTls, RemotingClient, systemNetwork } from '../../remoting/index.js';
+import { createSystemNetwork, outgoingTls, RemotingClient } from '../../remoting/index.js';
 import { EpochFile } from '../../replication/index.js';
 import { detached, type Logger, NodeFileSystem, silentLogger, SystemClock } from '../../runtime/index.js';
 import { storePaths } from '../../store/index.js';
@@ -41,7 +41,7 @@ export class Replica {
 
   /** @throws OperationFailed `refused` for invalid settings */
   constructor(options: ReplicaOptions) {
-    const { clock = new SystemClock(), files = new NodeFileSystem(), logger = silentLogger, network = systemNetwork } = options;
+    const { clock = new SystemClock(), files = new NodeFileSystem(), logger = silentLogger, network = createSystemNetwork() } = options;
     const config = brokerConfigOf({ ...options.config, enableControllerMode: true });
     const problem = controllerModeProblem(config);
     if (problem !== undefined) throw new OperationFailed('refused', problem);
@@ -53,7 +53,7 @@ export class Replica {
     const identity = (this.identity = new IdentityFile(files, `${root}/brokerIdentity`, config));
     const boot = (this.boot = new BootFile(files, root, options.bootId ?? systemBootId(files, clock)));
     const onFailure = (reason: string) => this.fail(reason);
-    const broker = { ...options, config, clock, files, logger };
+    const broker = { ...options, config, clock, files, logger, network };
     const host = (this.host = new RoleHost({ broker, epochs, controller, onFailure, onNotice: () => this.membership.noticed() }));
     this.membership = new MembershipLoop({ config, controller, host, identity, boot, epochs, clock, logger, onFailure });
     this.logger = logger;

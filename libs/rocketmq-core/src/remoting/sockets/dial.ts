@@ -1,7 +1,8 @@
-import { connect, type Socket } from 'node:net';
+import { connect, type LookupFunction, type Socket } from 'node:net';
 import { messageOf, OperationFailed } from '../../base/index.js';
 import { type Clock, detached } from '../../runtime/index.js';
 import type { ByteStream } from '../byte-stream.js';
+import type { HostNames } from './host-names.js';
 import { streamOf } from './socket-stream.js';
 import type { TlsClient } from './tls-client.js';
 
@@ -25,10 +26,20 @@ const SILENT_PLAIN = '. The server may be stopping. Servers that accept only TLS
 const SILENT_TLS =
   ' after the TLS handshake. The server is stopping, or does not accept the certificate of this client: see tls.cert and tls.key, on a broker tls.client.certPath';
 
+/** Node calls it for host names only, and asks for all addresses unless `autoSelectFamily` is off. */
+function lookupIn(names: HostNames, clock: Clock): LookupFunction {
+  return (host, { all, hints }, done) => {
+    names.addressesOf(host, clock, hints).then(
+      (addresses) => (all === true ? done(null, addresses) : done(null, addresses[0]?.address ?? '', addresses[0]?.family)),
+      (error: NodeJS.ErrnoException) => done(error, []),
+    );
+  };
+}
+
 /** @throws OperationFailed with reason `connection`, `timeout` or `closed` */
-export function dial({ host, port }: Endpoint, { timeoutMs, clock, signal, tls }: DialOptions): Promise<ByteStream> {
+export function dial({ host, port }: Endpoint, { timeoutMs, clock, signal, tls }: DialOptions, names: HostNames): Promise<ByteStream> {
   return new Promise((resolve, reject) => {
-    const socket = detached(() => connect({ host, port, noDelay: true }));
+    const socket = detached(() => connect({ host, port, noDelay: true, lookup: lookupIn(names, clock) }));
     const settle = () => {
       timer.cancel();
       signal.removeEventListener('abort', giveUp);
