@@ -4,7 +4,6 @@ import type { RemotingClient } from '../remoting/index.js';
 import type { Clock, Logger } from '../runtime/index.js';
 import type { RaftLoop } from './group/raft-loop.js';
 import type { ReplicaSets } from './group/state-file.js';
-import { elect } from './sets/election.js';
 import type { HeartbeatTable, Liveness } from './sets/heartbeat-table.js';
 
 export interface CoordinatorParts {
@@ -61,12 +60,12 @@ export class Coordinator {
     return change;
   }
 
-  /** Elects in every set that needs it, in one commit: a lost machine may have had the masters of many. */
-  async electAll(): Promise<void> {
+  /** Applies a rule to every set, in one commit: a lost machine may have had the masters of many. */
+  async changeAll(rule: (set: ReplicaSet, liveness: Liveness) => ReplicaSet): Promise<void> {
     const changes = new Map<string, SetChange>();
     await this.parts.register.change((sets) => {
       for (const [name, before] of sets) {
-        const after = elect(before, this.livenessOf(name));
+        const after = rule(before, this.livenessOf(name));
         if (after !== before) changes.set(name, { before, after });
       }
       return changes.size === 0 ? undefined : new Map([...sets].map(([name, set]) => [name, changes.get(name)?.after ?? set]));
@@ -84,6 +83,9 @@ export class Coordinator {
     else {
       this.elected += 1;
       logger.log('info', 'master elected', fields);
+      const [confirmOffset = 0, maxOffset = 0] = [before.confirmOffset, after.confirmOffset];
+      if (maxOffset < confirmOffset)
+        logger.log('error', 'the new master may lack acknowledged messages', { ...fields, confirmOffset, maxOffset });
       this.notify(after, this.livenessOf(brokerName));
     }
   }

@@ -37,12 +37,19 @@ export const setRequests = [
     const {
       epoch = 0,
       maxOffset = 0,
+      confirmOffset = 0,
       electionPriority = INT32_MAX,
       heartbeatTimeoutMills: timeoutMs = DEFAULT_HEARTBEAT_TIMEOUT_MS,
       claimsSet = false,
+      loneSetEpoch,
     } = header;
     const key = { brokerName: need(header, 'brokerName'), brokerId: need(header, 'brokerId') };
-    heartbeats.beat(key, { epoch, maxOffset, electionPriority, timeoutMs, claimsSet }, peer, clock.monotonic());
+    heartbeats.beat(
+      key,
+      { epoch, maxOffset, confirmOffset, electionPriority, timeoutMs, claimsSet, loneSetEpoch },
+      peer,
+      clock.monotonic(),
+    );
     return { code: SUCCESS };
   }),
 
@@ -72,18 +79,22 @@ export const setRequests = [
     return { code: SUCCESS, header: fields, body: encodeSyncStateSet(after) };
   }),
 
-  serve(ControllerElectMaster, 'default', async ({ header }, { coordinator, heartbeats, clock }) => {
+  serve(ControllerElectMaster, 'default', async ({ header, peer }, { coordinator, heartbeats, clock }) => {
     const brokerName = need(header, 'brokerName');
+    const { incompleteId, epoch = 0, maxOffset = 0 } = header;
+    if (incompleteId !== undefined)
+      heartbeats.reportIncomplete({ brokerName, brokerId: incompleteId }, { epoch, maxOffset }, peer, clock.monotonic());
     const { before, after } = await coordinator.change(brokerName, (set, liveness) => {
       if (header.designateElect !== true) return elect(known(set, header, UNREGISTERED), liveness);
       const brokerId = need(header, 'brokerId');
       const next = designate(known(set, header, UNREGISTERED), brokerId, liveness);
-      if (!liveness.alive.has(brokerId)) heartbeats.expect({ brokerName, brokerId }, undefined, clock.monotonic());
+      if (!liveness.logs.has(brokerId)) heartbeats.expect({ brokerName, brokerId }, undefined, clock.monotonic());
       return next;
     });
     const { cluster, replicas, masterId, syncStateSet } = after;
     if (masterId === undefined) {
-      const remark = syncStateSet.length === 0 ? 'the new set waits for more replicas' : 'no in-sync replica sends heartbeats';
+      const remark =
+        syncStateSet.length === 0 ? 'the new set waits for more replicas' : 'no in-sync replica with the whole log sends heartbeats';
       return { code: ResponseCode.CONTROLLER_ELECT_MASTER_FAILED, remark };
     }
     const brokerAddrs = new Map([...replicas].map(([id, { address }]) => [id, address]));

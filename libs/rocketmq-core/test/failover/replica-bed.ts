@@ -1,4 +1,4 @@
-import { mkdtempSync, rmSync } from 'node:fs';
+import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { STORE_SIZES } from '../../../../tools/capture-release/observe.mjs';
@@ -6,7 +6,7 @@ import { Broker, Replica, type ReplicaConfig } from '../../src/broker/index.js';
 import { NameServer, type NamesrvConfig } from '../../src/namesrv/index.js';
 import { systemNetwork } from '../../src/remoting/index.js';
 import { freeListenPort } from '../../testing/free-ports.js';
-import { type Login, SET, SetWatch } from './set-watch.js';
+import { type Login, SET, SetWatch, until } from './set-watch.js';
 
 interface Addresses {
   readonly namesrvAddr: string;
@@ -48,6 +48,13 @@ export class ReplicaBed {
   /** A broker without controller mode. */
   async single(name: string, config: Partial<ReplicaConfig>): Promise<Broker> {
     return this.run(new Broker({ config: await this.configOf(name, config) }));
+  }
+
+  /** Resolves when the controller has saved the end of the log of `master` in this field of its set. */
+  async saved(field: 'confirmOffset' | 'loneEnd', master: Replica): Promise<void> {
+    const { maxOffset } = await this.watch.client.admin().replication.epochs(master.address);
+    const state = () => readFileSync(join(this.folder, 'n0.state'), 'utf8');
+    await until(`the controller has saved ${field}`, state, (text) => new RegExp(`"${field}":${maxOffset}\\b`).test(text));
   }
 
   async stop(): Promise<void> {

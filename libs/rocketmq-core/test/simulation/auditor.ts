@@ -74,7 +74,7 @@ export class Auditor {
 
   acknowledge(master: Machine, message: Sighting, sentMs: number): void {
     this.acknowledged.push({ ...message, epoch: master.ledEpoch });
-    const copies = this.machines.filter((one) => this.holds(one, message) || (this.isVolatile && one.powerCutMs >= sentMs));
+    const copies = this.machines.filter((one) => this.holds(one, message) || this.hasLostBytes(one, sentMs));
     if (copies.length < this.copiesMin) this.fail(`too few copies: ${master.host} acknowledges ${message.body} with ${copies.length}`);
     const lacking = this.machines.find((one) => !copies.includes(one) && this.isElectable(one));
     if (lacking !== undefined) this.fail(`not in sync: ${lacking.host} could be elected without the acknowledged ${message.body}`);
@@ -85,9 +85,13 @@ export class Auditor {
   checkMembers(): void {
     const last = this.acknowledged.at(-1);
     if (last === undefined) return;
-    const intact = this.machines.filter(({ powerCutMs }) => !this.isVolatile || powerCutMs < 0);
+    const intact = this.machines.filter((one) => !this.hasLostBytes(one, 0));
     const lacking = intact.find((one) => this.isElectable(one) && !this.holds(one, last));
     if (lacking !== undefined) this.fail(`joined too early: ${lacking.host} could be elected without the acknowledged ${last.body}`);
+  }
+
+  private hasLostBytes({ powerCutMs, restoredMs }: Machine, sinceMs: number): boolean {
+    return (this.isVolatile && powerCutMs >= sinceMs) || restoredMs >= sinceMs;
   }
 
   private holds(machine: Machine, message: Sighting): boolean {

@@ -52,6 +52,12 @@ export const faults = {
     victim.loseDisk();
     return () => victim.start();
   },
+  'return of one from a snapshot, kill of the others'({ victim, others }) {
+    victim.restoreSnapshot();
+    victim.start();
+    for (const machine of others) machine.kill();
+    return () => others.forEach((machine) => machine.start());
+  },
   'manual election'({ victim, others, operator }) {
     if (victim.running?.replica.readiness().status !== 'up') return;
     const header = { brokerName: SET_NAME, brokerId: victim.brokerId, designateElect: true };

@@ -42,10 +42,12 @@ export class Machine {
   ledEpoch = 0;
   isLeading = false;
   powerCutMs = -Infinity;
+  restoredMs = -Infinity;
   diskLatencyMaxMs = 2;
   diskFault: MemoryFileSystem['fault'];
   private hadDiskFault = false;
   private boots = 0;
+  private snapshot = new MemoryFileSystem();
 
   constructor(private readonly options: MachineOptions) {
     this.host = options.host;
@@ -100,6 +102,17 @@ export class Machine {
   loseDisk(): void {
     this.cutPower('nothing');
     this.files = new MemoryFileSystem();
+  }
+
+  takeSnapshot(): void {
+    this.snapshot = this.files.picture('everything', this.options.network.random);
+  }
+
+  /** Without a new boot, so that nothing but its length tells the old log from a complete one. */
+  restoreSnapshot(): void {
+    this.kill();
+    this.files = this.snapshot;
+    this.restoredMs = this.options.network.scheduler.nowMs;
   }
 
   /** Reads the log from the disk, without asking the broker. */

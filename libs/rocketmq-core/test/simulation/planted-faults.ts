@@ -70,6 +70,12 @@ export const plantedFaults = {
         original.beat.call(this, key, { ...heartbeat, claimsSet: false }, ...rest);
       },
     })),
+  'the controllers do not know how far the log was confirmed': () =>
+    patch(HeartbeatTable, (original) => ({
+      beat(...[key, heartbeat, ...rest]: Parameters<HeartbeatTable['beat']>) {
+        original.beat.call(this, key, { ...heartbeat, confirmOffset: 0 }, ...rest);
+      },
+    })),
   'a replica stands for election after it lost unsynced bytes': () => patch(BootFile, () => ({ load: () => undefined })),
   'a controller does not save its state': () =>
     patch(StateFile, (original) => ({

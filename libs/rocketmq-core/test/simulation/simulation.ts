@@ -24,6 +24,9 @@ const RECOVERY_MAX_MS = 40_000;
 const CHECK_PERIOD_MS = 100;
 /** Overtaken requests and slow disk operations outlast their fault by up to this time. */
 const QUIET_MS = 3000;
+const RESTORE = 'return of one from a snapshot, kill of the others';
+/** Above the time after which the controllers have saved a confirm offset. */
+const SNAPSHOT_AGE_MS = 3000;
 const FAULT_DURATIONS_MS = [100, 1500, 5000, 8000];
 
 const profileNames = Object.keys(profiles) as Profile[];
@@ -109,7 +112,7 @@ export class Simulation {
     const kinds = Array.from({ length: 4 }, () => pick(random, faultNames));
     // A wrong wall clock may postpone a delayed message beyond the end of the run.
     workload.defers = !kinds.includes('clock jump');
-    if (this.isSetFull && random.below(this.isVolatile ? 2 : 6) === 0) this.inject(pick(random, this.lossFaults));
+    if (this.isSetFull && random.below(this.isVolatile ? 2 : 6) === 0) await this.injectLoss(pick(random, this.lossFaults));
     for (let count = 3 + random.below(6); count > 0; count -= 1) {
       // Brokers and controllers log their changes of state, and races lie just after those.
       const awaitedLine = random.below(2) === 0 ? this.logCount + 1 + random.below(12) : Infinity;
@@ -126,8 +129,17 @@ export class Simulation {
   private get lossFaults(): readonly FaultName[] {
     return [
       'replacement by an empty machine',
+      RESTORE,
       ...(this.isVolatile ? (['power cut', 'power cut of one, kill of the others'] as const) : []),
     ];
+  }
+
+  private async injectLoss(name: FaultName): Promise<void> {
+    if (name === RESTORE) {
+      for (const machine of this.machines) machine.takeSnapshot();
+      await this.advance(SNAPSHOT_AGE_MS);
+    }
+    this.inject(name);
   }
 
   private inject(name: FaultName): void {

@@ -33,6 +33,7 @@ export interface Heartbeat {
   readonly epoch: number;
   readonly maxOffset: number;
   readonly confirmOffset: number;
+  readonly loneSetEpoch?: number | undefined;
 }
 
 export interface ControllerClientOptions {
@@ -113,6 +114,11 @@ export class ControllerClient {
     return this.election(brokerId, false);
   }
 
+  /** Tells the leader the log of a replica that may have lost bytes. @returns whether a new master was elected */
+  reportIncomplete(incompleteId: number, log: Pick<Heartbeat, 'epoch' | 'maxOffset'>): Promise<boolean> {
+    return this.election(NO_CANDIDATE, false, { incompleteId, ...log });
+  }
+
   /** Asks that a member of the sync state set replaces the master. @returns whether it was elected */
   designate(brokerId: number): Promise<boolean> {
     return this.election(brokerId, true);
@@ -138,8 +144,8 @@ export class ControllerClient {
     }
   }
 
-  private async election(brokerId: number, designateElect: boolean): Promise<boolean> {
-    const { code } = await this.call(ControllerElectMaster, { ...this.stamped(), brokerId, designateElect });
+  private async election(brokerId: number, designateElect: boolean, more: object = {}): Promise<boolean> {
+    const { code } = await this.call(ControllerElectMaster, { ...this.stamped(), brokerId, designateElect, ...more });
     return code === ResponseCode.SUCCESS;
   }
 

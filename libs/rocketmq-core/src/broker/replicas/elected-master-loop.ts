@@ -26,7 +26,8 @@ export class ElectedMasterLoop implements MasterLink {
   ) {
     const { config, store, clock, logger } = parts;
     const { brokerId: masterId, view, epochs } = election;
-    const keeper = (this.keeper = new SetKeeper({ masterId, agreed: view.set, inheritedEnd: store.maxPhysicalOffset, settings: config }));
+    const inherited = { agreed: view.set, inheritedEnd: store.maxPhysicalOffset, isSuccessor: epochs.lastEpoch > 0 };
+    const keeper = (this.keeper = new SetKeeper({ masterId, ...inherited, settings: config }));
     this.loggedMembers = keeper.members;
     const onReport = ({ brokerId, isLearner, ackOffset }: SlaveState) => {
       if (!isLearner) keeper.reported(brokerId, ackOffset);
@@ -54,10 +55,15 @@ export class ElectedMasterLoop implements MasterLink {
     return this.keeper.isCutOff;
   }
 
+  get loneSetEpoch(): number | undefined {
+    return this.state === 'leading' ? this.keeper.loneSetEpoch : undefined;
+  }
+
   /** Whether this master cannot write, while the other members are enough to go on. */
   get shouldYield(): boolean {
     const { store, config } = this.parts;
-    return this.state === 'leading' && store.writeProblem !== undefined && this.keeper.members.length > config.minInSyncReplicas;
+    const { acceptsWrites, members } = this.keeper;
+    return this.state === 'leading' && store.writeProblem !== undefined && acceptsWrites && members.length > config.minInSyncReplicas;
   }
 
   async start(port: number): Promise<{ readonly port: number }> {

@@ -60,14 +60,14 @@ export class MembershipLoop {
     const { member } = this;
     const { host, boot } = this.options;
     if (member === undefined) return this.lastError ?? 'the broker has not joined its set yet';
-    if (boot.mayHaveLostBytes) return lostBytesAdvice(boot);
+    if (boot.mayHaveLostBytes) return LOST_BYTES;
     if (member.view.master === undefined) return vacancyOf(member.view);
     return host.master === undefined ? this.slaveProblem(member) : host.master.refusal;
   }
 
   start(): void {
     const { boot, logger } = this.options;
-    if (boot.mayHaveLostBytes) logger.log('warn', 'this broker does not stand for election', { reason: lostBytesAdvice(boot) });
+    if (boot.mayHaveLostBytes) logger.log('warn', 'this broker does not stand for election', { reason: LOST_BYTES });
     this.rounds.start();
     this.heartbeats.start();
   }
@@ -136,15 +136,22 @@ export class MembershipLoop {
   private async keepUp(member: Member): Promise<void> {
     const { controller, host, boot } = this.options;
     await this.refresh(member);
-    // A replica without heartbeats becomes master only by the choice of an operator.
+    // A replica without heartbeats becomes master only with the longest log of all, or by the choice of an operator.
     if (boot.mayHaveLostBytes && (leads(member) || host.slave?.status.isCaughtUp === true)) {
       await this.markComplete();
       this.beat();
     }
     // Apache's controller ends the epoch of a silent master by itself only if it has had a heartbeat from it.
     if (isFormerMaster(member)) await controller.elect();
-    else if (member.view.master === undefined && !boot.mayHaveLostBytes && (await controller.elect(member.brokerId)))
-      await this.refresh(member);
+    else if (member.view.master === undefined && (await this.askForElection(member))) await this.refresh(member);
+  }
+
+  /** @returns whether a master was elected */
+  private async askForElection({ brokerId }: Member): Promise<boolean> {
+    const { controller, host, boot, epochs } = this.options;
+    if (!boot.mayHaveLostBytes) return controller.elect(brokerId);
+    const maxOffset = host.store?.maxPhysicalOffset;
+    return maxOffset !== undefined && controller.reportIncomplete(brokerId, { epoch: epochs.lastEpoch, maxOffset });
   }
 
   private async refresh(member: Member): Promise<void> {
@@ -159,7 +166,7 @@ export class MembershipLoop {
     if (view.master !== undefined || host.role !== 'standby') host.assign({ role, brokerId, view });
   }
 
-  /** A master shows all of its log, so the replicas that may lack its end must no longer be electable. */
+  /** A master shows all of its log, so the replicas that may lack its end must leave the set. Those that have it stay `eligible`. */
   private async claim(member: Member): Promise<void> {
     const { brokerId, view } = member;
     const set = await this.options.controller.alter(brokerId, view.masterEpoch, { ...view.set, syncStateSet: [brokerId] });
@@ -178,7 +185,8 @@ export class MembershipLoop {
     if (member === undefined || host.store === undefined || this.isStopped) return;
     if (boot.mayHaveLostBytes || isFormerMaster(member) || host.master?.shouldYield === true) return;
     const { maxPhysicalOffset: maxOffset, confirmOffset } = host.store;
-    controller.heartbeat({ brokerId: member.brokerId, brokerAddr: host.address, epoch: epochs.lastEpoch, maxOffset, confirmOffset });
+    const log = { epoch: epochs.lastEpoch, maxOffset, confirmOffset, loneSetEpoch: host.master?.loneSetEpoch };
+    controller.heartbeat({ brokerId: member.brokerId, brokerAddr: host.address, ...log });
   }
 }
 
@@ -198,8 +206,10 @@ function learn(member: Member, view: SetView): void {
 const isFormerMaster = (member: Member): boolean => member.view.master?.brokerId === member.brokerId && !leads(member);
 
 const vacancyOf = ({ set: { syncStateSet } }: SetView): string =>
-  syncStateSet.length === 0 ? 'the set has no master' : `the set has no master: it waits for in-sync replica ${syncStateSet.join(' or ')}`;
+  syncStateSet.length === 0
+    ? 'the set has no master'
+    : `the set has no master: it waits for in-sync replica ${syncStateSet.join(' or ')} with the whole log, or else for all replicas`;
 
-const lostBytesAdvice = ({ path }: BootFile): string =>
+const LOST_BYTES =
   'the machine went down before the log was synced, so the broker waits for a master to refill it. If the set has none, ' +
-  `choose the in-sync replica with the longest log: by mqadmin electMaster, or by a start without ${path}`;
+  "start all replicas, and the longest log is elected. If one is gone, or the controllers are older or Apache's, choose by mqadmin electMaster";

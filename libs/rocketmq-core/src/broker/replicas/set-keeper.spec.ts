@@ -47,9 +47,46 @@ describe('SetKeeper', () => {
   it('refuses writes as soon as its last slave is gone, and confirms no waiting record', () => {
     const keeper = keeperWith(2);
     keeper.disconnected(2);
-    expect([keeper.acceptsWrites, keeper.isCutOff, keeper.propose()]).toEqual([false, true, setOf(1, 1)]);
+    expect([keeper.acceptsWrites, keeper.isCutOff, keeper.confirmOffset(200)]).toEqual([false, true, 100]);
+  });
+
+  it('keeps the slave that left last until another takes its place', () => {
+    const keeper = keeperWith(2);
+    keeper.disconnected(2);
+    keeper.reported(3, 99);
+    expect(keeper.propose()).toBeUndefined();
+    keeper.reported(3, 200);
+    expect([keeper.propose(), keeper.confirmOffset(200)]).toEqual([setOf(1, 1, 3), 100]);
+    keeper.settled(setOf(2, 1, 3));
+    expect([keeper.acceptsWrites, keeper.confirmOffset(200)]).toEqual([true, 200]);
+  });
+
+  it('replaces two members at once when three copies are demanded, and tries other slaves after a refusal', () => {
+    const keeper = new SetKeeper({ ...options, agreed: setOf(1, 1, 2, 3), settings: { ...settings, minInSyncReplicas: 3 } });
+    keeper.reported(4, 100);
+    expect(keeper.propose()).toBeUndefined();
+    for (const id of [5, 6]) keeper.reported(id, 100);
+    expect(keeper.propose()).toEqual(setOf(1, 1, 4, 5));
+    keeper.settled('failed');
+    keeper.tick(0, 100);
+    expect(keeper.propose()).toEqual(setOf(1, 1, 5, 6));
+  });
+
+  it('says that it changes nothing while it is alone after an earlier master', () => {
+    const keeper = new SetKeeper({ ...options, isSuccessor: true });
+    expect([keeper.loneSetEpoch, keeper.isCutOff, keeperWith().loneSetEpoch]).toEqual([1, true, undefined]);
+    keeper.learn(setOf(2, 1, 2));
+    keeper.learn(setOf(3, 1));
+    expect(keeper.loneSetEpoch).toBeUndefined();
+    const writing = new SetKeeper({ ...options, isSuccessor: true, settings: { ...settings, minInSyncReplicas: 1 } });
+    expect([writing.loneSetEpoch, writing.isCutOff]).toEqual([undefined, false]);
+  });
+
+  it('goes on alone when one copy is enough', () => {
+    const keeper = new SetKeeper({ ...options, agreed: setOf(1, 1, 2), settings: { ...settings, minInSyncReplicas: 1 } });
+    expect([keeper.isCutOff, keeper.propose()]).toEqual([true, setOf(1, 1)]);
     keeper.settled(setOf(2, 1));
-    expect([keeper.confirmOffset(200), keeper.isCutOff]).toEqual([100, false]);
+    expect([keeper.confirmOffset(200), keeper.isCutOff]).toEqual([200, false]);
   });
 
   it('counts a refused slave until the epoch of the set moves, because a duplicate of the proposal may be accepted', () => {

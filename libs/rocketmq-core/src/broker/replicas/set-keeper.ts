@@ -6,6 +6,8 @@ export interface SetKeeperOptions {
   readonly agreed: SyncStateSet;
   /** The end of the log at the election. Every message that an earlier master acknowledged lies before it. */
   readonly inheritedEnd: number;
+  /** Whether the set had a master before, whose in-sync replicas the controller may still elect. */
+  readonly isSuccessor?: boolean;
   readonly settings: { readonly minInSyncReplicas: number; readonly haMaxTimeSlaveNotCatchup: number };
 }
 
@@ -22,6 +24,9 @@ interface Progress {
  *
  * Invariant: every replica that the controller may elect has the log up to the confirm offset. A slave therefore counts from the moment
  * it is proposed, and until the set has a later epoch without it.
+ *
+ * The set does not shrink below `minInSyncReplicas`. Nothing is confirmed then, so the slaves that left last stay complete and electable,
+ * as in Kafka's KIP-966.
  */
 export class SetKeeper {
   private agreed: SyncStateSet;
@@ -57,9 +62,15 @@ export class SetKeeper {
     return count >= this.options.settings.minInSyncReplicas;
   }
 
-  /** Whether the controller may elect a slave, although none keeps up. It lasts until the controller has agreed to their removal. */
+  /** Whether the controller may elect another replica, although none keeps up. It lasts until one does, or the controller has agreed to their removal. */
   get isCutOff(): boolean {
-    return this.members.length > 1 && !this.members.some((id) => id !== this.options.masterId && this.keepsUp(id));
+    if (this.members.length === 1) return this.options.isSuccessor === true && !this.acceptsWrites;
+    return !this.members.some((id) => id !== this.options.masterId && this.keepsUp(id));
+  }
+
+  /** The epoch of the set while it is that of the election, in which this master is alone and refuses messages and changes of tables. */
+  get loneSetEpoch(): number | undefined {
+    return this.members.length === 1 && this.isCutOff && this.agreed === this.options.agreed ? this.agreed.syncStateSetEpoch : undefined;
   }
 
   /** The end of the committed records. It never falls, and stands still while the set is too small. */
@@ -134,12 +145,19 @@ export class SetKeeper {
   private changes(): (readonly number[])[] {
     const { members } = this;
     const staying = members.filter((id) => this.keepsUp(id));
-    if (staying.length < members.length) return [staying];
-    const changes: (readonly number[])[] = [];
-    for (const [id, { end, isStalled }] of this.slaves) {
-      if (!members.includes(id) && !isStalled && end >= this.confirmed) changes.push([...members, id]);
-    }
+    const joining: number[] = [];
+    for (const [id, { end, isStalled }] of this.slaves) if (!members.includes(id) && !isStalled && end >= this.confirmed) joining.push(id);
+    if (staying.length < members.length) return this.replacements(staying, joining);
+    const changes = joining.map((id) => [...members, id]);
     return [...this.inDoubt].every((id) => this.keepsUp(id)) ? changes : [...changes, ...this.waysOutOfDoubt()];
+  }
+
+  /** The sets without the members that have left, filled up to `minInSyncReplicas` in as many ways as slaves want to join. */
+  private replacements(staying: readonly number[], joining: readonly number[]): (readonly number[])[] {
+    const missing = this.options.settings.minInSyncReplicas - staying.length;
+    if (missing <= 0) return [staying];
+    if (missing > joining.length) return [];
+    return joining.map((_, first) => [...staying, ...[...joining, ...joining].slice(first, first + missing)]);
   }
 
   /**

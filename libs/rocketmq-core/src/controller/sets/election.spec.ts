@@ -1,12 +1,12 @@
 import type { ReplicaSet } from '../../protocol/index.js';
-import { designate, elect } from './election.js';
+import { designate, elect, withConfirmOffset } from './election.js';
 import { type Heartbeat, HeartbeatTable } from './heartbeat-table.js';
 import { alterSyncStateSet, applyBrokerId, newSet, registerReplica, removeReplicas } from './membership.js';
 
 const fresh = [1, 2, 3].reduce((set, id) => applyBrokerId(set, id, `host:${id};0`), newSet('C'));
 const running: ReplicaSet = { ...fresh, masterId: 1, masterEpoch: 4, syncStateSet: [1, 2, 3], syncStateSetEpoch: 7 };
 const key = (brokerId: number) => ({ brokerName: 'b', brokerId });
-const usual = { epoch: 4, maxOffset: 100, electionPriority: 5, timeoutMs: 2000, claimsSet: false };
+const usual = { epoch: 4, maxOffset: 100, confirmOffset: 100, electionPriority: 5, timeoutMs: 2000, claimsSet: false };
 
 function heard(beats: Record<number, Partial<Heartbeat>>, atMs: number, table = new HeartbeatTable(0)): HeartbeatTable {
   for (const [id, beat] of Object.entries(beats)) table.beat(key(Number(id)), { ...usual, ...beat }, { closed: false }, atMs);
@@ -116,5 +116,78 @@ describe('the members of a set', () => {
         'other:3;0',
       ),
     ).toThrow('the next one is 4');
+  });
+});
+
+describe('a log that is shorter than what was confirmed', () => {
+  const vacant: ReplicaSet = { ...running, masterId: undefined, syncStateSet: [1, 2], confirmOffset: 100 };
+  const restored = { maxOffset: 40 };
+
+  it('is known by the confirm offset of our master, as far as the members have reported it', () => {
+    const master = { claimsSet: true, maxOffset: 300, confirmOffset: 250 };
+    const confirmed = (set: ReplicaSet, beats: Parameters<typeof only>[0]) => withConfirmOffset(set, only(beats)).confirmOffset;
+    expect(confirmed(running, { 1: master, 2: { maxOffset: 300 } })).toBe(250);
+    expect(confirmed(running, { 1: master, 2: { maxOffset: 200 } })).toBe(200);
+    expect(confirmed({ ...running, confirmOffset: 220 }, { 1: master, 2: restored })).toBe(220);
+    expect(confirmed(running, { 1: { ...master, claimsSet: false } })).toBeUndefined();
+    expect(confirmed(running, { 1: { ...master, epoch: 3 } })).toBeUndefined();
+  });
+
+  it('loses against a complete member, for which the set waits', () => {
+    expect(elect(vacant, only({ 1: restored, 3: {} }))).toBe(vacant);
+    expect(elect(vacant, only({ 1: { ...restored, epoch: 9 }, 2: {} }))).toMatchObject({ masterId: 2, confirmOffset: 100 });
+  });
+
+  it('makes the set wait for all replicas when every member has one, and then the longest log leads', () => {
+    expect(elect(vacant, only({ 1: restored, 2: restored }))).toBe(vacant);
+    const elected = elect(vacant, only({ 1: restored, 2: restored, 3: { maxOffset: 70 } }));
+    expect(elected).toMatchObject({ masterId: 3, syncStateSet: [3], confirmOffset: 70 });
+  });
+
+  it('is not judged by a heartbeat that a newer one may follow', () => {
+    const beats = { 1: restored, 2: restored, 3: {} };
+    const table = heard(beats, 60_000, heard({ ...beats, 2: { maxOffset: 30 } }, 0));
+    expect(elect(vacant, table.of('b', 60_500))).toBe(vacant);
+    expect(elect(vacant, heard(beats, 62_000, table).of('b', 62_000)).masterId).toBe(3);
+  });
+
+  it('does not wait for a replica whose machine was replaced, unless that was in sync', () => {
+    const replaced = applyBrokerId(vacant, 4, 'host:3;9');
+    const beats = only({ 1: restored, 2: { maxOffset: 50 }, 4: { maxOffset: 0 } });
+    expect(elect(replaced, beats).masterId).toBe(2);
+    expect(elect({ ...replaced, syncStateSet: [1, 3] }, beats).masterId).toBeUndefined();
+  });
+
+  it('leads at once when an operator chooses it', () => {
+    expect(designate(vacant, 1, only({ 1: restored }))).toMatchObject({ masterId: 1, confirmOffset: 40 });
+  });
+
+  it('is assumed after a power cut, whatever its length', () => {
+    const table = new HeartbeatTable(0);
+    const report = (id: number, maxOffset: number) => {
+      for (const atMs of [0, 60_000]) table.reportIncomplete(key(id), { epoch: 4, maxOffset }, { closed: false }, atMs);
+      return elect(vacant, table.of('b', 60_000)).masterId;
+    };
+    expect([report(1, 120), report(2, 130), report(3, 110)]).toEqual([undefined, undefined, 2]);
+  });
+});
+
+describe('a master that no slave has joined since its election', () => {
+  const elected = elect(running, only({ 2: {} }));
+  const saying = (loneSetEpoch?: number) =>
+    withConfirmOffset(elected, only({ 2: { epoch: 5, claimsSet: true, maxOffset: 120, confirmOffset: 120, loneSetEpoch } }));
+  const lone = saying(elected.syncStateSetEpoch);
+
+  it('is followed by a former member that has all of its log', () => {
+    expect(elect(lone, only({ 3: { maxOffset: 119 } })).masterId).toBeUndefined();
+    const next = elect(lone, only({ 3: { maxOffset: 120 } }));
+    expect(next).toMatchObject({ masterId: 3, syncStateSet: [3], eligible: [2, 1], loneEnd: undefined });
+  });
+
+  it('is waited for when it may have written alone, or with a slave', () => {
+    const proposal = { masterId: 2, masterEpoch: 5, syncStateSet: [1, 2], syncStateSetEpoch: lone.syncStateSetEpoch };
+    const joined = alterSyncStateSet(lone, proposal, only({ 1: {} }));
+    for (const set of [saying(undefined), saying(elected.syncStateSetEpoch - 1), joined])
+      expect(elect(set, only({ 3: { maxOffset: 120 } })).masterId).toBeUndefined();
   });
 });

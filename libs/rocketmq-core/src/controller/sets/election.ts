@@ -1,17 +1,19 @@
-import { RequestRejected } from '../../base/index.js';
+import { INT32_MAX, RequestRejected } from '../../base/index.js';
 import { type ReplicaSet, ResponseCode } from '../../protocol/index.js';
 import type { Liveness } from './heartbeat-table.js';
 
 /**
- * Replaces a master that is dead or missing by the live in-sync replica with the longest log. As Java: DefaultElectPolicy.
+ * Replaces a master that is dead or missing by the live in-sync replica with the longest log, as Java's DefaultElectPolicy does. Unlike there,
+ * a log that is shorter than what was confirmed leads only when no replica has a longer one.
  * @returns the same object when nothing changes
  */
 export function elect(set: ReplicaSet, liveness: Liveness): ReplicaSet {
   if (set.masterId !== undefined && !liveness.isDead(set.masterId)) return set;
   const candidates = candidatesOf(set, liveness);
-  const [best] = [...liveness.alive]
+  const priorityOf = (id: number) => liveness.alive.get(id)?.electionPriority ?? INT32_MAX;
+  const [best] = [...liveness.logs]
     .filter(([id]) => candidates.includes(id))
-    .sort(([idA, a], [idB, b]) => b.epoch - a.epoch || b.maxOffset - a.maxOffset || a.electionPriority - b.electionPriority || idA - idB);
+    .sort(([idA, a], [idB, b]) => b.epoch - a.epoch || b.maxOffset - a.maxOffset || priorityOf(idA) - priorityOf(idB) || idA - idB);
   return best === undefined ? withoutMaster(set) : withMaster(set, best[0], liveness);
 }
 
@@ -33,18 +35,58 @@ export function withoutMaster(set: ReplicaSet): ReplicaSet {
   return set.masterId === undefined ? set : { ...set, masterId: undefined, masterEpoch: set.masterEpoch + 1 };
 }
 
-/** A new set waits for all its replicas, because one of them may bring the store of a single broker. Apache elects the first that asks. */
-function candidatesOf({ syncStateSet, replicas }: ReplicaSet, liveness: Liveness): readonly number[] {
-  if (syncStateSet.length > 0) return syncStateSet;
-  const ids = [...replicas.keys()];
-  return liveness.isSettled && ids.every((id) => liveness.alive.has(id) || liveness.isDead(id)) ? ids : [];
+/**
+ * Notes how far the log is confirmed, so that a replica that returns from a backup is not taken for complete.
+ * @returns the same object when nothing changes
+ */
+export function withConfirmOffset(set: ReplicaSet, { alive }: Liveness): ReplicaSet {
+  const master = set.masterId === undefined ? undefined : alive.get(set.masterId);
+  // Apache's masters confirm bytes that a power cut takes.
+  if (master?.epoch !== set.masterEpoch || !master.claimsSet) return set;
+  // No further than the last heartbeat of any member, or an election would have to wait for its next one.
+  const confirmOffset = Math.min(master.confirmOffset, ...set.syncStateSet.map((id) => alive.get(id)?.maxOffset ?? Infinity));
+  const moved = confirmOffset > (set.confirmOffset ?? 0) ? { ...set, confirmOffset } : set;
+  const isLone = master.loneSetEpoch === set.syncStateSetEpoch && set.eligible !== undefined;
+  return isLone && set.loneEnd === undefined ? { ...moved, loneEnd: master.maxOffset } : moved;
+}
+
+/** The live replicas that have all that was acknowledged or shown to consumers. */
+function completeOf(
+  { replicas, syncStateSet, confirmOffset = 0, eligible = [], loneEnd = Infinity }: ReplicaSet,
+  { alive }: Liveness,
+): number[] {
+  const reach = (ids: readonly number[], end: number) => ids.filter((id) => replicas.has(id) && (alive.get(id)?.maxOffset ?? -1) >= end);
+  return [...reach(syncStateSet, confirmOffset), ...reach(eligible, loneEnd)];
+}
+
+function candidatesOf(set: ReplicaSet, liveness: Liveness): readonly number[] {
+  const { logs, isSettled, isAtRest } = liveness;
+  const ids = [...set.replicas.keys()];
+  const allIf = (isKnown: (id: number) => boolean) => (ids.every(isKnown) ? ids : []);
+  // A new set waits for all its replicas, because one of them may bring the store of a single broker. Apache elects the first that asks.
+  if (set.syncStateSet.length === 0) return isSettled ? allIf((id) => logs.has(id) || liveness.isDead(id)) : [];
+  const complete = completeOf(set, liveness);
+  if (complete.length > 0) return complete;
+  // Each member that runs may have lost messages, so any replica may have the longest log.
+  return isAtRest ? allIf((id) => logs.has(id) || isReplaced(set, id, liveness)) : [];
+}
+
+/** Whether another replica runs at the address of one that was not in sync. For a member only the operator knows that its disk is gone. */
+function isReplaced({ replicas, syncStateSet }: ReplicaSet, brokerId: number, { logs }: Liveness): boolean {
+  const addressOf = (id: number) => replicas.get(id)?.address;
+  return !syncStateSet.includes(brokerId) && [...logs.keys()].some((id) => addressOf(id) === addressOf(brokerId));
 }
 
 /** The winner may have died since its last heartbeat. If it claims the set by itself, the others stay electable until it has done so. */
-function withMaster(set: ReplicaSet, masterId: number, { alive }: Liveness): ReplicaSet {
+function withMaster(set: ReplicaSet, masterId: number, liveness: Liveness): ReplicaSet {
+  const { alive, logs } = liveness;
   // Logs that were written under other controllers have epochs that these have not counted.
-  const masterEpoch = Math.max(set.masterEpoch, ...[...alive.values()].map(({ epoch }) => epoch)) + 1;
+  const masterEpoch = Math.max(set.masterEpoch, ...[...logs.values()].map(({ epoch }) => epoch)) + 1;
   const keepsSet = set.syncStateSet.includes(masterId) && alive.get(masterId)?.claimsSet === true;
   const syncStateSet = keepsSet ? set.syncStateSet : [masterId];
-  return { ...set, masterId, masterEpoch, syncStateSet, syncStateSetEpoch: set.syncStateSetEpoch + 1 };
+  const confirmOffset = set.confirmOffset && Math.min(set.confirmOffset, logs.get(masterId)?.maxOffset ?? 0);
+  const former = [...set.syncStateSet, ...(set.loneEnd === undefined ? [] : (set.eligible ?? []))].filter((id) => id !== masterId);
+  const eligible = former.length > 0 && completeOf(set, liveness).includes(masterId) ? former : undefined;
+  const syncStateSetEpoch = set.syncStateSetEpoch + 1;
+  return { ...set, masterId, masterEpoch, syncStateSet, syncStateSetEpoch, confirmOffset, eligible, loneEnd: undefined };
 }

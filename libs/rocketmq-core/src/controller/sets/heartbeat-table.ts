@@ -1,21 +1,31 @@
-/** What a heartbeat says about a replica. */
-export interface Heartbeat {
-  /** Last epoch and end of its log. */
+/** Last epoch and end of a log. */
+export interface LogEnd {
   readonly epoch: number;
   readonly maxOffset: number;
+}
+
+/** What a heartbeat says about a replica. */
+export interface Heartbeat extends LogEnd {
+  readonly confirmOffset: number;
   readonly electionPriority: number;
   readonly timeoutMs: number;
   /** Whether it reduces the sync state set to itself before it leads. Apache's brokers expect that of the election. */
   readonly claimsSet: boolean;
+  /** Of a master: see `SetKeeper.loneSetEpoch`. */
+  readonly loneSetEpoch?: number | undefined;
 }
 
 /** The replicas of one set at one moment. A replica may be neither alive nor dead: the controller has not listened for long enough. */
 export interface Liveness {
   /** By broker id. */
   readonly alive: ReadonlyMap<number, Heartbeat>;
+  /** The logs of the live replicas, and of those that run but may have lost bytes. */
+  readonly logs: ReadonlyMap<number, LogEnd>;
   isDead(brokerId: number): boolean;
   /** Whether no replica has appeared for a heartbeat timeout. */
   readonly isSettled: boolean;
+  /** Whether no log has changed for a heartbeat timeout, so that none is longer than `logs` says. */
+  readonly isAtRest: boolean;
 }
 
 export interface ReplicaKey {
@@ -26,8 +36,11 @@ export interface ReplicaKey {
 interface Row {
   readonly firstSeenMs: number;
   readonly seenMs: number;
+  /** When the end of the log was last reported to be another. */
+  readonly movedMs: number;
   /** Undefined while the first one is expected. */
   readonly heartbeat: Heartbeat | undefined;
+  readonly incompleteLog?: LogEnd;
   readonly connection: Connection | undefined;
 }
 
@@ -37,6 +50,8 @@ interface Connection {
 
 /** As Java: BrokerConfig.controllerHeartBeatTimeoutMills. */
 export const DEFAULT_HEARTBEAT_TIMEOUT_MS = 10_000;
+
+const logOf = (row: Pick<Row, 'heartbeat' | 'incompleteLog'> | undefined): LogEnd | undefined => row?.heartbeat ?? row?.incompleteLog;
 
 /** The heartbeats of brokers. Every controller gets them all, so a new leader knows at once which replicas are silent. Times are monotonic. */
 export class HeartbeatTable {
@@ -51,6 +66,11 @@ export class HeartbeatTable {
 
   beat(key: ReplicaKey, heartbeat: Heartbeat, connection: Connection, nowMs: number): void {
     this.put(key, { heartbeat, connection, seenMs: nowMs });
+  }
+
+  /** A replica does not stand for election, but its log may be the longest that is left. */
+  reportIncomplete(key: ReplicaKey, incompleteLog: LogEnd, connection: Connection, nowMs: number): void {
+    this.put(key, { heartbeat: undefined, incompleteLog, connection, seenMs: nowMs });
   }
 
   /** A replica is about to send heartbeats. Those of another connection came from its previous process, whose log it may no longer have. */
@@ -72,8 +92,13 @@ export class HeartbeatTable {
   of(brokerName: string, nowMs: number): Liveness {
     const rows = this.sets.get(brokerName) ?? new Map<number, Row>();
     const alive = new Map<number, Heartbeat>();
-    for (const [id, { heartbeat, connection, seenMs }] of rows) {
-      if (heartbeat !== undefined && connection?.closed === false && nowMs - seenMs <= heartbeat.timeoutMs) alive.set(id, heartbeat);
+    const logs = new Map<number, LogEnd>();
+    for (const [id, row] of rows) {
+      const { heartbeat, connection, seenMs } = row;
+      if (connection?.closed !== false || nowMs - seenMs > (heartbeat?.timeoutMs ?? DEFAULT_HEARTBEAT_TIMEOUT_MS)) continue;
+      const log = logOf(row);
+      if (log !== undefined) logs.set(id, log);
+      if (heartbeat !== undefined) alive.set(id, heartbeat);
     }
     // A replica that was never heard probably has the timeout of the others.
     const timeoutMs = alive.size === 0 ? DEFAULT_HEARTBEAT_TIMEOUT_MS : Math.max(...[...alive.values()].map((one) => one.timeoutMs));
@@ -83,11 +108,14 @@ export class HeartbeatTable {
       const silentMs = nowMs - Math.max(row.seenMs, this.listeningSinceMs);
       return row.connection?.closed === true || silentMs > (row.heartbeat?.timeoutMs ?? DEFAULT_HEARTBEAT_TIMEOUT_MS);
     };
-    return { alive, isDead, isSettled: [...rows.values()].every(({ firstSeenMs }) => nowMs - firstSeenMs >= timeoutMs) };
+    const isLongAgo = (event: 'firstSeenMs' | 'movedMs') => [...rows.values()].every((row) => nowMs - row[event] >= timeoutMs);
+    return { alive, logs, isDead, isSettled: isLongAgo('firstSeenMs'), isAtRest: isLongAgo('movedMs') };
   }
 
-  private put({ brokerName, brokerId }: ReplicaKey, row: Omit<Row, 'firstSeenMs'>): void {
+  private put({ brokerName, brokerId }: ReplicaKey, row: Omit<Row, 'firstSeenMs' | 'movedMs'>): void {
     const rows = this.sets.get(brokerName) ?? new Map<number, Row>();
-    this.sets.set(brokerName, rows.set(brokerId, { ...row, firstSeenMs: rows.get(brokerId)?.firstSeenMs ?? row.seenMs }));
+    const last = rows.get(brokerId);
+    const movedMs = last !== undefined && logOf(last)?.maxOffset === logOf(row)?.maxOffset ? last.movedMs : row.seenMs;
+    this.sets.set(brokerName, rows.set(brokerId, { ...row, firstSeenMs: last?.firstSeenMs ?? row.seenMs, movedMs }));
   }
 }

@@ -58,7 +58,9 @@ export function alterSyncStateSet(set: ReplicaSet, proposal: SetProposal, { aliv
   }
   if (!syncStateSet.includes(masterId))
     throw new RequestRejected(ResponseCode.CONTROLLER_ALTER_SYNC_STATE_SET_FAILED, 'the set must contain its master');
-  return { ...set, syncStateSet, syncStateSetEpoch: syncStateSetEpoch + 1 };
+  // With a slave the master may write what the eligible replicas lack.
+  const joined = syncStateSet.length > 1 && { eligible: undefined, loneEnd: undefined };
+  return { ...set, syncStateSet, syncStateSetEpoch: syncStateSetEpoch + 1, ...joined };
 }
 
 /** Without its last in-sync replica a set elects as a new one does: the operator has given up the messages that only this replica had. */

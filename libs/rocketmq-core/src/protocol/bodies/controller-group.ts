@@ -18,6 +18,12 @@ const ReplicaSet = defineBody('ReplicaSet', {
   masterEpoch: always(int, 0),
   syncStateSet: always(list(long), []),
   syncStateSetEpoch: always(int, 0),
+  /** A recent confirm offset of the master. A shorter log has lost acknowledged messages. */
+  confirmOffset: maybe(long),
+  /** The replicas that were in sync before a master that no slave has joined yet. Kafka calls them eligible leader replicas. */
+  eligible: maybe(list(long)),
+  /** The end of the log of that master, once it has said that it changes nothing while it is alone. */
+  loneEnd: maybe(long),
 });
 export type ReplicaSet = BodyOf<typeof ReplicaSet>;
 

@@ -113,6 +113,10 @@ export const ControllerElectMaster = defineCommand({
     brokerId: optional(id),
     designateElect: required(boolean),
     invokeTime: optional(time),
+    // An extension that Apache ignores: id, last epoch and end of the log of a replica that may have lost bytes, and so sends no heartbeats.
+    incompleteId: optional(id),
+    epoch: optional(int),
+    maxOffset: optional(offset),
   },
   response: { masterBrokerId: optional(id), masterAddress: optional(string), masterEpoch: optional(int), syncStateSetEpoch: optional(int) },
 });

@@ -76,6 +76,8 @@ export const BrokerHeartbeat = defineCommand({
     electionPriority: optional(int),
     // An extension that Apache ignores: once elected, the broker reduces the sync state set to itself before it leads.
     claimsSet: optional(boolean),
+    // Another one: the epoch of the sync state set in which this master has been alone, and has changed nothing, since its election.
+    loneSetEpoch: optional(int),
   },
   response: {},
 });
