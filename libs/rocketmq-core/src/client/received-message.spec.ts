@@ -89,7 +89,7 @@ describe('receivedMessage', () => {
     const received = another.receivedMessage({ message, bounds: undefined, localFailures: 2 }, { ...queue, topic: '%DLQ%H' });
     expect(received.constructor).not.toBe(receive({}).constructor);
     expect(attemptOf(received)).toBe(3);
-    const properties = jest.spyOn(received, 'properties', 'get');
+    const properties = jest.spyOn(received.constructor.prototype as ReceivedMessage, 'properties', 'get');
     expect([own.hasProperty(received, 'own'), own.hasProperty(received, 'other')]).toEqual([true, false]);
     expect(properties).not.toHaveBeenCalled();
   });
@@ -106,7 +106,19 @@ describe('receivedMessage', () => {
     expect(inspect(received)).toContain("topic: 'Original'");
     const plain = (received as ReceivedMessage & { toJSON(): ReceivedMessage }).toJSON();
     expect(structuredClone(plain).properties).toEqual(received.properties);
-    const names = Object.getOwnPropertyNames(Object.getPrototypeOf(received)).filter((name) => !/constructor|toJSON|copy/.test(name));
-    expect(Object.keys(plain)).toEqual(expect.arrayContaining([...names, 'queue', 'reconsumeTimes']));
+  });
+
+  it.each<[string, (message: ReceivedMessage) => ReceivedMessage]>([
+    ['a spread', (message) => ({ ...message })],
+    ['its entries', (message) => Object.fromEntries(Object.entries(message)) as unknown as ReceivedMessage],
+    ['a clone with its prototype', (message) => Object.assign(Object.create(Reflect.getPrototypeOf(message)) as object, message)],
+    ['itself, frozen', (message) => Object.freeze(message)],
+  ])('has exactly its fields in %s', (_, copy) => {
+    const make = () =>
+      receive({ body: 'text', properties: { TAGS: 'a', KEYS: 'k1 k2' } }) as ReceivedMessage & { toJSON(): ReceivedMessage };
+    const received = make();
+    expect(copy(received)).toStrictEqual(make().toJSON());
+    expect(Object.keys(received)).toHaveLength(19);
+    expect([received.tags, JSON.stringify(received)]).toEqual(['a', JSON.stringify(make())]);
   });
 });

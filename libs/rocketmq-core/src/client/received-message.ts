@@ -13,6 +13,7 @@ import {
   offsetMessageId,
   PropertyName,
 } from '../protocol/index.js';
+import { lazyObject } from './lazy-object.js';
 import type { ReceivedMessage } from './message-types.js';
 
 /** A message with what is known from its pull. */
@@ -82,7 +83,7 @@ export function attemptOf(message: Pick<ReceivedMessage, 'reconsumeTimes'> & Par
  * @throws ProtocolViolation when the body cannot be decompressed
  */
 export function receivedMessage(pulled: PulledMessage, queue: MessageQueue): ReceivedMessage {
-  return new Received(pulled, queue);
+  return lazyObject(new Received(pulled, queue));
 }
 
 /** A message for inspection. A body that cannot be decompressed stays as it is stored, so that it does not fail a whole page. */
@@ -177,7 +178,7 @@ class Received implements ReceivedMessage {
     return properties.get(PropertyName.TRAN_MSG) === 'true' ? properties.get(PropertyName.UNIQ_KEY) : undefined;
   }
 
-  /** All fields as a plain object, for logs, JSON and other threads. */
+  /** All fields as a plain object, for logs, JSON and copies. */
   toJSON(): ReceivedMessage {
     return {
       messageId: this.messageId,

@@ -52,4 +52,8 @@ export class DeliveryContext implements ConsumeContext {
   get signal(): AbortSignal {
     return this.run.signal;
   }
+
+  toJSON(): ConsumeContext {
+    return { group: this.group, queue: this.queue, attempt: this.attempt, signal: this.signal };
+  }
 }

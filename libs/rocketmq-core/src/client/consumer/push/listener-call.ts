@@ -1,4 +1,5 @@
 import { isPromise, messageOf } from '../../../base/index.js';
+import { lazyObject } from '../../lazy-object.js';
 import { queueText } from '../../message-queues.js';
 import type { BatchResult, ReceivedMessage } from '../../message-types.js';
 import { attemptOf, messageIdOf, receivedMessage } from '../../received-message.js';
@@ -28,7 +29,7 @@ export function callListener(parts: ListenerCallParts, run: DeliveryRun): Verdic
   const messages = read(run, parts);
   const [first] = messages.received;
   if (first === undefined) return run.messages.map(() => RETRY);
-  const context = new DeliveryContext(parts.group, run.processQueue.queue, first, run);
+  const context = lazyObject(new DeliveryContext(parts.group, run.processQueue.queue, first, run));
   try {
     const result = parts.listener(messages.received, context);
     if (!isPromise(result)) return ended(parts, messages, result);
