@@ -4,37 +4,77 @@ import type { MessageQueue } from '../../protocol/index.js';
 const LIFE_MS = 60_000;
 
 interface Lock {
-  clientId: string;
-  renewedAtMs: number;
+  readonly queue: MessageQueue;
+  readonly clientId: string;
+  readonly renewedAtMs: number;
+  /** Whether the other replicas of a set know the holder. */
+  isCopied: boolean;
 }
+
+export interface LockOwner {
+  readonly group: string;
+  readonly clientId: string;
+}
+
+/** The locks by group and queue. They outlive a `Broker` whose replica changes its role. */
+export type QueueLocks = Map<string, Map<string, Lock>>;
 
 // Names come from clients and may contain any character: their lengths make the key unambiguous.
 const keyOf = (queue: MessageQueue) => `${queue.topic.length}:${queue.topic}${queue.brokerName.length}:${queue.brokerName}${queue.queueId}`;
 
 /** Which client of a group may consume a queue in order. As Java: RebalanceLockManager. Times are monotonic milliseconds. */
 export class QueueLockTable {
-  private readonly groups = new Map<string, Map<string, Lock>>();
-
   /** @param settings a lock expires when it is not renewed for longer than rebalanceLockMaxLiveTime */
-  constructor(private readonly settings = { rebalanceLockMaxLiveTime: LIFE_MS }) {}
+  constructor(
+    private readonly settings = { rebalanceLockMaxLiveTime: LIFE_MS },
+    private readonly groups: QueueLocks = new Map(),
+  ) {}
 
   /** @returns the queues the client holds now */
-  lock(owner: { group: string; clientId: string }, queues: readonly MessageQueue[], nowMs: number): MessageQueue[] {
-    let locks = this.groups.get(owner.group);
-    if (locks === undefined) this.groups.set(owner.group, (locks = new Map<string, Lock>()));
+  lock(owner: LockOwner, queues: readonly MessageQueue[], nowMs: number): MessageQueue[] {
+    const locks = this.locksOf(owner.group);
     const granted: MessageQueue[] = [];
     for (const queue of queues) {
       const key = keyOf(queue);
       const held = locks.get(key);
-      if (held !== undefined && held.clientId !== owner.clientId && this.isLive(held, nowMs)) continue;
-      locks.set(key, { clientId: owner.clientId, renewedAtMs: nowMs });
+      const isHeld = held !== undefined && this.isLive(held, nowMs);
+      if (isHeld && held.clientId !== owner.clientId) continue;
+      locks.set(key, { queue, clientId: owner.clientId, renewedAtMs: nowMs, isCopied: isHeld && held.isCopied });
       granted.push(queue);
     }
     return granted;
   }
 
+  /** A slave takes over what its master has granted, also from a holder whose unlock it has missed. */
+  adopt({ group, clientId }: LockOwner, queues: readonly MessageQueue[], nowMs: number): void {
+    const locks = this.locksOf(group);
+    for (const queue of queues) locks.set(keyOf(queue), { queue, clientId, renewedAtMs: nowMs, isCopied: true });
+  }
+
+  isCopied(owner: LockOwner, queue: MessageQueue): boolean {
+    return this.find(owner, queue)?.isCopied === true;
+  }
+
+  markCopied(owner: LockOwner, queues: readonly MessageQueue[]): void {
+    for (const lock of queues.map((queue) => this.find(owner, queue))) if (lock !== undefined) lock.isCopied = true;
+  }
+
+  /** Every holder with its queues. */
+  *holders(nowMs: number): Generator<readonly [LockOwner, MessageQueue[]]> {
+    for (const [group, locks] of this.groups) {
+      const byClient = new Map<string, MessageQueue[]>();
+      for (const lock of locks.values()) {
+        if (!this.isLive(lock, nowMs)) continue;
+        const queues = byClient.get(lock.clientId) ?? [];
+        byClient.set(lock.clientId, queues);
+        queues.push(lock.queue);
+      }
+      for (const [clientId, queues] of byClient) yield [{ group, clientId }, queues];
+    }
+  }
+
   /** Locks of other clients stay. */
-  unlock(owner: { group: string; clientId: string }, queues: readonly MessageQueue[]): void {
+  unlock(owner: LockOwner, queues: readonly MessageQueue[]): void {
     const locks = this.groups.get(owner.group);
     if (locks === undefined) return;
     for (const queue of queues) {
@@ -61,6 +101,17 @@ export class QueueLockTable {
     let count = 0;
     for (const locks of this.groups.values()) count += locks.size;
     return count;
+  }
+
+  private locksOf(group: string): Map<string, Lock> {
+    let locks = this.groups.get(group);
+    if (locks === undefined) this.groups.set(group, (locks = new Map<string, Lock>()));
+    return locks;
+  }
+
+  private find({ group, clientId }: LockOwner, queue: MessageQueue): Lock | undefined {
+    const lock = this.groups.get(group)?.get(keyOf(queue));
+    return lock?.clientId === clientId ? lock : undefined;
   }
 
   private isLive(lock: Lock, nowMs: number): boolean {

@@ -1,8 +1,9 @@
 import type { HARuntimeInfo, SyncStateSet } from '../../protocol/index.js';
 import { HaMaster, type EpochFile, type SlaveState } from '../../replication/index.js';
 import { Loop } from '../../runtime/index.js';
-import type { LinkParts, MasterLink } from '../roles/assignment.js';
+import type { MasterLink, MasterLinkParts } from '../roles/assignment.js';
 import type { ControllerClient, SetView } from './controller-client.js';
+import { LockCopy } from './lock-copy.js';
 import { SetKeeper } from './set-keeper.js';
 
 export interface Election {
@@ -14,6 +15,7 @@ export interface Election {
 
 /** A master for one epoch: connects the set keeper to the slaves, the store and the controller. */
 export class ElectedMasterLoop implements MasterLink {
+  readonly lockCopies: LockCopy;
   private readonly keeper: SetKeeper;
   private readonly port: HaMaster;
   private readonly loop: Loop;
@@ -21,7 +23,7 @@ export class ElectedMasterLoop implements MasterLink {
   private state: 'new' | 'leading' | 'stopped' = 'new';
 
   constructor(
-    private readonly parts: LinkParts,
+    private readonly parts: MasterLinkParts,
     private readonly election: Election,
   ) {
     const { config, store, clock, logger } = parts;
@@ -29,12 +31,15 @@ export class ElectedMasterLoop implements MasterLink {
     const inherited = { agreed: view.set, inheritedEnd: store.maxPhysicalOffset, isSuccessor: epochs.lastEpoch > 0 };
     const keeper = (this.keeper = new SetKeeper({ masterId, ...inherited, settings: config }));
     this.loggedMembers = keeper.members;
+    this.lockCopies = new LockCopy(parts, () => keeper.members.filter((id) => id !== masterId));
     const onReport = ({ brokerId, isLearner, ackOffset }: SlaveState) => {
+      if (!isLearner) this.lockCopies.connected(brokerId);
       if (!isLearner) keeper.reported(brokerId, ackOffset);
       this.advance();
     };
     const onDisconnect = ({ brokerId }: SlaveState) => {
       keeper.disconnected(brokerId);
+      this.lockCopies.disconnected(brokerId);
       this.advance();
     };
     const run = () => {
@@ -79,6 +84,7 @@ export class ElectedMasterLoop implements MasterLink {
   /** Idempotent. */
   async stop(): Promise<void> {
     this.state = 'stopped';
+    this.lockCopies.stop();
     await Promise.all([this.port.stop(), this.loop.stop()]);
   }
 

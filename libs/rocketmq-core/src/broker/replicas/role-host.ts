@@ -5,6 +5,7 @@ import type { EpochFile } from '../../replication/index.js';
 import { SerialQueue, type Logger } from '../../runtime/index.js';
 import type { MessageStore } from '../../store/index.js';
 import { Broker, type BrokerOptions } from '../broker.js';
+import type { QueueLocks } from '../clients/queue-lock-table.js';
 import type { BrokerConfig } from '../config/broker-config.js';
 import type { LinkParts, RoleAssignment } from '../roles/assignment.js';
 import type { ControllerClient, SetView } from './controller-client.js';
@@ -46,6 +47,7 @@ export class RoleHost {
   private config: BrokerConfig;
   private boundAddress: string | undefined;
   private isEnding = false;
+  private readonly locks: QueueLocks = new Map();
   private readonly changes = new SerialQueue();
 
   /** @throws OperationFailed `refused` for invalid settings */
@@ -150,6 +152,7 @@ export class RoleHost {
       masterEpoch: masterEpoch(),
       masterAddress: this.masterOf(duty),
       boundPort: this.boundAddress === undefined ? undefined : endpointOf(this.boundAddress).port,
+      locks: this.locks,
       get isStandby() {
         return isStandby();
       },
@@ -165,7 +168,7 @@ export class RoleHost {
   }
 
   /** The next broker inherits the settings of this one, with the changes of `mqadmin updateBrokerConfig`. */
-  private opened(parts: LinkParts): LinkParts {
+  private opened<Parts extends LinkParts>(parts: Parts): Parts {
     this.config = parts.config;
     this.store = parts.store;
     return parts;

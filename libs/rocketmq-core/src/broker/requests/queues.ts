@@ -14,6 +14,7 @@ import {
   UnlockBatchMq,
   type ConsumeQueueData,
 } from '../../protocol/index.js';
+import { isMaster } from '../config/broker-config.js';
 import { decodeRequestBody } from './request-body.js';
 import { partly, serve, type RequestParts, type Requests } from './serve.js';
 import { anyBroker } from './served-by.js';
@@ -74,19 +75,25 @@ export const queueRequests = {
     }),
   ),
 
-  /** Answers with the queues that the client may consume in order now. */
-  LockBatchMq: serve(LockBatchMq, 'admin', anyBroker, ({ body }, { locks, clock }) => {
-    const { consumerGroup: group, clientId, mqSet } = decodeRequestBody(decodeLockBatchRequestBody, body);
-    const lockOKMQSet = locks.lock({ group, clientId }, mqSet, clock.monotonic());
+  /** Answers with the queues that the client may consume in order now. A master copies its locks to its slaves with `onlyThisBroker`. */
+  LockBatchMq: serve(LockBatchMq, 'admin', anyBroker, async ({ body }, { locks, clock, config, role }) => {
+    const { consumerGroup: group, clientId, mqSet, onlyThisBroker } = decodeRequestBody(decodeLockBatchRequestBody, body);
+    const owner = { group, clientId };
+    if (onlyThisBroker && config.enableControllerMode && !isMaster(config)) locks.adopt(owner, mqSet, clock.monotonic());
+    const granted = locks.lock(owner, mqSet, clock.monotonic());
+    const lockOKMQSet = onlyThisBroker || role.lockCopies === undefined ? granted : await role.lockCopies.locked(owner, granted);
+    if (lockOKMQSet.length === 0 && granted.length > 0)
+      return { code: ResponseCode.SERVICE_NOT_AVAILABLE, remark: 'an in-sync replica has not confirmed the lock' };
     return { code: ResponseCode.SUCCESS, body: encodeLockBatchResponseBody({ lockOKMQSet }) };
   }),
 
-  UnlockBatchMq: serve(UnlockBatchMq, 'admin', anyBroker, ({ body }, { locks }) => {
-    const { consumerGroup: group, clientId, mqSet } = decodeRequestBody(decodeUnlockBatchRequestBody, body);
+  UnlockBatchMq: serve(UnlockBatchMq, 'admin', anyBroker, ({ body }, { locks, role }) => {
+    const { consumerGroup: group, clientId, mqSet, onlyThisBroker } = decodeRequestBody(decodeUnlockBatchRequestBody, body);
     locks.unlock({ group, clientId }, mqSet);
+    if (!onlyThisBroker) role.lockCopies?.unlocked({ group, clientId }, mqSet);
     return { code: ResponseCode.SUCCESS };
   }),
-} satisfies Requests<'clock' | 'consumers' | 'locks' | 'store' | 'topics'>;
+} satisfies Requests<'clock' | 'config' | 'consumers' | 'locks' | 'role' | 'store' | 'topics'>;
 
 function subscriptionOf(consumers: RequestParts['consumers'], group: string, topic: string) {
   const subscriptionData = consumers.subscription(group, topic);

@@ -1,8 +1,9 @@
-import type { EpochEntryCache, HARuntimeInfo, NotifyBrokerRoleChanged, Received } from '../../protocol/index.js';
-import type { Network } from '../../remoting/index.js';
+import type { EpochEntryCache, HARuntimeInfo, MessageQueue, NotifyBrokerRoleChanged, Received } from '../../protocol/index.js';
+import type { NameServers, Network, RemotingClient } from '../../remoting/index.js';
 import type { TableGate } from '../../replication/index.js';
 import type { Clock, FileSystem, Logger } from '../../runtime/index.js';
 import type { MessageStore } from '../../store/index.js';
+import type { LockOwner, QueueLocks, QueueLockTable } from '../clients/queue-lock-table.js';
 import type { BrokerConfig } from '../config/broker-config.js';
 
 /** What both ends of a replication link are built from. The store is open. */
@@ -15,8 +16,25 @@ export interface LinkParts {
   readonly network: Network;
 }
 
+/** A master also calls its slaves. */
+export interface MasterLinkParts extends LinkParts {
+  /** Signs requests and uses TLS as the settings say. */
+  readonly client: RemotingClient;
+  readonly nameServers: NameServers | undefined;
+  readonly locks: QueueLockTable;
+}
+
+/** Tells the slaves about changes of the queue locks. */
+export interface LockCopies {
+  /** @returns those of the locked queues whose locks would survive a change of master */
+  locked(owner: LockOwner, queues: readonly MessageQueue[]): Promise<MessageQueue[]>;
+  unlocked(owner: LockOwner, queues: readonly MessageQueue[]): void;
+}
+
 /** Sends the log to slaves. */
 export interface MasterLink {
+  /** Only in controller mode: with fixed roles a slave becomes master by a restart, and so without locks. */
+  readonly lockCopies?: LockCopies;
   /** Controller mode: whether slaves that do not follow this master may replace it. */
   readonly isCutOff?: boolean;
   /** Runs before the first append. @returns the bound port */
@@ -47,7 +65,9 @@ export interface RoleAssignment {
   readonly isStandby?: boolean;
   /** The port of the previous role, which the system has chosen if listenPort is 0. */
   readonly boundPort?: number | undefined;
-  masterLink(parts: LinkParts): MasterLink;
+  /** The queue locks that the previous role knew. */
+  readonly locks?: QueueLocks;
+  masterLink(parts: MasterLinkParts): MasterLink;
   slaveLink(parts: LinkParts, tableGate: TableGate): SlaveLink;
   /** The answer to GET_BROKER_EPOCH_CACHE. */
   epochs(): EpochEntryCache;

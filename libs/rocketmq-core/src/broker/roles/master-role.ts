@@ -4,7 +4,7 @@ import { HaMaster } from '../../replication/index.js';
 import type { Timer } from '../../runtime/index.js';
 import { closedHaPortReason, haPortOf } from '../config/ha-port.js';
 import { parseOffsets } from '../tables/table-files.js';
-import type { MasterLink } from './assignment.js';
+import type { LockCopies, MasterLink } from './assignment.js';
 import { fitTablesToLog, mergeOffsets } from './promotion.js';
 import { callsTo, membersOf, type Call } from './replica-calls.js';
 import { RoleFile } from './role-file.js';
@@ -31,6 +31,10 @@ export class MasterRole implements Role {
 
   get isCutOff(): boolean {
     return this.link?.isCutOff === true;
+  }
+
+  get lockCopies(): LockCopies | undefined {
+    return this.link?.lockCopies;
   }
 
   stages(): readonly Stage[] {

@@ -1,13 +1,12 @@
 import type { SavedUsers } from '../../auth/index.js';
-import type { NameServers, RemotingClient } from '../../remoting/index.js';
 import type { BrokerIdentity } from '../config/listen-address.js';
 import type { DelayedDelivery } from '../delay/delayed-delivery.js';
 import type { SavedTables } from '../tables/saved-tables.js';
 import type { Transactions } from '../transactions/transactions.js';
-import type { LinkParts, RoleAssignment } from './assignment.js';
+import type { MasterLinkParts, RoleAssignment } from './assignment.js';
 
 /** The parts of a broker that its role may use. */
-export interface RoleParts extends LinkParts {
+export interface RoleParts extends MasterLinkParts {
   /** Undefined in a classic set. */
   readonly assignment: RoleAssignment | undefined;
   /** Folder of the store. */
@@ -16,9 +15,6 @@ export interface RoleParts extends LinkParts {
   readonly users: SavedUsers;
   readonly delays: DelayedDelivery;
   readonly transactions: Transactions;
-  /** Signs requests and uses TLS as the settings say. */
-  readonly client: RemotingClient;
-  readonly nameServers: NameServers | undefined;
   readonly identity: () => BrokerIdentity;
   readonly isSystem: (topic: string) => boolean;
 }

@@ -1,5 +1,6 @@
 import type { HARuntimeInfo } from '../../protocol/index.js';
 import type { ReplicationStatus } from '../stats/replication-status.js';
+import type { LockCopies } from './assignment.js';
 
 /** One stage of the start. Stages stop in reverse order. */
 export interface Stage {
@@ -15,6 +16,8 @@ export interface Role {
   readonly haPort: number | undefined;
   /** Master: see `MasterLink.isCutOff`. */
   readonly isCutOff?: boolean;
+  /** Master: see `MasterLink.lockCopies`. */
+  readonly lockCopies?: LockCopies | undefined;
   /** The stages between the loading of the tables and the opening of the server. */
   stages(): readonly Stage[];
   /** Called once the broker has tried to register. */

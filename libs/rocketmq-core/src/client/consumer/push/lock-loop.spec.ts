@@ -13,6 +13,7 @@ function create() {
   const asked: string[] = [];
   const refused = new Set<number>();
   const down = new Set<string>();
+  const masterless = new Set(['unknown']);
   const answering: { until?: Promise<void> } = {};
   const listeners: ((change: MasterChange) => void)[] = [];
   const ids = (queues: readonly MessageQueue[]) => queues.map(({ queueId }) => queueId).join(',');
@@ -33,7 +34,7 @@ function create() {
         listeners.push(listener);
         return () => undefined;
       },
-      masterAddress: (name) => (name === 'unknown' ? undefined : name),
+      masterAddress: (name) => (masterless.has(name) ? undefined : name),
     },
     periodMs: 20_000,
     lifeMs: 30_000,
@@ -41,7 +42,7 @@ function create() {
     clock,
     logger: silentLogger,
   });
-  return { clock, lost, asked, refused, down, answering, listeners, loop };
+  return { clock, lost, asked, refused, down, answering, listeners, masterless, loop };
 }
 
 describe('LockLoop', () => {
@@ -69,6 +70,20 @@ describe('LockLoop', () => {
     expect([await loop.lock(queue(1)), await loop.lock(queue(1, 'c'))]).toEqual([false, true]);
     await clock.advance(3000);
     expect(await loop.lock(queue(1))).toBe(true);
+    await loop.stop();
+  });
+
+  it('unlocks at a new master what it gave up while there was none', async () => {
+    const { clock, loop, asked, listeners, masterless } = create();
+    loop.start();
+    await Promise.all([loop.lock(queue(0)), loop.lock(queue(1))]);
+    await loop.unlock([queue(0)]);
+    masterless.add('b');
+    await loop.unlock([queue(1)]);
+    masterless.clear();
+    for (const listener of listeners) listener({ brokerName: 'b', before: undefined, after: 'b' });
+    await clock.settle();
+    expect(asked.slice(2)).toEqual(['unlock 0 at b', 'unlock 1 at b']);
     await loop.stop();
   });
 

@@ -34,7 +34,7 @@ const CALL_TIMEOUT_MS = 1000;
 const FIRST_RENEWAL_MS = 1000;
 /** Time until the next renewal after a broker did not answer. */
 const RETRY_MS = 3000;
-/** A new master knows no locks. For this long a consumer takes no further queue there, so that the holders find the master and renew first. */
+/** A new master of Apache knows no locks. For this long a consumer takes no further queue there, so that the holders find it and renew first. */
 const HANDOVER_MS = 3000;
 
 /**
@@ -53,6 +53,8 @@ export class LockLoop {
   private readonly handovers = new Map<string, number>();
   /** Why the last request to each broker failed, by broker name. */
   private readonly failures = new Map<string, unknown>();
+  /** Queues whose unlock has reached no master. The next master may have inherited their locks. */
+  private readonly unreleased = new QueueMap<MessageQueue>();
   private unwatch: (() => void) | undefined;
   private stopped = false;
 
@@ -67,6 +69,8 @@ export class LockLoop {
     this.unwatch ??= this.parts.table.onMasterChange(({ brokerName }) => {
       this.handovers.set(brokerName, this.parts.clock.monotonic());
       this.loop.kick();
+      const left = this.unreleased.values().filter((queue) => queue.brokerName === brokerName);
+      if (left.length > 0) void this.unlockAt(brokerName, left);
     });
   }
 
@@ -89,6 +93,7 @@ export class LockLoop {
     const { clock } = this.parts;
     const startedMs = clock.monotonic();
     if (startedMs - (this.handovers.get(queue.brokerName) ?? -Infinity) < HANDOVER_MS) return false;
+    this.unreleased.delete(queue);
     const granted = await this.request(queue.brokerName, [queue]);
     if (granted?.has(queueKey(queue)) !== true) return false;
     this.locks.get(queue)?.expiry.cancel();
@@ -103,7 +108,10 @@ export class LockLoop {
 
   /** Releases locks. Does not fail: a broker that cannot be reached lets them expire. */
   async unlock(queues: readonly MessageQueue[]): Promise<void> {
-    for (const queue of queues) this.remove(queue);
+    for (const queue of queues) {
+      this.remove(queue);
+      this.unreleased.set(queue, queue);
+    }
     await Promise.all([...byBroker(queues)].map(([brokerName, mqSet]) => this.unlockAt(brokerName, mqSet)));
   }
 
@@ -115,6 +123,7 @@ export class LockLoop {
     if (address === undefined) return;
     try {
       await calls.unlockQueues(address, { group, clientId, queues }, { timeoutMs: CALL_TIMEOUT_MS });
+      for (const queue of queues) this.unreleased.delete(queue);
     } catch (error) {
       const fields = { group, queues: queues.map(queueText).join(' '), error: messageOf(error) };
       logger.log('warn', 'queues were not unlocked, their locks expire at the broker', fields);
