@@ -95,3 +95,6 @@ export const groupProblem = (group: string): string | undefined => nameProblem('
 
 /** @returns why a new group cannot have the name, or undefined */
 export const newGroupProblem = (group: string): string | undefined => nameProblem('group', group, NEW_GROUP_LENGTH_MAX);
+
+/** An extra field in the answer to GET_CONSUMER_CONNECTION_LIST, which Apache does not send: a reset reaches all members of this broadcasting group. */
+export const RESETS_ALL_MEMBERS = 'resetsAllMembers';

@@ -55,6 +55,14 @@ describe('broadcasting', () => {
     }
   });
 
+  it('brings a reset to every member', async () => {
+    const members = [await consume(client), await consume(await cluster.client({ instanceName: 'two' }))];
+    await send(0, 8);
+    for (const { inbox } of members) await inbox.until(8);
+    await client.admin().offsets.reset('G', 'T', { to: 0 });
+    for (const { inbox } of members) expect(bodies((await inbox.until(16)).slice(8))).toEqual(texts(0, 8));
+  });
+
   it('goes on after a restart where its file says, and not where the group stands at the broker', async () => {
     const first = await consume(client);
     await send(0, 20);

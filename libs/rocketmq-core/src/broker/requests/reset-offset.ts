@@ -58,6 +58,7 @@ export function invokeBrokerToResetOffset(options: ResetOffsetOptions): Handler<
     const { timestamp = -1, offset, queueId = -1, isForce: force = false } = header;
     const request = { group, topic, topicConfig, timestamp, offset, queueId, force };
     options.logger.log('info', 'offsets are reset by request', { peer: peer.address, group, topic, queueId, timestamp, force });
+    if (needsEveryMember(request, options)) return resetBroadcasting(request, frame.language === 'CPP', options);
     if (options.config.useServerSideResetOffset) return resetHere(request, options);
     return resetInConsumers(request, frame.language === 'CPP', options);
   };
@@ -71,9 +72,9 @@ function checkBoth({ topic, group }: ResetRequest, { topics, groups }: ResetOffs
   }
 }
 
-async function resetHere(request: ResetRequest, options: ResetOffsetOptions): Promise<Reply> {
-  const { group, topic, topicConfig, queueId } = request;
-  const { offsets, store, held, offsetsSaved, config } = options;
+async function targetsOf(request: ResetRequest, options: ResetOffsetOptions): Promise<Offsets> {
+  const { topic, topicConfig, queueId } = request;
+  const { store, config } = options;
   checkBoth(request, options);
   const ids = queueId >= 0 ? [queueId] : [...Array(topicConfig.readQueueNums).keys()];
   if (ids.length === 0) throw new RequestRejected(ResponseCode.SYSTEM_ERROR, 'No queues to reset.');
@@ -82,22 +83,50 @@ async function resetHere(request: ResetRequest, options: ResetOffsetOptions): Pr
     throw new RequestRejected(ResponseCode.INVALID_PARAMETER, `topic[${topic}] has no queue ${queueId}`);
   }
   const targetOf = queueId >= 0 ? offsetInOneQueue : offsetAtTime;
-  const targets: { readonly id: number; readonly target: number }[] = [];
-  for (const id of ids) targets.push({ id, target: await targetOf(store, request, id) });
+  const targets: [MessageQueue, number][] = [];
+  for (const id of ids) targets.push([{ topic, brokerName: config.brokerName, queueId: id }, await targetOf(store, request, id)]);
+  return targets;
+}
+
+async function resetHere(request: ResetRequest, options: ResetOffsetOptions): Promise<Reply> {
+  const { group, topic } = request;
+  const { offsets, held, offsetsSaved } = options;
+  const offsetTable = await targetsOf(request, options);
   checkBoth(request, options);
-  for (const { id, target } of targets) {
-    offsets.reset({ group, topic, queueId: id }, target);
+  for (const [{ queueId }, target] of offsetTable) {
+    offsets.reset({ group, topic, queueId }, target);
     // Otherwise a held pull at the old offset would bring the reset only with the next message.
-    held.wakeQueue(topic, id);
+    held.wakeQueue(topic, queueId);
   }
   await offsetsSaved();
-  const offsetTable: Offsets = targets.map(({ id, target }) => [{ topic, brokerName: config.brokerName, queueId: id }, target]);
   return { code: ResponseCode.SUCCESS, body: encodeResetOffsetBody({ offsetTable }) };
 }
 
+/**
+ * A reset that the broker keeps goes to the first pull of each queue, and so to one member of a broadcasting group. A reset in the consumers starts from
+ * committed offsets, which such a group does not have.
+ */
+function needsEveryMember({ group, force }: ResetRequest, { consumers, config }: ResetOffsetOptions): boolean {
+  const online = consumers.find(group);
+  return online?.messageModel === 'BROADCASTING' && (config.useServerSideResetOffset ? online.members.size > 1 : force);
+}
+
+async function resetBroadcasting(request: ResetRequest, isCpp: boolean, options: ResetOffsetOptions): Promise<Reply> {
+  const online = options.consumers.find(request.group);
+  // As Java: MQClientInstance.resetOffset ignores pull consumers.
+  if (online?.consumeType === 'CONSUME_ACTIVELY' && [...online.members.values()].some(({ language }) => language === 'JAVA')) {
+    const remark = `Java's pull consumers in the broadcasting group ${request.group} take no reset: call seek in each of them`;
+    return { code: ResponseCode.SYSTEM_ERROR, remark };
+  }
+  return sendToMembers(request, await targetsOf(request, options), isCpp, options);
+}
+
 async function resetInConsumers(request: ResetRequest, isCpp: boolean, options: ResetOffsetOptions): Promise<Reply> {
+  return sendToMembers(request, await offsetsForConsumers(request, options), isCpp, options);
+}
+
+function sendToMembers(request: ResetRequest, offsetTable: Offsets, isCpp: boolean, options: ResetOffsetOptions): Reply {
   const { group, topic, timestamp, force } = request;
-  const offsetTable = await offsetsForConsumers(request, options);
   const members = [...(options.consumers.find(group)?.members.values() ?? [])];
   if (members.length === 0) {
     const remark = `Consumer not online, so can not reset offset, Group: ${group} Topic: ${topic} Timestamp: ${timestamp}`;

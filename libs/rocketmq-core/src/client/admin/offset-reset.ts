@@ -1,6 +1,8 @@
 import { OperationFailed } from '../../base/index.js';
 import {
   CloneGroupOffset,
+  decodeConsumerConnection,
+  decodeQueryCorrectionOffsetBody,
   decodeResetOffsetBody,
   GetBrokerConfig,
   GetConsumerConnectionList,
@@ -8,7 +10,7 @@ import {
   InvokeBrokerToResetOffset,
   type MessageQueue,
   QueryCorrectionOffset,
-  decodeQueryCorrectionOffsetBody,
+  RESETS_ALL_MEMBERS,
   ResponseCode,
 } from '../../protocol/index.js';
 import { readPropertiesText } from '../../runtime/index.js';
@@ -32,6 +34,10 @@ export interface ResetOptions extends AdminCallLimits {
 }
 
 const LAST = -1;
+
+function unlessCallRefused(error: unknown): void {
+  if (!isCallRefused(error)) throw error;
+}
 
 /** The methods of `OffsetAdmin` that a reset needs. */
 interface Positions {
@@ -66,6 +72,8 @@ export class OffsetReset {
     };
     const rows: (readonly [MessageQueue, number])[] = [];
     const addresses = queue === undefined ? await this.topics.brokersOf(topic, limits) : await this.masterOf(queue, limits);
+    // A broker that refuses these questions may still take the reset.
+    for (const address of addresses) await this.assertReachesAll(group, address, limits).catch(unlessCallRefused);
     for (const address of addresses) {
       // A user may have the permission to reset without that to inspect.
       if (queue !== undefined) await unlessRefusedWith(ResponseCode.NO_PERMISSION, this.assertResetsOneQueue(group, address, limits));
@@ -99,6 +107,12 @@ export class OffsetReset {
     return decodeQueryCorrectionOffsetBody((await this.call.broker(address, QueryCorrectionOffset, header, limits)).body).correctionOffsets;
   }
 
+  /** Whether the broker stores a reset itself, and then ignores `force`. Other brokers pass it to the consumers. */
+  async storesResets(address: string, limits: AdminCallLimits): Promise<boolean> {
+    const { body } = await this.call.broker(address, GetBrokerConfig, {}, limits);
+    return readPropertiesText(body?.toString() ?? '').get('useServerSideResetOffset') === 'true';
+  }
+
   /** @returns undefined when the broker would reset the offsets in the consumers and there are none */
   private async askFor(
     address: string,
@@ -115,11 +129,23 @@ export class OffsetReset {
 
   /** A broker that resets the offsets in the consumers ignores the queue and the offset. As Java: Broker2Client.resetOffset. */
   private async assertResetsOneQueue(group: string, address: string, limits: AdminCallLimits): Promise<void> {
-    const { body } = await this.call.broker(address, GetBrokerConfig, {}, limits);
-    if (readPropertiesText(body?.toString() ?? '').get('useServerSideResetOffset') === 'true') return;
+    if (await this.storesResets(address, limits)) return;
     const members = this.call.broker(address, GetConsumerConnectionList, { consumerGroup: group }, limits);
     if ((await unlessRefusedWith(ResponseCode.CONSUMER_NOT_ONLINE, members)) === undefined) return;
     throw new OperationFailed('refused', `the broker at ${address} would reset every queue: stop the consumers of ${group} first`);
+  }
+
+  /** Apache's brokers of 5.x give a reset to the first member that pulls, also in a broadcasting group. As Java: PullMessageProcessor. */
+  private async assertReachesAll(group: string, address: string, limits: AdminCallLimits): Promise<void> {
+    const { body, ext } = await this.call.broker(address, GetConsumerConnectionList, { consumerGroup: group }, limits);
+    const { messageModel, connectionSet } = decodeConsumerConnection(body);
+    if (messageModel !== 'BROADCASTING' || connectionSet.length < 2 || ext.has(RESETS_ALL_MEMBERS)) return;
+    if (!(await this.storesResets(address, limits))) return;
+    const remedy = 'stop the members, delete their offset files, and start them at the wanted position';
+    throw new OperationFailed(
+      'refused',
+      `the broker at ${address} would reset only one member of the broadcasting group ${group}: ${remedy}`,
+    );
   }
 
   private masterOf({ brokerName }: MessageQueue, limits: AdminCallLimits): Promise<readonly string[]> {
