@@ -2,7 +2,7 @@ import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { STORE_SIZES } from '../../../../tools/capture-release/observe.mjs';
-import { Broker, Replica, type ReplicaConfig } from '../../src/broker/index.js';
+import { Broker, Replica, type BrokerOptions, type ReplicaConfig } from '../../src/broker/index.js';
 import { NameServer, type NamesrvConfig } from '../../src/namesrv/index.js';
 import { systemNetwork } from '../../src/remoting/index.js';
 import { freeListenPort } from '../../testing/free-ports.js';
@@ -41,8 +41,8 @@ export class ReplicaBed {
     return join(this.folder, name);
   }
 
-  async replica(name: string, config: Partial<ReplicaConfig> = {}, network = systemNetwork): Promise<Replica> {
-    return this.run(new Replica({ config: await this.configOf(name, config), network }));
+  async replica(name: string, config: Partial<ReplicaConfig> = {}, network = systemNetwork, more: BrokerOptions = {}): Promise<Replica> {
+    return this.run(new Replica({ ...more, config: await this.configOf(name, config), network }));
   }
 
   /** A broker without controller mode. */

@@ -34,6 +34,7 @@ export interface Heartbeat {
   readonly maxOffset: number;
   readonly confirmOffset: number;
   readonly loneSetEpoch?: number | undefined;
+  readonly heartbeatTimeoutMills: number;
 }
 
 export interface ControllerClientOptions {
@@ -43,12 +44,7 @@ export interface ControllerClientOptions {
   readonly clock: Clock;
   readonly settings: Pick<
     BrokerConfig,
-    | 'brokerClusterName'
-    | 'brokerName'
-    | 'controllerAddr'
-    | 'controllerHeartBeatTimeoutMills'
-    | 'brokerElectionPriority'
-    | 'syncControllerMetadataPeriod'
+    'brokerClusterName' | 'brokerName' | 'controllerAddr' | 'brokerElectionPriority' | 'syncControllerMetadataPeriod'
   >;
 }
 
@@ -137,8 +133,7 @@ export class ControllerClient {
 
   /** Goes to every controller, so that a new leader knows at once which brokers are alive. The next heartbeat replaces a lost one. */
   heartbeat(heartbeat: Heartbeat): void {
-    const { controllerHeartBeatTimeoutMills: heartbeatTimeoutMills, brokerElectionPriority: electionPriority } = this.options.settings;
-    const header = { ...this.names, ...heartbeat, heartbeatTimeoutMills, electionPriority, claimsSet: true };
+    const header = { ...this.names, ...heartbeat, electionPriority: this.options.settings.brokerElectionPriority, claimsSet: true };
     for (const address of this.addresses) {
       this.options.heartbeatClient.oneway(address, BrokerHeartbeat, header, { timeoutMs: CALL_TIMEOUT_MS }).catch(() => undefined);
     }

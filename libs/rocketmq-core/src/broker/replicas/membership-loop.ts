@@ -31,6 +31,10 @@ interface Member {
 
 /** The pause between requests while the replica has no working master. */
 const HURRIED_PERIOD_MS = 200;
+/** One stall can delay the timer of a heartbeat and another its write. Above 2, so the timeout grows with every promotion that fails. */
+const STALL_FACTOR = 3;
+/** A process that was suspended during a change of role has measured a stall of any length. */
+const PROMOTION_TIMEOUT_MAX_MS = 300_000;
 
 /** Within an epoch a set can lose its master, but not get another. */
 const isOlder = (view: SetView, known: SetView): boolean =>
@@ -155,15 +159,15 @@ export class MembershipLoop {
   }
 
   private async refresh(member: Member): Promise<void> {
-    const { controller, host } = this.options;
+    const { config, controller, host } = this.options;
     learn(member, await controller.view());
     if (hasToClaim(member)) await this.claim(member);
     const { brokerId, view } = member;
     const role = leads(member) && !hasToClaim(member) ? 'master' : 'slave';
     if (role === 'master') member.ledEpoch = view.masterEpoch;
-    // A slave is accepted into the sync state set only after its first heartbeat.
-    if (this.problem !== undefined) this.beat();
     if (view.master !== undefined || host.role !== 'standby') host.assign({ role, brokerId, view });
+    // A slave is accepted into the sync state set only after its first heartbeat, and a longer timeout has to arrive before the stall.
+    if (this.problem !== undefined || this.heartbeatTimeoutMs > config.controllerHeartBeatTimeoutMills) this.beat();
   }
 
   /** A master shows all of its log, so the replicas that may lack its end must leave the set. Those that have it stay `eligible`. */
@@ -186,7 +190,17 @@ export class MembershipLoop {
     if (boot.mayHaveLostBytes || isFormerMaster(member) || host.master?.shouldYield === true) return;
     const { maxPhysicalOffset: maxOffset, confirmOffset } = host.store;
     const log = { epoch: epochs.lastEpoch, maxOffset, confirmOffset, loneSetEpoch: host.master?.loneSetEpoch };
-    controller.heartbeat({ brokerId: member.brokerId, brokerAddr: host.address, ...log });
+    controller.heartbeat({ brokerId: member.brokerId, brokerAddr: host.address, ...log, heartbeatTimeoutMills: this.heartbeatTimeoutMs });
+  }
+
+  /**
+   * Longer than configured only while a replica with slow starts becomes the master: it would be deposed and elected again without end.
+   * Apache's controller, too, takes the timeout from each heartbeat (DefaultBrokerHeartbeatManager.onBrokerHeartbeat).
+   */
+  private get heartbeatTimeoutMs(): number {
+    const { config, host } = this.options;
+    const neededMs = config.brokerHeartbeatInterval + Math.ceil(STALL_FACTOR * host.expectedStallMs);
+    return Math.max(config.controllerHeartBeatTimeoutMills, Math.min(neededMs, PROMOTION_TIMEOUT_MAX_MS));
   }
 }
 

@@ -2,7 +2,7 @@ import { assert, messageOf } from '../../base/index.js';
 import { MASTER_ID, type EpochEntryCache } from '../../protocol/index.js';
 import { endpointOf } from '../../remoting/index.js';
 import type { EpochFile } from '../../replication/index.js';
-import { SerialQueue, type Logger } from '../../runtime/index.js';
+import { SerialQueue, type Clock, type Logger } from '../../runtime/index.js';
 import type { MessageStore } from '../../store/index.js';
 import { Broker, type BrokerOptions } from '../broker.js';
 import type { QueueLocks } from '../clients/queue-lock-table.js';
@@ -11,6 +11,7 @@ import type { LinkParts, RoleAssignment } from '../roles/assignment.js';
 import type { ControllerClient, SetView } from './controller-client.js';
 import { ElectedMasterLoop } from './elected-master-loop.js';
 import { ElectedSlave } from './elected-slave.js';
+import { longestStall } from './longest-stall.js';
 
 /** What a replica has to be. A slave has no view as long as no controller has answered. */
 export type Duty =
@@ -19,7 +20,7 @@ export type Duty =
   | { readonly role: 'master'; readonly brokerId: number; readonly view: SetView };
 
 export interface RoleHostOptions {
-  readonly broker: BrokerOptions & { readonly config: BrokerConfig; readonly logger: Logger };
+  readonly broker: BrokerOptions & { readonly config: BrokerConfig; readonly clock: Clock; readonly logger: Logger };
   readonly epochs: EpochFile;
   readonly controller: ControllerClient;
   /** Called for NOTIFY_BROKER_ROLE_CHANGED. */
@@ -48,6 +49,10 @@ export class RoleHost {
   private boundAddress: string | undefined;
   private isEnding = false;
   private readonly locks: QueueLocks = new Map();
+  /** The last epoch in which a start as master has finished. */
+  private promotedEpoch = 0;
+  /** The longest stall of the thread in the last promotion and in the starts since then. Opening a store is mostly synchronous. */
+  private stallMs = 0;
   private readonly changes = new SerialQueue();
 
   /** @throws OperationFailed `refused` for invalid settings */
@@ -64,13 +69,18 @@ export class RoleHost {
     return this.boundAddress ?? this.broker.address;
   }
 
+  /** How long the thread may stall because the broker is becoming the master, judged by earlier starts; 0 at all other times. */
+  get expectedStallMs(): number {
+    return this.wanted.role === 'master' && epochOf(this.wanted) !== this.promotedEpoch ? this.stallMs : 0;
+  }
+
   /** @param brokerId of an earlier run. With it the broker serves reads before a controller answers */
   async start(brokerId: number | undefined): Promise<void> {
     if (brokerId !== undefined) {
       this.duty = this.wanted = { role: 'slave', brokerId };
       this.broker = this.newBroker();
     }
-    await this.broker.start();
+    this.stallMs = await longestStall(this.options.broker.clock, () => this.broker.start());
     this.boundAddress = this.broker.address;
   }
 
@@ -107,13 +117,15 @@ export class RoleHost {
       this.broker.follow(undefined);
       return this.broker.follow(this.masterOf(wanted));
     }
+    const stallMs = await longestStall(this.options.broker.clock, () => this.replaceBroker());
+    if (this.role === 'master') this.promotedEpoch = epochOf(this.duty);
+    this.stallMs = this.role === 'master' ? stallMs : Math.max(this.stallMs, stallMs);
+  }
+
+  private async replaceBroker(): Promise<void> {
     // First, so that waiting sends are refused while their connections are open.
     await this.master?.stop();
     await this.broker.stop(CHANGE_DEADLINE_MS);
-    await this.startNext();
-  }
-
-  private async startNext(): Promise<void> {
     if (this.isEnding) return;
     this.master = this.slave = undefined;
     this.adopt();
