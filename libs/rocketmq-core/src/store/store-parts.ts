@@ -24,7 +24,7 @@ import { StoreHealth } from './store-health.js';
 import { takeStoreLock } from './store-lock.js';
 import { StoreStats } from './store-stats.js';
 import { ConfirmGate, type StoreReplication } from './replica/confirm-gate.js';
-import { changeLog, type LogChange } from './replica/log-change.js';
+import { changeLog, type PendingChange } from './replica/log-change.js';
 
 export interface MessageStoreOptions {
   readonly config: StoreConfig;
@@ -158,7 +158,7 @@ export class StoreParts {
     return new MessageIndex({ files, clock, logger, folder: this.paths.index, ...sizes });
   }
 
-  async open(change?: LogChange): Promise<void> {
+  async open(change?: PendingChange): Promise<void> {
     const { files } = this.options;
     makeDurableFolders(files, this.folders());
     this.lock = await takeStoreLock(files, this.paths.lock);
@@ -176,7 +176,7 @@ export class StoreParts {
     return [root, commitLog, consumeQueue, ...(this.index === undefined ? [] : [index])];
   }
 
-  private async recoverFiles(cleanStop: boolean, change: LogChange | undefined): Promise<Recovered> {
+  private async recoverFiles(cleanStop: boolean, change: PendingChange | undefined): Promise<Recovered> {
     const { files, config, logger, replication } = this.options;
     const { paths, log, queues, deletions, builders, index, delays, checkpoint } = this;
     this.writeAbort();
@@ -190,7 +190,7 @@ export class StoreParts {
     return new Recovery({ ...parts, checkCrc: config.checkCRCOnRecover, cleanStop, holdsUnconfirmed, isUrgent }).run();
   }
 
-  private async recover(cleanStop: boolean, change: LogChange | undefined): Promise<void> {
+  private async recover(cleanStop: boolean, change: PendingChange | undefined): Promise<void> {
     const { config } = this.options;
     const { end, last, unconfirmed } = await this.recoverFiles(cleanStop, change);
     this.log.startAt(end);

@@ -1,3 +1,6 @@
+import { MIB } from '../../src/base/index.js';
+import type { StoreConfig } from '../../src/store/index.js';
+import { segmentName } from '../../src/store/paths.js';
 import { crashPolicies } from '../../testing/memory-file-system.js';
 import { SeededRandom } from '../../testing/seeded-random.js';
 import { sampleOf, sizes } from '../kit/sizes.js';
@@ -12,9 +15,12 @@ const HANDSHAKE = '00000001' + '0000' + '0000' + int64(2);
 const report = (end: number) => int32(2) + int64(end);
 
 /** `old` has led epoch 1 and has a tail that `next`, the master of epoch 2, lacks. */
-async function failOver(tail: 'committed' | 'uncommitted'): Promise<{ old: StoreNode; next: StoreNode }> {
-  const old = await bed.node().leadEpoch(1);
-  const next = await bed.node().follow(old, 1);
+async function failOver(
+  tail: 'committed' | 'uncommitted',
+  settings: Partial<StoreConfig> = {},
+): Promise<{ old: StoreNode; next: StoreNode }> {
+  const old = await bed.node(settings).leadEpoch(1);
+  const next = await bed.node(settings).follow(old, 1);
   await old.send(names('both', 9));
   await next.leadEpoch(2);
   if (tail === 'uncommitted') old.store.confirm(0);
@@ -154,6 +160,17 @@ describe('a slave that joins', () => {
     const aside = committed.old.files.listSync(folder).find((name) => name.startsWith('aside-'));
     const kept = committed.old.segmentsAside.map((name) => read(`${folder}/${aside}/${name}`));
     expect([withTail.length > 1, kept.slice(0, withTail.length), uncommitted.old.segmentsAside]).toEqual([true, withTail, []]);
+  });
+
+  it('does not write the unused part of a segment that it keeps aside', async () => {
+    const { old, next } = await failOver('committed', { mappedFileSizeCommitLog: MIB });
+    const folder = '/store/commitlog';
+    const before = old.files.readFileSync(`${folder}/${segmentName(0)}`) ?? Buffer.alloc(0);
+    await old.follow(next, 2);
+    await bed.run();
+    const copy = `${folder}/${old.files.listSync(folder).find((name) => name.startsWith('aside-'))}/${segmentName(0)}`;
+    expect(old.files.readFileSync(copy)?.equals(before)).toBe(true);
+    expect(old.files.statSync(copy)?.allocated).toBeLessThan(MIB / 16);
   });
 
   it('does not follow a replaced master', async () => {

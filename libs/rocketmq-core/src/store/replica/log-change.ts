@@ -13,6 +13,9 @@ export type LogChange =
   /** Starts an empty log at the start of a segment. The old segments are deleted, or moved to a folder of this name beside them. */
   | { readonly kind: 'restart'; readonly start: number; readonly asideName?: string };
 
+/** `oldEnd` is the end of the log before the change. */
+export type PendingChange = LogChange & { readonly oldEnd: number };
+
 export interface LogFiles {
   readonly files: FileSystem;
   readonly paths: StorePaths;
@@ -25,7 +28,7 @@ export interface LogFiles {
  * lowered first, so a crash at any step leaves a store that opens.
  * @throws OperationFailed `io`
  */
-export async function changeLog(change: LogChange, store: LogFiles): Promise<void> {
+export async function changeLog(change: PendingChange, store: LogFiles): Promise<void> {
   store.segments.load(true);
   const start = store.segments.first?.baseOffset ?? 0;
   if (change.kind === 'restart') await restart(change, store);
@@ -35,7 +38,8 @@ export async function changeLog(change: LogChange, store: LogFiles): Promise<voi
   store.segments.close();
 }
 
-async function cut({ end, asideName }: { end: number; asideName?: string }, store: LogFiles): Promise<void> {
+async function cut(change: Extract<PendingChange, { kind: 'cut' }>, store: LogFiles): Promise<void> {
+  const { end, asideName } = change;
   const { segments, checkpoint } = store;
   const { logicsPhysicalOffset, confirmPhyOffset } = checkpoint.values;
   // The only known start of a record before the cut. In the checkpoint, 1 stands for offset 0.
@@ -44,7 +48,7 @@ async function cut({ end, asideName }: { end: number; asideName?: string }, stor
     logicsPhysicalOffset: logicsPhysicalOffset < end ? logicsPhysicalOffset : segmentStart,
     confirmPhyOffset: Math.min(confirmPhyOffset, end),
   });
-  if (asideName !== undefined) await keepAside(end, asideFolder(asideName, store), store);
+  if (asideName !== undefined) await keepAside(change, asideFolder(asideName, store), store);
   segments.cutAt(end);
 }
 
@@ -56,21 +60,23 @@ function asideFolder(name: string, { files, paths }: LogFiles): string {
 }
 
 /** Copies the segment that contains `end`, and moves the later ones, the last one first. */
-async function keepAside(end: number, folder: string, { files, segments }: LogFiles): Promise<void> {
+async function keepAside({ end, oldEnd }: { end: number; oldEnd: number }, folder: string, { files, segments }: LogFiles): Promise<void> {
   for (const { path, baseOffset } of segments.segments.toReversed()) {
     const target = `${folder}/${segmentName(baseOffset)}`;
     if (baseOffset >= end) files.renameSync(path, target);
-    else if (baseOffset + segments.segmentSize > end) await copyDurably(files, path, target);
+    else if (baseOffset + segments.segmentSize > end) await copyDurably(files, path, target, oldEnd - baseOffset);
   }
   files.syncFolderSync(folder);
 }
 
-async function copyDurably(files: FileSystem, from: string, to: string): Promise<void> {
+/** The copy has the full length, and is sparse after `usedSize` as the segment is. */
+async function copyDurably(files: FileSystem, from: string, to: string, usedSize: number): Promise<void> {
   const source = files.openSync(from, 'read');
   let target: FileHandle | undefined;
   try {
     target = files.openSync(to, 'create');
-    const size = source.sizeSync();
+    target.truncateSync(source.sizeSync());
+    const size = Math.min(usedSize, source.sizeSync());
     const chunk = Buffer.allocUnsafe(Math.min(size, MIB));
     for (let position = 0; position < size; position += chunk.length)
       await target.write(chunk.subarray(0, await source.read(chunk, 0, chunk.length, position)), position);
