@@ -54,6 +54,10 @@ const BLANK_SLOTS = 60;
 const LOG_HANDLES_MAX = 16;
 /** Units written with one call. */
 const KEEP_UNITS = 4096;
+/** Exists until a rebuilt wheel is durable. */
+const REBUILD_MARK = 'timerwheel.rebuild';
+/** With timerWheelSnapshotFlush, Apache writes `timerwheel.<position>` and no longer updates the wheel itself. As Java: TimerWheel.backup. */
+const OUTDATED_WHEEL_MARK = /^timerwheel\.(rebuild|\d+)$/;
 
 /**
  * Wheel, log and checkpoint of the timer: when each message is due. The files are created with the first delayed message. As Java:
@@ -75,6 +79,8 @@ export class TimerFiles {
   private waitingFrom = 0;
   /** Files taken out of the log that still have to be removed, in log order. */
   private readonly expired: string[] = [];
+  /** Names of the files that show that the wheel on the disk is outdated. */
+  private marks: readonly string[] = [];
 
   constructor(private readonly options: TimerFilesOptions) {
     const { files, root, logFileSize, precisionMs, rollWindowSlots, slotsTotal = WHEEL_SLOTS } = options;
@@ -99,7 +105,7 @@ export class TimerFiles {
     const { log, wheel, checkpoint } = this;
     if (!checkpoint.exists && !wheel.exists) return undefined;
     log.segments.load(true);
-    const hadWheel = wheel.isWhole;
+    const hadWheel = this.checkWheel();
     const hadCheckpoint = checkpoint.exists;
     this.make();
     const { logger } = this.options;
@@ -108,6 +114,26 @@ export class TimerFiles {
     );
     this.waitingBelow = start.waitingBelow;
     return start;
+  }
+
+  /** Prepares the rebuild of a wheel that is missing or outdated, so that a crash during it causes another. @returns whether it is usable */
+  private checkWheel(): boolean {
+    const { files, root } = this.options;
+    const { isWhole } = this.wheel;
+    this.marks = files.listSync(root).filter((name) => OUTDATED_WHEEL_MARK.test(name));
+    if (isWhole && this.marks.length === 0) return true;
+    if (isWhole) files.removeSync(`${root}/timerwheel`);
+    files.openSync(`${root}/${REBUILD_MARK}`, 'create').closeSync();
+    files.syncFolderSync(root);
+    this.marks = [...this.marks, REBUILD_MARK];
+    return false;
+  }
+
+  private async removeMarks(): Promise<void> {
+    const { files, root } = this.options;
+    for (const name of this.marks) files.removeSync(`${root}/${name}`);
+    await files.syncFolder(root);
+    this.marks = [];
   }
 
   // Makes the names durable before units are written. Otherwise a power failure could remove a folder together with its units.
@@ -278,6 +304,7 @@ export class TimerFiles {
     await this.log.sync();
     await this.wheel.write();
     await this.checkpoint.store(next);
+    if (this.marks.length > 0) await this.removeMarks();
     this.flushed = progress;
   }
 
