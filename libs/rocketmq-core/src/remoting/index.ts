@@ -1,7 +1,7 @@
 export { bindProblem, isLoopback } from './bind-policy.js';
 export type { ByteStream, StreamListener } from './byte-stream.js';
 export { endpointOf, RemotingClient } from './client.js';
-export type { RemotingLimits } from './config.js';
+export { defaultLimits, type RemotingLimits } from './config.js';
 export { apacheLaneCapacities, Lanes, type LaneFigures, type LaneRules } from './lanes.js';
 export type { Refusal } from './dispatcher.js';
 export type { ClientHook, ServerHook } from './hooks.js';

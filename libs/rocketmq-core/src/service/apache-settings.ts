@@ -1,5 +1,5 @@
-/** A reason, and the keys that it holds for. */
-type Row = readonly [reason: string, keys: string];
+/** A reason, the keys that it holds for, and the values that ask for no more than Apache's default does. */
+type Row = readonly [reason: string, keys: string, likeDefault?: RegExp];
 
 /** These promise protection or data that does not exist here. A server refuses every value but the one given, which is Apache's default. */
 const refused: readonly Row[] = [
@@ -54,6 +54,38 @@ const withoutEffect: readonly Row[] = [
     'rocksdbCQDoubleWriteEnable=false indexRocksDBEnable=false combineCQPreferCQType=default',
   ],
   ['routes of another cluster are not looked up', 'clusterTest=false'],
+  [
+    'Java classes are not loaded: only the users and policies that this server stores decide about a request',
+    `
+      authenticationProvider= authenticationMetadataProvider= authenticationStrategy= authorizationProvider= authorizationMetadataProvider=
+      authorizationStrategy=`,
+    /^org\.apache\.rocketmq\.auth\./,
+  ],
+  [
+    'administrators can change every setting that is marked as live. A broker allows that only with updateBrokerConfigEnable=true',
+    'configBlackList=configBlackList;configStorePath',
+    /^((configBlackList|brokerConfigPath|configStorePath|kvConfigPath)(;|$))+$/,
+  ],
+  ['a queue lock does not need the consent of most replicas', 'lockInStrictMode=false'],
+  [
+    'a send does not start a flush of the log: lower flushIntervalCommitLog, or set flushDiskType=SYNC_FLUSH',
+    'flushCommitLogTimed=true wakeFlushWhenPutMessage=false',
+  ],
+  ['a master does not ask its slaves for the end of the log that it has lost', 'syncMasterFlushOffsetWhenStartup=false'],
+  [
+    'the disk limits count the use of the whole partition, not the share of one broker',
+    'replicasPerDiskPartition=1 logicalDiskSpaceCleanForciblyThreshold=0.8',
+  ],
+  [
+    'brokerIdentity and epochFileCheckpoint are read from storePathRootDir: move them there',
+    'storePathBrokerIdentity= storePathEpochFile=',
+  ],
+  ['a host name in controllerAddr stands for one address: list all controllers', 'fetchControllerAddrByDnsLookup=false'],
+  ['only messageIndexEnable turns the index off', 'indexFileWriteEnable=true indexFileReadEnable=true'],
+  ['the retry topics of pop consumers are always deleted with their topic', 'clearRetryTopicWhenDeleteTopic=true'],
+  ['a broker registers and delivers timer messages as soon as it has started', 'disappearTimeAfterStart=-1'],
+  ['the timer tries a message again when its delivery fails, and does not skip it', 'timerSkipUnknownError=false'],
+  ['a server that stops finishes its running requests, and does not wait for shutdownWaitTimeSeconds', 'enableShutdownGracefully=false'],
 ];
 
 /** Clients and operators notice no difference. */
@@ -76,19 +108,16 @@ const harmless: readonly Row[] = [
   [
     'users and policies are always in memory, and each request is checked anew',
     `
-      aclCacheExpiredSecond aclCacheMaxNum aclCacheRefreshSecond authenticationMetadataProvider authenticationProvider
-      authenticationStrategy authorizationMetadataProvider authorizationProvider authorizationStrategy configName
-      statefulAuthenticationCacheExpiredSecond statefulAuthenticationCacheMaxNum statefulAuthorizationCacheExpiredSecond
-      statefulAuthorizationCacheMaxNum userCacheExpiredSecond userCacheMaxNum userCacheRefreshSecond`,
+      aclCacheExpiredSecond aclCacheMaxNum aclCacheRefreshSecond configName statefulAuthenticationCacheExpiredSecond statefulAuthenticationCacheMaxNum
+      statefulAuthorizationCacheExpiredSecond statefulAuthorizationCacheMaxNum userCacheExpiredSecond userCacheMaxNum userCacheRefreshSecond`,
   ],
   [
     'tunes parts of replication that work differently here',
     `
-      brokerNotActiveTimeoutMillis controllerThreadPoolNums dLegerGroup dLegerPeers dLegerSelfId electMasterMaxRetryCount enableBatchPush
-      fetchControllerAddrByDnsLookup forwardTimeout inBrokerContainer jRaftControllerRPCAddr jRaftElectionTimeoutMs
-      jRaftGroupId jRaftInitConf jRaftScanWaitTimeoutMs jRaftServerId jRaftSnapshotIntervalSecs jraftConfig mappedFileSize maxSlaveResendLength
-      preferredLeaderId processReadEvent replicasPerDiskPartition sendHeartbeatTimeoutMillis
-      skipPreOnline storePathDLedgerCommitLog syncBrokerMemberGroupPeriod syncMasterFlushOffsetWhenStartup`,
+      brokerNotActiveTimeoutMillis controllerThreadPoolNums dLegerGroup dLegerPeers dLegerSelfId electMasterMaxRetryCount enableBatchPush forwardTimeout
+      inBrokerContainer jRaftControllerRPCAddr jRaftElectionTimeoutMs jRaftGroupId jRaftInitConf jRaftScanWaitTimeoutMs jRaftServerId
+      jRaftSnapshotIntervalSecs jraftConfig mappedFileSize maxSlaveResendLength preferredLeaderId processReadEvent sendHeartbeatTimeoutMillis skipPreOnline
+      storePathDLedgerCommitLog syncBrokerMemberGroupPeriod`,
   ],
   [
     'matters only with RocksDB',
@@ -119,21 +148,20 @@ const harmless: readonly Row[] = [
       accessMessageInMemoryHotRatio cgColdReadThreshold cleanSwapedMapInterval coldCtrStrategyEnable coldDataScanEnable commitCommitLogLeastPages
       commitCommitLogThoroughInterval commitIntervalCommitLog commitLogForceSwapMapInterval commitLogSwapMapInterval commitLogSwapMapReserveFileNum
       compactionCqMappedFileSize compactionMappedFileSize dataReadAheadEnable destroyMapedFileIntervalForcibly fastFailIfNoBufferInStorePool
-      flushCommitLogTimed flushLeastPagesWhenWarmMapedFile globalColdReadThreshold logicQueueForceSwapMapInterval logicQueueSwapMapInterval
-      logicQueueSwapMapReserveFileNum mappedFileSizeConsumeQueueExt mappedFileSwapEnable mapperFileSizeBatchConsumeQueue
-      putConsumeQueueDataByFileChannel sampleCountThreshold sampleSteps sharedByteBufferNum timerColdDataCheckIntervalMs transferMsgByHeap
-      transientStorePoolEnable transientStorePoolSize usePIDColdCtrStrategy wakeCommitWhenPutMessage wakeFlushWhenPutMessage warmMapedFileEnable
-      writeWithoutMmap`,
+      flushLeastPagesWhenWarmMapedFile globalColdReadThreshold logicQueueForceSwapMapInterval logicQueueSwapMapInterval logicQueueSwapMapReserveFileNum
+      mappedFileSizeConsumeQueueExt mappedFileSwapEnable mapperFileSizeBatchConsumeQueue putConsumeQueueDataByFileChannel sampleCountThreshold sampleSteps
+      sharedByteBufferNum timerColdDataCheckIntervalMs transferMsgByHeap transientStorePoolEnable transientStorePoolSize usePIDColdCtrStrategy
+      wakeCommitWhenPutMessage warmMapedFileEnable writeWithoutMmap`,
   ],
   [
     'sockets, frames and timeouts have limits of their own',
     `
       channelNotActiveInterval clientAsyncSemaphoreValue clientChannelMaxIdleTimeSeconds clientCloseSocketIfTimeout clientOnewaySemaphoreValue
       clientPooledByteBufAllocatorEnable clientSocketRcvBufSize clientSocketSndBufSize connectTimeoutMillis disableNettyWorkerGroup
-      enableFastChannelEventProcess enableNetWorkFlowControl enableReconnectForGoAway enableShutdownGracefully maxClientEventCount
-      maxReconnectIntervalTimeSeconds scanAvailableNameSrv serverAsyncSemaphoreValue serverNettyWorkerGroupEnable serverOnewaySemaphoreValue
-      serverPooledByteBufAllocatorEnable serverSocketBacklog serverSocketRcvBufSize serverSocketSndBufSize shutdownWaitTimeSeconds
-      useEpollNativeSelector writeBufferHighWaterMark writeBufferLowWaterMark`,
+      enableFastChannelEventProcess enableNetWorkFlowControl enableReconnectForGoAway maxClientEventCount maxReconnectIntervalTimeSeconds
+      scanAvailableNameSrv serverAsyncSemaphoreValue serverNettyWorkerGroupEnable serverOnewaySemaphoreValue serverPooledByteBufAllocatorEnable
+      serverSocketBacklog serverSocketRcvBufSize serverSocketSndBufSize shutdownWaitTimeSeconds useEpollNativeSelector writeBufferHighWaterMark
+      writeBufferLowWaterMark`,
   ],
   [
     'statistics and logs have one form',
@@ -155,36 +183,35 @@ const harmless: readonly Row[] = [
     'checks, recovery, cleaning and paths are decided by the server',
     `
       autoMessageVersionOnTopicLen bitMapLengthConsumeQueueExt broadcastOffsetExpireMaxSecond broadcastOffsetExpireSecond brokerConfigPath
-      checkCommitLogOffsetOnRecover clearRetryTopicWhenDeleteTopic combineAssignOffsetCQType commitLogRecoverMaxNum compactionScheduleInternal
-      configBlackList configStorePath consumerFallbehindThreshold consumerOffsetUpdateVersionStep correctLogicMinOffsetForceInterval
-      correctLogicMinOffsetSleepInterval delayOffsetUpdateVersionStep disappearTimeAfterStart diskFallRecorded enableAcceleratedRecovery
-      enableBroadcastOffsetStore enableCalcFilterBitMap enableCleanExpiredOffset enableCompaction enableLogConsumeQueueRepeatedlyBuildWhenRecover
-      enableRunningFlagsInFlush flushConsumerOffsetHistoryInterval highSpeedMode indexFileReadEnable indexFileWriteEnable lockInStrictMode
-      logicalDiskSpaceCleanForciblyThreshold maxBatchDeleteFilesNum maxChecksumRange maxConsumeQueueScan maxOffsetMapSize maxRecoveryCommitlogFiles
-      maxTopicLength messageIndexSafe persistConsumerOffsetIncrementally productEnvName putMessageTimeout putMsgIndexHightWater
-      realTimeNotifyConsumerChange recheckReputOffsetFromCq rocketmqHome searchBcqByCacheEnable timerEnableRetryUntilSuccess timerInterceptDelayLevel
-      timerRecallToTimeWheelEnable timerSkipUnknownError timerWheelSnapshotFlush timerWheelSnapshotIntervalMs transWriteOriginTransHalfEnable
-      storePathBrokerIdentity storePathEpochFile travelCqFileNumWhenGetMessage`,
+      checkCommitLogOffsetOnRecover combineAssignOffsetCQType commitLogRecoverMaxNum compactionScheduleInternal configStorePath consumerFallbehindThreshold
+      consumerOffsetUpdateVersionStep correctLogicMinOffsetForceInterval correctLogicMinOffsetSleepInterval delayOffsetUpdateVersionStep diskFallRecorded
+      enableAcceleratedRecovery enableBroadcastOffsetStore enableCalcFilterBitMap enableCleanExpiredOffset enableCompaction
+      enableLogConsumeQueueRepeatedlyBuildWhenRecover enableRunningFlagsInFlush flushConsumerOffsetHistoryInterval highSpeedMode maxBatchDeleteFilesNum
+      maxChecksumRange maxConsumeQueueScan maxOffsetMapSize maxRecoveryCommitlogFiles maxTopicLength messageIndexSafe persistConsumerOffsetIncrementally
+      productEnvName putMessageTimeout putMsgIndexHightWater realTimeNotifyConsumerChange recheckReputOffsetFromCq rocketmqHome searchBcqByCacheEnable
+      timerEnableRetryUntilSuccess timerInterceptDelayLevel timerRecallToTimeWheelEnable timerWheelSnapshotFlush timerWheelSnapshotIntervalMs
+      transWriteOriginTransHalfEnable travelCqFileNumWhenGetMessage`,
   ],
   ['old instructions set these keys, which Apache ignores, too', 'abortFile storeCheckpoint storePathConsumeQueue storePathIndex'],
   ['matters only with the address server of Apache', 'rmqAddressServerDomain rmqAddressServerSubGroup'],
 ];
 
-interface ApacheSetting {
+export interface ApacheSetting {
   readonly effect: 'refused' | 'missing' | 'harmless';
   readonly reason: string;
   /** The value of Apache that asks for nothing; undefined for a harmless setting. */
   readonly fallback: string | undefined;
+  readonly likeDefault: RegExp | undefined;
 }
 
 const settingsOf = (effect: ApacheSetting['effect'], rows: readonly Row[]): [string, ApacheSetting][] =>
-  rows.flatMap(([reason, keys]) =>
+  rows.flatMap(([reason, keys, likeDefault]) =>
     keys
       .trim()
       .split(/\s+/)
       .map((text): [string, ApacheSetting] => {
         const [key = '', fallback] = text.split('=');
-        return [key, { effect, reason, fallback }];
+        return [key, { effect, reason, fallback, likeDefault }];
       }),
   );
 

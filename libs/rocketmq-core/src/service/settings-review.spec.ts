@@ -1,4 +1,4 @@
-import { int, text, within } from '../base/index.js';
+import { bool, int, text, within } from '../base/index.js';
 import { apacheSettings } from './apache-settings.js';
 import { reviewSettings } from './settings-review.js';
 import { collectSettings } from './settings-source.js';
@@ -42,6 +42,22 @@ describe('reviewSettings', () => {
     });
   });
 
+  it.each([
+    ...['authorizationProvider=com.example.Rules', 'authenticationMetadataProvider=com.example.Ldap', 'configBlackList=fileReservedTime'],
+    ...['lockInStrictMode=true', 'flushCommitLogTimed=false', 'syncMasterFlushOffsetWhenStartup=true', 'replicasPerDiskPartition=2'],
+    ...['storePathEpochFile=/epochs', 'fetchControllerAddrByDnsLookup=true', 'clearRetryTopicWhenDeleteTopic=false'],
+  ])('starts with %s and names it', (line) => {
+    const warning = { message: expect.stringContaining('settings without effect'), keys: [line.split('=')[0]] };
+    expect(reviewOf(line)).toEqual({ refusals: [], warnings: [warning] });
+  });
+
+  it.each([
+    'authenticationMetadataProvider=org.apache.rocketmq.auth.authentication.provider.LocalAuthenticationMetadataProvider',
+    'configBlackList=configBlackList;brokerConfigPath',
+  ])('accepts %s without a word', (line) => {
+    expect(reviewOf(line)).toEqual({ refusals: [], warnings: [] });
+  });
+
   it('names the nearest key for an unknown word, in one warning', () => {
     expect(reviewOf('brokerNmae=b\nlisten-port=1\nmetricsLabels=true\nsomethingElse=1').warnings).toEqual([
       {
@@ -62,6 +78,44 @@ describe('a number that a setting corrects', () => {
 
   it('is not one within the range, nor the largest number of Java', () => {
     expect(warningsOf('period=+010\nlimit=9223372036854775807')).toEqual([]);
+  });
+});
+
+describe('a setting whose promise does not hold', () => {
+  const broker = {
+    brokerRole: text('ASYNC_MASTER', 'Role.'),
+    enableControllerMode: bool(false, 'Mode.'),
+    inSyncReplicas: int(2, 'Copies.'),
+    minInSyncReplicas: int(2, 'Copies.'),
+    diskSpaceCleanForciblyRatio: int(85, 'Limit.'),
+    cleanFileForciblyEnable: bool(false, 'Switch.'),
+    maxMessageSize: int(1024, 'Size.'),
+  };
+  const warningsOf = (lines: string) => {
+    const collected = collectSettings(broker, { file: lines.replaceAll(' ', '\n'), env: {}, flags: new Map() });
+    return reviewSettings(broker, collected).warnings.map(({ message }) => message);
+  };
+
+  it.each([
+    ['inSyncReplicas=3 enableControllerMode=true', 'only minInSyncReplicas=2 counts'],
+    ['minInSyncReplicas=3 brokerRole=SYNC_MASTER', 'only inSyncReplicas=2 counts'],
+    ['inSyncReplicas=2', 'an ASYNC_MASTER waits for no slave'],
+    ['diskSpaceCleanForciblyRatio=70', 'only with cleanFileForciblyEnable=true'],
+    ['maxMessageSize=33554432', 'at most 16777216 bytes'],
+  ])('is named: %s', (lines, reason) => {
+    expect(warningsOf(lines)).toEqual([
+      expect.stringMatching(`^${lines.split(' ')[0]} \\(line 1 of the file\\) does not hold: .*${reason}`),
+    ]);
+  });
+
+  it.each([
+    'inSyncReplicas=3 minInSyncReplicas=3 enableControllerMode=true',
+    'inSyncReplicas=3 minInSyncReplicas=1 brokerRole=SYNC_MASTER',
+    'inSyncReplicas=3 brokerRole=SLAVE',
+    'inSyncReplicas=1 minInSyncReplicas=1',
+    'diskSpaceCleanForciblyRatio=70 cleanFileForciblyEnable=false',
+  ])('is not found in %s', (lines) => {
+    expect(warningsOf(lines)).toEqual([]);
   });
 });
 

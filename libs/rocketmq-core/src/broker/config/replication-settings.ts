@@ -15,13 +15,13 @@ const linkSettings = {
     false,
     'Whether replication uses TLS with certificates on both sides, from tls.server.* and tls.client.*. Not in Java.',
   ),
-  haMasterAddress: text('', 'SLAVE: host:port from which the log is copied. Empty: the address that the master names.'),
+  haMasterAddress: text('', 'SLAVE with a fixed role: host:port from which the log is copied. Empty: the address that the master names.'),
   haSendHeartbeatInterval: int(5000, 'Pause between heartbeats on an idle replication connection.', ms),
   haHousekeepingInterval: int(20_000, 'A replication connection that is silent for this long is closed.', ms),
   haTransferBatchSize: int(262_144, 'Maximum size of the log data in one frame.', { ...bytes, correct: within(1, TRANSFER_SIZE_MAX) }),
   haFlowControlEnable: bool(false, 'Whether maxHaTransferByteInSecond applies.'),
   maxHaTransferByteInSecond: int(100 * MIB, 'Maximum that a master sends to one slave in a second.', bytes),
-  haMaxGapNotInSync: int(256 * MIB, 'A slave that lags by this much does not count as in sync.', bytes),
+  haMaxGapNotInSync: int(256 * MIB, 'SYNC_MASTER: a slave that lags by this much does not count as in sync.', bytes),
   inSyncReplicas: int(2, 'SYNC_MASTER: brokers, including the master, that have a message before it is acknowledged. Java: 1.', {
     correct: within(1),
   }),
@@ -41,8 +41,11 @@ const controllerModeSettings = {
   minInSyncReplicas: int(2, 'Controller mode: with fewer in-sync replicas, including the master, sends are refused. Java: 1.', {
     correct: within(1),
   }),
-  haMaxTimeSlaveNotCatchup: int(2000, 'A slave that lags for this long leaves the in-sync replicas. Java: 15000.', ms),
-  syncFromLastFile: bool(false, 'Whether an empty slave copies only from the last commit log segment on.'),
+  haMaxTimeSlaveNotCatchup: int(2000, 'Controller mode: a slave that lags for this long leaves the in-sync replicas. Java: 15000.', ms),
+  syncFromLastFile: bool(
+    false,
+    'Whether an empty slave copies only from the last commit log segment on. With fixed roles, set it on the master.',
+  ),
   asyncLearner: bool(false, 'Controller mode: whether this broker only copies. Sends do not wait for it, and it is never elected.'),
   brokerElectionPriority: int(INT32_MAX, 'Among replicas with equal logs, the one with the lowest number is elected.', {
     correct: within(-INT32_MAX, INT32_MAX),

@@ -1,0 +1,34 @@
+import { defaultLimits } from '../remoting/index.js';
+
+type Values = Readonly<Record<string, unknown>>;
+/** @returns why the value of a setting is not kept; undefined when it is */
+type Rule = (value: number, values: Values, isGiven: (key: string) => boolean) => string | undefined;
+
+/** A slave with a fixed role acknowledges nothing, and often has the file of its master. */
+const copiesRule: Rule = (copies, { enableControllerMode, brokerRole, inSyncReplicas, minInSyncReplicas }) => {
+  if (enableControllerMode === true)
+    return copies > Number(minInSyncReplicas) ? `in controller mode only minInSyncReplicas=${Number(minInSyncReplicas)} counts` : undefined;
+  if (brokerRole === 'SYNC_MASTER')
+    return copies > Number(inSyncReplicas) ? `with fixed roles only inSyncReplicas=${Number(inSyncReplicas)} counts` : undefined;
+  return brokerRole === 'ASYNC_MASTER' && copies > 1 ? 'an ASYNC_MASTER waits for no slave. Set brokerRole=SYNC_MASTER' : undefined;
+};
+
+const rules: Readonly<Record<string, Rule>> = {
+  inSyncReplicas: copiesRule,
+  minInSyncReplicas: copiesRule,
+  diskSpaceCleanForciblyRatio: (percent, _, isGiven) =>
+    percent < 100 && !isGiven('cleanFileForciblyEnable')
+      ? 'files are deleted before they expire only with cleanFileForciblyEnable=true, which is not the default here'
+      : undefined,
+  maxMessageSize: (size) => (size > defaultLimits.frameSizeMax ? `a request has at most ${defaultLimits.frameSizeMax} bytes` : undefined),
+};
+
+/** One sentence for each given setting whose promise another setting or a fixed limit takes back. */
+export function overruledSettings(given: ReadonlyMap<string, { readonly place: string }>, values: Values): string[] {
+  return Object.entries(rules).flatMap(([key, rule]) => {
+    const [value, place] = [values[key], given.get(key)?.place];
+    if (place === undefined || typeof value !== 'number') return [];
+    const reason = rule(value, values, (other) => given.has(other));
+    return reason === undefined ? [] : [`${key}=${value}${place} does not hold: ${reason}`];
+  });
+}
