@@ -66,7 +66,7 @@ const withoutEffect: readonly Row[] = [
     'configBlackList=configBlackList;configStorePath',
     /^((configBlackList|brokerConfigPath|configStorePath|kvConfigPath)(;|$))+$/,
   ],
-  ['a queue lock does not need the consent of most replicas', 'lockInStrictMode=false'],
+  ['a master copies its queue locks to its slaves in controller mode, and never with fixed roles', 'lockInStrictMode=false'],
   [
     'a send does not start a flush of the log: lower flushIntervalCommitLog, or set flushDiskType=SYNC_FLUSH',
     'flushCommitLogTimed=true wakeFlushWhenPutMessage=false',

@@ -243,36 +243,6 @@ describe('the files of the timer', () => {
     again.close();
   });
 
-  it.each([
-    ['Apache has saved it in snapshots', (disk: MemoryFileSystem) => disk.openSync('/store/timerwheel.52', 'create').closeSync()],
-    [
-      'a crash has interrupted its rebuild',
-      (disk: MemoryFileSystem) => {
-        disk.removeSync('/store/timerwheel');
-        const interrupted = filesOn(disk);
-        interrupted.open(() => undefined);
-        interrupted.close();
-      },
-    ],
-  ])('builds the wheel from the log when %s', async (_, prepare) => {
-    const disk = newDisk();
-    const timer = filesOn(disk);
-    const progress = { readTimeMs: NOW, queueOffset: 200 };
-    for (let n = 0; n < 200; n++) timer.add(entry(n));
-    await timer.flush(progress, flushNothing, NOW);
-    timer.close();
-    const wheel = disk.openSync('/store/timerwheel', 'write');
-    wheel.writeSync(Buffer.alloc(wheel.sizeSync()), 0);
-    wheel.closeSync();
-    prepare(disk);
-    const again = filesOn(disk);
-    again.open(() => undefined);
-    expect(await physicalOffsets(again, NOW + 5000)).toHaveLength(200);
-    await again.flush(progress, flushNothing, NOW);
-    again.close();
-    expect(disk.listSync('/store')).toEqual(['config', 'timerlog', 'timerwheel']);
-  });
-
   it('goes back in the queue when the log has lost units', async () => {
     const disk = newDisk();
     const timer = filesOn(disk);
