@@ -76,14 +76,15 @@ export class ProblemTable {
   }
 
   private failed(attempts: Attempts, topic: string, error: unknown): void {
-    const { group, hasLostBroker, clock, logger } = this.parts;
     if (this.isClosed) return;
-    if (isRetryTopic(topic) && !this.concernsOnlyRetries(error)) return this.passed(attempts);
+    if (isRetryTopic(topic) && !this.concernsOnlyRetries(error)) this.passed(attempts);
+    else if (!isOutage(error) || !this.parts.hasLostBroker()) this.record(attempts, topic, error);
+    else if (this.failures.get(attempts)?.reported === undefined) this.failures.delete(attempts);
+  }
+
+  private record(attempts: Attempts, topic: string, error: unknown): void {
+    const { group, clock, logger } = this.parts;
     const before = this.failures.get(attempts);
-    if (isOutage(error) && hasLostBroker()) {
-      if (before?.reported === undefined) this.failures.delete(attempts);
-      return;
-    }
     const nowMs = clock.monotonic();
     const { message: cause, remedy, patienceMs } = obstacleOf(error, group, topic);
     const sinceMs = before?.remedy === remedy ? before.sinceMs : nowMs;
