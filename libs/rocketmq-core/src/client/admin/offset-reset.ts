@@ -73,7 +73,7 @@ export class OffsetReset {
     const rows: (readonly [MessageQueue, number])[] = [];
     const addresses = queue === undefined ? await this.topics.brokersOf(topic, limits) : await this.masterOf(queue, limits);
     // A broker that refuses these questions may still take the reset.
-    for (const address of addresses) await this.assertReachesAll(group, address, limits).catch(unlessCallRefused);
+    await Promise.all(addresses.map((address) => this.assertReachesAll(group, address, limits).catch(unlessCallRefused)));
     for (const address of addresses) {
       // A user may have the permission to reset without that to inspect.
       if (queue !== undefined) await unlessRefusedWith(ResponseCode.NO_PERMISSION, this.assertResetsOneQueue(group, address, limits));
