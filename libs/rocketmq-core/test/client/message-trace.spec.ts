@@ -142,4 +142,28 @@ describe('message traces', () => {
     await client.shutdown();
     expect(warnings).toContain('message traces were lost');
   });
+
+  it('show the end of a delivery that an older Java client wrote without time and group', async () => {
+    await start();
+    const producer = reader.producer({ group: 'P' });
+    await producer.start();
+    const records = [
+      ['SubBefore', 5000, 'DefaultRegion', 'billing', 'first', 'ID', 0, 'order-7'],
+      ['SubAfter', 'first', 'ID', 12, false, 'order-7', 2],
+      ['SubBefore', 6000, 'DefaultRegion', 'mail', 'second', 'ID', 0, 'order-7'],
+      ['SubAfter', 'second', 'ID', 12, false, 'order-7'],
+    ];
+    for (const fields of records) await producer.send({ topic: 'RMQ_SYS_TRACE_TOPIC', keys: 'ID', body: `${fields.join('\u0001')}\u0002` });
+    const traces = await eventually(
+      'all records',
+      () => tracesOf('ID'),
+      (found) => found.length === records.length,
+    );
+    expect(traces).toMatchObject([
+      { type: 'SubBefore' },
+      { type: 'SubAfter', group: 'billing', timestamp: 5000, end: 'exception' },
+      { type: 'SubBefore' },
+      { type: 'SubAfter', group: 'mail', timestamp: 6000, end: 'failed' },
+    ]);
+  });
 });

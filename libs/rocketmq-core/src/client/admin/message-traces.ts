@@ -52,6 +52,15 @@ export class TraceAdmin {
         found.push(...records.map((record) => ({ ...record, clientHost: formatHost(message.bornHost) })));
       }
     }
-    return found.sort((a, b) => a.timestamp - b.timestamp || steps.indexOf(a.type) - steps.indexOf(b.type));
+    return found
+      .map((trace) => completed(trace, found))
+      .sort((a, b) => a.timestamp - b.timestamp || steps.indexOf(a.type) - steps.indexOf(b.type));
   }
+}
+
+/** The short form of the end of a delivery has neither time nor group. The record of its start has both. */
+function completed(trace: MessageTrace, all: readonly MessageTrace[]): MessageTrace {
+  if (trace.type !== 'SubAfter' || trace.group !== '') return trace;
+  const start = all.find((one) => one.type === 'SubBefore' && one.requestId === trace.requestId);
+  return start === undefined ? trace : { ...trace, timestamp: start.timestamp, group: start.group };
 }

@@ -149,14 +149,21 @@ export function printTrace(record: TraceRecord): string {
   return printed + RECORD_END;
 }
 
-/** Reads the records in the body of a message of the trace topic. Skips those that it does not know. */
+/** Java clients before 4.9.2, and those for a cloud, end a SubAfter record after `keys` or after `end`. */
+const SHORT_END_FIELDS = 5;
+
+/**
+ * Reads the records in the body of a message of the trace topic. Skips those that it does not know. A short SubAfter record has the timestamp 0 and an
+ * empty group.
+ */
 export function parseTraces(body: string): TraceRecord[] {
   return body.split(RECORD_END).flatMap((line) => {
     const [type = '', ...values] = line.split(FIELD_END);
     const row = forms.get(type);
     // Later releases may append fields.
-    if (row === undefined || values.length < row.length) return [];
+    if (row === undefined || values.length < (type === 'SubAfter' ? SHORT_END_FIELDS : row.length)) return [];
     const fields = row.map(([name, form], at) => [name, form.parse(values[at] ?? '')] as const);
-    return [{ type, ...Object.fromEntries(fields) } as unknown as TraceRecord];
+    const record = { type, ...Object.fromEntries(fields) } as unknown as TraceRecord;
+    return [record.type === 'SubAfter' && !record.success && values.length === SHORT_END_FIELDS ? { ...record, end: 'failed' } : record];
   });
 }
