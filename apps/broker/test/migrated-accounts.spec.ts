@@ -18,7 +18,7 @@ function migrated(fields: Readonly<Record<string, unknown>>) {
   const account = JSON.stringify({ accessKey: 'shop', secretKey: 'secret', ...fields });
   writeFileSync(join(home, 'conf/plain_acl.yml'), `accounts:\n- ${account}`);
   const { userType, policies = [] } = readPlainAclFiles(home, { log: () => undefined })[0] ?? {};
-  const permissions = new Permissions(policiesOf({ policies } as Parameters<typeof policiesOf>[0]));
+  const permissions = new Permissions(policiesOf({ policies }));
   return (action: 'Pub' | 'Sub' | 'Get' | 'Create' | 'Update', type: 'Topic' | 'Group' | 'Cluster', name: string) =>
     userType === 'Super' || permissions.decide({ type, name, actions: [action] }, Buffer.alloc(4)) === 'Allow';
 }

@@ -36,7 +36,7 @@ export class GroupRetryLimit {
     const { brokerAddrTable } = await cluster.info();
     for (const { brokerAddrs } of brokerAddrTable.values()) {
       const address = brokerAddrs.get(MASTER_ID);
-      const config = address === undefined ? undefined : await groups.config(this.group, address);
+      const config = address === undefined ? undefined : await groups.config(this.group, address, { mayCreate: true });
       if (config !== undefined) {
         this.limit = config.retryMaxTimes;
         return;

@@ -41,4 +41,15 @@ describe('levelOfRepeated', () => {
     const errors = [refused(16), new OperationFailed('connection', 'lost'), new OperationFailed('timeout', 'late'), new Error('bug')];
     expect(errors.map(levelOfRepeated)).toEqual(['warn', 'debug', 'debug', 'warn']);
   });
+
+  it.each([
+    [1, 'java.lang.RuntimeException: message body size exceeded, org.apache.rocketmq.store.MessageExtEncoder.encode', 13, 'maxMessageSize'],
+    [3, ' request type 202 not supported', 3, 'instead of a proxy'],
+    [501, 'T-1 does not exit in request process of current broker b', 501, 'static'],
+  ])('explain the answer %i "%s" of Apache', (code, remark, responseCode, cause) => {
+    expect(new CallRefused('R', 'h:1', { code, remark })).toMatchObject({
+      responseCode,
+      message: expect.stringContaining(cause) as unknown,
+    });
+  });
 });

@@ -39,10 +39,25 @@ export interface Refusal {
 /** What access control of Apache 4.9 answers, with the code SYSTEM_ERROR: class, message and first stack frame of an exception. */
 const aclException = /^org\.apache\.rocketmq\.acl\.common\.AclException: (.*?)(?:, org\.apache\.rocketmq\.[^,]*\))?$/s;
 
-/** The refusal as Apache 5.x reports it: access control of 4.9 has no response code of its own. */
+/** What Apache's store throws for a batch above `maxMessageSize`, before it has written anything. As Java: MessageExtEncoder. */
+const oversizedBatch = /^java\.lang\.RuntimeException: message (?:body )?size exceeded/;
+
+/** The refusal with the code that names its cause. Apache answers SYSTEM_ERROR for a batch that is too large, and in 4.9 for access control. */
 export function refusalOf({ code, remark }: Refusal): Refusal {
-  const reason = code === ResponseCode.SYSTEM_ERROR ? aclException.exec(remark ?? '')?.[1] : undefined;
+  if (code !== ResponseCode.SYSTEM_ERROR || remark === undefined) return { code, remark };
+  if (oversizedBatch.test(remark))
+    return { code: ResponseCode.MESSAGE_ILLEGAL, remark: 'the batch is larger than maxMessageSize of the broker' };
+  const reason = aclException.exec(remark)?.[1];
   return reason === undefined ? { code, remark } : { code: ResponseCode.NO_PERMISSION, remark: reason };
+}
+
+/** The remark of a refusal, with its likely cause where the server names only a number. */
+export function refusalText({ code, remark = 'no remark' }: Refusal): string {
+  if (code === ResponseCode.REQUEST_CODE_NOT_SUPPORTED && /request type \d+ not supported/.test(remark)) {
+    const remedy = 'connect to the name servers instead of a proxy, or use brokers of release 5';
+    return `${remark.trim()}. Apache's proxy serves only sending and consuming, and older brokers lack some requests: ${remedy}`;
+  }
+  return code === ResponseCode.NOT_LEADER_FOR_QUEUE ? `${remark}. The topic is static, which this client does not support` : remark;
 }
 
 /** A server has refused a request. `retriable` is true when the server cannot answer yet or has too much to do. */
@@ -57,7 +72,7 @@ export class CallRefused extends OperationFailed {
 
   constructor(request: string, address: string, answer: Refusal) {
     const { code, remark } = refusalOf(answer);
-    super('refused', `${request} was refused by ${address} with code ${code}: ${remark ?? 'no remark'}`, {
+    super('refused', `${request} was refused by ${address} with code ${code}: ${refusalText({ code, remark })}`, {
       retriable: isTemporary(code, remark),
     });
     this.responseCode = code;

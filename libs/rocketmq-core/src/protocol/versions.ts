@@ -36,6 +36,8 @@ export const VersionGate = {
   UNKNOWN_LANGUAGES: 232,
   /** A consumer may subscribe by SQL92, judged by the broker's answer to HEART_BEAT. */
   SQL92: 232,
+  /** A broker takes a failed message without maxReconsumeTimes, and applies the limit of the group. Earlier ones fail on it. */
+  OPTIONAL_RECONSUME_LIMIT: 399,
   /** A client signs _UNIQUE_KEY_QUERY as it signs other fields. */
   SIGNS_UNIQUE_KEY_QUERY: 400,
   /** A name server answers routes in standard JSON. */
@@ -44,6 +46,8 @@ export const VersionGate = {
   MAPPING_IN_REGISTRATION: 413,
   /** A broker delivers messages at arbitrary times, not only after delay levels. */
   TIMERS: 413,
+  /** Before this one, no broker knows the boundaryType of SEARCH_OFFSET_BY_TIMESTAMP. */
+  SEARCH_BOUNDARY: 413,
   /** GO_AWAY is sent only to clients above this one. */
   GO_AWAY: 475,
 } as const;

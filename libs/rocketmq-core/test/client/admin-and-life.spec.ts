@@ -128,6 +128,7 @@ describe('admin client', () => {
     expect(await groups.config('GG', address)).toMatchObject({ groupName: 'GG', retryMaxTimes: 3, consumeEnable: true });
     expect((await groups.configs(address)).has('GG')).toBe(true);
     await groups.delete('GG');
+    expect(await groups.config('GG', address)).toBeUndefined();
     expect((await groups.configs(address)).has('GG')).toBe(false);
   });
 

@@ -70,6 +70,18 @@ describe('a client with credentials', () => {
     expect(pulled).toEqual([0, 9]);
   });
 
+  it('names its namespaceV2 in every request, under the signature', async () => {
+    const credentials = { accessKey: 'shop', secretKey };
+    const named = new ClientInstance({ namesrvAddr: broker.namesrvAddr, credentials, namespaceV2: 'instance-1' });
+    await named.start();
+    const producer = named.producer({ group: 'P' });
+    await producer.start();
+    await producer.send({ topic: 'T', body: 'x' });
+    await named.shutdown();
+    expect(received.map(({ name }) => name)).toEqual(expect.arrayContaining(['GET_ROUTEINFO_BY_TOPIC', 'SEND_MESSAGE_V2']));
+    expect(received).toMatchObject(received.map(() => ({ isSigned: true, fields: { ns: 'instance-1', nsd: 'true' } })));
+  });
+
   it('uses the keys of now', async () => {
     const producer = client.producer({ group: 'P' });
     await producer.start();

@@ -1,6 +1,8 @@
 import {
   type Command,
+  decodeLockBatchRequestBody,
   encodeGetConsumerListByGroupResponseBody,
+  encodeLockBatchResponseBody,
   encodeTopicRouteData,
   GetConsumerListByGroup,
   GetMaxOffset,
@@ -8,6 +10,7 @@ import {
   GetRouteinfoByTopic,
   HeartBeat,
   LitePullMessage,
+  LockBatchMq,
   type HeaderOf,
   PullMessage,
   QueryConsumerOffset,
@@ -104,6 +107,10 @@ export class ScriptedBroker {
       on(GetConsumerListByGroup, () => ({ code: 0, body: encodeGetConsumerListByGroupResponseBody({ consumerIdList: [this.clientId] }) })),
       on(QueryConsumerOffset, () => (this.hasOffset ? { code: 0, header: { offset: 7 } } : { code: ResponseCode.QUERY_NOT_FOUND })),
       on(UpdateConsumerOffset, () => ({ code: this.commitCode, remark: 'as the test wants' })),
+      on(LockBatchMq, ({ body }) => ({
+        code: 0,
+        body: encodeLockBatchResponseBody({ lockOKMQSet: decodeLockBatchRequestBody(body).mqSet }),
+      })),
       on(GetMinOffset, () => ({ code: 0, header: { offset: 3 } })),
       on(GetMaxOffset, () => ({ code: 0, header: { offset: 9 } })),
       on(PullMessage, (request) => this.pull(request)),

@@ -164,7 +164,26 @@ describe.each(apacheServers)('our client with $title', (server) => {
     await consumer.shutdown();
   }, 240_000);
 
+  it('splits a batch that is too large for the broker', async () => {
+    const generous = ours.instance.producer({ group: 'generous', sendMsgTimeoutMs: 20_000, maxMessageSize: 8 * 1024 * 1024 });
+    await generous.start();
+    const results = await generous.sendBatch(numbered('large', 6).map((keys) => ({ topic: 'large', keys, body: 'x'.repeat(800_000) })));
+    expect(results.filter(({ sent }) => !sent)).toEqual([]);
+  }, 240_000);
+
   if (server.clientVersion === '4.9.8') {
+    it('moves a stopped group only back without force, and deletes its offsets with it', async () => {
+      const { offsets, groups, catalog } = ours.instance.admin();
+      const { queue } = await producer.send({ topic: 'tags', body: 'x' });
+      await groups.createOrUpdate({ groupName: 'stopped' });
+      for (const queueId of [0, 1, 2, 3]) await offsets.commit('stopped', { ...queue, queueId }, 1);
+      await offsets.reset('stopped', 'tags', { force: false });
+      expect(await offsets.consumerOffset('stopped', queue)).toBe(1);
+      await expect(offsets.search(queue, 0, { boundary: 'UPPER' })).rejects.toThrow('cannot search');
+      await groups.delete('stopped', { cleanOffset: true });
+      expect((await catalog.progress('stopped')).items).toEqual([]);
+    }, 240_000);
+
     it('refuses a delay that the broker would ignore', async () => {
       const problem = expect.stringContaining('has no timer and would deliver the message at once');
       await expect(producer.send({ topic: 'tags', body: 'x', delayMs: 90_000 })).rejects.toMatchObject({ message: problem });
@@ -304,7 +323,10 @@ describe.each(apacheServers)('our client with $title', (server) => {
           const send = () => sharding.send({ topic: `proxied-${type}`, keys: type, body: 'x' }, { shardingKey: 'order 7' });
           const [first, second] = [await send(), await send()];
           expect(second).toMatchObject({ status: 'SEND_OK', queue: first.queue, queueOffset: first.queueOffset + 1 });
+          const batch = ['a', 'b'].map((body) => ({ topic: `proxied-${type}`, body }));
+          expect(await sharding.sendBatch(batch, { shardingKey: 'order 7' })).toMatchObject([{ sent: true }, { sent: true }]);
         }
+        await expect(client.instance.admin().offsets.reset('proxied-group', 'proxied-NORMAL')).rejects.toThrow('proxy');
         await client.until('both normal messages', () => received.length >= 2);
         await client.stop();
       } finally {

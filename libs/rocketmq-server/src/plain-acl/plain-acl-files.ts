@@ -35,7 +35,10 @@ export function readPlainAclFiles(home: string, logger: Logger): readonly Migrat
   if (paths.length > 0 && users.length === 0)
     logger.log('warn', 'migrateAuthFromV1Enabled=true, but the files have no accounts', { paths });
   if (users.some(({ userType }) => userType === 'Normal'))
-    logger.log('warn', 'some requests that RocketMQ 4.x allowed to every account now need a policy', { needs: NO_LONGER_FREE });
+    logger.log('warn', 'some requests that RocketMQ 4.x allowed to every account now need a policy', {
+      needs: NO_LONGER_FREE,
+      kept: 'writing message traces, as since 4.9.4',
+    });
   return users;
 }
 

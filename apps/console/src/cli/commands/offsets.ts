@@ -19,7 +19,7 @@ async function reset(session: Session, { group, topic, force, cluster, dryRun }:
   const { offsets } = session.admin;
   await findRoute(session, topic);
   if (position.queue === undefined) await findGroup(session, group);
-  const all = session.itemsOf(await offsets.previewReset(group, topic, position));
+  const all = session.itemsOf(await offsets.previewReset(group, topic, { ...position, force }));
   const planned = sortedByQueue(await inCluster(session, cluster, all));
   if (dryRun) return planned.map(({ queue, current, target }) => ({ ...placeOf(queue), offset: current, plannedOffset: target }));
   if (session.hasFailures) throw new Error('no offset was changed; -b and -q of resetOffsetByTime reset single queues');

@@ -23,6 +23,7 @@ import {
 } from '../../protocol/index.js';
 import { InvalidInput, isCallRefused, isNoPermission } from '../errors.js';
 import type { AdminCall, AdminCallLimits, AdminTarget } from './admin-call.js';
+import { unlessRefusedWith } from './cluster-result.js';
 import { everyPage } from './pages.js';
 import { queueLags } from './queue-lags.js';
 import type { TopicAdmin } from './topics.js';
@@ -71,22 +72,38 @@ export class GroupAdmin {
   ): Promise<void> {
     const { cleanOffset = false, target = 'all', ...limits } = options;
     for (const address of await this.call.masters(target, limits)) {
-      await this.call.broker(address, DeleteSubscriptiongroup, { groupName: group, cleanOffset }, limits);
+      await this.call.broker(address, DeleteSubscriptiongroup, { groupName: group, cleanOffset, removeOffset: cleanOffset }, limits);
     }
   }
 
-  /** The settings of a group on one broker. @returns undefined when the broker does not have the group */
-  async config(group: string, address: string, limits: AdminCallLimits = {}): Promise<SubscriptionGroupConfig | undefined> {
-    try {
-      return decodeSubscriptionGroupConfig((await this.call.broker(address, GetSubscriptiongroupConfig, { group }, limits)).body);
-    } catch (error) {
-      if (!isCallRefused(error)) throw error;
-      if (error.responseCode === ResponseCode.SUBSCRIPTION_GROUP_NOT_EXIST) return undefined;
-      // A 4.x broker does not have this request.
-      if (error.responseCode === ResponseCode.REQUEST_CODE_NOT_SUPPORTED)
-        return (await this.configs(address, limits)).get(this.call.nameInCluster(group));
+  /**
+   * The settings of a group on one broker. They come from the list of all groups, because a broker creates a group that is asked for by name. A user who
+   * may not read that list asks by name.
+   * @param options `mayCreate` asks by name at once, which is cheaper on a broker with many groups
+   * @returns undefined when the broker does not have the group
+   */
+  async config(
+    group: string,
+    address: string,
+    { mayCreate = false, ...limits }: AdminCallLimits & { readonly mayCreate?: boolean } = {},
+  ): Promise<SubscriptionGroupConfig | undefined> {
+    const listed = async () => {
+      const config = (await this.configs(address, limits)).get(this.call.nameInCluster(group));
+      return config && { ...config, groupName: this.call.namespace?.remove(group) ?? group };
+    };
+    const named = async () => {
+      const asked = this.call.broker(address, GetSubscriptiongroupConfig, { group }, limits);
+      const answer = await unlessRefusedWith(ResponseCode.SUBSCRIPTION_GROUP_NOT_EXIST, asked);
+      return answer && decodeSubscriptionGroupConfig(answer.body);
+    };
+    // A 4.x broker has only the list.
+    const [first, refusal, second] = mayCreate
+      ? [named, ResponseCode.REQUEST_CODE_NOT_SUPPORTED, listed]
+      : [listed, ResponseCode.NO_PERMISSION, named];
+    return first().catch((error: unknown) => {
+      if (isCallRefused(error) && error.responseCode === refusal) return second();
       throw error;
-    }
+    });
   }
 
   /** The settings of all groups on one broker, by name. */

@@ -15,6 +15,7 @@ import {
 } from '../../protocol/index.js';
 import { readPropertiesText } from '../../runtime/index.js';
 import { isCallRefused } from '../errors.js';
+import { staticTopicRefusal } from '../instance/fetch-route.js';
 import type { AdminCall, AdminCallLimits } from './admin-call.js';
 import { unlessRefusedWith } from './cluster-result.js';
 import type { TopicAdmin } from './topics.js';
@@ -25,7 +26,7 @@ export interface ResetOptions extends AdminCallLimits {
    * stored message.
    */
   readonly to?: number | 'last';
-  /** Default true. With false, a reset never moves a group forward, at brokers that reset the offsets in the consumers. */
+  /** Default true. With false, a reset never moves a group forward, at brokers that reset the offsets in the consumers, as those of 4.x do. */
   readonly force?: boolean;
   /** Reset this queue only. At brokers that reset the offsets in the consumers, the group must be offline. */
   readonly queue?: MessageQueue;
@@ -41,6 +42,7 @@ function unlessCallRefused(error: unknown): void {
 
 /** The methods of `OffsetAdmin` that a reset needs. */
 interface Positions {
+  consumerOffset(group: string, queue: MessageQueue, limits: AdminCallLimits): Promise<number | undefined>;
   max(queue: MessageQueue, limits: AdminCallLimits): Promise<number>;
   search(queue: MessageQueue, timestamp: number, limits: AdminCallLimits): Promise<number>;
   commit(group: string, queue: MessageQueue, offset: number, limits: AdminCallLimits): Promise<void>;
@@ -61,6 +63,7 @@ export class OffsetReset {
    */
   async reset(group: string, topic: string, options: ResetOptions = {}): Promise<readonly (readonly [MessageQueue, number])[]> {
     const { to = 'last', force = true, queue, offset, ...limits } = options;
+    await this.assertNotStatic(topic, limits);
     const timestamp = to === 'last' ? LAST : to;
     const header = {
       group,
@@ -78,7 +81,7 @@ export class OffsetReset {
       // A user may have the permission to reset without that to inspect.
       if (queue !== undefined) await unlessRefusedWith(ResponseCode.NO_PERMISSION, this.assertResetsOneQueue(group, address, limits));
       const there = await this.askFor(address, header, limits);
-      rows.push(...(there ?? (await this.commitFor(group, topic, { timestamp, address, queue, offset, limits }))));
+      rows.push(...(there ?? (await this.commitFor(group, topic, { timestamp, force, address, queue, offset, limits }))));
     }
     return rows;
   }
@@ -148,6 +151,11 @@ export class OffsetReset {
     );
   }
 
+  private async assertNotStatic(topic: string, limits: AdminCallLimits): Promise<void> {
+    const refusal = staticTopicRefusal(topic, await this.topics.route(topic, limits));
+    if (refusal !== undefined) throw refusal;
+  }
+
   private masterOf({ brokerName }: MessageQueue, limits: AdminCallLimits): Promise<readonly string[]> {
     return this.call.masters({ brokerName }, limits);
   }
@@ -157,20 +165,22 @@ export class OffsetReset {
     topic: string,
     target: {
       readonly timestamp: number;
+      readonly force: boolean;
       readonly address: string;
       readonly queue: MessageQueue | undefined;
       readonly offset: number | undefined;
       readonly limits: AdminCallLimits;
     },
   ): Promise<(readonly [MessageQueue, number])[]> {
-    const { timestamp, address, queue, offset, limits } = target;
+    const { timestamp, force, address, queue, offset, limits } = target;
     const queues = queue === undefined ? await this.topics.queuesAt(topic, address, limits) : [queue];
     const rows: (readonly [MessageQueue, number])[] = [];
     for (const one of queues) {
       const byTime = () => (timestamp === LAST ? this.offsets.max(one, limits) : this.offsets.search(one, timestamp, limits));
       const newOffset = offset ?? (await byTime());
-      await this.offsets.commit(group, one, newOffset, limits);
-      rows.push([one, newOffset]);
+      const offsetMax = force ? Infinity : ((await this.offsets.consumerOffset(group, one, limits)) ?? 0);
+      if (newOffset <= offsetMax) await this.offsets.commit(group, one, newOffset, limits);
+      rows.push([one, Math.min(newOffset, offsetMax)]);
     }
     return rows;
   }

@@ -8,6 +8,8 @@ import {
   ResponseCode,
   SearchOffsetByTimestamp,
   UpdateConsumerOffset,
+  VersionGate,
+  versionName,
 } from '../../protocol/index.js';
 import { isCallRefused } from '../errors.js';
 import { present, queueHeader } from '../instance/calls.js';
@@ -39,8 +41,8 @@ export class OffsetAdmin {
   }
 
   /** What `reset` would do now. Changes nothing. @throws InvalidInput */
-  previewReset(group: string, topic: string, options: Omit<ResetOptions, 'force'> = {}): Promise<ResetPreview> {
-    return previewReset(this.store, group, topic, options);
+  previewReset(group: string, topic: string, options: ResetOptions = {}): Promise<ResetPreview> {
+    return previewReset({ store: this.store, resets: this.resets }, group, topic, options);
   }
 
   /** Copies the offsets of one group to another, in one topic, or in all topics in which the source has ever committed. */
@@ -103,11 +105,13 @@ export class OffsetAdmin {
     const { boundary = 'LOWER', ...limits } = options;
     const address = await this.addressOf(queue, limits);
     const header = { ...queueHeader(queue), timestamp, boundaryType: boundary };
-    return present(
-      SearchOffsetByTimestamp,
-      address,
-      (await this.call.broker(address, SearchOffsetByTimestamp, header, limits)).header.offset,
-    );
+    const answer = await this.call.broker(address, SearchOffsetByTimestamp, header, limits);
+    if (boundary === 'UPPER' && answer.version < VersionGate.SEARCH_BOUNDARY)
+      throw new OperationFailed(
+        'refused',
+        `broker ${queue.brokerName} (${versionName(answer.version)}) cannot search with the boundary UPPER`,
+      );
+    return present(SearchOffsetByTimestamp, address, answer.header.offset);
   }
 
   /** When the first message of the queue was stored, milliseconds since the epoch; undefined for an empty queue. */

@@ -3,7 +3,7 @@ import { ranged } from '../config/ranges.js';
 import { InvalidInput } from '../errors.js';
 import { queueText } from '../message-queues.js';
 import { acrossBrokers, type ClusterResult, mapConcurrently } from './cluster-result.js';
-import type { ResetOptions } from './offset-reset.js';
+import type { OffsetReset, ResetOptions } from './offset-reset.js';
 import { sumOf } from './rows.js';
 import type { StoreReader } from './store-reader.js';
 
@@ -25,20 +25,22 @@ export interface ResetPreview extends ClusterResult<QueueReset> {
 }
 
 export async function previewReset(
-  store: StoreReader,
+  { store, resets }: { readonly store: StoreReader; readonly resets: Pick<OffsetReset, 'storesResets'> },
   group: string,
   topic: string,
-  options: Omit<ResetOptions, 'force'>,
+  options: ResetOptions,
 ): Promise<ResetPreview> {
-  const { to = 'last', queue: only, offset, ...limits } = options;
+  const { to = 'last', force = true, queue: only, offset, ...limits } = options;
   const timestamp = to === 'last' ? undefined : ranged('to', to, 0, [0, Number.MAX_SAFE_INTEGER]);
   if (offset !== undefined && only === undefined) throw new InvalidInput('offset', 'offset needs a queue');
   const brokers = (await store.brokersOf(topic, limits)).filter(({ brokerName }) => !only || brokerName === only.brokerName);
   const { items, failures } = await acrossBrokers(brokers, async ({ address }) => {
     const queues = (await store.queues(address, topic, limits)).filter(({ queue }) => !only || queue.queueId === only.queueId);
+    const mayAdvance = force || (await resets.storesResets(address, limits));
     return mapConcurrently(queues, async ({ queue, minOffset, maxOffset }) => {
       const target = offset ?? (timestamp === undefined ? maxOffset : await store.offsetAt(address, queue, timestamp, limits));
-      return { queue, current: await store.committed(address, queue, group, limits), target, minOffset, maxOffset };
+      const current = await store.committed(address, queue, group, limits);
+      return { queue, current, target: mayAdvance ? target : Math.min(target, current), minOffset, maxOffset };
     });
   });
   if (only !== undefined && items.length + failures.length === 0) throw new InvalidInput('queue', `there is no queue ${queueText(only)}`);

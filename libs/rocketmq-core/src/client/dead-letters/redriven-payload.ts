@@ -1,4 +1,5 @@
 import { dlqTopic, type MessageExt, type MessageQueue, printProperties, PropertyName, retryTopic } from '../../protocol/index.js';
+import { RECONSUME_TIMES } from '../consumer/push/next-delivery.js';
 import { COMPRESSION_FLAGS, deliveryProperties } from '../consumer/push/redelivery.js';
 import type { Payload } from '../producer/outgoing.js';
 import { queueByKey, shardingKeyOf } from '../producer/queue-choice.js';
@@ -58,6 +59,8 @@ export function redrivenMessage(message: MessageExt, group: string, queue: Messa
       body: message.body,
       batch: false,
       reconsumeTimes: 0,
+      // Brokers before 4.9.3 fail on a send to a retry topic without a limit. Any limit above 0 lets the message pass.
+      maxReconsumeTimes: to === 'group' ? RECONSUME_TIMES : undefined,
     },
     target: shardingKey === undefined ? 'any' : (queues) => queueByKey(queues, shardingKey),
   };

@@ -1,5 +1,6 @@
 import { GetKvConfig, type MessageQueue, ResponseCode } from '../../protocol/index.js';
 import type { NameServers } from '../../remoting/index.js';
+import type { Logger } from '../../runtime/index.js';
 import { CallRefused } from '../errors.js';
 import { DOUBLING_NAMESPACE } from '../reserved-names.js';
 
@@ -37,17 +38,25 @@ export function parsePlan(text: string): DoublingPlan | undefined {
   return { from, barriers };
 }
 
-/** @returns undefined when the queues of the topic are not being doubled. @throws CallRefused, OperationFailed */
-export async function fetchDoublingPlan(
-  topic: string,
+/** @returns a function that gives the plan of a topic, or undefined when its queues are not being doubled. It throws CallRefused and OperationFailed */
+export function doublingPlans(
   nameServers: Pick<NameServers, 'invoke'>,
   timeoutMs: number,
-): Promise<DoublingPlan | undefined> {
-  const answer = await nameServers.invoke(GetKvConfig, { namespace: DOUBLING_NAMESPACE, key: topic }, { timeoutMs });
-  if (answer.code === ResponseCode.QUERY_NOT_FOUND) return undefined;
-  const plan = answer.code === ResponseCode.SUCCESS ? parsePlan(answer.header.value ?? '') : undefined;
-  if (plan === undefined) throw new CallRefused(GetKvConfig.name, 'the name server', answer);
-  return plan;
+  logger: Logger,
+): (topic: string) => Promise<DoublingPlan | undefined> {
+  let hasWarned = false;
+  return async (topic) => {
+    const answer = await nameServers.invoke(GetKvConfig, { namespace: DOUBLING_NAMESPACE, key: topic }, { timeoutMs });
+    if (answer.code === ResponseCode.QUERY_NOT_FOUND) return undefined;
+    if (answer.code === ResponseCode.REQUEST_CODE_NOT_SUPPORTED) {
+      if (!hasWarned) logger.log('warn', 'followQueueDoubling has no effect behind a proxy: a doubling can break the order', { topic });
+      hasWarned = true;
+      return undefined;
+    }
+    const plan = answer.code === ResponseCode.SUCCESS ? parsePlan(answer.header.value ?? '') : undefined;
+    if (plan === undefined) throw new CallRefused(GetKvConfig.name, 'the name server', answer);
+    return plan;
+  };
 }
 
 /**

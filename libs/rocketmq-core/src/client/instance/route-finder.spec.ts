@@ -105,4 +105,17 @@ describe('RouteFinder', () => {
     await finder.refresh('T');
     expect(changed).toHaveLength(2);
   });
+
+  it('refuses a static topic, and forgets the queues of a topic that has become one', async () => {
+    const routes = { T: { ...routeOf(2), topicQueueMappingByBroker: new Map() } };
+    const { finder, table } = create(routes);
+    await finder.refresh('T');
+    routes.T.topicQueueMappingByBroker.set('b', {});
+    await expect(finder.refresh('T')).rejects.toMatchObject({
+      name: 'InvalidInput',
+      message: expect.stringContaining('static') as unknown,
+    });
+    expect(table.subscribeQueues('T')).toEqual([]);
+    await expect(finder.publishQueues('T', defaults)).rejects.toThrow('T is a static topic');
+  });
 });

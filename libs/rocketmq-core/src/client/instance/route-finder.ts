@@ -1,6 +1,7 @@
 import { isOperationFailed, messageOf } from '../../base/index.js';
 import { AUTO_CREATE_TOPIC, type MessageQueue, type TopicRouteData } from '../../protocol/index.js';
 import type { Logger } from '../../runtime/index.js';
+import { staticTopicRefusal } from './fetch-route.js';
 import type { RouteTable } from './route-table.js';
 
 /** Settings of topics that a send creates. */
@@ -49,7 +50,7 @@ export class RouteFinder {
     };
   }
 
-  /** @returns whether the topic is known. @throws OperationFailed when no name server answers */
+  /** @returns whether the topic is known. @throws OperationFailed when no name server answers, InvalidInput for a static topic */
   refresh(topic: string): Promise<boolean> {
     let lookup = this.lookups.get(topic);
     if (lookup === undefined) {
@@ -104,6 +105,11 @@ export class RouteFinder {
       if (this.table.has(topic) && this.areGone(this.table.brokersOf(topic))) this.table.remove(topic);
       return this.table.has(topic);
     }
+    const refusal = staticTopicRefusal(topic, route);
+    if (refusal !== undefined) {
+      this.forget(topic);
+      throw refusal;
+    }
     this.store(topic, route, false);
     return true;
   }
@@ -116,6 +122,12 @@ export class RouteFinder {
       return { ...row, readQueueNums: queues, writeQueueNums: queues };
     });
     this.store(topic, { ...route, queueDatas }, true);
+  }
+
+  private forget(topic: string): void {
+    if (!this.table.has(topic)) return;
+    this.table.remove(topic);
+    for (const listener of this.listeners) listener(topic);
   }
 
   private store(topic: string, route: TopicRouteData, assumed: boolean): void {

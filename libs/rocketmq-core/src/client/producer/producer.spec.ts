@@ -274,4 +274,14 @@ describe('Producer', () => {
     await Promise.all([shutdown, request]);
     expect(clock.timerCount).toBe(0);
   });
+
+  it.each([true, false])('names the sharding key in the request of a batch only with fifoShardingKey: %s', async (fifoShardingKey) => {
+    const { producer, sent } = create({ fifoShardingKey });
+    await producer.start();
+    await producer.sendBatch(
+      ['a', 'b'].map((body) => ({ topic: 'T', body })),
+      { shardingKey: 'order 7' },
+    );
+    expect(parseProperties(sent[0]?.payload.properties ?? '').get('__SHARDINGKEY')).toBe(fifoShardingKey ? 'order 7' : undefined);
+  });
 });

@@ -9,6 +9,7 @@ function create(publishQueues: () => Promise<never[]> = () => Promise.resolve([]
       refresh: (topic) => (calls.push(`refresh ${topic}`), Promise.resolve(true)),
     },
     defaults: undefined,
+    isProxy: () => Promise.resolve(false),
     beat: () => Promise.resolve(void calls.push('beat')),
   });
   return { calls, registration };

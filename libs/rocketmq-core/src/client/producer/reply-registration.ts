@@ -1,6 +1,11 @@
 import { replyTopic } from '../../protocol/index.js';
+import type { NameServers } from '../../remoting/index.js';
+import type { ProducerSettings } from '../config/producer-options.js';
+import { isProxy } from '../instance/fetch-route.js';
+import type { HeartbeatLoop } from '../instance/heartbeat-loop.js';
 import type { RouteFinder, TopicDefaults } from '../instance/route-finder.js';
 import type { RouteTable } from '../instance/route-table.js';
+import { Requester, type RequesterParts } from './requester.js';
 
 export interface ReplyRegistrationParts {
   readonly table: Pick<RouteTable, 'clustersOf'>;
@@ -9,6 +14,7 @@ export interface ReplyRegistrationParts {
   readonly defaults: TopicDefaults | undefined;
   /** Sends a heartbeat to the brokers that do not know this client yet. */
   readonly beat: () => Promise<void>;
+  readonly isProxy: () => Promise<boolean>;
 }
 
 /**
@@ -18,8 +24,14 @@ export interface ReplyRegistrationParts {
  */
 export class ReplyRegistration {
   private readonly done = new Map<string, Promise<void>>();
+  private isBehindProxy = false;
 
   constructor(private readonly parts: ReplyRegistrationParts) {}
+
+  /** Why no reply can be expected. Requests are sent all the same, because the proxies of vendors may pass replies on. */
+  get obstacle(): string | undefined {
+    return this.isBehindProxy ? "Apache's proxy passes no replies on: connect to the name servers instead" : undefined;
+  }
 
   /**
    * Resolves when the brokers are registered; later calls for the topic resolve at once. Brokers that join the cluster later get heartbeats when
@@ -39,6 +51,34 @@ export class ReplyRegistration {
     const { table, routes, defaults, beat } = this.parts;
     await routes.publishQueues(topic, defaults);
     await Promise.all(table.clustersOf(topic).map((cluster) => routes.refresh(replyTopic(cluster))));
-    await beat();
+    [this.isBehindProxy] = await Promise.all([this.parts.isProxy(), beat()]);
   }
+}
+
+interface ClientParts
+  extends Pick<ReplyRegistrationParts, 'table' | 'routes'>, Pick<RequesterParts, 'clientId' | 'replies' | 'ids' | 'clock'> {
+  readonly nameServers: Pick<NameServers, 'invoke'>;
+  readonly heartbeats: Pick<HeartbeatLoop, 'beatNew'>;
+  readonly mqClientApiTimeoutMs: number;
+}
+
+/** The requester of a producer, which registers the client before its first request to a topic. */
+export function registeredRequester(settings: ProducerSettings, parts: ClientParts): Requester {
+  const { table, routes, clientId, replies, ids, clock } = parts;
+  const registration = new ReplyRegistration({
+    table,
+    routes,
+    defaults: settings.autoCreateTopic ? settings : undefined,
+    beat: () => parts.heartbeats.beatNew(),
+    isProxy: () => isProxy(parts.nameServers, parts.mqClientApiTimeoutMs),
+  });
+  return new Requester({
+    clientId,
+    replies,
+    registerClient: (topic) => registration.ensure(topic),
+    obstacle: () => registration.obstacle,
+    ids,
+    clock,
+    waitingMax: settings.waitingRequestsMax,
+  });
 }

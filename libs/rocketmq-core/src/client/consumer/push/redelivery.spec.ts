@@ -36,6 +36,7 @@ function create({ sendBack, send, master, maxReconsumeTimes = 16, version }: Bro
     },
     table: { masterAddress: () => master },
     versions: { get: () => version },
+    groupLimits: { at: () => Promise.resolve(3) },
     sender: {
       send: (payload, target) => {
         sends.push(payload);
@@ -251,5 +252,15 @@ describe('a custom delay', () => {
     });
     expect(await handBack({}, { delayMs: 700 })).toBe(true);
     expect(parseProperties(sends[1]!.properties).get('DELAY')).toBe('1');
+  });
+
+  it.each([
+    ['V4_9_2', 3],
+    ['V4_9_3', undefined],
+  ])('names the limit of the group only to a broker that fails without one: %s', async (release, limit) => {
+    const { handBack, backs, sends } = create({ version: versionOrdinal(release), maxReconsumeTimes: null, sendBack: new Error('no') });
+    await handBack({});
+    const requests = [backs[0]?.header, sends[0]] as { maxReconsumeTimes?: number }[];
+    expect(requests.map(({ maxReconsumeTimes }) => maxReconsumeTimes)).toEqual([limit, limit]);
   });
 });

@@ -21,6 +21,7 @@ import type { Sender, Target } from '../../producer/sender.js';
 import { failuresOf, messageIdOf, originalTopic } from '../../received-message.js';
 import { isOfInnerBatch } from '../inner-batch.js';
 import { DEAD_LETTER_ORIGIN, DEAD_LETTER_REASON } from '../../reserved-names.js';
+import type { GroupLimits } from './group-limits.js';
 import { retryDelay, type RetryDelay, type RetryRequest } from './retry-delay.js';
 
 export interface RedeliveryParts {
@@ -33,6 +34,7 @@ export interface RedeliveryParts {
   readonly table: Pick<RouteTable, 'masterAddress'>;
   /** Release of each broker as an ordinal, by address. */
   readonly versions: Pick<ReadonlyMap<string, number>, 'get'>;
+  readonly groupLimits: Pick<GroupLimits, 'at'>;
   readonly sender: Pick<Sender, 'send'>;
   readonly logger: Logger;
 }
@@ -149,9 +151,10 @@ export class Redelivery {
     }
   }
 
-  private async sendBack({ message, queue }: FailedMessage, delayLevel: number): Promise<void> {
-    const { group, maxReconsumeTimes, calls, table } = this.parts;
-    const address = table.masterAddress(queue.brokerName) ?? formatHost(message.storeHost);
+  private async sendBack(failed: FailedMessage, delayLevel: number): Promise<void> {
+    const { message, queue } = failed;
+    const { group, calls } = this.parts;
+    const maxReconsumeTimes = await this.limitFor(failed);
     const header = {
       offset: message.physicalOffset,
       group,
@@ -162,12 +165,12 @@ export class Redelivery {
       ...(maxReconsumeTimes !== undefined && { maxReconsumeTimes }),
       bname: queue.brokerName,
     };
-    await calls.sendBack(address, header, { timeoutMs: CALL_TIMEOUT_MS });
+    await calls.sendBack(this.addressOf(failed), header, { timeoutMs: CALL_TIMEOUT_MS });
   }
 
   private async sendWithTimer(failed: FailedMessage, { delayMs }: RetryDelay & { kind: 'timer' }): Promise<boolean> {
     // A broker without timers stores the property and delivers the message at once, again and again until it becomes a dead letter.
-    if (!this.hasTimer(failed)) {
+    if (this.isBefore(VersionGate.TIMERS, failed)) {
       this.warnAboutTimers(failed, 'it is older than 5.0');
       return false;
     }
@@ -183,10 +186,20 @@ export class Redelivery {
     }
   }
 
-  private hasTimer({ message, queue }: FailedMessage): boolean {
-    const { table, versions } = this.parts;
-    const version = versions.get(table.masterAddress(queue.brokerName) ?? formatHost(message.storeHost));
-    return version === undefined || version >= VersionGate.TIMERS;
+  private addressOf({ message, queue }: FailedMessage): string {
+    return this.parts.table.masterAddress(queue.brokerName) ?? formatHost(message.storeHost);
+  }
+
+  /** Whether the broker of the message is known to be older than a release. */
+  private isBefore(version: number, failed: FailedMessage): boolean {
+    return (this.parts.versions.get(this.addressOf(failed)) ?? version) < version;
+  }
+
+  /** @returns undefined when the broker applies the limit of the group */
+  private async limitFor(failed: FailedMessage): Promise<number | undefined> {
+    const { maxReconsumeTimes, groupLimits } = this.parts;
+    if (maxReconsumeTimes !== undefined || !this.isBefore(VersionGate.OPTIONAL_RECONSUME_LIMIT, failed)) return maxReconsumeTimes;
+    return groupLimits.at(this.addressOf(failed));
   }
 
   private warnAboutTimers(failed: FailedMessage, reason: string): void {
@@ -215,7 +228,7 @@ export class Redelivery {
   private async sendToRetryTopic(failed: FailedMessage, form: RetryForm, target: Target): Promise<void> {
     const { message, reason } = failed;
     const { group, sender } = this.parts;
-    const { maxReconsumeTimes = this.parts.maxReconsumeTimes, property } = form;
+    const { maxReconsumeTimes = await this.limitFor(failed), property } = form;
     const messageId = messageIdOf(message);
     const properties = new Map(message.properties);
     for (const name of deliveryProperties) properties.delete(name);
