@@ -39,6 +39,13 @@ describe('the dead letters of a group', () => {
     'Allow Sub Topic:*; Deny All Group:billing',
     'Allow Sub Topic:*; Deny All Topic:payments; Allow Sub Group:mine',
   ])('are closed with %s', (text) => expect(may(policies(text), 'Sub', '%DLQ%billing')).toBe(false));
+
+  it.each([
+    ['Allow Sub Group:dev%billing; Deny All Topic:prod%*', true],
+    ['Allow Sub Group:dev%*; Allow Sub Topic:dev%*; Deny All Topic:* Default', true],
+    ['Allow Sub Group:dev%*; Allow Sub Topic:dev%news', false],
+    ['Allow Sub Group:dev%billing; Deny All Topic:dev%*', false],
+  ])('follow the same rules in a namespace: %s', (text, isOpen) => expect(may(policies(text), 'Sub', '%DLQ%dev%billing')).toBe(isOpen));
 });
 
 describe('a new policy', () => {

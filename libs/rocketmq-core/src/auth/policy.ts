@@ -37,6 +37,8 @@ function comparePolicyEntries(a: PolicyEntry, b: PolicyEntry): number {
   return compareResourcePatterns(a.resource, b.resource) || Number(b.decision === 'Deny') - Number(a.decision === 'Deny');
 }
 
+const NAMESPACE_END = '%';
+
 /** The policies of a user in the order in which they count. As Java 5.5.0: AclAuthorizationHandler, which sorts them for each request. */
 export class Permissions {
   private readonly byType: readonly (readonly PolicyEntry[])[];
@@ -60,10 +62,14 @@ export class Permissions {
    * for all topics or all groups does not open it alone, because it holds messages of topics that the user may be denied.
    */
   private decideDeadLetters(need: Need, ip: Buffer): Decision | undefined {
-    const ofTopic = this.entryFor(need, ip);
-    if (ofTopic?.resource.type === 'Topic' && (ofTopic.resource.match !== 'any' || ofTopic.decision === 'Deny')) return ofTopic.decision;
-    const ofGroup = this.entryFor(needOfOwner(need.name.slice(DLQ_PREFIX.length), need.actions), ip);
-    return ofGroup !== undefined && onlyFreesGroupNames(ofGroup) && ofTopic?.decision !== 'Allow' ? undefined : ofGroup?.decision;
+    const named = this.entryFor(need, ip);
+    if (named?.resource.type === 'Topic' && named.resource.match !== 'any') return named.decision;
+    const group = need.name.slice(DLQ_PREFIX.length);
+    // Only a pattern for all topics, or for all of the group's namespace, matches a name that ends behind the namespace.
+    const ofAllTopics = this.entryFor({ ...need, name: group.slice(0, group.indexOf(NAMESPACE_END) + 1) }, ip);
+    if (ofAllTopics?.resource.type === 'Topic' && ofAllTopics.decision === 'Deny') return 'Deny';
+    const ofGroup = this.entryFor(needOfOwner(group, need.actions), ip);
+    return ofGroup !== undefined && onlyFreesGroupNames(ofGroup) && ofAllTopics?.decision !== 'Allow' ? undefined : ofGroup?.decision;
   }
 
   private entryFor(need: Need, ip: Buffer): PolicyEntry | undefined {
@@ -75,7 +81,8 @@ export class Permissions {
   }
 }
 
-/** `Sub` on `Group:*` lets a consumer choose any group name. With `Get` it is the permission of an operator who inspects all groups. */
+/** `Sub` on `Group:*` or `Group:dev%*` lets a consumer choose any group name. With `Get` it is the permission of an operator who inspects all groups. */
 function onlyFreesGroupNames({ resource, actions, decision }: PolicyEntry): boolean {
-  return decision === 'Allow' && resource.match === 'any' && !actions.includes('Get') && !actions.includes('All');
+  const isForAll = resource.match === 'any' || (resource.match === 'prefix' && resource.name.endsWith(NAMESPACE_END));
+  return decision === 'Allow' && isForAll && !actions.includes('Get') && !actions.includes('All');
 }
