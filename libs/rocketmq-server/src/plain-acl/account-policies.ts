@@ -1,6 +1,6 @@
 import { DLQ_PREFIX, TRACE_TOPIC } from 'rocketmq-core/internal';
 
-export interface PolicyEntry {
+interface PolicyEntry {
   readonly resource: string;
   readonly actions: readonly string[];
   readonly decision: 'Allow' | 'Deny';
