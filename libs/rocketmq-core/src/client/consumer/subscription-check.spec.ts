@@ -14,6 +14,7 @@ function create(clientId: string, members: Members) {
   const asked: string[] = [];
   const errors: Record<string, unknown>[] = [];
   const warnings: string[] = [];
+  const group = { tags: 'x' };
   const subscribed = (tags: string) => [subscribe('T', tags, 1), subscribe('%RETRY%G', '*', 1)];
   const check = new SubscriptionCheck({
     group: 'G',
@@ -27,7 +28,7 @@ function create(clientId: string, members: Members) {
         if (tags instanceof Error) return Promise.reject(tags);
         return Promise.resolve({ subscriptionSet: subscribed(tags).map(subscriptionData) } as unknown as ConsumerRunningInfo);
       },
-      groupSubscriptions: () => Promise.resolve(subscribed('of the group').map(subscriptionData)),
+      groupSubscriptions: () => Promise.resolve(subscribed(group.tags).map(subscriptionData)),
     },
     timeoutMs: 1000,
     logger: {
@@ -41,7 +42,7 @@ function create(clientId: string, members: Members) {
     check.observe('T', Object.keys(members));
     await turn();
   };
-  return { asked, errors, warnings, check, observe };
+  return { asked, errors, warnings, group, check, observe };
 }
 
 describe('SubscriptionCheck', () => {
@@ -84,7 +85,9 @@ describe('SubscriptionCheck', () => {
   });
 
   it('compares with the subscriptions of the group behind a proxy, which cannot ask a member', async () => {
-    const { errors, observe } = create('a', { a: 'x', b: new CallRefused('R', 'h:1', { code: 3, remark: 'not supported' }) });
+    const { errors, group, observe } = create('a', { a: 'x', b: new CallRefused('R', 'h:1', { code: 3, remark: 'not supported' }) });
+    await observe();
+    group.tags = 'of the group';
     await observe();
     expect(errors).toMatchObject([{ subscriptions: 'T: x', otherSubscriptions: 'T: of the group' }]);
   });

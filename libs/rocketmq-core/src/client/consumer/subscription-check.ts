@@ -28,6 +28,7 @@ export class SubscriptionCheck {
   private readonly reported = new Set<string>();
   private conflict: string | undefined;
   private hasWarned = false;
+  private isBehindProxy = false;
 
   constructor(private readonly parts: SubscriptionCheckParts) {}
 
@@ -43,9 +44,9 @@ export class SubscriptionCheck {
     // The broker does not know this consumer yet.
     if (ownAt < 0) return;
     const next = sorted[(ownAt + 1) % sorted.length];
-    if (next === this.compared) return;
+    if (next !== this.compared) this.conflict = undefined;
+    else if (!this.isBehindProxy) return;
     this.compared = next;
-    this.conflict = undefined;
     if (next !== undefined && next !== this.parts.clientId) void this.compare(topic, next);
   }
 
@@ -62,15 +63,19 @@ export class SubscriptionCheck {
     }
   }
 
-  /** Apache's proxy cannot ask a member. The subscriptions of the group then stand in: they are those of the member that joined last. */
+  /**
+   * Apache's proxy cannot ask a member, so the subscriptions of the group stand in. They are those of the member whose queues changed last, which may be
+   * this one for a while. The comparison is therefore repeated in every round.
+   */
   private async subscriptionsOf(other: string, address: string): Promise<readonly SubscriptionData[]> {
     const { calls, group, timeoutMs } = this.parts;
     try {
-      return (await calls.runningInfo(address, group, other, { timeoutMs })).subscriptionSet;
+      if (!this.isBehindProxy) return (await calls.runningInfo(address, group, other, { timeoutMs })).subscriptionSet;
     } catch (error) {
       if (!isCallRefused(error) || error.responseCode !== ResponseCode.REQUEST_CODE_NOT_SUPPORTED) throw error;
-      return calls.groupSubscriptions(address, group, { timeoutMs });
+      this.isBehindProxy = true;
     }
+    return calls.groupSubscriptions(address, group, { timeoutMs });
   }
 
   private warnOnce(refusal: Error): void {
@@ -84,9 +89,9 @@ export class SubscriptionCheck {
     const { group, clientId, subscribed, logger } = this.parts;
     const own = textOf(subscribed().map(subscriptionData));
     const others = textOf(subscriptionSet);
-    if (own === others || this.compared !== other) return;
-    this.conflict = other;
-    if (this.reported.has(other)) return;
+    if (this.compared !== other) return;
+    this.conflict = own === others ? undefined : other;
+    if (own === others || this.reported.has(other)) return;
     this.reported.add(other);
     const text = 'members of a consumer group have different subscriptions, so some messages reach no listener';
     logger.log('error', text, { group, clientId, otherClientId: other, subscriptions: own, otherSubscriptions: others });

@@ -34,7 +34,7 @@ describe('a namespace', () => {
   it.each([
     ['topic[dev%orders] not exist', 'topic[orders] not exist'],
     ['User:shop has no permission to access Topic:%DLQ%dev%G from 10.0.0.1', undefined],
-    ['No default permission for group=dev%G', undefined],
+    ['No default permission for group:dev%G', undefined],
   ])('leaves the texts of brokers, except for resources: %s', (text, short) => expect(dev.removeIn(text)).toBe(short ?? text));
 
   it.each(['a%b', 'ä', 'a b', 'x'.repeat(65)])('is not %j', (name) => {

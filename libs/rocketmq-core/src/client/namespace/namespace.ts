@@ -14,7 +14,7 @@ const SEPARATOR = '%';
 const LENGTH_MAX = 64;
 const REPLY_TOPIC_END = replyTopic('');
 /** What stands before a name in a refusal of access control, in 5.x and in 4.9. */
-const RESOURCE_START = /(?:Topic:|Group:|permission for (?:topic|group)=)(?:%DLQ%|%RETRY%)?$/;
+const RESOURCE_START = /(?:Topic:|Group:|permission for (?:topic|group):)(?:%DLQ%|%RETRY%)?$/;
 
 /**
  * Converts the names of topics and groups between the form of the application, `orders`, and that of the cluster, `dev%orders`. As Java:
