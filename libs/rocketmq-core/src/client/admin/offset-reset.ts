@@ -63,7 +63,6 @@ export class OffsetReset {
    */
   async reset(group: string, topic: string, options: ResetOptions = {}): Promise<readonly (readonly [MessageQueue, number])[]> {
     const { to = 'last', force = true, queue, offset, ...limits } = options;
-    await this.assertNotStatic(topic, limits);
     const timestamp = to === 'last' ? LAST : to;
     const header = {
       group,
@@ -74,7 +73,7 @@ export class OffsetReset {
       ...(offset !== undefined && { offset }),
     };
     const rows: (readonly [MessageQueue, number])[] = [];
-    const addresses = queue === undefined ? await this.topics.brokersOf(topic, limits) : await this.masterOf(queue, limits);
+    const addresses = await this.brokersFor(topic, queue, limits);
     // A broker that refuses these questions may still take the reset.
     await Promise.all(addresses.map((address) => this.assertReachesAll(group, address, limits).catch(unlessCallRefused)));
     for (const address of addresses) {
@@ -151,13 +150,11 @@ export class OffsetReset {
     );
   }
 
-  private async assertNotStatic(topic: string, limits: AdminCallLimits): Promise<void> {
+  /** @throws InvalidInput for a static topic */
+  private async brokersFor(topic: string, queue: MessageQueue | undefined, limits: AdminCallLimits): Promise<readonly string[]> {
     const refusal = staticTopicRefusal(topic, await this.topics.route(topic, limits));
     if (refusal !== undefined) throw refusal;
-  }
-
-  private masterOf({ brokerName }: MessageQueue, limits: AdminCallLimits): Promise<readonly string[]> {
-    return this.call.masters({ brokerName }, limits);
+    return queue === undefined ? this.topics.brokersOf(topic, limits) : this.call.masters({ brokerName: queue.brokerName }, limits);
   }
 
   private async commitFor(
