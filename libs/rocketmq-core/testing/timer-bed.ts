@@ -78,8 +78,10 @@ export class TimerBed {
       precisionMs: 1000,
       flushIntervalMs: 1000,
     });
-    if (role === 'elected-slave') this.loop.startAsSlave();
-    else this.loop.start();
+    this.loop.open();
+    if (role === 'elected-slave') return this;
+    await this.loop.fitPosition();
+    this.loop.start();
     return this;
   }
 

@@ -118,6 +118,7 @@ export class TransactionFixture {
     await store.open();
     const fixture = new TransactionFixture({ clock, files, store, config, logger, stayDistanceMax });
     if (saved !== undefined) fixture.offsets.restore(saved);
+    fixture.transactions.fitPositions();
     fixture.transactions.start();
     return fixture;
   }

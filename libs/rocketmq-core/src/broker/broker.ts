@@ -15,7 +15,7 @@ import {
   SystemRandom,
 } from '../runtime/index.js';
 import { idleLoop } from './clients/idle-loop.js';
-import { brokerConfigOf, type BrokerConfig } from './config/broker-config.js';
+import { brokerConfigOf, isMaster, type BrokerConfig } from './config/broker-config.js';
 import { addressOf, advertisedIp, resolvedHost, vipPortOf, type AdvertisedHost } from './config/listen-address.js';
 import { settingsProblem } from './config/settings-problem.js';
 import { connectionLimits } from './flow-control/broker-lanes.js';
@@ -214,6 +214,7 @@ export class Broker {
       { name: 'consumer filters', start: () => parts.filtering.start(), stop: () => parts.filtering.stop() },
       { name: 'saving of offsets', start: () => saving.start(), stop: () => saving.stop() },
       { name: 'calls to name servers', start: () => parts.nameServers?.startAnyway(), stop: () => this.closeCalls() },
+      { name: 'positions of groups', start: () => this.takeOverPositions(), stop: () => undefined },
       ...parts.role.stages(),
       { name: 'retention', start: () => undefined, stop: () => store.stopRetention() },
       { name: 'sampling', start: () => sampling.start(), stop: () => sampling.stop() },
@@ -236,6 +237,12 @@ export class Broker {
         stop: (leftMs) => parts.registration.stop(leftMs / 2),
       },
     ];
+  }
+
+  private async takeOverPositions(): Promise<void> {
+    const { config, positions, tables } = this.parts;
+    // The saver logs a failure. A broker with a full disk must still start, so that its messages can be consumed.
+    if (isMaster(config) && positions.takeOver()) await tables.offsetSaver.save().catch(() => undefined);
   }
 
   private async closeCalls(): Promise<void> {

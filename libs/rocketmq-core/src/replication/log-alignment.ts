@@ -6,8 +6,6 @@ import type { HaOptions } from './ha-options.js';
 export interface AlignmentOptions extends HaOptions {
   /** Selects the auto-switch wire. */
   readonly autoSwitch?: { readonly epochs: EpochFile; readonly brokerId: number } | undefined;
-  /** Called after the log was cut or restarted. Queues may then end before offsets that point into them. */
-  readonly onCut?: () => void;
   /** Called at each attempt while the log has messages that the master lacks and that are not known to belong to its set. They stay. */
   readonly onForeignLog?: (reason: string) => void;
 }
@@ -41,7 +39,7 @@ export class LogAlignment {
 
   /** Removes the records that the master's epochs contradict. */
   async cutFor(master: LogHistory, file: EpochFile): Promise<void> {
-    const { store, logger, onCut } = this.options;
+    const { store, logger } = this.options;
     const { minPhysicalOffset: start, maxPhysicalOffset: end } = store;
     if (this.isEmpty) return;
     if (!this.hasEpochs) return end > master.end ? this.diverged(`it ends at ${end}, that of the master at ${master.end}`) : undefined;
@@ -57,7 +55,6 @@ export class LogAlignment {
       logger.log('error', 'the master lacks committed records: they are moved to a subfolder of the log', { ...range, folder: asideName });
       await store.reopen({ kind: 'cut', end: common, asideName });
     }
-    onCut?.();
     await file.extend(master.epochs, store);
   }
 
@@ -103,7 +100,7 @@ export class LogAlignment {
   }
 
   private async restart(start: number, reason: string): Promise<void> {
-    const { store, logger, onCut } = this.options;
+    const { store, logger } = this.options;
     if (this.isEmpty) return store.reopen({ kind: 'restart', start });
     const asideName = this.newAsideName();
     await store.reopen({ kind: 'restart', start, asideName });
@@ -111,6 +108,5 @@ export class LogAlignment {
       folder: asideName,
       reason,
     });
-    onCut?.();
   }
 }

@@ -217,7 +217,7 @@ describe('MessageStore', () => {
     it.each([
       [{ queueId: 7 }, { status: 'no-matched-logic-queue', nextBeginOffset: 0 }],
       [{ queueOffset: 40 }, { status: 'offset-overflow-one', nextBeginOffset: 40 }],
-      [{ queueOffset: 41 }, { status: 'offset-overflow-badly', nextBeginOffset: 40 }],
+      [{ queueOffset: 41 }, { status: 'offset-overflow-badly', nextBeginOffset: 0 }],
       [{ queueOffset: -1 }, { status: 'offset-too-small', nextBeginOffset: 0 }],
       [{ maxMessages: 5 }, { status: 'found', nextBeginOffset: 5, messageCount: 5 }],
       [{ maxMessages: 100 }, { status: 'found', nextBeginOffset: 32, messageCount: 32 }],

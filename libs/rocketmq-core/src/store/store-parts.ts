@@ -25,6 +25,7 @@ import { takeStoreLock } from './store-lock.js';
 import { StoreStats } from './store-stats.js';
 import { ConfirmGate, type StoreReplication } from './replica/confirm-gate.js';
 import { changeLog, type PendingChange } from './replica/log-change.js';
+import { QueueStarts } from './replica/queue-starts.js';
 
 export interface MessageStoreOptions {
   readonly config: StoreConfig;
@@ -139,6 +140,12 @@ export class StoreParts {
     // A classic master is never replaced, so no record of it is withdrawn.
     const showsUnconfirmed = config.readUnCommitted || replication.role === 'sync-master';
     return new ConfirmGate({ ...replication, clock, reput: this.reput, durableOffset: () => this.durableOffset, showsUnconfirmed });
+  }
+
+  get queueStarts(): QueueStarts {
+    const { log, queues, gate, health, queueFlush } = this;
+    const nextTurn = () => new Promise<void>((resolve) => this.options.clock.nextTurn(resolve));
+    return new QueueStarts({ log, queues, gate, health, queueFlush, nextTurn });
   }
 
   get durableOffset(): number {

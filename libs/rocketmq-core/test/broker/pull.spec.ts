@@ -56,7 +56,7 @@ describe('a pull', () => {
 
   it('is sent back into the queue from outside of it', async () => {
     await fill('Moved', 'a');
-    expect(await client.pull('Moved', 9)).toMatchObject({ code: ResponseCode.PULL_OFFSET_MOVED, header: { nextBeginOffset: 1 } });
+    expect(await client.pull('Moved', 9)).toMatchObject({ code: ResponseCode.PULL_OFFSET_MOVED, header: { nextBeginOffset: 0 } });
     expect(await client.pull('Moved', 7, { queueId: 2 })).toMatchObject({
       code: ResponseCode.PULL_OFFSET_MOVED,
       header: { nextBeginOffset: 0 },

@@ -176,7 +176,7 @@ describe('groups and failures', () => {
     const { inbox, consumer } = await consume(client);
     await eventually(async () => (await offsets.consumerOffset('G', queue)) === 1 && queuesOf(consumer).length === 4);
     await producer.send({ topic: 'T', body: '2' }, { queue });
-    expect((await inbox.until(1)).map((message) => message.body.toString())).toEqual(['2']);
+    expect((await inbox.until(2)).map((message) => message.body.toString())).toEqual(['1', '2']);
   });
 
   it('keeps the order and the offsets of a queue whose messages end out of order', async () => {

@@ -72,6 +72,8 @@ export class DelayBed {
 
   private async open(): Promise<void> {
     await this.store.open();
+    this.delays.open();
+    await this.delays.fitPositions();
     this.delays.start();
   }
 

@@ -68,7 +68,11 @@ export class DamageBed {
     await store.open();
     tables.start();
     filtering.start();
-    if (isTimed) delays.start();
+    if (isTimed) {
+      delays.open();
+      await delays.fitPositions();
+      delays.start();
+    }
     transactions.start();
   }
 

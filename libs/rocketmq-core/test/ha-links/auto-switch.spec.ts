@@ -135,12 +135,11 @@ describe('an unconfirmed record', () => {
 describe('a slave that joins', () => {
   it.each(['uncommitted', 'committed'] as const)('cuts a tail that is %s', async (tail) => {
     const { old, next } = await failOver(tail);
-    let cuts = 0;
-    await old.follow(next, 2, { onCut: () => (cuts += 1) });
+    await old.follow(next, 2);
     await bed.scheduler.advance(500, () => old.store.isReopening);
     expect(await old.bodies()).toEqual(names('both', 9));
     await bed.run();
-    expect([cuts, await old.log(), old.epochs.epochs]).toEqual([1, await next.log(), next.epochs.epochs]);
+    expect([await old.log(), old.epochs.epochs]).toEqual([await next.log(), next.epochs.epochs]);
     expect(await old.bodies()).toEqual([...names('both', 9), ...names('new', 2)]);
     expect(old.logs.some((line) => line.startsWith('error'))).toBe(tail === 'committed');
     expect(await old.findings()).toEqual([]);

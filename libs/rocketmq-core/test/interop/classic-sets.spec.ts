@@ -9,7 +9,7 @@ import { startJavaBroker, type JavaConf, type JavaServer } from '../kit/java-clu
 import { JavaDriver } from '../kit/java-driver.js';
 import { JavaTools } from '../kit/java-tools.js';
 import { TestClient } from '../broker/broker-fixture.js';
-import { ClassicSet, logDigests, settled } from '../classic-sets/classic-set.js';
+import { ClassicSet, logDigests, settled, type Member } from '../classic-sets/classic-set.js';
 import { tablesOf } from './broker-tables.js';
 
 const version = '5.5.0';
@@ -44,8 +44,7 @@ describe('a classic set with Apache', () => {
     rmSync(folder, { recursive: true, force: true });
   }, TIMEOUT_MS);
 
-  async function startApache(brokerName: string, conf: JavaConf) {
-    const storeFolder = join(folder, brokerName);
+  async function startApache(brokerName: string, conf: JavaConf, storeFolder = join(folder, brokerName)) {
     const nameServers = set.nameServer.address;
     const server = await startJavaBroker({ version, nameServers, storeFolder, conf: { ...common, brokerName, ...conf } });
     const caller = new TestClient(() => server.address, 'test');
@@ -137,6 +136,29 @@ describe('a classic set with Apache', () => {
       set.clock.aheadMs = 2 * 3_600_000;
       await slave.runAs('ASYNC_MASTER', { brokerName });
       await settled(async () => expect(await slave.bodies('timed')).toEqual(['soon', 'late']));
+    },
+    TIMEOUT_MS,
+  );
+
+  it(
+    'as successor of our slave: continues a queue whose messages that slave never had, and hands its end on',
+    async () => {
+      const brokerName = 'quiet';
+      const master = await set.add('ASYNC_MASTER', { brokerName, syncFromLastFile: true });
+      for (const body of ['a', 'b']) await master.caller.send('quiet', body);
+      for (let n = 0; n < 3; n += 1) await master.caller.send('busy', 'x'.repeat(100_000));
+      const hasEnd = ({ caller }: Member, offset: number) =>
+        settled(async () => expect((await caller.call(protocol.GetMaxOffset, { topic: 'quiet', queueId: 0 })).header).toEqual({ offset }));
+      const slave = await set.addSlave(master, { brokerName });
+      await hasEnd(slave, 2);
+      await settled(async () => expect((await slave.caller.pull('busy', 2)).code).toBe(protocol.ResponseCode.SUCCESS));
+      await Promise.all([master.stop(), slave.stop()]);
+      const sizes = { mappedFileSizeConsumeQueue: 20_000, maxHashSlotNum: 100, maxIndexNum: 10_000 };
+      const apache = await startApache(brokerName, sizes, slave.root);
+      await hasEnd(await set.add('SLAVE', { brokerName }), 2);
+      expect((await apache.caller.send('quiet', 'c')).header.queueOffset).toBe(2);
+      await settled(async () => expect((await apache.caller.pull('quiet', 2)).header).toMatchObject({ minOffset: 2, nextBeginOffset: 3 }));
+      await apache.server.kill();
     },
     TIMEOUT_MS,
   );

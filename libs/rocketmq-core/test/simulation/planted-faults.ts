@@ -1,15 +1,18 @@
 import { TimerDequeue } from '../../src/broker/delay/timer-dequeue.js';
 import { TimerEnqueue } from '../../src/broker/delay/timer-enqueue.js';
+import { GroupPositions } from '../../src/broker/pulling/group-positions.js';
 import { BootFile } from '../../src/broker/replicas/boot-file.js';
 import { SetKeeper } from '../../src/broker/replicas/set-keeper.js';
 import { TableCopyLoop } from '../../src/broker/roles/table-copy-loop.js';
+import { HALVES, OPS } from '../../src/broker/transactions/half-check.js';
 import { Transactions } from '../../src/broker/transactions/transactions.js';
 import { StateFile } from '../../src/controller/group/state-file.js';
 import { HeartbeatTable } from '../../src/controller/sets/heartbeat-table.js';
-import { TRANSACTION_GROUP } from '../../src/protocol/index.js';
+import { TIMER_TOPIC } from '../../src/protocol/index.js';
 import { LogAlignment } from '../../src/replication/log-alignment.js';
 import type { TimerProgress } from '../../src/store/index.js';
 import { ConfirmGate } from '../../src/store/replica/confirm-gate.js';
+import { QueueStarts, type QueueStart } from '../../src/store/replica/queue-starts.js';
 import { RetentionLoop } from '../../src/store/retention/retention-loop.js';
 import { StoreParts } from '../../src/store/store-parts.js';
 
@@ -92,10 +95,10 @@ export const plantedFaults = {
     })),
   'a new master skips the open transactions': () =>
     patch(Transactions, (original) => ({
-      startOf(topic: string) {
+      start() {
         const { offsets, store } = this['options'];
-        offsets.commit({ group: TRANSACTION_GROUP, topic, queueId: 0 }, store.maxQueueOffset(topic, 0));
-        return original['startOf'].call(this, topic);
+        for (const queue of [HALVES, OPS]) offsets.commit(queue, store.nextQueueOffset(queue.topic, 0));
+        original.start.call(this);
       },
     })),
   'the timer passes a tick before the messages that roll into it': () =>
@@ -106,6 +109,24 @@ export const plantedFaults = {
       },
     })),
   'a slave keeps the offsets of a deleted topic': () => patch(TableCopyLoop, () => ({ beforeDeletion: () => Promise.resolve() })),
+  'a new replica lacks the ends of expired queues': () => patch(QueueStarts, () => ({ isNeeded: () => false })),
+  'the timer skips to the end of a queue that has started again': () => {
+    const restores = [
+      patch(QueueStarts, (original) => ({
+        isNeeded(start: QueueStart) {
+          return start.topic !== TIMER_TOPIC && original.isNeeded.call(this, start);
+        },
+      })),
+      patch(TimerEnqueue, () => ({
+        fitPosition: () => false,
+        moveIntoQueue() {
+          this.queueOffset = Math.min(this.queueOffset, this['options'].store.maxQueueOffset(TIMER_TOPIC, 0));
+        },
+      })),
+    ];
+    return () => restores.forEach((restore) => restore());
+  },
+  'a consumer keeps its offset in a deleted topic': () => patch(GroupPositions, () => ({ hasMissedDeletion: () => false })),
   'retention deletes unconfirmed records': () =>
     patch(RetentionLoop, () => ({
       mayDropFirst() {

@@ -4,6 +4,7 @@ import type { Logger } from '../../src/runtime/index.js';
 import { MemoryNetwork } from '../../testing/memory-network.js';
 import { Scheduler } from '../../testing/scheduler.js';
 import { SeededRandom } from '../../testing/seeded-random.js';
+import { Aging } from './aging.js';
 import { Auditor } from './auditor.js';
 import { faultNames, faults, losses, lossNames, pick, type FaultName, type Scene } from './faults.js';
 import { CONTROLLER_PORT, Machine } from './machine.js';
@@ -29,7 +30,10 @@ const RESTORE = 'return of one from a snapshot, kill of the others';
 const SNAPSHOT_AGE_MS = 3000;
 const FAULT_DURATIONS_MS = [100, 1500, 5000, 8000];
 
-const profileNames = Object.keys(profiles) as Profile[];
+const usualProfiles: readonly Profile[] = ['plain', 'deferring', 'expiring', 'recreating'];
+
+/** A life that ages takes four times as long as the others. */
+const profileOf = (seed: number): Profile => (seed % 16 === 6 ? 'aging' : (usualProfiles[seed % usualProfiles.length] ?? 'plain'));
 
 const brokerCountOf = (seed: number) => (seed % 5 === 0 ? 5 : 3);
 
@@ -70,7 +74,7 @@ export class Simulation {
     const controllerHosts = hosts.slice(0, pick(random, [3, 5]));
     this.isVolatile = random.below(2) === 0;
     this.minInSyncReplicas = minInSyncReplicasOf(seed);
-    const profile = profileNames[seed % profileNames.length] ?? 'plain';
+    const profile = profileOf(seed);
     const config = {
       flushDiskType: this.isVolatile ? 'ASYNC_FLUSH' : 'SYNC_FLUSH',
       minInSyncReplicas: this.minInSyncReplicas,
@@ -91,7 +95,7 @@ export class Simulation {
 
   async run(): Promise<RunResult> {
     const { auditor, scheduler } = this;
-    for (const phase of [() => this.start(), () => this.disturb(), () => this.compare(), () => this.loseMachine()]) {
+    for (const phase of [() => this.start(), () => this.age(), () => this.disturb(), () => this.compare(), () => this.loseMachine()]) {
       if (auditor.violation === undefined) await phase();
     }
     const fingerprint = `${scheduler.eventCount} ${hash('sha1', Buffer.concat(this.logs()))}`;
@@ -104,6 +108,18 @@ export class Simulation {
     this.workload.start();
     // The other runs have their first faults while the set is formed.
     if (this.random.below(5) > 0) await this.awaitFullSet();
+  }
+
+  private async age(): Promise<void> {
+    const { machines, network, random, operator, auditor, workload } = this;
+    if (workload.quiet === undefined) return;
+    const steps = {
+      advance: this.advance.bind(this),
+      waitFor: this.waitFor.bind(this),
+      awaitFullSet: this.awaitFullSet.bind(this),
+      note: this.note.bind(this),
+    };
+    await new Aging({ machines, network, random, operator, auditor, workload, ...steps }, workload.quiet).run();
   }
 
   private async disturb(): Promise<void> {

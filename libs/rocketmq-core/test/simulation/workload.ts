@@ -1,9 +1,11 @@
 import { DeleteExpiredCommitlog, UpdateAndCreateTopic } from '../../src/protocol/index.js';
 import type { MemoryNetwork } from '../../testing/memory-network.js';
+import { agingConfig } from './aging.js';
 import { nameOf, type Auditor, type Sighting } from './auditor.js';
 import { DeferredLoad, deferringConfig } from './deferred-load.js';
 import { pick } from './faults.js';
 import type { Machine } from './machine.js';
+import { QuietLoad } from './quiet-load.js';
 import { RecreatedLoad } from './recreated-load.js';
 import { QUEUE_COUNT, queuesOf, Sender, TOPIC, type Queue } from './sender.js';
 
@@ -25,6 +27,7 @@ export const profiles = {
   deferring: deferringConfig,
   expiring: { fileReservedTime: 0, deleteWhen: '', cleanResourceInterval: 1000 },
   recreating: {},
+  aging: agingConfig,
 } as const;
 
 export type Profile = keyof typeof profiles;
@@ -39,6 +42,7 @@ export class Workload {
   isTopicRestored = false;
   /** Hosts that have reported a disk error of their index, which may then lack keys until the next start. */
   readonly failedIndexes = new Set<string>();
+  readonly quiet: QuietLoad | undefined;
   private readonly sender: Sender;
   private readonly deferred: DeferredLoad | undefined;
   private readonly recreated: RecreatedLoad | undefined;
@@ -52,13 +56,15 @@ export class Workload {
     private readonly profile: Profile,
   ) {
     this.sender = new Sender(network, auditor, 'm');
-    this.deferred = profile === 'deferring' ? new DeferredLoad(network, machines, auditor) : undefined;
+    this.deferred = profile === 'deferring' || profile === 'aging' ? new DeferredLoad(network, machines, auditor) : undefined;
     this.recreated = profile === 'recreating' ? new RecreatedLoad(network, machines, auditor, this) : undefined;
+    this.quiet = profile === 'aging' ? new QuietLoad(network, machines, auditor, this) : undefined;
     this.queues = [...queuesOf(TOPIC), ...(this.deferred?.queues ?? [])];
   }
 
   start(): void {
     this.recreated?.start();
+    this.quiet?.start();
     this.step();
   }
 
@@ -103,7 +109,7 @@ export class Workload {
     const { sender, deferred, profile, defers } = this;
     const { random } = this.network;
     if (defers && deferred !== undefined && random.below(2) === 0) return deferred.send(machine);
-    const isLarge = random.below(profile === 'expiring' ? 2 : 10) === 0;
+    const isLarge = random.below(profile === 'expiring' || (profile === 'aging' && !defers) ? 2 : 10) === 0;
     const isDelayed = defers && profile !== 'expiring' && random.below(4) === 0;
     const draft = { body: sender.nextBody(), ...(isLarge && { size: LARGE_SIZE }), ...(isDelayed && { deferral: { DELAY: '1' } }) };
     if ((await sender.send(machine, draft)) !== undefined && isDelayed) this.auditor.due.add(nameOf({ topic: TOPIC, body: draft.body }));

@@ -67,6 +67,7 @@ export class DelayedDelivery implements MessageHolder {
   readonly timerCounts: TopicCountTable;
   private readonly delaysMs: readonly number[];
   private readonly levelFile: JsonFile<LevelSnapshot>;
+  private readonly levelSaver: TableSaver;
   private readonly levelSaving: PersistLoop;
   private readonly countSaving: CountLoop;
   private readonly levelLoop: LevelLoop;
@@ -79,7 +80,9 @@ export class DelayedDelivery implements MessageHolder {
     this.timerCounts = new TopicCountTable(() => clock.now());
     this.delaysMs = parseDelayLevels(config.messageDelayLevel);
     this.levelFile = levelFile(files, root);
-    this.levelSaving = this.savingOfLevels();
+    const saver = (this.levelSaver = this.newLevelSaver());
+    const periodMs = config.flushDelayOffsetInterval;
+    this.levelSaving = new PersistLoop({ name: 'delay offsets', table: this.levels, saver, clock, logger, periodMs });
     this.countSaving = new CountLoop({
       counts: this.timerCounts,
       form: timerCounts,
@@ -110,12 +113,10 @@ export class DelayedDelivery implements MessageHolder {
     this.timer = config.timerWheelEnable ? new TimerLoop(timer) : undefined;
   }
 
-  private savingOfLevels(): PersistLoop {
-    const { store, clock, logger, config } = this.options;
+  private newLevelSaver(): TableSaver {
+    const { store, logger } = this.options;
     const text = () => levelFileText(this.levels.snapshot());
-    const saver = new TableSaver({ name: 'delayOffset.json', file: this.levelFile, logger, text, beforeSave: () => store.flush() });
-    const periodMs = config.flushDelayOffsetInterval;
-    return new PersistLoop({ name: 'delay offsets', table: this.levels, saver, clock, logger, periodMs });
+    return new TableSaver({ name: 'delayOffset.json', file: this.levelFile, logger, text, beforeSave: () => store.flush() });
   }
 
   /** Delay levels come first: a message with a level and a delivery time waits for its level. */
@@ -195,8 +196,16 @@ export class DelayedDelivery implements MessageHolder {
   }
 
   /** @throws Corruption when the table of levels and its backup cannot be read: a start at offset 0 would deliver all messages again */
+  open(): void {
+    const levels = this.levelFile.load();
+    if (levels !== undefined) this.levels.restore(levels);
+    this.levelSaving.start();
+    this.countSaving.start();
+    this.timer?.open();
+  }
+
+  /** Begins to deliver. A slave does not: `follow` keeps its files in a state from which a master continues. */
   start(): void {
-    this.startTables();
     this.levelLoop.start();
     this.timer?.start();
     this.warnOfIdleTimer();
@@ -208,10 +217,10 @@ export class DelayedDelivery implements MessageHolder {
     logger.log('warn', 'timerWheelEnable=false: messages that still wait in the timer are not delivered, and retention deletes them', {});
   }
 
-  /** Delivers nothing: `follow` keeps the files in a state from which `start` continues. @throws Corruption as `start` */
-  startAsSlave(): void {
-    this.startTables();
-    this.timer?.startAsSlave();
+  /** Takes positions beyond the end of their queue back, and saves them. @throws OperationFailed `io` */
+  async fitPositions(): Promise<void> {
+    const isUnsaved = this.levelLoop.fitPositions() || this.levelSaver.failing;
+    await Promise.all([this.timer?.fitPosition(), isUnsaved ? this.levelSaver.save() : undefined]);
   }
 
   /** The log must have all messages that the master had delivered at this progress. */
@@ -220,13 +229,6 @@ export class DelayedDelivery implements MessageHolder {
     if (timer === undefined) return;
     await this.timer?.follow(timer);
     this.timerCounts.replace(timer.counts);
-  }
-
-  private startTables(): void {
-    const levels = this.levelFile.load();
-    if (levels !== undefined) this.levels.restore(levels);
-    this.levelSaving.start();
-    this.countSaving.start();
   }
 
   async stop(): Promise<void> {

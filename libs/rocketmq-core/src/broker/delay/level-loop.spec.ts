@@ -142,15 +142,15 @@ describe('delay levels', () => {
   });
 
   it.each([
-    ['behind', 7, 3],
-    ['before', -1, 0],
-  ])('corrects an offset %s its queue', async (_, wrong, right) => {
+    ['behind', 7],
+    ['before', -1],
+  ])('goes to the start of its queue from an offset %s it', async (_, wrong) => {
     await loop.stop();
     await Promise.all(['a', 'b', 'c'].map((body) => send(body, 3)));
     levels.moveTo(3, wrong);
     loop = newLoop();
     loop.start();
-    expect(levels.offsetOf(3)).toBe(right);
+    expect(levels.offsetOf(3)).toBe(0);
     expect(logged).toHaveLength(1);
   });
 

@@ -1,5 +1,6 @@
 import { SCHEDULE_TOPIC } from '../../protocol/index.js';
 import { Loop } from '../../runtime/index.js';
+import { positionInQueue } from '../tables/position-in-queue.js';
 import { LevelDelivery, type LevelDeliveryParts } from './level-delivery.js';
 import { levelOfQueue, queueOfLevel } from './level-redirect.js';
 
@@ -40,7 +41,7 @@ export class LevelLoop {
   start(): void {
     this.deliveries = this.delaysInUse().map((delayMs, i) => new LevelDelivery(this.options, i + 1, delayMs));
     this.loops = this.deliveries.map((delivery, i) => this.loopOf(delivery, i + 1));
-    this.correctOffsets();
+    this.correctOffsets(() => true);
     for (const loop of this.loops) loop.start();
   }
 
@@ -49,17 +50,24 @@ export class LevelLoop {
     await Promise.all(this.loops.map((loop) => loop.stop()));
   }
 
-  /** An offset outside its queue would stop the level for good. As Java: ScheduleMessageService.correctDelayOffset. */
-  private correctOffsets(): void {
+  /**
+   * An offset beyond the end of its queue would stop the level, and then skip messages.
+   * @returns whether an offset has changed
+   */
+  fitPositions(): boolean {
+    return this.correctOffsets((from, to) => to < from);
+  }
+
+  // As Java: ScheduleMessageService.correctDelayOffset.
+  private correctOffsets(isWanted: (from: number, to: number) => boolean): boolean {
     const { levels, store, logger } = this.options;
-    for (let level = 1; level <= this.deliveries.length; level++) {
-      const queueOffset = levels.offsetOf(level);
-      const min = store.minQueueOffset(SCHEDULE_TOPIC, queueOfLevel(level));
-      const max = store.maxQueueOffset(SCHEDULE_TOPIC, queueOfLevel(level));
-      if (queueOffset === undefined || (queueOffset >= min && queueOffset <= max)) continue;
-      const corrected = Math.min(Math.max(queueOffset, min), max);
-      logger.log('error', `delay level ${level}: offset ${queueOffset} is outside its queue, continuing at ${corrected}`, { min, max });
+    const { changes } = levels;
+    for (const [level, queueOffset] of levels.snapshot().offsets) {
+      const corrected = positionInQueue(queueOffset, store, { topic: SCHEDULE_TOPIC, queueId: queueOfLevel(level) });
+      if (corrected === queueOffset || !isWanted(queueOffset, corrected)) continue;
+      logger.log('error', `delay level ${level}: offset ${queueOffset} is outside its queue, continuing at ${corrected}`, {});
       levels.moveTo(level, corrected);
     }
+    return levels.changes !== changes;
   }
 }

@@ -3,13 +3,14 @@ import type { Logger } from '../../runtime/index.js';
 import type { MessageStore, TimerFiles, TimerProgress, TimerStart } from '../../store/index.js';
 import type { QueueReader } from '../sending/queue-reader.js';
 import type { Delivery } from './delivery.js';
+import { positionInQueue } from '../tables/position-in-queue.js';
 import type { TopicCountTable } from '../tables/topic-count-table.js';
 import { deliveredDraft, NEVER_ENQUEUED } from './timer-drafts.js';
 import { isRecall } from './timer-recalls.js';
 
 export interface TimerEnqueueOptions {
   readonly files: TimerFiles;
-  readonly store: Pick<MessageStore, 'minQueueOffset' | 'maxQueueOffset'>;
+  readonly store: Pick<MessageStore, 'minQueueOffset' | 'maxQueueOffset' | 'nextQueueOffset'>;
   readonly reader: Pick<QueueReader, 'read'>;
   readonly delivery: Delivery;
   readonly counts: TopicCountTable;
@@ -43,11 +44,26 @@ export class TimerEnqueue {
 
   constructor(private readonly options: TimerEnqueueOptions) {}
 
-  startAt(start: TimerStart | undefined, queueEnd = this.options.store.maxQueueOffset(TIMER_TOPIC, 0)): void {
-    const { store, logger } = this.options;
+  startAt(start: TimerStart | undefined): void {
     this.start = start;
-    const wanted = start?.queueOffset ?? store.minQueueOffset(TIMER_TOPIC, 0);
-    this.queueOffset = Math.min(Math.max(wanted, store.minQueueOffset(TIMER_TOPIC, 0)), queueEnd);
+    this.queueOffset = start?.queueOffset ?? this.options.store.minQueueOffset(TIMER_TOPIC, 0);
+  }
+
+  /** Messages that wait in the wheel already may then be delivered twice. @returns whether the offset has gone back */
+  fitPosition(): boolean {
+    const { start } = this;
+    const end = this.options.store.nextQueueOffset(TIMER_TOPIC, 0);
+    if (this.queueOffset <= end) return false;
+    this.moveIntoQueue();
+    // The next messages take offsets that count as passed.
+    this.start = start && { ...start, deliveredBelow: Math.min(start.deliveredBelow, end) };
+    return true;
+  }
+
+  moveIntoQueue(): void {
+    const { store, logger } = this.options;
+    const wanted = this.queueOffset;
+    this.queueOffset = positionInQueue(wanted, store, { topic: TIMER_TOPIC, queueId: 0 });
     if (this.queueOffset === wanted) return;
     logger.log('warn', `timer: offset ${wanted} is outside its queue, continuing at ${this.queueOffset}`);
   }
@@ -86,8 +102,10 @@ export class TimerEnqueue {
     const { reader, files } = this.options;
     while (this.queueOffset < master.queueOffset && this.behind > 0) {
       const maxMessages = Math.min(BATCH_MESSAGES, master.queueOffset - this.queueOffset);
-      const read = await reader.read({ topic: TIMER_TOPIC, queueId: 0, queueOffset: this.queueOffset, maxMessages });
-      if (read.nextOffset <= this.queueOffset) return;
+      const { queueOffset } = this;
+      const read = await reader.read({ topic: TIMER_TOPIC, queueId: 0, queueOffset, maxMessages });
+      // `fitPosition` may have run during the read.
+      if (read.nextOffset <= queueOffset || this.queueOffset !== queueOffset) return;
       for (const message of read.messages.filter((one) => this.isNew(one))) {
         const entry = { outMs: outMsOfMessage(message), writeTimeMs: this.storeTickOf(message) };
         if ((files.rolledOutMs(entry) ?? entry.outMs) >= master.readTimeMs) this.add(message, entry.writeTimeMs);

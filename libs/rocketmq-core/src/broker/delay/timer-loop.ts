@@ -1,5 +1,5 @@
 import { TIMER_TOPIC, type MessageExt } from '../../protocol/index.js';
-import { Loop, type Clock, type Logger } from '../../runtime/index.js';
+import { Loop, SerialQueue, type Clock, type Logger } from '../../runtime/index.js';
 import type { MessageStore, TimerFiles, TimerProgress, TimerStart } from '../../store/index.js';
 import type { StatsTable } from '../stats/stats-table.js';
 import type { MessageWriter } from '../sending/message-writer.js';
@@ -49,6 +49,8 @@ export class TimerLoop {
   private dueBeforeMs = 0;
   /** The next value of `dueBeforeMs`, and the end of the timer's queue when that tick had come. */
   private pending: { readonly tickMs: number; readonly queueEnd: number } | undefined;
+  private readonly flushes = new SerialQueue();
+  private isRewindUnsaved = false;
   private stopped = false;
   private startedMs = 0;
 
@@ -64,16 +66,18 @@ export class TimerLoop {
     this.flushing = new Loop({ name: 'saving of the timer', clock, logger, periodMs: options.flushIntervalMs, run: () => this.flush() });
   }
 
-  /** @throws Corruption for files of other lengths than the configured ones */
+  /** Begins to deliver, after `open` and `fitPosition`. The timer of a slave moves only by `follow`. */
   start(): void {
-    this.open();
+    this.enqueue.moveIntoQueue();
     this.loop.start();
   }
 
-  /** The timer moves only by `follow`. @throws Corruption as `start` */
-  startAsSlave(): void {
-    // A slave hides unconfirmed messages, so the end of its queue is no limit for the saved offset.
-    this.open(Infinity);
+  /** Takes an offset beyond the end of the queue back, and saves it. @throws OperationFailed `io` */
+  async fitPosition(): Promise<void> {
+    if (this.enqueue.fitPosition()) this.isRewindUnsaved = true;
+    if (!this.isRewindUnsaved) return;
+    await this.flush();
+    this.isRewindUnsaved = false;
   }
 
   /** Brings the wheel to the state of the master's: without what the master has delivered, with what waits there. */
@@ -103,11 +107,12 @@ export class TimerLoop {
     }
   }
 
-  private open(queueEnd?: number): void {
+  /** @throws Corruption for files of other lengths than the configured ones */
+  open(): void {
     const { files, store } = this.options;
     // Nothing is appended before this call: a message could get the physical offset of one that a power failure has removed.
     const start = files.open((unit) => messageOfUnit(unit, store.recordAt(unit.physicalOffset))?.queueOffset, store.maxPhysicalOffset);
-    this.enqueue.startAt(start, queueEnd);
+    this.enqueue.startAt(start);
     this.startedMs = this.options.clock.monotonic();
     this.writeTimeMs = this.presentTick();
     this.dequeue.readTimeMs = this.readFromMs(start);
@@ -210,7 +215,11 @@ export class TimerLoop {
     this.pending = undefined;
   }
 
-  private async flush(): Promise<void> {
+  private flush(): Promise<void> {
+    return this.flushes.run(() => this.flushNow());
+  }
+
+  private async flushNow(): Promise<void> {
     const { files, store, clock } = this.options;
     const progress = { readTimeMs: this.dequeue.readTimeMs, queueOffset: this.enqueue.queueOffset };
     await files.flush(progress, () => store.flush(), clock.now());

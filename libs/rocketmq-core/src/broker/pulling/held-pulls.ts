@@ -93,6 +93,10 @@ export class HeldPulls implements ArrivalListener {
     for (const one of [...(this.queues.get(topic)?.get(queueId) ?? [])]) this.wake(one);
   }
 
+  wakeTopic(topic: string): void {
+    for (const queueId of this.queues.get(topic)?.keys() ?? []) this.wakeQueue(topic, queueId);
+  }
+
   wakeAll(): void {
     for (const held of this.byPeer.values()) for (const one of [...held]) this.wake(one);
   }

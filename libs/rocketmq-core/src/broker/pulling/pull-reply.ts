@@ -1,6 +1,7 @@
 import { MASTER_ID, ResponseCode, type PullMessage, type SubscriptionGroupConfig, type TopicConfig } from '../../protocol/index.js';
 import type { Reply } from '../../remoting/index.js';
 import type { GetOutcome, GetStatus, MessageStore } from '../../store/index.js';
+import type { QueuePosition } from '../tables/offset-table.js';
 
 /** An empty queue is not an error for a consumer at offset 0. Other consumers are moved to the beginning of the queue. */
 function emptyQueueCode(queueOffset: number): number {
@@ -51,19 +52,20 @@ export function pullReply(
   return { code: codes[outcome.status](queueOffset), remark: remarks[outcome.status], header, body, release: outcome.release };
 }
 
-/** The answer after an offset reset: the consumer continues at the new offset. */
+/** Makes the consumer continue at another offset. @param admitted undefined when the topic does not exist */
 export function movedReply(
-  nextBeginOffset: number,
-  { topic, group, queueId }: { readonly topic: TopicConfig; readonly group: SubscriptionGroupConfig; readonly queueId: number },
+  { nextBeginOffset, remark }: { readonly nextBeginOffset: number; readonly remark: 'OFFSET_RESET' | 'OFFSET_OVERFLOW_BADLY' },
+  { topic, queueId }: QueuePosition,
   store: Pick<MessageStore, 'minQueueOffset' | 'maxQueueOffset'>,
+  admitted?: { readonly topic: TopicConfig; readonly group: SubscriptionGroupConfig },
 ): Reply<typeof PullMessage> {
   const header = {
     suggestWhichBrokerId: MASTER_ID,
     nextBeginOffset,
-    minOffset: store.minQueueOffset(topic.topicName, queueId),
-    maxOffset: store.maxQueueOffset(topic.topicName, queueId),
-    topicSysFlag: topic.topicSysFlag,
-    groupSysFlag: group.groupSysFlag,
+    minOffset: store.minQueueOffset(topic, queueId),
+    maxOffset: store.maxQueueOffset(topic, queueId),
+    topicSysFlag: admitted?.topic.topicSysFlag ?? 0,
+    groupSysFlag: admitted?.group.groupSysFlag ?? 0,
   };
-  return { code: ResponseCode.PULL_OFFSET_MOVED, remark: 'OFFSET_RESET', header };
+  return { code: ResponseCode.PULL_OFFSET_MOVED, remark, header };
 }

@@ -44,6 +44,7 @@ type ConsumingParts = Pick<
   | 'logger'
   | 'offsets'
   | 'offsetsSaved'
+  | 'positions'
   | 'stats'
   | 'store'
   | 'topics'
@@ -77,27 +78,33 @@ export const consumingRequests = {
   ),
 
   /** As Java: ConsumerManageProcessor.updateConsumerOffset. */
-  UpdateConsumerOffset: serve(UpdateConsumerOffset, 'consumerManage', anyBroker, ({ header }, { groups, topics, offsets }) => {
-    const group = need(header, 'consumerGroup');
-    const topic = need(header, 'topic');
-    if (groups.find(group) === undefined) {
-      throw new RequestRejected(ResponseCode.SUBSCRIPTION_GROUP_NOT_EXIST, `Group ${group} not exist!`);
-    }
-    const topicConfig = topics.find(topic);
-    if (topicConfig === undefined) throw new RequestRejected(ResponseCode.TOPIC_NOT_EXIST, `Topic ${topic} not exist!`);
-    const { queueId, commitOffset } = header;
-    // Java takes any queue id; each would stay in the table and its file for good.
-    if (queueId === undefined || queueId < 0 || queueId >= Math.max(topicConfig.readQueueNums, topicConfig.writeQueueNums)) {
-      throw new RequestRejected(ResponseCode.INVALID_PARAMETER, `topic[${topic}] has no queue ${String(queueId)}`);
-    }
-    if (commitOffset === undefined || commitOffset < 0) {
-      throw new RequestRejected(ResponseCode.INVALID_PARAMETER, `${String(commitOffset)} is not a valid offset`);
-    }
-    const position = { group, topic, queueId };
-    if (offsets.isReset(position)) return { code: ResponseCode.SUCCESS, remark: 'Offset has been previously reset' };
-    offsets.commit(position, commitOffset);
-    return { code: ResponseCode.SUCCESS };
-  }),
+  UpdateConsumerOffset: serve(
+    UpdateConsumerOffset,
+    'consumerManage',
+    anyBroker,
+    ({ header, peer }, { groups, topics, offsets, positions }) => {
+      const group = need(header, 'consumerGroup');
+      const topic = need(header, 'topic');
+      if (groups.find(group) === undefined) {
+        throw new RequestRejected(ResponseCode.SUBSCRIPTION_GROUP_NOT_EXIST, `Group ${group} not exist!`);
+      }
+      const topicConfig = topics.find(topic);
+      if (topicConfig === undefined) throw new RequestRejected(ResponseCode.TOPIC_NOT_EXIST, `Topic ${topic} not exist!`);
+      const { queueId, commitOffset } = header;
+      // Java takes any queue id; each would stay in the table and its file for good.
+      if (queueId === undefined || queueId < 0 || queueId >= Math.max(topicConfig.readQueueNums, topicConfig.writeQueueNums)) {
+        throw new RequestRejected(ResponseCode.INVALID_PARAMETER, `topic[${topic}] has no queue ${String(queueId)}`);
+      }
+      if (commitOffset === undefined || commitOffset < 0) {
+        throw new RequestRejected(ResponseCode.INVALID_PARAMETER, `${String(commitOffset)} is not a valid offset`);
+      }
+      const position = { group, topic, queueId };
+      if (offsets.isReset(position)) return { code: ResponseCode.SUCCESS, remark: 'Offset has been previously reset' };
+      if (!positions.acceptsCommit(peer, position, commitOffset)) return { code: ResponseCode.SUCCESS, remark: 'The offset is outdated' };
+      offsets.commit(position, commitOffset);
+      return { code: ResponseCode.SUCCESS };
+    },
+  ),
 
   InvokeBrokerToResetOffset: serveWith(InvokeBrokerToResetOffset, 'admin', anyBrokerChange, invokeBrokerToResetOffset),
 

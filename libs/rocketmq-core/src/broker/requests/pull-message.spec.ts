@@ -1,7 +1,10 @@
 import { deferred } from '../../base/index.js';
 import { ResponseCode, type PullMessage } from '../../protocol/index.js';
 import type { Request } from '../../remoting/index.js';
+import { silentLogger } from '../../runtime/index.js';
 import type { GetOutcome } from '../../store/index.js';
+import { ConsumerTable } from '../clients/consumer-table.js';
+import { GroupPositions } from '../pulling/group-positions.js';
 import { OffsetTable } from '../tables/offset-table.js';
 import { PullFlag, type AdmittedPull } from '../pulling/pull-admission.js';
 import { StatsTable } from '../stats/stats-table.js';
@@ -22,11 +25,13 @@ const nothing: GetOutcome = {
 function setUp(peer = {}) {
   const offsets = new OffsetTable(() => 0);
   const read = deferred<GetOutcome>();
+  const store = { get: () => read.promise, minQueueOffset: () => 0, maxQueueOffset: () => 100, nextQueueOffset: () => 100 };
   const handler = pullMessage({
-    store: { get: () => read.promise, minQueueOffset: () => 0, maxQueueOffset: () => 100 },
+    store,
     admit: () =>
       ({ kind: 'admitted', group: { groupName: 'G' }, topic: newTopicConfig('T', 1), queueId: 0, filter: {} }) as unknown as AdmittedPull,
     offsets,
+    positions: new GroupPositions({ store, offsets, consumers: new ConsumerTable(), hasSlave: () => false, logger: silentLogger }),
     held: { hold: () => false } as never,
     stats: new StatsTable('C', () => 0),
     clock: { monotonic: () => 0 },

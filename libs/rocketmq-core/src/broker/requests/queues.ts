@@ -54,7 +54,7 @@ export const queueRequests = {
       const topic = need(header, 'topic');
       const { queueId = 0, index = 0, count = 0, consumerGroup } = header;
       const { readQueueNums = 0, writeQueueNums = 0 } = topics.find(topic) ?? {};
-      if (queueId < 0 || queueId >= Math.max(readQueueNums, writeQueueNums)) {
+      if (queueId < 0 || (queueId >= Math.max(readQueueNums, writeQueueNums) && store.maxQueueOffset(topic, queueId) === 0)) {
         return { code: ResponseCode.SYSTEM_ERROR, remark: `${queueId}@${topic} is not exist!` };
       }
       const minQueueIndex = store.minQueueOffset(topic, queueId);

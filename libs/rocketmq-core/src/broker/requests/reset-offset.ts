@@ -182,6 +182,7 @@ async function offsetInOneQueue(store: ResetStore, position: ResetPosition, queu
   if (offset === undefined || offset === -1) return offsetAtTime(store, position, queueId);
   const min = store.minQueueOffset(topic, queueId);
   const max = store.maxQueueOffset(topic, queueId);
-  if (offset >= min && offset <= max + 1) return offset;
+  // Java accepts one beyond the end, from where the next pull would lead to the start of the queue.
+  if (offset >= min && offset <= max + 1) return Math.min(offset, max);
   throw new RequestRejected(ResponseCode.SYSTEM_ERROR, `Target offset ${offset} not in consume queue range [${min}-${max}]`);
 }

@@ -5,7 +5,7 @@ import type { Timer } from '../../runtime/index.js';
 import { closedHaPortReason, haPortOf } from '../config/ha-port.js';
 import { parseOffsets } from '../tables/table-files.js';
 import type { LockCopies, MasterLink } from './assignment.js';
-import { fitTablesToLog, mergeOffsets } from './promotion.js';
+import { fitOwnPositions, fitTablesToLog, mergeOffsets } from './promotion.js';
 import { callsTo, membersOf, type Call } from './replica-calls.js';
 import { RoleFile } from './role-file.js';
 import type { RoleParts } from './role-parts.js';
@@ -38,11 +38,15 @@ export class MasterRole implements Role {
   }
 
   stages(): readonly Stage[] {
-    const { delays, transactions } = this.parts;
+    const { delays, transactions, logger } = this.parts;
+    // A broker with a full disk must still start, so that its messages can be consumed.
+    const logUnsaved = (error: unknown) => logger.log('error', 'corrected positions could not be saved', { error: messageOf(error) });
     return [
       { name: 'tables of the set', start: () => this.takeOverTables(), stop: () => this.endCalls() },
       { name: 'replication', start: () => this.startLink(), stop: () => this.drainAndStopLink() },
-      { name: 'delayed delivery', start: () => delays.start(), stop: () => delays.stop() },
+      { name: 'delayed messages', start: () => delays.open(), stop: () => delays.stop() },
+      { name: 'positions', start: () => fitOwnPositions(this.parts).catch(logUnsaved), stop: () => undefined },
+      { name: 'delayed delivery', start: () => delays.start(), stop: () => undefined },
       { name: 'transactions', start: () => transactions.start(), stop: () => transactions.stop() },
       { name: 'last writes', start: () => undefined, stop: (leftMs) => this.stopLinkWithin(Math.min(leftMs, LAST_WRITES_MS)) },
     ];

@@ -73,6 +73,10 @@ export class ProgressCopy {
     await delays.follow(waiting);
   }
 
+  dropWaiting(): void {
+    this.waiting = undefined;
+  }
+
   /** Offsets that are on their way from the master must not be used. */
   outdateOffsets(): void {
     this.outdatings += 1;

@@ -7,11 +7,23 @@ type Parts = Pick<RoleParts, 'store' | 'tables' | 'isSystem' | 'logger'>;
 
 /** A slave copies tables and log separately, so either may be ahead when it becomes the master. Makes the tables fit the log. */
 export async function fitTablesToLog(parts: Parts): Promise<void> {
-  const { topicSaver, offsetSaver } = parts.tables;
   restoreTopics(parts);
-  // Saved before the first append, after which an offset that is too high can no longer be recognised.
-  if (clampOffsets(parts)) await offsetSaver.save();
-  await topicSaver.settled();
+  await parts.tables.topicSaver.settled();
+}
+
+/**
+ * Takes the positions of delay levels, timer and transaction checks back that lie beyond the ends of their queues. They are saved before the
+ * queues grow, after which a position that is too high can no longer be recognised.
+ * @throws OperationFailed `io`
+ */
+export async function fitOwnPositions({
+  delays,
+  transactions,
+  tables,
+}: Pick<RoleParts, 'delays' | 'transactions' | 'tables'>): Promise<void> {
+  const { offsetSaver } = tables;
+  const isUnsaved = transactions.fitPositions() || offsetSaver.failing;
+  await Promise.all([delays.fitPositions(), isUnsaved ? offsetSaver.save() : undefined]);
 }
 
 /** Without its topic, consumers could not read an acknowledged message. */
@@ -22,16 +34,6 @@ function restoreTopics({ store, tables: { topics }, isSystem, logger }: Parts): 
     topics.put(newTopicConfig(topic, queues));
     logger.log('warn', 'a topic was restored from its messages: check its number of queues and its attributes', { topic, queues });
   }
-}
-
-/** A group with an offset beyond the end of a queue would skip the next messages. @returns whether an offset has changed */
-function clampOffsets({ store, tables: { offsets } }: Parts): boolean {
-  const { changes } = offsets;
-  for (const [position, queueOffset] of positionsOf(offsets.snapshot())) {
-    const end = store.maxQueueOffset(position.topic, position.queueId);
-    if (queueOffset > end) offsets.commit(position, end);
-  }
-  return offsets.changes !== changes;
 }
 
 /** Takes the progress that groups have made at a slave while this master was away: the larger offsets, unless one side has missed a reset. */

@@ -13,8 +13,8 @@ import type { RoleParts } from './role-parts.js';
 /** As Java: the requests of BrokerOuterAPI. */
 const TIMEOUT_MS = 3000;
 
-/** Sends a request to one broker of the set. @throws OperationFailed, with the reason `refused` for any answer but SUCCESS */
-export type Call = <C extends Command>(command: C, header: HeaderOf<C['request']>) => Promise<Answer<C>>;
+/** Sends a request to one broker of the set. @throws OperationFailed, with the reason `refused` for any answer but SUCCESS and `acceptedCode` */
+export type Call = <C extends Command>(command: C, header: HeaderOf<C['request']>, acceptedCode?: number) => Promise<Answer<C>>;
 
 function succeeded<C extends Command>(command: C, answer: Answer<C>): Answer<C> {
   if (answer.code === ResponseCode.SUCCESS) return answer;
@@ -22,7 +22,10 @@ function succeeded<C extends Command>(command: C, answer: Answer<C>): Answer<C> 
 }
 
 export function callsTo(address: string, { client }: Pick<RoleParts, 'client'>, signal: AbortSignal): Call {
-  return async (command, header) => succeeded(command, await client.invoke(address, command, header, { timeoutMs: TIMEOUT_MS, signal }));
+  return async (command, header, acceptedCode) => {
+    const answer = await client.invoke(address, command, header, { timeoutMs: TIMEOUT_MS, signal });
+    return answer.code === acceptedCode ? answer : succeeded(command, answer);
+  };
 }
 
 /** The registered brokers of this set: their addresses by id. @throws OperationFailed when no name server answers */

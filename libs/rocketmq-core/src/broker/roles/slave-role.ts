@@ -27,7 +27,7 @@ export class SlaveRole implements Role {
   stages(): readonly Stage[] {
     const { delays } = this.parts;
     return [
-      { name: 'delayed messages', start: () => delays.startAsSlave(), stop: () => delays.stop() },
+      { name: 'delayed messages', start: () => delays.open(), stop: () => delays.stop() },
       { name: 'table copies', start: () => this.copies.start(), stop: () => this.copies.stop() },
       { name: 'replication', start: () => this.startLink(), stop: () => this.link?.stop() },
       { name: 'lookup of the master', start: () => this.lookup.start(), stop: () => this.lookup.stop() },

@@ -3,8 +3,10 @@ import type { TableGate } from '../../replication/index.js';
 import { Loop } from '../../runtime/index.js';
 import type { TopicListener } from '../../store/index.js';
 import { ConfigCopy } from './config-copy.js';
+import { fitOwnPositions } from './promotion.js';
 import { ProblemLog } from './problem-log.js';
 import { masterLogEnd, ProgressCopy } from './progress-copy.js';
+import { copyQueueEnds } from './queue-end-copy.js';
 import { callsTo, type Call } from './replica-calls.js';
 import type { RoleParts } from './role-parts.js';
 import { type SettingDifferences, settingDifferences } from './shared-settings.js';
@@ -34,6 +36,11 @@ export class TableCopyLoop implements TableGate {
   private source: Source | undefined;
   /** The log has one writer, so it waits for one thing at a time. A round ends only a wait that began before it. */
   private wait: { readonly for: 'topics' | 'tables'; readonly end: () => void } | undefined;
+  /** Set until a copy of the queue ends succeeds that began after this request. */
+  private endsRequest: { readonly resolve?: () => void; readonly reject?: (error: unknown) => void } | undefined;
+  /** Never rejects. It takes a request for each topic, so no round waits for it. */
+  private endsCopy: Promise<void> | undefined;
+  private readonly endsProblems: ProblemLog;
   private readonly problems: ProblemLog;
   private readonly loop: Loop;
 
@@ -44,6 +51,7 @@ export class TableCopyLoop implements TableGate {
   ) {
     const { clock, logger } = parts;
     this.problems = new ProblemLog(logger, 'tables of the master were not copied');
+    this.endsProblems = new ProblemLog(logger, 'the ends of the queues of the master were not copied');
     this.loop = new Loop({ name: 'copying of tables', clock, logger, periodMs: PERIOD_MS, run: () => this.run() });
   }
 
@@ -54,7 +62,7 @@ export class TableCopyLoop implements TableGate {
 
   get problem(): string | undefined {
     const [difference] = this.source?.differences?.values() ?? [];
-    return difference ?? this.problems.problem;
+    return difference ?? this.problems.problem ?? this.endsProblems.problem;
   }
 
   start(): void {
@@ -65,6 +73,7 @@ export class TableCopyLoop implements TableGate {
     this.source?.left.abort();
     this.wait?.end();
     await this.loop.stop();
+    await this.endsCopy;
     await this.source?.progress.applyReached();
   }
 
@@ -76,6 +85,25 @@ export class TableCopyLoop implements TableGate {
 
   copied(): Promise<void> {
     return this.waitFor('tables');
+  }
+
+  queueEndsCopied(): Promise<void> {
+    return new Promise((resolve, reject) => {
+      this.endsRequest = { resolve, reject };
+      this.loop.kick();
+    });
+  }
+
+  /** Each connection asks for the ends again: an earlier release has not copied them, and a classic slave does not wait for them. */
+  aligned(): Promise<void> {
+    this.endsRequest = {};
+    return this.afterDeletion();
+  }
+
+  /** Progress that was read before queues became shorter may point beyond their ends too. */
+  afterDeletion(): Promise<void> {
+    this.source?.progress.dropWaiting();
+    return fitOwnPositions(this.parts);
   }
 
   /** A message waits for its topic: a promoted slave could restore neither the empty queues nor the attributes from the log. */
@@ -133,7 +161,7 @@ export class TableCopyLoop implements TableGate {
   /** A table that fails does not hold up the others. @returns the first problem */
   private async copy(source: Source): Promise<string | undefined> {
     const { store, users, config } = this.parts;
-    const { wait } = this;
+    const { wait, endsRequest } = this;
     const ownEnd = store.maxPhysicalOffset;
     source.logEnd = await masterLogEnd(source.call);
     // A master that has lost its disk must not empty the tables of the last copy.
@@ -142,6 +170,7 @@ export class TableCopyLoop implements TableGate {
     const needed = [topics, source.config.copyGroups(), source.progress.copy()];
     const results = await Promise.allSettled([
       ...needed,
+      topics.then(() => this.startEndsCopy(source, endsRequest)),
       topics.then(() => source.config.copyDeletions((topic) => this.beforeDeletion(topic))),
       this.compareSettings(source),
       // Without TLS this copy always fails for the passwords, and the slave must join nevertheless.
@@ -153,6 +182,22 @@ export class TableCopyLoop implements TableGate {
     if (hasSameSegments && results.slice(0, needed.length).every(({ status }) => status === 'fulfilled')) wait?.end();
     const failed = results.find((result) => result.status === 'rejected');
     return failed && messageOf(failed.reason);
+  }
+
+  private startEndsCopy({ call, left }: Source, request: TableCopyLoop['endsRequest']): void {
+    if (request === undefined || request !== this.endsRequest) return;
+    const onCopied = () => {
+      if (request === this.endsRequest) this.endsRequest = undefined;
+      this.endsProblems.note(undefined);
+      request.resolve?.();
+    };
+    const onFailed = (error: unknown) => {
+      request.reject?.(error);
+      if (!left.signal.aborted) this.endsProblems.note(messageOf(error));
+    };
+    this.endsCopy ??= copyQueueEnds(call, this.parts)
+      .then(onCopied, onFailed)
+      .finally(() => (this.endsCopy = undefined));
   }
 
   private async compareSettings(source: Source): Promise<void> {

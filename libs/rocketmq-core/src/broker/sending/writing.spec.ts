@@ -51,7 +51,7 @@ describe('internal writes and reads of the broker', () => {
     expect(first).toMatchObject({ nextOffset: 40, minOffset: 0, maxOffset: 50 });
     expect((await read('T', first.nextOffset)).messages).toHaveLength(10);
     expect(await read('T', 50)).toMatchObject({ messages: [], nextOffset: 50 });
-    expect(await read('T', 70)).toMatchObject({ messages: [], nextOffset: 50 });
+    expect(await read('T', 70)).toMatchObject({ messages: [], nextOffset: 0 });
     expect(store.figures()).toMatchObject({ getMessageCount: 0, getFoundTimes: 0, getMissTimes: 0 });
   });
 

@@ -152,6 +152,15 @@ export class OffsetTable {
     return [...this.offsets.keys()].filter((key) => key.startsWith(start)).flatMap((key) => partsOf(key)?.group ?? []);
   }
 
+  /** The queues of a topic in which groups have committed or pulled. */
+  readersOf(topic: string): QueuePosition[] {
+    const ofTopic = [...this.offsets, ...this.pulled].filter(([key]) => key.startsWith(keyOf(topic, '')));
+    return ofTopic.flatMap(([key, queues]) => {
+      const pair = partsOf(key);
+      return pair === undefined ? [] : [...queues.keys()].map((queueId) => ({ ...pair, queueId }));
+    });
+  }
+
   pairs(): { topic: string; group: string }[] {
     return [...this.offsets.keys()].flatMap((key) => partsOf(key) ?? []);
   }

@@ -1,14 +1,6 @@
 import type { RequestCheck } from '../../auth/index.js';
 import { isProtocolViolation, RequestRejected } from '../../base/index.js';
-import {
-  decodeRecord,
-  ResponseCode,
-  TRANS_CHECK_MAX_TIME_TOPIC,
-  TRANS_HALF_TOPIC,
-  TRANS_OP_HALF_TOPIC,
-  TRANSACTION_GROUP,
-  type MessageExt,
-} from '../../protocol/index.js';
+import { decodeRecord, ResponseCode, TRANS_CHECK_MAX_TIME_TOPIC, type MessageExt } from '../../protocol/index.js';
 import type { Clock, FileSystem, Logger, Loop } from '../../runtime/index.js';
 import type { AppendOutcome, MessageDraft, MessageStore } from '../../store/index.js';
 import type { ProducerTable } from '../clients/producer-table.js';
@@ -19,12 +11,13 @@ import type { MessageWriter } from '../sending/message-writer.js';
 import type { MessageHolder, OwedScan } from '../sending/owed-scan.js';
 import type { QueueReader } from '../sending/queue-reader.js';
 import { CountLoop, transactionCounts } from '../tables/count-loop.js';
-import type { OffsetTable } from '../tables/offset-table.js';
+import type { OffsetTable, QueuePosition } from '../tables/offset-table.js';
+import { positionInQueue } from '../tables/position-in-queue.js';
 import type { TopicTable } from '../tables/topic-table.js';
 import { CheckBack } from './check-back.js';
 import { checkLoop } from './check-loop.js';
-import { HalfCheck } from './half-check.js';
-import { HALF_QUEUE, halfOf, halfProblem, halfTargetOf } from './half-message.js';
+import { HalfCheck, HALVES, OPS } from './half-check.js';
+import { halfOf, halfProblem, halfTargetOf } from './half-message.js';
 import { HalfTable } from './half-table.js';
 import { OpBatchLoop } from './op-batch-loop.js';
 import { TransactionCountTable } from './transaction-count-table.js';
@@ -33,7 +26,7 @@ export interface TransactionsOptions {
   readonly config: BrokerConfig;
   /** Folder of the store. */
   readonly root: string;
-  readonly store: Pick<MessageStore, 'figures' | 'findRecord' | 'maxQueueOffset'>;
+  readonly store: Pick<MessageStore, 'figures' | 'findRecord' | 'minQueueOffset' | 'nextQueueOffset'>;
   readonly writer: MessageWriter;
   readonly reader: QueueReader;
   readonly offsets: OffsetTable;
@@ -100,8 +93,7 @@ export class Transactions implements MessageHolder {
 
   start(): void {
     // After a restart, a producer that ends an older copy gets an error, and the broker asks about the newest copy.
-    this.halves.setDoneBelow(this.startOf(TRANS_HALF_TOPIC));
-    this.startOf(TRANS_OP_HALF_TOPIC);
+    this.halves.setDoneBelow(Math.max(0, this.options.offsets.query(HALVES)));
     this.counting.start();
     this.ops.start();
     this.checking.start();
@@ -143,16 +135,22 @@ export class Transactions implements MessageHolder {
     }
   }
 
-  /** The offset at which checks continue. After a power failure it may be higher than the end of the queue, and would skip the next messages. */
-  private startOf(topic: string): number {
+  /** Takes offsets beyond the end of their queue back: the checks would skip the next messages. @returns whether one has changed */
+  fitPositions(): boolean {
     const { offsets, store, logger } = this.options;
-    const queue = { group: TRANSACTION_GROUP, topic, queueId: HALF_QUEUE };
-    const offset = offsets.query(queue);
-    const maxOffset = store.maxQueueOffset(topic, HALF_QUEUE);
-    if (offset <= maxOffset) return Math.max(0, offset);
-    logger.log('warn', 'the saved offset is beyond the end of the queue', { topic, offset, maxOffset });
-    offsets.commit(queue, maxOffset);
-    return maxOffset;
+    const isBeyond = (queue: QueuePosition) => offsets.query(queue) > positionInQueue(offsets.query(queue), store, queue);
+    // Half messages that are read again need their op messages, or ended transactions would be checked again.
+    const queues = isBeyond(HALVES) ? [HALVES, OPS] : [OPS].filter(isBeyond);
+    for (const queue of queues) {
+      const start = store.minQueueOffset(queue.topic, queue.queueId);
+      logger.log('warn', 'transaction checks start again at the first message', {
+        topic: queue.topic,
+        from: offsets.query(queue),
+        to: start,
+      });
+      offsets.commit(queue, start);
+    }
+    return queues.length > 0;
   }
 
   // As Java: TopicConfigManager.createTopicOfTranCheckMaxTime.

@@ -320,7 +320,9 @@ export class Recovery {
 
   private async settleLog(end: number): Promise<void> {
     const { segments } = this.options.log;
-    segments.cutAt(end);
+    // An empty log keeps its file, whose name tells where it starts. The queues may have entries before that.
+    if (end > 0 && end === segments.first?.baseOffset) segments.eraseBehind(end);
+    else segments.cutAt(end);
     if (!this.options.cleanStop) await this.rewriteTail(end);
     if (segments.last !== undefined) segments.syncSync();
   }

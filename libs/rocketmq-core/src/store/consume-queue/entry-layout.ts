@@ -10,6 +10,12 @@ export const ENTRY_SIZE = 20;
 /** Size field of a blank entry. Blank entries precede the first message in a file that was created for an offset above 0. */
 export const BLANK_ENTRY_SIZE = 0x7fffffff;
 
+/**
+ * Stands for the last message of a queue that this log never had. It points before every log that has lost its first segment. A blank entry
+ * cannot end a queue: Java adds its size to its offset, and then leaves out all records below 2 GiB.
+ */
+export const EXPIRED_ENTRY = { physicalOffset: 0, size: 1, tagsCode: 0 } as const;
+
 /** An entry as read from the file. */
 export interface QueueEntry {
   readonly physicalOffset: number;

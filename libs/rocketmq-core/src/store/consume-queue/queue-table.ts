@@ -3,7 +3,7 @@ import type { FileSystem, Logger } from '../../runtime/index.js';
 import { HandleCache } from '../segments/handle-cache.js';
 import { SegmentList } from '../segments/segment-list.js';
 import { ConsumeQueue } from './consume-queue.js';
-import { ENTRY_SIZE } from './entry-layout.js';
+import { ENTRY_SIZE, EXPIRED_ENTRY } from './entry-layout.js';
 
 export interface QueueTableOptions {
   readonly files: FileSystem;
@@ -130,7 +130,7 @@ export class QueueTable {
   }
 
   /**
-   * Removes the messages of a topic before a physical offset. A queue without later messages is removed and starts again at 0.
+   * Removes the messages of a topic before a physical offset. A queue that has had no later message is removed and starts again at 0.
    * @returns the folder to sync because names were removed from it; undefined when there is none
    */
   remove(topic: string, physicalOffset: number): string | undefined {
@@ -139,7 +139,8 @@ export class QueueTable {
     for (const queue of queues?.values() ?? []) {
       queue.correctMin(physicalOffset);
       // Messages that are not dispatched yet have queue offsets too.
-      if (queue.minOffset === queue.nextOffset || queue.endsAt(physicalOffset)) this.forget(queue);
+      const isGone = queue.physicalEnd < 0 ? queue.minOffset === queue.nextOffset : queue.endsAt(physicalOffset);
+      if (isGone) this.forget(queue);
     }
     const folder = `${this.folder}/${topic}`;
     if (queues?.size === before) return undefined;
@@ -147,6 +148,19 @@ export class QueueTable {
     this.byTopic.delete(topic);
     this.options.files.removeFolderSync(folder);
     return this.folder;
+  }
+
+  /**
+   * Replaces a queue that has no message in the log by one whose messages before `queueOffset` have expired. Durable with the next flush.
+   * @throws OperationFailed `io`
+   */
+  startAfterExpired({ topic, queueId, queueOffset }: { topic: string; queueId: number; queueOffset: number }): void {
+    const old = this.find(topic, queueId);
+    if (old !== undefined) this.forget(old);
+    const queue = this.getOrCreate(topic, queueId);
+    queue.add({ ...EXPIRED_ENTRY, queueOffset: queueOffset - 1 });
+    queue.makeVisible();
+    queue.correctMin(EXPIRED_ENTRY.size);
   }
 
   /** Removes a queue with its files. */

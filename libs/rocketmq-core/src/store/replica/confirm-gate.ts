@@ -164,6 +164,13 @@ export class ConfirmGate {
 
   /** The last record that the log has for a queue, unless the queue has it too. */
   lastHeld(topic: string, queueId: number): DispatchRequest | undefined {
-    return this.held.findLast((one) => one.queueId === queueId && one.topic === topic && isQueued(one.sysFlag));
+    return this.held.findLast(isOf(topic, queueId));
+  }
+
+  firstHeld(topic: string, queueId: number): DispatchRequest | undefined {
+    return this.held.find(isOf(topic, queueId));
   }
 }
+
+const isOf = (topic: string, queueId: number) => (one: DispatchRequest) =>
+  one.queueId === queueId && one.topic === topic && isQueued(one.sysFlag);

@@ -175,7 +175,9 @@ export class LitePullLoop {
     const { assigned, arrived } = this.parts;
     if (outcome.kind === 'moved')
       this.report('warn', 'the broker does not have the pull offset, it named another one', `next offset ${outcome.nextOffset}`);
-    if (outcome.kind !== 'found') assigned.advanceTo(outcome.nextOffset);
+    // After a move back, the waiting messages and the consumed offset would make a commit pass messages that have not come yet.
+    if (outcome.kind === 'moved' && outcome.nextOffset < (assigned.pullOffset ?? 0)) assigned.seek(outcome.nextOffset);
+    else if (outcome.kind !== 'found') assigned.advanceTo(outcome.nextOffset);
     else {
       assigned.put(outcome.messages, outcome.bounds, outcome.nextOffset);
       if (outcome.messages.length > 0) arrived(assigned);
