@@ -3,6 +3,7 @@ import type { TopicConfig } from '../protocol/index.js';
 import { FakeClock } from '../../testing/index.js';
 import { BrokerRegistry, type Registration, type SmallestIdChange } from './broker-registry.js';
 import { type NamesrvConfig, namesrvSettings } from './config.js';
+import { KvTable } from './tables/kv-table.js';
 import { LiveBrokerTable } from './tables/live-broker-table.js';
 import { RouteTable, withActingMasters } from './tables/route-table.js';
 
@@ -30,6 +31,7 @@ class World {
     this.registry = new BrokerRegistry({
       routes,
       live,
+      kv: new KvTable(),
       clock,
       logger: { log: (_, message) => void this.logs.push(message) },
       config: { ...defaultsOf(namesrvSettings), ...config },

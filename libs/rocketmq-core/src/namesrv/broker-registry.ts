@@ -9,6 +9,7 @@ import {
 } from '../protocol/index.js';
 import type { Clock, Logger } from '../runtime/index.js';
 import type { NamesrvConfig } from './config.js';
+import { type KvTable, READ_ONLY_NAMESPACE } from './tables/kv-table.js';
 import type { BrokerKey, LiveBroker, LiveBrokerTable } from './tables/live-broker-table.js';
 import type { RouteTable } from './tables/route-table.js';
 
@@ -50,6 +51,7 @@ export interface SmallestIdChange {
 export interface BrokerRegistryOptions {
   readonly routes: RouteTable;
   readonly live: LiveBrokerTable;
+  readonly kv: Pick<KvTable, 'get'>;
   readonly config: Readonly<NamesrvConfig>;
   readonly clock: Clock;
   readonly logger: Logger;
@@ -171,13 +173,15 @@ export class BrokerRegistry {
 
   /** Only the master's topics count, or those of the slave that stands in for it. */
   private putTopics(registration: Registration, changed: boolean): void {
-    const { routes } = this.options;
+    const { routes, kv, logger } = this.options;
     const { brokerName, brokerId, topics, mappings, enableActingMaster } = registration;
     const isMaster = brokerId === MASTER_ID;
     const standsIn = !isMaster && enableActingMaster !== undefined && brokerId === smallestOf(routes.addressesOf(brokerName));
     if (!isMaster && !standsIn) return;
     this.dropMissingTopics(registration);
-    const readOnly = standsIn && enableActingMaster;
+    const isWiped = kv.get(READ_ONLY_NAMESPACE, brokerName) !== undefined;
+    if (isWiped && isMaster && changed) logger.log('info', 'the broker stays read-only until addWritePerm', { brokerName });
+    const readOnly = isWiped || (standsIn && enableActingMaster);
     for (const topic of topics.values()) {
       if (changed || !routes.hasQueues(topic.topicName, brokerName))
         routes.putQueues(topic.topicName, queuesOf(brokerName, topic, readOnly));

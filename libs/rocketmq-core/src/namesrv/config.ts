@@ -19,6 +19,10 @@ export const namesrvSettings = {
   },
   clusterName: text('DefaultCluster', 'Cluster whose permissions users need here for requests that name no topic and no cluster.'),
   kvConfigPath: text('', 'File of the KV settings, kvConfig.json; empty keeps them in memory. Java: $HOME/namesrv/kvConfig.json.'),
+  namesrvPeers: text(
+    '',
+    'The other name servers, as `host:port;host:port`. One without a file of KV settings copies theirs. Inside a broker the default is its namesrvAddr. Not in Java.',
+  ),
   orderMessageEnable: bool(
     false,
     'Whether routes carry the fixed queues that `updateOrderConf` has set for their topic, for strict order.',

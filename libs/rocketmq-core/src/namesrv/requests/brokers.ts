@@ -23,7 +23,7 @@ import {
 } from '../../protocol/index.js';
 import type { Request } from '../../remoting/index.js';
 import type { Registration } from '../broker-registry.js';
-import { ORDER_TOPIC_NAMESPACE } from '../tables/kv-table.js';
+import { ORDER_TOPIC_NAMESPACE, READ_ONLY_NAMESPACE } from '../tables/kv-table.js';
 import { serve, type Requests } from './serve.js';
 
 /** Ext field of a registration; Java's row has no field for it. */
@@ -83,22 +83,30 @@ export const brokerRequests = {
     return { code: ResponseCode.SUCCESS, body: encodeGetBrokerMemberGroupResponseBody({ brokerMemberGroup: group }) };
   }),
 
-  /** Holds until the broker registers with another DataVersion. */
-  WipeWritePermOfBroker: serve(WipeWritePermOfBroker, 'default', ({ header, peer }, { routes, logger }) => {
+  /**
+   * As Java, it holds until the broker registers with another DataVersion, which a restart brings about. In a set with fail-over that would
+   * be the next master, so there it holds until it is taken back.
+   */
+  WipeWritePermOfBroker: serve(WipeWritePermOfBroker, 'default', async ({ header, peer }, { routes, live, kv, saveKv, logger }) => {
     const brokerName = need(header, 'brokerName');
     const wipeTopicCount = routes.wipeWritePerm(brokerName);
+    if (live.hasElections(brokerName)) {
+      kv.put(READ_ONLY_NAMESPACE, brokerName, 'true');
+      await saveKv(kv.content);
+    }
     logger.log('info', 'write permission taken', { brokerName, topics: wipeTopicCount, peer: peer.address });
     return { code: ResponseCode.SUCCESS, header: { wipeTopicCount } };
   }),
 
   /** As Java: every topic of the broker becomes readable and writable, whatever it was before. */
-  AddWritePermOfBroker: serve(AddWritePermOfBroker, 'default', ({ header, peer }, { routes, logger }) => {
+  AddWritePermOfBroker: serve(AddWritePermOfBroker, 'default', async ({ header, peer }, { routes, kv, saveKv, logger }) => {
     const brokerName = need(header, 'brokerName');
     const addTopicCount = routes.addWritePerm(brokerName);
+    if (kv.delete(READ_ONLY_NAMESPACE, brokerName)) await saveKv(kv.content);
     logger.log('info', 'write permission given', { brokerName, topics: addTopicCount, peer: peer.address });
     return { code: ResponseCode.SUCCESS, header: { addTopicCount } };
   }),
-} satisfies Requests<'config' | 'kv' | 'logger' | 'registry' | 'routes'>;
+} satisfies Requests<'config' | 'kv' | 'live' | 'logger' | 'registry' | 'routes' | 'saveKv'>;
 
 type Content = Pick<Registration, 'topics' | 'dataVersion' | 'mappings' | 'filterServers'>;
 

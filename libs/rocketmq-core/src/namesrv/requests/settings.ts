@@ -44,7 +44,7 @@ export const settingRequests = {
 
   GetKvlistByNamespace: serve(GetKvlistByNamespace, 'default', ({ header }, { kv }) => {
     const namespace = need(header, 'namespace');
-    const table = kv.all(namespace);
+    const table = header.listsNamespaces === true ? new Map([...kv.content.keys()].map((name) => [name, ''])) : kv.all(namespace);
     if (table !== undefined) return { code: ResponseCode.SUCCESS, body: encodeKVTable({ table }) };
     return { code: ResponseCode.QUERY_NOT_FOUND, remark: `No config item, Namespace: ${namespace}` };
   }),

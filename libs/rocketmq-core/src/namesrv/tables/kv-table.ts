@@ -1,6 +1,9 @@
 /** Namespace of the settings that keep topics in order. As Java: NamesrvUtil.NAMESPACE_ORDER_TOPIC_CONFIG. */
 export const ORDER_TOPIC_NAMESPACE = 'ORDER_TOPIC_CONFIG';
 
+/** Its keys name the sets with fail-over that have no write permission. */
+export const READ_ONLY_NAMESPACE = 'NEST_READ_ONLY_BROKERS';
+
 /** Values by namespace and key. */
 export type KvContent = ReadonlyMap<string, ReadonlyMap<string, string>>;
 
@@ -45,6 +48,14 @@ export class KvTable {
     }
     if (!values.has(key)) this.entries += 1;
     values.set(key, value);
+  }
+
+  /** @returns how many keys were added */
+  addMissing(content: KvContent): number {
+    const { entries } = this;
+    for (const [namespace, values] of content)
+      for (const [key, value] of values) if (this.get(namespace, key) === undefined) this.put(namespace, key, value);
+    return this.entries - entries;
   }
 
   /** @returns false when there was no such key. The namespace stays, empty if need be. */

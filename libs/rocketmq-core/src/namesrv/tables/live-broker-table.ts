@@ -65,6 +65,11 @@ export class LiveBrokerTable {
     return this.select(({ broker }) => broker.peerId === peerId);
   }
 
+  /** Whether controllers elect the masters of this name: their brokers register with the epoch as state version. */
+  hasElections(brokerName: string): boolean {
+    return this.select(({ broker }) => broker.brokerName === brokerName && broker.dataVersion.stateVersion > 0).length > 0;
+  }
+
   private select(matches: (row: Row) => boolean): LiveBroker[] {
     const found: LiveBroker[] = [];
     for (const row of this.rows.values()) if (matches(row)) found.push(row.broker);

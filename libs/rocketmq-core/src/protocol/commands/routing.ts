@@ -30,7 +30,8 @@ export const GetKvlistByNamespace = defineCommand({
   code: RequestCode.GET_KVLIST_BY_NAMESPACE,
   name: 'GET_KVLIST_BY_NAMESPACE',
   actions: 'Get',
-  request: { namespace: required(string) },
+  // `listsNamespaces` is an extension that Apache ignores: the keys of the answer are then the names of all namespaces.
+  request: { namespace: required(string), listsNamespaces: optional(boolean) },
   response: {},
 });
 
