@@ -14,10 +14,11 @@ export {
   type NewUser,
 } from './user-changes.js';
 export { SavedUsers, type UserSource } from './saved-users.js';
+export { isSealed, seal, unseal } from './sealed-body.js';
 export { UserFile, userOf } from './user-file.js';
 export type { RequestCheck } from './request-check.js';
 export { innerSigning, serverAccess, type Login, type ServerAccess } from './server-access.js';
-export { accessProblem, accessSettings } from './settings.js';
+export { accessProblem, accessSettings, innerCredentials } from './settings.js';
 export { isInRange, parseSourceRange } from './source-range.js';
 export { UserTable } from './user-table.js';
 export type { User } from './user.js';

@@ -36,6 +36,11 @@ export class HaMaster {
     return this.fed;
   }
 
+  /** Unlike `slaves`, it counts those that have not made their request yet. */
+  get hasConnections(): boolean {
+    return this.links.size > 0;
+  }
+
   /** The store must be open. @throws OperationFailed `refused` for a public port without a guard, `io` when it cannot be bound */
   async start(port: number): Promise<Endpoint> {
     const { config, clock, logger, network = systemNetwork } = this.options;

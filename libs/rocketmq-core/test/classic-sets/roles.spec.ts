@@ -91,7 +91,7 @@ describe('a slave', () => {
   });
 
   it.each(['master', 'slave'] as const)('and its returning master keep a reset that only the %s has seen', async (where) => {
-    const master = await set.add('SYNC_MASTER');
+    const master = await set.add('SYNC_MASTER', { inSyncReplicas: 1 });
     const slave = await set.addSlave(master);
     const reset = ({ caller }: Member) =>
       caller.call(protocol.InvokeBrokerToResetOffset, { group: 'G', topic: 'T', queueId: 0, offset: 1, timestamp: -1, isForce: true });

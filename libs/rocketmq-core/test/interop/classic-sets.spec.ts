@@ -88,6 +88,8 @@ describe('a classic set with Apache', () => {
         haSendHeartbeatInterval: 200,
       });
       await settled(() => expect(master.replication?.slaves).toMatchObject([{ isInSync: true }]), COPY_MS);
+      // Apache's slave confirms the marker of this change like any record, and keeps it out of its queues.
+      await (await set.client()).admin().topics.createOrUpdate({ topic: 'marked' }, { address: master.broker.address });
       await sendSegments('first');
       const end = await endOf(master.caller);
       expect(logDigests(slave.storeFolder, end)).toEqual(logDigests(master.root, end));

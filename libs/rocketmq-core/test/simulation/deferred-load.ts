@@ -55,7 +55,9 @@ export class DeferredLoad {
     private readonly machines: readonly Machine[],
     private readonly auditor: Auditor,
   ) {
-    this.sender = new Sender(network, auditor, 'd', [route(CheckTransactionState, (request) => this.answerCheck(request), 'default')]);
+    this.sender = new Sender(network, auditor, 'd', {
+      routes: [route(CheckTransactionState, (request) => this.answerCheck(request), 'default')],
+    });
   }
 
   /** A master checks transactions only with producers that it knows, and makes retry topics for its consumers. */

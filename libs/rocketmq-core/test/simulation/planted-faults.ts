@@ -3,7 +3,9 @@ import { TimerEnqueue } from '../../src/broker/delay/timer-enqueue.js';
 import { GroupPositions } from '../../src/broker/pulling/group-positions.js';
 import { BootFile } from '../../src/broker/replicas/boot-file.js';
 import { SetKeeper } from '../../src/broker/replicas/set-keeper.js';
+import { MasterRole } from '../../src/broker/roles/master-role.js';
 import { TableCopyLoop } from '../../src/broker/roles/table-copy-loop.js';
+import { OffsetTable, positionsOf } from '../../src/broker/tables/offset-table.js';
 import { HALVES, OPS } from '../../src/broker/transactions/half-check.js';
 import { Transactions } from '../../src/broker/transactions/transactions.js';
 import { StateFile } from '../../src/controller/group/state-file.js';
@@ -108,7 +110,21 @@ export const plantedFaults = {
         return 'ended';
       },
     })),
-  'a slave keeps the offsets of a deleted topic': () => patch(TableCopyLoop, () => ({ beforeDeletion: () => Promise.resolve() })),
+  'a slave keeps the offsets of a deleted topic': () => {
+    const restores = [
+      patch(TableCopyLoop, () => ({ beforeDeletion: () => Promise.resolve() })),
+      // Otherwise the copy for the marker of the deletion removes them.
+      patch(OffsetTable, (original) => ({
+        replace(...parameters: Parameters<OffsetTable['replace']>) {
+          const kept = [...positionsOf(this.snapshot())];
+          original.replace.apply(this, parameters);
+          for (const [position, offset] of kept) if (offset > this.query(position)) this.commit(position, offset);
+        },
+      })),
+    ];
+    return () => restores.forEach((restore) => restore());
+  },
+  'a master answers a change without its slaves': () => patch(MasterRole, () => ({ confirmChange: () => Promise.resolve(undefined) })),
   'a new replica lacks the ends of expired queues': () => patch(QueueStarts, () => ({ isNeeded: () => false })),
   'the timer skips to the end of a queue that has started again': () => {
     const restores = [

@@ -9,7 +9,7 @@ import {
   type Command,
   type HeaderOf,
 } from '../../src/protocol/index.js';
-import { RemotingClient, type Answer, type Route } from '../../src/remoting/index.js';
+import { RemotingClient, type Answer, type ClientHook, type Route } from '../../src/remoting/index.js';
 import { silentLogger } from '../../src/runtime/index.js';
 import type { MemoryNetwork } from '../../testing/memory-network.js';
 import { SimulatedProcess } from '../../testing/scheduler.js';
@@ -58,10 +58,10 @@ export class Sender {
     private readonly network: MemoryNetwork,
     private readonly auditor: Auditor,
     private readonly name: string,
-    routes: readonly Route[] = [],
+    options: { readonly routes?: readonly Route[]; readonly hooks?: readonly ClientHook[] } = {},
   ) {
     const clock = (this.clock = new SimulatedProcess(network.scheduler));
-    this.client = new RemotingClient({ clock, logger: silentLogger, routes, network: network.attach('10.0.1.1', clock) });
+    this.client = new RemotingClient({ ...options, clock, logger: silentLogger, network: network.attach('10.0.1.1', clock) });
   }
 
   nextBody(): string {

@@ -30,7 +30,16 @@ const RESTORE = 'return of one from a snapshot, kill of the others';
 const SNAPSHOT_AGE_MS = 3000;
 const FAULT_DURATIONS_MS = [100, 1500, 5000, 8000];
 
-const usualProfiles: readonly Profile[] = ['plain', 'deferring', 'expiring', 'recreating'];
+const usualProfiles: readonly Profile[] = [
+  'plain',
+  'deferring',
+  'expiring',
+  'recreating',
+  'changing',
+  'deferring',
+  'expiring',
+  'recreating',
+];
 
 /** A life that ages takes four times as long as the others. */
 const profileOf = (seed: number): Profile => (seed % 16 === 6 ? 'aging' : (usualProfiles[seed % usualProfiles.length] ?? 'plain'));

@@ -2,6 +2,7 @@ import { DeleteExpiredCommitlog, UpdateAndCreateTopic } from '../../src/protocol
 import type { MemoryNetwork } from '../../testing/memory-network.js';
 import { agingConfig } from './aging.js';
 import { nameOf, type Auditor, type Sighting } from './auditor.js';
+import { ChangeLoad, changingConfig } from './change-load.js';
 import { DeferredLoad, deferringConfig } from './deferred-load.js';
 import { pick } from './faults.js';
 import type { Machine } from './machine.js';
@@ -27,6 +28,7 @@ export const profiles = {
   deferring: deferringConfig,
   expiring: { fileReservedTime: 0, deleteWhen: '', cleanResourceInterval: 1000 },
   recreating: {},
+  changing: changingConfig,
   aging: agingConfig,
 } as const;
 
@@ -65,6 +67,7 @@ export class Workload {
   start(): void {
     this.recreated?.start();
     this.quiet?.start();
+    if (this.profile === 'changing') new ChangeLoad(this.network, this.machines, this.auditor, this).start();
     this.step();
   }
 

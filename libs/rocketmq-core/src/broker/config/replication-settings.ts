@@ -25,7 +25,7 @@ const linkSettings = {
   inSyncReplicas: int(2, 'SYNC_MASTER: brokers, including the master, that have a message before it is acknowledged. Java: 1.', {
     correct: within(1),
   }),
-  slaveTimeout: int(3000, 'A send that waits longer for slaves is answered with FLUSH_SLAVE_TIMEOUT.', ms),
+  slaveTimeout: int(3000, 'A send that waits longer for slaves is answered with FLUSH_SLAVE_TIMEOUT, and a change fails.', ms),
   slaveReadEnable: bool(true, 'Whether a slave serves pulls, and a master sends lagging consumers to a slave. Java: false.', {
     changeable: true,
   }),

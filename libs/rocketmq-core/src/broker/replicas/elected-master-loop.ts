@@ -64,6 +64,11 @@ export class ElectedMasterLoop implements MasterLink {
     return this.state === 'leading' ? this.keeper.loneSetEpoch : undefined;
   }
 
+  get isNewSet(): boolean {
+    const { keeper } = this;
+    return this.election.view.masterEpoch === 1 && keeper.isAlone && !keeper.acceptsWrites && !this.port.hasConnections;
+  }
+
   /** Whether this master cannot write, while the other members are enough to go on. */
   get shouldYield(): boolean {
     const { store, config } = this.parts;

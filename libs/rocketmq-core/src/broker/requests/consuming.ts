@@ -27,10 +27,10 @@ import {
   type TopicConfig,
   encodeConsumerOffsetSerializeWrapper,
 } from '../../protocol/index.js';
-import type { QueuePosition } from '../tables/offset-table.js';
+import { offsetBody, type QueuePosition } from '../tables/offset-table.js';
 import { invokeBrokerToResetOffset } from './reset-offset.js';
 import { serve, serveWith, type RequestParts, type Requests } from './serve.js';
-import { anyBroker, anyBrokerChange } from './served-by.js';
+import { anyBroker, offsetChange } from './served-by.js';
 
 type ConsumingParts = Pick<
   RequestParts,
@@ -106,13 +106,13 @@ export const consumingRequests = {
     },
   ),
 
-  InvokeBrokerToResetOffset: serveWith(InvokeBrokerToResetOffset, 'admin', anyBrokerChange, invokeBrokerToResetOffset),
+  InvokeBrokerToResetOffset: serveWith(InvokeBrokerToResetOffset, 'admin', offsetChange, invokeBrokerToResetOffset),
 
   /**
    * Copies the offsets of one group to another, for one topic or for all that the group ever committed in. As Java:
    * AdminBrokerProcessor.cloneGroupOffset, which without a topic copies nothing, because it passes on the missing name instead of each topic's.
    */
-  CloneGroupOffset: serve(CloneGroupOffset, 'admin', anyBrokerChange, async ({ header }, { topics, consumers, offsets, offsetsSaved }) => {
+  CloneGroupOffset: serve(CloneGroupOffset, 'admin', offsetChange, async ({ header }, { topics, consumers, offsets, offsetsSaved }) => {
     const source = need(header, 'srcGroup');
     const destination = need(header, 'destGroup');
     const { topic = '', offline = false } = header;
@@ -126,10 +126,10 @@ export const consumingRequests = {
   }),
 
   /** The text of consumerOffset.json, for replicas. */
-  GetAllConsumerOffset: serve(GetAllConsumerOffset, 'admin', anyBroker, (_, { offsets }) => {
-    const { dataVersion, offsets: offsetTable } = offsets.snapshot();
-    return { code: ResponseCode.SUCCESS, body: encodeConsumerOffsetSerializeWrapper({ dataVersion, offsetTable }) };
-  }),
+  GetAllConsumerOffset: serve(GetAllConsumerOffset, 'admin', anyBroker, (_, { offsets }) => ({
+    code: ResponseCode.SUCCESS,
+    body: encodeConsumerOffsetSerializeWrapper(offsetBody(offsets.snapshot())),
+  })),
 
   /**
    * The smallest offset of any group in each queue, unless `compareGroup` is behind it. Groups in `filterGroups` do not count. As Java:

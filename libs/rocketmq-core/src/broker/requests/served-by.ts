@@ -1,44 +1,58 @@
+import { assert } from '../../base/index.js';
 import { ResponseCode, type Command } from '../../protocol/index.js';
 import type { Handler, Reply, Request } from '../../remoting/index.js';
-import type { Role } from '../roles/role.js';
+import type { Role, TableChange } from '../roles/role.js';
 
 /** The roles that serve a request. Every row names them, so that no request runs on a slave by oversight. */
 export interface ServedBy<C extends Command = Command> {
   /** What a slave answers instead of serving the request. */
   readonly slaveReply: Reply | undefined;
-  /** Whether the request changes a table that slaves copy. */
-  readonly changesTable: boolean;
+  /** What the request changes in the tables that slaves copy. */
+  readonly change?: (request: Request<C>) => TableChange;
   /** For a request that reads or writes, depending on its header: when this is false, any broker serves it. */
   readonly when?: (request: Request<C>) => boolean;
 }
 
 /** Reads, and changes of what each broker keeps for itself. */
-export const anyBroker: ServedBy = { slaveReply: undefined, changesTable: false };
+export const anyBroker: ServedBy = { slaveReply: undefined };
 
 export function masterOnly(code: number, remark?: string): ServedBy {
-  return { slaveReply: { code, ...(remark !== undefined && { remark }) }, changesTable: false };
+  return { slaveReply: { code, ...(remark !== undefined && { remark }) } };
 }
 
 /** Java's slave accepts a change of topics or groups, and its next copy of the tables undoes it. */
-export const tableChange: ServedBy = {
-  ...masterOnly(ResponseCode.SYSTEM_ERROR, 'this broker is a slave: change topics and groups at the master'),
-  changesTable: true,
-};
+const atMaster = masterOnly(ResponseCode.SYSTEM_ERROR, 'this broker is a slave: change topics and groups at the master');
 
-/** A change that slaves take too: mqadmin sends changes of users to every broker, and consumers read from a slave while the master is away. */
-export const anyBrokerChange: ServedBy = { slaveReply: undefined, changesTable: true };
+export const topicChange: ServedBy = { ...atMaster, change: () => ({ tables: ['topics'] }) };
+export const groupChange: ServedBy = { ...atMaster, change: () => ({ tables: ['groups'] }) };
+/** Slaves take it too: mqadmin sends changes of users to every broker. */
+export const userChange: ServedBy = { ...anyBroker, change: () => ({ tables: ['users'] }) };
+/** Slaves take it too: consumers read from a slave while the master is away. */
+export const offsetChange: ServedBy = { ...anyBroker, change: () => ({ tables: ['offsets'] }) };
 
-const CUT_OFF: Reply = {
-  code: ResponseCode.SERVICE_NOT_AVAILABLE,
-  remark: 'this master reaches none of its in-sync slaves, so a fail-over would undo the change',
-};
+const UNCONFIRMED = 'the master has made the change, but its slaves have not confirmed it: repeat the request, or a fail-over may undo it';
+
+const unavailable = (remark: string): Reply => ({ code: ResponseCode.SERVICE_NOT_AVAILABLE, remark });
 
 export function slaveHandler(handler: Handler<Command>, { slaveReply, when }: ServedBy): Handler<Command> {
   if (slaveReply === undefined) return handler;
   return (request) => (when?.(request) === false ? handler(request) : slaveReply);
 }
 
-export function masterHandler(handler: Handler<Command>, { changesTable, when }: ServedBy, role: Pick<Role, 'isCutOff'>): Handler<Command> {
-  if (!changesTable) return handler;
-  return (request) => (role.isCutOff === true && when?.(request) !== false ? CUT_OFF : handler(request));
+/** A change is answered like a send: when the in-sync replicas have it. */
+export function masterHandler(
+  handler: Handler<Command>,
+  { change, when }: ServedBy,
+  role: Pick<Role, 'changeRefusal' | 'confirmChange'>,
+): Handler<Command> {
+  if (change === undefined) return handler;
+  const changeAndConfirm = async (request: Request<Command>): Promise<Reply> => {
+    const { changeRefusal } = role;
+    if (changeRefusal !== undefined) return unavailable(`nothing was changed, because a fail-over would undo it: ${changeRefusal}`);
+    const reply = await handler(request);
+    assert('code' in reply, 'a change is answered by a reply or its promise');
+    const doubt = reply.code === ResponseCode.SUCCESS ? await role.confirmChange?.(change(request)) : undefined;
+    return doubt === undefined ? reply : unavailable(`${UNCONFIRMED} (${doubt})`);
+  };
+  return (request) => (when?.(request) === false ? handler(request) : changeAndConfirm(request));
 }

@@ -2,8 +2,10 @@ import {
   GetAllSubscriptiongroupConfig,
   GetAllTopicConfig,
   GetMaxOffset,
+  GroupChanges,
   sameDataVersion,
   SubscriptionGroupWrapper,
+  TopicChanges,
   TopicConfigSerializeWrapper,
   type DataVersion,
 } from '../../protocol/index.js';
@@ -27,33 +29,42 @@ export class ConfigCopy {
 
   async copyTopics(): Promise<void> {
     const table = this.parts.tables.topics;
-    const changed = await changedPages(unlessChanged(this.topics, table.dataVersion), async (topicSeq, version) => {
-      const { header, body } = await this.call(GetAllTopicConfig, { topicSeq, dataVersion: version, maxTopicNum: PAGE_ROWS });
-      const { dataVersion, topicConfigTable: rows } = TopicConfigSerializeWrapper.decode(body);
-      return { dataVersion, rows, total: header.totalTopicNum };
+    const changed = await changedPages(unlessChanged(this.topics, table.dataVersion), async (topicSeq, version, changesOnly) => {
+      const { header, body } = await this.call(GetAllTopicConfig, { topicSeq, dataVersion: version, maxTopicNum: PAGE_ROWS, changesOnly });
+      const changes = header.changesOnly === true ? TopicChanges.decode(body) : undefined;
+      const { dataVersion, topicConfigTable: rows } = changes ?? TopicConfigSerializeWrapper.decode(body);
+      return { dataVersion, rows, total: header.totalTopicNum, changes };
     });
     if (changed === undefined) return;
     const { dataVersion, pages } = changed;
-    const topics = new Map(pages.flatMap(({ rows }) => [...rows]));
-    table.replace({ dataVersion, topics });
-    this.topics = { dataVersion, size: topics.size };
+    const changes = pages[0]?.changes;
+    const isWhole = changes === undefined || unlessChanged(this.topics, table.dataVersion) !== undefined;
+    if (changes === undefined) table.replace({ dataVersion, topics: new Map(pages.flatMap(({ rows }) => [...rows])) });
+    else table.apply(changes);
+    this.topics = isWhole ? { dataVersion, size: pages[0]?.total ?? table.size } : undefined;
   }
 
   async copyGroups(): Promise<void> {
     const table = this.parts.tables.groups;
-    const changed = await changedPages(unlessChanged(this.groups, table.dataVersion), async (groupSeq, version) => {
-      const { header, body } = await this.call(GetAllSubscriptiongroupConfig, { groupSeq, dataVersion: version, maxGroupNum: PAGE_ROWS });
-      const { dataVersion, subscriptionGroupTable: rows, forbiddenTable } = SubscriptionGroupWrapper.decode(body);
-      return { dataVersion, rows, forbiddenTable, total: header.totalGroupNum };
+    const changed = await changedPages(unlessChanged(this.groups, table.dataVersion), async (groupSeq, version, changesOnly) => {
+      const request = { groupSeq, dataVersion: version, maxGroupNum: PAGE_ROWS, changesOnly };
+      const { header, body } = await this.call(GetAllSubscriptiongroupConfig, request);
+      const changes = header.changesOnly === true ? GroupChanges.decode(body) : undefined;
+      const { dataVersion, subscriptionGroupTable: rows, forbiddenTable } = changes ?? SubscriptionGroupWrapper.decode(body);
+      return { dataVersion, rows, forbiddenTable, total: header.totalGroupNum, changes };
     });
     if (changed === undefined) return;
     const { dataVersion, pages } = changed;
-    const groups = new Map(pages.flatMap(({ rows }) => [...rows]));
-    table.replace({ dataVersion, groups, forbidden: new Map(pages.flatMap(({ forbiddenTable }) => [...forbiddenTable])) });
-    this.groups = { dataVersion, size: groups.size };
+    const changes = pages[0]?.changes;
+    const isWhole = changes === undefined || unlessChanged(this.groups, table.dataVersion) !== undefined;
+    if (changes === undefined) {
+      const groups = new Map(pages.flatMap(({ rows }) => [...rows]));
+      table.replace({ dataVersion, groups, forbidden: new Map(pages.flatMap(({ forbiddenTable }) => [...forbiddenTable])) });
+    } else table.apply(changes);
+    this.groups = isWhole ? { dataVersion, size: pages[0]?.total ?? table.size } : undefined;
   }
 
-  /** The log does not record the deletion of a topic. A missing row alone is no proof of one, so the queues of the master must be gone too. */
+  /** For deletions without a marker. A missing row alone is no proof of one, so the queues of the master must be gone too. */
   async copyDeletions(beforeDeletion: (topic: string) => Promise<void>): Promise<void> {
     const { store, tables, isSystem } = this.parts;
     const endsOf = (topic: string) => store.queueIdsOf(topic).map((queueId) => store.maxQueueOffset(topic, queueId));

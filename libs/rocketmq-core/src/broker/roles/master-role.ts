@@ -9,7 +9,7 @@ import { fitOwnPositions, fitTablesToLog, mergeOffsets } from './promotion.js';
 import { callsTo, membersOf, type Call } from './replica-calls.js';
 import { RoleFile } from './role-file.js';
 import type { RoleParts } from './role-parts.js';
-import type { Role, Stage } from './role.js';
+import type { Role, Stage, TableChange } from './role.js';
 
 /** At a stop, slaves have this long for the rest of the log, with the last messages that the broker writes itself. */
 const LAST_WRITES_MS = 1000;
@@ -29,8 +29,24 @@ export class MasterRole implements Role {
     this.roleFile = new RoleFile(parts);
   }
 
-  get isCutOff(): boolean {
-    return this.link?.isCutOff === true;
+  get changeRefusal(): string | undefined {
+    if (!this.awaitsSlaves) return undefined;
+    return this.link?.isCutOff === true ? 'this master reaches none of its in-sync slaves' : this.parts.store.replicaProblem;
+  }
+
+  async confirmChange({ tables, deletedTopic }: TableChange): Promise<string | undefined> {
+    if (!this.awaitsSlaves) return undefined;
+    const { store, config } = this.parts;
+    const outcome = await store.appendMarker(tables, deletedTopic);
+    if (outcome.kind === 'ok') return undefined;
+    if ('reason' in outcome) return outcome.reason;
+    return outcome.kind === 'flush-disk-timeout' ? 'the disk is too slow' : `no answer within slaveTimeout=${config.slaveTimeout} ms`;
+  }
+
+  /** Until its first slave connects, a master takes changes like a single broker, so that a new set can be prepared. */
+  private get awaitsSlaves(): boolean {
+    const { role } = this.parts.store;
+    return role === 'elected-master' ? this.link?.isNewSet !== true : role === 'sync-master' && this.roleFile.role !== undefined;
   }
 
   get lockCopies(): LockCopies | undefined {

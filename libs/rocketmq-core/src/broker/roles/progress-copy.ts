@@ -83,6 +83,12 @@ export class ProgressCopy {
     this.roundsToSkip = 0;
   }
 
+  /** Copies the offsets of groups, however large the table is. */
+  async copyOffsetsNow(): Promise<void> {
+    this.roundsToSkip = 0;
+    await this.copyOffsets();
+  }
+
   private async copyOffsets(): Promise<OffsetSnapshot> {
     if (this.offsets !== undefined && this.roundsToSkip > 0) {
       this.roundsToSkip -= 1;

@@ -1,5 +1,5 @@
 import { innerRefusal } from '../../auth/index.js';
-import { OperationFailed } from '../../base/index.js';
+import { isOperationFailed, OperationFailed } from '../../base/index.js';
 import {
   decodeGetBrokerMemberGroupResponseBody,
   GetBrokerMemberGroup,
@@ -18,8 +18,11 @@ export type Call = <C extends Command>(command: C, header: HeaderOf<C['request']
 
 function succeeded<C extends Command>(command: C, answer: Answer<C>): Answer<C> {
   if (answer.code === ResponseCode.SUCCESS) return answer;
-  throw new OperationFailed('refused', `${command.name} was answered with ${innerRefusal(answer)}`);
+  throw new OperationFailed('refused', `${command.name} was answered with ${innerRefusal(answer)}`, { cause: answer.code });
 }
+
+/** Whether a `Call` has failed because the other broker does not accept the credentials of this one. */
+export const isLoginRefusal = (error: unknown): boolean => isOperationFailed(error) && error.cause === ResponseCode.NO_PERMISSION;
 
 export function callsTo(address: string, { client }: Pick<RoleParts, 'client'>, signal: AbortSignal): Call {
   return async (command, header, acceptedCode) => {

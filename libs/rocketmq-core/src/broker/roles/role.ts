@@ -10,12 +10,24 @@ export interface Stage {
   stop(leftMs: number): void | Promise<void>;
 }
 
+/** The tables that slaves copy. Users include their policies. */
+export const tableNames = ['topics', 'groups', 'offsets', 'users'] as const;
+export type TableName = (typeof tableNames)[number];
+
+/** What a request of an administrator has changed. */
+export interface TableChange {
+  readonly tables: readonly TableName[];
+  readonly deletedTopic?: string | undefined;
+}
+
 /** What a broker does only as a master, or only as a slave. The role of a `Broker` never changes. */
 export interface Role {
   /** The port at which slaves connect; undefined when none is open. */
   readonly haPort: number | undefined;
-  /** Master: see `MasterLink.isCutOff`. */
-  readonly isCutOff?: boolean;
+  /** Master: why its slaves could not confirm a change of tables now. */
+  readonly changeRefusal?: string | undefined;
+  /** Master: waits until a saved change is as safe as an acknowledged message. @returns why it is not */
+  confirmChange?(change: TableChange): Promise<string | undefined>;
   /** Master: see `MasterLink.lockCopies`. */
   readonly lockCopies?: LockCopies | undefined;
   /** The stages between the loading of the tables and the opening of the server. */

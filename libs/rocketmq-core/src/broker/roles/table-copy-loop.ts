@@ -1,14 +1,16 @@
-import { messageOf } from '../../base/index.js';
+import { messageOf, OperationFailed } from '../../base/index.js';
 import type { TableGate } from '../../replication/index.js';
 import { Loop } from '../../runtime/index.js';
 import type { TopicListener } from '../../store/index.js';
 import { ConfigCopy } from './config-copy.js';
+import { MarkedTables } from './marked-tables.js';
 import { fitOwnPositions } from './promotion.js';
 import { ProblemLog } from './problem-log.js';
 import { masterLogEnd, ProgressCopy } from './progress-copy.js';
 import { copyQueueEnds } from './queue-end-copy.js';
-import { callsTo, type Call } from './replica-calls.js';
+import { callsTo, isLoginRefusal, type Call } from './replica-calls.js';
 import type { RoleParts } from './role-parts.js';
+import { tableNames, type TableName } from './role.js';
 import { type SettingDifferences, settingDifferences } from './shared-settings.js';
 import { copyUsers } from './user-copy.js';
 
@@ -26,6 +28,12 @@ interface Source {
   differences?: SettingDifferences;
 }
 
+interface Wait {
+  /** `topics` and `tables` are waited for until they are copied, a list of tables until they are saved too. */
+  readonly for: 'topics' | 'tables' | readonly TableName[];
+  readonly end: () => void;
+}
+
 /** Half of the second within which a change reaches the slave. */
 const PERIOD_MS = 500;
 /** Half of the default time after which a master drops a slave that does not report. */
@@ -35,7 +43,10 @@ const TOPIC_WAIT_MS = 1000;
 export class TableCopyLoop implements TableGate {
   private source: Source | undefined;
   /** The log has one writer, so it waits for one thing at a time. A round ends only a wait that began before it. */
-  private wait: { readonly for: 'topics' | 'tables'; readonly end: () => void } | undefined;
+  private wait: Wait | undefined;
+  private readonly marked: MarkedTables;
+  /** Monotonic time of the last round that copied all tables. */
+  private roundMs = -Infinity;
   /** Set until a copy of the queue ends succeeds that began after this request. */
   private endsRequest: { readonly resolve?: () => void; readonly reject?: (error: unknown) => void } | undefined;
   /** Never rejects. It takes a request for each topic, so no round waits for it. */
@@ -50,6 +61,7 @@ export class TableCopyLoop implements TableGate {
     private readonly isConnected: () => boolean,
   ) {
     const { clock, logger } = parts;
+    this.marked = new MarkedTables(parts);
     this.problems = new ProblemLog(logger, 'tables of the master were not copied');
     this.endsProblems = new ProblemLog(logger, 'the ends of the queues of the master were not copied');
     this.loop = new Loop({ name: 'copying of tables', clock, logger, periodMs: PERIOD_MS, run: () => this.run() });
@@ -87,7 +99,9 @@ export class TableCopyLoop implements TableGate {
     return this.waitFor('tables');
   }
 
-  queueEndsCopied(): Promise<void> {
+  async queueEndsCopied(): Promise<void> {
+    // The markers of earlier changes have expired.
+    await this.waitFor(tableNames);
     return new Promise((resolve, reject) => {
       this.endsRequest = { resolve, reject };
       this.loop.kick();
@@ -97,6 +111,7 @@ export class TableCopyLoop implements TableGate {
   /** Each connection asks for the ends again: an earlier release has not copied them, and a classic slave does not wait for them. */
   aligned(): Promise<void> {
     this.endsRequest = {};
+    this.marked.forget();
     return this.afterDeletion();
   }
 
@@ -115,6 +130,13 @@ export class TableCopyLoop implements TableGate {
     return this.waitFor('topics').finally(() => timer.cancel());
   };
 
+  beforeMarker(tables: readonly string[], physicalOffset: number): Promise<void> | undefined {
+    // With haMasterAddress, a slave may get the log of a master that no name server shows it. It has nothing to copy tables from.
+    if (this.source === undefined && this.parts.assignment === undefined) return undefined;
+    const missing = this.marked.missing(tables, physicalOffset);
+    return missing.length === 0 ? undefined : this.waitFor(missing);
+  }
+
   /**
    * From an offset of the deleted topic, a group would skip messages of its successor after a promotion. The next copy brings the offsets
    * that hold. Until then they are 0, because a group without one may start at the end of a queue.
@@ -122,13 +144,14 @@ export class TableCopyLoop implements TableGate {
   async beforeDeletion(topic: string): Promise<void> {
     const { offsets, offsetSaver } = this.parts.tables;
     this.source?.progress.outdateOffsets();
+    this.marked.forget();
     for (const group of offsets.groupsOf(topic))
       for (const queueId of offsets.ofTopic(group, topic)?.keys() ?? []) offsets.commit({ group, topic, queueId }, 0);
     // The file may have offsets that the table has dropped already.
     await offsetSaver.save();
   }
 
-  private waitFor(what: 'topics' | 'tables'): Promise<void> {
+  private waitFor(what: Wait['for']): Promise<void> {
     this.wait?.end();
     const ended = new Promise<void>((end) => (this.wait = { for: what, end }));
     this.loop.kick();
@@ -151,21 +174,42 @@ export class TableCopyLoop implements TableGate {
       this.source = { ...this.sourceAt(source.address), logEnd: source.logEnd };
       return;
     }
-    const problem = await this.copy(source).catch((error: unknown) => {
+    const problem = await this.copyDue(source).catch((error: unknown) => {
       source.topicsEnd = undefined;
       return messageOf(error);
     });
     if (!source.left.signal.aborted) this.problems.note(problem);
   }
 
-  /** A table that fails does not hold up the others. @returns the first problem */
-  private async copy(source: Source): Promise<string | undefined> {
-    const { store, users, config } = this.parts;
-    const { wait, endsRequest } = this;
-    const ownEnd = store.maxPhysicalOffset;
+  /** A marker holds up the log, so its tables do not wait for the others. A series of markers does not hold up the others either. */
+  private async copyDue(source: Source): Promise<string | undefined> {
+    const { wait } = this;
+    if (typeof wait?.for !== 'object') return this.copy(source);
+    const failure = await this.marked.copy(wait.for, source, () => this.readLogEnd(source)).catch((error: unknown) => ({ error }));
+    // An operator may have changed the password of the servers. Sends must go on until the slave is started with the new one.
+    if (failure === undefined || isLoginRefusal(failure.error)) {
+      if (wait === this.wait) this.wait = undefined;
+      wait.end();
+    }
+    if (failure !== undefined) throw failure.error;
+    return this.parts.clock.monotonic() - this.roundMs < PERIOD_MS ? this.problems.problem : this.copy(source);
+  }
+
+  /** @throws OperationFailed when the tables of the master are of no use */
+  private async readLogEnd(source: Source): Promise<number> {
+    const ownEnd = this.parts.store.maxPhysicalOffset;
     source.logEnd = await masterLogEnd(source.call);
     // A master that has lost its disk must not empty the tables of the last copy.
-    if (source.logEnd < ownEnd) return 'the log of the master is shorter than that of this slave';
+    if (source.logEnd < ownEnd) throw new OperationFailed('unavailable', 'the log of the master is shorter than that of this slave');
+    return source.logEnd;
+  }
+
+  /** A table that fails does not hold up the others. @returns the first problem */
+  private async copy(source: Source): Promise<string | undefined> {
+    const { users, config, clock } = this.parts;
+    const { wait, endsRequest } = this;
+    this.roundMs = clock.monotonic();
+    await this.readLogEnd(source);
     const topics = this.copyTopics(source).finally(wait?.for === 'topics' ? wait.end : undefined);
     const needed = [topics, source.config.copyGroups(), source.progress.copy()];
     const results = await Promise.allSettled([
@@ -173,13 +217,14 @@ export class TableCopyLoop implements TableGate {
       topics.then(() => this.startEndsCopy(source, endsRequest)),
       topics.then(() => source.config.copyDeletions((topic) => this.beforeDeletion(topic))),
       this.compareSettings(source),
-      // Without TLS this copy always fails for the passwords, and the slave must join nevertheless.
-      config.authenticationEnabled ? copyUsers(source.call, users, config.authorizationEnabled) : Promise.resolve(),
+      // A master of another release may withhold passwords or policies, and the slave must join nevertheless.
+      config.authenticationEnabled ? copyUsers(source.call, users, config) : Promise.resolve(),
     ]);
     // With another segment size, this slave could be elected and then write a log that no other replica can copy. So it waits until it knows.
     // The other differences do not keep it out, or they could not be changed by a rolling restart.
     const hasSameSegments = source.differences?.has('mappedFileSizeCommitLog') === false;
-    if (hasSameSegments && results.slice(0, needed.length).every(({ status }) => status === 'fulfilled')) wait?.end();
+    const isCopied = hasSameSegments && results.slice(0, needed.length).every(({ status }) => status === 'fulfilled');
+    if (isCopied && wait?.for === 'tables') wait.end();
     const failed = results.find((result) => result.status === 'rejected');
     return failed && messageOf(failed.reason);
   }

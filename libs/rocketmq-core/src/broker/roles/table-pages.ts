@@ -21,15 +21,16 @@ const RESTARTS_MAX = 10;
 /**
  * Reads one version of a table. A broker answers with the first page when the version in the request is outdated. So a request for the page behind
  * the end of the known table costs an empty answer while nothing has changed.
+ * @param read with `isKnown`, our brokers may answer with the changed rows, as the only page
  * @returns undefined when the table is still the known one
  * @throws OperationFailed `unavailable` when the table changes faster than it is read
  */
 export async function changedPages<P extends Page>(
   known: KnownTable | undefined,
-  read: (seq: number, dataVersion: string) => Promise<P>,
+  read: (seq: number, dataVersion: string, isKnown: boolean) => Promise<P>,
 ): Promise<{ readonly dataVersion: DataVersion; readonly pages: readonly P[] } | undefined> {
   const textOf = (version: DataVersion) => encodeDataVersion(version).toString();
-  let page = await (known === undefined ? read(0, '') : read(known.size, textOf(known.dataVersion)));
+  let page = await (known === undefined ? read(0, '', false) : read(known.size, textOf(known.dataVersion), true));
   if (known !== undefined && sameDataVersion(known.dataVersion, page.dataVersion)) return undefined;
   for (let restarts = 0; restarts <= RESTARTS_MAX; restarts += 1) {
     const { dataVersion } = page;
@@ -40,7 +41,7 @@ export async function changedPages<P extends Page>(
       seq += page.rows.size;
       if (seq >= (page.total ?? 0)) return { dataVersion, pages };
       if (page.rows.size === 0) throw new OperationFailed('unavailable', `a table of ${page.total} rows ends after ${seq}`);
-      page = await read(seq, textOf(dataVersion));
+      page = await read(seq, textOf(dataVersion), false);
     }
   }
   throw new OperationFailed('unavailable', 'a table changes faster than it can be read');

@@ -1,9 +1,11 @@
 import { SavedUsers, UserTable } from '../../auth/index.js';
 import { OperationFailed } from '../../base/index.js';
 import { AuthListUser, type AclInfo, type Command, encodeAclList, encodeUserList } from '../../protocol/index.js';
+import { brokerConfigOf } from '../config/broker-config.js';
 import type { Call } from './replica-calls.js';
 import { copyUsers } from './user-copy.js';
 
+const checksPolicies = brokerConfigOf({ authenticationEnabled: true, authorizationEnabled: true });
 const entry = (resource: string, more = {}) => ({ resource, actions: ['Sub'], decision: 'Allow', ...more });
 const aclOf = (username: string, ...entries: ReturnType<typeof entry>[]) => ({ subject: `User:${username}`, policies: [{ entries }] });
 
@@ -26,25 +28,25 @@ describe('the copy of the users of a master', () => {
 
   beforeEach(async () => {
     users = new SavedUsers(new UserTable(), { load: () => undefined, save: () => Promise.resolve() });
-    await copyUsers(master('enable', [aclOf('tester', entry('Topic:orders'))]), users, true);
+    await copyUsers(master('enable', [aclOf('tester', entry('Topic:orders'))]), users, checksPolicies);
   });
 
   it('leaves out a policy that matches nothing at Apache', async () => {
-    await copyUsers(master('disable', [aclOf('tester', entry('Topic:*_test'), entry('Topic:orders'))]), users, true);
+    await copyUsers(master('disable', [aclOf('tester', entry('Topic:*_test'), entry('Topic:orders'))]), users, checksPolicies);
     expect([leaverStatus(), mayRead('tester')]).toEqual(['disable', true]);
   });
 
   it('closes only the user whose policy cannot be read', async () => {
     const unreadable = entry('Topic:orders', { decision: 'Deny', sourceIps: ['10.1/16'] });
     const acls = [aclOf('tester', entry('Topic:*'), unreadable), aclOf('leaver', entry('Topic:orders'))];
-    await expect(copyUsers(master('disable', acls), users, true)).rejects.toThrow(/User:tester has no permissions.*10\.1\/16/);
+    await expect(copyUsers(master('disable', acls), users, checksPolicies)).rejects.toThrow(/User:tester has no permissions.*10\.1\/16/);
     expect([leaverStatus(), mayRead('leaver'), mayRead('tester')]).toEqual(['disable', true, false]);
   });
 
   it('takes the users of a master that lists no policies, and complains only where policies count', async () => {
-    await copyUsers(master('disable'), users, false);
+    await copyUsers(master('disable'), users, brokerConfigOf({}));
     expect(leaverStatus()).toBe('disable');
-    await expect(copyUsers(master('enable'), users, true)).rejects.toThrow('keep their old policies');
+    await expect(copyUsers(master('enable'), users, checksPolicies)).rejects.toThrow('keep their old policies');
     expect([leaverStatus(), mayRead('tester')]).toEqual(['enable', true]);
   });
 });

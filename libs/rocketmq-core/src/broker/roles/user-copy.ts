@@ -1,6 +1,7 @@
-import { policiesOf, userOf, usernameOf, type SavedUsers, type User } from '../../auth/index.js';
-import { messageOf, OperationFailed } from '../../base/index.js';
+import { innerCredentials, isSealed, policiesOf, unseal, userOf, usernameOf, type SavedUsers, type User } from '../../auth/index.js';
+import { isOperationFailed, messageOf, OperationFailed } from '../../base/index.js';
 import { AuthListAcl, AuthListUser, decodeAclList, decodeUserList, type AclInfo, type UserInfo } from '../../protocol/index.js';
+import type { BrokerConfig } from '../config/broker-config.js';
 import type { Call } from './replica-calls.js';
 
 /** Apache takes a resource with a star inside, such as `Topic:*_test`, as a plain name, which no topic or group can have. */
@@ -9,16 +10,17 @@ const MATCHES_NOTHING = /\*.*[^*]$/;
 /**
  * Replaces users and policies by those of the master. Trouble with one user, or with the policies, does not hold up the other changes: a user that
  * the master has disabled must not go on here. Where the master withholds passwords, known users keep theirs and new ones are left out.
- * @param checksPolicies whether this broker needs the policies. An Apache master that checks only logins may have no store for them
- * @throws OperationFailed `refused` when the copy is incomplete
+ * @throws OperationFailed `refused` when the copy is incomplete, with another reason when the master does not answer
  */
-export async function copyUsers(call: Call, users: SavedUsers, checksPolicies: boolean): Promise<void> {
-  const listed = readUsers((await call(AuthListUser, {})).body);
+export async function copyUsers(call: Call, users: SavedUsers, config: BrokerConfig): Promise<void> {
+  const listed = await fetchUsers(call, innerCredentials(config)?.secretKey ?? '');
   // An empty table would lock every client out.
   if (listed.length === 0) throw new OperationFailed('refused', 'the master has no users: set authenticationEnabled=true there too');
   const problems = new Set<string>();
   const acls = await fetchAcls(call).catch((error: unknown) => {
-    if (checksPolicies) problems.add(`the users keep their old policies: ${messageOf(error)}`);
+    if (isOperationFailed(error) && error.reason !== 'refused') throw error;
+    // An Apache master that checks only logins may have no store for policies.
+    if (config.authorizationEnabled) problems.add(`the users keep their old policies: ${messageOf(error)}`);
     return undefined;
   });
   const copies = listed.flatMap((info) => {
@@ -32,9 +34,11 @@ export async function copyUsers(call: Call, users: SavedUsers, checksPolicies: b
 }
 
 /** Errors do not quote the body, which has passwords. */
-function readUsers(body: Buffer | undefined): readonly UserInfo[] {
+async function fetchUsers(call: Call, secret: string): Promise<readonly UserInfo[]> {
+  const { body } = await call(AuthListUser, { sealed: true });
+  if (body === undefined || body.length === 0) return [];
   try {
-    return body === undefined || body.length === 0 ? [] : decodeUserList(body);
+    return decodeUserList(isSealed(body) ? unseal(body, secret) : body);
   } catch {
     throw new OperationFailed('refused', 'the list of users cannot be read');
   }
@@ -49,7 +53,8 @@ async function fetchAcls(call: Call): Promise<ReadonlyMap<string | undefined, Ac
 
 /** @returns undefined when the user has to be left out */
 function withPassword(info: UserInfo, known: User | undefined, problems: Set<string>): Omit<User, 'policies'> | undefined {
-  if (!info.password) problems.add('the master sends passwords only by TLS: set useTLS=true, or set them on every broker');
+  if (!info.password)
+    problems.add('a master of release 0.2.0 sends passwords only by TLS: upgrade it, set useTLS=true, or set them on every broker');
   const password = info.password || known?.password;
   try {
     return password === undefined ? undefined : userOf({ ...info, password });

@@ -7,10 +7,12 @@ import {
   predefinedGroups,
   ResponseCode,
   type DataVersion,
+  type GroupChanges,
   type SubscriptionGroupConfig,
 } from '../../protocol/index.js';
 import { alterAttributes, groupAttributes } from './attributes.js';
-import { replaceAllRows } from './replace-rows.js';
+import { RecentChanges } from './recent-changes.js';
+import { replaceAllRows, replaceRows, rowsOf } from './replace-rows.js';
 
 /** Bit of the forbidden table: the group may not read the topic. As Java: PermName.INDEX_PERM_READ. */
 const READ_FORBIDDEN = 1 << 2;
@@ -52,11 +54,14 @@ function newGroupConfig(groupName: string, more: Partial<SubscriptionGroupConfig
 const isValid = ([name, config]: readonly [string, SubscriptionGroupConfig]) =>
   groupProblem(name) === undefined && config.groupName === name;
 
+const copyOf = (forbidden: GroupSnapshot['forbidden']) => new Map([...forbidden].map(([group, topics]) => [group, new Map(topics)]));
+
 /** The consumer groups of this broker. As Java: SubscriptionGroupManager. */
 export class GroupTable {
   private readonly groups = new Map<string, SubscriptionGroupConfig>();
   private readonly forbidden = new Map<string, Map<string, number>>();
   private readonly changedNames = new Set<string>();
+  private readonly recent = new RecentChanges();
   private version: DataVersion;
 
   constructor(
@@ -142,11 +147,26 @@ export class GroupTable {
   replace({ dataVersion, groups, forbidden }: GroupSnapshot): void {
     const changed = [
       ...replaceAllRows(this.groups, new Map([...groups].filter(isValid))),
-      ...replaceAllRows(this.forbidden, new Map([...forbidden].map(([group, topics]) => [group, new Map(topics)]))),
+      ...replaceAllRows(this.forbidden, copyOf(forbidden)),
     ];
-    for (const name of changed) this.changedNames.add(name);
-    this.version = dataVersion;
-    this.onChange();
+    this.copied(changed, dataVersion);
+  }
+
+  /** Takes some rows of the master, with its version. */
+  apply({ dataVersion, changed, subscriptionGroupTable, forbiddenTable }: GroupChanges): void {
+    replaceRows(this.groups, changed, new Map([...subscriptionGroupTable].filter(isValid)));
+    replaceRows(this.forbidden, changed, copyOf(forbiddenTable));
+    this.copied(changed, dataVersion);
+  }
+
+  /** @returns undefined when the changes since this version are not known */
+  changedSince(version: DataVersion): readonly string[] | undefined {
+    return this.recent.since(version);
+  }
+
+  changesOf(changed: readonly string[]): GroupChanges {
+    const rows = { subscriptionGroupTable: rowsOf(this.groups, changed), forbiddenTable: rowsOf(this.forbidden, changed) };
+    return { changed, dataVersion: this.version, ...rows };
   }
 
   snapshot(): GroupSnapshot {
@@ -160,8 +180,16 @@ export class GroupTable {
     return names;
   }
 
+  private copied(names: readonly string[], version: DataVersion): void {
+    for (const name of names) this.changedNames.add(name);
+    this.version = version;
+    this.recent.clear();
+    this.onChange();
+  }
+
   private changed(names: readonly string[]): void {
     for (const name of names) this.changedNames.add(name);
+    this.recent.add(this.version, names);
     this.version = nextDataVersion(this.version, this.now());
     this.onChange();
   }

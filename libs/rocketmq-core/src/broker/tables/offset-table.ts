@@ -1,4 +1,5 @@
-import { nextDataVersion, type DataVersion } from '../../protocol/index.js';
+import { isDeepStrictEqual } from 'node:util';
+import { nextDataVersion, type ConsumerOffsetSerializeWrapper, type DataVersion } from '../../protocol/index.js';
 import { replaceAllRows } from './replace-rows.js';
 
 /** The version moves after this many commits. As Java: BrokerConfig.consumerOffsetUpdateVersionStep. */
@@ -10,11 +11,24 @@ export interface QueuePosition {
   readonly queueId: number;
 }
 
-/** The content of consumerOffset.json: `topic@group` -> queue id -> offset. */
+/** `topic@group` -> queue id -> offset. */
+type Offsets = ReadonlyMap<string, ReadonlyMap<number, number>>;
+
+/** The content of consumerOffset.json. */
 export interface OffsetSnapshot {
   readonly dataVersion: DataVersion;
-  readonly offsets: ReadonlyMap<string, ReadonlyMap<number, number>>;
+  readonly offsets: Offsets;
+  /** The resets that no pull at the master has received yet. */
+  readonly resets?: Offsets | undefined;
 }
+
+export const offsetBody = ({ dataVersion, offsets, resets }: OffsetSnapshot): ConsumerOffsetSerializeWrapper => ({
+  dataVersion,
+  offsetTable: offsets,
+  ...(resets !== undefined && resets.size > 0 && { pendingResetTable: resets }),
+});
+
+const copyOf = (offsets: Offsets = new Map()) => new Map([...offsets].map(([key, queues]) => [key, new Map(queues)]));
 
 const keyOf = (topic: string, group: string) => `${topic}@${group}`;
 
@@ -39,13 +53,19 @@ export class OffsetTable {
   private offsets = new Map<string, Map<number, number>>();
   /** How far messages were delivered, committed or not. Memory only. */
   private readonly pulled = new Map<string, Map<number, number>>();
-  /** Offsets that an administrator set and that no pull has received yet. Memory only. */
-  private readonly resets = new Map<string, Map<number, number>>();
+  /** Offsets that an administrator set and that no pull has received yet. */
+  private resets = new Map<string, Map<number, number>>();
+  /** A slave keeps those of its master for the time after a promotion. Served now, each copy would send a consumer back again. */
+  private copiedResets: Offsets | undefined;
   private version: DataVersion;
   private commits = 0;
   private changeCount = 0;
 
-  constructor(private readonly now: () => number) {
+  /** @param brokerRole where a change of master must not undo a reset, snapshots have the resets */
+  constructor(
+    private readonly now: () => number,
+    private readonly brokerRole: 'ASYNC_MASTER' | 'SYNC_MASTER' | 'SLAVE' = 'ASYNC_MASTER',
+  ) {
     this.version = { stateVersion: 0, timestamp: now(), counter: 0 };
   }
 
@@ -98,7 +118,9 @@ export class OffsetTable {
     const key = keyOf(topic, group);
     const queues = this.resets.get(key);
     const queueOffset = queues?.get(queueId);
-    if (queues?.delete(queueId) === true && queues.size === 0) this.resets.delete(key);
+    if (queues?.delete(queueId) !== true) return undefined;
+    if (queues.size === 0) this.resets.delete(key);
+    this.changeCount += 1;
     return queueOffset;
   }
 
@@ -176,20 +198,25 @@ export class OffsetTable {
 
   restore(snapshot: OffsetSnapshot): void {
     this.version = snapshot.dataVersion;
-    this.offsets = new Map([...snapshot.offsets].map(([key, queues]) => [key, new Map(queues)]));
+    this.offsets = copyOf(snapshot.offsets);
+    if (this.brokerRole === 'SLAVE') this.copiedResets = snapshot.resets;
+    else this.resets = copyOf(snapshot.resets);
   }
 
   /** Takes the offsets of the chosen groups from the table of the master. */
-  replace({ dataVersion, offsets }: OffsetSnapshot, isChosen: (group: string) => boolean): void {
+  replace({ dataVersion, offsets, resets }: OffsetSnapshot, isChosen: (group: string) => boolean): void {
     const isReplaced = (key: string) => isChosen(key.slice(key.indexOf('@') + 1));
     const wanted = new Map([...this.offsets].filter(([key]) => !isReplaced(key)));
     for (const [key, queues] of offsets) if (isReplaced(key)) wanted.set(key, new Map(queues));
     this.changeCount += replaceAllRows(this.offsets, wanted).length;
+    if (!isDeepStrictEqual(resets, this.copiedResets)) this.changeCount += 1;
+    this.copiedResets = resets;
     this.version = dataVersion;
   }
 
   snapshot(): OffsetSnapshot {
-    return { dataVersion: this.version, offsets: this.offsets };
+    const resets = this.brokerRole === 'SYNC_MASTER' ? this.resets : this.copiedResets;
+    return { dataVersion: this.version, offsets: this.offsets, resets };
   }
 
   private removeWhere(matches: (pair: { topic: string; group: string }) => boolean): () => void {

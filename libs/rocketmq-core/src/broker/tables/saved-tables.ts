@@ -50,7 +50,7 @@ export class SavedTables {
     };
     this.topics = new TopicTable(now, topicsChanged, onNewTopic);
     this.groups = new GroupTable(config, now, () => this.groupSaver.saveSoon());
-    this.offsets = new OffsetTable(now);
+    this.offsets = new OffsetTable(now, config.brokerRole);
     this.files = {
       topics: topicFile(files, root, this.topics),
       groups: groupFile(files, root, this.groups),

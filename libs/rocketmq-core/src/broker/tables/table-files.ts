@@ -9,27 +9,11 @@ import {
 } from '../../protocol/index.js';
 import { JournaledFile, JsonFile, type FileSystem } from '../../runtime/index.js';
 import type { GroupSnapshot, GroupTable } from './group-table.js';
-import type { OffsetSnapshot, OffsetTable } from './offset-table.js';
+import { offsetBody, type OffsetSnapshot, type OffsetTable } from './offset-table.js';
+import { replaceRows } from './replace-rows.js';
 import type { TopicSnapshot, TopicTable } from './topic-table.js';
 
 const pretty = { pretty: true };
-
-function rowsOf<T>(table: ReadonlyMap<string, T>, names: readonly string[]): Map<string, T> {
-  const rows = new Map<string, T>();
-  for (const name of names) {
-    const row = table.get(name);
-    if (row !== undefined) rows.set(name, row);
-  }
-  return rows;
-}
-
-function replaceRows<T>(table: Map<string, T>, names: readonly string[], rows: ReadonlyMap<string, T>): void {
-  for (const name of names) {
-    const row = rows.get(name);
-    if (row === undefined) table.delete(name);
-    else table.set(name, row);
-  }
-}
 
 /** topics.json and its journal. Attributes that this release does not know are kept. */
 export const topicFile = (files: FileSystem, storeRoot: string, table: TopicTable): JournaledFile<TopicSnapshot> =>
@@ -40,11 +24,7 @@ export const topicFile = (files: FileSystem, storeRoot: string, table: TopicTabl
       const { dataVersion, topicConfigTable: topics } = TopicConfigSerializeWrapper.decode(text);
       return { dataVersion, topics };
     },
-    changes() {
-      const { dataVersion, topics } = table.snapshot();
-      const changed = table.takeChangedNames();
-      return TopicChanges.encode({ changed, dataVersion, topicConfigTable: rowsOf(topics, changed) }).toString();
-    },
+    changes: () => TopicChanges.encode(table.changesOf(table.takeChangedNames())).toString(),
     apply(saved, lines) {
       let { dataVersion } = saved;
       const topics = new Map(saved.topics);
@@ -72,12 +52,7 @@ export const groupFile = (files: FileSystem, storeRoot: string, table: GroupTabl
       const { dataVersion, subscriptionGroupTable: groups, forbiddenTable: forbidden } = SubscriptionGroupWrapper.decode(text);
       return { dataVersion, groups, forbidden };
     },
-    changes() {
-      const { dataVersion, groups, forbidden } = table.snapshot();
-      const changed = table.takeChangedNames();
-      const rows = { subscriptionGroupTable: rowsOf(groups, changed), forbiddenTable: rowsOf(forbidden, changed) };
-      return GroupChanges.encode({ changed, dataVersion, ...rows }).toString();
-    },
+    changes: () => GroupChanges.encode(table.changesOf(table.takeChangedNames())).toString(),
     apply(saved, lines) {
       let { dataVersion } = saved;
       const [groups, forbidden] = [new Map(saved.groups), new Map(saved.forbidden)];
@@ -99,8 +74,8 @@ export function* groupText(table: GroupTable): Iterable<Buffer> {
 
 export function parseOffsets(text: string | Buffer | undefined): OffsetSnapshot {
   // Releases before 5.0 wrote no version.
-  const { dataVersion = initialDataVersion, offsetTable: offsets } = ConsumerOffsetSerializeWrapper.decode(text);
-  return { dataVersion, offsets };
+  const { dataVersion = initialDataVersion, offsetTable, pendingResetTable } = ConsumerOffsetSerializeWrapper.decode(text);
+  return { dataVersion, offsets: offsetTable, resets: pendingResetTable };
 }
 
 /** consumerOffset.json. */
@@ -109,6 +84,5 @@ export const offsetFile = (files: FileSystem, storeRoot: string): JsonFile<Offse
 
 /** Offsets that are committed while the text is written may be in it. */
 export function offsetText(table: OffsetTable): Iterable<Buffer> {
-  const { dataVersion, offsets: offsetTable } = table.snapshot();
-  return ConsumerOffsetSerializeWrapper.pieces({ dataVersion, offsetTable }, pretty);
+  return ConsumerOffsetSerializeWrapper.pieces(offsetBody(table.snapshot()), pretty);
 }

@@ -7,10 +7,12 @@ import {
   topicProblem,
   ResponseCode,
   type DataVersion,
+  type TopicChanges,
   type TopicConfig,
 } from '../../protocol/index.js';
 import { alterAttributes, topicAttributes } from './attributes.js';
-import { replaceAllRows } from './replace-rows.js';
+import { RecentChanges } from './recent-changes.js';
+import { replaceAllRows, replaceRows, rowsOf } from './replace-rows.js';
 import type { SystemTopic } from './system-topics.js';
 
 /** The content of topics.json. */
@@ -48,6 +50,7 @@ const isValid = ([name, config]: readonly [string, TopicConfig]) => topicProblem
 export class TopicTable {
   private readonly topics = new Map<string, TopicConfig>();
   private readonly changedNames = new Set<string>();
+  private readonly recent = new RecentChanges();
   private version: DataVersion;
 
   /** @param onNew called for each topic that is new, after `onChange` */
@@ -78,19 +81,15 @@ export class TopicTable {
   put(...configs: readonly TopicConfig[]): void {
     if (configs.length === 0) return;
     const made = configs.filter(({ topicName }) => !this.topics.has(topicName));
-    for (const config of configs) {
-      this.topics.set(config.topicName, config);
-      this.changedNames.add(config.topicName);
-    }
-    this.changed(configs);
+    for (const config of configs) this.topics.set(config.topicName, config);
+    this.changed(configs.map(({ topicName }) => topicName));
     for (const { topicName } of made) this.onNew(topicName);
   }
 
   /** @returns false when there is no such topic */
   remove(topic: string): boolean {
     if (!this.topics.delete(topic)) return false;
-    this.changedNames.add(topic);
-    this.changed([]);
+    this.changed([topic]);
     return true;
   }
 
@@ -157,9 +156,22 @@ export class TopicTable {
 
   /** Takes the table of the master, with its version. */
   replace({ dataVersion, topics }: TopicSnapshot): void {
-    for (const name of replaceAllRows(this.topics, new Map([...topics].filter(isValid)))) this.changedNames.add(name);
-    this.version = dataVersion;
-    this.onChange([]);
+    this.copied(replaceAllRows(this.topics, new Map([...topics].filter(isValid))), dataVersion);
+  }
+
+  /** Takes some rows of the master, with its version. */
+  apply({ dataVersion, changed, topicConfigTable }: TopicChanges): void {
+    replaceRows(this.topics, changed, new Map([...topicConfigTable].filter(isValid)));
+    this.copied(changed, dataVersion);
+  }
+
+  /** @returns undefined when the changes since this version are not known */
+  changedSince(version: DataVersion): readonly string[] | undefined {
+    return this.recent.since(version);
+  }
+
+  changesOf(changed: readonly string[]): TopicChanges {
+    return { changed, dataVersion: this.version, topicConfigTable: rowsOf(this.topics, changed) };
   }
 
   snapshot(): TopicSnapshot {
@@ -173,9 +185,18 @@ export class TopicTable {
     return names;
   }
 
-  private changed(configs: readonly TopicConfig[]): void {
+  private copied(names: readonly string[], version: DataVersion): void {
+    for (const name of names) this.changedNames.add(name);
+    this.version = version;
+    this.recent.clear();
+    this.onChange([]);
+  }
+
+  private changed(names: readonly string[]): void {
+    this.recent.add(this.version, names);
     this.version = nextDataVersion(this.version, this.now());
-    this.onChange(configs);
+    for (const name of names) this.changedNames.add(name);
+    this.onChange([...rowsOf(this.topics, names).values()]);
   }
 }
 

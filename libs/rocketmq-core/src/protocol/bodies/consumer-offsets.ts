@@ -7,6 +7,8 @@ export const ConsumerOffsetSerializeWrapper = defineBody('ConsumerOffsetSerializ
   dataVersion: maybe(DataVersion.kind),
   /** `topic@group` -> queue id -> offset. */
   offsetTable: always(map(intMap(offset)), new Map()),
+  /** Not in Java. In a replica set: the offsets that an administrator has set and that no consumer has received yet. */
+  pendingResetTable: maybe(map(intMap(offset))),
 });
 export type ConsumerOffsetSerializeWrapper = BodyOf<typeof ConsumerOffsetSerializeWrapper>;
 export const { encode: encodeConsumerOffsetSerializeWrapper, decode: decodeConsumerOffsetSerializeWrapper } =

@@ -1,4 +1,4 @@
-import { defineCommand, optional, string } from '../command.js';
+import { boolean, defineCommand, optional, string } from '../command.js';
 import { RequestCode } from '../request-codes.js';
 
 export const AuthCreateUser = defineCommand({
@@ -37,7 +37,8 @@ export const AuthListUser = defineCommand({
   code: RequestCode.AUTH_LIST_USER,
   name: 'AUTH_LIST_USER',
   actions: 'Get',
-  request: { filter: optional(string) },
+  /** `sealed` is not in Java. A slave asks for a body that is encrypted with its own password. */
+  request: { filter: optional(string), sealed: optional(boolean) },
   response: {},
 });
 

@@ -86,11 +86,16 @@ export class ConfirmGate {
     for (const { done } of this.take(() => true)) done(abandoned(reason));
   }
 
+  /** Why appends are refused now. */
+  get problem(): string | undefined {
+    return this.closeReason ?? this.refusal ?? this.stall();
+  }
+
   /** @returns the callback to append with; undefined when the append is refused, and `done` has the refusal */
   admit(draft: Pick<MessageDraft, 'waitForStore' | 'isCopy'>, done: Done): Done | undefined {
     const { role } = this.options;
     if (role === 'sync-master' && !draft.waitForStore) return done;
-    const reason = this.closeReason ?? this.refusal ?? this.stall();
+    const reason = this.problem;
     if (reason !== undefined) return void done({ kind: 'not-writable', reason });
     // The writer of a copy gives up the original when it has the answer, and slaves take over that progress. A timeout would count as
     // stored, although the next master may lack the copy.
