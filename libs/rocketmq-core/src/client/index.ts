@@ -81,7 +81,7 @@ export type { TransactionProducerOptions } from './config/transaction-options.js
 export type { QueueFigures } from './consumer/push/assignment.js';
 export { LitePullConsumer, type PullCallLimits, type QueuesListener } from './consumer/lite-pull/lite-pull-consumer.js';
 export type { ConsumerState } from './consumer/group-consumer.js';
-export type { ReceiveProblem } from './consumer/problem-table.js';
+export type { ReceiveProblem } from './problems/problem-table.js';
 export type { NextDelivery } from './consumer/push/next-delivery.js';
 export { PushConsumer, type ShareFigures } from './consumer/push/push-consumer.js';
 export { deadLetterOf, type DeadLetter, type DeadLetterPlace } from './dead-letters/dead-letter.js';

@@ -173,21 +173,26 @@ export class BrokerRegistry {
 
   /** Only the master's topics count, or those of the slave that stands in for it. */
   private putTopics(registration: Registration, changed: boolean): void {
-    const { routes, kv, logger } = this.options;
+    const { routes } = this.options;
     const { brokerName, brokerId, topics, mappings, enableActingMaster } = registration;
     const isMaster = brokerId === MASTER_ID;
     const standsIn = !isMaster && enableActingMaster !== undefined && brokerId === smallestOf(routes.addressesOf(brokerName));
     if (!isMaster && !standsIn) return;
     this.dropMissingTopics(registration);
-    const isWiped = kv.get(READ_ONLY_NAMESPACE, brokerName) !== undefined;
-    if (isWiped && isMaster && changed) logger.log('info', 'the broker stays read-only until addWritePerm', { brokerName });
-    const readOnly = isWiped || (standsIn && enableActingMaster);
+    const readOnly = this.staysWiped(registration, changed) || (standsIn && enableActingMaster);
     for (const topic of topics.values()) {
       if (changed || !routes.hasQueues(topic.topicName, brokerName))
         routes.putQueues(topic.topicName, queuesOf(brokerName, topic, readOnly));
     }
     if (!changed) return;
     for (const [topic, info] of mappings) routes.putMapping(topic, info);
+  }
+
+  private staysWiped({ brokerName, brokerId }: Registration, changed: boolean): boolean {
+    const { kv, logger } = this.options;
+    if (kv.get(READ_ONLY_NAMESPACE, brokerName) === undefined) return false;
+    if (brokerId === MASTER_ID && changed) logger.log('info', 'the broker stays read-only until addWritePerm', { brokerName });
+    return true;
   }
 
   private dropMissingTopics({ brokerName, topics, mappings }: Registration): void {

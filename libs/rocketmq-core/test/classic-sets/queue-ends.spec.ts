@@ -72,7 +72,7 @@ describe('queues whose messages precede the log of a slave', () => {
     expect((await send('new')).header.queueOffset).toBe(ends[0]);
     expect((await master.caller.pull('T', 0)).header).toMatchObject({ nextBeginOffset: 6 });
     await master.stop();
-    expect(await storeFindings(master.root, undefined, { slotCount: 100, entryCount: 10_000 })).toEqual([]);
+    expect(storeFindings(master.root, undefined, { slotCount: 100, entryCount: 10_000 })).toEqual([]);
   });
 
   it('lose no delayed message when a master without their ends has started them again at 0', async () => {

@@ -108,11 +108,15 @@ export class Workload {
         auditor.fail(`not indexed: ${machine.host} does not find ${nameOf(message)} by its key`);
   }
 
+  private get fillsSegments(): boolean {
+    return this.profile === 'expiring' || (this.profile === 'aging' && !this.defers);
+  }
+
   private async send(machine: Machine): Promise<void> {
     const { sender, deferred, profile, defers } = this;
     const { random } = this.network;
     if (defers && deferred !== undefined && random.below(2) === 0) return deferred.send(machine);
-    const isLarge = random.below(profile === 'expiring' || (profile === 'aging' && !defers) ? 2 : 10) === 0;
+    const isLarge = random.below(this.fillsSegments ? 2 : 10) === 0;
     const isDelayed = defers && profile !== 'expiring' && random.below(4) === 0;
     const draft = { body: sender.nextBody(), ...(isLarge && { size: LARGE_SIZE }), ...(isDelayed && { deferral: { DELAY: '1' } }) };
     if ((await sender.send(machine, draft)) !== undefined && isDelayed) this.auditor.due.add(nameOf({ topic: TOPIC, body: draft.body }));

@@ -53,8 +53,7 @@ export const queueRequests = {
     serve(QueryConsumeQueue, 'admin', anyBroker, async ({ header }, { topics, consumers, store }) => {
       const topic = need(header, 'topic');
       const { queueId = 0, index = 0, count = 0, consumerGroup } = header;
-      const { readQueueNums = 0, writeQueueNums = 0 } = topics.find(topic) ?? {};
-      if (queueId < 0 || (queueId >= Math.max(readQueueNums, writeQueueNums) && store.maxQueueOffset(topic, queueId) === 0)) {
+      if (queueId < 0 || (queueId >= queueCountOf(topics.find(topic)) && store.maxQueueOffset(topic, queueId) === 0)) {
         return { code: ResponseCode.SYSTEM_ERROR, remark: `${queueId}@${topic} is not exist!` };
       }
       const minQueueIndex = store.minQueueOffset(topic, queueId);
@@ -99,4 +98,8 @@ function subscriptionOf(consumers: RequestParts['consumers'], group: string, top
   const subscriptionData = consumers.subscription(group, topic);
   if (subscriptionData === undefined) return { filterData: `${group}@${topic} is not online!` };
   return { subscriptionData, filterData: 'null' };
+}
+
+function queueCountOf({ readQueueNums = 0, writeQueueNums = 0 } = {}): number {
+  return Math.max(readQueueNums, writeQueueNums);
 }

@@ -4,7 +4,7 @@ import { isCallRefused } from '../errors.js';
 import type { BrokerCalls } from '../instance/calls.js';
 import type { ConsumerMembership } from '../instance/membership.js';
 import type { RouteTable } from '../instance/route-table.js';
-import type { Obstacle } from './obstacles.js';
+import type { Obstacle } from '../problems/obstacles.js';
 
 export interface GroupMembersParts {
   readonly group: string;

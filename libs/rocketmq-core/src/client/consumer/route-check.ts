@@ -1,7 +1,7 @@
 import type { RouteFinder } from '../instance/route-finder.js';
 import type { RouteTable } from '../instance/route-table.js';
 import { queueKey } from '../message-queues.js';
-import { type Obstacle, unknownTopic, unreadableQueue } from './obstacles.js';
+import { type Obstacle, unknownTopic, unreadableQueue } from '../problems/obstacles.js';
 
 interface RouteCheckParts {
   readonly table: Pick<RouteTable, 'has' | 'isAssumed' | 'publishQueues' | 'subscribeQueues'>;

@@ -1,7 +1,7 @@
 import { FakeClock } from '../../../testing/index.js';
 import { silentLogger } from '../../runtime/index.js';
 import type { DoublingPlan } from './doubling-plan.js';
-import { ProblemTable } from '../consumer/problem-table.js';
+import { ProblemTable } from '../problems/problem-table.js';
 import { DoublingBarrier } from './doubling-barrier.js';
 
 const queue = (queueId: number, topic = 'T') => ({ topic, brokerName: 'a', queueId });

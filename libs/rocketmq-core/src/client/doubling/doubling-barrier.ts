@@ -1,7 +1,7 @@
 import { messageOf } from '../../base/index.js';
 import { isRetryTopic, type MessageQueue } from '../../protocol/index.js';
 import { Loop, type Clock, type Logger } from '../../runtime/index.js';
-import type { Attempts, ProblemTable } from '../consumer/problem-table.js';
+import type { Attempts, ProblemTable } from '../problems/problem-table.js';
 import { queueKey, queueText } from '../message-queues.js';
 import { type DoublingPlan, precondition } from './doubling-plan.js';
 

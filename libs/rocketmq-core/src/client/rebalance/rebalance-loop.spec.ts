@@ -1,7 +1,7 @@
 import { FakeClock } from '../../../testing/index.js';
 import type { MessageQueue } from '../../protocol/index.js';
 import { silentLogger } from '../../runtime/index.js';
-import { ProblemTable } from '../consumer/problem-table.js';
+import { ProblemTable } from '../problems/problem-table.js';
 import { CallRefused } from '../errors.js';
 import { RebalanceLoop, type RebalanceParts } from './rebalance-loop.js';
 

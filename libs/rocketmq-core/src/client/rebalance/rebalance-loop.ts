@@ -1,7 +1,7 @@
 import { messageOf } from '../../base/index.js';
 import { isRetryTopic, type MessageQueue } from '../../protocol/index.js';
-import { type Obstacle, occupiedQueue, unlistedMember } from '../consumer/obstacles.js';
-import type { Attempts, ProblemTable } from '../consumer/problem-table.js';
+import { type Obstacle, occupiedQueue, unlistedMember } from '../problems/obstacles.js';
+import type { Attempts, ProblemTable } from '../problems/problem-table.js';
 import { queueText } from '../message-queues.js';
 import { Loop, type Clock, type Logger, type Timer } from '../../runtime/index.js';
 import { allocate, type AllocateStrategy } from './allocate.js';

@@ -7,7 +7,7 @@ import { resolveLitePullOptions, type LitePullConsumerOptions } from '../../conf
 import type { CallLimits, LitePullHeader, PullAnswer } from '../../instance/calls.js';
 import { LitePullLoop } from './pull-loop.js';
 import { AssignedQueue } from './assigned-queue.js';
-import { ProblemTable } from '../problem-table.js';
+import { ProblemTable } from '../../problems/problem-table.js';
 import { subscribe } from '../subscription-table.js';
 
 const answer = (code: number, nextBeginOffset: number, body?: Buffer): PullAnswer => ({

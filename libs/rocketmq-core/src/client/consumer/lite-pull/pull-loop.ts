@@ -6,7 +6,7 @@ import { unknownBroker } from '../../errors.js';
 import type { BrokerCalls, LitePullHeader } from '../../instance/calls.js';
 import type { RouteFinder } from '../../instance/route-finder.js';
 import { queueText } from '../../message-queues.js';
-import type { Attempts } from '../problem-table.js';
+import type { Attempts } from '../../problems/problem-table.js';
 import { type PullOutcome, pullOutcome, refusedPull, SUBSCRIPTION, SUSPEND } from '../pull.js';
 import { exceededLimit } from '../pull-limits.js';
 import { FAILOVER_PAUSE_MS, PullSource, type ReplicaAddresses } from '../pull-source.js';

@@ -1,6 +1,9 @@
 import type { Clock } from '../../../runtime/index.js';
-import type { GroupAdmin } from '../../admin/groups.js';
 import { RECONSUME_TIMES } from './next-delivery.js';
+
+interface GroupConfigs {
+  config(group: string, address: string): Promise<{ readonly retryMaxTimes: number } | undefined>;
+}
 
 /** Operators may change the setting while the consumer runs. */
 const VALID_MS = 60_000;
@@ -11,7 +14,7 @@ export class GroupLimits {
 
   constructor(
     private readonly group: string,
-    private readonly groups: () => Pick<GroupAdmin, 'config'>,
+    private readonly groups: () => GroupConfigs,
     private readonly clock: Clock,
   ) {}
 

@@ -7,7 +7,7 @@ import type { CallLimits, PullAnswer, PullHeader } from '../../instance/calls.js
 import { OffsetTable } from '../../offsets/offset-table.js';
 import { type CachedMessage, ProcessQueue } from './process-queue.js';
 import type { CacheLimits } from '../pull-limits.js';
-import { ProblemTable } from '../problem-table.js';
+import { ProblemTable } from '../../problems/problem-table.js';
 import { PullLoop } from './pull-loop.js';
 import { subscribe } from '../subscription-table.js';
 

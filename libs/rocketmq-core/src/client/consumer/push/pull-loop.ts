@@ -6,7 +6,7 @@ import type { BrokerCalls } from '../../instance/calls.js';
 import type { RouteFinder } from '../../instance/route-finder.js';
 import { queueText } from '../../message-queues.js';
 import type { RemoteOffsets } from '../../offsets/remote-offsets.js';
-import type { Attempts } from '../problem-table.js';
+import type { Attempts } from '../../problems/problem-table.js';
 import { PULL_TIMEOUT_MS, pullHeader, type PullOutcome, pullOutcome, refusedPull } from '../pull.js';
 import { type CacheLimits, exceededLimit } from '../pull-limits.js';
 import { FAILOVER_PAUSE_MS, PullSource, type ReplicaAddresses } from '../pull-source.js';
