@@ -38,17 +38,20 @@ describe('a replica whose starts take longer than its heartbeat timeout', () => 
   beforeEach(async () => (bed = await ReplicaBed.start()));
   afterEach(() => bed.stop());
 
-  /** The slow replica is the slave of a master that then stops. @returns the epochs that passed until it acknowledged a message */
+  /** The slow replica is the slave of a master that then stops. @returns the elections until it acknowledged a message */
   async function takeOver(clock: StallingClock): Promise<number> {
     const config = { ...times, minInSyncReplicas: 1 };
     const master = await bed.replica('master', config);
     await bed.watch.createTopic('orders');
     await bed.replica('slow', config, undefined, clock.brokerOptions);
-    const { masterEpoch: before } = await bed.watch.inSync(2);
+    await bed.watch.inSync(2);
+    const elections = () => bed.nameServer?.controllerStatus()?.elections ?? NaN;
+    const before = elections();
     clock.startMs = STALL_MS;
     await master.stop(1000);
     await bed.watch.send('orders', 'one');
-    return (await bed.watch.inSync(1)).masterEpoch - before;
+    await bed.watch.inSync(1);
+    return elections() - before;
   }
 
   it('becomes the master at its first election', async () => {

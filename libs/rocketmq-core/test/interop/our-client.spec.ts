@@ -173,8 +173,9 @@ describe.each(apacheServers)('our client with $title', (server) => {
 
   if (server.clientVersion === '4.9.8') {
     it('moves a stopped group only back without force, and deletes its offsets with it', async () => {
-      const { offsets, groups, catalog } = ours.instance.admin();
-      const { queue } = await producer.send({ topic: 'tags', body: 'x' });
+      const { offsets, groups, catalog, topics } = ours.instance.admin();
+      const brokerName = (await topics.route('tags'))?.queueDatas[0]?.brokerName ?? '';
+      const queue = { topic: 'tags', brokerName, queueId: 0 };
       await groups.createOrUpdate({ groupName: 'stopped' });
       for (const queueId of [0, 1, 2, 3]) await offsets.commit('stopped', { ...queue, queueId }, 1);
       await offsets.reset('stopped', 'tags', { force: false });

@@ -267,6 +267,8 @@ const procedures: readonly Scenario[] = [
   {
     name: 'keeps the order of every key when its queues are doubled under load',
     pairs: onlyOurs,
+    // Apache's name server can drop the change of a topic while others are created: see `changeTopic`.
+    isAlone: true,
     async run(world) {
       const { admin } = world;
       const topic = await world.topic('doubled', { readQueueNums: 2, writeQueueNums: 2 });
