@@ -28,7 +28,7 @@ export interface Scenario {
   readonly pairs?: readonly Pair[];
   /** Default both brokers. */
   readonly targets?: readonly TargetKind[];
-  /** Runs without other scenarios, because it counts everything on the broker. */
+  /** Runs without other scenarios, for example because it counts everything on the broker. */
   readonly isAlone?: boolean;
   /** Calls `restartBroker`. These scenarios run in parallel, separate from the others, and share the restart. */
   readonly restarts?: boolean;
