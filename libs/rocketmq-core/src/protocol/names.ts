@@ -70,11 +70,36 @@ export const isRelayTopic = (topic: string): boolean => relayTopics.has(topic);
 export const isPredefinedGroup = (group: string): boolean => predefinedGroups.has(group);
 export const isSystemGroup = (group: string): boolean => group.startsWith(SYSTEM_GROUP_PREFIX);
 
+/** Where a popped message is stored: 0 in its topic, 1 in `%RETRY%<group>_<topic>`, 2 in `%RETRY%<group>+<topic>`. */
+export type RetryFlag = 0 | 1 | 2;
+
+/** The topic of the messages that a group has popped from `topic` and not acknowledged in time. As Java: KeyBuilder.buildPopRetryTopic. */
+export const popRetryTopic = (group: string, topic: string, version: 1 | 2): string =>
+  `${RETRY_PREFIX}${group}${version === 1 ? '_' : '+'}${topic}`;
+export const storedPopTopic = (group: string, topic: string, flag: RetryFlag): string =>
+  flag === 0 ? topic : popRetryTopic(group, topic, flag);
+
+export function retryFlagOf(storedTopic: string): RetryFlag {
+  if (!isRetryTopic(storedTopic)) return 0;
+  return storedTopic.includes('+') ? 2 : 1;
+}
+
+/**
+ * The reverse of `popRetryTopic`. A name of version 1 does not show where the group ends, so the caller names the group.
+ * @returns undefined when `storedTopic` is not a POP retry topic of the group
+ */
+export function topicOfPopRetry(group: string, storedTopic: string): string | undefined {
+  const prefix = popRetryTopic(group, '', storedTopic.includes('+') ? 2 : 1);
+  return storedTopic.length > prefix.length && storedTopic.startsWith(prefix) ? storedTopic.slice(prefix.length) : undefined;
+}
+
 const TOPIC_LENGTH_MAX = 127;
 const RETRY_TOPIC_LENGTH_MAX = 255;
 /** Longest name of a new group, which leaves room for the prefix of its retry topic. Apache releases before 5.4 allow longer names. */
 const NEW_GROUP_LENGTH_MAX = 120;
 const GROUP_LENGTH_MAX = 255;
+
+const POP_RETRY_TOPIC_V2 = /^%RETRY%[%|\w-]+\+[%|\w-]+$/;
 
 function nameProblem(what: string, name: string, lengthMax: number): string | undefined {
   if (name.trim() === '') return `the ${what} is blank`;
@@ -87,6 +112,7 @@ function nameProblem(what: string, name: string, lengthMax: number): string | un
 
 /** @returns why the name cannot be a topic, or undefined */
 export function topicProblem(topic: string): string | undefined {
+  if (topic.length <= RETRY_TOPIC_LENGTH_MAX && POP_RETRY_TOPIC_V2.test(topic)) return undefined;
   return nameProblem('topic', topic, isRetryTopic(topic) || isDlqTopic(topic) ? RETRY_TOPIC_LENGTH_MAX : TOPIC_LENGTH_MAX);
 }
 
