@@ -1,12 +1,6 @@
 import type { MessageQueue } from '../protocol/index.js';
 
-/** Compares UTF-16 units, as Java: String.compareTo. */
-export const compareText = (a: string, b: string): number => (a < b ? -1 : a > b ? 1 : 0);
-
-/** As Java: MessageQueue.compareTo. */
-export function compareQueues(a: MessageQueue, b: MessageQueue): number {
-  return compareText(a.topic, b.topic) || compareText(a.brokerName, b.brokerName) || a.queueId - b.queueId;
-}
+export { compareQueues, compareText } from '../protocol/index.js';
 
 /** The key of a queue in a Map. */
 export const queueKey = (queue: MessageQueue): string => `${queue.topic}\n${queue.brokerName}\n${queue.queueId}`;

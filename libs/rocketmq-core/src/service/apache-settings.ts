@@ -45,7 +45,6 @@ const withoutEffect: readonly Row[] = [
   ['a slave never corrects the offset of a consumer', 'offsetCheckInSlave=false'],
   ['reading old messages is not slowed down', 'coldDataFlowControlEnable=false'],
   ['groups that are far behind may go on', 'disableConsumeIfConsumerReadSlowly=false'],
-  ['consumers pull, because pop consumption is missing', 'defaultMessageRequestMode=PULL'],
   ['connections to other servers use no proxy', 'socksProxyConfig={}'],
   ['the timer cannot be paused', 'timerStopEnqueue=false'],
   ['records without a checksum of their properties are valid', 'forceVerifyPropCRC=false'],

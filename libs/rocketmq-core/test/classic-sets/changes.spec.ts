@@ -31,7 +31,7 @@ const usual = { defaultTopic: 'TBW102', readQueueNums: 1, writeQueueNums: 1, per
 const createTopic = ({ caller }: Member, topic: string) => caller.call(protocol.UpdateAndCreateTopic, { ...usual, topic });
 
 describe('when a SYNC_MASTER answers a change, its slave has saved', () => {
-  it('a topic, a group and their deletion', async () => {
+  it('a topic, a group, its mode and their deletion', async () => {
     const { master, slave } = await pair();
     const { topics, groups } = (await set.client()).admin();
     await topics.createOrUpdate({ topic: 'orders' });
@@ -40,6 +40,8 @@ describe('when a SYNC_MASTER answers a change, its slave has saved', () => {
     expect(saved(slave, 'subscriptionGroup.json')).toContain('billing');
     await master.caller.call(protocol.UpdateAndGetGroupForbidden, { group: 'billing', topic: 'secret', readable: false });
     expect(saved(slave, 'subscriptionGroup.json')).toContain('secret');
+    await groups.setConsumeMode('billing', 'orders', 'POP');
+    expect(saved(slave, 'messageRequestMode.json')).toContain('POP');
     await master.caller.call(protocol.UpdateConsumerOffset, { consumerGroup: 'billing', topic: 'orders', queueId: 0, commitOffset: 0 });
     await master.caller.call(protocol.CloneGroupOffset, { srcGroup: 'billing', destGroup: 'copy', topic: 'orders', offline: true });
     expect(saved(slave, 'consumerOffset.json')).toContain('orders@copy');

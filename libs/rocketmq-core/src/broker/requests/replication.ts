@@ -2,9 +2,7 @@ import { RequestRejected } from '../../base/index.js';
 import {
   encodeEpochEntryCache,
   encodeHARuntimeInfo,
-  encodeMessageRequestModeSerializeWrapper,
   ExchangeBrokerHaInfo,
-  GetAllMessageRequestMode,
   GetBrokerEpochCache,
   GetBrokerHaStatus,
   NotifyBrokerRoleChanged,
@@ -27,12 +25,6 @@ export const replicationRequests = {
   GetBrokerHaStatus: serve(GetBrokerHaStatus, 'admin', anyBroker, (_, { role }) => ({
     code: ResponseCode.SUCCESS,
     body: encodeHARuntimeInfo(role.runtimeInfo()),
-  })),
-
-  /** Apache's slaves copy this table. It lists the groups that pop, so it is empty here. */
-  GetAllMessageRequestMode: serve(GetAllMessageRequestMode, 'admin', anyBroker, () => ({
-    code: ResponseCode.SUCCESS,
-    body: encodeMessageRequestModeSerializeWrapper({ messageRequestModeMap: new Map() }),
   })),
 
   GetBrokerEpochCache: serve(GetBrokerEpochCache, 'admin', anyBroker, (_, { assignment }) => {

@@ -25,6 +25,7 @@ const atMaster = masterOnly(ResponseCode.SYSTEM_ERROR, 'this broker is a slave: 
 
 export const topicChange: ServedBy = { ...atMaster, change: () => ({ tables: ['topics'] }) };
 export const groupChange: ServedBy = { ...atMaster, change: () => ({ tables: ['groups'] }) };
+export const modeChange: ServedBy = { ...atMaster, change: () => ({ tables: ['modes'] }) };
 /** Slaves take it too: mqadmin sends changes of users to every broker. */
 export const userChange: ServedBy = { ...anyBroker, change: () => ({ tables: ['users'] }) };
 /** Slaves take it too: consumers read from a slave while the master is away. */

@@ -9,10 +9,6 @@ interface MissingFeature {
 }
 
 const POP: MissingFeature = { feature: 'pop consumption is', reason: 'consumers pull' };
-const ASSIGNMENT: MissingFeature = {
-  feature: 'assignment of queues by the broker is',
-  reason: 'it belongs to pop consumption; consumers share queues among themselves',
-};
 const LITE: MissingFeature = { feature: 'lite topics are', reason: 'they rest on pop consumption' };
 const ACTING_MASTER: MissingFeature = { feature: 'a slave that acts as master is', reason: 'controller mode elects a real one' };
 const COLD_DATA: MissingFeature = { feature: 'control of cold data is', reason: 'reading old messages is not slowed down' };
@@ -50,9 +46,6 @@ export const unsupportedRequests = {
   Notification: refuse(protocol.Notification, POP),
   PollingInfo: refuse(protocol.PollingInfo, POP),
   PopRollback: refuse(protocol.PopRollback, POP),
-
-  QueryAssignment: refuse(protocol.QueryAssignment, ASSIGNMENT),
-  SetMessageRequestMode: refuse(protocol.SetMessageRequestMode, ASSIGNMENT),
 
   PopLiteMessage: refuse(protocol.PopLiteMessage, LITE),
   LiteSubscriptionCtl: refuse(protocol.LiteSubscriptionCtl, LITE),

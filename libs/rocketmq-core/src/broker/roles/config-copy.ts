@@ -1,8 +1,11 @@
 import {
+  decodeMessageRequestModeSerializeWrapper,
+  GetAllMessageRequestMode,
   GetAllSubscriptiongroupConfig,
   GetAllTopicConfig,
   GetMaxOffset,
   GroupChanges,
+  ResponseCode,
   sameDataVersion,
   SubscriptionGroupWrapper,
   TopicChanges,
@@ -17,7 +20,7 @@ import { changedPages, PAGE_ROWS, type KnownTable } from './table-pages.js';
 const unlessChanged = (copied: KnownTable | undefined, own: DataVersion) =>
   copied !== undefined && sameDataVersion(copied.dataVersion, own) ? copied : undefined;
 
-/** Copies topics and groups from one master. */
+/** Copies topics, groups and their request modes from one master. */
 export class ConfigCopy {
   private topics: KnownTable | undefined;
   private groups: KnownTable | undefined;
@@ -62,6 +65,12 @@ export class ConfigCopy {
       table.replace({ dataVersion, groups, forbidden: new Map(pages.flatMap(({ forbiddenTable }) => [...forbiddenTable])) });
     } else table.apply(changes);
     this.groups = isWhole ? { dataVersion, size: pages[0]?.total ?? table.size } : undefined;
+  }
+
+  /** Apache 4 has no such table. */
+  async copyModes(): Promise<void> {
+    const { code, body } = await this.call(GetAllMessageRequestMode, {}, ResponseCode.REQUEST_CODE_NOT_SUPPORTED);
+    if (code === ResponseCode.SUCCESS) this.parts.tables.modes.replace(decodeMessageRequestModeSerializeWrapper(body));
   }
 
   /** For deletions without a marker. A missing row alone is no proof of one, so the queues of the master must be gone too. */

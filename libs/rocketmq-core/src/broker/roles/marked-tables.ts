@@ -44,7 +44,7 @@ export class MarkedTables {
   }
 
   private async copyTable(table: TableName, { call, config, progress }: Copies): Promise<void> {
-    const { topicSaver, groupSaver, offsetSaver } = this.parts.tables;
+    const { topicSaver, groupSaver, offsetSaver, modeSaver } = this.parts.tables;
     switch (table) {
       case 'topics':
         await config.copyTopics();
@@ -55,6 +55,9 @@ export class MarkedTables {
       case 'offsets':
         await progress.copyOffsetsNow();
         return offsetSaver.save();
+      case 'modes':
+        await config.copyModes();
+        return modeSaver.saved();
       case 'users':
         return this.copyUsers(call);
     }

@@ -10,8 +10,8 @@ export interface Stage {
   stop(leftMs: number): void | Promise<void>;
 }
 
-/** The tables that slaves copy. Users include their policies. */
-export const tableNames = ['topics', 'groups', 'offsets', 'users'] as const;
+/** The tables that slaves copy. Users include their policies; modes say which groups pop. */
+export const tableNames = ['topics', 'groups', 'offsets', 'users', 'modes'] as const;
 export type TableName = (typeof tableNames)[number];
 
 /** What a request of an administrator has changed. */

@@ -211,7 +211,7 @@ export class TableCopyLoop implements TableGate {
     this.roundMs = clock.monotonic();
     await this.readLogEnd(source);
     const topics = this.copyTopics(source).finally(wait?.for === 'topics' ? wait.end : undefined);
-    const needed = [topics, source.config.copyGroups(), source.progress.copy()];
+    const needed = [topics, source.config.copyGroups(), source.config.copyModes(), source.progress.copy()];
     const results = await Promise.allSettled([
       ...needed,
       topics.then(() => this.startEndsCopy(source, endsRequest)),

@@ -3,8 +3,9 @@ import type { BrokerConfig } from '../config/broker-config.js';
 import { groupAttributes, ignoredAttributes, topicAttributes, type AttributeTable } from './attributes.js';
 import { GroupTable } from './group-table.js';
 import { OffsetTable } from './offset-table.js';
+import { RequestModeTable } from './request-mode-table.js';
 import { systemTopicsOf } from './system-topics.js';
-import { groupFile, groupText, offsetFile, offsetText, topicFile, topicText } from './table-files.js';
+import { groupFile, groupText, modeFile, modeText, offsetFile, offsetText, topicFile, topicText } from './table-files.js';
 import { TableSaver } from './table-saver.js';
 import { TopicTable, type TopicsChanged } from './topic-table.js';
 
@@ -30,13 +31,16 @@ export class SavedTables {
   readonly topics: TopicTable;
   readonly groups: GroupTable;
   readonly offsets: OffsetTable;
+  readonly modes = new RequestModeTable(() => this.modeSaver.saveSoon());
   readonly topicSaver: TableSaver;
   readonly groupSaver: TableSaver;
   readonly offsetSaver: TableSaver;
+  readonly modeSaver: TableSaver;
   private readonly files: {
     readonly topics: ReturnType<typeof topicFile>;
     readonly groups: ReturnType<typeof groupFile>;
     readonly offsets: ReturnType<typeof offsetFile>;
+    readonly modes: ReturnType<typeof modeFile>;
   };
 
   private readonly folding: Loop;
@@ -55,6 +59,7 @@ export class SavedTables {
       topics: topicFile(files, root, this.topics),
       groups: groupFile(files, root, this.groups),
       offsets: offsetFile(files, root),
+      modes: modeFile(files, root),
     };
     this.topicSaver = new TableSaver({ name: 'topics.json', file: this.files.topics, logger, text: () => topicText(this.topics) });
     this.groupSaver = new TableSaver({
@@ -70,6 +75,7 @@ export class SavedTables {
       text: () => offsetText(this.offsets),
       beforeSave: flushMessages,
     });
+    this.modeSaver = new TableSaver({ name: 'messageRequestMode.json', file: this.files.modes, logger, text: () => modeText(this.modes) });
     this.folding = new Loop({ name: 'saving of journals', clock, logger, periodMs: FOLD_PERIOD_MS, run: () => this.fold() });
   }
 
@@ -80,9 +86,11 @@ export class SavedTables {
     const topics = this.files.topics.load();
     const groups = this.files.groups.load();
     const offsets = this.files.offsets.load();
+    const modes = this.files.modes.load();
     const refused = [...(topics ? this.topics.restore(topics) : []), ...(groups ? this.groups.restore(groups) : [])];
     if (refused.length > 0) logger.log('warn', 'topics and groups with invalid names were ignored', { names: refused.slice(0, 20) });
     if (offsets) this.offsets.restore(offsets);
+    if (modes) this.modes.restore(modes);
     this.warnOfIgnored('topics', topicAttributes, topics?.topics);
     this.warnOfIgnored('groups', groupAttributes, groups?.groups);
     this.folding.start();
@@ -104,7 +112,7 @@ export class SavedTables {
 
   /** Resolves when every change is saved, or its save has failed. */
   async stop(): Promise<void> {
-    await Promise.allSettled([this.topicSaver.settled(), this.groupSaver.settled(), this.offsetSaver.settled()]);
+    await Promise.allSettled([this.topicSaver, this.groupSaver, this.offsetSaver, this.modeSaver].map((saver) => saver.settled()));
     await this.folding.stop();
     await this.fold();
   }

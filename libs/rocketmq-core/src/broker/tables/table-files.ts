@@ -3,6 +3,7 @@ import {
   ConsumerOffsetSerializeWrapper,
   GroupChanges,
   initialDataVersion,
+  MessageRequestModeSerializeWrapper,
   SubscriptionGroupWrapper,
   TopicChanges,
   TopicConfigSerializeWrapper,
@@ -11,6 +12,7 @@ import { JournaledFile, JsonFile, type FileSystem } from '../../runtime/index.js
 import type { GroupSnapshot, GroupTable } from './group-table.js';
 import { offsetBody, type OffsetSnapshot, type OffsetTable } from './offset-table.js';
 import { replaceRows } from './replace-rows.js';
+import type { RequestModeTable } from './request-mode-table.js';
 import type { TopicSnapshot, TopicTable } from './topic-table.js';
 
 const pretty = { pretty: true };
@@ -71,6 +73,16 @@ export function* groupText(table: GroupTable): Iterable<Buffer> {
   const rows = { subscriptionGroupTable: new Map(groups), forbiddenTable: new Map(forbidden) };
   yield* SubscriptionGroupWrapper.pieces({ dataVersion, ...rows }, pretty);
 }
+
+/** messageRequestMode.json. */
+export const modeFile = (files: FileSystem, storeRoot: string): JsonFile<MessageRequestModeSerializeWrapper> =>
+  new JsonFile({
+    files,
+    path: `${storeRoot}/config/messageRequestMode.json`,
+    parse: (text) => MessageRequestModeSerializeWrapper.decode(text),
+  });
+
+export const modeText = (table: RequestModeTable): Iterable<Buffer> => MessageRequestModeSerializeWrapper.pieces(table.snapshot(), pretty);
 
 export function parseOffsets(text: string | Buffer | undefined): OffsetSnapshot {
   // Releases before 5.0 wrote no version.

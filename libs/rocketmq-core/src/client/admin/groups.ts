@@ -2,21 +2,27 @@ import {
   decodeConsumerConnection,
   decodeConsumeStats,
   decodeGroupForbidden,
+  decodeMessageRequestModeSerializeWrapper,
   decodeSubscriptionGroupConfig,
   decodeSubscriptionGroupWrapper,
   DeleteSubscriptiongroup,
   encodeDataVersion,
+  encodeSetMessageRequestModeRequestBody,
   encodeSubscriptionGroupConfig,
   type ConsumerConnection,
+  GetAllMessageRequestMode,
   GetAllSubscriptiongroupConfig,
   GetConsumerConnectionList,
   GetConsumeStats,
   GetSubscriptiongroupConfig,
   type MessageQueue,
+  type MessageRequestMode,
+  messageRequestModes,
   newGroupProblem,
   type OffsetWrapper,
   ResponseCode,
   retryTopic,
+  SetMessageRequestMode,
   SubscriptionGroupConfig,
   UpdateAndCreateSubscriptiongroup,
   UpdateAndGetGroupForbidden,
@@ -148,6 +154,38 @@ export class GroupAdmin {
   ): Promise<void> {
     for (const address of await this.call.masters(target, limits)) {
       await this.call.broker(address, UpdateAndGetGroupForbidden, { group, topic, readable }, limits);
+    }
+  }
+
+  /**
+   * The mode that `setConsumeMode` has given a group for a topic on one broker.
+   * @returns undefined when the broker's `defaultMessageRequestMode` applies
+   * @throws CallRefused, OperationFailed
+   */
+  async consumeMode(group: string, topic: string, address: string, limits: AdminCallLimits = {}): Promise<MessageRequestMode | undefined> {
+    const { body } = await this.call.broker(address, GetAllMessageRequestMode, {}, limits);
+    const { messageRequestModeMap: modes } = decodeMessageRequestModeSerializeWrapper(body);
+    return modes.get(this.call.nameInCluster(topic))?.get(this.call.nameInCluster(group))?.mode;
+  }
+
+  /**
+   * Tells the Java consumers of a group that have `clientRebalance=false` to pull or to pop a topic. As Java: mqadmin setConsumeMode.
+   * @param options `target` defaults to the brokers of the topic, which must agree: a consumer asks any one of them
+   * @throws InvalidInput, CallRefused, OperationFailed
+   */
+  async setConsumeMode(
+    group: string,
+    topic: string,
+    mode: MessageRequestMode,
+    { target, ...limits }: AdminCallLimits & { readonly target?: AdminTarget } = {},
+  ): Promise<void> {
+    if (!messageRequestModes.includes(mode)) throw new InvalidInput('mode', `mode ${JSON.stringify(mode)} is neither PULL nor POP`);
+    const names = { consumerGroup: this.call.nameInCluster(group), topic: this.call.nameInCluster(topic) };
+    const body = encodeSetMessageRequestModeRequestBody({ ...names, mode, popShareQueueNum: 0 });
+    const ofTopic = target === undefined ? await this.topics.brokersOf(topic, limits) : [];
+    // For a topic without a route, the first broker names the cause.
+    for (const address of ofTopic.length > 0 ? ofTopic : await this.call.masters(target ?? 'all', limits)) {
+      await this.call.broker(address, SetMessageRequestMode, {}, { ...limits, body });
     }
   }
 

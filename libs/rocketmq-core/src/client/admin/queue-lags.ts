@@ -6,10 +6,10 @@ import {
   QueryConsumerOffset,
   ResponseCode,
   type TopicRouteData,
+  subscribeQueuesOf,
 } from '../../protocol/index.js';
 import { unknownBroker } from '../errors.js';
 import { present, queueHeader } from '../instance/calls.js';
-import { subscribeQueuesOf } from '../instance/route-table.js';
 import type { AdminCall, AdminCallLimits } from './admin-call.js';
 import { mapConcurrently, unlessRefusedWith } from './cluster-result.js';
 

@@ -1,4 +1,12 @@
-import { type BrokerData, MASTER_ID, type MessageQueue, Permission, type TopicRouteData } from '../../protocol/index.js';
+import {
+  type BrokerData,
+  MASTER_ID,
+  type MessageQueue,
+  Permission,
+  queuesOf,
+  subscribeQueuesOf,
+  type TopicRouteData,
+} from '../../protocol/index.js';
 import { compareQueues, compareText } from '../message-queues.js';
 
 export interface BrokerAddress {
@@ -208,21 +216,6 @@ function orderedQueues(topic: string, conf: string): MessageQueue[] {
     const count = Number(item.slice(colonAt + 1));
     return colonAt > 0 && Number.isInteger(count) ? queuesOf(topic, item.slice(0, colonAt), count) : [];
   });
-}
-
-// As Java: MQClientInstance.topicRouteData2TopicSubscribeInfo.
-export function subscribeQueuesOf(topic: string, route: TopicRouteData): MessageQueue[] {
-  return route.queueDatas
-    .filter((row) => (row.perm & Permission.READ) !== 0)
-    .flatMap((row) => queuesOf(topic, row.brokerName, row.readQueueNums))
-    .sort(compareQueues);
-}
-
-// A limit for counts from a server, which could otherwise make the client allocate any amount of memory.
-const QUEUES_MAX = 65_536;
-
-function queuesOf(topic: string, brokerName: string, count: number): MessageQueue[] {
-  return Array.from({ length: Math.min(Math.max(count, 0), QUEUES_MAX) }, (_, queueId) => ({ topic, brokerName, queueId }));
 }
 
 function sameQueues(a: readonly MessageQueue[], b: readonly MessageQueue[]): boolean {

@@ -1,5 +1,5 @@
 import { assert } from '../../base/index.js';
-import type { MessageQueue } from '../../protocol/index.js';
+import { type MessageQueue, shareAveragely, shareByCircle } from '../../protocol/index.js';
 import { compareQueues, compareText, queueKey } from '../message-queues.js';
 import type { Namespace } from '../namespace/namespace.js';
 import type { AllocateFunction, AllocationInput } from './allocation.js';
@@ -11,21 +11,6 @@ import { allocateByConsistentHash } from './consistent-hash.js';
  */
 export type AllocateStrategy = 'AVG' | 'AVG_BY_CIRCLE' | 'CONSISTENT_HASH' | AllocateFunction;
 
-/** Contiguous parts. When the queues cannot be divided equally, the first members get one more. As Java: AllocateMessageQueueAveragely. */
-const averagely: AllocateFunction = ({ clientId, queues, clientIds }) => {
-  const index = clientIds.indexOf(clientId);
-  const size = Math.floor(queues.length / clientIds.length);
-  const rest = queues.length % clientIds.length;
-  const start = index * size + Math.min(index, rest);
-  return queues.slice(start, start + size + (index < rest ? 1 : 0));
-};
-
-/** Each of the n members gets every n-th queue. As Java: AllocateMessageQueueAveragelyByCircle. */
-const averagelyByCircle: AllocateFunction = ({ clientId, queues, clientIds }) => {
-  const index = clientIds.indexOf(clientId);
-  return queues.filter((_, at) => at % clientIds.length === index);
-};
-
 /**
  * Gives this consumer the listed queues, whatever the other members have. The operator has to list each queue for exactly one consumer. Queues of
  * other topics, and queues that do not exist, are ignored. As Java: AllocateMessageQueueByConfig.
@@ -36,8 +21,8 @@ export function allocateByConfig(listed: readonly MessageQueue[]): AllocateFunct
 }
 
 const named = new Map<AllocateStrategy, AllocateFunction>([
-  ['AVG', averagely],
-  ['AVG_BY_CIRCLE', averagelyByCircle],
+  ['AVG', shareAveragely],
+  ['AVG_BY_CIRCLE', shareByCircle],
   ['CONSISTENT_HASH', allocateByConsistentHash()],
 ]);
 
