@@ -1,15 +1,14 @@
 import { isDeepStrictEqual } from 'node:util';
 import { nextDataVersion, type ConsumerOffsetSerializeWrapper, type DataVersion } from '../../protocol/index.js';
+import type { PopRow } from './pop-row.js';
+import { PopTable } from './pop-table.js';
+import { keyOf, type QueuePosition } from './queue-position.js';
 import { replaceAllRows } from './replace-rows.js';
+
+export type { QueuePosition };
 
 /** The version moves after this many commits. As Java: BrokerConfig.consumerOffsetUpdateVersionStep. */
 const COMMITS_PER_VERSION = 500;
-
-export interface QueuePosition {
-  readonly group: string;
-  readonly topic: string;
-  readonly queueId: number;
-}
 
 /** `topic@group` -> queue id -> offset. */
 type Offsets = ReadonlyMap<string, ReadonlyMap<number, number>>;
@@ -30,8 +29,6 @@ export const offsetBody = ({ dataVersion, offsets, resets }: OffsetSnapshot): Co
 
 const copyOf = (offsets: Offsets = new Map()) => new Map([...offsets].map(([key, queues]) => [key, new Map(queues)]));
 
-const keyOf = (topic: string, group: string) => `${topic}@${group}`;
-
 // Names of topics and groups contain no @. A key in a file with more than one, or without any, is not valid and is ignored.
 function partsOf(key: string): { topic: string; group: string } | undefined {
   const [topic, group, ...rest] = key.split('@');
@@ -50,6 +47,8 @@ export function* positionsOf({ offsets }: OffsetSnapshot): Iterable<readonly [po
  * change. As Java: ConsumerOffsetManager.
  */
 export class OffsetTable {
+  /** A row commits its own floor. Any other change of the offset drops the row, with its leases. */
+  readonly popRows: PopTable;
   private offsets = new Map<string, Map<number, number>>();
   /** How far messages were delivered, committed or not. Memory only. */
   private readonly pulled = new Map<string, Map<number, number>>();
@@ -67,6 +66,7 @@ export class OffsetTable {
     private readonly brokerRole: 'ASYNC_MASTER' | 'SYNC_MASTER' | 'SLAVE' = 'ASYNC_MASTER',
   ) {
     this.version = { stateVersion: 0, timestamp: now(), counter: 0 };
+    this.popRows = new PopTable(now, (row) => this.commitFloor(row));
   }
 
   /** Grows with every change, so that a saver knows whether there is something to save. */
@@ -87,8 +87,17 @@ export class OffsetTable {
     this.changeCount += 1;
   }
 
-  commit({ group, topic, queueId }: QueuePosition, queueOffset: number): void {
-    put(this.offsets, keyOf(topic, group), [queueId, queueOffset]);
+  commit(position: QueuePosition, queueOffset: number): void {
+    this.popRows.drop(position);
+    this.set(keyOf(position.topic, position.group), position.queueId, queueOffset);
+  }
+
+  private commitFloor({ key, position, floor }: PopRow): void {
+    this.set(key, position.queueId, floor);
+  }
+
+  private set(key: string, queueId: number, queueOffset: number): void {
+    put(this.offsets, key, [queueId, queueOffset]);
     this.changeCount += 1;
     this.commits += 1;
     if (this.commits % COMMITS_PER_VERSION === 0) {
@@ -129,6 +138,7 @@ export class OffsetTable {
     const queues = this.offsets.get(keyOf(topic, from));
     if (queues === undefined) return false;
     if ([...queues].some(([queueId, queueOffset]) => queueOffset < this.query({ group: to, topic, queueId }))) this.noteRewind();
+    this.popRows.dropWhere((position) => position.topic === topic && position.group === to);
     this.offsets.set(keyOf(topic, to), new Map(queues));
     this.changeCount += 1;
     return true;
@@ -145,7 +155,8 @@ export class OffsetTable {
 
   /** @returns the committed offset when the group has not pulled since the broker started; -1 when there is none either */
   queryPulled(position: QueuePosition): number {
-    return this.pulled.get(keyOf(position.topic, position.group))?.get(position.queueId) ?? this.query(position);
+    const cursor = this.popRows.find(position)?.cursor;
+    return cursor ?? this.pulled.get(keyOf(position.topic, position.group))?.get(position.queueId) ?? this.query(position);
   }
 
   /** Undefined when the group has no offset for the topic. */
@@ -197,6 +208,7 @@ export class OffsetTable {
   }
 
   restore(snapshot: OffsetSnapshot): void {
+    this.popRows.dropWhere(() => true);
     this.version = snapshot.dataVersion;
     this.offsets = copyOf(snapshot.offsets);
     if (this.brokerRole === 'SLAVE') this.copiedResets = snapshot.resets;
@@ -206,6 +218,7 @@ export class OffsetTable {
   /** Takes the offsets of the chosen groups from the table of the master. */
   replace({ dataVersion, offsets, resets }: OffsetSnapshot, isChosen: (group: string) => boolean): void {
     const isReplaced = (key: string) => isChosen(key.slice(key.indexOf('@') + 1));
+    this.popRows.dropWhere(({ group }) => isChosen(group));
     const wanted = new Map([...this.offsets].filter(([key]) => !isReplaced(key)));
     for (const [key, queues] of offsets) if (isReplaced(key)) wanted.set(key, new Map(queues));
     this.changeCount += replaceAllRows(this.offsets, wanted).length;
@@ -220,6 +233,7 @@ export class OffsetTable {
   }
 
   private removeWhere(matches: (pair: { topic: string; group: string }) => boolean): () => void {
+    this.popRows.dropWhere(matches);
     const removed: (() => void)[] = [];
     for (const table of [this.offsets, this.pulled, this.resets]) {
       for (const [key, queues] of table) {

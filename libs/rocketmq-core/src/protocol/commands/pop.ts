@@ -35,6 +35,8 @@ export const PopMessage = defineCommand({
     exp: optional(string),
     order: optional(boolean),
     attemptId: optional(string),
+    // An extension that Apache ignores: replaces the group's `retryMaxTimes` as the limit beyond which a message becomes a dead letter.
+    maxReconsumeTimes: optional(int),
     ...topicFields,
   },
   response: popAnswer,

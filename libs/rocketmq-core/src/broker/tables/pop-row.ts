@@ -1,0 +1,237 @@
+import { keyOf, type QueuePosition } from './queue-position.js';
+
+/** A lease as it is saved. Times are milliseconds since the epoch. */
+export interface SavedLease {
+  readonly queueOffset: number;
+  /** The popTime of the current delivery. Handles with an earlier one are stale. */
+  readonly sinceMs: number;
+  /** The end of the invisible time; 0 when it has ended. */
+  readonly untilMs: number;
+  /** Failed deliveries in place. The record counts those that were followed by a copy. */
+  readonly count: number;
+  readonly isOrdered: boolean;
+  /** The message was handed back, or could not be copied: it comes again in place, and the delivery does not count. */
+  readonly isSuspended: boolean;
+}
+
+export interface SavedRow {
+  readonly cursor: number;
+  /** In ascending order of their offsets, all below the cursor. */
+  readonly leases: readonly SavedLease[];
+  /** Of the last ordered delivery. */
+  readonly attemptId?: string | undefined;
+}
+
+/** The terms of a delivery, or of a change of its invisible time. */
+export interface LeaseTerms {
+  readonly popTime: number;
+  readonly untilMs: number;
+  readonly isOrdered: boolean;
+}
+
+/**
+ * - `invisible`: a consumer has the message.
+ * - `due`: it waits to be delivered again in place.
+ * - `copying`: it is on its way to a retry topic or to the dead letters.
+ */
+type LeaseState = 'invisible' | 'due' | 'copying' | 'ended';
+
+/** One message in flight. Only its row changes it, except for the two fields of the deadline queue. */
+export class Lease implements SavedLease {
+  state: LeaseState = 'invisible';
+  sinceMs: number;
+  /** The popTime of the newest handle. */
+  newestMs: number;
+  untilMs: number;
+  count = 0;
+  isOrdered: boolean;
+  isSuspended = false;
+  /** The store has refused the last copy. The next delivery goes to a consumer even if the message has had all its attempts. */
+  isCopyRefused = false;
+  deadlineMs = Infinity;
+  heapIndex = -1;
+
+  constructor(
+    readonly row: PopRow,
+    readonly queueOffset: number,
+    { popTime, untilMs, isOrdered }: LeaseTerms,
+  ) {
+    this.sinceMs = this.newestMs = popTime;
+    this.untilMs = untilMs;
+    this.isOrdered = isOrdered;
+  }
+
+  /** Whether the message stays in its queue when its invisible time ends. */
+  get staysInPlace(): boolean {
+    return this.isOrdered || this.isSuspended;
+  }
+
+  /** `count` as the next delivery in place will have it. */
+  get nextCount(): number {
+    return this.state === 'due' && !this.isSuspended ? this.count + 1 : this.count;
+  }
+}
+
+/** Ended leases stay in the list until they outnumber the others by this many. */
+const ENDED_SLACK = 32;
+
+/**
+ * What a group has popped from one queue. Knows no clock and no store.
+ *
+ * Invariant: each message below the floor is acknowledged, filtered out, or safely copied. Safety rests on that alone; the cursor and the
+ * leases only prevent duplicates.
+ */
+export class PopRow {
+  readonly key: string;
+  attemptId: string | undefined;
+  /** The table no longer has this row. Work that began before must not change it. */
+  isDropped = false;
+  /** A POP has left messages here because of the leases, so the end of a lease has to wake held requests. */
+  isStalled = false;
+  /** Sorted by offset. An array, because a map with an insertion and a deletion for each message burdens the garbage collector. */
+  private list: Lease[] = [];
+  /** Index of the first lease that has not ended. */
+  private first = 0;
+  private leaseCount = 0;
+  private dueLeaseCount = 0;
+
+  /** @param onChange called after each change that a save would show, with the change in the number of leases */
+  constructor(
+    readonly position: QueuePosition,
+    private next: number,
+    private readonly onChange: (row: PopRow, addedLeases: number) => void,
+  ) {
+    this.key = keyOf(position.topic, position.group);
+  }
+
+  /** The next offset that was never handed out. */
+  get cursor(): number {
+    return this.next;
+  }
+
+  /** The lowest unfinished offset, which is the committed offset of the group. */
+  get floor(): number {
+    return this.list[this.first]?.queueOffset ?? this.next;
+  }
+
+  get size(): number {
+    return this.leaseCount;
+  }
+
+  get dueCount(): number {
+    return this.dueLeaseCount;
+  }
+
+  /** In ascending order of their offsets. */
+  *leases(): Generator<Lease> {
+    for (const lease of this.list) if (lease.state !== 'ended') yield lease;
+  }
+
+  /** The lease for which a handle counts. Every handle of the current delivery does, and no other. */
+  find(queueOffset: number, popTime: number): Lease | undefined {
+    const lease = this.leaseAt(queueOffset);
+    if (lease === undefined || lease.state === 'ended' || lease.state === 'copying') return undefined;
+    return popTime >= lease.sinceMs && popTime <= lease.newestMs ? lease : undefined;
+  }
+
+  /** Hands out new messages. @param cursor after the last of them; the offsets in between are filtered out or gone */
+  advance(cursor: number, queueOffsets: readonly number[], terms: LeaseTerms): Lease[] {
+    const leases = queueOffsets.map((queueOffset) => new Lease(this, queueOffset, terms));
+    for (const lease of leases) this.list.push(lease);
+    this.leaseCount += leases.length;
+    this.next = cursor;
+    this.onChange(this, leases.length);
+    return leases;
+  }
+
+  /** Hands a message out again. A due one begins a new delivery, for which `popTime` must be later than its newest handle. */
+  redeliver(lease: Lease, terms: LeaseTerms): void {
+    if (lease.state === 'due') lease.sinceMs = terms.popTime;
+    lease.count = lease.nextCount;
+    lease.isOrdered = terms.isOrdered;
+    lease.isCopyRefused = false;
+    this.renew(lease, terms, false);
+  }
+
+  renew(lease: Lease, { popTime, untilMs }: Pick<LeaseTerms, 'popTime' | 'untilMs'>, isSuspended: boolean): void {
+    lease.newestMs = Math.max(lease.newestMs, popTime);
+    lease.untilMs = untilMs;
+    lease.isSuspended = isSuspended;
+    this.setState(lease, 'invisible');
+  }
+
+  /** Ends the invisible time. The lease is then due, or has to be copied. */
+  expire(lease: Lease): void {
+    lease.untilMs = 0;
+    this.setState(lease, lease.staysInPlace ? 'due' : 'copying');
+  }
+
+  /**
+   * Takes a message away from the consumers, to make it a dead letter. The messages behind an ordered one have failed only because they
+   * came in its batch, so their attempts begin again.
+   */
+  giveUp(lease: Lease): void {
+    if (lease.isOrdered) for (const other of this.leases()) if (other !== lease) Object.assign(other, { count: 0, isSuspended: true });
+    lease.untilMs = 0;
+    this.setState(lease, 'copying');
+  }
+
+  /** The store has refused the copy, so the message comes again in place. */
+  keepInPlace(lease: Lease): void {
+    lease.isSuspended = lease.isCopyRefused = true;
+    this.setState(lease, 'due');
+  }
+
+  /** The message is acknowledged, safely copied, or gone. */
+  end(lease: Lease): void {
+    if (lease.state === 'due') this.dueLeaseCount -= 1;
+    lease.state = 'ended';
+    this.leaseCount -= 1;
+    while (this.list[this.first]?.state === 'ended') this.first += 1;
+    if (this.leaseCount === 0 || this.list.length > 2 * this.leaseCount + ENDED_SLACK) {
+      this.list = this.list.filter(({ state }) => state !== 'ended');
+      this.first = 0;
+    }
+    this.onChange(this, -1);
+  }
+
+  /** A copy, which later changes leave alone. A lease that is being copied is saved as one whose time has ended. */
+  saved(): SavedRow {
+    const leases = Array.from(this.leases(), ({ queueOffset, sinceMs, untilMs, count, isOrdered, isSuspended }) => {
+      return { queueOffset, sinceMs, untilMs, count, isOrdered, isSuspended };
+    });
+    return { cursor: this.next, leases, attemptId: this.attemptId };
+  }
+
+  /** Fills a new row. @param nowMs handles up to this time count, because renewals since the save are not known */
+  restore({ cursor, leases, attemptId }: SavedRow, nowMs: number): void {
+    this.list = leases.map(({ queueOffset, sinceMs, untilMs, count, isOrdered, isSuspended }) => {
+      const lease = new Lease(this, queueOffset, { popTime: sinceMs, untilMs, isOrdered });
+      return Object.assign(lease, { newestMs: Math.max(sinceMs, nowMs), count, isSuspended });
+    });
+    this.leaseCount = leases.length;
+    this.next = cursor;
+    this.attemptId = attemptId;
+    this.onChange(this, leases.length);
+  }
+
+  private setState(lease: Lease, state: LeaseState): void {
+    this.dueLeaseCount += Number(state === 'due') - Number(lease.state === 'due');
+    lease.state = state;
+    this.onChange(this, 0);
+  }
+
+  private leaseAt(queueOffset: number): Lease | undefined {
+    const { list } = this;
+    let low = this.first;
+    // Offsets ascend by at least 1, so the lease is not further on than this. Without gaps it is exactly there.
+    let high = Math.min(list.length - 1, low + queueOffset - this.floor);
+    for (let at = high; low <= high; at = (low + high) >> 1) {
+      const lease = list[at];
+      if (lease === undefined || lease.queueOffset === queueOffset) return lease;
+      if (lease.queueOffset < queueOffset) low = at + 1;
+      else high = at - 1;
+    }
+    return undefined;
+  }
+}

@@ -1,0 +1,71 @@
+import { PopRow, type SavedRow } from './pop-row.js';
+import { keyOf, type QueuePosition } from './queue-position.js';
+
+/** The part of a master that serves POP. Without one, as on a slave, no lease expires. */
+export interface RowWatcher {
+  restored(row: PopRow): void;
+  dropped(row: PopRow): void;
+}
+
+/** The rows of all groups that pop. It belongs to the offset table, in which the floor of each row is the offset of its queue at all times. */
+export class PopTable {
+  watcher: RowWatcher | undefined;
+  /** `topic@group` -> queue id -> row. */
+  private readonly rows = new Map<string, Map<number, PopRow>>();
+  private leases = 0;
+
+  /** @param onChange called after each change of a row */
+  constructor(
+    private readonly now: () => number,
+    private readonly onChange: (row: PopRow) => void,
+  ) {}
+
+  /** Of all rows together. */
+  get leaseCount(): number {
+    return this.leases;
+  }
+
+  find({ group, topic, queueId }: QueuePosition): PopRow | undefined {
+    return this.ofTopic(group, topic)?.get(queueId);
+  }
+
+  ofTopic(group: string, topic: string): ReadonlyMap<number, PopRow> | undefined {
+    return this.rows.size === 0 ? undefined : this.rows.get(keyOf(topic, group));
+  }
+
+  *all(): Generator<PopRow> {
+    for (const queues of this.rows.values()) yield* queues.values();
+  }
+
+  /** Replaces the row of a queue, and so commits the floor of the new one. */
+  put(position: QueuePosition, saved: SavedRow): PopRow {
+    this.drop(position);
+    const row = new PopRow(position, saved.cursor, this.changed);
+    this.rows.set(row.key, (this.rows.get(row.key) ?? new Map<number, PopRow>()).set(position.queueId, row));
+    row.restore(saved, this.now());
+    this.watcher?.restored(row);
+    return row;
+  }
+
+  /** Forgets the cursor and the leases of a queue. Its offset stays. */
+  drop(position: QueuePosition): void {
+    const row = this.find(position);
+    if (row === undefined) return;
+    const queues = this.rows.get(row.key);
+    queues?.delete(position.queueId);
+    if (queues?.size === 0) this.rows.delete(row.key);
+    row.isDropped = true;
+    this.leases -= row.size;
+    this.watcher?.dropped(row);
+  }
+
+  dropWhere(matches: (position: QueuePosition) => boolean): void {
+    for (const { position } of [...this.all()]) if (matches(position)) this.drop(position);
+  }
+
+  private readonly changed = (row: PopRow, addedLeases: number): void => {
+    if (row.isDropped) return;
+    this.leases += addedLeases;
+    this.onChange(row);
+  };
+}
