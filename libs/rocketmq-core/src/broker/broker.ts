@@ -240,9 +240,9 @@ export class Broker {
   }
 
   private async takeOverPositions(): Promise<void> {
-    const { config, positions, tables } = this.parts;
+    const { config, positions, tables, runtime } = this.parts;
     // The saver logs a failure. A broker with a full disk must still start, so that its messages can be consumed.
-    if (isMaster(config) && positions.takeOver()) await tables.offsetSaver.save().catch(() => undefined);
+    if (isMaster(config) && positions.takeOver(runtime.clock.now())) await tables.offsetSaver.save().catch(() => undefined);
   }
 
   private async closeCalls(): Promise<void> {

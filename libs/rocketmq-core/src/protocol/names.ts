@@ -42,6 +42,12 @@ const relayTopics: ReadonlySet<string> = new Set([SCHEDULE_TOPIC, TIMER_TOPIC, T
 /** The group under which a broker keeps how far it has checked its half messages. As Java: MixAll.CID_SYS_RMQ_TRANS. */
 export const TRANSACTION_GROUP = 'CID_RMQ_SYS_TRANS';
 
+/** The group under which a broker keeps how far it has read Apache's records of popped messages. As Java: PopAckConstants.REVIVE_GROUP. */
+export const REVIVE_GROUP = 'CID_RMQ_SYS_REVIVE_GROUP';
+
+/** Whether the offsets of the group are the progress of the broker itself, which no consumer commits. */
+export const isBrokerGroup = (group: string): boolean => group === TRANSACTION_GROUP || group === REVIVE_GROUP;
+
 /** Groups that exist without being created. As Java: MixAll.isPredefinedGroup and the defaults of SubscriptionGroupManager. */
 export const predefinedGroups: ReadonlySet<string> = new Set([
   'TOOLS_CONSUMER',

@@ -1,10 +1,12 @@
-import { TRANSACTION_GROUP } from '../../protocol/index.js';
+import { isBrokerGroup } from '../../protocol/index.js';
 import type { Peer } from '../../remoting/index.js';
 import type { Logger } from '../../runtime/index.js';
 import type { MessageStore } from '../../store/index.js';
 import type { ConsumerTable } from '../clients/consumer-table.js';
+import { inheritedRow } from '../tables/inherited-row.js';
 import { positionsOf, type OffsetTable, type QueuePosition } from '../tables/offset-table.js';
 import { positionInQueue } from '../tables/position-in-queue.js';
+import { positionKey } from '../tables/queue-position.js';
 
 export interface GroupPositionsOptions {
   readonly store: Pick<MessageStore, 'minQueueOffset' | 'maxQueueOffset' | 'nextQueueOffset'>;
@@ -14,8 +16,6 @@ export interface GroupPositionsOptions {
   readonly hasSlave: () => boolean;
   readonly logger: Logger;
 }
-
-const keyOf = ({ group, topic, queueId }: QueuePosition): string => `${topic}@${group}@${queueId}`;
 
 /**
  * Recognises at a master the offsets that consumers have kept from messages that are gone: from a deleted topic, or from the end of a log that
@@ -34,20 +34,22 @@ export class GroupPositions {
 
   /**
    * Must precede the first append of a master. Until then an offset beyond the end can be set to the end, because the group has passed
-   * all that is stored. @returns whether an offset has changed
+   * all that is stored. @returns whether an offset or a cursor has changed
    */
-  takeOver(): boolean {
+  takeOver(nowMs: number): boolean {
     const { store, offsets, logger } = this.options;
-    const { changes } = offsets;
+    let count = 0;
     this.isMaster = true;
     for (const [position, offset] of positionsOf(offsets.snapshot())) {
-      // The transaction checks correct their own offsets.
-      if (position.group === TRANSACTION_GROUP) continue;
+      // These readers correct their own offsets.
+      if (isBrokerGroup(position.group)) continue;
       const end = store.nextQueueOffset(position.topic, position.queueId);
-      this.inheritedEnds.set(keyOf(position), end);
-      if (offset > end) offsets.commit(position, end);
+      const row = offsets.popRows.find(position);
+      this.inheritedEnds.set(positionKey(position), end);
+      if ((row?.cursor ?? offset) > end) count += 1;
+      if (row !== undefined) offsets.popRows.put(position, inheritedRow(row.saved(), end, nowMs));
+      else if (offset > end) offsets.commit(position, end);
     }
-    const count = offsets.changes - changes;
     if (count > 0) logger.log('warn', 'offsets of groups were beyond the ends of their queues, and are set to these ends', { count });
     return count > 0;
   }
@@ -57,7 +59,7 @@ export class GroupPositions {
     const { offsets, consumers } = this.options;
     const readers = offsets.readersOf(topic).flatMap((position) => {
       const members = consumers.find(position.group)?.members.values() ?? [];
-      return [...members].map(({ peer }) => ({ peer, key: keyOf(position) }));
+      return [...members].map(({ peer }) => ({ peer, key: positionKey(position) }));
     });
     return () => {
       for (const { peer, key } of readers) this.deleted.set(peer, (this.deleted.get(peer) ?? new Set<string>()).add(key));
@@ -66,14 +68,14 @@ export class GroupPositions {
 
   /** Whether the consumer was connected when the topic was deleted, and has not started again since. */
   hasMissedDeletion(peer: Peer, position: QueuePosition): boolean {
-    return this.deleted.get(peer)?.has(keyOf(position)) === true;
+    return this.deleted.get(peer)?.has(positionKey(position)) === true;
   }
 
   /** @returns where the consumer has to continue; undefined when it may pull at this offset */
   correctPull(peer: Peer, position: QueuePosition, queueOffset: number): number | undefined {
     if (this.isStale(peer, position, queueOffset)) return this.resumeOffset(position);
-    this.deleted.get(peer)?.delete(keyOf(position));
-    if (this.inheritedEnds.size > 0) this.inheritedEnds.delete(keyOf(position));
+    this.deleted.get(peer)?.delete(positionKey(position));
+    if (this.inheritedEnds.size > 0) this.inheritedEnds.delete(positionKey(position));
     return undefined;
   }
 
@@ -94,7 +96,7 @@ export class GroupPositions {
 
   /** Only push consumers that share their offsets cannot have got there by themselves: the others seek. */
   private isBeyondInheritedEnd(position: QueuePosition, queueOffset: number): boolean {
-    if (this.inheritedEnds.size === 0 || queueOffset <= (this.inheritedEnds.get(keyOf(position)) ?? Infinity)) return false;
+    if (this.inheritedEnds.size === 0 || queueOffset <= (this.inheritedEnds.get(positionKey(position)) ?? Infinity)) return false;
     const { consumers, offsets, hasSlave } = this.options;
     const { consumeType, messageModel } = consumers.find(position.group) ?? {};
     return consumeType === 'CONSUME_PASSIVELY' && messageModel === 'CLUSTERING' && offsets.query(position) >= 0 && !hasSlave();

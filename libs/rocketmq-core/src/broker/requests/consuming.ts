@@ -44,6 +44,7 @@ type ConsumingParts = Pick<
   | 'logger'
   | 'offsets'
   | 'offsetsSaved'
+  | 'offsetSnapshot'
   | 'positions'
   | 'stats'
   | 'store'
@@ -126,9 +127,9 @@ export const consumingRequests = {
   }),
 
   /** The text of consumerOffset.json, for replicas. */
-  GetAllConsumerOffset: serve(GetAllConsumerOffset, 'admin', anyBroker, (_, { offsets }) => ({
+  GetAllConsumerOffset: serve(GetAllConsumerOffset, 'admin', anyBroker, (_, { offsetSnapshot }) => ({
     code: ResponseCode.SUCCESS,
-    body: encodeConsumerOffsetSerializeWrapper(offsetBody(offsets.snapshot())),
+    body: encodeConsumerOffsetSerializeWrapper(offsetBody(offsetSnapshot())),
   })),
 
   /**

@@ -6,7 +6,7 @@ import {
   GetBrokerHaStatus,
   GetTimerCheckPoint,
   GetTimerMetrics,
-  TRANSACTION_GROUP,
+  isBrokerGroup,
 } from '../../protocol/index.js';
 import { decodeTimerCheckpoint } from '../../store/index.js';
 import type { DelayProgress } from '../delay/delayed-delivery.js';
@@ -14,6 +14,7 @@ import { parseLevels } from '../delay/level-table.js';
 import { timerCounts } from '../tables/count-loop.js';
 import type { OffsetSnapshot } from '../tables/offset-table.js';
 import { parseOffsets } from '../tables/table-files.js';
+import { PopRowCopy } from './pop-row-copy.js';
 import type { Call } from './replica-calls.js';
 import type { RoleParts } from './role-parts.js';
 
@@ -43,6 +44,7 @@ export class ProgressCopy {
   /** Kept until it applies: a slave that always lags would never reach the newest progress. */
   private waiting: Progress | undefined;
   private offsets: OffsetSnapshot | undefined;
+  private readonly popRows: PopRowCopy;
   private roundsToSkip = 0;
   /** Calls of `outdateOffsets`. */
   private outdatings = 0;
@@ -50,7 +52,9 @@ export class ProgressCopy {
   constructor(
     private readonly parts: Pick<RoleParts, 'tables' | 'store' | 'delays' | 'config'>,
     private readonly call: Call,
-  ) {}
+  ) {
+    this.popRows = new PopRowCopy(parts.store, parts.tables.offsets);
+  }
 
   async copy(): Promise<void> {
     const offsets = await this.copyOffsets();
@@ -69,22 +73,25 @@ export class ProgressCopy {
     if (waiting === undefined || store.isReopening || maxPhysicalOffset - dispatchBehindBytes < waiting.logEnd) return;
     this.waiting = undefined;
     // The version stays that of the other groups, whose copy is newer.
-    tables.offsets.replace({ ...tables.offsets.snapshot(), offsets: waiting.offsets.offsets }, (group) => group === TRANSACTION_GROUP);
+    tables.offsets.replace({ ...tables.offsets.snapshot(), offsets: waiting.offsets.offsets }, isBrokerGroup);
     await delays.follow(waiting);
   }
 
   dropWaiting(): void {
+    this.popRows.outdate();
     this.waiting = undefined;
   }
 
   /** Offsets that are on their way from the master must not be used. */
   outdateOffsets(): void {
+    this.popRows.outdate();
     this.outdatings += 1;
     this.roundsToSkip = 0;
   }
 
   /** Copies the offsets of groups, however large the table is. */
   async copyOffsetsNow(): Promise<void> {
+    this.popRows.outdate();
     this.roundsToSkip = 0;
     await this.copyOffsets();
   }
@@ -99,7 +106,7 @@ export class ProgressCopy {
     if (outdatings !== this.outdatings) return this.copyOffsets();
     this.roundsToSkip = Math.floor((body?.length ?? 0) / OFFSETS_SIZE_PER_ROUND);
     this.offsets = parseOffsets(body);
-    this.parts.tables.offsets.replace(this.offsets, (group) => group !== TRANSACTION_GROUP);
+    this.parts.tables.offsets.replace(this.popRows.applicable(this.offsets), (group) => !isBrokerGroup(group));
     return this.offsets;
   }
 

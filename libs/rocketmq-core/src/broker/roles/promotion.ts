@@ -1,9 +1,11 @@
-import { topicProblem, TRANSACTION_GROUP } from '../../protocol/index.js';
+import { isBrokerGroup, topicProblem } from '../../protocol/index.js';
+import { inheritedRow } from '../tables/inherited-row.js';
 import { positionsOf, type OffsetSnapshot } from '../tables/offset-table.js';
+import { positionKey } from '../tables/queue-position.js';
 import { newTopicConfig } from '../tables/topic-table.js';
 import type { RoleParts } from './role-parts.js';
 
-type Parts = Pick<RoleParts, 'store' | 'tables' | 'isSystem' | 'logger'>;
+type Parts = Pick<RoleParts, 'store' | 'tables' | 'isSystem' | 'logger' | 'clock'>;
 
 /** A slave copies tables and log separately, so either may be ahead when it becomes the master. Makes the tables fit the log. */
 export async function fitTablesToLog(parts: Parts): Promise<void> {
@@ -37,15 +39,22 @@ function restoreTopics({ store, tables: { topics }, isSystem, logger }: Parts): 
 }
 
 /** Takes the progress that groups have made at a slave while this master was away: the larger offsets, unless one side has missed a reset. */
-export function mergeOffsets({ store, logger, tables: { offsets, topics } }: Parts, ofSlave: OffsetSnapshot): void {
+export function mergeOffsets({ store, logger, clock, tables: { offsets, topics } }: Parts, ofSlave: OffsetSnapshot): void {
   const rewoundMs = ofSlave.dataVersion.stateVersion;
   if (rewoundMs < offsets.rewoundMs)
     return logger.log('warn', 'a slave has missed a reset, so its offsets are ignored: groups may get messages again', {});
   const isRewound = rewoundMs > offsets.rewoundMs;
   if (isRewound) offsets.noteRewind(rewoundMs);
+  const rows = new Map(ofSlave.pop?.entries.map((entry) => [positionKey(entry), entry]));
+  // The floor of a row may have passed messages whose retries this master has lost with the end of its log.
+  const hasCopies = (ofSlave.pop?.logEnd ?? 0) <= store.maxPhysicalOffset;
   for (const [position, queueOffset] of positionsOf(ofSlave)) {
-    if (position.group === TRANSACTION_GROUP || topics.find(position.topic) === undefined) continue;
-    const isInQueue = queueOffset <= store.maxQueueOffset(position.topic, position.queueId);
-    if (isInQueue && (isRewound || queueOffset > offsets.query(position))) offsets.commit(position, queueOffset);
+    if (isBrokerGroup(position.group) || topics.find(position.topic) === undefined) continue;
+    const end = store.maxQueueOffset(position.topic, position.queueId);
+    const row = rows.get(positionKey(position));
+    const isAhead = queueOffset > offsets.query(position);
+    if (queueOffset > end || !(isRewound || isAhead)) continue;
+    if (row !== undefined && hasCopies) offsets.popRows.put(position, inheritedRow(row, end, clock.now()));
+    else if (row === undefined || !isAhead) offsets.commit(position, queueOffset);
   }
 }

@@ -1,5 +1,5 @@
 import { OperationFailed } from '../../base/index.js';
-import { offsetMessageId, PropertyName, SCHEDULE_TOPIC, TRANS_HALF_TOPIC, type MessageExt } from '../../protocol/index.js';
+import { offsetMessageId, PropertyName, SCHEDULE_TOPIC, TIMER_TOPIC, TRANS_HALF_TOPIC, type MessageExt } from '../../protocol/index.js';
 import type { OwedMessage, OwedMessages } from '../../store/index.js';
 import type { QueueRead, QueueReader, QueueReadRequest } from './queue-reader.js';
 
@@ -51,6 +51,7 @@ export class OwedScan {
 function kindOf({ topic, properties }: MessageExt): OwedMessage['kind'] {
   if (topic === TRANS_HALF_TOPIC) return 'open transaction';
   if (topic === SCHEDULE_TOPIC) return 'message with a delay level';
+  if (topic !== TIMER_TOPIC) return 'message in flight';
   return properties.has(PropertyName.TIMER_DEL_UNIQKEY) ? 'recall' : 'timer message';
 }
 
@@ -59,9 +60,10 @@ export async function* owedMessages(holders: readonly MessageHolder[], scan: Owe
   for (const holder of holders) {
     for await (const message of holder.owed(scan)) {
       const { properties, storeHost, physicalOffset } = message;
+      const kind = kindOf(message);
       yield {
-        kind: kindOf(message),
-        topic: properties.get(PropertyName.REAL_TOPIC) ?? '',
+        kind,
+        topic: kind === 'message in flight' ? message.topic : (properties.get(PropertyName.REAL_TOPIC) ?? ''),
         messageId: properties.get(PropertyName.UNIQ_KEY) ?? offsetMessageId(storeHost, physicalOffset),
       };
     }

@@ -1,5 +1,11 @@
 import { isDeepStrictEqual } from 'node:util';
-import { nextDataVersion, type ConsumerOffsetSerializeWrapper, type DataVersion } from '../../protocol/index.js';
+import {
+  encodePopTable,
+  nextDataVersion,
+  type ConsumerOffsetSerializeWrapper,
+  type DataVersion,
+  type PopTableContent,
+} from '../../protocol/index.js';
 import type { PopRow } from './pop-row.js';
 import { PopTable } from './pop-table.js';
 import { keyOf, type QueuePosition } from './queue-position.js';
@@ -19,12 +25,15 @@ export interface OffsetSnapshot {
   readonly offsets: Offsets;
   /** The resets that no pull at the master has received yet. */
   readonly resets?: Offsets | undefined;
+  /** The floor of each row is its offset in `offsets`. */
+  readonly pop?: PopTableContent | undefined;
 }
 
-export const offsetBody = ({ dataVersion, offsets, resets }: OffsetSnapshot): ConsumerOffsetSerializeWrapper => ({
+export const offsetBody = ({ dataVersion, offsets, resets, pop }: OffsetSnapshot): ConsumerOffsetSerializeWrapper => ({
   dataVersion,
   offsetTable: offsets,
   ...(resets !== undefined && resets.size > 0 && { pendingResetTable: resets }),
+  ...(pop !== undefined && { popTable: encodePopTable(pop) }),
 });
 
 const copyOf = (offsets: Offsets = new Map()) => new Map([...offsets].map(([key, queues]) => [key, new Map(queues)]));
@@ -208,25 +217,38 @@ export class OffsetTable {
   }
 
   restore(snapshot: OffsetSnapshot): void {
-    this.popRows.dropWhere(() => true);
-    this.version = snapshot.dataVersion;
     this.offsets = copyOf(snapshot.offsets);
+    this.popRows.replace(snapshot.pop?.entries ?? [], () => true);
+    this.version = snapshot.dataVersion;
     if (this.brokerRole === 'SLAVE') this.copiedResets = snapshot.resets;
     else this.resets = copyOf(snapshot.resets);
   }
 
   /** Takes the offsets of the chosen groups from the table of the master. */
-  replace({ dataVersion, offsets, resets }: OffsetSnapshot, isChosen: (group: string) => boolean): void {
+  replace({ dataVersion, offsets, resets, pop }: OffsetSnapshot, isChosen: (group: string) => boolean): void {
     const isReplaced = (key: string) => isChosen(key.slice(key.indexOf('@') + 1));
-    this.popRows.dropWhere(({ group }) => isChosen(group));
     const wanted = new Map([...this.offsets].filter(([key]) => !isReplaced(key)));
     for (const [key, queues] of offsets) if (isReplaced(key)) wanted.set(key, new Map(queues));
     this.changeCount += replaceAllRows(this.offsets, wanted).length;
+    if (this.popRows.replace(pop?.entries ?? [], isChosen)) this.changeCount += 1;
     if (!isDeepStrictEqual(resets, this.copiedResets)) this.changeCount += 1;
     this.copiedResets = resets;
     this.version = dataVersion;
   }
 
+  /**
+   * For the file and for other replicas. Offsets with a row are copied, so that both stay those of this moment while the text is written.
+   * @param logEnd see `PopTableContent`
+   */
+  snapshotWithRows(logEnd: number): OffsetSnapshot {
+    const entries = this.popRows.entries();
+    if (entries.length === 0) return this.snapshot();
+    const offsets = new Map(this.offsets);
+    for (const key of new Set(entries.map(({ topic, group }) => keyOf(topic, group)))) offsets.set(key, new Map(offsets.get(key)));
+    return { ...this.snapshot(), offsets, pop: { logEnd, entries } };
+  }
+
+  /** Without the rows of groups that pop. It follows later changes. */
   snapshot(): OffsetSnapshot {
     const resets = this.brokerRole === 'SYNC_MASTER' ? this.resets : this.copiedResets;
     return { dataVersion: this.version, offsets: this.offsets, resets };

@@ -1,26 +1,5 @@
+import type { SavedLease, SavedRow } from '../../protocol/index.js';
 import { keyOf, type QueuePosition } from './queue-position.js';
-
-/** A lease as it is saved. Times are milliseconds since the epoch. */
-export interface SavedLease {
-  readonly queueOffset: number;
-  /** The popTime of the current delivery. Handles with an earlier one are stale. */
-  readonly sinceMs: number;
-  /** The end of the invisible time; 0 when it has ended. */
-  readonly untilMs: number;
-  /** Failed deliveries in place. The record counts those that were followed by a copy. */
-  readonly count: number;
-  readonly isOrdered: boolean;
-  /** The message was handed back, or could not be copied: it comes again in place, and the delivery does not count. */
-  readonly isSuspended: boolean;
-}
-
-export interface SavedRow {
-  readonly cursor: number;
-  /** In ascending order of their offsets, all below the cursor. */
-  readonly leases: readonly SavedLease[];
-  /** Of the last ordered delivery. */
-  readonly attemptId?: string | undefined;
-}
 
 /** The terms of a delivery, or of a change of its invisible time. */
 export interface LeaseTerms {

@@ -1,10 +1,20 @@
-import { PopRow, type SavedRow } from './pop-row.js';
+import type { PopTableEntry, SavedRow } from '../../protocol/index.js';
+import { PopRow } from './pop-row.js';
 import { keyOf, type QueuePosition } from './queue-position.js';
 
 /** The part of a master that serves POP. Without one, as on a slave, no lease expires. */
 export interface RowWatcher {
   restored(row: PopRow): void;
   dropped(row: PopRow): void;
+}
+
+function isSaved(row: PopRow, { cursor, attemptId, leases }: SavedRow): boolean {
+  if (row.cursor !== cursor || row.attemptId !== attemptId || row.size !== leases.length) return false;
+  return [...row.leases()].every(({ queueOffset, sinceMs, untilMs, count, isSuspended }, at) => {
+    const saved = leases[at];
+    const hasSameTimes = sinceMs === saved?.sinceMs && untilMs === saved.untilMs;
+    return hasSameTimes && queueOffset === saved.queueOffset && count === saved.count && isSuspended === saved.isSuspended;
+  });
 }
 
 /** The rows of all groups that pop. It belongs to the offset table, in which the floor of each row is the offset of its queue at all times. */
@@ -45,6 +55,28 @@ export class PopTable {
     row.restore(saved, this.now());
     this.watcher?.restored(row);
     return row;
+  }
+
+  /** A copy of all rows. */
+  entries(): PopTableEntry[] {
+    return Array.from(this.all(), (row) => ({ ...row.position, ...row.saved() }));
+  }
+
+  /** Takes the rows of the chosen groups from another table. @returns whether a row has changed */
+  replace(entries: readonly PopTableEntry[], isChosen: (group: string) => boolean): boolean {
+    const obsolete = new Set([...this.all()].filter(({ position }) => isChosen(position.group)));
+    let isChanged = false;
+    for (const entry of entries) {
+      const { topic, group, queueId } = entry;
+      if (!isChosen(group)) continue;
+      const row = this.find(entry);
+      if (row !== undefined) obsolete.delete(row);
+      if (row !== undefined && isSaved(row, entry)) continue;
+      this.put({ topic, group, queueId }, entry);
+      isChanged = true;
+    }
+    for (const { position } of obsolete) this.drop(position);
+    return isChanged || obsolete.size > 0;
   }
 
   /** Forgets the cursor and the leases of a queue. Its offset stays. */

@@ -2,7 +2,7 @@ import { Loop, type Clock, type FileSystem, type Logger } from '../../runtime/in
 import type { BrokerConfig } from '../config/broker-config.js';
 import { groupAttributes, ignoredAttributes, topicAttributes, type AttributeTable } from './attributes.js';
 import { GroupTable } from './group-table.js';
-import { OffsetTable } from './offset-table.js';
+import { OffsetTable, type OffsetSnapshot } from './offset-table.js';
 import { RequestModeTable } from './request-mode-table.js';
 import { systemTopicsOf } from './system-topics.js';
 import { groupFile, groupText, modeFile, modeText, offsetFile, offsetText, topicFile, topicText } from './table-files.js';
@@ -18,6 +18,8 @@ export interface SavedTablesOptions {
   readonly logger: Logger;
   /** Resolves when all messages so far are durable. */
   readonly flushMessages: () => Promise<void>;
+  /** An offset of the log before which all copies lie that have ended a lease. */
+  readonly copiesEnd: () => number;
   /** Called with the changed topics after their save has begun. */
   readonly onTopicsChanged: TopicsChanged;
   readonly onNewTopic: (topic: string) => void;
@@ -72,7 +74,7 @@ export class SavedTables {
       name: 'consumerOffset.json',
       file: this.files.offsets,
       logger,
-      text: () => offsetText(this.offsets),
+      text: () => offsetText(this.offsetSnapshot()),
       beforeSave: flushMessages,
     });
     this.modeSaver = new TableSaver({ name: 'messageRequestMode.json', file: this.files.modes, logger, text: () => modeText(this.modes) });
@@ -94,6 +96,11 @@ export class SavedTables {
     this.warnOfIgnored('topics', topicAttributes, topics?.topics);
     this.warnOfIgnored('groups', groupAttributes, groups?.groups);
     this.folding.start();
+  }
+
+  /** The content of consumerOffset.json. */
+  offsetSnapshot(): OffsetSnapshot {
+    return this.offsets.snapshotWithRows(this.options.copiesEnd());
   }
 
   /** Stores of Apache and of release 0.1.0 may have attributes that are refused today. */

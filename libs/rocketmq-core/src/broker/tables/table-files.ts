@@ -1,6 +1,8 @@
 // The tables in config/ that clients and administrators change. docs/formats/json-files.md
 import {
   ConsumerOffsetSerializeWrapper,
+  decodePopTable,
+  floorOf,
   GroupChanges,
   initialDataVersion,
   MessageRequestModeSerializeWrapper,
@@ -10,7 +12,8 @@ import {
 } from '../../protocol/index.js';
 import { JournaledFile, JsonFile, type FileSystem } from '../../runtime/index.js';
 import type { GroupSnapshot, GroupTable } from './group-table.js';
-import { offsetBody, type OffsetSnapshot, type OffsetTable } from './offset-table.js';
+import { offsetBody, type OffsetSnapshot } from './offset-table.js';
+import { keyOf } from './queue-position.js';
 import { replaceRows } from './replace-rows.js';
 import type { RequestModeTable } from './request-mode-table.js';
 import type { TopicSnapshot, TopicTable } from './topic-table.js';
@@ -86,8 +89,13 @@ export const modeText = (table: RequestModeTable): Iterable<Buffer> => MessageRe
 
 export function parseOffsets(text: string | Buffer | undefined): OffsetSnapshot {
   // Releases before 5.0 wrote no version.
-  const { dataVersion = initialDataVersion, offsetTable, pendingResetTable } = ConsumerOffsetSerializeWrapper.decode(text);
-  return { dataVersion, offsets: offsetTable, resets: pendingResetTable };
+  const { dataVersion = initialDataVersion, offsetTable, pendingResetTable, popTable } = ConsumerOffsetSerializeWrapper.decode(text);
+  const snapshot = { dataVersion, offsets: offsetTable, resets: pendingResetTable };
+  const pop = popTable && decodePopTable(popTable);
+  if (pop === undefined) return snapshot;
+  // An offset that an operator has edited counts as a reset.
+  const entries = pop.entries.filter((entry) => floorOf(entry) === offsetTable.get(keyOf(entry.topic, entry.group))?.get(entry.queueId));
+  return { ...snapshot, pop: { ...pop, entries } };
 }
 
 /** consumerOffset.json. */
@@ -95,6 +103,6 @@ export const offsetFile = (files: FileSystem, storeRoot: string): JsonFile<Offse
   new JsonFile({ files, path: `${storeRoot}/config/consumerOffset.json`, parse: parseOffsets });
 
 /** Offsets that are committed while the text is written may be in it. */
-export function offsetText(table: OffsetTable): Iterable<Buffer> {
-  return ConsumerOffsetSerializeWrapper.pieces(offsetBody(table.snapshot()), pretty);
+export function offsetText(snapshot: OffsetSnapshot): Iterable<Buffer> {
+  return ConsumerOffsetSerializeWrapper.pieces(offsetBody(snapshot), pretty);
 }

@@ -1,4 +1,4 @@
-import { int, intMap, list, map, messageQueue, offset, queueMap, string } from './body-kinds.js';
+import { bytes, int, intMap, list, map, messageQueue, offset, queueMap, string } from './body-kinds.js';
 import { DataVersion } from './data-version.js';
 import { always, defineBody, maybe, type BodyOf } from './define-body.js';
 
@@ -9,6 +9,8 @@ export const ConsumerOffsetSerializeWrapper = defineBody('ConsumerOffsetSerializ
   offsetTable: always(map(intMap(offset)), new Map()),
   /** Not in Java. In a replica set: the offsets that an administrator has set and that no consumer has received yet. */
   pendingResetTable: maybe(map(intMap(offset))),
+  /** Not in Java. The cursors and leases of groups that pop, for `decodePopTable`. */
+  popTable: maybe(bytes),
 });
 export type ConsumerOffsetSerializeWrapper = BodyOf<typeof ConsumerOffsetSerializeWrapper>;
 export const { encode: encodeConsumerOffsetSerializeWrapper, decode: decodeConsumerOffsetSerializeWrapper } =

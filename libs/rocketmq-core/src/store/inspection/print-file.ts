@@ -1,3 +1,5 @@
+import { isProtocolViolation } from '../../base/index.js';
+import { ConsumerOffsetSerializeWrapper, decodePopTable, floorOf } from '../../protocol/index.js';
 import type { FileSystem } from '../../runtime/index.js';
 import { CHECKPOINT_SIZE, decodeCheckpoint } from '../checkpoint/checkpoint-file.js';
 import { ENTRY_SIZE, entryMessageSize, entryPhysicalOffset, entryTagsCode, isBlankEntry, isEntry } from '../consume-queue/entry-layout.js';
@@ -159,5 +161,22 @@ function* printTimerCheckpoint(reader: FileReader, { path }: PrintOptions): Gene
 }
 
 function* printText(reader: FileReader, { path }: PrintOptions): Generator<string> {
-  yield* reader.read(path, 0, reader.sizeOf(path)).toString('utf8').split('\n');
+  const text = reader.read(path, 0, reader.sizeOf(path)).toString('utf8');
+  yield* text.split('\n');
+  if (/consumerOffset\.json(\.bak)?$/.test(path) && text.includes('"popTable"')) yield* printPopRows(text);
+}
+
+function* printPopRows(text: string): Generator<string> {
+  try {
+    const { popTable } = ConsumerOffsetSerializeWrapper.decode(text);
+    for (const entry of (popTable && decodePopTable(popTable))?.entries ?? []) {
+      const { topic, group, queueId, cursor, leases } = entry;
+      yield lineOf({ topic, group, queueId, floor: floorOf(entry), cursor, leases: leases.length });
+      for (const { queueOffset, sinceMs, untilMs, ...rest } of leases)
+        yield `  ${lineOf({ lease: queueOffset, since: timeText(sinceMs), until: timeText(untilMs), ...rest })}`;
+    }
+  } catch (error) {
+    if (!isProtocolViolation(error)) throw error;
+    yield `not readable: ${error.message}`;
+  }
 }

@@ -2,6 +2,7 @@ import { messageOf } from '../../base/index.js';
 import {
   ConsumerFilterTable,
   ConsumerOffsetSerializeWrapper,
+  decodePopTable,
   DelayOffsetSerializeWrapper,
   MessageRequestModeSerializeWrapper,
   SubscriptionGroupWrapper,
@@ -183,7 +184,17 @@ class Verification {
   }
 
   private checkOffsets(path: string, text: string, queues: QueueCheck): void {
-    for (const [key, offsets] of ConsumerOffsetSerializeWrapper.decode(text).offsetTable) {
+    const { offsetTable, popTable } = ConsumerOffsetSerializeWrapper.decode(text);
+    for (const { topic, group, queueId, cursor } of (popTable && decodePopTable(popTable))?.entries ?? []) {
+      const end = queues.endOf(topic, queueId);
+      if (end !== undefined && cursor > end)
+        this.report(
+          path,
+          text.indexOf('"popTable"'),
+          `${topic}@${group} has popped queue ${queueId} up to ${cursor}, but the queue ends at ${end}`,
+        );
+    }
+    for (const [key, offsets] of offsetTable) {
       for (const [queueId, offset] of offsets) {
         const end = queues.endOf(key.slice(0, key.lastIndexOf('@')), queueId);
         if (end !== undefined && offset > end)

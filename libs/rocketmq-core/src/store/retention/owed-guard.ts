@@ -21,6 +21,7 @@ const heldUntil: Record<OwedMessage['kind'], string> = {
   recall: 'its message is due, or it is written again after timerRollWindowSlot',
   'message with a delay level': 'its delay in messageDelayLevel has passed',
   'open transaction': 'it ends, or a check writes it again',
+  'message in flight': 'it is acknowledged, or its invisible time ends',
 };
 
 /** Decides whether a file of the commit log has to stay for a message that the broker owes, and logs what stays and what is lost. */

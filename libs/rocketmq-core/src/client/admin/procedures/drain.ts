@@ -1,4 +1,4 @@
-import { TIMER_TOPIC, TRANS_HALF_TOPIC, TRANSACTION_GROUP } from '../../../protocol/index.js';
+import { isBrokerGroup, TIMER_TOPIC, TRANS_HALF_TOPIC, TRANSACTION_GROUP } from '../../../protocol/index.js';
 import type { AdminCallLimits } from '../admin-call.js';
 import type { ProcedureParts } from './procedure-parts.js';
 import { type ProcedureOptions, ProcedureWait } from './waiting.js';
@@ -98,8 +98,8 @@ async function groupsBehind({ figures }: ProcedureParts, { address, options, lim
   const { consumeStatsList } = await figures.consumeStats(address, limits);
   const late: string[] = [];
   for (const [group, stats] of consumeStatsList.flatMap((groups) => [...groups])) {
-    // The half messages are counted separately.
-    if (group === TRANSACTION_GROUP || options.leaveOut?.includes(group) === true) continue;
+    // The half messages are counted separately, and the reader of Apache's POP records always stays one message behind.
+    if (isBrokerGroup(group) || options.leaveOut?.includes(group) === true) continue;
     const rows = stats.flatMap(({ offsetTable }) => offsetTable);
     const lag = rows.reduce((sum, [, { brokerOffset, consumerOffset }]) => sum + Math.max(0, brokerOffset - consumerOffset), 0);
     if (lag > 0) late.push(`${group}, ${lag} messages behind`);

@@ -1,0 +1,66 @@
+import { floorOf, type PopTableContent, type PopTableEntry } from '../../protocol/index.js';
+import type { MessageStore } from '../../store/index.js';
+import type { OffsetSnapshot, OffsetTable } from '../tables/offset-table.js';
+import { keyOf, positionKey } from '../tables/queue-position.js';
+
+/** Whether `later` can have grown out of `earlier`. After a reset or a deletion it has not. */
+const isContinuation = (earlier: PopTableEntry, later: PopTableEntry): boolean =>
+  floorOf(earlier) <= floorOf(later) && earlier.cursor <= later.cursor;
+
+/**
+ * Decides which rows of groups that pop a slave may take from its master.
+ *
+ * Invariant: a row applies only once the log has the retries and dead letters that it has passed. Otherwise a promoted slave would have the
+ * failed message neither in its queue nor in the retry topic.
+ */
+export class PopRowCopy {
+  /** Kept until the log reaches it: a slave that always lags would never reach the newest rows. */
+  private waiting: PopTableContent | undefined;
+  private areOwnRowsOutdated = false;
+
+  constructor(
+    private readonly store: Pick<MessageStore, 'maxPhysicalOffset' | 'isReopening'>,
+    private readonly offsets: OffsetTable,
+  ) {}
+
+  /** An administrator has changed offsets, or the log has changed: no row from before may stand in for a newer one. */
+  outdate(): void {
+    this.waiting = undefined;
+    this.areOwnRowsOutdated = true;
+  }
+
+  /** @returns the offsets of the master, with earlier rows or offsets in place of the rows that are ahead of the log */
+  applicable(ofMaster: OffsetSnapshot): OffsetSnapshot {
+    const { pop } = ofMaster;
+    if (pop === undefined || this.isReached(pop)) {
+      this.waiting = undefined;
+      this.areOwnRowsOutdated = false;
+      return ofMaster;
+    }
+    const earlier = new Map(this.takeEarlierRows(pop).map((entry) => [positionKey(entry), entry]));
+    const offsets = new Map([...ofMaster.offsets].map(([key, queues]) => [key, new Map(queues)]));
+    const entries: PopTableEntry[] = [];
+    for (const newest of pop.entries) {
+      const known = earlier.get(positionKey(newest));
+      const row = known !== undefined && isContinuation(known, newest) ? known : undefined;
+      if (row !== undefined) entries.push(row);
+      // 0 for a new row, because a group without an offset may start at the end of the queue.
+      const floor = row === undefined ? Math.min(Math.max(0, this.offsets.query(newest)), floorOf(newest)) : floorOf(row);
+      offsets.get(keyOf(newest.topic, newest.group))?.set(newest.queueId, floor);
+    }
+    return { ...ofMaster, offsets, pop: { ...pop, entries } };
+  }
+
+  private takeEarlierRows(newest: PopTableContent): readonly PopTableEntry[] {
+    const { waiting, areOwnRowsOutdated } = this;
+    const isReached = waiting !== undefined && this.isReached(waiting);
+    if (waiting === undefined || isReached) this.waiting = newest;
+    this.areOwnRowsOutdated = false;
+    if (isReached) return waiting.entries;
+    return areOwnRowsOutdated ? [] : this.offsets.popRows.entries();
+  }
+
+  private isReached({ logEnd }: PopTableContent): boolean {
+    return !this.store.isReopening && this.store.maxPhysicalOffset >= logEnd;
+  }
+}
