@@ -51,6 +51,13 @@ export class Deque<T> {
     return taken;
   }
 
+  /** Removes the items for which `isChosen` is true, and returns them. */
+  extract(isChosen: (item: T) => boolean): T[] {
+    const all = this.take(this.length);
+    for (const item of all) if (!isChosen(item)) this.push(item);
+    return all.filter(isChosen);
+  }
+
   clear(): void {
     this.items = [];
     this.head = 0;

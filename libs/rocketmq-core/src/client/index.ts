@@ -74,8 +74,10 @@ export type { ConsumeFromWhere, PushConsumerOptions } from './config/consumer-op
 export type { ListenerShare, ListenerShares, MessageAddress } from './config/listener-shares.js';
 export type { LitePullConsumerOptions } from './config/lite-pull-options.js';
 export type { MessageModel, OrderOptions } from './config/order-options.js';
+export type { InvisibleTimeOption, LoadBalancing } from './config/pop-options.js';
 export type { ProducerOptions } from './config/producer-options.js';
 export { choiceOption, duration as durationOption, switchOption } from './config/ranges.js';
+export type { SimpleConsumerOptions } from './config/simple-options.js';
 export type { TlsOptions } from './config/tls-options.js';
 export type { TransactionProducerOptions } from './config/transaction-options.js';
 export type { QueueFigures } from './consumer/push/assignment.js';
@@ -84,6 +86,7 @@ export type { ConsumerState } from './consumer/group-consumer.js';
 export type { ReceiveProblem } from './problems/problem-table.js';
 export type { NextDelivery } from './consumer/push/next-delivery.js';
 export { PushConsumer, type ShareFigures } from './consumer/push/push-consumer.js';
+export { SimpleConsumer, type SimpleReceiveOptions } from './consumer/simple/simple-consumer.js';
 export { deadLetterOf, type DeadLetter, type DeadLetterPlace } from './dead-letters/dead-letter.js';
 export type { DeadLetterCount } from './dead-letters/dead-letter-counts.js';
 export type { DeadLetterPage, DeadLetterReason, DeadLetterReasons, DeadLetters, PeekOptions } from './dead-letters/dead-letters.js';

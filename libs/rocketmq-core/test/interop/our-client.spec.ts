@@ -1,6 +1,7 @@
 import { createHash } from 'node:crypto';
 import type { Producer, ReceivedMessage } from '../../src/client/index.js';
 import { eventually } from '../../testing/eventually.js';
+import { sharingScenes } from '../client/message-sharing.suite.js';
 import { startJavaProxy } from '../kit/java-cluster.js';
 import { JavaDriver } from '../kit/java-driver.js';
 import { apacheServers, type Cluster, playsEveryScene } from './clusters.js';
@@ -8,6 +9,7 @@ import { createTopic, OurClient } from './our-clients.js';
 
 const md5 = (body: Uint8Array): string => createHash('md5').update(body).digest('hex');
 const numbered = (prefix: string, count: number): string[] => Array.from({ length: count }, (_, at) => `${prefix}-${at}`);
+const lacksPop = { responseCode: 3, message: expect.stringContaining('cannot share single messages') as unknown };
 const keysOf = (messages: readonly ReceivedMessage[]): string[] => messages.map(({ keys }) => keys.join(' ')).sort();
 
 describe.each(apacheServers)('our client with $title', (server) => {
@@ -185,6 +187,10 @@ describe.each(apacheServers)('our client with $title', (server) => {
       expect((await catalog.progress('stopped')).items).toEqual([]);
     }, 240_000);
 
+    it('refuses to start a consumer that shares messages', async () => {
+      await expect(ours.consumer({ group: 'sharing', topic: 'tags', loadBalancing: 'message' })).rejects.toMatchObject(lacksPop);
+    }, 240_000);
+
     it('refuses a delay that the broker would ignore', async () => {
       const problem = expect.stringContaining('has no timer and would deliver the message at once');
       await expect(producer.send({ topic: 'tags', body: 'x', delayMs: 90_000 })).rejects.toMatchObject({ message: problem });
@@ -308,6 +314,11 @@ describe.each(apacheServers)('our client with $title', (server) => {
   }, 240_000);
 
   if (server.title === 'Apache 5.5.0') {
+    // All at once, because each waits seconds for Apache's redeliveries.
+    it('serves consumers that share messages', async () => {
+      await Promise.all(sharingScenes.map(({ play }) => play({ namesrvAddr: cluster.nameServers })));
+    }, 240_000);
+
     it('sends with a sharding key, and FIFO messages, through a proxy', async () => {
       const proxy = await startJavaProxy({ version: '5.5.0', nameServers: cluster.nameServers });
       try {
@@ -328,6 +339,8 @@ describe.each(apacheServers)('our client with $title', (server) => {
           expect(await sharding.sendBatch(batch, { shardingKey: 'order 7' })).toMatchObject([{ sent: true }, { sent: true }]);
         }
         await expect(client.instance.admin().offsets.reset('proxied-group', 'proxied-NORMAL')).rejects.toThrow('proxy');
+        const sharing = client.consumer({ group: 'proxied-sharing', topic: 'proxied-NORMAL', loadBalancing: 'message' });
+        await expect(sharing).rejects.toMatchObject(lacksPop);
         await client.until('both normal messages', () => received.length >= 2);
         await client.stop();
       } finally {

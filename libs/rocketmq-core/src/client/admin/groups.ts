@@ -20,6 +20,8 @@ import {
   messageRequestModes,
   newGroupProblem,
   type OffsetWrapper,
+  PollingInfo,
+  popRetryTopic,
   ResponseCode,
   retryTopic,
   SetMessageRequestMode,
@@ -223,6 +225,25 @@ export class GroupAdmin {
     // Brokers also leave out a topic that is missing in the last heartbeat of the group.
     const route = lags.length === 0 && addresses.length > 0 ? await this.topics.route(topic, limits) : undefined;
     return sum(route === undefined ? lags : await queueLags(this.call, { group, topic, route }, limits));
+  }
+
+  /**
+   * The number of messages of a topic that have failed in a group with `loadBalancing: 'message'`, and wait in its retry topics for this topic.
+   * @throws CallRefused or OperationFailed when the lag is not known
+   */
+  async retryLag(group: string, topic: string, limits: AdminCallLimits = {}): Promise<number> {
+    const { call } = this;
+    const names = ([1, 2] as const).map((version) => popRetryTopic(call.nameInCluster(group), call.nameInCluster(topic), version));
+    return sum(await Promise.all(names.map((name) => this.lag(group, name, limits))));
+  }
+
+  /**
+   * How many members of a group with `loadBalancing: 'message'` wait at one broker, because it has no message of the topic for them.
+   * @throws CallRefused, OperationFailed
+   */
+  async idleCount(group: string, topic: string, address: string, limits: AdminCallLimits = {}): Promise<number> {
+    const { header } = await this.call.broker(address, PollingInfo, { consumerGroup: group, topic, queueId: -1 }, limits);
+    return header.pollingNum ?? 0;
   }
 
   private async lagsAt(addresses: readonly string[], header: StatsHeader, limits: AdminCallLimits): Promise<number[]> {

@@ -8,13 +8,14 @@ import { type AllocateStrategy, isAllocateStrategy } from '../rebalance/allocate
 import { type BroadcastOptions, broadcastSettings } from './broadcast-options.js';
 import { type ListenerShare, type ListenerShares, resolveShares, type ShareSettings } from './listener-shares.js';
 import { type OrderOptions, orderSettings } from './order-options.js';
+import { checkPoppedTopics, invisibleTime, type InvisibleTimeOption, type LoadBalancing } from './pop-options.js';
 import { choiceOption, duration, ranged, switchOption } from './ranges.js';
 
 /** Where a group starts in a queue when the broker has no offset of it. As Java: ConsumeFromWhere. */
 export type ConsumeFromWhere = 'CONSUME_FROM_LAST_OFFSET' | 'CONSUME_FROM_FIRST_OFFSET' | 'CONSUME_FROM_TIMESTAMP';
 
 /** Settings of a push consumer. Settings that Java's DefaultMQPushConsumer also has keep its defaults. */
-export interface PushConsumerOptions extends ListenerShare, OrderOptions, BroadcastOptions {
+export interface PushConsumerOptions extends ListenerShare, OrderOptions, BroadcastOptions, InvisibleTimeOption {
   /** Consumer group: 1 to 120 characters of `%|a-zA-Z0-9_-`. */
   readonly group: string;
   /**
@@ -31,6 +32,11 @@ export interface PushConsumerOptions extends ListenerShare, OrderOptions, Broadc
    * messages of one share. Replaces `concurrency` and the two batch settings of the consumer.
    */
   readonly shares?: ListenerShares;
+  /**
+   * What the members of the group share. `queue` (default): each queue belongs to one member. `message`: the broker gives each message to a member that
+   * has room for it, so a group may have more members than queues. Not with broadcasting, `allocateMessageQueueStrategy` or `followQueueDoubling`.
+   */
+  readonly loadBalancing?: LoadBalancing;
   /** Where a new group starts; default `CONSUME_FROM_LAST_OFFSET`. */
   readonly consumeFromWhere?: ConsumeFromWhere;
   /** The start time for `CONSUME_FROM_TIMESTAMP`, milliseconds since the epoch; default 30 minutes before the start. */
@@ -102,8 +108,7 @@ const DELAY_LEVELS = '1s 5s 10s 30s 1m 2m 3m 4m 5m 6m 7m 8m 9m 10m 20m 30m 1h 2h
 
 /** @throws InvalidInput */
 export function resolveConsumerOptions(options: PushConsumerOptions): PushConsumerSettings {
-  const maxReconsumeTimes = ranged('maxReconsumeTimes', options.maxReconsumeTimes, -1, [-1, 0x7fffffff]);
-  return {
+  const settings = {
     group: groupName(options.group),
     subscriptions: checkedSubscriptions(options.subscriptions),
     ...listenerSettings(options),
@@ -112,12 +117,32 @@ export function resolveConsumerOptions(options: PushConsumerOptions): PushConsum
     ...pullSettings(options),
     ...orderSettings(options),
     ...broadcastSettings(options),
-    maxReconsumeTimes: maxReconsumeTimes === -1 ? undefined : maxReconsumeTimes,
+    loadBalancing: choiceOption<LoadBalancing>('loadBalancing', options.loadBalancing, ['queue', 'message']),
+    invisibleTimeMs: invisibleTime(options),
+    maxReconsumeTimes: checkedLimit(options.maxReconsumeTimes),
     levelsMs: checkedLevels(options.messageDelayLevel ?? DELAY_LEVELS),
     consumeTimeoutMs: duration('consumeTimeoutMs', options.consumeTimeoutMs, 15 * 60_000),
     followQueueDoubling: switchOption('followQueueDoubling', options.followQueueDoubling, false),
     persistConsumerOffsetIntervalMs: duration('persistConsumerOffsetIntervalMs', options.persistConsumerOffsetIntervalMs, 5000, 10),
   };
+  return settings.loadBalancing === 'message' ? sharingMessages(settings, options) : settings;
+}
+
+/** @throws InvalidInput for the settings that rest on members which own queues */
+function sharingMessages(settings: PushConsumerSettings, options: PushConsumerOptions): PushConsumerSettings {
+  const refusal = (field: string, what = field) => new InvalidInput(field, `${what} needs loadBalancing 'queue'`);
+  if (settings.messageModel === 'BROADCASTING') throw refusal('messageModel', 'broadcasting');
+  if (options.allocateMessageQueueStrategy !== undefined) throw refusal('allocateMessageQueueStrategy');
+  if (settings.followQueueDoubling) throw refusal('followQueueDoubling');
+  checkPoppedTopics(settings.subscriptions.keys());
+  // An ordered queue hands out nothing more until its messages are acknowledged, so a batch would wait in vain.
+  return settings.orderly ? { ...settings, shares: settings.shares.map((share) => ({ ...share, batchWaitMs: 0 })) } : settings;
+}
+
+/** @returns undefined when the group's setting on the broker decides @throws InvalidInput */
+export function checkedLimit(maxReconsumeTimes: number | undefined): number | undefined {
+  const limit = ranged('maxReconsumeTimes', maxReconsumeTimes, -1, [-1, 0x7fffffff]);
+  return limit === -1 ? undefined : limit;
 }
 
 /** Where a new group starts. @throws InvalidInput */
@@ -163,7 +188,8 @@ function checkedLevels(text: string): readonly number[] {
   }
 }
 
-function checkedSubscriptions(subscriptions: PushConsumerOptions['subscriptions']): PushConsumerOptions['subscriptions'] {
+/** @throws InvalidInput */
+export function checkedSubscriptions(subscriptions: PushConsumerOptions['subscriptions']): PushConsumerOptions['subscriptions'] {
   const rows = Symbol.iterator in Object(subscriptions) ? [...subscriptions] : [];
   if (rows.length === 0) throw new InvalidInput('subscriptions', 'a Map with at least one subscription is expected');
   return new Map(rows.map(([topic, selector]) => [topicName('subscriptions', topic), selector]));

@@ -1,4 +1,4 @@
-import type { HeartbeatData } from '../../protocol/index.js';
+import type { ConsumeType, HeartbeatData } from '../../protocol/index.js';
 import type { ConsumeFromWhere } from '../config/consumer-options.js';
 import type { MessageModel } from '../config/order-options.js';
 
@@ -8,7 +8,7 @@ export interface ConsumerGroup {
   /** Default CLUSTERING. */
   readonly messageModel?: MessageModel;
   /** Default CONSUME_PASSIVELY. */
-  readonly consumeType?: 'CONSUME_ACTIVELY' | 'CONSUME_PASSIVELY';
+  readonly consumeType?: ConsumeType;
   readonly subscribed: readonly {
     readonly topic: string;
     readonly type: 'TAG' | 'SQL92';

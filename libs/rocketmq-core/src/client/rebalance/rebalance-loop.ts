@@ -26,10 +26,10 @@ export interface RebalanceParts {
   /** What is wrong with the route of a topic, if anything. */
   readonly checkRoute: (topic: string) => Promise<Obstacle | undefined>;
   /**
-   * The client ids of the group. Undefined for broadcasting consumers, which do not share the queues. @throws OperationFailed when no broker of the
-   * topic answers
+   * The client ids of the group. Undefined where every member reads all queues: for broadcasting consumers, and for topics whose messages are shared.
+   * @throws OperationFailed when no broker of the topic answers
    */
-  readonly members: ((topic: string) => Promise<readonly string[]>) | undefined;
+  readonly members: ((topic: string) => Promise<readonly string[]> | undefined) | undefined;
   readonly apply: (topic: string, queues: readonly MessageQueue[]) => Promise<AppliedShare>;
   /** This consumer has other queues of the topic now. */
   readonly changed: (topic: string) => Promise<void>;

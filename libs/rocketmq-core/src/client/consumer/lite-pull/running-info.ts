@@ -1,8 +1,9 @@
 import { MIB } from '../../../base/index.js';
-import { type ConsumerRunningInfo, type ProcessQueueInfo, VERSION, versionName } from '../../../protocol/index.js';
+import type { ConsumerRunningInfo, ProcessQueueInfo } from '../../../protocol/index.js';
 import type { LitePullSettings } from '../../config/lite-pull-options.js';
 import { subscriptionData } from '../../instance/group-table.js';
 import type { AssignedQueue } from './assigned-queue.js';
+import { clientProperties } from '../client-properties.js';
 import type { Subscription } from '../subscription-table.js';
 
 export interface LitePullInfoSources {
@@ -28,12 +29,9 @@ export function litePullRunningInfo({
     jstack: '',
     properties: new Map([
       ['consumerGroup', settings.group],
-      ['PROP_NAMESERVER_ADDR', nameServers.map((address) => `${address};`).join('')],
-      ['PROP_CLIENT_VERSION', versionName(VERSION)],
-      ['PROP_CONSUME_TYPE', 'CONSUME_ACTIVELY'],
+      ...clientProperties({ nameServers, consumeType: 'CONSUME_ACTIVELY', startedAt }),
       ['PROP_CONSUMEORDERLY', 'false'],
       ['PROP_THREADPOOL_CORE_SIZE', '1'],
-      ['PROP_CONSUMER_START_TIMESTAMP', String(startedAt)],
     ]),
     subscriptionSet: subscribed.map(subscriptionData),
     mqTable: queues.map((assigned) => [assigned.queue, queueInfo(assigned, committed(assigned))]),

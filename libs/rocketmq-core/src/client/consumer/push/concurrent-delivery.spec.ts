@@ -48,7 +48,7 @@ function create(
         return options.handBack?.(failed) ?? Promise.resolve(true);
       },
     },
-    progress: (processQueue) => progressed.push(processQueue.commitOffset),
+    progress: (processQueue) => progressed.push((processQueue as ProcessQueue).commitOffset),
     figures: new ConsumeFigures(clock),
     clock,
     logger: silentLogger,

@@ -3,11 +3,11 @@ import type { Timer } from '../../../runtime/index.js';
 import { messageIdOf } from '../../received-message.js';
 import type { Delivery, DeliveryParts } from './delivery.js';
 import type { DeliveryRun } from './delivery-run.js';
-import type { DeliveryShares } from './delivery-shares.js';
+import type { DeliveryShare, DeliveryShares } from './delivery-shares.js';
 import { callListener } from './listener-call.js';
 import { ListenerRuns } from './listener-runs.js';
 import { ListenerTurn } from './listener-turn.js';
-import type { CachedMessage, ProcessQueue } from './process-queue.js';
+import type { CachedMessage, DeliveryQueue } from './process-queue.js';
 import { QueueBacklogs } from './queue-backlogs.js';
 import type { Redelivery } from './redelivery.js';
 import type { RetryRequest } from './retry-delay.js';
@@ -30,7 +30,7 @@ export class ConcurrentDelivery implements Delivery {
   /** Index of the share that is next. Shares take turns: otherwise one whose calls end at once would delay the others. */
   private nextIndex = 0;
   private readonly runs: ListenerRuns;
-  private readonly retries = new Map<Timer, ProcessQueue>();
+  private readonly retries = new Map<Timer, DeliveryQueue>();
   private readonly listenerTurn: ListenerTurn;
   private pumping = false;
 
@@ -63,13 +63,25 @@ export class ConcurrentDelivery implements Delivery {
     this.pump();
   }
 
-  submit(processQueue: ProcessQueue, messages: readonly CachedMessage[]): void {
+  submit(processQueue: DeliveryQueue, messages: readonly CachedMessage[]): void {
     if (this.shares.hasSeveral) for (const cached of messages) this.backlogsOf(processQueue, cached).add(processQueue, cached);
     else this.backlogs[0]?.addAll(processQueue, messages);
     this.pump();
   }
 
-  drop(processQueue: ProcessQueue): void {
+  waitingFor(share: DeliveryShare): number {
+    return this.backlogs.find((backlogs) => backlogs.share === share)?.readyCount ?? 0;
+  }
+
+  withdraw(processQueue: DeliveryQueue, messages: ReadonlySet<CachedMessage>): readonly CachedMessage[] {
+    return this.backlogs.flatMap((backlogs) => backlogs.extract(processQueue, messages));
+  }
+
+  abort(message: CachedMessage, reason: Error): void {
+    this.runs.abortCallOf(message, reason);
+  }
+
+  drop(processQueue: DeliveryQueue): void {
     for (const backlogs of this.backlogs) backlogs.drop(processQueue);
     for (const [timer, owner] of this.retries) {
       if (owner === processQueue) this.cancelRetry(timer);
@@ -127,7 +139,7 @@ export class ConcurrentDelivery implements Delivery {
     return this.runs.begin(batch.processQueue, batch.messages, share);
   }
 
-  private backlogsOf({ queue }: ProcessQueue, { message }: CachedMessage): QueueBacklogs {
+  private backlogsOf({ queue }: DeliveryQueue, { message }: CachedMessage): QueueBacklogs {
     return this.backlogs[this.shares.indexOf(message, queue)] as QueueBacklogs;
   }
 
@@ -174,7 +186,7 @@ export class ConcurrentDelivery implements Delivery {
     this.runs.placeFreed();
   }
 
-  private async handBack({ queue }: ProcessQueue, { message, localFailures }: CachedMessage, request: RetryRequest): Promise<boolean> {
+  private async handBack({ queue }: DeliveryQueue, { message, localFailures }: CachedMessage, request: RetryRequest): Promise<boolean> {
     try {
       return await this.parts.redelivery.handBack({ message, queue, localFailures, ...request });
     } catch (error) {
@@ -183,7 +195,7 @@ export class ConcurrentDelivery implements Delivery {
     }
   }
 
-  private retryLater(processQueue: ProcessQueue, messages: readonly CachedMessage[]): void {
+  private retryLater(processQueue: DeliveryQueue, messages: readonly CachedMessage[]): void {
     if (messages.length === 0 || this.runs.stopped) return;
     for (const cached of messages) cached.localFailures += 1;
     const timer = this.parts.clock.after(LOCAL_RETRY_MS, () => {

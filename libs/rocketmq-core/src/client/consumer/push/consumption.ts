@@ -17,7 +17,7 @@ import { DeliveryShares } from './delivery-shares.js';
 import { LockLoop } from './lock-loop.js';
 import { RECONSUME_TIMES } from './next-delivery.js';
 import { OrderlyDelivery, type OrderlyDeliveryParts } from './orderly-delivery.js';
-import type { ProcessQueue } from './process-queue.js';
+import type { DeliveryQueue } from './process-queue.js';
 import { QueueOwnership } from './queue-ownership.js';
 import type { FailedMessage, Redelivery } from './redelivery.js';
 
@@ -32,7 +32,10 @@ export interface ConsumptionParts {
   readonly table: RouteTable;
   readonly routes: RouteFinder;
   readonly redelivery: Pick<Redelivery, 'handBack' | 'giveUp'>;
-  readonly progress: (processQueue: ProcessQueue) => void;
+  readonly progress: (processQueue: DeliveryQueue) => void;
+  readonly placeFreed: () => void;
+  /** Whether the messages of a queue are popped. It then needs no lock: the broker keeps its order. */
+  readonly isPopped: (queue: MessageQueue) => boolean;
   /** The lock of a queue is lost. */
   readonly lost: (queue: MessageQueue) => void;
   readonly clock: Clock;
@@ -70,7 +73,8 @@ function orderly(parts: ConsumptionParts): Consumption {
   const locks = new LockLoop({ ...parts, group, periodMs, lifeMs });
   const isLocked = (queue: MessageQueue) => locks.isLocked(queue);
   const offsets = new RemoteOffsets({ ...parts, group, mayCommit: isLocked });
-  const delivery = orderlyDelivery(parts, isLocked, (failed) => parts.redelivery.giveUp(failed));
+  const mayDeliver = (queue: MessageQueue) => parts.isPopped(queue) || isLocked(queue);
+  const delivery = orderlyDelivery(parts, mayDeliver, (failed) => parts.redelivery.giveUp(failed));
   const ownership = new QueueOwnership(locks, delivery);
   return { delivery, offsets, locked: { locks, ownership }, committable: (queue) => (isLocked(queue) ? offsets.read(queue) : undefined) };
 }

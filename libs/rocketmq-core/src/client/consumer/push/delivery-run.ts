@@ -2,7 +2,7 @@ import type { MessageQueue } from '../../../protocol/index.js';
 import type { ConsumeContext, ReceivedMessage } from '../../message-types.js';
 import { attemptOf } from '../../received-message.js';
 import type { DeliveryShare } from './delivery-shares.js';
-import type { CachedMessage, ProcessQueue } from './process-queue.js';
+import type { CachedMessage, DeliveryQueue } from './process-queue.js';
 
 /** One listener call, with messages of one queue. */
 export class DeliveryRun {
@@ -12,7 +12,7 @@ export class DeliveryRun {
   private abortReason: Error | undefined;
 
   constructor(
-    readonly processQueue: ProcessQueue,
+    readonly processQueue: DeliveryQueue,
     readonly messages: readonly CachedMessage[],
     /** The share whose place the call takes. */
     readonly share: DeliveryShare,

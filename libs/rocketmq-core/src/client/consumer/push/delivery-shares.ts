@@ -49,12 +49,23 @@ export class DeliveryShares {
 
   /** Index of the share that a message belongs to; 0 when the application names a share that does not exist. */
   indexOf(message: MessageExt, queue: MessageQueue): number {
-    const index = this.numberOf?.(new Address(message, queue)) ?? 0;
-    return index in this.all ? index : 0;
+    return this.indexAt(new Address(message, queue));
   }
 
   of(message: MessageExt, queue: MessageQueue): DeliveryShare {
     return this.all[this.indexOf(message, queue)] as DeliveryShare;
+  }
+
+  /** The shares that get the messages of a subscription. @param tags empty for all messages */
+  ofTopic(queues: readonly MessageQueue[], tags: ReadonlySet<string>): readonly DeliveryShare[] {
+    const kinds = tags.size > 0 ? [...tags] : [undefined];
+    const indexes = new Set(queues.flatMap((queue) => kinds.map((tag) => this.indexAt({ topic: queue.topic, tags: tag, queue }))));
+    return this.all.filter((_, index) => indexes.has(index));
+  }
+
+  private indexAt(address: MessageAddress): number {
+    const index = this.numberOf?.(address) ?? 0;
+    return index in this.all ? index : 0;
   }
 }
 

@@ -1,8 +1,8 @@
 import type { Clock, Logger } from '../../../runtime/index.js';
 import type { BatchListener } from '../../message-types.js';
 import type { ConsumeFigures } from './consume-figures.js';
-import type { DeliveryShares } from './delivery-shares.js';
-import type { CachedMessage, ProcessQueue } from './process-queue.js';
+import type { DeliveryShare, DeliveryShares } from './delivery-shares.js';
+import type { CachedMessage, DeliveryQueue } from './process-queue.js';
 
 /** Calls the listener with cached messages: concurrently or in order. */
 export interface Delivery {
@@ -15,9 +15,15 @@ export interface Delivery {
   /** Begins no call until `resume`. */
   pause(): void;
   resume(): void;
-  submit(processQueue: ProcessQueue, messages: readonly CachedMessage[]): void;
+  submit(processQueue: DeliveryQueue, messages: readonly CachedMessage[]): void;
+  /** The messages that lack only a free place of this share. */
+  waitingFor(share: DeliveryShare): number;
+  /** Forgets those of the messages that are in no call. @returns them */
+  withdraw(processQueue: DeliveryQueue, messages: ReadonlySet<CachedMessage>): readonly CachedMessage[];
+  /** Fires the signal of the call that has this message. */
+  abort(message: CachedMessage, reason: Error): void;
   /** This consumer has lost the queue: forgets its messages and fires the signals of its running calls. */
-  drop(processQueue: ProcessQueue): void;
+  drop(processQueue: DeliveryQueue): void;
   /** Begins no further call. Resolves when the running calls have ended, or after `deadlineMs`, when their signals have fired. */
   stop(deadlineMs: number): Promise<void>;
 }
@@ -31,7 +37,9 @@ export interface DeliveryParts {
   readonly shares: DeliveryShares;
   readonly consumeTimeoutMs: number;
   /** Messages of the queue are done: its commit offset may move, and another pull may have room. */
-  readonly progress: (processQueue: ProcessQueue) => void;
+  readonly progress: (processQueue: DeliveryQueue) => void;
+  /** A call has given its place back. */
+  readonly placeFreed?: () => void;
   readonly clock: Clock;
   readonly logger: Logger;
 }

@@ -4,7 +4,7 @@ import { within } from '../../instance/deadline.js';
 import type { DeliveryParts } from './delivery.js';
 import { DeliveryRun } from './delivery-run.js';
 import type { DeliveryShare } from './delivery-shares.js';
-import type { CachedMessage, ProcessQueue } from './process-queue.js';
+import type { CachedMessage, DeliveryQueue } from './process-queue.js';
 
 const EXPIRY_CHECK_MS = 60_000;
 
@@ -17,7 +17,7 @@ export class ListenerRuns {
   private readonly expiry: Loop;
 
   constructor(
-    private readonly parts: Pick<DeliveryParts, 'consumeTimeoutMs' | 'shares' | 'clock' | 'logger'>,
+    private readonly parts: Pick<DeliveryParts, 'consumeTimeoutMs' | 'shares' | 'placeFreed' | 'clock' | 'logger'>,
     /** A call takes longer than `consumeTimeoutMs`. Repeated with every check until the call has ended. */
     private readonly late: (run: DeliveryRun) => void,
   ) {
@@ -52,7 +52,7 @@ export class ListenerRuns {
     if (this.state === 'paused') this.state = 'running';
   }
 
-  begin(processQueue: ProcessQueue, messages: readonly CachedMessage[], share: DeliveryShare): DeliveryRun {
+  begin(processQueue: DeliveryQueue, messages: readonly CachedMessage[], share: DeliveryShare): DeliveryRun {
     const run = new DeliveryRun(processQueue, messages, share, this.parts.clock.monotonic());
     share.running += 1;
     run.index = this.runs.push(run) - 1;
@@ -74,12 +74,17 @@ export class ListenerRuns {
   }
 
   /** Fires the signals of the calls for a queue that this consumer has lost. */
-  abort(processQueue: ProcessQueue): void {
+  abort(processQueue: DeliveryQueue): void {
     this.abortAll('the queue was given to another consumer', processQueue);
+  }
+
+  abortCallOf(message: CachedMessage, reason: Error): void {
+    this.runs.find(({ messages }) => messages.includes(message))?.abort(reason);
   }
 
   /** A call has given its place back. */
   placeFreed(): void {
+    this.parts.placeFreed?.();
     if (this.idleListeners.length > 0 && this.parts.shares.isIdle) for (const resolve of this.idleListeners.splice(0)) resolve();
   }
 
@@ -96,7 +101,7 @@ export class ListenerRuns {
     return this.parts.shares.isIdle ? Promise.resolve() : new Promise((resolve) => this.idleListeners.push(resolve));
   }
 
-  private abortAll(reason: string, processQueue?: ProcessQueue): void {
+  private abortAll(reason: string, processQueue?: DeliveryQueue): void {
     for (const run of [...this.runs]) {
       if (processQueue === undefined || run.processQueue === processQueue) run.abort(new OperationFailed('aborted', reason));
     }

@@ -1,7 +1,7 @@
 import type { Clock, Timer } from '../../../runtime/index.js';
 import { Deque } from '../../deque.js';
 import type { BatchWait } from './batch-wait.js';
-import type { CachedMessage, ProcessQueue } from './process-queue.js';
+import type { CachedMessage, DeliveryQueue } from './process-queue.js';
 
 export interface NextBatch {
   readonly messages: readonly CachedMessage[];
@@ -12,18 +12,24 @@ export interface NextBatch {
 /** The messages of one ordered queue that are not consumed yet, with the state of its delivery. */
 export class OrderedBacklog {
   private readonly waiting = new Deque<CachedMessage>();
+  /** The messages of the running call, until they are settled. */
+  inCall: readonly CachedMessage[] = [];
   private pauseTimer: Timer | undefined;
   private closed = false;
   private closeListeners: ((ended: boolean) => void)[] = [];
 
   constructor(
-    readonly processQueue: ProcessQueue,
+    readonly processQueue: DeliveryQueue,
     readonly wait: BatchWait,
   ) {}
 
   /** Whether a message may be delivered now. */
   get hasWork(): boolean {
     return !this.closed && this.pauseTimer === undefined && this.waiting.length > 0;
+  }
+
+  get length(): number {
+    return this.waiting.length;
   }
 
   add(messages: readonly CachedMessage[]): void {
@@ -45,6 +51,13 @@ export class OrderedBacklog {
       messages.push(message);
     }
     return { messages, isFull: messages.length === countMax };
+  }
+
+  /** Removes those of the messages that are not in the running call, and returns them. */
+  extract(messages: ReadonlySet<CachedMessage>): CachedMessage[] {
+    const extracted = this.waiting.extract((message) => messages.has(message) && !this.inCall.includes(message));
+    this.dropDone();
+    return extracted;
   }
 
   dropDone(): void {

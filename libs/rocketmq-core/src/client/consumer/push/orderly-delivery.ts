@@ -12,7 +12,7 @@ import { ListenerRuns } from './listener-runs.js';
 import { ListenerTurn } from './listener-turn.js';
 import { suspendTime } from './next-delivery.js';
 import { type NextBatch, OrderedBacklog } from './ordered-backlog.js';
-import type { CachedMessage, ProcessQueue } from './process-queue.js';
+import type { CachedMessage, DeliveryQueue } from './process-queue.js';
 import type { RetryRequest } from './retry-delay.js';
 import type { Verdict } from './verdicts.js';
 
@@ -33,17 +33,19 @@ export interface OrderlyDeliveryParts extends DeliveryParts {
  * Delivers the messages of each queue one after the other, and those of different queues concurrently. As Java: ConsumeMessageOrderlyService.
  *
  * Invariants:
- * - A queue never has two running calls. A consumer that takes a lost queue back asks `isBusy` first.
+ * - A queue never has two running calls. A consumer that locks a lost queue again asks `isBusy` first; popped messages wait here.
  * - A queue passes a message only when the listener has consumed it or `giveUp` has stored it.
  * - Results that come after the lock of the queue was lost are ignored.
  */
 export class OrderlyDelivery implements Delivery {
   readonly shares: DeliveryShares;
-  private readonly backlogs = new Map<ProcessQueue, OrderedBacklog>();
+  private readonly backlogs = new Map<DeliveryQueue, OrderedBacklog>();
   /** Backlogs that wait for a free place. */
   private readonly ready = new Set<OrderedBacklog>();
   /** Backlogs that have a place. */
   private readonly working = new Set<OrderedBacklog>();
+  /** Those of them whose queue is lost. */
+  private readonly lostInCall = new Set<OrderedBacklog>();
   private readonly runs: ListenerRuns;
   private readonly listenerTurn: ListenerTurn;
   /** Whether the shutdown deadline has passed: the shutdown no longer waits for running calls. */
@@ -76,11 +78,29 @@ export class OrderlyDelivery implements Delivery {
     for (const backlog of this.backlogs.values()) this.offer(backlog);
   }
 
-  submit(processQueue: ProcessQueue, messages: readonly CachedMessage[]): void {
+  submit(processQueue: DeliveryQueue, messages: readonly CachedMessage[]): void {
     if (this.runs.stopped || processQueue.dropped) return;
     const backlog = this.backlogs.get(processQueue) ?? this.createBacklog(processQueue);
     backlog.add(messages);
     this.offer(backlog);
+  }
+
+  waitingFor(share: DeliveryShare): number {
+    let count = 0;
+    for (const backlog of this.ready) if (this.shareOf(backlog) === share) count += backlog.length;
+    return count;
+  }
+
+  withdraw(processQueue: DeliveryQueue, messages: ReadonlySet<CachedMessage>): readonly CachedMessage[] {
+    const backlog = this.backlogs.get(processQueue);
+    if (backlog === undefined) return [];
+    const withdrawn = backlog.extract(messages);
+    if (backlog.length === 0) this.ready.delete(backlog);
+    return withdrawn;
+  }
+
+  abort(message: CachedMessage, reason: Error): void {
+    this.runs.abortCallOf(message, reason);
   }
 
   /** Whether a call for this queue runs, possibly one that began before the queue was lost. */
@@ -94,7 +114,7 @@ export class OrderlyDelivery implements Delivery {
    * Begins no further call for the queue and waits for the running one, whose result still counts.
    * @returns false when it did not end within `timeoutMs`
    */
-  async close(processQueue: ProcessQueue, timeoutMs: number): Promise<boolean> {
+  async close(processQueue: DeliveryQueue, timeoutMs: number): Promise<boolean> {
     const backlog = this.backlogs.get(processQueue);
     if (backlog === undefined) return true;
     this.ready.delete(backlog);
@@ -105,11 +125,12 @@ export class OrderlyDelivery implements Delivery {
     return within(closed, { clock, timeoutMs, what: 'waiting for a listener' }).catch(() => false);
   }
 
-  drop(processQueue: ProcessQueue): void {
+  drop(processQueue: DeliveryQueue): void {
     const backlog = this.backlogs.get(processQueue);
     if (backlog === undefined) return;
     this.backlogs.delete(processQueue);
     this.ready.delete(backlog);
+    if (this.working.has(backlog)) this.lostInCall.add(backlog);
     void backlog.close();
     this.runs.abort(processQueue);
   }
@@ -123,7 +144,7 @@ export class OrderlyDelivery implements Delivery {
     for (const backlog of this.working) backlog.callEnded(false);
   }
 
-  private createBacklog(processQueue: ProcessQueue): OrderedBacklog {
+  private createBacklog(processQueue: DeliveryQueue): OrderedBacklog {
     const backlog: OrderedBacklog = new OrderedBacklog(processQueue, new BatchWait(this.parts.clock, () => this.offer(backlog)));
     this.backlogs.set(processQueue, backlog);
     return backlog;
@@ -165,12 +186,18 @@ export class OrderlyDelivery implements Delivery {
     if (!this.runs.open) return;
     for (const backlog of this.ready) {
       const share = this.shareOf(backlog);
-      if (share?.hasPlace !== true) continue;
+      if (share?.hasPlace !== true || this.awaitsLostCall(backlog)) continue;
       this.ready.delete(backlog);
       this.working.add(backlog);
       share.taken += 1;
       void this.work(backlog, share);
     }
+  }
+
+  /** Whether a call still runs that began before the queue was lost. */
+  private awaitsLostCall({ processQueue: { queue } }: OrderedBacklog): boolean {
+    for (const { processQueue } of this.lostInCall) if (queueKey(processQueue.queue) === queueKey(queue)) return true;
+    return false;
   }
 
   private async work(backlog: OrderedBacklog, share: DeliveryShare): Promise<void> {
@@ -188,6 +215,7 @@ export class OrderlyDelivery implements Delivery {
       if (this.listenerTurn.isOver(nowMs)) await this.listenerTurn.next();
     }
     this.working.delete(backlog);
+    this.lostInCall.delete(backlog);
     share.taken -= 1;
     backlog.callEnded(true);
     this.offer(backlog);
@@ -198,10 +226,12 @@ export class OrderlyDelivery implements Delivery {
   private async deliver(backlog: OrderedBacklog, share: DeliveryShare): Promise<void> {
     const run = this.runs.begin(backlog.processQueue, this.nextBatch(backlog, share).messages, share);
     backlog.wait.reset();
+    backlog.inCall = run.messages;
     const verdicts = await callListener(this.parts, run);
     this.runs.end(run);
     if (verdicts === undefined) this.complete(backlog, run.messages);
     else await this.settleEach(backlog, run.messages, verdicts);
+    backlog.inCall = [];
   }
 
   private async settleEach(backlog: OrderedBacklog, messages: readonly CachedMessage[], verdicts: readonly Verdict[]): Promise<void> {

@@ -2,14 +2,24 @@ import type { MessageExt, MessageQueue } from '../../../protocol/index.js';
 import { Deque } from '../../deque.js';
 import type { QueueBounds } from '../pull.js';
 
-/** A pulled message that is not consumed yet. */
+/** A fetched message that is not consumed yet. */
 export interface CachedMessage {
   readonly message: MessageExt;
-  readonly bounds: QueueBounds;
+  /** Undefined for a popped message. */
+  readonly bounds: QueueBounds | undefined;
   /** Failed deliveries in this process that the broker does not know of, because the message could not be handed back. */
   localFailures: number;
   /** Whether the message is consumed or handed back to the broker. */
   done: boolean;
+}
+
+/** A queue as the delivery sees it, whether its messages are pulled or popped. */
+export interface DeliveryQueue {
+  readonly queue: MessageQueue;
+  /** Whether this consumer has lost the queue, so that the results of its calls no longer count. */
+  readonly dropped: boolean;
+  /** The messages are consumed or handed back. */
+  complete(messages: readonly CachedMessage[]): void;
 }
 
 /**
@@ -17,7 +27,7 @@ export interface CachedMessage {
  *
  * Invariant: every message below `commitOffset` is consumed or was handed back to the broker.
  */
-export class ProcessQueue {
+export class ProcessQueue implements DeliveryQueue {
   /** The first and the last message are not done; messages between them may be. */
   private readonly window = new Deque<CachedMessage>();
   /** The highest offset that was ever put, also of messages that are done. */

@@ -16,6 +16,7 @@ import type { BrokerCalls } from '../../instance/calls.js';
 import type { ConsumerMembership } from '../../instance/membership.js';
 import type { RouteFinder } from '../../instance/route-finder.js';
 import type { RouteTable } from '../../instance/route-table.js';
+import type { Namespace } from '../../namespace/namespace.js';
 import { RebalanceLoop } from '../../rebalance/rebalance-loop.js';
 import type { RetryChoice } from '../../message-types.js';
 import { checkFilters } from '../filter-check.js';
@@ -36,7 +37,8 @@ import type { DeliveryShare } from './delivery-shares.js';
 import { deliverDirectly } from './direct-delivery.js';
 import { nextDelivery, type NextDelivery } from './next-delivery.js';
 import { ownLag } from './own-lag.js';
-import type { CachedMessage, ProcessQueue } from './process-queue.js';
+import { Popping } from './popping.js';
+import { type CachedMessage, ProcessQueue } from './process-queue.js';
 import type { GroupOffsets } from '../../offsets/group-offsets.js';
 import { PullLoop } from './pull-loop.js';
 import type { Redelivery } from './redelivery.js';
@@ -52,6 +54,7 @@ export interface PushConsumerParts {
   readonly routes: RouteFinder;
   readonly membership: ConsumerMembership;
   readonly redelivery: Redelivery;
+  readonly namespace: Namespace | undefined;
   readonly callTimeoutMs: number;
   readonly nameServers: () => readonly string[];
   readonly doublingPlan: (topic: string) => Promise<DoublingPlan | undefined>;
@@ -71,8 +74,8 @@ export interface ShareFigures {
 const SHUTDOWN_MS = 25_000;
 
 /**
- * Calls a listener with the messages of its subscriptions. The members of a group share the queues of the topics. Made by
- * `ClientInstance.pushConsumer`.
+ * Calls a listener with the messages of its subscriptions. The members of a group share the queues of the topics, or with
+ * `loadBalancing: 'message'` their single messages. Made by `ClientInstance.pushConsumer`.
  */
 export class PushConsumer implements GroupConsumer {
   /** When the consumer was created, milliseconds since the epoch. */
@@ -84,6 +87,7 @@ export class PushConsumer implements GroupConsumer {
   private readonly subscriptionCheck: SubscriptionCheck;
   private readonly consumption: Consumption;
   private readonly assignment: Assignment;
+  private readonly popping: Popping | undefined;
   private readonly rebalancing: RebalanceLoop;
   private readonly committing: Loop;
   private current: ConsumerState = 'created';
@@ -103,6 +107,7 @@ export class PushConsumer implements GroupConsumer {
     this.subscriptionCheck = new SubscriptionCheck({ ...parts, group, subscribed: () => this.subscribed, timeoutMs: parts.callTimeoutMs });
     this.consumption = this.createConsumption();
     this.assignment = this.createAssignment();
+    this.popping = settings.loadBalancing === 'message' ? this.createPopping() : undefined;
     this.rebalancing = new RebalanceLoop({
       group,
       clientId,
@@ -111,8 +116,8 @@ export class PushConsumer implements GroupConsumer {
       queues: (topic) => table.subscribeQueues(topic),
       refreshRoute: (topic) => parts.routes.refresh(topic),
       checkRoute: (topic) => routeObstacle(topic, parts),
-      members: this.isBroadcasting ? undefined : (topic) => this.membersOf(topic),
-      apply: (topic, queues) => this.assignment.apply(topic, queues),
+      members: (topic) => (this.isBroadcasting || this.poppingOf(topic) ? undefined : this.membersOf(topic)),
+      apply: async (topic, queues) => (this.poppingOf(topic) ?? this.assignment).apply(topic, queues),
       changed: (topic) => this.queuesChanged(topic),
       moving: (moving) => this.notifyRebalance(moving),
       periodMs: settings.rebalanceIntervalMs,
@@ -175,16 +180,18 @@ export class PushConsumer implements GroupConsumer {
     return this.problemTable.all;
   }
 
-  /** The queues that this consumer has now. */
+  /** The queues that this consumer has now. With `loadBalancing: 'message'` that is at most the retry topic of the group. */
   figures(): readonly QueueFigures[] {
     return this.assignment.figures();
   }
 
   /**
    * How many messages of a topic wait for this consumer in its own queues. This is the only lag that a broadcasting consumer has.
+   * With `loadBalancing: 'message'` it is the lag of the group.
    * @throws CallRefused, OperationFailed
    */
   lag(topic: string): Promise<number> {
+    if (this.popping?.has(topic) === true) return this.popping.lag(topic);
     const queues = this.isBroadcasting ? this.parts.table.subscribeQueues(topic) : this.offsetsOf(topic).map(([queue]) => queue);
     return ownLag(queues, (queue) => this.consumption.offsets.read(queue), this.parts);
   }
@@ -195,6 +202,7 @@ export class PushConsumer implements GroupConsumer {
    * @throws CallRefused when a broker cannot apply an SQL92 filter: code 23 when it cannot parse the expression, code 1 when it does not support
    * SQL92
    * @throws CallRefused with code 16 when the user may not use the group or a topic
+   * @throws CallRefused with code 3 when a server cannot serve `loadBalancing: 'message'`
    */
   async start(): Promise<void> {
     if (this.current !== 'created')
@@ -205,6 +213,7 @@ export class PushConsumer implements GroupConsumer {
     try {
       await Promise.all(this.subscriptions.topics.map((topic) => routes.refresh(topic)));
       await checkFilters(this.subscribed, { ...this.parts, group: this.group, timeoutMs: this.parts.callTimeoutMs });
+      await this.popping?.prepare();
       this.assertStarting();
       await this.consumption.offsets.load();
       await membership.join();
@@ -219,16 +228,21 @@ export class PushConsumer implements GroupConsumer {
     this.listenToRoutes();
     this.consumption.delivery.start();
     this.consumption.locked?.locks.start();
+    this.popping?.start();
     this.committing.start();
     this.rebalancing.start();
     this.doublingBarrier?.start();
   }
 
-  /** Begins no listener call until `resume`; running calls continue. The consumer stays in its group and keeps its queues. */
+  /**
+   * Begins no listener call until `resume`; running calls continue. The consumer stays in its group and keeps its queues. With
+   * `loadBalancing: 'message'` the other members get all further messages.
+   */
   pause(): void {
     if (this.current !== 'running') return;
     this.current = 'paused';
     this.consumption.delivery.pause();
+    this.popping?.pause();
   }
 
   resume(): void {
@@ -236,6 +250,7 @@ export class PushConsumer implements GroupConsumer {
     this.current = 'running';
     detached(() => this.consumption.delivery.resume());
     this.assignment.resumed();
+    this.popping?.wake();
   }
 
   /**
@@ -249,6 +264,7 @@ export class PushConsumer implements GroupConsumer {
     const places = ranged('concurrency', concurrency, concurrency, [1, 1000]);
     for (const share of shareNumber === undefined ? delivery.shares.all : [this.shareOf(shareNumber)]) share.concurrency = places;
     detached(() => delivery.placesChanged());
+    this.popping?.wake();
   }
 
   /** Shares the queues among the members now. The client calls it when members or queues have changed. */
@@ -297,6 +313,7 @@ export class PushConsumer implements GroupConsumer {
       concurrency: this.concurrency,
       subscribed: this.subscribed,
       queues: this.figures(),
+      leasedQueues: this.popping?.queues ?? [],
       timesOf: (queue) => consumeFigures.timesOf(queue),
       statusOf: (topic) => consumeFigures.statusOf(topic),
     });
@@ -324,6 +341,7 @@ export class PushConsumer implements GroupConsumer {
     const time = new ShutdownTime(deadlineMs, this.group, clock, logger);
     // Cached messages whose delivery has not begun are left to the next owner of their queue.
     this.consumption.delivery.pause();
+    this.popping?.stop();
     const changes = [this.rebalancing.stop(), this.assignment.stopPulling()];
     if (this.doublingBarrier !== undefined) changes.push(this.doublingBarrier.stop());
     await time.waitFor('the last change of queues', Promise.all(changes));
@@ -331,13 +349,15 @@ export class PushConsumer implements GroupConsumer {
     time.beginLeaving();
     await time.waitFor('the last commit', this.leaveQueues());
     await time.waitFor('leaving the group', membership.leave());
+    // Leaving ends the held POPs, which may have taken messages meanwhile.
+    if (this.popping !== undefined) await time.waitFor('handing back the last messages', this.popping.settled());
   }
 
   private async leaveQueues(): Promise<void> {
     // Stopped before the queues are unlocked: a later renewal would lock them again.
     const renewals = this.consumption.locked?.locks.stop();
     // Not one after the other: a running commit may wait for a broker that does not answer, and must not delay the others.
-    await Promise.all([renewals, this.committing.stop(), this.assignment.close()]);
+    await Promise.all([renewals, this.committing.stop(), this.assignment.close(), this.popping?.close()]);
   }
 
   private async membersOf(topic: string): Promise<readonly string[]> {
@@ -349,6 +369,10 @@ export class PushConsumer implements GroupConsumer {
 
   private notifyRebalance(moving: boolean): void {
     for (const listener of [...this.rebalanceListeners]) listener(moving);
+  }
+
+  private poppingOf(topic: string): Popping | undefined {
+    return this.popping?.has(topic) === true ? this.popping : undefined;
   }
 
   private get isBroadcasting(): boolean {
@@ -382,13 +406,26 @@ export class PushConsumer implements GroupConsumer {
   }
 
   private createConsumption(): Consumption {
+    const { redelivery } = this.parts;
     return consumptionOf({
       ...this.parts,
       listener: detaching(this.parts.settings.listener),
       figures: this.consumeFigures,
-      progress: (processQueue) => this.assignment.progress(processQueue),
+      redelivery: {
+        handBack: (failed) => (this.poppingOf(failed.queue.topic) ?? redelivery).handBack(failed),
+        giveUp: (failed) => redelivery.giveUp(failed),
+      },
+      progress: (queue) => (queue instanceof ProcessQueue ? this.assignment.progress(queue) : undefined),
+      placeFreed: () => this.popping?.wake(),
+      isPopped: ({ topic }) => this.poppingOf(topic) !== undefined,
       lost: (queue) => this.assignment.lockLost(queue),
     });
+  }
+
+  private createPopping(): Popping {
+    const { subscribed, consumeFigures: figures, problemTable: problems } = this;
+    const isOpen = () => this.current === 'running';
+    return new Popping({ ...this.parts, subscribed, delivery: this.consumption.delivery, isOpen, figures, problems });
   }
 
   private createDoublingBarrier(): DoublingBarrier {

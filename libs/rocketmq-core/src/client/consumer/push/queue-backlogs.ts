@@ -2,7 +2,7 @@ import type { Clock } from '../../../runtime/index.js';
 import { Deque } from '../../deque.js';
 import { BatchWait } from './batch-wait.js';
 import type { DeliveryShare } from './delivery-shares.js';
-import type { CachedMessage, ProcessQueue } from './process-queue.js';
+import type { CachedMessage, DeliveryQueue } from './process-queue.js';
 
 /** The messages of one queue that wait for a listener call. */
 class QueueBacklog {
@@ -11,14 +11,14 @@ class QueueBacklog {
   readonly messages = new Deque<CachedMessage>();
 
   constructor(
-    readonly processQueue: ProcessQueue,
+    readonly processQueue: DeliveryQueue,
     readonly wait: BatchWait,
   ) {}
 }
 
 /** Messages of one queue for one listener call. */
 export interface Batch {
-  readonly processQueue: ProcessQueue;
+  readonly processQueue: DeliveryQueue;
   readonly messages: readonly CachedMessage[];
 }
 
@@ -28,7 +28,7 @@ export interface Batch {
  */
 export class QueueBacklogs {
   /** Backlogs stay in the map when they are empty, so that most messages do not change it. */
-  private readonly byQueue = new Map<ProcessQueue, QueueBacklog>();
+  private readonly byQueue = new Map<DeliveryQueue, QueueBacklog>();
   /** Backlogs with a batch that may be delivered now. */
   private readonly readyBacklogs: QueueBacklog[] = [];
   /** Index of the ready backlog that is next. */
@@ -41,13 +41,18 @@ export class QueueBacklogs {
     private readonly batchReady: () => void,
   ) {}
 
-  add(processQueue: ProcessQueue, message: CachedMessage): void {
+  /** Messages that could be delivered now. Those of a batch that waits to become full do not count. */
+  get readyCount(): number {
+    return this.readyBacklogs.reduce((count, { messages }) => count + messages.length, 0);
+  }
+
+  add(processQueue: DeliveryQueue, message: CachedMessage): void {
     const backlog = this.backlogOf(processQueue);
     backlog.messages.push(message);
     this.offer(backlog);
   }
 
-  addAll(processQueue: ProcessQueue, messages: readonly CachedMessage[]): void {
+  addAll(processQueue: DeliveryQueue, messages: readonly CachedMessage[]): void {
     if (messages.length === 0) return;
     const backlog = this.backlogOf(processQueue);
     for (const message of messages) backlog.messages.push(message);
@@ -66,8 +71,18 @@ export class QueueBacklogs {
     return { processQueue, messages };
   }
 
+  /** Removes those of the messages that wait here, and returns them. */
+  extract(processQueue: DeliveryQueue, messages: ReadonlySet<CachedMessage>): CachedMessage[] {
+    const backlog = this.byQueue.get(processQueue);
+    if (backlog === undefined) return [];
+    const extracted = backlog.messages.extract((message) => messages.has(message));
+    if (backlog.messages.length === 0) backlog.wait.reset();
+    if (!this.hasBatch(backlog)) this.withdraw(backlog);
+    return extracted;
+  }
+
   /** Forgets the backlog of one queue. */
-  drop(processQueue: ProcessQueue): void {
+  drop(processQueue: DeliveryQueue): void {
     const backlog = this.byQueue.get(processQueue);
     if (backlog === undefined) return;
     this.byQueue.delete(processQueue);
@@ -82,7 +97,7 @@ export class QueueBacklogs {
     this.nextIndex = 0;
   }
 
-  private backlogOf(processQueue: ProcessQueue): QueueBacklog {
+  private backlogOf(processQueue: DeliveryQueue): QueueBacklog {
     const known = this.byQueue.get(processQueue);
     if (known !== undefined) return known;
     const wait = new BatchWait(this.clock, () => {

@@ -73,6 +73,8 @@ export const deliveryProperties: readonly string[] = [
   PropertyName.WAIT,
   // Brokers accept it only with a batch.
   PropertyName.INNER_NUM,
+  // Java's client would take this handle for that of the next delivery.
+  PropertyName.POP_CK,
 ];
 
 /** Hands failed messages back to the brokers, which deliver them again later. */
@@ -105,6 +107,11 @@ export class Redelivery {
       this.parts.logger.log('warn', 'sending a dead letter failed, the broker is asked to make one', fields);
       return this.handBackAtLevel(failed, -1);
     }
+  }
+
+  /** Failures after which the message becomes a dead letter. Does not throw. */
+  async limitOf(failed: FailedMessage): Promise<number> {
+    return this.parts.maxReconsumeTimes ?? this.parts.groupLimits.at(this.addressOf(failed));
   }
 
   /**

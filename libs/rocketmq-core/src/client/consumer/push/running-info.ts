@@ -1,16 +1,11 @@
 import { MIB } from '../../../base/index.js';
-import {
-  type ConsumerRunningInfo,
-  type ConsumeStatus,
-  type MessageQueue,
-  type ProcessQueueInfo,
-  VERSION,
-  versionName,
-} from '../../../protocol/index.js';
+import type { ConsumerRunningInfo, ConsumeStatus, ConsumeType, MessageQueue, ProcessQueueInfo } from '../../../protocol/index.js';
 import type { PushConsumerSettings } from '../../config/consumer-options.js';
 import { subscriptionData } from '../../instance/group-table.js';
 import type { QueueFigures } from './assignment.js';
 import type { QueueTimes } from './consume-figures.js';
+import type { LeasedQueue } from './leased-queue.js';
+import { clientProperties } from '../client-properties.js';
 import type { Subscription } from '../subscription-table.js';
 
 export interface RunningInfoSources {
@@ -21,20 +16,27 @@ export interface RunningInfoSources {
   readonly concurrency: number;
   readonly subscribed: readonly Subscription[];
   readonly queues: readonly QueueFigures[];
+  readonly leasedQueues: readonly LeasedQueue[];
   readonly timesOf: (queue: MessageQueue) => QueueTimes;
   readonly statusOf: (topic: string) => ConsumeStatus;
 }
 
+export const consumeTypeOf = ({ loadBalancing }: PushConsumerSettings): ConsumeType =>
+  loadBalancing === 'message' ? 'CONSUME_POP' : 'CONSUME_PASSIVELY';
+
 /** The report that `mqadmin consumerStatus` shows. As Java: DefaultMQPushConsumerImpl.consumerRunningInfo. */
 export function runningInfo(sources: RunningInfoSources): ConsumerRunningInfo {
-  const { settings, subscribed, queues, timesOf, statusOf } = sources;
+  const { settings, subscribed, queues, leasedQueues, timesOf, statusOf } = sources;
   return {
     // Node has one thread, so a stack trace shows nothing. The queue table says which calls run.
     jstack: '',
     properties: new Map([...propertiesOf(settings), ...identityOf(sources)]),
     subscriptionSet: subscribed.map(subscriptionData),
     mqTable: queues.map((figures) => [figures.queue, processQueueInfo(figures, timesOf(figures.queue))]),
-    mqPopTable: [],
+    mqPopTable: leasedQueues.map(({ queue, count, ackingCount }) => [
+      queue,
+      { waitAckCount: count + ackingCount, droped: false, lastPopTimestamp: timesOf(queue).lastPull },
+    ]),
     statusTable: new Map(subscribed.map(({ topic }) => [topic, statusOf(topic)])),
     userConsumerInfo: new Map(),
   };
@@ -43,12 +45,9 @@ export function runningInfo(sources: RunningInfoSources): ConsumerRunningInfo {
 /** Properties with the names that Java's tools read. */
 function identityOf({ settings, nameServers, concurrency, startedAt }: RunningInfoSources): [string, string][] {
   return [
-    ['PROP_NAMESERVER_ADDR', nameServers.map((address) => `${address};`).join('')],
-    ['PROP_CLIENT_VERSION', versionName(VERSION)],
-    ['PROP_CONSUME_TYPE', 'CONSUME_PASSIVELY'],
+    ...clientProperties({ nameServers, consumeType: consumeTypeOf(settings), startedAt }),
     ['PROP_CONSUMEORDERLY', String(settings.orderly)],
     ['PROP_THREADPOOL_CORE_SIZE', String(concurrency)],
-    ['PROP_CONSUMER_START_TIMESTAMP', String(startedAt)],
   ];
 }
 

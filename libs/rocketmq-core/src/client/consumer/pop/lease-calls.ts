@@ -1,0 +1,176 @@
+import { messageOf } from '../../../base/index.js';
+import {
+  ackBits,
+  type BatchAck,
+  BatchAckMessage,
+  ChangeMessageInvisibletime,
+  encodeBatchAckMessageRequestBody,
+  encodePopHandle,
+  type MessageExt,
+  type MessageQueue,
+  type PopHandle,
+  ResponseCode,
+  storedPopTopic,
+} from '../../../protocol/index.js';
+import type { Clock, Logger } from '../../../runtime/index.js';
+import { isCallRefused, missingMaster } from '../../errors.js';
+import type { BrokerCalls } from '../../instance/calls.js';
+import { findMaster } from '../../instance/find-master.js';
+import type { RouteFinder } from '../../instance/route-finder.js';
+import type { RouteTable } from '../../instance/route-table.js';
+import type { Namespace } from '../../namespace/namespace.js';
+import { messageIdOf } from '../../received-message.js';
+
+/** A popped message, which its broker hides from the other members of the group until a deadline. */
+export interface Lease {
+  /** Has the subscribed topic. */
+  readonly message: MessageExt;
+  /** Where the message is stored: in its topic, or in the retry topic that the group has for it. */
+  readonly queue: MessageQueue;
+  /** Earlier deliveries that the record does not count. */
+  readonly earlierCount: number;
+  handle: PopHandle;
+  /** Monotonic. Counts from the sending of the request, so it is never later than the broker's deadline, whatever the clocks show. */
+  deadlineMs: number;
+  /** Resolves when the changes that are under way have ended. */
+  changing: Promise<void> | undefined;
+}
+
+export interface LeaseCallsParts {
+  readonly group: string;
+  readonly calls: Pick<BrokerCalls, 'ask'>;
+  readonly table: Pick<RouteTable, 'masterAddress'>;
+  readonly routes: Pick<RouteFinder, 'refresh'>;
+  readonly namespace: Namespace | undefined;
+  readonly callTimeoutMs: number;
+  readonly clock: Clock;
+  readonly logger: Logger;
+}
+
+/** Whether a broker has refused a change because the delivery is over: acknowledged, expired, or forgotten in a reset or a fail-over. */
+export const isLeaseGone = (error: unknown): boolean => isCallRefused(error) && error.responseCode === ResponseCode.NO_MESSAGE;
+
+/** Acknowledges popped messages and changes their invisible time. Calls for one message run in turn, because Apache honours only its newest handle. */
+export class LeaseCalls {
+  /** The acknowledgements of this turn of the event loop, by broker name. */
+  private readonly batches = new Map<string, { readonly leases: Lease[]; readonly sent: Promise<void> }>();
+  private readonly unanswered = new Set<Promise<void>>();
+
+  constructor(private readonly parts: LeaseCallsParts) {}
+
+  /** The acknowledgements of one turn leave in one request for each broker. @throws CallRefused, OperationFailed */
+  ack(lease: Lease): Promise<void> {
+    if (lease.changing !== undefined) return lease.changing.then(() => this.ack(lease));
+    const { brokerName } = lease.queue;
+    let batch = this.batches.get(brokerName);
+    if (batch === undefined) {
+      const leases: Lease[] = [];
+      const sent = new Promise<void>((resolve) => this.parts.clock.nextTurn(resolve)).then(() => {
+        this.batches.delete(brokerName);
+        return this.sendAcks(lease, leases);
+      });
+      void this.track(sent);
+      this.batches.set(brokerName, (batch = { leases, sent }));
+    }
+    batch.leases.push(lease);
+    return batch.sent;
+  }
+
+  /**
+   * Hides the message for `invisibleTimeMs` from now.
+   * @param isUncounted whether the next delivery has the same attempt number. Apache before 5.5 ignores this
+   * @throws CallRefused, OperationFailed
+   */
+  change(lease: Lease, invisibleTimeMs: number, isUncounted = false): Promise<void> {
+    const send = () => this.sendChange(lease, invisibleTimeMs, isUncounted);
+    const changed = lease.changing === undefined ? send() : lease.changing.then(send);
+    const changing = this.track(changed, () => {
+      if (lease.changing === changing) lease.changing = undefined;
+    });
+    lease.changing = changing;
+    return changed;
+  }
+
+  /** Gives a message that no handler has seen to the other members. When that fails, they get it at its deadline. */
+  release(lease: Lease): void {
+    this.change(lease, 0, true).catch((error: unknown) => {
+      const { group, logger } = this.parts;
+      logger.log('debug', 'a message was not handed back', { group, messageId: messageIdOf(lease.message), error: messageOf(error) });
+    });
+  }
+
+  /** Resolves when every call has its answer or has failed. */
+  async settled(): Promise<void> {
+    while (this.unanswered.size > 0) await Promise.all(this.unanswered);
+  }
+
+  private track(call: Promise<void>, ended?: () => void): Promise<void> {
+    const end = () => {
+      this.unanswered.delete(tracked);
+      ended?.();
+    };
+    const tracked = call.then(end, end);
+    this.unanswered.add(tracked);
+    return tracked;
+  }
+
+  private async sendAcks(first: Lease, leases: readonly Lease[]): Promise<void> {
+    const { calls, callTimeoutMs: timeoutMs } = this.parts;
+    const byDelivery = new Map<string, { readonly lease: Lease; readonly offsets: number[] }>();
+    for (const lease of leases) {
+      const { queueId, startOffset, popTime, invisibleTime, reviveQid, queueOffset } = lease.handle;
+      const key = `${lease.queue.topic} ${queueId} ${startOffset} ${popTime} ${invisibleTime} ${reviveQid}`;
+      const known = byDelivery.get(key);
+      if (known === undefined) byDelivery.set(key, { lease, offsets: [queueOffset] });
+      else known.offsets.push(queueOffset);
+    }
+    const acks = [...byDelivery.values()].map(({ lease, offsets }) => this.batchAck(lease, offsets));
+    const body = encodeBatchAckMessageRequestBody({ brokerName: first.queue.brokerName, acks });
+    await calls.ask(await this.masterOf(first), BatchAckMessage, {}, { timeoutMs, body });
+  }
+
+  private batchAck({ handle, message }: Lease, offsets: readonly number[]): BatchAck {
+    return {
+      c: this.inCluster(this.parts.group),
+      t: this.inCluster(message.topic),
+      r: String(handle.retryFlag),
+      q: handle.queueId,
+      so: handle.startOffset,
+      pt: handle.popTime,
+      it: handle.invisibleTime,
+      rq: handle.reviveQid,
+      b: ackBits(handle.startOffset, offsets),
+    };
+  }
+
+  private async sendChange(lease: Lease, invisibleTimeMs: number, isUncounted: boolean): Promise<void> {
+    const { group, calls, callTimeoutMs: timeoutMs, clock } = this.parts;
+    const { handle, message } = lease;
+    const sentMs = clock.monotonic();
+    const request = {
+      consumerGroup: group,
+      topic: storedPopTopic(this.inCluster(group), this.inCluster(message.topic), handle.retryFlag),
+      queueId: handle.queueId,
+      offset: handle.queueOffset,
+      extraInfo: encodePopHandle(handle),
+      invisibleTime: invisibleTimeMs,
+      suspend: isUncounted,
+      bname: handle.brokerName,
+    };
+    const { header } = await calls.ask(await this.masterOf(lease), ChangeMessageInvisibletime, request, { timeoutMs });
+    const { popTime = handle.popTime, invisibleTime = invisibleTimeMs, reviveQid = handle.reviveQid } = header;
+    lease.handle = { ...handle, startOffset: handle.queueOffset, popTime, invisibleTime, reviveQid };
+    lease.deadlineMs = sentMs + invisibleTimeMs;
+  }
+
+  private async masterOf({ message: { topic }, queue: { brokerName } }: Lease): Promise<string> {
+    const address = await findMaster({ topic, brokerName }, this.parts.table, this.parts.routes);
+    if (address === undefined) throw missingMaster(brokerName);
+    return address;
+  }
+
+  /** The name of a retry topic has the namespace twice, so it is built from the names in the cluster. */
+  private inCluster(name: string): string {
+    return this.parts.namespace?.add(name) ?? name;
+  }
+}

@@ -1,0 +1,187 @@
+import {
+  type MessageQueue,
+  PollingInfo,
+  PopMessage,
+  PropertyName,
+  ResponseCode,
+  storedPopTopic,
+  VersionGate,
+} from '../../../protocol/index.js';
+import type { Random } from '../../../runtime/index.js';
+import type { SimpleConsumerSettings } from '../../config/simple-options.js';
+import { CallRefused, isCallRefused, isNoPermission, missingMaster } from '../../errors.js';
+import type { BrokerCalls } from '../../instance/calls.js';
+import { findMaster } from '../../instance/find-master.js';
+import type { RouteTable } from '../../instance/route-table.js';
+import { RemoteOffsets } from '../../offsets/remote-offsets.js';
+import { propertyIn } from '../../received-message.js';
+import { DEFAULT_START_AGE_MS, startPosition } from '../start-position.js';
+import { matches, type Subscription } from '../subscription-table.js';
+import type { Lease, LeaseCalls, LeaseCallsParts } from './lease-calls.js';
+import { poppedMessages } from './pop-answer.js';
+
+export interface PopSourceParts extends Omit<LeaseCallsParts, 'group'> {
+  readonly settings: Omit<SimpleConsumerSettings, 'subscriptions'>;
+  readonly leaseCalls: Pick<LeaseCalls, 'ack'>;
+  readonly calls: BrokerCalls;
+  readonly table: RouteTable;
+  readonly random: Random;
+}
+
+/** Longest time for which a broker holds a POP, ms. */
+const HOLD_MAX_MS = 15_000;
+/** How long the client waits for the answer after that, ms. */
+const ANSWER_MS = 15_000;
+/** A queue without an offset begins at its first message. As Java: ConsumeInitMode.MIN. `prepare` has set the offsets of all other starts. */
+const FROM_MINIMUM = 0;
+
+/** Whether a server cannot serve consumers that share messages. */
+const lacksPop = (error: unknown): boolean => isCallRefused(error) && error.responseCode === ResponseCode.REQUEST_CODE_NOT_SUPPORTED;
+
+// The proxy of 5.5.0 treats a POP as a pull and drops acknowledgements without an answer. As Java: RemotingProtocolServer.registerRemotingServer.
+const popUnsupported = (address: string) =>
+  new CallRefused(PopMessage.name, address, {
+    code: ResponseCode.REQUEST_CODE_NOT_SUPPORTED,
+    remark:
+      "this server cannot share single messages among consumers. That needs a broker newer than 0.2.0 or Apache's from 5.1.3, " +
+      "and a connection without Apache's proxy. Otherwise use a push consumer with loadBalancing 'queue'",
+  });
+
+/** The names of the brokers that have readable queues of a topic. */
+export const brokersWith = (queues: readonly MessageQueue[]): ReadonlySet<string> => new Set(queues.map(({ brokerName }) => brokerName));
+
+/**
+ * Prepares the sources of a consumer that starts. Other failures than the one below do not prevent the start: the first POP prepares again.
+ * @throws CallRefused with code 3 when a server cannot serve POP
+ */
+export async function prepareAll(sources: readonly PopSource[]): Promise<void> {
+  const results = await Promise.allSettled(sources.map((source) => source.prepare()));
+  for (const result of results) if (result.status === 'rejected' && lacksPop(result.reason)) throw result.reason;
+}
+
+/** Pops the messages of one topic at one broker, from all of its queues. One POP at a time. */
+export class PopSource {
+  private readonly startAt: number;
+  private isPrepared = false;
+  /** Stays the same until an answer arrives: for a repeated id an ordered queue hands out the same messages, instead of waiting for their deadline. */
+  private attemptId: string | undefined;
+
+  constructor(
+    readonly subscription: Subscription,
+    readonly brokerName: string,
+    private readonly parts: PopSourceParts,
+  ) {
+    this.startAt = parts.settings.consumeTimestamp ?? parts.clock.now() - DEFAULT_START_AGE_MS;
+  }
+
+  get queues(): readonly MessageQueue[] {
+    return this.parts.table.subscribeQueues(this.subscription.topic).filter(({ brokerName }) => brokerName === this.brokerName);
+  }
+
+  /** Checks that the broker serves POP, and gives a new group its start offsets there. @throws CallRefused, OperationFailed */
+  async prepare(): Promise<void> {
+    if (this.isPrepared) return;
+    await this.checkSupport(await this.master());
+    const { settings, callTimeoutMs: timeoutMs } = this.parts;
+    const { group, consumeFromWhere } = settings;
+    const offsets = new StartOffsets({ ...this.parts, group });
+    const position = { ...this.parts, group, consumeFromWhere, consumeTimestamp: this.startAt, offsets, timeoutMs, isWanted: () => true };
+    if (consumeFromWhere !== 'CONSUME_FROM_FIRST_OFFSET') await Promise.all(this.queues.map((queue) => startPosition(queue, position)));
+    this.isPrepared = true;
+  }
+
+  /**
+   * @param waitMs how long the broker may wait for a message. A lease counts from the sending, so the wait is at most a quarter of its time
+   * @returns the messages in the order of their offsets in each queue; empty when the time is over
+   * @throws CallRefused, OperationFailed, ProtocolViolation
+   */
+  async pop(countMax: number, waitMs: number): Promise<Lease[]> {
+    await this.prepare();
+    const { settings, calls, clock, namespace } = this.parts;
+    const { brokerName, subscription } = this;
+    const { topic } = subscription;
+    const address = await this.master();
+    const pollTime = Math.ceil(Math.min(waitMs, HOLD_MAX_MS, settings.invisibleTimeMs / 4));
+    const deadlineMs = clock.monotonic() + settings.invisibleTimeMs;
+    const answer = await calls.pop(address, this.header(countMax, pollTime), { timeoutMs: pollTime + ANSWER_MS });
+    if (answer.code === ResponseCode.POLLING_TIMEOUT) return [];
+    if (answer.code !== ResponseCode.SUCCESS) throw this.refusal(address, answer);
+    this.attemptId = undefined;
+    const leases = poppedMessages(answer, { topic, brokerName, namespace }).map((popped): Lease => {
+      const { retryFlag, queueId } = popped.handle;
+      const queue = { topic: storedPopTopic(settings.group, topic, retryFlag), brokerName, queueId };
+      return { ...popped, queue, deadlineMs, changing: undefined };
+    });
+    // An answer that has waited in the socket of a frozen process has messages that other members may have by now.
+    return clock.monotonic() < deadlineMs ? leases.filter((lease) => this.keepOrAck(lease)) : [];
+  }
+
+  private header(maxMsgNums: number, pollTime: number) {
+    const { settings, random } = this.parts;
+    const { group, invisibleTimeMs, orderly, maxReconsumeTimes } = settings;
+    const { topic, type, expression } = this.subscription;
+    return {
+      consumerGroup: group,
+      topic,
+      queueId: -1,
+      maxMsgNums,
+      invisibleTime: invisibleTimeMs,
+      pollTime,
+      // The broker then counts from the arrival. Otherwise Apache answers a client with a slow clock without messages.
+      bornTime: 0,
+      initMode: FROM_MINIMUM,
+      expType: type,
+      exp: expression,
+      order: orderly,
+      ...(orderly && { attemptId: (this.attemptId ??= random.bytes(16).toString('hex')) }),
+      ...(maxReconsumeTimes !== undefined && { maxReconsumeTimes }),
+      bname: this.brokerName,
+    };
+  }
+
+  /** Brokers compare only the hash codes of tags. A message whose acknowledgement fails comes again, and is acknowledged then. */
+  private keepOrAck(lease: Lease): boolean {
+    const { subscription } = this;
+    if (subscription.tags.size === 0 || matches(subscription, propertyIn(lease.message, PropertyName.TAGS))) return true;
+    this.parts.leaseCalls.ack(lease).catch(() => undefined);
+    return false;
+  }
+
+  /** POLLING_INFO exists wherever POP works, and takes no message. */
+  private async checkSupport(address: string): Promise<void> {
+    const { settings, calls, callTimeoutMs: timeoutMs } = this.parts;
+    const header = { consumerGroup: settings.group, topic: this.subscription.topic, queueId: -1, bname: this.brokerName };
+    const isSupported = await calls.ask(address, PollingInfo, header, { timeoutMs }).then(
+      ({ version }) => version >= VersionGate.POP_CONSUMERS,
+      (error: unknown) => {
+        // A user who may consume need not be allowed to ask this. The POP tells what else is missing.
+        if (isNoPermission(error)) return true;
+        if (lacksPop(error)) return false;
+        throw error;
+      },
+    );
+    if (!isSupported) throw popUnsupported(address);
+  }
+
+  private refusal(address: string, answer: { readonly code: number; readonly remark: string | undefined }): CallRefused {
+    // The topic may have left this broker, or the broker may have become a slave.
+    this.parts.routes.refresh(this.subscription.topic).catch(() => undefined);
+    return answer.code === ResponseCode.REQUEST_CODE_NOT_SUPPORTED
+      ? popUnsupported(address)
+      : new CallRefused(PopMessage.name, address, answer);
+  }
+
+  private async master(): Promise<string> {
+    const { brokerName, subscription, parts } = this;
+    const address = await findMaster({ brokerName, topic: subscription.topic }, parts.table, parts.routes);
+    if (address === undefined) throw missingMaster(brokerName);
+    return address;
+  }
+}
+
+/** A start offset that the broker has not stored is an error here: the first POP would begin at the first message instead. */
+class StartOffsets extends RemoteOffsets {
+  override commit(queue: MessageQueue): Promise<void> {
+    return this.store(queue);
+  }
+}
