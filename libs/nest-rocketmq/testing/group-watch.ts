@@ -4,6 +4,8 @@ import type { StoredMessage } from './topic-reader.js';
 type Admin = ReturnType<Awaited<ReturnType<RocketMQConnection['start']>>['admin']>;
 type Connections = NonNullable<Awaited<ReturnType<Admin['groups']['connections']>>>;
 type Subscription = Connections['subscriptionTable'] extends ReadonlyMap<string, infer S> ? S : never;
+/** The connections of a group, by the address of each broker that has some. */
+type Members = readonly (readonly [string, Connections])[];
 
 /** Reads from the connected consumers which messages they still have to consume. Brokers get this information only every few seconds. */
 export class GroupWatch {
@@ -15,16 +17,23 @@ export class GroupWatch {
 
   /** The subscribed topics of the connected members of a group, without the retry topic. */
   async topicsOf(group: string): Promise<readonly string[]> {
-    const topics = [...(await this.subscriptions(group)).keys()];
+    const topics = [...subscriptionsOf(await this.members(group)).keys()];
     return topics.filter((topic) => !topic.startsWith('%RETRY%'));
+  }
+
+  /** Whether the connected members of a group share single messages instead of queues. */
+  async sharesMessages(group: string): Promise<boolean> {
+    return arePopping(await this.members(group));
   }
 
   /** `group: topic (count)` for each topic with waiting messages. */
   async waitingMessages(): Promise<readonly string[]> {
     const left: string[] = [];
     for (const group of await this.groups()) {
-      for (const [topic, subscription] of await this.subscriptions(group)) {
-        const count = await this.count(group, topic, subscription);
+      const members = await this.members(group);
+      for (const [topic, subscription] of subscriptionsOf(members)) {
+        const isPopped = arePopping(members) && !topic.startsWith('%RETRY%');
+        const count = await (isPopped ? this.countPopped(group, topic, members) : this.count(group, topic, subscription));
         if (count > 0) left.push(`${group}: ${topic} (${count})`);
       }
     }
@@ -37,11 +46,11 @@ export class GroupWatch {
     return groups;
   }
 
-  private async subscriptions(group: string): Promise<ReadonlyMap<string, Subscription>> {
-    const found = new Map<string, Subscription>();
+  private async members(group: string): Promise<Members> {
+    const found: [string, Connections][] = [];
     for (const address of await this.brokers()) {
       const connections = await this.admin.groups.connections(group, address);
-      for (const [topic, subscription] of connections?.subscriptionTable ?? []) found.set(topic, subscription);
+      if (connections !== undefined) found.push([address, connections]);
     }
     return found;
   }
@@ -56,10 +65,36 @@ export class GroupWatch {
     return (await this.messages(topic)).filter((message) => isSubscribed(message, subscription) && waits(message)).length;
   }
 
+  /**
+   * The lag also counts messages that wait for their next attempt, so it is not enough. Nothing can be consumed now when no member has a message and
+   * each one waits at the broker. The members are asked twice: a message may reach one, and its handler begin, between the questions.
+   */
+  private async countPopped(group: string, topic: string, members: Members): Promise<number> {
+    const { groups } = this.admin;
+    const lag = (await groups.lag(group, topic)) + (await groups.retryLag(group, topic));
+    if (lag === 0 || (await this.hasMessages(group, members))) return lag;
+    for (const [address, { connectionSet }] of members)
+      if ((await groups.idleCount(group, topic, address)) < connectionSet.length) return lag;
+    return (await this.hasMessages(group, members)) ? lag : 0;
+  }
+
+  private async hasMessages(group: string, members: Members): Promise<boolean> {
+    for (const { clientId } of members.flatMap(([, { connectionSet }]) => connectionSet)) {
+      const { mqPopTable } = await this.admin.clients.runningInfo({ group, clientId });
+      if (mqPopTable.some(([, { waitAckCount }]) => waitAckCount > 0)) return true;
+    }
+    return false;
+  }
+
   private brokers(): Promise<readonly string[]> {
     return this.admin.topics.brokersOf('TBW102');
   }
 }
+
+const arePopping = (members: Members): boolean => members.some(([, { consumeType }]) => consumeType === 'CONSUME_POP');
+
+const subscriptionsOf = (members: Members): ReadonlyMap<string, Subscription> =>
+  new Map(members.flatMap(([, { subscriptionTable }]) => [...subscriptionTable]));
 
 function isSubscribed({ tags }: StoredMessage, { subString, tagsSet, expressionType }: Subscription): boolean {
   if (expressionType === 'SQL92' || subString === '*' || subString === '') return true;

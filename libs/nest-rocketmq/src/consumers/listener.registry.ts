@@ -100,7 +100,10 @@ export class RocketMQListenerRegistry {
     return this.orchestrator.runExclusively(() => runner.stop());
   }
 
-  /** Pauses a group: no handler is called until `resume`, while running handlers continue. The process keeps its queues, so their messages wait. */
+  /**
+   * Pauses a group: no handler is called until `resume`, while running handlers continue. The process keeps its queues, so their messages wait; with
+   * `loadBalancing: 'message'` the other processes get them.
+   */
   pause(name: string): Promise<void> {
     const { runner } = this.find(name);
     return this.orchestrator.runExclusively(() => runner.pause());
@@ -134,10 +137,14 @@ export class RocketMQListenerRegistry {
     const { groups } = (await this.connection.start()).admin();
     const topics = name === group ? runner.topics : settings.topics;
     const retries = name === group ? [retryTopic(group)] : [];
+    const poppedRetries = name === group && runner.sharesMessages ? topics : [];
     const lags = await Promise.all(
       settings.broadcasting
         ? topics.map((topic) => runner.ownLag(topic))
-        : [...topics, ...retries].map((topic) => groups.lag(group, topic)),
+        : [
+            ...[...topics, ...retries].map((topic) => groups.lag(group, topic)),
+            ...poppedRetries.map((topic) => groups.retryLag(group, topic)),
+          ],
     );
     return lags.reduce((sum, lag) => sum + lag, 0);
   }

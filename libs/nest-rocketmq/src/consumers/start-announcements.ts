@@ -22,7 +22,7 @@ export class StartAnnouncements {
 
   constructor(private readonly connection: RocketMQConnection) {}
 
-  started(listeners: readonly ListenerEndpoint[]): void {
+  started(listeners: readonly ListenerEndpoint[], sharesMessages: boolean): void {
     for (const endpoint of listeners.filter((one) => !this.announced.has(one))) {
       const { settings } = endpoint;
       this.announced.add(endpoint);
@@ -30,11 +30,23 @@ export class StartAnnouncements {
       warnAboutOddTags(settings);
       // The consumer follows the topic when it appears, so the start does not wait for the answer.
       this.warnAboutMissingTopics(settings).catch(() => undefined);
+      if (!sharesMessages && settings.broadcasting !== true) this.warnAboutLeftRetries(settings).catch(() => undefined);
     }
   }
 
   stopped(): void {
     this.announced.clear();
+  }
+
+  /** A group that shared messages before has their retries in topics that a consumer of queues does not read. */
+  private async warnAboutLeftRetries({ name, group, topics }: ListenerSettings): Promise<void> {
+    const { groups } = this.connection.unwrap().admin();
+    for (const topic of topics.filter((one) => !one.startsWith('%'))) {
+      const count = await groups.retryLag(group, topic);
+      if (count === 0) continue;
+      const left = `the group ${group} has retries of ${topic} from when it shared messages (${count})`;
+      new Logger(name).warn(`${left}. Only a listener with loadBalancing: 'message' gets them: run one until they are consumed`);
+    }
   }
 
   private async warnAboutMissingTopics({ name, topics }: ListenerSettings): Promise<void> {

@@ -1,5 +1,5 @@
 import { inspect } from 'node:util';
-import { choiceOption, durationOption, InvalidInput, switchOption } from 'rocketmq-core/client';
+import { choiceOption, durationOption, InvalidInput, type LoadBalancing, switchOption } from 'rocketmq-core/client';
 import type { BatchOptions, ConsumeFrom } from './listener-options.js';
 
 /** The consumer checks the range. */
@@ -28,6 +28,8 @@ const readers: Readonly<Record<string, (field: string, value: never) => unknown>
   consumeFrom,
   consumeTimeoutMs: wholeNumber,
   handlerTimeoutMs: wholeNumber,
+  invisibleTimeMs: wholeNumber,
+  loadBalancing: (field, value: LoadBalancing) => choiceOption(field, value, ['queue', 'message']),
   maxReconsumeTimes: wholeNumber,
 };
 
