@@ -23,6 +23,7 @@ function busyBroker(replication: Partial<MetricsSource['replication']>): Metrics
     consumers: { all: () => [{ name: 'G', members }] },
     lags: flows(),
     timer: { counts, distribution: [[5, 1]] },
+    pop: { heldCount: 0, retryCount: 0, limitedCount: 0 },
     transactions: { ...counts, ends: { commit: byTopic, rollback: byTopic } },
     logStartMs: 1,
     isSystem: () => false,

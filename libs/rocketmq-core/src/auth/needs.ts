@@ -1,11 +1,14 @@
-import { isRetryTopic, need, RETRY_PREFIX, type AccessRule, type RequestAction } from '../protocol/index.js';
+import { isRetryTopic, need, RETRY_PREFIX, topicOfPopRetry, type AccessRule, type RequestAction } from '../protocol/index.js';
 import type { Need } from './access-control.js';
 
 type Header = Readonly<Record<string, unknown>>;
 
 /** What a client needs for a topic. A retry topic counts as its group. As Java: DefaultAuthorizationContextBuilder. */
 export function needOfTopic(topic: string, actions: readonly RequestAction[]): Need {
-  return isRetryTopic(topic) ? needOfOwner(topic.slice(RETRY_PREFIX.length), actions) : { type: 'Topic', name: topic, actions };
+  if (!isRetryTopic(topic)) return { type: 'Topic', name: topic, actions };
+  // In a POP retry topic of version 2 the group ends at the plus sign.
+  const [group = ''] = topic.slice(RETRY_PREFIX.length).split('+');
+  return needOfOwner(group, actions);
 }
 
 /** The need on the group that owns a topic. Its consumers also send to that topic. */
@@ -28,13 +31,14 @@ export function needsOf(rule: AccessRule, header: Header, body: Buffer | undefin
   return needs.length > 0 || rule.mayNameNone ? needs : [{ type: 'Cluster', name: cluster, actions }];
 }
 
-function needsInHeader({ actions, fields }: AccessRule, header: Header): Need[] {
+function needsInHeader({ actions, fields, mayNamePopRetry }: AccessRule, header: Header): Need[] {
+  const topicOf = (name: string) => (mayNamePopRetry ? (topicOfPopRetry(String(header.consumerGroup), name) ?? name) : name);
   const needs: Need[] = [];
   for (const { name, mark, optional } of fields) {
     const value = (optional ? header[name] : need(header, name)) as string | undefined;
     if (value === undefined || (optional && value === '')) continue;
     for (const one of mark.separator === undefined ? [value] : value.split(mark.separator)) {
-      needs.push(mark.type === 'Topic' ? needOfTopic(one, actions) : { type: mark.type, name: one, actions });
+      needs.push(mark.type === 'Topic' ? needOfTopic(topicOf(one), actions) : { type: mark.type, name: one, actions });
     }
   }
   return needs;

@@ -230,6 +230,7 @@ export class Broker {
           held.wakeAll();
         },
       },
+      { name: 'held POPs', start: () => undefined, stop: () => parts.heldPops.close() },
       {
         name: 'registration',
         start: () => parts.registration.start(REGISTER_WAIT_MS),

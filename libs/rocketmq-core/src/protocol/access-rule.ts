@@ -24,6 +24,8 @@ export interface AccessOptions {
   readonly inBody?: (body: Buffer | undefined) => NamedResources;
   /** For a request that may name no resource and then needs no permission, or whose handler checks to whom the stored message belongs. */
   readonly mayNameNone?: true;
+  /** For a request that names a POP retry topic of its `consumerGroup` in place of the popped topic, and reads nothing from it. */
+  readonly mayNamePopRetry?: true;
 }
 
 /** What a client must be allowed to do, as the server reads it for each request. */
@@ -32,6 +34,7 @@ export interface AccessRule {
   readonly fields: readonly ResourceField[];
   readonly inBody: AccessOptions['inBody'];
   readonly mayNameNone: boolean;
+  readonly mayNamePopRetry: boolean;
 }
 
 interface ResourceField {
@@ -41,11 +44,17 @@ interface ResourceField {
 }
 
 export function accessRuleOf(
-  { actions, inBody, mayNameNone }: AccessOptions,
+  { actions, inBody, mayNameNone, mayNamePopRetry }: AccessOptions,
   request: Readonly<Record<string, { readonly kind: { readonly resource?: ResourceMark }; readonly optional: boolean }>>,
 ): AccessRule {
   const fields = Object.entries(request).flatMap(([name, { kind, optional }]) =>
     kind.resource === undefined ? [] : [{ name, mark: kind.resource, optional }],
   );
-  return { actions: typeof actions === 'string' ? [actions] : actions, fields, inBody, mayNameNone: mayNameNone === true };
+  return {
+    actions: typeof actions === 'string' ? [actions] : actions,
+    fields,
+    inBody,
+    mayNameNone: mayNameNone === true,
+    mayNamePopRetry: mayNamePopRetry === true,
+  };
 }

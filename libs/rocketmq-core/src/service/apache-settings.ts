@@ -82,6 +82,9 @@ const withoutEffect: readonly Row[] = [
   ['a host name in controllerAddr stands for one address: list all controllers', 'fetchControllerAddrByDnsLookup=false'],
   ['only messageIndexEnable turns the index off', 'indexFileWriteEnable=true indexFileReadEnable=true'],
   ['the retry topics of pop consumers are always deleted with their topic', 'clearRetryTopicWhenDeleteTopic=true'],
+  ['the retries of pop consumers have one queue, whatever their priority', 'useSeparateRetryQueue=false'],
+  ['pop consumers always get the retries of both versions of retry topics', 'retrieveMessageFromPopRetryTopicV1=true'],
+  ['a notification always applies its filter', 'useMessageFilterForNotification=true'],
   ['a broker registers and delivers timer messages as soon as it has started', 'disappearTimeAfterStart=-1'],
   ['the timer tries a message again when its delivery fails, and does not skip it', 'timerSkipUnknownError=false'],
   ['a server that stops finishes its running requests, and does not wait for shutdownWaitTimeSeconds', 'enableShutdownGracefully=false'],
@@ -90,19 +93,22 @@ const withoutEffect: readonly Row[] = [
 /** Clients and operators notice no difference. */
 const harmless: readonly Row[] = [
   [
-    'matters only with pop consumption or light topics',
+    'matters only with lite topics or light queues',
     `
-      appendAckAsync appendCkAsync combineCQUseRocksdbForLmq defaultPopShareQueueNum enableLiteEventMode enableLitePopLog enableLmqQuota enableLmqStats
-      enableNotifyAfterPopOrderLockRelease enableNotifyBeforePopCalculateLag enablePopBatchAck enablePopBufferMerge enablePopLog
-      enablePopMessageThreshold enablePopMetrics enableRetryTopicV2 enableSkipLongAwaitingAck initPopOffsetByCheckMsgInMem liteEventCheckInterval
+      combineCQUseRocksdbForLmq enableLiteEventMode enableLitePopLog enableLmqQuota enableLmqStats liteEventCheckInterval
       liteEventFullDispatchDelayTime liteEventFullDispatchDelayTimeForWildcardGroup liteLagCountMetricsEnable liteLagLatencyCollectEnable
       liteLagLatencyMetricsEnable liteLagLatencyTopK liteSubscriptionCheckInterval liteSubscriptionCheckTimeoutMills liteTtlCheckInterval
-      maxLiteSubscriptionCount maxLmqConsumeQueueNum maxMessageFilterNumForNotification maxPopPollingSize minLiteTTl popCkMaxBufferSize
-      popCkOffsetMaxQueueSize popCkStayBufferTime popCkStayBufferTimeOut popConsumerFSServiceInit popConsumerKVServiceEnable popConsumerKVServiceInit
-      popConsumerKVServiceLog popFromRetryProbability popFromRetryProbabilityForPriority popInflightMessageThreshold popLongPollingForceNotifyInterval
-      popPollingMapExpireTimeSeconds popPollingMapSize popPollingSize popResponseReturnActualRetryTopic popReviveConcurrency popReviveMaxAttemptTimes
-      popReviveMaxReturnSizePerRead popReviveSkipIfGroupAbsent priorityOrderAsc retrieveMessageFromPopRetryTopicV1 reviveAckWaitMs reviveInterval
-      reviveMaxSlow reviveQueueNum reviveScanTime skipWhenCKRePutReachMaxTimes useMessageFilterForNotification useSeparateRetryQueue`,
+      maxLiteSubscriptionCount maxLmqConsumeQueueNum minLiteTTl`,
+  ],
+  [
+    'tunes the POP engines of Apache. This broker keeps leases with the offsets',
+    `
+      appendAckAsync appendCkAsync defaultPopShareQueueNum enableNotifyAfterPopOrderLockRelease enableNotifyBeforePopCalculateLag enablePopBatchAck
+      enablePopBufferMerge enablePopLog enablePopMessageThreshold enablePopMetrics enableSkipLongAwaitingAck maxMessageFilterNumForNotification
+      popCkMaxBufferSize popCkOffsetMaxQueueSize popCkStayBufferTime popCkStayBufferTimeOut popConsumerFSServiceInit popConsumerKVServiceEnable
+      popConsumerKVServiceInit popConsumerKVServiceLog popLongPollingForceNotifyInterval popPollingMapExpireTimeSeconds popPollingMapSize
+      popResponseReturnActualRetryTopic popReviveConcurrency popReviveMaxAttemptTimes popReviveMaxReturnSizePerRead popReviveSkipIfGroupAbsent
+      reviveAckWaitMs reviveInterval reviveMaxSlow reviveQueueNum reviveScanTime skipWhenCKRePutReachMaxTimes`,
   ],
   [
     'users and policies are always in memory, and each request is checked anew',

@@ -22,7 +22,7 @@ import {
   GetSystemTopicListFromBroker,
   GetTopicConfig,
   GetTopicStatsInfo,
-  PopMessage,
+  GetBrokerLiteInfo,
   printProperties,
   QueryConsumerOffset,
   QueryTopicConsumeByWho,
@@ -261,10 +261,9 @@ describe('the broker', () => {
   });
 
   it('answers what it cannot do with a code that says so', async () => {
-    const header = { consumerGroup: 'G', topic: 'T', queueId: 0, maxMsgNums: 1, invisibleTime: 1, pollTime: 1, bornTime: 1, initMode: 0 };
-    const answer = await client.call(PopMessage, header);
+    const answer = await client.call(GetBrokerLiteInfo, {});
     expect(answer.code).toBe(ResponseCode.REQUEST_CODE_NOT_SUPPORTED);
-    expect(answer.remark).toContain('pop');
+    expect(answer.remark).toContain('lite topics');
   });
 
   it('measures itself under Apache’s names', async () => {

@@ -1,4 +1,4 @@
-import { DeleteTopicInBroker, PopMessage, ResponseCode } from '../../src/protocol/index.js';
+import { DeleteTopicInBroker, GetBrokerLiteInfo, ResponseCode } from '../../src/protocol/index.js';
 import { BrokerFixture } from './broker-fixture.js';
 
 const fixture = new BrokerFixture();
@@ -19,8 +19,7 @@ describe('a refused request', () => {
     const reason = expect.stringContaining('Unknown') as string;
     expect(lines).toEqual([{ client: address, request: 'SEND_MESSAGE_V2', code: ResponseCode.TOPIC_NOT_EXIST, reason }]);
     await client.call(DeleteTopicInBroker, { topic: 'TBW102' });
-    const header = { consumerGroup: 'G', topic: 'T', queueId: 0, maxMsgNums: 1, invisibleTime: 1, pollTime: 1, bornTime: 1, initMode: 0 };
-    await client.call(PopMessage, header);
+    await client.call(GetBrokerLiteInfo, {});
     expect(lines.map(({ code }) => code)).toEqual([
       ResponseCode.TOPIC_NOT_EXIST,
       ResponseCode.INVALID_PARAMETER,

@@ -6,9 +6,11 @@ import {
   isWriteable,
   type MessageExt,
   need,
+  PropertyName,
   ResponseCode,
   SCHEDULE_TOPIC,
   TIMER_TOPIC,
+  topicOfPopRetry,
   TRANS_HALF_TOPIC,
   TRANS_OP_HALF_TOPIC,
 } from '../../protocol/index.js';
@@ -56,7 +58,7 @@ export function consumerSendMsgBack(options: ConsumerSendMsgBackOptions): Handle
     // As Java: a group without retry queues wants no retries.
     if (group.retryQueueNums <= 0) return { code: ResponseCode.SUCCESS };
     const retryQueue = redeliveryTopics.retryQueue(group, header.unitMode === true);
-    const message = await storedMessage(options.store, need(header, 'offset'));
+    const message = asPopped(await storedMessage(options.store, need(header, 'offset')), group.groupName);
     options.checkTopic(request, message.topic);
     const delayLevel = need(header, 'delayLevel');
     const limit = retryLimit(group, { version: request.frame.version, maxReconsumeTimes: header.maxReconsumeTimes });
@@ -78,6 +80,12 @@ async function storedMessage(store: Pick<MessageStore, 'findRecord'>, offset: nu
     throw new RequestRejected(ResponseCode.SYSTEM_ERROR, `look message by offset failed, ${offset}`);
   }
   return message;
+}
+
+/** A retry of a group that pops counts as a message of its topic: for the permission, and as the origin of a dead letter. */
+function asPopped(message: MessageExt, group: string): MessageExt {
+  const topic = message.properties.get(PropertyName.ORIGIN_GROUP) === group ? topicOfPopRetry(group, message.topic) : undefined;
+  return topic === undefined ? message : { ...message, topic };
 }
 
 function readable(record: Buffer): MessageExt | undefined {

@@ -8,8 +8,7 @@ interface MissingFeature {
   readonly reason: string;
 }
 
-const POP: MissingFeature = { feature: 'pop consumption is', reason: 'consumers pull' };
-const LITE: MissingFeature = { feature: 'lite topics are', reason: 'they rest on pop consumption' };
+const LITE: MissingFeature = { feature: 'lite topics are', reason: 'they need a second entry for each message and very many small queues' };
 const ACTING_MASTER: MissingFeature = { feature: 'a slave that acts as master is', reason: 'controller mode elects a real one' };
 const COLD_DATA: MissingFeature = { feature: 'control of cold data is', reason: 'reading old messages is not slowed down' };
 const ROCKSDB: MissingFeature = { feature: 'RocksDB is', reason: 'queues, tables and timers are files' };
@@ -37,15 +36,6 @@ export const unsupportedRequests = {
   RemoveColdDataFlowCtrConfig: refuse(protocol.RemoveColdDataFlowCtrConfig, COLD_DATA),
   GetColdDataFlowCtrInfo: refuse(protocol.GetColdDataFlowCtrInfo, COLD_DATA),
   SetCommitlogReadMode: refuse(protocol.SetCommitlogReadMode, COLD_DATA),
-
-  PopMessage: refuse(protocol.PopMessage, POP),
-  AckMessage: refuse(protocol.AckMessage, POP),
-  BatchAckMessage: refuse(protocol.BatchAckMessage, POP),
-  PeekMessage: refuse(protocol.PeekMessage, POP),
-  ChangeMessageInvisibletime: refuse(protocol.ChangeMessageInvisibletime, POP),
-  Notification: refuse(protocol.Notification, POP),
-  PollingInfo: refuse(protocol.PollingInfo, POP),
-  PopRollback: refuse(protocol.PopRollback, POP),
 
   PopLiteMessage: refuse(protocol.PopLiteMessage, LITE),
   LiteSubscriptionCtl: refuse(protocol.LiteSubscriptionCtl, LITE),

@@ -29,9 +29,13 @@ export class MasterRole implements Role {
     this.roleFile = new RoleFile(parts);
   }
 
+  get isCutOff(): boolean {
+    return this.link?.isCutOff === true;
+  }
+
   get changeRefusal(): string | undefined {
     if (!this.awaitsSlaves) return undefined;
-    return this.link?.isCutOff === true ? 'this master reaches none of its in-sync slaves' : this.parts.store.replicaProblem;
+    return this.isCutOff ? 'this master reaches none of its in-sync slaves' : this.parts.store.replicaProblem;
   }
 
   async confirmChange({ tables, deletedTopic }: TableChange): Promise<string | undefined> {
@@ -54,7 +58,7 @@ export class MasterRole implements Role {
   }
 
   stages(): readonly Stage[] {
-    const { delays, transactions, logger } = this.parts;
+    const { delays, transactions, pop, logger } = this.parts;
     // A broker with a full disk must still start, so that its messages can be consumed.
     const logUnsaved = (error: unknown) => logger.log('error', 'corrected positions could not be saved', { error: messageOf(error) });
     return [
@@ -64,6 +68,7 @@ export class MasterRole implements Role {
       { name: 'positions', start: () => fitOwnPositions(this.parts).catch(logUnsaved), stop: () => undefined },
       { name: 'delayed delivery', start: () => delays.start(), stop: () => undefined },
       { name: 'transactions', start: () => transactions.start(), stop: () => transactions.stop() },
+      { name: 'leases', start: () => pop.start(), stop: () => pop.stop() },
       { name: 'last writes', start: () => undefined, stop: (leftMs) => this.stopLinkWithin(Math.min(leftMs, LAST_WRITES_MS)) },
     ];
   }

@@ -22,6 +22,8 @@ export interface TableChange {
 
 /** What a broker does only as a master, or only as a slave. The role of a `Broker` never changes. */
 export interface Role {
+  /** Whether this is an elected master that reaches none of its in-sync slaves. */
+  readonly isCutOff?: boolean;
   /** The port at which slaves connect; undefined when none is open. */
   readonly haPort: number | undefined;
   /** Master: why its slaves could not confirm a change of tables now. */

@@ -23,7 +23,7 @@ export class GroupLags {
   private collecting: Promise<readonly GroupLag[]> | undefined;
 
   constructor(
-    private readonly offsets: Pick<OffsetTable, 'pairs' | 'ofTopic' | 'queryPulled'>,
+    private readonly offsets: Pick<OffsetTable, 'pairs' | 'ofTopic' | 'queryPulled' | 'popRows'>,
     private readonly store: Pick<MessageStore, 'maxQueueOffset' | 'storeTimeAt'>,
   ) {}
 
@@ -49,10 +49,12 @@ export class GroupLags {
       const maxOffset = store.maxQueueOffset(topic, queueId);
       // Without a pull since the start of the broker, nothing is known to be in flight.
       const pulled = Math.max(offset, offsets.queryPulled({ group, topic, queueId }));
-      const behind = Math.max(0, maxOffset - offset);
       const waiting = Math.max(0, maxOffset - pulled);
+      // A group that pops has acknowledged some of the messages beyond its offset.
+      const row = offsets.popRows.find({ group, topic, queueId });
+      const behind = row === undefined ? Math.max(0, maxOffset - offset) : waiting + row.size;
       messages += behind;
-      ready += waiting;
+      ready += waiting + (row?.dueCount ?? 0);
       const storedMs = behind > 0 ? await store.storeTimeAt(topic, queueId, offset) : -1;
       oldestMs = earlier(oldestMs, storedMs);
       if (waiting > 0)

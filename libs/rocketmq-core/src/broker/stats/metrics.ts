@@ -34,6 +34,12 @@ export interface TimerFigures {
   readonly distribution: readonly (readonly [boundS: number, count: number])[];
 }
 
+export interface PopFigures {
+  readonly heldCount: number;
+  readonly retryCount: number;
+  readonly limitedCount: number;
+}
+
 export interface MetricsSource {
   readonly cluster: string;
   readonly brokerName: string;
@@ -47,6 +53,7 @@ export interface MetricsSource {
   readonly consumers: ConsumerTable;
   readonly lags: readonly GroupLag[];
   readonly timer: TimerFigures | undefined;
+  readonly pop: PopFigures;
   readonly replication: ReplicationStatus | undefined;
   readonly transactions: Pick<TopicCountTable, 'snapshot'> & {
     /** Transactions that ended since the start, by topic. */
@@ -93,12 +100,20 @@ export function brokerMetrics(source: MetricsSource): Metric[] {
     metric('consumer_connections', 'gauge', 'Connections of consumers.', consumerDrafts(source)),
     metric('consumer_lag_messages', 'gauge', 'Messages a group has not consumed.', lags.messages),
     metric('consumer_lag_latency_milliseconds', 'gauge', 'Age of the oldest message a group has not consumed.', lags.latency),
-    metric('consumer_inflight_messages', 'gauge', 'Messages that a group has pulled and not yet committed.', lags.inflight),
+    metric(
+      'consumer_inflight_messages',
+      'gauge',
+      'Messages that a group has pulled and not committed, or popped and not acknowledged.',
+      lags.inflight,
+    ),
     metric('consumer_ready_messages', 'gauge', 'Messages that wait for a group to pull them.', lags.ready),
     metric('consumer_queueing_latency_milliseconds', 'gauge', 'Age of the oldest message that a group has not pulled.', lags.queueing),
     metric('half_messages', 'gauge', 'Transactions that wait for their end.', openDrafts(source)),
     metric('commit_messages_total', 'counter', 'Transactions committed.', byTopic(source.transactions.ends.commit)),
     metric('rollback_messages_total', 'counter', 'Transactions rolled back.', byTopic(source.transactions.ends.rollback)),
+    gauge('pop_held_requests', 'POPs and notifications that wait for a message.', source.pop.heldCount),
+    metric('pop_retry_messages_total', 'counter', 'Popped messages that were copied to a retry topic.', [[{}, source.pop.retryCount]]),
+    metric('pop_limited_total', 'counter', 'Times that a queue reached its limit of messages in flight.', [[{}, source.pop.limitedCount]]),
     // Apache has no such metric and counts these messages as stored. It therefore appears only when it is not zero.
     ...(unknown.length === 0
       ? []

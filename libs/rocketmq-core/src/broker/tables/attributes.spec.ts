@@ -47,7 +47,7 @@ describe('alterations', () => {
     },
   );
 
-  it.each(['+priority.factor=50', '+lite.bind.topic=T'])('of a group, %s is refused, because the broker would ignore it', (text) => {
+  it.each(['+lite.sub.model=Shared', '+lite.bind.topic=T'])('of a group, %s is refused, because the broker would ignore it', (text) => {
     expect(() => alterAttributes(groupAttributes, undefined, parseAlterations(text))).toThrow('is refused: this broker has no');
   });
 

@@ -40,7 +40,7 @@ export const topicAttributes: AttributeTable = new Map([
 
 /** As Java: SubscriptionGroupAttributes. */
 export const groupAttributes: AttributeTable = new Map([
-  ['priority.factor', without(between(0n, 100n), 'pop consumers, which alone it concerns')],
+  ['priority.factor', between(0n, 100n)],
   ['lite.bind.topic', without(anyText, LITE)],
   ['lite.sub.model', without(oneOf(['Shared', 'Exclusive'], true), LITE)],
   ['lite.sub.reset.offset.exclusive', without(oneOf(['true', 'false'], true), LITE)],

@@ -25,6 +25,8 @@ export class Lease implements SavedLease {
   count = 0;
   isOrdered: boolean;
   isSuspended = false;
+  /** The copy that is under way is a dead letter. */
+  isGivenUp = false;
   /** The store has refused the last copy. The next delivery goes to a consumer even if the message has had all its attempts. */
   isCopyRefused = false;
   deadlineMs = Infinity;
@@ -151,13 +153,17 @@ export class PopRow {
    */
   giveUp(lease: Lease): void {
     if (lease.isOrdered) for (const other of this.leases()) if (other !== lease) Object.assign(other, { count: 0, isSuspended: true });
+    lease.count = lease.nextCount;
     lease.untilMs = 0;
+    lease.isGivenUp = true;
+    this.attemptId = undefined;
     this.setState(lease, 'copying');
   }
 
   /** The store has refused the copy, so the message comes again in place. */
   keepInPlace(lease: Lease): void {
     lease.isSuspended = lease.isCopyRefused = true;
+    lease.isGivenUp = false;
     this.setState(lease, 'due');
   }
 

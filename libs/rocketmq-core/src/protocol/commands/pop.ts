@@ -46,6 +46,7 @@ export const AckMessage = defineCommand({
   code: RequestCode.ACK_MESSAGE,
   name: 'ACK_MESSAGE',
   actions: 'Sub',
+  mayNamePopRetry: true,
   request: {
     consumerGroup: required(group),
     topic: required(topic),
@@ -82,6 +83,7 @@ export const ChangeMessageInvisibletime = defineCommand({
   code: RequestCode.CHANGE_MESSAGE_INVISIBLETIME,
   name: 'CHANGE_MESSAGE_INVISIBLETIME',
   actions: 'Sub',
+  mayNamePopRetry: true,
   request: {
     consumerGroup: required(group),
     topic: required(topic),

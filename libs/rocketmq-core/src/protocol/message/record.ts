@@ -225,6 +225,13 @@ export function recordStoreTimestamp(head: Buffer, at = 0): number {
   return saturate(readInt64(head, storeTimestampAt(head, at)));
 }
 
+export const recordQueueOffset = (record: Buffer, at: number): number => saturate(readInt64(record, at + RecordPosition.queueOffset));
+
+export function recordReconsumeTimes(record: Buffer, at: number): number {
+  const storeHostV6 = (record.readInt32BE(at + RecordPosition.sysFlag) & SysFlag.STORE_HOST_V6) !== 0;
+  return record.readInt32BE(storeTimestampAt(record, at) + 8 + (storeHostV6 ? 20 : 8));
+}
+
 export function patchStoreTimestamp(record: Buffer, at: number, storeTimestamp: number): void {
   writeInt64(record, storeTimestamp, storeTimestampAt(record, at));
 }

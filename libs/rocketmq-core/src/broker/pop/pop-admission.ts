@@ -1,0 +1,99 @@
+import { RequestRejected } from '../../base/index.js';
+import type { SqlFilterTable } from '../../filter/index.js';
+import {
+  isReadable,
+  isRetryTopic,
+  popRetryTopic,
+  ResponseCode,
+  topicProblem,
+  type SubscriptionData,
+  type SubscriptionGroupConfig,
+  type TopicConfig,
+} from '../../protocol/index.js';
+import type { BrokerConfig } from '../config/broker-config.js';
+import { sqlFilter, tagFilter, type MessageFilter } from '../filtering/message-filter.js';
+import { isTagExpression, subscriptionOf } from '../filtering/tag-filter.js';
+import type { GroupTable } from '../tables/group-table.js';
+import type { TopicTable } from '../tables/topic-table.js';
+import type { PopRequest, Selection } from './pop-calls.js';
+
+export interface Admitted {
+  readonly group: SubscriptionGroupConfig;
+  readonly topic: TopicConfig;
+  readonly subscription: SubscriptionData;
+  readonly filter: MessageFilter;
+}
+
+export interface PopAdmissionOptions {
+  readonly config: Pick<BrokerConfig, 'brokerPermission' | 'enablePropertyFilter' | 'timerMaxDelaySec'>;
+  readonly topics: Pick<TopicTable, 'find'>;
+  readonly groups: Pick<GroupTable, 'resolve'>;
+  readonly expressions: Pick<SqlFilterTable, 'compile'>;
+  /** Whether this master reaches none of its in-sync slaves, so that another one may be handing out the same messages. */
+  readonly isCutOff: () => boolean;
+}
+
+/** As Java: PopMessageProcessor. */
+const MESSAGES_MAX = 32;
+/** A row keeps the id. The SDKs send a UUID. */
+const ATTEMPT_ID_LENGTH_MAX = 255;
+
+function refuse(code: number, remark: string): never {
+  throw new RequestRejected(code, remark);
+}
+
+const refuseValue = (remark: string): never => refuse(ResponseCode.INVALID_PARAMETER, remark);
+
+/** The checks of the requests of POP consumers. Each throws RequestRejected, before anything has changed. */
+export class PopAdmission {
+  constructor(private readonly options: PopAdmissionOptions) {}
+
+  /** The checks of a POP that need not be repeated after a wait. */
+  checkPop({ group, topic, maxMessages, invisibleMs, attemptId = '' }: PopRequest): void {
+    if (maxMessages < 1 || maxMessages > MESSAGES_MAX) refuseValue(`maxMsgNums is ${maxMessages}, but must be from 1 to ${MESSAGES_MAX}`);
+    this.checkInvisibleTime(invisibleMs, 1);
+    if (attemptId.length > ATTEMPT_ID_LENGTH_MAX) refuseValue(`attemptId has more than ${ATTEMPT_ID_LENGTH_MAX} characters`);
+    if (isRetryTopic(topic)) refuseValue('a retry topic cannot be popped: its messages come with those of their topic');
+    const isKnown = this.options.topics.find(topic) !== undefined;
+    const problem = isKnown ? topicProblem(popRetryTopic(group, topic, 1)) : undefined;
+    if (problem !== undefined) refuseValue(`group and topic do not make the name of a retry topic: ${problem}`);
+  }
+
+  checkInvisibleTime(invisibleMs: number, minMs: number): void {
+    const maxMs = this.options.config.timerMaxDelaySec * 1000;
+    if (invisibleMs < minMs || invisibleMs > maxMs)
+      refuseValue(`invisibleTime is ${invisibleMs} ms, but must be from ${minMs} to ${maxMs} (timerMaxDelaySec)`);
+  }
+
+  admit(selection: Selection): Admitted {
+    const { config, topics, groups, isCutOff } = this.options;
+    const { topic: topicName, group: groupName, queueId } = selection;
+    if (isCutOff()) refuse(ResponseCode.SYSTEM_BUSY, 'this master reaches none of its in-sync slaves');
+    if (!isReadable(config.brokerPermission)) refuse(ResponseCode.NO_PERMISSION, 'the broker does not serve consumers now');
+    const topic = topics.find(topicName) ?? refuse(ResponseCode.TOPIC_NOT_EXIST, `topic[${topicName}] not exist, apply first please!`);
+    if (!isReadable(topic.perm)) refuse(ResponseCode.NO_PERMISSION, `the topic[${topicName}] is not readable`);
+    if (queueId >= topic.readQueueNums)
+      refuseValue(`queueId[${queueId}] is illegal: topic[${topicName}] has ${topic.readQueueNums} read queues`);
+    const subscription = subscriptionOf(topicName, selection.expression ?? '', selection.expression ? selection.expressionType : 'TAG');
+    if (subscription === undefined) refuse(ResponseCode.SUBSCRIPTION_PARSE_FAILED, "parse the consumer's subscription failed: no tag");
+    const filter = this.filterOf(subscription);
+    // Last, because it may create the group.
+    const group =
+      groups.resolve(groupName) ?? refuse(ResponseCode.SUBSCRIPTION_GROUP_NOT_EXIST, `subscription group [${groupName}] does not exist`);
+    if (!group.consumeEnable) refuse(ResponseCode.NO_PERMISSION, `subscription group no permission, ${groupName}`);
+    return { group, topic, subscription, filter };
+  }
+
+  private filterOf(subscription: SubscriptionData): MessageFilter {
+    const { config, expressions } = this.options;
+    const { expressionType, subString } = subscription;
+    if (isTagExpression(expressionType)) return tagFilter(subscription);
+    const unreadable = (reason: string) =>
+      refuse(ResponseCode.SUBSCRIPTION_PARSE_FAILED, `parse the consumer's subscription failed: ${reason}`);
+    if (expressionType !== 'SQL92') return unreadable('the expression type is neither TAG nor SQL92');
+    if (!config.enablePropertyFilter)
+      refuse(ResponseCode.SYSTEM_ERROR, 'The broker does not support consumer to filter message by SQL92: enablePropertyFilter=false');
+    const compilation = expressions.compile(subString);
+    return compilation.kind === 'refused' ? unreadable(compilation.reason) : sqlFilter(compilation.filter);
+  }
+}

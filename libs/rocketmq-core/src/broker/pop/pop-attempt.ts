@@ -1,0 +1,187 @@
+import type { PoppedQueue } from '../../protocol/index.js';
+import type { Clock } from '../../runtime/index.js';
+import type { MessageStore } from '../../store/index.js';
+import type { BrokerConfig } from '../config/broker-config.js';
+import type { Lease, LeaseTerms, PopRow } from '../tables/pop-row.js';
+import type { LeaseKeeper } from './lease-keeper.js';
+import { runsOf } from './lease-runs.js';
+import type { Popped, PopRequest, Selection } from './pop-calls.js';
+import type { Source } from './pop-sources.js';
+import { bytesOf, RecordReads, type FoundRecord } from './record-reads.js';
+
+export interface PopAttemptParts {
+  readonly config: Pick<BrokerConfig, 'maxTransferBytesOnMessageInMemory'>;
+  readonly store: Pick<MessageStore, 'get' | 'maxQueueOffset'>;
+  readonly leases: LeaseKeeper;
+  readonly clock: Pick<Clock, 'now'>;
+}
+
+/** What was read from one queue: new messages up to `cursor`, or messages that have a lease. Never both, because of `OFFSET_SPAN_MAX`. */
+type QueueRead = { readonly source: Source; readonly row: PopRow; readonly found: readonly FoundRecord[] } & (
+  { readonly cursor: number; readonly leases?: undefined } | { readonly leases: readonly Lease[] }
+);
+
+interface Delivery {
+  readonly record: FoundRecord;
+  readonly lease: Lease;
+}
+
+/** A batch acknowledgement has a bit for each offset from the first of a queue to its last. */
+const OFFSET_SPAN_MAX = 4096;
+
+const hasTakenLeases = (row: PopRow) => row.size > row.dueCount;
+
+/** Whether the request repeats the attempt that has the messages of an ordered queue. */
+export const isRepeated = (row: PopRow, { isOrdered, attemptId }: Selection): boolean =>
+  isOrdered === true && attemptId !== undefined && attemptId === row.attemptId && hasTakenLeases(row);
+
+/** Whether an ordered request has to wait for the leases of a queue. The end of one then wakes it. */
+export function isBlocked(row: PopRow, selection: Selection): boolean {
+  if (selection.isOrdered !== true || !hasTakenLeases(row) || isRepeated(row, selection)) return false;
+  return (row.isStalled = true);
+}
+
+/**
+ * One attempt to answer a POP. It reads first, and then changes all rows in one step, so a failed read or a closed connection changes nothing.
+ * A group makes one attempt at a time in a topic. Acknowledgements, deadlines and resets may come during its reads.
+ */
+export class PopAttempt {
+  /** Whether a row has changed. Without messages, another attempt may then find some. */
+  hasProgressed = false;
+  messageCount = 0;
+  private readonly records: RecordReads;
+  private readonly reads: QueueRead[] = [];
+
+  /** @param retriesMax a message that has failed more often becomes a dead letter */
+  constructor(
+    private readonly parts: PopAttemptParts,
+    private readonly request: PopRequest,
+    private readonly retriesMax: number,
+  ) {
+    this.records = new RecordReads(parts.store, request.maxMessages, parts.config.maxTransferBytesOnMessageInMemory);
+  }
+
+  /** @param isWanted asked after the reads. @throws OperationFailed `io` when a read fails before any other has found something */
+  async run(sources: readonly Source[], isWanted: () => boolean): Promise<Popped | undefined> {
+    try {
+      await this.readAll(sources);
+    } catch (error) {
+      if (this.reads.every(({ found }) => found.length === 0)) {
+        this.records.release();
+        throw error;
+      }
+    }
+    const popped = this.reads.length > 0 && isWanted() ? this.handOut() : undefined;
+    if (popped === undefined) this.records.release();
+    return popped;
+  }
+
+  private async readAll(sources: readonly Source[]): Promise<void> {
+    const { request, records, parts } = this;
+    const open = sources.flatMap((source) =>
+      source.row === undefined || isBlocked(source.row, request) ? [] : [{ source, row: source.row }],
+    );
+    const rankOf = ({ row }: { readonly row: PopRow }) => (isRepeated(row, request) ? 0 : row.dueCount > 0 ? 1 : 2);
+    for (const { source, row } of open.sort((a, b) => rankOf(a) - rankOf(b))) {
+      if (records.isFull) return;
+      if (rankOf({ row }) < 2) await this.readLeased(source, row);
+      else if (row.cursor < parts.store.maxQueueOffset(source.topic, source.queueId)) await this.readNew(source, row);
+    }
+  }
+
+  private async readNew(source: Source, row: PopRow): Promise<void> {
+    const room = this.parts.leases.roomOf(row, source.retryFlag !== 0);
+    if (room === 0) return;
+    const { found, nextOffset } = await this.records.read(source, row.cursor, room, source.filter);
+    if (nextOffset > row.cursor) this.reads.push({ source, row, found, cursor: nextOffset });
+  }
+
+  private async readLeased(source: Source, row: PopRow): Promise<void> {
+    const wanted: Lease[] = [];
+    for (const lease of row.leases()) {
+      if (!this.mayTake(lease)) continue;
+      if (wanted.length === this.records.messagesLeft || lease.queueOffset >= (wanted[0]?.queueOffset ?? Infinity) + OFFSET_SPAN_MAX) break;
+      wanted.push(lease);
+    }
+    const found: FoundRecord[] = [];
+    let end = 0;
+    for (const run of runsOf(wanted)) {
+      const read = await this.records.read(source, run[0].queueOffset, run.length);
+      found.push(...read.found);
+      end = read.nextOffset;
+      if (this.records.isFull || end < run[0].queueOffset + run.length) break;
+    }
+    this.reads.push({ source, row, found, leases: wanted.filter(({ queueOffset }) => queueOffset < end) });
+  }
+
+  private mayTake({ state, row }: Lease): boolean {
+    return state === 'due' || (state === 'invisible' && isRepeated(row, this.request));
+  }
+
+  private handOut(): Popped | undefined {
+    const { request, parts } = this;
+    const nowMs = parts.clock.now();
+    // A new delivery needs a later popTime than the handles of the one before, also within the same millisecond.
+    const earliest = ({ state, newestMs }: Lease) => (state === 'due' ? newestMs + 1 : newestMs);
+    const popTime = Math.max(nowMs, ...this.reads.flatMap(({ leases }) => leases?.map(earliest) ?? []));
+    const terms = { popTime, untilMs: nowMs + request.invisibleMs, isOrdered: request.isOrdered === true };
+    const queues: PoppedQueue[] = [];
+    const records: FoundRecord[] = [];
+    for (const read of this.reads) {
+      if (read.row.isDropped || isBlocked(read.row, request)) continue;
+      const deliveries = read.leases === undefined ? this.leaseNew(read, terms) : this.leaseAgain(read, terms);
+      const leases = deliveries.map(({ lease }) => lease);
+      if (leases[0] === undefined) continue;
+      read.row.attemptId = terms.isOrdered ? request.attemptId : undefined;
+      parts.leases.watch(leases, request.invisibleMs);
+      const { retryFlag, queueId } = read.source;
+      const counts = terms.isOrdered ? leases.map(({ count }) => count) : undefined;
+      queues.push({
+        retryFlag,
+        queueId,
+        startOffset: leases[0].queueOffset,
+        queueOffsets: leases.map(({ queueOffset }) => queueOffset),
+        counts,
+      });
+      for (const { record } of deliveries) records.push(record);
+    }
+    this.messageCount = records.length;
+    return records.length === 0 ? undefined : { popTime, queues, records: bytesOf(records), release: this.records.release };
+  }
+
+  private leaseNew({ source, row, found, cursor }: QueueRead & { readonly cursor: number }, terms: LeaseTerms): Delivery[] {
+    this.hasProgressed = true;
+    const queueOffsets = found.map(({ queueOffset }) => queueOffset);
+    const deliveries: Delivery[] = [];
+    for (const [at, lease] of row.advance(cursor, queueOffsets, terms).entries()) {
+      const record = found[at];
+      if (record !== undefined) deliveries.push({ record, lease });
+    }
+    return this.withoutDeadLetters(deliveries, source);
+  }
+
+  private leaseAgain({ source, row, found, leases }: QueueRead & { readonly leases: readonly Lease[] }, terms: LeaseTerms): Delivery[] {
+    const readable: Delivery[] = [];
+    for (const lease of leases.filter((one) => this.mayTake(one))) {
+      const record = found.find(({ queueOffset }) => queueOffset === lease.queueOffset);
+      if (record === undefined) this.parts.leases.abandon(lease);
+      else readable.push({ record, lease });
+    }
+    this.hasProgressed ||= leases.length > 0;
+    const deliveries = this.withoutDeadLetters(readable, source);
+    for (const { lease } of deliveries) row.redeliver(lease, terms);
+    return deliveries;
+  }
+
+  private withoutDeadLetters(deliveries: Delivery[], { retryFlag }: Source): Delivery[] {
+    // Outside of a retry topic, the count of a record stems from another group or an earlier life of the message.
+    const isSpent = ({ record, lease }: Delivery) =>
+      (retryFlag === 0 ? 0 : record.reconsumeTimes) + lease.nextCount > this.retriesMax && !lease.isCopyRefused;
+    // In an ordered queue only the first message can have failed by itself, and the others wait until it is put away.
+    const isOrdered = this.request.isOrdered === true;
+    const spent = (isOrdered ? deliveries.slice(0, 1) : deliveries).filter(isSpent);
+    if (spent.length === 0) return deliveries;
+    for (const { lease } of spent) this.parts.leases.giveUp(lease);
+    return isOrdered ? [] : deliveries.filter((delivery) => !spent.includes(delivery));
+  }
+}

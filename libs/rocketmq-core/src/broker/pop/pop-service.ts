@@ -1,0 +1,152 @@
+import { Loop } from '../../runtime/index.js';
+import type { PopFigures } from '../stats/metrics.js';
+import type { StatsTable } from '../stats/stats-table.js';
+import type { QueuePosition } from '../tables/queue-position.js';
+import type { Attempted, HeldPops } from './held-pops.js';
+import { LeaseKeeper, type LeaseKeeperOptions } from './lease-keeper.js';
+import { PopAdmission, type PopAdmissionOptions } from './pop-admission.js';
+import { isBlocked, isRepeated, PopAttempt, type PopAttemptParts } from './pop-attempt.js';
+import type { Caller, Polled, Popped, PopRequest, Receipt, Records, Selection, Waiting } from './pop-calls.js';
+import { PopSources, type PopSourcesOptions, type Source } from './pop-sources.js';
+import { bytesOf, RecordReads, type FoundRecord } from './record-reads.js';
+import { RetryCopies, type RetryCopiesOptions } from './retry-copies.js';
+
+export type PopServiceOptions = PopAdmissionOptions &
+  PopSourcesOptions &
+  RetryCopiesOptions &
+  Omit<LeaseKeeperOptions, 'copies' | 'wake'> &
+  Omit<PopAttemptParts, 'leases'> & { readonly held: HeldPops; readonly stats: Pick<StatsTable, 'countGet'> };
+
+const RECHECK_PERIOD_MS = 1000;
+
+const lineOf = ({ queueId, isOrdered }: Selection) => `${Math.max(-1, queueId)}${isOrdered === true ? ' ordered' : ''}`;
+
+/**
+ * POP consumption on a master: hands out messages, hides them for a time, and delivers them again unless they are acknowledged. Every call
+ * throws RequestRejected for bad input, and has then changed nothing.
+ */
+export class PopService {
+  readonly copies: RetryCopies;
+  private readonly admission: PopAdmission;
+  private readonly sources: PopSources;
+  private readonly leases: LeaseKeeper;
+  private readonly attemptParts: PopAttemptParts;
+  private readonly rechecking: Loop;
+
+  constructor(private readonly options: PopServiceOptions) {
+    const { held, config, store, clock, logger } = options;
+    this.copies = new RetryCopies(options);
+    this.admission = new PopAdmission(options);
+    this.sources = new PopSources(options);
+    this.leases = new LeaseKeeper({ ...options, copies: this.copies, wake: (position) => held.wake(position) });
+    this.attemptParts = { config, store, clock, leases: this.leases };
+    this.rechecking = new Loop({ name: 'check of held POPs', clock, logger, periodMs: RECHECK_PERIOD_MS, run: () => held.recheck() });
+  }
+
+  start(): void {
+    this.leases.start();
+    this.rechecking.start();
+  }
+
+  async stop(): Promise<void> {
+    await this.rechecking.stop();
+    await this.leases.stop();
+  }
+
+  pop(request: PopRequest, waiting: Waiting): Promise<Polled<Popped>> {
+    this.admission.checkPop(request);
+    const { filter } = this.admission.admit(request);
+    const attempt = (isWanted: () => boolean) => this.attemptPop(request, isWanted);
+    return this.options.held.serve({ ...waiting, group: request.group, topic: request.topic, line: lineOf(request), filter, attempt });
+  }
+
+  /** Waits until a POP would find a message, and takes none. */
+  awaitMessage(selection: Selection, waiting: Waiting): Promise<Polled<true>> {
+    const { filter, subscription } = this.admission.admit(selection);
+    const line = `${lineOf(selection)} notification ${subscription.subString}`;
+    const attempt = () => this.attemptNotification(selection);
+    return this.options.held.serve({ ...waiting, group: selection.group, topic: selection.topic, line, filter, attempt });
+  }
+
+  /** The messages that were not handed out yet, without taking them. They count in `restCount`. */
+  async peek(position: QueuePosition, maxMessages: number): Promise<Polled<Records>> {
+    const { store, config } = this.options;
+    const sources = this.sources.of(position, this.admission.admit(position));
+    const reads = new RecordReads(store, maxMessages, config.maxTransferBytesOnMessageInMemory);
+    const records: FoundRecord[] = [];
+    for (const source of sources)
+      if (!reads.isFull) records.push(...(await reads.read(source, this.sources.cursorOf(source), Infinity, source.filter)).found);
+    const found = records.length === 0 ? undefined : { records: bytesOf(records), release: reads.release };
+    return { found, restCount: this.sources.restCountOf(sources) };
+  }
+
+  /** The POPs that are held for exactly this group, topic and queue id. */
+  heldCountOf(position: QueuePosition): number {
+    const { held } = this.options;
+    this.admission.admit(position);
+    return held.countIn(position, lineOf(position)) + held.countIn(position, lineOf({ ...position, isOrdered: true }));
+  }
+
+  ack(receipt: Receipt): void {
+    this.leases.ack(receipt);
+  }
+
+  /** For messages of one queue with the same popTime. Ignores those that are not in flight. */
+  ackAll(position: QueuePosition, queueOffsets: Iterable<number>, popTime: number): void {
+    this.leases.ackAll(position, queueOffsets, popTime);
+  }
+
+  /** @param isSuspended the message then comes again without counting as failed */
+  changeInvisibleTime(receipt: Receipt, invisibleMs: number, isSuspended: boolean): ReturnType<LeaseKeeper['renew']> {
+    this.admission.checkInvisibleTime(invisibleMs, 0);
+    return this.leases.renew(receipt, invisibleMs, isSuspended);
+  }
+
+  leave(caller: Caller, group: string): void {
+    this.options.held.leave(caller, group);
+  }
+
+  figures(): PopFigures {
+    return { heldCount: this.options.held.size, retryCount: this.copies.retryCount, limitedCount: this.leases.limitedCount };
+  }
+
+  /** Every check is made again after a wait: topic or group may be gone. */
+  private async attemptPop(request: PopRequest, isWanted: () => boolean): Promise<Attempted<Popped>> {
+    const admitted = this.admission.admit(request);
+    const sources = await this.sources.opened(request, admitted);
+    const { maxReconsumeTimes = -1 } = request;
+    const attempt = new PopAttempt(
+      this.attemptParts,
+      request,
+      maxReconsumeTimes >= 0 ? maxReconsumeTimes : Math.max(0, admitted.group.retryMaxTimes),
+    );
+    const found = await attempt.run(sources, isWanted);
+    if (found !== undefined) {
+      const bytes = found.records.reduce((sum, { length }) => sum + length, 0);
+      this.options.stats.countGet(request.group, request.topic, { messages: attempt.messageCount, bytes });
+    }
+    const restCount = this.sources.restCountOf(sources);
+    return { found, restCount, isUnfinished: attempt.hasProgressed && restCount > 0 };
+  }
+
+  private async attemptNotification(selection: Selection): Promise<Attempted<true>> {
+    const sources = this.sources.of(selection, this.admission.admit(selection));
+    for (const source of sources) if (await this.hasMessage(source, selection)) return { found: true, restCount: 1 };
+    return { found: undefined, restCount: 0 };
+  }
+
+  private async hasMessage(source: Source, selection: Selection): Promise<boolean> {
+    const { store } = this.options;
+    const { row, topic, queueId, filter } = source;
+    if (row !== undefined && isBlocked(row, selection)) return false;
+    if (row !== undefined && (row.dueCount > 0 || isRepeated(row, selection))) return true;
+    const cursor = this.sources.cursorOf(source);
+    const end = store.maxQueueOffset(topic, queueId);
+    if (cursor >= end || (row !== undefined && this.leases.roomOf(row, source.retryFlag !== 0) === 0)) return false;
+    const reads = new RecordReads(store, 1, 1);
+    const { found, nextOffset } = await reads.read(source, cursor, 1, filter);
+    reads.release();
+    // One read examines only so many messages. Only a POP moves the cursor past them.
+    return found.length > 0 || nextOffset < end;
+  }
+}

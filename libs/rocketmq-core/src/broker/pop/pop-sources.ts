@@ -1,0 +1,167 @@
+import { popRetryTopic, PropertyName, propertyOf, type RetryFlag, type TopicConfig } from '../../protocol/index.js';
+import type { Clock, Random } from '../../runtime/index.js';
+import type { MessageStore } from '../../store/index.js';
+import type { ConsumerTable } from '../clients/consumer-table.js';
+import type { BrokerConfig } from '../config/broker-config.js';
+import type { MessageFilter } from '../filtering/message-filter.js';
+import type { GroupTable } from '../tables/group-table.js';
+import type { OffsetTable } from '../tables/offset-table.js';
+import type { PopRow } from '../tables/pop-row.js';
+import { positionInQueue } from '../tables/position-in-queue.js';
+import type { QueuePosition } from '../tables/queue-position.js';
+import type { TopicTable } from '../tables/topic-table.js';
+import type { Admitted } from './pop-admission.js';
+import type { PopRequest, Selection } from './pop-calls.js';
+import { hasRivalGroup } from './retry-copies.js';
+
+/** A queue that a request reads: one of its topic, or of a retry topic. */
+export interface Source extends QueuePosition {
+  readonly retryFlag: RetryFlag;
+  readonly filter: MessageFilter;
+  /** Undefined before the first POP, and after a reset. */
+  readonly row: PopRow | undefined;
+}
+
+export interface PopSourcesOptions {
+  readonly config: Pick<
+    BrokerConfig,
+    'popFromRetryProbability' | 'popFromRetryProbabilityForPriority' | 'priorityOrderAsc' | 'initPopOffsetByCheckMsgInMem'
+  >;
+  readonly store: Pick<MessageStore, 'minQueueOffset' | 'maxQueueOffset' | 'nextQueueOffset'>;
+  readonly topics: Pick<TopicTable, 'find'>;
+  readonly groups: Pick<GroupTable, 'find'>;
+  readonly offsets: OffsetTable;
+  readonly consumers: Pick<ConsumerTable, 'notePulled'>;
+  readonly clock: Pick<Clock, 'monotonic'>;
+  readonly random: Random;
+  readonly firstMessageInMemory: (topic: string, queueId: number) => Promise<boolean>;
+  /** Resolves when the offsets are saved and the in-sync replicas have them, or when that has failed. */
+  readonly offsetsConfirmed: () => Promise<void>;
+}
+
+function queueIdsOf({ readQueueNums }: TopicConfig, first = 0): number[] {
+  const queueIds = [];
+  for (let at = 0; at < readQueueNums; at += 1) queueIds.push((first + at) % readQueueNums);
+  return queueIds;
+}
+
+/** Decides which queues a request reads, in which order, and where a group begins in them. */
+export class PopSources {
+  constructor(private readonly options: PopSourcesOptions) {}
+
+  /** In the order in which to read them. Chance varies it, so that neither a queue nor the retries starve. */
+  of(selection: Selection, admitted: Admitted): Source[] {
+    const { config, random } = this.options;
+    const { topic, group, filter } = admitted;
+    const hasPriorities = topic.attributes.get('message.type') === 'PRIORITY' && selection.isOrdered !== true;
+    const isByPriority = hasPriorities && random.below(100) < Number(group.attributes.get('priority.factor') ?? 100);
+    const queueIds = selection.queueId >= 0 ? [selection.queueId] : this.queueOrder(topic, isByPriority);
+    const own = this.sourcesIn(group.groupName, topic.topicName, queueIds, { retryFlag: 0, filter });
+    const retries = selection.isOrdered === true ? [] : [...this.retriesOf(admitted, 1), ...this.retriesOf(admitted, 2)];
+    if (retries.length === 0) return own;
+    const percent = isByPriority ? config.popFromRetryProbabilityForPriority : config.popFromRetryProbability;
+    return random.below(100) < percent ? [...retries, ...own] : [...own, ...retries];
+  }
+
+  /** The offset of the next message that a queue has not handed out. */
+  cursorOf(source: Source): number {
+    const { offsets, store } = this.options;
+    return source.row?.cursor ?? positionInQueue(offsets.query(source), store, source);
+  }
+
+  /** Messages that wait in the queues: new ones, and those that are due in place. */
+  restCountOf(sources: readonly Source[]): number {
+    const { store } = this.options;
+    const waitingIn = (source: Source) => Math.max(0, store.maxQueueOffset(source.topic, source.queueId) - this.cursorOf(source));
+    return sources.reduce((sum, source) => sum + waitingIn(source) + (source.row?.dueCount ?? 0), 0);
+  }
+
+  /** As `of`, after giving each queue its row. A reset during the call can still leave one without. */
+  async opened(request: PopRequest, admitted: Admitted): Promise<Source[]> {
+    const { consumers, clock } = this.options;
+    let sources = this.of(request, admitted);
+    if (!sources.every((source) => this.isOpen(source))) {
+      await this.start(request, admitted.topic);
+      for (const source of this.of(request, admitted)) if (!this.isOpen(source)) this.open(source);
+      sources = this.of(request, admitted);
+    }
+    // The progress of a connected group shows only the topics that it subscribes to.
+    consumers.notePulled(request.group, admitted.subscription, clock.monotonic());
+    for (const { topic, queueId, retryFlag } of sources)
+      if (retryFlag !== 0 && queueId === 0) consumers.notePulled(request.group, { ...admitted.subscription, topic }, clock.monotonic());
+    return sources;
+  }
+
+  /** A cursor beyond the end stems from messages that are gone, and would skip those that take their offsets. */
+  private isOpen({ row, topic, queueId }: Source): boolean {
+    const { store } = this.options;
+    return row !== undefined && (row.cursor <= store.maxQueueOffset(topic, queueId) || row.cursor <= store.nextQueueOffset(topic, queueId));
+  }
+
+  private open({ group, topic, queueId }: QueuePosition): void {
+    const { offsets, store, topics } = this.options;
+    if (topics.find(topic) === undefined) return;
+    const position = { group, topic, queueId };
+    offsets.takeReset(position);
+    offsets.popRows.put(position, { cursor: positionInQueue(offsets.query(position), store, position), leases: [] });
+  }
+
+  /**
+   * Gives a group that begins at the end its offsets in all queues, and saves them: after a crash it would begin at a later end, and skip the
+   * messages in between. A queue that is added later is read from its start.
+   */
+  private async start({ group, topic, startAt }: PopRequest, config: TopicConfig): Promise<void> {
+    const { offsets, topics, offsetsConfirmed } = this.options;
+    if (startAt === 'first' || offsets.popRows.ofTopic(group, topic) !== undefined) return;
+    const fresh = queueIdsOf(config).flatMap((queueId) => (offsets.query({ group, topic, queueId }) < 0 ? [queueId] : []));
+    for (const queueId of fresh) {
+      const queueOffset = await this.lastOffsetOf(topic, queueId);
+      if (topics.find(topic) === undefined) return;
+      if (offsets.query({ group, topic, queueId }) < 0) offsets.commit({ group, topic, queueId }, queueOffset);
+    }
+    if (fresh.length > 0) await offsetsConfirmed();
+  }
+
+  /** As Java: PopMessageProcessor.getInitOffset. A young queue is read whole, so a group misses nothing that was sent just before its start. */
+  private async lastOffsetOf(topic: string, queueId: number): Promise<number> {
+    const { config, store, firstMessageInMemory } = this.options;
+    const last = Math.max(store.minQueueOffset(topic, queueId), store.maxQueueOffset(topic, queueId) - 1);
+    const mayBeYoung = last > 0 && config.initPopOffsetByCheckMsgInMem && store.minQueueOffset(topic, queueId) === 0;
+    return mayBeYoung && (await firstMessageInMemory(topic, queueId)) ? 0 : last;
+  }
+
+  private queueOrder(topic: TopicConfig, isByPriority: boolean): number[] {
+    const { config, random } = this.options;
+    if (!isByPriority) return queueIdsOf(topic, random.below(Math.max(1, topic.readQueueNums)));
+    return config.priorityOrderAsc ? queueIdsOf(topic).reverse() : queueIdsOf(topic);
+  }
+
+  /** A name of version 1 can also belong to another pair of group and topic, or to the rival group, so each record has to show its owner. */
+  private retriesOf({ group: { groupName: group }, topic: { topicName: topic }, filter }: Admitted, retryFlag: 1 | 2): Source[] {
+    const { topics, groups, offsets } = this.options;
+    const name = popRetryTopic(group, topic, retryFlag);
+    const config = topics.find(name);
+    if (config === undefined) return [];
+    if (retryFlag === 2) return this.sourcesIn(group, name, queueIdsOf(config), { retryFlag, filter });
+    const hasRival = hasRivalGroup(groups, group, topic);
+    // With an offset there, the group has had retries before its rival was created.
+    if (hasRival && offsets.ofTopic(group, name) === undefined) return [];
+    const isOwn = (text: string) => {
+      const owner = propertyOf(text, PropertyName.ORIGIN_GROUP);
+      // Older releases of Apache name no owner.
+      return owner === undefined ? !hasRival && (propertyOf(text, PropertyName.RETRY_TOPIC) ?? topic) === topic : owner === group;
+    };
+    const matchesProperties = (text: string) => isOwn(text) && filter.matchesProperties?.(text) !== false;
+    return this.sourcesIn(group, name, queueIdsOf(config), { retryFlag, filter: { matches: filter.matches, matchesProperties } });
+  }
+
+  private sourcesIn(
+    group: string,
+    topic: string,
+    queueIds: readonly number[],
+    { retryFlag, filter }: Pick<Source, 'retryFlag' | 'filter'>,
+  ): Source[] {
+    const rows = this.options.offsets.popRows.ofTopic(group, topic);
+    return queueIds.map((queueId) => ({ group, topic, queueId, retryFlag, filter, row: rows?.get(queueId) }));
+  }
+}

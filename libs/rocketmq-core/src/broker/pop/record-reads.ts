@@ -1,0 +1,74 @@
+import { recordQueueOffset, recordReconsumeTimes } from '../../protocol/index.js';
+import type { MessageStore } from '../../store/index.js';
+import type { MessageFilter } from '../filtering/message-filter.js';
+import type { QueuePosition } from '../tables/queue-position.js';
+
+export interface FoundRecord {
+  readonly queueOffset: number;
+  readonly reconsumeTimes: number;
+  readonly buffer: Buffer;
+  readonly start: number;
+  readonly end: number;
+}
+
+export interface RecordRead {
+  readonly found: readonly FoundRecord[];
+  /** The messages before this offset that were not found are filtered out or gone. */
+  readonly nextOffset: number;
+}
+
+/** The reads for one answer, which share its limits and return their memory together. */
+export class RecordReads {
+  private readonly releases: (() => void)[] = [];
+
+  constructor(
+    private readonly store: Pick<MessageStore, 'get'>,
+    public messagesLeft: number,
+    private bytesLeft: number,
+  ) {}
+
+  get isFull(): boolean {
+    return this.messagesLeft <= 0 || this.bytesLeft <= 0;
+  }
+
+  /** @throws OperationFailed `io` */
+  async read({ topic, queueId }: QueuePosition, queueOffset: number, countMax: number, filter?: MessageFilter): Promise<RecordRead> {
+    const maxMessages = Math.min(countMax, this.messagesLeft);
+    const outcome = await this.store.get({ topic, queueId, queueOffset, maxMessages, maxBytes: this.bytesLeft, ...filter });
+    if (outcome.release !== undefined) this.releases.push(outcome.release);
+    this.messagesLeft -= outcome.messageCount;
+    this.bytesLeft -= outcome.sizeTotal;
+    const found: FoundRecord[] = [];
+    for (const buffer of outcome.records) {
+      for (let start = 0, end = 0; start < buffer.length; start = end) {
+        end = start + buffer.readInt32BE(start);
+        found.push({
+          queueOffset: recordQueueOffset(buffer, start),
+          reconsumeTimes: recordReconsumeTimes(buffer, start),
+          buffer,
+          start,
+          end,
+        });
+      }
+    }
+    return { found, nextOffset: Math.max(queueOffset, outcome.nextBeginOffset) };
+  }
+
+  readonly release = (): void => {
+    for (const release of this.releases.splice(0)) release();
+  };
+}
+
+/** The bytes of the records, without a copy. Neighbours stay in one buffer. */
+export function bytesOf(records: readonly FoundRecord[]): Buffer[] {
+  const buffers: Buffer[] = [];
+  let from: number | undefined;
+  for (const [at, { buffer, start, end }] of records.entries()) {
+    from ??= start;
+    const next = records[at + 1];
+    if (next?.buffer === buffer && next.start === end) continue;
+    buffers.push(buffer.subarray(from, end));
+    from = undefined;
+  }
+  return buffers;
+}

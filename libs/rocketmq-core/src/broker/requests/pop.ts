@@ -1,0 +1,146 @@
+import { RequestRejected } from '../../base/index.js';
+import {
+  ackedOffsets,
+  AckMessage,
+  BatchAckMessage,
+  ChangeMessageInvisibletime,
+  decodeBatchAckMessageRequestBody,
+  decodePopHandle,
+  encodePopLists,
+  need,
+  Notification,
+  ORDERED_REVIVE_QUEUE,
+  PeekMessage,
+  PollingInfo,
+  PopMessage,
+  PopRollback,
+  ResponseCode,
+  storedPopTopic,
+  type Received,
+  type RetryFlag,
+} from '../../protocol/index.js';
+import type { Reply, Request } from '../../remoting/index.js';
+import type { Receipt, Selection, Waiting } from '../pop/pop-calls.js';
+import type { QueuePosition } from '../tables/queue-position.js';
+import { decodeRequestBody } from './request-body.js';
+import { serve, type RequestParts, type Requests } from './serve.js';
+import { anyBroker, masterOnly } from './served-by.js';
+
+type Polling = Request<typeof PopMessage> | Request<typeof Notification>;
+
+const atMaster = masterOnly(ResponseCode.SYSTEM_BUSY, 'this broker is a slave: POP consumers use the master');
+/** As Java: ConsumeInitMode.MIN. */
+const INIT_MODE_FIRST = 0;
+/** Each bit is looked at in one turn of the event loop. A message needs a bit or a few. */
+const ACK_BITS_SIZE_MAX = 1024 * 1024;
+const retryFlags: ReadonlyMap<string, RetryFlag> = new Map([
+  ['0', 0],
+  ['1', 1],
+  ['2', 2],
+]);
+
+const invalid = (remark: string) => new RequestRejected(ResponseCode.INVALID_PARAMETER, remark);
+const reviveQidOf = (isOrdered: boolean | undefined) => (isOrdered === true ? ORDERED_REVIVE_QUEUE : 0);
+
+function positionOf(header: Received<(typeof PollingInfo)['request']>): QueuePosition {
+  return { group: need(header, 'consumerGroup'), topic: need(header, 'topic'), queueId: need(header, 'queueId') };
+}
+
+function selectionOf({ header }: Polling): Selection {
+  const { exp: expression, expType: expressionType, order: isOrdered, attemptId } = header;
+  return { ...positionOf(header), expression, expressionType, isOrdered, attemptId: attemptId === '' ? undefined : attemptId };
+}
+
+/** The wait counts from the arrival. Apache counts from `bornTime`, so a client whose clock is behind gets nothing there. */
+function waitingOf(request: Polling): Waiting {
+  return { caller: request.peer, waitMs: request.header.pollTime ?? 0, onHeld: () => request.hold() };
+}
+
+function receiptOf(header: Received<(typeof AckMessage)['request']>): Receipt {
+  if (header.liteTopic !== undefined && header.liteTopic !== '')
+    throw new RequestRejected(ResponseCode.REQUEST_CODE_NOT_SUPPORTED, 'lite topics are not supported by this broker');
+  const handle = decodePopHandle(need(header, 'extraInfo'));
+  if (handle === undefined) throw invalid('extraInfo is not the handle of a popped message');
+  const { group, topic, queueId } = positionOf(header);
+  return { group, topic, queueId, queueOffset: need(header, 'offset'), popTime: handle.popTime };
+}
+
+async function popMessage(
+  request: Request<typeof PopMessage>,
+  { pop, clock }: Pick<RequestParts, 'pop' | 'clock'>,
+): Promise<Reply<typeof PopMessage>> {
+  const { header, peer } = request;
+  // The answer would be dropped, and its messages would stay invisible.
+  if (peer.isCongested === true) throw new RequestRejected(ResponseCode.SYSTEM_BUSY, '[OVERLOAD]the client has not read earlier answers');
+  const invisibleTime = need(header, 'invisibleTime');
+  const { found, restCount, isFull } = await pop.pop(
+    {
+      ...selectionOf(request),
+      maxMessages: need(header, 'maxMsgNums'),
+      invisibleMs: invisibleTime,
+      startAt: (header.initMode ?? INIT_MODE_FIRST) === INIT_MODE_FIRST ? 'first' : 'last',
+      maxReconsumeTimes: header.maxReconsumeTimes,
+    },
+    waitingOf(request),
+  );
+  const numbers = { popTime: found?.popTime ?? clock.now(), invisibleTime, reviveQid: reviveQidOf(header.order), restNum: restCount };
+  if (found === undefined) {
+    const code = isFull === true ? ResponseCode.POLLING_FULL : ResponseCode.POLLING_TIMEOUT;
+    return { code, remark: 'NO_MESSAGE_IN_QUEUE', header: numbers };
+  }
+  const { queues, records, release } = found;
+  return { code: ResponseCode.SUCCESS, remark: 'FOUND', header: { ...numbers, ...encodePopLists(queues) }, body: records, release };
+}
+
+/** Consuming by POP. As Java: PopMessageProcessor and the processors named after the other requests. */
+export const popRequests = {
+  PopMessage: serve(PopMessage, 'pull', atMaster, popMessage),
+
+  AckMessage: serve(AckMessage, 'ack', atMaster, ({ header }, { pop }) => {
+    pop.ack(receiptOf(header));
+    return { code: ResponseCode.SUCCESS };
+  }),
+
+  BatchAckMessage: serve(BatchAckMessage, 'ack', atMaster, ({ body }, { pop }) => {
+    const { acks } = decodeRequestBody(decodeBatchAckMessageRequestBody, body);
+    if (acks.length === 0) return { code: ResponseCode.NO_MESSAGE, remark: 'the batch has no acknowledgements' };
+    if (acks.reduce((size, { b }) => size + b.length, 0) > ACK_BITS_SIZE_MAX)
+      throw invalid(`the bit sets of the batch have more than ${ACK_BITS_SIZE_MAX} bytes`);
+    const checked = acks.map((ack) => {
+      const flag = retryFlags.get(ack.r);
+      if (flag === undefined) throw invalid('the retry flag of an acknowledgement must be 0, 1 or 2');
+      return { ack, position: { group: ack.c, topic: storedPopTopic(ack.c, ack.t, flag), queueId: ack.q } };
+    });
+    for (const { ack, position } of checked) pop.ackAll(position, ackedOffsets(ack), ack.pt);
+    return { code: ResponseCode.SUCCESS };
+  }),
+
+  ChangeMessageInvisibletime: serve(ChangeMessageInvisibletime, 'ack', atMaster, ({ header }, { pop }) => {
+    const invisibleTime = need(header, 'invisibleTime');
+    const { popTime, isOrdered } = pop.changeInvisibleTime(receiptOf(header), invisibleTime, header.suspend === true);
+    return { code: ResponseCode.SUCCESS, header: { popTime, invisibleTime, reviveQid: reviveQidOf(isOrdered) } };
+  }),
+
+  PeekMessage: serve(PeekMessage, 'pull', atMaster, async ({ header }, { pop, config }) => {
+    const maxMessages = Math.min(need(header, 'maxMsgNums'), config.pullBatchMaxMessageCount);
+    const { found, restCount } = await pop.peek(positionOf(header), maxMessages);
+    const numbers = { popTime: 0, invisibleTime: 0, reviveQid: 0, restNum: restCount };
+    if (found === undefined) return { code: ResponseCode.PULL_NOT_FOUND, remark: 'NO_MESSAGE_IN_QUEUE', header: numbers };
+    return { code: ResponseCode.SUCCESS, remark: 'FOUND', header: numbers, body: found.records, release: found.release };
+  }),
+
+  Notification: serve(Notification, 'pull', atMaster, async (request, { pop }) => {
+    if (request.header.isLiteConsumer === true)
+      return { code: ResponseCode.REQUEST_CODE_NOT_SUPPORTED, remark: 'lite topics are not supported by this broker' };
+    const { found = false, isFull = false } = await pop.awaitMessage(selectionOf(request), waitingOf(request));
+    return { code: ResponseCode.SUCCESS, header: { hasMsg: found, pollingFull: isFull } };
+  }),
+
+  PollingInfo: serve(PollingInfo, 'pull', atMaster, ({ header }, { pop }) => ({
+    code: ResponseCode.SUCCESS,
+    header: { pollingNum: pop.heldCountOf(positionOf(header)) },
+  })),
+
+  /** Apache turns what its RocksDB engine holds into checkpoints. Here the offsets already cover the messages in flight. */
+  PopRollback: serve(PopRollback, 'admin', anyBroker, () => ({ code: ResponseCode.SUCCESS })),
+} satisfies Requests<'pop' | 'clock' | 'config'>;
