@@ -32,6 +32,7 @@ export class PopService {
   private readonly leases: LeaseKeeper;
   private readonly attemptParts: PopAttemptParts;
   private readonly rechecking: Loop;
+  private hasConsumers = false;
 
   constructor(private readonly options: PopServiceOptions) {
     const { held, config, store, clock, logger } = options;
@@ -57,6 +58,7 @@ export class PopService {
     this.admission.checkPop(request);
     const { filter } = this.admission.admit(request);
     const attempt = (isWanted: () => boolean) => this.attemptPop(request, isWanted);
+    this.hasConsumers = true;
     return this.options.held.serve({ ...waiting, group: request.group, topic: request.topic, line: lineOf(request), filter, attempt });
   }
 
@@ -65,6 +67,7 @@ export class PopService {
     const { filter, subscription } = this.admission.admit(selection);
     const line = `${lineOf(selection)} notification ${subscription.subString}`;
     const attempt = () => this.attemptNotification(selection);
+    this.hasConsumers = true;
     return this.options.held.serve({ ...waiting, group: selection.group, topic: selection.topic, line, filter, attempt });
   }
 
@@ -106,7 +109,8 @@ export class PopService {
     this.options.held.leave(caller, group);
   }
 
-  figures(): PopFigures {
+  figures(): PopFigures | undefined {
+    if (!this.hasConsumers && this.copies.retryCount === 0) return undefined;
     return { heldCount: this.options.held.size, retryCount: this.copies.retryCount, limitedCount: this.leases.limitedCount };
   }
 

@@ -53,7 +53,8 @@ export interface MetricsSource {
   readonly consumers: ConsumerTable;
   readonly lags: readonly GroupLag[];
   readonly timer: TimerFigures | undefined;
-  readonly pop: PopFigures;
+  /** Undefined until a consumer pops. */
+  readonly pop: PopFigures | undefined;
   readonly replication: ReplicationStatus | undefined;
   readonly transactions: Pick<TopicCountTable, 'snapshot'> & {
     /** Transactions that ended since the start, by topic. */
@@ -111,9 +112,7 @@ export function brokerMetrics(source: MetricsSource): Metric[] {
     metric('half_messages', 'gauge', 'Transactions that wait for their end.', openDrafts(source)),
     metric('commit_messages_total', 'counter', 'Transactions committed.', byTopic(source.transactions.ends.commit)),
     metric('rollback_messages_total', 'counter', 'Transactions rolled back.', byTopic(source.transactions.ends.rollback)),
-    gauge('pop_held_requests', 'POPs and notifications that wait for a message.', source.pop.heldCount),
-    metric('pop_retry_messages_total', 'counter', 'Popped messages that were copied to a retry topic.', [[{}, source.pop.retryCount]]),
-    metric('pop_limited_total', 'counter', 'Times that a queue reached its limit of messages in flight.', [[{}, source.pop.limitedCount]]),
+    ...popMetrics(source).map(([name, type, help, value]) => metric(`pop_${name}`, type, help, [[{}, value]])),
     // Apache has no such metric and counts these messages as stored. It therefore appears only when it is not zero.
     ...(unknown.length === 0
       ? []
@@ -128,6 +127,16 @@ export function brokerMetrics(source: MetricsSource): Metric[] {
         drafts.map(([labels, value]) => [{ ...STORAGE, ...labels }, value]),
       ),
     ),
+  ];
+}
+
+/** Apache's metrics of POP describe its checkpoints instead. */
+function popMetrics({ pop }: MetricsSource): (readonly [name: string, type: Metric['type'], help: string, value: number])[] {
+  if (pop === undefined) return [];
+  return [
+    ['held_requests', 'gauge', 'POPs and notifications that wait for a message.', pop.heldCount],
+    ['retry_messages_total', 'counter', 'Popped messages that were copied to a retry topic.', pop.retryCount],
+    ['limited_total', 'counter', 'Times that a queue reached its limit of messages in flight.', pop.limitedCount],
   ];
 }
 
