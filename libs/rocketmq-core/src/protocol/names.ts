@@ -45,6 +45,9 @@ export const TRANSACTION_GROUP = 'CID_RMQ_SYS_TRANS';
 /** The group under which a broker keeps how far it has read Apache's records of popped messages. As Java: PopAckConstants.REVIVE_GROUP. */
 export const REVIVE_GROUP = 'CID_RMQ_SYS_REVIVE_GROUP';
 
+/** The topic of those records has the name of the cluster after this. */
+export const REVIVE_TOPIC_PREFIX = `${SYSTEM_TOPIC_PREFIX}REVIVE_LOG_`;
+
 /** Whether the offsets of the group are the progress of the broker itself, which no consumer commits. */
 export const isBrokerGroup = (group: string): boolean => group === TRANSACTION_GROUP || group === REVIVE_GROUP;
 

@@ -141,6 +141,11 @@ export class DelayedDelivery implements MessageHolder {
     if (this.timer !== undefined) yield* this.timer.owed(scan);
   }
 
+  /** The timer has delivered the messages that were due before this time. Without a timer, nothing waits. */
+  get timerReadMs(): number {
+    return this.timer?.dequeue.readTimeMs ?? this.options.clock.now();
+  }
+
   /** The present content of delayOffset.json. */
   levelText(): string {
     return levelFileText(this.levels.snapshot(), false);

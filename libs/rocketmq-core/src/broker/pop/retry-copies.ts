@@ -1,5 +1,5 @@
 import { offsetMessageId, popRetryTopic, PropertyName, topicOfPopRetry, type MessageExt } from '../../protocol/index.js';
-import type { AppendOutcome } from '../../store/index.js';
+import type { AppendOutcome, MessageStore } from '../../store/index.js';
 import type { BrokerConfig } from '../config/broker-config.js';
 import { isAccepted } from '../sending/append-reply.js';
 import { draftOf } from '../sending/draft-of.js';
@@ -18,6 +18,7 @@ export interface RetryCopiesOptions {
   readonly groups: Pick<GroupTable, 'find'>;
   readonly offsets: Pick<OffsetTable, 'ofTopic' | 'commit'>;
   readonly redeliveryTopics: Pick<RedeliveryTopics, 'deadLetterQueue'>;
+  readonly store: Pick<MessageStore, 'role'>;
   readonly writer: Pick<MessageWriter, 'append'>;
   readonly stats: Pick<StatsTable, 'countSendBack' | 'countDeadLetter'>;
 }
@@ -61,12 +62,14 @@ export class RetryCopies {
     return topic;
   }
 
-  /** Resolves when the copy is written and, in a set with fail-over, confirmed. It may not be flushed yet. Never rejects. */
+  /** Resolves when the copy is written and, in a set whose sends wait for slaves, confirmed. It may not be flushed yet. Never rejects. */
   async append(message: MessageExt, failure: Failure): Promise<AppendOutcome> {
-    const { writer, stats } = this.options;
+    const { store, writer, stats } = this.options;
     const { group, targetTopic, isDeadLetter, count } = failure;
     const popped = poppedTopicOf({ group, topic: message.topic });
-    const place = { topic: targetTopic, queueId: 0, reconsumeTimes: message.reconsumeTimes + count };
+    // Slaves of Apache and of release 0.2.0 take an offset whether or not they have the copy. An elected master waits by itself.
+    const waitForStore = store.role === 'sync-master';
+    const place = { topic: targetTopic, queueId: 0, reconsumeTimes: message.reconsumeTimes + count, waitForStore };
     // Without the redirects: a message that came through the timer must not wait there again.
     const appendWith = (properties: ReadonlyMap<string, string>) => writer.append(draftOf(message, { ...place, properties }));
     const properties = retriedProperties(message, popped, failure);
@@ -74,6 +77,7 @@ export class RetryCopies {
     // What does not fit with more properties fits as it was stored before.
     if (outcome.kind === 'message-illegal') outcome = await appendWith(withoutOwner(message.properties));
     if (!isAccepted(outcome)) return outcome;
+    if (waitForStore && outcome.kind !== 'ok') return { kind: 'not-writable', reason: `the copy is not confirmed: ${outcome.kind}` };
     stats.countSendBack(group, popped);
     if (isDeadLetter) stats.countDeadLetter(group, popped);
     else this.retryCount += 1;

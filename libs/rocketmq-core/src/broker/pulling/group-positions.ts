@@ -6,7 +6,7 @@ import type { ConsumerTable } from '../clients/consumer-table.js';
 import { inheritedRow } from '../tables/inherited-row.js';
 import { positionsOf, type OffsetTable, type QueuePosition } from '../tables/offset-table.js';
 import { positionInQueue } from '../tables/position-in-queue.js';
-import { positionKey } from '../tables/queue-position.js';
+import { positionKey as keyOf } from '../tables/queue-position.js';
 
 export interface GroupPositionsOptions {
   readonly store: Pick<MessageStore, 'minQueueOffset' | 'maxQueueOffset' | 'nextQueueOffset'>;
@@ -45,7 +45,7 @@ export class GroupPositions {
       if (isBrokerGroup(position.group)) continue;
       const end = store.nextQueueOffset(position.topic, position.queueId);
       const row = offsets.popRows.find(position);
-      this.inheritedEnds.set(positionKey(position), end);
+      this.inheritedEnds.set(keyOf(position), end);
       if ((row?.cursor ?? offset) > end) count += 1;
       if (row !== undefined) offsets.popRows.put(position, inheritedRow(row.saved(), end, nowMs));
       else if (offset > end) offsets.commit(position, end);
@@ -59,7 +59,7 @@ export class GroupPositions {
     const { offsets, consumers } = this.options;
     const readers = offsets.readersOf(topic).flatMap((position) => {
       const members = consumers.find(position.group)?.members.values() ?? [];
-      return [...members].map(({ peer }) => ({ peer, key: positionKey(position) }));
+      return [...members].map(({ peer }) => ({ peer, key: keyOf(position) }));
     });
     return () => {
       for (const { peer, key } of readers) this.deleted.set(peer, (this.deleted.get(peer) ?? new Set<string>()).add(key));
@@ -68,14 +68,14 @@ export class GroupPositions {
 
   /** Whether the consumer was connected when the topic was deleted, and has not started again since. */
   hasMissedDeletion(peer: Peer, position: QueuePosition): boolean {
-    return this.deleted.get(peer)?.has(positionKey(position)) === true;
+    return this.deleted.get(peer)?.has(keyOf(position)) === true;
   }
 
   /** @returns where the consumer has to continue; undefined when it may pull at this offset */
   correctPull(peer: Peer, position: QueuePosition, queueOffset: number): number | undefined {
     if (this.isStale(peer, position, queueOffset)) return this.resumeOffset(position);
-    this.deleted.get(peer)?.delete(positionKey(position));
-    if (this.inheritedEnds.size > 0) this.inheritedEnds.delete(positionKey(position));
+    this.deleted.get(peer)?.delete(keyOf(position));
+    if (this.inheritedEnds.size > 0) this.inheritedEnds.delete(keyOf(position));
     return undefined;
   }
 
@@ -96,7 +96,7 @@ export class GroupPositions {
 
   /** Only push consumers that share their offsets cannot have got there by themselves: the others seek. */
   private isBeyondInheritedEnd(position: QueuePosition, queueOffset: number): boolean {
-    if (this.inheritedEnds.size === 0 || queueOffset <= (this.inheritedEnds.get(positionKey(position)) ?? Infinity)) return false;
+    if (this.inheritedEnds.size === 0 || queueOffset <= (this.inheritedEnds.get(keyOf(position)) ?? Infinity)) return false;
     const { consumers, offsets, hasSlave } = this.options;
     const { consumeType, messageModel } = consumers.find(position.group) ?? {};
     return consumeType === 'CONSUME_PASSIVELY' && messageModel === 'CLUSTERING' && offsets.query(position) >= 0 && !hasSlave();

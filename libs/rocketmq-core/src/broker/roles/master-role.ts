@@ -58,7 +58,7 @@ export class MasterRole implements Role {
   }
 
   stages(): readonly Stage[] {
-    const { delays, transactions, pop, logger } = this.parts;
+    const { delays, transactions, pop, revive, logger } = this.parts;
     // A broker with a full disk must still start, so that its messages can be consumed.
     const logUnsaved = (error: unknown) => logger.log('error', 'corrected positions could not be saved', { error: messageOf(error) });
     return [
@@ -69,6 +69,7 @@ export class MasterRole implements Role {
       { name: 'delayed delivery', start: () => delays.start(), stop: () => undefined },
       { name: 'transactions', start: () => transactions.start(), stop: () => transactions.stop() },
       { name: 'leases', start: () => pop.start(), stop: () => pop.stop() },
+      { name: 'checkpoints of Apache', start: () => revive.start(), stop: () => revive.stop() },
       { name: 'last writes', start: () => undefined, stop: (leftMs) => this.stopLinkWithin(Math.min(leftMs, LAST_WRITES_MS)) },
     ];
   }

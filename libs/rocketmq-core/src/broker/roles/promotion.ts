@@ -14,17 +14,18 @@ export async function fitTablesToLog(parts: Parts): Promise<void> {
 }
 
 /**
- * Takes the positions of delay levels, timer and transaction checks back that lie beyond the ends of their queues. They are saved before the
+ * Takes the positions of delay levels, timer, transaction checks and the revive reader back that lie beyond the ends of their queues. They are saved before the
  * queues grow, after which a position that is too high can no longer be recognised.
  * @throws OperationFailed `io`
  */
 export async function fitOwnPositions({
   delays,
   transactions,
+  revive,
   tables,
-}: Pick<RoleParts, 'delays' | 'transactions' | 'tables'>): Promise<void> {
+}: Pick<RoleParts, 'delays' | 'transactions' | 'revive' | 'tables'>): Promise<void> {
   const { offsetSaver } = tables;
-  const isUnsaved = transactions.fitPositions() || offsetSaver.failing;
+  const isUnsaved = [transactions.fitPositions(), revive.fitPositions(), offsetSaver.failing].includes(true);
   await Promise.all([delays.fitPositions(), isUnsaved ? offsetSaver.save() : undefined]);
 }
 

@@ -2,6 +2,7 @@ import type { SavedUsers } from '../../auth/index.js';
 import type { BrokerIdentity } from '../config/listen-address.js';
 import type { DelayedDelivery } from '../delay/delayed-delivery.js';
 import type { PopService } from '../pop/pop-service.js';
+import type { ReviveLoop } from '../pop/revive-loop.js';
 import type { SavedTables } from '../tables/saved-tables.js';
 import type { Transactions } from '../transactions/transactions.js';
 import type { MasterLinkParts, RoleAssignment } from './assignment.js';
@@ -17,6 +18,7 @@ export interface RoleParts extends MasterLinkParts {
   readonly delays: DelayedDelivery;
   readonly transactions: Transactions;
   readonly pop: PopService;
+  readonly revive: ReviveLoop;
   readonly identity: () => BrokerIdentity;
   readonly isSystem: (topic: string) => boolean;
 }
