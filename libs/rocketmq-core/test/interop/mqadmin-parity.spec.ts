@@ -60,6 +60,7 @@ class Side {
       this.client.pushConsumer({
         group: name,
         subscriptions: new Map([[topic, 'A || B']]),
+        consumeFromWhere: 'CONSUME_FROM_FIRST_OFFSET',
         persistConsumerOffsetIntervalMs: 100,
         onMessage: () => undefined,
       }),

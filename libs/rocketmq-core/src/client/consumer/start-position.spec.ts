@@ -11,15 +11,18 @@ interface Places {
   readonly isWanted?: boolean;
   /** Whether the broker answers 0 for a group without an offset. */
   readonly young?: boolean;
+  /** Whether the queue is empty at the first question, and young after it. */
+  readonly filling?: boolean;
 }
 
 const position = (
   topic: string,
   consumeFromWhere: ConsumeFromWhere,
   stored: number | undefined | Error,
-  { end = 50, sought, kept = [], isWanted = true, young = false }: Places = {},
+  { end = 50, sought, kept = [], isWanted = true, young = false, filling = false }: Places = {},
 ) => {
   let known = sought;
+  let fetches = 0;
   return startPosition(
     { topic, brokerName: 'b', queueId: 0 },
     {
@@ -29,7 +32,9 @@ const position = (
       offsets: {
         fetch: (_, onlyCommitted) => {
           if (stored instanceof Error) return Promise.reject(stored);
-          return Promise.resolve(stored ?? (young && onlyCommitted !== true ? 0 : undefined));
+          fetches += 1;
+          const isYoung = young || (filling && fetches > 1);
+          return Promise.resolve(stored ?? (isYoung && onlyCommitted !== true ? 0 : undefined));
         },
         read: () => known,
         set: (_, offset) => void (known = offset),
@@ -82,6 +87,10 @@ describe('startPosition', () => {
     const kept: string[] = [];
     expect(await position('T', 'CONSUME_FROM_LAST_OFFSET', undefined, { end: 0, kept })).toBe(0);
     expect(kept).toEqual(['T 0']);
+  });
+
+  it('does not skip the first messages of a queue that arrive while it asks', async () => {
+    expect(await position('T', 'CONSUME_FROM_LAST_OFFSET', undefined, { end: 2, filling: true })).toBe(0);
   });
 
   it('leaves a place alone that the caller committed meanwhile', async () => {

@@ -33,6 +33,12 @@ export async function startPosition(queue: MessageQueue, parts: StartPositionPar
   const stored = await parts.offsets.fetch(queue, parts.consumeFromWhere === 'CONSUME_FROM_TIMESTAMP');
   if (stored !== undefined) return stored;
   const position = await firstPosition(queue, parts);
+  // Apache answers 0 for a queue that still has its first message in memory, but knows no offset for an empty one
+  // (ConsumerManageProcessor.queryConsumerOffset). If the first messages came between the two questions, the end lies behind them.
+  if (parts.consumeFromWhere === 'CONSUME_FROM_LAST_OFFSET' && position > 0 && parts.offsets.read(queue) === undefined) {
+    const storedNow = await parts.offsets.fetch(queue);
+    if (storedNow !== undefined) return storedNow;
+  }
   assert(position >= 0, 'a position is not negative');
   if (!isSameNextTime(queue, parts) && parts.isWanted()) await commit(queue, position, parts);
   return position;
