@@ -8,6 +8,7 @@ import {
   ResponseCode,
 } from '../../protocol/index.js';
 import { type Answer, type CallOptions, type RemotingClient, type Reply, type Route, route } from '../../remoting/index.js';
+import type { Logger } from '../../runtime/index.js';
 import type { Namespace } from './namespace.js';
 import { renamedAnswerBody, renamedHeader, renamedRequestBody } from './wire-names.js';
 
@@ -20,20 +21,22 @@ export type Remoting = Pick<RemotingClient, 'invoke' | 'oneway'>;
 export class NamespacedRemoting implements Remoting {
   private readonly add: (name: string) => string;
   private readonly remove: (name: string) => string;
+  private readonly loggedTopics = new Set<string>();
 
   constructor(
     private readonly remoting: Remoting,
     private readonly namespace: Namespace,
+    private readonly logger: Logger,
   ) {
     this.add = (name) => namespace.add(name);
     this.remove = (name) => namespace.remove(name);
   }
 
   async invoke<C extends Command>(address: string, command: C, header: HeaderOf<C['request']>, options: CallOptions): Promise<Answer<C>> {
-    const { topic } = header as { readonly topic?: string };
+    const { topic = '' } = header as { readonly topic?: string };
     // Each use of a topic begins with its route. The route of the name as it is shows whether a cluster has it for its replies.
-    if (command === (GetRouteinfoByTopic as Command) && this.namespace.mayBeReplyTopic(topic ?? ''))
-      this.noteClusters(command, await this.remoting.invoke(address, command, header, options));
+    if (command === (GetRouteinfoByTopic as Command) && this.namespace.mayBeReplyTopic(topic))
+      this.noteBareRoute(topic, await this.remoting.invoke(address, command, header, options));
     const answer = await this.remoting.invoke(address, command, this.header(command, header), this.options(command, options));
     this.noteClusters(command, answer);
     const remark = answer.remark === undefined ? undefined : this.namespace.removeIn(answer.remark);
@@ -48,6 +51,15 @@ export class NamespacedRemoting implements Remoting {
     options: Partial<Omit<CallOptions, 'failWhenFull'>> = {},
   ): Promise<void> {
     return this.remoting.oneway(address, command, this.header(command, header), this.options(command, options));
+  }
+
+  /** Release 0.2.0 left every such name outside the namespace, so messages and other clients may still be in that topic. */
+  private noteBareRoute(topic: string, answer: Pick<Answer<Command>, 'code' | 'body'>): void {
+    this.noteClusters(GetRouteinfoByTopic, answer);
+    if (answer.code !== ResponseCode.SUCCESS || !this.namespace.mayBeReplyTopic(topic) || this.loggedTopics.has(topic)) return;
+    this.loggedTopics.add(topic);
+    const text = 'release 0.2.0 used this topic outside of the namespace: consume what is left there with a client without a namespace';
+    this.logger.log('warn', text, { topic, nowInCluster: this.add(topic) });
   }
 
   private noteClusters(command: Command, { code, body }: Pick<Answer<Command>, 'code' | 'body'>): void {
