@@ -115,8 +115,8 @@ export type BatchItemResult =
   { readonly sent: true; readonly result: SendResult } | { readonly sent: false; readonly messageId: string; readonly error: Error };
 
 /**
- * A received message. Its fields are computed when they are read: access them by name, because a spread copies none of them. The application may keep
- * the message. A kept message keeps the broker's whole answer in memory, up to `pullBatchSizeInBytes`.
+ * A received message. The application may keep or copy it.
+ * A kept message keeps the broker's whole answer in memory, up to `pullBatchSizeInBytes`.
  */
 export interface ReceivedMessage extends ArrivedMessage {
   /** The property UNIQ_KEY, or the offset id when the producer did not set it. */

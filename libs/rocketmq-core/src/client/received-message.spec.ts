@@ -1,4 +1,3 @@
-import { jest } from '@jest/globals';
 import { inspect } from 'node:util';
 import { deflateSync } from 'node:zlib';
 import { storedMessage, type StoredMessageOptions } from '../../testing/stored-message.js';
@@ -83,15 +82,12 @@ describe('receivedMessage', () => {
     expect(attemptOf({ reconsumeTimes: 2 })).toBe(3);
   });
 
-  it('tells its attempt and its properties also to another copy of the package', async () => {
+  it('tells its attempt also to another copy of the package', async () => {
     const another = (await import(`${'./received-message.js'}?copy`)) as typeof own;
     const message = storedMessage({ topic: '%DLQ%H', reconsumeTimes: 5, properties: { own: '1' } });
     const received = another.receivedMessage({ message, bounds: undefined, localFailures: 2 }, { ...queue, topic: '%DLQ%H' });
     expect(received.constructor).not.toBe(receive({}).constructor);
     expect(attemptOf(received)).toBe(3);
-    const properties = jest.spyOn(received.constructor.prototype as ReceivedMessage, 'properties', 'get');
-    expect([own.hasProperty(received, 'own'), own.hasProperty(received, 'other')]).toEqual([true, false]);
-    expect(properties).not.toHaveBeenCalled();
   });
 
   it('names no bounds of its queue when it did not come with a pull', () => {
@@ -104,8 +100,9 @@ describe('receivedMessage', () => {
     const shown = JSON.parse(JSON.stringify(received)) as Record<string, unknown>;
     expect(shown).toMatchObject({ topic: 'Original', tags: 'a', keys: ['k1', 'k2'], bornHost: '10.0.0.1:50000', queue });
     expect(inspect(received)).toContain("topic: 'Original'");
-    const plain = (received as ReceivedMessage & { toJSON(): ReceivedMessage }).toJSON();
-    expect(structuredClone(plain).properties).toEqual(received.properties);
+    const { body, properties, ...clone } = structuredClone(received);
+    expect([Buffer.from(body).toString(), [...properties]]).toEqual(['text', [...received.properties]]);
+    expect(clone).toEqual({ ...received, body: undefined, properties: undefined });
   });
 
   it.each<[string, (message: ReceivedMessage) => ReceivedMessage]>([
@@ -117,7 +114,8 @@ describe('receivedMessage', () => {
     const make = () =>
       receive({ body: 'text', properties: { TAGS: 'a', KEYS: 'k1 k2' } }) as ReceivedMessage & { toJSON(): ReceivedMessage };
     const received = make();
-    expect(copy(received)).toStrictEqual(make().toJSON());
+    expect(copy(received)).toEqual(make().toJSON());
+    expect(attemptOf(copy(received))).toBe(1);
     expect(Object.keys(received)).toHaveLength(19);
     expect([received.tags, JSON.stringify(received)]).toEqual(['a', JSON.stringify(make())]);
   });

@@ -1,4 +1,3 @@
-import { inspect } from 'node:util';
 import { isProtocolViolation, ProtocolViolation } from '../base/index.js';
 import {
   compressionType,
@@ -13,7 +12,6 @@ import {
   offsetMessageId,
   PropertyName,
 } from '../protocol/index.js';
-import { lazyObject } from './lazy-object.js';
 import type { ReceivedMessage } from './message-types.js';
 
 /** A message with what is known from its pull. */
@@ -45,13 +43,8 @@ export function keysOf(properties: ReadonlyMap<string, string>): readonly string
 export const propertyIn = (message: MessageExt, name: string): string | undefined =>
   message instanceof InspectedRecord ? message.property(name) : message.properties.get(name);
 
-// A process may load two copies of this package. Global symbols let each copy use the messages of the other.
-const hasOwn = Symbol.for('rocketmq-core.received.has-property');
+// A process may load two copies of this package. A global symbol lets each copy use the messages of the other.
 const ownAttempt = Symbol.for('rocketmq-core.received.attempt');
-
-/** Whether a received message has a property. Unlike `properties`, does not build a map of all properties. */
-export const hasProperty = (message: Pick<ReceivedMessage, 'properties'>, name: string): boolean =>
-  (message as Partial<Received>)[hasOwn]?.(name) ?? message.properties.has(name);
 
 /** The property UNIQ_KEY, or the offset id. */
 export function messageIdOf(message: MessageExt): string {
@@ -83,7 +76,7 @@ export function attemptOf(message: Pick<ReceivedMessage, 'reconsumeTimes'> & Par
  * @throws ProtocolViolation when the body cannot be decompressed
  */
 export function receivedMessage(pulled: PulledMessage, queue: MessageQueue): ReceivedMessage {
-  return lazyObject(new Received(pulled, queue));
+  return new Received(pulled, queue);
 }
 
 /** A message for inspection. A body that cannot be decompressed stays as it is stored, so that it does not fail a whole page. */
@@ -97,120 +90,72 @@ export function storedMessage(message: MessageExt, queue: MessageQueue): Receive
   }
 }
 
-// Most listeners read two or three fields. Computing all of them for each message would be expensive.
+/**
+ * Every field is an own value, so that a spread, `structuredClone` and `postMessage` copy it. Getters of the prototype are lost in a copy, a proxy
+ * cannot be cloned, and defining getters on each instance takes as long as computing the values.
+ */
 class Received implements ReceivedMessage {
+  readonly messageId: string;
+  readonly offsetMessageId: string;
+  readonly topic: string;
+  readonly body: Buffer;
+  readonly tags: string | undefined;
+  readonly keys: readonly string[];
+  readonly properties: ReadonlyMap<string, string>;
+  readonly flag: number;
+  readonly sysFlag: number;
+  readonly queue: MessageQueue;
+  readonly queueOffset: number;
+  readonly physicalOffset: number;
+  readonly storeSize: number;
+  readonly bornTimestamp: number;
+  readonly bornHost: string;
+  readonly storeTimestamp: number;
+  readonly storeHost: string;
   readonly reconsumeTimes: number;
-  private readonly message: MessageExt;
-  private readonly bounds: PulledMessage['bounds'];
-  private readonly unpacked: Buffer | undefined;
-  private ownProperties: Map<string, string> | undefined;
+  readonly transactionId: string | undefined;
+  readonly #attempt: number;
 
-  constructor(
-    { message, bounds, localFailures }: PulledMessage,
-    readonly queue: MessageQueue,
-  ) {
-    this.message = message;
-    this.bounds = bounds;
-    this.reconsumeTimes = message.reconsumeTimes + localFailures;
-    // Decompressed here and not when it is read, so that a message with an unreadable body is never delivered.
-    this.unpacked = isCompressed(message.sysFlag) ? plainBody(message) : undefined;
-  }
-
-  [hasOwn](name: string): boolean {
-    return this.ownProperties === undefined ? propertyIn(this.message, name) !== undefined : this.ownProperties.has(name);
-  }
-
-  get [ownAttempt](): number {
-    return 1 + this.reconsumeTimes - (isDlqTopic(this.queue.topic) ? this.message.reconsumeTimes : 0);
-  }
-
-  get messageId(): string {
-    return messageIdOf(this.message);
-  }
-  get offsetMessageId(): string {
-    return offsetMessageId(this.message.storeHost, this.message.physicalOffset);
-  }
-  get topic(): string {
-    return originalTopic(this.message);
-  }
-  get body(): Buffer {
-    return this.unpacked ?? this.message.body;
-  }
-  get tags(): string | undefined {
-    return propertyIn(this.message, PropertyName.TAGS);
-  }
-  get keys(): readonly string[] {
-    return keysOf(this.message.properties);
-  }
-  /** A copy. When the message is handed back, it has the original properties, whatever the listener changed. */
-  get properties(): ReadonlyMap<string, string> {
-    return (this.ownProperties ??= this.copyProperties());
-  }
-  get flag(): number {
-    return this.message.flag;
-  }
-  get sysFlag(): number {
-    return this.message.sysFlag;
-  }
-  get queueOffset(): number {
-    return this.message.queueOffset;
-  }
-  get physicalOffset(): number {
-    return this.message.physicalOffset;
-  }
-  get storeSize(): number {
-    return this.message.storeSize;
-  }
-  get bornTimestamp(): number {
-    return this.message.bornTimestamp;
-  }
-  get bornHost(): string {
-    return formatHost(this.message.bornHost);
-  }
-  get storeTimestamp(): number {
-    return this.message.storeTimestamp;
-  }
-  get storeHost(): string {
-    return formatHost(this.message.storeHost);
-  }
-  get transactionId(): string | undefined {
-    const { properties } = this.message;
-    return properties.get(PropertyName.TRAN_MSG) === 'true' ? properties.get(PropertyName.UNIQ_KEY) : undefined;
+  constructor({ message, bounds, localFailures }: PulledMessage, queue: MessageQueue) {
+    const { storeHost, physicalOffset, reconsumeTimes } = message;
+    const properties = copyProperties(message, bounds);
+    const uniqueKey = properties.get(PropertyName.UNIQ_KEY);
+    this.offsetMessageId = offsetMessageId(storeHost, physicalOffset);
+    this.messageId = uniqueKey ?? this.offsetMessageId;
+    this.topic = originalTopic(message);
+    this.body = plainBody(message);
+    this.tags = properties.get(PropertyName.TAGS);
+    this.keys = keysOf(properties);
+    this.properties = properties;
+    this.flag = message.flag;
+    this.sysFlag = message.sysFlag;
+    this.queue = queue;
+    this.queueOffset = message.queueOffset;
+    this.physicalOffset = physicalOffset;
+    this.storeSize = message.storeSize;
+    this.bornTimestamp = message.bornTimestamp;
+    this.bornHost = formatHost(message.bornHost);
+    this.storeTimestamp = message.storeTimestamp;
+    this.storeHost = formatHost(storeHost);
+    this.reconsumeTimes = reconsumeTimes + localFailures;
+    this.transactionId = properties.get(PropertyName.TRAN_MSG) === 'true' ? uniqueKey : undefined;
+    this.#attempt = 1 + localFailures + (isDlqTopic(queue.topic) ? 0 : reconsumeTimes);
   }
 
-  /** All fields as a plain object, for logs, JSON and copies. */
+  /** Undefined in a copy that has this prototype. */
+  get [ownAttempt](): number | undefined {
+    return #attempt in this ? this.#attempt : undefined;
+  }
+
+  /** The way to a plain object that releases 0.1.0 and 0.2.0 documented. */
   toJSON(): ReceivedMessage {
-    return {
-      messageId: this.messageId,
-      offsetMessageId: this.offsetMessageId,
-      topic: this.topic,
-      body: this.body,
-      tags: this.tags,
-      keys: this.keys,
-      properties: this.properties,
-      flag: this.flag,
-      sysFlag: this.sysFlag,
-      queue: this.queue,
-      queueOffset: this.queueOffset,
-      physicalOffset: this.physicalOffset,
-      storeSize: this.storeSize,
-      bornTimestamp: this.bornTimestamp,
-      bornHost: this.bornHost,
-      storeTimestamp: this.storeTimestamp,
-      storeHost: this.storeHost,
-      reconsumeTimes: this.reconsumeTimes,
-      transactionId: this.transactionId,
-    };
+    return { ...this };
   }
+}
 
-  [inspect.custom](): ReceivedMessage {
-    return this.toJSON();
-  }
-
-  private copyProperties(): Map<string, string> {
-    const properties = new Map(this.message.properties);
-    if (this.bounds === undefined) return properties;
-    properties.set(PropertyName.MIN_OFFSET, String(this.bounds.minOffset));
-    return properties.set(PropertyName.MAX_OFFSET, String(this.bounds.maxOffset));
-  }
+/** A copy: when the message is handed back, it has the original properties, whatever the listener changed. */
+function copyProperties(message: MessageExt, bounds: PulledMessage['bounds']): Map<string, string> {
+  const properties = message instanceof InspectedRecord ? message.copyProperties() : new Map(message.properties);
+  if (bounds === undefined) return properties;
+  return properties.set(PropertyName.MIN_OFFSET, String(bounds.minOffset)).set(PropertyName.MAX_OFFSET, String(bounds.maxOffset));
 }

@@ -1,7 +1,6 @@
 import { PropertyName, replyTopic } from '../../protocol/index.js';
 import { InvalidInput } from '../errors.js';
 import type { OutgoingMessage, ReceivedMessage, ReplyAddress } from '../message-types.js';
-import { hasProperty } from '../received-message.js';
 
 /** Value of MSG_TYPE. As Java: MixAll.REPLY_MESSAGE_FLAG. */
 const REPLY = 'reply';
@@ -28,12 +27,9 @@ export function replyProperties({ correlationId, clientId, ttl }: ReplyAddress):
 }
 
 /** Whether the message is a request, so that its sender expects a reply. */
-export function expectsReply(message: Pick<ReceivedMessage, 'properties'>): boolean {
-  // Frameworks call this for every message. The first property is nearly always missing.
+export function expectsReply({ properties }: Pick<ReceivedMessage, 'properties'>): boolean {
   return (
-    hasProperty(message, PropertyName.CORRELATION_ID) &&
-    hasProperty(message, PropertyName.REPLY_TO_CLIENT) &&
-    hasProperty(message, PropertyName.CLUSTER)
+    properties.has(PropertyName.CORRELATION_ID) && properties.has(PropertyName.REPLY_TO_CLIENT) && properties.has(PropertyName.CLUSTER)
   );
 }
 

@@ -49,7 +49,7 @@ export function parseIp(text: string): Buffer | undefined {
 
 /** Prints IPv6 in Java's full form: eight groups without `::`. */
 export function formatIp(ip: Buffer): string {
-  if (ip.length === 4) return ip.join('.');
+  if (ip.length === 4) return `${ip[0]}.${ip[1]}.${ip[2]}.${ip[3]}`;
   const groups: string[] = [];
   for (let at = 0; at + 1 < ip.length; at += 2) groups.push(ip.readUInt16BE(at).toString(16));
   return groups.join(':');

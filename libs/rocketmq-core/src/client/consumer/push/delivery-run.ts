@@ -1,6 +1,3 @@
-import type { MessageQueue } from '../../../protocol/index.js';
-import type { ConsumeContext, ReceivedMessage } from '../../message-types.js';
-import { attemptOf } from '../../received-message.js';
 import type { DeliveryShare } from './delivery-shares.js';
 import type { CachedMessage, ProcessQueue } from './process-queue.js';
 
@@ -34,26 +31,5 @@ export class DeliveryRun {
   abort(reason: Error): void {
     this.abortReason ??= reason;
     this.controller?.abort(this.abortReason);
-  }
-}
-
-export class DeliveryContext implements ConsumeContext {
-  constructor(
-    readonly group: string,
-    readonly queue: MessageQueue,
-    private readonly first: ReceivedMessage,
-    private readonly run: DeliveryRun,
-  ) {}
-
-  get attempt(): number {
-    return attemptOf(this.first);
-  }
-
-  get signal(): AbortSignal {
-    return this.run.signal;
-  }
-
-  toJSON(): ConsumeContext {
-    return { group: this.group, queue: this.queue, attempt: this.attempt, signal: this.signal };
   }
 }

@@ -1,10 +1,9 @@
 import { isPromise, messageOf } from '../../../base/index.js';
-import { lazyObject } from '../../lazy-object.js';
 import { queueText } from '../../message-queues.js';
 import type { BatchResult, ReceivedMessage } from '../../message-types.js';
 import { attemptOf, messageIdOf, receivedMessage } from '../../received-message.js';
 import type { DeliveryParts } from './delivery.js';
-import { DeliveryContext, type DeliveryRun } from './delivery-run.js';
+import type { DeliveryRun } from './delivery-run.js';
 import type { CachedMessage } from './process-queue.js';
 import { type Verdict, type Verdicts, verdictsOf } from './verdicts.js';
 
@@ -29,7 +28,14 @@ export function callListener(parts: ListenerCallParts, run: DeliveryRun): Verdic
   const messages = read(run, parts);
   const [first] = messages.received;
   if (first === undefined) return run.messages.map(() => RETRY);
-  const context = lazyObject(new DeliveryContext(parts.group, run.processQueue.queue, first, run));
+  const context = {
+    group: parts.group,
+    queue: run.processQueue.queue,
+    attempt: attemptOf(first),
+    get signal() {
+      return run.signal;
+    },
+  };
   try {
     const result = parts.listener(messages.received, context);
     if (!isPromise(result)) return ended(parts, messages, result);
