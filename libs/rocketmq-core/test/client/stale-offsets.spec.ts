@@ -1,7 +1,13 @@
 import { cpSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { DeleteTopicInBroker, InvokeBrokerToResetOffset, ResponseCode, UpdateConsumerOffset } from '../../src/protocol/index.js';
+import {
+  DeleteTopicInBroker,
+  InvokeBrokerToResetOffset,
+  QueryConsumerOffset,
+  ResponseCode,
+  UpdateConsumerOffset,
+} from '../../src/protocol/index.js';
 import { PullFlag } from '../../src/broker/pulling/pull-admission.js';
 import { PLAIN_PULL } from '../../testing/pull-fields.js';
 import { BrokerFixture, subscriptionTo, type TestClient } from '../broker/broker-fixture.js';
@@ -75,6 +81,37 @@ describe('an offset that a consumer has kept from messages that are gone', () =>
     }
   });
 
+  describe('from a topic that was made again while the consumer had no connection', () => {
+    let returned: TestClient;
+    beforeEach(async () => {
+      await admin.call(DeleteTopicInBroker, { topic: 'T' });
+      await send(8);
+      await fixture.stop();
+      await fixture.start();
+      returned = fixture.client('returned');
+    });
+
+    it('is set to 0, also when it was committed before the first heartbeat', async () => {
+      await commit(returned, 5);
+      await returned.subscribe('G', subscriptionTo('T'));
+      expect(await pullWithCommit(5, returned)).toMatchObject(movedTo(0));
+      await returned.pull('T', 0);
+      expect(await returned.pull('T', 5)).toMatchObject({ code: ResponseCode.SUCCESS });
+    });
+
+    it('leads to the offset that others have committed in the new topic', async () => {
+      await commit(admin, 3);
+      await returned.subscribe('G', subscriptionTo('T'));
+      expect(await pullWithCommit(5, returned)).toMatchObject(movedTo(3));
+    });
+
+    it('is not mistaken for the start of a new group at the end', async () => {
+      await returned.subscribe('G', subscriptionTo('T'));
+      await returned.call(QueryConsumerOffset, { consumerGroup: 'G', topic: 'T', queueId: 0, setZeroIfNotFound: false });
+      expect(await pullWithCommit(8, returned)).toMatchObject({ code: ResponseCode.PULL_NOT_FOUND });
+    });
+  });
+
   it('leads to the committed offset after a backup was restored, even when the queue has grown beyond it', async () => {
     const backup = join(folder, 'backup');
     await commit(consumer, 4);
@@ -110,7 +147,7 @@ describe('a consumer that runs while its topic is deleted and made again', () =>
       for (const body of bodies) await producer.send({ topic: 'T', body });
     };
     await make(names('old', 5));
-    return { client, makeAgain: () => topics.delete('T').then(() => make(names('new', 8))) };
+    return { client, producer, makeAgain: () => topics.delete('T').then(() => make(names('new', 8))) };
   }
 
   it.each(['CLUSTERING', 'BROADCASTING'] as const)('gets every new message with %s', async (messageModel) => {
@@ -122,6 +159,30 @@ describe('a consumer that runs while its topic is deleted and made again', () =>
     await inbox.until(5);
     await makeAgain();
     expect((await inbox.until(13)).slice(5).sort()).toEqual(names('new', 8));
+  });
+
+  it('gets every new message once when it broadcasts and was stopped meanwhile', async () => {
+    const { client, producer, makeAgain } = await setUp();
+    const consumeUpTo = async (last: string) => {
+      const inbox = new Inbox<string>();
+      const consumer = client.pushConsumer({
+        group: 'G',
+        subscriptions: new Map([['T', '*']]),
+        messageModel: 'BROADCASTING',
+        consumeFromWhere: 'CONSUME_FROM_FIRST_OFFSET',
+        localOffsetStoreDir: folder,
+        onMessage: ({ body }) => inbox.add(body.toString()),
+      });
+      await consumer.start();
+      while (!inbox.items.includes(last)) await inbox.until(inbox.items.length + 1);
+      await consumer.shutdown();
+      return inbox.items.sort();
+    };
+    await consumeUpTo('old4');
+    await makeAgain();
+    expect(await consumeUpTo('new7')).toEqual(names('new', 8));
+    await producer.send({ topic: 'T', body: 'later' });
+    expect(await consumeUpTo('later')).toEqual(['later']);
   });
 
   it('gets every new message when it polls', async () => {

@@ -7,7 +7,7 @@ import { positionsOf, type OffsetTable, type QueuePosition } from '../tables/off
 import { positionInQueue } from '../tables/position-in-queue.js';
 
 export interface GroupPositionsOptions {
-  readonly store: Pick<MessageStore, 'minQueueOffset' | 'maxQueueOffset' | 'nextQueueOffset'>;
+  readonly store: Pick<MessageStore, 'minQueueOffset' | 'maxQueueOffset' | 'nextQueueOffset' | 'deletedBefore'>;
   readonly offsets: OffsetTable;
   readonly consumers: Pick<ConsumerTable, 'find'>;
   /** Whether a slave is connected, from which consumers may have read what this broker has not sent them. */
@@ -18,7 +18,7 @@ export interface GroupPositionsOptions {
 const keyOf = ({ group, topic, queueId }: QueuePosition): string => `${topic}@${group}@${queueId}`;
 
 /**
- * Recognises at a master the offsets that consumers have kept from messages that are gone: from a deleted topic, or from the end of a log that
+ * Recognises the offsets that consumers have kept from messages that are gone: from a deleted topic, or from the end of a log that
  * a power failure or a restored backup has taken. Other messages get those offsets, and the consumer would skip them.
  *
  * Invariant: a correction leads to the committed offset of the group, or to the start of the queue. It never passes a stored message.
@@ -28,6 +28,12 @@ export class GroupPositions {
   private readonly deleted = new WeakMap<Peer, Set<string>>();
   /** The end of each queue at the start of this master, until the group pulls there. */
   private readonly inheritedEnds = new Map<string, number>();
+  /** By connection, in topics that were made again: the queues in which its consumer has pulled at an accepted offset. */
+  private readonly accepted = new WeakMap<Peer, Set<string>>();
+  /** By connection, in such topics: the offsets that it replaced before a heartbeat showed it to be a consumer. */
+  private readonly replaced = new WeakMap<Peer, Map<string, number>>();
+  /** The queues of such topics in which a group without an offset was left to choose its start. */
+  private readonly starting = new Set<string>();
   private isMaster = false;
 
   constructor(private readonly options: GroupPositionsOptions) {}
@@ -60,6 +66,7 @@ export class GroupPositions {
       return [...members].map(({ peer }) => ({ peer, key: keyOf(position) }));
     });
     return () => {
+      for (const key of this.starting) if (key.startsWith(`${topic}@`)) this.starting.delete(key);
       for (const { peer, key } of readers) this.deleted.set(peer, (this.deleted.get(peer) ?? new Set<string>()).add(key));
     };
   }
@@ -71,7 +78,9 @@ export class GroupPositions {
 
   /** @returns where the consumer has to continue; undefined when it may pull at this offset */
   correctPull(peer: Peer, position: QueuePosition, queueOffset: number): number | undefined {
+    this.takeBackCommit(peer, position);
     if (this.isStale(peer, position, queueOffset)) return this.resumeOffset(position);
+    if (this.isMadeAgain(position)) this.accepted.set(peer, (this.accepted.get(peer) ?? new Set<string>()).add(keyOf(position)));
     this.deleted.get(peer)?.delete(keyOf(position));
     if (this.inheritedEnds.size > 0) this.inheritedEnds.delete(keyOf(position));
     return undefined;
@@ -79,10 +88,29 @@ export class GroupPositions {
 
   /** A stale commit of a consumer would replace the offset that it has to return to. An administrator may store any offset. */
   acceptsCommit(peer: Peer, position: QueuePosition, queueOffset: number): boolean {
-    return this.options.consumers.find(position.group)?.members.has(peer.id) !== true || !this.isStale(peer, position, queueOffset);
+    if (this.options.consumers.find(position.group)?.members.has(peer.id) === true) return !this.isStale(peer, position, queueOffset);
+    if (this.isUnchecked(peer, position) && queueOffset > this.resumeOffset(position)) {
+      const replaced = this.replaced.get(peer) ?? new Map<string, number>();
+      this.replaced.set(peer, replaced.set(keyOf(position), replaced.get(keyOf(position)) ?? this.resumeOffset(position)));
+    }
+    return true;
+  }
+
+  /** A consumer has learnt that its group has no offset. It may then start anywhere in the queue. */
+  noteStart(position: QueuePosition): void {
+    if (this.isMadeAgain(position) && this.options.consumers.find(position.group) !== undefined) this.starting.add(keyOf(position));
+  }
+
+  private takeBackCommit(peer: Peer, position: QueuePosition): void {
+    const replaced = this.replaced.get(peer);
+    const offset = replaced?.get(keyOf(position));
+    if (offset === undefined) return;
+    replaced?.delete(keyOf(position));
+    if (this.sharesOffsets(position)) this.options.offsets.commit(position, offset);
   }
 
   private isStale(peer: Peer, position: QueuePosition, queueOffset: number): boolean {
+    if (this.isUnchecked(peer, position) && this.sharesOffsets(position) && queueOffset > this.resumeOffset(position)) return true;
     if (!this.isMaster) return false;
     const { store } = this.options;
     const { topic, queueId } = position;
@@ -92,12 +120,29 @@ export class GroupPositions {
     return isUnexplained && queueOffset > this.resumeOffset(position);
   }
 
-  /** Only push consumers that share their offsets cannot have got there by themselves: the others seek. */
+  /** Whether the connection may bring an offset from before a deletion of the topic, which it has not seen. */
+  private isUnchecked(peer: Peer, position: QueuePosition): boolean {
+    if (!this.isMadeAgain(position) || this.accepted.get(peer)?.has(keyOf(position)) === true) return false;
+    const committed = this.options.offsets.query(position);
+    if (committed < 0) return !this.starting.has(keyOf(position));
+    // A consumer that its master sends to a slave is always ahead of the offset there.
+    return this.isMaster || committed === 0;
+  }
+
+  private isMadeAgain({ topic }: QueuePosition): boolean {
+    return this.options.store.deletedBefore(topic) !== undefined;
+  }
+
   private isBeyondInheritedEnd(position: QueuePosition, queueOffset: number): boolean {
     if (this.inheritedEnds.size === 0 || queueOffset <= (this.inheritedEnds.get(keyOf(position)) ?? Infinity)) return false;
-    const { consumers, offsets, hasSlave } = this.options;
-    const { consumeType, messageModel } = consumers.find(position.group) ?? {};
-    return consumeType === 'CONSUME_PASSIVELY' && messageModel === 'CLUSTERING' && offsets.query(position) >= 0 && !hasSlave();
+    const { offsets, hasSlave } = this.options;
+    return this.sharesOffsets(position) && offsets.query(position) >= 0 && !hasSlave();
+  }
+
+  /** Only push consumers that share their offsets cannot pass that of their group by themselves: the others seek. */
+  private sharesOffsets({ group }: QueuePosition): boolean {
+    const { consumeType, messageModel } = this.options.consumers.find(group) ?? {};
+    return consumeType === 'CONSUME_PASSIVELY' && messageModel === 'CLUSTERING';
   }
 
   private resumeOffset(position: QueuePosition): number {

@@ -38,7 +38,7 @@ export function pullReply(
   outcome: GetOutcome,
   queueOffset: number,
   { topic, group }: { readonly topic: TopicConfig; readonly group: SubscriptionGroupConfig },
-  suggestWhichBrokerId: number,
+  { suggestWhichBrokerId, deletedBefore }: { readonly suggestWhichBrokerId: number; readonly deletedBefore?: number | undefined },
 ): Reply<typeof PullMessage> {
   const header = {
     suggestWhichBrokerId,
@@ -47,6 +47,7 @@ export function pullReply(
     maxOffset: outcome.maxOffset,
     topicSysFlag: topic.topicSysFlag,
     groupSysFlag: group.groupSysFlag,
+    deletedBefore,
   };
   const body = outcome.status === 'found' ? outcome.records : undefined;
   return { code: codes[outcome.status](queueOffset), remark: remarks[outcome.status], header, body, release: outcome.release };

@@ -64,15 +64,17 @@ export const consumingRequests = {
     QueryConsumerOffset,
     'consumerManage',
     anyBroker,
-    async ({ header }, { offsets, store, topics, firstMessageInMemory }) => {
+    async ({ header }, { offsets, positions, store, topics, firstMessageInMemory }) => {
       const topic = need(header, 'topic');
       const queueId = need(header, 'queueId');
-      const committed = offsets.query({ group: need(header, 'consumerGroup'), topic, queueId });
+      const position = { group: need(header, 'consumerGroup'), topic, queueId };
+      const committed = offsets.query(position);
       if (committed >= 0) return { code: ResponseCode.SUCCESS, header: { offset: committed } };
       const { readQueueNums = 0 } = topics.find(topic) ?? {};
       const isEmpty = () => queueId >= 0 && queueId < readQueueNums && store.maxQueueOffset(topic, queueId) <= 0;
       const isYoung = async () => store.minQueueOffset(topic, queueId) <= 0 && (isEmpty() || (await firstMessageInMemory(topic, queueId)));
       if (header.setZeroIfNotFound !== false && (await isYoung())) return { code: ResponseCode.SUCCESS, header: { offset: 0 } };
+      if (queueId >= 0 && queueId < readQueueNums) positions.noteStart(position);
       return { code: ResponseCode.QUERY_NOT_FOUND, remark: 'Not found, maybe this group consumer boot first' };
     },
   ),

@@ -25,7 +25,13 @@ const nothing: GetOutcome = {
 function setUp(peer = {}) {
   const offsets = new OffsetTable(() => 0);
   const read = deferred<GetOutcome>();
-  const store = { get: () => read.promise, minQueueOffset: () => 0, maxQueueOffset: () => 100, nextQueueOffset: () => 100 };
+  const store = {
+    get: () => read.promise,
+    minQueueOffset: () => 0,
+    maxQueueOffset: () => 100,
+    nextQueueOffset: () => 100,
+    deletedBefore: () => undefined,
+  };
   const handler = pullMessage({
     store,
     admit: () =>

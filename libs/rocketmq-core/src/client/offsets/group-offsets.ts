@@ -1,5 +1,15 @@
 import type { MessageQueue } from '../../protocol/index.js';
 
+/** What the answer to a pull shows of the log. */
+export interface PulledLog {
+  /** The messages of the topic before this physical offset are deleted; 0 when the broker names no deletion. */
+  readonly deletedBefore: number;
+  /** Of the last pulled message; 0 without one. */
+  readonly physicalOffset: number;
+  /** Whether the pull began at the oldest message of the queue. */
+  readonly isFromStart: boolean;
+}
+
 /** The offsets of a group: those that this process knows, and those that are stored at the brokers or in a file. */
 export interface GroupOffsets {
   /** Loads the stored offsets. @throws Corruption when they cannot be read */
@@ -23,4 +33,6 @@ export interface GroupOffsets {
   /** As `commit`, but fails when the offset is not stored. @throws OperationFailed */
   store(queue: MessageQueue): Promise<void>;
   commitAll(): Promise<void>;
+  /** For offsets that no broker can check. @returns false when the pull offset stems from a deleted topic of the same name */
+  readonly acceptsPull?: ((queue: MessageQueue, pulled: PulledLog) => boolean) | undefined;
 }

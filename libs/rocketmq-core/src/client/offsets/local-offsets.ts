@@ -3,10 +3,11 @@ import { type MessageQueue, OffsetSerializeWrapper } from '../../protocol/index.
 import { type FileSystem, JsonFile, type Logger } from '../../runtime/index.js';
 import { queueKey } from '../message-queues.js';
 import type { Namespace } from '../namespace/namespace.js';
-import type { GroupOffsets } from './group-offsets.js';
+import type { GroupOffsets, PulledLog } from './group-offsets.js';
 import { OffsetTable } from './offset-table.js';
 
-type Rows = readonly (readonly [MessageQueue, number])[];
+type Row = readonly [MessageQueue, number];
+type Rows = readonly Row[];
 
 const renamed = (rows: Rows, rename: (topic: string) => string): Rows =>
   rows.map(([queue, offset]) => [{ ...queue, topic: rename(queue.topic) }, offset]);
@@ -17,8 +18,9 @@ const renamed = (rows: Rows, rename: (topic: string) => string): Rows =>
  * The file also keeps the offsets of queues that are not consumed now: they may belong to a broker that is only away for a while.
  */
 export class LocalOffsets extends OffsetTable implements GroupOffsets {
-  private readonly stored = new Map<string, readonly [MessageQueue, number]>();
-  private readonly file: JsonFile<Rows>;
+  private readonly stored = new Map<string, Row>();
+  private readonly physicalOffsets = new Map<string, Row>();
+  private readonly file: JsonFile<OffsetSerializeWrapper>;
 
   constructor(
     files: FileSystem,
@@ -28,16 +30,29 @@ export class LocalOffsets extends OffsetTable implements GroupOffsets {
     private readonly namespace?: Namespace,
   ) {
     super();
-    const parse = (text: string) => renamed(OffsetSerializeWrapper.decode(text).offsetTable, (topic) => namespace?.remove(topic) ?? topic);
-    this.file = new JsonFile({ files, path, parse });
+    this.file = new JsonFile({ files, path, parse: (text) => OffsetSerializeWrapper.decode(text) });
   }
 
   load(): Promise<void> {
     return new Promise((resolve) => {
-      this.stored.clear();
-      for (const row of this.file.load() ?? []) this.stored.set(queueKey(row[0]), row);
+      const fill = (table: Map<string, Row>, rows: Rows = []) => {
+        table.clear();
+        for (const row of renamed(rows, (topic) => this.namespace?.remove(topic) ?? topic)) table.set(queueKey(row[0]), row);
+      };
+      const content = this.file.load();
+      fill(this.stored, content?.offsetTable);
+      fill(this.physicalOffsets, content?.physicalOffsetTable);
       resolve();
     });
+  }
+
+  acceptsPull(queue: MessageQueue, { deletedBefore, physicalOffset, isFromStart }: PulledLog): boolean {
+    const key = queueKey(queue);
+    const known = this.physicalOffsets.get(key)?.[1] ?? deletedBefore;
+    // The old value stays until the consumer has returned to the start, or a crash could leave the old offset with the new value.
+    if (known < deletedBefore && !isFromStart) return false;
+    this.physicalOffsets.set(key, [queue, physicalOffset || Math.max(known, deletedBefore)]);
+    return true;
   }
 
   fetch(queue: MessageQueue): Promise<number | undefined> {
@@ -69,9 +84,11 @@ export class LocalOffsets extends OffsetTable implements GroupOffsets {
   }
 
   private async save(): Promise<void> {
-    const offsetTable = renamed([...this.stored.values()], (topic) => this.namespace?.add(topic) ?? topic);
-    const bytes = OffsetSerializeWrapper.encode({ offsetTable }, { pretty: true });
-    await this.file.save(bytes.toString());
+    const rowsOf = (table: Map<string, Row>) => renamed([...table.values()], (topic) => this.namespace?.add(topic) ?? topic);
+    const physicalOffsetTable = this.physicalOffsets.size === 0 ? undefined : rowsOf(this.physicalOffsets);
+    await this.file.save(
+      OffsetSerializeWrapper.encode({ offsetTable: rowsOf(this.stored), physicalOffsetTable }, { pretty: true }).toString(),
+    );
   }
 
   private warn(error: unknown): void {

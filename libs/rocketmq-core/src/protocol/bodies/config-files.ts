@@ -44,7 +44,11 @@ export const LmqConsumerOffset = defineBody('LmqConsumerOffset', {
 export type LmqConsumerOffset = BodyOf<typeof LmqConsumerOffset>;
 
 /** offsets.json of a broadcasting client. */
-export const OffsetSerializeWrapper = defineBody('OffsetSerializeWrapper', { offsetTable: always(queueMap(offset), []) });
+export const OffsetSerializeWrapper = defineBody('OffsetSerializeWrapper', {
+  offsetTable: always(queueMap(offset), []),
+  /** Not in Java. For each queue, a physical offset at which its topic was the one that the consumer has read. */
+  physicalOffsetTable: maybe(queueMap(offset)),
+});
 export type OffsetSerializeWrapper = BodyOf<typeof OffsetSerializeWrapper>;
 
 // As Java: TransactionMetrics.Metric and TimerMetrics.Metric.

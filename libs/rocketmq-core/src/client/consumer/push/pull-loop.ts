@@ -2,10 +2,10 @@ import { messageOf } from '../../../base/index.js';
 import { MASTER_ID, ResponseCode } from '../../../protocol/index.js';
 import { type Clock, detached, type Logger, type Timer } from '../../../runtime/index.js';
 import { unknownBroker } from '../../errors.js';
-import type { BrokerCalls } from '../../instance/calls.js';
+import type { BrokerCalls, PullAnswer } from '../../instance/calls.js';
 import type { RouteFinder } from '../../instance/route-finder.js';
 import { queueText } from '../../message-queues.js';
-import type { RemoteOffsets } from '../../offsets/remote-offsets.js';
+import type { GroupOffsets } from '../../offsets/group-offsets.js';
 import type { Attempts } from '../../problems/problem-table.js';
 import { PULL_TIMEOUT_MS, pullHeader, type PullOutcome, pullOutcome, refusedPull } from '../pull.js';
 import { type CacheLimits, exceededLimit } from '../pull-limits.js';
@@ -30,7 +30,7 @@ export interface PullLoopParts {
   readonly calls: Pick<BrokerCalls, 'pull'>;
   readonly table: ReplicaAddresses;
   readonly routes: Pick<RouteFinder, 'refresh'>;
-  readonly offsets: Pick<RemoteOffsets, 'read' | 'advance'>;
+  readonly offsets: Pick<GroupOffsets, 'read' | 'advance' | 'acceptsPull'>;
   readonly deliver: (messages: readonly CachedMessage[]) => void;
   /** The broker does not have the offset to pull from and named another one. The loop has ended. */
   readonly offsetMoved: (nextOffset: number) => void;
@@ -135,7 +135,16 @@ export class PullLoop {
     });
     const answer = await parts.calls.pull(broker.address, header, { timeoutMs: PULL_TIMEOUT_MS, signal: this.ending.signal });
     if (this.isStopped() || parts.processQueue.dropped) return 'ended';
-    return this.apply(pullOutcome(answer, subscription, nextOffset), broker.address);
+    return this.apply(this.checked(pullOutcome(answer, subscription, nextOffset), answer), broker.address);
+  }
+
+  /** Leads to the start of the queue when the topic was made again since the last pull. */
+  private checked(outcome: PullOutcome, { header: { deletedBefore = 0, minOffset = 0 } }: PullAnswer): PullOutcome {
+    const { offsets, processQueue } = this.parts;
+    if (offsets.acceptsPull === undefined || outcome.kind === 'refused' || outcome.kind === 'moved') return outcome;
+    const physicalOffset = outcome.kind === 'found' ? (outcome.messages.at(-1)?.physicalOffset ?? 0) : 0;
+    const pulled = { deletedBefore, physicalOffset, isFromStart: this.nextOffset <= minOffset };
+    return offsets.acceptsPull(processQueue.queue, pulled) ? outcome : { kind: 'moved', nextOffset: minOffset };
   }
 
   private apply(outcome: PullOutcome, address: string): Pause {

@@ -444,10 +444,7 @@ export class PushConsumer implements GroupConsumer {
       calls: this.consumeFigures.measuredPulls(this.parts.calls, queue),
       table,
       routes,
-      offsets: {
-        read: (one: MessageQueue) => committable(one),
-        advance: (one: MessageQueue, offset: number) => offsets.advance(one, offset),
-      },
+      offsets: { read: committable, advance: offsets.advance.bind(offsets), acceptsPull: offsets.acceptsPull?.bind(offsets) },
       deliver: (messages: readonly CachedMessage[]) => {
         this.consumeFigures.pulled(queue.topic, messages.length);
         this.consumption.delivery.submit(processQueue, messages);
