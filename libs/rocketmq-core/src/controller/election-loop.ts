@@ -3,7 +3,7 @@ import { type Clock, type Logger, Loop } from '../runtime/index.js';
 import type { Coordinator } from './coordinator.js';
 import type { RaftLoop } from './group/raft-loop.js';
 import type { ReplicaSets } from './group/state-file.js';
-import { elect, withConfirmOffset } from './sets/election.js';
+import { elect, withConfirmOffset, withLoneEnd } from './sets/election.js';
 import type { HeartbeatTable } from './sets/heartbeat-table.js';
 
 export interface ElectionLoopOptions {
@@ -34,7 +34,7 @@ export function electionLoop({ coordinator, register, heartbeats, periodMs, cloc
       await coordinator.changeAll(elect);
       if (nowMs - savedMs < CONFIRM_PERIOD_MS) return;
       savedMs = nowMs;
-      await coordinator.changeAll(withConfirmOffset);
+      await coordinator.changeAll((set, liveness) => withLoneEnd(withConfirmOffset(set, liveness), liveness));
     } catch (error) {
       // The lead was lost meanwhile, and the next leader elects.
       if (!isRequestRejected(error)) throw error;

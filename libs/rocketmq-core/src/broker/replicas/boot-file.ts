@@ -15,7 +15,7 @@ export function systemBootId(files: FileSystem, clock: Clock): string {
  * may have such bytes, the file `replicaBootId` names the boot of the machine. Under another boot they are lost.
  */
 export class BootFile {
-  readonly path: string;
+  private readonly path: string;
   private saved: string | undefined;
 
   constructor(

@@ -37,6 +37,8 @@ export interface Heartbeat {
   readonly heartbeatTimeoutMills: number;
 }
 
+type IncompleteLog = Pick<Heartbeat, 'epoch' | 'maxOffset'> & { readonly incompleteId: number };
+
 export interface ControllerClientOptions {
   readonly client: Pick<RemotingClient, 'invoke'>;
   /** Not `client`, which closes a connection when a call times out: a controller takes the end of this connection for the broker's death. */
@@ -139,8 +141,8 @@ export class ControllerClient {
     }
   }
 
-  private async election(brokerId: number, designateElect: boolean, more: object = {}): Promise<boolean> {
-    const { code } = await this.call(ControllerElectMaster, { ...this.stamped(), brokerId, designateElect, ...more });
+  private async election(brokerId: number, designateElect: boolean, incomplete?: IncompleteLog): Promise<boolean> {
+    const { code } = await this.call(ControllerElectMaster, { ...this.stamped(), brokerId, designateElect, ...incomplete });
     return code === ResponseCode.SUCCESS;
   }
 

@@ -28,7 +28,7 @@ export class ElectedMasterLoop implements MasterLink {
   ) {
     const { config, store, clock, logger } = parts;
     const { brokerId: masterId, view, epochs } = election;
-    const inherited = { agreed: view.set, inheritedEnd: store.maxPhysicalOffset, isSuccessor: epochs.lastEpoch > 0 };
+    const inherited = { agreed: view.set, inheritedEnd: store.maxPhysicalOffset, isSuccessor: this.isSuccessor };
     const keeper = (this.keeper = new SetKeeper({ masterId, ...inherited, settings: config }));
     this.loggedMembers = keeper.members;
     this.lockCopies = new LockCopy(parts, () => keeper.members.filter((id) => id !== masterId));
@@ -64,9 +64,14 @@ export class ElectedMasterLoop implements MasterLink {
     return this.state === 'leading' ? this.keeper.loneSetEpoch : undefined;
   }
 
-  get isNewSet(): boolean {
+  /** Whether the set has had a master before this one. */
+  private get isSuccessor(): boolean {
+    return this.election.view.masterEpoch > 1;
+  }
+
+  get awaitsFirstSlave(): boolean {
     const { keeper } = this;
-    return this.election.view.masterEpoch === 1 && keeper.isAlone && !keeper.acceptsWrites && !this.port.hasConnections;
+    return !this.isSuccessor && keeper.isAlone && !keeper.acceptsWrites && !this.port.hasConnections;
   }
 
   /** Whether this master cannot write, while the other members are enough to go on. */

@@ -28,6 +28,7 @@ import {
   encodeConsumerOffsetSerializeWrapper,
 } from '../../protocol/index.js';
 import { offsetBody, type QueuePosition } from '../tables/offset-table.js';
+import { queueCountOf } from '../tables/topic-table.js';
 import { invokeBrokerToResetOffset } from './reset-offset.js';
 import { serve, serveWith, type RequestParts, type Requests } from './serve.js';
 import { anyBroker, offsetChange } from './served-by.js';
@@ -94,7 +95,7 @@ export const consumingRequests = {
       if (topicConfig === undefined) throw new RequestRejected(ResponseCode.TOPIC_NOT_EXIST, `Topic ${topic} not exist!`);
       const { queueId, commitOffset } = header;
       // Java takes any queue id; each would stay in the table and its file for good.
-      if (queueId === undefined || queueId < 0 || queueId >= Math.max(topicConfig.readQueueNums, topicConfig.writeQueueNums)) {
+      if (queueId === undefined || queueId < 0 || queueId >= queueCountOf(topicConfig)) {
         throw new RequestRejected(ResponseCode.INVALID_PARAMETER, `topic[${topic}] has no queue ${String(queueId)}`);
       }
       if (commitOffset === undefined || commitOffset < 0) {

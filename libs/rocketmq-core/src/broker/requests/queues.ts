@@ -15,6 +15,7 @@ import {
   type ConsumeQueueData,
 } from '../../protocol/index.js';
 import { isMaster } from '../config/broker-config.js';
+import { queueCountOf } from '../tables/topic-table.js';
 import { decodeRequestBody } from './request-body.js';
 import { partly, serve, type RequestParts, type Requests } from './serve.js';
 import { anyBroker } from './served-by.js';
@@ -98,8 +99,4 @@ function subscriptionOf(consumers: RequestParts['consumers'], group: string, top
   const subscriptionData = consumers.subscription(group, topic);
   if (subscriptionData === undefined) return { filterData: `${group}@${topic} is not online!` };
   return { subscriptionData, filterData: 'null' };
-}
-
-function queueCountOf({ readQueueNums = 0, writeQueueNums = 0 } = {}): number {
-  return Math.max(readQueueNums, writeQueueNums);
 }

@@ -16,7 +16,7 @@ import type { ConsumerTable } from '../clients/consumer-table.js';
 import type { HeldPulls } from '../pulling/held-pulls.js';
 import type { GroupTable } from '../tables/group-table.js';
 import type { OffsetTable } from '../tables/offset-table.js';
-import type { TopicTable } from '../tables/topic-table.js';
+import { type TopicTable, queueCountOf } from '../tables/topic-table.js';
 
 export interface ResetOffsetOptions {
   readonly topics: Pick<TopicTable, 'find'>;
@@ -79,7 +79,7 @@ async function targetsOf(request: ResetRequest, options: ResetOffsetOptions): Pr
   const ids = queueId >= 0 ? [queueId] : [...Array(topicConfig.readQueueNums).keys()];
   if (ids.length === 0) throw new RequestRejected(ResponseCode.SYSTEM_ERROR, 'No queues to reset.');
   // Java takes any queue id; each would stay in the table and its file for good.
-  if (queueId >= Math.max(topicConfig.readQueueNums, topicConfig.writeQueueNums)) {
+  if (queueId >= queueCountOf(topicConfig)) {
     throw new RequestRejected(ResponseCode.INVALID_PARAMETER, `topic[${topic}] has no queue ${queueId}`);
   }
   const targetOf = queueId >= 0 ? offsetInOneQueue : offsetAtTime;

@@ -38,7 +38,7 @@ export interface MasterLink {
   /** Controller mode: whether slaves that do not follow this master may replace it. */
   readonly isCutOff?: boolean;
   /** Controller mode: whether the set waits for its first slave, which will copy the tables before it joins. */
-  readonly isNewSet?: boolean;
+  readonly awaitsFirstSlave?: boolean;
   /** Runs before the first append. @returns the bound port */
   start(port: number): Promise<{ readonly port: number }>;
   /** For a master that acknowledges before its slaves have a record: resolves when they have all, at the latest with `stop`. */

@@ -46,7 +46,7 @@ export class MasterRole implements Role {
   /** Until its first slave connects, a master takes changes like a single broker, so that a new set can be prepared. */
   private get awaitsSlaves(): boolean {
     const { role } = this.parts.store;
-    return role === 'elected-master' ? this.link?.isNewSet !== true : role === 'sync-master' && this.roleFile.role !== undefined;
+    return role === 'elected-master' ? this.link?.awaitsFirstSlave !== true : role === 'sync-master' && this.roleFile.role !== undefined;
   }
 
   get lockCopies(): LockCopies | undefined {

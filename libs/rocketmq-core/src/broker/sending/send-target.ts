@@ -12,7 +12,7 @@ import {
   type TopicConfig,
 } from '../../protocol/index.js';
 import type { Clock, Random } from '../../runtime/index.js';
-import type { TopicTable } from '../tables/topic-table.js';
+import { type TopicTable, queueCountOf } from '../tables/topic-table.js';
 
 export type SendHeader = Received<(typeof SendMessage)['request']>;
 
@@ -71,7 +71,7 @@ export function sendTargetFinder({ topics, retryTopicOf, clock, random, settings
 }
 
 function queueOf(topic: TopicConfig, wanted: number, random: Random): number {
-  if (wanted >= Math.max(topic.writeQueueNums, topic.readQueueNums) || (wanted < 0 && topic.writeQueueNums < 1)) {
+  if (wanted >= queueCountOf(topic) || (wanted < 0 && topic.writeQueueNums < 1)) {
     throw new RequestRejected(
       ResponseCode.INVALID_PARAMETER,
       `queueId[${wanted}] is illegal: topic[${topic.topicName}] has ${topic.writeQueueNums} write and ${topic.readQueueNums} read queues`,

@@ -247,3 +247,8 @@ function sameTopic(a: TopicConfig, b: TopicConfig): boolean {
   const fields = ['readQueueNums', 'writeQueueNums', 'perm', 'topicFilterType', 'topicSysFlag', 'order'] as const;
   return sameAttributes && fields.every((field) => a[field] === b[field]);
 }
+
+/** The queues that are readable or writable; 0 without a topic. */
+export function queueCountOf({ readQueueNums = 0, writeQueueNums = 0 } = {}): number {
+  return Math.max(readQueueNums, writeQueueNums);
+}

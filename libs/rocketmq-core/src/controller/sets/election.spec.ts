@@ -1,5 +1,5 @@
 import type { ReplicaSet } from '../../protocol/index.js';
-import { designate, elect, withConfirmOffset } from './election.js';
+import { designate, elect, withConfirmOffset, withLoneEnd } from './election.js';
 import { type Heartbeat, HeartbeatTable } from './heartbeat-table.js';
 import { alterSyncStateSet, applyBrokerId, newSet, registerReplica, removeReplicas } from './membership.js';
 
@@ -175,7 +175,7 @@ describe('a log that is shorter than what was confirmed', () => {
 describe('a master that no slave has joined since its election', () => {
   const elected = elect(running, only({ 2: {} }));
   const saying = (loneSetEpoch?: number) =>
-    withConfirmOffset(elected, only({ 2: { epoch: 5, claimsSet: true, maxOffset: 120, confirmOffset: 120, loneSetEpoch } }));
+    withLoneEnd(elected, only({ 2: { epoch: 5, claimsSet: true, maxOffset: 120, confirmOffset: 120, loneSetEpoch } }));
   const lone = saying(elected.syncStateSetEpoch);
 
   it('is followed by a former member that has all of its log', () => {

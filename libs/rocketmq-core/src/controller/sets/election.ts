@@ -1,6 +1,6 @@
 import { INT32_MAX, RequestRejected } from '../../base/index.js';
 import { type ReplicaSet, ResponseCode } from '../../protocol/index.js';
-import type { Liveness } from './heartbeat-table.js';
+import type { Heartbeat, Liveness } from './heartbeat-table.js';
 
 /**
  * Replaces a master that is dead or missing by the live in-sync replica with the longest log, as Java's DefaultElectPolicy does. Unlike there,
@@ -39,15 +39,28 @@ export function withoutMaster(set: ReplicaSet): ReplicaSet {
  * Notes how far the log is confirmed, so that a replica that returns from a backup is not taken for complete.
  * @returns the same object when nothing changes
  */
-export function withConfirmOffset(set: ReplicaSet, { alive }: Liveness): ReplicaSet {
-  const master = set.masterId === undefined ? undefined : alive.get(set.masterId);
-  // Apache's masters confirm bytes that a power cut takes.
-  if (master?.epoch !== set.masterEpoch || !master.claimsSet) return set;
+export function withConfirmOffset(set: ReplicaSet, liveness: Liveness): ReplicaSet {
+  const master = masterReport(set, liveness);
+  if (master === undefined) return set;
   // No further than the last heartbeat of any member, or an election would have to wait for its next one.
-  const confirmOffset = Math.min(master.confirmOffset, ...set.syncStateSet.map((id) => alive.get(id)?.maxOffset ?? Infinity));
-  const moved = confirmOffset > (set.confirmOffset ?? 0) ? { ...set, confirmOffset } : set;
-  const isLone = master.loneSetEpoch === set.syncStateSetEpoch && set.eligible !== undefined;
-  return isLone && set.loneEnd === undefined ? { ...moved, loneEnd: master.maxOffset } : moved;
+  const confirmOffset = Math.min(master.confirmOffset, ...set.syncStateSet.map((id) => liveness.alive.get(id)?.maxOffset ?? Infinity));
+  return confirmOffset > (set.confirmOffset ?? 0) ? { ...set, confirmOffset } : set;
+}
+
+/**
+ * Notes the end of the log of a master that no slave has joined, so that an eligible replica with that much can follow it.
+ * @returns the same object when nothing changes
+ */
+export function withLoneEnd(set: ReplicaSet, liveness: Liveness): ReplicaSet {
+  const master = masterReport(set, liveness);
+  if (master?.loneSetEpoch !== set.syncStateSetEpoch || set.eligible === undefined || set.loneEnd !== undefined) return set;
+  return { ...set, loneEnd: master.maxOffset };
+}
+
+/** The heartbeat of the master in its present epoch. Those of Apache do not count: its masters confirm bytes that a power cut takes. */
+function masterReport({ masterId, masterEpoch }: ReplicaSet, { alive }: Liveness): Heartbeat | undefined {
+  const master = masterId === undefined ? undefined : alive.get(masterId);
+  return master?.epoch === masterEpoch && master.claimsSet ? master : undefined;
 }
 
 /** The live replicas that have all that was acknowledged or shown to consumers. */
