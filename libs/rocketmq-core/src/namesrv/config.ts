@@ -21,7 +21,7 @@ export const namesrvSettings = {
   kvConfigPath: text('', 'File of the KV settings, kvConfig.json; empty keeps them in memory. Java: $HOME/namesrv/kvConfig.json.'),
   namesrvPeers: text(
     '',
-    'The other name servers, as `host:port;host:port`. One without a file of KV settings copies theirs. Inside a broker the default is its namesrvAddr. Not in Java.',
+    'The other name servers, as `host:port;host:port`. A name server copies the KV settings that it has missed from them. Inside a broker the default is its namesrvAddr. Not in Java.',
   ),
   orderMessageEnable: bool(
     false,

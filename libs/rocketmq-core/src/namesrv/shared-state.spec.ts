@@ -73,6 +73,34 @@ describe('a name server without KV settings', () => {
   });
 });
 
+describe('a name server that has missed changes of KV settings', () => {
+  const put = (server: NameServer, key: string, value: string) => ask(server, PutKvConfig, { namespace: 'any', key, value });
+  const valuesAt = (server: NameServer, ...keys: string[]) =>
+    Promise.all(keys.map(async (key) => (await ask(server, GetKvConfig, { namespace: 'any', key })).header.value));
+  let peer: NameServer;
+  let restart: () => Promise<NameServer>;
+
+  beforeEach(async () => {
+    const [files, listenPort] = [new MemoryFileSystem(), await freeListenPort()];
+    peer = await start({ namesrvPeers: `127.0.0.1:${listenPort}` });
+    restart = () => start({ listenPort, namesrvPeers: peer.address }, files);
+  });
+
+  it('has them from its first answer on, and does not undo them at its peer', async () => {
+    const server = await restart();
+    for (const one of [peer, server]) for (const key of ['changed', 'deleted']) await put(one, key, 'old');
+    await put(server, 'own', 'kept');
+    await server.stop(0);
+    await put(peer, 'changed', 'new');
+    await put(peer, 'added', 'new');
+    await ask(peer, DeleteKvConfig, { namespace: 'any', key: 'deleted' });
+    const expected = ['new', 'new', undefined, 'kept'];
+    expect(await valuesAt(await restart(), 'changed', 'added', 'deleted', 'own')).toEqual(expected);
+    await eventually(async () => (await valuesAt(peer, 'own'))[0] === 'kept');
+    expect(await valuesAt(peer, 'changed', 'added', 'deleted', 'own')).toEqual(expected);
+  });
+});
+
 describe('a broker without write permission', () => {
   const topic = (topicName: string): [string, TopicConfig] => [
     topicName,
@@ -120,6 +148,17 @@ describe('a broker without write permission', () => {
     await ask(restarted, AddWritePermOfBroker, { brokerName: 'b' });
     await register(restarted, '10.0.0.3', 3);
     expect(await permAt(restarted)).toBe(Permission.READ_WRITE);
+  });
+
+  it('loses and regains it at a running name server that the tool did not reach', async () => {
+    const listenPort = await freeListenPort();
+    const reached = await start({ namesrvPeers: `127.0.0.1:${listenPort}` });
+    const missed = await start({ listenPort, namesrvPeers: reached.address });
+    for (const server of [reached, missed]) await register(server, '10.0.0.1', 1);
+    await ask(reached, WipeWritePermOfBroker, { brokerName: 'b' });
+    await eventually(async () => (await permAt(missed)) === Permission.READ);
+    await ask(reached, AddWritePermOfBroker, { brokerName: 'b' });
+    await eventually(async () => (await permAt(missed)) === Permission.READ_WRITE);
   });
 
   it('is writable again with its next start when it has fixed roles, as at Apache', async () => {

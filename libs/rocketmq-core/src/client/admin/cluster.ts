@@ -146,7 +146,7 @@ export class ClusterAdmin {
     return answer.header.value;
   }
 
-  /** Stores a setting at every name server. Name servers do not exchange settings. */
+  /** Stores a setting at every name server. Fails when one does not answer. */
   async putKv(
     entry: { readonly namespace: string; readonly key: string; readonly value: string },
     limits: AdminCallLimits = {},
