@@ -1,4 +1,8 @@
-import { ResponseCode } from '../../src/protocol/index.js';
+import { newTopicConfig } from '../../src/broker/tables/topic-table.js';
+import { NameServer } from '../../src/namesrv/index.js';
+import { encodeRegisterBrokerBody, initialDataVersion, RegisterBroker, ResponseCode } from '../../src/protocol/index.js';
+import { RemotingClient } from '../../src/remoting/index.js';
+import { silentLogger, SystemClock } from '../../src/runtime/index.js';
 import { movePileUp, type ClientInstance, type ReceivedMessage } from '../../src/client/index.js';
 import { eventually } from '../../testing/eventually.js';
 import { Cluster, Inbox } from './cluster.js';
@@ -127,6 +131,48 @@ describe('doubling ordered queues', () => {
     await running.shutdown();
     expect(queuesSeen).toEqual(new Set([0, 1, 2, 3]));
     for (const numbers of received.values()) expect(numbers).toEqual([...numbers].sort((a, b) => a - b));
+  });
+
+  /** Ends the procedure at its first wait. @returns what it waited for */
+  async function firstWaitOf(caller: ClientInstance): Promise<unknown> {
+    const abort = new AbortController();
+    const options = { ...settled, signal: abort.signal, onWait: (what: string) => abort.abort(what) };
+    await expect(caller.admin().procedures.doubleQueues('Ordered', options)).rejects.toThrow();
+    return abort.signal.reason;
+  }
+
+  it('waits for a name server whose route still has the old queues', async () => {
+    await start();
+    await topicOf('Ordered', 2);
+    const outdated = new NameServer({ config: { listenPort: 0 } });
+    await outdated.start();
+    const remoting = new RemotingClient({ clock: new SystemClock(), logger: silentLogger });
+    try {
+      const header = { brokerName: 'broker-a', brokerAddr: cluster.broker().address, clusterName: 'DefaultCluster', brokerId: 0 };
+      const topicConfigSerializeWrapper = {
+        dataVersion: initialDataVersion,
+        mappingDataVersion: initialDataVersion,
+        topicConfigTable: new Map(['Ordered', 'Other'].map((name) => [name, newTopicConfig(name, 2)])),
+        topicQueueMappingDetailMap: new Map(),
+        topicQueueMappingInfoMap: new Map(),
+      };
+      const body = encodeRegisterBrokerBody({ filterServerList: [], topicConfigSerializeWrapper });
+      await remoting.invoke(outdated.address, RegisterBroker, { ...header, haServerAddr: '' }, { timeoutMs: 10_000, body });
+      const caller = await cluster.client({ namesrvAddr: `${cluster.namesrvAddr};${outdated.address}` });
+      expect(await firstWaitOf(caller)).toContain(`${outdated.address} to list 4 queues of broker-a`);
+    } finally {
+      await Promise.all([remoting.close(0), outdated.stop(0)]);
+    }
+  });
+
+  it('waits while the fixed queues of a topic with strict order are the old ones', async () => {
+    cluster = await Cluster.start(undefined, {}, { orderMessageEnable: true });
+    client = await cluster.client(quick);
+    await topicOf('Ordered', 2);
+    await client.admin().orderConf.set('Ordered', new Map([['broker-a', 2]]));
+    expect(await firstWaitOf(client)).toContain('updateOrderConf');
+    await client.admin().orderConf.set('Ordered', new Map([['broker-a', 4]]));
+    await client.admin().procedures.doubleQueues('Ordered', settled);
   });
 
   it('needs the same numbers everywhere', async () => {

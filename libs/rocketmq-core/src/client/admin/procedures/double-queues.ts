@@ -35,6 +35,7 @@ export async function doubleQueues(parts: ProcedureParts, topic: string, options
     if (config.readQueueNums < from * 2 || config.writeQueueNums < from * 2) await parts.topics.put(twice, address, limits);
   }
   if (plan.barriers === undefined) {
+    await waiting.until(() => outdatedRoutes(parts, topic, { from, waiting }));
     await waiting.settled();
     plan = { from, barriers: await endsOf(parts, topic, { from, waiting }) };
     await parts.cluster.putKv({ ...entry, value: printPlan(plan) }, limits);
@@ -70,6 +71,23 @@ function queuesBefore(brokers: readonly TopicBroker[], topic: string): number {
     throw new InvalidInput('topic', `${topic} needs the same number of queues on every broker, to read and to write`);
   }
   return from;
+}
+
+/** A broker confirms a change of a topic although a name server has missed it. Producers there would go on writing behind the barriers. */
+async function outdatedRoutes(
+  { topics }: ProcedureParts,
+  topic: string,
+  { from, waiting }: { readonly from: number; readonly waiting: ProcedureWait },
+): Promise<readonly string[]> {
+  return [...(await topics.routes(topic, waiting.limits))].flatMap(([address, route]) => {
+    if (route === undefined) return [`name server ${address} to list ${topic}`];
+    const fixed = route.orderTopicConf?.split(';') ?? [];
+    return route.queueDatas.flatMap(({ brokerName, readQueueNums, writeQueueNums }) => {
+      const wanted = `name server ${address} to list ${from * 2} queues of ${brokerName}`;
+      if (Math.min(readQueueNums, writeQueueNums) < from * 2) return [wanted];
+      return fixed.includes(`${brokerName}:${from}`) ? [`${wanted} as fixed queues (updateOrderConf)`] : [];
+    });
+  });
 }
 
 async function endsOf(
