@@ -17,7 +17,7 @@ export interface ElectionLoopOptions {
 
 /** A run that is late by this much shows that the process was suspended, with heartbeats unread in its sockets. */
 const SUSPENDED_MS = 1000;
-/** How often the confirm offsets are saved while they move. A backup that lacks only later messages passes for complete. */
+/** How often the confirm offsets are saved while they move. A backup that lacks only later messages passes for complete, unless a replica with them runs. */
 const CONFIRM_PERIOD_MS = 1000;
 
 /** Replaces dead masters, and saves how far the living ones have come. */

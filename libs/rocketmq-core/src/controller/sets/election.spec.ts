@@ -158,6 +158,21 @@ describe('a log that is shorter than what was confirmed', () => {
     expect(elect({ ...replaced, syncStateSet: [1, 3] }, beats).masterId).toBeUndefined();
   });
 
+  it('is known by what a running replica has seen confirmed, when the controllers come from a backup too', () => {
+    const outdated = { ...vacant, confirmOffset: 40 };
+    const complete = { claimsSet: true, epoch: 6, maxOffset: 500, confirmOffset: 500 };
+    const elected = elect(outdated, only({ 1: restored, 2: restored, 3: complete }));
+    expect(elected).toMatchObject({ masterId: 3, masterEpoch: 7, syncStateSet: [3] });
+  });
+
+  it('is not assumed because a replica of an earlier epoch has seen more confirmed', () => {
+    expect(elect(vacant, only({ 2: {}, 3: { claimsSet: true, epoch: 3, maxOffset: 500, confirmOffset: 500 } })).masterId).toBe(2);
+  });
+
+  it('does not outlast a master whose log has a later epoch than restored controllers know', () => {
+    expect(elect(running, only({ 1: { epoch: 6, maxOffset: 500 }, 2: restored }))).toMatchObject({ masterId: 1, masterEpoch: 7 });
+  });
+
   it('leads at once when an operator chooses it', () => {
     expect(designate(vacant, 1, only({ 1: restored }))).toMatchObject({ masterId: 1, confirmOffset: 40 });
   });

@@ -1,6 +1,6 @@
 import { INT32_MAX, RequestRejected } from '../../base/index.js';
 import { type ReplicaSet, ResponseCode } from '../../protocol/index.js';
-import type { Heartbeat, Liveness } from './heartbeat-table.js';
+import type { Heartbeat, Liveness, LogEnd } from './heartbeat-table.js';
 
 /**
  * Replaces a master that is dead or missing by the live in-sync replica with the longest log, as Java's DefaultElectPolicy does. Unlike there,
@@ -8,13 +8,18 @@ import type { Heartbeat, Liveness } from './heartbeat-table.js';
  * @returns the same object when nothing changes
  */
 export function elect(set: ReplicaSet, liveness: Liveness): ReplicaSet {
-  if (set.masterId !== undefined && !liveness.isDead(set.masterId)) return set;
+  if (hasMaster(set, liveness)) return set;
   const candidates = candidatesOf(set, liveness);
   const priorityOf = (id: number) => liveness.alive.get(id)?.electionPriority ?? INT32_MAX;
   const [best] = [...liveness.logs]
     .filter(([id]) => candidates.includes(id))
     .sort(([idA, a], [idB, b]) => b.epoch - a.epoch || b.maxOffset - a.maxOffset || priorityOf(idA) - priorityOf(idB) || idA - idB);
   return best === undefined ? withoutMaster(set) : withMaster(set, best[0], liveness);
+}
+
+/** A log with a later epoch shows that the controllers were restored from a backup. Its replica ignores their old epoch, so it needs a new one. */
+function hasMaster({ masterId, masterEpoch }: ReplicaSet, liveness: Liveness): boolean {
+  return masterId !== undefined && !liveness.isDead(masterId) && (liveness.alive.get(masterId)?.epoch ?? 0) <= masterEpoch;
 }
 
 /**
@@ -68,9 +73,16 @@ function completeOf(
   { replicas, syncStateSet, confirmOffset = 0, eligible = [], loneEnd = Infinity }: ReplicaSet,
   { alive }: Liveness,
 ): number[] {
-  const reach = (ids: readonly number[], end: number) => ids.filter((id) => replicas.has(id) && (alive.get(id)?.maxOffset ?? -1) >= end);
-  return [...reach(syncStateSet, confirmOffset), ...reach(eligible, loneEnd)];
+  const witnesses = [...alive].flatMap(([id, heartbeat]) => (replicas.has(id) && heartbeat.claimsSet ? [heartbeat] : []));
+  const reaches = (id: number, end: number) => {
+    const log = alive.get(id);
+    return replicas.has(id) && log !== undefined && log.maxOffset >= end && !witnesses.some((witness) => disproves(witness, log));
+  };
+  return [...syncStateSet.filter((id) => reaches(id, confirmOffset)), ...eligible.filter((id) => reaches(id, loneEnd))];
 }
+
+/** Whether a replica has seen more confirmed than a log has. The saved state may not know that: it lags, or comes from a backup. */
+const disproves = (witness: Heartbeat, log: LogEnd): boolean => witness.epoch >= log.epoch && witness.confirmOffset > log.maxOffset;
 
 function candidatesOf(set: ReplicaSet, liveness: Liveness): readonly number[] {
   const { logs, isSettled, isAtRest } = liveness;
