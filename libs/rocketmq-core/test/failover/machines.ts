@@ -37,6 +37,8 @@ const brokerSettings: Partial<ReplicaConfig> = {
 export class Machine {
   /** Raise it after a power cut. */
   boots = 0;
+  /** Folder of another compiled core for its next start. */
+  compiled: string | undefined;
   private process: MortalProcess | undefined;
 
   constructor(
@@ -101,7 +103,7 @@ export class Machines {
     if (this.log.push(`${new Date().toISOString().slice(14, 23)} ${line}`) > LOG_LINES_MAX) this.log.shift();
   }
 
-  private spawn({ name, folder, store, network, boots }: Machine): MortalProcess {
+  private spawn({ name, folder, store, network, boots, compiled = this.options.compiled }: Machine): MortalProcess {
     const { host, ports, launcher, relayPorts: relays } = network;
     const binding = { bindAddress: host, allowAnonymous: true };
     const nameServer = {
@@ -115,7 +117,7 @@ export class Machines {
     const haAllowedAddresses = this.all.map((one) => one.network.host).join();
     const place = { ...binding, brokerIP1: host, haAllowedAddresses, listenPort: ports.broker, storePathRootDir: store };
     const broker = { ...brokerSettings, ...this.addresses, ...place, ...this.options.settings };
-    const argument = { folder: this.options.compiled, nameServer, broker, bootId: String(boots), relays };
+    const argument = { folder: compiled, nameServer, broker, bootId: String(boots), relays };
     const child = new MortalProcess('machine-child.mjs', argument, (line) => this.note(`${name} ${line}`), launcher);
     void child.died.then((cause) => this.note(`${name} ended with ${cause} ${child.complaints}`));
     return child;
