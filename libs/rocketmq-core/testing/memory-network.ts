@@ -107,7 +107,8 @@ export class MemoryNetwork {
         isWaiting = false;
         timer.cancel();
         signal.removeEventListener('abort', giveUp);
-        if (typeof result === 'string') reject(new OperationFailed(result, `cannot connect to ${address}: ${result}`));
+        const cause = result === 'connection' ? { code: 'ECONNREFUSED' } : undefined;
+        if (typeof result === 'string') reject(new OperationFailed(result, `cannot connect to ${address}: ${result}`, { cause }));
         else resolve(result);
       };
       const giveUp = () => settle('closed');

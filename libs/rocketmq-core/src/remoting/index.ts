@@ -13,7 +13,7 @@ export { RefusalLog } from './refusal-log.js';
 export type { Reply } from './reply.js';
 export { RemotingServer } from './server.js';
 export { CertificateLoop } from './sockets/certificate-loop.js';
-export type { DialOptions, Endpoint } from './sockets/dial.js';
+export { isConnectionRefused, type DialOptions, type Endpoint } from './sockets/dial.js';
 export type { Listener, ListenOptions } from './sockets/listen.js';
 export { createSystemNetwork, systemNetwork, type Network } from './sockets/network.js';
 export { TlsClient, type TlsClientOptions } from './sockets/tls-client.js';

@@ -1,3 +1,4 @@
+import type { ReplicaConfig } from '../../src/broker/index.js';
 import {
   decodeLockBatchResponseBody,
   encodeLockBatchRequestBody,
@@ -9,23 +10,39 @@ import { TestClient } from '../broker/broker-fixture.js';
 import { ReplicaBed } from './replica-bed.js';
 import { SET, until } from './set-watch.js';
 
+const SHORT_LOCKS = { rebalanceLockMaxLiveTime: 6000 };
+
 describe('the queue locks of a set with fail-over', () => {
   let bed: ReplicaBed;
   beforeEach(async () => void (bed = await ReplicaBed.start()));
   afterEach(() => bed.stop());
 
-  async function ask(command: typeof LockBatchMq | typeof UnlockBatchMq, address: string, clientId: string, queueIds: readonly number[]) {
+  /** @param masterEpoch makes it the copy of a master */
+  async function ask(
+    command: typeof LockBatchMq | typeof UnlockBatchMq,
+    address: string,
+    clientId: string,
+    queueIds: readonly number[],
+    masterEpoch?: number,
+  ) {
     const mqSet = queueIds.map((queueId) => ({ topic: 'orders', brokerName: SET.brokerName, queueId }));
-    const body = encodeLockBatchRequestBody({ consumerGroup: 'billing', clientId, mqSet, onlyThisBroker: false });
+    const body = encodeLockBatchRequestBody({
+      consumerGroup: 'billing',
+      clientId,
+      mqSet,
+      masterEpoch,
+      onlyThisBroker: masterEpoch !== undefined,
+    });
     const client = new TestClient(() => address, clientId);
     return client.call(command, {}, { body }).finally(() => client.close());
   }
   const lock = async (address: string, clientId: string, queueIds: readonly number[]) =>
     decodeLockBatchResponseBody((await ask(LockBatchMq, address, clientId, queueIds)).body).lockOKMQSet.map(({ queueId }) => queueId);
 
-  async function pair() {
-    const [a, b] = await Promise.all([bed.replica('a', { brokerElectionPriority: 1 }), bed.replica('b')]);
-    await bed.watch.elect(a.address);
+  async function pair(config: Partial<ReplicaConfig> = {}) {
+    const a = await bed.replica('a', config);
+    await bed.watch.inSync(1);
+    const b = await bed.replica('b', config);
     await bed.watch.inSync(2);
     return { a, b };
   }
@@ -48,12 +65,42 @@ describe('the queue locks of a set with fail-over', () => {
     expect(await lock(again.address, 'holder', [0, 1, 2, 3])).toEqual([0, 2, 3]);
   });
 
-  it('are renewed, but not granted, while a replica that may be elected cannot learn of them', async () => {
+  it('are renewed at once when the last slave has stopped, and granted when it is known to be down', async () => {
     const { a, b } = await pair();
     expect(await lock(a.address, 'holder', [0])).toEqual([0]);
     await bed.nameServer?.stop(200);
     await b.stop(1000);
-    expect(await ask(LockBatchMq, a.address, 'holder', [1])).toMatchObject({ code: ResponseCode.SERVICE_NOT_AVAILABLE });
     expect(await lock(a.address, 'holder', [0, 1])).toEqual([0]);
+    expect(await until('a further lock', () => lock(a.address, 'other', [0, 2]))).toEqual([2]);
+  });
+
+  it.each([
+    ['the slave that was away', 'b'],
+    ['the same replica after a restart', 'a'],
+  ])('of a lone master run out before %s grants any', async (_, successor) => {
+    const { a, b } = await pair(SHORT_LOCKS);
+    await until('a lock with the slave', () => lock(a.address, 'holder', [1]));
+    await b.stop(1000);
+    await until('a lock without it', () => lock(a.address, 'holder', [0]));
+    await a.stop(1000);
+    const next = await bed.replica(successor, SHORT_LOCKS);
+    const answer = () => ask(LockBatchMq, next.address, 'other', [0]);
+    const ofMaster = await until('a master', answer, ({ remark }) => remark?.includes('is a slave') !== true);
+    expect(ofMaster).toMatchObject({
+      code: ResponseCode.SERVICE_NOT_AVAILABLE,
+      remark: expect.stringContaining('not inherited') as string,
+    });
+    expect(await until('the lock', () => lock(next.address, 'other', [0]))).toEqual([0]);
+  });
+
+  it('are not taken from a client by a slave, nor from a master that was replaced', async () => {
+    const { a, b } = await pair();
+    await bed.watch.elect(b.address);
+    await bed.watch.inSync(2);
+    const refusal = { code: ResponseCode.SERVICE_NOT_AVAILABLE };
+    for (const command of [LockBatchMq, UnlockBatchMq]) {
+      expect(await ask(command, a.address, 'holder', [0])).toMatchObject(refusal);
+      for (const { address } of [a, b]) expect(await ask(command, address, 'holder', [0], 1)).toMatchObject(refusal);
+    }
   });
 });

@@ -1,6 +1,7 @@
 import type { HARuntimeInfo, SyncStateSet } from '../../protocol/index.js';
 import { HaMaster, type EpochFile, type SlaveState } from '../../replication/index.js';
 import { Loop } from '../../runtime/index.js';
+import type { InheritedLocks } from '../clients/inherited-locks.js';
 import type { MasterLink, MasterLinkParts } from '../roles/assignment.js';
 import type { ControllerClient, SetView } from './controller-client.js';
 import { LockCopy } from './lock-copy.js';
@@ -11,6 +12,7 @@ export interface Election {
   readonly view: SetView;
   readonly epochs: EpochFile;
   readonly controller: Pick<ControllerClient, 'alter'>;
+  readonly locks: InheritedLocks;
 }
 
 /** A master for one epoch: connects the set keeper to the slaves, the store and the controller. */
@@ -27,11 +29,13 @@ export class ElectedMasterLoop implements MasterLink {
     private readonly election: Election,
   ) {
     const { config, store, clock, logger } = parts;
-    const { brokerId: masterId, view, epochs } = election;
+    const { brokerId: masterId, view, epochs, locks } = election;
     const inherited = { agreed: view.set, inheritedEnd: store.maxPhysicalOffset, isSuccessor: this.isSuccessor };
     const keeper = (this.keeper = new SetKeeper({ masterId, ...inherited, settings: config }));
     this.loggedMembers = keeper.members;
-    this.lockCopies = new LockCopy(parts, () => keeper.members.filter((id) => id !== masterId));
+    const { masterEpoch } = view;
+    const isComplete = !inherited.isSuccessor || locks.areCompleteFor(masterEpoch, clock.monotonic());
+    this.lockCopies = new LockCopy(parts, { masterEpoch, isComplete, inSync: () => keeper.members });
     const onReport = ({ brokerId, isLearner, ackOffset }: SlaveState) => {
       if (!isLearner) this.lockCopies.connected(brokerId);
       if (!isLearner) keeper.reported(brokerId, ackOffset);
@@ -93,6 +97,8 @@ export class ElectedMasterLoop implements MasterLink {
 
   /** Idempotent. */
   async stop(): Promise<void> {
+    const { locks, view } = this.election;
+    if (this.state !== 'stopped' && this.lockCopies.waitMs === 0) locks.led(view.masterEpoch);
     this.state = 'stopped';
     this.lockCopies.stop();
     await Promise.all([this.port.stop(), this.loop.stop()]);

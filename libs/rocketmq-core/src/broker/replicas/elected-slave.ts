@@ -9,6 +9,8 @@ export interface ElectedSlaveOptions {
   readonly tableGate: TableGate;
   readonly controller: Pick<ControllerClient, 'designate'>;
   readonly masterEpoch: () => number;
+  /** Called whenever the slave connects to a master. */
+  readonly onHandshake: () => void;
   /** Called when both this log and the set have messages that the other lacks. */
   readonly onFailure: (reason: string) => void;
 }
@@ -26,9 +28,15 @@ export class ElectedSlave implements SlaveLink {
     private readonly parts: LinkParts,
     private readonly options: ElectedSlaveOptions,
   ) {
-    const { epochs, tableGate } = options;
+    const { epochs, tableGate, onHandshake } = options;
     const autoSwitch = { epochs, brokerId: parts.config.brokerId };
-    this.follower = new HaFollower({ ...parts, autoSwitch, tableGate, onForeignLog: (reason) => this.foundForeignLog(reason) });
+    this.follower = new HaFollower({
+      ...parts,
+      autoSwitch,
+      tableGate,
+      onHandshake,
+      onForeignLog: (reason) => this.foundForeignLog(reason),
+    });
   }
 
   get status(): FollowerStatus {

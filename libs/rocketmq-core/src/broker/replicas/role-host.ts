@@ -5,7 +5,7 @@ import type { EpochFile } from '../../replication/index.js';
 import { SerialQueue, type Clock, type Logger } from '../../runtime/index.js';
 import type { MessageStore } from '../../store/index.js';
 import { Broker, type BrokerOptions } from '../broker.js';
-import type { QueueLocks } from '../clients/queue-lock-table.js';
+import { InheritedLocks } from '../clients/inherited-locks.js';
 import type { BrokerConfig } from '../config/broker-config.js';
 import type { LinkParts, RoleAssignment } from '../roles/assignment.js';
 import type { ControllerClient, SetView } from './controller-client.js';
@@ -48,7 +48,7 @@ export class RoleHost {
   private config: BrokerConfig;
   private boundAddress: string | undefined;
   private isEnding = false;
-  private readonly locks: QueueLocks = new Map();
+  private readonly locks = new InheritedLocks();
   /** The last epoch in which a start as master has finished. */
   private promotedEpoch = 0;
   /** The longest stall of the thread in the last promotion and in the starts since then. Opening a store is mostly synchronous. */
@@ -87,7 +87,10 @@ export class RoleHost {
   /** Takes effect in the background. Of the duties that arrive during a change, only the last one does. */
   assign(duty: Duty): void {
     this.wanted = duty;
-    if (duty.view !== undefined) this.master?.learn(duty.view);
+    if (duty.view !== undefined) {
+      this.locks.learn(duty.view.masterEpoch, duty.view.master !== undefined);
+      this.master?.learn(duty.view);
+    }
     this.changes
       .run(() => this.change())
       .catch((error: unknown) => {
@@ -157,6 +160,8 @@ export class RoleHost {
 
   private assignmentOf(duty: Duty): RoleAssignment {
     const { epochs, controller, onNotice, onFailure } = this.options;
+    const { locks } = this;
+    const onHandshake = () => locks.doubt();
     // Consumers must not read messages that are not known to be those of the set.
     const isStandby = () => duty.role === 'standby' || (epochs.lastEpoch === 0 && this.store?.maxPhysicalOffset !== 0);
     const masterEpoch = () => Math.max(epochOf(this.duty), epochs.lastEpoch);
@@ -164,16 +169,16 @@ export class RoleHost {
       masterEpoch: masterEpoch(),
       masterAddress: this.masterOf(duty),
       boundPort: this.boundAddress === undefined ? undefined : endpointOf(this.boundAddress).port,
-      locks: this.locks,
+      inherited: locks,
       get isStandby() {
         return isStandby();
       },
       masterLink: (parts) => {
         assert(duty.role === 'master', 'only a master has a link to slaves');
-        return (this.master = new ElectedMasterLoop(this.opened(parts), { ...duty, epochs, controller }));
+        return (this.master = new ElectedMasterLoop(this.opened(parts), { ...duty, epochs, controller, locks }));
       },
       slaveLink: (parts, tableGate) =>
-        (this.slave = new ElectedSlave(this.opened(parts), { epochs, tableGate, controller, masterEpoch, onFailure })),
+        (this.slave = new ElectedSlave(this.opened(parts), { epochs, tableGate, controller, masterEpoch, onHandshake, onFailure })),
       epochs: () => this.epochCache(),
       roleChanged: onNotice,
     };

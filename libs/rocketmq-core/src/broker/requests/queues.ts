@@ -1,29 +1,22 @@
 import {
-  decodeLockBatchRequestBody,
-  decodeUnlockBatchRequestBody,
-  encodeLockBatchResponseBody,
   encodeQueryConsumeQueueResponseBody,
   GetEarliestMsgStoretime,
   GetMaxOffset,
   GetMinOffset,
-  LockBatchMq,
   need,
   QueryConsumeQueue,
   ResponseCode,
   SearchOffsetByTimestamp,
-  UnlockBatchMq,
   type ConsumeQueueData,
 } from '../../protocol/index.js';
-import { isMaster } from '../config/broker-config.js';
 import { queueCountOf } from '../tables/topic-table.js';
-import { decodeRequestBody } from './request-body.js';
 import { partly, serve, type RequestParts, type Requests } from './serve.js';
 import { anyBroker } from './served-by.js';
 
 /** An answer with more entries would be longer than clients accept. */
 const ENTRIES_MAX = 10_000;
 
-/** Offsets, entries and locks of single queues. */
+/** Offsets and entries of single queues. */
 export const queueRequests = {
   GetMaxOffset: serve(GetMaxOffset, 'admin', anyBroker, ({ header }, { store }) => {
     const offset = Math.max(0, store.maxQueueOffset(need(header, 'topic'), need(header, 'queueId')));
@@ -74,26 +67,7 @@ export const queueRequests = {
       return { code: ResponseCode.SUCCESS, body };
     }),
   ),
-
-  /** Answers with the queues that the client may consume in order now. A master copies its locks to its slaves with `onlyThisBroker`. */
-  LockBatchMq: serve(LockBatchMq, 'admin', anyBroker, async ({ body }, { locks, clock, config, role }) => {
-    const { consumerGroup: group, clientId, mqSet, onlyThisBroker } = decodeRequestBody(decodeLockBatchRequestBody, body);
-    const owner = { group, clientId };
-    if (onlyThisBroker && config.enableControllerMode && !isMaster(config)) locks.adopt(owner, mqSet, clock.monotonic());
-    const granted = locks.lock(owner, mqSet, clock.monotonic());
-    const lockOKMQSet = onlyThisBroker || role.lockCopies === undefined ? granted : await role.lockCopies.locked(owner, granted);
-    if (lockOKMQSet.length === 0 && granted.length > 0)
-      return { code: ResponseCode.SERVICE_NOT_AVAILABLE, remark: 'an in-sync replica has not confirmed the lock' };
-    return { code: ResponseCode.SUCCESS, body: encodeLockBatchResponseBody({ lockOKMQSet }) };
-  }),
-
-  UnlockBatchMq: serve(UnlockBatchMq, 'admin', anyBroker, ({ body }, { locks, role }) => {
-    const { consumerGroup: group, clientId, mqSet, onlyThisBroker } = decodeRequestBody(decodeUnlockBatchRequestBody, body);
-    locks.unlock({ group, clientId }, mqSet);
-    if (!onlyThisBroker) role.lockCopies?.unlocked({ group, clientId }, mqSet);
-    return { code: ResponseCode.SUCCESS };
-  }),
-} satisfies Requests<'clock' | 'config' | 'consumers' | 'locks' | 'role' | 'store' | 'topics'>;
+} satisfies Requests<'consumers' | 'store' | 'topics'>;
 
 function subscriptionOf(consumers: RequestParts['consumers'], group: string, topic: string) {
   const subscriptionData = consumers.subscription(group, topic);

@@ -32,7 +32,7 @@ export const offsetChange: ServedBy = { ...anyBroker, change: () => ({ tables: [
 
 const UNCONFIRMED = 'the master has made the change, but its slaves have not confirmed it: repeat the request, or a fail-over may undo it';
 
-const unavailable = (remark: string): Reply => ({ code: ResponseCode.SERVICE_NOT_AVAILABLE, remark });
+export const unavailable = (remark: string): Reply => ({ code: ResponseCode.SERVICE_NOT_AVAILABLE, remark });
 
 export function slaveHandler(handler: Handler<Command>, { slaveReply, when }: ServedBy): Handler<Command> {
   if (slaveReply === undefined) return handler;

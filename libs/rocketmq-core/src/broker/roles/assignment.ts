@@ -3,7 +3,8 @@ import type { NameServers, Network, RemotingClient } from '../../remoting/index.
 import type { TableGate } from '../../replication/index.js';
 import type { Clock, FileSystem, Logger } from '../../runtime/index.js';
 import type { MessageStore } from '../../store/index.js';
-import type { LockOwner, QueueLocks, QueueLockTable } from '../clients/queue-lock-table.js';
+import type { InheritedLocks } from '../clients/inherited-locks.js';
+import type { LockOwner, QueueLockTable } from '../clients/queue-lock-table.js';
 import type { BrokerConfig } from '../config/broker-config.js';
 
 /** What both ends of a replication link are built from. The store is open. */
@@ -26,6 +27,8 @@ export interface MasterLinkParts extends LinkParts {
 
 /** Tells the slaves about changes of the queue locks. */
 export interface LockCopies {
+  /** For how long consumers may still trust locks that this master does not know. */
+  readonly waitMs: number;
   /** @returns those of the locked queues whose locks would survive a change of master */
   locked(owner: LockOwner, queues: readonly MessageQueue[]): Promise<MessageQueue[]>;
   unlocked(owner: LockOwner, queues: readonly MessageQueue[]): void;
@@ -68,7 +71,7 @@ export interface RoleAssignment {
   /** The port of the previous role, which the system has chosen if listenPort is 0. */
   readonly boundPort?: number | undefined;
   /** The queue locks that the previous role knew. */
-  readonly locks?: QueueLocks;
+  readonly inherited?: InheritedLocks;
   masterLink(parts: MasterLinkParts): MasterLink;
   slaveLink(parts: LinkParts, tableGate: TableGate): SlaveLink;
   /** The answer to GET_BROKER_EPOCH_CACHE. */

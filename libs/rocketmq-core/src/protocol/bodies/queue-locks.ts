@@ -1,9 +1,11 @@
-import { boolean, list, messageQueue, string } from './body-kinds.js';
-import { always, defineBody, type BodyOf } from './define-body.js';
+import { boolean, int, list, messageQueue, string } from './body-kinds.js';
+import { always, defineBody, maybe, type BodyOf } from './define-body.js';
 
 const lockFields = {
   clientId: always(string, ''),
   consumerGroup: always(string, ''),
+  /** An extension that Apache ignores: the epoch of the elected master that copies a lock to its slave. */
+  masterEpoch: maybe(int),
   mqSet: always(list(messageQueue), []),
   /** Whether the lock needs the answer of this broker only, also when it has replicas. */
   onlyThisBroker: always(boolean, false),

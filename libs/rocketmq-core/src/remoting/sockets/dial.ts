@@ -71,3 +71,7 @@ export function dial({ host, port }: Endpoint, { timeoutMs, clock, signal, tls }
     });
   });
 }
+
+/** Whether a connection failed because the host is reachable, and no process listens at the port. */
+export const isConnectionRefused = (error: unknown): boolean =>
+  error instanceof Error && (error.cause as NodeJS.ErrnoException | undefined)?.code === 'ECONNREFUSED';

@@ -1,0 +1,58 @@
+import {
+  decodeLockBatchRequestBody,
+  decodeUnlockBatchRequestBody,
+  encodeLockBatchResponseBody,
+  LockBatchMq,
+  ResponseCode,
+  UnlockBatchMq,
+  type LockBatchRequestBody,
+} from '../../protocol/index.js';
+import type { Reply } from '../../remoting/index.js';
+import { isMaster } from '../config/broker-config.js';
+import { decodeRequestBody } from './request-body.js';
+import { serve, type RequestParts, type Requests } from './serve.js';
+import { anyBroker, unavailable } from './served-by.js';
+
+/** In a set with fail-over only the present master decides about locks. Clients and a replaced master may not know yet which one that is. */
+function refusalOf(request: LockBatchRequestBody, { assignment, config }: Pick<RequestParts, 'assignment' | 'config'>): Reply | undefined {
+  const { onlyThisBroker, masterEpoch } = request;
+  if (assignment === undefined) return undefined;
+  if (!onlyThisBroker && !isMaster(config)) return unavailable('this broker is a slave: queues are locked at the master');
+  const isOver = masterEpoch !== undefined && assignment.inherited?.isOver(masterEpoch) === true;
+  return isOver ? unavailable(`the master of epoch ${masterEpoch} has been replaced`) : undefined;
+}
+
+const unknownHolders = (waitMs: number): Reply =>
+  unavailable(`this master has not inherited all queue locks, and grants none for ${Math.ceil(waitMs / 1000)} s, until they have run out`);
+
+/** The locks of orderly consumers. A master copies them to its slaves with `onlyThisBroker`. */
+export const queueLockRequests = {
+  /** Answers with the queues that the client may consume in order now. */
+  LockBatchMq: serve(LockBatchMq, 'admin', anyBroker, async ({ body }, { assignment, config, clock, locks, role }) => {
+    const request = decodeRequestBody(decodeLockBatchRequestBody, body);
+    const { consumerGroup: group, clientId, mqSet, onlyThisBroker, masterEpoch } = request;
+    const copies = onlyThisBroker ? undefined : role.lockCopies;
+    const refusal = refusalOf(request, { assignment, config });
+    if (refusal !== undefined) return refusal;
+    if (copies !== undefined && copies.waitMs > 0) return unknownHolders(copies.waitMs);
+    const owner = { group, clientId };
+    if (assignment !== undefined && !isMaster(config)) {
+      locks.adopt(owner, mqSet, clock.monotonic());
+      if (mqSet.length === 0 && masterEpoch !== undefined) assignment.inherited?.assured(masterEpoch, clock.monotonic());
+    }
+    const granted = locks.lock(owner, mqSet, clock.monotonic());
+    const lockOKMQSet = copies === undefined ? granted : await copies.locked(owner, granted);
+    if (lockOKMQSet.length === 0 && granted.length > 0) return unavailable('an in-sync replica has not confirmed the lock');
+    return { code: ResponseCode.SUCCESS, body: encodeLockBatchResponseBody({ lockOKMQSet }) };
+  }),
+
+  UnlockBatchMq: serve(UnlockBatchMq, 'admin', anyBroker, ({ body }, { assignment, config, locks, role }) => {
+    const request = decodeRequestBody(decodeUnlockBatchRequestBody, body);
+    const { consumerGroup: group, clientId, mqSet, onlyThisBroker } = request;
+    const refusal = refusalOf(request, { assignment, config });
+    if (refusal !== undefined) return refusal;
+    locks.unlock({ group, clientId }, mqSet);
+    if (!onlyThisBroker) role.lockCopies?.unlocked({ group, clientId }, mqSet);
+    return { code: ResponseCode.SUCCESS };
+  }),
+} satisfies Requests<'assignment' | 'clock' | 'config' | 'locks' | 'role'>;
