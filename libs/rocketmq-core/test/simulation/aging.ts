@@ -16,7 +16,7 @@ export const agingConfig = {
 export interface AgingStage extends Pick<Scene, 'network' | 'random' | 'operator'> {
   readonly machines: readonly Machine[];
   readonly auditor: Auditor;
-  readonly workload: { defers: boolean };
+  readonly workload: { defers: boolean; sendLongDelays(master: Machine): void };
   readonly advance: (ms: number) => Promise<void>;
   readonly waitFor: (what: string, holds: () => boolean, steadyMs?: number) => Promise<void>;
   readonly awaitFullSet: () => Promise<void>;
@@ -29,6 +29,7 @@ const SETTLE_MS = 2000;
 /**
  * What weeks do to a healthy set before its faults begin. A topic is made again. All queues but the busy ones fall quiet, those of delays,
  * transactions and retries too, and their messages expire. Then a replica that never had these messages becomes the master.
+ * Timer messages that wait through all of this must still arrive.
  */
 export class Aging {
   constructor(
@@ -37,7 +38,7 @@ export class Aging {
   ) {}
 
   async run(): Promise<void> {
-    const { random, auditor, awaitFullSet } = this.stage;
+    const { random, auditor, workload, awaitFullSet, waitFor } = this.stage;
     await awaitFullSet();
     await this.burst();
     if (random.below(2) === 0) await this.makeTopicAgain();
@@ -45,12 +46,14 @@ export class Aging {
     const newcomer = pick(random, this.othersThan(this.master));
     const isAway = random.below(2) === 0;
     this.stage.note(`AGING: ${newcomer.host} ${isAway ? 'is away while messages expire' : 'is replaced after messages have expired'}`);
+    workload.sendLongDelays(this.master);
     if (isAway) newcomer.kill();
     await this.expire();
     if (!isAway) newcomer.loseDisk();
     newcomer.start();
     await awaitFullSet();
     await this.elect(newcomer);
+    if (auditor.awaited.size > 0) await waitFor('timer messages outlast retention', () => auditor.awaited.size === 0);
     this.quiet.isSending = true;
   }
 

@@ -20,6 +20,8 @@ import { CONSUMER_GROUP, PRODUCER_GROUP, Sender, TOPIC } from './sender.js';
 
 /** The longest delay passes the roll window twice. */
 const DELAYS_MS = [600, 1500, 3000, 5000];
+/** Longer than it takes to let a log expire, replace a machine and elect it. */
+const LONG_DELAYS_MS = [7000, 8000, 9000, 10_000, 11_000, 12_000];
 const RETRY_TOPIC = retryTopic(CONSUMER_GROUP);
 const DEAD_LETTER_TOPIC = dlqTopic(CONSUMER_GROUP);
 const END = { topic: TOPIC, producerGroup: PRODUCER_GROUP, msgId: 'unused' };
@@ -69,6 +71,10 @@ export class DeferredLoad {
     return this.network.random.below(2) === 0 ? this.sendTimed(machine) : this.transact(machine);
   }
 
+  sendLongDelays(master: Machine): void {
+    for (const delayMs of LONG_DELAYS_MS) void this.sendTimed(master, delayMs);
+  }
+
   /** As a consumer that has failed. */
   async sendBack({ physicalOffset, body }: Sighting): Promise<void> {
     const master = this.machines.find(({ isLeading }) => isLeading);
@@ -78,10 +84,10 @@ export class DeferredLoad {
     if (answer?.code === ResponseCode.SUCCESS) this.auditor.expect(delayLevel > 0 ? RETRY_TOPIC : DEAD_LETTER_TOPIC, body);
   }
 
-  private async sendTimed(machine: Machine): Promise<void> {
+  private async sendTimed(machine: Machine, delayMs = pick(this.network.random, DELAYS_MS)): Promise<void> {
     const { auditor, network, sender } = this;
     const body = sender.nextBody();
-    const deliverMs = sender.clock.now() + pick(network.random, DELAYS_MS);
+    const deliverMs = sender.clock.now() + delayMs;
     auditor.forbid(body, 'before its time', deliverMs);
     const sent = await sender.send(machine, { body, deferral: { TIMER_DELIVER_MS: String(deliverMs) } });
     if (sent === undefined) return;

@@ -1,7 +1,9 @@
+import { InheritedLocks } from '../../src/broker/clients/inherited-locks.js';
 import { TimerDequeue } from '../../src/broker/delay/timer-dequeue.js';
 import { TimerEnqueue } from '../../src/broker/delay/timer-enqueue.js';
 import { GroupPositions } from '../../src/broker/pulling/group-positions.js';
 import { BootFile } from '../../src/broker/replicas/boot-file.js';
+import { LockCopy } from '../../src/broker/replicas/lock-copy.js';
 import { SetKeeper } from '../../src/broker/replicas/set-keeper.js';
 import { MasterRole } from '../../src/broker/roles/master-role.js';
 import { TableCopyLoop } from '../../src/broker/roles/table-copy-loop.js';
@@ -15,6 +17,7 @@ import { LogAlignment } from '../../src/replication/log-alignment.js';
 import type { TimerProgress } from '../../src/store/index.js';
 import { ConfirmGate } from '../../src/store/replica/confirm-gate.js';
 import { QueueStarts, type QueueStart } from '../../src/store/replica/queue-starts.js';
+import { OwedGuard } from '../../src/store/retention/owed-guard.js';
 import { RetentionLoop } from '../../src/store/retention/retention-loop.js';
 import { StoreParts } from '../../src/store/store-parts.js';
 
@@ -149,6 +152,15 @@ export const plantedFaults = {
         return this['options'].log.segments.segments.length > 1;
       },
     })),
+  'retention deletes a timer message that waits': () => patch(OwedGuard, () => ({ holds: () => Promise.resolve(false) })),
+  'a new master knows no queue locks': () => {
+    const restores = [
+      patch(LockCopy, () => ({ connected: () => undefined })),
+      patch(InheritedLocks, () => ({ areCompleteFor: () => true })),
+    ];
+    return () => restores.forEach((restore) => restore());
+  },
+  'a master that may lack queue locks grants them at once': () => patch(InheritedLocks, () => ({ areCompleteFor: () => true })),
 } satisfies Record<string, () => () => void>;
 
 export type PlantedFault = keyof typeof plantedFaults;

@@ -41,8 +41,12 @@ const usualProfiles: readonly Profile[] = [
   'recreating',
 ];
 
-/** A life that ages takes four times as long as the others. */
-const profileOf = (seed: number): Profile => (seed % 16 === 6 ? 'aging' : (usualProfiles[seed % usualProfiles.length] ?? 'plain'));
+function profileOf(seed: number): Profile {
+  // A life that ages takes four times as long as the others.
+  if (seed % 16 === 6) return seed % 48 === 38 ? 'owing' : 'aging';
+  if (seed % 16 === 11 || seed % 16 === 15) return 'ordering';
+  return usualProfiles[seed % usualProfiles.length] ?? 'plain';
+}
 
 const brokerCountOf = (seed: number) => (seed % 5 === 0 ? 5 : 3);
 
@@ -193,12 +197,19 @@ export class Simulation {
     const { machines, workload, auditor } = this;
     await this.awaitFullSet();
     workload.isSending = false;
+    await this.awaitOrderlyCall();
     await this.waitFor('awaited messages arrive', () => auditor.awaited.size === 0);
     workload.isReading = false;
     await this.waitFor('the logs are equal', () => this.isSetFull && areEqual(this.logs()), QUIET_MS);
     for (const machine of machines) auditor.checkReadable(machine, await this.scheduler.until(workload.readAll(machine)));
     await this.scheduler.until(workload.checkIndex(pick(this.random, machines)));
     workload.isSending = workload.isReading = true;
+  }
+
+  private async awaitOrderlyCall(): Promise<void> {
+    const { orderly } = this.workload;
+    const before = orderly?.callCount;
+    if (orderly !== undefined) await this.waitFor('an orderly call begins', () => orderly.callCount !== before);
   }
 
   private logs(): Buffer[] {

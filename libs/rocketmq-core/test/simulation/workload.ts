@@ -6,6 +6,7 @@ import { ChangeLoad, changingConfig } from './change-load.js';
 import { DeferredLoad, deferringConfig } from './deferred-load.js';
 import { pick } from './faults.js';
 import type { Machine } from './machine.js';
+import { orderingConfig, OrderlyLoad } from './orderly-load.js';
 import { QuietLoad } from './quiet-load.js';
 import { RecreatedLoad } from './recreated-load.js';
 import { QUEUE_COUNT, queuesOf, Sender, TOPIC, type Queue } from './sender.js';
@@ -22,14 +23,16 @@ const TOPIC_CONFIG = {
   order: false,
 };
 
-/** What a run does besides sending and reading, and the settings that this needs. Retention would delete messages that wait. */
+/** What a run does besides sending and reading, and the settings that this needs. */
 export const profiles = {
   plain: {},
   deferring: deferringConfig,
   expiring: { fileReservedTime: 0, deleteWhen: '', cleanResourceInterval: 1000 },
   recreating: {},
   changing: changingConfig,
+  ordering: orderingConfig,
   aging: agingConfig,
+  owing: agingConfig,
 } as const;
 
 export type Profile = keyof typeof profiles;
@@ -45,6 +48,7 @@ export class Workload {
   /** Hosts that have reported a disk error of their index, which may then lack keys until the next start. */
   readonly failedIndexes = new Set<string>();
   readonly quiet: QuietLoad | undefined;
+  readonly orderly: OrderlyLoad | undefined;
   private readonly sender: Sender;
   private readonly deferred: DeferredLoad | undefined;
   private readonly recreated: RecreatedLoad | undefined;
@@ -58,15 +62,18 @@ export class Workload {
     private readonly profile: Profile,
   ) {
     this.sender = new Sender(network, auditor, 'm');
-    this.deferred = profile === 'deferring' || profile === 'aging' ? new DeferredLoad(network, machines, auditor) : undefined;
+    const ages = profile === 'aging' || profile === 'owing';
+    this.deferred = profile === 'deferring' || ages ? new DeferredLoad(network, machines, auditor) : undefined;
     this.recreated = profile === 'recreating' ? new RecreatedLoad(network, machines, auditor, this) : undefined;
-    this.quiet = profile === 'aging' ? new QuietLoad(network, machines, auditor, this) : undefined;
+    this.orderly = profile === 'ordering' ? new OrderlyLoad(network, machines, auditor) : undefined;
+    this.quiet = ages ? new QuietLoad(network, machines, auditor, this) : undefined;
     this.queues = [...queuesOf(TOPIC), ...(this.deferred?.queues ?? [])];
   }
 
   start(): void {
     this.recreated?.start();
     this.quiet?.start();
+    this.orderly?.start();
     if (this.profile === 'changing') new ChangeLoad(this.network, this.machines, this.auditor, this).start();
     this.step();
   }
@@ -89,6 +96,11 @@ export class Workload {
     for (const machine of this.machines) if (machine.isLeading) void this.send(machine);
   }
 
+  /** Only in the profile `owing`, because these messages keep the timer's queue from falling quiet. */
+  sendLongDelays(master: Machine): void {
+    if (this.profile === 'owing') this.deferred?.sendLongDelays(master);
+  }
+
   /** @returns the names of all messages that the machine serves */
   async readAll(machine: Machine): Promise<Set<string>> {
     const names = new Set(await this.recreated?.readAll(machine));
@@ -109,7 +121,7 @@ export class Workload {
   }
 
   private get fillsSegments(): boolean {
-    return this.profile === 'expiring' || (this.profile === 'aging' && !this.defers);
+    return this.profile === 'expiring' || (this.quiet !== undefined && !this.defers);
   }
 
   private async send(machine: Machine): Promise<void> {
