@@ -17,14 +17,14 @@ describe('the queue locks of a set with fail-over', () => {
   beforeEach(async () => void (bed = await ReplicaBed.start()));
   afterEach(() => bed.stop());
 
-  /** @param masterEpoch makes it the copy of a master */
+  /** @param from a client id, or the epoch of a master that copies a lock */
   async function ask(
     command: typeof LockBatchMq | typeof UnlockBatchMq,
     address: string,
-    clientId: string,
+    from: string | number,
     queueIds: readonly number[],
-    masterEpoch?: number,
   ) {
+    const [clientId, masterEpoch] = typeof from === 'string' ? [from] : ['holder', from];
     const mqSet = queueIds.map((queueId) => ({ topic: 'orders', brokerName: SET.brokerName, queueId }));
     const body = encodeLockBatchRequestBody({
       consumerGroup: 'billing',
@@ -100,7 +100,7 @@ describe('the queue locks of a set with fail-over', () => {
     const refusal = { code: ResponseCode.SERVICE_NOT_AVAILABLE };
     for (const command of [LockBatchMq, UnlockBatchMq]) {
       expect(await ask(command, a.address, 'holder', [0])).toMatchObject(refusal);
-      for (const { address } of [a, b]) expect(await ask(command, address, 'holder', [0], 1)).toMatchObject(refusal);
+      for (const { address } of [a, b]) expect(await ask(command, address, 1, [0])).toMatchObject(refusal);
     }
   });
 });

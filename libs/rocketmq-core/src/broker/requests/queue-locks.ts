@@ -22,6 +22,13 @@ function refusalOf(request: LockBatchRequestBody, { assignment, config }: Pick<R
   return isOver ? unavailable(`the master of epoch ${masterEpoch} has been replaced`) : undefined;
 }
 
+/** A copy without queues is the master's assurance that this slave has all locks. */
+function takeCopy(copy: LockBatchRequestBody, { assignment, clock, locks }: Pick<RequestParts, 'assignment' | 'clock' | 'locks'>): void {
+  const { consumerGroup: group, clientId, mqSet, masterEpoch } = copy;
+  locks.adopt({ group, clientId }, mqSet, clock.monotonic());
+  if (mqSet.length === 0 && masterEpoch !== undefined) assignment?.inherited?.assured(masterEpoch, clock.monotonic());
+}
+
 const unknownHolders = (waitMs: number): Reply =>
   unavailable(`this master has not inherited all queue locks, and grants none for ${Math.ceil(waitMs / 1000)} s, until they have run out`);
 
@@ -30,16 +37,13 @@ export const queueLockRequests = {
   /** Answers with the queues that the client may consume in order now. */
   LockBatchMq: serve(LockBatchMq, 'admin', anyBroker, async ({ body }, { assignment, config, clock, locks, role }) => {
     const request = decodeRequestBody(decodeLockBatchRequestBody, body);
-    const { consumerGroup: group, clientId, mqSet, onlyThisBroker, masterEpoch } = request;
+    const { consumerGroup: group, clientId, mqSet, onlyThisBroker } = request;
     const copies = onlyThisBroker ? undefined : role.lockCopies;
     const refusal = refusalOf(request, { assignment, config });
     if (refusal !== undefined) return refusal;
     if (copies !== undefined && copies.waitMs > 0) return unknownHolders(copies.waitMs);
     const owner = { group, clientId };
-    if (assignment !== undefined && !isMaster(config)) {
-      locks.adopt(owner, mqSet, clock.monotonic());
-      if (mqSet.length === 0 && masterEpoch !== undefined) assignment.inherited?.assured(masterEpoch, clock.monotonic());
-    }
+    if (assignment !== undefined && !isMaster(config)) takeCopy(request, { assignment, clock, locks });
     const granted = locks.lock(owner, mqSet, clock.monotonic());
     const lockOKMQSet = copies === undefined ? granted : await copies.locked(owner, granted);
     if (lockOKMQSet.length === 0 && granted.length > 0) return unavailable('an in-sync replica has not confirmed the lock');
