@@ -1,6 +1,7 @@
 import type { HARuntimeInfo, SyncStateSet } from '../../protocol/index.js';
 import { HaMaster, type EpochFile, type SlaveState } from '../../replication/index.js';
 import { Loop } from '../../runtime/index.js';
+import type { InheritedLocks } from '../clients/inherited-locks.js';
 import type { MasterLink, MasterLinkParts } from '../roles/assignment.js';
 import type { ControllerClient, SetView } from './controller-client.js';
 import { LockCopy } from './lock-copy.js';
@@ -11,6 +12,7 @@ export interface Election {
   readonly view: SetView;
   readonly epochs: EpochFile;
   readonly controller: Pick<ControllerClient, 'alter'>;
+  readonly locks: InheritedLocks;
 }
 
 /** A master for one epoch: connects the set keeper to the slaves, the store and the controller. */
@@ -27,11 +29,13 @@ export class ElectedMasterLoop implements MasterLink {
     private readonly election: Election,
   ) {
     const { config, store, clock, logger } = parts;
-    const { brokerId: masterId, view, epochs } = election;
-    const inherited = { agreed: view.set, inheritedEnd: store.maxPhysicalOffset, isSuccessor: epochs.lastEpoch > 0 };
+    const { brokerId: masterId, view, epochs, locks } = election;
+    const inherited = { agreed: view.set, inheritedEnd: store.maxPhysicalOffset, isSuccessor: this.isSuccessor };
     const keeper = (this.keeper = new SetKeeper({ masterId, ...inherited, settings: config }));
     this.loggedMembers = keeper.members;
-    this.lockCopies = new LockCopy(parts, () => keeper.members.filter((id) => id !== masterId));
+    const { masterEpoch } = view;
+    const isComplete = !inherited.isSuccessor || locks.areCompleteFor(masterEpoch, clock.monotonic());
+    this.lockCopies = new LockCopy(parts, { masterEpoch, isComplete, inSync: () => keeper.members });
     const onReport = ({ brokerId, isLearner, ackOffset }: SlaveState) => {
       if (!isLearner) this.lockCopies.connected(brokerId);
       if (!isLearner) keeper.reported(brokerId, ackOffset);
@@ -64,9 +68,14 @@ export class ElectedMasterLoop implements MasterLink {
     return this.state === 'leading' ? this.keeper.loneSetEpoch : undefined;
   }
 
-  get isNewSet(): boolean {
+  /** Whether the set has had a master before this one. */
+  private get isSuccessor(): boolean {
+    return this.election.view.masterEpoch > 1;
+  }
+
+  get awaitsFirstSlave(): boolean {
     const { keeper } = this;
-    return this.election.view.masterEpoch === 1 && keeper.isAlone && !keeper.acceptsWrites && !this.port.hasConnections;
+    return !this.isSuccessor && keeper.isAlone && !keeper.acceptsWrites && !this.port.hasConnections;
   }
 
   /** Whether this master cannot write, while the other members are enough to go on. */
@@ -88,6 +97,8 @@ export class ElectedMasterLoop implements MasterLink {
 
   /** Idempotent. */
   async stop(): Promise<void> {
+    const { locks, view } = this.election;
+    if (this.state !== 'stopped' && this.lockCopies.waitMs === 0) locks.led(view.masterEpoch);
     this.state = 'stopped';
     this.lockCopies.stop();
     await Promise.all([this.port.stop(), this.loop.stop()]);

@@ -28,6 +28,7 @@ import {
   encodeConsumerOffsetSerializeWrapper,
 } from '../../protocol/index.js';
 import { offsetBody, type QueuePosition } from '../tables/offset-table.js';
+import { queueCountOf } from '../tables/topic-table.js';
 import { invokeBrokerToResetOffset } from './reset-offset.js';
 import { serve, serveWith, type RequestParts, type Requests } from './serve.js';
 import { anyBroker, offsetChange } from './served-by.js';
@@ -65,15 +66,17 @@ export const consumingRequests = {
     QueryConsumerOffset,
     'consumerManage',
     anyBroker,
-    async ({ header }, { offsets, store, topics, firstMessageInMemory }) => {
+    async ({ header }, { offsets, positions, store, topics, firstMessageInMemory }) => {
       const topic = need(header, 'topic');
       const queueId = need(header, 'queueId');
-      const committed = offsets.query({ group: need(header, 'consumerGroup'), topic, queueId });
+      const position = { group: need(header, 'consumerGroup'), topic, queueId };
+      const committed = offsets.query(position);
       if (committed >= 0) return { code: ResponseCode.SUCCESS, header: { offset: committed } };
       const { readQueueNums = 0 } = topics.find(topic) ?? {};
       const isEmpty = () => queueId >= 0 && queueId < readQueueNums && store.maxQueueOffset(topic, queueId) <= 0;
       const isYoung = async () => store.minQueueOffset(topic, queueId) <= 0 && (isEmpty() || (await firstMessageInMemory(topic, queueId)));
       if (header.setZeroIfNotFound !== false && (await isYoung())) return { code: ResponseCode.SUCCESS, header: { offset: 0 } };
+      if (queueId >= 0 && queueId < readQueueNums) positions.noteStart(position);
       return { code: ResponseCode.QUERY_NOT_FOUND, remark: 'Not found, maybe this group consumer boot first' };
     },
   ),
@@ -93,7 +96,7 @@ export const consumingRequests = {
       if (topicConfig === undefined) throw new RequestRejected(ResponseCode.TOPIC_NOT_EXIST, `Topic ${topic} not exist!`);
       const { queueId, commitOffset } = header;
       // Java takes any queue id; each would stay in the table and its file for good.
-      if (queueId === undefined || queueId < 0 || queueId >= Math.max(topicConfig.readQueueNums, topicConfig.writeQueueNums)) {
+      if (queueId === undefined || queueId < 0 || queueId >= queueCountOf(topicConfig)) {
         throw new RequestRejected(ResponseCode.INVALID_PARAMETER, `topic[${topic}] has no queue ${String(queueId)}`);
       }
       if (commitOffset === undefined || commitOffset < 0) {

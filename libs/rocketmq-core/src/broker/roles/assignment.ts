@@ -3,7 +3,8 @@ import type { NameServers, Network, RemotingClient } from '../../remoting/index.
 import type { TableGate } from '../../replication/index.js';
 import type { Clock, FileSystem, Logger } from '../../runtime/index.js';
 import type { MessageStore } from '../../store/index.js';
-import type { LockOwner, QueueLocks, QueueLockTable } from '../clients/queue-lock-table.js';
+import type { InheritedLocks } from '../clients/inherited-locks.js';
+import type { LockOwner, QueueLockTable } from '../clients/queue-lock-table.js';
 import type { BrokerConfig } from '../config/broker-config.js';
 
 /** What both ends of a replication link are built from. The store is open. */
@@ -26,6 +27,8 @@ export interface MasterLinkParts extends LinkParts {
 
 /** Tells the slaves about changes of the queue locks. */
 export interface LockCopies {
+  /** For how long consumers may still trust locks that this master does not know. */
+  readonly waitMs: number;
   /** @returns those of the locked queues whose locks would survive a change of master */
   locked(owner: LockOwner, queues: readonly MessageQueue[]): Promise<MessageQueue[]>;
   unlocked(owner: LockOwner, queues: readonly MessageQueue[]): void;
@@ -38,7 +41,7 @@ export interface MasterLink {
   /** Controller mode: whether slaves that do not follow this master may replace it. */
   readonly isCutOff?: boolean;
   /** Controller mode: whether the set waits for its first slave, which will copy the tables before it joins. */
-  readonly isNewSet?: boolean;
+  readonly awaitsFirstSlave?: boolean;
   /** Runs before the first append. @returns the bound port */
   start(port: number): Promise<{ readonly port: number }>;
   /** For a master that acknowledges before its slaves have a record: resolves when they have all, at the latest with `stop`. */
@@ -68,7 +71,7 @@ export interface RoleAssignment {
   /** The port of the previous role, which the system has chosen if listenPort is 0. */
   readonly boundPort?: number | undefined;
   /** The queue locks that the previous role knew. */
-  readonly locks?: QueueLocks;
+  readonly inherited?: InheritedLocks;
   masterLink(parts: MasterLinkParts): MasterLink;
   slaveLink(parts: LinkParts, tableGate: TableGate): SlaveLink;
   /** The answer to GET_BROKER_EPOCH_CACHE. */
