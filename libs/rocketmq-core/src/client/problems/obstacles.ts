@@ -79,8 +79,6 @@ export function obstacleOf(error: unknown, group: string, topic: string): Obstac
       return refused(createGroup(group));
     case ResponseCode.TOPIC_NOT_EXIST:
       return refused(createTopic(topic));
-    case ResponseCode.REQUEST_CODE_NOT_SUPPORTED:
-      return refused('use a server that supports this kind of consumer', Patience.CERTAIN);
     case ResponseCode.SUBSCRIPTION_PARSE_FAILED:
     case ResponseCode.FILTER_DATA_NOT_EXIST:
       return refused('correct the selector; for SQL92 the broker needs enablePropertyFilter=true');
