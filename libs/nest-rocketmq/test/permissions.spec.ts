@@ -5,14 +5,17 @@ import { ClientInstance, type Credentials, isNoPermission, type PolicySettings }
 import { eventually } from 'rocketmq-core/testing';
 import { firstValueFrom } from 'rxjs';
 import {
+  MessageAttempt,
   RocketMQClient,
   RocketMQConnection,
   RocketMQDeadLetters,
   RocketMQListener,
+  RocketMQListenerRegistry,
   RocketMQModule,
   type RocketMQModuleOptions,
   RocketMQTemplate,
   Reject,
+  Retry,
   TransactionListener,
 } from '../src/index.js';
 import { Cluster } from './cluster.js';
@@ -122,7 +125,7 @@ describe('the operations of an application at servers with access control', () =
     using(RocketMQConnection, (connection) => firstValueFrom(new RocketMQClient({ connection })[method](topic, 1)));
 
   const listen =
-    (options: { topic?: string; orderly?: true; followQueueDoubling?: true }): Operation =>
+    (options: { topic?: string; orderly?: true; followQueueDoubling?: true; loadBalancing?: 'message' }): Operation =>
     (keys) =>
       new Promise((resolve, reject) => {
         @Injectable()
@@ -177,6 +180,7 @@ describe('the operations of an application at servers with access control', () =
     ['receive', consuming, template((one) => one.receive('bills', { group: unique('readers'), timeoutMs: 50 }))],
     ['a listener', consuming, listen({})],
     ['a listener in order', consuming, listen({ orderly: true, followQueueDoubling: true })],
+    ['a listener that shares messages', consuming, listen({ loadBalancing: 'message' })],
     ['ensureTopics', allow(['Create'], 'Topic:new*'), (keys) => start(() => keys, [], { ensureTopics: 'create', topics: [unique('new')] })],
     ['list of dead letters', repairing, letters((one) => one.list({ groups: ['billing'] }))],
     ['peek at dead letters', repairing, letters((one) => one.peek('billing'))],
@@ -197,6 +201,25 @@ describe('the operations of an application at servers with access control', () =
       allowed: await outcomeOf(allowed),
       superUser: await outcomeOf(keysOf('root')),
     }).toEqual({ unknownUser: 'refused', wrongSecret: 'refused', otherResources: 'refused', allowed: 'done', superUser: 'done' });
+  });
+
+  it.each([
+    [['Sub'], 0],
+    [['Sub', 'Get'], 1],
+  ] as const)('retries shared messages with %j, and counts %i of them in the lag', async (actions, lag) => {
+    const group = unique('readers');
+    const keys = await userWith(allow([...actions], 'Topic:bills', `Group:${group}`));
+    let attempts = 0;
+    @Injectable()
+    class Failing {
+      @RocketMQListener({ topic: 'bills', group, consumeFrom: 'first', loadBalancing: 'message' })
+      take(@MessageAttempt() attempt: number) {
+        attempts = Math.max(attempts, attempt);
+        return Retry({ delayMs: attempt < 3 ? 0 : 600_000 });
+      }
+    }
+    const registry = (await start(() => keys, [Failing])).get(RocketMQListenerRegistry);
+    await eventually(async () => attempts === 3 && (await registry.lag(group)) === lag);
   });
 
   it('stores a one-way message only for a user who may send', async () => {

@@ -1,4 +1,4 @@
-import { retryTopic } from 'rocketmq-core/client';
+import { isNoPermission, retryTopic } from 'rocketmq-core/client';
 import type { RocketMQConnection } from '../connection/rocketmq.connection.js';
 import type { ListenerEndpoint } from '../listener/listener-endpoint.js';
 import type { SettingSources } from '../listener/resolve-listener.js';
@@ -39,6 +39,12 @@ export type ResetPosition = 'first' | 'last' | Date;
 interface Found {
   readonly endpoint: ListenerEndpoint;
   readonly runner: GroupRunner;
+}
+
+/** Consuming does not include the permission to count the retries of shared messages. The lag of the topics is of use without them. */
+function zeroWhenDenied(error: unknown): number {
+  if (isNoPermission(error)) return 0;
+  throw error;
 }
 
 /**
@@ -143,7 +149,7 @@ export class RocketMQListenerRegistry {
         ? topics.map((topic) => runner.ownLag(topic))
         : [
             ...[...topics, ...retries].map((topic) => groups.lag(group, topic)),
-            ...poppedRetries.map((topic) => groups.retryLag(group, topic)),
+            ...poppedRetries.map((topic) => groups.retryLag(group, topic).catch(zeroWhenDenied)),
           ],
     );
     return lags.reduce((sum, lag) => sum + lag, 0);

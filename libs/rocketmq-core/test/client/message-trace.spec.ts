@@ -39,6 +39,23 @@ describe('message traces', () => {
     return inbox;
   }
 
+  it('tell of a message that a group shares', async () => {
+    await start();
+    const client = await cluster.client({ enableMsgTrace: true });
+    const producer = client.producer({ group: 'P' });
+    await producer.start();
+    const { messageId } = await producer.send({ topic: 'T', body: 'hello' });
+    const subscriber = { subscriptions: new Map([['T', '*']]), consumeFromWhere: 'CONSUME_FROM_FIRST_OFFSET' } as const;
+    const simple = client.simpleConsumer({ ...subscriber, group: 'S' });
+    await simple.start();
+    await simple.receive();
+    const inbox = new Inbox<ReceivedMessage>();
+    await client.pushConsumer({ ...subscriber, group: 'G', loadBalancing: 'message', onMessage: (message) => inbox.add(message) }).start();
+    await inbox.until(1);
+    await client.shutdown();
+    expect((await stepsOf(messageId)).sort()).toEqual(['Pub P', 'SubAfter G', 'SubAfter S', 'SubBefore G', 'SubBefore S']);
+  });
+
   it('tell the way of a message: sent, failed, consumed', async () => {
     await start();
     const client = await cluster.client({ enableMsgTrace: true, namespace: 'dev' });

@@ -135,6 +135,7 @@ export const GetConsumeStats = defineCommand({
   code: RequestCode.GET_CONSUME_STATS,
   name: 'GET_CONSUME_STATS',
   actions: 'Get',
+  mayNamePopRetry: true,
   request: { consumerGroup: required(group), topic: optional(topic), topicList: optional(topics(';')), ...topicFields },
   response: {},
 });
