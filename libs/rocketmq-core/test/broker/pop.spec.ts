@@ -98,7 +98,7 @@ describe('POP', () => {
   });
 
   it('filters by tag and by SQL92, also across a stretch that one read does not cover', async () => {
-    await start({ enablePropertyFilter: true, maxFilterMessageSize: 40 });
+    await start({ maxFilterMessageSize: 40 });
     await consumer.send(['1', '2', '3', '4', '5', '6'], having({ TAGS: 'A' }));
     await consumer.send(['b'], having({ TAGS: 'B' }));
     const message = await consumer.next({ expType: 'TAG', exp: 'B', maxMsgNums: 1 });
@@ -375,7 +375,7 @@ describe('looking without taking', () => {
 });
 
 describe('bad input', () => {
-  const { INVALID_PARAMETER, TOPIC_NOT_EXIST, SUBSCRIPTION_PARSE_FAILED, SYSTEM_ERROR, NO_MESSAGE, MESSAGE_ILLEGAL } = ResponseCode;
+  const { INVALID_PARAMETER, TOPIC_NOT_EXIST, SUBSCRIPTION_PARSE_FAILED, NO_MESSAGE, MESSAGE_ILLEGAL } = ResponseCode;
   const FOUR_DAYS_MS = 4 * 86_400_000;
 
   it('to a POP gets its code and creates no group', async () => {
@@ -392,7 +392,7 @@ describe('bad input', () => {
       [{ topic: 'Unknown' }, TOPIC_NOT_EXIST],
       [{ exp: '||' }, SUBSCRIPTION_PARSE_FAILED],
       [{ exp: 'a', expType: 'XPATH' }, SUBSCRIPTION_PARSE_FAILED],
-      [{ exp: 'a = 1', expType: 'SQL92' }, SYSTEM_ERROR],
+      [{ exp: 'a = ', expType: 'SQL92' }, SUBSCRIPTION_PARSE_FAILED],
     ] as const;
     for (const [more, code] of cases) expect([more, (await consumer.answer(more)).code]).toEqual([more, code]);
     const { body } = await consumer.client.call(GetAllSubscriptiongroupConfig, {});

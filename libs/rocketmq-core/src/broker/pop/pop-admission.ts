@@ -25,7 +25,7 @@ export interface Admitted {
 }
 
 export interface PopAdmissionOptions {
-  readonly config: Pick<BrokerConfig, 'brokerPermission' | 'enablePropertyFilter' | 'timerMaxDelaySec'>;
+  readonly config: Pick<BrokerConfig, 'brokerPermission' | 'timerMaxDelaySec'>;
   readonly topics: Pick<TopicTable, 'find'>;
   readonly groups: Pick<GroupTable, 'resolve'>;
   readonly expressions: Pick<SqlFilterTable, 'compile'>;
@@ -84,16 +84,14 @@ export class PopAdmission {
     return { group, topic, subscription, filter };
   }
 
+  /** As in Apache, `enablePropertyFilter` concerns only pulls. */
   private filterOf(subscription: SubscriptionData): MessageFilter {
-    const { config, expressions } = this.options;
     const { expressionType, subString } = subscription;
     if (isTagExpression(expressionType)) return tagFilter(subscription);
     const unreadable = (reason: string) =>
       refuse(ResponseCode.SUBSCRIPTION_PARSE_FAILED, `parse the consumer's subscription failed: ${reason}`);
     if (expressionType !== 'SQL92') return unreadable('the expression type is neither TAG nor SQL92');
-    if (!config.enablePropertyFilter)
-      refuse(ResponseCode.SYSTEM_ERROR, 'The broker does not support consumer to filter message by SQL92: enablePropertyFilter=false');
-    const compilation = expressions.compile(subString);
+    const compilation = this.options.expressions.compile(subString);
     return compilation.kind === 'refused' ? unreadable(compilation.reason) : sqlFilter(compilation.filter);
   }
 }
