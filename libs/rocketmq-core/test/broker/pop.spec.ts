@@ -416,7 +416,7 @@ describe('bad input', () => {
       expect([more, await consumer.ack(wrong), (await consumer.change(wrong, 0)).code]).toEqual([more, ...codes]);
     }
     for (const time of [-1, FOUR_DAYS_MS]) expect((await consumer.change(message, time)).code).toBe(INVALID_PARAMETER);
-    for (const more of [{ r: '3' }, { b: Buffer.alloc(1024 * 1024 + 1, 1) }])
+    for (const more of [{ r: '3' }, { b: Buffer.alloc(256 * 1024 + 1, 1) }])
       expect((await batchAck([message], more)).code).toBe(INVALID_PARAMETER);
     expect([await consumer.progress(), await consumer.texts()]).toEqual([{ floor: 0, cursor: 1 }, []]);
   });

@@ -13,7 +13,8 @@ export interface Attempted<T> extends Polled<T> {
 }
 
 /** A POP or a notification. */
-export interface Poll<T> extends Waiting, Omit<QueuePosition, 'queueId'> {
+export interface Poll<T> extends Omit<QueuePosition, 'queueId'> {
+  readonly waiting: Waiting;
   /** Requests of a group and topic with the same line read the same queues in the same way: when the oldest finds nothing, so do the others. */
   readonly line: string;
   readonly filter: MessageFilter;
@@ -73,11 +74,11 @@ export class HeldPops implements ArrivalListener {
   serve<T>(poll: Poll<T>): Promise<Polled<T>> {
     return new Promise<Polled<unknown>>((resolve, reject) => {
       const subscription = this.subscriptionOf(poll);
-      const deadlineMs = this.clock.monotonic() + poll.waitMs;
+      const deadlineMs = this.clock.monotonic() + poll.waiting.waitMs;
       const waiter: Waiter = { poll, subscription, resolve, reject, isOpen: true, restCount: 0, deadlineMs, heapIndex: -1 };
       subscription.openCount += 1;
       subscription.filter = poll.filter;
-      this.waitersOf(poll.caller).add(waiter);
+      this.waitersOf(poll.waiting.caller).add(waiter);
       void subscription.attempts.run(async () => {
         await this.attempt(waiter);
         if (waiter.isOpen) this.hold(waiter);
@@ -139,7 +140,7 @@ export class HeldPops implements ArrivalListener {
   private async attempt(waiter: Waiter): Promise<boolean> {
     const { poll, subscription } = waiter;
     try {
-      const { found, restCount, isUnfinished } = await poll.attempt(() => waiter.isOpen && !poll.caller.closed);
+      const { found, restCount, isUnfinished } = await poll.attempt(() => waiter.isOpen && !poll.waiting.caller.closed);
       if (found !== undefined && this.remove(waiter)) {
         waiter.resolve({ found, restCount });
         return restCount > 0;
@@ -147,7 +148,7 @@ export class HeldPops implements ArrivalListener {
       waiter.restCount = restCount;
       // In the next turn, so that a long stretch of other tags does not hold up the broker.
       if (isUnfinished === true) this.clock.nextTurn(() => this.wakeLines(subscription));
-      if (poll.caller.closed) this.endEmpty(waiter);
+      if (poll.waiting.caller.closed) this.endEmpty(waiter);
     } catch (error) {
       if (this.remove(waiter)) waiter.reject(error);
     }
@@ -156,14 +157,14 @@ export class HeldPops implements ArrivalListener {
 
   private hold(waiter: Waiter): void {
     const { poll, subscription } = waiter;
-    if (poll.waitMs <= 0) return this.endEmpty(waiter);
+    if (poll.waiting.waitMs <= 0) return this.endEmpty(waiter);
     const line = subscription.lines.get(poll.line) ?? new Set<Waiter>();
     if (this.isClosed || this.heldCount >= this.settings.maxPopPollingSize || line.size >= this.settings.popPollingSize)
       return this.endEmpty(waiter, true);
     subscription.lines.set(poll.line, line.add(waiter));
     this.heldCount += 1;
     this.deadlines.set(waiter, waiter.deadlineMs);
-    poll.onHeld();
+    poll.waiting.onHeld();
   }
 
   private endEmpty(waiter: Waiter, isFull = false): void {
@@ -176,7 +177,7 @@ export class HeldPops implements ArrivalListener {
     const { poll, subscription } = waiter;
     waiter.isOpen = false;
     subscription.openCount -= 1;
-    this.byCaller.get(poll.caller)?.delete(waiter);
+    this.byCaller.get(poll.waiting.caller)?.delete(waiter);
     this.deadlines.cancel(waiter);
     const line = subscription.lines.get(poll.line);
     if (line?.delete(waiter) === true) this.heldCount -= 1;

@@ -15,7 +15,7 @@ import { sqlFilter, tagFilter, type MessageFilter } from '../filtering/message-f
 import { isTagExpression, subscriptionOf } from '../filtering/tag-filter.js';
 import type { GroupTable } from '../tables/group-table.js';
 import type { TopicTable } from '../tables/topic-table.js';
-import type { PopRequest, Selection } from './pop-calls.js';
+import type { PopTerms, Selection } from './pop-calls.js';
 
 export interface Admitted {
   readonly group: SubscriptionGroupConfig;
@@ -49,7 +49,7 @@ export class PopAdmission {
   constructor(private readonly options: PopAdmissionOptions) {}
 
   /** The checks of a POP that need not be repeated after a wait. */
-  checkPop({ group, topic, maxMessages, invisibleMs, attemptId = '' }: PopRequest): void {
+  checkPop({ group, topic, attemptId = '' }: Selection, { maxMessages, invisibleMs }: PopTerms): void {
     if (maxMessages < 1 || maxMessages > MESSAGES_MAX) refuseValue(`maxMsgNums is ${maxMessages}, but must be from 1 to ${MESSAGES_MAX}`);
     this.checkInvisibleTime(invisibleMs, 1);
     if (attemptId.length > ATTEMPT_ID_LENGTH_MAX) refuseValue(`attemptId has more than ${ATTEMPT_ID_LENGTH_MAX} characters`);

@@ -5,7 +5,7 @@ import type { BrokerConfig } from '../config/broker-config.js';
 import type { Lease, LeaseTerms, PopRow } from '../tables/pop-row.js';
 import type { LeaseKeeper } from './lease-keeper.js';
 import { runsOf } from './lease-runs.js';
-import type { Popped, PopRequest, Selection } from './pop-calls.js';
+import type { Popped, PopTerms, Selection } from './pop-calls.js';
 import type { Source } from './pop-sources.js';
 import { bytesOf, RecordReads, type FoundRecord } from './record-reads.js';
 
@@ -27,7 +27,9 @@ interface Delivery {
 }
 
 /** A batch acknowledgement has a bit for each offset from the first of a queue to its last. */
-const OFFSET_SPAN_MAX = 4096;
+const OFFSET_SPAN_MAX = 1024;
+
+const [REPEATED, DUE, NEW] = [0, 1, 2];
 
 const hasTakenLeases = (row: PopRow) => row.size > row.dueCount;
 
@@ -55,10 +57,11 @@ export class PopAttempt {
   /** @param retriesMax a message that has failed more often becomes a dead letter */
   constructor(
     private readonly parts: PopAttemptParts,
-    private readonly request: PopRequest,
+    private readonly selection: Selection,
+    private readonly terms: PopTerms,
     private readonly retriesMax: number,
   ) {
-    this.records = new RecordReads(parts.store, request.maxMessages, parts.config.maxTransferBytesOnMessageInMemory);
+    this.records = new RecordReads(parts.store, terms.maxMessages, parts.config.maxTransferBytesOnMessageInMemory);
   }
 
   /** @param isWanted asked after the reads. @throws OperationFailed `io` when a read fails before any other has found something */
@@ -76,15 +79,16 @@ export class PopAttempt {
     return popped;
   }
 
+  /** Messages that have been handed out before come first. */
   private async readAll(sources: readonly Source[]): Promise<void> {
-    const { request, records, parts } = this;
-    const open = sources.flatMap((source) =>
-      source.row === undefined || isBlocked(source.row, request) ? [] : [{ source, row: source.row }],
-    );
-    const rankOf = ({ row }: { readonly row: PopRow }) => (isRepeated(row, request) ? 0 : row.dueCount > 0 ? 1 : 2);
-    for (const { source, row } of open.sort((a, b) => rankOf(a) - rankOf(b))) {
+    const { selection, records, parts } = this;
+    const rankOf = ({ row }: Source) => (row === undefined ? NEW : isRepeated(row, selection) ? REPEATED : row.dueCount > 0 ? DUE : NEW);
+    const ranked = sources.some((source) => rankOf(source) !== NEW) ? sources.toSorted((a, b) => rankOf(a) - rankOf(b)) : sources;
+    for (const source of ranked) {
+      const { row } = source;
       if (records.isFull) return;
-      if (rankOf({ row }) < 2) await this.readLeased(source, row);
+      if (row === undefined || isBlocked(row, selection)) continue;
+      if (rankOf(source) !== NEW) await this.readLeased(source, row);
       else if (row.cursor < parts.store.maxQueueOffset(source.topic, source.queueId)) await this.readNew(source, row);
     }
   }
@@ -115,25 +119,24 @@ export class PopAttempt {
   }
 
   private mayTake({ state, row }: Lease): boolean {
-    return state === 'due' || (state === 'invisible' && isRepeated(row, this.request));
+    return state === 'due' || (state === 'invisible' && isRepeated(row, this.selection));
   }
 
   private handOut(): Popped | undefined {
-    const { request, parts } = this;
+    const { selection, parts } = this;
+    const { invisibleMs } = this.terms;
     const nowMs = parts.clock.now();
-    // A new delivery needs a later popTime than the handles of the one before, also within the same millisecond.
-    const earliest = ({ state, newestMs }: Lease) => (state === 'due' ? newestMs + 1 : newestMs);
-    const popTime = Math.max(nowMs, ...this.reads.flatMap(({ leases }) => leases?.map(earliest) ?? []));
-    const terms = { popTime, untilMs: nowMs + request.invisibleMs, isOrdered: request.isOrdered === true };
+    const popTime = this.popTimeAt(nowMs);
+    const terms = { popTime, untilMs: nowMs + invisibleMs, isOrdered: selection.isOrdered === true };
     const queues: PoppedQueue[] = [];
     const records: FoundRecord[] = [];
     for (const read of this.reads) {
-      if (read.row.isDropped || isBlocked(read.row, request)) continue;
+      if (read.row.isDropped || isBlocked(read.row, selection)) continue;
       const deliveries = read.leases === undefined ? this.leaseNew(read, terms) : this.leaseAgain(read, terms);
       const leases = deliveries.map(({ lease }) => lease);
       if (leases[0] === undefined) continue;
-      read.row.attemptId = terms.isOrdered ? request.attemptId : undefined;
-      parts.leases.watch(leases, request.invisibleMs);
+      read.row.attemptId = terms.isOrdered ? selection.attemptId : undefined;
+      parts.leases.watch(leases, invisibleMs);
       const { retryFlag, queueId } = read.source;
       const counts = terms.isOrdered ? leases.map(({ count }) => count) : undefined;
       queues.push({
@@ -149,12 +152,20 @@ export class PopAttempt {
     return records.length === 0 ? undefined : { popTime, queues, records: bytesOf(records), release: this.records.release };
   }
 
+  /** A new delivery needs a later popTime than the handles of the one before, also within the same millisecond. */
+  private popTimeAt(nowMs: number): number {
+    let popTime = nowMs;
+    for (const { leases = [] } of this.reads)
+      for (const { state, newestMs } of leases) popTime = Math.max(popTime, state === 'due' ? newestMs + 1 : newestMs);
+    return popTime;
+  }
+
   private leaseNew({ source, row, found, cursor }: QueueRead & { readonly cursor: number }, terms: LeaseTerms): Delivery[] {
     this.hasProgressed = true;
     const queueOffsets = found.map(({ queueOffset }) => queueOffset);
     const deliveries: Delivery[] = [];
-    for (const [at, lease] of row.advance(cursor, queueOffsets, terms).entries()) {
-      const record = found[at];
+    for (const lease of row.advance(cursor, queueOffsets, terms)) {
+      const record = found[deliveries.length];
       if (record !== undefined) deliveries.push({ record, lease });
     }
     return this.withoutDeadLetters(deliveries, source);
@@ -178,7 +189,7 @@ export class PopAttempt {
     const isSpent = ({ record, lease }: Delivery) =>
       (retryFlag === 0 ? 0 : record.reconsumeTimes) + lease.nextCount > this.retriesMax && !lease.isCopyRefused;
     // In an ordered queue only the first message can have failed by itself, and the others wait until it is put away.
-    const isOrdered = this.request.isOrdered === true;
+    const isOrdered = this.selection.isOrdered === true;
     const spent = (isOrdered ? deliveries.slice(0, 1) : deliveries).filter(isSpent);
     if (spent.length === 0) return deliveries;
     for (const { lease } of spent) this.parts.leases.giveUp(lease);

@@ -28,7 +28,7 @@ export interface Waiting {
   readonly onHeld: () => void;
 }
 
-export interface PopRequest extends Selection {
+export interface PopTerms {
   readonly maxMessages: number;
   readonly invisibleMs: number;
   /** Where a group begins that has no offset in the topic. */

@@ -6,7 +6,7 @@ import type { Attempted, HeldPops } from './held-pops.js';
 import { LeaseKeeper, type LeaseKeeperOptions } from './lease-keeper.js';
 import { PopAdmission, type PopAdmissionOptions } from './pop-admission.js';
 import { isBlocked, isRepeated, PopAttempt, type PopAttemptParts } from './pop-attempt.js';
-import type { Caller, Polled, Popped, PopRequest, Receipt, Records, Selection, Waiting } from './pop-calls.js';
+import type { Caller, Polled, Popped, PopTerms, Receipt, Records, Selection, Waiting } from './pop-calls.js';
 import { PopSources, type PopSourcesOptions, type Source } from './pop-sources.js';
 import { bytesOf, RecordReads, type FoundRecord } from './record-reads.js';
 import { RetryCopies, type RetryCopiesOptions } from './retry-copies.js';
@@ -54,12 +54,12 @@ export class PopService {
     await this.leases.stop();
   }
 
-  pop(request: PopRequest, waiting: Waiting): Promise<Polled<Popped>> {
-    this.admission.checkPop(request);
-    const { filter } = this.admission.admit(request);
-    const attempt = (isWanted: () => boolean) => this.attemptPop(request, isWanted);
+  pop(selection: Selection, terms: PopTerms, waiting: Waiting): Promise<Polled<Popped>> {
+    this.admission.checkPop(selection, terms);
+    const { filter } = this.admission.admit(selection);
+    const attempt = (isWanted: () => boolean) => this.attemptPop(selection, terms, isWanted);
     this.hasConsumers = true;
-    return this.options.held.serve({ ...waiting, group: request.group, topic: request.topic, line: lineOf(request), filter, attempt });
+    return this.options.held.serve({ waiting, group: selection.group, topic: selection.topic, line: lineOf(selection), filter, attempt });
   }
 
   /** Waits until a POP would find a message, and takes none. */
@@ -68,7 +68,7 @@ export class PopService {
     const line = `${lineOf(selection)} notification ${subscription.subString}`;
     const attempt = () => this.attemptNotification(selection);
     this.hasConsumers = true;
-    return this.options.held.serve({ ...waiting, group: selection.group, topic: selection.topic, line, filter, attempt });
+    return this.options.held.serve({ waiting, group: selection.group, topic: selection.topic, line, filter, attempt });
   }
 
   /** The messages that were not handed out yet, without taking them. They count in `restCount`. */
@@ -115,19 +115,16 @@ export class PopService {
   }
 
   /** Every check is made again after a wait: topic or group may be gone. */
-  private async attemptPop(request: PopRequest, isWanted: () => boolean): Promise<Attempted<Popped>> {
-    const admitted = this.admission.admit(request);
-    const sources = await this.sources.opened(request, admitted);
-    const { maxReconsumeTimes = -1 } = request;
-    const attempt = new PopAttempt(
-      this.attemptParts,
-      request,
-      maxReconsumeTimes >= 0 ? maxReconsumeTimes : Math.max(0, admitted.group.retryMaxTimes),
-    );
+  private async attemptPop(selection: Selection, terms: PopTerms, isWanted: () => boolean): Promise<Attempted<Popped>> {
+    const admitted = this.admission.admit(selection);
+    const sources = await this.sources.opened(selection, admitted, terms.startAt);
+    const { maxReconsumeTimes = -1 } = terms;
+    const retriesMax = maxReconsumeTimes >= 0 ? maxReconsumeTimes : Math.max(0, admitted.group.retryMaxTimes);
+    const attempt = new PopAttempt(this.attemptParts, selection, terms, retriesMax);
     const found = await attempt.run(sources, isWanted);
     if (found !== undefined) {
       const bytes = found.records.reduce((sum, { length }) => sum + length, 0);
-      this.options.stats.countGet(request.group, request.topic, { messages: attempt.messageCount, bytes });
+      this.options.stats.countGet(selection.group, selection.topic, { messages: attempt.messageCount, bytes });
     }
     const restCount = this.sources.restCountOf(sources);
     return { found, restCount, isUnfinished: attempt.hasProgressed && restCount > 0 };

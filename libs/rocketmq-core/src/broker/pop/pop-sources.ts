@@ -11,7 +11,7 @@ import { positionInQueue } from '../tables/position-in-queue.js';
 import type { QueuePosition } from '../tables/queue-position.js';
 import type { TopicTable } from '../tables/topic-table.js';
 import type { Admitted } from './pop-admission.js';
-import type { PopRequest, Selection } from './pop-calls.js';
+import type { PopTerms, Selection } from './pop-calls.js';
 import { hasRivalGroup } from './retry-copies.js';
 
 /** A queue that a request reads: one of its topic, or of a retry topic. */
@@ -77,18 +77,18 @@ export class PopSources {
   }
 
   /** As `of`, after giving each queue its row. A reset during the call can still leave one without. */
-  async opened(request: PopRequest, admitted: Admitted): Promise<Source[]> {
+  async opened(selection: Selection, admitted: Admitted, startAt: PopTerms['startAt']): Promise<Source[]> {
     const { consumers, clock } = this.options;
-    let sources = this.of(request, admitted);
+    let sources = this.of(selection, admitted);
     if (!sources.every((source) => this.isOpen(source))) {
-      await this.start(request, admitted.topic);
-      for (const source of this.of(request, admitted)) if (!this.isOpen(source)) this.open(source);
-      sources = this.of(request, admitted);
+      if (startAt === 'last') await this.startAtEnd(selection, admitted.topic);
+      for (const source of this.of(selection, admitted)) if (!this.isOpen(source)) this.open(source);
+      sources = this.of(selection, admitted);
     }
     // The progress of a connected group shows only the topics that it subscribes to.
-    consumers.notePulled(request.group, admitted.subscription, clock.monotonic());
+    consumers.notePulled(selection.group, admitted.subscription, clock.monotonic());
     for (const { topic, queueId, retryFlag } of sources)
-      if (retryFlag !== 0 && queueId === 0) consumers.notePulled(request.group, { ...admitted.subscription, topic }, clock.monotonic());
+      if (retryFlag !== 0 && queueId === 0) consumers.notePulled(selection.group, { ...admitted.subscription, topic }, clock.monotonic());
     return sources;
   }
 
@@ -110,9 +110,9 @@ export class PopSources {
    * Gives a group that begins at the end its offsets in all queues, and saves them: after a crash it would begin at a later end, and skip the
    * messages in between. A queue that is added later is read from its start.
    */
-  private async start({ group, topic, startAt }: PopRequest, config: TopicConfig): Promise<void> {
+  private async startAtEnd({ group, topic }: Selection, config: TopicConfig): Promise<void> {
     const { offsets, topics, offsetsConfirmed } = this.options;
-    if (startAt === 'first' || offsets.popRows.ofTopic(group, topic) !== undefined) return;
+    if (offsets.popRows.ofTopic(group, topic) !== undefined) return;
     const fresh = queueIdsOf(config).flatMap((queueId) => (offsets.query({ group, topic, queueId }) < 0 ? [queueId] : []));
     for (const queueId of fresh) {
       const queueOffset = await this.lastOffsetOf(topic, queueId);

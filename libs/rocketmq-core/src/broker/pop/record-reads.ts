@@ -34,7 +34,9 @@ export class RecordReads {
   /** @throws OperationFailed `io` */
   async read({ topic, queueId }: QueuePosition, queueOffset: number, countMax: number, filter?: MessageFilter): Promise<RecordRead> {
     const maxMessages = Math.min(countMax, this.messagesLeft);
-    const outcome = await this.store.get({ topic, queueId, queueOffset, maxMessages, maxBytes: this.bytesLeft, ...filter });
+    const { matches, matchesProperties } = filter ?? {};
+    const maxBytes = this.bytesLeft;
+    const outcome = await this.store.get({ topic, queueId, queueOffset, maxMessages, maxBytes, matches, matchesProperties });
     if (outcome.release !== undefined) this.releases.push(outcome.release);
     this.messagesLeft -= outcome.messageCount;
     this.bytesLeft -= outcome.sizeTotal;
@@ -63,12 +65,12 @@ export class RecordReads {
 export function bytesOf(records: readonly FoundRecord[]): Buffer[] {
   const buffers: Buffer[] = [];
   let from: number | undefined;
-  for (const [at, { buffer, start, end }] of records.entries()) {
+  records.forEach(({ buffer, start, end }, at) => {
     from ??= start;
     const next = records[at + 1];
-    if (next?.buffer === buffer && next.start === end) continue;
+    if (next?.buffer === buffer && next.start === end) return;
     buffers.push(buffer.subarray(from, end));
     from = undefined;
-  }
+  });
   return buffers;
 }

@@ -20,7 +20,7 @@ import {
   type RetryFlag,
 } from '../../protocol/index.js';
 import type { Reply, Request } from '../../remoting/index.js';
-import type { Receipt, Selection, Waiting } from '../pop/pop-calls.js';
+import type { PopTerms, Receipt, Selection, Waiting } from '../pop/pop-calls.js';
 import type { QueuePosition } from '../tables/queue-position.js';
 import { decodeRequestBody } from './request-body.js';
 import { serve, type RequestParts, type Requests } from './serve.js';
@@ -32,7 +32,7 @@ const atMaster = masterOnly(ResponseCode.SYSTEM_BUSY, 'this broker is a slave: P
 /** As Java: ConsumeInitMode.MIN. */
 const INIT_MODE_FIRST = 0;
 /** Each bit is looked at in one turn of the event loop. A message needs a bit or a few. */
-const ACK_BITS_SIZE_MAX = 1024 * 1024;
+const ACK_BITS_SIZE_MAX = 256 * 1024;
 const retryFlags: ReadonlyMap<string, RetryFlag> = new Map([
   ['0', 0],
   ['1', 1],
@@ -46,9 +46,11 @@ function positionOf(header: Received<(typeof PollingInfo)['request']>): QueuePos
   return { group: need(header, 'consumerGroup'), topic: need(header, 'topic'), queueId: need(header, 'queueId') };
 }
 
+// Here and below the fields are spelled out: spreading objects took a tenth of the time of a POP.
 function selectionOf({ header }: Polling): Selection {
+  const { group, topic, queueId } = positionOf(header);
   const { exp: expression, expType: expressionType, order: isOrdered, attemptId } = header;
-  return { ...positionOf(header), expression, expressionType, isOrdered, attemptId: attemptId === '' ? undefined : attemptId };
+  return { group, topic, queueId, expression, expressionType, isOrdered, attemptId: attemptId === '' ? undefined : attemptId };
 }
 
 /** The wait counts from the arrival. Apache counts from `bornTime`, so a client whose clock is behind gets nothing there. */
@@ -73,23 +75,22 @@ async function popMessage(
   // The answer would be dropped, and its messages would stay invisible.
   if (peer.isCongested === true) throw new RequestRejected(ResponseCode.SYSTEM_BUSY, '[OVERLOAD]the client has not read earlier answers');
   const invisibleTime = need(header, 'invisibleTime');
-  const { found, restCount, isFull } = await pop.pop(
-    {
-      ...selectionOf(request),
-      maxMessages: need(header, 'maxMsgNums'),
-      invisibleMs: invisibleTime,
-      startAt: (header.initMode ?? INIT_MODE_FIRST) === INIT_MODE_FIRST ? 'first' : 'last',
-      maxReconsumeTimes: header.maxReconsumeTimes,
-    },
-    waitingOf(request),
-  );
-  const numbers = { popTime: found?.popTime ?? clock.now(), invisibleTime, reviveQid: reviveQidOf(header.order), restNum: restCount };
+  const terms: PopTerms = {
+    maxMessages: need(header, 'maxMsgNums'),
+    invisibleMs: invisibleTime,
+    startAt: (header.initMode ?? INIT_MODE_FIRST) === INIT_MODE_FIRST ? 'first' : 'last',
+    maxReconsumeTimes: header.maxReconsumeTimes,
+  };
+  const { found, restCount: restNum, isFull } = await pop.pop(selectionOf(request), terms, waitingOf(request));
+  const reviveQid = reviveQidOf(header.order);
   if (found === undefined) {
     const code = isFull === true ? ResponseCode.POLLING_FULL : ResponseCode.POLLING_TIMEOUT;
-    return { code, remark: 'NO_MESSAGE_IN_QUEUE', header: numbers };
+    return { code, remark: 'NO_MESSAGE_IN_QUEUE', header: { popTime: clock.now(), invisibleTime, reviveQid, restNum } };
   }
-  const { queues, records, release } = found;
-  return { code: ResponseCode.SUCCESS, remark: 'FOUND', header: { ...numbers, ...encodePopLists(queues) }, body: records, release };
+  const { popTime, queues, records, release } = found;
+  const { startOffsetInfo, msgOffsetInfo, orderCountInfo } = encodePopLists(queues);
+  const answer = { popTime, invisibleTime, reviveQid, restNum, startOffsetInfo, msgOffsetInfo, orderCountInfo };
+  return { code: ResponseCode.SUCCESS, remark: 'FOUND', header: answer, body: records, release };
 }
 
 /** Consuming by POP. As Java: PopMessageProcessor and the processors named after the other requests. */

@@ -73,7 +73,7 @@ function countItems({ retryFlag, queueId, queueOffsets, counts }: PoppedQueue): 
 
 /** @param queues each flag and queue at most once: Java's client refuses a second item */
 export function encodePopLists(queues: readonly PoppedQueue[]): PopLists {
-  const counts = queues.flatMap(countItems);
+  const counts = queues.some((queue) => queue.counts !== undefined) ? queues.flatMap(countItems) : [];
   return {
     startOffsetInfo: queues.map(({ retryFlag, queueId, startOffset }) => `${retryFlag} ${queueId} ${startOffset}`).join(';'),
     msgOffsetInfo: queues.map(({ retryFlag, queueId, queueOffsets }) => `${retryFlag} ${queueId} ${queueOffsets.join(',')}`).join(';'),
@@ -120,8 +120,10 @@ export function ackBits(startOffset: number, queueOffsets: readonly number[]): B
 }
 
 /** The offsets that a batch acknowledgement names, in ascending order. */
-export function* ackedOffsets({ so, b }: Pick<BatchAck, 'so' | 'b'>): Iterable<number> {
+export function ackedOffsets({ so, b }: Pick<BatchAck, 'so' | 'b'>): number[] {
+  const queueOffsets: number[] = [];
   for (let at = 0; at < b.length; at++) {
-    for (let byte = b[at] ?? 0, bit = 0; byte !== 0; byte >>= 1, bit++) if ((byte & 1) === 1) yield so + at * 8 + bit;
+    for (let byte = b[at] ?? 0, bit = 0; byte !== 0; byte >>= 1, bit++) if ((byte & 1) === 1) queueOffsets.push(so + at * 8 + bit);
   }
+  return queueOffsets;
 }
