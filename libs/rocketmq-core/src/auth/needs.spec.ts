@@ -32,6 +32,14 @@ describe('the needs of a request', () => {
     ]);
   });
 
+  it('treat a POP retry topic as the popped topic in an acknowledgement of its group, and nowhere else', () => {
+    for (const code of [RequestCode.ACK_MESSAGE, RequestCode.CHANGE_MESSAGE_INVISIBLETIME])
+      for (const topic of ['%RETRY%G_T', '%RETRY%G+T'])
+        expect(needs(code, { consumerGroup: 'G', topic })).toEqual(['Sub Group:G', 'Sub Topic:T']);
+    expect(needs(RequestCode.ACK_MESSAGE, { consumerGroup: 'mine', topic: '%RETRY%G+T' })).toEqual(['Sub Group:mine', 'Sub Group:G']);
+    expect(needs(RequestCode.PULL_MESSAGE, { consumerGroup: 'G', topic: '%RETRY%G_T' })).toEqual(['Sub Group:G', 'Sub Group:G_T']);
+  });
+
   it('are on the cluster when the request names nothing', () => {
     expect(needs(RequestCode.GET_BROKER_CONFIG, {})).toEqual(['Get Cluster:C1']);
     expect(needs(RequestCode.RESUME_CHECK_HALF_MESSAGE, { topic: '' })).toEqual(['Update Cluster:C1']);

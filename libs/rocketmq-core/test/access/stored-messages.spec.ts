@@ -6,8 +6,10 @@ import { Broker } from '../../src/broker/index.js';
 import {
   ConsumeMessageDirectly,
   ConsumerSendMsgBack,
+  decodeRecord,
   EndTransaction,
   parseOffsetMessageId,
+  PopMessage,
   printProperties,
   ResponseCode,
   SendMessageV2,
@@ -82,6 +84,17 @@ describe('a message of another user', () => {
     const header = { offset, group: 'mine', delayLevel: 0, originTopic: 'mine' };
     expect(await thief.call(ConsumerSendMsgBack, header)).toMatchObject(refused);
     expect(await owner.call(ConsumerSendMsgBack, { ...header, group: 'orders' })).toMatchObject({ code: ResponseCode.SUCCESS });
+  });
+
+  it('can be put away from a POP retry topic only by its owner', async () => {
+    await stored(owner, 'orders');
+    const names = { consumerGroup: 'orders', topic: 'orders', queueId: -1, maxMsgNums: 32, bornTime: 0, initMode: 0 };
+    await owner.call(PopMessage, { ...names, invisibleTime: 1, pollTime: 0 });
+    const { body = Buffer.alloc(0) } = await owner.call(PopMessage, { ...names, invisibleTime: 60_000, pollTime: 5000 });
+    const { topic, physicalOffset: offset } = decodeRecord(body);
+    expect(topic).toBe('%RETRY%orders_orders');
+    expect((await thief.call(ConsumerSendMsgBack, { offset, group: 'mine', delayLevel: -1 })).code).toBe(ResponseCode.NO_PERMISSION);
+    expect((await owner.call(ConsumerSendMsgBack, { offset, group: 'orders', delayLevel: -1 })).code).toBe(ResponseCode.SUCCESS);
   });
 
   it('cannot be delivered to a consumer of another group', async () => {

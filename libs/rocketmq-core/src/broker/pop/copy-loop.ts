@@ -20,7 +20,7 @@ export type CopyOutcome = 'copied' | 'gone' | 'refused' | 'unread';
 export interface CopyLoopOptions {
   readonly store: Pick<MessageStore, 'flush'>;
   readonly reader: Pick<QueueReader, 'read'>;
-  readonly copies: RetryCopies;
+  readonly copies: Pick<RetryCopies, 'targetOf' | 'append'>;
   readonly unsaved: Pick<UnsavedTopics, 'pendingOf'>;
   readonly clock: Clock;
   readonly logger: Logger;
