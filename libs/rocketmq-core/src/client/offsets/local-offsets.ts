@@ -19,7 +19,7 @@ const renamed = (rows: Rows, rename: (topic: string) => string): Rows =>
  */
 export class LocalOffsets extends OffsetTable implements GroupOffsets {
   private readonly stored = new Map<string, Row>();
-  private readonly physicalOffsets = new Map<string, Row>();
+  private physicalOffsets = new Map<string, number>();
   private readonly file: JsonFile<OffsetSerializeWrapper>;
 
   constructor(
@@ -35,23 +35,20 @@ export class LocalOffsets extends OffsetTable implements GroupOffsets {
 
   load(): Promise<void> {
     return new Promise((resolve) => {
-      const fill = (table: Map<string, Row>, rows: Rows = []) => {
-        table.clear();
-        for (const row of renamed(rows, (topic) => this.namespace?.remove(topic) ?? topic)) table.set(queueKey(row[0]), row);
-      };
-      const content = this.file.load();
-      fill(this.stored, content?.offsetTable);
-      fill(this.physicalOffsets, content?.physicalOffsetTable);
+      const { offsetTable = [], physicalOffsetTable } = this.file.load() ?? {};
+      this.stored.clear();
+      for (const row of renamed(offsetTable, (topic) => this.namespace?.remove(topic) ?? topic)) this.stored.set(queueKey(row[0]), row);
+      this.physicalOffsets = new Map(physicalOffsetTable);
       resolve();
     });
   }
 
   acceptsPull(queue: MessageQueue, { deletedBefore, physicalOffset, isFromStart }: PulledLog): boolean {
-    const key = queueKey(queue);
-    const known = this.physicalOffsets.get(key)?.[1] ?? deletedBefore;
+    const key = `${queue.topic}@${queue.brokerName}@${queue.queueId}`;
+    const known = this.physicalOffsets.get(key) ?? deletedBefore;
     // The old value stays until the consumer has returned to the start, or a crash could leave the old offset with the new value.
     if (known < deletedBefore && !isFromStart) return false;
-    this.physicalOffsets.set(key, [queue, physicalOffset || Math.max(known, deletedBefore)]);
+    this.physicalOffsets.set(key, physicalOffset || Math.max(known, deletedBefore));
     return true;
   }
 
@@ -84,11 +81,10 @@ export class LocalOffsets extends OffsetTable implements GroupOffsets {
   }
 
   private async save(): Promise<void> {
-    const rowsOf = (table: Map<string, Row>) => renamed([...table.values()], (topic) => this.namespace?.add(topic) ?? topic);
-    const physicalOffsetTable = this.physicalOffsets.size === 0 ? undefined : rowsOf(this.physicalOffsets);
-    await this.file.save(
-      OffsetSerializeWrapper.encode({ offsetTable: rowsOf(this.stored), physicalOffsetTable }, { pretty: true }).toString(),
-    );
+    const offsetTable = renamed([...this.stored.values()], (topic) => this.namespace?.add(topic) ?? topic);
+    const physicalOffsetTable = this.physicalOffsets.size === 0 ? undefined : this.physicalOffsets;
+    const bytes = OffsetSerializeWrapper.encode({ offsetTable, physicalOffsetTable }, { pretty: true });
+    await this.file.save(bytes.toString());
   }
 
   private warn(error: unknown): void {

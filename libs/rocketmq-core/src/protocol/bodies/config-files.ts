@@ -46,8 +46,8 @@ export type LmqConsumerOffset = BodyOf<typeof LmqConsumerOffset>;
 /** offsets.json of a broadcasting client. */
 export const OffsetSerializeWrapper = defineBody('OffsetSerializeWrapper', {
   offsetTable: always(queueMap(offset), []),
-  /** Not in Java. For each queue, a physical offset at which its topic was the one that the consumer has read. */
-  physicalOffsetTable: maybe(queueMap(offset)),
+  /** Not in Java, which skips it as plain JSON. `topic@broker@queue id` -> a physical offset at which the topic was the one that the consumer has read. */
+  physicalOffsetTable: maybe(map(offset)),
 });
 export type OffsetSerializeWrapper = BodyOf<typeof OffsetSerializeWrapper>;
 
