@@ -106,6 +106,22 @@ describe('a consumer that cannot receive', () => {
       expect.stringMatching(/^producers write to wide.*2, which is not readable$/),
     ]);
   });
+
+  it('names a strategy that throws', async () => {
+    await start({});
+    const allocateMessageQueueStrategy = () => {
+      throw new Error('no room');
+    };
+    const { consumer } = await listen(await loggingClient(), 'billing', ['orders'], { allocateMessageQueueStrategy });
+    await eventually(() => consumer.problems.length > 0);
+    expect(consumer.problems).toEqual([
+      {
+        topic: 'orders',
+        cause: 'the allocation strategy failed: no room',
+        remedy: 'correct the allocateMessageQueueStrategy of the consumer',
+      },
+    ]);
+  });
 });
 
 describe('a client whose user has few permissions', () => {

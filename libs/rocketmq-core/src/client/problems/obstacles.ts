@@ -25,6 +25,9 @@ export class Obstacle extends Error {
   }
 }
 
+/** An obstacle that lies in one topic. That of a retry topic counts although the other topics of the group are in order. */
+export class TopicObstacle extends Obstacle {}
+
 const createGroup = (group: string) => `create the group with "rocketmq updateSubGroup -c <cluster> -g ${group}"`;
 const createTopic = (topic: string) => `check the name, or create the topic with "rocketmq updateTopic -c <cluster> -t ${topic}"`;
 const openTopic = (topic: string) =>
@@ -49,10 +52,18 @@ export const unknownTopic = (topic: string): Obstacle =>
 
 /** @param queue one that producers write to; undefined when the topic has no readable queue at all */
 export const unreadableQueue = (topic: string, queue?: MessageQueue): Obstacle =>
-  new Obstacle(
+  new TopicObstacle(
     queue === undefined ? `the topic ${topic} has no readable queue` : `producers write to ${queueText(queue)}, which is not readable`,
     openTopic(topic),
     Patience.CERTAIN,
+  );
+
+/** Other members may be about to start, and then have the queues. */
+export const emptyShare = (topic: string): Obstacle =>
+  new TopicObstacle(
+    `this consumer is the only member of its group, and its strategy gives it no queue of ${topic}`,
+    `let allocateMessageQueueStrategy cover the queues of ${topic}`,
+    Patience.OUTAGE,
   );
 
 export const unlistedMember = (): Obstacle =>

@@ -2,7 +2,7 @@ import { isOperationFailed } from '../../base/index.js';
 import { isRetryTopic } from '../../protocol/index.js';
 import type { Clock, Logger } from '../../runtime/index.js';
 import { isNoPermission } from '../errors.js';
-import { obstacleOf } from './obstacles.js';
+import { obstacleOf, TopicObstacle } from './obstacles.js';
 
 /** Why a consumer does not get the messages of a topic, or some of them. */
 export interface ReceiveProblem {
@@ -102,7 +102,9 @@ export class ProblemTable {
 
   /** A retry topic need not exist before its first message, and it shares every other trouble with the topics of its group. */
   private concernsOnlyRetries(error: unknown): boolean {
-    return isNoPermission(error) && [...this.failures.values()].every(({ topic }) => isRetryTopic(topic));
+    return (
+      (isNoPermission(error) || error instanceof TopicObstacle) && [...this.failures.values()].every(({ topic }) => isRetryTopic(topic))
+    );
   }
 
   private has(remedy: string): boolean {

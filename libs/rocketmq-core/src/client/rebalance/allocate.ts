@@ -1,5 +1,6 @@
-import { assert } from '../../base/index.js';
+import { assert, messageOf } from '../../base/index.js';
 import type { MessageQueue } from '../../protocol/index.js';
+import { InvalidInput } from '../errors.js';
 import { compareQueues, compareText, queueKey } from '../message-queues.js';
 import type { Namespace } from '../namespace/namespace.js';
 import type { AllocateFunction, AllocationInput } from './allocation.js';
@@ -62,17 +63,22 @@ export function allocatedInNamespace<S extends { readonly allocateMessageQueueSt
   return { ...settings, allocateMessageQueueStrategy };
 }
 
-/** Sorts the input and applies the strategy. @returns no queue when the client is not a member yet */
+/** Sorts the input and applies the strategy. @returns no queue when the client is not a member yet @throws InvalidInput */
 export function allocate(strategy: AllocateStrategy, input: AllocationInput): readonly MessageQueue[] {
   const clientIds = [...new Set(input.clientIds)].sort(compareText);
   if (!clientIds.includes(input.clientId)) return [];
   const sorted = { ...input, queues: input.queues.toSorted(compareQueues), clientIds };
-  const chosen = allocateFunction(strategy)(sorted);
-  if (typeof strategy !== 'function') return chosen;
-  const known = new Set(sorted.queues.map(queueKey));
-  assert(
-    chosen.every((queue) => known.has(queueKey(queue))),
-    'an allocation strategy returned a queue that is not in its input',
-  );
-  return chosen;
+  return typeof strategy === 'function' ? checkedShare(strategy, sorted) : allocateFunction(strategy)(sorted);
+}
+
+function checkedShare(strategy: AllocateFunction, input: AllocationInput): readonly MessageQueue[] {
+  const known = new Set(input.queues.map(queueKey));
+  let reason = 'it returned a queue that is not in its input';
+  try {
+    const chosen = strategy(input);
+    if (chosen.every((queue) => known.has(queueKey(queue)))) return chosen;
+  } catch (error) {
+    reason = messageOf(error);
+  }
+  throw new InvalidInput('allocateMessageQueueStrategy', `the allocation strategy failed: ${reason}`);
 }

@@ -2,7 +2,9 @@ import { FakeClock } from '../../../testing/index.js';
 import type { MessageQueue } from '../../protocol/index.js';
 import { silentLogger } from '../../runtime/index.js';
 import { ProblemTable } from '../problems/problem-table.js';
+import { unreadableQueue } from '../problems/obstacles.js';
 import { CallRefused } from '../errors.js';
+import { allocateByConfig } from './allocate.js';
 import { RebalanceLoop, type RebalanceParts } from './rebalance-loop.js';
 
 const queuesOf = (topic: string, count: number): MessageQueue[] =>
@@ -50,6 +52,29 @@ describe('RebalanceLoop', () => {
     expect([applied.length, changed.length]).toEqual([3, 1]);
     await loop.stop();
     expect(clock.timerCount).toBe(0);
+  });
+
+  const RETRIES = '%RETRY%G';
+  const withoutRetries = allocateByConfig(queuesOf('T', 4));
+  const alone = () => Promise.resolve(['me']);
+
+  it.each<[string, Partial<RebalanceParts>, string[]]>([
+    ['a strategy that gives the only member nothing', { members: alone, strategy: () => [] }, ['T']],
+    ['a strategy that leaves out the retries', { members: alone, strategy: withoutRetries }, [RETRIES]],
+    [
+      'a retry topic that cannot be read',
+      { checkRoute: (topic) => Promise.resolve(topic === RETRIES ? unreadableQueue(topic) : undefined) },
+      [RETRIES],
+    ],
+    ['nothing for the retries of an orderly consumer', { members: alone, strategy: withoutRetries, isOrderly: true }, []],
+    ['nothing for an empty share among several members', { strategy: () => [] }, []],
+  ])('reports %s', async (_, overrides, expected) => {
+    const { clock, loop, topics, problems } = create(overrides);
+    topics.set(RETRIES, 1);
+    loop.start();
+    await clock.advance(41_000);
+    expect(problems.all.map(({ topic }) => topic)).toEqual(expected);
+    await loop.stop();
   });
 
   it('tells from when to when its queues move: not for the first share, and until it has what it should have', async () => {

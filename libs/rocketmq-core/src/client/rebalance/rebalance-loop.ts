@@ -1,6 +1,6 @@
 import { messageOf } from '../../base/index.js';
 import { isRetryTopic, type MessageQueue } from '../../protocol/index.js';
-import { type Obstacle, occupiedQueue, unlistedMember } from '../problems/obstacles.js';
+import { emptyShare, type Obstacle, occupiedQueue, unlistedMember } from '../problems/obstacles.js';
 import type { Attempts, ProblemTable } from '../problems/problem-table.js';
 import { queueText } from '../message-queues.js';
 import { Loop, type Clock, type Logger, type Timer } from '../../runtime/index.js';
@@ -18,6 +18,8 @@ export interface RebalanceParts {
   readonly group: string;
   readonly clientId: string;
   readonly strategy: AllocateStrategy;
+  /** An orderly consumer retries in place, so it need not have the queues of its retry topic. */
+  readonly isOrderly?: boolean;
   readonly topics: () => readonly string[];
   /** All readable queues of a topic. */
   readonly queues: (topic: string) => readonly MessageQueue[];
@@ -128,7 +130,14 @@ export class RebalanceLoop {
       await changed(topic);
     }
     if (!result.complete) return { complete: false, failure: result.failure ?? occupiedQueue(topic) };
-    return { complete: true, failure: clientIds?.includes(clientId) === false ? unlistedMember() : await checkRoute(topic) };
+    return { complete: true, failure: this.shareObstacle(topic, mine, clientIds) ?? (await checkRoute(topic)) };
+  }
+
+  /** Among several members an empty share is normal. */
+  private shareObstacle(topic: string, mine: readonly MessageQueue[], clientIds: readonly string[] | undefined): Obstacle | undefined {
+    const { clientId, isOrderly = false } = this.parts;
+    if (clientIds?.includes(clientId) === false) return unlistedMember();
+    return clientIds?.length === 1 && mine.length === 0 && !(isOrderly && isRetryTopic(topic)) ? emptyShare(topic) : undefined;
   }
 
   private forgetUnsubscribed(): void {

@@ -107,6 +107,7 @@ export class PushConsumer implements GroupConsumer {
       group,
       clientId,
       strategy: settings.allocateMessageQueueStrategy,
+      isOrderly: settings.orderly,
       topics: () => this.subscriptions.topics,
       queues: (topic) => table.subscribeQueues(topic),
       refreshRoute: (topic) => parts.routes.refresh(topic),
