@@ -119,8 +119,8 @@ describe('a setting whose promise does not hold', () => {
   });
 });
 
-it('warns of hours in deleteWhen that never come', () => {
-  const hours = { deleteWhen: text('04', 'Hours.') };
-  const doubtsOf = (value: string) => collectSettings(hours, { file: `deleteWhen=${value}`, env: {}, flags: new Map() }).doubts;
-  expect(['04', '0;4; 23;', '', '04:00', '4,5', '24'].map((value) => doubtsOf(value).length)).toEqual([0, 0, 0, 1, 1, 1]);
+it('warns of a value that its setting doubts', () => {
+  const hours = { hour: text('4', 'Hour.', { doubt: (value) => (value === '24' ? 'it never comes' : undefined) }) };
+  const doubtsOf = (value: string) => collectSettings(hours, { file: `hour=${value}`, env: {}, flags: new Map() }).doubts;
+  expect(['4', '24'].map(doubtsOf)).toEqual([[], ['hour=24 (line 1 of the file): it never comes']]);
 });

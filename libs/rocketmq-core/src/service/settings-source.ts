@@ -55,7 +55,7 @@ export function collectSettings<T extends SettingTable>(table: T, sources: Setti
   // An unknown key may be the misspelt name of a secret.
   const isSecret = (key: string) => !Object.hasOwn(table, key) || table[key]?.secret === true;
   const setWritten = (key: string, value: string, source: string) => {
-    const doubt = doubtAbout(key, value.trim());
+    const doubt = doubtAbout(key, value.trim()) ?? table[key]?.doubt?.(value.trim());
     const place = ` (${source})${doubt === undefined ? '' : `: ${doubt}`}`;
     if (doubt !== undefined) doubts.push(`${isSecret(key) ? key : `${key}=${value}`}${place}`);
     set(key, value, place);
@@ -97,7 +97,5 @@ function doubtAbout(key: string, value: string): string | undefined {
   if (/\s[#!]/.test(value)) return 'the comment belongs to the value. Give it a line of its own';
   if (/[；：]/.test(value)) return 'full-width characters separate nothing. Write ; and :';
   if (key.includes('Path') && /^[A-Za-z]:(?![\\/])/.test(value)) return 'a single backslash is not part of the path. Write / or \\\\';
-  if (key === 'deleteWhen' && !value.split(';').every((hour) => /^\s*([01]?\d|2[0-3])?\s*$/.test(hour)))
-    return 'only whole hours from 0 to 23 count, separated by ;';
   return undefined;
 }

@@ -158,3 +158,19 @@ describe('LiveSettings', () => {
     expect(values).toEqual(before);
   });
 });
+
+describe('a value that does not do what it says', () => {
+  it.each([
+    ['deleteWhen', ['04', '0;4; 23;', ''], ['04:00', '4,5', '24']],
+    ['namesrvAddr', ['a:9876;b:9876'], ['a:9876,b:9876']],
+    ['msgTraceTopicName', ['traces'], ['my traces']],
+  ] as const)('is known for %s', (key, right, wrong) => {
+    expect([...right, ...wrong].filter((value) => brokerSettings[key].doubt?.(value) !== undefined)).toEqual(wrong);
+  });
+
+  it('is refused while the broker runs', () => {
+    const config = brokerConfigOf({});
+    const live = new LiveSettings(config, () => 0, jest.fn());
+    expect([live.change(new Map([['deleteWhen', '4am']])), config.deleteWhen]).toEqual([expect.stringContaining('only whole hours'), '04']);
+  });
+});

@@ -32,6 +32,8 @@ export class LiveSettings {
       if (row?.changeable !== true) return `setting ${JSON.stringify(key.slice(0, 100))} cannot be changed while the broker runs`;
       const value = row.parse(text.trim()) as unknown;
       if (value === undefined) return `setting ${key}: ${row.accepts} is expected`;
+      const doubt = row.doubt?.(text.trim());
+      if (doubt !== undefined) return `setting ${key}: ${doubt}`;
       accepted.set(key, value);
     }
     if (accepted.size === 0) return undefined;
