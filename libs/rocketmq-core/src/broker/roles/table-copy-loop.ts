@@ -42,6 +42,8 @@ const TOPIC_WAIT_MS = 1000;
 /** Copies the tables of the master. As Java: SlaveSynchronize, which runs every 10 to 60 seconds and leaves out users. */
 export class TableCopyLoop implements TableGate {
   private source: Source | undefined;
+  /** Of the last copy. It outlives its source: a slave that has just caught up may be elected before the next round applies the progress. */
+  private progress: ProgressCopy | undefined;
   /** The log has one writer, so it waits for one thing at a time. A round ends only a wait that began before it. */
   private wait: Wait | undefined;
   private readonly marked: MarkedTables;
@@ -86,7 +88,7 @@ export class TableCopyLoop implements TableGate {
     this.wait?.end();
     await this.loop.stop();
     await this.endsCopy;
-    await this.source?.progress.applyReached();
+    await this.progress?.applyReached();
   }
 
   follow(address: string | undefined): void {
@@ -115,9 +117,12 @@ export class TableCopyLoop implements TableGate {
     return this.afterDeletion();
   }
 
-  /** Progress that was read before queues became shorter may point beyond their ends too. */
+  /**
+   * Progress that was read before queues became shorter may point beyond their ends too. With fail-over it was read for this connection, so it fits
+   * the log that is coming. Without it, a promoted slave would deliver again all delayed messages that it has caught up on.
+   */
   afterDeletion(): Promise<void> {
-    this.source?.progress.dropWaiting();
+    if (this.parts.assignment === undefined) this.progress?.dropWaiting();
     return fitOwnPositions(this.parts);
   }
 
@@ -165,10 +170,9 @@ export class TableCopyLoop implements TableGate {
   }
 
   private async run(): Promise<void> {
+    await this.progress?.applyReached();
     const { source } = this;
     if (source === undefined) return;
-    await source.progress.applyReached();
-    if (source !== this.source) return;
     if (!this.isConnected()) {
       // The master may come back with other tables and a shorter log, so the copies start over.
       this.source = { ...this.sourceAt(source.address), logEnd: source.logEnd };
@@ -209,6 +213,9 @@ export class TableCopyLoop implements TableGate {
     const { users, config, clock } = this.parts;
     const { wait, endsRequest } = this;
     this.roundMs = clock.monotonic();
+    this.progress = source.progress;
+    // A new connection may bring another log than the one for which the progress waits.
+    if (wait?.for === 'tables') source.progress.dropWaiting();
     await this.readLogEnd(source);
     const topics = this.copyTopics(source).finally(wait?.for === 'topics' ? wait.end : undefined);
     const needed = [topics, source.config.copyGroups(), source.progress.copy()];
