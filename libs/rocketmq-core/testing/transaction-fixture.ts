@@ -95,7 +95,16 @@ export class TransactionFixture {
       stayDistanceMax,
     });
     const stats = new StatsTable('C', () => clock.monotonic());
-    this.handler = endTransaction({ checkTopic: () => undefined, transactions: this.transactions, writer, stats, clock, logger, config });
+    this.handler = endTransaction({
+      checkTopic: () => undefined,
+      transactions: this.transactions,
+      writer,
+      topics,
+      stats,
+      clock,
+      logger,
+      config,
+    });
   }
 
   static async open(

@@ -86,6 +86,27 @@ describe('shrinking a topic', () => {
     expect(new Set(await inbox.until(45)).size).toBe(45);
   });
 
+  it('delivers the messages that still waited for a queue that is gone', async () => {
+    await start();
+    await topicOf('Wide', 2);
+    const producer = client.producer({ group: 'P' });
+    await producer.start();
+    const queue = { topic: 'Wide', brokerName: 'broker-a', queueId: 1 };
+    const executeLocalTransaction = async () => {
+      await client.admin().procedures.shrink('Wide', { ...settled, queues: 1 });
+      return 'commit' as const;
+    };
+    const listeners = { default: { executeLocalTransaction, checkLocalTransaction: () => 'unknown' as const } };
+    const transactions = client.transactionProducer({ group: 'T', listeners });
+    await transactions.start();
+    await producer.send({ topic: 'Wide', body: 'timer', delaySec: 5 }, { queue });
+    await producer.send({ topic: 'Wide', body: 'level', delayTimeLevel: 2 }, { queue });
+    await transactions.sendInTransaction({ topic: 'Wide', body: 'transaction' }, undefined, { queue });
+    const inbox = new Inbox<string>();
+    await consumer('Shrinkers', 'Wide', ({ body, queue: { queueId } }) => inbox.add(`${body.toString()} in ${queueId}`));
+    expect((await inbox.until(3)).toSorted()).toEqual(['level in 0', 'timer in 0', 'transaction in 0']);
+  });
+
   it('ends with its signal and may be begun again', async () => {
     await start();
     await topicOf('Wide', 2);

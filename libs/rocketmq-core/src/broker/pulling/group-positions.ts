@@ -10,8 +10,8 @@ export interface GroupPositionsOptions {
   readonly store: Pick<MessageStore, 'minQueueOffset' | 'maxQueueOffset' | 'nextQueueOffset' | 'deletedBefore'>;
   readonly offsets: OffsetTable;
   readonly consumers: Pick<ConsumerTable, 'find'>;
-  /** Whether a slave is connected, from which consumers may have read what this broker has not sent them. */
-  readonly hasSlave: () => boolean;
+  /** Whether consumers are taken to have read from a slave what this broker has not sent them. */
+  readonly hasSlaveReaders: () => boolean;
   readonly logger: Logger;
 }
 
@@ -135,8 +135,8 @@ export class GroupPositions {
 
   private isBeyondInheritedEnd(position: QueuePosition, queueOffset: number): boolean {
     if (this.inheritedEnds.size === 0 || queueOffset <= (this.inheritedEnds.get(keyOf(position)) ?? Infinity)) return false;
-    const { offsets, hasSlave } = this.options;
-    return this.sharesOffsets(position) && offsets.query(position) >= 0 && !hasSlave();
+    const { offsets, hasSlaveReaders } = this.options;
+    return this.sharesOffsets(position) && offsets.query(position) >= 0 && !hasSlaveReaders();
   }
 
   /** Only push consumers that share their offsets cannot pass that of their group by themselves: the others seek. */

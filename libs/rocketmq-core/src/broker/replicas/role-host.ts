@@ -48,6 +48,7 @@ export class RoleHost {
   private config: BrokerConfig;
   private boundAddress: string | undefined;
   private isEnding = false;
+  private isColdStart = true;
   private readonly locks = new InheritedLocks();
   /** The last epoch in which a start as master has finished. */
   private promotedEpoch = 0;
@@ -86,6 +87,7 @@ export class RoleHost {
 
   /** Takes effect in the background. Of the duties that arrive during a change, only the last one does. */
   assign(duty: Duty): void {
+    if (this.role === 'master' || (this.slave?.status.masterOffset ?? 0) > 0) this.isColdStart = false;
     this.wanted = duty;
     if (duty.view !== undefined) {
       this.locks.learn(duty.view.masterEpoch, duty.view.master !== undefined);
@@ -168,6 +170,7 @@ export class RoleHost {
     return {
       masterEpoch: masterEpoch(),
       masterAddress: this.masterOf(duty),
+      isColdStart: this.isColdStart,
       boundPort: this.boundAddress === undefined ? undefined : endpointOf(this.boundAddress).port,
       inherited: locks,
       get isStandby() {

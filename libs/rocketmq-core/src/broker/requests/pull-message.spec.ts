@@ -37,7 +37,7 @@ function setUp(peer = {}) {
     admit: () =>
       ({ kind: 'admitted', group: { groupName: 'G' }, topic: newTopicConfig('T', 1), queueId: 0, filter: {} }) as unknown as AdmittedPull,
     offsets,
-    positions: new GroupPositions({ store, offsets, consumers: new ConsumerTable(), hasSlave: () => false, logger: silentLogger }),
+    positions: new GroupPositions({ store, offsets, consumers: new ConsumerTable(), hasSlaveReaders: () => false, logger: silentLogger }),
     held: { hold: () => false } as never,
     stats: new StatsTable('C', () => 0),
     clock: { monotonic: () => 0 },

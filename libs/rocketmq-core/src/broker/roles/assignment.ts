@@ -68,6 +68,8 @@ export interface RoleAssignment {
   readonly masterAddress?: string | undefined;
   /** A slave that has not joined its set yet, and does not register with name servers. */
   readonly isStandby?: boolean;
+  /** The process has neither led nor followed before, so the whole set may have been down and have lost the end of its log. */
+  readonly isColdStart?: boolean;
   /** The port of the previous role, which the system has chosen if listenPort is 0. */
   readonly boundPort?: number | undefined;
   /** The queue locks that the previous role knew. */

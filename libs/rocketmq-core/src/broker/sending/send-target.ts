@@ -12,6 +12,7 @@ import {
   type TopicConfig,
 } from '../../protocol/index.js';
 import type { Clock, Random } from '../../runtime/index.js';
+import type { MessageDraft } from '../../store/index.js';
 import { type TopicTable, queueCountOf } from '../tables/topic-table.js';
 
 export type SendHeader = Received<(typeof SendMessage)['request']>;
@@ -78,4 +79,14 @@ function queueOf(topic: TopicConfig, wanted: number, random: Random): number {
     );
   }
   return wanted < 0 ? random.below(topic.writeQueueNums) : wanted;
+}
+
+/**
+ * Moves a message that has waited, for its time or for the end of its transaction, out of a queue that its topic has lost meanwhile. Java writes it
+ * to that queue, where no consumer reads it. A queue that is closed only for writing counts as lost, because a topic that shrinks closes it next.
+ */
+export function inOpenQueue(draft: MessageDraft, topics: Pick<TopicTable, 'find'>): MessageDraft {
+  const { readQueueNums = 0, writeQueueNums = 0 } = topics.find(draft.topic) ?? {};
+  const openCount = Math.min(readQueueNums, writeQueueNums) || readQueueNums;
+  return openCount > 0 && draft.queueId >= openCount ? { ...draft, queueId: draft.queueId % openCount } : draft;
 }

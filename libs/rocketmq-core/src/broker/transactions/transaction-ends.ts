@@ -4,6 +4,8 @@ import type { Clock, Logger } from '../../runtime/index.js';
 import type { AppendRefusal } from '../../store/index.js';
 import { isAccepted, type Accepted } from '../sending/append-reply.js';
 import type { MessageWriter } from '../sending/message-writer.js';
+import { inOpenQueue } from '../sending/send-target.js';
+import type { TopicTable } from '../tables/topic-table.js';
 import { committedOf, endableForMs, halfTargetOf, type HalfTarget } from './half-message.js';
 import type { Verdict } from './half-table.js';
 import type { Transactions } from './transactions.js';
@@ -11,6 +13,7 @@ import type { Transactions } from './transactions.js';
 export interface TransactionEndsOptions {
   readonly transactions: Pick<Transactions, 'halves' | 'ops' | 'counts' | 'messageAt'>;
   readonly writer: Pick<MessageWriter, 'write'>;
+  readonly topics: Pick<TopicTable, 'find'>;
   /** Counts a committed message in its topic. */
   readonly stats: { countPut(topic: string, messages: number, outcome: Accepted, type: string): void };
   readonly clock: Clock;
@@ -97,9 +100,9 @@ export class TransactionEnds {
   }
 
   private async commit(found: Found, queueOffset: number): Promise<AppendRefusal | undefined> {
-    const { writer, transactions, stats } = this.options;
+    const { writer, topics, transactions, stats } = this.options;
     const { halves } = transactions;
-    const outcome = await writer.write(committedOf(found.half, found.target)).catch((error: unknown) => {
+    const outcome = await writer.write(inOpenQueue(committedOf(found.half, found.target), topics)).catch((error: unknown) => {
       halves.abort(queueOffset);
       throw error;
     });
