@@ -1,4 +1,4 @@
-import { HeartBeat, ResponseCode } from '../../protocol/index.js';
+import { HeartBeat, LitePullMessage, PullMessage, ResponseCode } from '../../protocol/index.js';
 import { BrokerCalls, type Remoting } from './calls.js';
 
 const queue = { topic: 'T', brokerName: 'b', queueId: 1 };
@@ -46,6 +46,14 @@ describe('BrokerCalls', () => {
     await calls.commitOffsetOneway('h:10911', { group: 'G', queue }, 5);
     await calls.sendOneway('h:10911', { topic: 'T' } as never, Buffer.alloc(1), limits);
     expect(asked.map(({ address, name }) => `${name} ${address}`)).toEqual(['UPDATE_CONSUMER_OFFSET h:10911', 'SEND_MESSAGE_V2 h:10909']);
+  });
+
+  it('sends plain pulls to a broker that does not know lite pulls, and asks each broker once', async () => {
+    const { calls, asked } = create({ code: ResponseCode.REQUEST_CODE_NOT_SUPPORTED });
+    for (const address of ['h:1', 'h:1', 'h:2']) await calls.litePull(address, { topic: 'T' } as never, limits);
+    expect(asked.map(({ name }) => name)).toEqual(
+      [LitePullMessage, PullMessage, PullMessage, LitePullMessage, PullMessage].map(({ name }) => name),
+    );
   });
 
   it('names the broker in what it asks of a queue', async () => {
