@@ -26,6 +26,7 @@ import {
   type Received,
   type TopicConfig,
   encodeConsumerOffsetSerializeWrapper,
+  topicOfPopRetry,
 } from '../../protocol/index.js';
 import { offsetBody, type QueuePosition } from '../tables/offset-table.js';
 import { queueCountOf } from '../tables/topic-table.js';
@@ -223,10 +224,11 @@ export const consumingRequests = {
   }),
 } satisfies Requests<keyof ConsumingParts>;
 
-/** Whether an online group no longer subscribes to the topic: its offsets there are history. */
+/** Whether an online group no longer subscribes to the topic: its offsets there are history. No heartbeat names a POP retry topic. */
 function hasUnsubscribed(consumers: ConsumingParts['consumers'], group: string, topic: string): boolean {
   const { size = 0 } = consumers.find(group)?.subscriptions ?? {};
-  return size > 0 && consumers.subscription(group, topic) === undefined;
+  const names = [topic, topicOfPopRetry(group, topic) ?? topic];
+  return size > 0 && names.every((name) => consumers.subscription(group, name) === undefined);
 }
 
 /** The topics of the request as they are; without them those of the group, an online one only with topics that it subscribes to. */

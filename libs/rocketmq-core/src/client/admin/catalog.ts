@@ -45,7 +45,7 @@ export interface GroupLag {
   readonly lag: number;
   /** Messages delivered per second, over the last minute. */
   readonly perSecond: number;
-  /** The topics in which the group has committed, with its retry topic. */
+  /** The topics in which the group has committed, with its retry topics. */
   readonly topics: readonly { readonly topic: string; readonly lag: number }[];
 }
 
@@ -101,7 +101,7 @@ export class CatalogAdmin {
     return acrossBrokers(await this.store.brokersOf(topic, limits), ({ address }) => this.store.queues(address, topic, limits));
   }
 
-  /** The progress of a group by queue. Unlike `groups.progress`, also asks the brokers without its retry topic. */
+  /** The progress of a group by queue. Unlike `groups.progress`, asks every broker, and names those that fail instead of throwing. */
   async progress(
     group: string,
     { topic, ...limits }: AdminCallLimits & { readonly topic?: string } = {},

@@ -78,3 +78,9 @@ export async function unlessRefusedWith<T>(code: number, answer: Promise<T>): Pr
     throw error;
   }
 }
+
+/** For `catch`: ignores every refusal of a server. */
+export function unlessCallRefused(error: unknown): undefined {
+  if (!isCallRefused(error)) throw error;
+  return undefined;
+}

@@ -3,11 +3,13 @@ import {
   decodeGroupList,
   dlqTopic,
   type MessageExt,
+  popRetryTopic,
   PropertyName,
   QueryTopicConsumeByWho,
   retryTopic,
   SCHEDULE_TOPIC,
   TIMER_TOPIC,
+  topicProblem,
 } from '../../protocol/index.js';
 import type { ReceivedMessage } from '../message-types.js';
 import type { AdminCall, AdminCallLimits } from './admin-call.js';
@@ -22,7 +24,7 @@ export interface MessageConsumption {
    * - `pending`: the committed offset has not passed the message.
    * - `consumed`: it has. A reset, an SQL filter, or the tag filter of an offline group may have skipped the message.
    * - `filtered`: it has, and the group does not subscribe to the tag.
-   * - `retried`: a consumer handed the message back; the retry may be waiting or done.
+   * - `retried`: a consumer handed the message back, or did not acknowledge it in time; the retry may be waiting or done.
    * - `dead-letter`: the group gave the message up. A redrive does not change this state.
    * - `broadcast`: unknown, because the consumers keep their offsets.
    */
@@ -61,14 +63,15 @@ export async function consumptionOf(message: ReceivedMessage, source: Consumptio
   const { body } = await call.broker(address, QueryTopicConsumeByWho, { topic: message.queue.topic }, limits);
   const delayed = (await Promise.all([SCHEDULE_TOPIC, TIMER_TOPIC].map(copiesIn))).flat();
   return mapConcurrently([...decodeGroupList(body).groupList].sort(), async (group): Promise<MessageConsumption> => {
-    const [online, committed, retried, dead] = await Promise.all([
+    const popRetries = ([1, 2] as const).map((version) => popRetryTopic(group, call.nameInCluster(message.queue.topic), version));
+    const [online, committed, dead, ...retried] = await Promise.all([
       groups.connections(group, address, limits),
       store.committed(address, message.queue, group, limits),
-      copiesIn(retryTopic(group)),
       copiesIn(dlqTopic(group)),
+      ...[retryTopic(group), ...popRetries].filter((topic) => topicProblem(topic) === undefined).map(copiesIn),
     ]);
     const waiting = delayed.filter(({ properties }) => properties.get(PropertyName.REAL_TOPIC) === call.nameInCluster(retryTopic(group)));
-    const retries = Math.max(0, ...[...waiting, ...retried].map(({ reconsumeTimes }) => reconsumeTimes));
+    const retries = Math.max(0, ...[...waiting, ...retried.flat()].map(({ reconsumeTimes }) => reconsumeTimes));
     const byOffset = offsetState(message, committed, online);
     const state = dead.length > 0 ? 'dead-letter' : retries > 0 ? 'retried' : byOffset;
     return {

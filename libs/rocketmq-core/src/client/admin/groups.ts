@@ -15,6 +15,7 @@ import {
   GetConsumerConnectionList,
   GetConsumeStats,
   GetSubscriptiongroupConfig,
+  isRetryTopic,
   type MessageQueue,
   type MessageRequestMode,
   messageRequestModes,
@@ -29,6 +30,7 @@ import {
   UpdateAndCreateSubscriptiongroup,
   UpdateAndGetGroupForbidden,
 } from '../../protocol/index.js';
+import { ranged } from '../config/ranges.js';
 import { InvalidInput, isCallRefused, isNoPermission } from '../errors.js';
 import type { AdminCall, AdminCallLimits, AdminTarget } from './admin-call.js';
 import { unlessRefusedWith } from './cluster-result.js';
@@ -48,6 +50,8 @@ interface StatsHeader {
 }
 
 const sum = (numbers: readonly number[]): number => numbers.reduce((total, number) => total + number, 0);
+const lagsOf = (rows: readonly GroupProgress[]): number[] =>
+  rows.map(({ offsets }) => Math.max(0, offsets.brokerOffset - offsets.consumerOffset));
 
 /** Manages consumer groups. As Java: the group part of DefaultMQAdminExt. */
 export class GroupAdmin {
@@ -97,7 +101,7 @@ export class GroupAdmin {
   ): Promise<SubscriptionGroupConfig | undefined> {
     const listed = async () => {
       const config = (await this.configs(address, limits)).get(this.call.nameInCluster(group));
-      return config && { ...config, groupName: this.call.namespace?.remove(group) ?? group };
+      return config && { ...config, groupName: this.ownName(group) };
     };
     const named = async () => {
       const asked = this.call.broker(address, GetSubscriptiongroupConfig, { group }, limits);
@@ -172,18 +176,20 @@ export class GroupAdmin {
 
   /**
    * Tells the Java consumers of a group that have `clientRebalance=false` to pull or to pop a topic. As Java: mqadmin setConsumeMode.
-   * @param options `target` defaults to the brokers of the topic, which must agree: a consumer asks any one of them
+   * @param options `target` defaults to the brokers of the topic, which must agree: a consumer asks any one of them. With a `popShareQueueNum`
+   * above 0, Apache's broker gives each member its own queues and those of so many other members; ours lets every member pop all queues.
    * @throws InvalidInput, CallRefused, OperationFailed
    */
   async setConsumeMode(
     group: string,
     topic: string,
     mode: MessageRequestMode,
-    { target, ...limits }: AdminCallLimits & { readonly target?: AdminTarget } = {},
+    { target, popShareQueueNum, ...limits }: AdminCallLimits & { readonly target?: AdminTarget; readonly popShareQueueNum?: number } = {},
   ): Promise<void> {
     if (!messageRequestModes.includes(mode)) throw new InvalidInput('mode', `mode ${JSON.stringify(mode)} is neither PULL nor POP`);
     const names = { consumerGroup: this.call.nameInCluster(group), topic: this.call.nameInCluster(topic) };
-    const body = encodeSetMessageRequestModeRequestBody({ ...names, mode, popShareQueueNum: 0 });
+    const shared = ranged('popShareQueueNum', popShareQueueNum, 0, [0, 65_535]);
+    const body = encodeSetMessageRequestModeRequestBody({ ...names, mode, popShareQueueNum: shared });
     const ofTopic = target === undefined ? await this.topics.brokersOf(topic, limits) : [];
     // For a topic without a route, the first broker names the cause.
     for (const address of ofTopic.length > 0 ? ofTopic : await this.call.masters(target ?? 'all', limits)) {
@@ -193,13 +199,14 @@ export class GroupAdmin {
 
   /** The progress of a group in every queue of its topics, or of one topic. @throws CallRefused, OperationFailed */
   async progress(group: string, topic?: string, limits: AdminCallLimits = {}): Promise<readonly GroupProgress[]> {
-    const rows: GroupProgress[] = [];
-    const header = { consumerGroup: group, ...(topic !== undefined && { topic }) };
-    // Brokers that have never had a consumer of the group have no retry topic for it. As Java: DefaultMQAdminExtImpl.examineConsumeStats.
-    for (const address of await this.topics.brokersOf(retryTopic(group), limits)) {
-      rows.push(...(await this.rowsAt(address, header, limits)));
-    }
-    return rows;
+    if (topic === undefined) return this.rowsOf(group, limits);
+    const known = await this.topics.brokersOf(retryTopic(group), limits);
+    const others = (await this.topics.brokersOf(topic, limits)).filter((address) => !known.includes(address));
+    // Asked for the topic, a broker that does not know the group would report offset 0.
+    const committed = (await this.rowsIn(others, { consumerGroup: group }, limits)).filter(
+      ({ queue }) => queue.topic === this.ownName(topic),
+    );
+    return [...(await this.rowsIn(known, { consumerGroup: group, topic }, limits)), ...committed];
   }
 
   /** The progress of a group in the queues of a topic on one broker. */
@@ -212,13 +219,9 @@ export class GroupAdmin {
    * @throws CallRefused or OperationFailed when the lag is not known
    */
   async lag(group: string, topic?: string, limits: AdminCallLimits = {}): Promise<number> {
-    if (topic === undefined) {
-      const known = await this.topics.brokersOf(retryTopic(group), limits);
-      const addresses = known.length > 0 ? known : await this.call.masters('all', limits);
-      return sum(await this.lagsAt(addresses, { consumerGroup: group }, limits));
-    }
+    if (topic === undefined) return sum(lagsOf(await this.rowsOf(group, limits)));
     const addresses = await this.topics.brokersOf(topic, limits);
-    const lags = await this.lagsAt(addresses, { consumerGroup: group, topic }, limits).catch((error: unknown) => {
+    const lags = await this.rowsIn(addresses, { consumerGroup: group, topic }, limits).then(lagsOf, (error: unknown) => {
       if (isNoPermission(error) || (isCallRefused(error) && error.responseCode === ResponseCode.REQUEST_CODE_NOT_SUPPORTED)) return [];
       throw error;
     });
@@ -234,7 +237,13 @@ export class GroupAdmin {
   async retryLag(group: string, topic: string, limits: AdminCallLimits = {}): Promise<number> {
     const { call } = this;
     const names = ([1, 2] as const).map((version) => popRetryTopic(call.nameInCluster(group), call.nameInCluster(topic), version));
-    return sum(await Promise.all(names.map((name) => this.lag(group, name, limits))));
+    try {
+      return sum(await Promise.all(names.map((name) => this.lag(group, name, limits))));
+    } catch (error) {
+      // Access control takes a name of version 1 for that of another group. A question without a topic needs only the permission on this one.
+      if (!isNoPermission(error)) throw error;
+      return sum(lagsOf((await this.rowsOf(group, limits)).filter(({ queue }) => names.includes(call.nameInCluster(queue.topic)))));
+    }
   }
 
   /**
@@ -246,9 +255,29 @@ export class GroupAdmin {
     return header.pollingNum ?? 0;
   }
 
-  private async lagsAt(addresses: readonly string[], header: StatsHeader, limits: AdminCallLimits): Promise<number[]> {
-    const rows = await Promise.all(addresses.map((address) => this.rowsAt(address, header, limits)));
-    return rows.flat().map(({ offsets }) => Math.max(0, offsets.brokerOffset - offsets.consumerOffset));
+  /**
+   * Starts at the brokers with the group's retry topic, as Java's DefaultMQAdminExtImpl.examineConsumeStats does. That topic comes with a heartbeat,
+   * and groups behind Apache's proxy send none, so the other brokers of the group's topics are asked too.
+   */
+  private async rowsOf(group: string, limits: AdminCallLimits): Promise<GroupProgress[]> {
+    const header = { consumerGroup: group };
+    const known = await this.topics.brokersOf(retryTopic(group), limits);
+    const rows = await this.rowsIn(known, header, limits);
+    const topics = [...new Set(rows.map(({ queue }) => queue.topic))].filter((topic) => !isRetryTopic(topic));
+    const candidates =
+      known.length === 0
+        ? await this.call.masters('all', limits)
+        : (await Promise.all(topics.map((topic) => this.topics.brokersOf(topic, limits)))).flat();
+    const others = [...new Set(candidates)].filter((address) => !known.includes(address));
+    return [...rows, ...(await this.rowsIn(others, header, limits))];
+  }
+
+  private ownName(name: string): string {
+    return this.call.namespace?.remove(name) ?? name;
+  }
+
+  private async rowsIn(addresses: readonly string[], header: StatsHeader, limits: AdminCallLimits): Promise<GroupProgress[]> {
+    return (await Promise.all(addresses.map((address) => this.rowsAt(address, header, limits)))).flat();
   }
 
   private async rowsAt(address: string, header: StatsHeader, limits: AdminCallLimits): Promise<GroupProgress[]> {

@@ -38,7 +38,10 @@ export interface MemberSubscription {
 export interface MemberReport {
   /** Without the retry topic. */
   readonly subscriptions: readonly MemberSubscription[];
+  /** The queues that the member owns. */
   readonly queues: readonly MessageQueue[];
+  /** The topics of which the member shares single messages with the others, and so owns no queue. */
+  readonly poppedTopics?: readonly string[];
   readonly isOrderly: boolean;
 }
 
@@ -133,9 +136,21 @@ export class MemberAdmin {
     const header = { consumerGroup: group, clientId, jstackEnable: false };
     const { items } = await acrossBrokers([broker], async ({ address }) => {
       const { body } = await this.call.broker(address, GetConsumerRunningInfo, header, limits);
-      const { subscriptionSet, mqTable, properties } = decodeConsumerRunningInfo(body);
+      const { subscriptionSet, mqTable, mqPopTable, properties } = decodeConsumerRunningInfo(body);
       const queues = mqTable.flatMap(([queue, { droped }]) => (droped ? [] : [queue])).sort(compareQueues);
-      return [{ subscriptions: subscriptionsOf(subscriptionSet), queues, isOrderly: properties.get('PROP_CONSUMEORDERLY') === 'true' }];
+      const subscriptions = subscriptionsOf(subscriptionSet);
+      // Java's push consumer keeps its type when the broker tells it to pop.
+      const popsAll = properties.get('PROP_CONSUME_TYPE') === 'CONSUME_POP';
+      const pops = (topic: string) => popsAll || mqPopTable.some(([queue, { droped }]) => queue.topic === topic && !droped);
+      const poppedTopics = subscriptions.map(({ topic }) => topic).filter(pops);
+      return [
+        {
+          subscriptions,
+          queues,
+          ...(poppedTopics.length > 0 && { poppedTopics }),
+          isOrderly: properties.get('PROP_CONSUMEORDERLY') === 'true',
+        },
+      ];
     });
     return items[0];
   }

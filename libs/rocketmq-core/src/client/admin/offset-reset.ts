@@ -17,7 +17,7 @@ import { readPropertiesText } from '../../runtime/index.js';
 import { isCallRefused } from '../errors.js';
 import { staticTopicRefusal } from '../instance/fetch-route.js';
 import type { AdminCall, AdminCallLimits } from './admin-call.js';
-import { unlessRefusedWith } from './cluster-result.js';
+import { unlessCallRefused, unlessRefusedWith } from './cluster-result.js';
 import type { TopicAdmin } from './topics.js';
 
 export interface ResetOptions extends AdminCallLimits {
@@ -35,10 +35,6 @@ export interface ResetOptions extends AdminCallLimits {
 }
 
 const LAST = -1;
-
-function unlessCallRefused(error: unknown): void {
-  if (!isCallRefused(error)) throw error;
-}
 
 /** The methods of `OffsetAdmin` that a reset needs. */
 interface Positions {

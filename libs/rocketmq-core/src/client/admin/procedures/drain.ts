@@ -48,14 +48,16 @@ export async function drain(parts: ProcedureParts, brokerName: string, options: 
 
 /**
  * The messages that are not consumed yet. A failed message moves from its group to the delayed messages and back, and could be missed by checking
- * each place once. So both checks of the delayed messages, before and after that of the groups, must find the same ends.
+ * each place once. So both checks of the delayed messages, before and after that of the groups, must find the same ends. The groups are
+ * checked twice as well, because a popped message moves from its topic to a retry topic.
  */
 async function pendingMessages(parts: ProcedureParts, site: DrainedBroker): Promise<readonly string[]> {
   const before = await invisibleMessages(parts, site);
   const pending = [...before.pending, ...(await groupsBehind(parts, site))];
   if (pending.length > 0) return pending;
   const after = await invisibleMessages(parts, site);
-  return after.ends === before.ends ? after.pending : ['messages that were delayed during the check'];
+  if (after.ends !== before.ends) return ['messages that were delayed during the check'];
+  return [...after.pending, ...(await groupsBehind(parts, site))];
 }
 
 async function invisibleMessages(parts: ProcedureParts, site: DrainedBroker): Promise<InvisibleMessages> {
