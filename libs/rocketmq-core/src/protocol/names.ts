@@ -133,3 +133,9 @@ export const newGroupProblem = (group: string): string | undefined => nameProble
 
 /** An extra field in the answer to GET_CONSUMER_CONNECTION_LIST, which Apache does not send: a reset reaches all members of this broadcasting group. */
 export const RESETS_ALL_MEMBERS = 'resetsAllMembers';
+
+/**
+ * An extra field in the answer to GET_TOPIC_STATS_INFO for a dead-letter topic, which Apache does not send: the broker passes a dead letter that is
+ * sent to `%RETRY%<group>` on to the POP retry topic, when the group reads only that.
+ */
+export const ROUTES_RESENT_LETTERS = 'routesResentLetters';

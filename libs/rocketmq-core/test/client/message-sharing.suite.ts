@@ -71,6 +71,10 @@ export class SharingScene {
     return (await eventually(`${count} dead letters`, peek, ({ letters }) => letters.length >= count)).letters;
   }
 
+  redrive() {
+    return this.ownClient.deadLetters().redrive(this.name);
+  }
+
   async stop(): Promise<void> {
     await Promise.all(this.clients.map((client) => client.shutdown(1000)));
   }
@@ -166,6 +170,33 @@ async function handsBackAtShutdown(scene: SharingScene): Promise<void> {
   expect([...(await calls.until(3))].sort()).toEqual(['m0 1', 'm1 1', 'm2 1']);
 }
 
+async function resendsDeadLetters(scene: SharingScene): Promise<void> {
+  const options = { ...lasting, maxReconsumeTimes: 0 };
+  const giveUp = async (consumer: SimpleConsumer, message: ReceivedMessage, count: number) => {
+    await consumer.changeInvisibleTime(message, 0);
+    const waiting = new AbortController();
+    const further = consumer.receive({ timeoutMs: 60_000, signal: waiting.signal }).catch(() => []);
+    await scene.deadLetters(count);
+    waiting.abort();
+    await further;
+  };
+  const receiveResent = async (consumer: SimpleConsumer) => {
+    const [message] = (await receiveAll(consumer, 1)) as [ReceivedMessage];
+    expect([textOf(message), message.topic, message.reconsumeTimes]).toEqual(['bad', scene.name, 0]);
+    return message;
+  };
+  await scene.send(['bad']);
+  const first = await scene.simple(options);
+  await giveUp(first, await receiveResent(first), 1);
+  expect(await scene.redrive()).toMatchObject({ redriven: 1, ended: 'all' });
+  await giveUp(first, await receiveResent(first), 2);
+
+  // Without a connected member the group looks like one behind Apache's proxy.
+  await first.shutdown();
+  expect(await scene.redrive()).toMatchObject({ redriven: 1, ended: 'all' });
+  await receiveResent(await scene.simple(options));
+}
+
 /** What holds on every broker that serves POP. Each scene has a topic and a group of its own, so all may run at once. */
 export const sharingScenes: readonly { readonly title: string; readonly play: (client: ClientOptions) => Promise<void> }[] = (
   [
@@ -174,6 +205,8 @@ export const sharingScenes: readonly { readonly title: string; readonly play: (c
     ['a listener has its retries and dead letters in a namespace', retriesAndGivesUp, 'tenant'],
     ['two ordered members keep the order of each queue through a failure', keepsOrder, undefined],
     ['a shutdown hands waiting messages back without counting an attempt', handsBackAtShutdown, undefined],
+    ['resent dead letters reach a group that only pops', resendsDeadLetters, undefined],
+    ['resent dead letters reach a group that only pops in a namespace', resendsDeadLetters, 'tenant'],
   ] as const
 ).map(([title, play, namespace], at) => ({
   title,

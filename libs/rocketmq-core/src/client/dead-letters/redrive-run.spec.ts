@@ -39,6 +39,7 @@ function setUp(messages: readonly MessageExt[], options: RedriveOptions = {}) {
   const run = new RedriveRun({
     settings: redriveSettings('G', options),
     queues: [{ queue, minOffset: messages[0]?.queueOffset ?? 0, maxOffset: (messages.at(-1)?.queueOffset ?? -1) + 1 }],
+    routes: new Map(options.to === 'topic' ? [] : [[queue.brokerName, () => ({ topic: '%RETRY%G', target: 'any' })]]),
     readingGroup: 'G_redrive',
     reader: {
       read: ({ queueOffset, countMax }): Promise<QueuePage> => {
@@ -89,6 +90,12 @@ describe('a run of a redrive', () => {
     ending.abort();
     expect(await done).toMatchObject({ redriven: 1, ended: 'aborted' });
     expect(log).toHaveLength(1);
+  });
+
+  it('sends a letter that names a POP retry topic, as those of Apache do, to the topic behind it', async () => {
+    const { run, log } = setUp([dead(0, { RETRY_TOPIC: '%RETRY%G_T_1' }), dead(1, { RETRY_TOPIC: '%RETRY%G+U' })], { to: 'topic' });
+    await run.run();
+    expect(log).toEqual(['0 T_1', '0 U']);
   });
 
   it('leaves what does not say where it was sent to, and counts it', async () => {

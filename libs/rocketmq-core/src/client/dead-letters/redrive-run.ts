@@ -9,6 +9,7 @@ import { deadLetterOf } from './dead-letter.js';
 import { type RedriveLock, RENEW_MS } from './redrive-lock.js';
 import { isChosen, type RedriveFate, type RedriveResult, type RedriveSettings } from './redrive-options.js';
 import { redrivenMessage } from './redriven-payload.js';
+import type { RetryRoute } from './retry-route.js';
 
 /** A queue of dead letters with its bounds at the start of the run. Messages that become dead letters again meanwhile are left to the next run. */
 export interface DeadLetterQueue {
@@ -20,6 +21,8 @@ export interface DeadLetterQueue {
 export interface RedriveRunParts {
   readonly settings: RedriveSettings;
   readonly queues: readonly DeadLetterQueue[];
+  /** By the name of a letter's broker. Empty when the letters go to their original topic. */
+  readonly routes: ReadonlyMap<string, RetryRoute>;
   readonly reader: Pick<QueueReader, 'read'>;
   /** The group that the pulls name. */
   readonly readingGroup: string;
@@ -107,8 +110,8 @@ export class RedriveRun {
   }
 
   private async redrive(message: MessageExt, queue: MessageQueue): Promise<RedriveFate> {
-    const { settings, sender, sendTimeoutMs } = this.parts;
-    const redriven = redrivenMessage(message, settings.group, queue, settings.to);
+    const { settings, routes, sender, sendTimeoutMs } = this.parts;
+    const redriven = redrivenMessage(message, settings.group, queue, routes.get(queue.brokerName));
     if (redriven === undefined) return 'unroutable';
     if (settings.dryRun) return 'redriven';
     await this.pace();

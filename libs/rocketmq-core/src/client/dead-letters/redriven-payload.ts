@@ -1,4 +1,4 @@
-import { dlqTopic, type MessageExt, type MessageQueue, printProperties, PropertyName, retryTopic } from '../../protocol/index.js';
+import { dlqTopic, type MessageExt, type MessageQueue, printProperties, PropertyName } from '../../protocol/index.js';
 import { RECONSUME_TIMES } from '../consumer/push/next-delivery.js';
 import { COMPRESSION_FLAGS, deliveryProperties } from '../consumer/push/redelivery.js';
 import type { Payload } from '../producer/outgoing.js';
@@ -6,6 +6,7 @@ import { queueByKey, shardingKeyOf } from '../producer/queue-choice.js';
 import type { Target } from '../producer/sender.js';
 import { DEAD_LETTER_ORIGIN, DEAD_LETTER_REASON } from '../reserved-names.js';
 import { failedTopicOf, originTopicOf, REDRIVEN_FROM } from './dead-letter.js';
+import type { RetryRoute } from './retry-route.js';
 
 /**
  * `group`: sends to the retry topic, so that only the group that failed receives the message. `topic`: sends to the original topic, so that every
@@ -26,6 +27,9 @@ const historyProperties: readonly string[] = [
   PropertyName.CORRELATION_ID,
   PropertyName.REPLY_TO_CLIENT,
   PropertyName.TTL,
+  PropertyName.ORIGIN_GROUP,
+  PropertyName.FIRST_POP_TIME,
+  PropertyName.POP_CK,
   DEAD_LETTER_REASON,
 ];
 
@@ -36,23 +40,31 @@ export interface RedrivenMessage {
 
 /**
  * Converts a dead letter to a message that has not failed yet. It keeps its message id.
+ * @param route to the group that failed; undefined for the original topic
  * @returns undefined when the message does not say which topic it was sent to
  */
-export function redrivenMessage(message: MessageExt, group: string, queue: MessageQueue, to: RedriveTarget): RedrivenMessage | undefined {
-  const topic = to === 'topic' ? originTopicOf(message) : failedTopicOf(message);
+export function redrivenMessage(
+  message: MessageExt,
+  group: string,
+  queue: MessageQueue,
+  route: RetryRoute | undefined,
+): RedrivenMessage | undefined {
+  const topic = route === undefined ? originTopicOf(group, message) : failedTopicOf(group, message);
   if (topic === undefined) return undefined;
+  const retry = route?.(message, topic);
   const properties = new Map(message.properties);
   for (const name of [...deliveryProperties, ...historyProperties]) properties.delete(name);
-  if (to === 'topic') {
+  if (retry === undefined) {
     properties.delete(PropertyName.RETRY_TOPIC);
     properties.delete(PropertyName.ORIGIN_MESSAGE_ID);
     properties.delete(DEAD_LETTER_ORIGIN);
   } else properties.set(PropertyName.RETRY_TOPIC, topic);
+  if (retry?.owner !== undefined) properties.set(PropertyName.ORIGIN_GROUP, retry.owner);
   properties.set(REDRIVEN_FROM, `${dlqTopic(group)}@${queue.brokerName}:${queue.queueId}:${message.queueOffset}`);
-  const shardingKey = to === 'topic' ? shardingKeyOf(properties) : undefined;
+  const shardingKey = shardingKeyOf(properties);
   return {
     payload: {
-      topic: to === 'topic' ? topic : retryTopic(group),
+      topic: retry?.topic ?? topic,
       flag: message.flag,
       sysFlag: message.sysFlag & COMPRESSION_FLAGS,
       properties: printProperties(properties),
@@ -60,8 +72,8 @@ export function redrivenMessage(message: MessageExt, group: string, queue: Messa
       batch: false,
       reconsumeTimes: 0,
       // Brokers before 4.9.3 fail on a send to a retry topic without a limit. Any limit above 0 lets the message pass.
-      maxReconsumeTimes: to === 'group' ? RECONSUME_TIMES : undefined,
+      maxReconsumeTimes: retry === undefined ? undefined : RECONSUME_TIMES,
     },
-    target: shardingKey === undefined ? 'any' : (queues) => queueByKey(queues, shardingKey),
+    target: retry?.target ?? (shardingKey === undefined ? 'any' : (queues) => queueByKey(queues, shardingKey)),
   };
 }

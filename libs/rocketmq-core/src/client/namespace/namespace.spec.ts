@@ -22,6 +22,11 @@ describe('a namespace', () => {
     (name) => expect(dev.add(name)).toBe(name),
   );
 
+  it('is removed from both names in a POP retry topic', () => {
+    const names = ['%RETRY%dev%G_dev%orders', '%RETRY%dev%G+dev%orders', 'dev%a_dev%b'];
+    expect(names.map((name) => dev.removeAll(name))).toEqual(['%RETRY%G_orders', '%RETRY%G+orders', 'a_dev%b']);
+  });
+
   it('shares only the topics for replies that belong to a cluster', () => {
     const prod = new Namespace('prod');
     prod.noteCluster('East');

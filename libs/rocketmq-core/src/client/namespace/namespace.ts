@@ -54,6 +54,12 @@ export class Namespace {
     return name.startsWith(this.prefix, end) ? name.slice(0, end) + name.slice(end + this.prefix.length) : name;
   }
 
+  /** As `remove`, and also from the topic in the name of a POP retry topic. `add` cannot undo that, because the name does not show where the group ends. */
+  removeAll(name: string): string {
+    const own = this.remove(name);
+    return isRetryTopic(own) ? own.replace(`_${this.prefix}`, '_').replace(`+${this.prefix}`, '+') : own;
+  }
+
   /** Removes the namespace from the names in a text of a broker. A resource keeps it, because its readers copy it into a policy. */
   removeIn(text: string): string {
     return text.replaceAll(this.prefix, (prefix, at: number) => (RESOURCE_START.test(text.slice(0, at)) ? prefix : ''));

@@ -30,7 +30,7 @@ export function withoutNamespace<M extends MessageExt>(message: M, namespace: Na
   Object.defineProperty(message, 'topic', { value: remove(topic) });
   // Other messages have no names in their properties: they were neither handed back nor sent in a transaction.
   if (topic.startsWith('%') || message.properties.has(PropertyName.PGROUP)) {
-    Object.defineProperty(message, 'properties', { value: renamed(message.properties, remove) });
+    Object.defineProperty(message, 'properties', { value: renamed(message.properties, (name) => namespace.removeAll(name)) });
   }
   return message;
 }

@@ -1,0 +1,73 @@
+import { RequestRejected } from '../../base/index.js';
+import {
+  parseProperties,
+  popRetryTopic,
+  printProperties,
+  PropertyName,
+  ResponseCode,
+  RETRY_PREFIX,
+  retryTopic,
+} from '../../protocol/index.js';
+import type { ConsumerTable } from '../clients/consumer-table.js';
+import type { RedeliveryQueue } from '../sending/redelivery-topics.js';
+import type { SendHeader } from '../sending/send-target.js';
+import type { GroupTable } from '../tables/group-table.js';
+import type { OffsetTable } from '../tables/offset-table.js';
+import type { TopicTable } from '../tables/topic-table.js';
+import type { RetryCopies } from './retry-copies.js';
+
+export interface ResentLettersOptions {
+  readonly topics: Pick<TopicTable, 'find'>;
+  readonly groups: Pick<GroupTable, 'find'>;
+  readonly offsets: Pick<OffsetTable, 'ofTopic' | 'popRows'>;
+  readonly consumers: Pick<ConsumerTable, 'find'>;
+  readonly copies: Pick<RetryCopies, 'targetOf'>;
+}
+
+/**
+ * A dead letter is resent to `%RETRY%<group>`, for which the permission on the group suffices. A group that only pops never reads that topic, so the
+ * message is stored in its POP retry topic instead.
+ */
+export class ResentLetters {
+  constructor(private readonly options: ResentLettersOptions) {}
+
+  /**
+   * @param header of a send to a retry topic
+   * @returns undefined when the message stays in that topic
+   * @throws RequestRejected when the settings of the group say that it pops in order, and so reads no retry topic
+   */
+  popRetryOf(header: SendHeader): (RedeliveryQueue & { readonly propertyText: string }) | undefined {
+    const { topics, groups, consumers, copies } = this.options;
+    const group = (header.topic ?? '').slice(RETRY_PREFIX.length);
+    // A message with failures comes from a consumer, which reads the topic that it sends to.
+    if ((header.reconsumeTimes ?? 0) > 0 || consumers.find(group)?.subscriptions.has(retryTopic(group)) === true) return undefined;
+    const properties = new Map(parseProperties(header.properties ?? ''));
+    const popped = properties.get(PropertyName.RETRY_TOPIC);
+    if (popped === undefined || !this.pops(group, popped)) return undefined;
+    if (groups.find(group)?.consumeMessageOrderly === true)
+      throw new RequestRejected(
+        ResponseCode.MESSAGE_ILLEGAL,
+        `group ${group} consumes in order and accepts no retries: resend to the topic`,
+      );
+    const topic = topics.find(copies.targetOf({ group, topic: popped, queueId: 0 }, false));
+    return topic && { topic, queueId: 0, propertyText: printProperties(properties.set(PropertyName.ORIGIN_GROUP, group)) };
+  }
+
+  /**
+   * Members behind Apache's proxy are not connected, so the rows tell. Any commit but that of a POP drops the row of its queue: a group that has gone
+   * back to pulling has offsets without rows. A reset drops them all, and then only the retry topics in which the group has offsets tell.
+   */
+  private pops(group: string, topic: string): boolean {
+    const { topics, offsets, consumers } = this.options;
+    const config = topics.find(topic);
+    const members = consumers.find(group);
+    if (config === undefined) return false;
+    if (members !== undefined) return members.consumeType === 'CONSUME_POP' && members.subscriptions.has(topic);
+    const rows = offsets.popRows.ofTopic(group, topic);
+    const hasOffsets = (name: string) => offsets.ofTopic(group, name) !== undefined;
+    if (rows === undefined)
+      return !hasOffsets(retryTopic(group)) && ([1, 2] as const).some((version) => hasOffsets(popRetryTopic(group, topic, version)));
+    const queueIds = [...(offsets.ofTopic(group, topic)?.keys() ?? [])];
+    return queueIds.every((queueId) => rows.has(queueId) || queueId >= config.readQueueNums);
+  }
+}
