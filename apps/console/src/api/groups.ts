@@ -5,7 +5,7 @@ export interface GroupRow {
   readonly group: string;
   readonly system: boolean;
   readonly lag: number;
-  /** The topics in which the group has offsets, without its retry topic. */
+  /** The topics in which the group has offsets, without its retry topics. */
   readonly topics: readonly string[];
   /** The number of connected consumers. Among many groups, only those with the greatest lag have it. */
   readonly members?: number;
@@ -24,10 +24,14 @@ export interface GroupQueue {
   readonly brokerOffset: number;
   readonly consumerOffset: number;
   readonly lag: number;
+  /** The part of the lag that consumers have received: from the consumer offset to the newest delivered message. */
+  readonly inFlight: number;
   /** The store time of the last consumed message. */
   readonly lastConsumedAt?: number;
   /** The member that consumes the queue. */
   readonly clientId?: string;
+  /** Whether the members share single messages of the queue, so that none owns it. */
+  readonly isShared: boolean;
 }
 
 interface Subscription {
@@ -45,6 +49,9 @@ interface GroupMember extends ClientRow {
 export interface GroupDetail extends PartialResult {
   readonly group: string;
   readonly lag: number;
+  readonly inFlight: number;
+  /** The part of the lag that is in retry topics. */
+  readonly retries: number;
   readonly queues: readonly GroupQueue[];
   readonly members: readonly GroupMember[];
   /** The subscriptions that the brokers apply. */

@@ -1,15 +1,18 @@
 import { z } from 'zod';
 
 const text = z.string().min(1).max(1024);
+const NAME_EXPECTED = 'expected 1 to 255 letters, digits and % | _ -';
 /** As Java: TopicValidator. */
-const name = z.string().regex(/^[%|\w-]{1,255}$/, 'expected 1 to 255 letters, digits and % | _ -');
+const name = z.string().regex(/^[%|\w-]{1,255}$/, NAME_EXPECTED);
+/** A POP retry topic may have a plus sign between its group and its topic. */
+const topicName = z.string().regex(/^(?=.{1,255}$)(?:%RETRY%[%|\w-]+\+)?[%|\w-]+$/, NAME_EXPECTED);
 /** A query string has its numbers as text. */
 const integer = (min: number, max = Number.MAX_SAFE_INTEGER) =>
   z.preprocess((value: number | string) => (typeof value === 'string' && value !== '' ? Number(value) : value), z.int().min(min).max(max));
 const time = integer(0);
 
 const none = z.strictObject({});
-const topic = z.strictObject({ topic: name });
+const topic = z.strictObject({ topic: topicName });
 const group = z.strictObject({ group: name });
 const user = z.strictObject({ username: text });
 const place = topic.extend({ brokerName: text, queueId: integer(0, 65_535), queueOffset: integer(0) });
@@ -22,7 +25,7 @@ const topicSettings = topic.extend({
   /** Default: all brokers for a new topic, its brokers for an existing one. */
   brokerNames: z.array(text).min(1).max(256).optional(),
 });
-const reset = group.extend({ topic: name, to: z.union([z.enum(['first', 'last']), time]) });
+const reset = group.extend({ topic: topicName, to: z.union([z.enum(['first', 'last']), time]) });
 
 /** A message must meet all conditions. `text` is searched in the body; `begin` and `end` limit the store time. */
 const filter = z.strictObject({ id: text, key: text, tag: text, text, begin: time, end: time }).partial();
@@ -64,8 +67,8 @@ export const inputs = {
   'GET group/reset': reset,
   'POST group/reset': reset,
 
-  'GET messages': filter.extend({ topic: name, ...paging }),
-  'GET messages.csv': filter.extend({ topic: name }),
+  'GET messages': filter.extend({ topic: topicName, ...paging }),
+  'GET messages.csv': filter.extend({ topic: topicName }),
   'GET message': place,
   'GET message/track': place,
   'POST message': topic.extend({

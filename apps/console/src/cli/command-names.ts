@@ -8,7 +8,7 @@ const onlyInMqadmin = `
   clusterRT copyAcl copyUser deleteExpiredCommitLog deleteKvConfig dumpCompactionLog exportConfigs exportMetadata exportMetadataInRocksDB
   exportMetrics exportPopRecord getBrokerLiteInfo getColdDataFlowCtrInfo getControllerConfig getLiteClientInfo getLiteGroupInfo
   getLiteTopicInfo getParentTopicInfo queryCq remappingStaticTopic removeBroker removeColdDataFlowCtrGroupConfig resetMasterFlushOffset
-  rocksDBConfigToJson sendMsgStatus setCommitLogReadAheadMode setConsumeMode startMonitoring switchTimerEngine triggerLiteDispatch
+  rocksDBConfigToJson sendMsgStatus setCommitLogReadAheadMode startMonitoring switchTimerEngine triggerLiteDispatch
   updateColdDataFlowCtrGroupConfig updateControllerConfig updateKvConfig updateNamesrvConfig updateStaticTopic updateSubGroupList
   updateTopicList`
   .trim()

@@ -224,6 +224,28 @@ export function pagesSuite(server: ClusterKind): void {
       expect(await config()).toBeUndefined();
     });
 
+    it('shows a group that shares messages, with its retries', async () => {
+      const topic = 'jobs';
+      await traffic.createTopic(topic);
+      await traffic.send(topic, numbered('job', 3));
+      const consumer = traffic.client.simpleConsumer({
+        group: 'render',
+        subscriptions: new Map([[topic, '*']]),
+        consumeFromWhere: 'CONSUME_FROM_FIRST_OFFSET',
+        invisibleTimeMs: 600_000,
+      });
+      await consumer.start();
+      const [failed] = await consumer.receive({ maxMessages: 1 });
+      await consumer.changeInvisibleTime(failed!, 0);
+      await traffic.hasLag('render', '%RETRY%render_jobs', 1);
+      await viewer.open('groups?group=render');
+      await viewer.seesColumn('Queues', 'Topic', ['%RETRY%render_jobs', topic]);
+      await viewer.seesColumn('Queues', 'Lag', ['1', '2']);
+      await viewer.seesColumn('Queues', 'Member', ['All members', 'All members']);
+      await screenshot('group-sharing');
+      await consumer.shutdown();
+    });
+
     it('marks members that contradict each other', async () => {
       const other = await startTraffic('other');
       try {

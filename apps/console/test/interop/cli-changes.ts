@@ -6,6 +6,7 @@ const topic: State = ({ admin, words }, name) => admin.topics.config(name, words
 const route: State = async ({ admin }, name) => (await admin.topics.route(name))?.queueDatas;
 const order: State = ({ admin }, name) => admin.orderConf.get(name);
 const group: State = async ({ admin, words }, name) => (await admin.groups.configs(words.broker)).get(name);
+const mode: State = ({ admin, words }, name) => admin.groups.consumeMode(name, 'orders', words.broker);
 const deadLetterTopic: State = (bed, name) => topic(bed, `%DLQ%${name}`);
 const user: State = ({ admin, words }, name) => admin.users.get(name, words.broker);
 const acl: State = ({ admin, words }, name) => admin.acls.get(name, words.broker);
@@ -36,6 +37,8 @@ export const scripts: Readonly<Record<string, readonly (readonly [line: string, 
   groups: [
     ['updateSubGroup -b $broker -g NAME -s false -m true -d true -o true -q 2 -r 3 -i 1 -w 2 -a false -p {"type":"EXPONENTIAL"}', group],
     ['updateSubGroup -c DefaultCluster -g NAME', group],
+    ['setConsumeMode -c DefaultCluster -g NAME -t orders -m POP', mode],
+    ['setConsumeMode -b $broker -g NAME -t orders -m PULL -q 0', mode],
     ['cloneGroupOffset -s late -d NAME -t orders', offsets],
     ['skipAccumulatedMessage -g NAME -t orders', offsets],
     ['resetOffsetByTime -g NAME -t orders -s 2020-01-01#00:00:00:000', offsets],

@@ -41,7 +41,7 @@ const consumerConnection = defineCommand({
   run: findConsumers,
 });
 
-const statusOf = ({ properties, subscriptionSet, mqTable, statusTable }: ConsumerRunningInfo) => ({
+const statusOf = ({ properties, subscriptionSet, mqTable, mqPopTable, statusTable }: ConsumerRunningInfo) => ({
   properties: sortedByName(properties),
   subscriptions: subscriptionRows(subscriptionSet),
   queues: sortedByQueue(mqTable.map(([queue, state]) => ({ queue, state }))).map(({ queue, state }) => ({
@@ -52,6 +52,14 @@ const statusOf = ({ properties, subscriptionSet, mqTable, statusTable }: Consume
     locked: state.locked,
     lastConsumed: dateOf(state.lastConsumeTimestamp),
   })),
+  ...(mqPopTable.length > 0 && {
+    popped: sortedByQueue(mqPopTable.map(([queue, state]) => ({ queue, state }))).map(({ queue, state }) => ({
+      topic: queue.topic,
+      brokerName: queue.brokerName,
+      unacknowledged: state.waitAckCount,
+      lastPop: dateOf(state.lastPopTimestamp),
+    })),
+  }),
   rates: [...sortedByName(statusTable)].map(([topic, rates]) => ({ topic, ...rates })),
 });
 

@@ -1,10 +1,17 @@
 import { dlqTopic, isRetryTopic, type MessageQueue, retryTopic } from 'rocketmq-core/client';
-import { SubscriptionGroupConfig } from 'rocketmq-core/protocol';
-import { defaulted, defineCommand, optional, type ValuesOf } from '../definition/command.js';
+import {
+  isDlqTopic,
+  isSystemGroup,
+  isSystemTopic,
+  messageRequestModes,
+  SubscriptionGroupConfig,
+  topicOfPopRetry,
+} from 'rocketmq-core/protocol';
+import { defaulted, defineCommand, optional, required, type ValuesOf } from '../definition/command.js';
 import { messageOf, UsageError } from '../definition/errors.js';
 import type { Session } from '../definition/session.js';
-import { attributeChanges, boolean, expected, integer, name, type ValueType } from '../definition/values.js';
-import { changeBrokers, clusterOption, findGroup, findRoute, groupOption, inCluster, targetOptions } from './lookups.js';
+import { attributeChanges, boolean, expected, integer, name, oneOf, type ValueType } from '../definition/values.js';
+import { changeBrokers, clusterOption, findGroup, findRoute, groupOption, inCluster, targetOptions, topicOption } from './lookups.js';
 import { dateOf, placeOf, sortedByQueue, sumOf } from './rows.js';
 
 const INT_MAX = 2 ** 31 - 1;
@@ -32,14 +39,34 @@ async function progressOf(session: Session, group: string, { topicName, cluster 
   return { queues, tps: progress.perSecond, lag: sumOf(queues, ({ lag }) => lag), inflight: sumOf(queues, ({ inflight }) => inflight) };
 }
 
-/** As in mqadmin, a group appears once it has a retry topic. */
+/**
+ * As in mqadmin, a group appears once it has a retry topic. Unlike there, a POP retry topic counts for its group, and a group that only pops appears
+ * once it has offsets.
+ */
+async function consumingGroups({ admin }: Session): Promise<string[]> {
+  const retryTopics = (await admin.topics.list()).filter(isRetryTopic);
+  // The query of each group reports the brokers that fail.
+  const { items } = await admin.catalog.lags();
+  const isOfApplication = ({ topic }: { topic: string }) => !isDlqTopic(topic) && !isSystemTopic(topic);
+  const committed = items.filter(({ group, topics }) => !isSystemGroup(group) && topics.some(isOfApplication)).map(({ group }) => group);
+  const known = new Set(items.map(({ group }) => group));
+  const ownerOf = (topic: string): string => {
+    const [named = ''] = topic.slice(retryTopic('').length).split('+');
+    const owns = ({ group, topics }: (typeof items)[number]) =>
+      topicOfPopRetry(group, topic) !== undefined && (!known.has(named) || topics.some((one) => one.topic === topic));
+    return items.find(owns)?.group ?? named;
+  };
+  return [...new Set([...committed, ...retryTopics.map(ownerOf)])].sort();
+}
+
+const typeNames = { CONSUME_ACTIVELY: 'PULL', CONSUME_PASSIVELY: 'PUSH', CONSUME_POP: 'POP' } as const;
+
 async function progressOfAll(session: Session, choice: ProgressChoice) {
-  const groups = (await session.admin.topics.list()).filter(isRetryTopic).map((topic) => topic.slice(retryTopic('').length));
-  return session.each('groups', groups.sort(), async (group) => {
+  return session.each('groups', await consumingGroups(session), async (group) => {
     const { tps, lag } = await progressOf(session, group, choice);
     const members = await session.admin.members.ofGroup(group, { reports: false });
     const versions = [...new Set(session.itemsOf(members).map(({ version }) => version))].sort();
-    const type = members.consumeType && (members.consumeType === 'CONSUME_ACTIVELY' ? 'PULL' : 'PUSH');
+    const type = members.consumeType && typeNames[members.consumeType];
     return { group, consumers: members.items.length, versions, type, model: members.messageModel, tps, lag };
   });
 }
@@ -108,20 +135,54 @@ const updateSubGroup = defineCommand({
     }),
 });
 
+const setConsumeMode = defineCommand({
+  name: 'setConsumeMode',
+  summary: 'Tell Java consumers to pull or to pop a topic',
+  options: {
+    groupName: groupOption,
+    topicName: topicOption,
+    ...targetOptions,
+    mode: required('m', oneOf(...messageRequestModes), 'applies to consumers with clientRebalance=false'),
+    popShareQueueNum: defaulted(
+      'q',
+      integer(0, 65_535),
+      "at Apache's broker, the other members whose queues a member pops too; 0 is all",
+      0,
+    ),
+  },
+  run: ({ groupName, topicName, mode, popShareQueueNum, ...target }, session) =>
+    changeBrokers(session, target, 'masters', async (address) => {
+      await session.admin.groups.setConsumeMode(groupName, topicName, mode, { target: { address }, popShareQueueNum });
+      return { group: groupName, topic: topicName, mode };
+    }),
+});
+
+/** Leaves out a name that another group uses too: `%RETRY%a_b` may also be the retry topic of a group `a_b`. */
+async function ownPopRetryTopics({ admin }: Session, group: string): Promise<string[]> {
+  const { items } = await admin.catalog.progress(group);
+  const own: string[] = [];
+  for (const topic of new Set(items.map(({ queue }) => queue.topic))) {
+    if (topicOfPopRetry(group, topic) !== undefined && (await admin.topics.groups(topic)).every((user) => user === group)) own.push(topic);
+  }
+  return own;
+}
+
 const deleteSubGroup = defineCommand({
   name: 'deleteSubGroup',
   summary: 'Delete a group; -c also its retries and dead letters',
   options: { groupName: groupOption, ...targetOptions, removeOffset: defaulted('r', boolean, 'also delete its offsets', false) },
   async run({ groupName, removeOffset, ...target }, session) {
+    // The offsets of the group name these topics, and may go with it.
+    const popRetryTopics = target.clusterName === undefined ? [] : await ownPopRetryTopics(session, groupName);
     const rows = await changeBrokers(session, target, 'masters', async (address) => {
       await session.admin.groups.delete(groupName, { cleanOffset: removeOffset, target: { address } });
       return { deleted: groupName };
     });
     if (target.clusterName === undefined || session.hasFailures) return rows;
-    const deletedTopics = [retryTopic(groupName), dlqTopic(groupName)];
+    const deletedTopics = [retryTopic(groupName), ...popRetryTopics, dlqTopic(groupName)];
     for (const topic of deletedTopics) await session.admin.topics.delete(topic, { cluster: target.clusterName });
     return rows.map((row) => ({ ...row, deletedTopics }));
   },
 });
 
-export const groupCommands = [consumerProgress, getConsumerConfig, updateSubGroup, deleteSubGroup];
+export const groupCommands = [consumerProgress, getConsumerConfig, updateSubGroup, setConsumeMode, deleteSubGroup];

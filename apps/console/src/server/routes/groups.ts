@@ -7,7 +7,7 @@ import {
   type MessageQueue,
   progressGroupOf,
 } from 'rocketmq-core/client';
-import { DLQ_PREFIX, isDlqTopic } from 'rocketmq-core/protocol';
+import { DLQ_PREFIX, isDlqTopic, retryTopic, topicOfPopRetry } from 'rocketmq-core/protocol';
 import type { GroupDetail, GroupList, GroupQueue, ParsedInput } from '../../api/index.js';
 import { ApiError, complete, problemsOf } from '../api-error.js';
 import type { ClusterView } from '../cluster/cluster-view.js';
@@ -39,6 +39,10 @@ function isResendProgress({ group, topics }: GroupLag): boolean {
   return owners.some((owner) => group === progressGroupOf(owner) || group === filteredProgressGroupOf(owner));
 }
 
+/** Apache makes a group `<group>_<topic>` when a dead letter is resent to the POP retry topic of that name. It never consumes. */
+const isNamedAfterPopRetry = ({ group, topics }: GroupLag, committedTopics: ReadonlySet<string>): boolean =>
+  topics.length === 0 && committedTopics.has(retryTopic(group));
+
 function countMembers({ admin, cache }: ClusterView, groups: readonly string[]): Promise<Map<string, number | undefined>> {
   const count = async (group: string) => {
     const { items, failures } = await admin.members.ofGroup(group, { reports: false });
@@ -51,10 +55,11 @@ function countMembers({ admin, cache }: ClusterView, groups: readonly string[]):
 async function listGroups(view: ClusterView): Promise<GroupList> {
   const [configs, lags] = await Promise.all([groupConfigs(view), view.lags.current()]);
   const lagsByGroup = new Map(lags.items.map((row) => [row.group, row]));
+  const committedTopics = new Set(lags.items.flatMap(({ topics }) => topics.map(({ topic }) => topic)));
   const rows = configs.items.map(({ group, isSystem }) => {
     const found = lagsByGroup.get(group) ?? { group, lag: 0, perSecond: 0, topics: [] };
     const topics = found.topics.map(({ topic }) => topic).filter((topic) => !isRetryTopic(topic));
-    return { group, system: isSystem || isResendProgress(found), lag: found.lag, topics };
+    return { group, system: isSystem || isResendProgress(found) || isNamedAfterPopRetry(found, committedTopics), lag: found.lag, topics };
   });
   rows.sort((a, b) => b.lag - a.lag);
   const members = await countMembers(
@@ -64,16 +69,20 @@ async function listGroups(view: ClusterView): Promise<GroupList> {
   return { at: lags.at, groups: rows.map((row) => ({ ...row, members: members.get(row.group) })), problems: problemsOf(configs, lags) };
 }
 
-function queueRows(progress: readonly GroupProgress[], members: GroupMembers): GroupQueue[] {
+function queueRows(group: string, progress: readonly GroupProgress[], members: GroupMembers): GroupQueue[] {
   const keyOf = ({ topic, queueId, brokerName }: MessageQueue) => `${topic} ${queueId} ${brokerName}`;
   const owners = new Map(members.items.flatMap(({ clientId, report }) => report?.queues.map((queue) => [keyOf(queue), clientId]) ?? []));
-  return progress.map(({ queue, offsets: { brokerOffset, consumerOffset, lastTimestamp } }) => ({
+  const popped = new Set(members.items.flatMap(({ report }) => report?.poppedTopics ?? []));
+  return progress.map(({ queue, offsets: { brokerOffset, consumerOffset, pullOffset, lastTimestamp } }) => ({
     ...queue,
     brokerOffset,
     consumerOffset,
     lag: Math.max(0, brokerOffset - consumerOffset),
+    // A 4.x broker sends no pull offset.
+    inFlight: Math.max(0, pullOffset - consumerOffset),
     lastConsumedAt: lastTimestamp > 0 ? lastTimestamp : undefined,
     clientId: owners.get(keyOf(queue)),
+    isShared: popped.has(topicOfPopRetry(group, queue.topic) ?? queue.topic),
   }));
 }
 
@@ -89,13 +98,15 @@ async function describeGroup(view: ClusterView, group: string): Promise<GroupDet
     ),
   ]);
   const config = configs.items.find((one) => one.group === group)?.brokers[0]?.config;
-  const queues = queueRows(progress.items, members);
+  const queues = queueRows(group, progress.items, members);
   // A user may read this group without the permission to list all groups.
   const problems = problemsOf(progress, members);
   if (config === undefined && [queues, members.items, problems, configs.failures].every(({ length }) => length === 0)) throw noGroup(group);
   return {
     group,
     lag: queues.reduce((sum, { lag }) => sum + lag, 0),
+    inFlight: queues.reduce((sum, { inFlight }) => sum + inFlight, 0),
+    retries: queues.reduce((sum, { topic, lag }) => sum + (isRetryTopic(topic) ? lag : 0), 0),
     queues,
     members: members.items.map(({ report, language = '', ...member }) => ({
       ...member,

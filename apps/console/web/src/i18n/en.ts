@@ -153,6 +153,8 @@ export const en = {
     allMembers: 'All members',
     noMembers: 'No consumer is connected. Messages wait until one starts.',
     lagChart: 'Lag over time',
+    inFlight: 'In flight',
+    retries: 'Retries',
     consumerOffset: 'Consumer offset',
     brokerOffset: 'Broker offset',
     consumedUpTo: 'Consumed up to',

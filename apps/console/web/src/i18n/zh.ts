@@ -153,6 +153,8 @@ export const zh: typeof en = {
     allMembers: '全部成员',
     noMembers: '没有在线的消费者，消息将等待消费者启动。',
     lagChart: '堆积趋势',
+    inFlight: '处理中',
+    retries: '重试中',
     consumerOffset: '消费位点',
     brokerOffset: '最大位点',
     consumedUpTo: '已消费至',

@@ -20,10 +20,11 @@ function Queues({ queues }: GroupDetail) {
     topic,
     queue,
     lag(queues),
+    number(t.groups.inFlight, (row) => row.inFlight, 90),
     number(t.groups.consumerOffset, (row) => row.consumerOffset, 130),
     number(t.groups.brokerOffset, (row) => row.brokerOffset),
     time(t.groups.consumedUpTo, (row) => row.lastConsumedAt),
-    { title: t.groups.member, value: (row) => row.clientId },
+    { title: t.groups.member, value: (row) => row.clientId ?? (row.isShared ? t.groups.allMembers : undefined) },
   ];
   return (
     <Panel title={t.terms.queues}>
@@ -91,6 +92,8 @@ function Detail(detail: GroupDetail) {
       <Figures
         entries={[
           [t.terms.lag, format.number(detail.lag)],
+          [t.groups.inFlight, format.number(detail.inFlight)],
+          [t.groups.retries, format.number(detail.retries)],
           [t.groups.members, members.length],
           [t.groups.maxRetries, settings?.retryMaxTimes],
           [t.groups.model, detail.messageModel && (detail.messageModel === 'BROADCASTING' ? t.groups.broadcasting : t.groups.clustering)],
