@@ -10,7 +10,7 @@ const { signal } = new AbortController();
 describe('the pile-up command', () => {
   beforeAll(() => void Logger.overrideLogger(['error']));
 
-  it('shows that only the move lets all consumers work on the pile, and loses no message', async () => {
+  it('shows that only the move and shared messages let all consumers work on the pile, and loses no message', async () => {
     const lines: string[] = [];
     await runPileUp(['--messages', '4000'], (line) => lines.push(line), signal);
     expect(lines.join('\n').match(/\d+ queues, \d+ of \d+/g)).toEqual([
@@ -19,8 +19,9 @@ describe('the pile-up command', () => {
       '4 queues, 4 of 16',
       '16 queues, 4 of 16',
       '16 queues, 16 of 16',
+      '4 queues, 16 of 16',
     ]);
-    expect(lines.at(-1)).toContain('4,040 sent, 0 lost');
+    expect(lines.at(-1)).toContain('4,840 sent, 0 lost');
   });
 
   it('deletes its topics from a cluster, also when it is interrupted', async () => {

@@ -1,4 +1,4 @@
-import { RocketMQConnection, type RocketMQConnectionOptions } from 'nest-rocketmq';
+import { type LoadBalancing, RocketMQConnection, type RocketMQConnectionOptions } from 'nest-rocketmq';
 import { setTimeout as sleep } from 'node:timers/promises';
 
 export const CALLS_AT_ONCE = 10;
@@ -15,6 +15,7 @@ export class ConsumerGroup {
   constructor(
     private readonly options: RocketMQConnectionOptions,
     private readonly topic: string,
+    private readonly loadBalancing: LoadBalancing,
   ) {}
 
   /** The consumer waits for `resume`, so that a measurement does not include the rebalance. */
@@ -27,6 +28,7 @@ export class ConsumerGroup {
       group: this.topic,
       subscriptions: new Map([[this.topic, '*']]),
       consumeFromWhere: 'CONSUME_FROM_FIRST_OFFSET',
+      loadBalancing: this.loadBalancing,
       concurrency: CALLS_AT_ONCE,
       onMessage: async ({ body }) => {
         await sleep(CALL_MS);
@@ -40,6 +42,7 @@ export class ConsumerGroup {
 
   /** Whether each queue has reached its final owner. One of the two numbers, queues and consumers, must divide the other. */
   isBalanced(queues: number): boolean {
+    if (this.loadBalancing === 'message') return true;
     const shares = this.consumers.map((consumer) => consumer.figures().filter(({ queue }) => queue.topic === this.topic));
     const ownerOf = (queueId: number) => Math.floor(queueId / Math.ceil(queues / shares.length));
     return (

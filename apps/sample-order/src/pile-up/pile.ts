@@ -21,6 +21,7 @@ const BATCH_MAX = 125;
 export class Pile {
   readonly topic = `order-pile-${randomUUID().slice(0, 8)}`;
   readonly wideTopic = `${this.topic}-wide`;
+  readonly sharedTopic = `${this.topic}-shared`;
   readonly ledger: Ledger;
   private readonly connection: RocketMQConnection;
   private readonly queueCounts = new Map<string, number>();
@@ -53,8 +54,8 @@ export class Pile {
   }
 
   /** Spreads messages evenly over the queues. A new client knows added queues at once; a running one learns of them within 30 s. */
-  async send(count: number): Promise<void> {
-    const { topic, brokerName } = this;
+  async send(count: number, topic = this.topic): Promise<void> {
+    const { brokerName } = this;
     const connection = new RocketMQConnection('producer', this.options);
     const queues = this.queueCounts.get(topic) ?? 0;
     const batchSize = Math.min(BATCH_MAX, Math.ceil(count / queues));
@@ -86,32 +87,51 @@ export class Pile {
     });
   }
 
+  /**
+   * Makes a new pile in a topic with few queues, and runs consumers that share its messages until every one is handled.
+   * @throws CallRefused with code 3, before anything is sent, when the broker cannot share messages
+   */
+  async shareAndConsume(consumers: number, queues: number, count: number): Promise<Measurement> {
+    await this.setQueues(queues, this.sharedTopic);
+    const run = () => this.ledger.until(() => this.ledger.waiting === 0);
+    return this.measure(this.sharedTopic, consumers, run, () => this.send(count, this.sharedTopic));
+  }
+
   async remove(): Promise<void> {
     try {
       for (const name of this.queueCounts.keys()) {
         const { topics, groups } = this.connection.unwrap().admin();
-        await groups.delete(name, { cleanOffset: true });
         for (const topic of [name, `%RETRY%${name}`]) await topics.delete(topic);
+        await groups.delete(name, { cleanOffset: true });
       }
     } finally {
       await this.connection.close();
     }
   }
 
-  private async measure(topic: string, consumers: number, run: (handled: () => number) => Promise<void>): Promise<Measurement> {
+  /** @param prepare runs when the consumers are ready, before the time starts */
+  private async measure(
+    topic: string,
+    consumers: number,
+    run: (handled: () => number) => Promise<void>,
+    prepare?: () => Promise<void>,
+  ): Promise<Measurement> {
+    const isShared = topic === this.sharedTopic;
     const queues = this.queueCounts.get(topic) ?? 0;
-    const group = new ConsumerGroup(this.options, topic);
+    const group = new ConsumerGroup(this.options, topic, isShared ? 'message' : 'queue');
     const busy = new Set<number>();
     const handled = { pile: 0, newer: 0 };
     try {
       for (let member = 0; member < consumers; member += 1) {
         await group.addPaused((number) => {
           this.ledger.record(number);
-          handled[number < this.size ? 'pile' : 'newer'] += 1;
-          if (number < this.size) busy.add(member);
+          const isOfPile = isShared || number < this.size;
+          handled[isOfPile ? 'pile' : 'newer'] += 1;
+          if (isOfPile) busy.add(member);
         });
       }
       await this.ledger.until(() => group.isBalanced(queues));
+      await prepare?.();
       const beganMs = performance.now();
       group.resume();
       await run(() => handled.pile);

@@ -3,6 +3,7 @@ import type { Measurement, Pile } from './pile.js';
 
 const NARROW = 4;
 const WIDE = 16;
+const REQUEST_CODE_NOT_SUPPORTED = 3;
 
 const figure = (value: number) => Math.round(value).toLocaleString('en-US');
 
@@ -37,6 +38,15 @@ export async function walkThroughRemedies(pile: Pile, print: (line: string) => v
 
   print('\n5. A wider topic. A mover copies the pile there, so all consumers can work, at most as fast as it copies.');
   report(await pile.moveAndConsume(WIDE));
+
+  const second = Math.round(pile.size * 0.2);
+  print(`\n6. Shared messages. With loadBalancing: 'message' all consumers work on a new pile of ${figure(second)}, without a move.`);
+  try {
+    report(await pile.shareAndConsume(WIDE, NARROW, second));
+  } catch (error) {
+    if ((error as { responseCode?: number }).responseCode !== REQUEST_CODE_NOT_SUPPORTED) throw error;
+    print('   This broker cannot share messages.');
+  }
 
   print(`\nChecked by number: ${figure(ledger.sent)} sent, ${figure(ledger.waiting)} lost, ${figure(ledger.duplicates)} handled twice.`);
 }
