@@ -18,7 +18,7 @@ function Queues({ queues }: GroupDetail) {
   const { topic, queue, lag, number, time } = useColumns();
   const columns: Column<GroupQueue>[] = [
     topic,
-    queue,
+    { ...queue, width: 120 },
     lag(queues),
     number(t.groups.inFlight, (row) => row.inFlight, 90),
     number(t.groups.consumerOffset, (row) => row.consumerOffset, 130),
