@@ -9,11 +9,13 @@ import { isBlocked, isRepeated, PopAttempt, type PopAttemptParts } from './pop-a
 import type { Caller, Polled, Popped, PopTerms, Receipt, Records, Selection, Waiting } from './pop-calls.js';
 import { PopSources, type PopSourcesOptions, type Source } from './pop-sources.js';
 import { bytesOf, RecordReads, type FoundRecord } from './record-reads.js';
+import { ResentLetters, type ResentLettersOptions } from './resent-letters.js';
 import { RetryCopies, type RetryCopiesOptions } from './retry-copies.js';
 
 export type PopServiceOptions = PopAdmissionOptions &
   PopSourcesOptions &
   RetryCopiesOptions &
+  Omit<ResentLettersOptions, 'copies'> &
   Omit<LeaseKeeperOptions, 'copies' | 'wake'> &
   Omit<PopAttemptParts, 'leases'> & { readonly held: HeldPops; readonly stats: Pick<StatsTable, 'countGet'> };
 
@@ -27,6 +29,7 @@ const lineOf = ({ queueId, isOrdered }: Selection) => `${Math.max(-1, queueId)}$
  */
 export class PopService {
   readonly copies: RetryCopies;
+  readonly resentLetters: ResentLetters;
   private readonly admission: PopAdmission;
   private readonly sources: PopSources;
   private readonly leases: LeaseKeeper;
@@ -37,6 +40,7 @@ export class PopService {
   constructor(private readonly options: PopServiceOptions) {
     const { held, config, store, clock, logger } = options;
     this.copies = new RetryCopies(options);
+    this.resentLetters = new ResentLetters({ ...options, copies: this.copies });
     this.admission = new PopAdmission(options);
     this.sources = new PopSources(options);
     this.leases = new LeaseKeeper({ ...options, copies: this.copies, wake: (position) => held.wake(position) });

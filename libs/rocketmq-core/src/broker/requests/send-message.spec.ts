@@ -57,7 +57,7 @@ function setUp({ place = (draft) => draft, appended = [], refusal, saves = [] }:
     stats,
     identity: () => identity as never,
     unsaved,
-    resentLetters: { popRetryOf: () => undefined },
+    pop: { resentLetters: { popRetryOf: () => undefined } },
     retrySends: { deadLetterOf: () => undefined },
     sendExt: () => new Map(),
     config: { maxMessageSize: 100 },

@@ -6,7 +6,7 @@ import { queueByKey, shardingKeyOf } from '../producer/queue-choice.js';
 import type { Target } from '../producer/sender.js';
 import { DEAD_LETTER_ORIGIN, DEAD_LETTER_REASON } from '../reserved-names.js';
 import { failedTopicOf, originTopicOf, REDRIVEN_FROM } from './dead-letter.js';
-import type { RetryRoute } from './retry-route.js';
+import type { RetryPlace, RetryRoute } from './retry-route.js';
 
 /**
  * `group`: sends to the retry topic, so that only the group that failed receives the message. `topic`: sends to the original topic, so that every
@@ -52,14 +52,7 @@ export function redrivenMessage(
   const topic = route === undefined ? originTopicOf(group, message) : failedTopicOf(group, message);
   if (topic === undefined) return undefined;
   const retry = route?.(message, topic);
-  const properties = new Map(message.properties);
-  for (const name of [...deliveryProperties, ...historyProperties]) properties.delete(name);
-  if (retry === undefined) {
-    properties.delete(PropertyName.RETRY_TOPIC);
-    properties.delete(PropertyName.ORIGIN_MESSAGE_ID);
-    properties.delete(DEAD_LETTER_ORIGIN);
-  } else properties.set(PropertyName.RETRY_TOPIC, topic);
-  if (retry?.owner !== undefined) properties.set(PropertyName.ORIGIN_GROUP, retry.owner);
+  const properties = resentProperties(message, topic, retry);
   properties.set(REDRIVEN_FROM, `${dlqTopic(group)}@${queue.brokerName}:${queue.queueId}:${message.queueOffset}`);
   const shardingKey = shardingKeyOf(properties);
   return {
@@ -76,4 +69,15 @@ export function redrivenMessage(
     },
     target: retry?.target ?? (shardingKey === undefined ? 'any' : (queues) => queueByKey(queues, shardingKey)),
   };
+}
+
+function resentProperties(message: MessageExt, topic: string, retry: RetryPlace | undefined): Map<string, string> {
+  const properties = new Map(message.properties);
+  for (const name of [...deliveryProperties, ...historyProperties]) properties.delete(name);
+  if (retry === undefined) {
+    for (const name of [PropertyName.RETRY_TOPIC, PropertyName.ORIGIN_MESSAGE_ID, DEAD_LETTER_ORIGIN]) properties.delete(name);
+    return properties;
+  }
+  if (retry.owner !== undefined) properties.set(PropertyName.ORIGIN_GROUP, retry.owner);
+  return properties.set(PropertyName.RETRY_TOPIC, topic);
 }

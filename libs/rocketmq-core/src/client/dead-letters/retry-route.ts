@@ -2,12 +2,12 @@ import {
   type ConsumerConnection,
   dlqTopic,
   GetTopicStatsInfo,
-  isRetryTopic,
   type MessageExt,
   popRetryTopic,
   PropertyName,
   retryTopic,
   ROUTES_RESENT_LETTERS,
+  topicOfPopRetry,
 } from '../../protocol/index.js';
 import type { AdminCall } from '../admin/admin-call.js';
 import type { Target } from '../producer/sender.js';
@@ -45,7 +45,8 @@ export async function retryRouteAt(call: AdminCall, group: string, { brokerName,
   if (ext.has(ROUTES_RESENT_LETTERS)) return () => here(ordinary);
   const owner = call.nameInCluster(group);
   return ({ properties }, failedTopic) => {
-    const wasPopped = properties.get(PropertyName.ORIGIN_GROUP) === owner || isRetryTopic(properties.get(PropertyName.RETRY_TOPIC) ?? '');
+    const namesPopRetry = topicOfPopRetry(group, properties.get(PropertyName.RETRY_TOPIC) ?? '') !== undefined;
+    const wasPopped = properties.get(PropertyName.ORIGIN_GROUP) === owner || namesPopRetry;
     const pops = online === undefined ? wasPopped : online.consumeType === 'CONSUME_POP';
     // Apache refuses a send to a name of version 2, and reads version 1 with either setting.
     return pops ? { ...here(popRetryTopic(group, call.nameInCluster(failedTopic), 1)), owner } : here(ordinary);
