@@ -1,6 +1,7 @@
 import {
   type MessageQueue,
   PollingInfo,
+  type PopHandle,
   PopMessage,
   PropertyName,
   ResponseCode,
@@ -62,6 +63,8 @@ export async function prepareAll(sources: readonly PopSource[]): Promise<void> {
 /** Pops the messages of one topic at one broker, from all of its queues. One POP at a time. */
 export class PopSource {
   private readonly startAt: number;
+  /** One object for each queue, so that a `QueueMap` builds its key once. */
+  private readonly knownQueues = new Map<number, MessageQueue>();
   private isPrepared = false;
   /** Stays the same until an answer arrives: for a repeated id an ordered queue hands out the same messages, instead of waiting for their deadline. */
   private attemptId: string | undefined;
@@ -108,12 +111,21 @@ export class PopSource {
     if (answer.code !== ResponseCode.SUCCESS) throw this.refusal(address, answer);
     this.attemptId = undefined;
     const leases = poppedMessages(answer, { topic, brokerName, namespace }).map((popped): Lease => {
-      const { retryFlag, queueId } = popped.handle;
-      const queue = { topic: storedPopTopic(settings.group, topic, retryFlag), brokerName, queueId };
-      return { ...popped, queue, deadlineMs, changing: undefined };
+      const { message, handle, earlierCount } = popped;
+      return { message, queue: this.queueOf(handle), earlierCount, handle, deadlineMs, changing: undefined };
     });
     // An answer that has waited in the socket of a frozen process has messages that other members may have by now.
     return clock.monotonic() < deadlineMs ? leases.filter((lease) => this.keepOrAck(lease)) : [];
+  }
+
+  private queueOf({ retryFlag, queueId }: PopHandle): MessageQueue {
+    const key = queueId * 3 + retryFlag;
+    let queue = this.knownQueues.get(key);
+    if (queue === undefined) {
+      const topic = storedPopTopic(this.parts.settings.group, this.subscription.topic, retryFlag);
+      this.knownQueues.set(key, (queue = { topic, brokerName: this.brokerName, queueId }));
+    }
+    return queue;
   }
 
   private header(maxMsgNums: number, pollTime: number) {
