@@ -21,6 +21,7 @@ import { settingsProblem } from './config/settings-problem.js';
 import { connectionLimits } from './flow-control/broker-lanes.js';
 import { Parts } from './parts.js';
 import { holdLoop } from './pulling/hold-loop.js';
+import { requestPartsOf } from './request-parts.js';
 import type { BrokerRoute } from './requests/serve.js';
 import { brokerRoutes, vipRoutes } from './requests/table.js';
 import type { RoleAssignment } from './roles/assignment.js';
@@ -254,7 +255,7 @@ export class Broker {
 
   private serverStages(): Stage[] {
     const { config } = this.parts;
-    const routes = brokerRoutes(this.parts.requestParts());
+    const routes = brokerRoutes(requestPartsOf(this.parts));
     const main = this.newServer(routes, this.options.assignment?.boundPort ?? config.listenPort);
     const vipPort = vipPortOf(config.listenPort);
     const server: Stage = {

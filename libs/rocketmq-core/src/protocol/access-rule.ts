@@ -34,7 +34,7 @@ export interface AccessRule {
   readonly fields: readonly ResourceField[];
   readonly inBody: AccessOptions['inBody'];
   readonly mayNameNone: boolean;
-  readonly mayNamePopRetry: boolean;
+  readonly mayNamePopRetry?: boolean;
 }
 
 interface ResourceField {

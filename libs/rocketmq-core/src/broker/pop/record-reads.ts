@@ -42,8 +42,8 @@ export class RecordReads {
     this.bytesLeft -= outcome.sizeTotal;
     const found: FoundRecord[] = [];
     for (const buffer of outcome.records) {
-      for (let start = 0, end = 0; start < buffer.length; start = end) {
-        end = start + buffer.readInt32BE(start);
+      for (let start = 0; start < buffer.length; start += buffer.readInt32BE(start)) {
+        const end = start + buffer.readInt32BE(start);
         found.push({
           queueOffset: recordQueueOffset(buffer, start),
           reconsumeTimes: recordReconsumeTimes(buffer, start),

@@ -39,7 +39,7 @@ export const hasRivalGroup = (groups: Pick<GroupTable, 'find'>, group: string, t
   groups.find(`${group}_${topic}`) !== undefined;
 
 /** The topic that the group has asked for. */
-export const poppedTopicOf = ({ group, topic }: Omit<QueuePosition, 'queueId'>): string => topicOfPopRetry(group, topic) ?? topic;
+const poppedTopicOf = ({ group, topic }: Omit<QueuePosition, 'queueId'>): string => topicOfPopRetry(group, topic) ?? topic;
 
 /** Writes failed messages to the retry topics and the dead letter topics of groups that pop. */
 export class RetryCopies {

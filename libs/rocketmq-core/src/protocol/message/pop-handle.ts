@@ -1,6 +1,5 @@
 // The handle of a popped message, and the lists in the header of a POP answer from which a client builds it. As Java: ExtraInfoUtil.
 import { ProtocolViolation } from '../../base/index.js';
-import type { BatchAck } from '../bodies/pop.js';
 import type { RetryFlag } from '../names.js';
 
 /** The `reviveQid` of an ordered delivery. As Java: KeyBuilder.POP_ORDER_REVIVE_QUEUE. */
@@ -120,7 +119,7 @@ export function ackBits(startOffset: number, queueOffsets: readonly number[]): B
 }
 
 /** The offsets that a batch acknowledgement names, in ascending order. */
-export function ackedOffsets({ so, b }: Pick<BatchAck, 'so' | 'b'>): number[] {
+export function ackedOffsets({ so, b }: { readonly so: number; readonly b: Buffer }): number[] {
   const queueOffsets: number[] = [];
   for (let at = 0; at < b.length; at++) {
     for (let byte = b[at] ?? 0, bit = 0; byte !== 0; byte >>= 1, bit++) if ((byte & 1) === 1) queueOffsets.push(so + at * 8 + bit);

@@ -1,6 +1,6 @@
 // The messages by which Apache's default engine keeps track of popped messages. docs/formats/pop.md
-import { boolean, int, list, long, offset, string } from '../bodies/body-kinds.js';
-import { always, defineBody, maybe } from '../bodies/define-body.js';
+import { boolean, int, list, long, offset, string } from './body-kinds.js';
+import { always, defineBody, maybe } from './define-body.js';
 
 /** Identifies the messages that one answer had from one queue. */
 const delivery = { c: always(string, ''), t: always(string, ''), q: always(int, 0), so: always(offset, 0), pt: always(long, 0) };
