@@ -248,6 +248,28 @@ describe('consumers that share messages', () => {
       expect([...(await calls.until(3))].sort()).toEqual(['failed 1', 'failed 2', 'new 1']);
     });
 
+    it('gives an ordered listener the retries from before its group was ordered', async () => {
+      const before = await scene.simple();
+      await scene.send(['failed']);
+      for (const message of await receiveAll(before, 1)) await before.changeInvisibleTime(message, 0);
+      await before.shutdown();
+      await eventually(async () => (await scene.admin.groups.retryLag(scene.name, scene.name)) === 1);
+      await scene.member({ ...noting(calls), orderly: true });
+      expect(await calls.until(1)).toEqual(['failed 2']);
+      await eventually(async () => (await scene.admin.groups.retryLag(scene.name, scene.name)) === 0);
+    });
+
+    it('gives an ordered listener the dead letters that were resent while it was stopped', async () => {
+      const before = await scene.member({ orderly: true, maxReconsumeTimes: 0, onMessage: () => ({ retry: true }) });
+      await scene.send(['resent']);
+      await scene.deadLetters(1);
+      await consumed();
+      await before.shutdown();
+      await scene.redrive();
+      await scene.member({ ...noting(calls), orderly: true });
+      expect(await calls.until(1)).toEqual(['resent 1']);
+    });
+
     it('starts a new group at a time, and filters by SQL92', async () => {
       await scene.send(['old'], { tags: 'A' });
       await sleep(new SystemClock(), 10);

@@ -57,7 +57,8 @@ export class PopSources {
     const isByPriority = hasPriorities && random.below(100) < Number(group.attributes.get('priority.factor') ?? 100);
     const queueIds = selection.queueId >= 0 ? [selection.queueId] : this.queueOrder(topic, isByPriority);
     const own = this.sourcesIn(group.groupName, topic.topicName, queueIds, { retryFlag: 0, filter });
-    const retries = selection.isOrdered === true ? [] : [...this.retriesOf(admitted, 1), ...this.retriesOf(admitted, 2)];
+    // Unlike in Apache, also with order: resent dead letters and the retries from before the group was ordered would stay unread.
+    const retries = [...this.retriesOf(admitted, 1), ...this.retriesOf(admitted, 2)];
     if (retries.length === 0) return own;
     const percent = isByPriority ? config.popFromRetryProbabilityForPriority : config.popFromRetryProbability;
     return random.below(100) < percent ? [...retries, ...own] : [...own, ...retries];

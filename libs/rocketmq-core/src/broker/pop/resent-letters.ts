@@ -34,7 +34,7 @@ export class ResentLetters {
   /**
    * @param header of a send to a retry topic
    * @returns undefined when the message stays in that topic
-   * @throws RequestRejected when the settings of the group say that it pops in order, and so reads no retry topic
+   * @throws RequestRejected when the settings of the group say that it consumes in order: such a group accepts no send to its retry topics
    */
   popRetryOf(header: SendHeader): (RedeliveryQueue & { readonly propertyText: string }) | undefined {
     const { topics, groups, consumers, copies } = this.options;
