@@ -142,6 +142,24 @@ describe('POP', () => {
     expect([after.text, await consumer.progress()]).toEqual(['a', { floor: 0, cursor: 1 }]);
   });
 
+  it('keeps its progress and its leases when a slower member that pulls commits', async () => {
+    await start();
+    await consumer.send(['a', 'b', 'c', 'd']);
+    const puller = fixture.client('puller');
+    await puller.subscribe('G');
+    const progressAfter = async (commitOffset: number) => {
+      await puller.call(UpdateConsumerOffset, { ...consumer.names, queueId: 0, commitOffset });
+      return consumer.progress();
+    };
+    const [a, b, c] = (await consumer.pop({ maxMsgNums: 3 })) as Three;
+    await consumer.ack(a);
+    for (const offset of [0, 1, 2]) expect(await progressAfter(offset)).toEqual({ floor: 1, cursor: 3 });
+    expect((await consumer.change(b, LONG_MS)).code).toBe(0);
+    await batchAck([b, c]);
+    expect(await progressAfter(2)).toEqual({ floor: 3, cursor: 3 });
+    expect(await progressAfter(4)).toEqual({ floor: 4, cursor: 4 });
+  });
+
   it('begins at the start of a queue when the offset of the group is beyond its end', async () => {
     await start();
     await consumer.send(['a']);

@@ -31,15 +31,13 @@ const OFFSET_SPAN_MAX = 1024;
 
 const [REPEATED, DUE, NEW] = [0, 1, 2];
 
-const hasTakenLeases = (row: PopRow) => row.size > row.dueCount;
-
 /** Whether the request repeats the attempt that has the messages of an ordered queue. */
 export const isRepeated = (row: PopRow, { isOrdered, attemptId }: Selection): boolean =>
-  isOrdered === true && attemptId !== undefined && attemptId === row.attemptId && hasTakenLeases(row);
+  isOrdered === true && attemptId !== undefined && attemptId === row.attemptId && row.hasTakenLeases;
 
 /** Whether an ordered request has to wait for the leases of a queue. The end of one then wakes it. */
 export function isBlocked(row: PopRow, selection: Selection): boolean {
-  if (selection.isOrdered !== true || !hasTakenLeases(row) || isRepeated(row, selection)) return false;
+  if (selection.isOrdered !== true || !row.hasTakenLeases || isRepeated(row, selection)) return false;
   return (row.isStalled = true);
 }
 

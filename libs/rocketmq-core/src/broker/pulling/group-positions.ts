@@ -90,7 +90,8 @@ export class GroupPositions {
 
   /** A stale commit of a consumer would replace the offset that it has to return to. An administrator may store any offset. */
   acceptsCommit(peer: Peer, position: QueuePosition, queueOffset: number): boolean {
-    if (this.options.consumers.find(position.group)?.members.has(peer.id) === true) return !this.isStale(peer, position, queueOffset);
+    if (this.options.consumers.find(position.group)?.members.has(peer.id) === true)
+      return !this.isStale(peer, position, queueOffset) && !this.undoesPops(position, queueOffset);
     if (this.isUnchecked(peer, position) && queueOffset > this.resumeOffset(position)) {
       const replaced = this.replaced.get(peer) ?? new Map<string, number>();
       this.replaced.set(peer, replaced.set(keyOf(position), replaced.get(keyOf(position)) ?? this.resumeOffset(position)));
@@ -120,6 +121,17 @@ export class GroupPositions {
     if (queueOffset > store.maxQueueOffset(topic, queueId) && queueOffset > store.nextQueueOffset(topic, queueId)) return true;
     const isUnexplained = this.hasMissedDeletion(peer, position) || this.isBeyondInheritedEnd(position, queueOffset);
     return isUnexplained && queueOffset > this.resumeOffset(position);
+  }
+
+  /**
+   * While a group changes its mode, some members pull and others pop. A commit replaces the row, so each one of a slower member would take the
+   * running messages from those that pop, and have them repeat what they have finished. A consumer that seeks means to go back.
+   */
+  private undoesPops(position: QueuePosition, queueOffset: number): boolean {
+    const { offsets, consumers } = this.options;
+    const row = offsets.popRows.find(position);
+    if (row === undefined || consumers.find(position.group)?.consumeType === 'CONSUME_ACTIVELY') return false;
+    return queueOffset < (row.hasTakenLeases ? row.cursor : row.floor);
   }
 
   /** Whether the connection may bring an offset from before a deletion of the topic, which it has not seen. */

@@ -103,6 +103,11 @@ export class PopRow {
     return this.dueLeaseCount;
   }
 
+  /** Whether a consumer has a message, or its copy is under way. */
+  get hasTakenLeases(): boolean {
+    return this.leaseCount > this.dueLeaseCount;
+  }
+
   /** In ascending order of their offsets. */
   *leases(): Generator<Lease> {
     for (const lease of this.list) if (lease.state !== 'ended') yield lease;
