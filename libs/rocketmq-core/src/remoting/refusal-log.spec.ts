@@ -34,8 +34,8 @@ describe('RefusalLog', () => {
   });
 
   it('has no line for outcomes of normal work', () => {
-    const { PULL_NOT_FOUND, QUERY_NOT_FOUND, FLUSH_DISK_TIMEOUT, SUBSCRIPTION_NOT_LATEST } = ResponseCode;
-    for (const code of [PULL_NOT_FOUND, QUERY_NOT_FOUND, FLUSH_DISK_TIMEOUT, SUBSCRIPTION_NOT_LATEST]) refuse('a', code);
+    const { PULL_NOT_FOUND, POLLING_TIMEOUT, QUERY_NOT_FOUND, FLUSH_DISK_TIMEOUT, SUBSCRIPTION_NOT_LATEST } = ResponseCode;
+    for (const code of [PULL_NOT_FOUND, POLLING_TIMEOUT, QUERY_NOT_FOUND, FLUSH_DISK_TIMEOUT, SUBSCRIPTION_NOT_LATEST]) refuse('a', code);
     log.note({ client: 'a', request: 'GET_TOPIC_STATS_INFO', code: ResponseCode.TOPIC_NOT_EXIST, reason: 'no topic' });
     expect(lines).toEqual([]);
   });

@@ -17,6 +17,7 @@ const outcomes: ReadonlySet<number> = new Set([
   ResponseCode.PULL_NOT_FOUND,
   ResponseCode.PULL_RETRY_IMMEDIATELY,
   ResponseCode.PULL_OFFSET_MOVED,
+  ResponseCode.POLLING_TIMEOUT,
   ResponseCode.QUERY_NOT_FOUND,
   ResponseCode.CONSUMER_NOT_ONLINE,
   ResponseCode.SUBSCRIPTION_NOT_LATEST,
