@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import * as protocol from '../../src/protocol/index.js';
 import { NodeFileSystem } from '../../src/runtime/index.js';
 import { printStoreFile } from '../../src/store/index.js';
-import { PLAIN_POP, poppedIn, type Popped, type PopHeader } from '../kit/popped.js';
+import { PLAIN_POP, poppedIn, type Popped, type PopHeader } from '../../testing/popped.js';
 import { ClassicSet, settled, type Member } from './classic-set.js';
 import { LogRelay } from './log-relay.js';
 

@@ -4,6 +4,7 @@ import { SEARCH_TIMEOUT_MS, seed, sizes } from '../kit/sizes.js';
 import { nothingFound } from '../checkers/checkers.js';
 import { deadlyPoints } from './deadly-points.js';
 import { testFolder } from '../kit/test-folder.js';
+import { PopRun } from './pop-run.js';
 import { RetryRun } from './retry-run.js';
 
 const MESSAGES = sizes.messagesBetweenKills;
@@ -49,6 +50,17 @@ describe('kill -9 between a failure and the dead letter', () => {
     console.info(
       `${sentCount} sent, ${run.history.countOf('acknowledged')} acknowledged, ${run.deaths.length} kills, ${duplicates} duplicates of ${run.duplicatesMax}`,
     );
+  });
+
+  it('loses no popped message, and skips none in order', async () => {
+    const deeds = { often: ['a retry is delivered', 'a dead letter is stored'], seldom: ['offsets of groups are saved'] };
+    const points = deadlyPoints(deeds, ROUNDS, random);
+    const run = new PopRun({ compiled: folder.compiled, storePathRootDir: await folder.of('pop'), random, limitMs, brokerPoints: points });
+    await run.run();
+    const findings = Object.values(run.histories).map((history) => history.findings());
+    expect({ seed, faults: run.faults.slice(0, 20), findings }).toEqual({ seed, faults: [], findings: [nothingFound, nothingFound] });
+    expect(run.deaths).toEqual(points.map(({ point }) => point));
+    expect(run.deadLetterCount).toBeGreaterThan(0);
   });
 
   it('is a run that finds a message that is passed and never stored', async () => {

@@ -1,12 +1,16 @@
-import { mkdtempSync, rmSync } from 'node:fs';
+import { existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { ClientInstance, type Producer, type ReceivedMessage } from '../../src/client/index.js';
 import { NameServer } from '../../src/namesrv/index.js';
+import { AckMessage, PopMessage } from '../../src/protocol/index.js';
+import { eventually } from '../../testing/eventually.js';
 import { freeListenPort } from '../../testing/free-ports.js';
 import { startJavaBroker } from '../kit/java-cluster.js';
+import { TestClient } from '../broker/broker-fixture.js';
 import { BrokerProcess } from '../crash-process/broker-process.js';
 import { compileCore } from '../kit/compiled-core.js';
+import { PLAIN_POP, poppedIn, type Popped } from '../../testing/popped.js';
 import { isLong, sizes } from '../kit/sizes.js';
 import { ourBroker, ourConf } from './clusters.js';
 
@@ -19,6 +23,7 @@ const conf = {
   messageDelayLevel: '1s 12s',
   recallMessageEnable: true,
   flushDelayOffsetInterval: 1000,
+  flushConsumerOffsetInterval: 200,
 };
 const TOPIC = 'waiting';
 const COUNT = 60;
@@ -41,6 +46,7 @@ describe.each(versions)('messages that wait in a store shared with Apache %s', (
   let client: ClientInstance;
   let producer: Producer;
   let broker: Running | undefined;
+  let caller: TestClient;
 
   beforeAll(async () => {
     compiled = mkdtempSync(join(tmpdir(), 'rocketmq-compiled-'));
@@ -54,6 +60,7 @@ describe.each(versions)('messages that wait in a store shared with Apache %s', (
     nameServer = new NameServer({ config: { listenPort: 0 } });
     await nameServer.start();
     port = await freeListenPort();
+    caller = new TestClient(() => `127.0.0.1:${port}`, 'popper');
     client = new ClientInstance({ namesrvAddr: nameServer.address, pollNameServerIntervalMs: 1000, heartbeatBrokerIntervalMs: 1000 });
     await client.start();
     producer = client.producer({ group: 'waiting-producer', sendMsgTimeoutMs: 30_000, retryTimesWhenSendFailed: 20 });
@@ -62,6 +69,7 @@ describe.each(versions)('messages that wait in a store shared with Apache %s', (
 
   afterEach(async () => {
     await client.shutdown(1000);
+    await caller.close();
     await broker?.end();
     broker = undefined;
     await nameServer.stop(1000);
@@ -118,6 +126,27 @@ describe.each(versions)('messages that wait in a store shared with Apache %s', (
     return seen;
   };
 
+  /** Pops until all these bodies have come. */
+  const popAll = async (bodies: readonly string[], invisibleTime: number): Promise<readonly Popped[]> => {
+    const header = { ...PLAIN_POP, consumerGroup: 'popping', topic: 'popped', invisibleTime };
+    const all: Popped[] = [];
+    const popOnce = async () => void all.push(...poppedIn(await caller.call(PopMessage, header), header.consumerGroup));
+    const hasAll = () => bodies.every((body) => all.some(({ message }) => message.body.toString() === body));
+    await eventually('the popped messages', popOnce, hasAll);
+    return all;
+  };
+
+  /** Leaves two popped messages unacknowledged, on both sides of an acknowledged one. */
+  const leaveInFlight = async (side: Side): Promise<void> => {
+    const bodies = ['in flight', 'acknowledged', 'also in flight'];
+    for (const body of bodies) expect((await caller.send('popped', body)).code).toBe(0);
+    for (const { message, receipt } of await popAll(bodies, 15_000))
+      if (message.body.toString() === 'acknowledged') await caller.call(AckMessage, receipt);
+    const file = join(store, 'config', 'consumerOffset.json');
+    const hasRows = () => existsSync(file) && readFileSync(file, 'utf8').includes('popTable');
+    if (side === 'ours') await eventually(hasRows);
+  };
+
   // The first two have both directions and both ends.
   const waits: readonly (readonly [Side, End, Side])[] = [
     ['ours', 'kill', 'Apache'],
@@ -131,6 +160,7 @@ describe.each(versions)('messages that wait in a store shared with Apache %s', (
     async (from, end, to) => {
       await open(from, end);
       await producer.send({ topic: TOPIC, body: 'first' });
+      await leaveInFlight(from);
       const deliverAt = Date.now() + 15_000;
       const { recallHandle = '' } = await producer.send({ topic: TOPIC, body: 'recalled', deliverAt });
       await producer.recall(TOPIC, recallHandle);
@@ -142,6 +172,9 @@ describe.each(versions)('messages that wait in a store shared with Apache %s', (
       await producer.send({ topic: TOPIC, body: 'timed before', delaySec: 1 });
       await change(to);
       const seen = await consumeAll(COUNT * 2 + 3);
+      const again = await popAll(['in flight', 'also in flight'], 60_000);
+      // Apache knows only the lowest unfinished offset of ours.
+      if (from === 'Apache' && end === 'stop') expect(again.map(({ message }) => message.body.toString())).not.toContain('acknowledged');
       for (const { body, bornTimestamp, storeTimestamp } of seen) {
         const [kind, number] = body.toString().split('-');
         if (kind === 'level') expect(storeTimestamp - bornTimestamp).toBeGreaterThanOrEqual(12_000);

@@ -20,15 +20,8 @@ import { QueueStarts, type QueueStart } from '../../src/store/replica/queue-star
 import { OwedGuard } from '../../src/store/retention/owed-guard.js';
 import { RetentionLoop } from '../../src/store/retention/retention-loop.js';
 import { StoreParts } from '../../src/store/store-parts.js';
-
-/** Replaces methods and getters of a class. @returns a function that restores them */
-function patch<T extends object>({ prototype }: { prototype: T }, membersOf: (original: T) => object & ThisType<T>): () => void {
-  const original = Object.getOwnPropertyDescriptors(prototype);
-  const members = Object.getOwnPropertyDescriptors(membersOf(Object.defineProperties({}, original) as T));
-  for (const name of Object.keys(members)) if (!(name in original)) throw new Error(`${prototype.constructor.name} has no member ${name}`);
-  Object.defineProperties(prototype, members);
-  return () => Object.defineProperties(prototype, original);
-}
+import { patch } from './patch.js';
+import { plantedPopFaults } from './planted-pop-faults.js';
 
 /** Mistakes that the simulation must find. Each changes classes of the product in the process that runs it. */
 export const plantedFaults = {
@@ -161,6 +154,7 @@ export const plantedFaults = {
     return () => restores.forEach((restore) => restore());
   },
   'a master that may lack queue locks grants them at once': () => patch(InheritedLocks, () => ({ areCompleteFor: () => true })),
+  ...plantedPopFaults,
 } satisfies Record<string, () => () => void>;
 
 export type PlantedFault = keyof typeof plantedFaults;

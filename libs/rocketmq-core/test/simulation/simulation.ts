@@ -45,6 +45,7 @@ function profileOf(seed: number): Profile {
   // A life that ages takes four times as long as the others.
   if (seed % 16 === 6) return seed % 48 === 38 ? 'owing' : 'aging';
   if (seed % 16 === 11 || seed % 16 === 15) return 'ordering';
+  if (seed % 16 === 8 || seed % 16 === 13) return 'popping';
   return usualProfiles[seed % usualProfiles.length] ?? 'plain';
 }
 

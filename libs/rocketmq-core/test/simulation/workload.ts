@@ -7,6 +7,7 @@ import { DeferredLoad, deferringConfig } from './deferred-load.js';
 import { pick } from './faults.js';
 import type { Machine } from './machine.js';
 import { orderingConfig, OrderlyLoad } from './orderly-load.js';
+import { PopLoad } from './pop-load.js';
 import { QuietLoad } from './quiet-load.js';
 import { RecreatedLoad } from './recreated-load.js';
 import { QUEUE_COUNT, queuesOf, Sender, TOPIC, type Queue } from './sender.js';
@@ -29,6 +30,7 @@ export const profiles = {
   deferring: deferringConfig,
   expiring: { fileReservedTime: 0, deleteWhen: '', cleanResourceInterval: 1000 },
   recreating: {},
+  popping: {},
   changing: changingConfig,
   ordering: orderingConfig,
   aging: agingConfig,
@@ -52,6 +54,7 @@ export class Workload {
   private readonly sender: Sender;
   private readonly deferred: DeferredLoad | undefined;
   private readonly recreated: RecreatedLoad | undefined;
+  private readonly popped: PopLoad | undefined;
   private readonly queues: readonly Queue[];
   private readonly positions = new Map<string, number>();
 
@@ -67,11 +70,13 @@ export class Workload {
     this.recreated = profile === 'recreating' ? new RecreatedLoad(network, machines, auditor, this) : undefined;
     this.orderly = profile === 'ordering' ? new OrderlyLoad(network, machines, auditor) : undefined;
     this.quiet = ages ? new QuietLoad(network, machines, auditor, this) : undefined;
+    this.popped = profile === 'popping' ? new PopLoad(network, machines, auditor, this) : undefined;
     this.queues = [...queuesOf(TOPIC), ...(this.deferred?.queues ?? [])];
   }
 
   start(): void {
     this.recreated?.start();
+    this.popped?.start(this.sender.stored);
     this.quiet?.start();
     this.orderly?.start();
     if (this.profile === 'changing') new ChangeLoad(this.network, this.machines, this.auditor, this).start();

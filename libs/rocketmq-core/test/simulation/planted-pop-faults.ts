@@ -1,0 +1,43 @@
+import { CopyLoop } from '../../src/broker/pop/copy-loop.js';
+import { LeaseKeeper } from '../../src/broker/pop/lease-keeper.js';
+import { PopAttempt } from '../../src/broker/pop/pop-attempt.js';
+import { PopSources } from '../../src/broker/pop/pop-sources.js';
+import { OffsetTable } from '../../src/broker/tables/offset-table.js';
+import { PopRow, type Lease } from '../../src/broker/tables/pop-row.js';
+import type { QueuePosition } from '../../src/broker/tables/queue-position.js';
+import { isRetryTopic } from '../../src/protocol/index.js';
+import { patch } from './patch.js';
+
+/** Mistakes in POP consumption that the simulation must find. */
+export const plantedPopFaults = {
+  'a group that pops commits its cursor': () =>
+    patch(OffsetTable, () => ({
+      commitFloor({ key, position, cursor }: PopRow) {
+        this['set'](key, position.queueId, cursor);
+      },
+    })),
+  'a lease ends before its copy is confirmed': () =>
+    patch(CopyLoop, (original) => ({
+      add(lease: Lease) {
+        original.add.call(this, lease);
+        if (lease.state === 'copying') lease.row.end(lease);
+      },
+    })),
+  'a retry queue is popped from its end': () =>
+    patch(PopSources, (original) => ({
+      open(position: QueuePosition) {
+        const { offsets, store } = this['options'];
+        if (isRetryTopic(position.topic)) offsets.commit(position, store.maxQueueOffset(position.topic, position.queueId));
+        original['open'].call(this, position);
+      },
+    })),
+  'an ordered queue delivers while it has leases': () =>
+    patch(PopRow, () => ({
+      get hasTakenLeases() {
+        return false;
+      },
+    })),
+  'a popped message never becomes a dead letter': () =>
+    patch(PopAttempt, () => ({ withoutDeadLetters: (deliveries: unknown) => deliveries })),
+  'a new master lets the leases of its predecessor run for ever': () => patch(LeaseKeeper, () => ({ restored: () => undefined })),
+} satisfies Record<string, () => () => void>;
