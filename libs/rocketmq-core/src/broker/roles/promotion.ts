@@ -1,7 +1,7 @@
 import { isBrokerGroup, topicProblem } from '../../protocol/index.js';
 import { inheritedRow } from '../tables/inherited-row.js';
 import { positionsOf, type OffsetSnapshot } from '../tables/offset-table.js';
-import { positionKey } from '../tables/queue-position.js';
+import { positionKey, type QueuePosition } from '../tables/queue-position.js';
 import { newTopicConfig } from '../tables/topic-table.js';
 import type { RoleParts } from './role-parts.js';
 
@@ -40,22 +40,31 @@ function restoreTopics({ store, tables: { topics }, isSystem, logger }: Parts): 
 }
 
 /** Takes the progress that groups have made at a slave while this master was away: the larger offsets, unless one side has missed a reset. */
-export function mergeOffsets({ store, logger, clock, tables: { offsets, topics } }: Parts, ofSlave: OffsetSnapshot): void {
+export function mergeOffsets(parts: Parts, ofSlave: OffsetSnapshot): void {
+  const { store, logger } = parts;
+  const { offsets, topics } = parts.tables;
   const rewoundMs = ofSlave.dataVersion.stateVersion;
   if (rewoundMs < offsets.rewoundMs)
     return logger.log('warn', 'a slave has missed a reset, so its offsets are ignored: groups may get messages again', {});
   const isRewound = rewoundMs > offsets.rewoundMs;
   if (isRewound) offsets.noteRewind(rewoundMs);
-  const rows = new Map(ofSlave.pop?.entries.map((entry) => [positionKey(entry), entry]));
-  // The floor of a row may have passed messages whose retries this master has lost with the end of its log.
-  const hasCopies = (ofSlave.pop?.logEnd ?? 0) <= store.maxPhysicalOffset;
+  const take = offsetTaker(parts, ofSlave.pop);
   for (const [position, queueOffset] of positionsOf(ofSlave)) {
     if (isBrokerGroup(position.group) || topics.find(position.topic) === undefined) continue;
-    const end = store.maxQueueOffset(position.topic, position.queueId);
-    const row = rows.get(positionKey(position));
-    const isAhead = queueOffset > offsets.query(position);
-    if (queueOffset > end || !(isRewound || isAhead)) continue;
-    if (row !== undefined && hasCopies) offsets.popRows.put(position, inheritedRow(row, end, clock.now()));
-    else if (row === undefined || !isAhead) offsets.commit(position, queueOffset);
+    const isInQueue = queueOffset <= store.maxQueueOffset(position.topic, position.queueId);
+    if (isInQueue && (isRewound || queueOffset > offsets.query(position))) take(position, queueOffset);
   }
+}
+
+/** @returns a function that takes an offset of a slave, with its row if the group pops */
+function offsetTaker({ store, clock, tables: { offsets } }: Parts, pop: OffsetSnapshot['pop']) {
+  const rows = new Map(pop?.entries.map((entry) => [positionKey(entry), entry]));
+  // The floor of a row may have passed messages whose retries this master has lost with the end of its log.
+  const hasCopies = (pop?.logEnd ?? 0) <= store.maxPhysicalOffset;
+  return (position: QueuePosition, queueOffset: number): void => {
+    const row = rows.get(positionKey(position));
+    const end = store.maxQueueOffset(position.topic, position.queueId);
+    if (row !== undefined && hasCopies) offsets.popRows.put(position, inheritedRow(row, end, clock.now()));
+    else if (row === undefined || queueOffset <= offsets.query(position)) offsets.commit(position, queueOffset);
+  };
 }
