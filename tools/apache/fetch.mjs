@@ -17,6 +17,8 @@ const artifacts = [
   'broker-4.9.7',
   'example-5.5.0',
   'proxy-5.5.0',
+  // The SDK for gRPC.
+  'client-java-5.2.2',
   // The last release before Apache, and the first at Apache.
   'client-3.2.6',
   'client-4.0.0-incubating',

@@ -18,6 +18,7 @@ const peers = {
   settings: ['broker-5.5.0'],
   example: ['example-5.5.0'],
   exchange: ['client-3.2.6', 'client-4.0.0-incubating'],
+  grpc: ['client-java-5.2.2'],
   shop: ['spring-boot-starter-2.3.6'],
   scrape: ['tools-4.9.8'],
 };

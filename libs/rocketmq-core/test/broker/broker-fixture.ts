@@ -43,7 +43,7 @@ export class TestClient {
 
   send(
     topic: string,
-    body: string,
+    body: string | Buffer,
     more: Partial<HeaderOf<(typeof SendMessageV2)['request']>> = {},
   ): Promise<Answer<typeof SendMessageV2>> {
     const header = {

@@ -109,6 +109,41 @@ describe.each(servers)('$title with mqadmin', (server) => {
       expect(created).toMatch(new RegExp(`SubscriptionGroupConfig.*groupName=${group}.*retryQueueNums=2, retryMaxTimes=5`));
     }, 240_000);
 
+    if (version !== '4.9.8') {
+      it('makes a Java consumer pop, and shows its progress', async () => {
+        const [topic, group] = [named('popped'), named('poppers')];
+        await mqadmin(version, 'updateTopic', '-c', 'DefaultCluster', '-t', topic, '-r', '1', '-w', '1');
+        await mqadmin(version, 'updateSubGroup', '-c', 'DefaultCluster', '-g', group);
+        const printed = await mqadmin(version, 'setConsumeMode', '-c', 'DefaultCluster', '-t', topic, '-g', group, '-m', 'POP');
+        expect(printed).toContain(`set consume mode to ${cluster.brokerAddress} success.`);
+        await driver.routed(topic);
+        /** The end of the queue, the committed offset, the lag, and the messages in flight. */
+        const progress = (expected: string) =>
+          eventually(
+            `the progress ${expected}`,
+            async () => rows(await mqadmin(version, 'consumerProgress', '-g', group)).find(([name]) => name === topic),
+            (cells) => cells?.slice(3, 7).join(' ') === expected,
+          );
+        // Two members share the one queue.
+        for (const name of [`${group}-a`, `${group}-b`]) await driver.consumer({ name, group, topic, clientRebalance: false });
+        let count = 0;
+        await eventually(
+          'a message at each member',
+          () => driver.send({ name: 'p', topic, prefix: 'm', first: count++ }),
+          () => driver.received(`${group}-a`).length > 0 && driver.received(`${group}-b`).length > 0,
+        );
+        await progress(`${count} ${count} 0 0`);
+        await Promise.all([driver.stopConsumer(`${group}-a`), driver.stopConsumer(`${group}-b`)]);
+        if (!server.isOurs) return;
+
+        // Apache shows no lag for messages in flight.
+        await driver.consumer({ name: group, group, topic, clientRebalance: false, failTimes: 1, delayLevel: 15 });
+        await driver.send({ name: 'p', topic, prefix: 'failing', count: 2 });
+        await progress(`${count + 2} ${count} 2 2`);
+        await driver.stopConsumer(group);
+      }, 240_000);
+    }
+
     it('shows the state of the broker', async () => {
       const printed = await mqadmin(version, 'brokerStatus', '-b', cluster.brokerAddress);
       const status = new Map([...printed.matchAll(/^(\S+?) *: (.*)$/gm)].map(([, key, value]) => [key, value]));

@@ -4,7 +4,7 @@ import { join, resolve } from 'node:path';
 import compiledPeers from '../../../../tools/apache/peers.mjs';
 
 /** The artifacts of `tools/apache/fetch.mjs`. */
-export type ApacheArtifact = 'namesrv' | 'broker' | 'client' | 'tools' | 'example' | 'proxy' | 'spring-boot-starter';
+export type ApacheArtifact = 'namesrv' | 'broker' | 'client' | 'client-java' | 'tools' | 'example' | 'proxy' | 'spring-boot-starter';
 
 const root = resolve(import.meta.dirname, '../../../..');
 

@@ -65,6 +65,8 @@ export interface JavaConsumer {
   /** Answers each message as a request, with this producer. */
   readonly replyProducer?: string;
   readonly vip?: boolean;
+  /** False: the broker assigns the queues, and says whether to pull or to pop. Needs a client of 5.x. */
+  readonly clientRebalance?: false;
 }
 
 export interface JavaProducer {

@@ -34,6 +34,8 @@ export interface Scenario {
   readonly restarts?: boolean;
   /** Only in the long sets. */
   readonly isLong?: boolean;
+  /** Not at older releases of Apache, which answer differently. */
+  readonly needsNewest?: boolean;
   run(world: ScenarioWorld): Promise<void>;
 }
 

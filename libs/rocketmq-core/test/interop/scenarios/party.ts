@@ -71,6 +71,8 @@ export interface ConsumePlan {
   readonly instanceName?: string;
   /** Replies to each message with `re: ` and its body. */
   readonly replies?: boolean;
+  /** Java only. False: the broker assigns the queues, and says whether to pull or to pop. */
+  readonly clientRebalance?: false;
 }
 
 /** A message that the listener received. */

@@ -3,8 +3,10 @@ import { delayScenarios } from './delay.js';
 import { filteringScenarios } from './filtering.js';
 import type { Scenario } from './frame.js';
 import { groupsAndOffsetsScenarios } from './groups-and-offsets.js';
+import { javaPoppingScenarios } from './java-popping.js';
 import { orderedScenarios } from './ordered.js';
 import { plainScenarios } from './plain.js';
+import { popAnswerScenarios } from './pop-answers.js';
 import { pullAndRequestScenarios } from './pull-and-request.js';
 import { pullRefusalScenarios } from './pull-refusals.js';
 import { retryScenarios } from './retry.js';
@@ -21,6 +23,8 @@ const features: readonly (readonly [string, readonly Scenario[]])[] = [
   ['filtering', filteringScenarios],
   ['pull and request', pullAndRequestScenarios],
   ['pull refusals', pullRefusalScenarios],
+  ['POP', javaPoppingScenarios],
+  ['POP answers', popAnswerScenarios],
   // Last: see `startJavaBroker`.
   ['transactions', transactionScenarios],
 ];

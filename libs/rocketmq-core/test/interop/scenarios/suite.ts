@@ -46,6 +46,7 @@ const runsOf = ({ features }: ScenarioSuite, target: ClusterKind): readonly Run[
     scenarios
       .filter((scenario) => isLong || scenario.isLong !== true)
       .filter((scenario) => scenario.targets?.includes(target.isOurs ? 'ours' : 'apache') ?? true)
+      .filter((scenario) => scenario.needsNewest !== true || target.title !== 'Apache 5.3.3')
       .flatMap((scenario) => {
         const pairs = pairsOn(target, scenario.pairs ?? everyPair);
         return pairs.map((pair) => ({ title: titleOf(feature, scenario, pair), scenario, pair }));

@@ -58,6 +58,10 @@ final class Consumers {
         consumer.setSuspendCurrentQueueTimeMillis(command.number("suspendMs", 1000));
         consumer.setPullBatchSize((int) command.number("pullBatch", 32));
         consumer.setMaxReconsumeTimes((int) command.number("maxReconsumeTimes", -1));
+        if (command.has("clientRebalance")) {
+            // By reflection, because 4.9 lacks the method.
+            DefaultMQPushConsumer.class.getMethod("setClientRebalance", boolean.class).invoke(consumer, false);
+        }
         if (command.text("model", "clustering").equals("broadcasting")) {
             broadcast(consumer);
         }
