@@ -1,6 +1,6 @@
 // Starts processes and reads their processor time and memory from the operating system.
 import { spawn } from 'node:child_process';
-import { readFileSync } from 'node:fs';
+import { readdirSync, readFileSync } from 'node:fs';
 import { createServer } from 'node:net';
 import { constants } from 'node:os';
 
@@ -53,6 +53,20 @@ export function cpuSeconds(pids) {
     const fields = stat.slice(stat.lastIndexOf(')') + 2).split(' ');
     return sum + (Number(fields[11]) + Number(fields[12])) / ticksPerSecond;
   }, 0);
+}
+
+/** The threads in which a Java process compiles, as arguments of `cpuSeconds`. */
+export function compilerThreads(pid) {
+  const isCompiler = (thread) => {
+    try {
+      return readFileSync(`/proc/${thread}/comm`, 'utf8').includes('CompilerThre');
+    } catch {
+      return false; // The thread has ended.
+    }
+  };
+  return readdirSync(`/proc/${pid}/task`)
+    .map((id) => `${pid}/task/${id}`)
+    .filter(isCompiler);
 }
 
 /** Resident memory of the processes in MiB, with and without file pages. */

@@ -1,5 +1,5 @@
 // Compares transactions, timers, filters and ordered consumption of our broker and Apache's, with our client as the load: see README.md.
-// Usage: npm run bench:semantics -- [--only apache,ours] [--parts transactions,timers,sql,ordered] [--quick] [--rounds n] [--save name]
+// Usage: npm run bench:semantics -- [--only apache,ours] [--parts transactions,timers,sql,ordered,pop,unacknowledged] [--quick] [--rounds n] [--save name]
 import { existsSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -126,11 +126,13 @@ async function drive(name, round) {
       nameServer,
       client: (more) => client(nameServer, more),
       quick: flags.quick,
+      server: () => contestant.server,
       cpu: () => cpuSeconds(contestant.server.pids),
       restart: (untilMs) => contestant.restart(untilMs),
     };
-    measures.push(...(await Promise.race([run(load), contestant.died])));
-    process.stderr.write(' done\n');
+    const measured = await Promise.race([run(load), contestant.died]);
+    measures.push(...measured);
+    process.stderr.write(` ${measured.map(({ value, digits }) => shown(value, digits)).join('; ')}\n`);
   }
   await contestant.end();
   return measures;
@@ -140,24 +142,22 @@ const median = (values) => values.toSorted((a, b) => a - b)[values.length >> 1];
 const shown = (value, digits = 0) => value.toLocaleString('en-US', { maximumFractionDigits: digits, minimumFractionDigits: digits });
 
 function goal({ least, most, limit }, value, ratio) {
-  if (limit !== undefined) return `≤ ${shown(limit)} ${value <= limit ? '✓' : '✗'}`;
+  if (limit !== undefined) return `≤ ${limit.toLocaleString('en-US')} ${value <= limit ? '✓' : '✗'}`;
   if (ratio === undefined) return '';
   if (least !== undefined) return `≥ ${least.toFixed(1)} ${ratio >= least ? '✓' : '✗'}`;
   return most === undefined ? '' : `≤ ${most.toFixed(2)} ${ratio <= most ? '✓' : '✗'}`;
 }
 
 function report(results) {
-  const titles = results[names[0]][0].map(({ title }) => title);
-  const rows = titles.map((title) => {
-    const values = names.map((name) => median(results[name].map((round) => round.find((one) => one.title === title).value)));
-    const measure = results[names[0]][0].find((one) => one.title === title);
+  const rows = results[names[0]][0].map((measure, row) => {
+    const values = names.map((name) => median(results[name].map((round) => round[row].value)));
     const apache = values[names.indexOf('apache')];
     const cells = names.flatMap((name, at) => {
       const value = shown(values[at], measure.digits);
       if (name === 'apache' || apache === undefined) return [value];
       return [value, (values[at] / apache).toFixed(2), goal(measure, values[at], values[at] / apache)];
     });
-    return [title, ...cells];
+    return [measure.title, ...cells];
   });
   const head = [
     '',
@@ -165,7 +165,16 @@ function report(results) {
   ];
   const line = (row) => `| ${row.join(' | ')} |`;
   const ruler = line(head.map((_, at) => (at === 0 ? '---' : '---:')));
-  return [`# ${new Date().toISOString().slice(0, 10)}, semantics`, '', machine(), '', line(head), ruler, ...rows.map(line), ''].join('\n');
+  return [
+    `# ${new Date().toISOString().slice(0, 10)}, semantics`,
+    '',
+    `${machine()}; rounds ${flags.rounds} (median).`,
+    '',
+    line(head),
+    ruler,
+    ...rows.map(line),
+    '',
+  ].join('\n');
 }
 
 const results = Object.fromEntries(names.map((name) => [name, []]));
