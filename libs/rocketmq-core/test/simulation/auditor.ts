@@ -12,6 +12,8 @@ export interface Sighting {
 /** Retries and dead letters have the body of their original. */
 export const nameOf = ({ topic, body }: Pick<Sighting, 'topic' | 'body'>): string => `${body} in ${topic}`;
 
+const placeOf = ({ topic, queueId, queueOffset }: Sighting): string => `offset ${queueOffset} of queue ${topic} ${queueId}`;
+
 /** Checks the promises of a set against the answers that clients get and the bytes on the disks. */
 export class Auditor {
   /** The first broken promise. */
@@ -60,9 +62,14 @@ export class Auditor {
     this.bans.set(body, { reason, untilMs });
   }
 
+  /** False for a deferred message, whose acknowledgement has the offset of the queue in which it waits. */
+  isInPlace(message: Sighting): boolean {
+    return this.places.get(placeOf(message))?.body === message.body;
+  }
+
   shown(machine: Machine, message: Sighting, storedMs = Infinity): void {
-    const { topic, queueId, queueOffset, body } = message;
-    const place = `offset ${queueOffset} of queue ${topic} ${queueId}`;
+    const { body } = message;
+    const place = placeOf(message);
     const earlier = this.places.get(place)?.body ?? body;
     if (earlier !== body) this.fail(`two values: ${place} was ${earlier}, and is ${body} at ${machine.host}`);
     const ban = this.bans.get(body);

@@ -171,9 +171,9 @@ export class ChangeLoad {
     return {
       name: 'offset',
       nextValue: () => {
-        const offsets = this.auditor.acknowledged.flatMap(({ topic, queueId, queueOffset }) =>
-          topic === TOPIC && queueId === 0 && queueOffset > 0 ? [queueOffset] : [],
-        );
+        const offsets = this.auditor.acknowledged
+          .filter((message) => message.topic === TOPIC && message.queueId === 0 && this.auditor.isInPlace(message))
+          .map(({ queueOffset }) => queueOffset);
         return pick(this.network.random, [0, ...offsets]);
       },
       write: async (master, group, offset) => {
