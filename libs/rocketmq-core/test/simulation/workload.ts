@@ -87,8 +87,9 @@ export class Workload {
     const { machines, sender } = this;
     const { scheduler, random } = this.network;
     scheduler.after(random.below(PAUSE_MAX_MS), () => this.step());
-    if (this.isTopicRestored) for (const one of machines) if (one.isLeading) void sender.call(one, UpdateAndCreateTopic, TOPIC_CONFIG);
+    // Each change of a topic appends a marker, so it waits too while the logs come to rest.
     if (!this.isReading) return;
+    if (this.isTopicRestored) for (const one of machines) if (one.isLeading) void sender.call(one, UpdateAndCreateTopic, TOPIC_CONFIG);
     this.deferred?.greetMasters();
     if (this.isSending) this.sendToMasters();
     const machine = pick(random, machines);
