@@ -22,6 +22,18 @@ import { RetentionLoop } from '../../src/store/retention/retention-loop.js';
 import { StoreParts } from '../../src/store/store-parts.js';
 import { patch } from './patch.js';
 import { plantedPopFaults } from './planted-pop-faults.js';
+import type { Profile } from './workload.js';
+
+const plantedLockFaults = {
+  'a new master knows no queue locks': () => {
+    const restores = [
+      patch(LockCopy, () => ({ connected: () => undefined })),
+      patch(InheritedLocks, () => ({ areCompleteFor: () => true })),
+    ];
+    return () => restores.forEach((restore) => restore());
+  },
+  'a master that may lack queue locks grants them at once': () => patch(InheritedLocks, () => ({ areCompleteFor: () => true })),
+};
 
 /** Mistakes that the simulation must find. Each changes classes of the product in the process that runs it. */
 export const plantedFaults = {
@@ -138,7 +150,8 @@ export const plantedFaults = {
     ];
     return () => restores.forEach((restore) => restore());
   },
-  'a consumer keeps its offset in a deleted topic': () => patch(GroupPositions, () => ({ hasMissedDeletion: () => false })),
+  'a consumer keeps its offset in a deleted topic': () =>
+    patch(GroupPositions, () => ({ hasMissedDeletion: () => false, isMadeAgain: () => false })),
   'retention deletes unconfirmed records': () =>
     patch(RetentionLoop, () => ({
       mayDropFirst() {
@@ -146,15 +159,14 @@ export const plantedFaults = {
       },
     })),
   'retention deletes a timer message that waits': () => patch(OwedGuard, () => ({ holds: () => Promise.resolve(false) })),
-  'a new master knows no queue locks': () => {
-    const restores = [
-      patch(LockCopy, () => ({ connected: () => undefined })),
-      patch(InheritedLocks, () => ({ areCompleteFor: () => true })),
-    ];
-    return () => restores.forEach((restore) => restore());
-  },
-  'a master that may lack queue locks grants them at once': () => patch(InheritedLocks, () => ({ areCompleteFor: () => true })),
+  ...plantedLockFaults,
   ...plantedPopFaults,
 } satisfies Record<string, () => () => void>;
 
 export type PlantedFault = keyof typeof plantedFaults;
+
+/** A search for a fault leaves out the seeds whose clients cannot meet it. */
+export function profileNeededBy(fault: PlantedFault): Profile | undefined {
+  if (fault in plantedLockFaults) return 'ordering';
+  return fault in plantedPopFaults ? 'popping' : undefined;
+}

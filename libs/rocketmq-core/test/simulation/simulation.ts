@@ -41,7 +41,7 @@ const usualProfiles: readonly Profile[] = [
   'recreating',
 ];
 
-function profileOf(seed: number): Profile {
+export function profileOf(seed: number): Profile {
   // A life that ages takes four times as long as the others.
   if (seed % 16 === 6) return seed % 48 === 38 ? 'owing' : 'aging';
   if (seed % 16 === 11 || seed % 16 === 15) return 'ordering';
