@@ -13,6 +13,9 @@ import { retryScenarios } from './retry.js';
 import { describeScenarios } from './suite.js';
 import { transactionScenarios } from './transactions.js';
 
+/** After the scenes of POP, Apache's broker takes nearly two minutes to restart. pop.long.spec.ts gives them one that does not restart. */
+const atOurBroker = (scenarios: readonly Scenario[]): readonly Scenario[] => scenarios.map((one) => ({ ...one, targets: ['ours'] }));
+
 const features: readonly (readonly [string, readonly Scenario[]])[] = [
   ['plain', plainScenarios],
   ['ordered', orderedScenarios],
@@ -23,8 +26,8 @@ const features: readonly (readonly [string, readonly Scenario[]])[] = [
   ['filtering', filteringScenarios],
   ['pull and request', pullAndRequestScenarios],
   ['pull refusals', pullRefusalScenarios],
-  ['POP', javaPoppingScenarios],
-  ['POP answers', popAnswerScenarios],
+  ['POP', atOurBroker(javaPoppingScenarios)],
+  ['POP answers', atOurBroker(popAnswerScenarios)],
   // Last: see `startJavaBroker`.
   ['transactions', transactionScenarios],
 ];
