@@ -85,6 +85,9 @@ export type RetryFlag = 0 | 1 | 2;
 /** The topic of the messages that a group has popped from `topic` and not acknowledged in time. As Java: KeyBuilder.buildPopRetryTopic. */
 export const popRetryTopic = (group: string, topic: string, version: 1 | 2): string =>
   `${RETRY_PREFIX}${group}${version === 1 ? '_' : '+'}${topic}`;
+/** The names of both versions. A group may have messages under either. */
+export const popRetryTopics = (group: string, topic: string): string[] => [popRetryTopic(group, topic, 1), popRetryTopic(group, topic, 2)];
+
 export const storedPopTopic = (group: string, topic: string, flag: RetryFlag): string =>
   flag === 0 ? topic : popRetryTopic(group, topic, flag);
 

@@ -1,4 +1,4 @@
-import { popRetryTopic } from '../../protocol/index.js';
+import { popRetryTopics } from '../../protocol/index.js';
 import { SerialQueue, type Clock } from '../../runtime/index.js';
 import type { ArrivalListener } from '../../store/index.js';
 import type { BrokerConfig } from '../config/broker-config.js';
@@ -189,7 +189,7 @@ export class HeldPops implements ArrivalListener {
     const known = this.subscriptions.get(topic)?.get(group);
     if (known !== undefined) return known;
     const subscription: Subscription = { attempts: new SerialQueue(), lines: new Map(), openCount: 0, isWoken: false, filter };
-    for (const name of [topic, popRetryTopic(group, topic, 1), popRetryTopic(group, topic, 2)])
+    for (const name of [topic, ...popRetryTopics(group, topic)])
       this.subscriptions.set(name, (this.subscriptions.get(name) ?? new Map<string, Subscription>()).set(group, subscription));
     return subscription;
   }

@@ -1,7 +1,7 @@
 import { RequestRejected } from '../../base/index.js';
 import {
   parseProperties,
-  popRetryTopic,
+  popRetryTopics,
   printProperties,
   PropertyName,
   ResponseCode,
@@ -65,8 +65,7 @@ export class ResentLetters {
     if (members !== undefined) return members.consumeType === 'CONSUME_POP' && members.subscriptions.has(topic);
     const rows = offsets.popRows.ofTopic(group, topic);
     const hasOffsets = (name: string) => offsets.ofTopic(group, name) !== undefined;
-    if (rows === undefined)
-      return !hasOffsets(retryTopic(group)) && ([1, 2] as const).some((version) => hasOffsets(popRetryTopic(group, topic, version)));
+    if (rows === undefined) return !hasOffsets(retryTopic(group)) && popRetryTopics(group, topic).some(hasOffsets);
     const queueIds = [...(offsets.ofTopic(group, topic)?.keys() ?? [])];
     return queueIds.every((queueId) => rows.has(queueId) || queueId >= config.readQueueNums);
   }

@@ -3,7 +3,7 @@ import {
   decodeGroupList,
   dlqTopic,
   type MessageExt,
-  popRetryTopic,
+  popRetryTopics,
   PropertyName,
   QueryTopicConsumeByWho,
   retryTopic,
@@ -63,7 +63,7 @@ export async function consumptionOf(message: ReceivedMessage, source: Consumptio
   const { body } = await call.broker(address, QueryTopicConsumeByWho, { topic: message.queue.topic }, limits);
   const delayed = (await Promise.all([SCHEDULE_TOPIC, TIMER_TOPIC].map(copiesIn))).flat();
   return mapConcurrently([...decodeGroupList(body).groupList].sort(), async (group): Promise<MessageConsumption> => {
-    const popRetries = ([1, 2] as const).map((version) => popRetryTopic(group, call.nameInCluster(message.queue.topic), version));
+    const popRetries = popRetryTopics(group, call.nameInCluster(message.queue.topic));
     const [online, committed, dead, ...retried] = await Promise.all([
       groups.connections(group, address, limits),
       store.committed(address, message.queue, group, limits),

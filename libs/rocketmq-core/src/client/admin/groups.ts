@@ -22,7 +22,7 @@ import {
   newGroupProblem,
   type OffsetWrapper,
   PollingInfo,
-  popRetryTopic,
+  popRetryTopics,
   ResponseCode,
   retryTopic,
   SetMessageRequestMode,
@@ -236,7 +236,7 @@ export class GroupAdmin {
    */
   async retryLag(group: string, topic: string, limits: AdminCallLimits = {}): Promise<number> {
     const { call } = this;
-    const names = ([1, 2] as const).map((version) => popRetryTopic(call.nameInCluster(group), call.nameInCluster(topic), version));
+    const names = popRetryTopics(call.nameInCluster(group), call.nameInCluster(topic));
     try {
       return sum(await Promise.all(names.map((name) => this.lag(group, name, limits))));
     } catch (error) {

@@ -1,4 +1,5 @@
 import type { MessageQueue } from '../../protocol/index.js';
+import { missingMaster } from '../errors.js';
 import type { RouteFinder } from './route-finder.js';
 import type { RouteTable } from './route-table.js';
 
@@ -16,4 +17,14 @@ export async function findMaster(
   if (known !== undefined) return known;
   await routes.refresh(topic);
   return table.masterAddress(brokerName);
+}
+
+/** As `findMaster`. @throws OperationFailed also when the name servers know no master */
+export async function needMaster(
+  queue: Pick<MessageQueue, 'brokerName' | 'topic'>,
+  { table, routes }: { readonly table: Pick<RouteTable, 'masterAddress'>; readonly routes: Pick<RouteFinder, 'refresh'> },
+): Promise<string> {
+  const address = await findMaster(queue, table, routes);
+  if (address === undefined) throw missingMaster(queue.brokerName);
+  return address;
 }

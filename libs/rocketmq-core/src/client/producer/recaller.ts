@@ -1,7 +1,7 @@
 import { decodeRecallHandle } from '../../protocol/index.js';
-import { InvalidInput, missingMaster } from '../errors.js';
+import { InvalidInput } from '../errors.js';
 import type { BrokerCalls, CallLimits } from '../instance/calls.js';
-import { findMaster } from '../instance/find-master.js';
+import { needMaster } from '../instance/find-master.js';
 import type { RouteFinder } from '../instance/route-finder.js';
 import type { RouteTable } from '../instance/route-table.js';
 import type { Namespace } from '../namespace/namespace.js';
@@ -34,8 +34,7 @@ export class Recaller {
   }
 
   private async addressOf(brokerName: string, topic: string): Promise<string> {
-    const address = await findMaster({ brokerName, topic }, this.parts.table, this.parts.routes);
-    if (address === undefined) throw missingMaster(brokerName);
+    const address = await needMaster({ brokerName, topic }, this.parts);
     return address;
   }
 }

@@ -13,9 +13,9 @@ import {
   storedPopTopic,
 } from '../../../protocol/index.js';
 import type { Clock, Logger } from '../../../runtime/index.js';
-import { isCallRefused, missingMaster } from '../../errors.js';
+import { isCallRefused } from '../../errors.js';
 import type { BrokerCalls } from '../../instance/calls.js';
-import { findMaster } from '../../instance/find-master.js';
+import { needMaster } from '../../instance/find-master.js';
 import type { RouteFinder } from '../../instance/route-finder.js';
 import type { RouteTable } from '../../instance/route-table.js';
 import type { Namespace } from '../../namespace/namespace.js';
@@ -163,10 +163,8 @@ export class LeaseCalls {
     lease.deadlineMs = sentMs + invisibleTimeMs;
   }
 
-  private async masterOf({ message: { topic }, queue: { brokerName } }: Lease): Promise<string> {
-    const address = await findMaster({ topic, brokerName }, this.parts.table, this.parts.routes);
-    if (address === undefined) throw missingMaster(brokerName);
-    return address;
+  private masterOf({ message: { topic }, queue: { brokerName } }: Lease): Promise<string> {
+    return needMaster({ topic, brokerName }, this.parts);
   }
 
   /** The name of a retry topic has the namespace twice, so it is built from the names in the cluster. */

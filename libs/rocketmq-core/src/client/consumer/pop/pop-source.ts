@@ -10,9 +10,9 @@ import {
 } from '../../../protocol/index.js';
 import type { Random } from '../../../runtime/index.js';
 import type { SimpleConsumerSettings } from '../../config/simple-options.js';
-import { CallRefused, isCallRefused, isNoPermission, missingMaster } from '../../errors.js';
+import { CallRefused, isCallRefused, isNoPermission } from '../../errors.js';
 import type { BrokerCalls } from '../../instance/calls.js';
-import { findMaster } from '../../instance/find-master.js';
+import { needMaster } from '../../instance/find-master.js';
 import type { RouteTable } from '../../instance/route-table.js';
 import { RemoteOffsets } from '../../offsets/remote-offsets.js';
 import { propertyIn } from '../../received-message.js';
@@ -183,11 +183,8 @@ export class PopSource {
       : new CallRefused(PopMessage.name, address, answer);
   }
 
-  private async master(): Promise<string> {
-    const { brokerName, subscription, parts } = this;
-    const address = await findMaster({ brokerName, topic: subscription.topic }, parts.table, parts.routes);
-    if (address === undefined) throw missingMaster(brokerName);
-    return address;
+  private master(): Promise<string> {
+    return needMaster({ brokerName: this.brokerName, topic: this.subscription.topic }, this.parts);
   }
 }
 

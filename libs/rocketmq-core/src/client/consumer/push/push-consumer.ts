@@ -192,7 +192,8 @@ export class PushConsumer implements GroupConsumer {
    * @throws CallRefused, OperationFailed
    */
   lag(topic: string): Promise<number> {
-    if (this.popping?.has(topic) === true) return this.popping.lag(topic);
+    const popping = this.poppingOf(topic);
+    if (popping !== undefined) return popping.lag(topic);
     const queues = this.isBroadcasting ? this.parts.table.subscribeQueues(topic) : this.offsetsOf(topic).map(([queue]) => queue);
     return ownLag(queues, (queue) => this.consumption.offsets.read(queue), this.parts);
   }
