@@ -55,18 +55,18 @@ export function cpuSeconds(pids) {
   }, 0);
 }
 
-/** The threads in which a Java process compiles, as arguments of `cpuSeconds`. */
-export function compilerThreads(pid) {
-  const isCompiler = (thread) => {
+/** The threads of a process whose names match, as arguments of `cpuSeconds`. */
+export function threadsNamed(pid, pattern) {
+  const matches = (thread) => {
     try {
-      return readFileSync(`/proc/${thread}/comm`, 'utf8').includes('CompilerThre');
+      return pattern.test(readFileSync(`/proc/${thread}/comm`, 'utf8'));
     } catch {
       return false; // The thread has ended.
     }
   };
   return readdirSync(`/proc/${pid}/task`)
     .map((id) => `${pid}/task/${id}`)
-    .filter(isCompiler);
+    .filter(matches);
 }
 
 /** Resident memory of the processes in MiB, with and without file pages. */

@@ -1,5 +1,5 @@
 // Compares transactions, timers, filters and ordered consumption of our broker and Apache's, with our client as the load: see README.md.
-// Usage: npm run bench:semantics -- [--only apache,ours] [--parts transactions,timers,sql,ordered,pop,unacknowledged] [--quick] [--rounds n] [--save name]
+// Usage: npm run bench:semantics -- [--only apache,ours] [--parts transactions,timers,sql,ordered,pop,unacknowledged] [--quick] [--rounds n] [--warm] [--save name]
 import { existsSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -18,6 +18,7 @@ const { values: flags } = parseArgs({
     parts: { type: 'string', default: allParts.join(',') },
     quick: { type: 'boolean', default: false },
     rounds: { type: 'string', default: '1' },
+    warm: { type: 'boolean', default: false },
     data: { type: 'string' },
     save: { type: 'string' },
     broker: { type: 'string', default: usual.broker },
@@ -115,14 +116,16 @@ class Contestant {
   }
 }
 
-async function drive(name, round) {
-  const contestant = new Contestant(name, round, await choosePorts());
-  await contestant.start();
+/** @param isFresh whether this is the first round since the start of the servers */
+async function measureRound(contestant, round, isFresh) {
   const { nameServer } = contestant.server;
   const measures = [];
   for (const { part, run } of parts) {
     process.stderr.write(`  ${part} …`);
     const load = {
+      name: contestant.name,
+      round,
+      isFresh,
       nameServer,
       client: (more) => client(nameServer, more),
       quick: flags.quick,
@@ -134,8 +137,17 @@ async function drive(name, round) {
     measures.push(...measured);
     process.stderr.write(` ${measured.map(({ value, digits }) => shown(value, digits)).join('; ')}\n`);
   }
-  await contestant.end();
   return measures;
+}
+
+/** Runs rounds on one start of the servers. @returns the measures of each */
+async function drive(name, rounds) {
+  const contestant = new Contestant(name, rounds[0], await choosePorts());
+  await contestant.start();
+  const results = [];
+  for (const round of rounds) results.push(await measureRound(contestant, round, round === rounds[0]));
+  await contestant.end();
+  return results;
 }
 
 const median = (values) => values.toSorted((a, b) => a - b)[values.length >> 1];
@@ -179,10 +191,11 @@ function report(results) {
 
 const results = Object.fromEntries(names.map((name) => [name, []]));
 try {
-  for (let round = 1; round <= Number(flags.rounds); round += 1) {
+  const all = Array.from({ length: Number(flags.rounds) }, (_, at) => at + 1);
+  for (const rounds of flags.warm ? [all] : all.map((round) => [round])) {
     for (const name of names) {
       console.error(contestants[name].title);
-      results[name].push(await drive(name, round));
+      results[name].push(...(await drive(name, rounds)));
     }
   }
 } finally {

@@ -3,19 +3,22 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import * as protocol from 'rocketmq-core/protocol';
 import { Wire } from '../growth/wire.mjs';
-import { compilerThreads, cpuSeconds } from '../processes.mjs';
+import { cpuSeconds, threadsNamed } from '../processes.mjs';
 
 // Apache refuses requests that have waited for 5 s, which happens with 1,000 groups.
 export const settings = { brokerFastFailureEnable: false };
 
 const QUEUES = 8;
 const BATCH = 50;
-const BACKLOG = 40_000;
-const INVISIBLE_MS = 3000;
-const IDLE_MS = 5000;
+const BACKLOG = 8000;
+const INVISIBLE_MS = 2000;
 const HOLD_MS = 15_000;
+const [FEW, MANY] = [100, 1000];
+/** After this time without a delivery, the remaining held requests are taken to have missed their message. */
+const QUIET_MS = 100;
 const body = Buffer.alloc(1024, 'x');
 export const times = (count, run) => Promise.all(Array.from({ length: count }, (_, at) => run(at)));
+const groupName = (number) => `bench-pop-${number}`;
 const { SUCCESS, POLLING_TIMEOUT } = protocol.ResponseCode;
 
 /** A topic, and the requests of its consumers. */
@@ -30,6 +33,11 @@ export class Topic {
     await rig.admin.topics.createOrUpdate({ topic: name, readQueueNums: queues, writeQueueNums: queues });
     while ((await rig.admin.topics.route(name)) === undefined) await sleep(100);
     return new Topic(rig, name, queues);
+  }
+
+  /** The offsets go with it, so they cost later measurements nothing. */
+  delete() {
+    return this.#ask(protocol.DeleteTopicInBroker, { topic: this.name });
   }
 
   /** Sends one batch to the next queue. */
@@ -97,27 +105,31 @@ export class Topic {
 }
 
 /**
- * @returns a function that measures `work`, which returns its number of messages. The CPU time leaves out what the broker uses when idle, and
- * the compiler of Java: neither grows with the messages.
+ * @returns a function that measures `work`, which returns its number of messages. The CPU time leaves out what the broker uses when idle,
+ * Java's compiler and Apache's periodic copy of its timer wheel: these do not grow with the messages.
  */
-async function meterOf({ wire, brokerPid }) {
-  const compilers = compilerThreads(brokerPid);
-  const cpu = () => cpuSeconds([brokerPid]) - cpuSeconds(compilers);
+async function meterOf({ wire, brokerPid, hasCheckpoints }) {
+  const unrelated = threadsNamed(brokerPid, /CompilerThre|TimerFlush/);
+  const cpu = () => cpuSeconds([brokerPid]) - cpuSeconds(unrelated);
   const logEnd = async () => Number(JSON.parse((await wire.ask(protocol.GetBrokerRuntimeInfo, {})).body).table.commitLogMaxOffset);
   /** Apache passes checkpoints and acknowledgements through its timer, and matches them after the invisible time. */
   const settle = async () => {
-    await sleep(INVISIBLE_MS);
-    for (let seen; seen !== (seen = await logEnd());) await sleep(1500);
+    await sleep(INVISIBLE_MS + 1000);
+    for (let seen; seen !== (seen = await logEnd());) await sleep(1100);
   };
-  await settle();
-  const idleFrom = cpu();
-  await sleep(IDLE_MS);
-  const idlePerMs = (cpu() - idleFrom) / IDLE_MS;
+  if (hasCheckpoints) await settle();
+  const idleSecond = async () => {
+    const before = cpu();
+    await sleep(1000);
+    return cpu() - before;
+  };
+  const [, idleMedian] = [await idleSecond(), await idleSecond(), await idleSecond()].sort((a, b) => a - b);
+  const idlePerMs = idleMedian / 1000;
   return async (work) => {
     const [cpuBefore, logBefore, begunMs] = [cpu(), await logEnd(), performance.now()];
     const count = await work();
     const rate = (count / (performance.now() - begunMs)) * 1000;
-    if ((await logEnd()) > logBefore) await settle();
+    if (hasCheckpoints && (await logEnd()) > logBefore) await settle();
     const spent = cpu() - cpuBefore - idlePerMs * (performance.now() - begunMs);
     return { micros: (spent / count) * 1e6, rate, bytes: ((await logEnd()) - logBefore) / count };
   };
@@ -131,29 +143,30 @@ async function repeat(forMs, step) {
 }
 
 async function costs(rig, meter) {
-  const topic = await Topic.create(rig, 'bench-pop');
+  const topic = await Topic.create(rig, `bench-pop-${rig.round}`);
   await topic.fill(BACKLOG);
+  const acking = [];
   const popping = (ack) => async (group, queueId, offset) => {
     const { handles } = await topic.pop(group, { queueId });
-    if (handles.length > 0) await topic[ack](group, handles);
+    // As in a push consumer, the next POP does not wait for the answers to the acknowledgements.
+    await acking[queueId];
+    if (handles.length > 0) acking[queueId] = topic[ack](group, handles);
     return offset + handles.length;
   };
   const ways = { single: popping('ackEach'), batch: popping('ackBatch'), pull: (...args) => topic.pull(...args) };
   let groups = 0;
-  /** A new group reads the whole topic, with one consumer for each queue. */
+  /** The next group reads the whole topic, with one consumer for each queue. */
   const drain = async (next) => {
-    const group = `bench-pop-${(groups += 1)}`;
+    const group = groupName(groups++);
     await times(QUEUES, async (queueId) => {
       for (let offset = 0; offset < BACKLOG / QUEUES;) offset = await next(group, queueId, offset);
     });
+    await Promise.all(acking);
     return BACKLOG;
   };
   const of = {};
-  for (const [way, next] of Object.entries(ways)) {
-    const work = () => repeat(rig.measuredMs, () => drain(next));
-    await meter(work);
-    of[way] = await meter(work);
-  }
+  for (const [way, next] of Object.entries(ways)) of[way] = await meter(() => repeat(rig.measuredMs, () => drain(next)));
+  await topic.delete();
   return [
     { title: 'CPU µs for a message, single acknowledgements', value: of.single.micros, digits: 1, most: 1 / 3 },
     { title: '… batch acknowledgements', value: of.batch.micros, digits: 1 },
@@ -166,12 +179,13 @@ async function costs(rig, meter) {
 }
 
 /** 1,000 messages a second fail once. Lateness is the time from the end of the invisible time to the second answer. */
-async function lateness(topic, count) {
+async function lateness(rig) {
+  const topic = await Topic.create(rig, `bench-pop-late-${rig.round}`);
+  const count = rig.measuredMs;
   const [deadlines, lateMs] = [new Map(), []];
-  const { promise: done, resolve, reject } = deferred();
   const consume = async () => {
     while (lateMs.length < count) {
-      const { handles, records } = await topic.pop('bench-pop-late', { invisibleTime: 2000, pollTime: HOLD_MS });
+      const { handles, records } = await topic.pop('bench-pop-late', { invisibleTime: 1000, pollTime: 500 });
       const nowMs = Date.now();
       for (const { keys } of protocol.readRecords(records)) {
         if (deadlines.has(keys)) lateMs.push(nowMs - deadlines.get(keys));
@@ -180,10 +194,9 @@ async function lateness(topic, count) {
       const retries = handles.filter(({ retryFlag }) => retryFlag !== 0);
       await topic.ackEach('bench-pop-late', retries);
     }
-    resolve();
   };
-  times(4, consume).catch(reject);
-  await Promise.all([done, times(count / 10, (at) => sleep(at * 10).then(() => topic.send(10)))]);
+  await Promise.all([times(4, consume), times(count / 10, (at) => sleep(at * 10).then(() => topic.send(10)))]);
+  await topic.delete();
   lateMs.sort((a, b) => a - b);
   return [
     { title: 'Redelivery late, p50, ms', value: lateMs[count / 2] },
@@ -191,33 +204,40 @@ async function lateness(topic, count) {
   ];
 }
 
-function deferred() {
-  const result = {};
-  return Object.assign(result, { promise: new Promise((resolve, reject) => Object.assign(result, { resolve, reject })) });
-}
-
-/** Holds `held` POPs of one message each in `groups` groups. Each step sends as many messages as make 100 deliveries or more, and awaits them. */
+/**
+ * Holds `held` POPs of one message each in `groups` groups. Each step sends as many messages as make 100 deliveries or more, and awaits them.
+ * Apache leaves some requests asleep until the next message, so a step also ends when deliveries have ceased.
+ */
 async function crowd(rig, { groups, held, meter }) {
   const wire = await Wire.connect(rig.port);
-  const topic = await Topic.create({ ...rig, wire }, `bench-pop-${groups}-${held}`);
-  for (let at = 0; at < groups; at += 1) await wire.createGroup(`${topic.name}-${at}`);
-  const [perStep, step] = [Math.max(100, groups), { left: 0, ...deferred() }];
-  void times(held, async (at) => {
-    const group = `${topic.name}-${at % groups}`;
-    for (;;) {
+  const topic = await Topic.create({ ...rig, wire }, `bench-pop-${groups}-${held}-${rig.round}`);
+  const perStep = Math.max(FEW, groups);
+  let [owed, delivered, onDelivery] = [0, 0, () => undefined];
+  await times(groups, (at) => topic.pop(groupName(at)));
+  const consuming = times(held, async (at) => {
+    for (const group = groupName(at % groups); ;) {
       const { handles } = await topic.pop(group, { maxMsgNums: 1, pollTime: HOLD_MS });
       await topic.ackEach(group, handles);
-      if (handles.length > 0 && (step.left -= 1) === 0) step.resolve();
+      delivered += handles.length;
+      onDelivery();
     }
-  }).catch((error) => step.reject(error));
-  const deliver = async () => {
-    Object.assign(step, deferred(), { left: perStep });
-    await Promise.all([step.promise, times(perStep / groups, () => topic.send(1))]);
-    return perStep;
+  });
+  const step = async () => {
+    const before = delivered;
+    owed += perStep;
+    await times(perStep / groups, () => topic.send(1));
+    let quiet;
+    await new Promise((resolve) => {
+      quiet = setTimeout(resolve, QUIET_MS);
+      onDelivery = () => (delivered >= owed ? resolve() : quiet.refresh());
+      onDelivery();
+    });
+    clearTimeout(quiet);
+    return delivered - before;
   };
-  await meter(() => repeat(rig.measuredMs / 2, deliver));
-  const { micros } = await meter(() => repeat(rig.measuredMs, deliver));
+  const { micros } = await Promise.race([consuming, step().then(() => meter(() => repeat(rig.measuredMs, step)))]);
   wire.close();
+  await new Topic(rig, topic.name).delete();
   return micros;
 }
 
@@ -225,7 +245,7 @@ async function crowds(rig, meter) {
   const measures = [];
   for (const what of ['groups', 'held requests of one group']) {
     const cost = (size) => crowd(rig, { groups: what === 'groups' ? size : 1, held: size, meter });
-    const [few, many] = [await cost(100), await cost(1000)];
+    const [few, many] = [await cost(FEW), await cost(MANY)];
     measures.push(
       { title: `CPU µs for a delivery, 100 ${what}`, value: few, digits: 1 },
       { title: '… 1,000', value: many, digits: 1 },
@@ -249,15 +269,31 @@ export async function rigOf({ client, server }) {
   return { port, brokerPid: pids[0], wire, producer, admin: instance.admin(), close };
 }
 
+/** In one request: Apache writes its whole table for each. */
+async function createGroups({ wire }) {
+  const usual = protocol.SubscriptionGroupConfig.decode('{}');
+  const groupConfigList = Array.from({ length: MANY }, (_, at) => ({ ...usual, groupName: groupName(at) }));
+  const { code, remark } = await wire.ask(
+    protocol.UpdateAndCreateSubscriptiongroupList,
+    {},
+    protocol.encodeSubscriptionGroupList({ groupConfigList }),
+  );
+  if (code !== SUCCESS) throw new Error(`the groups were not created: ${code} ${remark}`);
+}
+
+async function warmUp(rig) {
+  const unmeasured = (work) => work().then(() => ({}));
+  await createGroups(rig);
+  await costs(rig, unmeasured);
+  await crowds(rig, unmeasured);
+}
+
 export async function run(load) {
-  const share = load.quick ? 1 / 5 : 1;
-  const rig = { ...(await rigOf(load)), measuredMs: 4000 * share };
+  const { round, isFresh, quick, name } = load;
+  const rig = { ...(await rigOf(load)), round, hasCheckpoints: name === 'apache', measuredMs: quick ? 500 : 2000 };
+  if (isFresh) await warmUp({ ...rig, round: 0 });
   const meter = await meterOf(rig);
-  const measures = [
-    ...(await costs(rig, meter)),
-    ...(await lateness(await Topic.create(rig, 'bench-pop-late'), 10_000 * share)),
-    ...(await crowds(rig, meter)),
-  ];
+  const measures = [...(await costs(rig, meter)), ...(await crowds(rig, meter)), ...(await lateness(rig))];
   await rig.close();
   return measures;
 }
