@@ -182,6 +182,14 @@ describe('a held POP', () => {
     expect((await younger).text).toBe('b');
   });
 
+  it('of each group gets the message, also when the groups are too many for one turn', async () => {
+    await start();
+    const held = Array.from({ length: 70 }, (_, at) => new PopClient(consumer.client, 'T', `G${at}`).texts({ pollTime: 9000 }));
+    while ((await figure('pop_held_requests')) !== held.length) await consumer.heldCount();
+    await consumer.send(['a']);
+    expect(await Promise.all(held)).toEqual(held.map(() => ['a']));
+  });
+
   it('ends empty with its time, when its consumer leaves, and at once beyond the limit', async () => {
     await start({ popPollingSize: 1 });
     expect((await consumer.answer({ pollTime: 200 })).code).toBe(ResponseCode.POLLING_TIMEOUT);

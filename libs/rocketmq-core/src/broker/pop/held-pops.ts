@@ -19,7 +19,7 @@ export interface Poll<T> extends Omit<QueuePosition, 'queueId'> {
   readonly line: string;
   readonly filter: MessageFilter;
   /** @param isWanted false when the request has ended during the attempt, which then must take nothing */
-  readonly attempt: (isWanted: () => boolean) => Promise<Attempted<T>>;
+  readonly attempt: (isWanted: () => boolean) => Attempted<T> | Promise<Attempted<T>>;
 }
 
 /** The requests of one group for one topic. */
@@ -43,6 +43,9 @@ interface Waiter extends Scheduled {
   restCount: number;
 }
 
+/** Further groups wait for the next turn. Their answers would pile up in memory, at a cost in garbage collection for each. */
+const GROUPS_PER_TURN = 64;
+
 /**
  * Gives the requests of a group their turns at a topic, and holds those that find nothing. A message wakes one request of each group, so its
  * cost does not depend on how many wait. As Java: PopLongPollingService.
@@ -52,6 +55,8 @@ export class HeldPops implements ArrivalListener {
   private readonly subscriptions = new Map<string, Map<string, Subscription>>();
   private readonly byCaller = new WeakMap<Caller, Set<Waiter>>();
   private readonly deadlines: Deadlines<Waiter>;
+  /** The woken subscriptions whose attempts have not begun. */
+  private readonly woken: Subscription[] = [];
   private heldCount = 0;
   private isClosed = false;
 
@@ -130,10 +135,17 @@ export class HeldPops implements ArrivalListener {
   private wakeLines(subscription: Subscription): void {
     if (subscription.isWoken || subscription.openCount === 0) return;
     subscription.isWoken = true;
-    void subscription.attempts.run(async () => {
-      subscription.isWoken = false;
-      for (const line of subscription.lines.values()) for (const waiter of line) if (!(await this.attempt(waiter))) break;
-    });
+    if (this.woken.push(subscription) === 1) queueMicrotask(() => this.serveWoken());
+  }
+
+  private serveWoken(): void {
+    for (const subscription of this.woken.splice(0, GROUPS_PER_TURN)) void subscription.attempts.run(() => this.serveLines(subscription));
+    if (this.woken.length > 0) this.clock.nextTurn(() => this.serveWoken());
+  }
+
+  private async serveLines(subscription: Subscription): Promise<void> {
+    subscription.isWoken = false;
+    for (const line of subscription.lines.values()) for (const waiter of line) if (!(await this.attempt(waiter))) break;
   }
 
   /** Never rejects. @returns whether the next request of the line has a reason to try */

@@ -22,6 +22,8 @@ export interface Admitted {
   readonly topic: TopicConfig;
   readonly subscription: SubscriptionData;
   readonly filter: MessageFilter;
+  /** The names of versions 1 and 2, whether or not the topics exist. */
+  readonly retryTopics: readonly [string, string];
 }
 
 export interface PopAdmissionOptions {
@@ -65,7 +67,8 @@ export class PopAdmission {
       refuseValue(`invisibleTime is ${invisibleMs} ms, but must be from ${minMs} to ${maxMs} (timerMaxDelaySec)`);
   }
 
-  admit(selection: Selection): Admitted {
+  /** @param earlier the result for the same request, whose expression is then not parsed again */
+  admit(selection: Selection, earlier?: Admitted): Admitted {
     const { config, topics, groups, isCutOff } = this.options;
     const { topic: topicName, group: groupName, queueId } = selection;
     if (isCutOff()) refuse(ResponseCode.SYSTEM_BUSY, 'this master reaches none of its in-sync slaves');
@@ -74,14 +77,17 @@ export class PopAdmission {
     if (!isReadable(topic.perm)) refuse(ResponseCode.NO_PERMISSION, `the topic[${topicName}] is not readable`);
     if (queueId >= topic.readQueueNums)
       refuseValue(`queueId[${queueId}] is illegal: topic[${topicName}] has ${topic.readQueueNums} read queues`);
-    const subscription = subscriptionOf(topicName, selection.expression ?? '', selection.expression ? selection.expressionType : 'TAG');
+    const subscription =
+      earlier?.subscription ??
+      subscriptionOf(topicName, selection.expression ?? '', selection.expression ? selection.expressionType : 'TAG');
     if (subscription === undefined) refuse(ResponseCode.SUBSCRIPTION_PARSE_FAILED, "parse the consumer's subscription failed: no tag");
-    const filter = this.filterOf(subscription);
+    const filter = earlier?.filter ?? this.filterOf(subscription);
     // Last, because it may create the group.
     const group =
       groups.resolve(groupName) ?? refuse(ResponseCode.SUBSCRIPTION_GROUP_NOT_EXIST, `subscription group [${groupName}] does not exist`);
     if (!group.consumeEnable) refuse(ResponseCode.NO_PERMISSION, `subscription group no permission, ${groupName}`);
-    return { group, topic, subscription, filter };
+    const retryTopics = earlier?.retryTopics ?? [popRetryTopic(groupName, topicName, 1), popRetryTopic(groupName, topicName, 2)];
+    return { group, topic, subscription, filter, retryTopics };
   }
 
   /** As in Apache, `enablePropertyFilter` concerns only pulls. */

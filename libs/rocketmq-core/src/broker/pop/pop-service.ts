@@ -4,7 +4,7 @@ import type { StatsTable } from '../stats/stats-table.js';
 import type { QueuePosition } from '../tables/queue-position.js';
 import type { Attempted, HeldPops } from './held-pops.js';
 import { LeaseKeeper, type LeaseKeeperOptions } from './lease-keeper.js';
-import { PopAdmission, type PopAdmissionOptions } from './pop-admission.js';
+import { PopAdmission, type Admitted, type PopAdmissionOptions } from './pop-admission.js';
 import { isBlocked, isRepeated, PopAttempt, type PopAttemptParts } from './pop-attempt.js';
 import type { Caller, Polled, Popped, PopTerms, Receipt, Records, Selection, Waiting } from './pop-calls.js';
 import { PopSources, type PopSourcesOptions, type Source } from './pop-sources.js';
@@ -20,6 +20,7 @@ export type PopServiceOptions = PopAdmissionOptions &
   Omit<PopAttemptParts, 'leases'> & { readonly held: HeldPops; readonly stats: Pick<StatsTable, 'countGet'> };
 
 const RECHECK_PERIOD_MS = 1000;
+const NOTHING = { found: undefined, restCount: 0 } as const;
 
 const lineOf = ({ queueId, isOrdered }: Selection) => `${Math.max(-1, queueId)}${isOrdered === true ? ' ordered' : ''}`;
 
@@ -60,8 +61,14 @@ export class PopService {
 
   pop(selection: Selection, terms: PopTerms, waiting: Waiting): Promise<Polled<Popped>> {
     this.admission.checkPop(selection, terms);
-    const { filter } = this.admission.admit(selection);
-    const attempt = (isWanted: () => boolean) => this.attemptPop(selection, terms, isWanted);
+    const first = this.admission.admit(selection);
+    const { filter } = first;
+    const attempt = (isWanted: () => boolean) => {
+      // Every check is made again after a wait: topic or group may be gone.
+      const admitted = this.admission.admit(selection, first);
+      this.sources.noteSubscription(admitted);
+      return this.sources.isDrained(selection, admitted) ? NOTHING : this.attemptPop(selection, admitted, terms, isWanted);
+    };
     this.hasConsumers = true;
     return this.options.held.serve({ waiting, group: selection.group, topic: selection.topic, line: lineOf(selection), filter, attempt });
   }
@@ -118,9 +125,7 @@ export class PopService {
     return { heldCount: this.options.held.size, retryCount: this.copies.retryCount, limitedCount: this.leases.limitedCount };
   }
 
-  /** Every check is made again after a wait: topic or group may be gone. */
-  private async attemptPop(selection: Selection, terms: PopTerms, isWanted: () => boolean): Promise<Attempted<Popped>> {
-    const admitted = this.admission.admit(selection);
+  private async attemptPop(selection: Selection, admitted: Admitted, terms: PopTerms, isWanted: () => boolean): Promise<Attempted<Popped>> {
     const sources = await this.sources.opened(selection, admitted, terms.startAt);
     const { maxReconsumeTimes = -1 } = terms;
     const retriesMax = maxReconsumeTimes >= 0 ? maxReconsumeTimes : Math.max(0, admitted.group.retryMaxTimes);
@@ -137,7 +142,7 @@ export class PopService {
   private async attemptNotification(selection: Selection): Promise<Attempted<true>> {
     const sources = this.sources.of(selection, this.admission.admit(selection));
     for (const source of sources) if (await this.hasMessage(source, selection)) return { found: true, restCount: 1 };
-    return { found: undefined, restCount: 0 };
+    return NOTHING;
   }
 
   private async hasMessage(source: Source, selection: Selection): Promise<boolean> {

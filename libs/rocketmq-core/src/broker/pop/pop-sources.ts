@@ -1,4 +1,4 @@
-import { popRetryTopic, PropertyName, propertyOf, type RetryFlag, type TopicConfig } from '../../protocol/index.js';
+import { PropertyName, propertyOf, type RetryFlag, type TopicConfig } from '../../protocol/index.js';
 import type { Clock, Random } from '../../runtime/index.js';
 import type { MessageStore } from '../../store/index.js';
 import type { ConsumerTable } from '../clients/consumer-table.js';
@@ -79,18 +79,38 @@ export class PopSources {
 
   /** As `of`, after giving each queue its row. A reset during the call can still leave one without. */
   async opened(selection: Selection, admitted: Admitted, startAt: PopTerms['startAt']): Promise<Source[]> {
-    const { consumers, clock } = this.options;
     let sources = this.of(selection, admitted);
     if (!sources.every((source) => this.isOpen(source))) {
       if (startAt === 'last') await this.startAtEnd(selection, admitted.topic);
       for (const source of this.of(selection, admitted)) if (!this.isOpen(source)) this.open(source);
       sources = this.of(selection, admitted);
     }
-    // The progress of a connected group shows only the topics that it subscribes to.
-    consumers.notePulled(selection.group, admitted.subscription, clock.monotonic());
-    for (const { topic, queueId, retryFlag } of sources)
-      if (retryFlag !== 0 && queueId === 0) consumers.notePulled(selection.group, { ...admitted.subscription, topic }, clock.monotonic());
     return sources;
+  }
+
+  /** The progress of a connected group shows only the topics that it subscribes to. */
+  noteSubscription({ group: { groupName }, subscription, retryTopics }: Admitted): void {
+    const { consumers, topics, clock } = this.options;
+    const nowMs = clock.monotonic();
+    consumers.notePulled(groupName, subscription, nowMs);
+    for (const topic of retryTopics)
+      if (topics.find(topic) !== undefined) consumers.notePulled(groupName, { ...subscription, topic }, nowMs);
+  }
+
+  /** Whether a POP certainly finds nothing. Most attempts of consumers that keep up end here, so it builds no sources. */
+  isDrained({ group, topic, queueId, isOrdered }: Selection, admitted: Admitted): boolean {
+    const { offsets, store, topics } = this.options;
+    const areDrained = (name: string, first: number, end: number) => {
+      const rows = first < end ? offsets.popRows.ofTopic(group, name) : undefined;
+      for (let id = first; id < end; id += 1) {
+        const row = rows?.get(id);
+        // An ordered request may repeat its attempt, or has to be woken by the end of a lease.
+        if (row?.cursor !== store.maxQueueOffset(name, id) || (isOrdered === true ? row.size : row.dueCount) > 0) return false;
+      }
+      return true;
+    };
+    const isTopicDrained = queueId < 0 ? areDrained(topic, 0, admitted.topic.readQueueNums) : areDrained(topic, queueId, queueId + 1);
+    return isTopicDrained && admitted.retryTopics.every((name) => areDrained(name, 0, topics.find(name)?.readQueueNums ?? 0));
   }
 
   /** A cursor beyond the end stems from messages that are gone, and would skip those that take their offsets. */
@@ -138,9 +158,12 @@ export class PopSources {
   }
 
   /** A name of version 1 can also belong to another pair of group and topic, or to the rival group, so each record has to show its owner. */
-  private retriesOf({ group: { groupName: group }, topic: { topicName: topic }, filter }: Admitted, retryFlag: 1 | 2): Source[] {
+  private retriesOf(
+    { group: { groupName: group }, topic: { topicName: topic }, filter, retryTopics }: Admitted,
+    retryFlag: 1 | 2,
+  ): Source[] {
     const { topics, groups, offsets } = this.options;
-    const name = popRetryTopic(group, topic, retryFlag);
+    const name = retryTopics[retryFlag === 1 ? 0 : 1];
     const config = topics.find(name);
     if (config === undefined) return [];
     if (retryFlag === 2) return this.sourcesIn(group, name, queueIdsOf(config), { retryFlag, filter });

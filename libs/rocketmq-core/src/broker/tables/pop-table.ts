@@ -59,7 +59,12 @@ export class PopTable {
 
   /** A copy of all rows. */
   entries(): PopTableEntry[] {
-    return Array.from(this.all(), (row) => ({ ...row.position, ...row.saved() }));
+    return Array.from(this.all(), (row) => {
+      // Spelled out, because spreading is several times slower, and each save copies every row.
+      const { topic, group, queueId } = row.position;
+      const { cursor, leases, attemptId } = row.saved();
+      return { topic, group, queueId, cursor, leases, attemptId };
+    });
   }
 
   /** Takes the rows of the chosen groups from another table. @returns whether a row has changed */

@@ -62,14 +62,19 @@ class Writer {
   }
 
   text(value: string): void {
-    const bytes = Buffer.from(value);
-    this.number(bytes.length);
-    for (const byte of bytes) this.byte(byte);
+    const size = Buffer.byteLength(value);
+    this.number(size);
+    this.reserve(size);
+    this.end += this.buffer.write(value, this.end);
   }
 
   private byte(value: number): void {
-    if (this.end === this.buffer.length) this.buffer = Buffer.concat([this.buffer], 2 * this.end);
+    this.reserve(1);
     this.buffer[this.end++] = value;
+  }
+
+  private reserve(size: number): void {
+    if (this.end + size > this.buffer.length) this.buffer = Buffer.concat([this.buffer], 2 * (this.end + size));
   }
 }
 
