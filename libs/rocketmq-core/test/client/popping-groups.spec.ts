@@ -107,6 +107,19 @@ describe('the administration of groups that pop', () => {
     expect((await admin.groups.progress('slow', 'jobs')).map(({ queue }) => queue.brokerName)).toEqual(['a', 'b']);
   });
 
+  it('deletes the POP retry topic of a group with its offsets, and its route with the last broker', async () => {
+    await giveUpAll('gone');
+    const brokers = await admin.topics.brokersOf('jobs');
+    const kept = () => Promise.all(brokers.map(async (address) => (await admin.topics.config('%RETRY%gone_jobs', address)) !== undefined));
+    const isRouted = async () => (await admin.topics.route('%RETRY%gone_jobs')) !== undefined;
+    await admin.groups.delete('gone');
+    expect(await kept()).toEqual([true, true]);
+    await admin.groups.delete('gone', { cleanOffset: true, target: { address: brokers[0] ?? '' } });
+    expect([await kept(), await isRouted()]).toEqual([[false, true], true]);
+    await admin.groups.delete('gone', { cleanOffset: true });
+    expect([await kept(), await isRouted()]).toEqual([[false, false], false]);
+  });
+
   it('deletes the routes of POP retry topics with their topic, and keeps that of a group with such a name', async () => {
     await admin.groups.createOrUpdate({ groupName: 'slow_jobs' });
     await admin.topics.createOrUpdate({ topic: '%RETRY%slow_jobs', readQueueNums: 1, writeQueueNums: 1 });

@@ -6,6 +6,7 @@ import {
   decodeSubscriptionGroupConfig,
   decodeSubscriptionGroupWrapper,
   DeleteSubscriptiongroup,
+  DeleteTopicInBroker,
   encodeDataVersion,
   encodeSetMessageRequestModeRequestBody,
   encodeSubscriptionGroupConfig,
@@ -27,13 +28,14 @@ import {
   retryTopic,
   SetMessageRequestMode,
   SubscriptionGroupConfig,
+  topicOfPopRetry,
   UpdateAndCreateSubscriptiongroup,
   UpdateAndGetGroupForbidden,
 } from '../../protocol/index.js';
 import { ranged } from '../config/ranges.js';
 import { InvalidInput, isCallRefused, isNoPermission } from '../errors.js';
 import type { AdminCall, AdminCallLimits, AdminTarget } from './admin-call.js';
-import { unlessRefusedWith } from './cluster-result.js';
+import { unlessCallRefused, unlessRefusedWith } from './cluster-result.js';
 import { everyPage } from './pages.js';
 import { queueLags } from './queue-lags.js';
 import type { TopicAdmin } from './topics.js';
@@ -77,14 +79,21 @@ export class GroupAdmin {
     }
   }
 
-  /** Deletes a group. @param options `cleanOffset` also deletes its offsets @throws CallRefused, OperationFailed */
+  /**
+   * Deletes a group.
+   * @param options `cleanOffset` also deletes its offsets, and the POP retry topics that the user may delete
+   * @throws CallRefused, OperationFailed
+   */
   async delete(
     group: string,
     options: { readonly cleanOffset?: boolean; readonly target?: AdminTarget } & AdminCallLimits = {},
   ): Promise<void> {
     const { cleanOffset = false, target = 'all', ...limits } = options;
     for (const address of await this.call.masters(target, limits)) {
+      // Only the offsets name these topics. Without them, a new group of this name would get all old retries again.
+      const retryTopics = cleanOffset ? await this.popRetryTopicsAt(address, group, limits).catch(unlessCallRefused) : [];
       await this.call.broker(address, DeleteSubscriptiongroup, { groupName: group, cleanOffset, removeOffset: cleanOffset }, limits);
+      for (const topic of retryTopics ?? []) await this.deleteTopicAt(address, topic, limits).catch(unlessCallRefused);
     }
   }
 
@@ -270,6 +279,27 @@ export class GroupAdmin {
         : (await Promise.all(topics.map((topic) => this.topics.brokersOf(topic, limits)))).flat();
     const others = [...new Set(candidates)].filter((address) => !known.includes(address));
     return [...rows, ...(await this.rowsIn(others, header, limits))];
+  }
+
+  /** Leaves out a name that another group uses too: `%RETRY%a_b` may also be the retry topic of a group `a_b`. */
+  private async popRetryTopicsAt(address: string, group: string, limits: AdminCallLimits): Promise<string[]> {
+    const { call, topics } = this;
+    const name = call.nameInCluster(group);
+    const rows = await this.rowsAt(address, { consumerGroup: group }, limits);
+    const own: string[] = [];
+    for (const topic of new Set(rows.map(({ queue }) => call.nameInCluster(queue.topic)))) {
+      if (topicOfPopRetry(name, topic) === undefined) continue;
+      if ((await topics.groupsAt(topic, address, limits)).every((user) => call.nameInCluster(user) === name)) own.push(topic);
+    }
+    return own;
+  }
+
+  /** The route goes with the last broker that has the topic. */
+  private async deleteTopicAt(address: string, topic: string, limits: AdminCallLimits): Promise<void> {
+    const others = (await this.topics.brokersOf(topic, limits)).filter((other) => other !== address);
+    const configs = await Promise.all(others.map((other) => this.topics.config(topic, other, limits)));
+    if (configs.every((config) => config === undefined)) await this.topics.delete(topic, { address }, limits);
+    else await this.call.broker(address, DeleteTopicInBroker, { topic }, limits);
   }
 
   private ownName(name: string): string {
