@@ -4,7 +4,7 @@ import { LazyModuleLoader } from '@nestjs/core';
 import { eventually } from 'rocketmq-core/testing';
 import { RocketMQHealthIndicator, type RocketMQHealthOptions } from '../src/health/index.js';
 import { rawCodec, RocketMQConnection, RocketMQListener, RocketMQListenerRegistry } from '../src/index.js';
-import { Arrivals, Cluster } from './listening.js';
+import { Arrivals, Cluster, signal } from './listening.js';
 
 const raw = { codec: rawCodec, consumeFrom: 'first' } as const;
 
@@ -33,14 +33,29 @@ describe('the health of an application with a listener in trouble', () => {
     await cluster.stop();
   });
 
-  it('is degraded with cause and remedy until the group of the listener exists', async () => {
+  it.each(['queue', 'message'] as const)(
+    'is degraded with cause and remedy until the group of the listener exists (loadBalancing: %s)',
+    async (loadBalancing) => {
+      app = await cluster.application([]);
+      await Promise.all([listen('billing', { loadBalancing }), listen('forgotten', { loadBalancing })]);
+      const cause = { queue: 'the group forgotten does not exist .*', message: '.* group \\[forgotten] does not exist\\.' }[loadBalancing];
+      const error = expect.stringMatching(`^forgotten cannot receive: ${cause} Remedy: .*updateSubGroup[^;]*$`);
+      expect(await becomes('degraded')).toEqual({ status: 'degraded', error });
+      expect(registry().get('billing')?.problem).toBeUndefined();
+      await createGroup('forgotten');
+      await becomes('up');
+    },
+  );
+
+  it('counts the messages in flight of a listener that shares messages against lagMax', async () => {
     app = await cluster.application([]);
-    await Promise.all([listen('billing'), listen('forgotten')]);
-    const error = expect.stringMatching(/^forgotten cannot receive: the group forgotten does not exist .* Remedy: .*updateSubGroup[^;]*$/);
-    expect(await becomes('degraded')).toEqual({ status: 'degraded', error });
-    expect(registry().get('billing')?.problem).toBeUndefined();
-    await createGroup('forgotten');
-    await becomes('up');
+    const [begun, end] = [new Arrivals<unknown>(), signal()];
+    await listen('billing', { loadBalancing: 'message', handler: (body: unknown) => (begun.add(body), end.fired) });
+    await cluster.send('orders', ['a', 'b']);
+    await begun.atLeast(2);
+    expect(await health({ lagMax: 1 })).toEqual({ status: 'degraded', lag: { billing: 2 } });
+    end.fire();
+    await eventually(async () => (await health({ lagMax: 0 })).status === 'up');
   });
 
   it('names a listener in a lazily loaded module', async () => {
