@@ -156,18 +156,20 @@ describe("listeners with loadBalancing: 'message'", () => {
     await eventually(() => calls.items.includes('later 1') && calls.items.includes('failed 2'));
   });
 
-  it('warns when a group that shares queues again has left retries behind', async () => {
-    const { app, template, registry } = await start(listener({}, () => Retry({ delayMs: 5000 })));
+  it('gets the retries that are left when its group shares queues again, and names them at the start', async () => {
+    const { app, template } = await start(listener({}, () => Retry({ delayMs: 60_000 })));
     await template.send('jobs', 'left');
     await testing.drain();
-    await registry.stop('render');
-    await testing.advance(6000);
-    await testing.waitFor('%RETRY%render_jobs');
+    await testing.advance(61_000);
+    await calls.atLeast(2);
+    await testing.drain();
     await app.close();
     const warned = new Arrivals<unknown>();
     jest.spyOn(Logger.prototype, 'warn').mockImplementation((text) => warned.add(text));
     await start(listener({ loadBalancing: 'queue' }));
     expect(await warned.atLeast(1)).toEqual([expect.stringMatching(/render has retries of jobs .*\(1\)/)]);
+    await testing.advance(61_000);
+    expect(await calls.atLeast(3)).toEqual(['left 1', 'left 2', 'left 3']);
   });
 
   it('names the listeners whose options do not fit', async () => {

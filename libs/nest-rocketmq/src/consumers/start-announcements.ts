@@ -38,14 +38,16 @@ export class StartAnnouncements {
     this.announced.clear();
   }
 
-  /** A group that shared messages before has their retries in topics that a consumer of queues does not read. */
+  /** A group that shared messages before has their retries in topics that a consumer of queues does not read. Our broker moves them. */
   private async warnAboutLeftRetries({ name, group, topics }: ListenerSettings): Promise<void> {
     const { groups } = this.connection.unwrap().admin();
     for (const topic of topics.filter((one) => !one.startsWith('%'))) {
       const count = await groups.retryLag(group, topic);
       if (count === 0) continue;
       const left = `the group ${group} has retries of ${topic} from when it shared messages (${count})`;
-      new Logger(name).warn(`${left}. Only a listener with loadBalancing: 'message' gets them: run one until they are consumed`);
+      new Logger(name).warn(
+        `${left}. Apache's brokers do not pass them on: there, run a listener with loadBalancing: 'message' until they are consumed`,
+      );
     }
   }
 

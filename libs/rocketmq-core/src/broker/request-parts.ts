@@ -7,6 +7,7 @@ import { propertyStamper } from './sending/property-text.js';
 import { RetrySends } from './sending/retry-sends.js';
 import { sendTargetFinder } from './sending/send-target.js';
 import { savedOrRefused } from './tables/table-saver.js';
+import { withFloorsWithin } from './tables/offset-table.js';
 
 /** The properties that the broker adds to every message, and the fields that it adds to the answer to a send. */
 function sendMarks(config: BrokerConfig, { clock, random }: Runtime): Pick<RequestParts, 'stamp' | 'sendExt'> {
@@ -91,7 +92,7 @@ export function requestPartsOf(parts: Parts): RequestParts {
     runtimeInfo: () => parts.runtimeInfo(),
     firstMessageInMemory: (topic, queueId) => parts.firstMessageInMemory(topic, queueId),
     groupsSaved: () => savedOrRefused(groupSaver),
-    offsetSnapshot: () => tables.offsetSnapshot(),
+    offsetSnapshot: () => withFloorsWithin(tables.offsetSnapshot(), parts.role.slaveLogEnd?.()),
     modesSaved: () => savedOrRefused(tables.modeSaver),
     offsetsSaved: () => {
       offsetSaver.saveSoon();

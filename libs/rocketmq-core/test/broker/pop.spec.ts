@@ -19,8 +19,10 @@ import {
   UpdateAndCreateSubscriptiongroup,
   UpdateConsumerOffset,
 } from '../../src/protocol/index.js';
+import { eventually } from '../../testing/eventually.js';
 import { BrokerFixture, subscriptionTo } from './broker-fixture.js';
 import { LONG_MS, PopClient, type PoppedMessage } from './pop-client.js';
+import { itFinds } from './pop-faults.js';
 
 type Three = [PoppedMessage, PoppedMessage, PoppedMessage];
 
@@ -142,23 +144,27 @@ describe('POP', () => {
     expect([after.text, await consumer.progress()]).toEqual(['a', { floor: 0, cursor: 1 }]);
   });
 
-  it('keeps its progress and its leases when a slower member that pulls commits', async () => {
-    await start();
-    await consumer.send(['a', 'b', 'c', 'd']);
-    const puller = fixture.client('puller');
-    await puller.subscribe('G');
-    const progressAfter = async (commitOffset: number) => {
-      await puller.call(UpdateConsumerOffset, { ...consumer.names, queueId: 0, commitOffset });
-      return consumer.progress();
-    };
-    const [a, b, c] = (await consumer.pop({ maxMsgNums: 3 })) as Three;
-    await consumer.ack(a);
-    for (const offset of [0, 1, 2]) expect(await progressAfter(offset)).toEqual({ floor: 1, cursor: 3 });
-    expect((await consumer.change(b, LONG_MS)).code).toBe(0);
-    await batchAck([b, c]);
-    expect(await progressAfter(2)).toEqual({ floor: 3, cursor: 3 });
-    expect(await progressAfter(4)).toEqual({ floor: 4, cursor: 4 });
-  });
+  itFinds('a commit from elsewhere keeps cursor and leases')(
+    'keeps its progress and its leases when a slower member that pulls commits',
+    async () => {
+      await start();
+      await consumer.send(['a', 'b', 'c', 'd']);
+      const puller = fixture.client('puller');
+      await puller.subscribe('G');
+      const progressAfter = async (commitOffset: number) => {
+        await puller.call(UpdateConsumerOffset, { ...consumer.names, queueId: 0, commitOffset });
+        return consumer.progress();
+      };
+      const [a, b, c] = (await consumer.pop({ maxMsgNums: 3 })) as Three;
+      await consumer.ack(a);
+      for (const offset of [0, 1, 2]) expect(await progressAfter(offset)).toEqual({ floor: 1, cursor: 3 });
+      expect((await consumer.change(b, LONG_MS)).code).toBe(0);
+      await batchAck([b, c]);
+      expect(await progressAfter(2)).toEqual({ floor: 3, cursor: 3 });
+      expect(await progressAfter(4)).toEqual({ floor: 4, cursor: 4 });
+      expect(await consumer.texts()).toEqual([]);
+    },
+  );
 
   it('begins at the start of a queue when the offset of the group is beyond its end', async () => {
     await start();
@@ -234,7 +240,7 @@ describe('a held POP', () => {
     expect(await held).toEqual(['c']);
   });
 
-  it('gets one message at a time when the broker has twice its limit in flight', async () => {
+  itFinds('leases have no limit')('gets one message at a time when the broker has twice its limit in flight', async () => {
     await start({ popInflightMessageTotalMax: 2 });
     await consumer.send(['a', 'b', 'c', 'd']);
     await consumer.pop();
@@ -272,22 +278,25 @@ describe('a message that is not acknowledged', () => {
     expect([await consumer.pop({ pollTime: 500, maxReconsumeTimes: 0 }), await deadLetters()]).toEqual([[], ['b of T']]);
   });
 
-  it('is acknowledged by any handle of its delivery, and by none of an earlier one', async () => {
-    await start();
-    await consumer.send(['a']);
-    const first = await consumer.next();
-    await consumer.change(first, 0, true);
-    const second = await consumer.next();
-    expect([second.topic, second.failures, second.popTime > first.popTime]).toEqual(['T', 0, true]);
-    expect([await consumer.ack(first), (await consumer.change(first, 0)).code]).toEqual([0, ResponseCode.NO_MESSAGE]);
-    expect(await consumer.progress()).toEqual({ floor: 0, cursor: 1 });
-    await consumer.change(second, 2 * LONG_MS);
-    await consumer.ack(second);
-    expect([await consumer.progress(), (await consumer.change(second, 0)).code]).toEqual([
-      { floor: 1, cursor: 1 },
-      ResponseCode.NO_MESSAGE,
-    ]);
-  });
+  itFinds('an acknowledgement counts whatever its popTime')(
+    'is acknowledged by any handle of its delivery, and by none of an earlier one',
+    async () => {
+      await start();
+      await consumer.send(['a']);
+      const first = await consumer.next();
+      await consumer.change(first, 0, true);
+      const second = await consumer.next();
+      expect([second.topic, second.failures, second.popTime > first.popTime]).toEqual(['T', 0, true]);
+      expect([await consumer.ack(first), (await consumer.change(first, 0)).code]).toEqual([0, ResponseCode.NO_MESSAGE]);
+      expect(await consumer.progress()).toEqual({ floor: 0, cursor: 1 });
+      await consumer.change(second, 2 * LONG_MS);
+      await consumer.ack(second);
+      expect([await consumer.progress(), (await consumer.change(second, 0)).code]).toEqual([
+        { floor: 1, cursor: 1 },
+        ResponseCode.NO_MESSAGE,
+      ]);
+    },
+  );
 
   it('stays invisible for the time that its consumer asks for', async () => {
     await start();
@@ -327,6 +336,25 @@ describe('a message that is not acknowledged', () => {
     await consumer.change(await consumer.next(), 0);
     const { text, failures, properties } = await consumer.next();
     expect([text, failures, properties.has('ORIGIN_GROUP')]).toEqual(['a', 1, false]);
+  });
+
+  it('moves to the retry topic of its group, with its count and after its pause, when the group pulls again', async () => {
+    await start();
+    const { client } = consumer;
+    await client.subscribe('G', subscriptionTo('T'), subscriptionTo('%RETRY%G'));
+    await consumer.send(['pausing', 'waiting']);
+    const [pausing, waiting] = (await consumer.pop()) as Three;
+    await consumer.change(pausing, 0);
+    await consumer.next({ invisibleTime: 3000 });
+    await consumer.change(waiting, 0);
+    await eventually(async () => (await consumer.progress())?.floor === 2);
+    await client.call(UpdateConsumerOffset, { ...consumer.names, queueId: 0, commitOffset: 2 });
+    await eventually(async () => (await consumer.progress('%RETRY%G_T'))?.floor === 3);
+    const pulled = decodeRecords((await client.pull('%RETRY%G', 0)).body ?? Buffer.alloc(0));
+    expect(pulled.map(({ body, reconsumeTimes, properties }) => [body.toString(), reconsumeTimes, properties.get('RETRY_TOPIC')])).toEqual([
+      ['waiting', 1, 'T'],
+      ['pausing', 2, 'T'],
+    ]);
   });
 
   it('can be made a dead letter by its consumer', async () => {

@@ -2,6 +2,7 @@ import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import * as protocol from '../../src/protocol/index.js';
 import { route } from '../../src/remoting/index.js';
+import { PLAIN_POP } from '../../testing/popped.js';
 import { heartbeatOf } from '../broker/broker-fixture.js';
 import { ClassicSet, settled, type Member } from './classic-set.js';
 
@@ -88,6 +89,34 @@ describe('retention of messages that the broker owes', () => {
     for (const member of [master, slave]) {
       await delivers(member, 'a');
       await deletesFirstFile(member);
+    }
+  });
+
+  it('keeps the file of a popped message while it is invisible', async () => {
+    await send('a', {});
+    await master.caller.call(protocol.PopMessage, { ...PLAIN_POP, consumerGroup: 'G', topic: 'T', invisibleTime: 2000 });
+    await fill();
+    await keeps(master);
+    await deletesFirstFile(master);
+    expect(await master.bodies('%RETRY%G_T')).toEqual(['a']);
+  });
+
+  it("keeps the file of a message that one of Apache's checkpoints names, on master and slave, until its retry is stored", async () => {
+    const slave = await set.addSlave(master);
+    await send('a', {});
+    await fill();
+    const checkpoint = JSON.stringify({ c: 'G', t: 'T', q: 0, so: 0, n: 1, pt: set.clock.now(), it: HOUR_MS });
+    const properties = protocol.printProperties(new Map(Object.entries({ TAGS: 'ck', TIMER_DELAY_SEC: '3599' })));
+    expect((await master.caller.send('rmq_sys_REVIVE_LOG_C', checkpoint, { properties })).code).toBe(0);
+    await settled(() => expect(slave.replication?.maxOffset).toBe(master.replication?.maxOffset));
+    for (const member of [master, slave]) {
+      await keeps(member);
+      expect(logged(member, KEPT)).toEqual([expect.stringContaining('"kind":"message in flight","topic":"T","messageId":"id of a"')]);
+    }
+    set.clock.aheadMs = HOUR_MS;
+    for (const member of [master, slave]) {
+      await deletesFirstFile(member);
+      await settled(async () => expect(await member.bodies('%RETRY%G_T')).toEqual(['a']));
     }
   });
 

@@ -1,9 +1,10 @@
-import { cpSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { cpSync, existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import * as protocol from '../../src/protocol/index.js';
 import { NodeFileSystem } from '../../src/runtime/index.js';
 import { printStoreFile } from '../../src/store/index.js';
 import { PLAIN_POP, poppedIn, type Popped, type PopHeader } from '../../testing/popped.js';
+import { itFinds } from '../broker/pop-faults.js';
 import { ClassicSet, settled, type Member } from './classic-set.js';
 import { LogRelay } from './log-relay.js';
 
@@ -63,7 +64,7 @@ function backUpLog(member: Member): () => void {
 }
 
 describe('messages in flight at a single broker', () => {
-  it('stay invisible over a restart, and their handles get time to answer', async () => {
+  itFinds('rows are saved without their leases')('stay invisible over a restart, and their handles get time to answer', async () => {
     const master = await set.add('ASYNC_MASTER');
     const [a, c] = await withGap(master);
     await master.stop();
@@ -91,19 +92,54 @@ describe('messages in flight at a single broker', () => {
     expect(await restartWith((text) => text.replace(/\b0:0/, '0:1'))).toEqual(['b', 'c']);
   });
 
-  it('are cut to a log that has lost its end, in the file too, before other messages take their offsets', async () => {
+  itFinds('rows are not fitted to the log', 'fitted rows are not saved before the first append')(
+    'are cut to a log that has lost its end, in the file too, before other messages take their offsets',
+    async () => {
+      const master = await set.add('ASYNC_MASTER');
+      await send(master, 'first');
+      await master.stop();
+      const loseEnd = backUpLog(master);
+      await withGap(await master.runAs('ASYNC_MASTER'));
+      await master.stop();
+      loseEnd();
+      await master.runAs('ASYNC_MASTER');
+      const { popTable = Buffer.alloc(0) } = protocol.decodeConsumerOffsetSerializeWrapper(readFileSync(offsetFile(master)));
+      expect(protocol.decodePopTable(popTable)?.entries).toContainEqual(expect.objectContaining({ queueId: 0, cursor: 1 }));
+      await send(master, 'x', 'y', 'z');
+      expect(bodiesOf(await pop(master))).toEqual(['x', 'y', 'z']);
+    },
+  );
+
+  it('come again from a backup whose offsets have passed them, and whose log lacks their retry', async () => {
     const master = await set.add('ASYNC_MASTER');
-    await send(master, 'first');
+    const [a, c] = await withGap(master);
+    await fail(master, a);
+    await settled(async () => expect(await master.offset('T')).toBe(2));
     await master.stop();
     const loseEnd = backUpLog(master);
-    await withGap(await master.runAs('ASYNC_MASTER'));
+    await fail(await master.runAs('ASYNC_MASTER'), c);
+    await settled(async () => expect(await master.offset('T')).toBe(3));
     await master.stop();
     loseEnd();
     await master.runAs('ASYNC_MASTER');
-    const { popTable = Buffer.alloc(0) } = protocol.decodeConsumerOffsetSerializeWrapper(readFileSync(offsetFile(master)));
-    expect(protocol.decodePopTable(popTable)?.entries).toContainEqual(expect.objectContaining({ queueId: 0, cursor: 1 }));
-    await send(master, 'x', 'y', 'z');
-    expect(bodiesOf(await pop(master))).toEqual(['x', 'y', 'z']);
+    expect([await master.bodies(RETRY), bodiesOf(await pop(master))]).toEqual([['a'], ['a', 'c']]);
+  });
+
+  itFinds('only the newest handle counts')('are acknowledged by the handle from before a renewal', async () => {
+    const master = await set.add('ASYNC_MASTER');
+    const [a] = await withGap(master);
+    set.clock.aheadMs = 1000;
+    await master.caller.call(protocol.ChangeMessageInvisibletime, { ...a.receipt, invisibleTime: 60_000 });
+    await master.caller.call(protocol.AckMessage, a.receipt);
+    expect(await master.offset('T')).toBe(2);
+  });
+
+  itFinds('a new row is not saved before its first answer')('have a saved offset when their group begins at the end', async () => {
+    const master = await set.add('ASYNC_MASTER', { initPopOffsetByCheckMsgInMem: false });
+    await send(master, 'old', 'last');
+    expect(bodiesOf(await pop(master, { initMode: 1 }))).toEqual(['last']);
+    const saved = existsSync(offsetFile(master)) ? readFileSync(offsetFile(master)) : '{}';
+    expect(protocol.decodeConsumerOffsetSerializeWrapper(saved).offsetTable.get('T@G')?.get(0)).toBe(1);
   });
 
   it('end with their group, which goes on at its offset when it returns', async () => {
@@ -146,24 +182,27 @@ describe('messages in flight in a set', () => {
     expect(bodiesOf(await pop(slave, { pollTime: 5000 }))).toEqual(['c']);
   });
 
-  it('come again at a promoted slave that has their row but not their retry', async () => {
-    const master = await set.add('ASYNC_MASTER');
-    const slave = await set.addSlave(master, { haMasterAddress: await relay.to(master) });
-    const [a, c] = await withGap(master);
-    await settled(async () => expect(await rowAt(slave)).toEqual([3, [0, 2]]));
-    relay.stall();
-    await Promise.all([fail(master, a), fail(master, c)]);
-    await settled(async () => expect(await master.offset('T')).toBe(3));
-    // The offset of a group that pulls shows that the slave has read the table since.
-    await master.caller.send('Other', 'x');
-    await master.commit('Other', 1);
-    await settled(async () => expect(await slave.offset('Other')).toBe(1));
-    expect([await slave.offset('T'), await rowAt(slave)]).toEqual([0, [3, [0, 2]]]);
-    await master.stop();
-    await slave.runAs('ASYNC_MASTER');
-    await Promise.all([fail(slave, a), fail(slave, c)]);
-    await settled(async () => expect((await slave.bodies(RETRY)).sort()).toEqual(['a', 'c']));
-  });
+  itFinds('a slave applies rows that are ahead of its log')(
+    'come again at a promoted slave that has their row but not their retry',
+    async () => {
+      const master = await set.add('ASYNC_MASTER');
+      const slave = await set.addSlave(master, { haMasterAddress: await relay.to(master) });
+      const [a, c] = await withGap(master);
+      await settled(async () => expect(await rowAt(slave)).toEqual([3, [0, 2]]));
+      relay.stall();
+      await Promise.all([fail(master, a), fail(master, c)]);
+      await settled(async () => expect(await master.offset('T')).toBe(3));
+      // The offset of a group that pulls shows that the slave has read the table since.
+      await master.caller.send('Other', 'x');
+      await master.commit('Other', 1);
+      await settled(async () => expect(await slave.offset('Other')).toBe(1));
+      expect([await slave.offset('T'), await rowAt(slave)]).toEqual([0, [3, [0, 2]]]);
+      await master.stop();
+      await slave.runAs('ASYNC_MASTER');
+      await Promise.all([fail(slave, a), fail(slave, c)]);
+      await settled(async () => expect((await slave.bodies(RETRY)).sort()).toEqual(['a', 'c']));
+    },
+  );
 
   it('are not passed at a SYNC_MASTER before the slave has their retry, which a slave of another release would not check', async () => {
     const master = await set.add('SYNC_MASTER', { slaveTimeout: 1000 });
@@ -173,6 +212,22 @@ describe('messages in flight in a set', () => {
     await fail(master, a);
     await settled(() => expect(master.logs.join()).toContain('the store takes no copies'));
     expect(await master.offset('T')).toBe(0);
+  });
+
+  it('are not passed in the offsets that an ASYNC_MASTER shows to slaves of other releases, until the log has their retry', async () => {
+    const master = await set.add('ASYNC_MASTER');
+    await set.addSlave(master, { haMasterAddress: await relay.to(master) });
+    const shown = async () => {
+      const { body } = await master.caller.call(protocol.GetAllConsumerOffset, {});
+      return protocol.decodeConsumerOffsetSerializeWrapper(body).offsetTable.get('T@G')?.get(0);
+    };
+    const [a, c] = await withGap(master);
+    await fail(master, a);
+    await settled(async () => expect(await shown()).toBe(2));
+    relay.stall();
+    await fail(master, c);
+    await settled(async () => expect(await master.offset('T')).toBe(3));
+    expect(await shown()).toBe(2);
   });
 
   it('are not passed by a master that returns with a log that lacks their retry', async () => {
@@ -232,6 +287,24 @@ describe('messages that were in flight at Apache', () => {
     await record(slave, 'ack', { ao: 0 });
     await settled(async () => expect(await revivedOffset(slave)).toBe(6));
     expect(await slave.bodies(RETRY)).toHaveLength(2);
+  });
+
+  it('are not passed at a slave that lacks their checkpoint', async () => {
+    const master = await set.add('ASYNC_MASTER');
+    const slave = await set.addSlave(master, { haMasterAddress: await relay.to(master) });
+    await send(master, 'acknowledged', 'open');
+    await master.caller.send('Other', 'x');
+    await record(master, 'ack', { ao: 0 });
+    await settled(async () => expect(await revivedOffset(slave)).toBe(0));
+    await Promise.all([master.commit('T', 1), master.commit('Other', 1)]);
+    await settled(async () => expect([await slave.offset('T'), await slave.offset('Other')]).toEqual([1, 1]));
+    relay.stall();
+    await record(master, 'ck', { so: 1, n: 1 });
+    await master.commit('T', 2);
+    // An offset that goes back applies at once, and shows that the slave has read the table since.
+    await master.commit('Other', 0);
+    await settled(async () => expect(await slave.offset('Other')).toBe(0));
+    expect(await slave.offset('T')).toBe(1);
   });
 
   it('are read from the start of a revive queue whose end has gone back', async () => {

@@ -1,4 +1,4 @@
-import { parseDelayLevels, SCHEDULE_TOPIC, TIMER_TOPIC, type MessageExt } from '../../protocol/index.js';
+import { parseDelayLevels, PropertyName, SCHEDULE_TOPIC, TIMER_TOPIC, type MessageExt } from '../../protocol/index.js';
 import type { Clock, FileSystem, JsonFile, Logger, Random } from '../../runtime/index.js';
 import { encodeTimerCheckpoint, TimerFiles, type MessageStore, type TimerProgress } from '../../store/index.js';
 import type { BrokerConfig } from '../config/broker-config.js';
@@ -139,6 +139,12 @@ export class DelayedDelivery implements MessageHolder {
     for (const queueId of this.options.store.queueIdsOf(SCHEDULE_TOPIC))
       yield* scan.messagesFrom({ topic: SCHEDULE_TOPIC, queueId, queueOffset: this.levels.offsetOf(levelOfQueue(queueId)) ?? 0 });
     if (this.timer !== undefined) yield* this.timer.owed(scan);
+  }
+
+  /** The messages that the timer has yet to deliver to these topics. */
+  async *waitingFor(topics: readonly string[], scan: OwedScan): AsyncGenerator<MessageExt> {
+    for await (const message of this.timer?.owed(scan, topics) ?? [])
+      if (topics.includes(message.properties.get(PropertyName.REAL_TOPIC) ?? '')) yield message;
   }
 
   /** The timer has delivered the messages that were due before this time. Without a timer, nothing waits. */

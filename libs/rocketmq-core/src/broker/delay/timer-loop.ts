@@ -1,4 +1,4 @@
-import { TIMER_TOPIC, type MessageExt } from '../../protocol/index.js';
+import { javaHashCode, TIMER_TOPIC, type MessageExt } from '../../protocol/index.js';
 import { Loop, SerialQueue, type Clock, type Logger } from '../../runtime/index.js';
 import type { MessageStore, TimerFiles, TimerProgress, TimerStart } from '../../store/index.js';
 import type { StatsTable } from '../stats/stats-table.js';
@@ -92,15 +92,17 @@ export class TimerLoop {
     await this.enqueue.follow(master);
   }
 
-  /** Before the start, every message in the timer's queue counts. */
-  async *owed(scan: OwedScan): AsyncGenerator<MessageExt> {
+  /** Before the start, every message in the timer's queue counts. @param topics spares the reading of most messages for other topics */
+  async *owed(scan: OwedScan, topics?: readonly string[]): AsyncGenerator<MessageExt> {
     const { files, store } = this.options;
+    const hashes = topics?.map(javaHashCode);
     // The queue comes first, because its messages move into the wheel meanwhile.
     yield* scan.messagesFrom({ topic: TIMER_TOPIC, queueId: 0, queueOffset: this.enqueue.queueOffset });
     for await (const units of files.waitingUnits(this.dequeue.readTimeMs, store.minPhysicalOffset)) {
       scan.assertActive();
       for (const unit of units) {
         if (unit.physicalOffset >= scan.physicalEnd) return;
+        if (hashes?.includes(unit.topicHash) === false) continue;
         const message = messageOfUnit(unit, (await store.findRecords([unit]))[0]);
         if (message !== undefined) yield message;
       }

@@ -34,9 +34,14 @@ const BATCH_SIZE_MAX = 4 * 1024 * 1024;
 /** Each new lease starts a run by itself. */
 const IDLE_PERIOD_MS = 60_000;
 
+interface Copy {
+  readonly lease: Lease;
+  readonly physicalOffset: number;
+}
+
 interface Batch {
   size: number;
-  readonly appends: Promise<Lease | undefined>[];
+  readonly appends: Promise<Copy | undefined>[];
 }
 
 /** Copies the messages of leases that have expired or were given up. */
@@ -86,20 +91,23 @@ export class CopyLoop {
         for (const run of runsOf(some)) await this.copyRun(run, batch);
         if (batch.appends.length >= BATCH_MESSAGES_MAX || batch.size >= BATCH_SIZE_MAX) break;
       }
-      const written = (await Promise.all(batch.appends)).filter((lease) => lease !== undefined);
+      const written = (await Promise.all(batch.appends)).filter((copy) => copy !== undefined);
       if (written.length > 0) this.flushed = Promise.all([this.flushed, this.endWhenFlushed(written)]).then(() => undefined);
     }
   }
 
   /** Consumers get a copy at once, but the floor may pass its original only when a power cut cannot take it. */
-  private async endWhenFlushed(leases: readonly Lease[]): Promise<void> {
+  private async endWhenFlushed(copies: readonly Copy[]): Promise<void> {
     try {
       await this.options.store.flush();
     } catch {
       // The store has failed for good and reports it. The leases stay, so the next start copies the messages again.
       return;
     }
-    for (const lease of leases) this.report(lease, 'copied');
+    for (const { lease, physicalOffset } of copies) {
+      lease.row.noteCopy({ queueOffset: lease.queueOffset, physicalOffset });
+      this.report(lease, 'copied');
+    }
   }
 
   private async copyRun(run: LeaseRun, batch: Batch): Promise<void> {
@@ -130,8 +138,8 @@ export class CopyLoop {
   private copy(lease: Lease, message: MessageExt, batch: Batch): void {
     const { copies, unsaved } = this.options;
     const { position } = lease.row;
-    const { isGivenUp: isDeadLetter } = lease;
-    const targetTopic = copies.targetOf(position, isDeadLetter);
+    const { copyKind: kind } = lease;
+    const targetTopic = copies.targetOf(position, kind);
     const saved = unsaved.pendingOf(targetTopic);
     // The copies of other groups do not wait for a new topic.
     if (saved !== undefined)
@@ -142,13 +150,15 @@ export class CopyLoop {
     const failure = {
       group: position.group,
       targetTopic,
-      isDeadLetter,
-      count: lease.count + (isDeadLetter ? 0 : 1),
+      kind,
+      count: lease.count + (kind === 'retry' ? 1 : 0),
       popTime: lease.sinceMs,
     };
     batch.size += message.body.length;
     batch.appends.push(
-      copies.append(message, failure).then((outcome) => (isAccepted(outcome) ? lease : void this.report(lease, 'refused'))),
+      copies
+        .append(message, failure)
+        .then((outcome) => (isAccepted(outcome) ? { lease, physicalOffset: outcome.physicalOffset } : void this.report(lease, 'refused'))),
     );
   }
 

@@ -99,6 +99,14 @@ export class LeaseKeeper implements RowWatcher {
     this.copying.add(lease);
   }
 
+  /** Moves a retry that was just popped to the retry topic that the group pulls. */
+  handOver(receipt: Receipt): void {
+    const lease = this.options.offsets.popRows.find(receipt)?.find(receipt.queueOffset, receipt.popTime);
+    if (lease === undefined) return;
+    lease.row.handOver(lease);
+    this.expire(lease);
+  }
+
   /** Ends the lease of a message that can no longer be read. */
   abandon(lease: Lease): void {
     const fields = { ...lease.row.position, queueOffset: lease.queueOffset };

@@ -2,6 +2,7 @@ import { Loop } from '../../runtime/index.js';
 import type { PopFigures } from '../stats/metrics.js';
 import type { StatsTable } from '../stats/stats-table.js';
 import type { QueuePosition } from '../tables/queue-position.js';
+import { HandoverLoop, type HandoverLoopOptions } from './handover-loop.js';
 import type { Attempted, HeldPops } from './held-pops.js';
 import { LeaseKeeper, type LeaseKeeperOptions } from './lease-keeper.js';
 import { PopAdmission, type Admitted, type PopAdmissionOptions } from './pop-admission.js';
@@ -15,6 +16,7 @@ import { RetryCopies, type RetryCopiesOptions } from './retry-copies.js';
 export type PopServiceOptions = PopAdmissionOptions &
   PopSourcesOptions &
   RetryCopiesOptions &
+  Pick<HandoverLoopOptions, 'consumers'> &
   Omit<ResentLettersOptions, 'copies'> &
   Omit<LeaseKeeperOptions, 'copies' | 'wake'> &
   Omit<PopAttemptParts, 'leases'> & { readonly held: HeldPops; readonly stats: Pick<StatsTable, 'countGet'> };
@@ -36,6 +38,7 @@ export class PopService {
   private readonly leases: LeaseKeeper;
   private readonly attemptParts: PopAttemptParts;
   private readonly rechecking: Loop;
+  private readonly handover: HandoverLoop;
   private hasConsumers = false;
 
   constructor(private readonly options: PopServiceOptions) {
@@ -46,16 +49,18 @@ export class PopService {
     this.sources = new PopSources(options);
     this.leases = new LeaseKeeper({ ...options, copies: this.copies, wake: (position) => held.wake(position) });
     this.attemptParts = { config, store, clock, leases: this.leases };
+    this.handover = new HandoverLoop({ ...options, admission: this.admission, sources: this.sources, leases: this.leases });
     this.rechecking = new Loop({ name: 'check of held POPs', clock, logger, periodMs: RECHECK_PERIOD_MS, run: () => held.recheck() });
   }
 
   start(): void {
     this.leases.start();
     this.rechecking.start();
+    this.handover.start();
   }
 
   async stop(): Promise<void> {
-    await this.rechecking.stop();
+    await Promise.all([this.rechecking.stop(), this.handover.stop()]);
     await this.leases.stop();
   }
 

@@ -97,6 +97,13 @@ export class PopSources {
       if (topics.find(topic) !== undefined) consumers.notePulled(groupName, { ...subscription, topic }, nowMs);
   }
 
+  /** Only the queues of the retry topics. Those with waiting messages get their rows. */
+  openedRetries(admitted: Admitted): Source[] {
+    const retries = () => [...this.retriesOf(admitted, 1), ...this.retriesOf(admitted, 2)];
+    for (const source of retries()) if (!this.isOpen(source) && this.restCountOf([source]) > 0) this.open(source);
+    return retries();
+  }
+
   /** Whether a POP certainly finds nothing. Most attempts of consumers that keep up end here, so it builds no sources. */
   isDrained({ group, topic, queueId, isOrdered }: Selection, admitted: Admitted): boolean {
     const { offsets, store, topics } = this.options;

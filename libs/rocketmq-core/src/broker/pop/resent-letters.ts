@@ -49,7 +49,7 @@ export class ResentLetters {
         ResponseCode.MESSAGE_ILLEGAL,
         `group ${group} consumes in order and accepts no retries: resend to the topic`,
       );
-    const topic = topics.find(copies.targetOf({ group, topic: popped, queueId: 0 }, false));
+    const topic = topics.find(copies.targetOf({ group, topic: popped, queueId: 0 }, 'retry'));
     return topic && { topic, queueId: 0, propertyText: printProperties(properties.set(PropertyName.ORIGIN_GROUP, group)) };
   }
 

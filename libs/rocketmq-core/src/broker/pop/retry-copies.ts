@@ -1,4 +1,4 @@
-import { offsetMessageId, popRetryTopic, PropertyName, topicOfPopRetry, type MessageExt } from '../../protocol/index.js';
+import { offsetMessageId, popRetryTopic, PropertyName, retryTopic, topicOfPopRetry, type MessageExt } from '../../protocol/index.js';
 import type { AppendOutcome, MessageStore } from '../../store/index.js';
 import type { BrokerConfig } from '../config/broker-config.js';
 import { isAccepted } from '../sending/append-reply.js';
@@ -9,6 +9,7 @@ import type { RedeliveryTopics } from '../sending/redelivery-topics.js';
 import type { StatsTable } from '../stats/stats-table.js';
 import type { GroupTable } from '../tables/group-table.js';
 import type { OffsetTable } from '../tables/offset-table.js';
+import type { CopyKind } from '../tables/pop-row.js';
 import type { QueuePosition } from '../tables/queue-position.js';
 import type { TopicTable } from '../tables/topic-table.js';
 
@@ -28,7 +29,7 @@ export interface Failure {
   readonly group: string;
   /** Where the copy goes. */
   readonly targetTopic: string;
-  readonly isDeadLetter: boolean;
+  readonly kind: CopyKind;
   /** Failed deliveries that the record does not count yet. */
   readonly count: number;
   readonly popTime: number;
@@ -49,14 +50,15 @@ export class RetryCopies {
   constructor(private readonly options: RetryCopiesOptions) {}
 
   /** Creates the topic for the copies from a queue when it is missing. The caller waits until it is saved. */
-  targetOf(position: QueuePosition, isDeadLetter: boolean): string {
-    const { config, topics, groups, offsets, redeliveryTopics } = this.options;
+  targetOf(position: QueuePosition, kind: CopyKind): string {
+    const { config, groups, offsets, redeliveryTopics } = this.options;
     const { group } = position;
-    if (isDeadLetter) return redeliveryTopics.deadLetterQueue(group).topic.topicName;
+    if (kind === 'dead letter') return redeliveryTopics.deadLetterQueue(group).topic.topicName;
+    if (kind === 'pulled retry') return this.ensure(retryTopic(group));
     const popped = poppedTopicOf(position);
     // Version 1 by default, because Apache reads no other by default.
     const topic = popRetryTopic(group, popped, config.enableRetryTopicV2 || hasRivalGroup(groups, group, popped) ? 2 : 1);
-    if (topics.find(topic) === undefined) topics.ensure({ topic, queues: 1, topicSysFlag: 0 }, false);
+    this.ensure(topic);
     // The offset makes the copies count in the lag, also while no consumer runs.
     if (offsets.ofTopic(group, topic) === undefined) offsets.commit({ group, topic, queueId: 0 }, 0);
     return topic;
@@ -65,7 +67,8 @@ export class RetryCopies {
   /** Resolves when the copy is written and, in a set whose sends wait for slaves, confirmed. It may not be flushed yet. Never rejects. */
   async append(message: MessageExt, failure: Failure): Promise<AppendOutcome> {
     const { store, writer, stats } = this.options;
-    const { group, targetTopic, isDeadLetter, count } = failure;
+    const { group, targetTopic, kind, count } = failure;
+    const isDeadLetter = kind === 'dead letter';
     const popped = poppedTopicOf({ group, topic: message.topic });
     // Slaves of Apache and of release 0.2.0 take an offset whether or not they have the copy. An elected master waits by itself.
     const waitForStore = store.role === 'sync-master';
@@ -78,10 +81,17 @@ export class RetryCopies {
     if (outcome.kind === 'message-illegal') outcome = await appendWith(withoutOwner(message.properties));
     if (!isAccepted(outcome)) return outcome;
     if (waitForStore && outcome.kind !== 'ok') return { kind: 'not-writable', reason: `the copy is not confirmed: ${outcome.kind}` };
+    if (kind === 'pulled retry') return outcome;
     stats.countSendBack(group, popped);
     if (isDeadLetter) stats.countDeadLetter(group, popped);
     else this.retryCount += 1;
     return outcome;
+  }
+
+  private ensure(topic: string): string {
+    const { topics } = this.options;
+    if (topics.find(topic) === undefined) topics.ensure({ topic, queues: 1, topicSysFlag: 0 }, false);
+    return topic;
   }
 }
 

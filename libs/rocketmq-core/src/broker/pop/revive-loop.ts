@@ -41,6 +41,10 @@ interface Reading {
 const PERIOD_MS = 1000;
 const READ_MAX = 256;
 
+/** The name ends with that of the cluster, which may have been another one at Apache. */
+export const reviveTopicsOf = (topics: SavedTables['topics']): string[] =>
+  [...topics.all()].map(({ topicName }) => topicName).filter((topic) => topic.startsWith(REVIVE_TOPIC_PREFIX));
+
 /**
  * Takes over the messages that were in flight at Apache. Apache commits an offset when it hands messages out, and remembers them only by
  * checkpoints, which its timer delivers to the revive topic. This broker writes none itself. As Java: PopReviveService.
@@ -67,8 +71,7 @@ export class ReviveLoop {
           'run mqadmin exportPopRecord at Apache on this store, and then remove the folder',
         { folder: `${root}/kvStore` },
       );
-    // The name ends with that of the cluster, which may have been another one at Apache.
-    this.topics = [...tables.topics.all()].map(({ topicName }) => topicName).filter((topic) => topic.startsWith(REVIVE_TOPIC_PREFIX));
+    this.topics = reviveTopicsOf(tables.topics);
     this.loop.start();
   }
 
@@ -148,9 +151,9 @@ export class ReviveLoop {
   private async retry(message: MessageExt, checkpoint: ReviveCheckpoint): Promise<boolean> {
     const { copies, unsaved } = this.options;
     const { group, popTime, isSuspended } = checkpoint;
-    const targetTopic = copies.targetOf(checkpoint, false);
+    const targetTopic = copies.targetOf(checkpoint, 'retry');
     await unsaved.pendingOf(targetTopic);
-    return isAccepted(await copies.append(message, { group, targetTopic, isDeadLetter: false, count: isSuspended ? 0 : 1, popTime }));
+    return isAccepted(await copies.append(message, { group, targetTopic, kind: 'retry', count: isSuspended ? 0 : 1, popTime }));
   }
 
   /** @returns undefined when the topic, the group or the message is gone */

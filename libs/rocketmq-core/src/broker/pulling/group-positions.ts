@@ -3,13 +3,14 @@ import type { Peer } from '../../remoting/index.js';
 import type { Logger } from '../../runtime/index.js';
 import type { MessageStore } from '../../store/index.js';
 import type { ConsumerTable } from '../clients/consumer-table.js';
+import { rowWithin } from '../tables/copy-marks.js';
 import { inheritedRow } from '../tables/inherited-row.js';
 import { positionsOf, type OffsetTable, type QueuePosition } from '../tables/offset-table.js';
 import { positionInQueue } from '../tables/position-in-queue.js';
 import { positionKey as keyOf } from '../tables/queue-position.js';
 
 export interface GroupPositionsOptions {
-  readonly store: Pick<MessageStore, 'minQueueOffset' | 'maxQueueOffset' | 'nextQueueOffset' | 'deletedBefore'>;
+  readonly store: Pick<MessageStore, 'minQueueOffset' | 'maxQueueOffset' | 'nextQueueOffset' | 'deletedBefore' | 'maxPhysicalOffset'>;
   readonly offsets: OffsetTable;
   readonly consumers: Pick<ConsumerTable, 'find'>;
   /** Whether consumers are taken to have read from a slave what this broker has not sent them. */
@@ -44,6 +45,7 @@ export class GroupPositions {
    */
   takeOver(nowMs: number): boolean {
     const { store, offsets, logger } = this.options;
+    const hasRewound = this.rewindToLostCopies();
     let count = 0;
     this.isMaster = true;
     for (const [position, offset] of positionsOf(offsets.snapshot())) {
@@ -57,6 +59,21 @@ export class GroupPositions {
       else if (offset > end) offsets.commit(position, end);
     }
     if (count > 0) logger.log('warn', 'offsets of groups were beyond the ends of their queues, and are set to these ends', { count });
+    return count > 0 || hasRewound;
+  }
+
+  /** The offsets of a backup may be newer than its log. @returns whether a row has changed */
+  private rewindToLostCopies(): boolean {
+    const { store, offsets, logger } = this.options;
+    let count = 0;
+    for (const row of [...offsets.popRows.all()]) {
+      const saved = row.saved();
+      const fitted = rowWithin(saved, store.maxPhysicalOffset);
+      if (fitted === saved) continue;
+      offsets.popRows.put(row.position, fitted);
+      count += 1;
+    }
+    if (count > 0) logger.log('warn', 'the log lacks retries or dead letters: their groups go back in these queues', { count });
     return count > 0;
   }
 

@@ -30,6 +30,7 @@ function setUp(peer = {}) {
     minQueueOffset: () => 0,
     maxQueueOffset: () => 100,
     nextQueueOffset: () => 100,
+    maxPhysicalOffset: 0,
     deletedBefore: () => undefined,
   };
   const handler = pullMessage({

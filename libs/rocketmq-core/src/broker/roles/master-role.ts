@@ -22,6 +22,7 @@ export class MasterRole implements Role {
   private lastWrites: Timer | undefined;
   private announcing: Promise<void> | undefined;
   private savingRole: Promise<void> | undefined;
+  private lastSlaveEnd = 0;
   private readonly roleFile: RoleFile;
   private readonly stopping = new AbortController();
 
@@ -87,6 +88,14 @@ export class MasterRole implements Role {
     const { haConnectionInfo } = this.runtimeInfo();
     const slaves = haConnectionInfo.map(({ addr = '', diff, inSync }) => ({ address: addr, lagBytes: diff, isInSync: inSync }));
     return { role: 'master', lagBytes: Math.max(0, ...slaves.map(({ lagBytes }) => lagBytes)), slaves };
+  }
+
+  slaveLogEnd(): number | undefined {
+    if (!this.isInSet || this.awaitsSlaves || this.parts.assignment !== undefined) return undefined;
+    const ends = this.runtimeInfo().haConnectionInfo.map(({ slaveAckOffset }) => slaveAckOffset);
+    // A slave goes on copying the tables while its connection for the log is down.
+    if (ends.length > 0) this.lastSlaveEnd = Math.min(...ends);
+    return this.lastSlaveEnd;
   }
 
   runtimeInfo(): HARuntimeInfo {

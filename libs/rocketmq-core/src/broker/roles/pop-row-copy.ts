@@ -1,4 +1,4 @@
-import { floorOf, type PopTableContent, type PopTableEntry } from '../../protocol/index.js';
+import { floorOf, REVIVE_GROUP, type PopTableContent, type PopTableEntry } from '../../protocol/index.js';
 import type { MessageStore } from '../../store/index.js';
 import type { OffsetSnapshot, OffsetTable } from '../tables/offset-table.js';
 import { keyOf, positionKey } from '../tables/queue-position.js';
@@ -6,6 +6,22 @@ import { keyOf, positionKey } from '../tables/queue-position.js';
 /** Whether `later` can have grown out of `earlier`. After a reset or a deletion it has not. */
 const isContinuation = (earlier: PopTableEntry, later: PopTableEntry): boolean =>
   floorOf(earlier) <= floorOf(later) && earlier.cursor <= later.cursor;
+
+/**
+ * Whether the table may be that of an Apache master at which groups pop. It commits an offset when it hands messages out, so the offset must not
+ * reach a slave before their checkpoint does. The table does not show which groups pop.
+ */
+export const hasCheckpoints = ({ pop, offsets }: OffsetSnapshot): boolean =>
+  pop === undefined && [...offsets.keys()].some((key) => key.endsWith(keyOf('', REVIVE_GROUP)));
+
+/** @returns the newest offsets, each no higher than in one of the safe tables, and 0 when they lack it */
+export function limitedTo(newest: OffsetSnapshot, safe: readonly OffsetSnapshot[]): OffsetSnapshot {
+  const limitOf = (key: string, queueId: number) => Math.max(...safe.map(({ offsets }) => offsets.get(key)?.get(queueId) ?? 0));
+  const offsets = new Map<string, Map<number, number>>();
+  for (const [key, queues] of newest.offsets)
+    offsets.set(key, new Map(Array.from(queues, ([queueId, offset]) => [queueId, Math.min(offset, limitOf(key, queueId))])));
+  return { ...newest, offsets };
+}
 
 /**
  * Decides which rows of groups that pop a slave may take from its master.

@@ -13,8 +13,8 @@ import type { DelayProgress } from '../delay/delayed-delivery.js';
 import { parseLevels } from '../delay/level-table.js';
 import { timerCounts } from '../tables/count-loop.js';
 import type { OffsetSnapshot } from '../tables/offset-table.js';
-import { parseOffsets } from '../tables/table-files.js';
-import { PopRowCopy } from './pop-row-copy.js';
+import { parseReplicaOffsets } from '../tables/table-files.js';
+import { hasCheckpoints, limitedTo, PopRowCopy } from './pop-row-copy.js';
 import type { Call } from './replica-calls.js';
 import type { RoleParts } from './role-parts.js';
 
@@ -22,6 +22,7 @@ interface Progress extends DelayProgress {
   readonly offsets: OffsetSnapshot;
   /** End of the master's log, read after everything else. */
   readonly logEnd: number;
+  readonly outdatings: number;
 }
 
 /** The offsets have no usable version and come as a whole. For each multiple of this size, one round is left out. */
@@ -59,9 +60,10 @@ export class ProgressCopy {
   async copy(): Promise<void> {
     const offsets = await this.copyOffsets();
     if (this.waiting !== undefined) return;
+    const { outdatings } = this;
     const levels = parseLevels((await this.call(GetAllDelayOffset, {})).body);
     const timer = await this.readTimer();
-    this.waiting = { offsets, levels, timer, logEnd: await masterLogEnd(this.call) };
+    this.waiting = { offsets, levels, timer, outdatings, logEnd: await masterLogEnd(this.call) };
     await this.applyReached();
   }
 
@@ -74,6 +76,8 @@ export class ProgressCopy {
     this.waiting = undefined;
     // The version stays that of the other groups, whose copy is newer.
     tables.offsets.replace({ ...tables.offsets.snapshot(), offsets: waiting.offsets.offsets }, isBrokerGroup);
+    if (this.offsets !== undefined && waiting.outdatings === this.outdatings && hasCheckpoints(this.offsets))
+      this.takeGroups(limitedTo(this.offsets, [tables.offsets.snapshot(), waiting.offsets]));
     await delays.follow(waiting);
   }
 
@@ -93,7 +97,9 @@ export class ProgressCopy {
   async copyOffsetsNow(): Promise<void> {
     this.popRows.outdate();
     this.roundsToSkip = 0;
-    await this.copyOffsets();
+    const offsets = await this.copyOffsets();
+    // Only our masters mark changes, and they write no checkpoints.
+    if (hasCheckpoints(offsets)) this.takeGroups(offsets);
   }
 
   private async copyOffsets(): Promise<OffsetSnapshot> {
@@ -105,9 +111,14 @@ export class ProgressCopy {
     const { body } = await this.call(GetAllConsumerOffset, {});
     if (outdatings !== this.outdatings) return this.copyOffsets();
     this.roundsToSkip = Math.floor((body?.length ?? 0) / OFFSETS_SIZE_PER_ROUND);
-    this.offsets = parseOffsets(body);
-    this.parts.tables.offsets.replace(this.popRows.applicable(this.offsets), (group) => !isBrokerGroup(group));
+    this.offsets = parseReplicaOffsets(body);
+    const applicable = this.popRows.applicable(this.offsets);
+    this.takeGroups(hasCheckpoints(applicable) ? limitedTo(applicable, [this.parts.tables.offsets.snapshot()]) : applicable);
     return this.offsets;
+  }
+
+  private takeGroups(snapshot: OffsetSnapshot): void {
+    this.parts.tables.offsets.replace(snapshot, (group) => !isBrokerGroup(group));
   }
 
   private async readTimer(): Promise<DelayProgress['timer']> {

@@ -32,6 +32,8 @@ export interface Role {
   confirmChange?(change: TableChange): Promise<string | undefined>;
   /** Master: see `MasterLink.lockCopies`. */
   readonly lockCopies?: LockCopies | undefined;
+  /** Master whose sends wait for no slave: how far the logs of its slaves are known to reach. */
+  slaveLogEnd?(): number | undefined;
   /** The stages between the loading of the tables and the opening of the server. */
   stages(): readonly Stage[];
   /** Called once the broker has tried to register. */

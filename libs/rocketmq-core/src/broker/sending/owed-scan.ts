@@ -22,6 +22,11 @@ export class OwedScan {
     private readonly signal: AbortSignal,
   ) {}
 
+  /** For records that lie anywhere in the log, and name owed messages. */
+  get unbounded(): OwedScan {
+    return new OwedScan(this.reader, Infinity, this.signal);
+  }
+
   /** @throws OperationFailed `unavailable` when the store is being closed */
   assertActive(): void {
     if (this.signal.aborted) throw new OperationFailed('unavailable', 'retention is stopped');

@@ -7,11 +7,12 @@ const GRACE_MS = 5000;
  * A saved or copied row, as a master goes on with it. Other messages will get the offsets beyond the end of the queue, so the row must not
  * count those as handed out.
  */
-export function inheritedRow({ cursor, leases, attemptId }: SavedRow, queueEnd: number, nowMs: number): SavedRow {
+export function inheritedRow({ cursor, leases, attemptId, copies }: SavedRow, queueEnd: number, nowMs: number): SavedRow {
   const stored = leases.filter(({ queueOffset }) => queueOffset < queueEnd);
   return {
     cursor: Math.min(cursor, queueEnd),
     leases: stored.map((lease) => (lease.untilMs === 0 ? lease : { ...lease, untilMs: Math.max(lease.untilMs, nowMs + GRACE_MS) })),
     attemptId,
+    copies,
   };
 }

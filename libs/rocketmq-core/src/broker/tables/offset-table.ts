@@ -1,11 +1,13 @@
 import { isDeepStrictEqual } from 'node:util';
 import {
   encodePopTable,
+  floorOf,
   nextDataVersion,
   type ConsumerOffsetSerializeWrapper,
   type DataVersion,
   type PopTableContent,
 } from '../../protocol/index.js';
+import { rowWithin } from './copy-marks.js';
 import type { PopRow } from './pop-row.js';
 import { PopTable } from './pop-table.js';
 import { keyOf, type QueuePosition } from './queue-position.js';
@@ -25,7 +27,7 @@ export interface OffsetSnapshot {
   readonly offsets: Offsets;
   /** The resets that no pull at the master has received yet. */
   readonly resets?: Offsets | undefined;
-  /** The floor of each row is its offset in `offsets`. */
+  /** The floor of each row is its offset in `offsets`, except after `withFloorsWithin`. */
   readonly pop?: PopTableContent | undefined;
 }
 
@@ -37,6 +39,17 @@ export const offsetBody = ({ dataVersion, offsets, resets, pop }: OffsetSnapshot
 });
 
 const copyOf = (offsets: Offsets = new Map()) => new Map([...offsets].map(([key, queues]) => [key, new Map(queues)]));
+
+/**
+ * Sets the offset of each row to the floor that is safe for a log which ends at `logEnd`. Slaves of Apache and of release 0.2.0 take the offsets
+ * whatever their log has. Ours take the rows, which stay as they are.
+ */
+export function withFloorsWithin(snapshot: OffsetSnapshot, logEnd: number | undefined): OffsetSnapshot {
+  if (snapshot.pop === undefined || logEnd === undefined) return snapshot;
+  const offsets = copyOf(snapshot.offsets);
+  for (const row of snapshot.pop.entries) put(offsets, keyOf(row.topic, row.group), [row.queueId, floorOf(rowWithin(row, logEnd))]);
+  return { ...snapshot, offsets };
+}
 
 // Names of topics and groups contain no @. A key in a file with more than one, or without any, is not valid and is ignored.
 function partsOf(key: string): { topic: string; group: string } | undefined {

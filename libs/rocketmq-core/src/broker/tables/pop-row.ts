@@ -1,4 +1,5 @@
-import type { SavedLease, SavedRow } from '../../protocol/index.js';
+import type { CopyMark, SavedLease, SavedRow } from '../../protocol/index.js';
+import { withCopy } from './copy-marks.js';
 import { keyOf, type QueuePosition } from './queue-position.js';
 
 /** The terms of a delivery, or of a change of its invisible time. */
@@ -15,6 +16,9 @@ export interface LeaseTerms {
  */
 type LeaseState = 'invisible' | 'due' | 'copying' | 'ended';
 
+/** A `pulled retry` moves a retry to `%RETRY%<group>`, for a group that has gone back to pulling. */
+export type CopyKind = 'retry' | 'pulled retry' | 'dead letter';
+
 /** One message in flight. Only its row changes it, except for the two fields of the deadline queue. */
 export class Lease implements SavedLease {
   state: LeaseState = 'invisible';
@@ -25,8 +29,7 @@ export class Lease implements SavedLease {
   count = 0;
   isOrdered: boolean;
   isSuspended = false;
-  /** The copy that is under way is a dead letter. */
-  isGivenUp = false;
+  copyKind: CopyKind = 'retry';
   /** The store has refused the last copy. The next delivery goes to a consumer even if the message has had all its attempts. */
   isCopyRefused = false;
   deadlineMs = Infinity;
@@ -73,6 +76,7 @@ export class PopRow {
   private list: Lease[] = [];
   /** Index of the first lease that has not ended. */
   private first = 0;
+  private copies: SavedRow['copies'];
   private leaseCount = 0;
   private dueLeaseCount = 0;
 
@@ -160,16 +164,28 @@ export class PopRow {
     if (lease.isOrdered) for (const other of this.leases()) if (other !== lease) Object.assign(other, { count: 0, isSuspended: true });
     lease.count = lease.nextCount;
     lease.untilMs = 0;
-    lease.isGivenUp = true;
+    lease.copyKind = 'dead letter';
     this.attemptId = undefined;
+    this.setState(lease, 'copying');
+  }
+
+  /** Takes a retry away from the consumers that pop, for those that pull. */
+  handOver(lease: Lease): void {
+    lease.untilMs = 0;
+    lease.copyKind = 'pulled retry';
     this.setState(lease, 'copying');
   }
 
   /** The store has refused the copy, so the message comes again in place. */
   keepInPlace(lease: Lease): void {
     lease.isSuspended = lease.isCopyRefused = true;
-    lease.isGivenUp = false;
+    lease.copyKind = 'retry';
     this.setState(lease, 'due');
+  }
+
+  /** Call it before a copy ends its lease. */
+  noteCopy(copy: CopyMark): void {
+    this.copies = withCopy(this.copies ?? [], copy);
   }
 
   /** The message is acknowledged, safely copied, or gone. */
@@ -190,11 +206,11 @@ export class PopRow {
     const leases = Array.from(this.leases(), ({ queueOffset, sinceMs, untilMs, count, isOrdered, isSuspended }) => {
       return { queueOffset, sinceMs, untilMs, count, isOrdered, isSuspended };
     });
-    return { cursor: this.next, leases, attemptId: this.attemptId };
+    return { cursor: this.next, leases, attemptId: this.attemptId, copies: this.copies };
   }
 
   /** Fills a new row. @param nowMs handles up to this time count, because renewals since the save are not known */
-  restore({ cursor, leases, attemptId }: SavedRow, nowMs: number): void {
+  restore({ cursor, leases, attemptId, copies }: SavedRow, nowMs: number): void {
     this.list = leases.map(({ queueOffset, sinceMs, untilMs, count, isOrdered, isSuspended }) => {
       const lease = new Lease(this, queueOffset, { popTime: sinceMs, untilMs, isOrdered });
       return Object.assign(lease, { newestMs: Math.max(sinceMs, nowMs), count, isSuspended });
@@ -202,6 +218,7 @@ export class PopRow {
     this.leaseCount = leases.length;
     this.next = cursor;
     this.attemptId = attemptId;
+    this.copies = copies;
     this.onChange(this, leases.length);
   }
 

@@ -62,8 +62,8 @@ export class PopTable {
     return Array.from(this.all(), (row) => {
       // Spelled out, because spreading is several times slower, and each save copies every row.
       const { topic, group, queueId } = row.position;
-      const { cursor, leases, attemptId } = row.saved();
-      return { topic, group, queueId, cursor, leases, attemptId };
+      const { cursor, leases, attemptId, copies } = row.saved();
+      return { topic, group, queueId, cursor, leases, attemptId, copies };
     });
   }
 

@@ -12,7 +12,7 @@ import {
 } from '../../protocol/index.js';
 import { JournaledFile, JsonFile, type FileSystem } from '../../runtime/index.js';
 import type { GroupSnapshot, GroupTable } from './group-table.js';
-import { offsetBody, type OffsetSnapshot } from './offset-table.js';
+import { offsetBody, withFloorsWithin, type OffsetSnapshot } from './offset-table.js';
 import { keyOf } from './queue-position.js';
 import { replaceRows } from './replace-rows.js';
 import type { RequestModeTable } from './request-mode-table.js';
@@ -87,14 +87,23 @@ export const modeFile = (files: FileSystem, storeRoot: string): JsonFile<Message
 
 export const modeText = (table: RequestModeTable): Iterable<Buffer> => MessageRequestModeSerializeWrapper.pieces(table.snapshot(), pretty);
 
-export function parseOffsets(text: string | Buffer | undefined): OffsetSnapshot {
+function decodeOffsets(text: string | Buffer | undefined): OffsetSnapshot {
   // Releases before 5.0 wrote no version.
   const { dataVersion = initialDataVersion, offsetTable, pendingResetTable, popTable } = ConsumerOffsetSerializeWrapper.decode(text);
   const snapshot = { dataVersion, offsets: offsetTable, resets: pendingResetTable };
   const pop = popTable && decodePopTable(popTable);
+  return pop === undefined ? snapshot : { ...snapshot, pop };
+}
+
+/** The answer of another replica. Its rows count, because a master may hold their offsets back. */
+export const parseReplicaOffsets = (body: Buffer | undefined): OffsetSnapshot => withFloorsWithin(decodeOffsets(body), Infinity);
+
+export function parseOffsets(text: string | Buffer | undefined): OffsetSnapshot {
+  const snapshot = decodeOffsets(text);
+  const { pop, offsets } = snapshot;
   if (pop === undefined) return snapshot;
   // An offset that an operator has edited counts as a reset.
-  const entries = pop.entries.filter((entry) => floorOf(entry) === offsetTable.get(keyOf(entry.topic, entry.group))?.get(entry.queueId));
+  const entries = pop.entries.filter((entry) => floorOf(entry) === offsets.get(keyOf(entry.topic, entry.group))?.get(entry.queueId));
   return { ...snapshot, pop: { ...pop, entries } };
 }
 

@@ -15,12 +15,22 @@ export interface SavedLease {
   readonly isSuspended: boolean;
 }
 
+/** Stands for some retries and dead letters that were made of the messages of a queue. */
+export interface CopyMark {
+  /** Of the first of these messages. */
+  readonly queueOffset: number;
+  /** Of the last of their copies. */
+  readonly physicalOffset: number;
+}
+
 export interface SavedRow {
   readonly cursor: number;
   /** In ascending order of their offsets, all below the cursor. */
   readonly leases: readonly SavedLease[];
   /** Of the last ordered delivery. */
   readonly attemptId?: string | undefined;
+  /** Together they cover every copy that has ended a lease. In ascending order of their physical offsets. */
+  readonly copies?: readonly CopyMark[] | undefined;
 }
 
 /** A row with the queue and the group that it belongs to. */
@@ -36,7 +46,7 @@ export interface PopTableContent {
   readonly entries: readonly PopTableEntry[];
 }
 
-const VERSION = 1;
+const VERSION = 2;
 const ORDERED = 1;
 const SUSPENDED = 2;
 /** The times are those of the lease before. The messages of one answer share them. */
@@ -108,10 +118,12 @@ export function encodePopTable({ logEnd, entries }: PopTableContent): Buffer {
   const out = new Writer();
   out.number(VERSION);
   out.number(logEnd);
-  for (const { topic, group, attemptId = '', queueId, cursor, leases } of entries) {
+  for (const { topic, group, attemptId = '', queueId, cursor, leases, copies = [] } of entries) {
     for (const text of [topic, group, attemptId]) out.text(text);
     for (const number of [queueId, cursor, leases.length]) out.number(number);
     for (let at = 0; at < leases.length; at += 1) writeLease(out, leases[at] as SavedLease, leases[at - 1]);
+    out.number(copies.length);
+    for (const { queueOffset, physicalOffset } of copies) for (const number of [queueOffset, physicalOffset]) out.number(number);
   }
   return out.bytes;
 }
@@ -127,12 +139,12 @@ function writeLease(out: Writer, lease: SavedLease, previous: SavedLease | undef
 }
 
 /**
- * @returns undefined for a later version. Without the rows, messages come again from the offsets of their groups
+ * @returns undefined for another version. Without the rows, messages come again from the offsets of their groups
  * @throws ProtocolViolation
  */
 export function decodePopTable(bytes: Buffer): PopTableContent | undefined {
   const source = new Reader(bytes);
-  if (source.number() > VERSION) return undefined;
+  if (source.number() !== VERSION) return undefined;
   const logEnd = source.number();
   const entries: PopTableEntry[] = [];
   while (!source.isAtEnd) {
@@ -141,7 +153,9 @@ export function decodePopTable(bytes: Buffer): PopTableContent | undefined {
     const leases: SavedLease[] = [];
     while (leases.length < leaseCount) leases.push(readLease(source, leases.at(-1)));
     if ((leases.at(-1)?.queueOffset ?? -1) >= cursor) throw new ProtocolViolation('popTable has a lease beyond the cursor of its row');
-    entries.push({ topic, group, queueId, cursor, leases, attemptId: attemptId === '' ? undefined : attemptId });
+    const copies: CopyMark[] = [];
+    for (let left = source.number(); left > 0; left -= 1) copies.push({ queueOffset: source.number(), physicalOffset: source.number() });
+    entries.push({ topic, group, queueId, cursor, leases, copies, attemptId: attemptId === '' ? undefined : attemptId });
   }
   return { logEnd, entries };
 }
