@@ -46,7 +46,7 @@ export function runBroker(door: ProcessDoor, runtime: BrokerRuntime = {}): Promi
         const newUsers = migratedUsers(settings, door.env, logger);
         const { network = createSystemNetwork() } = runtime;
         const broker = createBroker({ ...runtime, config: settings, logger, network, ...(newUsers && { newUsers }) });
-        const host = new BrokerHost(broker, !managementAsks(settings), innerNamesrv(settings, logger, network));
+        const host = new BrokerHost(broker, !managementAsks(settings), innerNamesrv(settings, door.env, logger, network));
         return new BrokerService(host, { ...settings, isPortDefault: !isGiven('managementPort') }, logger);
       },
       stopTimeoutMs: STOP_TIMEOUT_MS,

@@ -7,14 +7,14 @@ import { freeListenPort, ScriptedProcess } from 'rocketmq-core/testing';
 import { runBroker } from '../src/broker-app.js';
 import { innerNamesrv } from '../src/inner-namesrv.js';
 
-describe('rocketmq-broker with namesrvConfigFile', () => {
+describe('rocketmq-broker with a name server inside', () => {
   let folder = '';
   beforeEach(async () => {
     folder = await mkdtemp(join(tmpdir(), 'inner-namesrv-'));
   });
   afterEach(() => rm(folder, { recursive: true }));
 
-  async function run(lines: readonly string[]) {
+  async function run(lines: readonly string[], env = {}) {
     const [file, port, program] = [join(folder, 'namesrv.conf'), await freeListenPort(), new ScriptedProcess()];
     await writeFile(file, [`listenPort=${port}`, ...lines].join('\n'));
     const flags = {
@@ -24,10 +24,10 @@ describe('rocketmq-broker with namesrvConfigFile', () => {
       storePathRootDir: join(folder, 'store'),
     };
     const argv = Object.entries(flags).flatMap(([key, value]) => [`--${key}`, value]);
-    return { program, end: runBroker(program.door(argv, { ROCKETMQ_LISTEN_PORT: '0' })) };
+    return { program, end: runBroker(program.door(argv, { ROCKETMQ_LISTEN_PORT: '0', ...env })) };
   }
 
-  it('runs a name server and a controller, which its environment does not configure', async () => {
+  it('runs a name server and a controller, which the variables of the broker do not configure', async () => {
     const { program, end } = await run([
       'enableControllerInNamesrv=true',
       'controllerDLegerPeers=n0-127.0.0.1:0',
@@ -47,7 +47,7 @@ describe('rocketmq-broker with namesrvConfigFile', () => {
     await writeFile(namesrvConfigFile, controller + line);
     const logger = { log: () => undefined };
     const broker = settingsOfFile({ table: replicaSettings, readFile: () => Buffer.from(brokerLine) }, 'broker.conf', logger);
-    return innerNamesrv({ ...broker, namesrvConfigFile }, logger);
+    return innerNamesrv({ ...broker, namesrvConfigFile, enableInnerNamesrv: false }, {}, logger);
   }
 
   const refusal = (wayOut: string) => ({ reason: 'refused', message: expect.stringContaining(wayOut) as string });
@@ -67,6 +67,32 @@ describe('rocketmq-broker with namesrvConfigFile', () => {
     await writeFile(file, 'tls.protocols=TLSv1.3');
     const withoutCertificate = build('tls.server.mode=enforcing', `tls.config.file=${file}`);
     await expect(withoutCertificate).rejects.toMatchObject(refusal('the broker demands TLS'));
+  });
+
+  it('lets its variables override its file, and names a misspelled one', async () => {
+    const { program, end } = await run(['enableControllerInNamesrv=true'], {
+      ROCKETMQ_INNER_NAMESRV_ENABLE_CONTROLLER_IN_NAMESRV: 'false',
+      ROCKETMQ_INNER_NAMESRV_LISTEN_PROT: '1',
+    });
+    await program.line('the unknown variable ROCKETMQ_INNER_NAMESRV_LISTEN_PROT is ignored (ROCKETMQ_INNER_NAMESRV_LISTEN_PORT?)');
+    const { management } = await program.line('ready');
+    expect(await (await fetch(`${String(management)}/readyz/controller`)).json()).toEqual({ status: 'off' });
+    program.signals.emit('SIGTERM');
+    expect(await end).toBe(0);
+  });
+
+  it('needs no file with enableInnerNamesrv, and then demands the login of the broker', async () => {
+    const logger = { log: () => undefined };
+    const readFile = () => 'authenticationEnabled=true\ninitAuthenticationUser={"username":"admin","password":"secret"}';
+    const broker = { ...settingsOfFile({ table: replicaSettings, readFile }, 'broker.conf', logger), namesrvConfigFile: '' };
+    const atPort = (port: string) =>
+      innerNamesrv({ ...broker, enableInnerNamesrv: true }, { ROCKETMQ_INNER_NAMESRV_LISTEN_PORT: port }, logger);
+    expect(() => atPort('any')).toThrow(/listenPort=any is refused.*ROCKETMQ_INNER_NAMESRV_LISTEN_PORT/);
+    const server = atPort('0');
+    await server?.start();
+    const admitted = ['secret', 'wrong'].map((password) => server?.mayRead({ username: 'admin', password, address: '127.0.0.1' }));
+    await server?.stop(0);
+    expect(admitted).toEqual([true, false]);
   });
 
   it('names the file and the line of a wrong setting', async () => {

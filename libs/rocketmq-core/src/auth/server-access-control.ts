@@ -1,7 +1,9 @@
 import { RequestRejected } from '../base/index.js';
 import { ACCESS_KEY, formatIp, ResponseCode, Signer, VersionGate } from '../protocol/index.js';
 import type { AccessControl, Need, SignedRequest } from './access-control.js';
+import type { SecretRotation } from './settings.js';
 import type { UserTable } from './user-table.js';
+import type { User } from './user.js';
 
 /** Apache's names. */
 export interface AccessControlSettings {
@@ -43,6 +45,7 @@ export class ServerAccessControl implements AccessControl {
   constructor(
     private readonly users: Pick<UserTable, 'find' | 'permissionsOf'>,
     private readonly settings: AccessControlSettings,
+    private readonly rotation?: SecretRotation,
   ) {
     this.unsigned = codesOf(settings.authenticationWhitelist);
     this.open = codesOf(settings.authorizationWhitelist);
@@ -79,6 +82,15 @@ export class ServerAccessControl implements AccessControl {
   private hasSigned(username: string, request: SignedRequest): boolean {
     const user = this.users.find(username);
     const body = request.body === undefined ? [] : [request.body];
-    return this.signer.verify(signedFields(request), body, user?.password ?? NO_PASSWORD) && user?.userStatus === 'enable';
+    const fields = signedFields(request);
+    return this.passwordsOf(user).some((password) => this.signer.verify(fields, body, password)) && user?.userStatus === 'enable';
+  }
+
+  /** A third password, which an administrator has set, revokes both secrets of a rotation. */
+  private passwordsOf(user: User | undefined): readonly string[] {
+    if (user === undefined) return [NO_PASSWORD];
+    const { rotation } = this;
+    const secrets = rotation?.accessKey === user.username ? [rotation.secretKey, rotation.alternateKey] : [];
+    return secrets.includes(user.password) ? secrets : [user.password];
   }
 }

@@ -15,14 +15,14 @@ function pairOf(json: string, nameKey: string, secretKey: string): readonly [nam
 
 const HIDDEN = '******';
 
+const secretText = (doc: string): Setting<string> => ({ ...text('', doc), secret: true, print: (value) => (value === '' ? '' : HIDDEN) });
+
 /** A name and a secret as JSON, as Apache writes them. */
 function secretPair(nameKey: string, secretKey: string, doc: string): Setting<string> {
   return {
-    ...text('', doc),
-    secret: true,
+    ...secretText(doc),
     accepts: `{"${nameKey}":"...","${secretKey}":"..."}`,
     parse: (value) => (value === '' || pairOf(value, nameKey, secretKey) !== undefined ? value : undefined),
-    print: (value) => (value === '' ? '' : HIDDEN),
   };
 }
 
@@ -35,6 +35,9 @@ export const accessSettings = {
     'accessKey',
     'secretKey',
     'Signs the requests of this server to other servers. The same user is created here as a super user unless it exists.',
+  ),
+  innerClientAlternateSecretKey: secretText(
+    'A second secretKey that is accepted for that user while the secret of a cluster is being changed. Not in Java.',
   ),
   authConfigPath: text(
     '',
@@ -57,6 +60,8 @@ export type AccessSettings = SettingsOf<typeof accessSettings>;
 
 /** @returns why the settings contradict each other, or undefined */
 export function accessProblem(settings: AccessSettings): string | undefined {
+  if (settings.innerClientAlternateSecretKey !== '' && innerCredentials(settings) === undefined)
+    return 'innerClientAlternateSecretKey needs innerClientAuthenticationCredentials, which names its user';
   if (settings.authenticationEnabled) return whitelistProblem(settings) ?? initialUserProblem(initialUsers(settings));
   if (!settings.authorizationEnabled) return undefined;
   return 'authorizationEnabled=true needs authenticationEnabled=true: without a signature nobody is known';
@@ -98,4 +103,16 @@ const superUser = (username: string, password: string): User => ({
 export function innerCredentials(settings: AccessSettings): { readonly accessKey: string; readonly secretKey: string } | undefined {
   const pair = pairOf(settings.innerClientAuthenticationCredentials, 'accessKey', 'secretKey');
   return pair && { accessKey: pair[0], secretKey: pair[1] };
+}
+
+/** A change of the secret of the cluster, during which its user may sign with either secret. */
+export interface SecretRotation {
+  readonly accessKey: string;
+  readonly secretKey: string;
+  readonly alternateKey: string;
+}
+
+export function secretRotation(settings: AccessSettings): SecretRotation | undefined {
+  const [keys, alternateKey] = [innerCredentials(settings), settings.innerClientAlternateSecretKey];
+  return keys === undefined || alternateKey === '' ? undefined : { ...keys, alternateKey };
 }

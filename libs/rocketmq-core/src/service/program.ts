@@ -77,18 +77,25 @@ export async function runProgram<T extends SettingTable>(program: Program<T>, do
   return report(end, { name, logger, door });
 }
 
-/** The settings of a further server in the process, checked like those of a program. @throws OperationFailed `refused` */
+/**
+ * The settings of a further server in the process, checked like those of a program.
+ * @param file empty for a server without one
+ * @param variables those with the prefix override the file
+ * @throws OperationFailed `refused`
+ */
 export function settingsOfFile<T extends SettingTable>(
   source: Pick<Program<T>, 'table' | 'readFile'>,
   file: string,
   logger: Logger,
+  variables?: { readonly env: ProcessDoor['env']; readonly prefix: string },
 ): SettingsOf<T> {
+  const { env = {}, prefix = '' } = variables ?? {};
   const settings = readSettings(
     { ...source, problem: () => undefined },
-    { env: {} },
-    { kind: 'run', file, print: false, flags: new Map() },
+    { env: Object.fromEntries(Object.entries(env).filter(([name]) => name.toUpperCase().startsWith(prefix))), prefix },
+    { kind: 'run', file: file || undefined, print: false, flags: new Map() },
   );
-  if (settings.kind === 'refused') throw new OperationFailed('refused', `${file}: ${settings.message}`);
+  if (settings.kind === 'refused') throw new OperationFailed('refused', file === '' ? settings.message : `${file}: ${settings.message}`);
   logWarnings(settings.warnings, logger);
   return settings.values;
 }
@@ -108,12 +115,12 @@ type Settings<T extends SettingTable> =
 
 function readSettings<T extends SettingTable>(
   { table, readFile, problem }: Pick<Program<T>, 'table' | 'readFile' | 'problem'>,
-  { env }: Pick<ProcessDoor, 'env'>,
+  { env, prefix }: Pick<SettingSources, 'env' | 'prefix'>,
   { file, flags }: CommandLine & { kind: 'run' },
 ): Settings<T> {
   let collected: CollectedSettings<T>;
   try {
-    collected = collectUsable(table, { file: file === undefined ? undefined : readFile(file), env, flags });
+    collected = collectUsable(table, { file: file === undefined ? undefined : readFile(file), env, prefix, flags });
   } catch (error) {
     return { kind: 'refused', message: `the configuration file cannot be read: ${messageOf(error)}` };
   }

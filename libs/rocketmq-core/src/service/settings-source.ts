@@ -7,6 +7,8 @@ export interface SettingSources {
   /** Content of a `.conf` file: Java properties. */
   readonly file?: string | Uint8Array | undefined;
   readonly env: Readonly<Record<string, string | undefined>>;
+  /** What the names of variables begin with. Default: `ROCKETMQ_`. */
+  readonly prefix?: string | undefined;
   /** From the command line. */
   readonly flags: ReadonlyMap<string, string>;
   /** Leaves out the TLS options of Java's variables. */
@@ -28,9 +30,11 @@ export interface CollectedSettings<T extends SettingTable> extends ParsedSetting
   readonly fromJava: readonly JavaSetting[];
 }
 
+const PREFIX = 'ROCKETMQ_';
+
 /** `storePathRootDir` as the name of an environment variable: `ROCKETMQ_STORE_PATH_ROOT_DIR`; `tls.server.mode`: `ROCKETMQ_TLS_SERVER_MODE`. */
-export function environmentName(key: string): string {
-  return `ROCKETMQ_${key
+export function environmentName(key: string, prefix = PREFIX): string {
+  return `${prefix}${key
     .replace(/([a-z0-9])([A-Z])/g, '$1_$2')
     .replaceAll('.', '_')
     .toUpperCase()}`;
@@ -43,7 +47,7 @@ export function environmentName(key: string): string {
  * @throws Error when the file cannot be read as text
  */
 export function collectSettings<T extends SettingTable>(table: T, sources: SettingSources): CollectedSettings<T> {
-  const { file = '', env, flags, ignoresJavaTls = false } = sources;
+  const { file = '', env, prefix = PREFIX, flags, ignoresJavaTls = false } = sources;
   const given = new Map<string, GivenValue>();
   const { settings: allOfJava, doubts } = javaSettings(table, env);
   const ofJava = allOfJava.filter(({ key }) => !ignoresJavaTls || !key.startsWith('tls.'));
@@ -69,8 +73,8 @@ export function collectSettings<T extends SettingTable>(table: T, sources: Setti
   for (const { key, value, source } of ofJava.filter(isUnset)) set(key, value, ` (${source})`);
   if ('namesrvAddr' in table && isUnset({ key: 'namesrvAddr' })) setFromEnvironment('namesrvAddr', 'NAMESRV_ADDR');
   const keys = [...Object.keys(table), ...apacheSettings.keys()];
-  for (const key of keys) setFromEnvironment(key, environmentName(key));
-  doubts.push(...misspelledVariables(Object.keys(env), keys));
+  for (const key of keys) setFromEnvironment(key, environmentName(key, prefix));
+  doubts.push(...misspelledVariables(Object.keys(env), keys, prefix));
   for (const [key, value] of flags) set(key, value, '');
   const fromJava = ofJava.filter(({ key, value }) => given.get(key)?.value.trim() === value);
   doubts.push(...ofJava.filter((one) => !fromJava.includes(one)).map((one) => overridden(one, given)));
@@ -82,12 +86,12 @@ const overridden = ({ key, source }: JavaSetting, given: ReadonlyMap<string, Giv
   `${source} is ignored, because ${key} is set too${given.get(key)?.place ?? ''}`;
 
 /** Only names that almost match: applications, the other server and Kubernetes (for each service) set ROCKETMQ_ variables, too. */
-function misspelledVariables(names: readonly string[], keys: readonly string[]): string[] {
-  const known = new Set(keys.map(environmentName));
+function misspelledVariables(names: readonly string[], keys: readonly string[], prefix: string): string[] {
+  const known = new Set(keys.map((key) => environmentName(key, prefix)));
   return names.flatMap((name) => {
-    const rest = known.has(name) ? undefined : /^ROCKETMQ_(.+)/i.exec(name)?.[1];
+    const rest = known.has(name) || !name.toUpperCase().startsWith(prefix) ? undefined : name.slice(prefix.length);
     const meant = rest === undefined ? undefined : nearestName(rest, keys, 2);
-    return meant === undefined ? [] : [`the unknown variable ${name} is ignored (${environmentName(meant)}?)`];
+    return meant === undefined ? [] : [`the unknown variable ${name} is ignored (${environmentName(meant, prefix)}?)`];
   });
 }
 

@@ -13,7 +13,7 @@ const MATCHES_NOTHING = /\*.*[^*]$/;
  * @throws OperationFailed `refused` when the copy is incomplete, with another reason when the master does not answer
  */
 export async function copyUsers(call: Call, users: SavedUsers, config: BrokerConfig): Promise<void> {
-  const listed = await fetchUsers(call, innerCredentials(config)?.secretKey ?? '');
+  const listed = await fetchUsers(call, config);
   // An empty table would lock every client out.
   if (listed.length === 0) throw new OperationFailed('refused', 'the master has no users: set authenticationEnabled=true there too');
   const problems = new Set<string>();
@@ -34,13 +34,23 @@ export async function copyUsers(call: Call, users: SavedUsers, config: BrokerCon
 }
 
 /** Errors do not quote the body, which has passwords. */
-async function fetchUsers(call: Call, secret: string): Promise<readonly UserInfo[]> {
+async function fetchUsers(call: Call, config: BrokerConfig): Promise<readonly UserInfo[]> {
   const { body } = await call(AuthListUser, { sealed: true });
   if (body === undefined || body.length === 0) return [];
   try {
-    return decodeUserList(isSealed(body) ? unseal(body, secret) : body);
+    return decodeUserList(isSealed(body) ? unsealed(body, config) : body);
   } catch {
     throw new OperationFailed('refused', 'the list of users cannot be read');
+  }
+}
+
+/** The master seals with the password that it has saved, which during a rotation may be either secret. */
+function unsealed(body: Buffer, config: BrokerConfig): Buffer {
+  try {
+    return unseal(body, innerCredentials(config)?.secretKey ?? '');
+  } catch (error) {
+    if (config.innerClientAlternateSecretKey === '') throw error;
+    return unseal(body, config.innerClientAlternateSecretKey);
   }
 }
 
