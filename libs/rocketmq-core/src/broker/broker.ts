@@ -1,7 +1,7 @@
 import type { Login, NewUser } from '../auth/index.js';
-import { messageOf, OperationFailed } from '../base/index.js';
-import { AUTO_CREATE_TOPIC, isDlqTopic, isRetryTopic, topicProblem } from '../protocol/index.js';
-import { createSystemNetwork, RemotingServer, type Network } from '../remoting/index.js';
+import { messageOf, OperationFailed, RequestRejected } from '../base/index.js';
+import { AUTO_CREATE_TOPIC, HANDOVER_REMARK, isDlqTopic, isRetryTopic, ResponseCode, topicProblem } from '../protocol/index.js';
+import { createSystemNetwork, RemotingServer, type Network, type ServerHook } from '../remoting/index.js';
 import {
   type Clock,
   countdown,
@@ -66,6 +66,7 @@ export class Broker {
   private readonly started: Stage[] = [];
   private state: 'new' | 'starting' | 'running' | 'stopped' = 'new';
   private starting: Promise<void> = Promise.resolve();
+  private isRetired = false;
   private stopping: Promise<void> | undefined;
 
   /** @throws OperationFailed `refused` for invalid settings */
@@ -97,6 +98,17 @@ export class Broker {
   /** Controller mode: makes this slave copy another master, or none. */
   follow(masterAddress: string | undefined): void {
     this.parts.role.follow?.(masterAddress);
+  }
+
+  /**
+   * Controller mode: leaves the routes and refuses every further request, but keeps the connections open until `stop`.
+   * @internal
+   */
+  async retire(deadlineMs: number): Promise<void> {
+    const { registration, held, heldPops } = this.parts;
+    this.isRetired = true;
+    held.wakeAll();
+    await Promise.all([registration.stop(deadlineMs), heldPops.close()]);
   }
 
   /** Whether clients can find the broker: it is up, and registered with a name server if it has any. */
@@ -291,13 +303,23 @@ export class Broker {
       lanes,
       limits,
       newcomers: access.newcomers,
-      hooks: access.check === undefined ? [] : [access.check],
+      hooks: [access.check, this.options.assignment && this.retirementCheck()].filter((hook) => hook !== undefined),
       clock,
       logger,
-      onRefusal: (refusal) => refusals.note(refusal),
+      onRefusal: (refusal) => {
+        if (!this.isRetired) refusals.note(refusal);
+      },
       tls,
       network,
     });
+  }
+
+  private retirementCheck(): ServerHook {
+    return {
+      before: () => {
+        if (this.isRetired) throw new RequestRejected(ResponseCode.SERVICE_NOT_AVAILABLE, HANDOVER_REMARK);
+      },
+    };
   }
 
   private listensAt(

@@ -75,3 +75,6 @@ export const ResponseCode = {
 
 /** Remark with which a name server answers SYSTEM_ERROR until the brokers have had time to register. As Java: ClientRequestProcessor. */
 export const NOT_READY_REMARK = 'name server not ready';
+
+/** Part of the remark with which a stopping master of this project answers SERVICE_NOT_AVAILABLE. The request has had no effect. */
+export const HANDOVER_REMARK = 'the master is handing over to another replica';

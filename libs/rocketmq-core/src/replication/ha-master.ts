@@ -63,6 +63,11 @@ export class HaMaster {
       this.options.logger.log('warn', 'the master stops before a slave has its whole log', { peer, bytes });
   }
 
+  /** Tells the slaves the confirm offset now, instead of with the next records. */
+  sendConfirmOffset(): void {
+    for (const link of this.fed) link.heartbeat();
+  }
+
   /** Closes the port and its connections. Appends that wait for slaves are refused. Idempotent. */
   async stop(): Promise<void> {
     const { listener } = this;

@@ -28,6 +28,8 @@ export interface SlaveState {
   /** The highest report on this connection; never above `sentOffset`. */
   readonly ackOffset: number;
   readonly sentOffset: number;
+  /** Reports on this connection, including the request. */
+  readonly reportCount: number;
   /** Monotonic time at which the master had bytes that the slave still lacks; undefined when it has all. */
   readonly behindSinceMs: number | undefined;
 }
@@ -270,7 +272,7 @@ export class SlaveLink implements SlaveState {
   }
 
   // Only at the end of the log: a slave takes heartbeats in place of requested bytes for a sign that the master lacks them.
-  private heartbeat(): void {
+  heartbeat(): void {
     if (this.reportCount > 0 && this.sentOffset === this.feedEnd) this.channel.write([this.nextHeader(0)]);
   }
 

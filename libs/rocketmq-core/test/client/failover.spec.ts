@@ -1,5 +1,5 @@
 import { ClientInstance } from '../../src/client/index.js';
-import { ResponseCode } from '../../src/protocol/index.js';
+import { HANDOVER_REMARK, ResponseCode } from '../../src/protocol/index.js';
 import { eventually, FakeClock } from '../../testing/index.js';
 import { ScriptedBroker } from './scripted-broker.js';
 
@@ -93,6 +93,15 @@ describe('a send to a replica set', () => {
     await killMaster();
     otherNames.replicas = { 0: slave };
     expect((await settled(producer.send(message))).status).toBe('SEND_OK');
+  });
+
+  it('waits for the successor of a master that hands over, while the route still names that', async () => {
+    const { master, slave, producer, until, settled, route } = await replicaSet();
+    master.send = () => ({ code: ResponseCode.SERVICE_NOT_AVAILABLE, remark: HANDOVER_REMARK });
+    const sending = Promise.allSettled([producer.send(message, { shardingKey: 'k' })]);
+    await until(() => count(master, 'SEND_MESSAGE_V2') > 5);
+    route({ 0: slave });
+    expect(await settled(sending)).toMatchObject([{ value: { status: 'SEND_OK' } }]);
   });
 
   it('does not wait at a master that refuses and stays', async () => {

@@ -9,7 +9,7 @@ import {
   type DataVersion,
 } from '../../protocol/index.js';
 import type { RemotingClient } from '../../remoting/index.js';
-import { Loop, sleep } from '../../runtime/index.js';
+import { Loop, waitAtMost } from '../../runtime/index.js';
 import { NameServerLink, type NameServerLinkOptions } from './name-server-link.js';
 
 export interface RegistrationContent {
@@ -78,6 +78,11 @@ export class RegisterLoop {
     for (const link of this.links.values()) link.refresh();
   }
 
+  /** Tries the name servers that do not know this broker now, instead of after their pause. */
+  retry(): void {
+    for (const link of this.links.values()) if (!link.isRegistered) link.refresh();
+  }
+
   /** Resolves when every registered name server has received the announced topics, or after `capMs`. */
   announced(capMs: number): Promise<void> {
     return this.within(
@@ -123,10 +128,6 @@ export class RegisterLoop {
   }
 
   private async within(capMs: number, work: readonly Promise<void>[]): Promise<void> {
-    if (work.length === 0) return;
-    const done = new AbortController();
-    const late = sleep(this.options.clock, capMs, done.signal).catch(() => undefined);
-    await Promise.race([Promise.all(work), late]);
-    done.abort();
+    if (work.length > 0) await waitAtMost(this.options.clock, capMs, Promise.all(work));
   }
 }

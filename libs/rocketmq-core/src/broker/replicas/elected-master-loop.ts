@@ -1,4 +1,4 @@
-import type { HARuntimeInfo, SyncStateSet } from '../../protocol/index.js';
+import { HANDOVER_REMARK, type HARuntimeInfo, type SyncStateSet } from '../../protocol/index.js';
 import { HaMaster, type EpochFile, type SlaveState } from '../../replication/index.js';
 import { Loop } from '../../runtime/index.js';
 import type { InheritedLocks } from '../clients/inherited-locks.js';
@@ -36,7 +36,9 @@ export class ElectedMasterLoop implements MasterLink {
     const { masterEpoch } = view;
     const isComplete = !inherited.isSuccessor || locks.areCompleteFor(masterEpoch, clock.monotonic());
     this.lockCopies = new LockCopy(parts, { masterEpoch, isComplete, inSync: () => keeper.members });
-    const onReport = ({ brokerId, isLearner, ackOffset }: SlaveState) => {
+    const onReport = ({ brokerId, isLearner, ackOffset, reportCount }: SlaveState) => {
+      // The name server on the machine of a returning slave has usually restarted too, and has no routes.
+      if (reportCount === 1) parts.retryRegistration();
       if (!isLearner) this.lockCopies.connected(brokerId);
       if (!isLearner) keeper.reported(brokerId, ackOffset);
       this.advance();
@@ -83,6 +85,20 @@ export class ElectedMasterLoop implements MasterLink {
     const { store, config } = this.parts;
     const { acceptsWrites, members } = this.keeper;
     return this.state === 'leading' && store.writeProblem !== undefined && acceptsWrites && members.length > config.minInSyncReplicas;
+  }
+
+  get canHandOver(): boolean {
+    return this.state === 'leading' && this.keeper.isDispensable;
+  }
+
+  /** Refuses further appends. Resolves when the in-sync slaves have the earlier ones and the offsets of the groups, or cannot get them. */
+  async endLog(): Promise<void> {
+    const { store } = this.parts;
+    const confirmed = store.appendMarker(['offsets']);
+    store.refuseAppends(HANDOVER_REMARK);
+    await confirmed;
+    // A slave with unconfirmed records opens its store as after a crash, which would double the time of its promotion.
+    this.port.sendConfirmOffset();
   }
 
   async start(port: number): Promise<{ readonly port: number }> {

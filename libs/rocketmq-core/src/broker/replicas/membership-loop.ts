@@ -1,6 +1,6 @@
 import { messageOf } from '../../base/index.js';
 import type { EpochFile } from '../../replication/index.js';
-import { Loop, type Clock, type Logger } from '../../runtime/index.js';
+import { Loop, sleep, type Clock, type Logger } from '../../runtime/index.js';
 import type { BrokerConfig } from '../config/broker-config.js';
 import type { BootFile } from './boot-file.js';
 import type { ControllerClient, SetView } from './controller-client.js';
@@ -31,6 +31,7 @@ interface Member {
 
 /** The pause between requests while the replica has no working master. */
 const HURRIED_PERIOD_MS = 200;
+const REMOVAL_PERIOD_MS = 50;
 /** One stall can delay the timer of a heartbeat and another its write. Above 2, so the timeout grows with every promotion that fails. */
 const STALL_FACTOR = 3;
 /** A process that was suspended during a change of role has measured a stall of any length. */
@@ -79,6 +80,16 @@ export class MembershipLoop {
   async stop(): Promise<void> {
     this.isStopped = true;
     await Promise.all([this.rounds.stop(), this.heartbeats.stop(), this.readingNotice]);
+  }
+
+  /** For a slave that has stopped following: resolves when its master no longer waits for it, or when the controllers cannot be asked. */
+  async removed(): Promise<void> {
+    const { member } = this;
+    const { controller, config, clock } = this.options;
+    if (member === undefined) return;
+    const isAwaited = ({ masterEpoch, set: { syncStateSet } }: SetView) =>
+      masterEpoch === member.view.masterEpoch && syncStateSet.includes(member.brokerId) && syncStateSet.length > config.minInSyncReplicas;
+    while (await controller.view().then(isAwaited, () => false)) await sleep(clock, REMOVAL_PERIOD_MS);
   }
 
   /**

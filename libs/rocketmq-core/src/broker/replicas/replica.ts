@@ -2,7 +2,17 @@ import { innerSigning, type Login } from '../../auth/index.js';
 import { messageOf, OperationFailed } from '../../base/index.js';
 import { createSystemNetwork, outgoingTls, RemotingClient } from '../../remoting/index.js';
 import { EpochFile } from '../../replication/index.js';
-import { detached, type Logger, NodeFileSystem, silentLogger, SystemClock } from '../../runtime/index.js';
+import {
+  type Clock,
+  countdown,
+  detached,
+  type Logger,
+  NodeFileSystem,
+  silentLogger,
+  sleep,
+  SystemClock,
+  waitAtMost,
+} from '../../runtime/index.js';
 import { storePaths } from '../../store/index.js';
 import { Broker, type BrokerHealth, type BrokerOptions } from '../broker.js';
 import { brokerConfigOf } from '../config/broker-config.js';
@@ -10,6 +20,7 @@ import type { Metric } from '../stats/metrics.js';
 import { BootFile, systemBootId } from './boot-file.js';
 import { ControllerClient } from './controller-client.js';
 import { controllerModeProblem } from './controller-mode-problem.js';
+import type { ElectedMasterLoop } from './elected-master-loop.js';
 import { IdentityFile } from './identity-file.js';
 import { MembershipLoop } from './membership-loop.js';
 import { RoleHost } from './role-host.js';
@@ -19,6 +30,11 @@ export interface ReplicaOptions extends Omit<BrokerOptions, 'assignment'> {
   readonly bootId?: string;
 }
 
+/** How long a stopping replica waits for the others: a master for the copy of its last records, a slave for its removal from the set. */
+const PEER_WAIT_MS = 1000;
+/** Our clients look for the master every 2 s, also while they send nothing. */
+const REDIRECT_MS = 2500;
+
 /** A `Replica` with `enableControllerMode`, otherwise a `Broker`. @throws OperationFailed `refused` for invalid settings */
 export function createBroker(options: ReplicaOptions = {}): Broker | Replica {
   return options.config?.enableControllerMode === true ? new Replica(options) : new Broker(options);
@@ -26,12 +42,13 @@ export function createBroker(options: ReplicaOptions = {}): Broker | Replica {
 
 /** A broker in controller mode: master or slave of its set, as the controllers decide. */
 export class Replica {
-  private readonly clients: readonly RemotingClient[];
+  private readonly clients: readonly [requests: RemotingClient, heartbeats: RemotingClient];
   private readonly epochs: EpochFile;
   private readonly identity: IdentityFile;
   private readonly boot: BootFile;
   private readonly host: RoleHost;
   private readonly membership: MembershipLoop;
+  private readonly clock: Clock;
   private readonly logger: Logger;
   private readonly failureListeners: ((reason: string) => void)[] = [];
   private failure: string | undefined;
@@ -56,6 +73,7 @@ export class Replica {
     const broker = { ...options, config, clock, files, logger, network };
     const host = (this.host = new RoleHost({ broker, epochs, controller, onFailure, onNotice: () => this.membership.noticed() }));
     this.membership = new MembershipLoop({ config, controller, host, identity, boot, epochs, clock, logger, onFailure });
+    this.clock = clock;
     this.logger = logger;
   }
 
@@ -106,7 +124,7 @@ export class Replica {
     return (this.starting = detached(() => this.run()));
   }
 
-  /** As `Broker.stop`. The controller then replaces a master without waiting for a timeout. */
+  /** As `Broker.stop`. A master first hands over, if its slaves are enough to go on. That takes up to 80 % of the time. */
   stop(deadlineMs: number): Promise<void> {
     return (this.stopping ??= this.shutDown(deadlineMs));
   }
@@ -121,12 +139,38 @@ export class Replica {
   }
 
   private async shutDown(deadlineMs: number): Promise<void> {
-    await this.host.stop(deadlineMs);
-    await this.leave();
+    const { host } = this;
+    const leftMs = countdown(this.clock, deadlineMs);
+    const isServing = this.failure === undefined && host.broker.health().status === 'up';
+    const isFollowing = isServing && host.slave?.status.isConnected === true;
+    host.keepRole();
+    if (isServing && host.master?.canHandOver === true) await this.handOver(host.master, deadlineMs);
+    await host.stop(leftMs());
+    await (isFollowing ? this.leaveWhenRemoved(Math.min(PEER_WAIT_MS, leftMs())) : this.leave());
     if (this.failure !== undefined || this.boot.mayHaveLostBytes) return;
     await this.boot.markDurable().catch((error: unknown) => {
       this.logger.log('warn', 'the clean stop cannot be noted', { error: messageOf(error) });
     });
+  }
+
+  /**
+   * The controllers elect a successor as soon as the connection of the heartbeats ends. Clients are refused until they have found it, because a
+   * sender cannot tell whether a message was stored when its connection closes.
+   */
+  private async handOver(master: ElectedMasterLoop, deadlineMs: number): Promise<void> {
+    const { clock, host } = this;
+    this.logger.log('info', 'the master hands over', {});
+    await waitAtMost(clock, Math.min(PEER_WAIT_MS, deadlineMs * 0.2), master.endLog());
+    const redirectMs = Math.min(REDIRECT_MS, deadlineMs * 0.6);
+    await Promise.all([this.leave(), host.broker.retire(redirectMs), sleep(clock, redirectMs)]);
+  }
+
+  /** Sends wait until the controllers have removed this slave. Their leader may be in this process and stop next, which costs a Raft election. */
+  private async leaveWhenRemoved(timeoutMs: number): Promise<void> {
+    const [, heartbeats] = this.clients;
+    const removed = Promise.all([heartbeats.close(0), this.membership.removed()]);
+    await waitAtMost(this.clock, timeoutMs, removed);
+    await Promise.all([this.leave(), removed]);
   }
 
   private async leave(): Promise<void> {

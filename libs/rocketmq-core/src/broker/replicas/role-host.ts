@@ -107,8 +107,13 @@ export class RoleHost {
     return this.broker;
   }
 
-  async stop(deadlineMs: number): Promise<void> {
+  /** Ignores all later duties. */
+  keepRole(): void {
     this.isEnding = true;
+  }
+
+  async stop(deadlineMs: number): Promise<void> {
+    this.keepRole();
     await Promise.all([this.broker.stop(deadlineMs), this.changes.drained()]);
   }
 

@@ -62,6 +62,11 @@ export class SetKeeper {
     return count >= this.options.settings.minInSyncReplicas;
   }
 
+  /** Whether the other members are enough to accept writes without this master. */
+  get isDispensable(): boolean {
+    return this.members.filter((id) => this.keepsUp(id)).length > this.options.settings.minInSyncReplicas;
+  }
+
   /** Whether the controller may elect another replica, although none keeps up. It lasts until one does, or the controller has agreed to their removal. */
   get isCutOff(): boolean {
     if (this.members.length === 1) return this.options.isSuccessor === true && !this.acceptsWrites;

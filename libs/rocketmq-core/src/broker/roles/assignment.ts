@@ -23,6 +23,8 @@ export interface MasterLinkParts extends LinkParts {
   readonly client: RemotingClient;
   readonly nameServers: NameServers | undefined;
   readonly locks: QueueLockTable;
+  /** As `RegisterLoop.retry`. */
+  readonly retryRegistration: () => void;
 }
 
 /** Tells the slaves about changes of the queue locks. */

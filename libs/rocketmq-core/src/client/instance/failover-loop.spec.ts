@@ -23,6 +23,7 @@ describe('FailoverLoop, while every send fails', () => {
       table,
       fetchRoute: () => Promise.resolve(routeTo(named)),
       switchNameServer: () => switchesMs.push(clock.monotonic() - startMs),
+      disconnect: () => undefined,
       clock,
       logger: silentLogger,
     });

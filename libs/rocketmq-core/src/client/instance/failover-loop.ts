@@ -8,6 +8,8 @@ export interface FailoverLoopParts {
   readonly fetchRoute: (topic: string) => Promise<TopicRouteData | undefined>;
   /** Lets the next lookups go to another name server. */
   readonly switchNameServer: () => void;
+  /** Ends the calls that wait for an address. */
+  readonly disconnect: (address: string) => void;
   readonly clock: Clock;
   readonly logger: Logger;
 }
@@ -16,6 +18,11 @@ export interface FailoverLoopParts {
 const PERIOD_MS = 2000;
 /** The same while its master is in doubt. */
 const QUICK_MS = 200;
+/** The same for `HANDOVER_MS` after a master has announced its successor, which needs no timeout to be elected. */
+const HANDOVER_PERIOD_MS = 40;
+const HANDOVER_MS = 1000;
+/** A replaced master has this long to refuse the open calls, so that they can be repeated. A frozen one never answers. */
+const LAST_ANSWERS_MS = 250;
 /** How long a set counts as failing over after its master was lost or replaced. Apache's controllers need 10 s to give a master up. */
 const FAILOVER_MS = 15_000;
 /** A name server that names no working master for this long may be cut off from the brokers. */
@@ -35,13 +42,16 @@ export class FailoverLoop {
   private nextRound: Deferred<void> | undefined;
   private soon: Timer | undefined;
   private doubt: { switchMs: number; lastMs: number } = { switchMs: 0, lastMs: -Infinity };
+  private handoverMs = -Infinity;
+  private readonly disconnections = new Set<Timer>();
   private singlesAskedMs = -Infinity;
   private state: 'created' | 'running' | 'stopped' = 'created';
 
   constructor(private readonly parts: FailoverLoopParts) {
     const { table, clock, logger } = parts;
     this.loop = new Loop({ name: 'search for new masters', clock, logger, periodMs: PERIOD_MS, run: () => this.round() });
-    table.onMasterChange(({ brokerName, after }) => {
+    table.onMasterChange(({ brokerName, before, after }) => {
+      if (before !== undefined && after !== undefined) this.disconnectSoon(brokerName, before);
       this.failovers.set(brokerName, clock.monotonic());
       this.doubt.switchMs = clock.monotonic() + (after === undefined ? SWITCH_MS : SETTLE_MS);
     });
@@ -55,6 +65,7 @@ export class FailoverLoop {
   async stop(): Promise<void> {
     this.state = 'stopped';
     this.soon?.cancel();
+    for (const timer of this.disconnections) timer.cancel();
     this.nextRound?.resolve();
     await this.loop.stop();
   }
@@ -75,6 +86,12 @@ export class FailoverLoop {
     }
   }
 
+  /** The master has refused a call because it stops. */
+  handsOver(brokerName: string): void {
+    this.handoverMs = this.parts.clock.monotonic();
+    this.failovers.set(brokerName, this.handoverMs);
+  }
+
   /** The master has failed a call. @param isUnreachable stands in for `lost` in a client that has started after the loss */
   suspect(brokerName: string, isUnreachable = false): void {
     if (isUnreachable && !this.failovers.has(brokerName)) this.failovers.set(brokerName, this.parts.clock.monotonic());
@@ -90,9 +107,20 @@ export class FailoverLoop {
     return this.isFailingOver(brokerName);
   }
 
+  private disconnectSoon(brokerName: string, address: string): void {
+    const { table, disconnect, clock } = this.parts;
+    if (this.state === 'stopped') return;
+    const timer = clock.after(LAST_ANSWERS_MS, () => {
+      this.disconnections.delete(timer);
+      if (table.masterAddress(brokerName) !== address) disconnect(address);
+    });
+    this.disconnections.add(timer);
+  }
+
   private hurry(): void {
     if (this.state !== 'running') return;
-    this.soon ??= this.parts.clock.after(QUICK_MS, () => {
+    const { clock } = this.parts;
+    this.soon ??= clock.after(clock.monotonic() - this.handoverMs < HANDOVER_MS ? HANDOVER_PERIOD_MS : QUICK_MS, () => {
       this.soon = undefined;
       this.loop.kick();
     });

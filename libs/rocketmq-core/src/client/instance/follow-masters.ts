@@ -19,15 +19,14 @@ export function followMasters(parts: ClientParts): FailoverLoop {
     table,
     fetchRoute: (topic) => fetchRoute(topic, nameServers, parts.mqClientApiTimeoutMs),
     switchNameServer: () => nameServers.rotate(),
+    disconnect: (address) => remoting.disconnect(address, 'it is no longer the master'),
     clock,
     logger,
   });
   remoting.onClose((address) => loop.lost(address));
-  table.onMasterChange(({ brokerName, before, after }) => {
+  table.onMasterChange(({ brokerName, after }) => {
     if (after === undefined) return;
     logger.log('info', 'the broker has a new master', { brokerName, address: after });
-    // Ends the calls that wait for a frozen master.
-    if (before !== undefined) remoting.disconnect(before, 'it is no longer the master');
     // The master needs a heartbeat to serve pulls and to check transactions.
     heartbeats.replaced(after);
     routeLoop.kick();

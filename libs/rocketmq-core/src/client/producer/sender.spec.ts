@@ -45,7 +45,7 @@ function create(steps: Step[], options: Partial<ProducerOptions> = {}, queues = 
     clock,
     random: new SeededRandom(1),
     logger: silentLogger,
-    failover: { suspect: () => undefined, awaitsMaster: () => Promise.resolve(false) },
+    failover: { suspect: () => undefined, handsOver: () => undefined, awaitsMaster: () => Promise.resolve(false) },
     table: { masterAddress: (name) => (name === 'gone' ? undefined : `${name}:1`), publishQueues: () => queues },
     routes: { publishQueues: () => Promise.resolve([]) },
     calls: { send, sendReply: send, sendOneway: () => Promise.resolve(), sendReplyOneway: () => Promise.resolve() },

@@ -45,6 +45,8 @@ export interface Recovered {
 
 /** In bytes, and at most a quarter of a segment. */
 const REREAD_MAX = 128 * 1024 * 1024;
+/** The same after a clean shutdown, while senders wait for a change of role. */
+const URGENT_REREAD_MAX = 1024 * 1024;
 const REWRITE_PORTION = 4 * 1024 * 1024;
 /** Release 5.3.3 updates the times in the checkpoint when it dispatches, before the flush. */
 const TIME_MARGIN_MS = 3000;
@@ -243,7 +245,8 @@ export class Recovery {
     const checkpointed = this.checkpoint.logicsPhysicalOffset;
     const position = checkpointed - start.baseOffset;
     if ((cleanStop && !isUrgent) || this.rebuilding || Math.min(this.indexFrom, this.damagedFrom) < checkpointed) return 0;
-    const isLong = position > Math.min(REREAD_MAX, segments.segmentSize / 4) && segments.find(checkpointed) === start;
+    const isLong =
+      position > Math.min(cleanStop ? URGENT_REREAD_MAX : REREAD_MAX, segments.segmentSize / 4) && segments.find(checkpointed) === start;
     return isLong && log.recordAt(checkpointed, segments.capacityEnd) !== undefined ? position : 0;
   }
 

@@ -47,6 +47,7 @@ export class ConfirmGate {
   private refusal: string | undefined = 'no slave is in sync yet';
   /** Why no further record will be confirmed. */
   private closeReason: string | undefined;
+  private drainReason: string | undefined;
   private held: DispatchRequest[] = [];
   private heldEnd = 0;
   /** Since when the oldest held record is the next one to be confirmed. */
@@ -79,6 +80,11 @@ export class ConfirmGate {
     this.commit();
   }
 
+  /** Refuses later appends. The waiting ones are still confirmed. */
+  drain(reason: string): void {
+    this.drainReason = reason;
+  }
+
   /** Refuses waiting and later appends, so that their senders try another broker. */
   close(reason: string): void {
     this.closeReason ??= reason;
@@ -88,7 +94,7 @@ export class ConfirmGate {
 
   /** Why appends are refused now. */
   get problem(): string | undefined {
-    return this.closeReason ?? this.refusal ?? this.stall();
+    return this.drainReason ?? this.closeReason ?? this.refusal ?? this.stall();
   }
 
   /** @returns the callback to append with; undefined when the append is refused, and `done` has the refusal */

@@ -192,9 +192,9 @@ export class PullLoop {
     if (code === ResponseCode.SUBSCRIPTION_NOT_EXIST || code === ResponseCode.SUBSCRIPTION_GROUP_NOT_EXIST) unregistered();
     this.report(refusedPull(address, refusal));
     if (awaitsHeartbeat.has(code)) return { ms: this.source.failed(WHEN_FAILED_MS) };
-    // An administrator may have removed the queue. A new route then takes it from this consumer.
+    // An administrator may have removed the queue, or the master hands over. A new route shows both.
     routes.refresh(processQueue.queue.topic).catch(() => undefined);
-    return { ms: WHEN_FAILED_MS };
+    return { ms: code === ResponseCode.SERVICE_NOT_AVAILABLE ? this.source.failed(WHEN_FAILED_MS) : WHEN_FAILED_MS };
   }
 
   private failed(error: unknown): Pause {
