@@ -216,6 +216,15 @@ describe('a held POP', () => {
     expect(await consumer.texts()).toEqual(['a']);
   });
 
+  it('is refused when its group may no longer consume', async () => {
+    await start();
+    const held = consumer.answer({ pollTime: LONG_MS });
+    await consumer.untilHeld(1);
+    await consumer.client.call(UpdateAndCreateSubscriptiongroup, {}, { body: Buffer.from('{"groupName":"G","consumeEnable":false}') });
+    await consumer.send(['a']);
+    expect((await held).code).toBe(ResponseCode.NO_PERMISSION);
+  });
+
   it('learns of the deletion of its topic and of the stop of the broker', async () => {
     await start();
     const deleted = consumer.answer({ pollTime: LONG_MS });

@@ -73,7 +73,7 @@ export class HandoverLoop {
         return { found, restCount: 0 };
       };
       for (let count = 0; count < ATTEMPTS_MAX; count += 1) {
-        const { found } = await held.serve({ group, topic, waiting: NO_WAIT, line: 'handover', filter: admitted.filter, attempt });
+        const { found } = await held.serve({ group, topic, waiting: NO_WAIT, line: 'handover', admitted, attempt });
         if (found === undefined) return;
         found.release();
         for (const { retryFlag, queueId, queueOffsets } of found.queues) {

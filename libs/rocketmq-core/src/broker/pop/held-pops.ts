@@ -2,9 +2,9 @@ import { popRetryTopics } from '../../protocol/index.js';
 import { SerialQueue, type Clock } from '../../runtime/index.js';
 import type { ArrivalListener } from '../../store/index.js';
 import type { BrokerConfig } from '../config/broker-config.js';
-import type { MessageFilter } from '../filtering/message-filter.js';
 import type { QueuePosition } from '../tables/queue-position.js';
 import { Deadlines, type Scheduled } from './deadlines.js';
+import type { Admitted } from './pop-admission.js';
 import type { Caller, Polled, Waiting } from './pop-calls.js';
 
 export interface Attempted<T> extends Polled<T> {
@@ -17,7 +17,7 @@ export interface Poll<T> extends Omit<QueuePosition, 'queueId'> {
   readonly waiting: Waiting;
   /** Requests of a group and topic with the same line read the same queues in the same way: when the oldest finds nothing, so do the others. */
   readonly line: string;
-  readonly filter: MessageFilter;
+  readonly admitted: Admitted;
   /** @param isWanted false when the request has ended during the attempt, which then must take nothing */
   readonly attempt: (isWanted: () => boolean) => Attempted<T> | Promise<Attempted<T>>;
 }
@@ -31,7 +31,7 @@ interface Subscription {
   openCount: number;
   isWoken: boolean;
   /** That of the newest request: the members of a group subscribe alike. */
-  filter: MessageFilter;
+  admitted: Admitted;
 }
 
 interface Waiter extends Scheduled {
@@ -75,6 +75,11 @@ export class HeldPops implements ArrivalListener {
     return this.subscriptions.get(topic)?.get(group)?.lines.get(line)?.size ?? 0;
   }
 
+  /** That of the newest request of a group, while the group is not idle. */
+  admittedFor({ group, topic }: QueuePosition): Admitted | undefined {
+    return this.subscriptions.get(topic)?.get(group)?.admitted;
+  }
+
   /** Rejects with what an attempt throws. */
   serve<T>(poll: Poll<T>): Promise<Polled<T>> {
     return new Promise<Polled<unknown>>((resolve, reject) => {
@@ -82,7 +87,7 @@ export class HeldPops implements ArrivalListener {
       const deadlineMs = this.clock.monotonic() + poll.waiting.waitMs;
       const waiter: Waiter = { poll, subscription, resolve, reject, isOpen: true, restCount: 0, deadlineMs, heapIndex: -1 };
       subscription.openCount += 1;
-      subscription.filter = poll.filter;
+      subscription.admitted = poll.admitted;
       this.waitersOf(poll.waiting.caller).add(waiter);
       void subscription.attempts.run(async () => {
         await this.attempt(waiter);
@@ -96,7 +101,8 @@ export class HeldPops implements ArrivalListener {
     if (groups === undefined) return;
     const code = BigInt(tagsCode);
     for (const subscription of groups.values()) {
-      const { isWoken, filter } = subscription;
+      const { isWoken, admitted } = subscription;
+      const { filter } = admitted;
       if (!isWoken && filter.matches?.(code) !== false && filter.matchesProperties?.(properties) !== false) this.wakeLines(subscription);
     }
   }
@@ -193,14 +199,15 @@ export class HeldPops implements ArrivalListener {
     this.deadlines.cancel(waiter);
     const line = subscription.lines.get(poll.line);
     if (line?.delete(waiter) === true) this.heldCount -= 1;
-    if (line?.size === 0) subscription.lines.delete(poll.line);
+    // The last line stays for the next request, which usually follows at once.
+    if (line?.size === 0 && subscription.lines.size > 1) subscription.lines.delete(poll.line);
     return true;
   }
 
-  private subscriptionOf({ group, topic, filter }: Poll<unknown>): Subscription {
+  private subscriptionOf({ group, topic, admitted }: Poll<unknown>): Subscription {
     const known = this.subscriptions.get(topic)?.get(group);
     if (known !== undefined) return known;
-    const subscription: Subscription = { attempts: new SerialQueue(), lines: new Map(), openCount: 0, isWoken: false, filter };
+    const subscription: Subscription = { attempts: new SerialQueue(), lines: new Map(), openCount: 0, isWoken: false, admitted };
     for (const name of [topic, ...popRetryTopics(group, topic)])
       this.subscriptions.set(name, (this.subscriptions.get(name) ?? new Map<string, Subscription>()).set(group, subscription));
     return subscription;

@@ -17,7 +17,7 @@ import type { GroupTable } from '../tables/group-table.js';
 import type { TopicTable } from '../tables/topic-table.js';
 import type { PopTerms, Selection } from './pop-calls.js';
 
-export interface Admitted {
+export interface Admitted extends Pick<Selection, 'expression' | 'expressionType'> {
   readonly group: SubscriptionGroupConfig;
   readonly topic: TopicConfig;
   readonly subscription: SubscriptionData;
@@ -29,7 +29,7 @@ export interface Admitted {
 export interface PopAdmissionOptions {
   readonly config: Pick<BrokerConfig, 'brokerPermission' | 'timerMaxDelaySec'>;
   readonly topics: Pick<TopicTable, 'find'>;
-  readonly groups: Pick<GroupTable, 'resolve'>;
+  readonly groups: Pick<GroupTable, 'find' | 'resolve'>;
   readonly expressions: Pick<SqlFilterTable, 'compile'>;
   /** Whether this master reaches none of its in-sync slaves, so that another one may be handing out the same messages. */
   readonly isCutOff: () => boolean;
@@ -67,7 +67,7 @@ export class PopAdmission {
       refuseValue(`invisibleTime is ${invisibleMs} ms, but must be from ${minMs} to ${maxMs} (timerMaxDelaySec)`);
   }
 
-  /** @param earlier the result for the same request, whose expression is then not parsed again */
+  /** @param earlier of the same group. It is returned if it still holds, so that held requests share one object and parse nothing */
   admit(selection: Selection, earlier?: Admitted): Admitted {
     const { config, topics, groups, isCutOff } = this.options;
     const { topic: topicName, group: groupName, queueId } = selection;
@@ -77,17 +77,24 @@ export class PopAdmission {
     if (!isReadable(topic.perm)) refuse(ResponseCode.NO_PERMISSION, `the topic[${topicName}] is not readable`);
     if (queueId >= topic.readQueueNums)
       refuseValue(`queueId[${queueId}] is illegal: topic[${topicName}] has ${topic.readQueueNums} read queues`);
-    const subscription =
-      earlier?.subscription ??
-      subscriptionOf(topicName, selection.expression ?? '', selection.expression ? selection.expressionType : 'TAG');
+    const { expression = '', expressionType } = selection;
+    const isSame = earlier?.topic === topic && earlier.expression === expression && earlier.expressionType === expressionType;
+    if (isSame && earlier.group === groups.find(groupName)) return earlier;
+    return this.admitGroup(selection, topic);
+  }
+
+  private admitGroup({ group: groupName, expression = '', expressionType }: Selection, topic: TopicConfig): Admitted {
+    const { groups } = this.options;
+    const { topicName } = topic;
+    const subscription = subscriptionOf(topicName, expression, expression === '' ? 'TAG' : expressionType);
     if (subscription === undefined) refuse(ResponseCode.SUBSCRIPTION_PARSE_FAILED, "parse the consumer's subscription failed: no tag");
-    const filter = earlier?.filter ?? this.filterOf(subscription);
+    const filter = this.filterOf(subscription);
     // Last, because it may create the group.
     const group =
       groups.resolve(groupName) ?? refuse(ResponseCode.SUBSCRIPTION_GROUP_NOT_EXIST, `subscription group [${groupName}] does not exist`);
     if (!group.consumeEnable) refuse(ResponseCode.NO_PERMISSION, `subscription group no permission, ${groupName}`);
-    const retryTopics = earlier?.retryTopics ?? [popRetryTopic(groupName, topicName, 1), popRetryTopic(groupName, topicName, 2)];
-    return { group, topic, subscription, filter, retryTopics };
+    const retryTopics = [popRetryTopic(groupName, topicName, 1), popRetryTopic(groupName, topicName, 2)] as const;
+    return { group, topic, subscription, filter, retryTopics, expression, expressionType };
   }
 
   /** As in Apache, `enablePropertyFilter` concerns only pulls. */

@@ -66,8 +66,7 @@ export class PopService {
 
   pop(selection: Selection, terms: PopTerms, waiting: Waiting): Promise<Polled<Popped>> {
     this.admission.checkPop(selection, terms);
-    const first = this.admission.admit(selection);
-    const { filter } = first;
+    const first = this.admission.admit(selection, this.options.held.admittedFor(selection));
     const attempt = (isWanted: () => boolean) => {
       // Every check is made again after a wait: topic or group may be gone.
       const admitted = this.admission.admit(selection, first);
@@ -75,16 +74,23 @@ export class PopService {
       return this.sources.isDrained(selection, admitted) ? NOTHING : this.attemptPop(selection, admitted, terms, isWanted);
     };
     this.hasConsumers = true;
-    return this.options.held.serve({ waiting, group: selection.group, topic: selection.topic, line: lineOf(selection), filter, attempt });
+    return this.options.held.serve({
+      waiting,
+      group: selection.group,
+      topic: selection.topic,
+      line: lineOf(selection),
+      admitted: first,
+      attempt,
+    });
   }
 
   /** Waits until a POP would find a message, and takes none. */
   awaitMessage(selection: Selection, waiting: Waiting): Promise<Polled<true>> {
-    const { filter, subscription } = this.admission.admit(selection);
-    const line = `${lineOf(selection)} notification ${subscription.subString}`;
+    const admitted = this.admission.admit(selection);
+    const line = `${lineOf(selection)} notification ${admitted.subscription.subString}`;
     const attempt = () => this.attemptNotification(selection);
     this.hasConsumers = true;
-    return this.options.held.serve({ waiting, group: selection.group, topic: selection.topic, line, filter, attempt });
+    return this.options.held.serve({ waiting, group: selection.group, topic: selection.topic, line, admitted, attempt });
   }
 
   /** The messages that were not handed out yet, without taking them. They count in `restCount`. */
