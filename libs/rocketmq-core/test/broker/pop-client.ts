@@ -1,9 +1,12 @@
 import {
+  ackBits,
   AckMessage,
+  BatchAckMessage,
   ChangeMessageInvisibletime,
   decodeConsumeStats,
   decodePopLists,
   decodeRecords,
+  encodeBatchAckMessageRequestBody,
   encodePopHandle,
   GetConsumeStats,
   PollingInfo,
@@ -98,6 +101,16 @@ export class PopClient {
 
   async ack(message: PoppedMessage): Promise<number> {
     return (await this.client.call(AckMessage, this.about(message))).code;
+  }
+
+  /** For messages of the first queue. */
+  batchAck(messages: readonly PoppedMessage[], more = {}) {
+    const b = ackBits(
+      0,
+      messages.map(({ queueOffset }) => queueOffset),
+    );
+    const ack = { c: this.group, t: this.topic, r: '0', q: 0, so: 0, pt: messages[0]?.popTime ?? 0, it: LONG_MS, rq: 0, b, ...more };
+    return this.client.call(BatchAckMessage, {}, { body: encodeBatchAckMessageRequestBody({ acks: [ack] }) });
   }
 
   change(message: PoppedMessage, invisibleTime: number, suspend = false) {

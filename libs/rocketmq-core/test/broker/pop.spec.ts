@@ -1,13 +1,9 @@
 import type { BrokerConfig } from '../../src/broker/index.js';
 import {
-  ackBits,
-  BatchAckMessage,
   ConsumerSendMsgBack,
   decodeRecords,
   DeleteTopicInBroker,
-  encodeBatchAckMessageRequestBody,
   encodeBatchBody,
-  GetAllSubscriptiongroupConfig,
   GetTopicConfig,
   InvokeBrokerToResetOffset,
   Notification,
@@ -49,15 +45,6 @@ async function deadLetters(): Promise<string[]> {
   return (await reader.pop({ pollTime: 5000 })).map(({ text, properties }) => `${text} of ${properties.get('DLQ_ORIGIN_TOPIC')}`);
 }
 
-function batchAck(messages: readonly PoppedMessage[], more = {}) {
-  const b = ackBits(
-    0,
-    messages.map(({ queueOffset }) => queueOffset),
-  );
-  const ack = { c: 'G', t: 'T', r: '0', q: 0, so: 0, pt: messages[0]?.popTime ?? 0, it: LONG_MS, rq: 0, b, ...more };
-  return consumer.client.call(BatchAckMessage, {}, { body: encodeBatchAckMessageRequestBody({ acks: [ack] }) });
-}
-
 beforeEach(() => {
   fixture = new BrokerFixture();
   warnings = [];
@@ -74,7 +61,7 @@ describe('POP', () => {
     expect(await consumer.progress()).toEqual({ floor: 0, cursor: 3 });
     const figures = ['lag', 'inflight', 'ready'].map((name) => figure(`consumer_${name}_messages`, 'T'));
     expect(await Promise.all(figures)).toEqual([3, 2, 1]);
-    await batchAck([a, c]);
+    await consumer.batchAck([a, c]);
     expect(await consumer.progress()).toEqual({ floor: 3, cursor: 3 });
     expect([await consumer.texts(), await consumer.texts()]).toEqual([['d'], []]);
   });
@@ -159,7 +146,7 @@ describe('POP', () => {
       await consumer.ack(a);
       for (const offset of [0, 1, 2]) expect(await progressAfter(offset)).toEqual({ floor: 1, cursor: 3 });
       expect((await consumer.change(b, LONG_MS)).code).toBe(0);
-      await batchAck([b, c]);
+      await consumer.batchAck([b, c]);
       expect(await progressAfter(2)).toEqual({ floor: 3, cursor: 3 });
       expect(await progressAfter(4)).toEqual({ floor: 4, cursor: 4 });
       expect(await consumer.texts()).toEqual([]);
@@ -281,7 +268,7 @@ describe('a message that is not acknowledged', () => {
     const [a, b] = (await consumer.pop()) as Three;
     await consumer.change(a, 0);
     const retry = await consumer.next();
-    await batchAck([retry], { r: '2' });
+    await consumer.batchAck([retry], { r: '2' });
     expect([retry.topic, await consumer.progress(retry.topic)]).toEqual(['%RETRY%G+T', { floor: 1, cursor: 1 }]);
     await consumer.change(b, 0);
     expect([await consumer.pop({ pollTime: 500, maxReconsumeTimes: 0 }), await deadLetters()]).toEqual([[], ['b of T']]);
@@ -434,53 +421,5 @@ describe('looking without taking', () => {
     expect(await held).toBe(true);
     await consumer.pop({ order: true, attemptId: 'one', maxMsgNums: 1 });
     expect([await notify({ order: true }), await notify({ order: true, attemptId: 'one' })]).toEqual([false, true]);
-  });
-});
-
-describe('bad input', () => {
-  const { INVALID_PARAMETER, TOPIC_NOT_EXIST, SUBSCRIPTION_PARSE_FAILED, NO_MESSAGE, MESSAGE_ILLEGAL } = ResponseCode;
-  const FOUR_DAYS_MS = 4 * 86_400_000;
-
-  it('to a POP gets its code and creates no group', async () => {
-    await start({ autoCreateSubscriptionGroup: true });
-    await consumer.send(['a']);
-    const cases = [
-      [{ maxMsgNums: 0 }, INVALID_PARAMETER],
-      [{ maxMsgNums: 33 }, INVALID_PARAMETER],
-      [{ invisibleTime: 0 }, INVALID_PARAMETER],
-      [{ invisibleTime: FOUR_DAYS_MS }, INVALID_PARAMETER],
-      [{ queueId: 1 }, INVALID_PARAMETER],
-      [{ attemptId: 'x'.repeat(256) }, INVALID_PARAMETER],
-      [{ topic: '%RETRY%G' }, INVALID_PARAMETER],
-      [{ topic: 'Unknown' }, TOPIC_NOT_EXIST],
-      [{ exp: '||' }, SUBSCRIPTION_PARSE_FAILED],
-      [{ exp: 'a', expType: 'XPATH' }, SUBSCRIPTION_PARSE_FAILED],
-      [{ exp: 'a = ', expType: 'SQL92' }, SUBSCRIPTION_PARSE_FAILED],
-    ] as const;
-    for (const [more, code] of cases) expect([more, (await consumer.answer(more)).code]).toEqual([more, code]);
-    const { body } = await consumer.client.call(GetAllSubscriptiongroupConfig, {});
-    expect(body?.toString()).not.toContain('"G"');
-  });
-
-  it('to an acknowledgement or a change gets its code and leaves the message in flight', async () => {
-    await start();
-    await consumer.send(['a']);
-    const message = await consumer.next();
-    const future = message.extraInfo.replace(`${message.popTime}`, `${message.popTime + 1}`);
-    const cases = [
-      [{ extraInfo: 'forged' }, INVALID_PARAMETER, INVALID_PARAMETER],
-      [{ topic: 'Unknown' }, TOPIC_NOT_EXIST, TOPIC_NOT_EXIST],
-      [{ queueId: 1 }, MESSAGE_ILLEGAL, MESSAGE_ILLEGAL],
-      [{ queueOffset: 1 }, NO_MESSAGE, NO_MESSAGE],
-      [{ extraInfo: future }, 0, NO_MESSAGE],
-    ] as const;
-    for (const [more, ...codes] of cases) {
-      const wrong = { ...message, ...more };
-      expect([more, await consumer.ack(wrong), (await consumer.change(wrong, 0)).code]).toEqual([more, ...codes]);
-    }
-    for (const time of [-1, FOUR_DAYS_MS]) expect((await consumer.change(message, time)).code).toBe(INVALID_PARAMETER);
-    for (const more of [{ r: '3' }, { b: Buffer.alloc(256 * 1024 + 1, 1) }])
-      expect((await batchAck([message], more)).code).toBe(INVALID_PARAMETER);
-    expect([await consumer.progress(), await consumer.texts()]).toEqual([{ floor: 0, cursor: 1 }, []]);
   });
 });

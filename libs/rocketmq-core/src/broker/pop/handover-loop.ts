@@ -6,7 +6,7 @@ import type { OffsetTable } from '../tables/offset-table.js';
 import type { HeldPops } from './held-pops.js';
 import type { PopAdmission } from './pop-admission.js';
 import { PopAttempt, type PopAttemptParts } from './pop-attempt.js';
-import type { PopTerms, Selection, Waiting } from './pop-calls.js';
+import type { Popped, PopTerms, Selection, Waiting } from './pop-calls.js';
 import type { PopSources } from './pop-sources.js';
 
 export interface HandoverLoopOptions extends PopAttemptParts {
@@ -63,7 +63,7 @@ export class HandoverLoop {
   }
 
   private async handOver(selection: Selection): Promise<void> {
-    const { admission, sources, held, leases } = this.options;
+    const { admission, sources, held } = this.options;
     const { group, topic } = selection;
     try {
       const admitted = admission.admit(selection);
@@ -75,15 +75,19 @@ export class HandoverLoop {
       for (let count = 0; count < ATTEMPTS_MAX; count += 1) {
         const { found } = await held.serve({ group, topic, waiting: NO_WAIT, line: 'handover', admitted, attempt });
         if (found === undefined) return;
-        found.release();
-        for (const { retryFlag, queueId, queueOffsets } of found.queues) {
-          const delivery = { group, topic: storedPopTopic(group, topic, retryFlag), queueId, popTime: found.popTime };
-          for (const queueOffset of queueOffsets) leases.handOver({ ...delivery, queueOffset });
-        }
+        this.move(found, selection);
       }
     } catch (error) {
       // The group may not consume now, and its pulls say why.
       if (!isRequestRejected(error)) throw error;
+    }
+  }
+
+  private move({ queues, popTime, release }: Popped, { group, topic }: Selection): void {
+    release();
+    for (const { retryFlag, queueId, queueOffsets } of queues) {
+      const delivery = { group, topic: storedPopTopic(group, topic, retryFlag), queueId, popTime };
+      for (const queueOffset of queueOffsets) this.options.leases.handOver({ ...delivery, queueOffset });
     }
   }
 }
