@@ -9,6 +9,7 @@ import { startJavaBroker, type JavaConf, type JavaServer } from '../kit/java-clu
 import { JavaDriver } from '../kit/java-driver.js';
 import { JavaTools } from '../kit/java-tools.js';
 import { TestClient } from '../broker/broker-fixture.js';
+import { PopClient } from '../broker/pop-client.js';
 import { ClassicSet, logDigests, settled, type Member } from '../classic-sets/classic-set.js';
 import { tablesOf } from './broker-tables.js';
 
@@ -62,6 +63,21 @@ describe('a classic set with Apache', () => {
     await master.call(protocol.UpdateConsumerOffset, { consumerGroup: topic, topic, queueId: 0, commitOffset: 2 });
   }
 
+  /** Pops three messages for an hour, and leaves the second one unacknowledged. */
+  async function leaveInFlight(master: TestClient): Promise<void> {
+    const consumer = new PopClient(master, 'popped');
+    await consumer.createTopic(1);
+    for (const text of ['acknowledged', 'in flight', 'acknowledged']) {
+      await consumer.send([text], { properties: 'WAIT\x01false\x02' });
+      const [message] = await eventually(
+        text,
+        () => consumer.pop({ invisibleTime: 3_600_000 }),
+        ({ length }) => length > 0,
+      );
+      if (message?.text === 'acknowledged') await consumer.ack(message);
+    }
+  }
+
   async function sendSegments(topic: string): Promise<void> {
     await driver.routed(topic);
     const { results } = await driver.send({ name: 'p', topic, prefix: 'm', count: 200, size: 3000 });
@@ -81,6 +97,7 @@ describe('a classic set with Apache', () => {
     async () => {
       const master = await set.add('SYNC_MASTER', { brokerName: 'ours-leads', listenPort: await freeListenPort(), slaveTimeout: 20_000 });
       await begin(master.caller, 'first');
+      await leaveInFlight(master.caller);
       const slave = await startApache('ours-leads', {
         brokerRole: 'SLAVE',
         brokerId: 1,
@@ -96,6 +113,8 @@ describe('a classic set with Apache', () => {
       expect(await tools.run('haStatus', '-b', master.broker.address)).toMatch(new RegExp(`#InSyncSlaveNum\\s+1[^]*\\s${end}\\s+0\\s.*OK`));
       const hasCopy = async () => expect(await tablesOf(slave.caller, 'first')).toEqual(await tablesOf(master.caller, 'first'));
       await eventually('the copy of the tables', hasCopy, () => true, { timeoutMs: COPY_MS, pauseMs: 1000 });
+      const popped = await slave.caller.call(protocol.QueryConsumerOffset, { consumerGroup: 'G', topic: 'popped', queueId: 0 });
+      expect(popped.header.offset).toBe(1);
       await master.stop();
       await carriesOn('first');
       await slave.server.kill();
@@ -133,11 +152,16 @@ describe('a classic set with Apache', () => {
         expect(decodeTimerCheckpoint(body).readTimeMs).toBeGreaterThan(deliveredMs - 1000);
       });
       expect(slave.logs.filter((line) => line.startsWith('a setting differs'))).toEqual([]);
+      await leaveInFlight(master.caller);
+      await settled(async () =>
+        expect([await slave.offset('popped'), slave.replication?.maxOffset]).toEqual([3, await endOf(master.caller)]),
+      );
       await master.server.kill();
       await carriesOn('second');
       set.clock.aheadMs = 2 * 3_600_000;
       await slave.runAs('ASYNC_MASTER', { brokerName });
       await settled(async () => expect(await slave.bodies('timed')).toEqual(['soon', 'late']));
+      await settled(async () => expect(await slave.bodies('%RETRY%G_popped')).toEqual(['in flight']));
     },
     TIMEOUT_MS,
   );
