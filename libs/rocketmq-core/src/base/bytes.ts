@@ -1,4 +1,4 @@
-import { readInt64, saturate, writeInt64 } from './int64.js';
+import { readInt32, readInt64, saturate, writeInt64 } from './int64.js';
 
 /** Thrown when a length points past the end of the bytes. Callers translate it into an error of their own family. */
 export class OutOfBytes extends Error {
@@ -42,7 +42,7 @@ export class ByteReader {
     return this.bytes.readInt16BE(this.take(2));
   }
   int32(): number {
-    return this.bytes.readInt32BE(this.take(4));
+    return readInt32(this.bytes, this.take(4));
   }
   /** An int64, saturated to the safe range. */
   int64(): number {

@@ -10,10 +10,23 @@ export function saturate(value: number): number {
   return value < SAFE_MIN ? SAFE_MIN : value;
 }
 
+/**
+ * Reads a big-endian int32. V8 inlines this function, but looks up Buffer.readInt32BE at each call.
+ * @throws RangeError beyond the buffer
+ */
+export function readInt32(bytes: Buffer, offset: number): number {
+  const first = bytes[offset];
+  const last = bytes[offset + 3];
+  if (first === undefined || last === undefined) throw outOfRange(bytes, offset);
+  return (first << 24) | ((bytes[offset + 1] ?? 0) << 16) | ((bytes[offset + 2] ?? 0) << 8) | last;
+}
+
+const outOfRange = (bytes: Buffer, offset: number) => new RangeError(`no room for four bytes at ${offset} of ${bytes.length}`);
+
 // Two 32-bit reads and a multiplication, because reading a BigInt allocates and this runs for every record and consume queue entry.
 /** A big-endian int64 as a number. The result is exact only when it is a safe integer; the caller decides whether to refuse or saturate. */
 export function readInt64(bytes: Buffer, offset: number): number {
-  return bytes.readInt32BE(offset) * 0x1_0000_0000 + bytes.readUInt32BE(offset + 4);
+  return readInt32(bytes, offset) * 0x1_0000_0000 + (readInt32(bytes, offset + 4) >>> 0);
 }
 
 // Four byte stores take a sixth of the time of Buffer.writeInt32BE, and a record needs about thirty int32 writes.
@@ -24,7 +37,7 @@ export function readInt64(bytes: Buffer, offset: number): number {
  */
 export function writeInt32(bytes: Buffer, value: number, offset: number): number {
   const end = offset + 4;
-  if (!(offset >= 0 && end <= bytes.length)) throw new RangeError(`no room for four bytes at ${offset} of ${bytes.length}`);
+  if (!(offset >= 0 && end <= bytes.length)) throw outOfRange(bytes, offset);
   bytes[offset] = value >>> 24;
   bytes[offset + 1] = value >>> 16;
   bytes[offset + 2] = value >>> 8;

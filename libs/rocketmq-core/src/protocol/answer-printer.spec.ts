@@ -18,12 +18,14 @@ interface Given {
   readonly opaque: number;
   readonly header: Header;
   readonly ext: ReadonlyMap<string, string> | undefined;
+  readonly remark?: string | undefined;
+  readonly bodySize?: number;
 }
 
-function encoded({ code, opaque, header, ext }: Given): Buffer {
+function encoded({ code, opaque, header, ext, remark, bodySize = 0 }: Given): Buffer {
   const all = new Map([...encodeAnswer(Ask, header), ...(ext ?? [])]);
   const frame = { code, opaque, ext: all, language: 'NODE_JS', version: VERSION, flag: FrameFlag.RESPONSE };
-  return Buffer.concat(encodeFrame({ ...frame, remark: undefined, body: undefined, serialization: 'JSON' }));
+  return Buffer.concat(encodeFrame({ ...frame, remark, body: Buffer.alloc(bodySize), serialization: 'JSON' }).slice(0, 1));
 }
 
 const plainText = fc.stringMatching(/^[ !#-[\]-~]{0,40}$/);
@@ -61,7 +63,14 @@ describe('AnswerPrinter', () => {
       { id: few('a', 'b', 'ab'), at: few(1, 2, 10), left: few(1, 9), note: few('', 'n', '"') },
       { requiredKeys: ['id', 'at'] },
     );
-    const answers = fc.record({ code: few(0, 1, 10), opaque: few(1, 2, -1, 99), header, ext: few(ext, undefined) });
+    const answers = fc.record({
+      code: few(0, 1, 10),
+      opaque: few(1, 2, -1, 99),
+      header,
+      ext: few(ext, undefined),
+      remark: few(undefined, undefined, 'FOUND', '"é'),
+      bodySize: few(0, 300),
+    });
     fc.assert(
       fc.property(fc.array(answers, { minLength: 2, maxLength: 20 }), (row) => {
         for (const answer of row) {

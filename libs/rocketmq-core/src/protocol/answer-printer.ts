@@ -1,9 +1,9 @@
-import { assert } from '../base/index.js';
+import { assert, writeInt32 } from '../base/index.js';
 import type { Command, HeaderOf } from './command.js';
 import { LENGTH_SIZE, PREFIX_SIZE } from './frame-limits.js';
 import { printExt } from './header-json.js';
 import { quoted } from './json-quote.js';
-import { NO_ROOM, writeBytes, writeNumber } from './plain-bytes.js';
+import { NO_ROOM, writeBytes, writeNumber, writeUtf8 } from './plain-bytes.js';
 import { VERSION } from './versions.js';
 
 const CODE = Buffer.from('{"code":');
@@ -21,6 +21,9 @@ export interface PlainAnswer<C extends Command> {
   readonly header: HeaderOf<C['response']>;
   /** Fields that the row of the command does not list. */
   readonly ext: ReadonlyMap<string, string> | undefined;
+  readonly remark?: string | undefined;
+  /** Bytes of the body, which the caller sends after the printed ones. Default: 0. */
+  readonly bodySize?: number;
 }
 
 /** The printed ext fields that all answers of one handler share. */
@@ -33,8 +36,8 @@ interface SharedExt {
 }
 
 /**
- * Writes the frames of small answers: the same bytes as `encodeFrame`, without allocating a string, a map or a buffer for each. Most answers are
- * small, and building their strings would cost more than the rest of the work for them. Successive answers usually differ only in values of the same
+ * Writes answers without their bodies: the same bytes as `encodeFrame`, without allocating a string, a map or a buffer for each. Building their
+ * strings would cost more than the rest of the work for a send or a pull. Successive answers usually differ only in values of the same
  * length; then only these values are written.
  */
 export class AnswerPrinter {
@@ -43,6 +46,7 @@ export class AnswerPrinter {
   private size = 0;
   /** The shared ext fields of the frame in `bytes`; undefined when that frame is incomplete. */
   private printed: SharedExt | undefined;
+  private remark: string | undefined;
   /** Start and end of each value in `bytes`: the code, the fields of the row in their order, the opaque. A missing field starts at NO_ROOM. */
   private readonly places: number[] = [];
   private readonly afterExt: Buffer;
@@ -56,14 +60,16 @@ export class AnswerPrinter {
   print<C extends Command>(command: C, answer: PlainAnswer<C>): number {
     const shared = this.sharedOf(command, answer.ext);
     for (const name of shared.overlapping) if ((answer.header as Values)[name] !== undefined) return 0;
-    if (this.printed === shared && this.overwrite(command, answer)) return this.size;
-    this.printed = undefined;
-    const end = this.printAll(command, answer, shared.bytes);
-    if (end === NO_ROOM) return 0;
-    this.bytes.writeInt32BE(end - LENGTH_SIZE, 0);
-    this.bytes.writeInt32BE(end - PREFIX_SIZE, LENGTH_SIZE);
-    this.printed = shared;
-    return (this.size = end);
+    if (this.printed !== shared || this.remark !== answer.remark || !this.overwrite(command, answer)) {
+      this.printed = undefined;
+      this.size = this.printAll(command, answer, shared.bytes);
+      if (this.size === NO_ROOM) return 0;
+      writeInt32(this.bytes, this.size - PREFIX_SIZE, LENGTH_SIZE);
+      this.printed = shared;
+      this.remark = answer.remark;
+    }
+    writeInt32(this.bytes, this.size - LENGTH_SIZE + (answer.bodySize ?? 0), 0);
+    return this.size;
   }
 
   /** @returns false when the answer has other fields than the last frame, or a value of another length; `bytes` then holds no valid frame */
@@ -81,7 +87,7 @@ export class AnswerPrinter {
     return writeNumber(bytes, places[at] ?? NO_ROOM, opaque) === places[at + 1];
   }
 
-  private printAll<C extends Command>(command: C, { code, opaque, header }: PlainAnswer<C>, sharedBytes: Buffer): number {
+  private printAll<C extends Command>(command: C, { code, opaque, header, remark }: PlainAnswer<C>, sharedBytes: Buffer): number {
     const { bytes } = this;
     this.places.length = 0;
     let end = writeBytes(bytes, PREFIX_SIZE, CODE);
@@ -93,6 +99,7 @@ export class AnswerPrinter {
     end = writeBytes(bytes, end, sharedBytes);
     end = writeBytes(bytes, end, this.afterExt);
     end = this.placed(end, writeNumber(bytes, end, opaque));
+    if (remark !== undefined) end = writeUtf8(bytes, end, `,"remark":${quoted(remark)}`);
     return writeBytes(bytes, end, END);
   }
 

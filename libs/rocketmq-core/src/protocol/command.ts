@@ -209,11 +209,25 @@ function decodeRows(rows: FieldRows, ext: ReadonlyMap<string, string> | undefine
   return header;
 }
 
+/** A field of a row that a scanned header has. */
+interface FoundField {
+  readonly name: string;
+  readonly kind: Kind<unknown>;
+  readonly mark: number;
+  /** The value in the pattern, once a header has repeated it. */
+  usual: unknown;
+}
+
+function findFields(rows: FieldRows, ext: ScannedExt): FoundField[] {
+  const fields = rows.map(({ name, wireName, field }) => ({ name, kind: field.kind, mark: ext.find(wireName), usual: undefined }));
+  return fields.filter(({ mark }) => mark >= 0);
+}
+
+/** Headers with one pattern share the search for the names, and the values that they repeat. */
 function decodeScanned(rows: FieldRows, ext: ScannedExt, header: Record<string, unknown>): Record<string, unknown> {
-  for (const { name, wireName, field } of rows) {
-    const mark = ext.find(wireName);
-    if (mark < 0) continue;
-    header[name] = scannedValue(field.kind as Kind<unknown>, name, ext, mark);
+  for (const field of ext.pattern?.remembered((pattern) => findFields(rows, pattern), rows) ?? findFields(rows, ext)) {
+    const { name, kind, mark } = field;
+    header[name] = ext.differs(mark) ? scannedValue(kind, name, ext, mark) : (field.usual ??= scannedValue(kind, name, ext, mark));
   }
   return header;
 }

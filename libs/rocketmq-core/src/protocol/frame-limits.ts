@@ -1,4 +1,4 @@
-import { ProtocolViolation } from '../base/index.js';
+import { ProtocolViolation, readInt32 } from '../base/index.js';
 
 /** Limits for the frames of a peer. Sizes in bytes. */
 export interface FrameLimits {
@@ -27,9 +27,9 @@ export const headerTypeOf = (headerWord: number): number => headerWord >>> 24;
  * @throws ProtocolViolation
  */
 export function checkPrefix(bytes: Buffer, at: number, limits: FrameLimits): number {
-  const length = bytes.readInt32BE(at);
+  const length = readInt32(bytes, at);
   if (length < PREFIX_SIZE - LENGTH_SIZE || length > limits.frameSizeMax) throw new ProtocolViolation(`frame length ${length}`);
-  const headerWord = bytes.readUInt32BE(at + LENGTH_SIZE);
+  const headerWord = readInt32(bytes, at + LENGTH_SIZE);
   if (headerTypeOf(headerWord) > 1) throw new ProtocolViolation(`unknown serialisation ${headerTypeOf(headerWord)}`);
   const headerSize = headerSizeOf(headerWord);
   if (headerSize > length - LENGTH_SIZE) throw new ProtocolViolation(`header length ${headerSize} in a frame of length ${length}`);

@@ -1,6 +1,6 @@
-import { assert, ProtocolViolation } from '../base/index.js';
+import { assert, ProtocolViolation, readInt32 } from '../base/index.js';
 import type { FrameHeader } from './frame-header.js';
-import { hasBinaryForm, parseBinaryHeader, printBinaryHeader } from './header-binary.js';
+import { hasBinaryForm, parseBinaryHeader, printBinaryHeader, scanBinaryHeader } from './header-binary.js';
 import { parseJsonHeader, printJsonHeader } from './header-json.js';
 import type { HeaderMemory } from './header-memory.js';
 import { scanJsonHeader } from './header-scan.js';
@@ -66,12 +66,13 @@ export function encodeFrame(frame: Frame, bodyParts: readonly Buffer[] = frame.b
 export function decodeFrame(bytes: Buffer, limits: FrameLimits = defaultFrameLimits, memory?: HeaderMemory): Frame {
   if (bytes.length < PREFIX_SIZE || checkPrefix(bytes, 0, limits) !== bytes.length)
     throw new ProtocolViolation('the frame length does not match the size of the frame');
-  const headerWord = bytes.readUInt32BE(LENGTH_SIZE);
+  const headerWord = readInt32(bytes, LENGTH_SIZE);
   const bodyAt = PREFIX_SIZE + headerSizeOf(headerWord);
   const isJson = headerTypeOf(headerWord) === 0;
   const header = isJson
     ? (scanJsonHeader(bytes, [PREFIX_SIZE, bodyAt], limits, memory) ?? parseJsonHeader(bytes.toString('utf8', PREFIX_SIZE, bodyAt), limits))
-    : parseBinaryHeader(bytes.subarray(PREFIX_SIZE, bodyAt), limits);
+    : ((memory && scanBinaryHeader(bytes, [PREFIX_SIZE, bodyAt], limits, memory)) ??
+      parseBinaryHeader(bytes.subarray(PREFIX_SIZE, bodyAt), limits));
   return new ReceivedFrame(header, bodyAt === bytes.length ? undefined : bytes.subarray(bodyAt), isJson ? 'JSON' : 'ROCKETMQ');
 }
 

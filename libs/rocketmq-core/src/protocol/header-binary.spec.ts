@@ -1,6 +1,7 @@
 import { ByteWriter, ProtocolViolation } from '../base/index.js';
 import { defaultFrameLimits } from './frame-limits.js';
-import { parseBinaryHeader } from './header-binary.js';
+import { parseBinaryHeader, scanBinaryHeader } from './header-binary.js';
+import { HeaderMemory } from './header-memory.js';
 
 const parse = (header: Buffer) => parseBinaryHeader(header, defaultFrameLimits);
 const start = (language = 0) => new ByteWriter().int16(34).int8(language).int16(479).int32(9).int32(1);
@@ -52,5 +53,30 @@ describe('the binary header of a peer', () => {
     const fields = (count: number) => withExt(Buffer.concat(Array.from({ length: count }, (_, at) => field(`k${at}`, 'v'))));
     expect(parse(fields(256)).ext?.size).toBe(256);
     expect(() => parse(fields(257))).toThrow('more than 256 ext fields');
+  });
+});
+
+describe('scanBinaryHeader', () => {
+  const memory = new HeaderMemory();
+  const sound = withExt(Buffer.concat([field('a', 'x'), field('b', '\\n"'), field('topic', 'K\u0001v')]));
+  const scan = (header: Buffer, limits = defaultFrameLimits) => {
+    const found = scanBinaryHeader(Buffer.concat([Buffer.alloc(3), header]), [3, 3 + header.length], limits, memory);
+    return found && { ...found, ext: new Map(found.ext) };
+  };
+
+  it('reads the same as the parser, within the limit of fields', () => {
+    expect(scan(sound)).toEqual(parse(sound));
+    expect(scan(sound, { ...defaultFrameLimits, extFieldsMax: 2 })).toBeUndefined();
+  });
+
+  it('never says more than the parser of damaged headers', () => {
+    for (let at = 0; at < sound.length; at += 1) {
+      expect(scan(sound.subarray(0, at))).toBeUndefined();
+      for (const byte of [0, 1, 2, 9, 0x61, 0x7f, 0xc3, 0xff]) {
+        const damaged = Buffer.from(sound).fill(byte, at, at + 1);
+        const found = scan(damaged);
+        if (found !== undefined) expect(found).toEqual(parse(damaged));
+      }
+    }
   });
 });

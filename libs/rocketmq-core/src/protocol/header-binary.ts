@@ -1,7 +1,11 @@
-import { ByteReader, ByteWriter, OutOfBytes, ProtocolViolation } from '../base/index.js';
+import { ByteReader, ByteWriter, OutOfBytes, ProtocolViolation, readInt32 } from '../base/index.js';
 import type { FrameHeader } from './frame-header.js';
 import type { FrameLimits } from './frame-limits.js';
+import type { HeaderMemory } from './header-memory.js';
 import { LanguageCode, languageNamed, languageNumbered } from './language-codes.js';
+import { nameBit, type Marks } from './marks.js';
+import { isAscii } from './plain-bytes.js';
+import { ScannedExt } from './scanned-ext.js';
 
 // The header in the ROCKETMQ serialisation, big endian:
 //
@@ -11,6 +15,11 @@ import { LanguageCode, languageNamed, languageNumbered } from './language-codes.
 //   | int16 | int8 | int16  | int32  | int32| int32         | UTF-8     | int32     |            |
 //   +-------+------+--------+--------+------+---------------+-----------+-----------+------------+
 //   ext field: key length int16, key, value length int32, value; an empty string is the same as none
+
+/** A header without its remark and ext fields. */
+const FIXED_SIZE = 21;
+/** The two lengths of an ext field. */
+const LENGTHS_SIZE = 6;
 
 const fitsInt16 = (value: number): boolean => value >= -32_768 && value <= 32_767;
 
@@ -29,7 +38,7 @@ function writeExt(bytes: ByteWriter, ext: ReadonlyMap<string, string>): void {
 
 const extSizeOf = (ext: ReadonlyMap<string, string>): number => {
   let size = 0;
-  for (const [name, value] of ext) size += 6 + Buffer.byteLength(name) + Buffer.byteLength(value);
+  for (const [name, value] of ext) size += LENGTHS_SIZE + Buffer.byteLength(name) + Buffer.byteLength(value);
   return size;
 };
 
@@ -39,7 +48,7 @@ export function printBinaryHeader(header: FrameHeader): Buffer {
   const language = languageNamed(header.language ?? '') ?? 'OTHER';
   const remarkSize = Buffer.byteLength(remark);
   const extSize = extSizeOf(ext);
-  const bytes = new ByteWriter(21 + remarkSize + extSize);
+  const bytes = new ByteWriter(FIXED_SIZE + remarkSize + extSize);
   bytes.int16(header.code).int8(LanguageCode[language]).int16(header.version).int32(header.opaque).int32(header.flag);
   bytes.int32(remarkSize).text(remark).int32(extSize);
   writeExt(bytes, ext);
@@ -79,4 +88,48 @@ export function parseBinaryHeader(header: Buffer, limits: FrameLimits): FrameHea
     if (error instanceof OutOfBytes) throw new ProtocolViolation(`a length in the header points past its end: ${error.message}`);
     throw error;
   }
+}
+
+/**
+ * Reads a header that has ext fields and no remark, as requests do, and keeps only the positions of the fields.
+ * @returns undefined for any other form, valid or not; the caller then uses parseBinaryHeader
+ */
+export function scanBinaryHeader(
+  bytes: Buffer,
+  range: readonly [from: number, to: number],
+  limits: FrameLimits,
+  { marks, texts }: HeaderMemory,
+): FrameHeader | undefined {
+  const [from, to] = range;
+  const extSize = to - from - FIXED_SIZE;
+  if (extSize <= 0 || readInt32(bytes, from + 13) !== 0 || readInt32(bytes, from + 17) !== extSize) return undefined;
+  if (!markFields(bytes, range, limits.extFieldsMax, marks)) return undefined;
+  return {
+    code: bytes.readInt16BE(from),
+    flag: readInt32(bytes, from + 9),
+    opaque: readInt32(bytes, from + 5),
+    version: bytes.readInt16BE(from + 3),
+    language: languageNumbered(bytes.readInt8(from + 2)),
+    remark: undefined,
+    ext: new ScannedExt({ bytes, base: from, marks: marks.copy(), texts }),
+  };
+}
+
+/** @returns false unless the fields fill the header, each with a value and a different name in ASCII */
+function markFields(bytes: Buffer, [from, to]: readonly [from: number, to: number], fieldsMax: number, marks: Marks): boolean {
+  marks.clear();
+  let seen = 0;
+  let at = from + FIXED_SIZE;
+  while (at + LENGTHS_SIZE < to && marks.count < fieldsMax) {
+    const nameFrom = at + 2;
+    const nameTo = nameFrom + (readInt32(bytes, at) >> 16);
+    const valueFrom = nameTo + 4;
+    if (nameTo <= nameFrom || valueFrom > to || !isAscii(bytes, nameFrom, nameTo)) return false;
+    at = valueFrom + readInt32(bytes, nameTo);
+    const bit = nameBit(bytes, nameFrom, nameTo);
+    if (at <= valueFrom || ((seen & bit) !== 0 && marks.has(bytes, from, nameFrom - from, nameTo - from))) return false;
+    seen |= bit;
+    marks.add(nameFrom - from, nameTo - from, valueFrom - from, at - from);
+  }
+  return at === to;
 }

@@ -108,20 +108,52 @@ describe('headers of one connection', () => {
   });
 
   it.each([
+    ['of another length', repeated.replace('107', '1070')],
+    ['with an escape in a value', repeated.replace('topic', 'to\\nc')],
+    ['with another escape', repeated.replace('\\u0001', '\\u0003')],
+    ['with a character beyond ASCII', repeated.replace('topic', 'topé')],
+  ])('are known %s', (_, header) => {
+    expect(plain(known(learned(), header))).toEqual(parsed(Buffer.from(header)));
+  });
+
+  it.each(['before', 'after'])('are known with any values and any opaque %s the fields', (place) => {
+    const values = fc.record({ opaque: fc.nat(), extFields: fc.record({ a: text, b: fc.constantFrom('', 'T', 'TT'), c: text }) });
+    fc.assert(
+      fc.property(fc.array(values, { minLength: 2, maxLength: 5 }), (row) => {
+        const [first, ...others] = row.map(({ opaque, extFields }) =>
+          JSON.stringify(place === 'before' ? { opaque, extFields } : { extFields, opaque }),
+        );
+        const memory = learned(first);
+        const found = others.map((header) => known(memory, header));
+        expect(found.map(plain)).toEqual(others.map((header) => parsed(Buffer.from(header))));
+      }),
+      { numRuns: runs(500) },
+    );
+  });
+
+  it('never say more than the parser when a part is missing', () => {
+    const memory = learned();
+    for (let from = 0; from < repeated.length; from += 1) {
+      for (let to = from + 1; to <= repeated.length; to += 1) {
+        const header = repeated.slice(0, from) + repeated.slice(to);
+        const found = plain(known(memory, header));
+        if (found !== undefined) expect(found).toEqual(parsed(Buffer.from(header)));
+      }
+    }
+  });
+
+  it.each([
     ['before it has come twice', () => new HeaderMemory(), repeated],
-    ['of another length', learned, repeated.replace('107', '1070')],
     ['with another code', learned, repeated.replace('310', '311')],
     ['with another name', learned, repeated.replace('"e"', '"f"')],
     ['with a quote in a value', learned, repeated.replace('topic', 'to"ic')],
-    ['with an escape in a value', learned, repeated.replace('topic', 'to\\nc')],
-    ['with another escape', learned, repeated.replace('\\u0001', '\\u0003')],
-    ['with a character beyond ASCII', learned, repeated.replace('topic', 'topé')],
     ['with an opaque that is no number', learned, repeated.replace('107', '1.7')],
     ['with an opaque that begins with 0', learned, repeated.replace('107', '007')],
     ['with an opaque beyond int32', () => learned(repeated.replace('107', '1000000000')), repeated.replace('107', '3000000000')],
     ['with a negative opaque', () => learned(repeated.replace('107', '-10')), repeated.replace('107', '-10')],
     ['with more fields than a number has bits', () => learned(many), many],
-    ['with a remark', () => learned(typical), typical],
+    ['with another remark', () => learned(typical.replace('-7', '7')), typical.replace('-7', '7').replace('"r"', '"s"')],
+    ['without digits in the opaque', learned, repeated.replace('107', '')],
     ['of a kilobyte', () => learned(repeated.replace('group', 'g'.repeat(1000))), repeated.replace('group', 'g'.repeat(1000))],
   ])('are not known %s', (_, memory, header) => {
     expect(known(memory(), header)).toBeUndefined();

@@ -3,9 +3,9 @@ import type { FrameLimits } from './frame-limits.js';
 import { HeaderMemory } from './header-memory.js';
 import type { ReadHeader } from './header-stencils.js';
 import type { HeaderTexts } from './header-texts.js';
-import { hexAt, isOrdinary, shortEscapes } from './json-escapes.js';
+import { NO_STRING, stringEnd } from './json-escapes.js';
 import { languageNamed } from './language-codes.js';
-import type { Marks } from './marks.js';
+import { endOf, nameBit, type Marks } from './marks.js';
 import { ScannedExt } from './scanned-ext.js';
 
 const QUOTE = 0x22;
@@ -13,10 +13,8 @@ const COMMA = 0x2c;
 const MINUS = 0x2d;
 const ZERO = 0x30;
 const COLON = 0x3a;
-const BACKSLASH = 0x5c;
 const BRACE_OPEN = 0x7b;
 const BRACE_CLOSE = 0x7d;
-const LOWER_U = 0x75;
 const INT_DIGITS_MAX = 10;
 
 /** The numeric fields by their first letter. */
@@ -155,14 +153,13 @@ class HeaderScanner {
       const nameFrom = this.at + 1 - from;
       if (!this.string() || this.stringEnd < 0 || marks.count >= this.fieldsMax) return false;
       const nameTo = this.at - 1 - from;
-      // A bit from the first letter and the length of each name: only names with the same bit need a full comparison.
-      const bit = 1 << (((this.bytes[from + nameFrom] ?? 0) + nameTo - nameFrom) & 31);
+      const bit = nameBit(this.bytes, from + nameFrom, from + nameTo);
       if ((seen & bit) !== 0 && marks.has(this.bytes, from, nameFrom, nameTo)) return false;
       seen |= bit;
       const valueFrom = this.at + 2 - from;
       if (!this.take(COLON) || !this.string()) return false;
-      const { stringEnd } = this;
-      marks.add(nameFrom, nameTo, valueFrom, stringEnd < 0 ? ~(~stringEnd - from) : stringEnd - from);
+      const end = this.stringEnd;
+      marks.add(nameFrom, nameTo, valueFrom, end < 0 ? end + from : end - from);
     } while (this.take(COMMA));
     return this.take(BRACE_CLOSE);
   }
@@ -182,31 +179,9 @@ class HeaderScanner {
   /** Skips a string. */
   private string(): boolean {
     if (!this.take(QUOTE)) return false;
-    const { bytes, end } = this;
-    let plain = true;
-    for (let at = this.at; at < end; at++) {
-      const byte = bytes[at] ?? 0;
-      if (isOrdinary[byte] === 1) continue;
-      if (byte === QUOTE) {
-        this.stringEnd = plain ? at : ~at;
-        this.at = at + 1;
-        return true;
-      }
-      if (byte < 0x20) return false;
-      plain = false;
-      if (byte !== BACKSLASH) continue;
-      const size = this.escapeSize(at + 1);
-      if (size === 0) return false;
-      at += size;
-    }
-    return false;
-  }
-
-  /** Bytes of the escape after the backslash; 0 when it is invalid. */
-  private escapeSize(at: number): number {
-    const { bytes } = this;
-    if (bytes[at] !== LOWER_U) return shortEscapes.has(bytes[at] ?? 0) ? 1 : 0;
-    return hexAt(bytes, at + 1) < 0 ? 0 : 5;
+    this.stringEnd = stringEnd(this.bytes, this.at, this.end);
+    this.at = endOf(this.stringEnd) + 1;
+    return this.stringEnd !== NO_STRING;
   }
 
   /** Reads an int32 into `number`. */

@@ -1,8 +1,8 @@
 import { INT32_MAX } from '../base/index.js';
 import type { FrameHeader } from './frame-header.js';
 import type { HeaderTexts } from './header-texts.js';
-import { isOrdinary } from './json-escapes.js';
-import type { Marks } from './marks.js';
+import { NO_STRING, stringEnd } from './json-escapes.js';
+import { endOf, type Marks } from './marks.js';
 import { ScannedExt } from './scanned-ext.js';
 
 /** A scanned header. Positions count from its first byte. */
@@ -14,109 +14,141 @@ export interface ReadHeader {
   readonly opaqueTo: number;
 }
 
-const SLOTS = 4;
-const SIZE_MAX = 768;
-const ZERO = 0x30;
-const NINE = 0x39;
-const BACKSLASH = 0x5c;
-const LOWER_U = 0x75;
-/** The bytes that a stencil allows at a position: its own byte only, any unescaped ASCII character of a string, or any digit. */
-const FIXED = 0;
-const TEXT = 1;
-const DIGIT = 2;
-
+const STENCILS_MAX = 4;
+const SIZE_MAX = 1024;
 /** Each field has a bit in an int32. */
 const FIELDS_MAX = 31;
-const MISFIT = -1;
+const ZERO = 0x30;
+/** Takes the place of a mark. */
+const OPAQUE = -1;
 
-interface Stencil {
-  readonly bytes: Buffer;
-  readonly may: Uint8Array;
-  /** The field whose value contains a position. */
-  readonly fieldAt: Uint8Array;
-  readonly read: ReadHeader;
-  readonly pattern: ScannedExt | undefined;
+/** A part of a stencil where a header may have other bytes, of any length: the value of an ext field, or the opaque. */
+interface Gap {
+  readonly mark: number;
+  readonly from: number;
+  readonly to: number;
 }
 
-// The headers of a sender have the same fields in the same order, and most values are equal or have the same length. Comparing a header with an
-// earlier one is cheaper than scanning it, and shows as well that it is well-formed and where its fields are.
-/** Keeps headers of one connection as patterns for the following ones. */
+// The headers of a sender have the same fields in the same order, and most values are equal. Comparing a header with an earlier one is cheaper
+// than scanning it, and shows as well that it is well-formed and where its fields are.
+/** Keeps JSON headers of one connection as patterns for the following ones. */
 export class HeaderStencils {
-  private readonly stencils = new Array<Stencil | undefined>(SLOTS).fill(undefined);
-  /** Sizes of the last scanned headers. A header becomes a stencil when the one before it in its slot had the same size. */
-  private readonly scanned = new Array<number>(SLOTS).fill(0);
+  /** The newest comes first. */
+  private stencils: readonly Stencil[] = [];
+  private scannedCount = 0;
 
   /** @returns undefined when the header has to be scanned */
   find(bytes: Buffer, from: number, to: number, texts: HeaderTexts): FrameHeader | undefined {
-    const size = to - from;
-    const stencil = this.stencils[size % SLOTS];
-    if (stencil === undefined || stencil.bytes.length !== size) return undefined;
-    const changed = differences(stencil, bytes, from);
-    if (changed === MISFIT) return undefined;
-    const { pattern } = stencil;
-    const { header, marks, opaqueFrom, opaqueTo } = stencil.read;
-    const opaque = numberAt(bytes, from + opaqueFrom, from + opaqueTo);
-    if (opaque < 0) return undefined;
-    const { code, flag, version, language, remark } = header;
-    const ext = marks && pattern && new ScannedExt({ bytes, base: from, marks, texts, likeness: { pattern, changed } });
-    return { code, flag, opaque, version, language, remark, ext };
+    const view = new DataView(bytes.buffer, bytes.byteOffset + from, to - from);
+    const candidate = { bytes, from, to, view };
+    for (const stencil of this.stencils) {
+      const header = stencil.match(candidate, texts);
+      if (header !== undefined) return header;
+    }
+    return undefined;
   }
 
-  /** Keeps a scanned header if similar ones are likely to follow. @param header its bytes only */
+  /** Keeps every second scanned header, so that a connection with a single request needs no stencil. @param header its bytes only */
   learn(header: Buffer, read: ReadHeader, texts: HeaderTexts): void {
-    const size = header.length;
-    const slot = size % SLOTS;
-    const isRepeated = this.scanned[slot] === size;
-    this.scanned[slot] = size;
-    if (!isRepeated || size > SIZE_MAX || read.header.remark !== undefined || read.header.opaque < 0) return;
     const { marks } = read;
-    if (marks !== undefined && marks.count > FIELDS_MAX) return;
-    const bytes = Buffer.allocUnsafeSlow(size);
-    header.copy(bytes);
-    const pattern = marks && new ScannedExt({ bytes, base: 0, marks, texts });
-    this.stencils[slot] = { bytes, ...allowances(bytes, read), pattern, read: { ...read, header: { ...read.header, ext: undefined } } };
-    this.scanned[slot] = 0;
+    if (marks === undefined || marks.count > FIELDS_MAX || header.length > SIZE_MAX || read.header.opaque < 0) return;
+    this.scannedCount += 1;
+    if (this.scannedCount % 2 === 0) this.stencils = [new Stencil(header, read, marks, texts), ...this.stencils].slice(0, STENCILS_MAX);
   }
 }
 
-/** @returns a bit for each field whose value differs, or MISFIT */
-function differences({ bytes: own, may, fieldAt }: Stencil, bytes: Buffer, from: number): number {
-  let changed = 0;
-  for (let i = 0; i < own.length; i++) {
-    const byte = bytes[from + i] ?? 0;
-    if (byte === own[i]) continue;
-    const allowed = may[i];
-    if (allowed === TEXT && isOrdinary[byte] === 1) changed |= 1 << (fieldAt[i] ?? 0);
-    else if (allowed !== DIGIT || byte < ZERO || byte > NINE) return MISFIT;
+interface Candidate {
+  readonly bytes: Buffer;
+  readonly from: number;
+  readonly to: number;
+  /** The same range. A DataView compares four bytes at a time. */
+  readonly view: DataView;
+}
+
+class Stencil {
+  private readonly view: DataView;
+  private readonly size: number;
+  private readonly header: FrameHeader;
+  private readonly pattern: ScannedExt;
+  /** In the order of their positions. */
+  private readonly gaps: Gap[] = [];
+
+  constructor(
+    received: Buffer,
+    { header, opaqueFrom, opaqueTo }: ReadHeader,
+    private readonly marks: Marks,
+    texts: HeaderTexts,
+  ) {
+    this.size = received.length;
+    const bytes = Buffer.alloc(this.size, received);
+    this.view = new DataView(bytes.buffer, bytes.byteOffset, this.size);
+    this.header = { ...header, ext: undefined };
+    this.pattern = new ScannedExt({ bytes, base: 0, marks, texts });
+    if (opaqueTo > 0) this.gaps.push({ mark: OPAQUE, from: opaqueFrom, to: opaqueTo });
+    for (let mark = marks.first(); mark >= 0; mark = marks.next(mark))
+      this.gaps.push({ mark, from: marks.valueFrom(mark), to: endOf(marks.valueEnd(mark)) });
+    this.gaps.sort((a, b) => a.from - b.from);
   }
-  return changed;
+
+  /** @returns undefined when the header differs outside the gaps, or has an invalid value in one */
+  match(candidate: Candidate, texts: HeaderTexts): FrameHeader | undefined {
+    const { bytes, from, to } = candidate;
+    let { marks } = this;
+    let { opaque } = this.header;
+    let changed = 0;
+    // How much longer the header is than the stencil, up to the current gap.
+    let shift = 0;
+    let equalTo = this.firstDifference(candidate, 0, shift);
+    for (const gap of this.gaps) {
+      if (equalTo > gap.to) continue;
+      if (equalTo < gap.from) return undefined;
+      const start = from + gap.from + shift;
+      const end = gap.mark === OPAQUE ? digitsEnd(bytes, start, to) : stringEnd(bytes, start, to);
+      if (end === NO_STRING) return undefined;
+      if (gap.mark === OPAQUE) opaque = numberAt(bytes, start, end);
+      else changed |= 1 << marks.indexOf(gap.mark);
+      marks = this.adjusted(marks, gap, shift, end < 0 ? end + from : end - from);
+      shift = endOf(end) - from - gap.to;
+      equalTo = this.firstDifference(candidate, gap.to, shift);
+    }
+    if (equalTo < this.size || this.size + shift !== to - from || opaque < 0) return undefined;
+    const { code, flag, version, language, remark } = this.header;
+    const ext = new ScannedExt({ bytes, base: from, marks, texts, likeness: { pattern: this.pattern, changed } });
+    return { code, flag, opaque, version, language, remark, ext };
+  }
+
+  /** The marks of a header in which a gap ends at `end`. Headers share the marks of the stencil as long as they fit. */
+  private adjusted(marks: Marks, { mark, to }: Gap, shift: number, end: number): Marks {
+    if (end === (mark === OPAQUE ? to + shift : marks.valueEnd(mark))) return marks;
+    const own = marks === this.marks ? marks.copy() : marks;
+    own.moveAfter(to + shift, endOf(end) - to - shift);
+    if (mark !== OPAQUE) own.setValueEnd(mark, end);
+    return own;
+  }
+
+  /** @returns a position in the stencil from `start` on, at most the end of the shorter header */
+  private firstDifference({ view, from, to }: Candidate, start: number, shift: number): number {
+    const own = this.view;
+    const end = Math.min(this.size, to - from - shift);
+    let at = start;
+    while (at + 4 <= end && own.getInt32(at, true) === view.getInt32(at + shift, true)) at += 4;
+    while (at < end && own.getUint8(at) === view.getUint8(at + shift)) at += 1;
+    return at;
+  }
+}
+
+const isDigit = (byte = 0) => byte >= ZERO && byte <= ZERO + 9;
+
+function digitsEnd(bytes: Buffer, from: number, to: number): number {
+  let at = from;
+  while (at < to && isDigit(bytes[at])) at += 1;
+  return at;
 }
 
 /** @returns -1 for digits that are not a valid non-negative int32 */
 function numberAt(bytes: Buffer, from: number, to: number): number {
-  if (bytes[from] === ZERO && to - from > 1) return -1;
+  if (to === from || (bytes[from] === ZERO && to - from > 1)) return -1;
   let value = 0;
   for (let at = from; at < to; at++) value = value * 10 + (bytes[at] ?? 0) - ZERO;
   return value <= INT32_MAX ? value : -1;
-}
-
-function allowances(own: Uint8Array, { marks, opaqueFrom, opaqueTo }: ReadHeader): Pick<Stencil, 'may' | 'fieldAt'> {
-  const may = new Uint8Array(own.length).fill(FIXED);
-  const fieldAt = new Uint8Array(own.length);
-  for (let at = opaqueFrom; at < opaqueTo; at++) if ((own[at] ?? 0) >= ZERO) may[at] = DIGIT;
-  for (let mark = marks?.first() ?? -1; marks !== undefined && mark >= 0; mark = marks.next(mark)) {
-    const end = marks.valueEnd(mark);
-    const to = end < 0 ? ~end : end;
-    fieldAt.fill(marks.indexOf(mark), marks.valueFrom(mark), to);
-    allowTexts(own, may, marks.valueFrom(mark), to);
-  }
-  return { may, fieldAt };
-}
-
-/** Allows any text without escapes and bytes beyond ASCII. */
-function allowTexts(own: Uint8Array, may: Uint8Array, from: number, to: number): void {
-  for (let at = from; at < to; at++) {
-    if (own[at] === BACKSLASH) at += own[at + 1] === LOWER_U ? 5 : 1;
-    else if (isOrdinary[own[at] ?? 0] === 1) may[at] = TEXT;
-  }
 }

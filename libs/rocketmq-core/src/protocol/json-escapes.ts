@@ -5,28 +5,47 @@ const QUOTE = 0x22;
 const BACKSLASH = 0x5c;
 
 /** 1 for each byte that a JSON string contains unescaped; 0 for all others, and for bytes beyond ASCII. */
-export const isOrdinary = Uint8Array.from({ length: 256 }, (_, byte) =>
+const isOrdinary = Uint8Array.from({ length: 256 }, (_, byte) =>
   byte >= 0x20 && byte < 0x80 && byte !== QUOTE && byte !== BACKSLASH ? 1 : 0,
 );
 
 /** The characters of JSON's escapes by the letter after the backslash, without `u`. */
-export const shortEscapes: ReadonlyMap<number, number> = new Map(
+const shortEscapes: ReadonlyMap<number, number> = new Map(
   Object.entries({ '"': '"', '\\': '\\', '/': '/', b: '\b', f: '\f', n: '\n', r: '\r', t: '\t' }).map(([letter, meant]) => [
     letter.charCodeAt(0),
     meant.charCodeAt(0),
   ]),
 );
 
-/** The value of four hexadecimal digits; -1 for other characters. */
-export function hexAt(bytes: Buffer, at: number): number {
-  let value = 0;
-  for (let i = at; i < at + 4; i++) {
-    const byte = bytes[i] ?? 0;
-    const digit = byte <= 0x39 ? byte - 0x30 : (byte | 0x20) - 0x57;
-    if (digit < 0 || digit > 15 || (byte > 0x39 && digit < 10)) return -1;
-    value = value * 16 + digit;
+/** -1 for a byte that is not a hexadecimal digit. */
+const hexValues = Int8Array.from({ length: 256 }, (_, byte) => '0123456789abcdef'.indexOf(String.fromCharCode(byte).toLowerCase()));
+const hexOf = (byte = 0) => hexValues[byte] ?? -1;
+
+/** The value of four hexadecimal digits; below 0 for other characters. */
+function hexAt(bytes: Buffer, at: number): number {
+  return (hexOf(bytes[at]) << 12) | (hexOf(bytes[at + 1]) << 8) | (hexOf(bytes[at + 2]) << 4) | hexOf(bytes[at + 3]);
+}
+
+/** No string ends at 0, because its opening quote comes first. */
+export const NO_STRING = 0;
+
+/**
+ * Finds the closing quote of a JSON string whose characters begin at `from`.
+ * @returns its position; ~position when the string contains escapes or bytes beyond ASCII; NO_STRING when the string is invalid
+ */
+export function stringEnd(json: Buffer, from: number, to: number): number {
+  let isPlain = true;
+  for (let at = from; at < to; at++) {
+    const byte = json[at] ?? 0;
+    if (isOrdinary[byte] === 1) continue;
+    if (byte === QUOTE) return isPlain ? at : ~at;
+    if (byte < 0x20) return NO_STRING;
+    isPlain = false;
+    if (byte !== BACKSLASH) continue;
+    if (escapedAt(json, ++at) < 0) return NO_STRING;
+    if (json[at] === LOWER_U) at += 4;
   }
-  return value;
+  return NO_STRING;
 }
 
 /**

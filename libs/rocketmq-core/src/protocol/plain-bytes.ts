@@ -5,6 +5,27 @@ import { INT32_MAX } from '../base/index.js';
 /** Returned instead of the end when a value does not fit or needs another way of writing. */
 export const NO_ROOM = -1;
 
+/** Makes a value from a range of bytes, which it must not keep. */
+export type ReadBytes<T> = (bytes: Buffer, from: number, to: number) => T;
+
+/** Returns the result of `read` for a text in UTF-8. */
+export function readUtf8<T>(text: string, read: ReadBytes<T>): T {
+  const bytes = Buffer.from(text);
+  return read(bytes, 0, bytes.length);
+}
+
+export function isAscii(bytes: Buffer, from: number, to: number): boolean {
+  for (let at = from; at < to; at++) if ((bytes[at] ?? 0) >= 0x80) return false;
+  return true;
+}
+
+/** @returns NO_ROOM also for bytes beyond ASCII */
+export function writeAscii(target: Buffer, at: number, source: Buffer, { from, to }: { from: number; to: number }): number {
+  if (at < 0 || at + to - from > target.length || !isAscii(source, from, to)) return NO_ROOM;
+  for (let i = from; i < to; i++) target[at + i - from] = source[i] ?? 0;
+  return at + to - from;
+}
+
 export function writeBytes(target: Buffer, at: number, bytes: Uint8Array): number {
   const end = at + bytes.length;
   if (at < 0 || end > target.length) return NO_ROOM;

@@ -1,6 +1,7 @@
 import type { HeaderTexts } from './header-texts.js';
 import { writeUnescaped } from './json-escapes.js';
-import type { Marks } from './marks.js';
+import { endOf, type Marks } from './marks.js';
+import { readUtf8, writeAscii, type ReadBytes } from './plain-bytes.js';
 
 const EMPTY = Buffer.alloc(0);
 
@@ -23,7 +24,7 @@ interface Likeness {
 }
 
 /**
- * The ext fields of a scanned JSON header. It keeps the positions of names and values in the received bytes, reads numbers from these bytes and
+ * The ext fields of a scanned header. It keeps the positions of names and values in the received bytes, reads numbers from these bytes and
  * creates strings on demand, because a request has fourteen fields and most are read once or never.
  */
 export class ScannedExt implements ReadonlyMap<string, string> {
@@ -32,11 +33,13 @@ export class ScannedExt implements ReadonlyMap<string, string> {
   private expected: number;
 
   private bytes: Buffer;
+  /** Replaces `bytes` after `detach`, in Latin-1: a string shares its memory with nothing. */
+  private detached: string | undefined;
   private readonly base: number;
   private readonly marks: Marks;
   private readonly texts: HeaderTexts;
   private readonly likeness: Likeness | undefined;
-  private memory: { readonly read: unknown; readonly value: unknown } | undefined;
+  private memory: { readonly key: unknown; readonly value: unknown } | undefined;
 
   constructor({ bytes, base, marks, texts, likeness }: ScannedExtParts) {
     this.bytes = bytes;
@@ -54,7 +57,7 @@ export class ScannedExt implements ReadonlyMap<string, string> {
   /** @returns a mark for `textAt` and `bytesAt`; -1 when the field is missing or marks are no longer usable */
   find(name: string): number {
     const { marks } = this;
-    if (this.map !== undefined) return -1;
+    if (!this.hasMarks) return -1;
     let mark = this.expected;
     if (mark < 0 || !this.isNamed(mark, name)) {
       mark = marks.first();
@@ -75,12 +78,22 @@ export class ScannedExt implements ReadonlyMap<string, string> {
   writeValue(target: Buffer, at: number, mark: number): number {
     const { base, marks } = this;
     const end = marks.valueEnd(mark);
-    return writeUnescaped(target, at, this.bytes, { from: base + marks.valueFrom(mark), to: base + (end < 0 ? ~end : end) });
+    const range = { from: base + marks.valueFrom(mark), to: base + endOf(end) };
+    return end < 0 ? writeUnescaped(target, at, this.bytes, range) : writeAscii(target, at, this.bytes, range);
   }
 
-  /** Whether marks are usable. They are until all fields were copied into a map. */
+  /** Returns the result of `read` for the value in UTF-8, without JSON's escapes. The UTF-8 of a binary header may be invalid. */
+  readValue<T>(mark: number, read: ReadBytes<T>): T {
+    const { base, marks, bytes } = this;
+    const from = base + marks.valueFrom(mark);
+    const to = marks.valueEnd(mark);
+    if (to >= 0) return read(bytes, from, base + to);
+    return this.texts.unescape(bytes, from, base + ~to, read) ?? readUtf8(this.textAt(mark), read);
+  }
+
+  /** Whether marks are usable. They are until `detach`, or until all fields were copied into a map. */
   get hasMarks(): boolean {
-    return this.map === undefined;
+    return this.map === undefined && this.detached === undefined;
   }
   /** The mark of the first field; below 0 without fields. */
   firstMark(): number {
@@ -111,13 +124,13 @@ export class ScannedExt implements ReadonlyMap<string, string> {
   differs(mark: number): boolean {
     return this.likeness === undefined || ((this.likeness.changed >> this.marks.indexOf(mark)) & 1) === 1;
   }
-  /** Returns the result of `read` for this header, and calls it only once as long as all callers pass the same function. */
-  remembered<T>(read: (ext: ScannedExt) => T): T {
-    if (this.memory?.read !== read) this.memory = { read, value: read(this) };
+  /** Returns the result of `read` for this header, and calls it only once as long as all callers pass the same key. */
+  remembered<T>(read: (ext: ScannedExt) => T, key: unknown = read): T {
+    if (this.memory === undefined || this.memory.key !== key) this.memory = { key, value: read(this) };
     return this.memory.value as T;
   }
 
-  /** Returns the result of `read` for the bytes of the value; undefined when they are not plain ASCII. */
+  /** Returns the result of `read` for the bytes of the value; undefined when they need JSON's decoding. */
   bytesAt<T>(mark: number, read: (bytes: Buffer, from: number, to: number) => T | undefined): T | undefined {
     const to = this.marks.valueEnd(mark);
     return to >= 0 ? read(this.bytes, this.base + this.marks.valueFrom(mark), this.base + to) : undefined;
@@ -125,12 +138,13 @@ export class ScannedExt implements ReadonlyMap<string, string> {
 
   /** Copies the fields and releases the received bytes. For requests that are held for a long time. */
   detach(): void {
-    this.all();
+    // With the byte after the last value, which is its closing quote in JSON.
+    if (this.hasMarks) this.detached = this.bytes.toString('latin1', 0, this.base + this.marks.lastEnd + 1);
     this.bytes = EMPTY;
   }
 
   get(name: string): string | undefined {
-    if (this.map !== undefined) return this.map.get(name);
+    if (!this.hasMarks) return this.all().get(name);
     const mark = this.find(name);
     return mark < 0 ? undefined : this.textAt(mark);
   }
@@ -156,6 +170,7 @@ export class ScannedExt implements ReadonlyMap<string, string> {
 
   private all(): ReadonlyMap<string, string> {
     if (this.map !== undefined) return this.map;
+    if (this.detached !== undefined) this.bytes = Buffer.from(this.detached, 'latin1');
     const map = new Map<string, string>();
     const { marks } = this;
     for (let mark = marks.first(); mark >= 0; mark = marks.next(mark)) {
@@ -175,4 +190,13 @@ export class ScannedExt implements ReadonlyMap<string, string> {
     for (let i = 0; i < name.length; i++) if (this.bytes[from + i] !== name.charCodeAt(i)) return false;
     return true;
   }
+}
+
+/** As `ScannedExt.readValue`, for any ext fields. A missing field is empty. */
+export function readExtValue<T>(ext: ReadonlyMap<string, string>, name: string, read: ReadBytes<T>): T {
+  if (ext instanceof ScannedExt) {
+    const mark = ext.find(name);
+    if (mark >= 0) return ext.readValue(mark, read);
+  }
+  return readUtf8(ext.get(name) ?? '', read);
 }

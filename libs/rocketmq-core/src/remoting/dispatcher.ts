@@ -1,4 +1,4 @@
-import { assert, isPromise, isProtocolViolation, isRequestRejected, messageOf } from '../base/index.js';
+import { assert, isPromise, isProtocolViolation, isRequestRejected, messageOf, sizeOf } from '../base/index.js';
 import {
   AnswerPrinter,
   type Command,
@@ -116,6 +116,8 @@ export interface DispatcherOptions {
 interface Target {
   readonly route: Route;
   readonly lane: Lane;
+  /** Made at the first answer. A printer is fastest while its answers are alike, so each command has one. */
+  printer: AnswerPrinter | undefined;
 }
 
 function extOf({ header, ext }: Reply, command: Command | undefined): ReadonlyMap<string, string> | undefined {
@@ -127,7 +129,6 @@ function extOf({ header, ext }: Reply, command: Command | undefined): ReadonlyMa
 export class Dispatcher implements RequestSink {
   private readonly targets: ReadonlyMap<number, Target>;
   private readonly hooks: readonly ServerHook[];
-  private readonly printer: AnswerPrinter;
   /** For clients that do not know the language of this process. */
   private readonly plainPrinter: AnswerPrinter;
   private readonly endings: Endings = {
@@ -137,10 +138,9 @@ export class Dispatcher implements RequestSink {
 
   constructor(private readonly options: DispatcherOptions) {
     const { routes, lanes, hooks = [] } = options;
-    this.targets = new Map(routes.map((route) => [route.command.code, { route, lane: lanes.get(route.lane) }]));
+    this.targets = new Map(routes.map((route) => [route.command.code, { route, lane: lanes.get(route.lane), printer: undefined }]));
     assert(this.targets.size === routes.length, 'two routes serve the same request code');
     this.hooks = hooks;
-    this.printer = new AnswerPrinter(options.identity.language);
     this.plainPrinter = new AnswerPrinter(languageFor(0, options.identity.language));
   }
 
@@ -186,7 +186,7 @@ export class Dispatcher implements RequestSink {
       lane.leave();
       const reply = this.replyTo(error, command, connection);
       this.noteRefusal(frame, connection, reply);
-      return this.respond(frame, connection, command, reply);
+      return this.respond(frame, connection, target, reply);
     }
     const request = new OpenRequest({ frame, peer: connection, size, target }, header, startedMs, this.endings);
     try {
@@ -211,7 +211,7 @@ export class Dispatcher implements RequestSink {
     request.leave();
     if (reply.code !== ResponseCode.SUCCESS) this.noteRefusal(frame, peer, reply);
     this.runAfterHooks(request, reply, startedMs);
-    this.respond(frame, peer, target.route.command, reply);
+    this.respond(frame, peer, target, reply);
   }
 
   private noteRefusal(frame: Frame, { address: client, draining }: Connection, { code, remark: reason }: Reply): void {
@@ -245,17 +245,20 @@ export class Dispatcher implements RequestSink {
     return { code: ResponseCode.SYSTEM_ERROR, remark: UNEXPECTED };
   }
 
-  private respond(frame: Frame, connection: Connection, command: Command, reply: Reply): void {
+  private respond(frame: Frame, connection: Connection, target: Target, reply: Reply): void {
+    const { command } = target.route;
     if ((frame.flag & FrameFlag.ONEWAY) !== 0 || connection.closed) return reply.release?.();
     try {
-      const printer = frame.version >= VersionGate.UNKNOWN_LANGUAGES ? this.printer : this.plainPrinter;
+      const printer = this.printerFor(frame, target);
       const size = this.print(printer, frame.opaque, reply, command);
-      if (size > 0) return connection.pushCopy(printer.bytes, size);
-      const buffers = this.encode(frame, reply, command);
-      if (reply.body !== undefined && connection.offer(buffers, reply.release)) return;
+      if (reply.body !== undefined) {
+        const buffers =
+          size > 0 ? [Buffer.from(printer.bytes.subarray(0, size)), ...partsOf(reply.body)] : this.encode(frame, reply, command);
+        if (connection.offer(buffers, reply.release)) return;
+        this.refuse(frame, connection, ResponseCode.SYSTEM_BUSY, '[OVERLOAD]the client has not read earlier answers');
+      } else if (size > 0) connection.pushCopy(printer.bytes, size);
+      else connection.push(this.encode(frame, reply, command));
       reply.release?.();
-      if (reply.body === undefined) connection.push(buffers);
-      else this.refuse(frame, connection, ResponseCode.SYSTEM_BUSY, '[OVERLOAD]the client has not read earlier answers');
     } catch (error) {
       // A reply that does not fit the row of its command is a bug in the handler. The peer still needs an answer.
       const { code, remark = '' } = this.replyTo(error, command, connection);
@@ -292,10 +295,15 @@ export class Dispatcher implements RequestSink {
     return encodeFrame(frame, partsOf(reply.body));
   }
 
-  /** Prints a small reply. @returns the size of the frame; 0 when the reply needs `encode` */
+  private printerFor({ version }: Frame, target: Target): AnswerPrinter {
+    if (version < VersionGate.UNKNOWN_LANGUAGES) return this.plainPrinter;
+    return (target.printer ??= new AnswerPrinter(this.options.identity.language));
+  }
+
+  /** Prints a reply without its body. @returns the printed size; 0 when the reply needs `encode` */
   private print(printer: AnswerPrinter, opaque: number, { code, remark, header, ext, body }: Reply, command: Command): number {
-    if (header === undefined || remark !== undefined || body !== undefined) return 0;
+    if (header === undefined) return 0;
     if (serializationFor(code, this.options.identity.serialization) !== 'JSON') return 0;
-    return printer.print(command, { code, opaque, header, ext });
+    return printer.print(command, { code, opaque, header, ext, remark, bodySize: body === undefined ? 0 : sizeOf(partsOf(body)) });
   }
 }

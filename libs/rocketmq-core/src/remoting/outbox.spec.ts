@@ -3,7 +3,7 @@ import { Budget } from './budget.js';
 import { defaultLimits } from './config.js';
 import { Outbox, TurnFlush } from './outbox.js';
 
-function outbox(promptSize: number, budget = new Budget(defaultLimits.outputBytesTotalMax)) {
+function outbox(promptSize: number, budget = new Budget(defaultLimits.outputBytesTotalMax), isPrompt = false) {
   const clock = new FakeClock();
   const [stream, peer] = streamPair(clock);
   const arrived: Buffer[] = [];
@@ -15,7 +15,7 @@ function outbox(promptSize: number, budget = new Budget(defaultLimits.outputByte
     writes.push(buffers.length);
     write(buffers, written);
   };
-  const box = new Outbox({ stream, turns: new TurnFlush(clock), budget, limits: defaultLimits, promptSize });
+  const box = new Outbox({ stream, turns: new TurnFlush(clock), budget, limits: defaultLimits, promptSize, isPrompt });
   return { box, stream, writes, clock, arrived: () => Buffer.concat(arrived).toString() };
 }
 
@@ -38,6 +38,13 @@ describe('an outbox', () => {
     expect(arrived()).toBe('abcdefghijklmno');
     box.add([Buffer.from('next turn')]);
     expect(writes).toEqual([2, 2, 1, 1]);
+  });
+
+  it('of a server writes the answers of a callback together, without waiting for another turn', async () => {
+    const { box, writes } = outbox(Infinity, undefined, true);
+    for (const text of ['abc', 'def']) box.add([Buffer.from(text)]);
+    await Promise.resolve();
+    expect(writes).toEqual([2]);
   });
 
   it('begins what waits when all outboxes together have room again', async () => {

@@ -1,5 +1,5 @@
 import { OperationFailed } from '../base/index.js';
-import { detached } from './detached.js';
+import { detached, detaching } from './detached.js';
 
 export interface Timer {
   /** Idempotent; the callback does not run afterwards. */
@@ -23,6 +23,8 @@ const LONGEST_TIMER_MS = 0x7fffffff;
 
 /** Callbacks run outside of the caller's AsyncLocalStorages: one timer often serves many calls. */
 export class SystemClock implements Clock {
+  private readonly setImmediate = detaching((callback: () => void) => setImmediate(callback));
+
   now(): number {
     return Date.now();
   }
@@ -34,7 +36,7 @@ export class SystemClock implements Clock {
     return { cancel: () => clearTimeout(handle) };
   }
   nextTurn(callback: () => void): void {
-    detached(() => setImmediate(callback));
+    this.setImmediate(callback);
   }
 }
 

@@ -96,14 +96,16 @@ export class HeldPops implements ArrivalListener {
     }) as Promise<Polled<T>>;
   }
 
-  arrived({ topic, tagsCode, properties }: Parameters<ArrivalListener['arrived']>[0]): void {
+  arrived(message: Parameters<ArrivalListener['arrived']>[0]): void {
+    const { topic, tagsCode } = message;
     const groups = this.subscriptions.size === 0 ? undefined : this.subscriptions.get(topic);
     if (groups === undefined) return;
     const code = BigInt(tagsCode);
     for (const subscription of groups.values()) {
       const { isWoken, admitted } = subscription;
       const { filter } = admitted;
-      if (!isWoken && filter.matches?.(code) !== false && filter.matchesProperties?.(properties) !== false) this.wakeLines(subscription);
+      if (!isWoken && filter.matches?.(code) !== false && filter.matchesProperties?.(message.properties) !== false)
+        this.wakeLines(subscription);
     }
   }
 

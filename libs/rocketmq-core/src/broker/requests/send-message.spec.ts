@@ -1,6 +1,6 @@
 import { FakeClock } from '../../../testing/index.js';
 import { deferred, type Deferred } from '../../base/index.js';
-import { decodeRecallHandle, printProperties, ResponseCode, type SendMessage, type TopicConfig } from '../../protocol/index.js';
+import { decodeRecallHandle, printProperties, ResponseCode, SendMessage, type Properties, type TopicConfig } from '../../protocol/index.js';
 import type { Reply, Request } from '../../remoting/index.js';
 import type { AppendRefusal, MessageDraft } from '../../store/index.js';
 import { propertyStamper } from '../sending/property-text.js';
@@ -24,7 +24,7 @@ const placed = { kind: 'ok' as const, physicalOffset: 0, queueOffset: 0, storeTi
 
 interface Given {
   readonly place?: MessageWriter['place'];
-  readonly appended?: MessageDraft[];
+  readonly appended?: MessageDraft<Properties>[];
   /** What the store says of every message. */
   readonly refusal?: AppendRefusal;
   /** The attempts to save the topic, one after the other. */
@@ -63,8 +63,10 @@ function setUp({ place = (draft) => draft, appended = [], refusal, saves = [] }:
     config: { maxMessageSize: 100 },
   });
   const reply = async (properties = ''): Promise<Reply<typeof SendMessage>> => {
-    const header = { bornTimestamp: 1, properties };
-    return handler({ header, body: Buffer.from('x'), peer: {} } as unknown as Request<typeof SendMessage>);
+    const [header, ext] = [{ bornTimestamp: 1 }, new Map([['properties', properties]])];
+    return handler({ header, ext, frame: { code: SendMessage.code }, body: Buffer.from('x'), peer: {} } as unknown as Request<
+      typeof SendMessage
+    >);
   };
   const send = async () => void answered.push((await reply()).header?.queueOffset ?? -1);
   return { saved, answered, send, reply, stats };
@@ -85,7 +87,7 @@ describe('sendMessage', () => {
 
   it('stores nothing in a topic that could not be saved and says so, until a later attempt saves it', async () => {
     const attempts = [deferred<void>(), deferred<void>(), deferred<void>()];
-    const appended: MessageDraft[] = [];
+    const appended: MessageDraft<Properties>[] = [];
     const { answered, send } = setUp({ appended, saves: [...attempts] });
     const refused = { code: ResponseCode.SYSTEM_ERROR, remark: expect.stringContaining('topic[New]') };
     const first = [send(), send()];
@@ -103,7 +105,7 @@ describe('sendMessage', () => {
   });
 
   it('stores a delayed message where it waits, and says how to take it back', async () => {
-    const places: MessageDraft[] = [];
+    const places: MessageDraft<Properties>[] = [];
     const wait = new Map([['TIMER_OUT_MS', '5000']]);
     const place = (draft: MessageDraft) => ({ ...draft, topic: 'rmq_sys_wheel_timer', properties: printProperties(wait) });
     const { saved, reply, stats } = setUp({ place, appended: places });

@@ -1,7 +1,7 @@
-import { parseProperties, printProperties } from '../../protocol/index.js';
+import { parseProperties, printProperties, PropertyBytes, readUtf8 } from '../../protocol/index.js';
 import { asksForMore, propertyStamper } from './property-text.js';
 
-const stamp = propertyStamper(
+const stamper = propertyStamper(
   new Map([
     ['MSG_REGION', 'R'],
     ['TRACE_ON', 'true'],
@@ -9,13 +9,14 @@ const stamp = propertyStamper(
   ]),
   () => 'NEW',
 );
+const stamp = (text: string) => readUtf8(text, stamper);
 const textOf = (properties: Record<string, string>) => printProperties(new Map(Object.entries(properties)));
-const stored = (text: string) => Object.fromEntries(parseProperties(stamp(text).stored));
+const stored = (text: string) => Object.fromEntries(parseProperties(stamp(text).stored.text));
 
 describe('the stored property text', () => {
   it('is the text of the client followed by region, trace and cluster', () => {
     const text = textOf({ UNIQ_KEY: 'U', TAGS: 'a' });
-    expect(stamp(text).stored).toBe(`${text}MSG_REGION\u0001R\u0002TRACE_ON\u0001true\u0002CLUSTER\u0001C\u0002`);
+    expect(stamp(text).stored.text).toBe(`${text}MSG_REGION\u0001R\u0002TRACE_ON\u0001true\u0002CLUSTER\u0001C\u0002`);
   });
 
   it('gets a unique key only when it is missing', () => {
@@ -61,13 +62,13 @@ describe('the meaning of the properties', () => {
   ])('%j: delayed %s', (properties, delayed) => {
     const text = textOf({ ...properties, UNIQ_KEY: 'U' });
     expect(stamp(text).delayed).toBe(delayed);
-    expect(asksForMore(text)).toBe(delayed);
+    expect(asksForMore(PropertyBytes.of(text))).toBe(delayed);
   });
 
   it('detects a half message', () => {
     expect(stamp(textOf({ TRAN_MSG: 'true' })).transactional).toBe(true);
     expect(stamp(textOf({ TRAN_MSG: 'false' })).transactional).toBe(false);
-    expect(asksForMore(textOf({ TRAN_MSG: 'true' }))).toBe(true);
+    expect(asksForMore(PropertyBytes.of(textOf({ TRAN_MSG: 'true' })))).toBe(true);
   });
 
   it.each([

@@ -1,5 +1,5 @@
 import { isRequestRejected } from '../../base/index.js';
-import { boolean, int, scannedValue, time } from '../command.js';
+import { boolean, int, scannedValue, time, type Command } from '../command.js';
 import type { ScannedExt } from '../scanned-ext.js';
 import { ACCESS_KEY, SECURITY_TOKEN, SIGNATURE } from '../signature.js';
 
@@ -32,7 +32,8 @@ const setters: Readonly<Record<string, Setter>> = {
   f: (header, ext, mark) => (header.sysFlag = scannedValue(int, 'sysFlag', ext, mark)),
   g: (header, ext, mark) => (header.bornTimestamp = scannedValue(time, 'bornTimestamp', ext, mark)),
   h: (header, ext, mark) => (header.flag = scannedValue(int, 'flag', ext, mark)),
-  i: (header, ext, mark) => (header.properties = ext.textAt(mark)),
+  // Left to `readLetteredSend`.
+  i: () => undefined,
   j: (header, ext, mark) => (header.reconsumeTimes = scannedValue(int, 'reconsumeTimes', ext, mark)),
   k: (header, ext, mark) => (header.unitMode = scannedValue(boolean, 'unitMode', ext, mark)),
   l: (header, ext, mark) => (header.maxReconsumeTimes = scannedValue(int, 'maxReconsumeTimes', ext, mark)),
@@ -50,6 +51,18 @@ const byLetter = Array.from({ length: 128 }, (_, code) => setters[String.fromCha
  * @throws RequestRejected when a field is malformed
  */
 export function readLetteredSend(ext: ScannedExt): LetteredSend | undefined {
+  const header = readWithoutProperties(ext);
+  if (header !== undefined) header.properties = ext.get('i');
+  return header;
+}
+
+/** The row of a send whose decoded header lacks `properties`, for a handler that reads their bytes from the ext fields. */
+export function withoutProperties<C extends Command>(send: C): C {
+  const requestRows = send.requestRows.filter(({ name }) => name !== 'properties');
+  return { ...send, requestRows, readRequest: send.readRequest && readWithoutProperties };
+}
+
+function readWithoutProperties(ext: ScannedExt): LetteredSend | undefined {
   const known = ext.pattern?.remembered(readSound);
   if (known === undefined) return readAll(ext);
   const header = copyOf(known);
@@ -59,7 +72,7 @@ export function readLetteredSend(ext: ScannedExt): LetteredSend | undefined {
   return header;
 }
 
-/** As `readLetteredSend`, but returns undefined for a malformed field as well. */
+/** As `readAll`, but returns undefined for a malformed field as well. */
 function readSound(ext: ScannedExt): LetteredSend | undefined {
   try {
     return readAll(ext);

@@ -3,17 +3,20 @@
 //     0        4           8         12     16         20
 //     | size 4 | magic 4=0 | crc 4=0 | flag | bodySize | body | propertiesSize 2 | properties
 import { assert, ByteReader, OutOfBytes, ProtocolViolation } from '../../base/index.js';
+import type { ReadBytes } from '../plain-bytes.js';
 import { PROPERTIES_SIZE_MAX } from './properties.js';
 
 /** Size of an item without body and properties. */
 const ITEM_SIZE_MIN = 22;
 
-export interface BatchItem {
+export interface BatchItemOf<P> {
   readonly flag: number;
   readonly body: Buffer;
   /** The property text. */
-  readonly properties: string;
+  readonly properties: P;
 }
+
+export type BatchItem = BatchItemOf<string>;
 
 /** Bytes of one item in a batch body. */
 export function batchItemSize(item: BatchItem): number {
@@ -46,23 +49,30 @@ export function encodeBatchBody(items: readonly BatchItem[]): Buffer {
  * @throws ProtocolViolation when a length does not fit, or for more than `itemsMax` items
  */
 export function decodeBatchBody(body: Buffer, itemsMax = Infinity): BatchItem[] {
-  const items: BatchItem[] = [];
+  return readBatchBody(body, itemsMax, (bytes, from, to) => bytes.toString('utf8', from, to));
+}
+
+/** As `decodeBatchBody`, with the properties in the form that `readProperties` gives them. */
+export function readBatchBody<P>(body: Buffer, itemsMax: number, readProperties: ReadBytes<P>): BatchItemOf<P>[] {
+  const items: BatchItemOf<P>[] = [];
   const reader = new ByteReader(body);
   while (reader.remaining > 0) {
     if (items.length >= itemsMax) throw new ProtocolViolation(`a batch of more than ${itemsMax} messages`);
-    items.push(decodeItem(reader));
+    items.push(decodeItem(body, reader, readProperties));
   }
   return items;
 }
 
-function decodeItem(reader: ByteReader): BatchItem {
+function decodeItem<P>(batch: Buffer, reader: ByteReader, readProperties: ReadBytes<P>): BatchItemOf<P> {
   const start = reader.offset;
   try {
     const size = reader.int32();
     reader.skip(8);
     const flag = reader.int32();
     const itemBody = reader.slice(reader.int32());
-    const properties = reader.text(reader.int16());
+    const propertiesSize = reader.int16();
+    reader.skip(propertiesSize);
+    const properties = readProperties(batch, reader.offset - propertiesSize, reader.offset);
     // Java ignores the size. A size that differs from its parts means that the sender has truncated one of them.
     if (reader.offset - start !== size)
       throw new ProtocolViolation(`batch item at ${start}: size ${size}, its parts ${reader.offset - start}`);

@@ -6,9 +6,11 @@
 //     + 4 bodySize + body + 1 (V1) | 2 (V2) topicSize + topic + 2 propertiesSize + properties
 //
 // Big-endian. A host is an IP of 4 or 16 bytes (sysFlag bits 4 and 5) and an int32 port. See docs/formats/record.md.
-import { assert, crc32, readInt64, saturate, writeInt32, writeInt64 } from '../../base/index.js';
+import { assert, crc32, readInt32, readInt64, saturate, writeInt32, writeInt64 } from '../../base/index.js';
+import { NO_ROOM, writeUtf8 } from '../plain-bytes.js';
 import type { HostAddress } from './message.js';
 import { PROPERTIES_SIZE_MAX } from './properties.js';
+import { propertyBytesOf, type Properties } from './property-bytes.js';
 import { PropertyName } from './property-name.js';
 import { SysFlag } from './sys-flags.js';
 
@@ -46,7 +48,7 @@ const VALUE_END = 2;
 const UTF8_BYTES_MAX = 3;
 
 /** The parts of a record that are known before it has its place in the log. The drafts of the store have this form. */
-export interface RecordContent {
+export interface RecordOf<P extends Properties> {
   readonly topic: string;
   readonly queueId: number;
   readonly flag: number;
@@ -59,8 +61,10 @@ export interface RecordContent {
   readonly preparedTransactionOffset: number;
   readonly body: Buffer;
   /** The property text as stored. */
-  readonly properties: string;
+  readonly properties: P;
 }
+
+export type RecordContent = RecordOf<string>;
 
 export interface RecordPlace {
   readonly queueOffset: number;
@@ -71,11 +75,15 @@ export interface RecordPlace {
 }
 
 const hostSize = (host: HostAddress) => host.ip.length + 4;
-const needsValueEnd = (properties: string) => properties !== '' && properties.charCodeAt(properties.length - 1) !== VALUE_END;
-const propertyCrcSize = (properties: string) => PROPERTY_CRC_SIZE + (needsValueEnd(properties) ? 1 : 0);
+const needsValueEnd = (properties: Buffer) => properties.length > 0 && properties.at(-1) !== VALUE_END;
+
+function propertiesSizeOf({ properties }: RecordOf<Properties>, appendPropertyCrc: boolean): number {
+  const { bytes } = propertyBytesOf(properties);
+  return appendPropertyCrc ? bytes.length + PROPERTY_CRC_SIZE + (needsValueEnd(bytes) ? 1 : 0) : bytes.length;
+}
 
 /** Size of the record in bytes. */
-export function recordSize(content: RecordContent, appendPropertyCrc = false): number {
+export function recordSize(content: RecordOf<Properties>, appendPropertyCrc = false): number {
   const topicSize = Buffer.byteLength(content.topic);
   return (
     FIXED_SIZE +
@@ -84,15 +92,14 @@ export function recordSize(content: RecordContent, appendPropertyCrc = false): n
     content.body.length +
     (topicSize > V1_TOPIC_SIZE_MAX ? 2 : 1) +
     topicSize +
-    Buffer.byteLength(content.properties) +
-    (appendPropertyCrc ? propertyCrcSize(content.properties) : 0)
+    propertiesSizeOf(content, appendPropertyCrc)
   );
 }
 
-/** An upper bound of `recordSize` that does not read the characters of the texts. */
-export function recordSizeBound(content: RecordContent, appendPropertyCrc = false): number {
-  const { bornHost, storeHost, topic, body, properties } = content;
-  const texts = 2 + UTF8_BYTES_MAX * (topic.length + properties.length) + (appendPropertyCrc ? PROPERTY_CRC_SIZE + 1 : 0);
+/** An upper bound of `recordSize` that does not read the characters of the topic. */
+export function recordSizeBound(content: RecordOf<Properties>, appendPropertyCrc = false): number {
+  const { bornHost, storeHost, topic, body } = content;
+  const texts = 2 + UTF8_BYTES_MAX * topic.length + propertiesSizeOf(content, appendPropertyCrc);
   return FIXED_SIZE + hostSize(bornHost) + hostSize(storeHost) + body.length + texts;
 }
 
@@ -100,13 +107,16 @@ export function recordSizeBound(content: RecordContent, appendPropertyCrc = fals
  * Returns why the content cannot become a record, or undefined. As Java: MessageExtEncoder answers MESSAGE_ILLEGAL or PROPERTIES_SIZE_EXCEEDED.
  * @param limits body size in bytes; the record may have 64 KiB more
  */
-export function recordProblem(content: RecordContent, limits: { bodySizeMax: number; appendPropertyCrc?: boolean }): string | undefined {
+export function recordProblem(
+  content: RecordOf<Properties>,
+  limits: { bodySizeMax: number; appendPropertyCrc?: boolean },
+): string | undefined {
   if (content.body.length > limits.bodySizeMax)
     return `the body has ${content.body.length} bytes, at most ${limits.bodySizeMax} are allowed`;
   if (content.topic === '') return 'the topic is empty';
   if (longerThan(content.topic, PROPERTIES_SIZE_MAX)) return 'the topic is too long';
-  const spare = limits.appendPropertyCrc === true ? propertyCrcSize(content.properties) : 0;
-  if (longerThan(content.properties, PROPERTIES_SIZE_MAX - spare)) return `the properties have more than ${PROPERTIES_SIZE_MAX} bytes`;
+  if (propertiesSizeOf(content, limits.appendPropertyCrc === true) > PROPERTIES_SIZE_MAX)
+    return `the properties have more than ${PROPERTIES_SIZE_MAX} bytes`;
   return undefined;
 }
 
@@ -118,7 +128,7 @@ const longerThan = (text: string, sizeMax: number) => text.length * UTF8_BYTES_M
  * Writes the record at `at`. The content must have passed `recordProblem` and `target` must have room for `recordSize` bytes.
  * @returns the size written
  */
-export function encodeRecord(target: Buffer, at: number, content: RecordContent, place: RecordPlace): number {
+export function encodeRecord(target: Buffer, at: number, content: RecordOf<Properties>, place: RecordPlace): number {
   let end = encodeHead(target, at, content, place);
   const { body } = content;
   writeInt32(target, body.length, end);
@@ -129,9 +139,12 @@ export function encodeRecord(target: Buffer, at: number, content: RecordContent,
   writeInt32(target, isV2 ? MAGIC_V2 : MAGIC_V1, at + RecordPosition.magic);
 
   const propertiesAt = end + 2;
-  end = writeText(target, propertiesAt, content.properties);
+  const properties = propertyBytesOf(content.properties).bytes;
+  end = propertiesAt + properties.length;
+  assert(end <= target.length, 'the record does not fit the buffer');
+  target.set(properties, propertiesAt);
   if (place.appendPropertyCrc === true) {
-    if (needsValueEnd(content.properties)) end = target.writeUInt8(VALUE_END, end);
+    if (needsValueEnd(properties)) end = target.writeUInt8(VALUE_END, end);
     end += PROPERTY_CRC_SIZE;
   }
   const propertiesSize = end - propertiesAt;
@@ -143,7 +156,7 @@ export function encodeRecord(target: Buffer, at: number, content: RecordContent,
 }
 
 /** Leaves out size and magic, which depend on the rest of the record. @returns the position of the body length */
-function encodeHead(target: Buffer, at: number, content: RecordContent, place: RecordPlace): number {
+function encodeHead(target: Buffer, at: number, content: RecordOf<Properties>, place: RecordPlace): number {
   writeInt32(target, crc32(content.body), at + RecordPosition.bodyCrc);
   writeInt32(target, content.queueId, at + RecordPosition.queueId);
   writeInt32(target, content.flag, at + RecordPosition.flag);
@@ -159,7 +172,7 @@ function encodeHead(target: Buffer, at: number, content: RecordContent, place: R
   return end + 12;
 }
 
-function sysFlagWithHosts(content: RecordContent): number {
+function sysFlagWithHosts(content: RecordOf<Properties>): number {
   const others = content.sysFlag & ~(SysFlag.BORN_HOST_V6 | SysFlag.STORE_HOST_V6);
   return (
     others | (content.bornHost.ip.length === 4 ? 0 : SysFlag.BORN_HOST_V6) | (content.storeHost.ip.length === 4 ? 0 : SysFlag.STORE_HOST_V6)
@@ -168,7 +181,7 @@ function sysFlagWithHosts(content: RecordContent): number {
 
 function writeHost(target: Buffer, at: number, host: HostAddress): number {
   const size = host.ip.length;
-  if (size === 4) writeInt32(target, host.ip.readInt32BE(0), at);
+  if (size === 4) writeInt32(target, readInt32(host.ip, 0), at);
   else {
     assert(size === 16, 'an IP address has 4 or 16 bytes');
     target.set(host.ip, at);
@@ -181,7 +194,7 @@ function writeTopic(target: Buffer, at: number, topic: string): number {
   const end = writeText(target, at + 1, topic);
   const size = end - at - 1;
   if (size <= V1_TOPIC_SIZE_MAX) {
-    target.writeInt8(size, at);
+    target[at] = size;
     return end;
   }
   target.writeInt16BE(size, at);
@@ -189,7 +202,8 @@ function writeTopic(target: Buffer, at: number, topic: string): number {
 }
 
 function writeText(target: Buffer, at: number, text: string): number {
-  if (text === '') return at;
+  const roomyEnd = writeUtf8(target, at, text);
+  if (roomyEnd !== NO_ROOM) return roomyEnd;
   const end = at + target.write(text, at);
   // `write` does not report a text that it truncates at the end of the buffer.
   if (target.length - end < 4) assert(end - at === Buffer.byteLength(text), 'the record does not fit the buffer');

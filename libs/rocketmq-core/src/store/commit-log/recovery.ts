@@ -6,7 +6,7 @@ import type { ConsumeQueue } from '../consume-queue/consume-queue.js';
 import { ENTRY_SIZE } from '../consume-queue/entry-layout.js';
 import type { QueueTable } from '../consume-queue/queue-table.js';
 import type { TopicDeletions } from '../deletion/topic-deletions.js';
-import { dispatchRequestOf, isQueued, queueTagsCode, type Builder, type DispatchRequest } from '../dispatch/builders.js';
+import { dispatchRequestOf, isQueued, type Builder, type DispatchRequest } from '../dispatch/builders.js';
 import { KeyHasher } from '../index-file/index-keys.js';
 import type { MessageIndex } from '../index-file/message-index.js';
 import type { Segment } from '../segments/segment-list.js';
@@ -181,7 +181,7 @@ export class Recovery {
     const { log } = this.options;
     if (physicalOffset < log.minOffset) return true;
     const record = log.recordAt(physicalOffset, log.segments.capacityEnd);
-    return record !== undefined && this.hasher.hashes(record.topic, record.propertiesText).includes(keyHash);
+    return record !== undefined && this.hasher.hashes(record.topic, record.scanProperties()).includes(keyHash);
   }
 
   private async findEnd(): Promise<number> {
@@ -313,10 +313,8 @@ export class Recovery {
   }
 
   private dispatch(record: InspectedRecord, isInPlace: boolean): void {
-    const { topic, queueId, queueOffset, physicalOffset, size, sysFlag, propertiesText: properties, storeTimestamp } = record;
     const { index, builders, delays } = this.options;
-    const tagsCode = isInPlace ? 0 : queueTagsCode({ topic, properties, storeTimestamp }, delays);
-    const request = { topic, queueId, queueOffset, physicalOffset, size, tagsCode, storeTimestamp, sysFlag, properties };
+    const request = dispatchRequestOf(record, delays);
     if (isInPlace) index?.add(request);
     else for (const builder of builders) builder.add(request);
   }

@@ -4,7 +4,7 @@
 //     | physicalOffset | size   | tagsCode       |
 //
 // Big-endian. The tagsCode is the sign-extended Java hash of the tags, 0 without tags; in SCHEDULE_TOPIC_XXXX the time of delivery.
-import { readInt64, writeInt32, writeInt64 } from '../../base/index.js';
+import { readInt32, readInt64, writeInt32, writeInt64 } from '../../base/index.js';
 
 export const ENTRY_SIZE = 20;
 /** Size field of a blank entry. Blank entries precede the first message in a file that was created for an offset above 0. */
@@ -37,7 +37,7 @@ export function blankEntries(count: number): Buffer {
 }
 
 export const entryPhysicalOffset = (bytes: Buffer, at: number): number => readInt64(bytes, at);
-export const entryMessageSize = (bytes: Buffer, at: number): number => bytes.readInt32BE(at + 8);
+export const entryMessageSize = (bytes: Buffer, at: number): number => readInt32(bytes, at + 8);
 export const entryTagsCode = (bytes: Buffer, at: number): bigint => bytes.readBigInt64BE(at + 12);
 
 /** Whether an entry was written here. After the last entry a file contains zeros. As Java: ConsumeQueue.recover. */

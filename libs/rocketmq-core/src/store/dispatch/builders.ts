@@ -1,4 +1,4 @@
-import { javaHashCode, PropertyName, propertyOf, SCHEDULE_TOPIC, transactionType, type InspectedRecord } from '../../protocol/index.js';
+import { KnownProperty, SCHEDULE_TOPIC, transactionType, type InspectedRecord, type PropertyBytes } from '../../protocol/index.js';
 import type { ConsumeQueue } from '../consume-queue/consume-queue.js';
 import type { QueueTable } from '../consume-queue/queue-table.js';
 
@@ -13,7 +13,8 @@ export interface DispatchRequest {
   readonly tagsCode: number;
   readonly storeTimestamp: number;
   readonly sysFlag: number;
-  /** The property text as stored. */
+  readonly propertyBytes: PropertyBytes;
+  /** The same as text, which is made at the first use. */
   readonly properties: string;
 }
 
@@ -43,22 +44,52 @@ export function isQueued(sysFlag: number): boolean {
  *   CommitLog.checkMessageAndReturnSize
  */
 export function queueTagsCode(
-  record: { readonly topic: string; readonly properties: string; readonly storeTimestamp: number },
+  { topic, propertyBytes, storeTimestamp }: Pick<DispatchRequest, 'topic' | 'propertyBytes' | 'storeTimestamp'>,
   delays: readonly number[],
 ): number {
-  if (record.topic === SCHEDULE_TOPIC) {
-    const level = Math.min(Number(propertyOf(record.properties, PropertyName.DELAY) ?? 0), delays.length);
+  const { DELAY, TAGS } = KnownProperty;
+  if (topic === SCHEDULE_TOPIC) {
+    const level = Math.min(Number(propertyBytes.get(DELAY) ?? 0), delays.length);
     const delayMs = delays[level - 1];
-    if (delayMs !== undefined) return record.storeTimestamp + delayMs;
+    if (delayMs !== undefined) return storeTimestamp + delayMs;
   }
-  const tags = record.properties === '' ? undefined : propertyOf(record.properties, PropertyName.TAGS);
-  return tags === undefined ? 0 : javaHashCode(tags);
+  return propertyBytes.hashOn(0, propertyBytes.startOf(TAGS), propertyBytes.endOf(TAGS));
+}
+
+/** The request for a record that was appended, copied from a master or found by recovery. */
+export class LoggedRecord implements DispatchRequest {
+  readonly topic: string;
+  readonly queueId: number;
+  readonly sysFlag: number;
+  readonly queueOffset: number;
+  readonly physicalOffset: number;
+  readonly size: number;
+  readonly storeTimestamp: number;
+  readonly tagsCode: number;
+
+  constructor(
+    message: Pick<DispatchRequest, 'topic' | 'queueId' | 'sysFlag'>,
+    place: Pick<DispatchRequest, 'queueOffset' | 'physicalOffset' | 'size' | 'storeTimestamp'>,
+    readonly propertyBytes: PropertyBytes,
+    delays: readonly number[],
+  ) {
+    this.topic = message.topic;
+    this.queueId = message.queueId;
+    this.sysFlag = message.sysFlag;
+    this.queueOffset = place.queueOffset;
+    this.physicalOffset = place.physicalOffset;
+    this.size = place.size;
+    this.storeTimestamp = place.storeTimestamp;
+    this.tagsCode = queueTagsCode(this, delays);
+  }
+
+  get properties(): string {
+    return this.propertyBytes.text;
+  }
 }
 
 export function dispatchRequestOf(record: InspectedRecord, delays: readonly number[]): DispatchRequest {
-  const { topic, queueId, queueOffset, physicalOffset, size, sysFlag, propertiesText: properties, storeTimestamp } = record;
-  const tagsCode = queueTagsCode({ topic, properties, storeTimestamp }, delays);
-  return { topic, queueId, queueOffset, physicalOffset, size, tagsCode, storeTimestamp, sysFlag, properties };
+  return new LoggedRecord(record, record, record.scanProperties(), delays);
 }
 
 export class ConsumeQueueBuilder implements Builder {

@@ -1,8 +1,10 @@
+import { PropertyBytes } from '../../protocol/index.js';
 import { queueTagsCode } from './builders.js';
 
 describe('queueTagsCode', () => {
   const delays = [1000, 5000];
-  const code = (topic: string, properties: string) => queueTagsCode({ topic, properties, storeTimestamp: 100 }, delays);
+  const code = (topic: string, properties: string) =>
+    queueTagsCode({ topic, propertyBytes: PropertyBytes.of(properties), storeTimestamp: 100 }, delays);
 
   it.each([
     ['no tags', 'T', 'KEYS\u0001k\u0002', 0],

@@ -2,6 +2,7 @@ import { FakeClock } from '../../../testing/fake-clock.js';
 import { crashPolicies, MemoryFileSystem, type CrashPolicy } from '../../../testing/memory-file-system.js';
 import { SeededRandom } from '../../../testing/seeded-random.js';
 import { SlowReadFileSystem } from '../../../testing/slow-read-file-system.js';
+import { PropertyBytes } from '../../protocol/index.js';
 import { silentLogger } from '../../runtime/index.js';
 import { seedsOf, sizes } from '../../../test/kit/sizes.js';
 import { indexHash } from './index-keys.js';
@@ -38,6 +39,7 @@ function add(index: MessageIndex, from: number, to: number): void {
       storeTimestamp: NOW + n * 10,
       sysFlag: 0,
       properties: `UNIQ_KEY\u0001id${n}\u0002KEYS\u0001${keyOf(n)}\u0002`,
+      propertyBytes: PropertyBytes.of(`UNIQ_KEY\u0001id${n}\u0002KEYS\u0001${keyOf(n)}\u0002`),
     });
 }
 

@@ -1,8 +1,10 @@
-import { propertyOf } from '../../protocol/index.js';
+import { PropertyBytes, propertyOf } from '../../protocol/index.js';
 import { fc } from '../../../test/kit/fast-check.js';
 import { hasIndexKey, indexHash, KeyHasher } from './index-keys.js';
 
-const hashesOf = (topic: string, properties: string, hasher = new KeyHasher()): number[] => [...hasher.hashes(topic, properties)];
+const hashesOf = (topic: string, properties: string, hasher = new KeyHasher()): number[] => [
+  ...hasher.hashes(topic, PropertyBytes.of(properties)),
+];
 const text = (properties: readonly (readonly [string, string])[]) =>
   properties.map(([name, value]) => `${name}\u0001${value}\u0002`).join('');
 

@@ -7,7 +7,7 @@
 //              | keyHash | physicalOffset | seconds       | previous  |
 //
 // Big-endian. Entries count from 1; the place of entry 0 is unused. As Java: IndexHeader, IndexFile.
-import { INT32_MAX, readInt64, writeInt32, writeInt64 } from '../../base/index.js';
+import { INT32_MAX, readInt32, readInt64, writeInt32, writeInt64 } from '../../base/index.js';
 
 export const INDEX_HEADER_SIZE = 40;
 export const INDEX_SLOT_SIZE = 4;
@@ -84,6 +84,9 @@ export function writeIndexEntry(target: Buffer, at: number, entry: IndexEntry): 
   writeInt32(target, entry.seconds, at + 12);
   writeInt32(target, entry.previous, at + 16);
 }
+
+export const entryKeyHash = (bytes: Buffer, at: number): number => readInt32(bytes, at);
+export const writeEntryPrevious = (bytes: Buffer, at: number, previous: number): number => writeInt32(bytes, previous, at + 16);
 
 export function readIndexEntry(bytes: Buffer, at: number): IndexEntry {
   return {

@@ -3,6 +3,7 @@ import { MemoryFileSystem } from '../../../testing/memory-file-system.js';
 import { SeededRandom } from '../../../testing/seeded-random.js';
 import { SlowReadFileSystem } from '../../../testing/slow-read-file-system.js';
 import { silentLogger } from '../../runtime/index.js';
+import { PropertyBytes } from '../../protocol/index.js';
 import type { DispatchRequest } from '../dispatch/builders.js';
 import { indexHash } from './index-keys.js';
 import { indexFileSize } from './index-layout.js';
@@ -32,6 +33,7 @@ const record = (n: number, properties: string, more: Partial<DispatchRequest> = 
   storeTimestamp: NOW + n * 1000,
   sysFlag: 0,
   properties,
+  propertyBytes: PropertyBytes.of(properties),
   ...more,
 });
 const keyed = (n: number, key = `k${n}`) => record(n, `KEYS\u0001${key}\u0002`);

@@ -174,7 +174,7 @@ export class MessageIndex implements Builder {
   add(request: DispatchRequest): void {
     const { physicalOffset, storeTimestamp } = request;
     if (physicalOffset <= this.indexedUpTo || !isIndexed(request) || this.incomplete) return;
-    const hashes = this.hasher.hashes(request.topic, request.properties);
+    const hashes = this.hasher.hashes(request.topic, request.propertyBytes);
     const present = physicalOffset === this.split?.physicalOffset ? this.split.hashes : undefined;
     for (const keyHash of hashes) if (present?.includes(keyHash) !== true) this.take(keyHash, physicalOffset, storeTimestamp);
     if (hashes.length === 0) this.take(NO_KEY, physicalOffset, storeTimestamp);

@@ -1,4 +1,4 @@
-import { PAGE_SIZE } from '../../base/index.js';
+import { PAGE_SIZE, readInt32, writeInt32 } from '../../base/index.js';
 import { INDEX_SLOT_SIZE, slotPosition } from './index-layout.js';
 
 const RUN_PAGES = 64;
@@ -16,12 +16,12 @@ export class SlotTable {
   }
 
   get(slot: number): number {
-    return this.bytes.readInt32BE(slot * INDEX_SLOT_SIZE);
+    return readInt32(this.bytes, slot * INDEX_SLOT_SIZE);
   }
 
   set(slot: number, entry: number): void {
     const at = slot * INDEX_SLOT_SIZE;
-    this.bytes.writeInt32BE(entry, at);
+    writeInt32(this.bytes, entry, at);
     this.dirty[Math.floor(at / PAGE_SIZE)] = 1;
   }
 
@@ -30,7 +30,7 @@ export class SlotTable {
     const ahead = new Set<number>();
     let usedCount = 0;
     for (let at = 0; at < this.bytes.length; at += INDEX_SLOT_SIZE) {
-      const entry = this.bytes.readInt32BE(at);
+      const entry = readInt32(this.bytes, at);
       if (entry !== 0) usedCount += 1;
       if (entry >= end || entry < 0) ahead.add(at / INDEX_SLOT_SIZE);
     }
@@ -43,14 +43,16 @@ export class SlotTable {
     this.dirty.fill(1);
   }
 
-  /** Yields the changed pages in runs. Each run counts as written when it is yielded. */
+  /** Yields the changed pages in runs. Each run counts as written when it is yielded, and its bytes are valid until the next one. */
   *takeDirty(): Generator<{ readonly position: number; readonly bytes: Buffer }> {
+    const run = Buffer.allocUnsafeSlow(Math.min(this.bytes.length, RUN_PAGES * PAGE_SIZE));
     for (let page = this.dirty.indexOf(1); page >= 0; page = this.dirty.indexOf(1, page)) {
       let end = page;
       while (end < this.dirty.length && end - page < RUN_PAGES && this.dirty[end] === 1) end += 1;
       this.dirty.fill(0, page, end);
       // Copied, because slots can change while the run is being written.
-      yield { position: slotPosition(0) + page * PAGE_SIZE, bytes: Buffer.from(this.bytes.subarray(page * PAGE_SIZE, end * PAGE_SIZE)) };
+      const size = this.bytes.copy(run, 0, page * PAGE_SIZE, end * PAGE_SIZE);
+      yield { position: slotPosition(0) + page * PAGE_SIZE, bytes: run.subarray(0, size) };
       page = end;
     }
   }

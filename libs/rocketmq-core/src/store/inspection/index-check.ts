@@ -57,8 +57,8 @@ export class IndexCheck {
     if (isIndexed(record)) this.findMissing(record, wanted, found);
   }
 
-  private hashesOf({ topic, propertiesText }: InspectedRecord): Set<number> {
-    return new Set(this.hasher.hashes(topic, propertiesText));
+  private hashesOf(record: InspectedRecord): Set<number> {
+    return new Set(this.hasher.hashes(record.topic, record.scanProperties()));
   }
 
   private compare({ entry, view }: { entry: PlacedEntry; view: IndexView }, wanted: ReadonlySet<number>, storeTimestamp: number): void {
