@@ -116,8 +116,8 @@ class Contestant {
   }
 }
 
-/** @param isFresh whether this is the first round since the start of the servers */
-async function measureRound(contestant, round, isFresh) {
+/** @param kept an object in which parts keep values for the later rounds on these servers */
+async function measureRound(contestant, round, kept) {
   const { nameServer } = contestant.server;
   const measures = [];
   for (const { part, run } of parts) {
@@ -125,7 +125,7 @@ async function measureRound(contestant, round, isFresh) {
     const load = {
       name: contestant.name,
       round,
-      isFresh,
+      kept,
       nameServer,
       client: (more) => client(nameServer, more),
       quick: flags.quick,
@@ -144,8 +144,8 @@ async function measureRound(contestant, round, isFresh) {
 async function drive(name, rounds) {
   const contestant = new Contestant(name, rounds[0], await choosePorts());
   await contestant.start();
-  const results = [];
-  for (const round of rounds) results.push(await measureRound(contestant, round, round === rounds[0]));
+  const [results, kept] = [[], {}];
+  for (const round of rounds) results.push(await measureRound(contestant, round, kept));
   await contestant.end();
   return results;
 }

@@ -104,13 +104,27 @@ export class Topic {
   }
 }
 
-/**
- * @returns a function that measures `work`, which returns its number of messages. The CPU time leaves out what the broker uses when idle,
- * Java's compiler and Apache's periodic copy of its timer wheel: these do not grow with the messages.
- */
-async function meterOf({ wire, brokerPid, hasCheckpoints }) {
+/** @returns a function that reads the broker's CPU seconds, without Java's compiler and Apache's periodic copy of its timer wheel */
+function cpuOf({ brokerPid }) {
   const unrelated = threadsNamed(brokerPid, /CompilerThre|TimerFlush/);
-  const cpu = () => cpuSeconds([brokerPid]) - cpuSeconds(unrelated);
+  return () => cpuSeconds([brokerPid]) - cpuSeconds(unrelated);
+}
+
+/** CPU seconds for each millisecond, as the median of three seconds. Measured before any load: after one, Apache has bursts of work. */
+async function idleUseOf(rig) {
+  const cpu = cpuOf(rig);
+  const second = async () => {
+    const before = cpu();
+    await sleep(1000);
+    return cpu() - before;
+  };
+  return [await second(), await second(), await second()].sort((a, b) => a - b)[1] / 1000;
+}
+
+/** @returns a function that measures `work`, which returns its number of messages. The CPU time leaves out the broker's idle use */
+async function meterOf(rig, idlePerMs) {
+  const { wire, hasCheckpoints } = rig;
+  const cpu = cpuOf(rig);
   const logEnd = async () => Number(JSON.parse((await wire.ask(protocol.GetBrokerRuntimeInfo, {})).body).table.commitLogMaxOffset);
   /** Apache passes checkpoints and acknowledgements through its timer, and matches them after the invisible time. */
   const settle = async () => {
@@ -118,13 +132,6 @@ async function meterOf({ wire, brokerPid, hasCheckpoints }) {
     for (let seen; seen !== (seen = await logEnd());) await sleep(1100);
   };
   if (hasCheckpoints) await settle();
-  const idleSecond = async () => {
-    const before = cpu();
-    await sleep(1000);
-    return cpu() - before;
-  };
-  const [, idleMedian] = [await idleSecond(), await idleSecond(), await idleSecond()].sort((a, b) => a - b);
-  const idlePerMs = idleMedian / 1000;
   return async (work) => {
     const [cpuBefore, logBefore, begunMs] = [cpu(), await logEnd(), performance.now()];
     const count = await work();
@@ -289,10 +296,13 @@ async function warmUp(rig) {
 }
 
 export async function run(load) {
-  const { round, isFresh, quick, name } = load;
+  const { round, kept, quick, name } = load;
   const rig = { ...(await rigOf(load)), round, hasCheckpoints: name === 'apache', measuredMs: quick ? 500 : 2000 };
-  if (isFresh) await warmUp({ ...rig, round: 0 });
-  const meter = await meterOf(rig);
+  if (kept.idlePerMs === undefined) {
+    kept.idlePerMs = await idleUseOf(rig);
+    await warmUp({ ...rig, round: 0 });
+  }
+  const meter = await meterOf(rig, kept.idlePerMs);
   const measures = [...(await costs(rig, meter)), ...(await crowds(rig, meter)), ...(await lateness(rig))];
   await rig.close();
   return measures;
