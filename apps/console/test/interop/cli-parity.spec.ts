@@ -12,8 +12,8 @@ import { readings } from './cli-readings.js';
 jest.setTimeout(300_000);
 
 const patience = { timeoutMs: 60_000 };
-const shared = Object.values(commandGroups)
-  .flat()
+const shared = Object.entries(commandGroups)
+  .flatMap(([heading, commands]) => (heading === 'Backup and export' ? [] : commands))
   .filter((command) => !deadLetterCommands.includes(command));
 
 /** A value as our JSON has it. */

@@ -15,7 +15,7 @@ export {
 } from './user-changes.js';
 export { SavedUsers, type UserSource } from './saved-users.js';
 export { isSealed, seal, unseal } from './sealed-body.js';
-export { UserFile, userOf } from './user-file.js';
+export { UserFile, userFileText, userOf } from './user-file.js';
 export type { RequestCheck } from './request-check.js';
 export { innerSigning, serverAccess, type Login, type ServerAccess } from './server-access.js';
 export { accessProblem, accessSettings, innerCredentials } from './settings.js';

@@ -36,7 +36,7 @@ export class UserFile implements UserSource {
   }
 }
 
-function userFileText(users: readonly User[]): Buffer {
+export function userFileText(users: readonly User[]): Buffer {
   const infos = users.map(({ username, password, userType, userStatus }) => ({ username, password, userType, userStatus }));
   return AuthMetadata.encode({ users: infos, acls: users.filter(({ policies }) => policies.length > 0).map(aclInfoOf) }, { pretty: true });
 }

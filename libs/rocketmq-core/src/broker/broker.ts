@@ -14,6 +14,7 @@ import {
   SystemClock,
   SystemRandom,
 } from '../runtime/index.js';
+import { refuseIncomplete } from './backup/new-folder.js';
 import { idleLoop } from './clients/idle-loop.js';
 import { brokerConfigOf, isMaster, type BrokerConfig } from './config/broker-config.js';
 import { addressOf, advertisedIp, resolvedHost, vipPortOf, type AdvertisedHost } from './config/listen-address.js';
@@ -172,6 +173,7 @@ export class Broker {
 
   private async run(): Promise<void> {
     try {
+      refuseIncomplete(this.parts.runtime.files, this.parts.root);
       for (const stage of this.stages) {
         await stage.start();
         this.started.push(stage);

@@ -1,4 +1,7 @@
 export type { NewUser } from '../auth/index.js';
+export { checkBackup, type BackupOptions, type BackupProgress, type BackupSummary } from './backup/check-backup.js';
+export { takeBackup, type TakeBackupOptions } from './backup/take-backup.js';
+export { restoreBackup, type RestoreBackupOptions } from './restore-backup.js';
 export { Broker, type BrokerHealth, type BrokerOptions } from './broker.js';
 export { brokerSettings as replicaSettings, type BrokerConfig as ReplicaConfig } from './config/broker-config.js';
 export { singleBrokerSettings as brokerSettings, type SingleBrokerConfig as BrokerConfig } from './config/single-broker-config.js';

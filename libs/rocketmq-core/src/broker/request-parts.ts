@@ -84,6 +84,7 @@ export function requestPartsOf(parts: Parts): RequestParts {
     stats: parts.stats,
     isSystem: parts.isSystem,
     users: parts.access.users,
+    backups: parts.backups,
     checkTopic: (request, topic) => parts.access.check?.checkTopic(request, topic),
     identity: () => parts.address.identity,
     topicsPublished: () => unsaved.publish(),

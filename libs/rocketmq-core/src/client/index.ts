@@ -30,6 +30,7 @@ export { detached, Loop, sleep, SystemClock, type Clock, type Logger, type LogLe
 export type { AclAdmin, PolicySettings } from './admin/acls.js';
 export type { AdminCallLimits, AdminTarget } from './admin/admin-call.js';
 export { AdminClient } from './admin/admin-client.js';
+export type { BackupAdmin, BackupSource } from './admin/backups.js';
 export type { BrokerFigures } from './admin/broker-figures.js';
 export { topicKind, type CatalogAdmin, type GroupLag, type GroupSummary, type TopicKind, type TopicSummary } from './admin/catalog.js';
 export { acrossBrokers, type BrokerAddress, type BrokerFailure, type ClusterResult } from './admin/cluster-result.js';
@@ -48,6 +49,10 @@ export type {
 } from './admin/members.js';
 export type { MessagePage, ScanOptions } from './admin/message-scan.js';
 export type { BrowseOptions, KeyQuery, MessageAdmin } from './admin/messages.js';
+export type { ExportOptions } from './admin/metadata/broker-export.js';
+export type { ImportedItem, ImportOptions } from './admin/metadata/import-run.js';
+export { metadataKinds, type MetadataKind, type MetadataOptions } from './admin/metadata/metadata-reader.js';
+export type { MetadataAdmin, MetadataScope } from './admin/metadata/metadata.js';
 export type { QueueReset, ResetPreview } from './admin/reset-preview.js';
 export type { TopicQueue } from './admin/store-reader.js';
 export type { WaitingOptions } from './admin/waiting-scan.js';

@@ -41,7 +41,7 @@ class FillableFileSystem extends NodeFileSystem {
   usedShare = 0;
 
   override spaceSync(): { total: number; free: number } {
-    return { total: 1000, free: 1000 * (1 - this.usedShare) };
+    return { total: 1e9, free: 1e9 * (1 - this.usedShare) };
   }
 }
 

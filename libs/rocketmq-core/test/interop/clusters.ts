@@ -111,7 +111,7 @@ export interface ApacheKind extends ClusterKind {
   readonly clientVersion: string;
 }
 
-const apache = (version: string, clientVersion = version): ApacheKind => ({
+export const apache = (version: string, clientVersion = version): ApacheKind => ({
   title: `Apache ${version}`,
   isOurs: false,
   clientVersion,

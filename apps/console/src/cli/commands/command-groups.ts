@@ -1,11 +1,13 @@
 import type { CommandDefinition } from '../definition/command.js';
 import { accessCommands } from './access.js';
+import { backupCommands } from './backup.js';
 import { clientCommands } from './clients.js';
 import { clusterCommands } from './cluster.js';
 import { deadLetterCommands } from './dead-letters.js';
 import { groupCommands } from './groups.js';
 import { queryCommands } from './message-queries.js';
 import { scanCommands } from './message-scans.js';
+import { metadataCommands } from './metadata.js';
 import { offsetCommands } from './offsets.js';
 import { replicationCommands } from './replication.js';
 import { sendMessage } from './send.js';
@@ -22,4 +24,5 @@ export const commandGroups: Readonly<Record<string, readonly CommandDefinition[]
   'Dead letters': deadLetterCommands,
   'Users and permissions': accessCommands,
   Replication: replicationCommands,
+  'Backup and export': [...backupCommands, ...metadataCommands],
 };

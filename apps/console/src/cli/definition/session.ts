@@ -36,6 +36,11 @@ export class Session {
     return this.failures.size > 0;
   }
 
+  get secretKey(): string | undefined {
+    const { credentials } = this.options;
+    return (typeof credentials === 'function' ? credentials() : credentials)?.secretKey;
+  }
+
   /** A further client of the cluster, which ends with the session. */
   createClient(options: ClientOptions): ClientInstance {
     const client = new ClientInstance({ ...this.options, ...options });

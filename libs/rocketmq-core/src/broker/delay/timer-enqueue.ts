@@ -34,6 +34,19 @@ const BATCH_MESSAGES = 256;
 /** When a message in the timer's topic is due, ms; NaN when the property is missing. */
 export const outMsOfMessage = (message: MessageExt): number => Number(message.properties.get(PropertyName.TIMER_OUT_MS) ?? NaN);
 
+/** Identifies a record of a message, and the record that was rolled to make it. */
+function rollKeysOf(message: MessageExt): { readonly own: string; readonly original: string } {
+  const { properties, bornTimestamp } = message;
+  const id = [
+    properties.get(PropertyName.UNIQ_KEY),
+    properties.get(PropertyName.TIMER_DEL_UNIQKEY),
+    bornTimestamp,
+    outMsOfMessage(message),
+  ].join();
+  const rolls = Number(properties.get(PropertyName.TIMER_ROLL_TIMES) ?? 0);
+  return { own: `${rolls} ${id}`, original: `${rolls - 1} ${id}` };
+}
+
 /** Reads messages from the timer's topic into the wheel. As Java: TimerMessageStore.enqueue and its services. */
 export class TimerEnqueue {
   /** Messages below this offset are in the wheel or delivered. */
@@ -97,9 +110,13 @@ export class TimerEnqueue {
     return true;
   }
 
-  /** Slave: adds the messages that wait in the wheel of the master. The log has the result of the others. */
-  async follow(master: TimerProgress): Promise<void> {
+  /**
+   * Slave: adds the messages that wait in the wheel of the master. The log has the result of the others.
+   * @param isWholeQueue the queue no longer grows, as in a restore, and is first searched for `unrolled` messages
+   */
+  async follow(master: TimerProgress, isWholeQueue = false): Promise<void> {
     const { reader, files } = this.options;
+    const unrolled = isWholeQueue ? await this.unrolled(master) : undefined;
     while (this.queueOffset < master.queueOffset && this.behind > 0) {
       const maxMessages = Math.min(BATCH_MESSAGES, master.queueOffset - this.queueOffset);
       const { queueOffset } = this;
@@ -107,13 +124,34 @@ export class TimerEnqueue {
       // `fitPosition` may have run during the read.
       if (read.nextOffset <= queueOffset || this.queueOffset !== queueOffset) return;
       for (const message of read.messages.filter((one) => this.isNew(one))) {
-        const entry = { outMs: outMsOfMessage(message), writeTimeMs: this.storeTickOf(message) };
-        if ((files.rolledOutMs(entry) ?? entry.outMs) >= master.readTimeMs) this.add(message, entry.writeTimeMs);
+        if (this.filedTickOf(message) >= master.readTimeMs) this.add(message, this.storeTickOf(message));
+        else if (unrolled?.has(message.queueOffset) === true) this.add(message, master.readTimeMs);
       }
       this.queueOffset = read.nextOffset;
       files.commit();
       await this.options.nextTurn();
     }
+  }
+
+  /** Queue offsets of the messages that should have rolled and have no copy: the master filed them with a longer `timerRollWindowSlot`. */
+  private async unrolled({ readTimeMs }: TimerProgress): Promise<ReadonlySet<number>> {
+    const withoutCopy = new Map<string, number[]>();
+    for (let { queueOffset } = this; ;) {
+      const read = await this.options.reader.read({ topic: TIMER_TOPIC, queueId: 0, queueOffset, maxMessages: BATCH_MESSAGES });
+      if (read.nextOffset <= queueOffset) return new Set([...withoutCopy.values()].flat());
+      queueOffset = read.nextOffset;
+      for (const message of read.messages.filter((one) => outMsOfMessage(one) >= readTimeMs)) {
+        const { own, original } = rollKeysOf(message);
+        withoutCopy.get(original)?.shift();
+        if (withoutCopy.get(original)?.length === 0) withoutCopy.delete(original);
+        if (this.filedTickOf(message) < readTimeMs) withoutCopy.set(own, [...(withoutCopy.get(own) ?? []), message.queueOffset]);
+      }
+    }
+  }
+
+  private filedTickOf(message: MessageExt): number {
+    const outMs = outMsOfMessage(message);
+    return this.options.files.rolledOutMs({ outMs, writeTimeMs: this.storeTickOf(message) }) ?? outMs;
   }
 
   /** The time at which a message rolls counts from its store time, so that every replica computes the same tick. */

@@ -81,7 +81,7 @@ export class TimerLoop {
   }
 
   /** Brings the wheel to the state of the master's: without what the master has delivered, with what waits there. */
-  async follow(master: TimerProgress): Promise<void> {
+  async follow(master: TimerProgress, isWholeQueue = false): Promise<void> {
     const { files, precisionMs } = this.options;
     if (master.readTimeMs === 0) return;
     // The checkpoint must exist even when no message waits. Without it a promoted slave would deliver the whole queue again.
@@ -89,7 +89,7 @@ export class TimerLoop {
     let tick = files.nextAt(this.dequeue.readTimeMs, master.readTimeMs);
     for (; tick !== undefined; tick = files.nextAt(tick + precisionMs, master.readTimeMs)) files.clear(tick);
     this.dequeue.readTimeMs = master.readTimeMs;
-    await this.enqueue.follow(master);
+    await this.enqueue.follow(master, isWholeQueue);
   }
 
   /** Before the start, every message in the timer's queue counts. @param topics spares the reading of most messages for other topics */

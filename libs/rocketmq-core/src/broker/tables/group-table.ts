@@ -5,6 +5,7 @@ import {
   newGroupProblem,
   nextDataVersion,
   predefinedGroups,
+  READ_FORBIDDEN,
   ResponseCode,
   type DataVersion,
   type GroupChanges,
@@ -14,8 +15,6 @@ import { alterAttributes, groupAttributes } from './attributes.js';
 import { RecentChanges } from './recent-changes.js';
 import { replaceAllRows, replaceRows, rowsOf } from './replace-rows.js';
 
-/** Bit of the forbidden table: the group may not read the topic. As Java: PermName.INDEX_PERM_READ. */
-const READ_FORBIDDEN = 1 << 2;
 
 /** The content of subscriptionGroup.json. */
 export interface GroupSnapshot {

@@ -1,5 +1,6 @@
 import { AclAdmin } from './acls.js';
 import { AdminCall, type AdminParts } from './admin-call.js';
+import { BackupAdmin } from './backups.js';
 import { CatalogAdmin } from './catalog.js';
 import { ClusterAdmin } from './cluster.js';
 import { ClientAdmin } from './consumers.js';
@@ -9,6 +10,7 @@ import { GroupAdmin } from './groups.js';
 import { MemberAdmin } from './members.js';
 import { TraceAdmin } from './message-traces.js';
 import { MessageAdmin } from './messages.js';
+import { MetadataAdmin } from './metadata/metadata.js';
 import { OffsetAdmin } from './offsets.js';
 import { OrderConfAdmin } from './order-conf.js';
 import { Procedures } from './procedures/procedures.js';
@@ -35,6 +37,8 @@ export class AdminClient {
   readonly transactions: TransactionAdmin;
   readonly users: UserAdmin;
   readonly acls: AclAdmin;
+  readonly backups: BackupAdmin;
+  readonly metadata: MetadataAdmin;
   readonly traces: TraceAdmin;
   readonly procedures: Procedures;
 
@@ -56,6 +60,8 @@ export class AdminClient {
     this.transactions = new TransactionAdmin(call, store, this.cluster);
     this.users = new UserAdmin(call);
     this.acls = new AclAdmin(call);
+    this.backups = new BackupAdmin(call);
+    this.metadata = new MetadataAdmin(call);
     this.traces = new TraceAdmin(store, this.topics, parts.traceTopic);
     this.procedures = new Procedures({ ...this, clock: parts.clock });
   }

@@ -5,6 +5,16 @@ import type { AdminCall, AdminCallLimits } from './admin-call.js';
 
 const QUEUES_MAX = 65_535;
 
+export function parseOrderConf(text: string): ReadonlyMap<string, number> {
+  const items = text.split(';').filter((item) => item !== '');
+  return new Map(
+    items.map((item) => {
+      const colonAt = item.lastIndexOf(':');
+      return [item.slice(0, colonAt), Number(item.slice(colonAt + 1))];
+    }),
+  );
+}
+
 /**
  * Manages topics with strict order. Producers keep using all configured queues of such a topic even while a broker is down, so that a key never
  * changes its queue. As Java: mqadmin updateOrderConf.
@@ -17,13 +27,7 @@ export class OrderConfAdmin {
     const answer = await this.call.nameServer(GetKvConfig, { namespace: ORDER_NAMESPACE, key: topic }, limits);
     if (answer.code === ResponseCode.QUERY_NOT_FOUND) return undefined;
     if (answer.code !== ResponseCode.SUCCESS) throw new CallRefused(GetKvConfig.name, 'the name server', answer);
-    const items = (answer.header.value ?? '').split(';').filter((item) => item !== '');
-    return new Map(
-      items.map((item) => {
-        const colonAt = item.lastIndexOf(':');
-        return [item.slice(0, colonAt), Number(item.slice(colonAt + 1))];
-      }),
-    );
+    return parseOrderConf(answer.header.value ?? '');
   }
 
   /**

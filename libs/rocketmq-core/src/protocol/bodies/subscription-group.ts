@@ -51,6 +51,9 @@ export const SubscriptionGroupConfig = defineBody('SubscriptionGroupConfig', {
 export type SubscriptionGroupConfig = BodyOf<typeof SubscriptionGroupConfig>;
 export const { encode: encodeSubscriptionGroupConfig, decode: decodeSubscriptionGroupConfig } = SubscriptionGroupConfig;
 
+/** Bit of the forbidden table: the group may not read the topic. As Java: PermName.INDEX_PERM_READ. */
+export const READ_FORBIDDEN = 1 << 2;
+
 /** Also the content of subscriptionGroup.json. */
 export const SubscriptionGroupWrapper = defineBody('SubscriptionGroupWrapper', {
   dataVersion: always(DataVersion.kind, initialDataVersion),

@@ -1,5 +1,6 @@
 import type { CheckedCommand, Command } from '../command.js';
 import * as access from './access.js';
+import * as backup from './backup.js';
 import * as consumers from './consumers.js';
 import * as messaging from './messaging.js';
 import * as operations from './operations.js';
@@ -20,6 +21,7 @@ const files: readonly Readonly<Record<string, CheckedCommand>>[] = [
   operations,
   access,
   replication,
+  backup,
 ];
 
 /** Every request of the protocol. */

@@ -1,0 +1,111 @@
+import { open, readFile, rm, stat } from 'node:fs/promises';
+import { type ImportedItem, metadataKinds } from 'rocketmq-core/client';
+import { MetadataExport } from 'rocketmq-core/protocol';
+import { decodeText } from 'rocketmq-core/service';
+import { defineCommand, flag, optional, required, type ValuesOf } from '../definition/command.js';
+import { messageOf, UsageError } from '../definition/errors.js';
+import type { Session } from '../definition/session.js';
+import { listOf, name, oneOf } from '../definition/values.js';
+import { clusterOption, findBrokers } from './lookups.js';
+
+/** The limit of the JSON reader. */
+const FILE_SIZE_MAX = 64 * 1024 * 1024;
+const TOO_LARGE = 'an export has at most 64 MiB: divide it with --brokerName or --only';
+
+const file = { ...name, placeholder: 'file' };
+const scopeOptions = {
+  only: optional(
+    '',
+    { ...listOf(oneOf(...metadataKinds)), placeholder: 'kinds' },
+    `some of ${metadataKinds.join(', ')}, separated by commas`,
+  ),
+  clusterName: clusterOption,
+  brokerName: optional('', name, 'only this broker or replica set'),
+};
+
+async function scopeOf({ only, clusterName, brokerName }: ValuesOf<typeof scopeOptions>, session: Session) {
+  await findBrokers(session, { clusterName, brokerName });
+  const progress = (unit: string, total: number) => session.output.progress(unit, total);
+  return { only, cluster: clusterName, brokerName, progress, signal: session.signal };
+}
+
+/** The file has passwords. An existing one might be readable by others, so it is never reused. */
+async function writeExport(path: string, metadata: MetadataExport): Promise<void> {
+  const bytes = MetadataExport.encode(metadata, { pretty: true });
+  if (bytes.length > FILE_SIZE_MAX) throw new UsageError(TOO_LARGE);
+  const handle = await open(path, 'wx', 0o600).catch((error: unknown) => {
+    throw new UsageError(`--to must name a new file: ${messageOf(error)}`);
+  });
+  try {
+    await handle.writeFile(bytes);
+    await handle.datasync();
+  } catch (error) {
+    await rm(path);
+    throw error;
+  } finally {
+    await handle.close();
+  }
+}
+
+async function readExport(path: string): Promise<MetadataExport> {
+  try {
+    if ((await stat(path)).size > FILE_SIZE_MAX) throw new UsageError(TOO_LARGE);
+    return MetadataExport.decode(decodeText(await readFile(path)));
+  } catch (error) {
+    // The rest of such a message quotes the file, perhaps a password.
+    const place = /^JSON at character \d+|^field \w+/.exec(messageOf(error))?.[0];
+    throw new UsageError(`${path} cannot be imported: ${place === undefined ? messageOf(error) : `${place} is not valid`}`);
+  }
+}
+
+function countOutcomes(items: readonly ImportedItem[]) {
+  const counts = new Map<string, Record<ImportedItem['outcome'], number>>();
+  for (const { table, outcome } of items) {
+    const row = counts.get(table) ?? { created: 0, changed: 0, unchanged: 0, kept: 0, adjusted: 0, failed: 0 };
+    row[outcome] += 1;
+    counts.set(table, row);
+  }
+  return [...counts].map(([table, row]) => ({ table, ...row }));
+}
+
+const exportCommand = defineCommand({
+  name: 'export',
+  summary: 'Write topics, groups, offsets and users to a file',
+  options: { to: required('', file, 'a new JSON file'), ...scopeOptions },
+  stopsGracefully: true,
+  async run(values, session) {
+    const onWarning = (text: string) => session.output.note(text);
+    const metadata = await session.admin.metadata.export({ ...(await scopeOf(values, session)), onWarning });
+    await writeExport(values.to, metadata);
+    return metadata.brokers.map((broker) => ({
+      brokerName: broker.brokerName,
+      ...Object.fromEntries(metadataKinds.map((kind) => [kind, broker[kind].length])),
+    }));
+  },
+});
+
+const importCommand = defineCommand({
+  name: 'import',
+  summary: 'Create topics, groups, offsets and users from a file',
+  options: {
+    from: required('', file, 'a file of rocketmq export'),
+    ...scopeOptions,
+    dryRun: flag('', 'show what would happen, and change nothing'),
+    overwrite: flag('', 'also change what exists with other values'),
+    forceOffsets: flag('', 'take offsets also for queues with other messages, which groups then skip'),
+  },
+  async run({ from, dryRun, overwrite, forceOffsets, ...scope }, session) {
+    const metadata = await readExport(from);
+    const items = await session.admin.metadata.import(metadata, { ...(await scopeOf(scope, session)), dryRun, overwrite, forceOffsets });
+    for (const { brokerName, table, name: row, outcome, reason } of items) {
+      const subject = `${brokerName} ${table} ${row}`.trim();
+      if (outcome === 'failed') session.fail(reason, subject);
+      else if (reason !== undefined) session.output.note(`${subject}: ${outcome}: ${reason}`);
+      else if (outcome === 'changed') session.output.note(`${subject}: ${outcome}`);
+    }
+    if (dryRun === true) session.output.note('this was a dry run: nothing was changed');
+    return countOutcomes(items);
+  },
+});
+
+export const metadataCommands = [exportCommand, importCommand];

@@ -1,0 +1,105 @@
+import { OperationFailed } from '../../../base/index.js';
+import {
+  type BrokerMetadata,
+  decodeKVTable,
+  GetKvlistByNamespace,
+  MASTER_ID,
+  type MetadataExport,
+  ResponseCode,
+} from '../../../protocol/index.js';
+import { InvalidInput } from '../../errors.js';
+import { ORDER_NAMESPACE } from '../../reserved-names.js';
+import type { AdminCall, AdminCallLimits } from '../admin-call.js';
+import { unlessRefusedWith } from '../cluster-result.js';
+import { OrderConfAdmin, parseOrderConf } from '../order-conf.js';
+import { exportBroker, type ExportOptions } from './broker-export.js';
+import { BrokerImport } from './broker-import.js';
+import { type ImportedItem, type ImportOptions, ImportRun } from './import-run.js';
+import { isChosen, METADATA_FORMAT } from './metadata-reader.js';
+
+/** Limits an export or import to some brokers. Default: all that the name server knows. */
+export interface MetadataScope {
+  readonly cluster?: string | undefined;
+  readonly brokerName?: string | undefined;
+}
+
+/** Moves topics, groups, offsets and users between clusters, also those of Apache. Every method throws InvalidInput, CallRefused and OperationFailed. */
+export class MetadataAdmin {
+  constructor(private readonly call: AdminCall) {}
+
+  /** `MetadataExport.encode` of `rocketmq-core/protocol` makes a file of the result, which may have passwords. */
+  async export(options: ExportOptions & MetadataScope = {}): Promise<MetadataExport> {
+    const brokers: BrokerMetadata[] = [];
+    for (const master of await this.masters(options)) brokers.push(await exportBroker(this.call, master, options));
+    const topics = new Set(brokers.flatMap((broker) => broker.topics.map(({ topicName }) => topicName)));
+    const orderConf = topics.size === 0 ? [] : [...(await this.orderConf(options))];
+    return { format: METADATA_FORMAT, brokers, orderConf: new Map(orderConf.filter(([topic]) => topics.has(topic))) };
+  }
+
+  /** Each exported broker goes to the one with its name. Where both sides have only one, their names may differ. */
+  async import(metadata: MetadataExport, options: ImportOptions & MetadataScope = {}): Promise<readonly ImportedItem[]> {
+    checkExport(metadata);
+    const masters = await this.masters(options);
+    const isSingle = masters.length === 1 && metadata.brokers.length === 1;
+    const named = metadata.brokers.filter(({ brokerName }) => brokerName === options.brokerName);
+    const pairs = (named.length > 0 ? named : metadata.brokers).map((source) => {
+      const target = masters.find(({ brokerName }) => isSingle || brokerName === source.brokerName);
+      if (target !== undefined) return { source, target };
+      const known = masters.map(({ brokerName }) => brokerName).join(', ');
+      throw new InvalidInput('brokerName', `the export has the broker ${source.brokerName}, but the target has only ${known}`);
+    });
+    const run = new ImportRun(options);
+    for (const { source, target } of pairs) await new BrokerImport(this.call, target, run).apply(source);
+    const names = new Map(pairs.map(({ source, target }) => [source.brokerName, target.brokerName]));
+    if (isChosen('topics', options)) await this.importOrderConf(metadata, names, run);
+    return run.items;
+  }
+
+  private async importOrderConf({ orderConf }: MetadataExport, names: ReadonlyMap<string, string>, run: ImportRun): Promise<void> {
+    const rowsOf = (table: ReadonlyMap<string, string>, renamed?: typeof names) =>
+      [...table].map(([topic, text]) => ({
+        topic,
+        queues: [...parseOrderConf(text)].map(([brokerName, count]) => [renamed?.get(brokerName) ?? brokerName, count] as const),
+      }));
+    const { brokerAddrTable } = await this.call.clusterInfo(run.options);
+    await run.apply('', {
+      table: 'orderConf',
+      rows: rowsOf(orderConf, names),
+      existing: async () => rowsOf(await this.orderConf(run.options)),
+      nameOf: ({ topic }) => topic,
+      isSame: ({ queues }, current) => String(queues) === String(current.queues),
+      exception({ queues }) {
+        const missing = queues.find(([brokerName]) => !brokerAddrTable.has(brokerName));
+        return missing && { outcome: 'failed', reason: `there is no broker ${missing[0]}` };
+      },
+      put: ({ topic, queues }) => new OrderConfAdmin(this.call).set(topic, new Map(queues), run.options),
+    });
+  }
+
+  private async orderConf(limits: AdminCallLimits): Promise<ReadonlyMap<string, string>> {
+    const asked = this.call.nameServerSuccess(GetKvlistByNamespace, { namespace: ORDER_NAMESPACE }, limits);
+    return decodeKVTable((await unlessRefusedWith(ResponseCode.QUERY_NOT_FOUND, asked))?.body ?? '{}').table;
+  }
+
+  private async masters(scope: MetadataScope & AdminCallLimits) {
+    if (this.call.namespace !== undefined) throw new InvalidInput('namespace', 'an export has all namespaces: use a client without one');
+    const sets = [...(await this.call.clusterInfo(scope)).brokerAddrTable.values()].filter(
+      ({ cluster, brokerName }) => cluster === (scope.cluster ?? cluster) && brokerName === (scope.brokerName ?? brokerName),
+    );
+    if (sets.length === 0) throw new OperationFailed('unavailable', 'the name server knows no such broker', { retriable: true });
+    return sets.map(({ cluster, brokerName, brokerAddrs }) => {
+      const address = brokerAddrs.get(MASTER_ID);
+      if (address === undefined) throw new OperationFailed('unavailable', `${brokerName} has no master`, { retriable: true });
+      return { cluster, brokerName, address };
+    });
+  }
+}
+
+function checkExport({ format, brokers }: MetadataExport): void {
+  if (format !== METADATA_FORMAT || brokers.length === 0)
+    throw new InvalidInput('metadata', `this is not an export of format ${METADATA_FORMAT} with at least one broker`);
+  // Apache would store such an offset.
+  const invalid = brokers.flatMap(({ offsets }) => offsets).find(({ queueId, offset }) => queueId < 0 || offset < 0);
+  if (invalid !== undefined)
+    throw new InvalidInput('offsets', `${invalid.topic}@${invalid.group} needs a queueId and an offset of 0 or more`);
+}
