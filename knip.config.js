@@ -46,7 +46,7 @@ export default {
         'src/index.ts',
         'src/{embedded,health,metrics,idempotency/redis,idempotency/sql,outbox/postgres}/index.ts',
         'test/**/*.{spec.ts,mjs}',
-        'test/shutdown/*-child.ts',
+        'test/{shutdown,services}/*-child.ts',
         '{src,testing}/**/*.spec.ts',
         'schematics/*listener.ts',
         'test/recipes/*.ts',

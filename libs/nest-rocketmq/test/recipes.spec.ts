@@ -1,6 +1,7 @@
 import 'reflect-metadata';
 import { Logger, Module } from '@nestjs/common';
 import { NestFactory } from '@nestjs/core';
+import { AggregateRoot, CommandHandler, EventBus, EventPublisher, EventsHandler } from '@nestjs/cqrs';
 import type { RpcException } from '@nestjs/microservices';
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -15,6 +16,7 @@ import {
   type RocketMQClient,
 } from '../src/index.js';
 import { RocketMQTesting } from '../testing/index.js';
+import { OrderEventsModule, OrderPaid, OrderPlaced, ShipOrder } from './recipes/cqrs-events.js';
 import { Mails, MailModule } from './recipes/from-golevelup.js';
 import { Payments as KafkaPayments, paymentsModule } from './recipes/from-kafka-transport.js';
 import { AppModule as SpringModule, InvoiceListener, Orders } from './recipes/from-rocketmq-spring.js';
@@ -59,6 +61,42 @@ describe('the recipes', () => {
     expect(answer.status).toBe(201);
     await testing.drain();
     expect(app.get(OrdersController).billed).toEqual([{ id: '1', total: 5 }]);
+    await app.close();
+    await testing.stop();
+  });
+
+  it('run: events of @nestjs/cqrs', async () => {
+    const testing = await RocketMQTesting.start({ topics: ['order-events'] });
+    process.env.NAMESRV = testing.namesrvAddr;
+    const handled: object[] = [];
+    const attempts: string[] = [];
+    class Order extends AggregateRoot {}
+    class Viewed {
+      readonly page = 'home';
+    }
+    @EventsHandler(OrderPlaced, OrderPaid, Viewed)
+    class History {
+      handle = (event: object) => handled.push(event);
+    }
+    @CommandHandler(ShipOrder)
+    class Carrier {
+      execute = ({ orderId }: ShipOrder) => (attempts.push(orderId) === 1 ? Promise.reject(new Error('closed')) : Promise.resolve());
+    }
+    @Module({ imports: [OrderEventsModule], providers: [History, Carrier] })
+    class Shop {}
+    const app = await NestFactory.createApplicationContext(Shop, { logger: ['fatal'], abortOnError: false });
+    await app.get(EventBus).publish(new Viewed());
+    const order = app.get(EventPublisher).mergeObjectContext(new Order());
+    order.apply(new OrderPlaced('7'));
+    order.apply(new OrderPaid('7'));
+    await order.commit();
+    expect((await testing.published('order-events')).map(({ tag }) => tag)).toEqual(['placed', 'paid']);
+    await testing.drain();
+    await testing.advance(12_000);
+    await testing.waitFor('%RETRY%shipping');
+    await testing.drain();
+    expect(handled).toStrictEqual([new Viewed(), new OrderPlaced('7'), new OrderPaid('7')]);
+    expect(attempts).toEqual(['7', '7']);
     await app.close();
     await testing.stop();
   });

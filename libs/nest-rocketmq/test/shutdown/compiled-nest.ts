@@ -18,7 +18,7 @@ export async function compileNest(folder: string, programs: readonly string[]): 
   const sources = names.filter((name) => name.endsWith('.ts') && !name.endsWith('.spec.ts')).map((name) => join('src', name));
   const to = { nest, coreUrl: pathToFileURL(join(core, 'src')).href };
   await Promise.all([...sources, ...programs.map((name) => `${name}.ts`)].map((name) => compile(name, to)));
-  await writeFile(join(nest, 'package.json'), '{"type":"module"}');
+  await writeFile(join(nest, 'package.json'), JSON.stringify({ name: 'nest-rocketmq', type: 'module', exports: './src/index.js' }));
   await symlink(resolve(library, '../../node_modules'), join(nest, 'node_modules'));
   return programs.map((name) => join(nest, `${name}.js`));
 }

@@ -15,7 +15,6 @@ import { alterAttributes, groupAttributes } from './attributes.js';
 import { RecentChanges } from './recent-changes.js';
 import { replaceAllRows, replaceRows, rowsOf } from './replace-rows.js';
 
-
 /** The content of subscriptionGroup.json. */
 export interface GroupSnapshot {
   readonly dataVersion: DataVersion;
