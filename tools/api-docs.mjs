@@ -8,7 +8,10 @@ import { Application, Converter, OptionDefaults } from 'typedoc';
 function entriesOf(library) {
   const { name, exports } = JSON.parse(readFileSync(`libs/${library}/package.json`, 'utf8'));
   return Object.entries(exports)
-    .filter(([path, target]) => path !== './internal' && typeof target === 'object' && target.import?.default?.endsWith('/index.js'))
+    .filter(
+      ([path, target]) =>
+        !['./internal', './gateway'].includes(path) && typeof target === 'object' && target.import?.default?.endsWith('/index.js'),
+    )
     .map(([path, target]) => [target.import.default.replace('./dist', `libs/${library}`).replace(/js$/, 'ts'), name + path.slice(1)]);
 }
 

@@ -21,7 +21,7 @@ function entriesOf(clone) {
   return PACKAGES.flatMap((folder) => {
     const { name, exports } = JSON.parse(readFileSync(join(clone, folder, 'package.json'), 'utf8'));
     return Object.entries(exports)
-      .filter(([path, target]) => path !== './internal' && target.import?.types !== undefined)
+      .filter(([path, target]) => !['./internal', './gateway'].includes(path) && target.import?.types !== undefined)
       .map(([path, target]) => [name + path.slice(1), join(clone, folder, target.import.types)]);
   });
 }

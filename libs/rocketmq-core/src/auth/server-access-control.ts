@@ -1,3 +1,4 @@
+import { createHmac, timingSafeEqual } from 'node:crypto';
 import { RequestRejected } from '../base/index.js';
 import { ACCESS_KEY, formatIp, ResponseCode, Signer, VersionGate } from '../protocol/index.js';
 import type { AccessControl, Need, SignedRequest } from './access-control.js';
@@ -63,8 +64,26 @@ export class ServerAccessControl implements AccessControl {
     throw new RequestRejected(ResponseCode.NO_PERMISSION, reason);
   }
 
+  /** For gRPC, whose clients sign one header. @param signature HMAC-SHA1 of `text` */
+  hasSignedText(username: string, text: string, signature: Buffer): boolean {
+    const expected = createHmac('sha1', this.passwordOf(username)).update(text).digest();
+    return (
+      signature.length === expected.length && timingSafeEqual(signature, expected) && this.users.find(username)?.userStatus === 'enable'
+    );
+  }
+
+  /** For requests that the gRPC gateway makes in the name of a user. No server accepts the password of an unknown one. */
+  passwordOf(username: string): string {
+    return this.users.find(username)?.password ?? NO_PASSWORD;
+  }
+
   authorize(username: string | undefined, code: number, needs: readonly Need[], sourceIp: Buffer): void {
-    if (!this.settings.authorizationEnabled || this.open.has(code) || needs.length === 0) return;
+    if (!this.open.has(code)) this.demand(username, needs, sourceIp);
+  }
+
+  /** As `authorize`, without the white list. */
+  demand(username: string | undefined, needs: readonly Need[], sourceIp: Buffer): void {
+    if (!this.settings.authorizationEnabled || needs.length === 0) return;
     const user = username === undefined ? undefined : this.users.find(username);
     if (user?.userStatus !== 'enable') throw new RequestRejected(ResponseCode.NO_PERMISSION, 'only known users may do this');
     if (user.userType === 'Super') return;

@@ -20,6 +20,7 @@ import { brokerConfigOf, isMaster, type BrokerConfig } from './config/broker-con
 import { addressOf, advertisedIp, resolvedHost, vipPortOf, type AdvertisedHost } from './config/listen-address.js';
 import { settingsProblem } from './config/settings-problem.js';
 import { connectionLimits } from './flow-control/broker-lanes.js';
+import { type GatewayHost, gatewayHostOf } from './gateway-host.js';
 import { Parts } from './parts.js';
 import { holdLoop } from './pulling/hold-loop.js';
 import { requestPartsOf } from './request-parts.js';
@@ -69,6 +70,7 @@ export class Broker {
   private starting: Promise<void> = Promise.resolve();
   private isRetired = false;
   private stopping: Promise<void> | undefined;
+  private host: GatewayHost | undefined;
 
   /** @throws OperationFailed `refused` for invalid settings */
   constructor(private readonly options: BrokerOptions = {}) {
@@ -86,6 +88,12 @@ export class Broker {
   /** `ip:port` for clients. @throws OperationFailed `unavailable` before the broker has started */
   get address(): string {
     return this.parts.address.identity.address;
+  }
+
+  /** For `rocketmq-grpc`. @throws OperationFailed `unavailable` before the broker has started @internal */
+  get gatewayHost(): GatewayHost {
+    if (this.host === undefined) throw new OperationFailed('unavailable', 'start the broker before its gateway');
+    return this.host;
   }
 
   health(): BrokerHealth {
@@ -279,6 +287,7 @@ export class Broker {
         const named = { client: await resolvedHost(config.brokerIP1 || config.bindAddress), ha: await resolvedHost(config.brokerIP2) };
         const bound = await main.start();
         this.listensAt(bound, named);
+        this.host = gatewayHostOf(this.parts, main);
       },
       stop: (leftMs) => main.stop(leftMs),
     };

@@ -142,3 +142,6 @@ export const RESETS_ALL_MEMBERS = 'resetsAllMembers';
  * sent to `%RETRY%<group>` on to the POP retry topic, when the group reads only that.
  */
 export const ROUTES_RESENT_LETTERS = 'routesResentLetters';
+
+/** An extra field of a heartbeat, which Apache ignores: the gRPC gateway sends it in the name of a client. */
+export const FROM_GRPC_CLIENT = 'fromGrpcClient';

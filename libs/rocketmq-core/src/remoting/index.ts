@@ -4,6 +4,7 @@ export { endpointOf, RemotingClient } from './client.js';
 export { defaultLimits, type RemotingLimits } from './config.js';
 export { apacheLaneCapacities, Lanes, type LaneFigures, type LaneRules } from './lanes.js';
 export type { Refusal } from './dispatcher.js';
+export { GRPC_AT_REMOTING_PORT } from './grpc-knock.js';
 export type { ClientHook, ServerHook } from './hooks.js';
 export { LaterReply } from './later-reply.js';
 export { parseAddressList } from './name-server-selection.js';

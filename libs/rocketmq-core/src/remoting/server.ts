@@ -1,4 +1,5 @@
 import { assert } from '../base/index.js';
+import type { HostAddress } from '../protocol/index.js';
 import type { Clock, Logger } from '../runtime/index.js';
 import { Budget } from './budget.js';
 import type { ByteStream } from './byte-stream.js';
@@ -9,6 +10,7 @@ import { Dispatcher, type Refusal } from './dispatcher.js';
 import type { ServerHook } from './hooks.js';
 import { Lanes } from './lanes.js';
 import { withLimitedWarnings } from './limited-warnings.js';
+import { localStreams } from './local-stream.js';
 import { TurnFlush } from './outbox.js';
 import type { Peer, Route } from './ports.js';
 import type { Listener } from './sockets/listen.js';
@@ -81,6 +83,13 @@ export class RemotingServer {
     const listener = await network.listen({ host, port }, { onStream, onError, clock, tls });
     this.listener = listener;
     return { host: listener.host, port: listener.port };
+  }
+
+  /** Opens a connection from within this process. It has the limits and the hooks of any other. @returns the end of the client */
+  connect(clientAddress: HostAddress, serverAddress: HostAddress): ByteStream {
+    const { client, server } = localStreams(clientAddress, serverAddress);
+    this.accept(server);
+    return client;
   }
 
   /** Accepts no further connections, lets running handlers finish, sends their answers and closes all connections within `deadlineMs`. Idempotent. */

@@ -6,3 +6,4 @@ export type { Service } from './service-run.js';
 export { decodeText } from '../runtime/index.js';
 export { reviewConfig } from './settings-review.js';
 export { tlsInEffect } from './tls-in-effect.js';
+export { grpcSettings, withGrpcEndpoint, type GrpcSettings } from './grpc-settings.js';

@@ -87,6 +87,11 @@ export class Replica {
     return this.host.role;
   }
 
+  /** As `Broker.gatewayHost`. @internal */
+  get gatewayHost(): Broker['gatewayHost'] {
+    return (this.host.former ?? this.host.broker).gatewayHost;
+  }
+
   /** Stays up during a change of role. */
   health(): BrokerHealth {
     if (this.failure !== undefined) return { status: 'down', reason: this.failure };

@@ -38,6 +38,8 @@ const epochOf = ({ view }: Duty): number => view?.masterEpoch ?? 0;
 /** Runs one `Broker` after the other on the same store and port, because the role of a `Broker` never changes. */
 export class RoleHost {
   broker: Broker;
+  /** The predecessor of `broker`, until that has started and read its users. */
+  former: Broker | undefined;
   /** The link of the present broker, by its role. */
   master: ElectedMasterLoop | undefined;
   slave: ElectedSlave | undefined;
@@ -139,8 +141,10 @@ export class RoleHost {
     if (this.isEnding) return;
     this.master = this.slave = undefined;
     this.adopt();
+    this.former = this.broker;
     this.broker = this.newBroker();
     await this.broker.start();
+    this.former = undefined;
   }
 
   private adopt(): void {

@@ -267,9 +267,12 @@ const clientLabels = ({ language, version }: Member): Labels => ({
   version: versionName(version).toLowerCase(),
 });
 
+/** As Java: ChannelProtocolType. */
+const protocolOf = ({ isGrpc }: Member) => (isGrpc === true ? 'grpc_v2' : 'remoting');
+
 function producerDrafts(producers: ProducerTable): Draft[] {
   const members = new Map([...producers.all()].flatMap(([, group]) => group.map((member) => [member.peer.id, member] as const)));
-  return counted([...members.values()].map((member) => ({ ...clientLabels(member), protocol_type: 'remoting' })));
+  return counted([...members.values()].map((member) => ({ ...clientLabels(member), protocol_type: protocolOf(member) })));
 }
 
 function consumerDrafts({ consumers }: MetricsSource): Draft[] {
@@ -278,7 +281,7 @@ function consumerDrafts({ consumers }: MetricsSource): Draft[] {
     const mode = group.consumeType === 'CONSUME_ACTIVELY' ? 'pull' : 'push';
     for (const member of group.members.values()) {
       const labels = { consume_mode: mode, consumer_group: group.name, is_system: String(isSystemGroup(group.name)) };
-      rows.push({ ...clientLabels(member), ...labels, protocol_type: 'remoting' });
+      rows.push({ ...clientLabels(member), ...labels, protocol_type: protocolOf(member) });
     }
   }
   return counted(rows);

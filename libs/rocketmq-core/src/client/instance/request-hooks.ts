@@ -15,7 +15,7 @@ function instanceNaming(namespace: string): ClientHook {
 }
 
 /** Signs each request. Answers to requests of a server carry no signature. As Java: AclClientRPCHook. */
-function requestSigning(current: () => Credentials): ClientHook {
+export function requestSigning(current: () => Credentials): ClientHook {
   const signer = new Signer();
   return {
     before({ ext, body }) {

@@ -200,7 +200,7 @@ export class RouteTable {
 }
 
 // As Java: MQClientInstance.topicRouteData2TopicPublishInfo.
-function publishQueuesOf(topic: string, route: TopicRouteData, awaitsMaster: (brokerName: string) => boolean): MessageQueue[] {
+export function publishQueuesOf(topic: string, route: TopicRouteData, awaitsMaster: (brokerName: string) => boolean): MessageQueue[] {
   if (route.orderTopicConf !== undefined && route.orderTopicConf !== '') return orderedQueues(topic, route.orderTopicConf);
   const masters = new Set(route.brokerDatas.filter((broker) => broker.brokerAddrs.has(MASTER_ID)).map((broker) => broker.brokerName));
   return route.queueDatas

@@ -51,7 +51,7 @@ class LeftSockets {
  * Port 0 lets the operating system choose a port.
  * @throws OperationFailed with reason `io` when the address cannot be bound
  */
-export function listen({ host, port }: Endpoint, { onStream, onError, clock, tls }: ListenOptions): Promise<Listener> {
+export function listen(endpoint: Endpoint, { onStream, onError, clock, tls }: ListenOptions): Promise<Listener> {
   const left = new LeftSockets(clock);
   const server: Server = createServer({ noDelay: true, allowHalfOpen: true }, (socket) => {
     // The socket may fail before the stream listens to it. An error without a listener would end the process.
@@ -61,6 +61,11 @@ export function listen({ host, port }: Endpoint, { onStream, onError, clock, tls
     if (stream === undefined) socket.destroy();
     else onStream(stream);
   });
+  return bind(server, endpoint, onError);
+}
+
+/** @throws OperationFailed as `listen` */
+export function bind(server: Server, { host, port }: Endpoint, onError: ListenOptions['onError']): Promise<Listener> {
   return new Promise((resolve, reject) => {
     server.once('error', (cause) => reject(new OperationFailed('io', `cannot listen on ${host}:${port}: ${cause.message}`, { cause })));
     server.once('listening', () => {

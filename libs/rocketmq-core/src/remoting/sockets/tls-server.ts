@@ -1,7 +1,8 @@
 import type { Socket } from 'node:net';
-import { createServer, type Server, type TLSSocket } from 'node:tls';
-import { OperationFailed } from '../../base/index.js';
+import { createServer, type SecureContextOptions, type Server, type TLSSocket } from 'node:tls';
+import { messageOf, OperationFailed } from '../../base/index.js';
 import type { Clock, FileSystem, Logger } from '../../runtime/index.js';
+import { GRPC_AT_REMOTING_PORT, offersHttp2 } from '../grpc-knock.js';
 import { withLimitedWarnings } from '../limited-warnings.js';
 import { clientCheckGaps, materialOf, type TlsSettings, withConfigFile } from '../tls-settings.js';
 import { CertificateLoop } from './certificate-loop.js';
@@ -13,18 +14,25 @@ export interface TlsServerOptions {
   readonly files: FileSystem;
   readonly clock: Clock;
   readonly logger: Logger;
+  /** Without a configured certificate this is called once, at the first handshake. Default: TLS is then refused. */
+  readonly makeCertificate?: () => Promise<SecureContextOptions>;
 }
 
 /** The first byte of a TLS handshake. As the first byte of a frame it would announce a size of more than 350 MiB. */
 const HANDSHAKE = 0x16;
 const HANDSHAKE_MS = 10_000;
 const HANDSHAKES_MAX = 1024;
+const NO_CERTIFICATE = 'the client uses TLS, and this server has no certificate: set tls.server.certPath and tls.server.keyPath';
+
+/** A gRPC client hangs up unless the server agrees to `h2`, and a remoting port could then not name the mistake. Remoting clients offer no protocol. */
+const chooseProtocol = ({ protocols }: { readonly protocols: readonly string[] }) => (protocols.includes('h2') ? 'h2' : protocols[0]);
 
 /** Serves plain and TLS connections on the same port, as `tls.server.mode` allows. All ports of one server share it. */
 export class TlsServer {
   private readonly settings: TlsSettings;
   /** Undefined without a certificate. It never listens: it gets sockets whose first byte begins a handshake. */
   private readonly server: Server | undefined;
+  private madeServer: Promise<Server> | undefined;
   private readonly handshakes = new Map<string, (secure: TLSSocket) => void>();
   private readonly certificate: CertificateLoop;
   private readonly refusals: Logger;
@@ -65,10 +73,10 @@ export class TlsServer {
   }
 
   private shakeHands(socket: Socket, first: Buffer, serve: (socket: Socket) => void): void {
-    const { server, handshakes } = this;
+    const { handshakes } = this;
     if (this.settings['tls.server.mode'] === 'disabled') return this.refuse(socket, 'the client uses TLS, and tls.server.mode is disabled');
-    if (server === undefined)
-      return this.refuse(socket, 'the client uses TLS, and this server has no certificate: set tls.server.certPath and tls.server.keyPath');
+    const server = this.server ?? this.serverWithMadeCertificate();
+    if (server === undefined) return this.refuse(socket, offersHttp2(first) ? GRPC_AT_REMOTING_PORT : NO_CERTIFICATE);
     if (handshakes.size >= HANDSHAKES_MAX) return this.refuse(socket, `${HANDSHAKES_MAX} other TLS handshakes are not finished`);
     const ends = endsOf(socket);
     const stopWaiting = this.limitTime(socket);
@@ -88,7 +96,13 @@ export class TlsServer {
     socket.unshift(first);
     // The TLS socket inherits this, and ends when the client has left.
     socket.allowHalfOpen = false;
-    server.emit('connection', socket);
+    Promise.resolve(server)
+      .then((ready) => socket.destroyed || ready.emit('connection', socket))
+      .catch((error: unknown) => this.refuse(socket, `the TLS handshake cannot begin: ${messageOf(error)}`));
+  }
+
+  private serverWithMadeCertificate(): Promise<Server> | undefined {
+    return (this.madeServer ??= this.options.makeCertificate?.().then((made) => this.createServer(made)));
   }
 
   private limitTime(socket: Socket): () => void {
@@ -106,10 +120,16 @@ export class TlsServer {
     socket.destroy();
   }
 
-  private createServer(): Server {
+  private createServer(made?: SecureContextOptions): Server {
     // Without `rejectUnauthorized` the handshake ends before the certificate is judged, so that the log can say what is wrong with it.
     const requestCert = this.settings['tls.server.need.client.auth'] !== 'none';
-    const server = createServer({ ...this.certificate.context, requestCert, rejectUnauthorized: false });
+    const server = createServer({
+      ...this.certificate.context,
+      ...made,
+      requestCert,
+      rejectUnauthorized: false,
+      ALPNCallback: chooseProtocol,
+    });
     server.on('secureConnection', (secure) => {
       secure.on('error', () => undefined);
       this.handshakes.get(endsOf(secure))?.(secure);

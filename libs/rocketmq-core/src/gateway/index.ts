@@ -1,0 +1,32 @@
+// For `rocketmq-grpc`. Any release may change these names.
+export type { Need } from '../auth/index.js';
+export { needOfTopic } from '../auth/needs.js';
+export { deferred, isOperationFailed, isRequestRejected, KIB, messageOf, MIB, OperationFailed, withDefaults } from '../base/index.js';
+export { addressOf } from '../broker/config/listen-address.js';
+export { subscriptionOf } from '../broker/filtering/tag-filter.js';
+export type { GatewayHost } from '../broker/gateway-host.js';
+export { clientProperties } from '../client/consumer/client-properties.js';
+export { poppedMessages, type PoppedMessage } from '../client/consumer/pop/pop-answer.js';
+export { requestSigning } from '../client/instance/request-hooks.js';
+export { publishQueuesOf } from '../client/instance/route-table.js';
+export { QueueCursor, shardingKeyOf } from '../client/producer/queue-choice.js';
+export { Budget } from '../remoting/budget.js';
+export {
+  defaultLimits,
+  endpointOf,
+  isLoopback,
+  outgoingTls,
+  RefusalLog,
+  RemotingClient,
+  route,
+  TlsServer,
+  type Answer,
+  type Listener,
+  type Network,
+  type Request,
+  type Route,
+  type TlsClient,
+} from '../remoting/index.js';
+export { withLimitedWarnings } from '../remoting/limited-warnings.js';
+export { bind } from '../remoting/sockets/listen.js';
+export { countdown, Loop, SerialQueue, sleep, SystemClock, type Clock, type Logger, type Timer } from '../runtime/index.js';

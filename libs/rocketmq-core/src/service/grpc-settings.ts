@@ -1,0 +1,30 @@
+import { bool, int, type SettingsOf } from '../base/index.js';
+import { GRPC_AT_REMOTING_PORT } from '../remoting/index.js';
+import type { Logger } from '../runtime/index.js';
+
+/** The gRPC gateway of a broker, with the names of Apache's ProxyConfig. The table is here because the gateway is an optional package. */
+export const grpcSettings = {
+  grpcServerPort: int(
+    8081,
+    'Port for the 5.x SDKs; 0 takes a free one, -1 closes it. Unless it is set, the port opens only on a loopback address, and only if it is free.',
+    { min: -1, max: 65_535 },
+  ),
+  enableTopicMessageTypeCheck: bool(true, 'Whether a topic with the attribute message.type refuses gRPC messages of other types.'),
+  minInvisibleTimeMillsForRecv: int(10_000, 'The shortest invisible time that a simple consumer may ask for.', { unit: 'ms', min: 0 }),
+  grpcClientConsumerMaxLongPollingTimeoutMillis: int(20_000, 'The longest time that a receive waits for a message.', {
+    unit: 'ms',
+    min: 1000,
+    max: 100_000,
+  }),
+  grpcClientsMax: int(10_000, 'Maximum number of producers and consumers at this gateway. Not in Java.', { min: 1 }),
+} as const;
+
+export type GrpcSettings = SettingsOf<typeof grpcSettings>;
+
+/** Adds the address of the gateway in this process to the log line about a gRPC client at a remoting port. */
+export function withGrpcEndpoint(logger: Logger, endpoint: () => string | undefined): Logger {
+  return {
+    log: (level, message, fields) =>
+      logger.log(level, message, fields?.reason === GRPC_AT_REMOTING_PORT ? { ...fields, grpcEndpoint: endpoint() ?? 'closed' } : fields),
+  };
+}
