@@ -5,7 +5,7 @@ WORKDIR /src
 COPY . .
 RUN node scripts/prepare.mjs pages
 # Installs once more, only what the programs need at run time. The builds stay.
-RUN npm ci --omit=dev --loglevel=error -w rocketmq-broker -w rocketmq-namesrv -w rocketmq-console -w rocketmq-core -w rocketmq-server
+RUN npm ci --omit=dev --loglevel=error -w rocketmq-broker -w rocketmq-namesrv -w rocketmq-console -w rocketmq-core -w rocketmq-grpc -w rocketmq-server
 
 FROM node:22-bookworm-slim
 # The store, the settings of the name server and the data of `dev` are below the home folder.
@@ -16,6 +16,8 @@ WORKDIR /app
 COPY --from=build /src/node_modules node_modules
 COPY --from=build /src/libs/rocketmq-core/package.json libs/rocketmq-core/
 COPY --from=build /src/libs/rocketmq-core/dist libs/rocketmq-core/dist
+COPY --from=build /src/libs/rocketmq-grpc/package.json libs/rocketmq-grpc/
+COPY --from=build /src/libs/rocketmq-grpc/dist libs/rocketmq-grpc/dist
 COPY --from=build /src/libs/rocketmq-server/package.json libs/rocketmq-server/
 COPY --from=build /src/libs/rocketmq-server/dist libs/rocketmq-server/dist
 COPY --from=build /src/apps/broker/package.json apps/broker/
@@ -29,7 +31,7 @@ COPY docker/entrypoint.sh /usr/local/bin/rocketmq
 # As a number, because runAsNonRoot of Kubernetes cannot verify a name.
 USER 10001
 VOLUME /data
-# Name server, broker, its VIP channel, its port for slaves, console, health of `dev`.
-EXPOSE 9876 10911 10909 10912 8082 10915
+# Name server, broker, its VIP channel, its port for slaves, gRPC, console, health of `dev`.
+EXPOSE 9876 10911 10909 10912 8081 8082 10915
 ENTRYPOINT ["rocketmq"]
 CMD ["broker"]

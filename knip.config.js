@@ -33,7 +33,7 @@ export default {
     'apps/console/web': {},
     'libs/rocketmq-core': {
       entry: [
-        'src/{protocol,client,broker,namesrv,service,internal}/index.ts',
+        'src/{protocol,client,broker,namesrv,service,internal,gateway}/index.ts',
         'test/**/*.spec.ts',
         'src/**/*.spec.ts',
         'testing/**/*.spec.ts',
@@ -52,6 +52,10 @@ export default {
         'test/recipes/*.ts',
       ],
       project: ['src/**/*.ts', 'testing/**/*.ts', 'test/**/*.ts', 'schematics/**/*.ts'],
+    },
+    'libs/rocketmq-grpc': {
+      entry: ['src/index.ts', '{src,test}/**/*.spec.ts', 'test/**/*.mjs'],
+      project: ['{src,test}/**/*.ts'],
     },
     'libs/rocketmq-server': {
       entry: ['src/{program,management,monitoring,dev}/index.ts'],

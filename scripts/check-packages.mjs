@@ -20,6 +20,7 @@ import { runTutorial } from './packages/tutorial.mjs';
 const libraries = ['libs/rocketmq-core', 'libs/nest-rocketmq'];
 /** The servers and their library, which are ES modules only. */
 const programs = ['libs/rocketmq-server', 'apps/broker', 'apps/namesrv'];
+const gateway = 'libs/rocketmq-grpc';
 const consoleWorkspace = 'apps/console';
 /** Two tasks at a time use the disk and the processors well: installs wait for the disk, compilers and tests for a processor. */
 const AT_ONCE = 2;
@@ -107,7 +108,7 @@ async function installFromGit() {
 async function checkClient(path) {
   for (const entry of ['rocketmq-core/client', 'nest-rocketmq']) {
     const server = (await filesOf(path, entry)).find((url) =>
-      /\/rocketmq-core\/dist\/src\/(broker|filter|namesrv|service|store)\//.test(url),
+      /\/rocketmq-core\/dist\/src\/(broker|filter|namesrv|service|store)\/|rocketmq-grpc|protobufjs/.test(url),
     );
     if (server !== undefined) throw new Error(`the import of ${entry} loads ${server}`);
   }
@@ -169,7 +170,7 @@ async function checkSchematics(path) {
 async function checkComplete(tarballs) {
   const path = await project(join(folder, 'with-all'), { dependencies: nestOf() }, tarballs);
   const loaded = await loadEntries(path);
-  for (const workspace of [...libraries, ...programs]) checkContent(path, workspace);
+  for (const workspace of [...libraries, gateway, ...programs]) checkContent(path, workspace);
   for (const name of ['rocketmq-broker', 'rocketmq-namesrv'])
     await run(join(path, 'node_modules/.bin', name), ['--version'], { cwd: path });
   return [loaded, await checkClient(path), await checkSchematics(path)].join('\n');
@@ -183,7 +184,7 @@ async function checkConsole(core, tarball) {
 }
 
 async function checkAll() {
-  const workspaces = [...libraries, ...programs];
+  const workspaces = [...libraries, gateway, ...programs];
   const tarballs = await Promise.all(workspaces.map((path) => pack(path, folder)));
   if (readdirSync(folder).length !== tarballs.length) throw new Error('two packages have one name');
   const consoleTarball = await pack(consoleWorkspace, folder);

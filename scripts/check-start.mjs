@@ -14,7 +14,7 @@ import { commitCopy } from './ci/work-tree.mjs';
 const scratch = mkdtempSync(join(tmpdir(), 'check-start-'));
 // A checkout in which nothing is installed is a fresh clone, and the later steps of CI use its install and build.
 const clone = existsSync('node_modules') ? commitCopy(join(scratch, 'clone')) : '.';
-const ports = { HTTP_PORT: '23000', NAMESRV_PORT: '29876', BROKER_PORT: '20911' };
+const ports = { HTTP_PORT: '23000', NAMESRV_PORT: '29876', BROKER_PORT: '20911', GRPC_PORT: '28081' };
 const defaultPorts = [3000, 9876, 10911, 10909];
 /**
  * Seconds until a start counts as hanging. Generous, because a busy machine may need a minute for three seconds of work. The real times are printed.

@@ -2,6 +2,7 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { appendFileSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { createServer } from 'node:net';
 import { basename, join, resolve } from 'node:path';
 import { createInterface } from 'node:readline';
 import { setTimeout as sleep } from 'node:timers/promises';
@@ -41,7 +42,13 @@ function copySettings({ kind, offset, folder }) {
   return servers.filter(({ file }) => !servers.some(({ settings }) => settings.namesrvConfigFile === file));
 }
 
+function isFree(port) {
+  const probe = createServer().listen(Number(port), '127.0.0.1');
+  return new Promise((resolve) => probe.on('error', () => resolve(false)).on('listening', () => probe.close(() => resolve(true))));
+}
+
 class Cluster {
+  grpcEndpoints = [];
   #running = new Set();
   #state = 'starting';
 
@@ -65,7 +72,8 @@ class Cluster {
   }
 
   async #startOne({ file, name, program, settings }) {
-    const args = [join(root, 'apps', program, 'dist', 'main.js'), '-c', file];
+    const args = [join(root, 'apps', program, 'dist', 'main.js'), '-c', file, ...(await this.#grpcFlags(name, settings))];
+    if (this.#state !== 'starting') return;
     const child = spawn(process.execPath, args, { cwd: this.folder, stdio: ['ignore', 'pipe', 'pipe'] });
     this.#running.add(child);
     child.on('close', (code, signal) => this.#ended(child, `${name} ended with ${signal ?? `code ${code}`}`));
@@ -78,6 +86,17 @@ class Cluster {
     await Promise.race([once(child, 'listening'), once(child, 'close')]);
     const url = `http://127.0.0.1:${settings.managementPort}`;
     if (await this.#ready(name, url)) console.log(`${name.padEnd(10)}  pid ${child.pid}  127.0.0.1:${settings.listenPort}  ${url}/healthz`);
+  }
+
+  /** Many programs use port 8081, and the cluster is useful without gRPC. */
+  async #grpcFlags(name, { grpcServerPort: port }) {
+    if (port === undefined) return [];
+    if (await isFree(port)) {
+      this.grpcEndpoints.push(`127.0.0.1:${port}`);
+      return [];
+    }
+    console.error(`${name} runs without gRPC, because port ${port} is taken`);
+    return ['--grpcServerPort=-1'];
   }
 
   async #ready(name, url) {
@@ -121,6 +140,7 @@ else {
   if (await cluster.start(servers)) {
     const { namesrvAddr, controllerAddr } = servers.find(({ program }) => program === 'broker').settings;
     console.log(`\nNAMESRV_ADDR='${namesrvAddr}'`);
+    console.log(`gRPC endpoints: ${cluster.grpcEndpoints.sort().join(';') || 'none'}`);
     if (controllerAddr !== undefined) console.log(`Controllers: ${controllerAddr}`);
     console.log(`${wanted.kind} is ready. Stores and logs are in ${wanted.folder}. Ctrl-C stops it.`);
   }

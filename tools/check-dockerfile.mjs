@@ -76,8 +76,9 @@ const ports = { namesrv: 'libs/rocketmq-core/src/namesrv/config.ts', broker: 'li
 const portOf = (path) => Number(/listenPort: int\(([\d_]+)/.exec(read(path))?.[1].replaceAll('_', ''));
 const consolePort = /DEFAULT_PORT = (\d+)/.exec(read('apps/console/src/server/start-console.ts'))?.[1];
 const managementPort = /MANAGEMENT_PORT = ([\d_]+)/.exec(read('libs/rocketmq-server/src/dev/dev-cluster.ts'))?.[1].replaceAll('_', '');
+const grpcPort = /grpcServerPort: int\(\s*(\d+)/.exec(read('libs/rocketmq-core/src/service/grpc-settings.ts'))?.[1];
 const [namesrvPort, brokerPort] = [portOf(ports.namesrv), portOf(ports.broker)];
-const wanted = [namesrvPort, brokerPort, brokerPort - 2, brokerPort + 1, consolePort, managementPort].join(' ');
+const wanted = [namesrvPort, brokerPort, brokerPort - 2, brokerPort + 1, grpcPort, consolePort, managementPort].join(' ');
 expect(of('EXPOSE').join(' ') === wanted, `EXPOSE ${of('EXPOSE').join(' ')}: the ports are ${wanted}`);
 for (const image of of('FROM')) {
   const major = /^node:(\d+)-/.exec(image)?.[1];
@@ -86,8 +87,8 @@ for (const image of of('FROM')) {
 
 // `rocketmq dev` has no login, so its compose file publishes ports on loopback only.
 const dev = read('docker/compose.dev.yaml');
-const published = [...(/^ +ports: \[([^\]]*)\]/m.exec(dev)?.[1] ?? '').matchAll(/[\d.:]+/g)].join(' ');
-const devPorts = [namesrvPort, brokerPort, brokerPort - 2, consolePort, managementPort]
+const published = [...(/^ +ports:\s+\[([^\]]*)\]/m.exec(dev)?.[1] ?? '').matchAll(/[\d.:]+/g)].join(' ');
+const devPorts = [namesrvPort, brokerPort, brokerPort - 2, grpcPort, consolePort, managementPort]
   .map((port) => `127.0.0.1:${port}:${port}`)
   .join(' ');
 expect(published === devPorts, `compose.dev.yaml publishes ${published}: the ports are ${devPorts}`);

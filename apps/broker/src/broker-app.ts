@@ -2,11 +2,13 @@ import { readFileSync } from 'node:fs';
 import { createBroker, replicaSettings, type BrokerOptions } from 'rocketmq-core/broker';
 import { createSystemNetwork } from 'rocketmq-core/internal';
 import {
+  grpcSettings,
   managementAsks,
   managementCertificate,
   managementProblem,
   managementSettings,
   runProgram,
+  withGrpcEndpoint,
   type Logger,
   type ProcessDoor,
   type Service,
@@ -26,6 +28,7 @@ export const brokerAppSettings = {
   ...managementSettings(MANAGEMENT_PORT),
   ...migrationSettings,
   ...innerNamesrvSettings,
+  ...grpcSettings,
 };
 type BrokerAppSettings = SettingsOf<typeof brokerAppSettings>;
 
@@ -42,12 +45,17 @@ export function runBroker(door: ProcessDoor, runtime: BrokerRuntime = {}): Promi
       readFile: (path) => readFileSync(path),
       problem: managementProblem,
       openLogger,
-      build: (settings, logger, isGiven) => {
+      build: (settings, programLogger, isGiven) => {
+        const logger = withGrpcEndpoint(programLogger, () => host.grpcEndpoint);
         const newUsers = migratedUsers(settings, door.env, logger);
         const { network = createSystemNetwork() } = runtime;
         const broker = createBroker({ ...runtime, config: settings, logger, network, ...(newUsers && { newUsers }) });
-        const host = new BrokerHost(broker, !managementAsks(settings), innerNamesrv(settings, door.env, logger, network));
-        return new BrokerService(host, { ...settings, isPortDefault: !isGiven('managementPort') }, logger);
+        const host: BrokerHost = new BrokerHost(broker, !managementAsks(settings), innerNamesrv(settings, door.env, logger, network));
+        return new BrokerService(
+          host,
+          { ...settings, isPortDefault: !isGiven('managementPort'), isGrpcPortDefault: !isGiven('grpcServerPort') },
+          logger,
+        );
       },
       stopTimeoutMs: STOP_TIMEOUT_MS,
     },
@@ -60,7 +68,7 @@ class BrokerService implements Service {
 
   constructor(
     private readonly host: BrokerHost,
-    private readonly settings: BrokerAppSettings & { readonly isPortDefault: boolean },
+    private readonly settings: BrokerAppSettings & { readonly isPortDefault: boolean; readonly isGrpcPortDefault: boolean },
     private readonly logger: Logger,
   ) {}
 
@@ -68,8 +76,10 @@ class BrokerService implements Service {
     // Opened first, so that health requests get answers during a long recovery.
     if (this.settings.managementPort >= 0) this.management = await this.openManagement();
     await this.host.start();
-    const { brokerName, brokerClusterName: cluster } = this.settings;
-    this.logger.log('info', 'ready', { address: this.host.address, brokerName, cluster, management: this.management?.url });
+    const { brokerName, brokerClusterName: cluster, grpcServerPort, isGrpcPortDefault } = this.settings;
+    await this.host.openGateway({ ...this.settings, grpcServerPort: isGrpcPortDefault ? undefined : grpcServerPort }, this.logger);
+    const { address, grpcEndpoint } = this.host;
+    this.logger.log('info', 'ready', { address, grpcEndpoint, brokerName, cluster, management: this.management?.url });
   }
 
   async stop(deadlineMs: number): Promise<void> {

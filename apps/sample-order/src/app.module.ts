@@ -39,6 +39,8 @@ function rocketmqModules(settings: Settings): DynamicModule[] {
         dataDir: join(settings.DATA_DIR, 'rocketmq'),
         namesrvPort: settings.NAMESRV_PORT,
         brokerPort: settings.BROKER_PORT,
+        // The default gRPC port gives way to the service's own.
+        grpc: settings.GRPC_PORT === undefined ? settings.HTTP_PORT !== 8081 : { grpcServerPort: settings.GRPC_PORT },
         // A disk error has stopped the broker. Shut down, so that the supervisor of the process restarts it.
         onFailure: () => process.kill(process.pid, 'SIGTERM'),
       }),

@@ -9,7 +9,11 @@ import { readSettings, type Settings } from './settings.js';
 function startMessage(settings: Settings, url: string, embedded: EmbeddedRocketMQ | undefined): string {
   const database = settings.DATABASE_URL === undefined ? `PGlite in ${settings.DATA_DIR}/orders` : 'PostgreSQL';
   const cluster = embedded
-    ? [`name server  ${embedded.namesrvAddr}`, `broker       ${embedded.brokerAddr}, store in ${settings.DATA_DIR}/rocketmq`]
+    ? [
+        `name server  ${embedded.namesrvAddr}`,
+        `broker       ${embedded.brokerAddr}, store in ${settings.DATA_DIR}/rocketmq`,
+        `gRPC         ${embedded.grpcEndpoint ?? 'closed (GRPC_PORT opens it)'}`,
+      ]
     : [`name server  ${settings.NAMESRV_ADDR ?? ''} (external cluster)`];
   const order = `'{"customer":"ada","sku":"book","quantity":1}'`;
   return [
@@ -34,7 +38,7 @@ async function main(): Promise<void> {
 
 main().catch((error: unknown) => {
   // Nest has already logged the address.
-  if (isListenError(error)) console.error('Stop the program that has this port, or set HTTP_PORT, NAMESRV_PORT or BROKER_PORT.');
+  if (isListenError(error)) console.error('Stop the program that has this port, or set HTTP_PORT, NAMESRV_PORT, BROKER_PORT or GRPC_PORT.');
   else console.error(error instanceof Error ? error.message : String(error));
   process.exit(1);
 });

@@ -1,9 +1,9 @@
 import { z } from 'zod';
 
-const port = (fallback: number) => z.coerce.number().int().min(0).max(65535).default(fallback);
+const port = z.coerce.number().int().min(0).max(65535);
 
 const schema = z.object({
-  HTTP_PORT: port(3000),
+  HTTP_PORT: port.default(3000),
   HTTP_HOST: z.string().default('127.0.0.1'),
   /** Name servers of a RocketMQ cluster. Without them a name server and a broker run inside this process. */
   NAMESRV_ADDR: z.string().optional(),
@@ -12,8 +12,10 @@ const schema = z.object({
   ROCKETMQ_SECRET_KEY: z.string().optional(),
   /** The authority that signed the certificates of the cluster, as PEM text or a path. Switches TLS on. */
   ROCKETMQ_TLS_CA: z.string().optional(),
-  NAMESRV_PORT: port(9876),
-  BROKER_PORT: port(10911),
+  NAMESRV_PORT: port.default(9876),
+  BROKER_PORT: port.default(10911),
+  /** For the 5.x SDKs. Default: 8081, if it is free. */
+  GRPC_PORT: port.optional(),
   DATA_DIR: z.string().default('./data'),
   /** How long an order may stay unpaid before it is cancelled, in seconds. */
   PAYMENT_TIMEOUT_S: z.coerce.number().int().min(1).max(86_400).default(1800),

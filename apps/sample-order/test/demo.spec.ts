@@ -55,7 +55,7 @@ describe('the demonstration page and the console', () => {
 
   it('do not exist in a service for a public address', async () => {
     await service.stop(true);
-    const settings = readSettings({ HTTP_HOST: '0.0.0.0', NAMESRV_PORT: '0', BROKER_PORT: '0', DATA_DIR: service.folder });
+    const settings = readSettings({ HTTP_HOST: '0.0.0.0', NAMESRV_PORT: '0', BROKER_PORT: '0', GRPC_PORT: '0', DATA_DIR: service.folder });
     const app = await NestFactory.create(AppModule.forRoot(settings), { logger: ['error'] });
     try {
       // The setting decides, so the test can stay on loopback.

@@ -18,7 +18,7 @@ export interface OrderService {
 
 export async function startOrderService(env: Record<string, string> = {}, folder?: string): Promise<OrderService> {
   const dataDir = folder ?? (await mkdtemp(join(tmpdir(), 'sample-order-')));
-  const settings = readSettings({ HTTP_PORT: '0', NAMESRV_PORT: '0', BROKER_PORT: '0', DATA_DIR: dataDir, ...env });
+  const settings = readSettings({ HTTP_PORT: '0', NAMESRV_PORT: '0', BROKER_PORT: '0', GRPC_PORT: '0', DATA_DIR: dataDir, ...env });
   const database = join(dataDir, 'orders');
   if (settings.DATABASE_URL === undefined && !existsSync(database)) await copyEmptyDatabase(database);
   const app = await startService(settings, ['error']);

@@ -6,6 +6,7 @@ import { expected, integer, listOf, name, type ValueType } from './definition/va
 export interface DevFlags {
   readonly namesrvPort: number;
   readonly brokerPort: number;
+  readonly grpcPort?: number;
   readonly consolePort: number;
   readonly managementPort?: number;
   readonly dataDir?: string;
@@ -35,6 +36,13 @@ export const devCommand = (): Command =>
     .optionsGroup('Ports (0 takes a free one):')
     .addOption(option('namesrvPort', port, 'of the name server').default(9876))
     .addOption(option('brokerPort', port, 'of the broker, which also opens the port two below').default(10_911))
+    .addOption(
+      option(
+        'grpcPort',
+        { ...integer(-1, 65_535), placeholder: 'port' },
+        'for the 5.x SDKs; -1 closes it (default: 8081 on loopback, if it is free)',
+      ),
+    )
     .addOption(option('consolePort', port, 'of the console').default(8082))
     .addOption(option('managementPort', port, 'of /healthz, /readyz and /metrics (default: 10915, else a free one)'))
     .optionsGroup('Data:')

@@ -14,7 +14,7 @@ import { ApiClient } from '../server/api-client.js';
 type Addresses = Readonly<Record<'namesrvAddr' | 'brokerAddr' | 'console' | 'management' | 'dataDir', string>>;
 
 /** A later flag overrides an earlier one. */
-const freePorts = ['--namesrvPort=0', '--brokerPort=0', '--consolePort=0', '--managementPort=0'];
+const freePorts = ['--namesrvPort=0', '--brokerPort=0', '--grpcPort=0', '--consolePort=0', '--managementPort=0'];
 const portOf = (address: string) => Number(/(\d+)\/?$/.exec(address)?.[1]);
 
 let folder = '';
@@ -79,6 +79,7 @@ describe('rocketmq dev', () => {
 
   Name server  127.0.0.1:PORT  (give this address to your clients)
   Broker       127.0.0.1:PORT
+  gRPC         127.0.0.1:PORT  (the 5.x SDKs need this address instead)
   Console      http://127.0.0.1:PORT/
   Health       http://127.0.0.1:PORT/readyz  (also /healthz and /metrics)
   Data         FOLDER
@@ -172,7 +173,7 @@ describe('rocketmq dev', () => {
     await occupy(port);
   });
 
-  it.each(['--namesrvPort', '--brokerPort', '--consolePort', '--managementPort'])('names a taken %s', async (flag) => {
+  it.each(['--namesrvPort', '--brokerPort', '--grpcPort', '--consolePort', '--managementPort'])('names a taken %s', async (flag) => {
     const port = await occupy();
     expect(await refusal('--dataDir', folder, `${flag}=${port}`)).toBe(
       `1 rocketmq dev: port ${port} is taken. Choose another with ${flag}; 0 takes a free one\n`,

@@ -22,6 +22,13 @@ export class EmbeddedReplicaSet {
     return this.master.address;
   }
 
+  /** The set has one gateway, so that its endpoint outlasts `stopMaster`. The oldest running replica is its host. */
+  get gatewayHost(): Replica['gatewayHost'] {
+    const [oldest] = this.running.values();
+    if (oldest === undefined) throw new OperationFailed('unavailable', 'no replica runs');
+    return oldest.gatewayHost;
+  }
+
   health(): BrokerHealth {
     return this.master?.readiness() ?? { status: 'down', reason: 'the replica set has no master' };
   }

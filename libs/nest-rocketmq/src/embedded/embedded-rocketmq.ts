@@ -2,6 +2,8 @@ import type { OnApplicationShutdown } from '@nestjs/common';
 import { Broker, type BrokerConfig, type BrokerOptions } from 'rocketmq-core/broker';
 import { InvalidInput, SystemClock } from 'rocketmq-core/client';
 import { NameServer } from 'rocketmq-core/namesrv';
+import { withGrpcEndpoint } from 'rocketmq-core/service';
+import type { Gateway } from 'rocketmq-grpc';
 import { coreLogger } from '../core-logger.js';
 import { EmbeddedReplicaSet } from './embedded-replica-set.js';
 import { type EmbeddedRocketMQOptions, embeddedSettings } from './embedded.options.js';
@@ -11,6 +13,8 @@ const STOP_TIMEOUT_MS = 5000;
 
 /** A name server and a broker, or a replica set, in this process. They stop in `onApplicationShutdown`, after all clients. */
 export class EmbeddedRocketMQ implements OnApplicationShutdown {
+  private gateway: Gateway | undefined;
+
   private constructor(
     private readonly namesrv: NameServer,
     private readonly broker: Broker | EmbeddedReplicaSet,
@@ -22,7 +26,8 @@ export class EmbeddedRocketMQ implements OnApplicationShutdown {
     const config = embeddedSettings(options);
     const controller = controllerSettings(options);
     const { clock, intercept } = options;
-    const logger = coreLogger('EmbeddedRocketMQ');
+    let embedded: EmbeddedRocketMQ | undefined;
+    const logger = withGrpcEndpoint(coreLogger('EmbeddedRocketMQ'), () => embedded?.grpcEndpoint);
     // A controller keeps real time: a jump of the test clock would look like the silence of every broker.
     const namesrv = new NameServer({ logger, ...(clock && !controller && { clock }), config: { ...controller, ...config.namesrv } });
     await namesrv.start();
@@ -34,8 +39,11 @@ export class EmbeddedRocketMQ implements OnApplicationShutdown {
         config: { namesrvAddr: namesrv.address, ...config.broker },
       };
       const broker = await (controller ? startReplicaSet(single, namesrv, options) : startBroker(single, options));
-      return new EmbeddedRocketMQ(namesrv, broker, options);
+      embedded = new EmbeddedRocketMQ(namesrv, broker, options);
+      embedded.gateway = await openGateway(broker, options);
+      return embedded;
     } catch (error) {
+      await embedded?.broker.stop(0);
       await namesrv.stop(0);
       throw error;
     }
@@ -49,6 +57,11 @@ export class EmbeddedRocketMQ implements OnApplicationShutdown {
   /** Of a replica set: its master. */
   get brokerAddr(): string {
     return this.broker.address;
+  }
+
+  /** `host:port` for the 5.x SDKs. Undefined without the option `grpc`, and when its default port was taken. */
+  get grpcEndpoint(): string | undefined {
+    return this.gateway?.endpoint;
   }
 
   /** Whether the store accepts writes, and if not, why. */
@@ -74,7 +87,8 @@ export class EmbeddedRocketMQ implements OnApplicationShutdown {
   async onApplicationShutdown(): Promise<void> {
     const { clock = new SystemClock(), stopTimeoutMs = STOP_TIMEOUT_MS } = this.options;
     const endMs = clock.monotonic() + stopTimeoutMs;
-    await this.broker.stop(stopTimeoutMs);
+    await this.gateway?.stop(stopTimeoutMs / 2);
+    await this.broker.stop(Math.max(0, endMs - clock.monotonic()));
     await this.namesrv.stop(Math.max(0, endMs - clock.monotonic()));
   }
 
@@ -104,4 +118,16 @@ async function startReplicaSet(single: SingleBroker, namesrv: NameServer, option
     await set.stop(0);
     throw error;
   }
+}
+
+async function openGateway(broker: Broker | EmbeddedReplicaSet, { grpc }: EmbeddedRocketMQOptions): Promise<Gateway | undefined> {
+  if (!grpc) return undefined;
+  const loaded = await import('rocketmq-grpc').catch((cause: NodeJS.ErrnoException) => {
+    if (cause.code?.endsWith('MODULE_NOT_FOUND') !== true || !cause.message.includes("'rocketmq-grpc'")) throw cause;
+    throw new InvalidInput(
+      'grpc',
+      'the option grpc needs the package rocketmq-grpc: install it beside nest-rocketmq, from the same release',
+    );
+  });
+  return loaded.Gateway.open({ broker, config: grpc === true ? {} : grpc });
 }

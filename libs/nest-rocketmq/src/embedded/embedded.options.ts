@@ -2,7 +2,7 @@ import { Logger } from '@nestjs/common';
 import { type BrokerConfig, type BrokerOptions, brokerSettings } from 'rocketmq-core/broker';
 import { OperationFailed } from 'rocketmq-core/client';
 import { type NamesrvConfig, namesrvSettings } from 'rocketmq-core/namesrv';
-import { reviewConfig } from 'rocketmq-core/service';
+import { type GrpcSettings, grpcSettings, reviewConfig } from 'rocketmq-core/service';
 import { join, resolve } from 'node:path';
 
 /** The options of the embedded servers, for development, tests and small installations on one machine. */
@@ -13,6 +13,8 @@ export interface EmbeddedRocketMQOptions {
   readonly namesrvPort?: number;
   /** Port of the broker; 0 selects a free one. The broker also uses the port 2 below. Default 10911. */
   readonly brokerPort?: number;
+  /** Opens port 8081 for the official 5.x SDKs; `{ grpcServerPort: 0 }` selects a free one. Needs the package `rocketmq-grpc`. Default false. */
+  readonly grpc?: boolean | Partial<GrpcSettings>;
   /** 3 to 5 starts a replica set with fail-over instead of one broker, on ports 10 apart. Default 1. */
   readonly replicas?: number;
   /** Further settings of the name server, with the keys of namesrv.conf. Default: none. */
@@ -33,8 +35,10 @@ export interface EmbeddedRocketMQOptions {
 }
 
 /** Treats keys that the servers do not have as the server programs do. @throws OperationFailed `refused` */
-function reviewKeys({ namesrv = {}, broker = {} }: EmbeddedRocketMQOptions): void {
-  for (const { refusals, warnings } of [reviewConfig(namesrvSettings, namesrv), reviewConfig(brokerSettings, broker)]) {
+function reviewKeys({ namesrv = {}, broker = {}, grpc }: EmbeddedRocketMQOptions): void {
+  const reviews = [reviewConfig(namesrvSettings, namesrv), reviewConfig(brokerSettings, broker)];
+  if (grpc && grpc !== true) reviews.push(reviewConfig(grpcSettings, grpc));
+  for (const { refusals, warnings } of reviews) {
     if (refusals.length > 0) throw new OperationFailed('refused', refusals.join('; '));
     for (const { message, keys } of warnings) new Logger('EmbeddedRocketMQ').warn(`${message}: ${keys.join(', ')}`);
   }

@@ -2,7 +2,7 @@ import { join } from 'node:path';
 import { Broker } from 'rocketmq-core/broker';
 import { messageOf } from 'rocketmq-core/internal';
 import { NameServer } from 'rocketmq-core/namesrv';
-import { type Logger, OperationFailed } from 'rocketmq-core/service';
+import { grpcSettings, type Logger, OperationFailed, withGrpcEndpoint } from 'rocketmq-core/service';
 import { BrokerHost, serveManagement } from '../monitoring/index.js';
 import { devBrokerSettings } from './dev-settings.js';
 
@@ -15,6 +15,8 @@ export interface DevOptions {
   readonly allowAnonymous?: boolean | undefined;
   readonly namesrvPort: number;
   readonly brokerPort: number;
+  /** Undefined: 8081, if that is free and the host is a loopback address. -1 closes the port. */
+  readonly grpcPort?: number | undefined;
   /** Undefined: 10915, or a free port when that one is taken. */
   readonly managementPort?: number | undefined;
   /** Undefined: a temporary folder. */
@@ -28,6 +30,7 @@ export interface DevOptions {
 export interface DevAddresses {
   readonly namesrvAddr: string;
   readonly brokerAddr: string;
+  readonly grpcEndpoint: string | undefined;
   readonly console: string;
   readonly management: string;
 }
@@ -37,11 +40,15 @@ export class DevCluster {
   private readonly stops: ((deadlineMs: number) => Promise<void>)[] = [];
   /** Set once it is registered. */
   private broker: Broker | undefined;
+  private grpcEndpoint: string | undefined;
+  private readonly logger: Logger;
 
   constructor(
     private readonly options: DevOptions & { readonly dataDir: string },
-    private readonly logger: Logger,
-  ) {}
+    logger: Logger,
+  ) {
+    this.logger = withGrpcEndpoint(logger, () => this.grpcEndpoint);
+  }
 
   /**
    * The management address opens last, so that `/readyz` covers all servers.
@@ -55,12 +62,15 @@ export class DevCluster {
     const page = await this.explained('--consolePort', this.options.startConsole(namesrv.address, this.logger));
     this.stops.push(() => page.close());
     const { host: managementAddress, managementPort } = this.options;
+    const { grpcPort: grpcServerPort = managementPort === grpcSettings.grpcServerPort.fallback ? -1 : undefined } = this.options;
+    await this.explained('--grpcPort', host.openGateway({ grpcServerPort }, this.logger));
+    const grpcEndpoint = (this.grpcEndpoint = host.grpcEndpoint);
     const port = { managementAddress, managementPort: managementPort ?? MANAGEMENT_PORT, isPortDefault: managementPort === undefined };
     const management = await this.explained('--managementPort', serveManagement(host, { ...port, logger: this.logger }));
     this.stops.push(() => management.close());
     // Clients reach both servers at the host that the broker advertises.
     const namesrvAddr = host.address.replace(/\d+$/, String(namesrv.port));
-    return { namesrvAddr, brokerAddr: host.address, console: page.url, management: management.url };
+    return { namesrvAddr, brokerAddr: host.address, grpcEndpoint, console: page.url, management: management.url };
   }
 
   /** Also after a failed start. */
@@ -114,6 +124,7 @@ export class DevCluster {
     };
     if (syscall === 'getaddrinfo')
       return `the name ${hostname} is unknown (${code}). Choose another ${hostname === advertisedHost ? '--advertisedHost' : '--host'}`;
+    if (code === 'ERR_MODULE_NOT_FOUND') return messageOf(error);
     if (syscall !== 'listen')
       return `the folder ${dataDir} cannot be used: ${messageOf(error)}. Choose another with --dataDir, or --temporary`;
     if (code !== 'EADDRINUSE' && code !== 'EACCES') return `this machine cannot listen at ${host} (${code}). Choose another --host`;

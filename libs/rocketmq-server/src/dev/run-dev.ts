@@ -60,6 +60,7 @@ function summary(addresses: DevAddresses, folder: string, { dataDir, allowAnonym
 
   Name server  ${addresses.namesrvAddr}  (give this address to your clients)
   Broker       ${addresses.brokerAddr}
+  gRPC         ${addresses.grpcEndpoint === undefined ? 'closed  (--grpcPort opens it)' : `${addresses.grpcEndpoint}  (the 5.x SDKs need this address instead)`}
   Console      ${addresses.console}
   Health       ${addresses.management}/readyz  (also /healthz and /metrics)
   Data         ${folder}${dataDir === undefined ? '  (removed at the end)' : ''}

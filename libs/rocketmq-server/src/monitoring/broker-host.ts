@@ -1,14 +1,21 @@
 import type { Broker, BrokerHealth, Metric, Replica } from 'rocketmq-core/broker';
+import { countdown, SystemClock } from 'rocketmq-core/internal';
 import { controllerMetrics, type ControllerStatus, type NameServer } from 'rocketmq-core/namesrv';
+import type { GrpcSettings, Logger } from 'rocketmq-core/service';
+import type { Gateway } from 'rocketmq-grpc';
+import { openGateway } from './open-gateway.js';
 import type { Health, MonitoredServer } from './routes.js';
 
 /** Within the time that a program has after its deadline. */
 const NAMESRV_STOP_MS = 1000;
+/** Of the time for a stop. */
+const GATEWAY_SHARE = 0.2;
 
-/** Starts and stops a broker, with the name server in its process if it has one, and tells the management address how they are. */
+/** Starts and stops a broker, with the name server and the gateway in its process, and tells the management address how they are. */
 export class BrokerHost implements MonitoredServer {
   private failure: string | undefined;
   private started = false;
+  private gateway: Gateway | undefined;
 
   /** @param givesReasons whether anonymous callers may read why the broker is unhealthy */
   constructor(
@@ -21,6 +28,11 @@ export class BrokerHost implements MonitoredServer {
 
   get address(): string {
     return this.broker.address;
+  }
+
+  /** Undefined while the gRPC port is closed. */
+  get grpcEndpoint(): string | undefined {
+    return this.gateway?.endpoint;
   }
 
   /** A broker is alive until its store fails, also during recovery and shutdown. */
@@ -54,8 +66,15 @@ export class BrokerHost implements MonitoredServer {
     this.started = true;
   }
 
+  /** After `start`, and after all other ports of the process, any of which may be set to the default gRPC port. */
+  async openGateway(config: Partial<GrpcSettings>, logger: Logger): Promise<void> {
+    this.gateway = await openGateway({ broker: this.broker, config }, logger);
+  }
+
   async stop(deadlineMs: number): Promise<void> {
-    await this.broker.stop(deadlineMs).finally(() => this.namesrv?.stop(NAMESRV_STOP_MS));
+    const leftMs = countdown(new SystemClock(), deadlineMs);
+    await this.gateway?.stop(deadlineMs * GATEWAY_SHARE);
+    await this.broker.stop(leftMs()).finally(() => this.namesrv?.stop(NAMESRV_STOP_MS));
   }
 
   onFailure(listener: (reason: string) => void): void {

@@ -1,0 +1,162 @@
+import { countdown, KIB, messageOf, MIB } from 'rocketmq-core/gateway';
+import { PropertyName, type SubscriptionGroupConfig } from 'rocketmq-core/protocol';
+import { IN_BACKGROUND, RENEWAL_MS } from '../clients/leases.js';
+import type { Popped, Wanted } from '../clients/polling.js';
+import { deliveredMessageOf } from '../messages/delivered-message.js';
+import { type Receipt, receiptHandleOf } from '../messages/handles.js';
+import { Code } from '../wire/enums.js';
+import { filterOf, groupOf, NAME_LENGTH_MAX, topicOf } from '../wire/names.js';
+import type { Decoded, Encodable } from '../wire/schema.js';
+import { OK, refuse, type Status } from '../wire/status.js';
+import { millisOf, timeOf } from '../wire/times.js';
+import { invisibleTimeOf } from './acknowledging.js';
+import { type Caller, type CallParts, type Method, toConsume } from './method.js';
+
+/** The limit of a POP. */
+export const BATCH_SIZE_MAX = 32;
+/** A wait ends this long before the deadline of its call. */
+const ANSWER_MS = 500;
+/** Packed bodies can be a thousand times as large. Further messages are handed back. */
+const UNPACKED_SIZE_MAX = 4 * MIB;
+const UNREAD: Status = { code: Code.TOO_MANY_REQUESTS, message: 'earlier responses are still unread' };
+const NOTHING: Status = { code: Code.MESSAGE_NOT_FOUND, message: 'no new message' };
+
+type Request = Decoded<'ReceiveMessageRequest'>;
+
+/** What becomes of the messages of one POP. */
+interface Sorted {
+  readonly messages: Encodable<'Message'>[];
+  /** The receipts of `messages`. */
+  readonly delivered: Receipt[];
+  readonly filtered: Receipt[];
+  readonly dead: Receipt[];
+  readonly surplus: Receipt[];
+}
+
+function termsOf(request: Request, { settings }: CallParts): Omit<Wanted, 'isOrdered'> {
+  const { messageQueue, autoRenew, batchSize } = request;
+  const attemptId = request.attemptId ?? '';
+  if (batchSize < 1) refuse(Code.BAD_REQUEST, 'the batch size must be at least 1');
+  if (attemptId.length > NAME_LENGTH_MAX) refuse(Code.BAD_REQUEST, `the attempt id has more than ${NAME_LENGTH_MAX} characters`);
+  return {
+    group: groupOf(request.group),
+    invisibleMs: autoRenew ? RENEWAL_MS : invisibleTimeOf(request.invisibleDuration, Math.max(1, settings.minInvisibleTimeMillsForRecv)),
+    subscription: filterOf(topicOf(messageQueue?.topic), request.filterExpression),
+    brokerName: messageQueue?.broker?.name ?? '',
+    isAnyBroker: !autoRenew,
+    attemptId: attemptId === '' ? undefined : attemptId,
+    count: Math.min(batchSize, BATCH_SIZE_MAX),
+  };
+}
+
+/** One call of ReceiveMessage. Each popped message is delivered, acknowledged, made a dead letter or handed back. */
+class Receive {
+  constructor(
+    private readonly request: Request,
+    private readonly wanted: Wanted & { readonly config: SubscriptionGroupConfig },
+    private readonly caller: Caller,
+    private readonly parts: CallParts,
+  ) {}
+
+  async run(waitMs: number): Promise<void> {
+    const { call, client } = this.caller;
+    const leftMs = countdown(this.parts.clock, waitMs);
+    do {
+      if (!this.fits(KIB)) refuse(UNREAD.code, UNREAD.message);
+      // No variable here may hold the messages while a slow client reads their copy.
+      await client.polling.poll(this.wanted, leftMs(), call).then((popped) => this.settle(popped));
+    } while (leftMs() >= 1 && !call.isOver && !client.link.isClosing);
+    this.respond(NOTHING, []);
+  }
+
+  private fits(size: number): boolean {
+    return this.caller.call.channel.allowances.output.fits(size);
+  }
+
+  /** A message whose request fails comes again at the end of its invisible time. */
+  private settle(popped: readonly Popped[]): Promise<unknown> {
+    const { call, client } = this.caller;
+    const { leases, link } = client;
+    if (!this.fits(popped.reduce((size, { stored }) => size + stored.storeSize, 0))) this.respond(UNREAD, []);
+    const { messages, delivered, filtered, dead, surplus } = this.sort(popped, call.isOver || link.isClosing ? 0 : UNPACKED_SIZE_MAX);
+    return Promise.allSettled([
+      this.handBackUnless(messages.length > 0 && this.respond(OK, messages) && call.closed, delivered),
+      leases.handBack(surplus),
+      ...filtered.map((receipt) => leases.ack(receipt, IN_BACKGROUND)),
+      ...dead.map((receipt) => leases.giveUp(receipt, IN_BACKGROUND)),
+    ]);
+  }
+
+  private sort(popped: readonly Popped[], room: number): Sorted {
+    const { config, subscription } = this.wanted;
+    const { tagsSet } = subscription;
+    const sorted: Sorted = { messages: [], delivered: [], filtered: [], dead: [], surplus: [] };
+    for (const one of popped) {
+      const { stored, receipt, attempt } = one;
+      // Brokers compare only the hash codes of tags.
+      if (tagsSet.length > 0 && !tagsSet.includes(stored.properties.get(PropertyName.TAGS) ?? '')) sorted.filtered.push(receipt);
+      // Apache's brokers make no dead letters themselves.
+      else if (attempt > Math.max(config.retryMaxTimes, 0) + 1) sorted.dead.push(receipt);
+      else if (room <= 0) sorted.surplus.push(receipt);
+      else room -= this.add(one, sorted);
+    }
+    return sorted;
+  }
+
+  /** @returns the size of the unpacked body */
+  private add({ stored, receipt, attempt }: Popped, sorted: Sorted): number {
+    const { client } = this.caller;
+    const { logger } = this.parts;
+    const { group, topic, physicalOffset } = receipt;
+    if (!this.wanted.isOrdered && !client.hasWarnedAboutOrder && stored.properties.has(PropertyName.SHARDING_KEY)) {
+      client.hasWarnedAboutOrder = true;
+      logger.log('warn', 'a group gets FIFO messages in any order: make it ordered with "rocketmq updateSubGroup -o true"', {
+        group,
+        topic,
+      });
+    }
+    try {
+      const resource = this.request.messageQueue?.topic ?? {};
+      const message = deliveredMessageOf(stored, { topic: resource, receiptHandle: receiptHandleOf(receipt), attempt });
+      sorted.messages.push(message);
+      sorted.delivered.push(receipt);
+      if (this.request.autoRenew) client.leases.startRenewing(receipt, attempt);
+      return message.body.length;
+    } catch (error) {
+      logger.log('warn', 'a message that cannot be unpacked becomes a dead letter', {
+        group,
+        topic,
+        physicalOffset,
+        error: messageOf(error),
+      });
+      sorted.dead.push(receipt);
+      return 0;
+    }
+  }
+
+  private async handBackUnless(isSent: false | Promise<boolean>, receipts: readonly Receipt[]): Promise<void> {
+    if (!(await isSent)) await this.caller.client.leases.handBack(receipts);
+  }
+
+  private respond(status: Status, messages: readonly Encodable<'Message'>[]): boolean {
+    if (this.caller.call.isOver) return false;
+    const { codec, clock } = this.parts;
+    const responses = [{ status }, ...messages.map((message) => ({ message })), { deliveryTimestamp: timeOf(clock.now()) }];
+    return this.caller.call.end(codec.encode('ReceiveMessageResponse', responses));
+  }
+}
+
+export const ReceiveMessage: Method<'ReceiveMessageRequest'> = {
+  request: 'ReceiveMessageRequest',
+  needs: ({ group, messageQueue }) => toConsume({ group, topic: messageQueue?.topic }),
+  async serve(request, caller, parts) {
+    const { cluster, settings } = parts;
+    const terms = termsOf(request, parts);
+    const askedMs = millisOf(request.longPollingTimeout) ?? Infinity;
+    if (askedMs < 0) refuse(Code.ILLEGAL_POLLING_TIME, 'the polling time is negative');
+    const config = await cluster.group(terms.group, await cluster.route(terms.subscription.topic));
+    caller.client.membership.subscribe(terms.group, terms.subscription);
+    const waitMs = Math.min(askedMs, settings.grpcClientConsumerMaxLongPollingTimeoutMillis, caller.call.leftMs() - ANSWER_MS);
+    await new Receive(request, { ...terms, isOrdered: config.consumeMessageOrderly, config }, caller, parts).run(waitMs);
+  },
+};

@@ -1,0 +1,95 @@
+import { deferred } from 'rocketmq-core/gateway';
+import { BrokerLink, type ClientIdentity, type LinkParts } from '../cluster/broker-link.js';
+import type { Channel } from '../server/call.js';
+import type { Codec } from '../wire/codec.js';
+import { Leases } from './leases.js';
+import { Membership } from './membership.js';
+import { Polling } from './polling.js';
+import { relays } from './relays.js';
+import { Telemetry } from './telemetry.js';
+
+/** Time for a client to connect again. */
+const DISCONNECTED_MS = 5000;
+/** The SDKs send a heartbeat every 10 or 30 s. As Java: ProxyConfig.channelExpiredTimeout. */
+const SILENT_MS = 120_000;
+/** Apache's brokers keep holding the requests of a client that has left. */
+const LAST_CALLS_MS = 10_000;
+
+export interface ClientParts extends LinkParts {
+  readonly codec: Codec;
+}
+
+/** One producer or consumer of an SDK. Any call creates it, so a client can go on at another gateway, or after a restart. */
+export class Client {
+  readonly link: BrokerLink;
+  readonly telemetry: Telemetry;
+  readonly membership: Membership;
+  readonly polling: Polling;
+  readonly leases: Leases;
+  hasWarnedAboutOrder = false;
+  private readonly channels = new Set<Channel>();
+  private heardAtMs = 0;
+  private connectedAtMs = 0;
+  private runningCount = 0;
+  private readonly idle = deferred<void>();
+
+  constructor(
+    readonly identity: ClientIdentity,
+    private readonly parts: ClientParts,
+  ) {
+    const { codec, clock } = parts;
+    this.telemetry = new Telemetry(codec, clock);
+    this.link = new BrokerLink(
+      identity,
+      relays(this.telemetry, () => [...this.membership.subscriptions.values()], clock),
+      parts,
+    );
+    this.membership = new Membership(identity.clientId, this.link, parts);
+    this.leases = new Leases(this.link, clock);
+    this.polling = new Polling(this.link, this.leases, parts);
+  }
+
+  /** The connections to the brokers stay open until the work has ended. */
+  async run(channel: Channel, work: () => Promise<void>): Promise<void> {
+    this.channels.add(channel);
+    this.heardAtMs = this.connectedAtMs = this.parts.clock.monotonic();
+    this.runningCount += 1;
+    try {
+      await work();
+    } finally {
+      if (--this.runningCount === 0 && this.link.isClosing) this.idle.resolve();
+    }
+  }
+
+  /** Starts the work that is due. @returns false when the client is gone */
+  review(nowMs: number): boolean {
+    for (const channel of this.channels) if (channel.isClosed) this.channels.delete(channel);
+    if (this.channels.size > 0) this.connectedAtMs = nowMs;
+    const isSilent = nowMs - this.heardAtMs >= SILENT_MS;
+    if (nowMs - this.connectedAtMs >= DISCONNECTED_MS || (isSilent && !this.telemetry.isOpen)) return false;
+    void (isSilent ? this.leases.handBackRenewed(false) : this.leases.renewDue(nowMs));
+    void this.membership.announceIfDue(this.telemetry.isOpen);
+    return true;
+  }
+
+  /**
+   * Ends the held receives and leaves the groups. When the gateway stops, the messages stay with the client, which can acknowledge them elsewhere.
+   * Never rejects.
+   */
+  async close(reason: 'left' | 'lost' | 'stopped'): Promise<void> {
+    this.link.isClosing = true;
+    this.telemetry.close();
+    await this.membership.leave();
+    if (reason !== 'stopped') await this.leases.handBackRenewed(reason === 'left');
+    const timer = this.parts.clock.after(LAST_CALLS_MS, () => this.idle.resolve());
+    if (this.runningCount > 0) await this.idle.promise;
+    timer.cancel();
+    await this.abort();
+  }
+
+  /** Fails the running requests. */
+  abort(): Promise<void> {
+    this.idle.resolve();
+    return this.link.remoting.close(0);
+  }
+}

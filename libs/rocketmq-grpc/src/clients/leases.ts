@@ -1,0 +1,139 @@
+import type { Clock } from 'rocketmq-core/gateway';
+import {
+  AckMessage,
+  ChangeMessageInvisibletime,
+  ConsumerSendMsgBack,
+  encodePopHandle,
+  ResponseCode,
+  storedPopTopic,
+} from 'rocketmq-core/protocol';
+import { type BrokerLink, oneAttempt, type Patience } from '../cluster/broker-link.js';
+import type { Receipt } from '../messages/handles.js';
+import { succeeded } from '../wire/status.js';
+
+/** The invisible time of a push consumer's message, and of each renewal. Apache's grows to an hour, for which a dead proxy then hides the message. */
+export const RENEWAL_MS = 60_000;
+/** As Java: ProxyConfig.renewMaxTimeMillis. */
+const RENEWING_MS_MAX = 3 * 3_600_000;
+const REQUESTS_AT_ONCE = 256;
+export const IN_BACKGROUND = oneAttempt(3000);
+
+/** The broker has no such lease, queue or retry topic. */
+const staleCodes: ReadonlySet<number> = new Set([ResponseCode.NO_MESSAGE, ResponseCode.MESSAGE_ILLEGAL, ResponseCode.TOPIC_NOT_EXIST]);
+
+interface Renewed {
+  /** The newest one, which is the only one that Apache's brokers accept. */
+  receipt: Receipt;
+  readonly attempt: number;
+  readonly untilMs: number;
+  dueAtMs: number;
+  renewing?: Promise<void>;
+}
+
+/** Two groups or topics can have equal handles. */
+const keyOf = ({ group, topic, handle }: Receipt): string => `${group} ${topic} ${encodePopHandle(handle)}`;
+
+function headerOf({ group, topic, handle }: Receipt) {
+  const { retryFlag, queueId, queueOffset: offset } = handle;
+  return { consumerGroup: group, topic: storedPopTopic(group, topic, retryFlag), queueId, offset, extraInfo: encodePopHandle(handle) };
+}
+
+async function inPortions<T>(items: readonly T[], work: (item: T) => Promise<unknown>): Promise<void> {
+  for (let at = 0; at < items.length; at += REQUESTS_AT_ONCE) await Promise.allSettled(items.slice(at, at + REQUESTS_AT_ONCE).map(work));
+}
+
+/** The messages that one client has in flight. The SDKs leave it to the gateway to keep those of a push consumer invisible. */
+export class Leases {
+  private readonly renewed = new Map<string, Renewed>();
+  private isRenewing = false;
+
+  constructor(
+    private readonly link: BrokerLink,
+    private readonly clock: Clock,
+  ) {}
+
+  /** @returns false when the broker cannot have given the handle. @throws Refusal, OperationFailed */
+  async ack(receipt: Receipt, patience: Patience): Promise<boolean> {
+    const request = { brokerName: receipt.handle.brokerName, header: headerOf(receipt) };
+    const answer = await this.link.forward(receipt.topic, AckMessage, patience, () => request);
+    if (staleCodes.has(answer.code)) return false;
+    succeeded(answer);
+    return true;
+  }
+
+  /**
+   * @param suspend the next delivery does not count as a further attempt
+   * @returns undefined when the message is no longer in flight. @throws Refusal, OperationFailed
+   */
+  async change(receipt: Receipt, terms: { invisibleTime: number; suspend?: boolean }, patience: Patience): Promise<Receipt | undefined> {
+    const { topic, handle } = receipt;
+    const request = { brokerName: handle.brokerName, header: { ...headerOf(receipt), ...terms } };
+    const answer = await this.link.forward(topic, ChangeMessageInvisibletime, patience, () => request);
+    if (staleCodes.has(answer.code)) return undefined;
+    const { popTime = handle.popTime, invisibleTime = terms.invisibleTime, reviveQid = handle.reviveQid } = succeeded(answer).header;
+    return { ...receipt, handle: { ...handle, startOffset: handle.queueOffset, popTime, invisibleTime, reviveQid } };
+  }
+
+  /** Makes the message a dead letter. @throws Refusal, OperationFailed */
+  async giveUp(receipt: Receipt, patience: Patience): Promise<void> {
+    const { group, topic, handle, physicalOffset: offset } = receipt;
+    const header = { group, offset, originTopic: topic, delayLevel: -1, maxReconsumeTimes: 0 };
+    succeeded(await this.link.forward(topic, ConsumerSendMsgBack, patience, () => ({ brokerName: handle.brokerName, header })));
+    await this.ack(receipt, patience);
+  }
+
+  /** Lets other consumers have the messages at once. Where that fails, they get them at the end of the invisible time. */
+  handBack(receipts: readonly Receipt[]): Promise<void> {
+    return inPortions(receipts, async (given) =>
+      this.change((await this.stopRenewing(given)).receipt, { invisibleTime: 0, suspend: true }, IN_BACKGROUND),
+    );
+  }
+
+  /** @param suspend false counts an attempt, so that a message which kills its consumers becomes a dead letter */
+  handBackRenewed(suspend: boolean): Promise<void> {
+    const all = [...this.renewed.values()];
+    this.renewed.clear();
+    return inPortions(all, async (lease) => {
+      await lease.renewing;
+      await this.change(lease.receipt, { invisibleTime: 0, suspend }, IN_BACKGROUND);
+    });
+  }
+
+  startRenewing(receipt: Receipt, attempt: number): void {
+    const nowMs = this.clock.monotonic();
+    this.renewed.set(keyOf(receipt), { receipt, attempt, untilMs: nowMs + RENEWING_MS_MAX, dueAtMs: nowMs + RENEWAL_MS / 2 });
+  }
+
+  /** @param given as the client has it @returns the newest receipt; with the number of its attempt if it was being renewed */
+  async stopRenewing(given: Receipt): Promise<{ readonly receipt: Receipt; readonly attempt?: number }> {
+    const key = keyOf(given);
+    const lease = this.renewed.get(key);
+    if (lease === undefined) return { receipt: given };
+    this.renewed.delete(key);
+    await lease.renewing;
+    return lease;
+  }
+
+  /** Never rejects. A failed renewal stays due. */
+  async renewDue(nowMs: number): Promise<void> {
+    if (this.isRenewing || this.renewed.size === 0) return;
+    const due: string[] = [];
+    for (const [key, { untilMs, dueAtMs }] of this.renewed) {
+      if (nowMs >= untilMs) this.renewed.delete(key);
+      else if (nowMs >= dueAtMs) due.push(key);
+    }
+    this.isRenewing = true;
+    await inPortions(due, async (key) => {
+      const lease = this.renewed.get(key);
+      if (lease !== undefined) await (lease.renewing = this.renew(key, lease).catch(() => undefined));
+    });
+    this.isRenewing = false;
+  }
+
+  private async renew(key: string, lease: Renewed): Promise<void> {
+    const receipt = await this.change(lease.receipt, { invisibleTime: RENEWAL_MS }, IN_BACKGROUND);
+    if (receipt === undefined) return void this.renewed.delete(key);
+    lease.receipt = receipt;
+    lease.dueAtMs = this.clock.monotonic() + RENEWAL_MS / 2;
+  }
+}

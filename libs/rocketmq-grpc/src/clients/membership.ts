@@ -1,0 +1,110 @@
+import { KIB } from 'rocketmq-core/gateway';
+import {
+  type ConsumerData,
+  encodeHeartbeatData,
+  FROM_GRPC_CLIENT,
+  HeartBeat,
+  type SubscriptionData,
+  UnregisterClient,
+} from 'rocketmq-core/protocol';
+import type { BrokerLink, LinkParts } from '../cluster/broker-link.js';
+import { Code } from '../wire/enums.js';
+import { ENTRIES_MAX } from '../wire/names.js';
+import { refuse } from '../wire/status.js';
+
+const HEARTBEAT_MS = 10_000;
+const TIMEOUT_MS = 1000;
+const EXPRESSIONS_LENGTH_MAX = 256 * KIB;
+
+/** Keeps a client in its groups at the masters of its topics, so that tools list it and brokers can reach it. */
+export class Membership {
+  /** An SDK's consumer has one group. */
+  group: string | undefined;
+  readonly subscriptions = new Map<string, SubscriptionData>();
+  /** As in Apache's proxy, a producer joins a group with the name of each of its topics. */
+  private readonly published = new Set<string>();
+  private dueAtMs = 0;
+
+  constructor(
+    private readonly clientId: string,
+    private readonly link: BrokerLink,
+    private readonly parts: LinkParts,
+  ) {
+    link.remoting.onClose(() => (this.dueAtMs = 0));
+  }
+
+  /** @throws Refusal */
+  publish(topic: string): void {
+    if (this.published.has(topic)) return;
+    if (this.published.size >= ENTRIES_MAX) refuse(Code.BAD_REQUEST, `a producer has at most ${ENTRIES_MAX} topics with transactions`);
+    this.published.add(topic);
+    this.dueAtMs = 0;
+  }
+
+  /** Also for each receive, because the SDKs report a new subscription only after minutes. @throws Refusal */
+  subscribe(group: string, subscription: SubscriptionData): void {
+    const { subscriptions } = this;
+    if (group !== this.group) subscriptions.clear();
+    this.group = group;
+    if (subscriptions.get(subscription.topic)?.subString === subscription.subString) return;
+    subscriptions.delete(subscription.topic);
+    const length = [...subscriptions.values(), subscription].reduce((sum, { subString }) => sum + subString.length, 0);
+    if (subscriptions.size >= ENTRIES_MAX || length > EXPRESSIONS_LENGTH_MAX)
+      refuse(
+        Code.BAD_REQUEST,
+        `a consumer has at most ${ENTRIES_MAX} topics, whose filters have ${EXPRESSIONS_LENGTH_MAX} characters together`,
+      );
+    subscriptions.set(subscription.topic, { ...subscription, subVersion: this.parts.clock.now() });
+    this.dueAtMs = 0;
+  }
+
+  /** Never rejects. @param canBeAsked whether checks of transactions reach the client */
+  async announceIfDue(canBeAsked: boolean): Promise<void> {
+    const nowMs = this.parts.clock.monotonic();
+    if (nowMs < this.dueAtMs) return;
+    this.dueAtMs = nowMs + HEARTBEAT_MS;
+    const producerDataSet = canBeAsked ? [...this.published].map((groupName) => ({ groupName })) : [];
+    const heartbeat = {
+      clientID: this.clientId,
+      consumerDataSet: this.consumerData(),
+      producerDataSet,
+      heartbeatFingerprint: 0,
+      withoutSub: false,
+    };
+    const options = { body: encodeHeartbeatData(heartbeat), ext: new Map([[FROM_GRPC_CLIENT, 'true']]), timeoutMs: TIMEOUT_MS };
+    const masters = await this.masters();
+    if (!this.link.isClosing)
+      await Promise.allSettled(masters.map((address) => this.link.remoting.invoke(address, HeartBeat, {}, options)));
+  }
+
+  /** Our brokers then answer the held requests of the client. Never rejects. */
+  async leave(): Promise<void> {
+    const { remoting } = this.link;
+    if (this.group === undefined) return;
+    const header = { clientID: this.clientId, consumerGroup: this.group };
+    const connected = (await this.masters()).filter((address) => remoting.isConnected(address));
+    await Promise.allSettled(connected.map((address) => remoting.invoke(address, UnregisterClient, header, { timeoutMs: TIMEOUT_MS })));
+  }
+
+  private consumerData(): ConsumerData[] {
+    const { group: groupName } = this;
+    if (groupName === undefined) return [];
+    const subscriptionDataSet = [...this.subscriptions.values()];
+    return [
+      {
+        groupName,
+        subscriptionDataSet,
+        consumeType: 'CONSUME_POP',
+        consumeFromWhere: 'CONSUME_FROM_LAST_OFFSET',
+        messageModel: 'CLUSTERING',
+        unitMode: false,
+      },
+    ];
+  }
+
+  private async masters(): Promise<string[]> {
+    const topics = [...this.published, ...this.subscriptions.keys()];
+    const routes = await Promise.allSettled(topics.map((topic) => this.parts.cluster.route(topic)));
+    return [...new Set(routes.flatMap((route) => (route.status === 'fulfilled' ? [...route.value.masters.values()] : [])))];
+  }
+}

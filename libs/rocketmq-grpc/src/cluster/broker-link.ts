@@ -1,0 +1,160 @@
+import {
+  addressOf,
+  type Answer,
+  type Clock,
+  countdown,
+  isOperationFailed,
+  type Logger,
+  type Network,
+  OperationFailed,
+  RemotingClient,
+  requestSigning,
+  type Route,
+  sleep,
+  type TlsClient,
+} from 'rocketmq-core/gateway';
+import { type Command, type HeaderOf, type HostAddress, type LanguageName, ResponseCode, SendMessageV2 } from 'rocketmq-core/protocol';
+import { type Cluster, RECENT_MS } from './cluster.js';
+import type { TopicRoute } from './topic-route.js';
+
+/** Left of a deadline, so that the client reads the reason of a failure instead of running into its own timeout. */
+const RESERVE_MS = 100;
+/** Longer than a fail-over. */
+const PATIENCE_MS_MAX = 15_000;
+const PAUSE_MS_MAX = 400;
+const LATE_MS_MAX = 30_000;
+
+export interface LinkParts {
+  readonly cluster: Cluster;
+  readonly clock: Clock;
+  readonly logger: Logger;
+  /** For connections to other brokers. */
+  readonly tls: TlsClient | undefined;
+}
+
+export interface ClientIdentity {
+  readonly clientId: string;
+  /** Undefined when clients do not log in. */
+  readonly user: string | undefined;
+  readonly language: LanguageName;
+  /** Of the SDK. */
+  readonly version: string;
+  readonly remote: HostAddress;
+}
+
+/** How long a request may take. A call is one. */
+export interface Patience {
+  leftMs(): number;
+  /** Whether a failed request is not to be repeated. */
+  readonly isOver: boolean;
+}
+
+export const oneAttempt = (timeoutMs: number): Patience => ({ leftMs: () => timeoutMs, isOver: true });
+
+interface Forwarded<C extends Command> {
+  readonly brokerName: string;
+  readonly header: HeaderOf<C['request']>;
+  readonly body?: Buffer;
+  /** Default: the rest of the patience. */
+  readonly timeoutMs?: number;
+  /** Gets an answer that comes after the timeout. */
+  readonly onLate?: (answer: Answer<C>) => Promise<void>;
+}
+
+/** The codes of slaves, and of masters that cannot write now. For a send, SLAVE_NOT_AVAILABLE means that it was stored. */
+const isUnavailable = (command: Command, code: number): boolean =>
+  code === ResponseCode.SYSTEM_BUSY ||
+  code === ResponseCode.SERVICE_NOT_AVAILABLE ||
+  (code === ResponseCode.SLAVE_NOT_AVAILABLE && command !== SendMessageV2);
+
+/** Reaches the broker of this process without a socket, under the address of the client. */
+function networkOf(cluster: Cluster, remote: HostAddress): Network {
+  const { network } = cluster.host.runtime;
+  return {
+    listen: (endpoint, options) => network.listen(endpoint, options),
+    dial: async (endpoint, options) =>
+      addressOf({ text: endpoint.host }, endpoint.port) === cluster.host.address
+        ? cluster.host.connect(remote)
+        : network.dial(endpoint, options),
+  };
+}
+
+/**
+ * The remoting connections of one client. They are signed with the keys of its user: handles and transaction ids contain offsets that a client can
+ * forge, and only the broker knows to which topic an offset belongs.
+ */
+export class BrokerLink {
+  readonly remoting: RemotingClient;
+  /** Set when the client has left or the gateway stops. Requests are then neither repeated nor held. */
+  isClosing = false;
+
+  /** @param routes answer the requests of brokers */
+  constructor(
+    { user, language, remote }: ClientIdentity,
+    routes: readonly Route[],
+    private readonly parts: LinkParts,
+  ) {
+    const { cluster, clock, logger, tls } = parts;
+    const hooks = user === undefined ? [] : [requestSigning(() => ({ accessKey: user, secretKey: cluster.host.access.passwordOf(user) }))];
+    this.remoting = new RemotingClient({ clock, logger, routes, hooks, tls, identity: { language }, network: networkOf(cluster, remote) });
+  }
+
+  /**
+   * Sends a request to a master of the topic. While that is unavailable, asks for the route again and repeats the request.
+   * @param requestFor called for each attempt
+   * @throws Refusal, OperationFailed
+   */
+  async forward<C extends Command>(
+    topic: string,
+    command: C,
+    patience: Patience,
+    requestFor: (route: TopicRoute) => Forwarded<C>,
+  ): Promise<Answer<C>> {
+    const { cluster, clock } = this.parts;
+    const ownLeftMs = countdown(clock, PATIENCE_MS_MAX);
+    const mayRepeatAfter = (pauseMs: number) =>
+      !patience.isOver && !this.isClosing && Math.min(patience.leftMs(), ownLeftMs()) > pauseMs + 2 * RESERVE_MS;
+    let route = await cluster.route(topic);
+    for (let pauseMs = RECENT_MS; ; pauseMs = Math.min(2 * pauseMs, PAUSE_MS_MAX)) {
+      const request = requestFor(route);
+      try {
+        const answer = await this.attempt(route, command, request, patience.leftMs());
+        if (!isUnavailable(command, answer.code) || !mayRepeatAfter(pauseMs)) return answer;
+      } catch (error) {
+        const isUnknownBroker = pauseMs > RECENT_MS && !route.has(request.brokerName);
+        if (!isOperationFailed(error) || isUnknownBroker || !mayRepeatAfter(pauseMs)) throw error;
+      }
+      await sleep(clock, pauseMs);
+      route = await cluster.route(topic, RECENT_MS);
+    }
+  }
+
+  private async attempt<C extends Command>(route: TopicRoute, command: C, request: Forwarded<C>, leftMs: number): Promise<Answer<C>> {
+    const { cluster } = this.parts;
+    const { brokerName, header, body, onLate, timeoutMs = Math.max(RESERVE_MS, Math.min(leftMs - RESERVE_MS, PATIENCE_MS_MAX)) } = request;
+    const address = route.masters.get(brokerName);
+    if (address === undefined)
+      throw new OperationFailed('unavailable', `the topic ${route.topic} has no master named ${JSON.stringify(brokerName)}`);
+    let code: number | undefined;
+    try {
+      const asked = this.remoting.invoke(address, command, header, { body, timeoutMs: onLate ? timeoutMs + LATE_MS_MAX : timeoutMs });
+      const answer = await (onLate ? this.inTime(asked, timeoutMs, onLate) : asked);
+      code = answer.code;
+      return answer;
+    } finally {
+      if (!this.isClosing) cluster.noteOutcome(address, code === undefined || isUnavailable(command, code));
+      // The topic or the queue may be gone. The client's next attempt then finds the new route.
+      if (code === ResponseCode.TOPIC_NOT_EXIST || code === ResponseCode.INVALID_PARAMETER) await cluster.route(route.topic, 0);
+    }
+  }
+
+  private inTime<T>(asked: Promise<T>, timeoutMs: number, onLate: (answer: T) => Promise<void>): Promise<T> {
+    return new Promise((resolve, reject) => {
+      const timer = this.parts.clock.after(timeoutMs, () => {
+        reject(new OperationFailed('timeout', `the broker has not answered within ${timeoutMs} ms`));
+        asked.then(onLate).catch(() => undefined);
+      });
+      asked.finally(() => timer.cancel()).then(resolve, reject);
+    });
+  }
+}

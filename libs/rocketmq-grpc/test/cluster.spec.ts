@@ -1,0 +1,66 @@
+import { Bed, owner, root, secured } from './kit/bed.js';
+import { bodiesOf, handleOf, type RawClient, signed } from './kit/raw-client.js';
+
+describe('a gateway in a cluster of two brokers', () => {
+  const options = { broker: { ...secured, innerClientAuthenticationCredentials: JSON.stringify(root) }, users: [owner('ada')] };
+  const keys = signed('ada', 'secret of ada');
+  let bed: Bed;
+  let second: Awaited<ReturnType<Bed['addBroker']>>;
+  let client: RawClient;
+  let atSecond: RawClient;
+
+  beforeAll(async () => {
+    bed = await Bed.start(options);
+    second = await bed.addBroker('broker-b', options);
+    [client, atSecond] = [bed.client(undefined, keys), bed.client(second.gateway.endpoint, keys)];
+    await bed.createTopic('ada');
+  });
+  afterAll(() => bed.stop());
+
+  it('spreads messages over all queues, and one receive waits at both brokers', async () => {
+    const places = new Set<string>();
+    for (let sent = 0; sent < 8; sent++) {
+      const waiting = client.take(1, 'ada', 'ada');
+      await client.poll('ada', 'ada');
+      await client.send('ada');
+      const handle = handleOf((await waiting)[0]);
+      places.add(handle.split(' ').slice(5, 7).join());
+      expect((await atSecond.ack('ada', 'ada', handle)).code).toBe('OK');
+    }
+    expect(places.size).toBe(8);
+    expect(await bed.admin.groups.lag('ada')).toBe(0);
+  });
+
+  it.each(['ada-1', 'ada-2', 'ada-3'])(
+    'keeps a message group in one queue from the first message of the new topic %s on',
+    async (topic) => {
+      for (const [at, sender] of [client, atSecond, client, atSecond].entries())
+        await sender.send(topic, String(at), { messageGroup: 'c' });
+      expect(await client.take(4, 'ada', topic)).toMatchObject(
+        [0, 1, 2, 3].map((queueOffset) => ({ systemProperties: { queueId: 2, queueOffset } })),
+      );
+    },
+  );
+
+  it('reads the type of a topic that only the other broker has', async () => {
+    await bed.admin.topics.createOrUpdate(
+      { topic: 'ada-far', attributes: new Map([['+message.type', 'FIFO']]) },
+      { address: second.broker.address },
+    );
+    expect((await client.send('ada-far')).code).toBe('MESSAGE_PROPERTY_CONFLICT_WITH_TYPE');
+    await client.send('ada-far', 'far', { messageGroup: 'g' });
+    expect(bodiesOf(await client.take(1, 'ada-new', 'ada-far'))).toEqual(['far']);
+  });
+
+  it('fails no send and no receive when the other broker stops', async () => {
+    await second.broker.stop(0);
+    for (let sent = 0; sent < 8; sent++) expect((await client.send('ada')).code).toBe('OK');
+    expect(await client.take(8, 'ada', 'ada')).toHaveLength(8);
+  });
+
+  it('serves a broker without name servers', async () => {
+    const alone = bed.client((await bed.addBroker('alone', { broker: { namesrvAddr: '' } })).gateway.endpoint);
+    await alone.send('own', 'own');
+    expect(bodiesOf(await alone.take(1, 'g', 'own'))).toEqual(['own']);
+  });
+});

@@ -1,0 +1,187 @@
+import { deferred, type Route } from 'rocketmq-core/gateway';
+import { PopMessage } from 'rocketmq-core/protocol';
+import { eventually } from 'rocketmq-core/testing';
+import { Bed } from './kit/bed.js';
+import { bodiesOf, type Delivered, handleOf, names, type RawClient, receiving, seconds, subscribing } from './kit/raw-client.js';
+
+const push = { autoRenew: true, invisibleDuration: undefined };
+const attemptsOf = (messages: readonly Delivered[]) => messages.map(({ systemProperties }) => systemProperties.deliveryAttempt);
+
+describe('receiving by gRPC', () => {
+  let bed: Bed;
+  let client: RawClient;
+
+  beforeAll(async () => {
+    bed = await Bed.start();
+    client = bed.client();
+  });
+  afterAll(() => bed.stop());
+
+  /** A push consumer that has the only message of a topic. Its group has the name of the topic. */
+  async function holding(name: string, headers = {}, endpoint?: string) {
+    const holder = bed.client(endpoint, headers);
+    await client.send(name);
+    return { holder, handle: handleOf((await holder.take(1, name, name, push))[0]) };
+  }
+
+  /** A receive that the gateway has begun to serve. */
+  async function held(by: RawClient, name: string) {
+    const call = by.begin('ReceiveMessage', receiving(name, name));
+    await by.poll(name, name);
+    return call;
+  }
+
+  it('waits for a topic that does not exist yet', async () => {
+    const call = await held(client, 'awaited');
+    await client.send('awaited', 'first');
+    expect(bodiesOf((await call.ended).messages)).toEqual(['first']);
+  });
+
+  it.each(['zlib', 'lz4', 'zstd'] as const)('unpacks %s, and keeps all fields of a remoting producer', async (compressType) => {
+    const producer = bed.remoting.producer({ group: compressType, compressType });
+    await producer.start();
+    const body = 'x'.repeat(10_000);
+    const { messageId } = await producer.send(
+      { topic: compressType, body, tags: 't', keys: ['k'], properties: { traceparent: '00-1', p: 'v' } },
+      { shardingKey: 's' },
+    );
+    const messages = await client.take(1, 'g', compressType);
+    expect(bodiesOf(messages)).toEqual([body]);
+    expect(messages).toMatchObject([
+      { userProperties: { p: 'v' }, systemProperties: { messageId, tag: 't', keys: ['k'], traceContext: '00-1', messageGroup: 's' } },
+    ]);
+  });
+
+  it('hands back what would make an unpacked response too large', async () => {
+    const producer = bed.remoting.producer({ group: 'large' });
+    await producer.start();
+    for (let sent = 0; sent < 3; sent++) await producer.send({ topic: 'large', body: Buffer.alloc(2 ** 21) });
+    expect(attemptsOf(await client.take(1, 'g', 'large'))).toEqual([1, 1]);
+    expect(attemptsOf(await client.take(1, 'g', 'large'))).toEqual([1]);
+  });
+
+  it('filters by SQL, and by tags with equal hash codes', async () => {
+    for (const tag of ['Aa', 'BB']) await client.send('tags', tag, { tag }, { kind: tag });
+    expect(bodiesOf(await client.take(1, 'sql', 'tags', { filterExpression: { type: 'SQL', expression: "kind = 'BB'" } }))).toEqual(['BB']);
+    const messages = await client.take(1, 'tags', 'tags', { filterExpression: { type: 'TAG', expression: 'BB' } });
+    expect(bodiesOf(messages)).toEqual(['BB']);
+    await client.ack('tags', 'tags', handleOf(messages[0]));
+    await eventually(async () => (await bed.admin.groups.lag('tags')) === 0);
+  });
+
+  it('renews the message of a push consumer, whose first handle then works at any gateway', async () => {
+    const { holder, handle } = await holding('renewed');
+    await bed.pass(150_000, holder, client);
+    expect(await client.poll('renewed', 'renewed')).toEqual([]);
+    expect((await bed.client((await bed.addGateway(bed.broker)).endpoint).ack('renewed', 'renewed', handle)).code).toBe('OK');
+    expect(await bed.admin.groups.lag('renewed')).toBe(0);
+  });
+
+  it('hands back the messages of a client that leaves, uncounted, and ends its receives', async () => {
+    const { holder } = await holding('left');
+    const call = await held(holder, 'left');
+    await holder.call('NotifyClientTermination', { group: { name: 'left' } });
+    expect((await call.ended).code).toBe('MESSAGE_NOT_FOUND');
+    expect(attemptsOf(await client.take(1, 'left', 'left'))).toEqual([1]);
+  });
+
+  it('counts an attempt when the connection is gone', async () => {
+    await (await holding('lost')).holder.close();
+    await bed.pass(20_000, client);
+    expect(attemptsOf(await client.take(1, 'lost', 'lost'))).toEqual([2]);
+  });
+
+  it('hands back a message that was popped for a cancelled call', async () => {
+    await bed.createTopic('cancelled');
+    (await held(client, 'cancelled')).stream.close(8);
+    await client.send('cancelled');
+    expect(attemptsOf(await client.take(1, 'cancelled', 'cancelled'))).toEqual([1]);
+  });
+
+  it('hands back a message whose broker answers too late', async () => {
+    const [popped, released] = [deferred<void>(), deferred<void>()];
+    const stall = (handler: Route['handler']) => async (request: Parameters<Route['handler']>[0]) => {
+      const reply = await handler(request);
+      popped.resolve();
+      await released.promise;
+      return reply as { code: number };
+    };
+    const { gateway } = await bed.addBroker('slow', {
+      broker: { namesrvAddr: '' },
+      intercept: (route) => (route.command === PopMessage ? { ...route, handler: stall(route.handler) } : route),
+    });
+    const patient = bed.client(gateway.endpoint);
+    await patient.send('late');
+    const taken = patient.take(1, 'late', 'late');
+    await popped.promise;
+    await bed.clock.skip(9000);
+    released.resolve();
+    expect(attemptsOf(await taken)).toEqual([1]);
+  });
+
+  it('answers held receives at a stop, and leaves the messages with their consumer', async () => {
+    const gateway = await bed.addGateway(bed.broker);
+    const { holder, handle } = await holding('stopped', {}, gateway.endpoint);
+    const commands = await holder.telemetry(subscribing('stopped', 'stopped'));
+    const call = await held(holder, 'stopped');
+    await gateway.stop(1000);
+    expect([(await call.ended).code, (await commands.ended).grpcStatus]).toEqual(['MESSAGE_NOT_FOUND', 0]);
+    expect(await client.poll('stopped', 'stopped')).toEqual([]);
+    await client.ack('stopped', 'stopped', handle);
+    expect(await bed.admin.groups.lag('stopped')).toBe(0);
+  });
+
+  it('gives the retries of Node’s push consumer the pauses of the group', async () => {
+    const { holder, handle } = await holding('node', { 'x-mq-language': 'HTTP' });
+    expect((await holder.telemetry(subscribing('node', 'node'))).first.settings?.backoffPolicy).toHaveProperty('exponentialBackoff');
+    expect((await holder.change('node', 'node', handle, 0.001)).first.receiptHandle?.split(' ')[2]).toBe('1000');
+  });
+
+  it('makes one dead letter however often it is asked, and delivers it again when it is resent', async () => {
+    const { holder, handle: receiptHandle } = await holding('dead');
+    const forward = async () => (await holder.call('ForwardMessageToDeadLetterQueue', { ...names('dead', 'dead'), receiptHandle })).code;
+    expect([await forward(), await forward()]).toEqual(['OK', 'OK']);
+    expect(await client.take(1, 'g', '%DLQ%dead')).toMatchObject([{ systemProperties: { deadLetterQueue: { topic: 'dead' } } }]);
+    await bed.remoting.deadLetters().redrive('dead');
+    expect(attemptsOf(await holder.take(1, 'dead', 'dead'))).toEqual([1]);
+  });
+
+  it('warns once when a group without order gets FIFO messages', async () => {
+    for (const body of 'ab') await client.send('unordered', body, { messageGroup: 'g' });
+    await client.take(2, 'unordered', 'unordered');
+    expect(bed.logged.filter((line) => line.includes('FIFO messages in any order'))).toHaveLength(1);
+  });
+
+  it('follows its settings for the invisible time and the wait', async () => {
+    const settings = { minInvisibleTimeMillsForRecv: 100, grpcClientConsumerMaxLongPollingTimeoutMillis: 1000 };
+    const quick = bed.client((await bed.addGateway(bed.broker, settings)).endpoint);
+    const call = quick.receive('quiet', 'quiet', { invisibleDuration: seconds(0.1), longPollingTimeout: seconds(90) });
+    await quick.poll('quiet', 'quiet');
+    await bed.clock.skip(1000);
+    expect((await call).code).toBe('MESSAGE_NOT_FOUND');
+  });
+
+  it('shows a client to the tools, and passes their questions on', async () => {
+    const member = bed.client(undefined, { 'x-mq-language': 'GO' });
+    const producer = bed.remoting.producer({ group: 'shown' });
+    await producer.start();
+    const { offsetMessageId } = await producer.send({ topic: 'shown', body: 'tried' });
+    const commands = await member.telemetry(subscribing('shown', 'shown'));
+    const choice = { group: 'shown', clientId: member.id };
+    const connection = { clientId: member.id, language: 'GO', clientAddr: `127.0.0.1:${member.session.socket.localPort}` };
+    expect(await bed.admin.groups.connections('shown', bed.broker.address)).toMatchObject({ connectionSet: [connection] });
+    expect(await bed.admin.clients.runningInfo(choice)).toMatchObject({ subscriptionSet: [{ topic: 'shown' }] });
+    const { samples = [] } = (await bed.broker.metrics()).find(({ name }) => name === 'rocketmq_consumer_connections') ?? {};
+    expect(samples.find(({ labels }) => labels.get('consumer_group') === 'shown')?.labels.get('protocol_type')).toBe('grpc_v2');
+    const result = bed.admin.clients.consumeDirectly(choice, offsetMessageId);
+    const question = (await commands.response(1))?.verifyMessageCommand;
+    expect(String(question?.message.body)).toBe('tried');
+    commands.write({ status: { code: 'FAILED_TO_CONSUME_MESSAGE' }, verifyMessageResult: { nonce: question?.nonce } });
+    expect(await result).toMatchObject({ consumeResult: 'CR_LATER' });
+  });
+
+  it('leaves no timer behind', async () => {
+    await bed.stop();
+    expect(bed.clock.timers.size).toBe(0);
+  });
+});

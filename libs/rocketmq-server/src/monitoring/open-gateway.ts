@@ -1,0 +1,16 @@
+import { type Logger, OperationFailed } from 'rocketmq-core/service';
+import type { Gateway, GatewayOptions } from 'rocketmq-grpc';
+
+const MISSING = 'gRPC clients cannot connect: install the package rocketmq-grpc beside rocketmq-server, from the same release';
+
+/** As `Gateway.open`. Installations of earlier releases lack that package, so like a taken port this fails only when the settings name the port. */
+export async function openGateway(options: GatewayOptions, logger: Logger): Promise<Gateway | undefined> {
+  const port = options.config?.grpcServerPort;
+  if (port === -1) return undefined;
+  const loaded = await import('rocketmq-grpc').catch((cause: NodeJS.ErrnoException) => {
+    if (cause.code !== 'ERR_MODULE_NOT_FOUND' || !cause.message.includes("package 'rocketmq-grpc'")) throw cause;
+    if (port !== undefined) throw new OperationFailed('unavailable', MISSING, { cause });
+    logger.log('warn', MISSING);
+  });
+  return loaded?.Gateway.open(options);
+}
