@@ -8,6 +8,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import org.apache.rocketmq.client.apis.ClientConfiguration;
+import org.apache.rocketmq.client.apis.ClientConfigurationBuilder;
 import org.apache.rocketmq.client.apis.ClientServiceProvider;
 import org.apache.rocketmq.client.apis.consumer.ConsumeResult;
 import org.apache.rocketmq.client.apis.consumer.FilterExpression;
@@ -20,21 +21,21 @@ import org.apache.rocketmq.client.apis.producer.Producer;
  * Consumes through a proxy with Apache's SDK for gRPC. Each scene has a topic and a group of its name, and prints "scene body attempt" for each delivery.
  * The body of a message says what a listener does with it: "fail-once" and "fail-always" fail, any other succeeds.
  */
-public final class Sdk {
-    private static final Duration FOR_GOOD = Duration.ofHours(1);
+public class Sdk {
+    static final Duration FOR_GOOD = Duration.ofHours(1);
 
-    private final ClientServiceProvider sdk = ClientServiceProvider.loadService();
-    private final ClientConfiguration config;
+    final ClientServiceProvider sdk = ClientServiceProvider.loadService();
+    final ClientConfiguration config;
     private final Producer producer;
 
-    private Sdk(String endpoint) throws Exception {
-        config = ClientConfiguration.newBuilder().setEndpoints(endpoint).enableSsl(false).setRequestTimeout(Duration.ofSeconds(60)).build();
+    Sdk(ClientConfigurationBuilder connection) throws Exception {
+        config = connection.setRequestTimeout(Duration.ofSeconds(60)).build();
         producer = sdk.newProducerBuilder().setClientConfiguration(config).setTopics("simple", "push", "fifo").build();
     }
 
     public static void main(String[] args) {
         try {
-            Sdk sdk = new Sdk(args[0]);
+            Sdk sdk = new Sdk(ClientConfiguration.newBuilder().setEndpoints(args[0]).enableSsl(false));
             List<Callable<Void>> scenes = List.of(sdk::simple, () -> sdk.push("push", null), () -> sdk.push("fifo", "order-7"));
             for (Future<Void> scene : Executors.newCachedThreadPool().invokeAll(scenes)) {
                 scene.get();
@@ -48,7 +49,7 @@ public final class Sdk {
     }
 
     /** Acknowledges one message after extending its time, and lets the time of the other run out. */
-    private Void simple() throws Exception {
+    Void simple() throws Exception {
         send("simple", null, "extended", "expired");
         producer.send(message("simple", "filtered").setTag("other").build());
         SimpleConsumer consumer = sdk.newSimpleConsumerBuilder().setClientConfiguration(config).setConsumerGroup("simple")
@@ -66,7 +67,7 @@ public final class Sdk {
     }
 
     /** The group allows one retry, so there are six deliveries and one dead letter. */
-    private Void push(String scene, String messageGroup) throws Exception {
+    Void push(String scene, String messageGroup) throws Exception {
         send(scene, messageGroup, "first", "fail-once", "fail-always", "last");
         CountDownLatch deliveries = new CountDownLatch(6);
         sdk.newPushConsumerBuilder().setClientConfiguration(config).setConsumerGroup(scene).setSubscriptionExpressions(subscription(scene))
@@ -87,7 +88,7 @@ public final class Sdk {
         }
     }
 
-    private MessageBuilder message(String topic, String body) {
+    MessageBuilder message(String topic, String body) {
         return sdk.newMessageBuilder().setTopic(topic).setKeys(body).setBody(body.getBytes(StandardCharsets.UTF_8));
     }
 
@@ -104,11 +105,11 @@ public final class Sdk {
         return messages;
     }
 
-    private static void show(String scene, MessageView message) {
+    static void show(String scene, MessageView message) {
         System.out.println(scene + " " + text(message) + " " + message.getDeliveryAttempt());
     }
 
-    private static String text(MessageView message) {
+    static String text(MessageView message) {
         return StandardCharsets.UTF_8.decode(message.getBody()).toString();
     }
 }
