@@ -75,13 +75,13 @@ export function writeConf({ folder, flush, ports, settings = {}, namesrvSettings
 // No logs, because they would cost the Java servers time.
 const logback = '<configuration><root level="OFF"/></configuration>\n';
 
-export function apacheProcess(folder, kind, mainClass, confFile, jvm) {
+export function apacheProcess(folder, kind, mainClass, args, jvm) {
   const conf = join(folder, 'conf');
   mkdirSync(conf, { recursive: true });
   writeFileSync(join(conf, 'rmq.logback.xml'), logback);
   const opens = ['--add-opens=java.base/java.nio=ALL-UNNAMED', '--add-opens=java.base/sun.nio.ch=ALL-UNNAMED'];
   const home = [`-Duser.home=${folder}`, `-Drocketmq.home.dir=${folder}`];
-  return launch(`apache ${kind}`, 'java', [...jvm, ...opens, ...home, '-cp', `${conf}:${classPath(kind)}`, mainClass, '-c', confFile]);
+  return launch(`apache ${kind}`, 'java', [...jvm, ...opens, ...home, '-cp', `${conf}:${classPath(kind)}`, mainClass, ...args]);
 }
 
 const mainClasses = { namesrv: 'org.apache.rocketmq.namesrv.NamesrvStartup', broker: 'org.apache.rocketmq.broker.BrokerStartup' };
@@ -90,7 +90,7 @@ const mainClasses = { namesrv: 'org.apache.rocketmq.namesrv.NamesrvStartup', bro
 export function startServer(name, kind, { folder, confFiles }, options) {
   if (name === 'apache') {
     const jvm = kind === 'broker' ? options.javaBroker : options.javaNamesrv;
-    return apacheProcess(folder, kind, mainClasses[kind], confFiles[kind], jvm.split(' '));
+    return apacheProcess(folder, kind, mainClasses[kind], ['-c', confFiles[kind]], jvm.split(' '));
   }
   const [command, ...args] = options[kind].split(' ').map((word) => (word === '<conf>' ? confFiles[kind] : word));
   return launch(`our ${kind}`, command, args, { cwd: root });

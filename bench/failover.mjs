@@ -36,8 +36,8 @@ const servers = {
     launch('our broker', process.execPath, [join(root, 'apps/broker/dist/main.js'), '-c', brokerConf]),
   ],
   apache: ({ folder, namesrvConf, brokerConf }) => [
-    apacheProcess(folder, 'namesrv', 'org.apache.rocketmq.namesrv.NamesrvStartup', namesrvConf, jvm),
-    apacheProcess(folder, 'broker', 'org.apache.rocketmq.broker.BrokerStartup', brokerConf, jvm),
+    apacheProcess(folder, 'namesrv', 'org.apache.rocketmq.namesrv.NamesrvStartup', ['-c', namesrvConf], jvm),
+    apacheProcess(folder, 'broker', 'org.apache.rocketmq.broker.BrokerStartup', ['-c', brokerConf], jvm),
   ],
 };
 
