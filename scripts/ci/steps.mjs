@@ -26,6 +26,8 @@ export const ciSteps = {
   cluster: { command: built('node scripts/check-cluster.mjs failover'), inputs: servers },
   services: { command: npm('test:services'), inputs: code },
   root: { command: npm('test:root'), inputs: core },
+  // Not a part of `root`: its mount namespaces would keep the disks of those tests mounted through their power cuts.
+  deploy: { command: built(npm('test:deploy')), inputs: code },
   browser: { command: built(npm('test:browser')), inputs: code },
   interop: { command: npm('test:interop'), inputs: code },
   packages: { command: built('node scripts/check-packages.mjs'), inputs: ['.', ':!bench', ':!released', ':!libs/rocketmq-core/test/*.ts'] },

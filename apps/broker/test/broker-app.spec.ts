@@ -126,12 +126,18 @@ describe('rocketmq-broker', () => {
     await stopAll();
     await nameServer.stop(0);
 
+    const ofStore = apacheMetrics.get('rocketmq_storage_size_bytes');
+    const expected = new Map([
+      ...apacheMetrics,
+      ['rocketmq_storage_commit_log_disk_ratio', ofStore],
+      ['rocketmq_storage_writable', ofStore],
+    ]);
     const shown = [...text.matchAll(/^# TYPE (\S+) (\S+)$/gm)].map(([, name = '', type]) => ({ name, type }));
     expect(shown.length).toBeGreaterThan(12);
-    for (const { name, type } of shown) expect({ name, type }).toEqual({ name, type: apacheMetrics.get(name)?.type });
+    for (const { name, type } of shown) expect({ name, type }).toEqual({ name, type: expected.get(name)?.type });
     for (const [, name = '', labels = ''] of text.matchAll(/^(rocketmq_\w+)\{(.*)\} /gm)) {
       const names = [...labels.matchAll(/(\w+)="/g)].map(([, label]) => label).sort();
-      expect({ name, names }).toEqual({ name, names: apacheMetrics.get(name)?.labels });
+      expect({ name, names }).toEqual({ name, names: expected.get(name)?.labels });
     }
   });
 

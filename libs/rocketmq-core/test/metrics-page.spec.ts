@@ -16,7 +16,8 @@ function busyBroker(replication: Partial<MetricsSource['replication']>): Metrics
   const members = [{ peer: { id: 1 }, version: 0 }];
   return {
     replication,
-    figures: {},
+    figures: { diskRatio: {} },
+    certificateEndMs: 1,
     lanes: [{ name: 'send' }],
     stats: { putFlows: flows, getFlows: flows, deadLetterCounts: flows, unknownPuts: () => byTopic },
     producers: { all: () => [['G', members]] },

@@ -3,6 +3,9 @@ import type { EpochFile } from './epoch-file.js';
 import { commonEnd, type LogHistory } from './epochs.js';
 import type { HaOptions } from './ha-options.js';
 
+/** Begins the name of a folder with records that were moved out of the log. */
+export const ASIDE_PREFIX = 'aside-';
+
 export interface AlignmentOptions extends HaOptions {
   /** Selects the auto-switch wire. */
   readonly autoSwitch?: { readonly epochs: EpochFile; readonly brokerId: number } | undefined;
@@ -96,7 +99,7 @@ export class LogAlignment {
   }
 
   private newAsideName(): string {
-    return `aside-${this.options.clock.now()}`;
+    return `${ASIDE_PREFIX}${this.options.clock.now()}`;
   }
 
   private async restart(start: number, reason: string): Promise<void> {

@@ -33,6 +33,10 @@ export class NamespaceWiring implements Wiring {
   private readonly removals: string[] = [];
   private subnet: string | undefined;
 
+  async ownAddress(): Promise<string> {
+    return `${(this.subnet ??= await this.addBridge())}.1`;
+  }
+
   async attach(): Promise<Attachment> {
     this.subnet ??= await this.addBridge();
     const number = this.hosts.length + 2;

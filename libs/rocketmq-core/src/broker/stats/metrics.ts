@@ -64,6 +64,12 @@ export interface MetricsSource {
   readonly nowMs: number;
   /** Bytes in use on the file system of the store. */
   readonly diskUsed: number;
+  /** Whether the disk takes messages, or on a slave the bytes of its master. */
+  readonly isWritable: boolean;
+  /** Folders with records that were moved out of the log. */
+  readonly asideCount: number;
+  /** Milliseconds since the epoch; undefined without a certificate. */
+  readonly certificateEndMs: number | undefined;
   /** When the oldest message was stored, ms since the epoch; -1 without any. */
   readonly logStartMs: number;
   readonly isSystem: (topic: string) => boolean;
@@ -117,6 +123,7 @@ export function brokerMetrics(source: MetricsSource): Metric[] {
     ...(unknown.length === 0
       ? []
       : [metric('messages_in_unknown_total', 'counter', 'Messages whose sync took too long or failed.', unknown)]),
+    ...certificateMetrics(source).map((row) => gauge(...row)),
     ...storageMetrics(source).map(([name, help, value]) => metric(name, 'gauge', help, value < 0 ? [] : [[STORAGE, value]])),
     ...replicationMetrics(source).map(([name, help, drafts]) => metric(`replication_${name}`, 'gauge', help, drafts)),
     ...timerMetrics(source).map(([name, type, help, drafts]) =>
@@ -141,15 +148,25 @@ function popMetrics({ pop }: MetricsSource): (readonly [name: string, type: Metr
 }
 
 /** Apache has none of these. A broker without replicas does not show them. */
-function replicationMetrics({ replication }: MetricsSource): (readonly [name: string, help: string, drafts: readonly Draft[]])[] {
+function replicationMetrics({
+  replication,
+  asideCount,
+}: MetricsSource): (readonly [name: string, help: string, drafts: readonly Draft[]])[] {
   if (replication === undefined) return [];
   const { role, brokerId, maxOffset, confirmOffset, lagBytes, slaves = [], master } = replication;
+  const isCopyFailing = master?.isConnected === true && master.problem !== undefined;
   const only = (value: number): Draft[] => [[{}, value]];
   return [
     ['role', 'Always 1; the labels name the role.', [[{ role, broker_id: String(brokerId) }, 1]]],
     ['max_offset', 'End of the commit log.', only(maxOffset)],
     ['confirm_offset', 'End of the confirmed part of the commit log.', only(confirmOffset)],
     ['lag_bytes', 'Bytes that this slave, or the slowest connected slave of this master, lacks.', only(lagBytes)],
+    ['aside_folders', 'Folders in the commit log with messages that the master does not have.', only(asideCount)],
+    [
+      'table_copy_failing',
+      'Whether this slave follows the log, but cannot copy a table or has other settings.',
+      only(Number(isCopyFailing)),
+    ],
     // Only the one of this role: a gauge without samples is printed as 0, which is the value to alert on.
     master === undefined
       ? ['in_sync_slaves', 'Slaves that are connected to this master and in sync.', only(slaves.filter(({ isInSync }) => isInSync).length)]
@@ -157,13 +174,21 @@ function replicationMetrics({ replication }: MetricsSource): (readonly [name: st
   ];
 }
 
+function certificateMetrics({ certificateEndMs }: MetricsSource): (readonly [name: string, help: string, value: number])[] {
+  if (certificateEndMs === undefined) return [];
+  return [['tls_certificate_expiry_timestamp_seconds', 'When the certificate of tls.server.certPath expires.', certificateEndMs / 1000]];
+}
+
 const STORAGE: Labels = { storage_type: 'local', storage_medium: 'disk' };
 
-function storageMetrics({ figures, logStartMs, nowMs, diskUsed }: MetricsSource): (readonly [name: string, help: string, value: number])[] {
+function storageMetrics(source: MetricsSource): (readonly [name: string, help: string, value: number])[] {
+  const { figures, logStartMs, nowMs, diskUsed, isWritable } = source;
   const { maxPhysicalOffset, flushedPhysicalOffset, dispatchBehindBytes } = figures;
   const reserveMs = logStartMs > 0 ? Math.max(0, nowMs - logStartMs) : -1;
   return [
     ['storage_size_bytes', 'Bytes in use on the file system of the store.', diskUsed],
+    ['storage_commit_log_disk_ratio', 'Share of the disk of the commit log that is in use, from 0 to 1.', figures.diskRatio.commitLog],
+    ['storage_writable', 'Whether the disk takes messages.', Number(isWritable)],
     ['storage_flush_behind_bytes', 'Bytes not flushed to the disk.', maxPhysicalOffset - flushedPhysicalOffset],
     ['storage_dispatch_behind_bytes', 'Bytes that no consumer can see yet.', dispatchBehindBytes],
     ['storage_message_reserve_time_milliseconds', 'Age of the oldest message.', reserveMs],

@@ -1,0 +1,31 @@
+apiVersion: v1
+kind: Service
+metadata:
+  {{- include "rocketmq.metadata" (list . "" "broker") | nindent 2 }}
+spec:
+  clusterIP: None
+  # The replicas need each other's names in order to become ready.
+  publishNotReadyAddresses: true
+  selector:
+    {{- include "rocketmq.selector" (list . "broker") | nindent 4 }}
+  ports:
+    - { name: namesrv, port: 9876, targetPort: namesrv }
+    - { name: controller, port: 9878, targetPort: controller }
+    - { name: broker, port: 10911, targetPort: broker }
+    - { name: replication, port: 10912, targetPort: replication }
+{{- if .Values.grpc.enabled }}
+---
+apiVersion: v1
+kind: Service
+metadata:
+  {{- include "rocketmq.metadata" (list . "-grpc" "broker") | nindent 2 }}
+  annotations: {{ toJson .Values.grpc.serviceAnnotations }}
+spec:
+  type: {{ .Values.grpc.serviceType }}
+  # A gateway keeps the settings of its clients in memory.
+  sessionAffinity: ClientIP
+  selector:
+    {{- include "rocketmq.selector" (list . "broker") | nindent 4 }}
+  ports:
+    - { name: grpc, port: 8081, targetPort: grpc }
+{{- end }}

@@ -1,0 +1,112 @@
+// `promtool test rules` for each alert. A series has a sample every minute, in promtool's notation, and is judged after 30 minutes.
+import { readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { parse, stringify } from 'yaml';
+import { temporaryFolder } from '../../testing/temporary-folder.js';
+import { run } from '../root/system.js';
+import { chart } from './manifests.js';
+
+type Scene = Readonly<Record<string, string>>;
+
+interface Cases {
+  readonly fires: readonly Scene[];
+  readonly silent: readonly Scene[];
+}
+
+const file = join(chart, 'monitoring/alerts.yaml');
+const { groups } = parse(readFileSync(file, 'utf8')) as { groups: { rules: { alert: string; annotations: object }[] }[] };
+const rules = groups.flatMap((group) => group.rules);
+
+/** Fires while a gauge stays bad, but not when it is good, has only just turned bad, or has recovered. */
+const lasting = (series: string, good: number, bad: number, beside: Scene = {}): Cases => ({
+  fires: [{ ...beside, [series]: `${bad}x30` }],
+  silent: [`${good}x30`, `${good}x29 ${bad}`, `${bad}x29 ${good}`].map((values) => ({ ...beside, [series]: values })),
+});
+
+/** A controller that is cut off reports the opposite of the leader. */
+function ofLeader(metric: string, good: number, bad: number): Cases {
+  const roles = { 'rocketmq_controller_role{instance="a"}': '3x30', 'rocketmq_controller_role{instance="b"}': '1x30' };
+  const withStale = (value: number) =>
+    lasting(`${metric}{instance="a"}`, good, bad, { ...roles, [`${metric}{instance="b"}`]: `${value}x30` });
+  return { fires: withStale(good).fires, silent: withStale(bad).silent };
+}
+
+/** Of 1000 a minute. One burst of failures, as in a fail-over, is silent. */
+const failing = (good: string, bad: string, limit: number): Cases => ({
+  fires: [{ [good]: '0+1000x30', [bad]: `0+${2 * limit}x30` }, { [bad]: '0+1x30' }],
+  silent: [`0+${limit / 2}x30`, '0x25 5000x4']
+    .map((values): Scene => ({ [good]: '0+1000x30', [bad]: values }))
+    .concat({ [good]: '7x30', [bad]: '7x30' }),
+});
+
+const DAY = 86_400;
+const epoch = 'rocketmq_controller_master_epoch';
+const deadLetters = 'rocketmq_send_to_dlq_messages_total{is_system="false"}';
+const cases: Readonly<Record<string, Cases>> = {
+  RocketMQServerDown: lasting('up{job="shop/mq-rocketmq"}', 1, 0, { 'up{job="postgres"}': '0x30' }),
+  RocketMQClusterDown: lasting('up{job="rocketmq", instance="a"}', 1, 0, { 'up{job="rocketmq", instance="b"}': '0x30' }),
+  RocketMQDiskFilling: lasting('rocketmq_storage_commit_log_disk_ratio', 0.79, 0.81),
+  RocketMQStoreNotWritable: lasting('rocketmq_storage_writable', 1, 0),
+  RocketMQCertificateExpiring: lasting('rocketmq_tls_certificate_expiry_timestamp_seconds', 15 * DAY, 13 * DAY),
+  RocketMQDelayedMessagesLate: lasting('rocketmq_timer_dequeue_latency_milliseconds{instance="a"}', 1000, 61_000, {
+    'rocketmq_timer_dequeue_latency_milliseconds{instance="b"}': '90000x30',
+    'rocketmq_replication_role{instance="b", role="slave"}': '1x30',
+  }),
+  RocketMQNoMaster: ofLeader('rocketmq_controller_master_id', 2, 0),
+  RocketMQNoSlaveInSync: lasting('rocketmq_replication_in_sync_slaves', 1, 0),
+  RocketMQSetDegraded: ofLeader('rocketmq_controller_in_sync_broker_num', 3, 2),
+  RocketMQControllerWithoutLeader: lasting('rocketmq_controller_role', 2, 1),
+  RocketMQFrequentElections: { fires: [{ [epoch]: '1+1x10 11x19' }], silent: [{ [epoch]: '50x30' }, { [epoch]: '1+1x9 10x20' }] },
+  RocketMQSlaveDisconnected: lasting('rocketmq_replication_master_connected', 1, 0),
+  RocketMQTablesNotCopied: lasting('rocketmq_replication_table_copy_failing', 0, 1),
+  RocketMQLogMovedAside: {
+    fires: [{ rocketmq_replication_aside_folders: '0x29 1' }],
+    silent: [{ rocketmq_replication_aside_folders: '1x29 0' }],
+  },
+  RocketMQGroupBehind: lasting('rocketmq_consumer_lag_latency_milliseconds{is_system="false"}', 290_000, 310_000, {
+    'rocketmq_consumer_lag_latency_milliseconds{is_system="true"}': '900000x30',
+  }),
+  RocketMQDeadLetters: {
+    fires: [{ [deadLetters]: '4x27 5x2' }, { [deadLetters]: '_x28 1x2' }],
+    // Old letters, a failed scrape, and the sample of a broker without any letters.
+    silent: [{ [deadLetters]: '4x30' }, { [deadLetters]: '4x19 stale 4x9' }, { rocketmq_send_to_dlq_messages_total: '_x28 0x2' }],
+  },
+  RocketMQListenerFailing: failing(
+    'rocketmq_listener_messages_total{fate="consumed"}',
+    'rocketmq_listener_messages_total{fate="retry"}',
+    100,
+  ),
+  RocketMQSendsFailing: failing('rocketmq_sent_messages_total{result="sent"}', 'rocketmq_sent_messages_total{result="SendFailed"}', 10),
+};
+
+function testOf(alert: string, scene: Scene, count: number) {
+  const expr = `count(ALERTS{alertname="${alert}", alertstate="firing"}) or vector(0)`;
+  return {
+    name: JSON.stringify(scene),
+    interval: '1m',
+    input_series: Object.entries(scene).map(([series, values]) => ({ series, values })),
+    promql_expr_test: [{ expr, eval_time: '30m', exp_samples: [{ labels: '{}', value: count }] }],
+  };
+}
+
+describe('the alert rules', () => {
+  it('all have cases, a summary and an action', () => {
+    expect(rules.map(({ alert }) => alert)).toEqual(Object.keys(cases));
+    for (const { annotations } of rules) expect(Object.keys(annotations)).toEqual(['summary', 'action']);
+  });
+
+  it('fire once in each bad case, and are silent in the others', async () => {
+    const { folder, remove } = temporaryFolder('alerts');
+    const write = (name: string, content: object) => {
+      writeFileSync(join(folder, name), stringify(content));
+      return join(folder, name);
+    };
+    // A file for each rule, because promtool evaluates all rules of a file in every case.
+    const files = Object.entries(cases).map(([alert, { fires, silent }]) => {
+      const tests = [...fires.map((scene) => testOf(alert, scene, 1)), ...silent.map((scene) => testOf(alert, scene, 0))];
+      const ruleFile = write(`${alert}.yaml`, { groups: [{ name: alert, rules: rules.filter((rule) => rule.alert === alert) }] });
+      return write(`${alert}.test.yaml`, { rule_files: [ruleFile], evaluation_interval: '1m', tests });
+    });
+    expect(await run('promtool', ['test', 'rules', ...files]).finally(remove)).toContain('SUCCESS');
+  });
+});

@@ -1,0 +1,85 @@
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { parse } from 'yaml';
+import { run } from '../root/system.js';
+import { image, repository } from './containers.js';
+import { chart, Manifests, portOf } from './manifests.js';
+
+interface Service {
+  readonly selector: object;
+  readonly ports: { port: number; targetPort: string }[];
+}
+
+const withoutTls = { 'tls.enabled': false, 'broker.config.haAllowedAddresses': '10.244.0.0/16' };
+const envOf = (manifests: Manifests) => manifests.podsOf(manifests.get('StatefulSet'))[0]?.env;
+
+describe('the chart', () => {
+  it('passes helm lint, and has the version of the packages', async () => {
+    expect(await run('helm', ['lint', '--strict', '--kube-version=1.28.0', chart])).toContain('0 chart(s) failed');
+    const { version } = JSON.parse(readFileSync(join(repository, 'package.json'), 'utf8')) as { version: string };
+    expect(parse(readFileSync(join(chart, 'Chart.yaml'), 'utf8'))).toMatchObject({ version, appVersion: version });
+  });
+
+  it('leads its services and its budget to the right pods and ports', async () => {
+    const manifests = await Manifests.render(withoutTls);
+    const [set, page] = [manifests.get('StatefulSet'), manifests.get('Deployment')];
+    for (const [name, workload] of Object.entries({ 'mq-rocketmq': set, 'mq-rocketmq-grpc': set, 'mq-rocketmq-console': page })) {
+      const { selector, ports } = manifests.get<Service>('Service', name).spec;
+      expect(selector).toEqual(workload.spec.template.metadata.labels);
+      for (const { port, targetPort } of ports) expect(portOf(workload, targetPort)).toBe(port);
+      expect(workload.spec.template.spec.securityContext.runAsUser).toBe(image.user);
+    }
+    expect(manifests.get('Service', set.spec.serviceName).spec).toMatchObject({ clusterIP: 'None', publishNotReadyAddresses: true });
+    expect(manifests.get('PodDisruptionBudget').spec).toEqual({
+      maxUnavailable: 1,
+      selector: { matchLabels: set.spec.template.metadata.labels },
+    });
+  });
+
+  it('passes settings of any type on to both servers', async () => {
+    const manifests = await Manifests.render({
+      ...withoutTls,
+      'broker.config.mappedFileSizeCommitLog': 2 ** 30,
+      'broker.config.autoCreateTopicEnable': false,
+      'broker.namesrvConfig': { 'tls.protocols': 'TLSv1.3' },
+    });
+    expect(envOf(manifests)).toMatchObject({
+      ROCKETMQ_MAPPED_FILE_SIZE_COMMIT_LOG: '1073741824',
+      ROCKETMQ_AUTO_CREATE_TOPIC_ENABLE: 'false',
+      ROCKETMQ_INNER_NAMESRV_TLS_PROTOCOLS: 'TLSv1.3',
+    });
+  });
+
+  it('restarts the pods for each step of a rotation, and keeps the secrets out of their manifest', async () => {
+    const step = (clusterSecret: string, alternateClusterSecret: string) =>
+      Manifests.render({ ...withoutTls, auth: { clusterSecret, alternateClusterSecret } });
+    const [first, second] = await Promise.all([step('former-key', 'later-key'), step('later-key', 'former-key')]);
+    expect(envOf(second)).toMatchObject({
+      ROCKETMQ_INNER_CLIENT_AUTHENTICATION_CREDENTIALS: '{"accessKey":"cluster","secretKey":"later-key"}',
+      ROCKETMQ_INNER_CLIENT_ALTERNATE_SECRET_KEY: 'former-key',
+    });
+    expect(second.get('StatefulSet').spec.template).not.toEqual(first.get('StatefulSet').spec.template);
+    expect(JSON.stringify(second.get('StatefulSet'))).not.toMatch(/(former|later)-key/);
+  });
+
+  it('leaves out what exists already or is switched off', async () => {
+    const off = { enabled: false };
+    const manifests = await Manifests.render({
+      'auth.existingSecret': 'our-users',
+      'tls.existingSecret': 'our-tls',
+      console: off,
+      grpc: off,
+      networkPolicy: off,
+    });
+    expect(manifests.all.map(({ kind }) => kind).sort()).toEqual(['PodDisruptionBudget', 'Service', 'StatefulSet']);
+    expect(JSON.stringify(manifests.get('StatefulSet'))).toMatch(/our-users.*GRPC_SERVER_PORT","value":"-1".*our-tls/);
+  });
+
+  it.each([
+    [{ 'tls.enabled': false }, 'set broker.config.haAllowedAddresses'],
+    [{ 'broker.config.listenPort': 1 }, 'the chart sets listenPort itself'],
+    [{ 'broker.replicas': 5 }, /additional propert.*replicas/i],
+    [{ 'auth.adminPassword': 'a"b' }, /adminPassword.*match pattern/],
+    [{ ...withoutTls, 'monitoring.podMonitor.enabled': true }, 'loginSecret has to name a Secret'],
+  ])('refuses %j', (values, reason) => expect(Manifests.render(values)).rejects.toThrow(reason));
+});
