@@ -69,7 +69,7 @@ export class EmbeddedReplicaSet {
   /** The master first, because its running sends need the slaves. */
   async stop(deadlineMs: number): Promise<void> {
     this.isStopped = true;
-    await this.master?.stop(deadlineMs);
+    await this.master?.stop(deadlineMs, { handsOver: false });
     await Promise.all([...this.running.values()].map((replica) => replica.stop(0)));
   }
 

@@ -6,6 +6,7 @@ import { messageOf } from '../../src/base/index.js';
 import { Replica } from '../../src/broker/index.js';
 import type { ClientInstance } from '../../src/client/index.js';
 import { NameServer } from '../../src/namesrv/index.js';
+import { sleep, SystemClock } from '../../src/runtime/index.js';
 import { freeListenPort } from '../../testing/free-ports.js';
 import { SET, SetWatch, until } from './set-watch.js';
 
@@ -54,19 +55,18 @@ async function keyedLoad(client: ClientInstance) {
     if (typeof sent === 'string' || sent.status !== 'SEND_OK') failures.push(sent);
     else offsets.push(sent.queueOffset);
   };
-  /** Several sends are under way when `work` begins, and more follow until it ends. */
+  /** While `work` begins, a send leaves every millisecond, so that some are on the wire at each step of a stop. Fewer follow until it ends. */
   const during = async (work: () => Promise<unknown>) => {
     let isDone = false;
-    const senders = ['a', 'b', 'c', 'd'].map((key) =>
-      until(
-        'the end of the work',
-        () => send(key).then(() => send(key)),
-        () => isDone,
-      ),
+    const sends = Array.from({ length: 100 }, (_, at) => sleep(new SystemClock(), at).then(() => send(String(at))));
+    const later = until(
+      'the end of the work',
+      () => send('later'),
+      () => isDone,
     );
-    await send('first');
+    await sends[0];
     await work().finally(() => (isDone = true));
-    await Promise.all(senders);
+    await Promise.all([...sends, later]);
   };
   return { offsets, failures, during };
 }

@@ -129,9 +129,12 @@ export class Replica {
     return (this.starting = detached(() => this.run()));
   }
 
-  /** As `Broker.stop`. A master first hands over, if its slaves are enough to go on. That takes up to 80 % of the time. */
-  stop(deadlineMs: number): Promise<void> {
-    return (this.stopping ??= this.shutDown(deadlineMs));
+  /**
+   * As `Broker.stop`. A master first hands over, if its slaves are enough to go on. That takes up to 80 % of the time.
+   * @param options `handsOver: false` saves that time when the whole set stops
+   */
+  stop(deadlineMs: number, options: { readonly handsOver?: boolean } = {}): Promise<void> {
+    return (this.stopping ??= this.shutDown(deadlineMs, options.handsOver ?? deadlineMs > 0));
   }
 
   private async run(): Promise<void> {
@@ -143,13 +146,13 @@ export class Replica {
     this.membership.start();
   }
 
-  private async shutDown(deadlineMs: number): Promise<void> {
+  private async shutDown(deadlineMs: number, handsOver: boolean): Promise<void> {
     const { host } = this;
     const leftMs = countdown(this.clock, deadlineMs);
-    const isServing = this.failure === undefined && host.broker.health().status === 'up';
-    const isFollowing = isServing && host.slave?.status.isConnected === true;
+    const isPlanned = handsOver && this.failure === undefined && host.broker.health().status === 'up';
+    const isFollowing = isPlanned && host.slave?.status.isConnected === true;
     host.keepRole();
-    if (isServing && host.master?.canHandOver === true) await this.handOver(host.master, deadlineMs);
+    if (isPlanned && host.master?.canHandOver === true) await this.handOver(host.master, deadlineMs);
     await host.stop(leftMs());
     await (isFollowing ? this.leaveWhenRemoved(Math.min(PEER_WAIT_MS, leftMs())) : this.leave());
     if (this.failure !== undefined || this.boot.mayHaveLostBytes) return;
