@@ -1,5 +1,6 @@
 # One image for `namesrv`, `broker`, `dev`, `console` and the commands of `rocketmq`.
 # docker/compose.yaml starts both servers with users that log in, docker/compose.dev.yaml a local RocketMQ without a login.
+# docker/compose.failover.yaml and the chart run a set of three.
 FROM node:22-bookworm-slim AS build
 WORKDIR /src
 COPY . .
@@ -31,7 +32,7 @@ COPY docker/entrypoint.sh /usr/local/bin/rocketmq
 # As a number, because runAsNonRoot of Kubernetes cannot verify a name.
 USER 10001
 VOLUME /data
-# Name server, broker, its VIP channel, its port for slaves, gRPC, console, health of `dev`.
-EXPOSE 9876 10911 10909 10912 8081 8082 10915
+# Name server, controller, broker, its VIP channel, its port for slaves, gRPC, console, health and metrics.
+EXPOSE 9876 9878 10911 10909 10912 8081 8082 10915
 ENTRYPOINT ["rocketmq"]
 CMD ["broker"]

@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs';
 
 // The root repeats the dependencies of its packages for installs from git. scripts/check-manifests.mjs compares them.
 const repeated = Object.keys(JSON.parse(readFileSync('package.json', 'utf8')).dependencies).filter(
-  (name) => !/rocketmq|prom-client/.test(name),
+  (name) => !/rocketmq|prom-client|^yaml$/.test(name),
 );
 
 export default {

@@ -31,8 +31,13 @@ services:
       <<: *access
       # Where clients outside the containers find the broker.
       ROCKETMQ_BROKER_IP1: ${BROKER_IP:?}
-    ports: ['10911:10911']
+      ROCKETMQ_GRPC_SERVER_PORT: 8081
+    ports: ['10911:10911', '8081:8081']
     volumes: ['store:/data']
+    healthcheck:
+      test: [CMD, node, -e, "fetch('http://127.0.0.1:10915/readyz').then(({ ok }) => process.exit(ok ? 0 : 1))"]
+      interval: 5s
+      start_period: 2m
 
 volumes:
   names:

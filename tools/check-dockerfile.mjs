@@ -78,7 +78,8 @@ const consolePort = /DEFAULT_PORT = (\d+)/.exec(read('apps/console/src/server/st
 const managementPort = /MANAGEMENT_PORT = ([\d_]+)/.exec(read('libs/rocketmq-server/src/dev/dev-cluster.ts'))?.[1].replaceAll('_', '');
 const grpcPort = /grpcServerPort: int\(\s*(\d+)/.exec(read('libs/rocketmq-core/src/service/grpc-settings.ts'))?.[1];
 const [namesrvPort, brokerPort] = [portOf(ports.namesrv), portOf(ports.broker)];
-const wanted = [namesrvPort, brokerPort, brokerPort - 2, brokerPort + 1, grpcPort, consolePort, managementPort].join(' ');
+const controllerPort = /CONTROLLER_ADDR: [\w-]+:(\d+)/.exec(read('docker/compose.failover.yaml'))?.[1];
+const wanted = [namesrvPort, controllerPort, brokerPort, brokerPort - 2, brokerPort + 1, grpcPort, consolePort, managementPort].join(' ');
 expect(of('EXPOSE').join(' ') === wanted, `EXPOSE ${of('EXPOSE').join(' ')}: the ports are ${wanted}`);
 for (const image of of('FROM')) {
   const major = /^node:(\d+)-/.exec(image)?.[1];

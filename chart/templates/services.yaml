@@ -22,7 +22,7 @@ metadata:
   annotations: {{ toJson .Values.grpc.serviceAnnotations }}
 spec:
   type: {{ .Values.grpc.serviceType }}
-  # A gateway keeps the settings of its clients in memory.
+  # One gateway renews the messages of a client, which may open several connections.
   sessionAffinity: ClientIP
   selector:
     {{- include "rocketmq.selector" (list . "broker") | nindent 4 }}
