@@ -110,7 +110,7 @@ function cpuOf({ brokerPid }) {
   return () => cpuSeconds([brokerPid]) - cpuSeconds(unrelated);
 }
 
-/** CPU seconds for each millisecond, as the median of three seconds. Measured before any load: after one, Apache has bursts of work. */
+/** CPU seconds for each millisecond, as the median of three seconds. */
 async function idleUseOf(rig) {
   const cpu = cpuOf(rig);
   const second = async () => {
@@ -122,7 +122,7 @@ async function idleUseOf(rig) {
 }
 
 /** @returns a function that measures `work`, which returns its number of messages. The CPU time leaves out the broker's idle use */
-async function meterOf(rig, idlePerMs) {
+async function meterOf(rig, kept) {
   const { wire, hasCheckpoints } = rig;
   const cpu = cpuOf(rig);
   const logEnd = async () => Number(JSON.parse((await wire.ask(protocol.GetBrokerRuntimeInfo, {})).body).table.commitLogMaxOffset);
@@ -132,12 +132,14 @@ async function meterOf(rig, idlePerMs) {
     for (let seen; seen !== (seen = await logEnd());) await sleep(1100);
   };
   if (hasCheckpoints) await settle();
+  // The lowest of all rounds so far: Apache has bursts of background work that last for seconds.
+  kept.idlePerMs = Math.min(kept.idlePerMs ?? Infinity, await idleUseOf(rig));
   return async (work) => {
     const [cpuBefore, logBefore, begunMs] = [cpu(), await logEnd(), performance.now()];
     const count = await work();
     const rate = (count / (performance.now() - begunMs)) * 1000;
     if (hasCheckpoints && (await logEnd()) > logBefore) await settle();
-    const spent = cpu() - cpuBefore - idlePerMs * (performance.now() - begunMs);
+    const spent = cpu() - cpuBefore - kept.idlePerMs * (performance.now() - begunMs);
     return { micros: (spent / count) * 1e6, rate, bytes: ((await logEnd()) - logBefore) / count };
   };
 }
@@ -298,11 +300,8 @@ async function warmUp(rig) {
 export async function run(load) {
   const { round, kept, quick, name } = load;
   const rig = { ...(await rigOf(load)), round, hasCheckpoints: name === 'apache', measuredMs: quick ? 500 : 2000 };
-  if (kept.idlePerMs === undefined) {
-    kept.idlePerMs = await idleUseOf(rig);
-    await warmUp({ ...rig, round: 0 });
-  }
-  const meter = await meterOf(rig, kept.idlePerMs);
+  if (kept.idlePerMs === undefined) await warmUp({ ...rig, round: 0 });
+  const meter = await meterOf(rig, kept);
   const measures = [...(await costs(rig, meter)), ...(await crowds(rig, meter)), ...(await lateness(rig))];
   await rig.close();
   return measures;
