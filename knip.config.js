@@ -19,7 +19,7 @@ export default {
         '.dependency-cruiser*.cjs',
       ],
       ignore: [
-        'scripts/packages/{order-app.ts,health-app.ts,both-forms.mjs,console-*.cjs}',
+        'scripts/packages/{order-app.ts,health-app.ts,both-forms.mjs,console-*.cjs,gateway.cjs}',
         'bench/nest/**',
         'released/**',
         'tools/**/*.d.mts',
@@ -54,7 +54,7 @@ export default {
       project: ['src/**/*.ts', 'testing/**/*.ts', 'test/**/*.ts', 'schematics/**/*.ts'],
     },
     'libs/rocketmq-grpc': {
-      entry: ['src/index.ts', '{src,test}/**/*.spec.ts', 'test/**/*.mjs'],
+      entry: ['test/**/*.spec.ts', 'test/**/*.mjs'],
       project: ['{src,test}/**/*.ts'],
     },
     'libs/rocketmq-server': {

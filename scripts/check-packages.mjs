@@ -77,11 +77,20 @@ async function runService(path) {
   return `a service runs with Nest ${version}, as an ES module, as CommonJS, and as both in one process`;
 }
 
+/** Only the packages that bring everything have the gateway. A service that installs the two libraries gets none of it. */
+async function runGateway(path, isInstalled) {
+  copyFileSync('scripts/packages/gateway.cjs', join(path, 'gateway.cjs'));
+  const said = (await run(process.execPath, ['gateway.cjs'], { cwd: path })).trim();
+  if (!(isInstalled ? /^OK$/ : /needs the package rocketmq-grpc/).test(said)) throw new Error(`gateway.cjs in ${path} said ${said}`);
+  if (!isInstalled && existsSync(join(path, 'node_modules/protobufjs'))) throw new Error(`${path} has protobufjs`);
+  return isInstalled ? 'the gateway answers' : 'the gateway is not installed';
+}
+
 /** Installs as the manual says, and runs a service there, and one with a health route if the application has Terminus. */
 async function installAndRun(way, { nest, terminus }) {
   const application = bareApplication(join(folder, way), { ...nestOf(nest), '@nestjs/terminus': terminus });
   await install(application, ways[way]);
-  const lines = [ways[way], await runService(application)];
+  const lines = [ways[way], await runService(application), await runGateway(application, ['git', 'oneTarball'].includes(way))];
   if (terminus !== undefined) lines.push(await runHealth(application));
   return lines.join('\n');
 }
@@ -173,7 +182,7 @@ async function checkComplete(tarballs) {
   for (const workspace of [...libraries, gateway, ...programs]) checkContent(path, workspace);
   for (const name of ['rocketmq-broker', 'rocketmq-namesrv'])
     await run(join(path, 'node_modules/.bin', name), ['--version'], { cwd: path });
-  return [loaded, await checkClient(path), await checkSchematics(path)].join('\n');
+  return [loaded, await checkClient(path), await runGateway(path, true), await checkSchematics(path)].join('\n');
 }
 
 /** The console needs only the tarball of rocketmq-core beside its own. */
