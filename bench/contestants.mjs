@@ -18,6 +18,8 @@ export const argsOf = (text) => text.split(' ').filter((arg) => arg !== '');
 export const usual = {
   broker: `${commandOf('broker')} -c <conf>`,
   namesrv: `${commandOf('namesrv')} -c <conf>`,
+  javaBroker: '-Xms1g -Xmx1g -XX:MaxDirectMemorySize=1g',
+  javaNamesrv: '-Xms256m -Xmx256m',
   nodeArgs: commandOf('start')
     .split(' ')
     .filter((word) => word.startsWith('--')),

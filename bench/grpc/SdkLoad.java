@@ -1,4 +1,5 @@
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.Map;
 import java.util.Scanner;
 import java.util.concurrent.Callable;
@@ -7,43 +8,60 @@ import java.util.concurrent.Semaphore;
 import org.apache.rocketmq.client.apis.ClientConfiguration;
 import org.apache.rocketmq.client.apis.ClientServiceProvider;
 import org.apache.rocketmq.client.apis.consumer.FilterExpression;
+import org.apache.rocketmq.client.apis.consumer.SimpleConsumer;
+import org.apache.rocketmq.client.apis.producer.Producer;
 
 /** For each line "endpoint count" of its input, sends, receives and acknowledges that many messages of 1 KiB with Apache's SDK, and prints "done". */
 public final class SdkLoad {
     private static final int OPEN_CALLS = 64;
+    private static final int PORTION = 2000;
     private static final Semaphore places = new Semaphore(OPEN_CALLS);
 
+    private final ClientServiceProvider sdk = ClientServiceProvider.loadService();
+    private final Producer producer;
+    private final SimpleConsumer consumer;
+
     public static void main(String[] args) {
+        Map<String, SdkLoad> loads = new HashMap<>();
         try (Scanner input = new Scanner(System.in)) {
             while (input.hasNext()) {
-                run(input.next(), input.nextInt());
+                String endpoint = input.next();
+                if (!loads.containsKey(endpoint)) {
+                    loads.put(endpoint, new SdkLoad(endpoint));
+                }
+                loads.get(endpoint).run(input.nextInt());
             }
         } catch (Exception e) {
             fail(e);
         }
     }
 
-    private static void run(String endpoint, int count) throws Exception {
-        var sdk = ClientServiceProvider.loadService();
+    private SdkLoad(String endpoint) throws Exception {
         var config = ClientConfiguration.newBuilder().setEndpoints(endpoint).enableSsl(false).setRequestTimeout(Duration.ofSeconds(60)).build();
-        try (var producer = sdk.newProducerBuilder().setClientConfiguration(config).setTopics("bench").build();
-             var consumer = sdk.newSimpleConsumerBuilder().setClientConfiguration(config).setConsumerGroup("bench")
-                 .setAwaitDuration(Duration.ofSeconds(5)).setSubscriptionExpressions(Map.of("bench", FilterExpression.SUB_ALL)).build()) {
-            for (int at = 0; at < count; at++) {
+        producer = sdk.newProducerBuilder().setClientConfiguration(config).setTopics("bench").build();
+        consumer = sdk.newSimpleConsumerBuilder().setClientConfiguration(config).setConsumerGroup("bench")
+            .setAwaitDuration(Duration.ofSeconds(5)).setSubscriptionExpressions(Map.of("bench", FilterExpression.SUB_ALL)).build();
+    }
+
+    /** In portions, so that a long warm-up mixes the calls as a round does. */
+    private void run(int count) throws Exception {
+        for (int first = 0; first < count; first += PORTION) {
+            int size = Math.min(PORTION, count - first);
+            for (int at = first; at < first + size; at++) {
                 var message = sdk.newMessageBuilder().setTopic("bench").setTag("paid").setKeys("order-" + at)
                     .addProperty("tenant", "t".repeat(1 + at % 20)).setBody(new byte[1024]).build();
                 begin(() -> producer.sendAsync(message));
             }
-            for (int left = count; left > 0;) {
+            while (size > 0) {
                 for (var message : consumer.receive(32, Duration.ofMinutes(10))) {
                     begin(() -> consumer.ackAsync(message));
-                    left--;
+                    size--;
                 }
             }
-            places.acquire(OPEN_CALLS);
-            places.release(OPEN_CALLS);
-            System.out.println("done");
         }
+        places.acquire(OPEN_CALLS);
+        places.release(OPEN_CALLS);
+        System.out.println("done");
     }
 
     private static void begin(Callable<CompletableFuture<?>> call) throws Exception {
