@@ -1,5 +1,5 @@
 import { Catch, UseFilters, UseInterceptors, type CallHandler, type ExecutionContext, type NestInterceptor } from '@nestjs/common';
-import { catchError, tap, throwError, type Observable } from 'rxjs';
+import { tap, throwError, type Observable } from 'rxjs';
 import { isOutcome } from '../listener/outcome.js';
 import { isRocketMQContext, type RocketMQContext } from '../listener/rocketmq.context.js';
 import { currentDelivery } from './delivery-scope.js';
@@ -22,12 +22,11 @@ export class KeepErrorInterceptor implements NestInterceptor {
     const context: unknown = execution.switchToRpc().getContext();
     if (!isRocketMQContext(context)) return next.handle();
     return next.handle().pipe(
-      tap((value) => {
-        if (isOutcome(value) || Array.isArray(value)) context.outcome = value;
-      }),
-      catchError((error: unknown) => {
-        context.failure = { error };
-        return throwError(() => error);
+      tap({
+        next(value) {
+          if (isOutcome(value) || Array.isArray(value)) context.outcome = value;
+        },
+        error: (error: unknown) => (context.failure = { error }),
       }),
     );
   }

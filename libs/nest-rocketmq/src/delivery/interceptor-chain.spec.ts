@@ -1,0 +1,70 @@
+import { AsyncLocalStorage } from 'node:async_hooks';
+import { UseInterceptors, type NestInterceptor } from '@nestjs/common';
+import { ApplicationConfig, ExternalContextCreator, ModulesContainer } from '@nestjs/core';
+import { catchError, EMPTY, map, Observable, of, retry, throwError, toArray } from 'rxjs';
+import { useLightChain } from './interceptor-chain.js';
+
+const storage = new AsyncLocalStorage<string>();
+afterAll(() => storage.disable());
+
+const fail = (): never => {
+  throw new Error('failed');
+};
+
+const interceptors: Record<string, NestInterceptor['intercept']> = {
+  passes: (_, next) => next.handle(),
+  awaits: (_, next) => Promise.resolve().then(() => next.handle()),
+  'reads the context': (context, next) =>
+    next
+      .handle()
+      .pipe(map((value: unknown) => [value, context.getType(), context.getClass().name, context.getHandler().name, context.getArgs()])),
+  collects: (_, next) => next.handle().pipe(toArray()),
+  retries: (_, next) => next.handle().pipe(retry(2)),
+  recovers: (_, next) => next.handle().pipe(catchError(() => of('recovered'))),
+  'answers itself': () => of('cached'),
+  'ends without a value': () => EMPTY,
+  throws: fail,
+  rejects: () => Promise.resolve().then(fail),
+  'calls in a store': (_, next) => storage.run('called', () => next.handle()),
+  'subscribes in a store': (_, next) =>
+    new Observable((subscriber) => storage.run('subscribed', () => next.handle().subscribe(subscriber))),
+};
+const methods = [() => 'value', () => Promise.resolve('later'), () => of(1, 2), () => throwError(() => new Error('streamed')), fail];
+
+async function outcomeOf(chain: readonly NestInterceptor['intercept'][], method: () => unknown, prepare?: typeof useLightChain) {
+  const calls: unknown[] = [];
+  @UseInterceptors(...chain.map((intercept) => ({ intercept })))
+  class Listener {
+    readonly take = (payload: unknown) => (calls.push([payload, storage.getStore()]), method());
+  }
+  const container = { getModules: () => new ModulesContainer(), applicationConfig: new ApplicationConfig() };
+  const creator = ExternalContextCreator.fromContainer(container as never);
+  prepare?.(creator);
+  const listener = new Listener();
+  const handler = creator.create(
+    listener,
+    listener.take,
+    'take',
+    undefined,
+    undefined,
+    undefined,
+    undefined,
+    { interceptors: true },
+    'rpc',
+  );
+  return { result: (await handler('payload').catch(String)) as unknown, calls };
+}
+
+describe('the light chain', () => {
+  it.each(Object.entries(interceptors))("has the calls and results of Nest's when the outer interceptor %s", async (_, outer) => {
+    for (const inner of Object.values(interceptors)) {
+      for (const method of methods)
+        expect(await outcomeOf([outer, inner], method, useLightChain)).toEqual(await outcomeOf([outer, inner], method));
+    }
+  });
+
+  it('is used by this release of Nest', async () => {
+    const { result } = await outcomeOf([() => of(new Error().stack)], fail, useLightChain);
+    expect(result).toContain('interceptor-chain.ts');
+  });
+});
