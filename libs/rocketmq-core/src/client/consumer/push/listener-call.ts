@@ -1,6 +1,6 @@
 import { isPromise, messageOf } from '../../../base/index.js';
 import { queueText } from '../../message-queues.js';
-import type { BatchResult, ReceivedMessage } from '../../message-types.js';
+import type { BatchResult, ConsumeContext, ReceivedMessage } from '../../message-types.js';
 import { attemptOf, messageIdOf, receivedMessage } from '../../received-message.js';
 import type { DeliveryParts } from './delivery.js';
 import type { DeliveryRun } from './delivery-run.js';
@@ -20,6 +20,33 @@ interface ReadMessages {
 }
 
 /**
+ * `signal` is made at its first use, and is an own property, so that a spread copies it. All contexts share its getter: V8 allocates a new
+ * getter of an object literal in the old generation, where it would keep the messages of the run alive until a full garbage collection.
+ */
+class CallContext implements ConsumeContext {
+  private static readonly lazySignal = {
+    enumerable: true,
+    configurable: true,
+    get(this: CallContext) {
+      return this.#run.signal;
+    },
+  };
+  declare readonly signal: AbortSignal;
+  readonly queue: ConsumeContext['queue'];
+  readonly #run: DeliveryRun;
+
+  constructor(
+    readonly group: string,
+    readonly attempt: number,
+    run: DeliveryRun,
+  ) {
+    this.queue = run.processQueue.queue;
+    this.#run = run;
+    Object.defineProperty(this, 'signal', CallContext.lazySignal);
+  }
+}
+
+/**
  * Calls the listener with the messages of a run. Never throws or rejects: when the listener fails, and for messages that cannot be read, the verdict
  * is `retry`.
  * @returns a promise only when the listener returned one. For listeners that answer at once, a promise would cost more than the rest of a delivery
@@ -28,14 +55,7 @@ export function callListener(parts: ListenerCallParts, run: DeliveryRun): Verdic
   const messages = read(run, parts);
   const [first] = messages.received;
   if (first === undefined) return run.messages.map(() => RETRY);
-  const context = {
-    group: parts.group,
-    queue: run.processQueue.queue,
-    attempt: attemptOf(first),
-    get signal() {
-      return run.signal;
-    },
-  };
+  const context = new CallContext(parts.group, attemptOf(first), run);
   try {
     const result = parts.listener(messages.received, context);
     if (!isPromise(result)) return ended(parts, messages, result);
