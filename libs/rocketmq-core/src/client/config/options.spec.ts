@@ -69,6 +69,7 @@ describe('resolveProducerOptions', () => {
       createTopicKey: 'TBW102',
       defaultTopicQueueNums: 4,
       sendLatencyFaultEnable: false,
+      autoBatch: false,
       retryAnotherBrokerWhenNotStoreOK: false,
     });
     expect([...resolveProducerOptions({ group: 'P' }).retryResponseCodes].sort((a, b) => a - b)).toEqual([

@@ -1,0 +1,92 @@
+import { isRetryTopic, PropertyName, ResponseCode } from '../../protocol/index.js';
+import { type Clock, countdown } from '../../runtime/index.js';
+import type { ProducerSettings } from '../config/producer-options.js';
+import { isSendFailed } from '../errors.js';
+import type { SendOptions } from '../message-types.js';
+import { batchPayload, type CheckedMessage, singlePayload } from './outgoing.js';
+import type { Sender, Stored } from './sender.js';
+
+/** A batch leaves at either limit. It goes to one queue, so small batches keep the queues even. */
+const COUNT_MAX = 32;
+const SIZE_MAX = 32 * 1024;
+
+interface JoinedSend {
+  readonly message: CheckedMessage;
+  readonly resolve: (stored: Stored | Promise<Stored>) => void;
+  readonly reject: (error: unknown) => void;
+}
+
+interface Batch {
+  readonly sends: JoinedSend[];
+  size: number;
+}
+
+interface AutoBatchParts {
+  readonly settings: ProducerSettings;
+  readonly sender: Pick<Sender, 'send'>;
+  readonly ids: { next(): string };
+  readonly clock: Clock;
+}
+
+/** Brokers do not tell their size limit, and have one code for every message that they cannot store. */
+export const isRefusedContent = (error: unknown): boolean =>
+  isSendFailed(error) && error.retrySafe && error.responseCode === ResponseCode.MESSAGE_ILLEGAL;
+
+/** The option `autoBatch`: joins the sends to a topic that begin in one turn of the event loop. No message waits for a timer. */
+export class AutoBatches {
+  private open = new Map<string, Batch>();
+
+  constructor(private readonly parts: AutoBatchParts) {}
+
+  /** Whether a batch can do all that the send asks for. Apache's proxy takes the type of a batch from its envelope, which has no sharding key. */
+  accepts(message: CheckedMessage, { queue, selector, shardingKey, timeoutMs, signal }: SendOptions): boolean {
+    if ((queue ?? selector ?? shardingKey ?? timeoutMs ?? signal) !== undefined) return false;
+    if (message.delayed || message.reply || !message.waitStoreMsgOK || isRetryTopic(message.topic)) return false;
+    const isSmall = message.body.length < Math.min(SIZE_MAX, this.parts.settings.compressMsgBodyOverHowmuch);
+    return isSmall && !message.properties.includes(PropertyName.SHARDING_KEY);
+  }
+
+  /** @returns the answer as if the message had been sent alone @throws SendFailed */
+  send(message: CheckedMessage): Promise<Stored> {
+    return new Promise((resolve, reject) => {
+      if (this.open.size === 0) this.parts.clock.nextTurn(() => this.endTurn());
+      let batch = this.open.get(message.topic);
+      if (batch === undefined) this.open.set(message.topic, (batch = { sends: [], size: 0 }));
+      batch.size += message.body.length + message.properties.length;
+      if (batch.sends.push({ message, resolve, reject }) < COUNT_MAX && batch.size < SIZE_MAX) return;
+      batch.size = 0;
+      void this.sendTogether(batch.sends.splice(0));
+    });
+  }
+
+  private endTurn(): void {
+    const { open } = this;
+    this.open = new Map();
+    for (const { sends } of open.values()) void this.sendTogether(sends);
+  }
+
+  /** Settles each send, and never rejects. */
+  private async sendTogether(sends: readonly JoinedSend[]): Promise<void> {
+    const { sender, settings, ids, clock } = this.parts;
+    const timeoutMs = settings.sendMsgTimeoutMs;
+    if (sends.length < 2) return this.sendEach(sends, timeoutMs);
+    const leftMs = countdown(clock, timeoutMs);
+    try {
+      const messages = sends.map(({ message }) => message);
+      const stored = await sender.send(batchPayload(messages, ids.next()), 'any', { timeoutMs });
+      const offsetIds = stored.msgId.split(',');
+      sends.forEach(({ message, resolve }, at) => {
+        const transactionId = stored.transactionId && message.messageId;
+        resolve({ ...stored, queueOffset: stored.queueOffset + at, msgId: offsetIds[at] ?? '', transactionId });
+      });
+    } catch (error) {
+      if (isRefusedContent(error)) this.sendEach(sends, leftMs());
+      else for (const { reject } of sends) reject(error);
+    }
+  }
+
+  private sendEach(sends: readonly JoinedSend[], timeoutMs: number): void {
+    const { sender, settings } = this.parts;
+    for (const { message, resolve } of sends) resolve(sender.send(singlePayload(message, settings), 'any', { timeoutMs }));
+  }
+}

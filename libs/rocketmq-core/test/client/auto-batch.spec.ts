@@ -1,0 +1,76 @@
+import type { ClientInstance, OutgoingMessage, Producer, ReceivedMessage, SendOptions } from '../../src/client/index.js';
+import { ResponseCode } from '../../src/protocol/index.js';
+import { Cluster, Inbox } from './cluster.js';
+
+describe('a producer with autoBatch', () => {
+  let cluster: Cluster;
+  let client: ClientInstance;
+  let producer: Producer;
+
+  beforeEach(async () => {
+    cluster = await Cluster.start(['broker-a'], { maxMessageSize: 8192 });
+    client = await cluster.client();
+    producer = client.producer({ group: 'P', autoBatch: true });
+    await producer.start();
+  });
+  afterEach(() => cluster.stop());
+
+  const sendMany = (count: number, more: Partial<OutgoingMessage> = {}, options: SendOptions = {}) =>
+    Array.from({ length: count }, (_, n) => producer.send({ topic: 'T', body: `m${n}`, keys: `k${n}`, flag: n, ...more }, options));
+
+  async function received(count: number): Promise<readonly ReceivedMessage[]> {
+    const inbox = new Inbox<ReceivedMessage>();
+    const options = { group: 'G', subscriptions: new Map([['T', '*']]), consumeFromWhere: 'CONSUME_FROM_FIRST_OFFSET' } as const;
+    await client.pushConsumer({ ...options, onMessage: (message) => inbox.add(message) }).start();
+    return (await inbox.until(count)).toSorted((a, b) => a.flag - b.flag);
+  }
+
+  /** A broker adds CLUSTER only to single messages. */
+  const isSingle = ({ properties }: ReceivedMessage) => properties.has('CLUSTER');
+
+  it('sends the first message alone, joins the others, and gives each its result and all queues a share', async () => {
+    const results = await Promise.all(sendMany(140));
+    const messages = await received(140);
+    expect(messages.filter(isSingle).map(({ flag }) => flag)).toEqual([0]);
+    for (const [n, { messageId, offsetMessageId, queue, queueOffset, keys, body }] of messages.entries()) {
+      expect(results[n]).toMatchObject({ status: 'SEND_OK', messageId, transactionId: messageId, offsetMessageId, queue, queueOffset });
+      expect([keys, body.toString()]).toEqual([[`k${n}`], `m${n}`]);
+    }
+    expect(new Set(results.map(({ queue }) => queue.queueId)).size).toBe(4);
+  });
+
+  it('keeps topics apart', async () => {
+    const topics = ['T', 'U', 'T', 'U', 'T'];
+    const results = await Promise.all(topics.map((topic) => producer.send({ topic, body: 'x' })));
+    expect(results.map(({ queue }) => queue.topic)).toEqual(topics);
+  });
+
+  it('does not join sends that ask for more than a batch can do', async () => {
+    const byOptions = [{ shardingKey: 'k' }, { timeoutMs: 5000 }, { signal: new AbortController().signal }];
+    const byMessage = [{ waitStoreMsgOK: false }, { body: 'x'.repeat(4096) }, { properties: { __SHARDINGKEY: 'k' } }];
+    for (const options of byOptions) await Promise.all(sendMany(3, {}, options));
+    for (const more of byMessage) await Promise.all([...sendMany(2), ...sendMany(1, more)]);
+    expect((await received(18)).every(isSingle)).toBe(true);
+  });
+
+  it('fails only the message that the broker refuses', async () => {
+    const sends = [...sendMany(3), ...sendMany(1, { properties: { zero: '\0' } }), ...sendMany(3, { body: 'x'.repeat(3000) })];
+    const settled = await Promise.allSettled(sends);
+    expect(settled.splice(3, 1)).toMatchObject([{ reason: { responseCode: ResponseCode.MESSAGE_ILLEGAL, outcome: 'failed' } }]);
+    expect(settled.map(({ status }) => status)).toEqual(Array(6).fill('fulfilled'));
+  });
+
+  it('fails every send of a batch that reaches no broker', async () => {
+    await cluster.stopBroker();
+    expect(await Promise.allSettled(sendMany(4))).toMatchObject(Array(4).fill({ reason: { outcome: 'failed' } }));
+    expect(producer.inFlight).toBe(0);
+  });
+
+  it('counts each message as in flight, and sends all before a shutdown ends', async () => {
+    const sends = sendMany(5);
+    expect(producer.inFlight).toBe(5);
+    await producer.shutdown();
+    expect(producer.inFlight).toBe(0);
+    expect(await Promise.all(sends)).toHaveLength(5);
+  });
+});
