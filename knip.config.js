@@ -15,7 +15,7 @@ export default {
         'tools/*.mjs',
         'tools/*/*.mjs',
         'bench/*.mjs',
-        'bench/{builds,console,growth,semantics,store}/**/*.mjs',
+        'bench/{console,cost,growth,semantics,store}/**/*.mjs',
         '.dependency-cruiser*.cjs',
       ],
       ignore: [

@@ -2,6 +2,7 @@
 // Usage: node bench/client-load.mjs <index.js of the client> <name server> [further options of the client as JSON]
 import { createInterface } from 'node:readline';
 import { pathToFileURL } from 'node:url';
+import { labelsOf } from './labels.mjs';
 
 const [clientPath, namesrvAddr, options = '{}'] = process.argv.slice(2);
 const { ClientInstance } = await import(pathToFileURL(clientPath));
@@ -31,7 +32,8 @@ async function sendUntil({ topic, senders, size, count = Infinity, endMs = Infin
       const body = Buffer.alloc(size);
       while (performance.now() < endMs && left-- > 0) {
         try {
-          const { status } = await producer.send({ topic, body });
+          const { keys, tag: tags, properties } = labelsOf(result.count);
+          const { status } = await producer.send({ topic, body, keys, tags, properties });
           if (status === 'SEND_OK') result.count += 1;
           else result.errors += 1;
         } catch {

@@ -7,7 +7,7 @@ import { parseArgs } from 'node:util';
 import { choosePorts, contestants, missing, root, usual } from './contestants.mjs';
 import { startLoad, startOurLoad } from './load.mjs';
 import { cpuSeconds } from './processes.mjs';
-import { machine, whole } from './report.mjs';
+import { machine, median, table, whole } from './report.mjs';
 import { save } from './results.mjs';
 
 const { values: flags } = parseArgs({
@@ -23,8 +23,8 @@ const { values: flags } = parseArgs({
     save: { type: 'string' },
     broker: { type: 'string', default: usual.broker },
     namesrv: { type: 'string', default: usual.namesrv },
-    'java-broker': { type: 'string', default: '-Xms1g -Xmx1g -XX:MaxDirectMemorySize=1g' },
-    'java-namesrv': { type: 'string', default: '-Xms256m -Xmx256m' },
+    'java-broker': { type: 'string', default: usual.javaBroker },
+    'java-namesrv': { type: 'string', default: usual.javaNamesrv },
   },
 });
 const messages = Number(flags.messages ?? (flags.quick ? 60_000 : 400_000));
@@ -92,7 +92,6 @@ async function drive(name, round) {
   }
 }
 
-const median = (values) => values.toSorted((a, b) => a - b)[values.length >> 1];
 const goals = { produce: 0.7, consume: 1.0 };
 
 const rows = [];
@@ -120,12 +119,7 @@ const text = [
   '',
   `${whole(messages)} messages of ${flags.size} bytes, ${flags.senders} senders, rounds ${flags.rounds} (median); the second pass counts.`,
   '',
-  `| ${head.join(' | ')} |`,
-  `| --- | ${head
-    .slice(1)
-    .map(() => '---:')
-    .join(' | ')} |`,
-  ...rows.map((row) => `| ${row.join(' | ')} |`),
+  ...table(head, rows),
   '',
 ].join('\n');
 console.log(text);

@@ -14,7 +14,7 @@ const commandOf = (script) => scripts[script].replace(/^exec /, '');
 /** Splits the value of an option. */
 export const argsOf = (text) => text.split(' ').filter((arg) => arg !== '');
 
-/** The options of Node in `npm run broker`, `npm run namesrv` and `npm start`. */
+/** The options of Node in `npm run broker`, `npm run namesrv` and `npm start`, and those of Apache's JVMs. */
 export const usual = {
   broker: `${commandOf('broker')} -c <conf>`,
   namesrv: `${commandOf('namesrv')} -c <conf>`,

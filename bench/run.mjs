@@ -28,8 +28,8 @@ const { values: flags } = parseArgs({
     broker: { type: 'string', default: usual.broker },
     namesrv: { type: 'string', default: usual.namesrv },
     'node-args': { type: 'string', default: '' },
-    'java-broker': { type: 'string', default: '-Xms1g -Xmx1g -XX:MaxDirectMemorySize=1g' },
-    'java-namesrv': { type: 'string', default: '-Xms256m -Xmx256m' },
+    'java-broker': { type: 'string', default: usual.javaBroker },
+    'java-namesrv': { type: 'string', default: usual.javaNamesrv },
   },
 });
 const number = (name, usual, quick) => Number(flags[name] ?? (flags.quick ? quick : usual));

@@ -43,8 +43,8 @@ const certificate = { 'tls.test.mode.enable': false, 'tls.server.certPath': cert
 const properties = Object.entries(certificate).map(([name, value]) => `-D${name}=${value}`);
 const options = {
   ...usual,
-  javaBroker: ['-Xms1g -Xmx1g -XX:MaxDirectMemorySize=1g', ...properties].join(' '),
-  javaNamesrv: ['-Xms256m -Xmx256m', ...properties].join(' '),
+  javaBroker: [usual.javaBroker, ...properties].join(' '),
+  javaNamesrv: [usual.javaNamesrv, ...properties].join(' '),
 };
 const accessControl = {
   authenticationEnabled: true,

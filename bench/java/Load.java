@@ -6,6 +6,7 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Locale;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
@@ -166,7 +167,7 @@ public final class Load {
                 byte[] body = new byte[size];
                 for (long start = System.nanoTime(); start < end && left.decrementAndGet() >= 0; start = System.nanoTime()) {
                     try {
-                        if (producer.send(new Message(topic, body)).getSendStatus() == SendStatus.SEND_OK) {
+                        if (producer.send(labelled(topic, body)).getSendStatus() == SendStatus.SEND_OK) {
                             latency.record(System.nanoTime() - start);
                         } else {
                             errors.incrementAndGet();
@@ -243,7 +244,7 @@ public final class Load {
             }
             byte[] body = new byte[size];
             ByteBuffer.wrap(body).putLong(System.nanoTime());
-            producer.send(new Message(topic, body), new SendCallback() {
+            producer.send(labelled(topic, body), new SendCallback() {
                 @Override
                 public void onSuccess(SendResult result) {
                 }
@@ -262,5 +263,13 @@ public final class Load {
         consumer.shutdown();
         producer.shutdown();
         return String.format(Locale.ROOT, "{\"count\":%d,\"errors\":%d,\"missing\":%d,\"rate\":%.0f,%s}", latency.count(), errors.get(), lost, total / took, latency);
+    }
+
+    /** With the key, tag and property of labels.mjs. */
+    private static Message labelled(String topic, byte[] body) {
+        int n = ThreadLocalRandom.current().nextInt(Integer.MAX_VALUE);
+        Message message = new Message(topic, "TagA", "order-" + (n >>> n % 11), body);
+        message.putUserProperty("customer", "x".repeat(4 + n % 17));
+        return message;
     }
 }

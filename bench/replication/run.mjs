@@ -40,8 +40,6 @@ const options = {
   senders: Number(flags.senders),
   size: Number(flags.size),
   flush: flags.flush,
-  javaBroker: '-Xms1g -Xmx1g -XX:MaxDirectMemorySize=1g',
-  javaNamesrv: '-Xms256m -Xmx256m',
 };
 const unknown = [
   ...options.modes.filter((mode) => !(mode in modes)),

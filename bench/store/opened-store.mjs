@@ -3,6 +3,7 @@ import { existsSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { setImmediate as turn } from 'node:timers/promises';
+import { labelText } from '../labels.mjs';
 
 const root = resolve(import.meta.dirname, '../..');
 const TOPIC = 'BenchmarkTest';
@@ -10,7 +11,7 @@ const host = { ip: Buffer.from([127, 0, 0, 1]), port: 10911 };
 /** Properties as clients send them, with a unique id for each message, which the store indexes. */
 const properties = Array.from({ length: 4096 }, (_, i) => {
   const id = `7F000001000078308DB12BBC64B4${i.toString(16).toUpperCase().padStart(4, '0')}`;
-  return `UNIQ_KEY\u0001${id}\u0002WAIT\u0001true\u0002TAGS\u0001TagA\u0002`;
+  return `UNIQ_KEY\u0001${id}\u0002WAIT\u0001true\u0002${labelText(i)}`;
 });
 let made = 0;
 

@@ -1,0 +1,108 @@
+// The CPU time of a broker for one message, beside Apache's broker, a bare Node server and another build of this project: see README.md.
+// Usage: npm run bench:cost -- [<other built clone>] [--peers apache,floor] [--parts keys,pulls,…] [--rounds n] [--flush SYNC_FLUSH] [--save name]
+import { execFileSync } from 'node:child_process';
+import { mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join, resolve } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { parseArgs } from 'node:util';
+import { ClientInstance } from 'rocketmq-core/client';
+import { choosePorts, contestants, root, usual } from './contestants.mjs';
+import { live, pulls, sends } from './cost/light-load.mjs';
+import { cpuSeconds, launch, threadsNamed } from './processes.mjs';
+import { hardware, median, table } from './report.mjs';
+import { save } from './results.mjs';
+
+const parts = {
+  keys: { title: 'Sends, 64 open', load: sends, count: 64_000 },
+  plain: { title: '… without keys', load: sends, count: 64_000, hasKeys: false },
+  binary: { title: '… binary header', load: sends, count: 64_000, header: 'binary' },
+  connections: { title: '… on 200 connections', load: sends, count: 16_000, connections: 200 },
+  batches: { title: 'Batches of 32', load: sends, count: 96_000, batch: 32, window: 8 },
+  single: { title: 'One send at a time', load: sends, count: 6000, window: 1 },
+  live: { title: '… from send to held pull', load: live, count: 4000 },
+  pulls: { title: 'Pulls of 32', load: pulls, count: 256_000 },
+  nest: { title: 'Nest application that sends and listens', variant: 'plain' },
+  interceptor: { title: '… with an interceptor', variant: 'interceptor' },
+  autoBatch: { title: '… with `autoBatch`', variant: 'autoBatch' },
+  trace: { title: '… with `enableMsgTrace`', variant: 'trace' },
+};
+const text = (fallback) => ({ type: 'string', default: fallback });
+const { values: flags, positionals } = parseArgs({
+  allowPositionals: true,
+  options: {
+    peers: text('apache,floor'),
+    parts: text(Object.keys(parts).join()),
+    rounds: text('5'),
+    flush: text('ASYNC_FLUSH'),
+    save: text(),
+  },
+});
+const clones = positionals.length === 0 ? { this: root } : { this: root, other: resolve(positionals[0]) };
+const names = [...Object.keys(clones), ...flags.peers.split(',').filter(Boolean)];
+const data = mkdtempSync(join(tmpdir(), 'rocketmq-cost-'));
+process.on('exit', () => rmSync(data, { recursive: true, force: true, maxRetries: 5 }));
+
+async function start(name) {
+  // Apache would refuse the sends that wait while its code is compiled.
+  const place = { folder: join(data, name), flush: flags.flush, ports: await choosePorts(), settings: { brokerFastFailureEnable: false } };
+  const brokerPort = place.ports.broker;
+  if (name === 'floor')
+    return {
+      name,
+      brokerPort,
+      pids: [launch(name, process.execPath, [...usual.nodeArgs, join(root, 'bench/cost/floor.mjs'), brokerPort, place.folder]).pid],
+    };
+  const [broker, namesrv] = [usual.broker, usual.namesrv].map((command) => command.replace(' apps/', ` ${clones[name]}/apps/`));
+  const server = contestants[name in clones ? 'ours' : name].start({ ...usual, broker, namesrv }, place);
+  const client = new ClientInstance({ namesrvAddr: server.nameServer, instanceName: name });
+  await client.start();
+  const producer = client.producer({ group: 'bench' });
+  await producer.start();
+  for (let attempt = 0; !(await producer.send({ topic: 'first', body: 'first' }).catch(() => sleep(200))); attempt++)
+    if (attempt === 300) throw new Error(`${name} has not started:\n${server.processes[0].output()}`);
+  await client.shutdown(1000);
+  return { name, ...server };
+}
+
+/** @returns a function that measures one turn, in µs for a message; undefined when the part does not apply to the server */
+async function turnOf(part, { name, brokerPort, nameServer, pids: [pid] }) {
+  if (part.load === undefined) {
+    const args = [...usual.nodeArgs, join(root, 'bench/cost/send-and-listen.mjs'), clones[name], nameServer, part.variant];
+    return name in clones ? () => Number(execFileSync(process.execPath, args)) : undefined;
+  }
+  if (name === 'floor' && (part.load !== sends || flags.flush !== 'ASYNC_FLUSH')) return undefined;
+  const run = await part.load(brokerPort, part);
+  const used = () => cpuSeconds([pid]) - cpuSeconds(threadsNamed(pid, /CompilerThre/));
+  for (let warmUp = 0; warmUp < (name === 'apache' ? 4 : 2); warmUp++) await run();
+  return async () => {
+    const before = used();
+    await run();
+    return ((used() - before) / part.count) * 1e6;
+  };
+}
+
+// The speed of a machine changes for minutes at a time. The turns of one round meet the same speed, so each round gives one ratio.
+async function rowOf(part, servers) {
+  const entries = [];
+  for (const server of servers) entries.push({ turn: await turnOf(part, server), costs: [] });
+  for (let round = 0; round < Number(flags.rounds); round++)
+    for (const { turn, costs } of round % 2 === 0 ? entries : entries.toReversed()) if (turn !== undefined) costs.push(await turn());
+  const [own, ...peers] = entries.map(({ costs }) => costs);
+  const cells = peers.flatMap((costs) => {
+    const ratios = costs.map((cost, round) => own[round] / cost);
+    const [middle, least, most] = [median(ratios), Math.min(...ratios), Math.max(...ratios)].map((ratio) => ratio.toFixed(2));
+    return costs.length === 0 ? ['', ''] : [median(costs).toFixed(1), `${middle} (${least}–${most})`];
+  });
+  return [part.title, median(own).toFixed(1), ...cells];
+}
+
+const servers = await Promise.all(names.map(start));
+const rows = [];
+for (const name of flags.parts.split(',')) rows.push(await rowOf(parts[name], servers));
+const method = `CPU µs for a message, ${flags.flush}. Medians of ${flags.rounds} rounds; the lowest and highest ratio show the noise.`;
+const head = ['', 'this', ...names.slice(1).flatMap((name) => [name, `this / ${name}`])];
+const report = ['# Cost', '', hardware(), '', method, '', ...table(head, rows), ''].join('\n');
+console.log(report);
+if (flags.save !== undefined) await save(flags.save, report);
+process.exit(0);

@@ -1,0 +1,115 @@
+// A load that needs less CPU time than the broker it measures. Its frames have the fields of Java's client. Of an answer it
+// checks the code, and of a pull also the records.
+import { once } from 'node:events';
+import { connect } from 'node:net';
+import { FrameSplitter, MAGIC_V1, RequestCode, VERSION } from 'rocketmq-core/protocol';
+import { labelText } from '../labels.mjs';
+
+const QUEUES = 8;
+const BODY = 'x'.repeat(1024);
+
+// Frames are Latin-1 strings, one character for each byte.
+const int16 = (value) => String.fromCharCode((value >> 8) & 255, value & 255);
+const int32 = (value) => int16(value >> 16) + int16(value);
+
+const headers = {
+  json: (code, opaque, ext) =>
+    `{"code":${code},"extFields":${JSON.stringify(ext)},"flag":0,"language":"JAVA","opaque":${opaque},"serializeTypeCurrentRPC":"JSON","version":${VERSION}}`,
+  binary(code, opaque, ext) {
+    let fields = '';
+    for (const name in ext) fields += int16(name.length) + name + int32(ext[name].length) + ext[name];
+    return `${int16(code)}\0${int16(VERSION)}${int32(opaque)}${int32(0)}${int32(0)}${int32(fields.length)}${fields}`;
+  },
+};
+
+/** @returns `ask`, which resolves to the body of the answer. The requests of one turn leave in one write */
+async function open(port, kind = 'json') {
+  const socket = connect({ port, host: '127.0.0.1', noDelay: true });
+  await once(socket, 'connect');
+  const [splitter, waiting] = [new FrameSplitter(), new Map()];
+  let [opaque, unsent] = [100_000, ''];
+  const take = (frame) => {
+    const bodyAt = 8 + frame.readUIntBE(5, 3);
+    const header = frame.toString('latin1', 8, bodyAt);
+    const isJson = frame[4] === 0;
+    if (isJson ? !header.startsWith('{"code":0,') : frame.readInt16BE(8) !== 0) throw new Error(`refused: ${header}`);
+    const answered = isJson ? Number(/"opaque":(\d+)/.exec(header)[1]) : frame.readInt32BE(13);
+    waiting.get(answered)(frame.subarray(bodyAt));
+    waiting.delete(answered);
+  };
+  socket.on('data', (chunk) => splitter.push(chunk, take));
+  const flush = () => {
+    socket.write(unsent, 'latin1');
+    unsent = '';
+  };
+  const ask = (code, ext, body = '') => {
+    const header = headers[kind](code, ++opaque, ext);
+    if (unsent === '') process.nextTick(flush);
+    unsent += int32(4 + header.length + body.length) + int32((kind === 'json' ? 0 : 1 << 24) + header.length) + header + body;
+    return new Promise((resolve) => waiting.set(opaque, resolve));
+  };
+  return ask;
+}
+
+let serial = 0;
+const properties = (hasKeys) =>
+  `${hasKeys ? labelText(serial) : 'TAGS\x01TagA\x02'}UNIQ_KEY\x017F00000112AB3C4D5E6F${1e11 + ++serial}\x02WAIT\x01true\x02`;
+
+function batchItem() {
+  const text = properties(true);
+  return int32(22 + BODY.length + text.length) + '\0'.repeat(12) + int32(BODY.length) + BODY + int16(text.length) + text;
+}
+
+function send(ask, topic, queueId, { hasKeys = true, batch = 1 } = {}) {
+  const [e, g, i, m] = [`${queueId}`, `${Date.now()}`, properties(hasKeys && batch === 1), `${batch > 1}`];
+  const ext = { a: 'bench', b: topic, c: 'TBW102', d: `${QUEUES}`, e, f: '0', g, h: '0', i, j: '0', k: 'false', m, n: 'broker-a' };
+  if (batch === 1) return ask(RequestCode.SEND_MESSAGE_V2, ext, BODY);
+  return ask(RequestCode.SEND_BATCH_MESSAGE, ext, Array.from({ length: batch }, batchItem).join(''));
+}
+
+/** Pulls `count` messages from `offset` on. The broker holds a pull that finds no message. */
+async function pull(ask, topic, queueId, { offset = 0, count, onAnswer }) {
+  for (let next = offset; next < offset + count; onAnswer?.()) {
+    const place = { queueId: `${queueId}`, commitOffset: `${next}`, queueOffset: `${next}`, topic, consumerGroup: 'bench' };
+    const limits = { maxMsgNums: '32', maxMsgBytes: '262144', suspendTimeoutMillis: '15000', sysFlag: '7', bname: 'broker-a' };
+    const body = await ask(RequestCode.PULL_MESSAGE, { ...place, ...limits, subscription: '*', expressionType: 'TAG', subVersion: '0' });
+    for (let at = 0; at < body.length; at += body.readInt32BE(at), next++)
+      if (body.readInt32BE(at + 4) !== MAGIC_V1) throw new Error('the answer to a pull does not consist of records');
+  }
+}
+
+const together = (length, work) => Promise.all(Array.from({ length }, (_, index) => work(index)));
+
+// Each load connects to a port, and returns a function that passes `count` messages through the broker.
+export async function sends(port, { topic = 'sent', count, window = 64, connections = 1, header, batch = 1, hasKeys }) {
+  const links = await together(connections, () => open(port, header));
+  let sent = 0;
+  return () => {
+    const end = sent + count / batch;
+    return together(window, async () => {
+      while (sent < end) await send(links[sent % connections], topic, sent++ % QUEUES, { hasKeys, batch });
+    });
+  };
+}
+
+export async function pulls(port, { count, stored = 12_800 }) {
+  const [link, fill] = [await open(port), await sends(port, { topic: 'pulled', count: stored })];
+  await fill();
+  return async () => {
+    for (let read = 0; read < count; read += stored) await together(QUEUES, (id) => pull(link, 'pulled', id, { count: stored / QUEUES }));
+  };
+}
+
+/** One message at a time. The queues take turns, so that the next pull of each is held before its next message comes. */
+export async function live(port, { count }) {
+  const [producer, consumer] = [await open(port), await open(port)];
+  await together(QUEUES, (id) => send(producer, 'live', id));
+  let [offset, onAnswer] = [1];
+  return async () => {
+    const pulled = together(QUEUES, (id) => pull(consumer, 'live', id, { offset, count: count / QUEUES, onAnswer: () => onAnswer() }));
+    for (let sent = 0; sent < count; sent++)
+      await Promise.all([new Promise((resolve) => (onAnswer = resolve)), send(producer, 'live', sent % QUEUES)]);
+    await pulled;
+    offset += count / QUEUES;
+  };
+}
