@@ -185,6 +185,7 @@ describe('the operations of an application at servers with access control', () =
     ['list of dead letters', repairing, letters((one) => one.list({ groups: ['billing'] }))],
     ['peek at dead letters', repairing, letters((one) => one.peek('billing'))],
     ['redrive of dead letters', repairing, letters(redrive)],
+    ['dismissal of dead letters', repairing, letters((one) => one.dismiss('billing').then(() => one.restore('billing')))],
     ['redrive with policies for the groups alone', repairingByGroup, letters(redrive)],
     ['a listener of dead letters', allow(['Get', 'Sub'], 'Topic:%DLQ%billing', 'Group:readers*'), listen({ topic: '%DLQ%billing' })],
   ])('%s needs its permissions and no more', async (_, policies, operation) => {

@@ -92,10 +92,23 @@ export type { ReceiveProblem } from './problems/problem-table.js';
 export type { NextDelivery } from './consumer/push/next-delivery.js';
 export { PushConsumer, type ShareFigures } from './consumer/push/push-consumer.js';
 export { SimpleConsumer, type SimpleReceiveOptions } from './consumer/simple/simple-consumer.js';
-export { deadLetterOf, type DeadLetter, type DeadLetterPlace } from './dead-letters/dead-letter.js';
+export {
+  deadLetterOf,
+  type DeadLetter,
+  type DeadLetterPlace,
+  type DeadLetterState,
+  type DeadLetterStatus,
+} from './dead-letters/dead-letter.js';
 export type { DeadLetterCount } from './dead-letters/dead-letter-counts.js';
 export type { DeadLetterPage, DeadLetterReason, DeadLetterReasons, DeadLetters, PeekOptions } from './dead-letters/dead-letters.js';
-export { progressGroupOf, type RedriveFate, type RedriveOptions, type RedriveResult } from './dead-letters/redrive-options.js';
+export {
+  type DeadLetterSelection,
+  progressGroupOf,
+  type RedriveFate,
+  type RedriveOptions,
+  type RedriveResult,
+} from './dead-letters/redrive-options.js';
+export type { DeadLetterBrowseOptions } from './dead-letters/letter-reading.js';
 export type { RedriveTarget } from './dead-letters/redriven-payload.js';
 export {
   CallRefused,

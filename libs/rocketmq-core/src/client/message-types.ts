@@ -162,11 +162,13 @@ export interface RetryChoice {
 
 /**
  * The result for one message. `undefined`: the message is consumed. `retry`: it is delivered again; an exception or a rejected promise has the same
- * effect. `deadLetter`: the message goes to the dead-letter topic. Up to 256 characters of the reason are stored with it; the message is then sent to
- * the broker once more, instead of only its position.
+ * effect. `deadLetter`: the message goes to the dead-letter topic. Up to 256 characters of the reason, or of the exception's message, are stored
+ * with the retry or the dead letter.
  */
 export type ConsumeResult =
-  undefined | ({ readonly retry: boolean } & RetryChoice) | { readonly deadLetter: true; readonly reason?: string };
+  | undefined
+  | ({ readonly retry: boolean; readonly reason?: string } & RetryChoice)
+  | { readonly deadLetter: true; readonly reason?: string };
 
 /**
  * The messages of a batch up to `ackIndex` are consumed (0 is the first, -1 none); the others are delivered again. As Java:

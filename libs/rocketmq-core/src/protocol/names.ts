@@ -145,3 +145,17 @@ export const ROUTES_RESENT_LETTERS = 'routesResentLetters';
 
 /** An extra field of a heartbeat, which Apache ignores: the gRPC gateway sends it in the name of a client. */
 export const FROM_GRPC_CLIENT = 'fromGrpcClient';
+
+/** Property of a retry: why its last delivery failed. */
+export const RETRY_REASON = 'retryReason';
+
+/** An extension in the answer to a heartbeat: the broker stores the field `reason` of CONSUMER_SEND_MSG_BACK as `RETRY_REASON`. */
+export const STORES_RETRY_REASONS = 'storesRetryReasons';
+
+const REASON_LENGTH_MAX = 256;
+
+/** The reason of a failure as the value of a property: short, and without the control characters that separate properties. */
+export const reasonText = (reason: string): string => reason.slice(0, REASON_LENGTH_MAX).replace(/[\p{Cc}\p{Cs}]+/gu, ' ') || 'none';
+
+/** An extension in the answer to GET_BROKER_CONFIG: the settings that UPDATE_BROKER_CONFIG accepts, separated by commas. */
+export const CHANGEABLE_SETTINGS = 'changeableSettings';

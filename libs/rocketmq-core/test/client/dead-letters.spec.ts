@@ -223,6 +223,89 @@ describe('dead letters', () => {
     await inOrder.shutdown();
   });
 
+  it('keeps the error of the last delivery with each retry and with the dead letter', async () => {
+    const seen: (string | undefined)[] = [];
+    await consume('G', {
+      maxReconsumeTimes: 2,
+      onMessage: ({ properties }, { attempt }) => {
+        seen.push(properties.get('retryReason'));
+        throw new Error(`attempt\u0002${attempt}`);
+      },
+    });
+    await die(1);
+    expect(seen).toEqual([undefined, 'attempt 1', 'attempt 2']);
+    expect((await client.deadLetters().peek('G')).letters).toMatchObject([{ reason: 'attempt 3' }]);
+  });
+
+  describe('have a state', () => {
+    const queue = { topic: '%DLQ%G', brokerName: 'broker-a', queueId: 0 };
+    const at = (...offsets: number[]) => ({ places: offsets.map((queueOffset) => ({ ...queue, queueOffset })) });
+    /** The first letter of each state, as another client sees them. */
+    const states = async () => {
+      const { letters } = await (await cluster.client()).deadLetters().peek('G', { limit: 100 });
+      return letters.map(({ state }) => state?.[0]).join('');
+    };
+
+    it('so that each is resent once, and a dismissed one never', async () => {
+      await consume();
+      await die(5);
+      const letters = client.deadLetters();
+      expect(await letters.redrive('G', at(3, 3, 99))).toMatchObject({ seen: 1, redriven: 1, ended: 'all' });
+      expect(await letters.redrive('G', at(3))).toMatchObject({ redriven: 0 });
+      expect(await letters.dismiss('G', { tag: 'B' })).toBe(1);
+      expect(await states()).toBe('pdprp');
+      const pending = await letters.browse('G', { state: 'pending' });
+      expect([pending.items.map(bodyOf), pending.scanned]).toEqual([['m4', 'm2', 'm0'], 3]);
+      expect(await letters.list()).toMatchObject([{ messages: 5, pending: 3 }]);
+      expect(await letters.redrive('G')).toMatchObject({ redriven: 3 });
+      expect(await letters.redrive('G', { from: 'first', dryRun: true })).toMatchObject({ redriven: 4 });
+      expect(await letters.restore('G')).toBe(1);
+      expect(await states()).toBe('rprrr');
+      expect(await letters.redrive('G', { from: 'pending' })).toMatchObject({ redriven: 1 });
+      expect((await inbox.until(5)).map(({ body }) => body.toString()).sort()).toEqual(numbered(5));
+    });
+
+    it('that is resent below the offset of an earlier release, and stays pending when a filter leaves them', async () => {
+      await consume();
+      await die(5);
+      const { groups, offsets } = client.admin();
+      await groups.createOrUpdate({ groupName: 'G_redrive' });
+      await offsets.commit('G_redrive', queue, 2);
+      expect(await states()).toBe('rrppp');
+      await client.deadLetters().dismiss('G', at(0, 2));
+      expect(await offsets.consumerOffset('G_redrive', queue)).toBe(3);
+      await client.deadLetters().redrive('G', { tag: 'A' });
+      expect(await states()).toBe('rrdpr');
+    });
+
+    it('that survives many changes and other messages in its topic', async () => {
+      await consume();
+      await die(80);
+      await client.deadLetters().redrive('G', { from: 'pending', tag: 'B' });
+      for (const body of ['hello', 'null', '{"queueId":0,"marks":[{"from":0}]}']) await producer.send({ topic: '%RETRY%G_redrive', body });
+      await client.deadLetters().dismiss('G', at(0));
+      expect(await states()).toBe(`dr${'pr'.repeat(39)}`);
+    });
+
+    it('that new letters do not inherit after their topic was deleted', async () => {
+      await consume();
+      await die(2);
+      await client.deadLetters().dismiss('G');
+      await client.admin().topics.delete(queue.topic);
+      failing = true;
+      await die(1);
+      expect(await states()).toBe('p');
+    });
+
+    it('and are not sent when it cannot be stored', async () => {
+      await consume();
+      await die(1);
+      await client.admin().groups.createOrUpdate({ groupName: 'G_redrive', retryQueueNums: 0 });
+      expect(await client.deadLetters().redrive('G')).toMatchObject({ redriven: 0, ended: 'failed' });
+      expect(await states()).toBe('p');
+    });
+  });
+
   it('refuses settings that make no sense', async () => {
     const letters = client.deadLetters();
     for (const options of [{ ratePerSecond: 0 }, { limit: 0 }, { ratePerSecond: Number.NaN }]) {

@@ -79,6 +79,15 @@ describe.each(servers)('dead letters on $title', (server) => {
     expect(await letters.redrive('plain')).toMatchObject({ seen: 0, ended: 'all' });
   });
 
+  it('keeps the state of each', async () => {
+    const { letters } = await die('marked', false);
+    const places = (await letters.peek('marked')).letters.map(({ place }) => place);
+    expect(await letters.redrive('marked', { places: places.slice(2) })).toMatchObject({ redriven: 1, ended: 'all' });
+    expect(await letters.dismiss('marked', { places: places.slice(1) })).toBe(1);
+    expect((await letters.peek('marked')).letters.map(({ state }) => state)).toEqual(['pending', 'dismissed', 'resent']);
+    expect(await letters.redrive('marked')).toMatchObject({ redriven: 1, ended: 'all' });
+  });
+
   it('redrives those of a group that consumes in order to the topic, and refuses its retry topic', async () => {
     const { letters, received } = await die('ordered', true);
     await expect(letters.redrive('ordered')).rejects.toMatchObject({ field: 'to' });

@@ -21,6 +21,10 @@ export class LiveSettings {
     return new Map(printSettings(brokerSettings, this.values));
   }
 
+  changeable(): string[] {
+    return Object.entries(brokerSettings).flatMap(([key, row]) => (row.changeable === true ? key : []));
+  }
+
   /**
    * Changes all given settings, or none if one is refused. Only settings declared as changeable can change.
    * @returns the reason for a refusal; undefined after success

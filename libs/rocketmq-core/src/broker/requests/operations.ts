@@ -1,5 +1,6 @@
 import { RequestRejected } from '../../base/index.js';
 import {
+  CHANGEABLE_SETTINGS,
   CleanExpiredConsumequeue,
   DeleteExpiredCommitlog,
   encodeBrokerStatsData,
@@ -29,6 +30,7 @@ export const operationRequests = {
   GetBrokerConfig: serve(GetBrokerConfig, 'admin', anyBroker, (_, { live }) => ({
     code: ResponseCode.SUCCESS,
     header: { version: live.versionText },
+    ext: new Map([[CHANGEABLE_SETTINGS, live.changeable().join()]]),
     body: Buffer.from(printPropertiesText(live.rows())),
   })),
 

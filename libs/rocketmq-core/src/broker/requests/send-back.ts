@@ -7,7 +7,9 @@ import {
   type MessageExt,
   need,
   PropertyName,
+  reasonText,
   ResponseCode,
+  RETRY_REASON,
   SCHEDULE_TOPIC,
   TIMER_TOPIC,
   topicOfPopRetry,
@@ -65,11 +67,25 @@ export function consumerSendMsgBack(options: ConsumerSendMsgBackOptions): Handle
     if (delayLevel < 0 || message.reconsumeTimes >= limit) return putAway(options, request, message);
     const level = delayLevel === 0 ? FIRST_RETRY_LEVEL + message.reconsumeTimes : delayLevel;
     await options.unsaved.pendingOf(retryQueue.topic.topicName);
-    const outcome = await options.writer.write(failedDraft(options, message, retryQueue, retryProperties(message, level)));
+    const outcome = await writeWithReason(retryProperties(message, level), header.reason, (properties) =>
+      options.writer.write(failedDraft(options, message, retryQueue, properties)),
+    );
     // No room for the properties of a retry, or a limit that was lowered: the next attempt would end the same way, and so would all others.
     if (outcome.kind === 'message-illegal') return putAway(options, request, message);
     return answer(options, request, { message, outcome });
   };
+}
+
+/** Replaces the reason of the previous failure. A message that has no room for the reason is stored without it. */
+async function writeWithReason(
+  properties: Map<string, string>,
+  reason: string | undefined,
+  write: (properties: ReadonlyMap<string, string>) => AppendOutcome | Promise<AppendOutcome>,
+): Promise<AppendOutcome> {
+  properties.delete(RETRY_REASON);
+  if (reason === undefined) return write(properties);
+  const outcome = await write(new Map(properties).set(RETRY_REASON, reasonText(reason)));
+  return outcome.kind === 'message-illegal' ? write(properties) : outcome;
 }
 
 /** @throws RequestRejected when no visible message begins at the offset */
@@ -119,10 +135,10 @@ async function putAway(options: ConsumerSendMsgBackOptions, request: SendBackReq
   const group = need(request.header, 'group');
   const queue = redeliveryTopics.deadLetterQueue(group);
   await unsaved.pendingOf(queue.topic.topicName);
-  const properties = deadLetterProperties(retryProperties(message, 0));
-  let outcome = await writer.append(failedDraft(options, message, queue, properties));
+  const append = (properties: ReadonlyMap<string, string>) => writer.append(failedDraft(options, message, queue, properties));
+  let outcome = await writeWithReason(deadLetterProperties(retryProperties(message, 0)), request.header.reason, append);
   // What does not fit with more properties fits as it was stored before.
-  if (outcome.kind === 'message-illegal') outcome = await writer.append(failedDraft(options, message, queue, message.properties));
+  if (outcome.kind === 'message-illegal') outcome = await append(message.properties);
   if (outcome.kind === 'ok') stats.countDeadLetter(group, message.properties.get('RETRY_TOPIC') ?? message.topic);
   return answer(options, request, { message, outcome });
 }

@@ -1,4 +1,5 @@
 import {
+  CHANGEABLE_SETTINGS,
   AddWritePermOfBroker,
   type ClusterInfo,
   decodeKVTable,
@@ -98,6 +99,11 @@ export class ClusterAdmin {
   /** The settings of one broker, sorted by name, with `******` for secrets. */
   async settings(address: string, limits: AdminCallLimits = {}): Promise<ReadonlyMap<string, string>> {
     return maskedSettings(await this.brokerConfig(address, limits));
+  }
+
+  /** The names of the settings that can change while the broker runs; undefined when it does not say, as Apache's. */
+  async changeableSettings(address: string, limits: AdminCallLimits = {}): Promise<readonly string[] | undefined> {
+    return (await this.call.broker(address, GetBrokerConfig, {}, limits)).ext.get(CHANGEABLE_SETTINGS)?.split(',');
   }
 
   /** As `settings`, of one name server. */

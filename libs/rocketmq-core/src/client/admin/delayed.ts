@@ -4,6 +4,7 @@ import {
   GetAllDelayOffset,
   GetTimerCheckPoint,
   GetTimerMetrics,
+  isRetryTopic,
   parseDelayLevels,
   PropertyName,
   SCHEDULE_TOPIC,
@@ -15,7 +16,7 @@ import type { ReceivedMessage } from '../message-types.js';
 import type { AdminCall, AdminCallLimits } from './admin-call.js';
 import { acrossBrokers, type ClusterResult } from './cluster-result.js';
 import type { ClusterAdmin } from './cluster.js';
-import type { MessagePage, ScanRange } from './message-scan.js';
+import type { MessagePage, ScanOptions, ScanRange } from './message-scan.js';
 import type { QueueRange, StoreReader } from './store-reader.js';
 import { destinationOf, scanWaiting, type WaitingOptions } from './waiting-scan.js';
 
@@ -69,14 +70,35 @@ export class DelayedAdmin {
   list(options: WaitingOptions = {}): Promise<MessagePage<DelayedMessage>> {
     return scanWaiting(this.call, this.store, options, async ({ address }) => {
       const settings = await this.cluster.settings(address, options);
-      const levels = (await this.levelRanges(address, settings, options)).map(
-        ({ level, delayMs, ...range }): ScanRange<DelayedMessage> => ({
-          ...range,
-          select: (message) => ({ message, topic: destinationOf(message), dueAt: message.storeTimestamp + delayMs, level }),
-        }),
-      );
-      return hasTimer(settings) ? [...levels, ...(await this.timerRanges(address, settings, options))] : levels;
+      return this.scanRanges(address, settings, hasTimer(settings), options);
     });
+  }
+
+  /** The failed messages of all groups that wait for their next attempt, last stored first. `topic` is the retry topic. @throws InvalidInput */
+  retries(options: ScanOptions = {}): Promise<MessagePage<DelayedMessage>> {
+    return scanWaiting<DelayedMessage>(this.call, this.store, options, async ({ address }) => {
+      const settings = await this.cluster.settings(address, options);
+      const timers = hasTimer(settings) ? await this.timerCounts(address, options) : undefined;
+      // The timer's queue also has all messages that it has delivered, so it is read only when a retry waits in it.
+      const withTimer = timers?.some(({ topic }) => isRetryTopic(topic)) ?? false;
+      return (await this.scanRanges(address, settings, withTimer, options)).map((range) => ({
+        ...range,
+        select: (message) => (isRetryTopic(destinationOf(message)) ? range.select(message) : undefined),
+      }));
+    });
+  }
+
+  private async scanRanges(
+    address: string,
+    settings: Settings,
+    withTimer: boolean,
+    limits: AdminCallLimits,
+  ): Promise<readonly ScanRange<DelayedMessage>[]> {
+    const levels = (await this.levelRanges(address, settings, limits)).map(({ level, delayMs, ...range }): ScanRange<DelayedMessage> => ({
+      ...range,
+      select: (message) => ({ message, topic: destinationOf(message), dueAt: message.storeTimestamp + delayMs, level }),
+    }));
+    return withTimer ? [...levels, ...(await this.timerRanges(address, settings, limits))] : levels;
   }
 
   /** The undelivered part of each level's queue. Brokers let clients read the first 18 levels. */

@@ -31,7 +31,7 @@ export interface MessagePage<T> extends ClusterResult<T> {
 
 export interface ScanRange<T> extends QueueRange {
   /** Offsets that need not be read. */
-  readonly skipped?: ReadonlySet<number>;
+  readonly skipped?: Pick<ReadonlySet<number>, 'has'>;
   /** The item for a message; undefined leaves it out. */
   readonly select: (message: ReceivedMessage) => T | undefined | Promise<T | undefined>;
 }

@@ -27,7 +27,7 @@ import type { BrokerNode, ClusterAdmin } from './cluster.js';
 import { consumptionOf, type MessageConsumption } from './consumption.js';
 import type { GroupAdmin } from './groups.js';
 import { type MessagePage, MessageScan, newestFirst, pageLimit, type ScanOptions } from './message-scan.js';
-import type { QueueRange, StoreReader, TopicQueue } from './store-reader.js';
+import type { StoreReader } from './store-reader.js';
 
 export interface BrowseOptions extends ScanOptions, MessageCriteria {
   /** Only this queue. */
@@ -62,7 +62,7 @@ export class MessageAdmin {
     const brokers = (await this.store.brokersOf(topic, options)).filter(({ brokerName }) => !only || brokerName === only.brokerName);
     const ranges = await acrossBrokers(brokers, async ({ address }) => {
       const queues = (await this.store.queues(address, topic, options)).filter(({ queue }) => !only || queue.queueId === only.queueId);
-      return mapConcurrently(queues, async (queue) => ({ ...(await this.rangeInPeriod(address, queue, options)), select }));
+      return mapConcurrently(queues, async (queue) => ({ ...(await this.store.rangeInPeriod(address, queue, options)), select }));
     });
     return scan.run(ranges);
   }
@@ -96,6 +96,35 @@ export class MessageAdmin {
     });
   }
 
+  /**
+   * Finds messages by an id or a business key in any of the topics, newest first. Takes two requests for each topic and broker, and stops asking a
+   * broker that has given `limit` messages. Topics that the user may not read count as empty.
+   */
+  async find(
+    idOrKey: string,
+    topics: readonly string[],
+    { limit = 64, ...limits }: AdminCallLimits & Pick<KeyQuery, 'limit'> = {},
+  ): Promise<ClusterResult<ReceivedMessage>> {
+    const key = inputText('idOrKey', idOrKey);
+    const query = { key, maxNum: pageLimit(limit), beginTimestamp: 0, endTimestamp: Number.MAX_SAFE_INTEGER };
+    const byOffset = await this.byOffsetId(key, undefined, limits);
+    if (byOffset !== undefined && byOffset.items.length > 0) return byOffset;
+    const { items, failures } = await gather(await this.call.brokers(limits), async (address) => {
+      const found = new Map<number, MessageExt>();
+      await mapConcurrently(topics, async (topic) => {
+        if (found.size >= limit) return;
+        const both = Promise.all([
+          this.store.withId(address, topic, key, limits),
+          this.store.withKey(address, { ...query, topic }, limits),
+        ]);
+        for (const record of (await unlessRefusedWith(ResponseCode.NO_PERMISSION, both))?.flat() ?? [])
+          found.set(record.physicalOffset, record);
+      });
+      return [...found.values()];
+    });
+    return { items: items.slice(0, limit), failures };
+  }
+
   /** @returns undefined when the queue has no message at the offset @throws CallRefused */
   async at(queue: MessageQueue, queueOffset: number, limits: AdminCallLimits = {}): Promise<ReceivedMessage | undefined> {
     const { messages } = await this.read(queue, queueOffset, { ...limits, limit: 1 });
@@ -127,16 +156,6 @@ export class MessageAdmin {
     const { call, store, admin } = this;
     const address = await call.readerOf(message.queue.brokerName, limits);
     return consumptionOf(message, { call, store, groups: admin.groups, address, limits });
-  }
-
-  private async rangeInPeriod(address: string, stored: TopicQueue, options: BrowseOptions): Promise<QueueRange> {
-    const { queue, minOffset, maxOffset, lastUpdateTimestamp } = stored;
-    const { begin, end } = periodOf(options);
-    if (maxOffset <= minOffset || (begin > 0 && lastUpdateTimestamp < begin)) return { address, queue, from: maxOffset, to: maxOffset };
-    const from = begin === 0 ? minOffset : await this.store.offsetAt(address, queue, begin, options);
-    // One more, because a 4.x broker answers with the message nearest to the time, which may be the last one of the period.
-    const to = lastUpdateTimestamp <= end ? maxOffset : (await this.store.offsetAt(address, queue, end + 1, options)) + 1;
-    return { address, queue, from: Math.max(from, minOffset), to: Math.min(to, maxOffset) };
   }
 
   /** @returns undefined when the text is not an offset id */

@@ -15,6 +15,7 @@ import {
 import { topicName } from '../input-text.js';
 import { present, queueHeader } from '../instance/calls.js';
 import { withoutNamespace } from '../namespace/record-names.js';
+import { periodOf, type StorePeriod } from '../reading/message-criteria.js';
 import { keysOf } from '../received-message.js';
 import type { AdminCall, AdminCallLimits } from './admin-call.js';
 import { type BrokerAddress, onePerSet, unlessRefusedWith } from './cluster-result.js';
@@ -67,6 +68,16 @@ export class StoreReader {
   async offsetAt(address: string, queue: MessageQueue, timestamp: number, limits: AdminCallLimits): Promise<number> {
     const { header } = await this.call.broker(address, SearchOffsetByTimestamp, { ...queueHeader(queue), timestamp }, limits);
     return present(SearchOffsetByTimestamp, address, header.offset);
+  }
+
+  async rangeInPeriod(address: string, stored: TopicQueue, options: StorePeriod & AdminCallLimits): Promise<QueueRange> {
+    const { queue, minOffset, maxOffset, lastUpdateTimestamp } = stored;
+    const { begin, end } = periodOf(options);
+    if (maxOffset <= minOffset || (begin > 0 && lastUpdateTimestamp < begin)) return { address, queue, from: maxOffset, to: maxOffset };
+    const from = begin === 0 ? minOffset : await this.offsetAt(address, queue, begin, options);
+    // One more, because a 4.x broker answers with the message nearest to the time, which may be the last one of the period.
+    const to = lastUpdateTimestamp <= end ? maxOffset : (await this.offsetAt(address, queue, end + 1, options)) + 1;
+    return { address, queue, from: Math.max(from, minOffset), to: Math.min(to, maxOffset) };
   }
 
   /** @returns 0 when the group has not committed */

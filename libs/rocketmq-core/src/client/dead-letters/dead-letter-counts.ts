@@ -2,9 +2,12 @@ import { dlqTopic } from '../../protocol/index.js';
 import type { AdminCallLimits } from '../admin/admin-call.js';
 import { acrossBrokers, type BrokerFailure, type ClusterResult, mapConcurrently } from '../admin/cluster-result.js';
 import { sumOf } from '../admin/rows.js';
-import type { StoreReader } from '../admin/store-reader.js';
+import type { QueueRange } from '../admin/store-reader.js';
 import { isCallRefused } from '../errors.js';
+import { readStates } from './letter-reading.js';
+import { lengthOf, LetterStates } from './letter-states.js';
 import { progressGroupOf } from './redrive-options.js';
+import type { StateLogParts } from './state-log.js';
 
 /** The number of dead letters of one group. */
 export interface DeadLetterCount {
@@ -12,17 +15,25 @@ export interface DeadLetterCount {
   readonly topic: string;
   /** Dead letters that are still stored. */
   readonly messages: number;
-  /** Dead letters that no redrive has passed, unless it used another progress group. */
+  /** Dead letters that are neither resent nor dismissed. For a user who may not read messages: those behind the redrive offset. */
   readonly pending: number;
   /** When the last dead letter was stored, milliseconds since the epoch; undefined when there is none. */
   readonly lastAt: number | undefined;
 }
 
+async function countPending(parts: StateLogParts, group: string, letters: QueueRange, limits: AdminCallLimits): Promise<number> {
+  const states =
+    (await readStates(parts, group, letters, limits)) ??
+    new LetterStates(await parts.store.committed(letters.address, letters.queue, progressGroupOf(group), limits));
+  return lengthOf(states.spansIn(letters, 'pending'));
+}
+
 export async function countDeadLetters(
-  store: StoreReader,
+  parts: StateLogParts,
   groups: readonly string[],
   limits: AdminCallLimits,
 ): Promise<ClusterResult<DeadLetterCount>> {
+  const { store } = parts;
   const failed = new Map<string, BrokerFailure>();
   // A refusal may concern one group. A silent broker would cost a timeout for each group.
   const isSilent = (address: string) => failed.has(address) && !isCallRefused(failed.get(address)?.error);
@@ -33,7 +44,7 @@ export async function countDeadLetters(
       const filled = (await store.queues(address, topic, limits)).filter(({ minOffset, maxOffset }) => maxOffset > minOffset);
       return mapConcurrently(filled, async (row) => ({
         ...row,
-        passed: await store.committed(address, row.queue, progressGroupOf(group), limits),
+        pending: await countPending(parts, group, { address, queue: row.queue, from: row.minOffset, to: row.maxOffset }, limits),
       }));
     });
     for (const failure of failures) failed.set(failure.address, failure);
@@ -41,7 +52,7 @@ export async function countDeadLetters(
       group,
       topic,
       messages: sumOf(queues, ({ minOffset, maxOffset }) => maxOffset - minOffset),
-      pending: sumOf(queues, ({ minOffset, maxOffset, passed }) => Math.max(0, maxOffset - Math.max(minOffset, passed))),
+      pending: sumOf(queues, ({ pending }) => pending),
       lastAt: queues.length === 0 ? undefined : Math.max(...queues.map(({ lastUpdateTimestamp }) => lastUpdateTimestamp)),
     };
   });

@@ -39,7 +39,7 @@ export class RedriveLock {
     for (const [address, queues] of this.targets) {
       const locked = await calls.lockQueues(address, { group, clientId, queues }, { timeoutMs });
       if (locked.length < queues.length)
-        throw new OperationFailed('refused', `another redrive with the progress group ${group} is running`);
+        throw new OperationFailed('refused', `another redrive or dismissal of ${queues[0]?.topic} is running`);
     }
     this.renewedMs = clock.monotonic();
   }

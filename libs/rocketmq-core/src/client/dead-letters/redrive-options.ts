@@ -1,8 +1,7 @@
 import { InvalidInput } from '../errors.js';
 import { ranged } from '../config/ranges.js';
-import type { ReceivedMessage } from '../message-types.js';
 import { type MessageCriteria, messageTest } from '../reading/message-criteria.js';
-import type { DeadLetter } from './dead-letter.js';
+import type { DeadLetter, DeadLetterPlace } from './dead-letter.js';
 import type { RedriveTarget } from './redriven-payload.js';
 
 /**
@@ -11,23 +10,33 @@ import type { RedriveTarget } from './redriven-payload.js';
  */
 export type RedriveFate = 'redriven' | 'left' | 'unroutable';
 
-/** Selects dead letters and says where to send them. */
-export interface RedriveOptions extends MessageCriteria {
-  /** The receivers of the messages: `group` (default) is the group that failed, `topic` every group that consumes the original topic. */
-  readonly to?: RedriveTarget;
+/** A dead letter must meet all conditions. */
+export interface DeadLetterSelection extends MessageCriteria {
+  /** Only the letters at these places. */
+  readonly places?: readonly DeadLetterPlace[] | undefined;
   /** Only messages for which the function returns true. */
   readonly select?: (letter: DeadLetter) => boolean | Promise<boolean>;
+}
+
+/** Selects dead letters and says where to send them. */
+export interface RedriveOptions extends DeadLetterSelection {
+  /** The receivers of the messages: `group` (default) is the group that failed, `topic` every group that consumes the original topic. */
+  readonly to?: RedriveTarget;
   /** Ends the run after this number of resent messages. Default: no limit. */
   readonly limit?: number;
   /** Most resent messages per second, above 0. Default: as fast as the brokers answer. */
   readonly ratePerSecond?: number;
   /** Only counts the messages, without sending any. */
   readonly dryRun?: boolean;
-  /** `progress` (default): continue after earlier redrives. `first`: start with the first dead letter that is still stored. */
-  readonly from?: 'progress' | 'first';
+  /**
+   * - `pending` (default with `places`): all pending letters.
+   * - `progress` (default): the pending letters after those that earlier runs with `progress` or `first` have read, selected or not.
+   * - `first`: the pending and the resent letters.
+   */
+  readonly from?: 'pending' | 'progress' | 'first';
   /**
    * The group whose committed offset stores the progress. Default `<group>_redrive`. Use another name for a selection that should go through all dead
-   * letters independently.
+   * letters independently: such a run neither reads nor changes their states.
    */
   readonly progressGroup?: string;
   /** Called after each message; the run waits for the returned promise. */
@@ -53,9 +62,11 @@ export interface RedriveResult {
 
 export interface RedriveSettings extends Omit<RedriveOptions, 'limit' | 'to' | 'from' | 'dryRun' | 'progressGroup'> {
   readonly group: string;
-  readonly meetsCriteria: (message: ReceivedMessage) => boolean;
+  readonly isChosen: (letter: DeadLetter) => boolean | Promise<boolean>;
+  /** False with another progress group. */
+  readonly usesStates: boolean;
   readonly to: RedriveTarget;
-  readonly from: 'progress' | 'first';
+  readonly from: NonNullable<RedriveOptions['from']>;
   readonly dryRun: boolean;
   readonly limit: number;
   readonly progressGroup: string;
@@ -65,21 +76,34 @@ export const progressGroupOf = (group: string): string => `${group}_redrive`;
 
 /** @throws InvalidInput */
 export function redriveSettings(group: string, options: RedriveOptions): RedriveSettings {
-  const { ratePerSecond, limit, to = 'group', from = 'progress' } = options;
+  const {
+    ratePerSecond,
+    limit,
+    places,
+    to = 'group',
+    from = places ? 'pending' : 'progress',
+    progressGroup = progressGroupOf(group),
+  } = options;
+  const usesStates = progressGroup === progressGroupOf(group);
+  if (from === 'pending' && !usesStates)
+    throw new InvalidInput('progressGroup', 'another progress group does not know which letters are pending');
   if (ratePerSecond !== undefined && !(ratePerSecond > 0)) throw new InvalidInput('ratePerSecond', `${ratePerSecond} is not a valid rate`);
   return {
     ...options,
     group,
-    meetsCriteria: messageTest(options),
+    isChosen: letterTest(options),
+    usesStates,
     to,
     from,
     limit: ranged('limit', limit, Number.MAX_SAFE_INTEGER, [1, Number.MAX_SAFE_INTEGER]),
     dryRun: options.dryRun ?? false,
-    progressGroup: options.progressGroup ?? progressGroupOf(group),
+    progressGroup,
   };
 }
 
-export async function isChosen({ meetsCriteria, select }: RedriveSettings, letter: DeadLetter): Promise<boolean> {
-  if (!meetsCriteria(letter.message)) return false;
-  return select === undefined || (await select(letter));
+/** Does not compare `places`, which decide what is read. @throws InvalidInput */
+export function letterTest({ select, places = [], ...criteria }: DeadLetterSelection): RedriveSettings['isChosen'] {
+  for (const { queueOffset } of places) ranged('places', queueOffset, 0, [0, Number.MAX_SAFE_INTEGER]);
+  const meetsCriteria = messageTest(criteria);
+  return (letter) => meetsCriteria(letter.message) && (select === undefined || select(letter));
 }

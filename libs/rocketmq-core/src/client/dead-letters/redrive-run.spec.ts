@@ -5,6 +5,7 @@ import type { QueuePage } from '../reading/queue-reader.js';
 import type { Payload } from '../producer/outgoing.js';
 import type { Stored } from '../producer/sender.js';
 import { type RedriveOptions, redriveSettings } from './redrive-options.js';
+import { progressByOffset } from './redrive-progress.js';
 import { RedriveRun } from './redrive-run.js';
 
 const queue = { topic: '%DLQ%G', brokerName: 'b', queueId: 0 };
@@ -32,26 +33,28 @@ function dead(queueOffset: number, properties: Record<string, string> = { RETRY_
   };
 }
 
-function setUp(messages: readonly MessageExt[], options: RedriveOptions = {}) {
+async function setUp(messages: readonly MessageExt[], options: RedriveOptions = {}) {
   const clock = new FakeClock();
   const log: string[] = [];
   let passed: number | undefined;
+  const offsets = {
+    consumerOffset: () => Promise.resolve(passed),
+    commit: (_group: string, _queue: unknown, offset: number) => {
+      passed = offset;
+      return Promise.resolve();
+    },
+  };
+  const settings = redriveSettings('G', options);
+  const letters = { address: 'b:1', queue, from: messages[0]?.queueOffset ?? 0, to: (messages.at(-1)?.queueOffset ?? -1) + 1 };
   const run = new RedriveRun({
-    settings: redriveSettings('G', options),
-    queues: [{ queue, minOffset: messages[0]?.queueOffset ?? 0, maxOffset: (messages.at(-1)?.queueOffset ?? -1) + 1 }],
+    settings,
+    queues: [await progressByOffset(offsets, letters, settings)],
     routes: new Map(options.to === 'topic' ? [] : [[queue.brokerName, () => ({ topic: '%RETRY%G', target: 'any' })]]),
     readingGroup: 'G_redrive',
     reader: {
       read: ({ queueOffset, countMax }): Promise<QueuePage> => {
         const found = messages.filter((message) => message.queueOffset >= queueOffset).slice(0, countMax);
         return Promise.resolve({ messages: found, nextOffset: (found.at(-1)?.queueOffset ?? queueOffset) + 1 });
-      },
-    },
-    offsets: {
-      consumerOffset: () => Promise.resolve(passed),
-      commit: (_group, _queue, offset) => {
-        passed = offset;
-        return Promise.resolve();
       },
     },
     sender: {
@@ -75,7 +78,7 @@ async function settle(clock: FakeClock, ms: number) {
 
 describe('a run of a redrive', () => {
   it('sends no more in a second than the rate allows', async () => {
-    const { run, clock, log } = setUp([dead(0), dead(1), dead(2)], { ratePerSecond: 2 });
+    const { run, clock, log } = await setUp([dead(0), dead(1), dead(2)], { ratePerSecond: 2 });
     const done = run.run();
     await settle(clock, 1500);
     expect(await done).toMatchObject({ redriven: 3, ended: 'all' });
@@ -84,7 +87,7 @@ describe('a run of a redrive', () => {
 
   it('ends at once while it waits for its rate', async () => {
     const ending = new AbortController();
-    const { run, clock, log } = setUp([dead(0), dead(1)], { ratePerSecond: 0.001, signal: ending.signal });
+    const { run, clock, log } = await setUp([dead(0), dead(1)], { ratePerSecond: 0.001, signal: ending.signal });
     const done = run.run();
     await clock.advance(0);
     ending.abort();
@@ -93,13 +96,13 @@ describe('a run of a redrive', () => {
   });
 
   it('sends a letter that names a POP retry topic, as those of Apache do, to the topic behind it', async () => {
-    const { run, log } = setUp([dead(0, { RETRY_TOPIC: '%RETRY%G_T_1' }), dead(1, { RETRY_TOPIC: '%RETRY%G+U' })], { to: 'topic' });
+    const { run, log } = await setUp([dead(0, { RETRY_TOPIC: '%RETRY%G_T_1' }), dead(1, { RETRY_TOPIC: '%RETRY%G+U' })], { to: 'topic' });
     await run.run();
     expect(log).toEqual(['0 T_1', '0 U']);
   });
 
   it('leaves what does not say where it was sent to, and counts it', async () => {
-    const { run, log, passed } = setUp([dead(3, {}), dead(4, { DLQ_ORIGIN_TOPIC: 'U' })], { to: 'topic' });
+    const { run, log, passed } = await setUp([dead(3, {}), dead(4, { DLQ_ORIGIN_TOPIC: 'U' })], { to: 'topic' });
     expect(await run.run()).toEqual({ seen: 2, redriven: 1, left: 0, unroutable: 1, ended: 'all' });
     expect([log, passed()]).toEqual([['0 U'], 5]);
   });
@@ -107,19 +110,19 @@ describe('a run of a redrive', () => {
   it('sends what died as a dead letter to its first topic, and no other', async () => {
     const again = dead(0, { RETRY_TOPIC: '%DLQ%H', DLQ_ORIGIN_TOPIC: '%DLQ%H', deadLetterOrigin: 'T' });
     const copied = dead(1, { RETRY_TOPIC: 'U', deadLetterOrigin: 'T' });
-    const { run, log } = setUp([again, copied], { to: 'topic' });
+    const { run, log } = await setUp([again, copied], { to: 'topic' });
     expect(await run.run()).toMatchObject({ redriven: 2, ended: 'all' });
     expect(log).toEqual(['0 T', '0 U']);
   });
 
   it('goes over gaps of a queue, and stops where the broker has nothing', async () => {
-    const { run, log } = setUp([dead(0), dead(40)]);
+    const { run, log } = await setUp([dead(0), dead(40)]);
     expect(await run.run()).toMatchObject({ redriven: 2, ended: 'all' });
     expect(log).toHaveLength(2);
   });
 
   it('has done nothing that it could not send, and says why', async () => {
-    const { run, passed } = setUp([dead(0), dead(1)]);
+    const { run, passed } = await setUp([dead(0), dead(1)]);
     const parts = (run as unknown as { parts: { sender: { send: () => Promise<Stored> } } }).parts;
     parts.sender.send = jest
       .fn<() => Promise<Stored>>()

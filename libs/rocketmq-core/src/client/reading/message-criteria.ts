@@ -16,8 +16,10 @@ export interface MessageCriteria extends StorePeriod {
   readonly tag?: string;
   /** Only messages with this business key. */
   readonly key?: string;
-  /** Only messages whose body contains this text as UTF-8, in the same letter case. */
+  /** Only messages whose body contains this text as UTF-8. */
   readonly text?: string;
+  /** Finds `text` in any letter case. Default false. */
+  readonly ignoreCase?: boolean;
 }
 
 /** @throws InvalidInput */
@@ -34,10 +36,12 @@ export function messageTest(criteria: MessageCriteria): (message: ReceivedMessag
   const [tag, key, text] = (['tag', 'key', 'text'] as const).map((name) =>
     criteria[name] === undefined ? undefined : inputText(name, criteria[name]),
   );
+  const contains = (body: Buffer, part: string) =>
+    body.includes(part) || (criteria.ignoreCase === true && body.toString().toLowerCase().includes(part.toLowerCase()));
   return (message) =>
     message.storeTimestamp >= begin &&
     message.storeTimestamp <= end &&
     (tag === undefined || message.tags === tag) &&
     (key === undefined || message.keys.includes(key)) &&
-    (text === undefined || message.body.includes(text));
+    (text === undefined || contains(message.body, text));
 }

@@ -214,10 +214,11 @@ export class ConcurrentDelivery implements Delivery {
     const { consumeTimeoutMs, logger, group } = this.parts;
     this.runs.end(run);
     logger.log('warn', 'a listener timed out, its messages are handed back', { group, afterMs: consumeTimeoutMs });
-    run.abort(new OperationFailed('timeout', `the listener did not end within ${consumeTimeoutMs} ms`));
+    const reason = `the listener did not end within ${consumeTimeoutMs} ms`;
+    run.abort(new OperationFailed('timeout', reason));
     this.settle(
       run,
-      run.messages.map(() => ({ retry: true, delayLevel: EXPIRED_LEVEL })),
+      run.messages.map(() => ({ retry: true, delayLevel: EXPIRED_LEVEL, reason })),
     );
   }
 }

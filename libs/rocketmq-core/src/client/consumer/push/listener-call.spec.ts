@@ -39,10 +39,12 @@ describe('callListener', () => {
     const throwing = call(() => {
       throw new Error('no');
     }, 'a');
-    expect([throwing.outcome, throwing.called]).toEqual([[retry], [[queue, 5, 0, 1]]]);
-    expect(await call(() => Promise.reject(new Error('no')), 'a', 'b').outcome).toEqual([retry, retry]);
-    expect(call(() => [undefined], 'a', 'b').outcome).toEqual([retry, retry]);
-    expect(await call(() => Promise.resolve([undefined]), 'a', 'b').outcome).toEqual([retry, retry]);
+    const thrown = { ...retry, reason: 'no' };
+    const tooFew = { ...retry, reason: 'the listener returned 1 results for 2 messages' };
+    expect([throwing.outcome, throwing.called]).toEqual([[thrown], [[queue, 5, 0, 1]]]);
+    expect(await call(() => Promise.reject(new Error('no')), 'a', 'b').outcome).toEqual([thrown, thrown]);
+    expect(call(() => [undefined], 'a', 'b').outcome).toEqual([tooFew, tooFew]);
+    expect(await call(() => Promise.resolve([undefined]), 'a', 'b').outcome).toEqual([tooFew, tooFew]);
   });
 
   it('leaves out what cannot be read, and keeps the others in their places', () => {

@@ -89,7 +89,7 @@ function failed(parts: ListenerCallParts, messages: ReadMessages, error: unknown
   return concluded(
     parts,
     messages,
-    messages.received.map(() => RETRY),
+    messages.received.map(() => ({ retry: true, reason: messageOf(error) })),
   );
 }
 

@@ -12,6 +12,7 @@ const levelsMs = [1000, 5000, 10_000];
 interface Brokers {
   readonly sendBack?: Error;
   readonly send?: Error | ((payload: Payload) => Error | undefined);
+  readonly ignoresReasons?: boolean;
   readonly master?: string;
   /** Ordinal; undefined before the first heartbeat. */
   readonly version?: number;
@@ -19,7 +20,7 @@ interface Brokers {
   readonly maxReconsumeTimes?: number | null;
 }
 
-function create({ sendBack, send, master, maxReconsumeTimes = 16, version }: Brokers) {
+function create({ sendBack, send, master, maxReconsumeTimes = 16, version, ignoresReasons = false }: Brokers) {
   const backs: { address: string; header: object }[] = [];
   const sends: Payload[] = [];
   const targets: Target[] = [];
@@ -29,6 +30,7 @@ function create({ sendBack, send, master, maxReconsumeTimes = 16, version }: Bro
     maxReconsumeTimes: maxReconsumeTimes ?? undefined,
     levelsMs,
     calls: {
+      ignoresReasons: () => ignoresReasons,
       sendBack: (address, header) => {
         backs.push({ address, header });
         return sendBack === undefined ? Promise.resolve() : Promise.reject(sendBack);
@@ -84,6 +86,19 @@ describe('Redelivery', () => {
     expect(backs).toEqual([]);
     expect(sends).toMatchObject([{ topic: '%RETRY%G', sysFlag: 0, body: Buffer.from('one of them'), reconsumeTimes: 1 }]);
     expect(parseProperties(sends[0]!.properties).has('INNER_NUM')).toBe(false);
+  });
+
+  it.each<[string, Brokers, string, { backs: number; sends: number }]>([
+    ['in the request to a broker that stores it', {}, 'new', { backs: 1, sends: 0 }],
+    ['in a copy to another broker', { ignoresReasons: true }, 'new', { backs: 0, sends: 1 }],
+    ['only once when it stays the same', { ignoresReasons: true }, 'old', { backs: 1, sends: 0 }],
+    ['no further when the copy is refused', { ignoresReasons: true, send: down }, 'new', { backs: 1, sends: 1 }],
+  ])('passes the reason of a retry %s', async (_, brokers, reason, expected) => {
+    const { backs, sends, handBack } = create(brokers);
+    expect(await handBack({ properties: { retryReason: 'old' } }, { reason })).toBe(true);
+    expect({ backs: backs.length, sends: sends.length }).toEqual(expected);
+    for (const { header } of backs) expect(header).toMatchObject({ reason });
+    for (const { properties } of sends) expect(parseProperties(properties).get('retryReason')).toBe(reason);
   });
 
   it('asks the host that stored it when no route names the broker', async () => {

@@ -7,7 +7,9 @@ import {
   type MessageQueue,
   printProperties,
   PropertyName,
+  reasonText,
   ResponseCode,
+  RETRY_REASON,
   retryTopic,
   SysFlag,
   VersionGate,
@@ -30,7 +32,7 @@ export interface RedeliveryParts {
   readonly maxReconsumeTimes: number | undefined;
   /** The delay levels of the brokers, ms: index 0 is level 1. */
   readonly levelsMs: readonly number[];
-  readonly calls: Pick<BrokerCalls, 'sendBack'>;
+  readonly calls: Pick<BrokerCalls, 'sendBack' | 'ignoresReasons'>;
   readonly table: Pick<RouteTable, 'masterAddress'>;
   /** Release of each broker as an ordinal, by address. */
   readonly versions: Pick<ReadonlyMap<string, number>, 'get'>;
@@ -38,8 +40,6 @@ export interface RedeliveryParts {
   readonly sender: Pick<Sender, 'send'>;
   readonly logger: Logger;
 }
-
-const REASON_LENGTH_MAX = 256;
 
 export interface FailedMessage extends RetryRequest {
   readonly message: MessageExt;
@@ -75,6 +75,7 @@ export const deliveryProperties: readonly string[] = [
   PropertyName.INNER_NUM,
   // Java's client would take this handle for that of the next delivery.
   PropertyName.POP_CK,
+  RETRY_REASON,
 ];
 
 /** Hands failed messages back to the brokers, which deliver them again later. */
@@ -136,6 +137,7 @@ export class Redelivery {
 
   private async handBackAtLevel(failed: FailedMessage, level: number): Promise<boolean> {
     if (isDlqTopic(failed.message.topic)) return this.handDeadLetterBack(failed, level);
+    if (await this.trySendWithReason(failed, level)) return true;
     // The broker can only take back a whole record, and this one has several messages.
     if (!isOfInnerBatch(failed.message) && (await this.trySendBack(failed, level))) return true;
     try {
@@ -143,6 +145,23 @@ export class Redelivery {
       return true;
     } catch (error) {
       this.parts.logger.log('error', 'no broker took a failed message back', { ...about(failed), error: messageOf(error) });
+      return false;
+    }
+  }
+
+  /**
+   * Apache makes the retry of the message as it is stored, so a reason that the message does not have yet needs a copy. Brokers before 5.0 get no
+   * copy, because they differ in how they count its failures.
+   */
+  private async trySendWithReason(failed: FailedMessage, level: number): Promise<boolean> {
+    const { reason, message, queue } = failed;
+    if (reason === undefined || level < 0 || reasonText(reason) === message.properties.get(RETRY_REASON)) return false;
+    if (!this.parts.calls.ignoresReasons(this.addressOf(failed)) || this.isBefore(VersionGate.TIMERS, failed)) return false;
+    try {
+      await this.sendToRetryTopic(failed, this.retryForm(failed, level), this.sameBroker(queue));
+      return true;
+    } catch (error) {
+      this.parts.logger.log('debug', 'a failed message goes back without its reason', { ...about(failed), error: messageOf(error) });
       return false;
     }
   }
@@ -168,6 +187,7 @@ export class Redelivery {
       delayLevel,
       originMsgId: messageIdOf(message),
       originTopic: originalTopic(message),
+      ...(failed.reason !== undefined && { reason: reasonText(failed.reason) }),
       unitMode: false,
       ...(maxReconsumeTimes !== undefined && { maxReconsumeTimes }),
       bname: queue.brokerName,
@@ -245,7 +265,7 @@ export class Redelivery {
     if (origin !== undefined && isDlqTopic(message.topic) && !isDlqTopic(origin)) properties.set(DEAD_LETTER_ORIGIN, origin);
     properties.set(PropertyName.RETRY_TOPIC, originalTopic(message));
     properties.set(property[0], String(property[1]));
-    if (reason !== undefined) properties.set(DEAD_LETTER_REASON, reasonText(reason));
+    if (reason !== undefined) properties.set(form.maxReconsumeTimes === 0 ? DEAD_LETTER_REASON : RETRY_REASON, reasonText(reason));
     const payload: Payload = {
       topic: retryTopic(group),
       flag: message.flag,
@@ -253,16 +273,13 @@ export class Redelivery {
       properties: printProperties(properties),
       body: message.body,
       batch: false,
+      bornTimestamp: message.bornTimestamp,
       reconsumeTimes: failuresOf(failed) + 1,
       maxReconsumeTimes,
     };
     await sender.send(payload, target, { timeoutMs: CALL_TIMEOUT_MS });
   }
 }
-
-/** Replaces the characters that separate properties. */
-// eslint-disable-next-line no-control-regex -- the separators are control characters
-const reasonText = (reason: string) => reason.slice(0, REASON_LENGTH_MAX).replace(/[\u0000-\u001f]+/g, ' ') || 'none';
 
 interface RetryForm {
   /** The property that delays the message. */

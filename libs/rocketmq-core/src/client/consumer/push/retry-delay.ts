@@ -13,7 +13,7 @@ export interface RetryRequest {
   readonly delayLevel?: number | undefined;
   /** Replaces `delayLevel`, ms. */
   readonly delayMs?: number | undefined;
-  /** Why the message becomes a dead letter; stored with it. */
+  /** Why the delivery failed; stored with the retry or the dead letter. */
   readonly reason?: string | undefined;
 }
 

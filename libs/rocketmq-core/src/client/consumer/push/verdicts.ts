@@ -32,6 +32,6 @@ function listOf(result: object, messageCount: number): Verdict[] {
 function verdictOf(result: ConsumeResult | null): Verdict {
   if (typeof result !== 'object' || result === null) return undefined;
   if ('deadLetter' in result) return result.reason === undefined ? DEAD_LETTER : { ...DEAD_LETTER, reason: String(result.reason) };
-  const { retry, ...choice } = result;
-  return retry ? { retry, ...choice } : undefined;
+  const { retry, reason, ...choice } = result;
+  return retry ? { retry, ...choice, ...(reason !== undefined && { reason: String(reason) }) } : undefined;
 }

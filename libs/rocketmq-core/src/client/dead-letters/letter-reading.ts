@@ -1,0 +1,67 @@
+import { dlqTopic } from '../../protocol/index.js';
+import type { AdminCallLimits } from '../admin/admin-call.js';
+import { acrossBrokers, mapConcurrently } from '../admin/cluster-result.js';
+import { type MessagePage, MessageScan, type ScanRange } from '../admin/message-scan.js';
+import type { BrowseOptions } from '../admin/messages.js';
+import type { QueueRange, TopicQueue } from '../admin/store-reader.js';
+import { isNoPermission } from '../errors.js';
+import type { ReceivedMessage } from '../message-types.js';
+import { type DeadLetter, deadLetterOf, type DeadLetterState } from './dead-letter.js';
+import type { LetterStates } from './letter-states.js';
+import { type DeadLetterSelection, letterTest } from './redrive-options.js';
+import { StateLog, type StateLogParts } from './state-log.js';
+
+export interface DeadLetterBrowseOptions extends BrowseOptions, Pick<DeadLetterSelection, 'select'> {
+  /** Only letters in this state. One whose state the user may not read counts as pending. */
+  readonly state?: DeadLetterState | undefined;
+}
+
+/** @returns undefined for a user who may not read them */
+export async function readStates(
+  parts: StateLogParts,
+  group: string,
+  letters: QueueRange,
+  limits: AdminCallLimits,
+): Promise<LetterStates | undefined> {
+  try {
+    return (await StateLog.read(parts, group, letters, limits)).states;
+  } catch (error) {
+    if (isNoPermission(error)) return undefined;
+    throw error;
+  }
+}
+
+export const letterWithState = (group: string, message: ReceivedMessage, states: LetterStates | undefined): DeadLetter => ({
+  ...deadLetterOf(group, message),
+  ...states?.statusAt(message.queueOffset),
+});
+
+export async function browseLetters(
+  parts: StateLogParts,
+  group: string,
+  options: DeadLetterBrowseOptions,
+): Promise<MessagePage<DeadLetter>> {
+  const { store } = parts;
+  const { state, queue: only } = options;
+  const topic = dlqTopic(group);
+  const scan = new MessageScan<DeadLetter>(store, options);
+  const isChosen = letterTest(options);
+  const rangeOf = async (address: string, stored: TopicQueue): Promise<ScanRange<DeadLetter>> => {
+    const range = await store.rangeInPeriod(address, stored, options);
+    const states = await readStates(parts, group, { ...range, from: stored.minOffset, to: stored.maxOffset }, options);
+    const select = async (message: ReceivedMessage) => {
+      const letter = letterWithState(group, message, states);
+      return (await isChosen(letter)) ? letter : undefined;
+    };
+    if (state === undefined) return { ...range, select };
+    const spans = states?.spansIn(range, state) ?? (state === 'pending' ? [range] : []);
+    const skipped = { has: (queueOffset: number) => (states?.statusAt(queueOffset).state ?? 'pending') !== state };
+    return { ...range, from: spans[0]?.from ?? range.to, to: spans.at(-1)?.to ?? range.to, skipped, select };
+  };
+  const brokers = (await store.brokersOf(topic, options)).filter(({ brokerName }) => !only || brokerName === only.brokerName);
+  const ranges = await acrossBrokers(brokers, async ({ address }) => {
+    const queues = (await store.queues(address, topic, options)).filter(({ queue }) => !only || queue.queueId === only.queueId);
+    return mapConcurrently(queues, (stored) => rangeOf(address, stored));
+  });
+  return scan.run(ranges);
+}

@@ -1,0 +1,87 @@
+import type { DeadLetterState, DeadLetterStatus } from './dead-letter.js';
+
+/** The queue offsets from `from` up to, but without, `to`. */
+export interface Span {
+  readonly from: number;
+  readonly to: number;
+}
+
+/** The state of neighbouring dead letters. */
+export interface Mark extends Span {
+  readonly state: DeadLetterState;
+  readonly stateAt?: number | undefined;
+}
+
+export const lengthOf = (spans: readonly Span[]): number => spans.reduce((sum, { from, to }) => sum + to - from, 0);
+
+/** The states of the dead letters in one queue. A letter without a mark is resent if it is below the redrive offset, and pending otherwise. */
+export class LetterStates {
+  /** Sorted and disjoint. */
+  private readonly sorted: Mark[] = [];
+
+  constructor(public redriveOffset: number) {}
+
+  get marks(): readonly Mark[] {
+    return this.sorted;
+  }
+
+  /** Replaces earlier marks of the same letters. */
+  add(mark: Mark): void {
+    const { sorted } = this;
+    // The marks that overlap or touch the new one.
+    const start = this.firstEndingAfter(mark.from - 1);
+    let end = start;
+    while ((sorted[end]?.from ?? Infinity) <= mark.to) end += 1;
+    const [first, last] = end > start ? [sorted[start], sorted[end - 1]] : [];
+    const pieces = [
+      ...(first && first.from < mark.from ? [{ ...first, to: mark.from }] : []),
+      mark,
+      ...(last && last.to > mark.to ? [{ ...last, from: mark.to }] : []),
+    ];
+    sorted.splice(start, end - start, ...joined(pieces));
+  }
+
+  statusAt(queueOffset: number): DeadLetterStatus {
+    const [mark] = this.within({ from: queueOffset, to: queueOffset + 1 });
+    return { state: mark?.state, stateAt: mark?.stateAt };
+  }
+
+  /** The parts of the span whose letters have one of the states, in order. */
+  spansIn(span: Span, ...states: readonly DeadLetterState[]): Span[] {
+    return [...this.within(span)].filter(({ state }) => states.includes(state)).map(({ from, to }) => ({ from, to }));
+  }
+
+  private *within({ from, to }: Span): Iterable<Mark> {
+    for (let offset = from; offset < to;) {
+      const mark = this.sorted[this.firstEndingAfter(offset)];
+      const found = mark !== undefined && mark.from <= offset ? mark : this.unmarked(offset, mark?.from ?? to);
+      yield { ...found, from: offset, to: Math.min(found.to, to) };
+      offset = found.to;
+    }
+  }
+
+  private unmarked(from: number, to: number): Mark {
+    return from < this.redriveOffset ? { from, to: Math.min(to, this.redriveOffset), state: 'resent' } : { from, to, state: 'pending' };
+  }
+
+  private firstEndingAfter(queueOffset: number): number {
+    let [low, high] = [0, this.sorted.length];
+    while (low < high) {
+      const middle = (low + high) >>> 1;
+      if ((this.sorted[middle]?.to ?? Infinity) > queueOffset) high = middle;
+      else low = middle + 1;
+    }
+    return low;
+  }
+}
+
+/** @param neighbours each begins where the previous one ends */
+function joined(neighbours: readonly Mark[]): Mark[] {
+  const marks: Mark[] = [];
+  for (const mark of neighbours) {
+    const last = marks.at(-1);
+    if (last?.state === mark.state && last.stateAt === mark.stateAt) marks[marks.length - 1] = { ...last, to: mark.to };
+    else marks.push(mark);
+  }
+  return marks;
+}

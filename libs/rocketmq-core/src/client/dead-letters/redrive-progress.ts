@@ -1,0 +1,58 @@
+import type { MessageQueue } from '../../protocol/index.js';
+import type { OffsetAdmin } from '../admin/offsets.js';
+import type { QueueRange } from '../admin/store-reader.js';
+import type { DeadLetterPlace, DeadLetterStatus } from './dead-letter.js';
+import type { Span } from './letter-states.js';
+import type { RedriveSettings } from './redrive-options.js';
+import type { StateLog } from './state-log.js';
+
+/** Which letters of a queue a redrive reads, and where it stores what it has done. */
+export interface RedriveProgress {
+  readonly queue: MessageQueue;
+  /** Fixed at the start of the run, so that a message which fails again meanwhile is left to the next one. */
+  readonly spans: readonly Span[];
+  statusAt?(queueOffset: number): DeadLetterStatus;
+  beforeSend?(): Promise<void>;
+  resent(queueOffset: number): Promise<void>;
+  /** The run has dealt with all letters below the offset. */
+  passed(queueOffset: number): Promise<void>;
+  finish?(): Promise<void>;
+}
+
+/** The parts of a range at the places, in order; without places the whole range. */
+export function spansAt({ queue, from, to }: QueueRange, places: readonly DeadLetterPlace[] | undefined): Span[] {
+  if (places === undefined) return [{ from, to }];
+  const here = places.filter(({ brokerName, queueId }) => brokerName === queue.brokerName && queueId === queue.queueId);
+  const offsets = [...new Set(here.map(({ queueOffset }) => queueOffset))].filter((offset) => offset >= from && offset < to);
+  return offsets.sort((a, b) => a - b).map((offset) => ({ from: offset, to: offset + 1 }));
+}
+
+/** Reads and changes the states of the letters. */
+export function progressByStates(log: StateLog, { from, places }: RedriveSettings, stateAt: number): RedriveProgress {
+  const { states, letters } = log;
+  const range = from === 'progress' ? { ...letters, from: Math.max(letters.from, states.redriveOffset) } : letters;
+  const taken = from === 'first' ? (['pending', 'resent'] as const) : (['pending'] as const);
+  const movesOffset = from !== 'pending' && places === undefined;
+  return {
+    queue: letters.queue,
+    spans: spansAt(range, places).flatMap((span) => states.spansIn(span, ...taken)),
+    statusAt: (queueOffset) => states.statusAt(queueOffset),
+    beforeSend: () => log.assertWritable(),
+    resent: (queueOffset) => log.mark([{ from: queueOffset, to: queueOffset + 1, state: 'resent', stateAt }]),
+    passed: (queueOffset) => (movesOffset ? log.pass(queueOffset) : Promise.resolve()),
+    finish: () => log.finish(),
+  };
+}
+
+/** For a run with another `progressGroup`, which has only the offset of that group. */
+export async function progressByOffset(
+  offsets: Pick<OffsetAdmin, 'consumerOffset' | 'commit'>,
+  letters: QueueRange,
+  { from, places, progressGroup }: RedriveSettings,
+): Promise<RedriveProgress> {
+  const { queue } = letters;
+  const committed = from === 'first' ? undefined : await offsets.consumerOffset(progressGroup, queue);
+  const passed = (queueOffset: number) => offsets.commit(progressGroup, queue, queueOffset);
+  const spans = spansAt({ ...letters, from: Math.max(letters.from, committed ?? 0) }, places);
+  return { queue, spans, passed, resent: (queueOffset) => passed(queueOffset + 1) };
+}

@@ -1,0 +1,164 @@
+// The format and its reasons: docs/formats/dead-letter-states.md.
+import { OperationFailed } from '../../base/index.js';
+import { type MessageExt, type MessageQueue, retryTopic, UpdateConsumerOffset } from '../../protocol/index.js';
+import { sleep } from '../../runtime/index.js';
+import type { AdminCall, AdminCallLimits } from '../admin/admin-call.js';
+import { type QueueRange, READ_MAX, type StoreReader } from '../admin/store-reader.js';
+import { RECONSUME_TIMES } from '../consumer/push/next-delivery.js';
+import { queueHeader } from '../instance/calls.js';
+import type { Sender } from '../producer/sender.js';
+import { LetterStates, type Mark } from './letter-states.js';
+import { progressGroupOf } from './redrive-options.js';
+
+export interface StateLogParts {
+  readonly call: AdminCall;
+  readonly store: StoreReader;
+  readonly sender: Pick<Sender, 'send'>;
+  readonly sendTimeoutMs: number;
+}
+
+interface StateRecord {
+  /** Of the dead-letter topic. */
+  readonly queueId: number;
+  /** The record has all marks of its queue, so that a reader needs no earlier one. */
+  readonly isSnapshot: boolean;
+  readonly marks: readonly Mark[];
+}
+
+/** Keeps a record below 1 MiB. */
+const MARKS_MAX = 10_000;
+/** Snapshots get rarer as they grow, so that they add a constant share to what is written. */
+const SNAPSHOT_MARKS_PER_RECORD = 8;
+const POLL_MS = 10;
+
+/** The states of one queue of dead letters, stored as messages at the same broker. A writer must hold the `RedriveLock`. */
+export class StateLog {
+  readonly states = new LetterStates(0);
+  private readonly progressGroup: string;
+  private readonly queue: MessageQueue;
+  private recordsSinceSnapshot = 0;
+  private writtenEnd = 0;
+
+  private constructor(
+    private readonly parts: StateLogParts,
+    group: string,
+    readonly letters: QueueRange,
+  ) {
+    this.progressGroup = progressGroupOf(group);
+    this.queue = { topic: retryTopic(this.progressGroup), brokerName: letters.queue.brokerName, queueId: 0 };
+  }
+
+  /** @param letters all stored offsets of the queue @throws CallRefused, OperationFailed */
+  static async read(parts: StateLogParts, group: string, letters: QueueRange, limits: AdminCallLimits): Promise<StateLog> {
+    const log = new StateLog(parts, group, letters);
+    // The offset is read first, because a writer moves it only after it has marked the letters that stay pending.
+    log.states.redriveOffset = await parts.store.committed(letters.address, letters.queue, log.progressGroup, limits);
+    const records = await log.newestRecords(limits);
+    for (const { marks } of records.reverse()) for (const mark of marks) if (mark.to > letters.from) log.states.add(mark);
+    log.recordsSinceSnapshot = records.length;
+    return log;
+  }
+
+  /** Fails before a letter is sent whose new state could not be stored. */
+  async assertWritable(): Promise<void> {
+    if (this.writtenEnd === 0) await this.append([], false);
+  }
+
+  async mark(marks: readonly Mark[]): Promise<void> {
+    for (let start = 0; start < marks.length; start += MARKS_MAX) {
+      const some = marks.slice(start, start + MARKS_MAX);
+      for (const mark of some) this.states.add(mark);
+      const all = this.states.marks;
+      const isSnapshot = all.length <= MARKS_MAX && all.length <= this.recordsSinceSnapshot * SNAPSHOT_MARKS_PER_RECORD;
+      await this.append(isSnapshot ? all : some, isSnapshot);
+    }
+  }
+
+  /** Moves the redrive offset forward without changing a state. */
+  async pass(commitOffset: number): Promise<void> {
+    const { states, letters } = this;
+    const from = Math.max(states.redriveOffset, letters.from);
+    if (commitOffset <= from) return;
+    await this.mark(states.spansIn({ from, to: commitOffset }, 'pending').map((span) => ({ ...span, state: 'pending' })));
+    const header = { consumerGroup: this.progressGroup, ...queueHeader(letters.queue), commitOffset };
+    await this.parts.call.broker(letters.address, UpdateConsumerOffset, header);
+    states.redriveOffset = commitOffset;
+  }
+
+  /**
+   * Ends a change. The redrive offset moves to the first pending letter, for readers that know only the offset. A broker confirms a message before
+   * it can be read, so the method also waits until the next holder of the lock will find all records.
+   */
+  async finish(): Promise<void> {
+    if (this.writtenEnd === 0) return;
+    const { call, sendTimeoutMs } = this.parts;
+    await this.pass(this.states.spansIn(this.letters, 'pending')[0]?.from ?? this.letters.to);
+    const deadlineMs = call.clock.monotonic() + sendTimeoutMs;
+    while (((await this.storedRange({}))?.to ?? 0) < this.writtenEnd) {
+      if (call.clock.monotonic() > deadlineMs)
+        throw new OperationFailed('timeout', `the new states in ${this.queue.topic} cannot be read yet`);
+      await sleep(call.clock, POLL_MS);
+    }
+  }
+
+  private async append(marks: readonly Mark[], isSnapshot: boolean): Promise<void> {
+    const { sender, sendTimeoutMs: timeoutMs } = this.parts;
+    const body = Buffer.from(JSON.stringify({ queueId: this.letters.queue.queueId, isSnapshot, marks } satisfies StateRecord));
+    const payload = {
+      topic: this.queue.topic,
+      flag: 0,
+      sysFlag: 0,
+      properties: '',
+      body,
+      batch: false,
+      reconsumeTimes: 0,
+      maxReconsumeTimes: RECONSUME_TIMES,
+    };
+    const { queueOffset } = await sender.send(payload, () => this.queue, { timeoutMs });
+    this.writtenEnd = queueOffset + 1;
+    this.recordsSinceSnapshot = isSnapshot ? 1 : this.recordsSinceSnapshot + 1;
+  }
+
+  private async storedRange(limits: AdminCallLimits): Promise<QueueRange | undefined> {
+    return (await this.parts.store.ranges(this.letters.address, this.queue.topic, limits))[0];
+  }
+
+  /** Newest first, back to a snapshot. */
+  private async newestRecords(limits: AdminCallLimits): Promise<StateRecord[]> {
+    const { letters } = this;
+    const range = await this.storedRange(limits);
+    if (range === undefined || range.to <= range.from) return [];
+    const [oldestLetter] = await this.messagesIn({ ...letters, to: letters.from + 1 }, limits);
+    const records: StateRecord[] = [];
+    for (let { to } = range; to > range.from; to -= READ_MAX) {
+      for (const message of (await this.messagesIn({ ...range, from: Math.max(range.from, to - READ_MAX), to }, limits)).reverse()) {
+        // Such a record is about letters that are gone. After a deletion of their topic, new letters have the same offsets.
+        if (message.physicalOffset < (oldestLetter?.physicalOffset ?? 0)) return records;
+        const record = parseRecord(message.body);
+        if (record?.queueId !== letters.queue.queueId) continue;
+        records.push(record);
+        if (record.isSnapshot) return records;
+      }
+    }
+    return records;
+  }
+
+  private async messagesIn(range: QueueRange, limits: AdminCallLimits): Promise<MessageExt[]> {
+    const messages: MessageExt[] = [];
+    for await (const message of this.parts.store.read(range, limits)) messages.push(message);
+    return messages;
+  }
+}
+
+const isMark = ({ from, to, state, stateAt = 0 }: Mark): boolean =>
+  [from, to, stateAt].every(Number.isSafeInteger) && from < to && ['pending', 'resent', 'dismissed'].includes(state);
+
+/** @returns undefined for any other message that was sent to the topic */
+function parseRecord(body: Buffer): StateRecord | undefined {
+  try {
+    const record = JSON.parse(body.toString()) as StateRecord;
+    return record.marks.every(isMark) ? record : undefined;
+  } catch {
+    return undefined;
+  }
+}
