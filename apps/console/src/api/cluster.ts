@@ -41,6 +41,8 @@ export interface Overview {
 
 export interface BrokerSettings {
   readonly settings: readonly (readonly [name: string, value: string])[];
+  /** The settings that can be changed now. Missing when the broker does not say. */
+  readonly changeable?: readonly string[];
   /** What `mqadmin brokerStatus` prints. */
   readonly status: readonly (readonly [name: string, value: string])[];
 }

@@ -60,6 +60,8 @@ export interface GroupDetail extends PartialResult {
   readonly contradictions: readonly string[];
   /** `CLUSTERING` or `BROADCASTING`, while the group is online. */
   readonly messageModel?: string;
+  /** Whether a connected member consumes in order. Such a group takes dead letters only through their topic. */
+  readonly isOrderly: boolean;
   readonly settings?: { readonly consumeEnable: boolean; readonly retryMaxTimes: number };
 }
 

@@ -28,8 +28,19 @@ const topicSettings = topic.extend({
 const reset = group.extend({ topic: topicName, to: z.union([z.enum(['first', 'last']), time]) });
 
 /** A message must meet all conditions. `text` is searched in the body; `begin` and `end` limit the store time. */
-const filter = z.strictObject({ id: text, key: text, tag: text, text, begin: time, end: time }).partial();
-const letterFilter = filter.extend({ group: name, reason: text.optional() });
+const filter = z
+  .strictObject({ id: text, key: text, tag: text, text, begin: time, end: time, ignoreCase: z.union([z.boolean(), z.stringbool()]) })
+  .partial();
+/** `reason` is a part of the reason; `pattern` is all of it without its ids. */
+const letterFilter = filter.extend({ group: name, reason: text.optional(), pattern: text.optional() });
+const letterState = { state: z.enum(['pending', 'resent', 'dismissed']).optional() };
+const letterSelection = letterFilter.extend({
+  places: z
+    .array(place.omit({ topic: true }))
+    .min(1)
+    .max(10_000)
+    .optional(),
+});
 const paging = { limit: integer(1, 500).default(50), cursor: z.string().max(12_000).optional() };
 
 const userSettings = user.extend({
@@ -69,6 +80,8 @@ export const inputs = {
 
   'GET messages': filter.extend({ topic: topicName, ...paging }),
   'GET messages.csv': filter.extend({ topic: topicName }),
+  /** In all topics of applications, and in their dead letters. */
+  'GET messages/find': z.strictObject({ idOrKey: text }),
   'GET message': place,
   'GET message/track': place,
   'POST message': topic.extend({
@@ -79,14 +92,20 @@ export const inputs = {
     delayMs: integer(1).optional(),
   }),
 
+  'GET failures': none,
+  /** `topic` is the one that the messages were sent to. */
+  'GET retries': z.strictObject({ group: name, topic: topicName }).partial(),
   'GET dead-letter-groups': none,
-  'GET dead-letters': letterFilter.extend(paging),
-  'GET dead-letters.csv': letterFilter,
+  'GET dead-letters': letterFilter.extend({ ...letterState, ...paging }),
+  'GET dead-letters.csv': letterFilter.extend(letterState),
+  'GET dead-letters/reasons': group.extend(letterState),
+  'POST dead-letters/dismiss': letterSelection,
+  'POST dead-letters/restore': letterSelection,
   'GET resends': none,
-  'POST resend': letterFilter.extend({
+  'POST resend': letterSelection.extend({
     /** `topic` reaches every group of the original topic. */
     to: z.enum(['group', 'topic']).default('group'),
-    /** `progress` takes the pending dead letters, `first` all that are stored. A filtered resend leaves them pending. */
+    /** `progress` takes the pending dead letters, `first` also the resent ones. */
     from: z.enum(['progress', 'first']).default('progress'),
     ratePerSecond: z.number().positive().optional(),
     limit: integer(1).optional(),

@@ -20,6 +20,8 @@ export interface MessageRow {
   readonly bodyBytes: number;
   /** The start of the body as text. */
   readonly preview: string;
+  /** Whether that start is not text in UTF-8. */
+  readonly isBinary: boolean;
   /** The number of failed deliveries. */
   readonly reconsumeTimes: number;
 }
@@ -32,9 +34,30 @@ export interface MessagePage<Row = MessageRow> extends PartialResult {
   readonly next?: string;
 }
 
+export type LetterState = 'pending' | 'resent' | 'dismissed';
+
+export interface LetterStatus {
+  /** Missing when the user may not read it. */
+  readonly state?: LetterState;
+  /** When the letter was resent or dismissed. */
+  readonly stateAt?: number;
+}
+
+/** Why a stored message is a retry or a dead letter. */
+export interface MessageFailure extends LetterStatus {
+  readonly kind: 'retry' | 'dead-letter';
+  readonly group: string;
+  /** A dead letter without it cannot be resent. */
+  readonly originTopic?: string;
+  readonly reason?: string;
+}
+
 export interface MessageDetail extends MessageRow {
+  readonly failure?: MessageFailure;
   readonly bodyBase64: string;
   readonly properties: readonly (readonly [name: string, value: string])[];
+  /** The names of the properties that the application has set. */
+  readonly userProperties: readonly string[];
   readonly bornAt: number;
   readonly bornHost: string;
   readonly storeHost: string;
@@ -44,6 +67,8 @@ export interface MessageDetail extends MessageRow {
 export interface Consumption {
   readonly group: string;
   readonly state: 'consumed' | 'filtered' | 'waiting' | 'offline' | 'retrying' | 'dead-letter' | 'broadcast' | 'unknown';
+  /** The newest dead letter that the group has made of the message. */
+  readonly letter?: LetterStatus & { readonly place: MessagePlace };
 }
 
 export interface TraceStep {
@@ -73,14 +98,46 @@ export interface SentMessage {
 export interface DeadLetterGroup {
   readonly group: string;
   readonly messages: number;
-  /** Dead letters that no unfiltered resend has passed. */
+  /** Dead letters that are neither resent nor dismissed. */
   readonly pending: number;
   readonly lastAt?: number;
 }
 
-export interface DeadLetterRow extends MessageRow {
+export interface DeadLetterRow extends MessageRow, LetterStatus {
   /** Java consumers give none. */
   readonly reason?: string;
+}
+
+/** The reasons of the newest dead letters without their ids, the most frequent first. */
+export interface ReasonList extends PartialResult {
+  readonly reasons: readonly { readonly pattern: string; readonly count: number }[];
+  readonly scanned: number;
+  /** Whether there are older letters. */
+  readonly truncated: boolean;
+}
+
+export interface RetryRow extends MessageRow {
+  readonly group: string;
+  /** The error of the last delivery. */
+  readonly reason?: string;
+  /** The time of the next attempt. Missing when the message only waits for a consumer. */
+  readonly dueAt?: number;
+}
+
+export interface FailingGroup {
+  readonly group: string;
+  readonly retrying: number;
+  /** The pending ones. */
+  readonly deadLetters: number;
+  /** Of the newest retry, or else of the newest dead letter. */
+  readonly lastError?: string;
+}
+
+/** The groups with retries or pending dead letters, those with the most first. */
+export interface FailureList extends PartialResult {
+  readonly groups: readonly FailingGroup[];
+  /** Whether more retries may wait than were counted. */
+  readonly truncated: boolean;
 }
 
 export interface ResendJob {

@@ -7,10 +7,13 @@ import type {
   DeadLetterGroup,
   DeadLetterRow,
   DelayedRow,
+  FailureList,
   MessageDetail,
   MessagePage,
   MessageTrack,
+  ReasonList,
   ResendJob,
+  RetryRow,
   SentMessage,
   TransactionRow,
   WaitingList,
@@ -32,12 +35,21 @@ interface Outputs {
   'GET group/reset': ResetPreview;
   'GET messages': MessagePage;
   'GET messages.csv': string;
+  'GET messages/find': MessagePage & {
+    /** The number of topics that were not searched. */
+    readonly skippedTopics: number;
+  };
   'GET message': MessageDetail;
   'GET message/track': MessageTrack;
   'POST message': SentMessage;
+  'GET failures': FailureList;
+  'GET retries': WaitingList<RetryRow>;
   'GET dead-letter-groups': PartialResult & { readonly groups: readonly DeadLetterGroup[] };
   'GET dead-letters': MessagePage<DeadLetterRow>;
   'GET dead-letters.csv': string;
+  'GET dead-letters/reasons': ReasonList;
+  'POST dead-letters/dismiss': { readonly changed: number };
+  'POST dead-letters/restore': { readonly changed: number };
   'GET resends': { readonly jobs: readonly ResendJob[] };
   'POST resend': ResendJob;
   'DELETE resend': ResendJob;

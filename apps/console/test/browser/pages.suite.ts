@@ -73,7 +73,7 @@ export function pagesSuite(server: ClusterKind): void {
   it('creates a topic, sends to it, changes and deletes it', async () => {
     const config = () => traffic.admin.topics.config('invoices', cluster.brokerAddress);
     await viewer.open('topics');
-    await viewer.rows('Topics', 'orders').waitFor();
+    await viewer.rows('Topics', /^ordersNormal010/).waitFor();
     await screenshot('topics');
     await viewer.click('Create topic');
     await viewer.fill({ Name: '<b>invoices</b>' });
@@ -119,6 +119,45 @@ export function pagesSuite(server: ClusterKind): void {
     await viewer.seesColumn('Runtime status', 'Name', ['bootTimestamp']);
   });
 
+  it('leads from the overview to the reason of a failure in two clicks, and to its resend in a third', async () => {
+    const resent: string[] = [];
+    await traffic.createTopic('parcels');
+    await traffic.consume('courier', { parcels: '*' }, ({ keys: [key = ''], properties }) => {
+      if (properties.has('redrivenFrom')) return void resent.push(key);
+      return key === 'late'
+        ? { retry: true, delayLevel: 18, reason: 'depot closed' }
+        : { deadLetter: true, reason: `no address for ${key}` };
+    });
+    await expectSoon(async () => (await traffic.admin.topics.route('%RETRY%courier')) !== undefined, true);
+    await traffic.send('parcels', ['late', ...numbered('parcel', 4)]);
+    await viewer.open('overview');
+    await viewer.seesColumn('Failing groups', 'Retrying', ['1']);
+
+    await viewer.click('4', viewer.rows('Failing groups'));
+    await viewer.sees('4 × no address for *');
+    await viewer.rows('Dead letters').getByText('no address for parcel-2').click();
+    await viewer.dialog.getByRole('alert').getByText('no address for parcel-2').waitFor();
+    await screenshot('dead-letter');
+    await viewer.click('Resend', viewer.dialog);
+    await viewer.dialog.getByText('Resent', { exact: true }).waitFor();
+
+    await viewer.click('Close');
+    for (const key of ['parcel-0', 'parcel-1']) await viewer.rows('Dead letters', key).getByRole('checkbox').check();
+    await viewer.click('Dismiss', viewer.page.getByRole('group', { name: '2 selected' }));
+    await viewer.seesColumn('Dead letters', 'Keys', ['parcel-3']);
+    await viewer.click('Resend all');
+    await viewer.submit();
+    await viewer.sees('No dead letter is in this state');
+    await expectSoon(() => Promise.resolve(resent), ['parcel-2', 'parcel-3']);
+
+    await viewer.open('groups?group=courier');
+    await viewer.rows('Retrying messages', /parcelslatedepot closedNo. 2\d{4}-/).waitFor();
+    await screenshot('retries');
+    await viewer.fill({ 'Find by ID or key': 'parcel-0' });
+    await viewer.page.keyboard.press('Enter');
+    await viewer.seesColumn('Messages', 'Topic', ['Dead lettercourier', 'parcels']);
+  });
+
   // The project `interop` shows on each change that the admin client behind these pages works with Apache.
   if (server.isOurs || isLong) {
     it('finds messages, and shows their producers, consumers and trace', async () => {
@@ -159,6 +198,9 @@ export function pagesSuite(server: ClusterKind): void {
       await viewer.rows('Trace', /Sent.*checkout/).waitFor();
       await viewer.rows('Trace', /Consumed.*shipping/).waitFor();
       await screenshot('message');
+      await viewer.click('Send again');
+      await viewer.click('Send');
+      await expectSoon(async () => (await traffic.admin.messages.browse('orders', { key: 'order-3', tag: 'placed' })).items.length, 2);
     });
 
     it('keeps markup, formulas and binary bodies inert', async () => {
@@ -196,7 +238,7 @@ export function pagesSuite(server: ClusterKind): void {
       await consumer.shutdown();
       await traffic.send('stock', numbered('new', 5));
       await viewer.open('groups');
-      await viewer.rows('Groups', /warehouse5Offline/).waitFor();
+      await viewer.rows('Groups', /warehouse500Offline/).waitFor();
       await screenshot('groups');
       await viewer.click('warehouse');
 
@@ -274,7 +316,7 @@ export function pagesSuite(server: ClusterKind): void {
       await traffic.hasDeadLetters('billing', 122);
       isRepaired = true;
       await viewer.open('dead-letters');
-      await viewer.seesColumn('Groups', 'Pending', ['122']);
+      await viewer.rows('Groups', /^billing122122/).waitFor();
       await viewer.click('billing');
       await viewer.sees('× card declined');
       await search({ Reason: 'timeout' });
@@ -287,7 +329,9 @@ export function pagesSuite(server: ClusterKind): void {
       await viewer.click('Resend matching');
       await viewer.submit();
       await viewer.sees(/Done[^D]*2 resent/);
-      await viewer.click('Resend', viewer.rows('Dead letters', 'timeout-1'));
+      await viewer.seesColumn('Dead letters', 'Reason', []);
+      await viewer.choose('All');
+      await viewer.click('Resend again', viewer.rows('Dead letters', 'timeout-1'));
       await viewer.submit();
       await viewer.sees(/Done[^D]*1 resent/);
       await expectSoon(() => Promise.resolve(resent.toSorted()), ['timeout-0', 'timeout-1', 'timeout-1']);
@@ -295,13 +339,13 @@ export function pagesSuite(server: ClusterKind): void {
       await viewer.click('Clear');
       await viewer.click('Resend all');
       await viewer.submit({ 'Messages per second': '1' });
-      await viewer.sees(/^[1-9]\d? of 122 read/);
+      await viewer.sees(/^[1-9]\d? of 120 read/);
       await screenshot('dead-letters');
       await viewer.click('Stop');
       await viewer.sees('Stopped');
       const [count] = await traffic.client.deadLetters().list(['billing']);
       expect(count!.pending).toBeGreaterThan(0);
-      expect(count!.pending).toBeLessThan(122);
+      expect(count!.pending).toBeLessThan(120);
     });
 
     it('lists delayed messages and open transactions, and resumes the checks of a transaction', async () => {
@@ -363,6 +407,10 @@ export function pagesSuite(server: ClusterKind): void {
       await logIn('reporter', 'secret-of-the-reporter');
       await viewer.sees('This user lacks the permission');
       expect(await viewer.rows('Users').count()).toBe(0);
+      await viewer.open('overview');
+      await viewer.sees('a user needs Get on Cluster:');
+      await viewer.seesColumn('Brokers', 'State', ['Up']);
+      await screenshot('refusal');
       await viewer.page.context().clearCookies();
       await viewer.open('groups');
       await logIn();

@@ -1,5 +1,8 @@
 import { jest } from '@jest/globals';
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { once } from 'node:events';
+import { createServer } from 'node:http';
+import type { AddressInfo } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { Browser, BrowserContextOptions, Request } from 'playwright-core';
@@ -7,7 +10,7 @@ import { NameServer } from 'rocketmq-core/namesrv';
 import { freeListenPort } from 'rocketmq-core/testing';
 import { type Cluster, ourBroker, servers } from '../../../../libs/rocketmq-core/test/interop/clusters.js';
 import { launchBrowser } from '../../../../tools/browser.mjs';
-import { startConsole } from '../../src/index.js';
+import { createConsole, startConsole } from '../../src/index.js';
 import { numbered, Traffic } from './traffic.js';
 import { expectSoon, Viewer, webRoot } from './viewer.js';
 
@@ -23,7 +26,8 @@ const views = [
   ['messages?topic=orders', '3 shown', '显示 3 条'],
   ['messages?topic=orders&message=orders.0.0.broker-a', 'Headers', '消息属性'],
   ['dead-letters', 'Newest', '最新死信时间'],
-  ['dead-letters?group=billing', 'Reasons in this list', '当前列表的失败原因'],
+  ['dead-letters?group=billing', '3 × card declined', '3 × card declined'],
+  ['messages?find=order-1&message=%25DLQ%25billing.0.0.broker-a', 'Original topic', '原主题'],
   ['waiting', 'No delayed message', '没有等待投递的延时消息'],
   ['settings?search=flush', 'flushDiskType', '配置项'],
   ['users', 'no access control', '未启用访问控制'],
@@ -97,7 +101,7 @@ describe('the page of the console', () => {
 
   it('passes the WCAG AA checks of axe, and offers no change when it is read-only', async () => {
     await start({ readOnly: true });
-    const changes = viewer.page.getByRole('button', { name: /^(Create|Send|Edit|Delete|Reset|Resend)/ });
+    const changes = viewer.page.getByRole('button', { name: /^(Create|Send|Edit|Delete|Reset|Resend|Dismiss)/ });
     for (const [view, text] of views) {
       await viewer.open(view);
       await viewer.sees(text);
@@ -121,6 +125,26 @@ describe('the page of the console', () => {
     await viewer.page.reload();
     await viewer.sees('no access control');
     expect(await viewer.page.evaluate('getComputedStyle(document.body).colorScheme')).toBe('light');
+  });
+
+  it('adds the final slash behind a proxy that maps its path, and offers no setting that the broker would refuse', async () => {
+    const mounted = createConsole({ connection: { namesrvAddr: cluster.nameServers }, guarded: true, webRoot });
+    const proxy = createServer((request, response) => {
+      request.url = request.url?.replace('/tools/mq', '/api/rocketmq');
+      void mounted.handle(request, response, { basePath: '/api/rocketmq' });
+    });
+    cleanups.push(
+      () => mounted.close(),
+      () => proxy.close().closeAllConnections(),
+    );
+    await once(proxy.listen(0, '127.0.0.1'), 'listening');
+    viewer = await Viewer.start(browser, `http://127.0.0.1:${(proxy.address() as AddressInfo).port}/tools/mq`);
+    await viewer.open('settings');
+    await viewer.sees('start the broker with updateBrokerConfigEnable=true');
+    expect([viewer.page.url(), await viewer.page.getByRole('button', { name: 'Edit' }).count()]).toEqual([
+      expect.stringContaining('/tools/mq/#/'),
+      0,
+    ]);
   });
 
   it('works with the keyboard alone', async () => {

@@ -91,6 +91,7 @@ describe('the command line', () => {
     ['consumerProgress -g missing -t orders', 3, 'no consumer group missing'],
     ['cloneGroupOffset -s missing -d billing -t orders', 3, 'no consumer group missing'],
     ['resendDeadLetter -g missing', 3, 'no consumer group missing'],
+    ['dismissDeadLetter -g billing', 2, 'or use --all'],
     ['consumerConnection -g missing', 3, 'is online'],
     ['sendMessage -t orders -p x -b a -i 5', 3, 'no queue 5 on a'],
     ['queryMsgByOffset -t orders -b a -i 0 -o 70', 3, 'offsets 0 to 69'],
@@ -187,19 +188,26 @@ it('lists dead letters and resends each once, also after a filtered and an inter
 
   const resend = 'resendDeadLetter -g billing';
   expect(await rows(`${resend} --dryRun`)).toMatchObject([{ wouldResend: 40 }]);
-  expect(await rows(`${resend} --tag other`)).toMatchObject([{ resent: 0, filteredOut: 40 }]);
+  const [id] = await column('printDeadLetter -g billing -m 1', 'messageId');
+  expect(await rows(`dismissDeadLetter -g billing --id ${String(id)}`)).toEqual([{ dismissed: 1 }]);
+  expect(await column('printDeadLetter -g billing --state dismissed', 'messageId')).toEqual([id]);
+  expect(await rows(`${resend} --dryRun --all --reason account`)).toMatchObject([{ wouldResend: 39 }]);
+  expect(await rows('restoreDeadLetter -g billing --all')).toEqual([{ restored: 1 }]);
+  expect(await rows(`${resend} --text 17`)).toMatchObject([{ resent: 1, filteredOut: 39 }]);
+  expect(await rows(`${resend} --tag other`)).toMatchObject([{ resent: 0, filteredOut: 39 }]);
   const interrupt = new AbortController();
   const slow = run(`${resend} --rate 1 --json`, { signal: interrupt.signal });
   await eventually(
     'the first one',
     () => column('deadLetterList', 'pending'),
-    ([count]) => count !== 40,
+    ([count]) => count !== 39,
   );
   interrupt.abort();
   expect(await slow).toMatchObject({ code: 130, stdout: expect.stringContaining('"aborted"') });
   expect(await rows(resend)).toMatchObject([{ ended: 'all' }]);
   expect(await column(`${resend} --begin 0 --dryRun`, 'wouldResend')).toEqual([0]);
   expect(await column(`${resend} --begin 0 --dryRun --all`, 'wouldResend')).toEqual([40]);
+  expect(await column('consumerProgress', 'group')).not.toContain('billing_redrive');
   const retried = () => column(`printMsg -t ${retryTopic('billing')}`, 'body');
   expect(await eventually('all retries', retried, (bodies) => new Set(bodies).size === 40)).toHaveLength(40);
 });

@@ -64,6 +64,8 @@ describe('brokers', () => {
     await api.call('PUT setting', { address, name: 'brokerPermission', value: '4' });
     expect((await api.call('GET settings', { address })).settings).toContainEqual(['brokerPermission', '4']);
     await expect(api.call('GET settings', { address: fixture.cluster.namesrvAddr })).rejects.toMatchObject({ code: 'not-found' });
+    const { changeable } = await api.call('GET settings', { address });
+    expect(['brokerPermission', 'listenPort'].map((name) => changeable?.includes(name))).toEqual([true, false]);
     const mask = { address, name: 'initAuthenticationUser', value: '******' };
     await expect(api.call('PUT setting', mask)).rejects.toMatchObject({ code: 'invalid-input' });
     expect(await api.call('GET users')).toEqual({ enabled: false, users: [], problems: [] });
@@ -161,6 +163,31 @@ describe('groups', () => {
     expect((await client.admin().groups.configs(fixture.cluster.broker().address)).has(group)).toBe(false);
   });
 
+  it('show each retrying message once, with its attempt, error and next time', async () => {
+    await send(2);
+    await consume(({ tags }, { attempt }) => {
+      const later = tags === 'A' ? { delayLevel: 18 } : { delayMs: 5_000_000 };
+      return { retry: true, reason: `busy ${attempt}`, ...(attempt === 1 ? { delayLevel: 1 } : later) };
+    });
+    const { messages } = await fixture.until(
+      () => api.call('GET retries', { group, topic }),
+      (list) => list.messages.filter(({ reconsumeTimes }) => reconsumeTimes === 2).length === 2,
+    );
+    expect(messages).toMatchObject(Array(2).fill({ group, topic, reason: 'busy 2', dueAt: expect.any(Number) }));
+    expect(await api.call('GET failures')).toEqual({
+      groups: [{ group, retrying: 2, deadLetters: 0, lastError: 'busy 2' }],
+      truncated: false,
+      problems: [],
+    });
+    expect((await api.call('GET message', messages[0]?.place)).failure).toEqual({
+      kind: 'retry',
+      group,
+      originTopic: topic,
+      reason: 'busy 2',
+    });
+    expect((await api.call('GET retries', { topic: 'other' })).messages).toEqual([]);
+  });
+
   it('mark members that contradict each other', async () => {
     await Promise.all([consume(undefined, 'A'), consume(undefined, 'B')]);
     const detail = await fixture.until(
@@ -182,6 +209,7 @@ describe('messages', () => {
     expect(await found({ cursor: next })).toBe('m0');
     expect(await found({ tag: 'B' })).toBe('m3,m1');
     expect(await found({ text: '2' })).toBe('m2');
+    expect([await found({ text: 'M2' }), await found({ text: 'M2', ignoreCase: true })]).toEqual(['', 'm2']);
     expect(await found({ end: 1 })).toBe('');
     await fixture.until(
       () => found({ key: 'k3' }),
@@ -194,6 +222,8 @@ describe('messages', () => {
     });
     expect(await found({ id: messages[1]?.messageId })).toBe('m2');
     expect(await found({ id: messages[1]?.offsetMessageId })).toBe('m2');
+    for (const idOrKey of ['k2', messages[1]!.messageId, messages[1]!.offsetMessageId])
+      expect(await api.call('GET messages/find', { idOrKey })).toMatchObject({ messages: [{ preview: 'm2' }], problems: [] });
     await expect(found({ cursor: 'nonsense' })).rejects.toMatchObject({ code: 'invalid-input' });
   });
 
@@ -288,11 +318,30 @@ describe('dead letters', () => {
     expect(await resend({ id: messages[0]?.messageId, dryRun: true })).toMatchObject({ state: 'done', resent: 1 });
     expect(await resend({ reason: 'bad B' })).toMatchObject({ state: 'done', total: 4, seen: 4, resent: 2 });
     expect((await inbox.until(2)).toSorted()).toEqual(['m1', 'm3']);
-    expect(await pending()).toBe(4);
-    expect(await resend({})).toMatchObject({ resent: 4 });
+    expect(await pending()).toBe(2);
+    expect(await resend({})).toMatchObject({ resent: 2 });
     expect(await resend({ tag: 'A' })).toMatchObject({ resent: 0 });
     expect(await resend({ tag: 'A', from: 'first' })).toMatchObject({ resent: 2 });
     expect((await api.call('GET groups')).groups.filter(({ system }) => !system)).toMatchObject([{ group }]);
+  });
+
+  it('are selected, dismissed and restored, and show their state wherever they appear', async () => {
+    const { messages } = await api.call('GET dead-letters', { group });
+    const { place, messageId } = messages.find(({ preview }) => preview === 'm0')!;
+    const places = [{ brokerName: place.brokerName, queueId: place.queueId, queueOffset: place.queueOffset }];
+    expect([(await resend({ places, to: 'group' }))?.resent, (await resend({ places }))?.resent]).toEqual([1, 0]);
+    expect((await api.call('GET dead-letters/reasons', { group, state: 'pending' })).reasons).toEqual([
+      { pattern: 'bad B', count: 2 },
+      { pattern: 'bad A', count: 1 },
+    ]);
+    expect(await api.call('POST dead-letters/dismiss', { group, pattern: 'bad B' })).toEqual({ changed: 2 });
+    expect((await api.call('GET failures')).groups).toMatchObject([{ group, deadLetters: 1, lastError: 'bad A' }]);
+    expect((await api.call('GET message', place)).failure).toMatchObject({ group, originTopic: topic, reason: 'bad A', state: 'resent' });
+    const found = await api.call('GET messages/find', { idOrKey: messageId });
+    expect(found.messages.map((row) => row.place.topic)).toEqual([place.topic, topic]);
+    expect((await api.call('GET message/track', found.messages[1]?.place)).groups).toMatchObject([{ letter: { place, state: 'resent' } }]);
+    expect(await api.call('POST dead-letters/restore', { group })).toEqual({ changed: 2 });
+    expect(await pending()).toBe(3);
   });
 
   it('are resent at a rate until a stop or the shutdown, and the next resend continues', async () => {

@@ -1,7 +1,7 @@
-import { type AdminClient, type DeadLetter, dlqTopic, progressGroupOf, type RedriveOptions } from 'rocketmq-core/client';
-import { defaulted, defineCommand, flag, optional } from '../definition/command.js';
-import { NotFound } from '../definition/errors.js';
-import { integer, name, oneOf, time } from '../definition/values.js';
+import type { DeadLetter, DeadLetterSelection } from 'rocketmq-core/client';
+import { defaulted, defineCommand, flag, optional, type ValuesOf } from '../definition/command.js';
+import { NotFound, UsageError } from '../definition/errors.js';
+import { integer, listOf, name, oneOf, time } from '../definition/values.js';
 import { findGroup, groupOption } from './lookups.js';
 import { bodyOf } from './message-report.js';
 import { dateOf } from './rows.js';
@@ -9,12 +9,20 @@ import { dateOf } from './rows.js';
 const PAGE_SIZE = 32;
 
 const filterOptions = {
+  id: optional('', listOf(name), 'only these message ids, separated by commas'),
+  reason: optional('', { ...name, placeholder: 'text' }, 'only those whose reason contains this text'),
   tag: optional('', name, 'only this tag'),
   key: optional('k', name, 'only this key'),
   text: optional('', { ...name, placeholder: 'text' }, 'only messages that contain this text'),
   begin: optional('b', time, 'given up at this time or later'),
   end: optional('e', time, 'given up at this time or earlier'),
 };
+
+function selectionOf({ id: ids, reason, tag, key, text, begin, end }: ValuesOf<typeof filterOptions>): DeadLetterSelection {
+  const select = ({ message, reason: given = '' }: DeadLetter) =>
+    given.includes(reason ?? '') && (ids?.some((id) => id === message.messageId || id === message.offsetMessageId) ?? true);
+  return { tag, key, text, begin, end, select: (ids ?? reason) === undefined ? undefined : select };
+}
 
 const deadLetterList = defineCommand({
   name: 'deadLetterList',
@@ -28,7 +36,7 @@ const deadLetterList = defineCommand({
   },
 });
 
-const reportOf = ({ message, originTopic, reason }: DeadLetter) => ({
+const reportOf = ({ message, originTopic, reason, state, stateAt }: DeadLetter) => ({
   messageId: message.messageId,
   offsetMessageId: message.offsetMessageId,
   originTopic,
@@ -38,17 +46,24 @@ const reportOf = ({ message, originTopic, reason }: DeadLetter) => ({
   reconsumeTimes: message.reconsumeTimes,
   reason,
   ...bodyOf(message),
+  state,
+  stateTime: dateOf(stateAt),
 });
 
 const printDeadLetter = defineCommand({
   name: 'printDeadLetter',
   summary: 'Print dead letters with their reasons, newest first',
-  options: { group: groupOption, ...filterOptions, maxNum: defaulted('m', integer(1), 'most messages', 64) },
-  async *run({ group, maxNum, tag, key, text, begin, end }, session) {
+  options: {
+    group: groupOption,
+    ...filterOptions,
+    state: optional('', oneOf('pending', 'resent', 'dismissed'), 'only those in this state'),
+    maxNum: defaulted('m', integer(1), 'most messages', 64),
+  },
+  async *run({ group, maxNum, state, ...filter }, session) {
     let left = maxNum;
     let cursor: string | undefined;
     do {
-      const query = { tag, key, text, begin, end, cursor, limit: Math.min(left, PAGE_SIZE), signal: session.signal };
+      const query = { ...selectionOf(filter), state, cursor, limit: Math.min(left, PAGE_SIZE), signal: session.signal };
       const page = await session.client.deadLetters().browse(group, query);
       yield* session.itemsOf(page).map(reportOf);
       left -= page.items.length;
@@ -58,18 +73,6 @@ const printDeadLetter = defineCommand({
     if (cursor !== undefined) session.output.note(`stopped after ${maxNum}; -m raises the limit`);
   },
 });
-
-/** A separate progress group, the one that the web console uses, keeps the dead letters that the filter excludes pending. */
-async function filteredRun({ topics, offsets }: AdminClient, group: string, includesResent: boolean): Promise<RedriveOptions> {
-  const firstPending = new Map<string, number | undefined>();
-  for (const [queue] of await topics.stats(dlqTopic(group))) {
-    firstPending.set(`${queue.brokerName}:${queue.queueId}`, await offsets.consumerOffset(progressGroupOf(group), queue));
-  }
-  return {
-    progressGroup: `${progressGroupOf(group)}_filtered`,
-    select: ({ place }) => includesResent || place.queueOffset >= (firstPending.get(`${place.brokerName}:${place.queueId}`) ?? 0),
-  };
-}
 
 const resendDeadLetter = defineCommand({
   name: 'resendDeadLetter',
@@ -84,20 +87,17 @@ const resendDeadLetter = defineCommand({
     dryRun: flag('', 'only count'),
   },
   stopsGracefully: true,
-  async run({ group, to, rate, maxNum, all, dryRun, tag, key, text, begin, end }, session) {
+  async run({ group, to, rate, maxNum, all, dryRun, ...filter }, session) {
     await session.client.start();
     const letters = session.client.deadLetters();
     const [count] = await letters.list([group], { signal: session.signal });
     if (!count?.messages) await findGroup(session, group);
-    const filter = { tag, key, text, begin, end };
-    const isFiltered = Object.values(filter).some((value) => value !== undefined);
-    const from = all || isFiltered ? 'first' : 'progress';
+    const from = all ? 'first' : 'pending';
     const advance = session.output.progress('dead letters', count?.[from === 'first' ? 'messages' : 'pending'] ?? 0);
     const { seen, redriven, left, unroutable, ended, error } = await letters.redrive(group, {
-      ...filter,
+      ...selectionOf(filter),
       to,
       from,
-      ...(isFiltered && (await filteredRun(session.admin, group, all === true))),
       ratePerSecond: rate,
       limit: maxNum,
       dryRun,
@@ -109,4 +109,27 @@ const resendDeadLetter = defineCommand({
   },
 });
 
-export const deadLetterCommands = [deadLetterList, printDeadLetter, resendDeadLetter];
+const stateCommand = (action: 'dismiss' | 'restore', result: string, summary: string) =>
+  defineCommand({
+    name: `${action}DeadLetter`,
+    summary,
+    options: { group: groupOption, ...filterOptions, all: flag('', 'without a filter') },
+    stopsGracefully: true,
+    async run({ group, all, ...filter }, session) {
+      const selection = selectionOf(filter);
+      if (!all && Object.values(selection).every((value) => value === undefined))
+        throw new UsageError('choose letters with a filter such as --id, or use --all');
+      await session.client.start();
+      const count = await session.client.deadLetters()[action](group, { ...selection, signal: session.signal });
+      if (count === 0) await findGroup(session, group);
+      return { [result]: count };
+    },
+  });
+
+export const deadLetterCommands = [
+  deadLetterList,
+  printDeadLetter,
+  resendDeadLetter,
+  stateCommand('dismiss', 'dismissed', 'Leave pending dead letters out of all resends'),
+  stateCommand('restore', 'restored', 'Make dismissed dead letters pending again'),
+];

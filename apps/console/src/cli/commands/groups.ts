@@ -1,4 +1,4 @@
-import { dlqTopic, isRetryTopic, type MessageQueue, retryTopic } from 'rocketmq-core/client';
+import { dlqTopic, isRetryTopic, type MessageQueue, progressGroupOf, retryTopic } from 'rocketmq-core/client';
 import {
   isDlqTopic,
   isSystemGroup,
@@ -44,7 +44,9 @@ async function progressOf(session: Session, group: string, { topicName, cluster 
  * once it has offsets.
  */
 async function consumingGroups({ admin }: Session): Promise<string[]> {
-  const retryTopics = (await admin.topics.list()).filter(isRetryTopic);
+  const all = await admin.topics.list();
+  const letterStates = new Set(all.filter(isDlqTopic).map((topic) => retryTopic(progressGroupOf(topic.slice(dlqTopic('').length)))));
+  const retryTopics = all.filter((topic) => isRetryTopic(topic) && !letterStates.has(topic));
   // The query of each group reports the brokers that fail.
   const { items } = await admin.catalog.lags();
   const isOfApplication = ({ topic }: { topic: string }) => !isDlqTopic(topic) && !isSystemTopic(topic);
@@ -180,6 +182,8 @@ const deleteSubGroup = defineCommand({
     });
     if (target.clusterName === undefined || session.hasFailures) return rows;
     const deletedTopics = [retryTopic(groupName), ...popRetryTopics, dlqTopic(groupName)];
+    const letterStates = retryTopic(progressGroupOf(groupName));
+    if ((await session.admin.topics.route(letterStates)) !== undefined) deletedTopics.push(letterStates);
     for (const topic of deletedTopics) await session.admin.topics.delete(topic, { cluster: target.clusterName });
     return rows.map((row) => ({ ...row, deletedTopics }));
   },

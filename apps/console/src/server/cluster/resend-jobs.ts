@@ -1,8 +1,8 @@
 import { randomUUID } from 'node:crypto';
-import { type ClientInstance, type Clock, type DeadLetter, detached, progressGroupOf, type RedriveOptions } from 'rocketmq-core/client';
+import { type ClientInstance, type Clock, detached, type RedriveOptions } from 'rocketmq-core/client';
 import type { ParsedInput, ResendJob } from '../../api/index.js';
 import { ApiError, failureOf } from '../api-error.js';
-import { type LetterFilter, letterMatcher } from './letter-filter.js';
+import { letterMatcher } from './letter-filter.js';
 
 const RUNNING_MAX = 8;
 const ENDED_MAX = 32;
@@ -15,9 +15,6 @@ interface Job {
   readonly stopping: AbortController;
   readonly ended: Promise<void>;
 }
-
-/** A redrive moves its progress past the letters that it leaves. They stay pending because a filtered run uses this group. */
-export const filteredProgressGroupOf = (group: string): string => `${progressGroupOf(group)}_filtered`;
 
 /** The resends of dead letters that one user has started. */
 export class ResendJobs {
@@ -39,12 +36,12 @@ export class ResendJobs {
     return [...this.jobs.values()].map(({ status }) => ({ ...status })).reverse();
   }
 
-  async start({ group, to, from, ratePerSecond, limit, dryRun, ...filter }: ParsedInput<'POST resend'>): Promise<ResendJob> {
+  async start({ group, to, from, ratePerSecond, limit, dryRun, places, ...filter }: ParsedInput<'POST resend'>): Promise<ResendJob> {
     const [count] = await this.client.deadLetters().list([group]);
     if (!count?.messages) throw new ApiError('not-found', `group ${group} has no dead letters`, 'group');
     this.admit(group);
-    const selection = Object.keys(filter).length > 0 ? this.selection(group, from, filter) : { from };
-    const total = selection.from === 'first' ? count.messages : count.pending;
+    const selection = { from: from === 'first' ? from : 'pending', places, select: letterMatcher(filter) } as const;
+    const total = places?.length ?? (from === 'first' ? count.messages : count.pending);
     const status: Status = {
       id: randomUUID(),
       group,
@@ -83,21 +80,6 @@ export class ResendJobs {
     if (running.some((job) => job.group === group)) throw new ApiError('already-running', `a resend of group ${group} is running`);
     if (running.length >= RUNNING_MAX) throw new ApiError('too-many-requests', `${RUNNING_MAX} resends are running`);
     for (const { id } of jobs.filter(({ state }) => state !== 'running').slice(ENDED_MAX)) this.jobs.delete(id);
-  }
-
-  private selection(group: string, from: 'progress' | 'first', filter: LetterFilter): RedriveOptions {
-    const matches = letterMatcher(filter);
-    const progress = new Map<string, number | undefined>();
-    const isPending = async ({ message: { queue, queueOffset } }: DeadLetter) => {
-      const key = `${queue.queueId}@${queue.brokerName}`;
-      if (!progress.has(key)) progress.set(key, await this.client.admin().offsets.consumerOffset(progressGroupOf(group), queue));
-      return queueOffset >= (progress.get(key) ?? 0);
-    };
-    return {
-      from: 'first',
-      progressGroup: filteredProgressGroupOf(group),
-      select: (letter) => matches(letter) && (from === 'first' || isPending(letter)),
-    };
   }
 
   private async run(status: Status, options: RedriveOptions): Promise<void> {

@@ -1,4 +1,5 @@
-import { Hono } from 'hono';
+import { createHash } from 'node:crypto';
+import { type Context, Hono } from 'hono';
 import { secureHeaders } from 'hono/secure-headers';
 import { type ErrorBody, errorStatus } from '../../api/index.js';
 import type { Access } from '../access/access.js';
@@ -9,9 +10,18 @@ import type { ConsoleEnv, RequestContext } from './context.js';
 import { assertAllowedHost } from './origin-checks.js';
 import { servePageFile } from './page-files.js';
 
+/** Behind a proxy that maps paths, only the browser knows the address that lacks its slash. */
+const ADD_SLASH =
+  "location.pathname.endsWith('/') || location.replace(location.origin + location.pathname + '/' + location.search + location.hash)";
+
+/** The relative URLs of the page need the final slash. */
+const lacksSlash = ({ req }: Pick<Context, 'req'>) => req.path === '/' && !new URL(req.url).pathname.endsWith('/');
+
 const contentSecurityPolicy = {
   defaultSrc: ["'none'"],
-  scriptSrc: ["'self'"],
+  scriptSrc: [
+    (context: Context) => (lacksSlash(context) ? `'sha256-${createHash('sha256').update(ADD_SLASH).digest('base64')}'` : "'self'"),
+  ],
   // Ant Design inserts its styles at run time.
   styleSrc: ["'self'", "'unsafe-inline'"],
   imgSrc: ["'self'", 'data:'],
@@ -36,9 +46,10 @@ export function consoleApp(access: Access, settings: ConsoleSettings): Hono<Cons
   app.route('/api', apiApp(access, settings));
   app.get('*', async (context) => {
     const { pathname, search } = new URL(context.req.url);
-    // The relative URLs of the page need the final slash.
-    if (context.req.path === '/' && !pathname.endsWith('/'))
+    if (lacksSlash(context)) {
+      if (context.req.header('Accept')?.includes('text/html')) return context.html(`<!doctype html><script>${ADD_SLASH}</script>`);
       return context.redirect(`.${pathname.slice(pathname.lastIndexOf('/'))}/${search}`);
+    }
     return servePageFile(context, settings.webRoot);
   });
   app.onError((error, context) => {

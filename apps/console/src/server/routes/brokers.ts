@@ -10,7 +10,8 @@ export const brokerHandlers = {
   async 'GET settings'({ address }, { admin, brokers }) {
     await brokers.assertRegistered(address);
     const [settings, status] = await Promise.all([admin.cluster.settings(address), admin.cluster.runtimeInfo(address)]);
-    return { settings: sorted(settings), status: sorted(status) };
+    const changeable = settings.get('updateBrokerConfigEnable') === 'false' ? [] : await admin.cluster.changeableSettings(address);
+    return { settings: sorted(settings), changeable, status: sorted(status) };
   },
 
   async 'PUT setting'({ address, name, value }, { admin, brokers }) {

@@ -3,51 +3,68 @@ import { DLQ_PREFIX } from 'rocketmq-core/protocol';
 import type { DeadLetterRow, ParsedInput } from '../../api/index.js';
 import { problemsOf } from '../api-error.js';
 import type { ClusterView } from '../cluster/cluster-view.js';
-import { letterMatcher } from '../cluster/letter-filter.js';
+import { letterMatcher, patternOf } from '../cluster/letter-filter.js';
 import { ttlBySize } from '../cluster/read-cache.js';
 import { type Columns, exportCsv, messageColumns } from './csv-export.js';
 import type { Handlers } from './handlers.js';
-import { type Found, messageRow, pageOf } from './message-rows.js';
+import { messageRow, pageOf } from './message-rows.js';
 import { allTopics } from './topics.js';
 
 const TTL_MS_PER_GROUP = 300;
-const SCAN_MAX = 10_000;
-const PAGES_MAX = 200;
+const REASONS_SCAN_MAX = 1000;
 
 const topicOf = ({ originTopic, message }: DeadLetter): string => originTopic ?? message.topic;
-const rowOf = (letter: DeadLetter): DeadLetterRow => ({ ...messageRow(letter.message), topic: topicOf(letter), reason: letter.reason });
+const rowOf = (letter: DeadLetter): DeadLetterRow => ({
+  ...messageRow(letter.message),
+  topic: topicOf(letter),
+  reason: letter.reason,
+  state: letter.state,
+  stateAt: letter.stateAt,
+});
 const columns = (): Columns<DeadLetter> => ({
   ...messageColumns(({ message }) => message),
   topic: topicOf,
   reason: ({ reason }) => reason,
 });
 
-/** The client filters by neither id nor reason, so this function skips the pages that have no match. */
-async function search(
-  { client }: ClusterView,
-  { group, id, reason, ...options }: ParsedInput<'GET dead-letters'>,
-): Promise<Found<DeadLetter>> {
-  const matches = letterMatcher({ id, reason });
-  for (let pages = 1, scanned = 0, { cursor } = options; ; pages++) {
-    const found = await client.deadLetters().browse(group, { ...options, cursor });
-    const items = found.items.filter(matches);
-    scanned += found.scanned;
-    cursor = found.cursor;
-    const isOver = cursor === undefined || scanned >= SCAN_MAX || pages >= PAGES_MAX || found.failures.length > 0;
-    if (items.length > 0 || isOver) return { ...found, items, scanned };
-  }
+const search = ({ client }: ClusterView, { group, state, limit, cursor, ...filter }: ParsedInput<'GET dead-letters'>) =>
+  client.deadLetters().browse(group, { state, limit, cursor, begin: filter.begin, end: filter.end, select: letterMatcher(filter) });
+
+export async function letterCounts(view: ClusterView) {
+  const groups = (await allTopics(view)).filter(({ kind }) => kind === 'dead-letter').map(({ topic }) => topic.slice(DLQ_PREFIX.length));
+  return view.cache.read(
+    'dead letters',
+    () => view.client.deadLetters().counts({ groups }),
+    ({ items }) => ttlBySize(items.length, TTL_MS_PER_GROUP),
+  );
 }
+
+const changeState =
+  (action: 'dismiss' | 'restore') =>
+  async ({ group, places, ignoreCase, ...filter }: ParsedInput<'POST dead-letters/dismiss'>, { client }: ClusterView) => {
+    // Without a condition, no letter has to be read.
+    const select = Object.keys(filter).length > 0 ? letterMatcher({ ...filter, ignoreCase }) : undefined;
+    return { changed: await client.deadLetters()[action](group, { places, select }) };
+  };
 
 export const deadLetterHandlers = {
   async 'GET dead-letter-groups'(_, view) {
-    const groups = (await allTopics(view)).filter(({ kind }) => kind === 'dead-letter').map(({ topic }) => topic.slice(DLQ_PREFIX.length));
-    const counts = await view.cache.read(
-      'dead letters',
-      () => view.client.deadLetters().counts({ groups }),
-      ({ items }) => ttlBySize(items.length, TTL_MS_PER_GROUP),
-    );
+    const counts = await letterCounts(view);
     return { groups: counts.items, problems: problemsOf(counts) };
   },
+
+  async 'GET dead-letters/reasons'({ group, state }, { client }) {
+    const page = await client.deadLetters().browse(group, { state, limit: REASONS_SCAN_MAX });
+    const counts = new Map<string, number>();
+    for (const pattern of page.items.flatMap(({ reason }) => (reason ? patternOf(reason) : [])))
+      counts.set(pattern, (counts.get(pattern) ?? 0) + 1);
+    const reasons = [...counts].map(([pattern, count]) => ({ pattern, count })).sort((a, b) => b.count - a.count);
+    return { reasons, scanned: page.scanned, truncated: page.ended !== 'all', problems: problemsOf(page) };
+  },
+
+  'POST dead-letters/dismiss': changeState('dismiss'),
+
+  'POST dead-letters/restore': changeState('restore'),
 
   'GET dead-letters': async (query, view) => pageOf(await search(view, query), rowOf),
 

@@ -5,15 +5,13 @@ import {
   isRetryTopic,
   type MemberSubscription,
   type MessageQueue,
-  progressGroupOf,
 } from 'rocketmq-core/client';
-import { DLQ_PREFIX, isDlqTopic, retryTopic, topicOfPopRetry } from 'rocketmq-core/protocol';
+import { dlqTopic, retryTopic, topicOfPopRetry } from 'rocketmq-core/protocol';
 import type { GroupDetail, GroupList, GroupQueue, ParsedInput } from '../../api/index.js';
 import { ApiError, complete, problemsOf } from '../api-error.js';
 import type { ClusterView } from '../cluster/cluster-view.js';
 import { TTL_MS_PER_GROUP } from '../cluster/lag-monitor.js';
 import { ttlBySize } from '../cluster/read-cache.js';
-import { filteredProgressGroupOf } from '../cluster/resend-jobs.js';
 import type { Handlers } from './handlers.js';
 import { requireTopic } from './topics.js';
 
@@ -33,10 +31,10 @@ const groupConfigs = ({ admin, cache }: ClusterView) =>
     ({ items }) => ttlBySize(items.length, TTL_MS_PER_GROUP),
   );
 
-/** Such a group only stores how far resends have come. */
-function isResendProgress({ group, topics }: GroupLag): boolean {
-  const owners = topics.filter(({ topic }) => isDlqTopic(topic)).map(({ topic }) => topic.slice(DLQ_PREFIX.length));
-  return owners.some((owner) => group === progressGroupOf(owner) || group === filteredProgressGroupOf(owner));
+/** Such a group only stores the states of dead letters. Release 0.2.0 made a second one for resends with a filter. */
+function isResendProgress({ group, topics }: GroupLag, groups: ReadonlyMap<string, unknown>): boolean {
+  const owner = /^(.+)_redrive(?:_filtered)?$/.exec(group)?.[1];
+  return owner !== undefined && (topics.length === 0 ? groups.has(owner) : topics.some(({ topic }) => topic === dlqTopic(owner)));
 }
 
 /** Apache makes a group `<group>_<topic>` when a dead letter is resent to the POP retry topic of that name. It never consumes. */
@@ -59,7 +57,12 @@ async function listGroups(view: ClusterView): Promise<GroupList> {
   const rows = configs.items.map(({ group, isSystem }) => {
     const found = lagsByGroup.get(group) ?? { group, lag: 0, perSecond: 0, topics: [] };
     const topics = found.topics.map(({ topic }) => topic).filter((topic) => !isRetryTopic(topic));
-    return { group, system: isSystem || isResendProgress(found) || isNamedAfterPopRetry(found, committedTopics), lag: found.lag, topics };
+    return {
+      group,
+      system: isSystem || isResendProgress(found, lagsByGroup) || isNamedAfterPopRetry(found, committedTopics),
+      lag: found.lag,
+      topics,
+    };
   });
   rows.sort((a, b) => b.lag - a.lag);
   const members = await countMembers(
@@ -115,6 +118,7 @@ async function describeGroup(view: ClusterView, group: string): Promise<GroupDet
     })),
     subscriptions: withoutRetries(members.subscriptions),
     contradictions: members.conflicts.map(({ topic }) => topic),
+    isOrderly: members.items.some(({ report }) => report?.isOrderly),
     messageModel: members.messageModel,
     settings: config && { consumeEnable: config.consumeEnable, retryMaxTimes: config.retryMaxTimes },
     problems,

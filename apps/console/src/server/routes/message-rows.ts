@@ -8,6 +8,8 @@ export type Found<T> = Omit<FoundPage<T>, 'ended'>;
 
 export function messageRow(message: ReceivedMessage): MessageRow {
   const { queue, queueOffset, topic, messageId, offsetMessageId, keys, body, reconsumeTimes } = message;
+  // `stream` holds back a character that the cut has split.
+  const preview = new TextDecoder().decode(body.subarray(0, PREVIEW_BYTES), { stream: body.length > PREVIEW_BYTES });
   return {
     place: { ...queue, queueOffset },
     topic,
@@ -17,8 +19,8 @@ export function messageRow(message: ReceivedMessage): MessageRow {
     keys,
     storedAt: message.storeTimestamp,
     bodyBytes: body.length,
-    // `stream` holds back a character that the cut has split.
-    preview: new TextDecoder().decode(body.subarray(0, PREVIEW_BYTES), { stream: true }),
+    preview,
+    isBinary: preview.includes('\uFFFD') || preview.includes('\0'),
     reconsumeTimes,
   };
 }

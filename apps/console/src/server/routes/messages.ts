@@ -1,16 +1,19 @@
 import { type ClusterResult, type MessageConsumption, messageTest, type MessageTrace, type ReceivedMessage } from 'rocketmq-core/client';
-import type { Consumption, MessagePlace, ParsedInput, Problem, TraceStep } from '../../api/index.js';
+import { DLQ_PREFIX, dlqTopic, isDlqTopic, PropertyName } from 'rocketmq-core/protocol';
+import type { Consumption, MessageFailure, MessagePlace, ParsedInput, Problem, TraceStep } from '../../api/index.js';
 import { ApiError, problemOf } from '../api-error.js';
 import type { ClusterView } from '../cluster/cluster-view.js';
 import { withClient } from '../cluster/with-client.js';
 import { exportCsv, messageColumns } from './csv-export.js';
 import type { Handlers } from './handlers.js';
 import { type Found, messageRow, pageOf } from './message-rows.js';
-import { requireTopic } from './topics.js';
+import { retryOf } from './retries.js';
+import { allTopics, requireTopic } from './topics.js';
 
 const PRODUCER_GROUP = 'rocketmq-console';
 /** As Java: MessageStoreConfig.maxMsgsNumBatch, the most messages that a broker returns from its index. */
 const INDEX_RESULTS_MAX = 64;
+const SEARCHED_TOPICS_MAX = 2000;
 
 async function search(
   view: ClusterView,
@@ -39,7 +42,25 @@ async function messageAt({ admin }: ClusterView, { queueOffset, ...queue }: Mess
   return message;
 }
 
-function consumptionOf({ group, state, isOnline }: MessageConsumption): Consumption {
+async function failureIn({ client }: ClusterView, message: ReceivedMessage): Promise<MessageFailure | undefined> {
+  const { queue, queueOffset } = message;
+  if (!isDlqTopic(queue.topic)) return retryOf(message);
+  const letter = await client.deadLetters().at(queue.topic.slice(DLQ_PREFIX.length), { ...queue, queueOffset });
+  if (letter === undefined) return undefined;
+  const { group, originTopic, reason, state, stateAt } = letter;
+  return { kind: 'dead-letter', group, originTopic, reason, state, stateAt };
+}
+
+async function newestLetter(view: ClusterView, group: string, messageId: string): Promise<Consumption['letter']> {
+  const [message] = (await view.admin.messages.byId(messageId, { topic: dlqTopic(group) })).items;
+  if (message === undefined) return undefined;
+  // A user may be allowed to find the letter but not to read it.
+  const failure = await failureIn(view, message).catch(() => undefined);
+  return { place: messageRow(message).place, state: failure?.state, stateAt: failure?.stateAt };
+}
+
+async function consumptionOf(view: ClusterView, messageId: string, { group, state, isOnline }: MessageConsumption): Promise<Consumption> {
+  if (state === 'dead-letter') return { group, state, letter: await newestLetter(view, group, messageId) };
   if (state === 'pending') return { group, state: isOnline ? 'waiting' : 'offline' };
   return { group, state: state === 'retried' ? 'retrying' : state };
 }
@@ -65,10 +86,26 @@ export const messageHandlers = {
       (page) => search(view, { ...query, ...page }),
     ),
 
+  async 'GET messages/find'({ idOrKey }, view) {
+    const topics = (await allTopics(view)).filter(({ kind }) => kind === 'normal' || kind === 'dead-letter').map(({ topic }) => topic);
+    const found = await view.admin.messages.find(idOrKey, topics.slice(0, SEARCHED_TOPICS_MAX));
+    const page = pageOf({ ...found, scanned: found.items.length, cursor: undefined }, messageRow);
+    return { ...page, skippedTopics: Math.max(0, topics.length - SEARCHED_TOPICS_MAX) };
+  },
+
   async 'GET message'(place, view) {
     const message = await messageAt(view, place);
     const { body, properties, bornTimestamp: bornAt, bornHost, storeHost } = message;
-    return { ...messageRow(message), bodyBase64: body.toString('base64'), properties: [...properties], bornAt, bornHost, storeHost };
+    return {
+      ...messageRow(message),
+      bodyBase64: body.toString('base64'),
+      properties: [...properties],
+      userProperties: [...properties.keys()].filter((name) => !Object.values<string>(PropertyName).includes(name)),
+      bornAt,
+      bornHost,
+      storeHost,
+      failure: await failureIn(view, message),
+    };
   },
 
   async 'GET message/track'(place, view) {
@@ -82,7 +119,11 @@ export const messageHandlers = {
       view.admin.messages.consumption(message).catch(missing(place.brokerName)),
       view.admin.traces.ofMessage(message.messageId).catch(missing('trace')),
     ]);
-    return { groups: groups.map(consumptionOf), trace: trace.map(stepOf), problems };
+    return {
+      groups: await Promise.all(groups.map((one) => consumptionOf(view, message.messageId, one))),
+      trace: trace.map(stepOf),
+      problems,
+    };
   },
 
   async 'POST message'({ tag, ...message }, view) {

@@ -1,5 +1,6 @@
 import { brokerHandlers } from './brokers.js';
 import { deadLetterHandlers } from './dead-letters.js';
+import { failureHandlers } from './failures.js';
 import { groupHandlers } from './groups.js';
 import type { Handlers } from './handlers.js';
 import { messageHandlers } from './messages.js';
@@ -13,6 +14,7 @@ export const handlers: Handlers = {
   ...topicHandlers,
   ...groupHandlers,
   ...messageHandlers,
+  ...failureHandlers,
   ...deadLetterHandlers,
   ...waitingHandlers,
   ...userHandlers,

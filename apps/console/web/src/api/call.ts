@@ -3,7 +3,7 @@ import type { ErrorBody, ErrorCode, Input, Output, Route } from './contract.js';
 
 export type FailureCode = ErrorCode | 'console-unreachable';
 
-class ApiError extends Error {
+export class ApiError extends Error {
   constructor(
     readonly code: FailureCode,
     message: string,

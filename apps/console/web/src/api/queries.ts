@@ -3,7 +3,7 @@ import { call, codeOf } from './call.js';
 import type { Input, Route } from './contract.js';
 
 /** Intervals in milliseconds. React Query pauses them while the tab is hidden. */
-export const polling = { progress: 500, live: 3000, slow: 15_000, never: false } as const;
+export const polling = { progress: 500, live: 3000, slow: 15_000, rare: 60_000, never: false } as const;
 
 export function createQueryClient(): QueryClient {
   // The cache still holds what the ended session was allowed to see.

@@ -1,8 +1,10 @@
-import { type ReactNode, useState } from 'react';
+import { type MouseEvent, type ReactNode, useState } from 'react';
 import { useI18n } from '../i18n/index.js';
 
 export interface Column<Row> {
   readonly title: string;
+  /** Replaces the title in the head of a column without `value`. */
+  readonly header?: ReactNode;
   /** What the column sorts by, and what it shows unless it has `render`. */
   readonly value?: (row: Row) => string | number | undefined;
   readonly render?: (row: Row) => ReactNode;
@@ -52,6 +54,14 @@ function Cell<Row>({ column, row }: { column: Column<Row>; row: Row }) {
   );
 }
 
+/** A click beside the controls of a row follows its link with the class `row-link`, unless it ends a selection of text. */
+function openRow({ currentTarget: row, target }: MouseEvent<HTMLElement>): void {
+  // React also passes on the clicks in a dialog that a cell has opened.
+  if (!(target instanceof Element) || !row.contains(target) || target.closest('a, button, td:has(input)') || getSelection()?.toString())
+    return;
+  row.querySelector<HTMLElement>('.row-link')?.click();
+}
+
 const Spacer = ({ rows }: { rows: number }) => rows > 0 && <tr aria-hidden style={{ height: rows * rowHeight }} />;
 
 /** Holds the scroll position apart from `DataTable`, so that scrolling does not sort again. */
@@ -79,7 +89,7 @@ function Viewport<Row>({ label, rows, columns, rowKey, header }: DataTableProps<
         <tbody>
           <Spacer rows={start} />
           {rows.slice(start, end).map((row, index) => (
-            <tr key={rowKey(row)} aria-rowindex={start + index + 2} style={{ height: rowHeight }}>
+            <tr key={rowKey(row)} aria-rowindex={start + index + 2} style={{ height: rowHeight }} onClick={openRow}>
               {columns.map((column) => (
                 <Cell key={column.title} column={column} row={row} />
               ))}
@@ -101,7 +111,7 @@ export function DataTable<Row>(props: DataTableProps<Row>) {
   const [order, setOrder] = useState<Order>();
   if (props.rows.length === 0) return <div className="empty">{props.empty ?? t.common.none}</div>;
 
-  const header = props.columns.map(({ title, value, width, numeric }, column) => {
+  const header = props.columns.map(({ title, header, value, width, numeric }, column) => {
     const direction = order?.column === column ? order.direction : undefined;
     const descendsNext = direction ? direction === 'ascending' : numeric;
     return (
@@ -111,7 +121,7 @@ export function DataTable<Row>(props: DataTableProps<Row>) {
             {title}
           </button>
         ) : (
-          title
+          (header ?? title)
         )}
       </th>
     );

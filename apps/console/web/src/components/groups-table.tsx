@@ -2,6 +2,7 @@ import type { GroupRow } from '../api/contract.js';
 import { useI18n } from '../i18n/index.js';
 import { useColumns } from './columns.js';
 import type { Column } from './data-table.js';
+import { useFailures } from './failures.js';
 import { Badge } from './status.js';
 
 function Members({ members, lag }: GroupRow) {
@@ -14,19 +15,23 @@ function Members({ members, lag }: GroupRow) {
   );
 }
 
-/** The properties of a table of groups, the greatest lag first. */
+/** The properties of a table of groups, the greatest lag first. `failingFirst` has the same rows with the failing groups at the top. */
 export function useGroupsTable(groups: readonly GroupRow[]) {
   const { t } = useI18n();
   const shared = useColumns();
+  const failures = useFailures();
+  const rows = groups.toSorted((a, b) => b.lag - a.lag);
   const columns: Column<GroupRow>[] = [
     shared.group,
     shared.lag(groups),
+    ...failures.columns,
     { title: t.groups.members, width: 160, value: (row) => row.members, render: (row) => <Members {...row} /> },
     { title: t.pages.topics, value: (row) => row.topics.join(', ') },
   ];
   return {
     label: t.pages.groups,
-    rows: groups.toSorted((a, b) => b.lag - a.lag),
+    rows,
+    failingFirst: rows.toSorted((a, b) => Number(failures.byGroup.has(b.group)) - Number(failures.byGroup.has(a.group))),
     columns,
     rowKey: (row: GroupRow) => row.group,
     empty: t.groups.empty,

@@ -35,10 +35,17 @@ function Problems({ problems = [] }: Partial<PartialResult>) {
   const { t } = useI18n();
   if (problems.length === 0) return null;
   const lines = [...new Set(problems.map(({ source, code, message }) => `${source}: ${t.errors[code]} (${message})`))];
+  const isRefusal = problems.every(({ code }) => code === 'no-permission');
   return (
-    <Notice tone="warning" title={t.common.incomplete}>
-      <pre>{lines.slice(0, maxProblems).join('\n')}</pre>
-      {lines.length > maxProblems && t.common.andMore(lines.length - maxProblems)}
+    <Notice
+      tone={isRefusal ? 'info' : 'warning'}
+      title={isRefusal ? `${t.common.incomplete}: ${t.errors['no-permission']}` : t.common.incomplete}
+    >
+      <details open={!isRefusal}>
+        <summary>{t.common.details}</summary>
+        <pre>{lines.slice(0, maxProblems).join('\n')}</pre>
+        {lines.length > maxProblems && t.common.andMore(lines.length - maxProblems)}
+      </details>
     </Notice>
   );
 }

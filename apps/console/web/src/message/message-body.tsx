@@ -1,5 +1,6 @@
 import { Button, Radio } from 'antd';
 import { useMemo, useState } from 'react';
+import { CopyButton } from '../components/copy-button.js';
 import { Panel } from '../components/layout.js';
 import { useI18n } from '../i18n/index.js';
 import { decodeText, hexDump, indentJson, isJson } from './body-formats.js';
@@ -11,12 +12,19 @@ type View = (typeof views)[number];
 const maxShownBytes = 64 * 1024;
 const tones = { key: 'info', string: 'good', literal: 'warning' };
 
-function readBody(base64: string): { bytes: Uint8Array<ArrayBuffer>; bestView: View } {
+interface Body {
+  readonly bytes: Uint8Array<ArrayBuffer>;
+  /** Missing for a binary body. */
+  readonly text?: string;
+  readonly bestView: View;
+}
+
+export function readBody(base64: string): Body {
   const binary = atob(base64);
   const bytes = new Uint8Array(binary.length).map((_, index) => binary.charCodeAt(index));
   const text = decodeText(bytes);
   if (text === undefined || text.includes('\0')) return { bytes, bestView: 'bytes' };
-  return { bytes, bestView: isJson(text) ? 'json' : 'text' };
+  return { bytes, text, bestView: isJson(text) ? 'json' : 'text' };
 }
 
 function render(bytes: Uint8Array, view: View) {
@@ -44,9 +52,8 @@ function download(bytes: Uint8Array<ArrayBuffer>, fileName: string): void {
   URL.revokeObjectURL(link.href);
 }
 
-export function MessageBody({ base64, fileName }: { base64: string; fileName: string }) {
+export function MessageBody({ bytes, text, bestView, fileName }: Body & { fileName: string }) {
   const { t, format } = useI18n();
-  const { bytes, bestView } = useMemo(() => readBody(base64), [base64]);
   const [view, setView] = useState(bestView);
   const content = useMemo(() => render(bytes.subarray(0, maxShownBytes), view), [bytes, view]);
   const options = views
@@ -61,6 +68,7 @@ export function MessageBody({ base64, fileName }: { base64: string; fileName: st
         value={view}
         onChange={({ target }) => setView(target.value as View)}
       />
+      {text !== undefined && <CopyButton text={text} />}
       <Button size="small" onClick={() => download(bytes, fileName)}>
         {t.messages.download}
       </Button>

@@ -5,7 +5,8 @@ import { useI18n } from '../i18n/index.js';
 import { useRoute } from '../navigation/route.js';
 
 /** Names a stored message in links. The broker comes last, because only its name can contain a dot. */
-export const messageKey = ({ place }: MessageRow) => [place.topic, place.queueId, place.queueOffset, place.brokerName].join('.');
+export const messageKey = ({ place }: { place: MessagePlace }) =>
+  [place.topic, place.queueId, place.queueOffset, place.brokerName].join('.');
 
 export function placeOf(key: string): MessagePlace {
   const [topic = '', queueId, queueOffset, ...brokerName] = key.split('.');
@@ -21,11 +22,19 @@ export function useMessageColumns() {
       title: t.messages.stored,
       width: 200,
       value: (row) => row.storedAt,
-      render: (row) => <a href={hrefWith({ message: messageKey(row) })}>{format.exactTime(row.storedAt)}</a>,
+      render: (row) => (
+        <a className="row-link" href={hrefWith({ message: messageKey(row) })}>
+          {format.exactTime(row.storedAt)}
+        </a>
+      ),
     },
     tag: { title: t.messages.tag, width: 120, value: (row) => row.tag, render: ({ tag }) => tag && <Badge>{tag}</Badge> },
     keys: { title: t.messages.keys, width: 140, value: (row) => row.keys.join(' ') },
-    body: { title: t.messages.body, render: (row) => <code>{row.preview}</code> },
+    body: {
+      title: t.messages.body,
+      render: (row) =>
+        row.isBinary ? <span className="muted">{t.messages.binary(format.bytes(row.bodyBytes))}</span> : <code>{row.preview}</code>,
+    },
     size: {
       title: t.messages.size,
       width: 100,

@@ -1,36 +1,81 @@
 import { Drawer } from 'antd';
+import { useMemo } from 'react';
 import { queueName } from '../components/columns.js';
+import { CopyButton } from '../components/copy-button.js';
 import { Facts, Panel } from '../components/layout.js';
-import { TopicLink } from '../components/links.js';
+import { GroupLink, TopicLink } from '../components/links.js';
 import { Loaded } from '../components/loaded.js';
-import type { MessageDetail } from '../api/contract.js';
+import { Notice } from '../components/status.js';
+import type { MessageDetail, MessageFailure } from '../api/contract.js';
 import { polling, useApi } from '../api/queries.js';
 import { useI18n } from '../i18n/index.js';
 import { useRoute } from '../navigation/route.js';
-import { MessageBody } from './message-body.js';
+import { LetterActions, StateBadge } from './letter-actions.js';
+import { MessageBody, readBody } from './message-body.js';
 import { placeOf } from './message-columns.js';
 import { MessageTrack } from './message-track.js';
+import { SendMessage } from './send-message.js';
+
+/** A request to the console has at most 1 MiB, and Express takes 100 KB by default. */
+const maxSentBytes = 64 * 1024;
+
+function Failure({ message: { place, reconsumeTimes }, failure }: { message: MessageDetail; failure: MessageFailure }) {
+  const { t } = useI18n();
+  const { kind, group, originTopic, reason, state } = failure;
+  const isLetter = kind === 'dead-letter';
+  const actions = isLetter && <LetterActions group={group} letters={[{ place, state, topic: originTopic ?? place.topic }]} />;
+  return (
+    <Panel title={t.topics.kinds[kind]} actions={actions}>
+      <Notice tone={isLetter ? 'bad' : 'warning'} title={isLetter ? t.filter.reason : t.failures.lastError}>
+        {reason ?? t.letters.noReason}
+      </Notice>
+      <Facts
+        entries={[
+          [t.terms.state, isLetter ? <StateBadge {...failure} /> : undefined],
+          [t.terms.group, <GroupLink group={group} />],
+          [t.failures.origin, originTopic ? <TopicLink topic={originTopic} /> : t.common.unknown],
+          [t.messages.failures, reconsumeTimes],
+        ]}
+      />
+    </Panel>
+  );
+}
+
+function SendAgain({ message: { topic, tag, keys, properties, userProperties }, body }: { message: MessageDetail; body: string }) {
+  const headers = properties.filter(([name]) => userProperties.includes(name)).map(([name, value]) => ({ name, value }));
+  return <SendMessage topic={topic} original={{ body, tag, keys: keys.join(' '), headers }} />;
+}
 
 function Detail({ message }: { message: MessageDetail }) {
   const { t, format } = useI18n();
-  const { place } = message;
+  const { place, failure, bodyBase64 } = message;
+  const body = useMemo(() => readBody(bodyBase64), [bodyBase64]);
   return (
     <>
-      <Panel>
+      {failure && <Failure message={message} failure={failure} />}
+      <Panel
+        title={t.common.details}
+        actions={!failure && body.text && message.bodyBytes <= maxSentBytes && <SendAgain message={message} body={body.text} />}
+      >
         <Facts
           entries={[
-            [t.terms.topic, <TopicLink topic={message.topic} />],
-            [t.messages.id, <code>{message.messageId}</code>],
+            [t.terms.topic, failure ? undefined : <TopicLink topic={message.topic} />],
+            [
+              t.messages.id,
+              <span className="toolbar">
+                <code>{message.messageId}</code>
+                <CopyButton text={message.messageId} />
+              </span>,
+            ],
             [t.messages.offsetId, <code>{message.offsetMessageId}</code>],
             [t.messages.place, t.messages.placeAt(`${place.topic} / ${queueName(place)}`, place.queueOffset)],
             [t.messages.born, `${format.exactTime(message.bornAt)} · ${message.bornHost}`],
             [t.messages.stored, `${format.exactTime(message.storedAt)} · ${message.storeHost}`],
-            [t.messages.failures, message.reconsumeTimes || undefined],
           ]}
         />
       </Panel>
-      <MessageBody base64={message.bodyBase64} fileName={`${message.offsetMessageId}.bin`} />
-      <MessageTrack place={place} />
+      <MessageBody {...body} fileName={`${message.offsetMessageId}.bin`} />
+      <MessageTrack place={place} showsGroups={!failure} />
       <Panel title={t.messages.headers}>
         <Facts entries={message.properties} />
       </Panel>

@@ -5,7 +5,7 @@ import { Panel } from '../components/layout.js';
 import { useI18n } from '../i18n/index.js';
 import { useRoute } from '../navigation/route.js';
 
-export type Filter = Partial<Record<'key' | 'id' | 'tag' | 'text' | 'reason' | 'begin' | 'end', string>>;
+export type Filter = Partial<Record<'key' | 'id' | 'tag' | 'text' | 'reason' | 'pattern' | 'begin' | 'end', string>>;
 
 /** The conditions that messages and dead letters share. */
 export function useFilter() {
@@ -35,7 +35,7 @@ export function MessageFilter({ filter, refresh }: { filter: Filter; refresh: ()
   };
   const clear = () => {
     form.resetFields();
-    search(form.getFieldsValue());
+    search({ ...form.getFieldsValue(), pattern: undefined });
   };
   return (
     <Panel>

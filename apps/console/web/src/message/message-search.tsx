@@ -5,7 +5,7 @@ import { type Column, DataTable } from '../components/data-table.js';
 import { Panel } from '../components/layout.js';
 import { Loaded } from '../components/loaded.js';
 import { call, urlOf } from '../api/call.js';
-import type { DeadLetterRow, Input, MessagePage } from '../api/contract.js';
+import type { DeadLetterRow, Input, LetterState, MessagePage } from '../api/contract.js';
 import { sum } from '../api/figures.js';
 import { polling } from '../api/queries.js';
 import { useI18n } from '../i18n/index.js';
@@ -37,21 +37,24 @@ function useSearch(route: SearchRoute, input: Input<SearchRoute>, isFollowing: b
 
 interface MessageSearchProps {
   readonly route: SearchRoute;
-  readonly source: { topic: string } | { group: string };
+  readonly source: { topic: string } | { group: string; state?: LetterState };
   readonly filter: Filter;
   readonly label: string;
   readonly empty: string;
-  readonly columns: readonly Column<DeadLetterRow>[];
-  readonly summary?: (rows: readonly DeadLetterRow[]) => ReactNode;
+  readonly columns: (rows: readonly DeadLetterRow[]) => readonly Column<DeadLetterRow>[];
+  /** Further controls above the list. */
+  readonly controls?: (rows: readonly DeadLetterRow[]) => ReactNode;
+  readonly summary?: ReactNode;
 }
 
-export function MessageSearch({ route, source, filter, label, empty, columns, summary }: MessageSearchProps) {
+export function MessageSearch({ route, source, filter, label, empty, columns, controls, summary }: MessageSearchProps) {
   const { t, format } = useI18n();
   const [isFollowing, setFollowing] = useState(false);
-  const input = { ...source, ...filter };
+  const input = { ...source, ...filter, ignoreCase: true };
   const query = useSearch(route, input, isFollowing);
   const actions = (
     <>
+      {controls?.(query.data?.messages ?? [])}
       <Checkbox checked={isFollowing} onChange={({ target }) => setFollowing(target.checked)}>
         {t.messages.follow}
       </Checkbox>
@@ -67,11 +70,11 @@ export function MessageSearch({ route, source, filter, label, empty, columns, su
         <Loaded query={query}>
           {({ messages, scanned }) => (
             <>
-              {summary?.(messages)}
+              {summary}
               <DataTable
                 label={label}
                 rows={messages}
-                columns={columns}
+                columns={columns(messages)}
                 rowKey={messageKey}
                 empty={isFiltered(filter) ? t.common.noMatch : empty}
               />

@@ -6,6 +6,9 @@ import { Badge, type Tone } from '../components/status.js';
 import type { Consumption, MessagePlace, TraceStep } from '../api/contract.js';
 import { polling, useApi } from '../api/queries.js';
 import { useI18n } from '../i18n/index.js';
+import { useRoute } from '../navigation/route.js';
+import { StateBadge } from './letter-actions.js';
+import { messageKey } from './message-columns.js';
 
 const tones: Partial<Record<Consumption['state'], Tone>> = {
   consumed: 'good',
@@ -15,6 +18,17 @@ const tones: Partial<Record<Consumption['state'], Tone>> = {
   'dead-letter': 'bad',
 };
 
+function State({ state, letter }: Consumption) {
+  const { t } = useI18n();
+  const { hrefWith } = useRoute();
+  if (!letter) return <Badge tone={tones[state]}>{t.track.states[state]}</Badge>;
+  return (
+    <>
+      <a href={hrefWith({ message: messageKey(letter) })}>{t.track.states[state]}</a> <StateBadge {...letter} />
+    </>
+  );
+}
+
 function Step({ type, success, transactionState }: TraceStep) {
   const { t } = useI18n();
   if (success === false) return <Badge tone="bad">{type === 'SubAfter' ? t.track.consumeFailed : t.track.failed}</Badge>;
@@ -22,14 +36,11 @@ function Step({ type, success, transactionState }: TraceStep) {
 }
 
 /** Where a message is for each group, and its trace. */
-export function MessageTrack({ place }: { place: MessagePlace }) {
+export function MessageTrack({ place, showsGroups }: { place: MessagePlace; showsGroups: boolean }) {
   const { t, format } = useI18n();
   const { group, number } = useColumns();
   const query = useApi('GET message/track', place, polling.slow);
-  const groupColumns: Column<Consumption>[] = [
-    group,
-    { title: t.terms.state, render: ({ state }) => <Badge tone={tones[state]}>{t.track.states[state]}</Badge> },
-  ];
+  const groupColumns: Column<Consumption>[] = [group, { title: t.terms.state, render: (row) => <State {...row} /> }];
   const traceColumns: Column<TraceStep>[] = [
     { title: t.terms.time, width: 195, value: (row) => format.exactTime(row.at) },
     { title: t.track.step, width: 140, render: (row) => <Step {...row} /> },
@@ -40,15 +51,17 @@ export function MessageTrack({ place }: { place: MessagePlace }) {
     <Loaded query={query}>
       {({ groups, trace }) => (
         <>
-          <Panel title={t.track.consumption}>
-            <DataTable
-              label={t.track.consumption}
-              rows={groups}
-              columns={groupColumns}
-              rowKey={(row) => row.group}
-              empty={t.track.noGroups}
-            />
-          </Panel>
+          {showsGroups && (
+            <Panel title={t.track.consumption}>
+              <DataTable
+                label={t.track.consumption}
+                rows={groups}
+                columns={groupColumns}
+                rowKey={(row) => row.group}
+                empty={t.track.noGroups}
+              />
+            </Panel>
+          )}
           <Panel title={t.track.trace}>
             <DataTable
               label={t.track.trace}

@@ -2,6 +2,7 @@ import { App, Button, Form, Input } from 'antd';
 import { ActionDialog } from '../components/action-dialog.js';
 import { IntegerField, splitList, TextField } from '../components/fields.js';
 import { call } from '../api/call.js';
+import { polling, useApi } from '../api/queries.js';
 import { useI18n } from '../i18n/index.js';
 
 interface MessageValues {
@@ -39,9 +40,14 @@ function HeaderFields() {
   );
 }
 
-export function SendMessage({ topic }: { topic: string }) {
+const permWrite = 2;
+
+/** `original` fills the form. A topic that is known to take no messages has no button. */
+export function SendMessage({ topic, original }: { topic: string; original?: MessageValues }) {
   const { t } = useI18n();
   const { message } = App.useApp();
+  const { kind, brokers = [] } = useApi('GET topic', { topic }, polling.never).data ?? {};
+  if (kind === 'system' || (brokers.length > 0 && !brokers.some(({ perm }) => perm & permWrite))) return null;
   const send = async ({ body, tag, keys, delaySeconds, headers = [] }: MessageValues) => {
     const properties = Object.fromEntries(headers.map(({ name, value }) => [name, value]));
     const { status } = await call('POST message', {
@@ -56,7 +62,8 @@ export function SendMessage({ topic }: { topic: string }) {
   };
   return (
     <ActionDialog
-      label={t.messages.sendMessage}
+      label={original ? t.messages.sendAgain : t.messages.sendMessage}
+      initialValues={original}
       title={t.messages.sendTo(topic)}
       submitLabel={t.messages.send}
       success={t.messages.sent}

@@ -9,7 +9,7 @@ import type { SessionInfo } from '../api/contract.js';
 import { polling, resetSession, useApi } from '../api/queries.js';
 import { SessionContext } from '../api/session.js';
 import { useI18n } from '../i18n/index.js';
-import { href, useRoute } from '../navigation/route.js';
+import { href, navigate, useRoute } from '../navigation/route.js';
 import { ErrorBoundary } from './error-boundary.js';
 import logo from './logo.svg';
 import { pages } from './pages.js';
@@ -43,6 +43,25 @@ function SessionStatus({ readOnly, username }: SessionInfo) {
   );
 }
 
+/** A plain input, because that of Ant Design is not part of the first download. */
+function FindBox() {
+  const { t } = useI18n();
+  const client = useQueryClient();
+  const find = (text: string) => {
+    void client.invalidateQueries({ queryKey: ['GET messages/find', { idOrKey: text }] });
+    navigate(href('messages', { find: text }));
+  };
+  return (
+    <input
+      className="find"
+      enterKeyHint="search"
+      aria-label={t.messages.find}
+      placeholder={t.messages.find}
+      onKeyDown={({ key, nativeEvent, currentTarget }) => key === 'Enter' && !nativeEvent.isComposing && find(currentTarget.value.trim())}
+    />
+  );
+}
+
 function CurrentPage({ session }: { session: SessionInfo }) {
   const { t } = useI18n();
   const { page } = useRoute();
@@ -72,6 +91,7 @@ export function Shell({ preferences }: { preferences: ReactNode }) {
           <img src={logo} alt="" width={28} height={28} />
           RocketMQ
         </div>
+        <FindBox />
         <nav>
           {pages.map(({ name, Icon }) => (
             <a key={name} href={href(name)} aria-current={name === page ? 'page' : undefined} onClick={focusMain}>

@@ -25,7 +25,13 @@ function GroupList() {
       <ResendJobs />
       <Loaded query={query}>
         {({ groups }) => (
-          <SearchTable label={t.pages.groups} rows={groups} columns={columns} rowKey={(row) => row.group} empty={t.letters.empty} />
+          <SearchTable
+            label={t.pages.groups}
+            rows={groups.toSorted((a, b) => b.pending - a.pending)}
+            columns={columns}
+            rowKey={(row) => row.group}
+            empty={t.letters.empty}
+          />
         )}
       </Loaded>
     </Page>

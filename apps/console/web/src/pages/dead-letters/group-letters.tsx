@@ -1,70 +1,135 @@
+import { Checkbox, Radio } from 'antd';
+import { useState } from 'react';
 import { rowButton } from '../../components/action-dialog.js';
 import { useColumns } from '../../components/columns.js';
 import type { Column } from '../../components/data-table.js';
 import { Page } from '../../components/layout.js';
 import { Badge } from '../../components/status.js';
-import type { DeadLetterRow } from '../../api/contract.js';
-import { useApi } from '../../api/queries.js';
+import type { DeadLetterRow, Input, LetterState } from '../../api/contract.js';
+import { polling, useApi } from '../../api/queries.js';
 import { useSession } from '../../api/session.js';
 import { useI18n } from '../../i18n/index.js';
-import { useMessageColumns } from '../../message/message-columns.js';
-import { isFiltered, useFilter } from '../../message/message-filter.js';
+import { LetterActions, StateBadge } from '../../message/letter-actions.js';
+import { messageKey, useMessageColumns } from '../../message/message-columns.js';
+import { useFilter } from '../../message/message-filter.js';
 import { MessageSearch } from '../../message/message-search.js';
 import { useRoute } from '../../navigation/route.js';
-import { ResendDialog } from './resend-dialog.js';
+import { DismissDialog, ResendDialog } from './letter-dialogs.js';
 import { ResendJobs } from './resend-jobs.js';
 
-const listedReasons = 5;
+type Rows = readonly DeadLetterRow[];
 
-/** The most frequent reasons among the listed dead letters, each a link to its filter. */
-function Reasons({ letters }: { letters: readonly DeadLetterRow[] }) {
-  const { t } = useI18n();
-  const { hrefWith } = useRoute();
-  const counts = new Map<string, number>();
-  for (const { reason } of letters) if (reason) counts.set(reason, (counts.get(reason) ?? 0) + 1);
-  if (counts.size === 0) return null;
-  const frequent = [...counts].sort(([, a], [, b]) => b - a).slice(0, listedReasons);
+const listedReasons = 8;
+const views = ['pending', 'resent', 'dismissed', 'all'] as const;
+
+/** The most frequent reasons, each a link to its letters. */
+function Reasons(input: Input<'GET dead-letters/reasons'>) {
+  const { t, format } = useI18n();
+  const { params, hrefWith } = useRoute();
+  const { reasons = [], truncated, scanned } = useApi('GET dead-letters/reasons', input, polling.rare).data ?? {};
+  if (reasons.length === 0 && !params.pattern) return null;
   return (
     <div className="toolbar reasons">
-      <span className="muted">{t.letters.reasons}</span>
-      {frequent.map(([reason, count]) => (
-        <a key={reason} href={hrefWith({ reason })} title={reason}>
-          <Badge tone="bad">{`${count} × ${reason}`}</Badge>
+      <span className="muted">{truncated ? t.letters.reasonsOfNewest(format.number(scanned)) : t.letters.reasons}</span>
+      {reasons.slice(0, listedReasons).map(({ pattern, count }) => (
+        <a key={pattern} href={hrefWith({ pattern })} title={pattern} aria-current={pattern === params.pattern}>
+          <Badge tone="bad">{`${count} × ${pattern}`}</Badge>
         </a>
       ))}
+      {reasons.length > listedReasons && <span className="muted">{t.common.andMore(reasons.length - listedReasons)}</span>}
+      {params.pattern && <a href={hrefWith({ pattern: undefined })}>{t.letters.anyReason}</a>}
     </div>
   );
 }
 
-export function GroupLetters({ group }: { group: string }) {
+/** Only listed rows count as selected, and a change of its state deselects a row. */
+function useSelection(group: string) {
   const { t, format } = useI18n();
-  const filter = { ...useFilter(), reason: useRoute().params.reason };
-  const counts = useApi('GET dead-letter-groups', {}).data?.groups.find((row) => row.group === group);
-  const { stored, keys, body } = useMessageColumns();
+  const [keys, setKeys] = useState<ReadonlySet<string>>(new Set());
+  const keyOf = (row: DeadLetterRow) => `${row.state} ${messageKey(row)}`;
+  const isSelected = (row: DeadLetterRow) => keys.has(keyOf(row));
+  const select = (rows: Rows) => setKeys(new Set(rows.map(keyOf)));
+  const column = (rows: Rows): Column<DeadLetterRow> => {
+    const hasAll = rows.every(isSelected);
+    const toggle = (row: DeadLetterRow) => select(rows.filter((other) => isSelected(other) !== (other === row)));
+    return {
+      title: t.common.select,
+      width: 46,
+      header: (
+        <Checkbox
+          aria-label={t.common.selectAll}
+          checked={hasAll}
+          indeterminate={!hasAll && rows.some(isSelected)}
+          onChange={() => select(hasAll ? [] : rows)}
+        />
+      ),
+      render: (row) => <Checkbox aria-label={t.common.select} checked={isSelected(row)} onChange={() => toggle(row)} />,
+    };
+  };
+  const actions = (rows: Rows) => {
+    const letters = rows.filter(isSelected);
+    const label = t.letters.selected(format.number(letters.length));
+    return (
+      letters.length > 0 && (
+        <div className="toolbar" role="group" aria-label={label}>
+          <strong>{label}</strong>
+          <LetterActions group={group} letters={letters} button={{ size: 'small' }} />
+        </div>
+      )
+    );
+  };
+  return { column, actions };
+}
+
+function useLetterColumns(group: string, state: LetterState | undefined): Column<DeadLetterRow>[] {
+  const { t } = useI18n();
+  const { stored, keys } = useMessageColumns();
   const { topic, number } = useColumns();
-  const columns: Column<DeadLetterRow>[] = [
+  const actions: Column<DeadLetterRow> = {
+    title: t.common.actions,
+    width: 150,
+    render: (row) => <LetterActions group={group} letters={[row]} button={rowButton} />,
+  };
+  return [
     stored,
     { title: t.filter.reason, value: (row) => row.reason ?? t.letters.noReason },
-    number(t.messages.failures, (row) => row.reconsumeTimes, 85),
-    { ...topic, width: 130 },
-    keys,
-    body,
+    state === 'pending'
+      ? number(t.messages.failures, (row) => row.reconsumeTimes, 85)
+      : { title: t.terms.state, width: 245, value: (row) => row.stateAt, render: (row) => <StateBadge {...row} /> },
+    { ...topic, width: 110 },
+    { ...keys, width: 120 },
+    ...(useSession().readOnly ? [] : [actions]),
   ];
-  if (!useSession().readOnly) {
-    columns.push({
-      title: t.common.actions,
-      width: 100,
-      render: (row) => <ResendDialog group={group} filter={{ id: row.offsetMessageId }} label={t.resend.one} button={rowButton} />,
-    });
-  }
-  const actions = (
+}
+
+export function GroupLetters({ group }: { group: string }) {
+  const { t, format } = useI18n();
+  const { readOnly } = useSession();
+  const { params, update } = useRoute();
+  const filter = { ...useFilter(), reason: params.reason, pattern: params.pattern };
+  const view = views.find((name) => name === params.state) ?? 'pending';
+  const state = view === 'all' ? undefined : view;
+  const counts = useApi('GET dead-letter-groups', {}).data?.groups.find((row) => row.group === group);
+  const columns = useLetterColumns(group, state);
+  const selection = useSelection(group);
+  const hasPending = Boolean(counts?.pending);
+  const actions = counts && (
     <>
-      {counts && <span className="muted">{t.letters.counts(format.number(counts.pending), format.number(counts.messages))}</span>}
-      <ResendDialog
-        group={group}
-        filter={filter}
-        label={isFiltered(filter) ? t.resend.matching : t.resend.all}
-        button={{ type: 'primary' }}
+      <span className="muted">{t.letters.counts(format.number(counts.pending), format.number(counts.messages))}</span>
+      {view === 'pending' && hasPending && <DismissDialog group={group} filter={filter} />}
+      {(view === 'all' ? counts.messages > 0 : view === 'pending' && hasPending) && <ResendDialog group={group} filter={filter} />}
+    </>
+  );
+  const controls = (rows: Rows) => (
+    <>
+      {selection.actions(rows)}
+      <Radio.Group
+        size="small"
+        optionType="button"
+        aria-label={t.terms.state}
+        value={view}
+        options={views.map((value) => ({ value, label: t.letters.states[value] }))}
+        onChange={({ target }) => update({ state: target.value as string })}
       />
     </>
   );
@@ -73,12 +138,13 @@ export function GroupLetters({ group }: { group: string }) {
       <ResendJobs group={group} />
       <MessageSearch
         route="GET dead-letters"
-        source={{ group }}
+        source={{ group, state }}
         filter={filter}
         label={t.pages['dead-letters']}
-        empty={t.letters.empty}
-        columns={columns}
-        summary={(letters) => <Reasons letters={letters} />}
+        empty={counts?.messages ? t.letters.noneInState : t.letters.empty}
+        columns={(rows) => (readOnly ? columns : [selection.column(rows), ...columns])}
+        controls={controls}
+        summary={<Reasons group={group} state={state} />}
       />
     </Page>
   );

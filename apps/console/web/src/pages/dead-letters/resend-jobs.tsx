@@ -1,5 +1,6 @@
-import { useMutation, useQuery } from '@tanstack/react-query';
+import { useMutation, useQuery, useQueryClient } from '@tanstack/react-query';
 import { Button, Progress } from 'antd';
+import { useEffect, useRef } from 'react';
 import { Panel } from '../../components/layout.js';
 import { GroupLink } from '../../components/links.js';
 import { ErrorNotice } from '../../components/loaded.js';
@@ -11,7 +12,7 @@ import { useSession } from '../../api/session.js';
 import { useI18n } from '../../i18n/index.js';
 
 const tones = { running: 'info', done: 'good', stopped: 'warning', failed: 'bad' } as const;
-const listedJobs = 3;
+const listedJobs = 1;
 const isRunning = (job: ResendJob) => job.state === 'running';
 
 function Job({ job }: { job: ResendJob }) {
@@ -51,7 +52,18 @@ function Job({ job }: { job: ResendJob }) {
   );
 }
 
-/** The running and the latest resends. They run in the server, so they outlive the page. */
+/** A job changes the states of letters long after the request that has started it. */
+function useRefreshAfter(jobs: readonly ResendJob[] | undefined): void {
+  const client = useQueryClient();
+  const ended = jobs?.flatMap((job) => (isRunning(job) ? [] : job.id)).join();
+  const known = useRef(ended);
+  useEffect(() => {
+    if (known.current !== undefined && known.current !== ended) void client.invalidateQueries();
+    known.current = ended;
+  }, [client, ended]);
+}
+
+/** The running and the latest resend. They run in the server, so they outlive the page. */
 export function ResendJobs({ group }: { group?: string }) {
   const { t } = useI18n();
   const { data } = useQuery({
@@ -59,6 +71,7 @@ export function ResendJobs({ group }: { group?: string }) {
     queryFn: ({ signal }) => call('GET resends', {}, signal),
     refetchInterval: ({ state }) => (state.data?.jobs.some(isRunning) ? polling.progress : polling.slow),
   });
+  useRefreshAfter(data?.jobs);
   const jobs = (data?.jobs ?? [])
     .filter((job) => group === undefined || job.group === group)
     .sort((a, b) => b.startedAt - a.startedAt)

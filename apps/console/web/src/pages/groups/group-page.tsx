@@ -1,6 +1,7 @@
 import { Button } from 'antd';
 import { queueName, useColumns } from '../../components/columns.js';
 import { type Column, DataTable } from '../../components/data-table.js';
+import { useFailures } from '../../components/failures.js';
 import { Figures, Page, Panel } from '../../components/layout.js';
 import { Loaded } from '../../components/loaded.js';
 import { Badge, Notice } from '../../components/status.js';
@@ -9,6 +10,8 @@ import type { GroupDetail, GroupQueue } from '../../api/contract.js';
 import { pointsOf } from '../../api/figures.js';
 import { useApi } from '../../api/queries.js';
 import { useI18n } from '../../i18n/index.js';
+import { MessageDrawer } from '../../message/message-drawer.js';
+import { RetriesPanel } from '../../message/waiting-panel.js';
 import { href } from '../../navigation/route.js';
 import { DeleteGroup, EditGroup } from './group-dialogs.js';
 import { ResetOffsets } from './reset-offsets.js';
@@ -80,6 +83,7 @@ function Detail(detail: GroupDetail) {
   const { t, format } = useI18n();
   const { client } = useColumns();
   const { group, members, contradictions, settings } = detail;
+  const failures = useFailures();
   const history = useApi('GET group/lag', { group }).data;
   return (
     <>
@@ -92,13 +96,15 @@ function Detail(detail: GroupDetail) {
       <Figures
         entries={[
           [t.terms.lag, format.number(detail.lag)],
+          [t.failures.retrying, failures.figure(group, 'retrying')],
+          [t.pages['dead-letters'], failures.figure(group, 'deadLetters')],
           [t.groups.inFlight, format.number(detail.inFlight)],
-          [t.groups.retries, format.number(detail.retries)],
           [t.groups.members, members.length],
           [t.groups.maxRetries, settings?.retryMaxTimes],
           [t.groups.model, detail.messageModel && (detail.messageModel === 'BROADCASTING' ? t.groups.broadcasting : t.groups.clustering)],
         ]}
       />
+      {Boolean(failures.byGroup.get(group)?.retrying) && <RetriesPanel group={group} />}
       <Panel title={t.groups.lagChart}>
         <TimeChart label={t.groups.lagChart} color="orange" points={pointsOf(history, 'lag')} />
       </Panel>
@@ -125,6 +131,7 @@ export function GroupPage({ group }: { group: string }) {
   return (
     <Page name="groups" subject={group} actions={actions}>
       <Loaded query={query}>{(detail) => <Detail {...detail} />}</Loaded>
+      <MessageDrawer />
     </Page>
   );
 }

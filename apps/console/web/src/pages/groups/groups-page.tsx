@@ -13,7 +13,7 @@ function GroupList() {
   const table = useGroupsTable(query.data?.groups ?? []);
   return (
     <Page name="groups" actions={query.data && <span className="muted">{t.groups.asOf(format.time(query.data.at))}</span>}>
-      <Loaded query={query}>{() => <SearchTable {...table} isInternal={(row) => row.system} />}</Loaded>
+      <Loaded query={query}>{() => <SearchTable {...table} rows={table.failingFirst} isInternal={(row) => row.system} />}</Loaded>
     </Page>
   );
 }

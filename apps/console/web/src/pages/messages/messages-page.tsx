@@ -1,11 +1,14 @@
-import type { Column } from '../../components/data-table.js';
-import { Page } from '../../components/layout.js';
+import { useColumns } from '../../components/columns.js';
+import { type Column, DataTable } from '../../components/data-table.js';
+import { Page, Panel } from '../../components/layout.js';
 import { Loaded } from '../../components/loaded.js';
 import { SearchTable } from '../../components/search-table.js';
-import type { TopicRow } from '../../api/contract.js';
+import { Badge, Notice } from '../../components/status.js';
+import type { MessageRow, TopicRow } from '../../api/contract.js';
 import { polling, useApi } from '../../api/queries.js';
 import { useI18n } from '../../i18n/index.js';
-import { useMessageColumns } from '../../message/message-columns.js';
+import { messageKey, useMessageColumns } from '../../message/message-columns.js';
+import { MessageDrawer } from '../../message/message-drawer.js';
 import { useFilter } from '../../message/message-filter.js';
 import { MessageSearch } from '../../message/message-search.js';
 import { SendMessage } from '../../message/send-message.js';
@@ -35,9 +38,50 @@ function TopicChoice() {
   );
 }
 
+function Found({ idOrKey }: { idOrKey: string }) {
+  const { t, format } = useI18n();
+  const query = useApi('GET messages/find', { idOrKey }, polling.never);
+  const { stored, tag, keys, body } = useMessageColumns();
+  const { topic } = useColumns();
+  const where: Column<MessageRow> = {
+    ...topic,
+    width: 240,
+    render: (row) => {
+      const group = /^%DLQ%(.+)/.exec(row.place.topic)?.[1];
+      return group ? (
+        <>
+          <Badge tone="bad">{t.topics.kinds['dead-letter']}</Badge>
+          {group}
+        </>
+      ) : (
+        topic.render?.(row)
+      );
+    },
+  };
+  return (
+    <Panel>
+      <Loaded query={query}>
+        {({ messages, skippedTopics }) => (
+          <>
+            {skippedTopics > 0 && <Notice tone="warning" title={t.messages.skippedTopics(format.number(skippedTopics))} />}
+            <DataTable
+              label={t.pages.messages}
+              rows={messages}
+              columns={[stored, where, tag, keys, body]}
+              rowKey={messageKey}
+              empty={t.messages.notFound}
+            />
+          </>
+        )}
+      </Loaded>
+      <MessageDrawer />
+    </Panel>
+  );
+}
+
 export default function MessagesPage() {
   const { t } = useI18n();
-  const { topic } = useRoute().params;
+  const { topic, find } = useRoute().params;
   const filter = useFilter();
   const { stored, tag, keys, body, size } = useMessageColumns();
   const actions = (
@@ -47,7 +91,7 @@ export default function MessagesPage() {
     </>
   );
   return (
-    <Page name="messages" subject={topic} actions={actions}>
+    <Page name="messages" subject={topic ?? find} actions={actions}>
       {topic ? (
         <MessageSearch
           route="GET messages"
@@ -55,8 +99,10 @@ export default function MessagesPage() {
           filter={filter}
           label={t.pages.messages}
           empty={t.messages.empty}
-          columns={[stored, tag, keys, body, size]}
+          columns={() => [stored, tag, keys, body, size]}
         />
+      ) : find ? (
+        <Found idOrKey={find} />
       ) : (
         <TopicChoice />
       )}

@@ -16,10 +16,13 @@ function DiskUse({ ratio }: { ratio: number | undefined }) {
   );
 }
 
-function State({ failure }: BrokerRow) {
+/** A broker that refuses a user has answered. */
+export const isUp = ({ failure }: BrokerRow) => failure === undefined || failure.code === 'no-permission';
+
+function State(broker: BrokerRow) {
   const { t } = useI18n();
-  if (!failure) return <Badge tone="good">{t.overview.up}</Badge>;
-  return failure.code === 'broker-unreachable' ? <Badge tone="bad">{t.overview.down}</Badge> : <Badge>{t.common.unknown}</Badge>;
+  if (isUp(broker)) return <Badge tone="good">{t.overview.up}</Badge>;
+  return broker.failure?.code === 'broker-unreachable' ? <Badge tone="bad">{t.overview.down}</Badge> : <Badge>{t.common.unknown}</Badge>;
 }
 
 export function BrokersTable({ brokers }: { brokers: readonly BrokerRow[] }) {

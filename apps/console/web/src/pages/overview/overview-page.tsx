@@ -1,19 +1,51 @@
-import { DataTable } from '../../components/data-table.js';
+import { useColumns } from '../../components/columns.js';
+import { type Column, DataTable } from '../../components/data-table.js';
+import { useFailures } from '../../components/failures.js';
 import { useGroupsTable } from '../../components/groups-table.js';
 import { Figures, Page, Panel } from '../../components/layout.js';
 import { Loaded } from '../../components/loaded.js';
 import { NoBrokers } from '../../components/no-brokers.js';
 import { Notice } from '../../components/status.js';
 import { TimeChart } from '../../components/time-chart.js';
-import type { Overview } from '../../api/contract.js';
+import type { FailingGroup, Overview } from '../../api/contract.js';
 import { pointsOf, sum } from '../../api/figures.js';
 import { useApi } from '../../api/queries.js';
 import { useSession } from '../../api/session.js';
 import { useI18n } from '../../i18n/index.js';
 import { href, useRoute } from '../../navigation/route.js';
-import { BrokersTable } from './brokers-table.js';
+import { BrokersTable, isUp } from './brokers-table.js';
 
 const listedGroups = 5;
+const listedFailures = 10;
+
+function FailingGroups() {
+  const { t } = useI18n();
+  const { group, number } = useColumns();
+  const { query, byGroup, columns: counts } = useFailures();
+  const lags = useApi('GET groups', {}).data?.groups;
+  const columns: Column<FailingGroup>[] = [
+    { ...group, width: 220 },
+    number(t.terms.lag, (row) => lags?.find((other) => other.group === row.group)?.lag, 90),
+    ...counts,
+    { title: t.failures.lastError, value: (row) => row.lastError ?? t.letters.noReason },
+  ];
+  const more = byGroup.size - listedFailures;
+  return (
+    <Panel title={t.failures.groups} actions={more > 0 && <a href={href('groups')}>{t.common.andMore(more)}</a>}>
+      <Loaded query={query}>
+        {({ groups }) => (
+          <DataTable
+            label={t.failures.groups}
+            rows={groups.slice(0, listedFailures)}
+            columns={columns}
+            rowKey={(row) => row.group}
+            empty={t.failures.none}
+          />
+        )}
+      </Loaded>
+    </Panel>
+  );
+}
 
 function GreatestLags() {
   const { t } = useI18n();
@@ -52,7 +84,7 @@ function Totals({ brokers }: Overview) {
   return (
     <Figures
       entries={[
-        [t.overview.brokersUp, `${running.length} / ${brokers.length}`],
+        [t.overview.brokersUp, `${brokers.filter(isUp).length} / ${brokers.length}`],
         [t.overview.inRate, format.number(total(masters, 'inRate'))],
         [t.overview.outRate, format.number(total(running, 'outRate'))],
         [t.overview.inToday, format.number(total(masters, 'inToday'))],
@@ -66,11 +98,19 @@ function Cluster({ brokers, address }: Overview & { address: string | undefined 
   const { t } = useI18n();
   if (brokers.length === 0) return <NoBrokers />;
   const shown = brokers.filter((broker) => address === undefined || broker.address === address);
+  const refusing = shown.filter(({ failure }) => failure?.code === 'no-permission');
+  const showsGroups = address === undefined && refusing.length < shown.length;
   return (
     <>
+      {refusing.length > 0 && (
+        <Notice tone="info" title={t.errors['no-permission']}>
+          {t.advice.clusterPermission([...new Set(refusing.map(({ cluster }) => `Cluster:${cluster}`))].join(', '))}
+        </Notice>
+      )}
       {shown.map(
         ({ brokerName, address, failure }) =>
-          failure && (
+          failure &&
+          failure.code !== 'no-permission' && (
             <Notice key={address} tone="bad" title={`${brokerName}: ${t.errors[failure.code]}`}>
               {failure.code === 'broker-unreachable' && <p>{t.advice.broker}</p>}
               <pre>{failure.message}</pre>
@@ -78,11 +118,12 @@ function Cluster({ brokers, address }: Overview & { address: string | undefined 
           ),
       )}
       <Totals brokers={shown} />
-      <Rates address={address} />
+      {showsGroups && <FailingGroups />}
+      {refusing.length < shown.length && <Rates address={address} />}
       <Panel title={t.terms.brokers}>
         <BrokersTable brokers={shown} />
       </Panel>
-      {address === undefined && <GreatestLags />}
+      {showsGroups && <GreatestLags />}
     </>
   );
 }

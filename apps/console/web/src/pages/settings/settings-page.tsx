@@ -6,8 +6,9 @@ import { Page } from '../../components/layout.js';
 import { Loaded } from '../../components/loaded.js';
 import { NoBrokers } from '../../components/no-brokers.js';
 import { SearchTable } from '../../components/search-table.js';
+import { Notice } from '../../components/status.js';
 import { call } from '../../api/call.js';
-import type { BrokerSettings, Input } from '../../api/contract.js';
+import type { Input } from '../../api/contract.js';
 import { polling, useApi } from '../../api/queries.js';
 import { useSession } from '../../api/session.js';
 import { useI18n } from '../../i18n/index.js';
@@ -26,7 +27,7 @@ function EditSetting({ address, name, value }: Input<'PUT setting'>) {
   );
 }
 
-function Values({ address, view }: { address: string; view: keyof BrokerSettings }) {
+function Values({ address, view }: { address: string; view: 'settings' | 'status' }) {
   const { t } = useI18n();
   const { readOnly } = useSession();
   const query = useApi('GET settings', { address }, polling.slow);
@@ -34,16 +35,32 @@ function Values({ address, view }: { address: string; view: keyof BrokerSettings
     { title: t.terms.name, value: ([name]) => name },
     { title: t.terms.value, value: ([, value]) => value, render: ([, value]) => <code>{value}</code> },
   ];
-  if (view === 'settings' && !readOnly) {
+  const changeable = query.data?.changeable;
+  const offersChanges = view === 'settings' && !readOnly;
+  if (offersChanges && changeable?.length !== 0) {
     columns.push({
       title: t.common.actions,
-      width: 90,
-      render: ([name, value]) => <EditSetting address={address} name={name} value={value} />,
+      width: 130,
+      render: ([name, value]) =>
+        (changeable?.includes(name) ?? true) ? (
+          <EditSetting address={address} name={name} value={value} />
+        ) : (
+          <span className="muted">{t.settings.needsRestart}</span>
+        ),
     });
   }
   return (
     <Loaded query={query}>
-      {(data) => <SearchTable label={t.settings.views[view]} rows={data[view]} columns={columns} rowKey={([name]) => name} />}
+      {(data) => (
+        <>
+          {offersChanges && changeable?.length === 0 && (
+            <Notice tone="info" title={t.settings.locked}>
+              {t.advice.settings}
+            </Notice>
+          )}
+          <SearchTable label={t.settings.views[view]} rows={data[view]} columns={columns} rowKey={([name]) => name} />
+        </>
+      )}
     </Loaded>
   );
 }

@@ -1,6 +1,7 @@
 import { Button } from 'antd';
 import { queueName, useColumns } from '../../components/columns.js';
 import { type Column, DataTable } from '../../components/data-table.js';
+import { useFailures } from '../../components/failures.js';
 import { Figures, Page, Panel } from '../../components/layout.js';
 import { Loaded } from '../../components/loaded.js';
 import type { TopicDetail, TopicOnBroker, TopicQueue } from '../../api/contract.js';
@@ -9,6 +10,9 @@ import { useI18n } from '../../i18n/index.js';
 import { SendMessage } from '../../message/send-message.js';
 import { href } from '../../navigation/route.js';
 import { DeleteTopic, EditTopic, permissionOf } from './topic-dialogs.js';
+import { useTopicType } from './topic-type.js';
+
+const permRead = 4;
 
 function Producers({ topic }: { topic: string }) {
   const { t } = useI18n();
@@ -33,10 +37,12 @@ function Producers({ topic }: { topic: string }) {
 function Detail({ detail }: { detail: TopicDetail }) {
   const { t, format } = useI18n();
   const { queue, group, number, time } = useColumns();
+  const type = useTopicType();
+  const failures = useFailures();
   const brokerColumns: Column<TopicOnBroker>[] = [
     { title: t.terms.broker, value: (row) => row.brokerName },
     { title: t.topics.permission, value: (row) => t.topics.permissions[permissionOf(row.perm)] },
-    { title: t.topics.messageType, value: (row) => row.messageType },
+    { title: t.topics.messageType, value: (row) => type.ofMessages(row.messageType) },
     number(t.topics.writeQueues, (row) => row.writeQueueNums),
     number(t.topics.readQueues, (row) => row.readQueueNums),
   ];
@@ -56,7 +62,7 @@ function Detail({ detail }: { detail: TopicDetail }) {
           [t.pages.messages, format.number(detail.messages)],
           [t.terms.queues, detail.queues.length],
           [t.pages.groups, detail.groups.length],
-          [t.terms.type, t.topics.kinds[detail.kind]],
+          [t.terms.type, type.ofTopic(detail)],
         ]}
       />
       <Panel title={t.terms.brokers}>
@@ -69,7 +75,7 @@ function Detail({ detail }: { detail: TopicDetail }) {
         <DataTable
           label={t.pages.groups}
           rows={detail.groups.map((name) => ({ group: name }))}
-          columns={[group]}
+          columns={[group, ...failures.columns]}
           rowKey={(row) => row.group}
         />
       </Panel>
@@ -83,7 +89,7 @@ export function TopicPage({ topic }: { topic: string }) {
   const query = useApi('GET topic', { topic });
   const actions = query.data && (
     <>
-      <Button href={href('messages', { topic })}>{t.topics.browse}</Button>
+      {query.data.brokers.some(({ perm }) => perm & permRead) && <Button href={href('messages', { topic })}>{t.topics.browse}</Button>}
       {query.data.kind !== 'system' && (
         <>
           <SendMessage topic={topic} />

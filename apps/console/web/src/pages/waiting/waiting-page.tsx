@@ -1,34 +1,17 @@
-import type { UseQueryResult } from '@tanstack/react-query';
 import { ActionDialog, rowButton } from '../../components/action-dialog.js';
 import { useColumns } from '../../components/columns.js';
-import { type Column, DataTable } from '../../components/data-table.js';
-import { Page, Panel } from '../../components/layout.js';
-import { Loaded } from '../../components/loaded.js';
+import type { Column } from '../../components/data-table.js';
+import { Page } from '../../components/layout.js';
 import { Badge } from '../../components/status.js';
 import { call } from '../../api/call.js';
-import type { DelayedRow, MessageRow, TransactionRow, WaitingList } from '../../api/contract.js';
+import type { DelayedRow, TransactionRow } from '../../api/contract.js';
 import { polling, useApi } from '../../api/queries.js';
 import { useI18n } from '../../i18n/index.js';
-import { messageKey, useMessageColumns } from '../../message/message-columns.js';
+import { useMessageColumns } from '../../message/message-columns.js';
 import { MessageDrawer } from '../../message/message-drawer.js';
 import { TopicSelect } from '../../message/topic-select.js';
+import { RetriesPanel, WaitingPanel } from '../../message/waiting-panel.js';
 import { useRoute } from '../../navigation/route.js';
-
-interface WaitingPanelProps<Row> {
-  readonly label: string;
-  readonly empty: string;
-  readonly query: UseQueryResult<WaitingList<Row>>;
-  readonly columns: readonly Column<Row>[];
-}
-
-function WaitingPanel<Row extends MessageRow>({ query, ...table }: WaitingPanelProps<Row>) {
-  const { t } = useI18n();
-  return (
-    <Panel title={table.label} actions={query.data?.truncated && <Badge tone="warning">{t.waiting.truncated}</Badge>}>
-      <Loaded query={query}>{({ messages }) => <DataTable {...table} rows={messages} rowKey={messageKey} />}</Loaded>
-    </Panel>
-  );
-}
 
 function TransactionState({ givenUp, topic, offsetMessageId, place }: TransactionRow) {
   const { t } = useI18n();
@@ -70,7 +53,14 @@ export default function WaitingPage() {
   ];
   return (
     <Page name="waiting" actions={<TopicSelect placeholder={t.waiting.allTopics} />}>
-      <WaitingPanel label={t.waiting.delayed} empty={t.waiting.noDelayed} query={delayed} columns={delayedColumns} />
+      <RetriesPanel {...input} />
+      <WaitingPanel
+        isListed={(row) => !row.topic.startsWith('%RETRY%')}
+        label={t.waiting.delayed}
+        empty={t.waiting.noDelayed}
+        query={delayed}
+        columns={delayedColumns}
+      />
       <WaitingPanel label={t.waiting.transactions} empty={t.waiting.noTransactions} query={transactions} columns={transactionColumns} />
       <MessageDrawer />
     </Page>

@@ -1,10 +1,11 @@
-import { type ButtonProps, Checkbox, Form } from 'antd';
+import { Checkbox, Form } from 'antd';
 import { ActionDialog } from '../../components/action-dialog.js';
 import { ChoiceField, IntegerField } from '../../components/fields.js';
 import { Notice } from '../../components/status.js';
 import { call } from '../../api/call.js';
 import type { Input } from '../../api/contract.js';
 import { useI18n } from '../../i18n/index.js';
+import { TargetField, useResendTarget } from '../../message/letter-actions.js';
 import { type Filter, isFiltered } from '../../message/message-filter.js';
 
 function Conditions({ filter }: { filter: Filter }) {
@@ -17,25 +18,26 @@ function Conditions({ filter }: { filter: Filter }) {
           {t.filter[name]}: {name === 'begin' || name === 'end' ? format.time(Number(filter[name])) : filter[name]}
         </code>
       ))}
-      {t.resend.staysPending}
     </Notice>
   );
 }
 
-export function ResendDialog({ group, filter, ...trigger }: { group: string; filter: Filter; label: string; button: ButtonProps }) {
+export function ResendDialog({ group, filter }: { group: string; filter: Filter }) {
+  const to = useResendTarget(group);
   const { t } = useI18n();
   return (
     <ActionDialog<Input<'POST resend'>>
-      {...trigger}
+      label={isFiltered(filter) ? t.resend.matching : t.resend.all}
+      button={{ type: 'primary' }}
       title={t.resend.title(group)}
       submitLabel={t.resend.start}
       success={t.resend.started}
-      initialValues={{ to: 'group', from: filter.id ? 'first' : 'progress', ratePerSecond: 100 }}
-      run={(values) => call('POST resend', { ...values, ...filter, group })}
+      initialValues={{ to, from: 'progress', ratePerSecond: 100 }}
+      run={(values) => call('POST resend', { ...values, ...filter, group, ignoreCase: true })}
     >
       {isFiltered(filter) && <Conditions filter={filter} />}
       <ChoiceField name="from" label={t.resend.from} choices={t.resend.sources} />
-      <ChoiceField name="to" label={t.resend.to} choices={t.resend.targets} />
+      <TargetField group={group} />
       <div className="fields">
         <IntegerField name="ratePerSecond" label={t.resend.rate} />
         <IntegerField name="limit" label={t.resend.limit} />
@@ -43,6 +45,21 @@ export function ResendDialog({ group, filter, ...trigger }: { group: string; fil
       <Form.Item name="dryRun" valuePropName="checked" noStyle>
         <Checkbox>{t.resend.dryRun}</Checkbox>
       </Form.Item>
+    </ActionDialog>
+  );
+}
+
+export function DismissDialog({ group, filter }: { group: string; filter: Filter }) {
+  const { t } = useI18n();
+  return (
+    <ActionDialog
+      label={isFiltered(filter) ? t.letters.dismissMatching : t.letters.dismissAll}
+      submitLabel={t.letters.dismiss}
+      success={t.letters.states.dismissed}
+      run={() => call('POST dead-letters/dismiss', { ...filter, group, ignoreCase: true })}
+    >
+      {isFiltered(filter) && <Conditions filter={filter} />}
+      {t.letters.dismissHint}
     </ActionDialog>
   );
 }

@@ -1,0 +1,50 @@
+import type { FailingGroup } from '../../api/index.js';
+import { problemsOf } from '../api-error.js';
+import type { ClusterView } from '../cluster/cluster-view.js';
+import { letterCounts } from './dead-letters.js';
+import type { Handlers } from './handlers.js';
+import { currentRetries } from './retries.js';
+
+const ROWS_MAX = 500;
+/** As many as the overview shows. */
+const EXPLAINED_GROUPS_MAX = 10;
+const REASON_TTL_MS = 15_000;
+
+function newestReason({ cache, client }: ClusterView, group: string): Promise<string | undefined> {
+  const load = async () => (await client.deadLetters().browse(group, { state: 'pending', limit: 1 })).items[0]?.reason;
+  return cache.read(`reason ${group}`, load, () => REASON_TTL_MS);
+}
+
+export const failureHandlers = {
+  async 'GET failures'(_, view) {
+    const [retries, letters] = await Promise.all([currentRetries(view), letterCounts(view)]);
+    const pending = new Map(letters.items.map((count) => [count.group, count.pending]));
+    const total = ({ retrying, deadLetters }: FailingGroup) => retrying + deadLetters;
+    const failing = [...new Set([...retries.counts.keys(), ...pending.keys()])]
+      .map((group) => ({ group, retrying: retries.counts.get(group) ?? 0, deadLetters: pending.get(group) ?? 0 }))
+      .filter((row) => total(row) > 0)
+      .sort((a, b) => total(b) - total(a));
+    const explained = async (row: FailingGroup, index: number) => {
+      if (index >= EXPLAINED_GROUPS_MAX) return row;
+      const ofRetry = retries.rows.find(({ group, reason }) => group === row.group && reason !== undefined)?.reason;
+      return { ...row, lastError: ofRetry ?? (await newestReason(view, row.group)) };
+    };
+    return {
+      groups: await Promise.all(failing.map(explained)),
+      truncated: retries.truncated,
+      problems: [...retries.problems, ...problemsOf(letters)],
+    };
+  },
+
+  async 'GET retries'({ group, topic }, view) {
+    const { rows, counts, truncated, problems } = await currentRetries(view);
+    const ofGroup = rows.filter((row) => group === undefined || row.group === group);
+    const counted = group === undefined ? [...counts.values()].reduce((sum, count) => sum + count, 0) : (counts.get(group) ?? 0);
+    const messages = ofGroup.filter((row) => topic === undefined || row.topic === topic);
+    return {
+      messages: messages.slice(0, ROWS_MAX),
+      truncated: truncated || counted > ofGroup.length || messages.length > ROWS_MAX,
+      problems,
+    };
+  },
+} satisfies Partial<Handlers>;

@@ -1,0 +1,35 @@
+import { useApi } from '../api/queries.js';
+import { useI18n } from '../i18n/index.js';
+import { href } from '../navigation/route.js';
+import type { Column } from './data-table.js';
+
+const kinds = { retrying: { page: 'groups', tone: 'warning' }, deadLetters: { page: 'dead-letters', tone: 'bad' } } as const;
+type Kind = keyof typeof kinds;
+
+/** The retries and pending dead letters of groups, each count a link to its messages. */
+export function useFailures() {
+  const { t, format } = useI18n();
+  const query = useApi('GET failures', {});
+  const { data } = query;
+  const byGroup = new Map(data?.groups.map((row) => [row.group, row]));
+  const figure = (group: string, kind: Kind) => {
+    const count = byGroup.get(group)?.[kind];
+    const isCut = kind === 'retrying' && data?.truncated;
+    // A count that could not be read must not look like a healthy zero.
+    if (!count) return data?.problems.length === 0 && !isCut ? '0' : '–';
+    return (
+      <a className={`count ${kinds[kind].tone}`} href={href(kinds[kind].page, { group })}>
+        {format.number(count)}
+        {isCut && '+'}
+      </a>
+    );
+  };
+  const column = (title: string, kind: Kind): Column<{ group: string }> => ({
+    title,
+    width: 115,
+    numeric: true,
+    value: ({ group }) => byGroup.get(group)?.[kind] ?? 0,
+    render: ({ group }) => figure(group, kind),
+  });
+  return { query, byGroup, figure, columns: [column(t.failures.retrying, 'retrying'), column(t.pages['dead-letters'], 'deadLetters')] };
+}

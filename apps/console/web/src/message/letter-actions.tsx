@@ -1,0 +1,114 @@
+import { useMutation } from '@tanstack/react-query';
+import { App, Button, type ButtonProps } from 'antd';
+import { ActionDialog } from '../components/action-dialog.js';
+import { ChoiceField } from '../components/fields.js';
+import { Badge, Notice } from '../components/status.js';
+import { ApiError, call, codeOf } from '../api/call.js';
+import type { Input, LetterState, LetterStatus, MessagePlace } from '../api/contract.js';
+import { polling, useApi } from '../api/queries.js';
+import { useSession } from '../api/session.js';
+import { useI18n } from '../i18n/index.js';
+
+const tones = { pending: 'bad', resent: 'good', dismissed: 'neutral' } as const;
+const jobPollMs = 200;
+
+export function StateBadge({ state, stateAt }: LetterStatus) {
+  const { t, format } = useI18n();
+  return (
+    <>
+      <Badge tone={state && tones[state]}>{state ? t.letters.states[state] : t.common.unknown}</Badge>
+      {stateAt !== undefined && <span className="muted">{format.time(stateAt)}</span>}
+    </>
+  );
+}
+
+/** `group`, unless that would be refused. */
+export const useResendTarget = (group: string) => (useApi('GET group', { group }, polling.never).data?.isOrderly ? 'topic' : 'group');
+
+export function TargetField({ group }: { group: string }) {
+  const { to, targets, orderly } = useI18n().t.resend;
+  if (useResendTarget(group) === 'group') return <ChoiceField name="to" label={to} choices={targets} />;
+  return <ChoiceField name="to" label={to} choices={{ topic: targets.topic }} hint={orderly} />;
+}
+
+/** Waits for the end of the job. @returns the number of resent letters */
+async function resend(input: Input<'POST resend'>): Promise<number> {
+  let job = await call('POST resend', input);
+  while (job.state === 'running') {
+    await new Promise((resolve) => setTimeout(resolve, jobPollMs));
+    const current = (await call('GET resends', {})).jobs.find(({ id }) => id === job.id);
+    if (current === undefined) throw new ApiError('not-found', `there is no resend ${job.id}`);
+    job = current;
+  }
+  if (job.failure) throw new ApiError(job.failure.code, job.failure.message);
+  return job.resent;
+}
+
+/** For a change that needs no confirmation. `run` returns the text to announce. */
+function ActionButton({ run, ...button }: ButtonProps & { run: () => Promise<string> }) {
+  const { t } = useI18n();
+  const { message } = App.useApp();
+  const action = useMutation({
+    mutationFn: run,
+    onSuccess: (text) => void message.success(text),
+    onError: (error) => void message.error(`${t.errors[codeOf(error)]}: ${error.message}`, 10),
+  });
+  return <Button {...button} disabled={action.isPending} onClick={() => action.mutate()} />;
+}
+
+interface LetterActionsProps {
+  readonly group: string;
+  /** `topic` is the original one, or the dead-letter topic when that is unknown. */
+  readonly letters: readonly (LetterStatus & { readonly place: MessagePlace; readonly topic: string })[];
+  readonly button?: ButtonProps;
+}
+
+/** The actions that the states of the letters allow. A second resend, and one that reaches other groups, ask first. */
+export function LetterActions({ group, letters, button }: LetterActionsProps) {
+  const { t, format } = useI18n();
+  const to = useResendTarget(group);
+  if (useSession().readOnly) return null;
+  const placesIn = (state: LetterState, among = letters) =>
+    among
+      .filter((letter) => letter.state === state)
+      .map(({ place: { brokerName, queueId, queueOffset } }) => ({ brokerName, queueId, queueOffset }));
+  const change = (action: 'dismiss' | 'restore', places: ReturnType<typeof placesIn>) => {
+    const run = async () =>
+      t.letters.changed[action](format.number((await call(`POST dead-letters/${action}`, { group, places })).changed));
+    return (
+      places.length > 0 && (
+        <ActionButton {...button} run={run}>
+          {t.letters[action]}
+        </ActionButton>
+      )
+    );
+  };
+  const routable = letters.filter(({ topic, place }) => topic !== place.topic);
+  const isRepeat = placesIn('pending', routable).length === 0;
+  const places = placesIn(isRepeat ? 'resent' : 'pending', routable);
+  const resendButton =
+    isRepeat || to === 'topic' ? (
+      <ActionDialog<Pick<Input<'POST resend'>, 'to'>>
+        label={isRepeat ? t.resend.again : t.resend.one}
+        submitLabel={t.resend.one}
+        success={t.letters.states.resent}
+        button={button}
+        initialValues={{ to }}
+        run={(values) => resend({ ...values, group, places, from: isRepeat ? 'first' : 'progress' })}
+      >
+        {isRepeat && <Notice tone="warning" title={t.resend.againHint} />}
+        <TargetField group={group} />
+      </ActionDialog>
+    ) : (
+      <ActionButton type="primary" {...button} run={async () => t.resend.resent(format.number(await resend({ group, places })))}>
+        {t.resend.one}
+      </ActionButton>
+    );
+  return (
+    <>
+      {places.length > 0 && resendButton}
+      {change('dismiss', placesIn('pending'))}
+      {change('restore', placesIn('dismissed'))}
+    </>
+  );
+}
