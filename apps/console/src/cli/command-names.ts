@@ -1,6 +1,7 @@
 import type { Command } from 'commander';
 import { nearestName } from 'rocketmq-core/client';
 import { UsageError } from './definition/errors.js';
+import { firstWords, secondWordsOf, shortNames } from './short-names.js';
 
 /** The other commands in MQAdminStartup.initCommand of Apache 5.5.0. */
 const onlyInMqadmin = `
@@ -17,19 +18,42 @@ const onlyInMqadmin = `
 const LOCAL_CLUSTER = 'To start a whole local RocketMQ, run: rocketmq dev';
 
 /**
- * Rewrites what mqadmin accepts and Commander does not: command names in any case, and the two-letter option `-bn`.
+ * Rewrites short forms, and what mqadmin accepts and Commander does not: command names in any case, and the two-letter option `-bn`.
  * @throws UsageError for an unknown command
  */
 export function withCanonicalNames(args: readonly string[], program: Command): string[] {
-  const takesValue = (word = '') => program.options.some(({ required, short, long }) => required && (word === short || word === long));
-  const index = args.findIndex((word, at) => !word.startsWith('-') && !takesValue(args[at - 1]));
+  const index = args.findIndex((word, at) => !word.startsWith('-') && !takesValue(program, args[at - 1]));
   const word = args[index];
   if (word === undefined) return [...args];
+  if (firstWords().includes(word.toLowerCase())) return [...args.slice(0, index), ...expanded(args.slice(index), program)];
   const name = canonicalName(word, ['help', ...program.commands.map((command) => command.name())]);
   let rest = args.slice(index + 1);
   if (name === 'help') rest = withCanonicalNames(rest, program);
   if (name === 'electMaster' || name === 'cleanBrokerMetadata') rest = rest.map((option) => (option === '-bn' ? '--brokerName' : option));
   return [...args.slice(0, index), name, ...rest];
+}
+
+const takesValue = (command: Command | undefined, word = '') =>
+  command?.options.some(({ required, short, long }) => required && (word === short || word === long)) === true;
+
+/** `send orders -k 7 hello` becomes `sendMessage --topic=orders -k 7 --body=hello`. After `--`, an operand may begin with a hyphen. */
+function expanded(args: readonly string[], program: Command): string[] {
+  const [first = '', second = ''] = args.map((word) => word.toLowerCase());
+  const short = shortNames.find(({ name }) => name === first || name === `${first} ${second}`);
+  if (short === undefined) throw new UsageError(`${first} needs one of: ${secondWordsOf(first).join(', ')}`);
+  const command = program.commands.find((one) => one.name() === short.command);
+  const rest = args.slice(short.name.split(' ').length);
+  const isGiven = (name: string) =>
+    command?.options.some((option) => option.name() === name && rest.some((word) => word === option.short || word === option.long));
+  const operands = short.operands?.filter((name) => !isGiven(name)) ?? [];
+  const asOperand = (word: string) => (operands.length > 0 ? `--${operands.shift()}=${word}` : word);
+  const words = [short.command, ...(short.flags ?? [])];
+  for (let word = rest.shift(); word !== undefined; word = rest.shift()) {
+    if (word === '--') words.push(...rest.splice(0).map(asOperand));
+    else if (takesValue(command, word)) words.push(word, ...rest.splice(0, 1));
+    else words.push(/^-./.test(word) ? word : asOperand(word));
+  }
+  return words;
 }
 
 function canonicalName(word: string, names: readonly string[]): string {
@@ -40,6 +64,6 @@ function canonicalName(word: string, names: readonly string[]): string {
   if (word === 'broker' || word === 'namesrv')
     throw new UsageError(`this server is a separate package and command: rocketmq-${word}. ${LOCAL_CLUSTER}`);
   if (['start', 'up', 'run', 'serve', 'server'].some(isMeant)) throw new UsageError(`unknown command ${word}. ${LOCAL_CLUSTER}`);
-  const nearest = nearestName(word, names);
+  const nearest = nearestName(word, [...names, ...firstWords()]);
   throw new UsageError(`unknown command ${word}: ${nearest === undefined ? 'rocketmq help lists all' : `did you mean ${nearest}?`}`);
 }

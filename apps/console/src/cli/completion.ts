@@ -1,6 +1,20 @@
-import type { Command, Option } from 'commander';
+import { Argument, Command, type Option } from 'commander';
+import { firstWords, secondWordsOf, shortNames } from './short-names.js';
 
-const commandsOf = (program: Command): Command[] => program.createHelp().visibleCommands(program);
+/** Stands in for the first word of short forms: with the options of its command, or with its second words. */
+function shortCommand(word: string, program: Command): Command {
+  const meant = program.commands.find((one) => shortNames.some(({ name, command }) => name === word && command === one.name()));
+  const short = new Command(word).description(meant?.description() ?? secondWordsOf(word).join(', '));
+  for (const option of meant?.options ?? []) short.addOption(option);
+  return short.addArgument(new Argument('[action]').choices(secondWordsOf(word)));
+}
+
+function commandsOf(program: Command): Command[] {
+  const commands = program.createHelp().visibleCommands(program);
+  const words = firstWords().filter((word) => commands.every((command) => command.name() !== word));
+  return [...commands, ...words.map((word) => shortCommand(word, program))];
+}
+
 const optionsOf = (command: Command): Option[] => command.createHelp().visibleOptions(command);
 const flagsOf = ({ short, long }: Option): string[] => [short, long].filter((flag) => flag !== undefined);
 /** The words of a placeholder such as `<true|false>`. */

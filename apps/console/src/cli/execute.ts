@@ -42,7 +42,7 @@ async function runOnce(command: CommandDefinition, values: Values, session: Sess
   if (Symbol.asyncIterator in result) {
     for await (const report of result) {
       session.signal.throwIfAborted();
-      await session.output.printNext(report);
+      await session.output.printNext(report, command.lineFields);
     }
     return;
   }

@@ -12,6 +12,7 @@ import { devCommand } from './dev-command.js';
 import { execute, ExitCode, exitCodeOf } from './execute.js';
 import { Output, type Sink } from './output/output.js';
 import { printable, printableLines } from './output/printable.js';
+import { shortNamesHelp } from './short-names.js';
 
 /** The process in which the command runs. */
 export interface CliProcess {
@@ -47,6 +48,7 @@ function createProgram(stdout: Sink, stderr: Sink, run: (command: CommandDefinit
   const program = new Command('rocketmq')
     .description('Runs a local RocketMQ (rocketmq dev), and manages a cluster with the commands and options of mqadmin.')
     .version(version)
+    .addHelpText('after', shortNamesHelp)
     .enablePositionalOptions()
     .exitOverride()
     .configureHelp({ subcommandTerm: (command) => command.name(), minWidthToWrap: 24 })

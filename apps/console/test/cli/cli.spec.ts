@@ -104,6 +104,8 @@ describe('the command line', () => {
     ['topicS', 'topicStatus'],
     ['updateTopic --re', '--readQueueNums'],
     ['createAcl -d D', 'Deny'],
+    ['dlq di', 'dismiss'],
+    ['send --pr', '--property'],
     ['completion f', 'fish'],
     ['dev --te', '--temporary'],
   ])('bash completes "%s"', async (typed, word) => {

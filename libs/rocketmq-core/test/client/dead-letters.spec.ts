@@ -22,7 +22,7 @@ describe('dead letters', () => {
   let failing: boolean;
 
   beforeEach(async () => {
-    cluster = await Cluster.start(['broker-a'], { messageDelayLevel: '1s 1s 1s' });
+    cluster = await Cluster.start(['broker-a'], { messageDelayLevel: '1s 1s 1s', updateBrokerConfigEnable: true });
     client = await cluster.client();
     producer = client.producer({ group: 'P' });
     await producer.start();
@@ -300,8 +300,16 @@ describe('dead letters', () => {
     it('and are not sent when it cannot be stored', async () => {
       await consume();
       await die(1);
-      await client.admin().groups.createOrUpdate({ groupName: 'G_redrive', retryQueueNums: 0 });
-      expect(await client.deadLetters().redrive('G')).toMatchObject({ redriven: 0, ended: 'failed' });
+      const { topics, cluster: brokers } = client.admin();
+      // A read-only broker refuses only sends to ordered topics.
+      await topics.createOrUpdate({ topic: '%RETRY%G_redrive', order: true });
+      await brokers.updateBrokerConfig(cluster.broker().address, { brokerPermission: '4' });
+      const { address } = await cluster.startBroker({ brokerName: 'broker-b' });
+      await topics.createOrUpdate({ topic: 'T' }, { address });
+      await eventually(async () => (await topics.brokersOf('T')).length === 2);
+      const { ended, error } = await (await cluster.client()).deadLetters().redrive('G', { to: 'topic' });
+      expect([ended, error?.message]).toEqual(['failed', expect.stringContaining('%RETRY%G_redrive')]);
+      expect((await client.admin().messages.browse('T')).items).toHaveLength(1);
       expect(await states()).toBe('p');
     });
   });

@@ -4,11 +4,11 @@ import { boolean, name, text } from '../definition/values.js';
 import { askBrokers, changeBrokers, clusterOption, findBrokers, targetOptions } from './lookups.js';
 import { sortedByName } from './rows.js';
 
-const loadOf = ({ version, putPerSecond, getPerSecond, diskUsedRatio }: BrokerFigures) => ({
+const loadOf = ({ version, putPerSecond, getPerSecond, diskUsedRatio }: BrokerFigures, withUnits: boolean) => ({
   version,
   inTps: Number(putPerSecond.toFixed(2)),
   outTps: Number(getPerSecond.toFixed(2)),
-  diskUsed: diskUsedRatio,
+  diskUsed: withUnits && diskUsedRatio !== undefined ? `${Math.round(diskUsedRatio * 100)}%` : diskUsedRatio,
 });
 
 function totalsOf({ all, putToday, getToday }: BrokerFigures) {
@@ -24,7 +24,13 @@ const clusterList = defineCommand({
     return session.each('brokers', await findBrokers(session, { clusterName }), async ({ cluster, brokerName, brokerId, address }) => {
       // A broker that does not answer keeps its row.
       const figures = await session.admin.cluster.figures(address).catch((error: unknown) => void session.fail(error, brokerName));
-      return { cluster, brokerName, id: brokerId, address, ...(figures && (moreStats ? totalsOf(figures) : loadOf(figures))) };
+      return {
+        cluster,
+        brokerName,
+        id: brokerId,
+        address,
+        ...(figures && (moreStats ? totalsOf(figures) : loadOf(figures, session.output.isInteractive))),
+      };
     });
   },
 });

@@ -11,6 +11,7 @@ import { metadataCommands } from './metadata.js';
 import { offsetCommands } from './offsets.js';
 import { replicationCommands } from './replication.js';
 import { sendMessage } from './send.js';
+import { tail } from './tail.js';
 import { topicChangeCommands } from './topic-changes.js';
 import { topicCommands } from './topics.js';
 
@@ -20,7 +21,7 @@ export const commandGroups: Readonly<Record<string, readonly CommandDefinition[]
   Topics: [...topicCommands, ...topicChangeCommands],
   'Consumer groups': [...groupCommands, ...offsetCommands],
   Clients: clientCommands,
-  Messages: [sendMessage, ...queryCommands, ...scanCommands],
+  Messages: [sendMessage, tail, ...queryCommands, ...scanCommands],
   'Dead letters': deadLetterCommands,
   'Users and permissions': accessCommands,
   Replication: replicationCommands,

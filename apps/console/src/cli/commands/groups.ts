@@ -11,7 +11,17 @@ import { defaulted, defineCommand, optional, required, type ValuesOf } from '../
 import { messageOf, UsageError } from '../definition/errors.js';
 import type { Session } from '../definition/session.js';
 import { attributeChanges, boolean, expected, integer, name, oneOf, type ValueType } from '../definition/values.js';
-import { changeBrokers, clusterOption, findGroup, findRoute, groupOption, inCluster, targetOptions, topicOption } from './lookups.js';
+import {
+  changeBrokers,
+  clusterOption,
+  findGroup,
+  findRoute,
+  groupOption,
+  inCluster,
+  targetOptions,
+  targetOrOnlyCluster,
+  topicOption,
+} from './lookups.js';
 import { dateOf, placeOf, sortedByQueue, sumOf } from './rows.js';
 
 const INT_MAX = 2 ** 31 - 1;
@@ -173,7 +183,8 @@ const deleteSubGroup = defineCommand({
   name: 'deleteSubGroup',
   summary: 'Delete a group; -c also its retries and dead letters',
   options: { groupName: groupOption, ...targetOptions, removeOffset: defaulted('r', boolean, 'also delete its offsets', false) },
-  async run({ groupName, removeOffset, ...target }, session) {
+  async run({ groupName, removeOffset, ...named }, session) {
+    const target = await targetOrOnlyCluster(session, named);
     // The offsets of the group name these topics, and may go with it.
     const popRetryTopics = target.clusterName === undefined ? [] : await ownPopRetryTopics(session, groupName);
     const rows = await changeBrokers(session, target, 'masters', async (address) => {

@@ -60,8 +60,21 @@ export async function askBrokers<R>(session: Session, target: Target, roles: Rol
   return session.each('brokers', [...masters, ...slaves], ask);
 }
 
+/** @throws UsageError when there are several */
+export async function onlyCluster(session: Session, advice: string): Promise<string> {
+  const brokers = await findBrokers(session, {});
+  const clusters = new Set(brokers.map(({ cluster }) => cluster));
+  if (clusters.size > 1) throw new UsageError(`${advice}; the name server knows ${[...clusters].join(', ')}`);
+  return brokers[0].cluster;
+}
+
+export async function targetOrOnlyCluster(session: Session, target: Target): Promise<Target> {
+  if ((target.brokerAddr ?? target.clusterName) !== undefined) return target;
+  return { clusterName: await onlyCluster(session, 'name a broker with -b or a cluster with -c') };
+}
+
 /**
- * Changes each broker of the target, which has no default. Slaves follow only when all masters have accepted the change.
+ * Changes each broker of the target, by default of the only cluster. Slaves follow only when all masters have accepted the change.
  * @returns a row for each changed broker
  */
 export async function changeBrokers<R extends object>(
@@ -70,8 +83,7 @@ export async function changeBrokers<R extends object>(
   roles: Roles,
   change: (address: string) => Promise<R>,
 ) {
-  if ((target.brokerAddr ?? target.clusterName) === undefined) throw new UsageError('name a broker with -b or a cluster with -c');
-  const { masters, slaves } = await addressesOf(session, target, roles);
+  const { masters, slaves } = await addressesOf(session, await targetOrOnlyCluster(session, target), roles);
   const changeAll = (addresses: readonly string[]) =>
     session.each('brokers', addresses, async (address) => ({ address, ...(await change(address)) }));
   const rows = await changeAll(masters);

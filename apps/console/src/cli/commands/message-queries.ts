@@ -114,12 +114,26 @@ const queryMsgByKey = defineCommand({
       session.itemsOf(await session.admin.messages.byKey(topic, msgKey, { begin, end, limit })),
     );
     if (found.length === 0) throw new NotFound(`there is no message with key ${msgKey} in ${topic}`);
-    return oldestFirst(found).map(({ messageId, queue, queueOffset, storeTimestamp }) => ({
-      messageId,
-      ...placeOf(queue),
-      queueOffset,
-      storeTime: dateOf(storeTimestamp),
+    return oldestFirst(found).map((message) => ({
+      messageId: message.messageId,
+      ...placeOf(message.queue),
+      queueOffset: message.queueOffset,
+      storeTime: dateOf(message.storeTimestamp),
+      ...(session.output.isInteractive && bodyOf(message)),
     }));
+  },
+});
+
+const findMessage = defineCommand({
+  name: 'findMessage',
+  summary: 'Find messages by id or key in all topics and dead letters',
+  options: { idOrKey: required('', name, 'a message id or a key'), maxNum: defaulted('m', resultLimit, 'most messages', 64) },
+  async run({ idOrKey, maxNum: limit }, session) {
+    const all = session.itemsOf(await session.admin.catalog.topics());
+    const topics = all.filter(({ kind }) => kind === 'normal' || kind === 'dead-letter').map(({ topic }) => topic);
+    const found = session.itemsOf(await session.admin.messages.find(idOrKey, topics, { limit, signal: session.signal }));
+    if (found.length === 0) throw new NotFound(`there is no message with the id or key ${idOrKey}`);
+    return oldestFirst(found).map((message) => ({ ...headersOf(message), ...bodyOf(message) }));
   },
 });
 
@@ -172,4 +186,4 @@ const queryMsgTraceById = defineCommand({
   },
 });
 
-export const queryCommands = [queryMsgById, queryMsgByUniqueKey, queryMsgByKey, queryMsgByOffset, queryMsgTraceById];
+export const queryCommands = [findMessage, queryMsgById, queryMsgByUniqueKey, queryMsgByKey, queryMsgByOffset, queryMsgTraceById];

@@ -1,9 +1,9 @@
 import { randomInt } from 'node:crypto';
 import type { MessageQueue } from 'rocketmq-core/client';
-import { defaulted, defineCommand, optional, required } from '../definition/command.js';
+import { defaulted, defineCommand, multiple, optional, required } from '../definition/command.js';
 import { NotFound, UsageError } from '../definition/errors.js';
 import type { Session } from '../definition/session.js';
-import { boolean, integer, name, text } from '../definition/values.js';
+import { boolean, duration, integer, name, nameAndValue, text, time } from '../definition/values.js';
 import { findRoute, topicOption } from './lookups.js';
 import { placeOf } from './rows.js';
 
@@ -26,17 +26,33 @@ export const sendMessage = defineCommand({
     tags: optional('c', name, 'the tag'),
     broker: optional('b', name, 'send to this broker'),
     qid: optional('i', integer(), 'send to this queue of -b'),
+    property: multiple('H', nameAndValue, 'a property'),
+    delay: optional('', duration, 'deliver after this time, such as 30s'),
+    deliverAt: optional('', time, 'deliver at this time'),
+    delayLevel: optional('', integer(1), 'deliver after the time of this delay level'),
+    shardingKey: optional('', name, 'messages with the same one keep their order'),
     msgTraceEnable: defaulted('m', boolean, 'record a trace', false),
   },
-  async run({ topic, body, key, tags, broker, qid, msgTraceEnable }, session) {
+  async run({ topic, body, key, tags, broker, qid, property = [], delay, deliverAt, delayLevel, shardingKey, msgTraceEnable }, session) {
     if (qid !== undefined && broker === undefined) throw new UsageError('-i needs -b');
-    const message = { topic, tags, keys: key?.split(/ +/), body: await session.valueOrStdin(body) };
+    if (shardingKey !== undefined && broker !== undefined) throw new UsageError('use either --shardingKey or -b');
+    const timing = { delayMs: delay, deliverAt, delayTimeLevel: delayLevel };
+    if (Object.values(timing).filter((value) => value !== undefined).length > 1)
+      throw new UsageError('use only one of --delay, --deliverAt and --delayLevel');
+    const message = {
+      topic,
+      tags,
+      ...timing,
+      properties: Object.fromEntries(property),
+      keys: key?.split(/ +/),
+      body: await session.valueOrStdin(body),
+    };
     const queue = broker === undefined ? undefined : await writeQueue(session, topic, broker, qid);
     const client = session.createClient({ enableMsgTrace: msgTraceEnable });
     await client.start();
     const producer = client.producer({ group: PRODUCER_GROUP });
     await producer.start();
-    const sent = await producer.send(message, { queue, signal: session.signal });
+    const sent = await producer.send(message, { queue, shardingKey, signal: session.signal });
     const { status, messageId, offsetMessageId, queueOffset } = sent;
     if (status !== 'SEND_OK') session.fail(`the broker has the message, but may still lose it: ${status}`);
     return { status, messageId, offsetMessageId, ...placeOf(sent.queue), queueOffset };

@@ -1,7 +1,7 @@
-import { defaulted, defineCommand, optional, required, unsupported } from '../definition/command.js';
+import { defaulted, defineCommand, flag, optional, required, unsupported } from '../definition/command.js';
 import { NotFound, UsageError } from '../definition/errors.js';
 import { attributeChanges, boolean, expected, integer, name, oneOf, type ValueType } from '../definition/values.js';
-import { changeBrokers, findBrokers, findRoute, reportMissingMasters, targetOptions, topicOption } from './lookups.js';
+import { changeBrokers, findBrokers, findRoute, onlyCluster, reportMissingMasters, targetOptions, topicOption } from './lookups.js';
 
 const queueCount = integer(1, 65_535);
 const permission = integer(0, 7);
@@ -29,11 +29,14 @@ const updateTopic = defineCommand({
     perm: defaulted('p', permission, PERMISSION_HELP, 6),
     order: defaulted('o', boolean, 'keep each key in its queue while a broker is down', false),
     attributes: optional('a', attributeChanges, 'attributes to set or remove'),
+    onlyNew: flag('', 'fail if the topic exists'),
     unit: unsupported('u', 'unit topics'),
     hasUnitSub: unsupported('s', 'unit topics'),
   },
-  async run({ topic, readQueueNums, writeQueueNums, perm, order, attributes, ...target }, session) {
+  async run({ topic, readQueueNums, writeQueueNums, perm, order, attributes, onlyNew, ...target }, session) {
     const { topics, orderConf } = session.admin;
+    if (onlyNew && (await topics.route(topic)) !== undefined)
+      throw new UsageError(`the topic ${topic} exists; updateTopic replaces its settings`);
     const settings = { topic, readQueueNums, writeQueueNums, perm, order };
     const orderedBrokers = order ? await findBrokers(session, target) : [];
     const rows = await changeBrokers(session, target, 'masters', async (address) => {
@@ -89,8 +92,9 @@ const updateOrderConf = defineCommand({
 const deleteTopic = defineCommand({
   name: 'deleteTopic',
   summary: 'Delete a topic with its messages',
-  options: { topic: topicOption, clusterName: required('c', name, 'the cluster') },
-  async run({ topic, clusterName }, session) {
+  options: { topic: topicOption, clusterName: optional('c', name, 'the cluster, if there are several') },
+  async run({ topic, clusterName: named }, session) {
+    const clusterName = named ?? (await onlyCluster(session, 'name a cluster with -c'));
     reportMissingMasters(session, await findBrokers(session, { clusterName }));
     await findRoute(session, topic);
     await session.admin.topics.delete(topic, { cluster: clusterName });

@@ -1,3 +1,4 @@
+import { topicKind } from 'rocketmq-core/client';
 import { isDlqTopic, isRetryTopic } from 'rocketmq-core/protocol';
 import { defineCommand, flag, optional } from '../definition/command.js';
 import type { Session } from '../definition/session.js';
@@ -10,6 +11,17 @@ async function ordinaryTopics({ admin }: Session): Promise<string[]> {
   return (await admin.topics.list()).filter((topic) => !isRetryTopic(topic) && !isDlqTopic(topic)).sort();
 }
 
+const internalOption = flag('', 'in a terminal, also list internal topics');
+
+/** Scripts get all topics. */
+async function shownTopics({ admin, output }: Session, topics: readonly string[], withInternal = false): Promise<readonly string[]> {
+  if (withInternal || !output.isInteractive) return topics;
+  const brokers = await admin.cluster.brokers();
+  const shown = topics.filter((topic) => topicKind(topic, brokers) === 'normal');
+  if (shown.length < topics.length) output.note(`${topics.length - shown.length} internal topics are hidden; --internal shows them`);
+  return shown;
+}
+
 async function clustersOf(session: Session, topic: string) {
   return [...new Set((await findRoute(session, topic)).brokerDatas.map(({ cluster }) => cluster))].sort();
 }
@@ -17,10 +29,10 @@ async function clustersOf(session: Session, topic: string) {
 const topicList = defineCommand({
   name: 'topicList',
   summary: 'List the topics',
-  options: { clusterModel: flag('c', 'with their clusters and consumer groups') },
-  async run({ clusterModel }, session) {
-    if (!clusterModel) return (await session.admin.topics.list()).toSorted();
-    return session.each('topics', await ordinaryTopics(session), async (topic) => ({
+  options: { clusterModel: flag('c', 'with their clusters and consumer groups'), internal: internalOption },
+  async run({ clusterModel, internal }, session) {
+    if (!clusterModel) return shownTopics(session, (await session.admin.topics.list()).toSorted(), internal);
+    return session.each('topics', await shownTopics(session, await ordinaryTopics(session), internal), async (topic) => ({
       clusters: await clustersOf(session, topic),
       topic,
       groups: (await session.admin.topics.groups(topic)).toSorted(),
@@ -93,11 +105,17 @@ async function trafficOf(session: Session, topic: string) {
 const statsAll = defineCommand({
   name: 'statsAll',
   summary: 'Show rates and lag by topic and consumer group',
-  options: { topic: optional('t', name, 'only this topic'), activeTopic: flag('a', 'only topics with traffic in the last 24 hours') },
-  async run({ topic, activeTopic }, session) {
+  options: {
+    topic: optional('t', name, 'only this topic'),
+    activeTopic: flag('a', 'only topics with traffic in the last 24 hours'),
+    internal: internalOption,
+  },
+  async run({ topic, activeTopic, internal }, session) {
     if (topic !== undefined) await findRoute(session, topic);
-    const rows = await session.each('topics', topic === undefined ? await ordinaryTopics(session) : [topic], (one) =>
-      trafficOf(session, one),
+    const rows = await session.each(
+      'topics',
+      topic === undefined ? await shownTopics(session, await ordinaryTopics(session), internal) : [topic],
+      (one) => trafficOf(session, one),
     );
     return rows.flat().filter(({ inLastDay, outLastDay }) => !activeTopic || inLastDay + outLastDay > 0);
   },

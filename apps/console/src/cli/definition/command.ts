@@ -21,6 +21,8 @@ export interface CommandDefinition<O extends OptionDefinitions = OptionDefinitio
   readonly options: O;
   /** The command watches `session.signal` and reports how far it came. Other commands are abandoned at an interrupt. */
   readonly stopsGracefully?: boolean;
+  /** Without `--json`, each of many reports is one line with these fields instead of a paragraph. */
+  readonly lineFields?: readonly string[];
   /** @returns one report, or many that are printed as they come */
   run(values: ValuesOf<O>, session: Session): Promise<Report> | AsyncIterable<Report>;
 }
@@ -40,6 +42,14 @@ export const required = <T>(letter: string, type: ValueType<T>, help: string): O
 
 export const defaulted = <T>(letter: string, type: ValueType<T>, help: string, value: T): OptionDefinition<T> => ({
   create: (long) => optional(letter, type, help).create(long).default(value),
+});
+
+/** An option that may be given several times. */
+export const multiple = <T>(letter: string, type: ValueType<T>, help: string): OptionDefinition<readonly T[] | undefined> => ({
+  create: (long) =>
+    optional(letter, type, `${help}; repeatable`)
+      .create(long)
+      .argParser<readonly T[]>((word, earlier = []) => [...earlier, type.parse(word)]),
 });
 
 export const flag = (letter: string, help: string): OptionDefinition<true | undefined> => ({

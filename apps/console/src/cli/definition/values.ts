@@ -44,6 +44,28 @@ export const listOf = <T>(item: ValueType<T>, separator = ','): ValueType<T[]> =
   parse: (word) => word.split(separator).map((part) => item.parse(part.trim())),
 });
 
+const unitsMs: Readonly<Record<string, number>> = { ms: 1, s: 1000, m: 60_000, h: 3_600_000, d: 86_400_000 };
+
+function durationMs(word: string): number | undefined {
+  const parts = [...word.toLowerCase().matchAll(/(\d{1,9}(?:\.\d{1,9})?)(ms|[smhd])/gy)];
+  if (parts.length === 0 || parts.map(([part]) => part).join('').length < word.length) return undefined;
+  return Math.round(parts.reduce((sum, [, count, unit = '']) => sum + Number(count) * (unitsMs[unit] ?? 0), 0));
+}
+
+/** Milliseconds. A number without a unit is refused, because tools disagree about its meaning. */
+export const duration: ValueType<number> = {
+  placeholder: 'duration',
+  parse: (word) => durationMs(word) ?? expected('a duration with a unit, such as 500ms, 30s, 1h30m or 2d'),
+};
+
+export const nameAndValue: ValueType<readonly [string, string]> = {
+  placeholder: 'name=value',
+  parse(word) {
+    const at = word.indexOf('=');
+    return at > 0 ? [word.slice(0, at), word.slice(at + 1)] : expected('name=value');
+  },
+};
+
 const dateAndTime = /^(\d{4}-\d\d-\d\d)(?:[#T ](\d\d:\d\d(?::\d\d)?)(?:[:.,](\d{3}))?(Z|[+-]\d\d:\d\d)?)?$/;
 
 /** Milliseconds since the epoch. A time without a zone is local, as in mqadmin. */
@@ -51,13 +73,15 @@ export const time: ValueType<number> = {
   placeholder: 'time',
   parse(word) {
     if (word === 'now') return Date.now();
+    const agoMs = word.startsWith('now-') ? durationMs(word.slice('now-'.length)) : undefined;
+    if (agoMs !== undefined) return Math.max(0, Date.now() - agoMs);
     // Scripts pass Java's Long.MAX_VALUE for "no end".
     if (/^\d+$/.test(word)) return Math.min(Number(word), Number.MAX_SAFE_INTEGER);
     const [, day = '', clock = '00:00', ms = '0', zone = ''] = dateAndTime.exec(word) ?? [];
     const value = Date.parse(`${day}T${clock}${zone}`) + Number(ms);
     // Date.parse turns February 30 into a day in March.
     const isValid = value >= 0 && new Date(day).toISOString().startsWith(day);
-    return isValid ? value : expected('now, milliseconds since 1970, yyyy-MM-dd#HH:mm:ss:SSS or ISO 8601');
+    return isValid ? value : expected('now, milliseconds since 1970, yyyy-MM-dd#HH:mm:ss:SSS, ISO 8601 or a time such as now-15m');
   },
 };
 

@@ -2,7 +2,7 @@ import { Socket } from 'node:net';
 import type { Writable } from 'node:stream';
 import { Presets, SingleBar } from 'cli-progress';
 import { printable, printableJson } from './printable.js';
-import { type Report, reportLines } from './report.js';
+import { type Report, reportLine, reportLines } from './report.js';
 
 /** A terminal, a pipe or a file. */
 export type Sink = Writable & { readonly isTTY?: boolean; readonly columns?: number };
@@ -18,6 +18,11 @@ export class Output {
     private readonly isJson: boolean,
   ) {}
 
+  /** Whether a person reads the results. Only then may they differ from what scripts rely on. */
+  get isInteractive(): boolean {
+    return this.stdout.isTTY === true && !this.isJson;
+  }
+
   /** Prints the only result of a command. */
   print(report: Report): Promise<void> {
     const lines = this.isJson ? [printableJson(report, 2)] : this.linesOf(report);
@@ -25,9 +30,10 @@ export class Output {
     return this.write(lines);
   }
 
-  /** Prints one of many results: a line of JSON, or a paragraph. */
-  printNext(report: Report): Promise<void> {
+  /** Prints one of many results: a line of JSON, a line with some fields, or a paragraph. */
+  printNext(report: Report, lineFields?: readonly string[]): Promise<void> {
     if (this.isJson) return this.write([printableJson(report)]);
+    if (lineFields !== undefined) return this.write([reportLine(report, lineFields)]);
     return this.write([...(this.hasPrinted ? [''] : []), ...this.linesOf(report)]);
   }
 

@@ -24,6 +24,11 @@ export function reportLines(report: Report, width: number): string[] {
   return asTable(report, width) ?? report.flatMap((record) => ['', ...recordLines(record, width)]).slice(1);
 }
 
+export function reportLine(report: Report, names: readonly string[]): string {
+  const fields = new Map(fieldsOf(report));
+  return names.flatMap((name) => (fields.has(name) ? cellText(fields.get(name)) : [])).join('  ');
+}
+
 /** The terminal wraps long values itself, so that an id or a body can be copied in one piece. */
 function recordLines(record: object, width: number): string[] {
   const fields = fieldsOf(record).map(([name, value]) => [`${printable(name)}:`, value] as const);

@@ -10,8 +10,10 @@ export interface Column {
 const GAP = '  ';
 /** Names and addresses in narrower columns are hard to read. */
 const WRAPPED_WIDTH_MIN = 12;
-/** After a separator, between a date and its time, and before a port. */
-const breakPoints = /(?<=[-, @]|-\d\dT)|(?=:\d{4})/;
+/** After a separator, and between a date and its time. */
+const breakPoints = /(?<=[-, @]|-\d\dT)/;
+/** Addresses and message ids are copied into other commands. */
+const staysWhole = (cell: string) => /^(?:[\w.-]+:\d+|[\dA-F]{32,})$/.test(cell);
 
 export const widest = (texts: readonly string[]): number => texts.reduce((width, text) => Math.max(width, stringWidth(text)), 0);
 
@@ -49,7 +51,10 @@ function fit(columns: readonly Column[], room: number): (Column & { readonly wid
   for (const unbroken of [(cell: string) => cell.split(breakPoints), () => []]) {
     const bounds = columns.map((column) => ({
       column,
-      min: widest([...column.heading.split('_'), ...(column.isNumeric ? column.cells : column.cells.flatMap(unbroken))]),
+      min: widest([
+        ...column.heading.split('_'),
+        ...(column.isNumeric ? column.cells : column.cells.flatMap((cell) => (staysWhole(cell) ? cell : unbroken(cell)))),
+      ]),
       max: widest(column.cells),
     }));
     for (let limit = room; limit >= WRAPPED_WIDTH_MIN; limit--) {

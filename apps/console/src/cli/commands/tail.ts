@@ -1,0 +1,99 @@
+import {
+  isNoPermission,
+  isOperationFailed,
+  type MessageQueue,
+  messageTest,
+  type ReceivedMessage,
+  sleep,
+  SystemClock,
+  type TopicQueue,
+} from 'rocketmq-core/client';
+import { defaulted, defineCommand, flag, optional } from '../definition/command.js';
+import type { Session } from '../definition/session.js';
+import { charset, integer, name } from '../definition/values.js';
+import { findQueues, topicOption } from './lookups.js';
+import { bodyOf, headersOf } from './message-report.js';
+
+const POLL_MS = 250;
+
+const keyOf = ({ brokerName, queueId }: MessageQueue) => `${queueId} ${brokerName}`;
+
+/** Reads what arrives in a topic, without a group, so that it leaves nothing behind in the cluster. */
+class Follower {
+  private readonly offsets: Map<string, number>;
+  private readonly startedAt = Date.now();
+
+  constructor(
+    private readonly session: Session,
+    private readonly topic: string,
+    queues: readonly TopicQueue[],
+  ) {
+    this.offsets = new Map(queues.map(({ queue, maxOffset }) => [keyOf(queue), maxOffset]));
+  }
+
+  willRead({ queue, queueOffset }: ReceivedMessage): boolean {
+    return queueOffset >= (this.offsets.get(keyOf(queue)) ?? Infinity);
+  }
+
+  /** Ends only by the signal of the session: a server that is away is reported and asked again. */
+  async *messages(): AsyncIterable<ReceivedMessage> {
+    const { session } = this;
+    const clock = new SystemClock();
+    const report = (error: unknown) => {
+      if (!isOperationFailed(error) || error.reason === 'aborted' || isNoPermission(error)) throw error;
+      session.fail(error);
+      return [];
+    };
+    for (;;) {
+      const queues = await session.admin.catalog
+        .queues(this.topic, { signal: session.signal })
+        .then((found) => session.itemsOf(found), report);
+      const arrived: ReceivedMessage[] = [];
+      for (const queue of queues) arrived.push(...(await this.nextBatch(queue).catch(report)));
+      yield* arrived.sort((a, b) => a.storeTimestamp - b.storeTimestamp || a.physicalOffset - b.physicalOffset);
+      if (arrived.length === 0) await sleep(clock, POLL_MS, session.signal);
+    }
+  }
+
+  private async nextBatch({ queue, maxOffset }: TopicQueue): Promise<readonly ReceivedMessage[]> {
+    const { admin, signal } = this.session;
+    // A queue that appears later may be an old one, of a broker that was away.
+    const offset = this.offsets.get(keyOf(queue)) ?? (await admin.offsets.search(queue, this.startedAt, { signal }));
+    const { messages, nextOffset } =
+      offset === maxOffset ? { messages: [], nextOffset: offset } : await admin.messages.read(queue, offset, { signal });
+    this.offsets.set(keyOf(queue), nextOffset);
+    return messages;
+  }
+}
+
+export const tail = defineCommand({
+  name: 'tail',
+  summary: 'Print the last messages of a topic, and follow it',
+  options: {
+    topic: topicOption,
+    last: defaulted('l', integer(0, 1024), 'how many stored messages', 10),
+    follow: flag('f', 'also print new messages, until Ctrl-C'),
+    tag: optional('', name, 'only this tag'),
+    key: optional('k', name, 'only this key'),
+    text: optional('', { ...name, placeholder: 'text' }, 'only messages that contain this text'),
+    charset: optional('', charset, 'of the bodies; UTF-8 if not given'),
+  },
+  lineFields: ['storeTime', 'tags', 'keys', 'body', 'bodyBase64'],
+  async *run({ topic, last, follow, tag, key, text, charset }, session) {
+    const reportOf = (message: ReceivedMessage) => ({ ...headersOf(message), ...bodyOf(message, charset) });
+    const follower = new Follower(session, topic, await findQueues(session, { topic }));
+    if (last > 0) {
+      const page = await session.admin.messages.browse(topic, { tag, key, text, limit: last, signal: session.signal });
+      if (page.ended !== 'all' && page.items.length < last) session.output.note(`only the last ${page.scanned} messages were read`);
+      else if (page.items.length === 0 && !follow) session.output.note('no results');
+      yield* session
+        .itemsOf(page)
+        .filter((message) => !follow || !follower.willRead(message))
+        .reverse()
+        .map(reportOf);
+    }
+    if (!follow) return;
+    const matches = messageTest({ tag, key, text });
+    for await (const message of follower.messages()) if (matches(message)) yield reportOf(message);
+  },
+});
