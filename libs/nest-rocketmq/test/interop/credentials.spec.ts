@@ -90,6 +90,24 @@ describe.each(versions)('our clients at Apache brokers %s with access control', 
     );
   });
 
+  it('let an operator with the documented permissions dismiss and resend that dead letter', async () => {
+    const group = 'plain-readers';
+    const hasPolicies = version === '5.5.0';
+    const operator = hasPolicies ? { accessKey: 'operator', secretKey: 'secret-of-the-operator' } : users.shop;
+    if (hasPolicies) {
+      const resources = [`Topic:%DLQ%${group}`, `Group:${group}`, `Group:${group}_redrive`, 'Group:TOOLS_CONSUMER'];
+      await admin.admin().users.create({ username: operator.accessKey, password: operator.secretKey });
+      await admin.admin().acls.put(
+        operator.accessKey,
+        resources.map((resource) => ({ resource, actions: ['Get', 'Sub'], decision: 'Allow' })),
+      );
+    }
+    const letters = (await loggedIn(operator)).deadLetters();
+    expect([await letters.dismiss(group), await letters.restore(group)]).toEqual([1, 1]);
+    expect(await letters.redrive(group, { from: 'pending' })).toEqual({ seen: 1, redriven: 1, left: 0, unroutable: 0, ended: 'all' });
+    expect((await letters.peek(group)).letters[0]).toMatchObject({ state: 'resent', reason: hasPolicies ? 'not today' : undefined });
+  });
+
   it('carry a request and its reply', async () => {
     const producer = shop.producer({ group: 'asking' });
     await producer.start();

@@ -24,7 +24,7 @@ export class ClusterView {
   /** Opens no connection yet. @throws InvalidInput */
   constructor(
     readonly connection: ClientOptions,
-    clock: Clock,
+    readonly clock: Clock,
   ) {
     this.client = new ClientInstance(connection);
     this.admin = this.client.admin();

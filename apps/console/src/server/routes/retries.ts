@@ -11,6 +11,8 @@ const PAGE = 1000;
 /** Pages of large messages are shorter. */
 const PAGES_MAX = 10;
 const TTL_MS_PER_MESSAGE = 10;
+/** For few but large messages: a result lasts this many times as long as its read took. */
+const TTL_PER_READ_TIME = 10;
 /** Reading due retries takes requests for each group, so beyond these limits they are only counted. */
 const DUE_GROUPS_MAX = 20;
 const DUE_PER_QUEUE_MAX = 128;
@@ -94,9 +96,11 @@ async function readRetries(view: ClusterView): Promise<Retries> {
 }
 
 /** The messages of all groups that have failed and will come again. No broker counts them by group, so they are read. */
-export const currentRetries = (view: ClusterView): Promise<Retries> =>
-  view.cache.read(
+export function currentRetries(view: ClusterView): Promise<Retries> {
+  const startedMs = view.clock.monotonic();
+  return view.cache.read(
     'retries',
     () => readRetries(view),
-    ({ scanned }) => ttlBySize(scanned, TTL_MS_PER_MESSAGE),
+    ({ scanned }) => Math.max(ttlBySize(scanned, TTL_MS_PER_MESSAGE), ttlBySize(view.clock.monotonic() - startedMs, TTL_PER_READ_TIME)),
   );
+}

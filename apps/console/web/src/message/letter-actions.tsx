@@ -53,7 +53,8 @@ function ActionButton({ run, ...button }: ButtonProps & { run: () => Promise<str
     onSuccess: (text) => void message.success(text),
     onError: (error) => void message.error(`${t.errors[codeOf(error)]}: ${error.message}`, 10),
   });
-  return <Button {...button} disabled={action.isPending} onClick={() => action.mutate()} />;
+  // The second click of a double click may reach the row that has moved up.
+  return <Button {...button} disabled={action.isPending} onClick={({ detail }) => detail < 2 && action.mutate()} />;
 }
 
 interface LetterActionsProps {

@@ -71,7 +71,7 @@ function useSelection(group: string) {
     const label = t.letters.selected(format.number(letters.length));
     return (
       letters.length > 0 && (
-        <div className="toolbar" role="group" aria-label={label}>
+        <div className="toolbar selection" role="group" aria-label={label}>
           <strong>{label}</strong>
           <LetterActions group={group} letters={letters} button={{ size: 'small' }} />
         </div>
@@ -81,24 +81,26 @@ function useSelection(group: string) {
   return { column, actions };
 }
 
-function useLetterColumns(group: string, state: LetterState | undefined): Column<DeadLetterRow>[] {
+function useLetterColumns(group: string, state: LetterState | undefined): (rows: Rows) => Column<DeadLetterRow>[] {
+  const { readOnly } = useSession();
   const { t } = useI18n();
-  const { stored, keys } = useMessageColumns();
+  const { stored, keys, body } = useMessageColumns();
   const { topic, number } = useColumns();
   const actions: Column<DeadLetterRow> = {
     title: t.common.actions,
     width: 150,
     render: (row) => <LetterActions group={group} letters={[row]} button={rowButton} />,
   };
-  return [
+  return (rows) => [
     stored,
-    { title: t.filter.reason, value: (row) => row.reason ?? t.letters.noReason },
+    // Java consumers give no reasons.
+    rows.some((row) => row.reason) ? { title: t.filter.reason, value: (row) => row.reason ?? t.letters.noReason } : body,
     state === 'pending'
       ? number(t.messages.failures, (row) => row.reconsumeTimes, 85)
       : { title: t.terms.state, width: 245, value: (row) => row.stateAt, render: (row) => <StateBadge {...row} /> },
     { ...topic, width: 110 },
     { ...keys, width: 120 },
-    ...(useSession().readOnly ? [] : [actions]),
+    ...(readOnly ? [] : [actions]),
   ];
 }
 
@@ -109,15 +111,17 @@ export function GroupLetters({ group }: { group: string }) {
   const filter = { ...useFilter(), reason: params.reason, pattern: params.pattern };
   const view = views.find((name) => name === params.state) ?? 'pending';
   const state = view === 'all' ? undefined : view;
-  const counts = useApi('GET dead-letter-groups', {}).data?.groups.find((row) => row.group === group);
+  const groups = useApi('GET dead-letter-groups', {});
+  const counts = groups.data?.groups.find((row) => row.group === group);
   const columns = useLetterColumns(group, state);
   const selection = useSelection(group);
-  const hasPending = Boolean(counts?.pending);
-  const actions = counts && (
+  // A user may resend the letters of a group without the permission to list all groups.
+  const hasAny = counts ? counts[view === 'pending' ? 'pending' : 'messages'] > 0 : groups.errorUpdateCount > 0;
+  const actions = (
     <>
-      <span className="muted">{t.letters.counts(format.number(counts.pending), format.number(counts.messages))}</span>
-      {view === 'pending' && hasPending && <DismissDialog group={group} filter={filter} />}
-      {(view === 'all' ? counts.messages > 0 : view === 'pending' && hasPending) && <ResendDialog group={group} filter={filter} />}
+      {counts && <span className="muted">{t.letters.counts(format.number(counts.pending), format.number(counts.messages))}</span>}
+      {view === 'pending' && hasAny && <DismissDialog group={group} filter={filter} />}
+      {(view === 'pending' || view === 'all') && hasAny && <ResendDialog group={group} filter={filter} />}
     </>
   );
   const controls = (rows: Rows) => (
@@ -142,7 +146,7 @@ export function GroupLetters({ group }: { group: string }) {
         filter={filter}
         label={t.pages['dead-letters']}
         empty={counts?.messages ? t.letters.noneInState : t.letters.empty}
-        columns={(rows) => (readOnly ? columns : [selection.column(rows), ...columns])}
+        columns={(rows) => (readOnly ? columns(rows) : [selection.column(rows), ...columns(rows)])}
         controls={controls}
         summary={<Reasons group={group} state={state} />}
       />

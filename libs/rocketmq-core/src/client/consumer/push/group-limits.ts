@@ -1,16 +1,21 @@
 import type { Clock } from '../../../runtime/index.js';
 import { RECONSUME_TIMES } from './next-delivery.js';
 
+interface RetrySettings {
+  readonly retryMaxTimes: number;
+  readonly retryQueueNums?: number;
+}
+
 interface GroupConfigs {
-  config(group: string, address: string): Promise<{ readonly retryMaxTimes: number } | undefined>;
+  config(group: string, address: string): Promise<RetrySettings | undefined>;
 }
 
 /** Operators may change the setting while the consumer runs. */
 const VALID_MS = 60_000;
 
-/** Reads `retryMaxTimes` of a group from brokers that do not apply it themselves. */
+/** Reads the retry settings of a group from brokers that do not apply them themselves. */
 export class GroupLimits {
-  private readonly known = new Map<string, { readonly limit: Promise<number>; readonly readAtMs: number }>();
+  private readonly known = new Map<string, { readonly settings: Promise<RetrySettings | undefined>; readonly readAtMs: number }>();
 
   constructor(
     private readonly group: string,
@@ -19,16 +24,25 @@ export class GroupLimits {
   ) {}
 
   /** Apache's default when the broker does not tell the limit: a failed message must go back nevertheless. */
-  at(address: string): Promise<number> {
-    const nowMs = this.clock.monotonic();
-    const row = this.known.get(address);
-    if (row !== undefined && nowMs - row.readAtMs < VALID_MS) return row.limit;
-    const limit = this.read(address).catch(() => row?.limit ?? RECONSUME_TIMES);
-    this.known.set(address, { limit, readAtMs: nowMs });
-    return limit;
+  async at(address: string): Promise<number> {
+    return (await this.settingsAt(address))?.retryMaxTimes ?? RECONSUME_TIMES;
   }
 
-  private async read(address: string): Promise<number> {
-    return (await this.groups().config(this.group, address))?.retryMaxTimes ?? RECONSUME_TIMES;
+  /** False when the group is known to have its retries switched off. */
+  async hasRetries(address: string): Promise<boolean> {
+    return (await this.settingsAt(address))?.retryQueueNums !== 0;
+  }
+
+  private settingsAt(address: string): Promise<RetrySettings | undefined> {
+    const nowMs = this.clock.monotonic();
+    const row = this.known.get(address);
+    if (row !== undefined && nowMs - row.readAtMs < VALID_MS) return row.settings;
+    const settings = this.read(address).catch(() => row?.settings);
+    this.known.set(address, { settings, readAtMs: nowMs });
+    return settings;
+  }
+
+  private async read(address: string): Promise<RetrySettings | undefined> {
+    return this.groups().config(this.group, address);
   }
 }

@@ -13,6 +13,7 @@ interface Brokers {
   readonly sendBack?: Error;
   readonly send?: Error | ((payload: Payload) => Error | undefined);
   readonly ignoresReasons?: boolean;
+  readonly hasRetries?: boolean;
   readonly master?: string;
   /** Ordinal; undefined before the first heartbeat. */
   readonly version?: number;
@@ -20,7 +21,7 @@ interface Brokers {
   readonly maxReconsumeTimes?: number | null;
 }
 
-function create({ sendBack, send, master, maxReconsumeTimes = 16, version, ignoresReasons = false }: Brokers) {
+function create({ sendBack, send, master, maxReconsumeTimes = 16, version, ignoresReasons = false, hasRetries = true }: Brokers) {
   const backs: { address: string; header: object }[] = [];
   const sends: Payload[] = [];
   const targets: Target[] = [];
@@ -38,7 +39,7 @@ function create({ sendBack, send, master, maxReconsumeTimes = 16, version, ignor
     },
     table: { masterAddress: () => master },
     versions: { get: () => version },
-    groupLimits: { at: () => Promise.resolve(3) },
+    groupLimits: { at: () => Promise.resolve(3), hasRetries: () => Promise.resolve(hasRetries) },
     sender: {
       send: (payload, target) => {
         sends.push(payload);
@@ -91,6 +92,7 @@ describe('Redelivery', () => {
   it.each<[string, Brokers, string, { backs: number; sends: number }]>([
     ['in the request to a broker that stores it', {}, 'new', { backs: 1, sends: 0 }],
     ['in a copy to another broker', { ignoresReasons: true }, 'new', { backs: 0, sends: 1 }],
+    ['in no copy when retries are off', { ignoresReasons: true, hasRetries: false }, 'new', { backs: 1, sends: 0 }],
     ['only once when it stays the same', { ignoresReasons: true }, 'old', { backs: 1, sends: 0 }],
     ['no further when the copy is refused', { ignoresReasons: true, send: down }, 'new', { backs: 1, sends: 1 }],
   ])('passes the reason of a retry %s', async (_, brokers, reason, expected) => {

@@ -36,7 +36,7 @@ export interface RedeliveryParts {
   readonly table: Pick<RouteTable, 'masterAddress'>;
   /** Release of each broker as an ordinal, by address. */
   readonly versions: Pick<ReadonlyMap<string, number>, 'get'>;
-  readonly groupLimits: Pick<GroupLimits, 'at'>;
+  readonly groupLimits: Pick<GroupLimits, 'at' | 'hasRetries'>;
   readonly sender: Pick<Sender, 'send'>;
   readonly logger: Logger;
 }
@@ -157,6 +157,7 @@ export class Redelivery {
     const { reason, message, queue } = failed;
     if (reason === undefined || level < 0 || reasonText(reason) === message.properties.get(RETRY_REASON)) return false;
     if (!this.parts.calls.ignoresReasons(this.addressOf(failed)) || this.isBefore(VersionGate.TIMERS, failed)) return false;
+    if (!(await this.parts.groupLimits.hasRetries(this.addressOf(failed)))) return false;
     try {
       await this.sendToRetryTopic(failed, this.retryForm(failed, level), this.sameBroker(queue));
       return true;
