@@ -100,7 +100,7 @@ describe('messages that cannot be handled', () => {
     const { letters } = await app.get(RocketMQDeadLetters).peek<string>('work');
     // When the broker made the dead letter after too many attempts, it has no reason.
     expect(letters.map(({ payload, reason }) => `${payload} (${reason})`).sort()).toEqual([
-      'always fails (undefined)',
+      'always fails (threw: poison)',
       'cannot be mended (threw: no such field)',
       'is rejected (threw RejectException: never)',
     ]);

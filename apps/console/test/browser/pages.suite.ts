@@ -3,26 +3,10 @@ import type { Cluster, ClusterKind } from '../../../../libs/rocketmq-core/test/i
 import { isLong } from '../../../../libs/rocketmq-core/test/kit/sizes.js';
 import { launchBrowser } from '../../../../tools/browser.mjs';
 import { type RunningConsole, startConsole } from '../../src/index.js';
+import { apacheConf, conf, credentials } from './broker-settings.js';
 import { numbered, Traffic } from './traffic.js';
 import { expectSoon, Viewer, webRoot } from './viewer.js';
 
-const credentials = { accessKey: 'operator', secretKey: 'secret-of-the-operator' };
-const conf = {
-  authenticationEnabled: true,
-  authorizationEnabled: true,
-  initAuthenticationUser: JSON.stringify({ username: credentials.accessKey, password: credentials.secretKey }),
-  innerClientAuthenticationCredentials: JSON.stringify(credentials),
-  updateBrokerConfigEnable: true,
-  traceTopicEnable: true,
-  transactionTimeOut: 500,
-  transactionCheckInterval: 500,
-  transactionCheckMax: 2,
-};
-const apacheConf = {
-  ...conf,
-  authenticationMetadataProvider: 'org.apache.rocketmq.auth.authentication.provider.LocalAuthenticationMetadataProvider',
-  authorizationMetadataProvider: 'org.apache.rocketmq.auth.authorization.provider.LocalAuthorizationMetadataProvider',
-};
 const confirmation = 'Type the name to confirm';
 
 /** As typed into a time field of the viewer, whose zone is UTC+8. */

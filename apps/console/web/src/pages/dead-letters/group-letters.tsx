@@ -11,7 +11,7 @@ import { useSession } from '../../api/session.js';
 import { useI18n } from '../../i18n/index.js';
 import { LetterActions, StateBadge } from '../../message/letter-actions.js';
 import { messageKey, useMessageColumns } from '../../message/message-columns.js';
-import { useFilter } from '../../message/message-filter.js';
+import { type Filter, useFilter } from '../../message/message-filter.js';
 import { MessageSearch } from '../../message/message-search.js';
 import { useRoute } from '../../navigation/route.js';
 import { DismissDialog, ResendDialog } from './letter-dialogs.js';
@@ -104,26 +104,35 @@ function useLetterColumns(group: string, state: LetterState | undefined): (rows:
   ];
 }
 
-export function GroupLetters({ group }: { group: string }) {
+function useCounts(group: string) {
+  const { data, errorUpdateCount } = useApi('GET dead-letter-groups', {});
+  return { counts: data?.groups.find((row) => row.group === group), hasFailed: errorUpdateCount > 0 };
+}
+
+function GroupActions({ group, filter, view }: { group: string; filter: Filter; view: (typeof views)[number] }) {
   const { t, format } = useI18n();
-  const { readOnly } = useSession();
-  const { params, update } = useRoute();
-  const filter = { ...useFilter(), reason: params.reason, pattern: params.pattern };
-  const view = views.find((name) => name === params.state) ?? 'pending';
-  const state = view === 'all' ? undefined : view;
-  const groups = useApi('GET dead-letter-groups', {});
-  const counts = groups.data?.groups.find((row) => row.group === group);
-  const columns = useLetterColumns(group, state);
-  const selection = useSelection(group);
+  const { counts, hasFailed } = useCounts(group);
   // A user may resend the letters of a group without the permission to list all groups.
-  const hasAny = counts ? counts[view === 'pending' ? 'pending' : 'messages'] > 0 : groups.errorUpdateCount > 0;
-  const actions = (
+  const hasAny = counts ? counts[view === 'pending' ? 'pending' : 'messages'] > 0 : hasFailed;
+  return (
     <>
       {counts && <span className="muted">{t.letters.counts(format.number(counts.pending), format.number(counts.messages))}</span>}
       {view === 'pending' && hasAny && <DismissDialog group={group} filter={filter} />}
       {(view === 'pending' || view === 'all') && hasAny && <ResendDialog group={group} filter={filter} />}
     </>
   );
+}
+
+export function GroupLetters({ group }: { group: string }) {
+  const { t } = useI18n();
+  const { readOnly } = useSession();
+  const { params, update } = useRoute();
+  const filter = { ...useFilter(), reason: params.reason, pattern: params.pattern };
+  const view = views.find((name) => name === params.state) ?? 'pending';
+  const state = view === 'all' ? undefined : view;
+  const { counts } = useCounts(group);
+  const columns = useLetterColumns(group, state);
+  const selection = useSelection(group);
   const controls = (rows: Rows) => (
     <>
       {selection.actions(rows)}
@@ -138,7 +147,7 @@ export function GroupLetters({ group }: { group: string }) {
     </>
   );
   return (
-    <Page name="dead-letters" subject={group} actions={actions}>
+    <Page name="dead-letters" subject={group} actions={<GroupActions group={group} filter={filter} view={view} />}>
       <ResendJobs group={group} />
       <MessageSearch
         route="GET dead-letters"
