@@ -1,3 +1,5 @@
+import { deferred } from 'rocketmq-core/gateway';
+import { AckMessage, SendMessageV2 } from 'rocketmq-core/protocol';
 import { Bed, owner, root, secured } from './kit/bed.js';
 import { bodiesOf, handleOf, type RawClient, signed } from './kit/raw-client.js';
 
@@ -62,5 +64,42 @@ describe('a gateway in a cluster of two brokers', () => {
     const alone = bed.client((await bed.addBroker('alone', { broker: { namesrvAddr: '' } })).gateway.endpoint);
     await alone.send('own', 'own');
     expect(bodiesOf(await alone.take(1, 'g', 'own'))).toEqual(['own']);
+  });
+});
+
+describe('a gateway whose master fails', () => {
+  let bed: Bed;
+  afterEach(() => bed.stop());
+
+  it('takes a send from a frozen master to its successor', async () => {
+    const arrived = deferred<void>();
+    const frozen = () => new Promise<never>(() => arrived.resolve());
+    bed = await Bed.start({ intercept: (route) => (route.command.code === SendMessageV2.code ? { ...route, handler: frozen } : route) });
+    const sent = bed.client().send('t');
+    await arrived.promise;
+    await bed.addBroker('successor', { broker: { brokerName: 'broker-a' } });
+    await bed.clock.skip(1000);
+    expect((await sent).code).toBe('OK');
+  });
+
+  it('repeats an acknowledgement that the master has lost, so that its ordered queue goes on', async () => {
+    let connection: { close(reason: string): void } | undefined;
+    bed = await Bed.start({
+      intercept: (route) => ({
+        ...route,
+        handler(request) {
+          if (route.command !== AckMessage || connection !== undefined) return route.handler(request);
+          connection = request.peer;
+          return { code: 0 };
+        },
+      }),
+    });
+    const client = bed.client();
+    await bed.admin.groups.createOrUpdate({ groupName: 'g', consumeMessageOrderly: true });
+    for (const body of ['first', 'second']) await client.send('t', body, { messageGroup: 'k' });
+    await client.ack('g', 't', handleOf((await client.take(1, 'g', 't', { batchSize: 1 }))[0]));
+    expect(await client.poll('g', 't')).toEqual([]);
+    connection?.close('lost');
+    expect(bodiesOf(await client.take(1, 'g', 't'))).toEqual(['second']);
   });
 });

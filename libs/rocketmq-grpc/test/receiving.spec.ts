@@ -1,3 +1,4 @@
+import { once } from 'node:events';
 import { deferred, type Route } from 'rocketmq-core/gateway';
 import { PopMessage } from 'rocketmq-core/protocol';
 import { eventually } from 'rocketmq-core/testing';
@@ -58,6 +59,16 @@ describe('receiving by gRPC', () => {
     for (let sent = 0; sent < 3; sent++) await producer.send({ topic: 'large', body: Buffer.alloc(2 ** 21) });
     expect(attemptsOf(await client.take(1, 'g', 'large'))).toEqual([1, 1]);
     expect(attemptsOf(await client.take(1, 'g', 'large'))).toEqual([1]);
+  });
+
+  it('lets a message of 4 MiB travel alone, and counts an attempt when the client cancels it', async () => {
+    await bed.admin.topics.createOrUpdate({ topic: 'huge', readQueueNums: 1, writeQueueNums: 1 });
+    for (const body of ['small', Buffer.alloc(2 ** 22)]) await client.send('huge', body);
+    expect(await client.take(1, 'g', 'huge')).toHaveLength(1);
+    const { stream } = client.begin('ReceiveMessage', receiving('g', 'huge'));
+    await once(stream, 'response');
+    stream.close(8);
+    expect(attemptsOf(await client.take(1, 'g', 'huge'))).toEqual([2]);
   });
 
   it('filters by SQL, and by tags with equal hash codes', async () => {

@@ -18,6 +18,8 @@ export const BATCH_SIZE_MAX = 32;
 const ANSWER_MS = 500;
 /** Packed bodies can be a thousand times as large. Further messages are handed back. */
 const UNPACKED_SIZE_MAX = 4 * MIB;
+/** With its properties, a larger body may pass 4 MiB, at which gRPC libraries cancel a call by default. So it travels alone. */
+const LONE_SIZE = 4 * MIB - 64 * KIB;
 const UNREAD: Status = { code: Code.TOO_MANY_REQUESTS, message: 'earlier responses are still unread' };
 const NOTHING: Status = { code: Code.MESSAGE_NOT_FOUND, message: 'no new message' };
 
@@ -79,8 +81,9 @@ class Receive {
     const { leases, link } = client;
     if (!this.fits(popped.reduce((size, { stored }) => size + stored.storeSize, 0))) this.respond(UNREAD, []);
     const { messages, delivered, filtered, dead, surplus } = this.sort(popped, call.isOver || link.isClosing ? 0 : UNPACKED_SIZE_MAX);
+    const isWritten = messages.length > 0 && this.respond(OK, messages);
     return Promise.allSettled([
-      this.handBackUnless(messages.length > 0 && this.respond(OK, messages) && call.closed, delivered),
+      isWritten ? this.handBackUnlessRead(delivered, (messages[0]?.body?.length ?? 0) > LONE_SIZE) : leases.handBack(delivered),
       leases.handBack(surplus),
       ...filtered.map((receipt) => leases.ack(receipt, IN_BACKGROUND)),
       ...dead.map((receipt) => leases.giveUp(receipt, IN_BACKGROUND)),
@@ -103,25 +106,24 @@ class Receive {
     return sorted;
   }
 
-  /** @returns the size of the unpacked body */
+  /** @returns the room that the message takes in the response */
   private add({ stored, receipt, attempt }: Popped, sorted: Sorted): number {
     const { client } = this.caller;
     const { logger } = this.parts;
     const { group, topic, physicalOffset } = receipt;
-    if (!this.wanted.isOrdered && !client.hasWarnedAboutOrder && stored.properties.has(PropertyName.SHARDING_KEY)) {
-      client.hasWarnedAboutOrder = true;
-      logger.log('warn', 'a group gets FIFO messages in any order: make it ordered with "rocketmq updateSubGroup -o true"', {
-        group,
-        topic,
-      });
-    }
+    this.warnAboutOrder(stored, receipt);
     try {
       const resource = this.request.messageQueue?.topic ?? {};
       const message = deliveredMessageOf(stored, { topic: resource, receiptHandle: receiptHandleOf(receipt), attempt });
+      const size = message.body.length > LONE_SIZE ? Infinity : message.body.length;
+      if (size === Infinity && sorted.messages.length > 0) {
+        sorted.surplus.push(receipt);
+        return size;
+      }
       sorted.messages.push(message);
       sorted.delivered.push(receipt);
       if (this.request.autoRenew) client.leases.startRenewing(receipt, attempt);
-      return message.body.length;
+      return size;
     } catch (error) {
       logger.log('warn', 'a message that cannot be unpacked becomes a dead letter', {
         group,
@@ -134,8 +136,26 @@ class Receive {
     }
   }
 
-  private async handBackUnless(isSent: false | Promise<boolean>, receipts: readonly Receipt[]): Promise<void> {
-    if (!(await isSent)) await this.caller.client.leases.handBack(receipts);
+  private warnAboutOrder(stored: Popped['stored'], { group, topic }: Receipt): void {
+    const { client } = this.caller;
+    const { logger } = this.parts;
+    if (!this.wanted.isOrdered && !client.hasWarnedAboutOrder && stored.properties.has(PropertyName.SHARDING_KEY)) {
+      client.hasWarnedAboutOrder = true;
+      logger.log('warn', 'a group gets FIFO messages in any order: make it ordered with "rocketmq updateSubGroup -o true"', {
+        group,
+        topic,
+      });
+    }
+  }
+
+  /** @param isLone the client may never be able to read the message, so its attempt counts */
+  private async handBackUnlessRead(receipts: readonly Receipt[], isLone: boolean): Promise<void> {
+    const { call, client } = this.caller;
+    if (await call.closed) return;
+    const { group, subscription } = this.wanted;
+    if (isLone)
+      this.parts.logger.log('warn', 'a client has not read a message of about 4 MiB or more', { group, topic: subscription.topic });
+    await client.leases.handBack(receipts, !isLone);
   }
 
   private respond(status: Status, messages: readonly Encodable<'Message'>[]): boolean {

@@ -68,6 +68,8 @@ export class Client {
     const isSilent = nowMs - this.heardAtMs >= SILENT_MS;
     if (nowMs - this.connectedAtMs >= DISCONNECTED_MS || (isSilent && !this.telemetry.isOpen)) return false;
     void (isSilent ? this.leases.handBackRenewed(false) : this.leases.renewDue(nowMs));
+    this.leases.forgetOldAcks(nowMs);
+    this.link.leaveReplacedMasters(nowMs);
     void this.membership.announceIfDue(this.telemetry.isOpen);
     return true;
   }

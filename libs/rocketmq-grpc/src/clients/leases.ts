@@ -4,6 +4,7 @@ import {
   ChangeMessageInvisibletime,
   ConsumerSendMsgBack,
   encodePopHandle,
+  ORDERED_REVIVE_QUEUE,
   ResponseCode,
   storedPopTopic,
 } from 'rocketmq-core/protocol';
@@ -16,6 +17,9 @@ export const RENEWAL_MS = 60_000;
 /** As Java: ProxyConfig.renewMaxTimeMillis. */
 const RENEWING_MS_MAX = 3 * 3_600_000;
 const REQUESTS_AT_ONCE = 256;
+/** The acknowledgements that are kept for a repetition. A broker saves them every 5 s, and a fail-over takes some more. */
+const RECENT_ACKS = { countMax: 4096, ageMsMax: 20_000 };
+const PATIENTLY: Patience = { leftMs: () => Infinity, isOver: false };
 export const IN_BACKGROUND = oneAttempt(3000);
 
 /** The broker has no such lease, queue or retry topic. */
@@ -46,11 +50,15 @@ async function inPortions<T>(items: readonly T[], work: (item: T) => Promise<unk
 export class Leases {
   private readonly renewed = new Map<string, Renewed>();
   private isRenewing = false;
+  /** Of ordered messages, oldest first. */
+  private recentAcks: { readonly receipt: Receipt; readonly atMs: number }[] = [];
 
   constructor(
     private readonly link: BrokerLink,
     private readonly clock: Clock,
-  ) {}
+  ) {
+    link.remoting.onClose(() => this.repeatRecentAcks());
+  }
 
   /** @returns false when the broker cannot have given the handle. @throws Refusal, OperationFailed */
   async ack(receipt: Receipt, patience: Patience): Promise<boolean> {
@@ -58,6 +66,7 @@ export class Leases {
     const answer = await this.link.forward(receipt.topic, AckMessage, patience, () => request);
     if (staleCodes.has(answer.code)) return false;
     succeeded(answer);
+    if (receipt.handle.reviveQid === ORDERED_REVIVE_QUEUE) this.recentAcks.push({ receipt, atMs: this.clock.monotonic() });
     return true;
   }
 
@@ -83,9 +92,9 @@ export class Leases {
   }
 
   /** Lets other consumers have the messages at once. Where that fails, they get them at the end of the invisible time. */
-  handBack(receipts: readonly Receipt[]): Promise<void> {
+  handBack(receipts: readonly Receipt[], suspend = true): Promise<void> {
     return inPortions(receipts, async (given) =>
-      this.change((await this.stopRenewing(given)).receipt, { invisibleTime: 0, suspend: true }, IN_BACKGROUND),
+      this.change((await this.stopRenewing(given)).receipt, { invisibleTime: 0, suspend }, IN_BACKGROUND),
     );
   }
 
@@ -114,6 +123,10 @@ export class Leases {
     return lease;
   }
 
+  forgetOldAcks(nowMs: number): void {
+    this.recentAcks = this.recentAcks.slice(-RECENT_ACKS.countMax).filter(({ atMs }) => nowMs - atMs < RECENT_ACKS.ageMsMax);
+  }
+
   /** Never rejects. A failed renewal stays due. */
   async renewDue(nowMs: number): Promise<void> {
     if (this.isRenewing || this.renewed.size === 0) return;
@@ -128,6 +141,11 @@ export class Leases {
       if (lease !== undefined) await (lease.renewing = this.renew(key, lease).catch(() => undefined));
     });
     this.isRenewing = false;
+  }
+
+  /** A lost master takes its last acknowledgements along, and their leases would block ordered queues at the next one. A stale handle has no effect. */
+  private repeatRecentAcks(): void {
+    if (!this.link.isClosing) void inPortions(this.recentAcks.splice(0), ({ receipt }) => this.ack(receipt, PATIENTLY));
   }
 
   private async renew(key: string, lease: Renewed): Promise<void> {

@@ -22,6 +22,8 @@ const RESERVE_MS = 100;
 /** Longer than a fail-over. */
 const PATIENCE_MS_MAX = 15_000;
 const PAUSE_MS_MAX = 400;
+/** A request that takes this long makes the link look whether its master was replaced. */
+const SLOW_MS = 500;
 const LATE_MS_MAX = 30_000;
 
 export interface LinkParts {
@@ -87,6 +89,7 @@ export class BrokerLink {
   readonly remoting: RemotingClient;
   /** Set when the client has left or the gateway stops. Requests are then neither repeated nor held. */
   isClosing = false;
+  private readonly running = new Set<{ topic: string; brokerName: string; address: string; sinceMs: number }>();
 
   /** @param routes answer the requests of brokers */
   constructor(
@@ -129,19 +132,33 @@ export class BrokerLink {
     }
   }
 
+  /** A frozen or cut-off master closes no connection. Closing it here sends its requests to the next master. */
+  leaveReplacedMasters(nowMs: number): void {
+    for (const { topic, brokerName, address, sinceMs } of this.running) {
+      if (nowMs - sinceMs < SLOW_MS) continue;
+      const leave = ({ masters }: TopicRoute) => {
+        if ((masters.get(brokerName) ?? address) !== address) this.remoting.disconnect(address, 'the set has another master');
+      };
+      this.parts.cluster.route(topic, SLOW_MS).then(leave, () => undefined);
+    }
+  }
+
   private async attempt<C extends Command>(route: TopicRoute, command: C, request: Forwarded<C>, leftMs: number): Promise<Answer<C>> {
     const { cluster } = this.parts;
     const { brokerName, header, body, onLate, timeoutMs = Math.max(RESERVE_MS, Math.min(leftMs - RESERVE_MS, PATIENCE_MS_MAX)) } = request;
     const address = route.masters.get(brokerName);
     if (address === undefined)
       throw new OperationFailed('unavailable', `the topic ${route.topic} has no master named ${JSON.stringify(brokerName)}`);
+    const running = { topic: route.topic, brokerName, address, sinceMs: this.parts.clock.monotonic() };
     let code: number | undefined;
+    this.running.add(running);
     try {
       const asked = this.remoting.invoke(address, command, header, { body, timeoutMs: onLate ? timeoutMs + LATE_MS_MAX : timeoutMs });
       const answer = await (onLate ? this.inTime(asked, timeoutMs, onLate) : asked);
       code = answer.code;
       return answer;
     } finally {
+      this.running.delete(running);
       if (!this.isClosing) cluster.noteOutcome(address, code === undefined || isUnavailable(command, code));
       // The topic or the queue may be gone. The client's next attempt then finds the new route.
       if (code === ResponseCode.TOPIC_NOT_EXIST || code === ResponseCode.INVALID_PARAMETER) await cluster.route(route.topic, 0);
