@@ -6,6 +6,7 @@ import { basename } from 'node:path';
 const LONGEST = [
   'stores',
   'scenarios',
+  'sdks',
   'our-client',
   'classic-sets',
   'java-clients',
