@@ -20,7 +20,7 @@ const EXPRESSIONS_LENGTH_MAX = 256 * KIB;
 export class Membership {
   /** An SDK's consumer has one group. */
   group: string | undefined;
-  readonly subscriptions = new Map<string, SubscriptionData>();
+  readonly subscriptions: Map<string, SubscriptionData> = new Map();
   /** As in Apache's proxy, a producer joins a group with the name of each of its topics. */
   private readonly published = new Set<string>();
   private dueAtMs = 0;
