@@ -214,6 +214,20 @@ it('lists dead letters and resends each once, also after a filtered and an inter
   expect(await eventually('all retries', retried, (bodies) => new Set(bodies).size === 40)).toHaveLength(40);
 });
 
+it.each([
+  ['topic delete obsolete', ['obsolete']],
+  ['group delete retired', ['%RETRY%retired', '%DLQ%retired']],
+])('%s goes on past a name server that is down, and names it', async (line, topics) => {
+  for (const topic of topics) await createTopic(topic);
+  const down = `127.0.0.1:${await freeListenPort()}`;
+  const { code, stderr } = await run(`${line} -c east -n ${down};${nameServer.address}`);
+  expect(code).toBe(1);
+  for (const topic of topics) {
+    expect(await client.admin().topics.route(topic)).toBeUndefined();
+    expect(stderr).toContain(`topic ${topic} was deleted, but name server ${down}`);
+  }
+});
+
 describe('with a broker that needs a login', () => {
   const env = { ROCKETMQ_ACCESS_KEY: 'admin', ROCKETMQ_SECRET_KEY: 'secret-of-admin' };
   let authority: TestAuthority;
@@ -239,6 +253,25 @@ describe('with a broker that needs a login', () => {
     expect(code).toBe(1);
     expect(JSON.parse(stdout)).toMatchObject([{ address: brokers[1]?.address }]);
     expect(stderr).toMatch(new RegExp(`${secured.address}.*ROCKETMQ_ACCESS_KEY`));
+  });
+
+  it('needs no permission on the cluster to find that a group has no dead letters', async () => {
+    const target = `-b ${secured.address}`;
+    await rows(`updateTopic ${target} -t %DLQ%mail -r 1 -w 1`, { env });
+    await eventually(
+      'the route',
+      () => client.admin().topics.brokersOf('%DLQ%mail'),
+      ({ length }) => length === 1,
+    );
+    await rows(`createUser ${target} -u bob -p secret-of-bob`, { env });
+    await rows(
+      `createAcl ${target} -s User:bob -r Topic:%DLQ%mail,Group:mail,Group:mail_redrive,Group:TOOLS_CONSUMER -a Sub,Get -d Allow`,
+      { env },
+    );
+    const asBob = { env: { ROCKETMQ_ACCESS_KEY: 'bob', ROCKETMQ_SECRET_KEY: 'secret-of-bob' } };
+    expect(await rows('dlq list -g mail', asBob)).toMatchObject([{ pending: 0 }]);
+    expect(await rows('dlq resend mail', asBob)).toMatchObject([{ resent: 0 }]);
+    expect(await rows('dlq dismiss mail --all', asBob)).toEqual([{ dismissed: 0 }]);
   });
 
   it('logs in over TLS, reads a password from stdin and prints none', async () => {

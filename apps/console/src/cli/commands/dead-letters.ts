@@ -1,6 +1,8 @@
 import type { DeadLetter, DeadLetterSelection } from 'rocketmq-core/client';
+import { dlqTopic } from 'rocketmq-core/protocol';
 import { defaulted, defineCommand, flag, optional, type ValuesOf } from '../definition/command.js';
 import { NotFound, UsageError } from '../definition/errors.js';
+import type { Session } from '../definition/session.js';
 import { integer, listOf, name, oneOf, time } from '../definition/values.js';
 import { findGroup, groupOption } from './lookups.js';
 import { bodyOf } from './message-report.js';
@@ -24,6 +26,11 @@ function selectionOf({ id: ids, reason, tag, key, text, begin, end }: ValuesOf<t
   return { tag, key, text, begin, end, select: (ids ?? reason) === undefined ? undefined : select };
 }
 
+/** Asks for the dead-letter topic first, because the list of groups needs a permission on the whole cluster. @throws NotFound */
+async function assertGroupExists(session: Session, group: string): Promise<void> {
+  if ((await session.admin.topics.route(dlqTopic(group))) === undefined) await findGroup(session, group);
+}
+
 const deadLetterList = defineCommand({
   name: 'deadLetterList',
   summary: 'Count the dead letters of each group',
@@ -31,7 +38,7 @@ const deadLetterList = defineCommand({
   async run({ group: wanted }, session) {
     const letters = session.client.deadLetters();
     const counts = wanted === undefined ? session.itemsOf(await letters.counts()) : await letters.list([wanted]);
-    if (wanted !== undefined && counts[0]?.messages === 0) await findGroup(session, wanted);
+    if (wanted !== undefined && counts[0]?.messages === 0) await assertGroupExists(session, wanted);
     return counts.map(({ group, messages, pending, lastAt }) => ({ group, messages, pending, lastTime: dateOf(lastAt) }));
   },
 });
@@ -91,7 +98,7 @@ const resendDeadLetter = defineCommand({
     await session.client.start();
     const letters = session.client.deadLetters();
     const [count] = await letters.list([group], { signal: session.signal });
-    if (!count?.messages) await findGroup(session, group);
+    if (!count?.messages) await assertGroupExists(session, group);
     const from = all ? 'first' : 'pending';
     const advance = session.output.progress('dead letters', count?.[from === 'first' ? 'messages' : 'pending'] ?? 0);
     const { seen, redriven, left, unroutable, ended, error } = await letters.redrive(group, {
@@ -121,7 +128,7 @@ const stateCommand = (action: 'dismiss' | 'restore', result: string, summary: st
         throw new UsageError('choose letters with a filter such as --id, or use --all');
       await session.client.start();
       const count = await session.client.deadLetters()[action](group, { ...selection, signal: session.signal });
-      if (count === 0) await findGroup(session, group);
+      if (count === 0) await assertGroupExists(session, group);
       return { [result]: count };
     },
   });

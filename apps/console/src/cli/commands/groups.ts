@@ -192,10 +192,16 @@ const deleteSubGroup = defineCommand({
       return { deleted: groupName };
     });
     if (target.clusterName === undefined || session.hasFailures) return rows;
-    const deletedTopics = [retryTopic(groupName), ...popRetryTopics, dlqTopic(groupName)];
+    const topics = [retryTopic(groupName), ...popRetryTopics, dlqTopic(groupName)];
     const letterStates = retryTopic(progressGroupOf(groupName));
-    if ((await session.admin.topics.route(letterStates)) !== undefined) deletedTopics.push(letterStates);
-    for (const topic of deletedTopics) await session.admin.topics.delete(topic, { cluster: target.clusterName });
+    if ((await session.admin.topics.route(letterStates)) !== undefined) topics.push(letterStates);
+    const deletedTopics: string[] = [];
+    for (const topic of topics) {
+      await session.admin.topics.delete(topic, { cluster: target.clusterName }).then(
+        () => deletedTopics.push(topic),
+        (error: unknown) => session.fail(error),
+      );
+    }
     return rows.map((row) => ({ ...row, deletedTopics }));
   },
 });
