@@ -51,6 +51,7 @@ export class RoleHost {
   private boundAddress: string | undefined;
   private isEnding = false;
   private isColdStart = true;
+  private readonly bootTimestamp: number;
   private readonly locks = new InheritedLocks();
   /** The last epoch in which a start as master has finished. */
   private promotedEpoch = 0;
@@ -61,6 +62,7 @@ export class RoleHost {
   /** @throws OperationFailed `refused` for invalid settings */
   constructor(private readonly options: RoleHostOptions) {
     this.config = options.broker.config;
+    this.bootTimestamp = options.broker.clock.now();
     this.broker = this.newBroker();
   }
 
@@ -179,6 +181,7 @@ export class RoleHost {
     return {
       masterEpoch: masterEpoch(),
       masterAddress: this.masterOf(duty),
+      bootTimestamp: this.bootTimestamp,
       isColdStart: this.isColdStart,
       boundPort: this.boundAddress === undefined ? undefined : endpointOf(this.boundAddress).port,
       inherited: locks,

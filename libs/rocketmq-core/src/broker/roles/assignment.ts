@@ -72,6 +72,8 @@ export interface RoleAssignment {
   readonly isStandby?: boolean;
   /** The process has neither led nor followed before, so the whole set may have been down and have lost the end of its log. */
   readonly isColdStart?: boolean;
+  /** When the replica started. Its uptime goes on across changes of its role. */
+  readonly bootTimestamp?: number;
   /** The port of the previous role, which the system has chosen if listenPort is 0. */
   readonly boundPort?: number | undefined;
   /** The queue locks that the previous role knew. */
