@@ -67,3 +67,16 @@ export interface UserList extends PartialResult {
   readonly enabled: boolean;
   readonly users: readonly UserRow[];
 }
+
+/** A kind of change that policies may forbid. */
+export type Action =
+  | 'changeSettings'
+  | 'changeUsers'
+  | 'saveTopic'
+  | 'deleteTopic'
+  | 'send'
+  | 'checkTransaction'
+  | 'saveGroup'
+  | 'deleteGroup'
+  | 'resetOffsets'
+  | 'changeLetters';

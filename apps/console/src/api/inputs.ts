@@ -55,6 +55,8 @@ export const inputs = {
   'GET session': none,
   'POST session': user.extend({ password: text }),
   'DELETE session': none,
+  /** Of the viewer. Without a name, an action is forbidden only if it is so for all topics or groups. */
+  'GET permissions': z.strictObject({ topic: topicName, group: name }).partial(),
 
   'GET overview': none,
   /** Without `address`: the sum of all brokers. */

@@ -1,5 +1,5 @@
 import type { z } from 'zod';
-import type { BrokerSettings, Overview, Series, SessionInfo, UserList } from './cluster.js';
+import type { Action, BrokerSettings, Overview, Series, SessionInfo, UserList } from './cluster.js';
 import type { PartialResult } from './errors.js';
 import type { GroupDetail, GroupList, ResetPreview } from './groups.js';
 import type { inputs } from './inputs.js';
@@ -23,6 +23,7 @@ import type { ProducerList, TopicDetail, TopicRow } from './topics.js';
 interface Outputs {
   'GET session': SessionInfo;
   'POST session': SessionInfo;
+  'GET permissions': { readonly forbidden: readonly Action[] };
   'GET overview': Overview;
   'GET rates': Series<'inRate' | 'outRate'>;
   'GET settings': BrokerSettings;

@@ -395,6 +395,13 @@ export function pagesSuite(server: ClusterKind): void {
       await viewer.sees('a user needs Get on Cluster:');
       await viewer.seesColumn('Brokers', 'State', ['Up']);
       await screenshot('refusal');
+      const [permissions] = await Promise.all([
+        viewer.page.waitForResponse(/api\/permissions$/),
+        viewer.page.reload().then(() => viewer.open('topics')),
+      ]);
+      expect((await permissions.text()).includes('saveTopic')).toBe(server.isOurs);
+      await screenshot('forbidden-actions');
+      await expectSoon(() => viewer.page.getByRole('button', { name: 'Create topic' }).count(), server.isOurs ? 0 : 1);
       await viewer.page.context().clearCookies();
       await viewer.open('groups');
       await logIn();

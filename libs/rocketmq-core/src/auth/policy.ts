@@ -57,6 +57,11 @@ export class Permissions {
     return need.type === 'Topic' && isDlqTopic(need.name) ? this.decideDeadLetters(need, ip) : this.entryFor(need, ip)?.decision;
   }
 
+  /** Whether a policy allows the action on some resource of the type. A denial that overrides that policy is not looked for. */
+  allowsSome(need: Omit<Need, 'name'>, ip: Buffer): boolean {
+    return this.byType.flat().some((entry) => entry.decision === 'Allow' && appliesTo(entry, { ...need, name: entry.resource.name }, ip));
+  }
+
   /**
    * Apache judges a dead-letter topic as a topic, and policies that were written for release 0.2.0 name only its group. Both forms open it. A pattern
    * for all topics or all groups does not open it alone, because it holds messages of topics that the user may be denied.

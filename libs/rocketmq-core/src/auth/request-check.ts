@@ -1,7 +1,8 @@
 import { isRequestRejected, RequestRejected } from '../base/index.js';
-import { commandByCode, RequestCode, ResponseCode, type Command, type HostAddress } from '../protocol/index.js';
-import type { AccessControl } from './access-control.js';
+import { commandByCode, RequestCode, ResponseCode, type Command, type HostAddress, type PermissionQuestion } from '../protocol/index.js';
+import type { AccessControl, Need } from './access-control.js';
 import { needOfTopic, needsOf } from './needs.js';
+import type { UserTable } from './user-table.js';
 
 /** What the check reads of a request. */
 export interface CheckedRequest {
@@ -44,8 +45,28 @@ export class RequestCheck {
 
   /** Whether a client may end the transactions of a topic. Producer groups are no resource, so every user can join one. */
   mayEndTransaction({ user, peer }: Pick<CheckedRequest, 'user' | 'peer'>, topic: string): boolean {
+    return this.passes(user, RequestCode.END_TRANSACTION, needOfTopic(topic, ['Pub']), peer.remote.ip);
+  }
+
+  /** How `before` would judge another request of the same client. */
+  permits(
+    { user, peer }: Pick<CheckedRequest, 'user' | 'peer'>,
+    { code, type, name }: PermissionQuestion,
+    users: Pick<UserTable, 'permissionsOf'>,
+  ): boolean {
+    const { ip } = peer.remote;
+    const actions = commandByCode(code)?.accessRule?.actions;
+    if (actions === undefined) return false;
+    if (type === 'Cluster') return this.passes(user, code, { type, name: name ?? this.cluster, actions }, ip);
+    if (name !== undefined) return this.passes(user, code, type === 'Topic' ? needOfTopic(name, actions) : { type, name, actions }, ip);
+    const hasPolicy = user !== undefined && users.permissionsOf(user)?.allowsSome({ type, actions }, ip) === true;
+    // Super users and requests on the white list pass with any name.
+    return hasPolicy || this.passes(user, code, { type, name: '', actions }, ip);
+  }
+
+  private passes(user: string | undefined, code: number, need: Need, ip: Buffer): boolean {
     try {
-      this.control.authorize(user, RequestCode.END_TRANSACTION, [needOfTopic(topic, ['Pub'])], peer.remote.ip);
+      this.control.authorize(user, code, [need], ip);
       return true;
     } catch (error) {
       if (isRequestRejected(error)) return false;

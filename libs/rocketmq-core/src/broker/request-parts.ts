@@ -85,6 +85,7 @@ export function requestPartsOf(parts: Parts): RequestParts {
     isSystem: parts.isSystem,
     users: parts.access.users,
     backups: parts.backups,
+    permits: (request, question) => parts.access.check?.permits(request, question, parts.access.users.table) ?? true,
     checkTopic: (request, topic) => parts.access.check?.checkTopic(request, topic),
     identity: () => parts.address.identity,
     topicsPublished: () => unsaved.publish(),

@@ -4,6 +4,7 @@ import { failureHandlers } from './failures.js';
 import { groupHandlers } from './groups.js';
 import type { Handlers } from './handlers.js';
 import { messageHandlers } from './messages.js';
+import { permissionHandlers } from './permissions.js';
 import { topicHandlers } from './topics.js';
 import { userHandlers } from './users.js';
 import { waitingHandlers } from './waiting.js';
@@ -18,4 +19,5 @@ export const handlers: Handlers = {
   ...deadLetterHandlers,
   ...waitingHandlers,
   ...userHandlers,
+  ...permissionHandlers,
 };

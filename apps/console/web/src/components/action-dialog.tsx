@@ -1,12 +1,13 @@
 import { useMutation } from '@tanstack/react-query';
 import { App, Button, type ButtonProps, Flex, Form, Input, Modal } from 'antd';
 import { type ReactNode, useId, useState } from 'react';
-import { useSession } from '../api/session.js';
+import { type Permission, useAllowed } from '../api/permissions.js';
 import { useI18n } from '../i18n/index.js';
 import { ErrorNotice } from './loaded.js';
 import { Notice } from './status.js';
 
 interface ActionProps<Values> {
+  readonly needs: Permission;
   /** The text of the button that opens the dialog. */
   readonly label: string;
   readonly title?: string;
@@ -53,11 +54,11 @@ function ActionForm<Values>({ close, ...props }: ActionProps<Values> & { close: 
   );
 }
 
-/** A button with the form that changes something in the cluster. A read-only console has no such buttons. */
+/** A button with the form that changes something in the cluster. Only a viewer who may make the change sees it. */
 export function ActionDialog<Values>(props: ActionProps<Values>) {
   const [isOpen, setOpen] = useState(false);
   const [openings, setOpenings] = useState(0);
-  if (useSession().readOnly) return null;
+  if (!useAllowed(props.needs)) return null;
   const open = () => {
     setOpenings(openings + 1);
     setOpen(true);
@@ -87,7 +88,7 @@ export function ActionDialog<Values>(props: ActionProps<Values>) {
 
 export const rowButton: ButtonProps = { type: 'link', size: 'small' };
 
-interface DeleteProps extends Pick<ActionProps<unknown>, 'button' | 'run'> {
+interface DeleteProps extends Pick<ActionProps<unknown>, 'button' | 'needs' | 'run'> {
   readonly name: string;
   /** What the deletion destroys. */
   readonly loss: string;

@@ -6,7 +6,7 @@ import { Badge, Notice } from '../components/status.js';
 import { ApiError, call, codeOf } from '../api/call.js';
 import type { Input, LetterState, LetterStatus, MessagePlace } from '../api/contract.js';
 import { polling, useApi } from '../api/queries.js';
-import { useSession } from '../api/session.js';
+import { useAllowed } from '../api/permissions.js';
 import { useI18n } from '../i18n/index.js';
 
 const tones = { pending: 'bad', resent: 'good', dismissed: 'neutral' } as const;
@@ -68,7 +68,7 @@ interface LetterActionsProps {
 export function LetterActions({ group, letters, button }: LetterActionsProps) {
   const { t, format } = useI18n();
   const to = useResendTarget(group);
-  if (useSession().readOnly) return null;
+  if (!useAllowed({ action: 'changeLetters', group })) return null;
   const placesIn = (state: LetterState, among = letters) =>
     among
       .filter((letter) => letter.state === state)
@@ -90,6 +90,7 @@ export function LetterActions({ group, letters, button }: LetterActionsProps) {
   const resendButton =
     isRepeat || to === 'topic' ? (
       <ActionDialog<Pick<Input<'POST resend'>, 'to'>>
+        needs={{ action: 'changeLetters', group }}
         label={isRepeat ? t.resend.again : t.resend.one}
         submitLabel={t.resend.one}
         success={t.letters.states.resent}

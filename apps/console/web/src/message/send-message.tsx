@@ -62,6 +62,7 @@ export function SendMessage({ topic, original }: { topic: string; original?: Mes
   };
   return (
     <ActionDialog
+      needs={{ action: 'send', topic }}
       label={original ? t.messages.sendAgain : t.messages.sendMessage}
       initialValues={original}
       title={t.messages.sendTo(topic)}

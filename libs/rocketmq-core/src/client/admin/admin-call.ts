@@ -67,7 +67,7 @@ export class AdminCall {
     address: string,
     command: C,
     header: HeaderOf<C['request']>,
-    limits: AdminCallLimits & Pick<CallOptions, 'body'> = {},
+    limits: AdminCallLimits & Pick<CallOptions, 'body' | 'ext'> = {},
   ): Promise<Answer<C>> {
     return this.parts.calls.ask(address, command, header, withTimeout(limits));
   }
@@ -130,6 +130,6 @@ function namesOf(
   return 'brokerName' in target ? [target.brokerName] : (clusters.get(target.cluster) ?? []);
 }
 
-function withTimeout({ timeoutMs = TIMEOUT_MS, signal, body }: AdminCallLimits & Pick<CallOptions, 'body'>): CallOptions {
-  return { timeoutMs, ...(signal && { signal }), ...(body && { body }) };
+function withTimeout({ timeoutMs = TIMEOUT_MS, signal, body, ext }: AdminCallLimits & Pick<CallOptions, 'body' | 'ext'>): CallOptions {
+  return { timeoutMs, ...(signal && { signal }), ...(body && { body }), ...(ext && { ext }) };
 }

@@ -4,11 +4,14 @@ import {
   AuthGetUser,
   AuthListUser,
   AuthUpdateUser,
+  CHECK_PERMISSIONS,
   decodeUserInfo,
   decodeUserList,
   encodeHeartbeatData,
   encodeUserInfo,
   HeartBeat,
+  type PermissionQuestion,
+  printPermissionQuestions,
   type UserInfo,
 } from '../../protocol/index.js';
 import { isNoPermission } from '../errors.js';
@@ -24,6 +27,10 @@ export interface UserSettings {
   /** Default: `enable`. */
   readonly userStatus?: 'enable' | 'disable';
 }
+
+/** A heartbeat without groups needs no policy and changes nothing. */
+const emptyHeartbeat = () =>
+  encodeHeartbeatData({ clientID: '', heartbeatFingerprint: 0, withoutSub: false, producerDataSet: [], consumerDataSet: [] });
 
 /** Manages users. As Java: the user part of DefaultMQAdminExt. */
 export class UserAdmin {
@@ -62,21 +69,30 @@ export class UserAdmin {
    * @throws CallRefused, OperationFailed
    */
   async checkLogin(address: string, limits: AdminCallLimits = {}): Promise<boolean> {
-    // A heartbeat without groups needs no policy and changes nothing.
-    const body = encodeHeartbeatData({
-      clientID: '',
-      heartbeatFingerprint: 0,
-      withoutSub: false,
-      producerDataSet: [],
-      consumerDataSet: [],
-    });
     try {
-      await this.call.broker(address, HeartBeat, {}, { ...limits, body });
+      await this.call.broker(address, HeartBeat, {}, { ...limits, body: emptyHeartbeat() });
       return true;
     } catch (error) {
       if (isNoPermission(error)) return false;
       throw error;
     }
+  }
+
+  /**
+   * Asks one broker which of 1 to 32 requests the user of this client may send.
+   * @returns an answer for each question; undefined when the broker does not say, as Apache's
+   */
+  async checkPermissions(
+    address: string,
+    questions: readonly PermissionQuestion[],
+    limits: AdminCallLimits = {},
+  ): Promise<readonly boolean[] | undefined> {
+    const ext = new Map([[CHECK_PERMISSIONS, printPermissionQuestions(questions)]]);
+    const response = await this.call.broker(address, HeartBeat, {}, { ...limits, ext, body: emptyHeartbeat() });
+    return response.ext
+      .get(CHECK_PERMISSIONS)
+      ?.split(',')
+      .map((answer) => answer === 'true');
   }
 
   /** The users of one broker. @param filter text that the names contain */

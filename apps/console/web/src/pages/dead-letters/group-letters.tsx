@@ -7,7 +7,7 @@ import { Page } from '../../components/layout.js';
 import { Badge } from '../../components/status.js';
 import type { DeadLetterRow, Input, LetterState } from '../../api/contract.js';
 import { polling, useApi } from '../../api/queries.js';
-import { useSession } from '../../api/session.js';
+import { useAllowed } from '../../api/permissions.js';
 import { useI18n } from '../../i18n/index.js';
 import { LetterActions, StateBadge } from '../../message/letter-actions.js';
 import { messageKey, useMessageColumns } from '../../message/message-columns.js';
@@ -82,7 +82,7 @@ function useSelection(group: string) {
 }
 
 function useLetterColumns(group: string, state: LetterState | undefined): (rows: Rows) => Column<DeadLetterRow>[] {
-  const { readOnly } = useSession();
+  const readOnly = !useAllowed({ action: 'changeLetters', group });
   const { t } = useI18n();
   const { stored, keys, body } = useMessageColumns();
   const { topic, number } = useColumns();
@@ -125,7 +125,7 @@ function GroupActions({ group, filter, view }: { group: string; filter: Filter; 
 
 export function GroupLetters({ group }: { group: string }) {
   const { t } = useI18n();
-  const { readOnly } = useSession();
+  const readOnly = !useAllowed({ action: 'changeLetters', group });
   const { params, update } = useRoute();
   const filter = { ...useFilter(), reason: params.reason, pattern: params.pattern };
   const view = views.find((name) => name === params.state) ?? 'pending';

@@ -27,6 +27,7 @@ export function ResendDialog({ group, filter }: { group: string; filter: Filter 
   const { t } = useI18n();
   return (
     <ActionDialog<Input<'POST resend'>>
+      needs={{ action: 'changeLetters', group }}
       label={isFiltered(filter) ? t.resend.matching : t.resend.all}
       button={{ type: 'primary' }}
       title={t.resend.title(group)}
@@ -53,6 +54,7 @@ export function DismissDialog({ group, filter }: { group: string; filter: Filter
   const { t } = useI18n();
   return (
     <ActionDialog
+      needs={{ action: 'changeLetters', group }}
       label={isFiltered(filter) ? t.letters.dismissMatching : t.letters.dismissAll}
       submitLabel={t.letters.dismiss}
       success={t.letters.states.dismissed}

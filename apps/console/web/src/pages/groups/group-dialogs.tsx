@@ -11,6 +11,7 @@ export function EditGroup({ group, settings }: GroupDetail) {
   if (!settings) return null;
   return (
     <ActionDialog
+      needs={{ action: 'saveGroup', group }}
       label={t.common.edit}
       title={t.common.editName(group)}
       initialValues={settings}
@@ -30,5 +31,12 @@ export function DeleteGroup({ group, lag, members }: GroupDetail) {
     await call('DELETE group', { group });
     navigate(href('groups'));
   };
-  return <DeleteDialog name={group} loss={t.groups.loss(format.number(lag), members.length)} run={remove} />;
+  return (
+    <DeleteDialog
+      needs={{ action: 'deleteGroup', group }}
+      name={group}
+      loss={t.groups.loss(format.number(lag), members.length)}
+      run={remove}
+    />
+  );
 }

@@ -63,6 +63,7 @@ export function ResetOffsets({ group, queues }: GroupDetail) {
   const topic = topics.find((name) => !name.startsWith('%RETRY%')) ?? topics[0];
   return (
     <ActionDialog<ResetValues>
+      needs={{ action: 'resetOffsets', group }}
       label={t.reset.action}
       submitLabel={t.reset.action}
       success={t.reset.done}

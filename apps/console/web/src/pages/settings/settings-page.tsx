@@ -10,7 +10,7 @@ import { Notice } from '../../components/status.js';
 import { call } from '../../api/call.js';
 import type { Input } from '../../api/contract.js';
 import { polling, useApi } from '../../api/queries.js';
-import { useSession } from '../../api/session.js';
+import { useAllowed } from '../../api/permissions.js';
 import { useI18n } from '../../i18n/index.js';
 import { useRoute } from '../../navigation/route.js';
 
@@ -21,7 +21,14 @@ function EditSetting({ address, name, value }: Input<'PUT setting'>) {
     if (values.value !== value) await call('PUT setting', { address, name, value: values.value ?? '' });
   };
   return (
-    <ActionDialog label={t.common.edit} title={t.common.editName(name)} button={rowButton} initialValues={{ value }} run={save}>
+    <ActionDialog
+      needs={{ action: 'changeSettings' }}
+      label={t.common.edit}
+      title={t.common.editName(name)}
+      button={rowButton}
+      initialValues={{ value }}
+      run={save}
+    >
       <TextField name="value" label={t.terms.value} hint={t.settings.replaces(value, address)} />
     </ActionDialog>
   );
@@ -29,14 +36,14 @@ function EditSetting({ address, name, value }: Input<'PUT setting'>) {
 
 function Values({ address, view }: { address: string; view: 'settings' | 'status' }) {
   const { t } = useI18n();
-  const { readOnly } = useSession();
+  const isAllowed = useAllowed({ action: 'changeSettings' });
   const query = useApi('GET settings', { address }, polling.slow);
   const columns: Column<readonly [string, string]>[] = [
     { title: t.terms.name, value: ([name]) => name },
     { title: t.terms.value, value: ([, value]) => value, render: ([, value]) => <code>{value}</code> },
   ];
   const changeable = query.data?.changeable;
-  const offersChanges = view === 'settings' && !readOnly;
+  const offersChanges = view === 'settings' && isAllowed;
   if (offersChanges && changeable?.length !== 0) {
     columns.push({
       title: t.common.actions,

@@ -48,6 +48,7 @@ export function CreateTopic() {
   };
   return (
     <ActionDialog
+      needs={{ action: 'saveTopic' }}
       label={t.topics.create}
       submitLabel={t.common.create}
       button={{ type: 'primary' }}
@@ -78,6 +79,7 @@ export function EditTopic({ detail, broker }: { detail: TopicDetail; broker?: To
     call('PUT topic', { ...values, topic: detail.topic, perm: permissions[permission], brokerNames: broker && [broker.brokerName] });
   return (
     <ActionDialog
+      needs={{ action: 'saveTopic', topic: detail.topic }}
       label={t.common.edit}
       title={`${t.common.editName(detail.topic)} · ${broker?.brokerName ?? t.topics.allBrokers}`}
       button={broker && rowButton}
@@ -101,5 +103,12 @@ export function DeleteTopic({ topic, messages, groups, problems }: TopicDetail) 
     navigate(href('topics'));
   };
   const count = problems.length > 0 ? t.common.unknown : format.number(messages);
-  return <DeleteDialog name={topic} loss={t.topics.loss(count, groups.join(', ') || t.common.none)} run={remove} />;
+  return (
+    <DeleteDialog
+      needs={{ action: 'deleteTopic', topic }}
+      name={topic}
+      loss={t.topics.loss(count, groups.join(', ') || t.common.none)}
+      run={remove}
+    />
+  );
 }

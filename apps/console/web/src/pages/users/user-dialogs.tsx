@@ -9,6 +9,7 @@ export function CreateUser() {
   const { t } = useI18n();
   return (
     <ActionDialog<Input<'POST user'>>
+      needs={{ action: 'changeUsers' }}
       label={t.users.create}
       submitLabel={t.common.create}
       button={{ type: 'primary' }}
@@ -26,6 +27,7 @@ export function EditUser({ username, userType, userStatus }: UserRow) {
   const { t } = useI18n();
   return (
     <ActionDialog
+      needs={{ action: 'changeUsers' }}
       label={t.common.edit}
       title={t.common.editName(username)}
       button={rowButton}
@@ -42,7 +44,13 @@ export function EditUser({ username, userType, userStatus }: UserRow) {
 export function DeleteUser({ username, policies }: UserRow) {
   const { t } = useI18n();
   return (
-    <DeleteDialog name={username} loss={t.users.loss(policies.length)} button={rowButton} run={() => call('DELETE user', { username })} />
+    <DeleteDialog
+      needs={{ action: 'changeUsers' }}
+      name={username}
+      loss={t.users.loss(policies.length)}
+      button={rowButton}
+      run={() => call('DELETE user', { username })}
+    />
   );
 }
 
@@ -54,6 +62,7 @@ export function SetPolicy({ username }: UserRow) {
   const save = (values: PolicyValues) => call('PUT policy', { ...values, username, sourceIps: splitList(values.sourceIps) });
   return (
     <ActionDialog
+      needs={{ action: 'changeUsers' }}
       label={t.users.setPolicy}
       title={`${t.users.setPolicy} · ${username}`}
       button={rowButton}
@@ -74,6 +83,7 @@ export function RemovePolicy({ username, resource, policyType }: Policy & { user
   const { t } = useI18n();
   return (
     <ActionDialog
+      needs={{ action: 'changeUsers' }}
       danger
       label={t.common.remove}
       submitLabel={t.common.remove}

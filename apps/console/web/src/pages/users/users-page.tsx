@@ -5,6 +5,7 @@ import { SearchTable } from '../../components/search-table.js';
 import { Badge, Notice } from '../../components/status.js';
 import type { UserList, UserRow } from '../../api/contract.js';
 import { polling, useApi } from '../../api/queries.js';
+import { useSession } from '../../api/session.js';
 import { useI18n } from '../../i18n/index.js';
 import { CreateUser, DeleteUser, EditUser, RemovePolicy, SetPolicy } from './user-dialogs.js';
 
@@ -43,6 +44,8 @@ function Policies({ users }: Pick<UserList, 'users'>) {
 
 function Users({ enabled, users, problems }: UserList) {
   const { t } = useI18n();
+  const { username } = useSession();
+  const isNormalUser = users.some((user) => user.username === username && user.userType === 'Normal');
   if (problems.length > 0 && users.length === 0) return null;
   if (!enabled)
     return (
@@ -63,8 +66,12 @@ function Users({ enabled, users, problems }: UserList) {
       render: (row) => (
         <>
           <SetPolicy {...row} />
-          <EditUser {...row} />
-          <DeleteUser {...row} />
+          {!(isNormalUser && row.userType === 'Super') && (
+            <>
+              <EditUser {...row} />
+              <DeleteUser {...row} />
+            </>
+          )}
         </>
       ),
     },

@@ -20,7 +20,14 @@ function TransactionState({ givenUp, topic, offsetMessageId, place }: Transactio
   return (
     <>
       <Badge tone="bad">{t.waiting.givenUp}</Badge>
-      <ActionDialog label={t.waiting.check} submitLabel={t.waiting.check} success={t.waiting.resumed} button={rowButton} run={check}>
+      <ActionDialog
+        needs={{ action: 'checkTransaction', topic }}
+        label={t.waiting.check}
+        submitLabel={t.waiting.check}
+        success={t.waiting.resumed}
+        button={rowButton}
+        run={check}
+      >
         {t.waiting.checkHint}
       </ActionDialog>
     </>
