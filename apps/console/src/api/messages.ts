@@ -127,6 +127,8 @@ export interface RetryRow extends MessageRow {
 export interface FailingGroup {
   readonly group: string;
   readonly retrying: number;
+  /** The time of a recent retry at a broker that does not report paused ones. `retrying` may then be too low. */
+  readonly retriedAt?: number;
   /** The pending ones. */
   readonly deadLetters: number;
   /** Of the newest retry, or else of the newest dead letter. */

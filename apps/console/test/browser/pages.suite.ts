@@ -373,6 +373,25 @@ export function pagesSuite(server: ClusterKind): void {
       await viewer.rows('Messages', 'undecided').first().waitFor();
     });
 
+    it('shows a group that shares messages as failing while its retry pauses', async () => {
+      await traffic.createTopic('scans');
+      await traffic.send('scans', ['hopeless']);
+      await traffic.admin.groups.createOrUpdate({ groupName: 'ocr' });
+      const subscriptions = new Map([['scans', '*']]);
+      const consumer = traffic.client.simpleConsumer({ group: 'ocr', subscriptions, consumeFromWhere: 'CONSUME_FROM_FIRST_OFFSET' });
+      await consumer.start();
+      for (const pauseMs of [1000, 3_600_000]) {
+        let message;
+        while (message === undefined) [message] = await consumer.receive({ maxMessages: 1 });
+        await consumer.changeInvisibleTime(message, pauseMs);
+      }
+      await viewer.open('overview');
+      await viewer.click(server.isOurs ? '1' : '?', viewer.rows('Failing groups', 'ocr'));
+      await viewer.sees(server.isOurs ? 'No. 3' : 'messages may still be failing');
+      await screenshot('shared-retries');
+      await consumer.shutdown();
+    });
+
     it('manages users and permissions, and shows each user only what the cluster allows', async () => {
       const row = viewer.rows('Users', 'reporter');
       await viewer.open('users');

@@ -82,3 +82,40 @@ describe.each([
     expect(await admin.topics.config(retries, fixture.cluster.broker().address)).toBeUndefined();
   });
 });
+
+describe('a group that shares messages and keeps failing', () => {
+  let fixture: ConsoleFixture;
+  beforeAll(async () => {
+    fixture = await ConsoleFixture.start(['broker-a']);
+  });
+  afterAll(() => fixture.stop());
+
+  it('has its paused retries listed with their next attempt, and not those that have succeeded', async () => {
+    const client = await fixture.cluster.client();
+    await client.admin().topics.createOrUpdate({ topic: 'jobs', readQueueNums: 1, writeQueueNums: 1 });
+    const producer = client.producer({ group: 'shop' });
+    await producer.start();
+    for (const body of ['a', 'b', 'c']) await producer.send({ topic: 'jobs', body });
+    const consumer = client.simpleConsumer({
+      group: 'render',
+      subscriptions: new Map([['jobs', '*']]),
+      consumeFromWhere: 'CONSUME_FROM_FIRST_OFFSET',
+    });
+    await consumer.start();
+    const receiveAll = async () => {
+      const messages: ReceivedMessage[] = [];
+      while (messages.length < 3) messages.push(...(await consumer.receive({ maxMessages: 3 })));
+      return messages;
+    };
+    for (const message of await receiveAll()) await consumer.changeInvisibleTime(message, 0);
+    const [paused, ...succeeded] = await receiveAll();
+    await consumer.changeInvisibleTime(paused!, 3_600_000);
+    for (const message of succeeded) await consumer.ack(message);
+
+    const api = await fixture.open();
+    expect((await api.call('GET failures')).groups).toEqual([{ group: 'render', retrying: 1, deadLetters: 0 }]);
+    const { messages } = await api.call('GET retries', { group: 'render' });
+    expect(messages).toMatchObject([{ messageId: paused!.messageId, topic: 'jobs', reconsumeTimes: 2 }]);
+    expect(messages[0]!.dueAt).toBeGreaterThanOrEqual(messages[0]!.storedAt + 3_600_000);
+  });
+});

@@ -21,8 +21,13 @@ export const failureHandlers = {
     const pending = new Map(letters.items.map((count) => [count.group, count.pending]));
     const total = ({ retrying, deadLetters }: FailingGroup) => retrying + deadLetters;
     const failing = [...new Set([...retries.counts.keys(), ...pending.keys()])]
-      .map((group) => ({ group, retrying: retries.counts.get(group) ?? 0, deadLetters: pending.get(group) ?? 0 }))
-      .filter((row) => total(row) > 0)
+      .map((group) => ({
+        group,
+        retrying: retries.counts.get(group) ?? 0,
+        deadLetters: pending.get(group) ?? 0,
+        retriedAt: retries.retriedAt.get(group),
+      }))
+      .filter((row) => total(row) > 0 || row.retriedAt !== undefined)
       .sort((a, b) => total(b) - total(a));
     const explained = async (row: FailingGroup, index: number) => {
       if (index >= EXPLAINED_GROUPS_MAX) return row;

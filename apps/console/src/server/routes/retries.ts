@@ -16,12 +16,18 @@ const TTL_PER_READ_TIME = 10;
 /** Reading due retries takes requests for each group, so beyond these limits they are only counted. */
 const DUE_GROUPS_MAX = 20;
 const DUE_PER_QUEUE_MAX = 128;
+/** The longest pause between two attempts, by default. */
+const PAUSE_MAX_MS = 7_200_000;
+
+const isPopRetry = (group: string, topic: string) => topicOfPopRetry(group, topic) !== undefined;
 
 interface Retries {
   /** The newest first. */
   readonly rows: readonly RetryRow[];
   /** By group. Includes due retries that have no row. */
   readonly counts: ReadonlyMap<string, number>;
+  /** The time of the last retry, for groups that may have retries which their broker does not report. */
+  readonly retriedAt: ReadonlyMap<string, number>;
   readonly scanned: number;
   /** Whether the counts may be too low. */
   readonly truncated: boolean;
@@ -59,21 +65,44 @@ async function delayedRetries({ admin }: ClusterView) {
   }
 }
 
-/** The retries behind the offsets of a group. */
-async function dueRetries({ admin }: ClusterView, group: string) {
-  const rows: RetryRow[] = [];
-  const read = async ({ queue, offsets: { consumerOffset, brokerOffset } }: GroupProgress) => {
-    const from = Math.max(consumerOffset, brokerOffset - DUE_PER_QUEUE_MAX);
-    for (let offset = from; offset < brokerOffset;) {
-      const { messages, nextOffset } = await admin.messages.read(queue, offset);
-      rows.push(...messages.map((message) => retryRow(group, message)));
-      if (nextOffset <= offset) break;
-      offset = nextOffset;
-    }
-    return from - consumerOffset;
+/** The unfinished messages of a retry queue. */
+async function queuedRetries({ admin }: ClusterView, group: string, { queue, offsets }: GroupProgress) {
+  const { consumerOffset, pullOffset, brokerOffset, leases, leaseCount = 0 } = offsets;
+  // A popped message spends its pause under a lease. The other popped ones are finished, although the offset may not have passed them.
+  const leaseEnds = new Map(leases?.map(({ queueOffset, untilMs }) => [queueOffset, untilMs]));
+  const waiting = Math.max(0, brokerOffset - (leases === undefined ? consumerOffset : pullOffset));
+  const length = Math.min(waiting, DUE_PER_QUEUE_MAX);
+  const wanted = new Set([...leaseEnds.keys(), ...Array.from({ length }, (_, index) => brokerOffset - length + index)]);
+  const rowOf = (message: ReceivedMessage): RetryRow => {
+    const untilMs = leaseEnds.get(message.queueOffset);
+    if (untilMs === undefined) return retryRow(group, message);
+    // The stored message does not count the delivery that began its lease.
+    return { ...retryRow(group, message, untilMs > 0 ? untilMs : undefined), reconsumeTimes: message.reconsumeTimes + 1 };
   };
-  const queues = (await admin.catalog.progress(group)).items.filter(({ queue }) => isRetryTopic(queue.topic));
-  return { rows, unread: (await Promise.all(queues.map(read))).reduce((sum, count) => sum + count, 0) };
+  const rows: RetryRow[] = [];
+  let readTo = 0;
+  for (const offset of wanted) {
+    if (offset < readTo) continue;
+    const { messages, nextOffset } = await admin.messages.read(queue, offset);
+    rows.push(...messages.filter(({ queueOffset }) => wanted.has(queueOffset)).map(rowOf));
+    if (nextOffset <= offset) break;
+    readTo = nextOffset;
+  }
+  return { rows, unread: leaseCount + waiting - wanted.size };
+}
+
+/** The retries in the retry topics of a group. */
+async function dueRetries(view: ClusterView, group: string) {
+  const queues = (await view.admin.catalog.progress(group, { withLeases: true })).items.filter(({ queue }) => isRetryTopic(queue.topic));
+  const found = await Promise.all(queues.map((progress) => queuedRetries(view, group, progress)));
+  // Apache's offset passes a message when it is popped, so the time of the last retry is the only sign of those that pause.
+  const opaque = queues.filter(({ queue, offsets }) => isPopRetry(group, queue.topic) && offsets.leases === undefined);
+  const lastMs = Math.max(0, ...opaque.map(({ offsets }) => offsets.lastTimestamp));
+  return {
+    rows: found.flatMap(({ rows }) => rows),
+    unread: found.reduce((sum, { unread }) => sum + unread, 0),
+    retriedAt: lastMs > 0 && view.clock.now() - lastMs < PAUSE_MAX_MS ? lastMs : undefined,
+  };
 }
 
 async function readRetries(view: ClusterView): Promise<Retries> {
@@ -82,9 +111,12 @@ async function readRetries(view: ClusterView): Promise<Retries> {
   const counts = new Map<string, number>();
   const add = (group: string, count: number) => counts.set(group, (counts.get(group) ?? 0) + count);
   for (const { group, topics } of lags.items) for (const { topic, lag } of topics) if (lag > 0 && isRetryTopic(topic)) add(group, lag);
+  for (const { group, topics } of lags.items) if (topics.some(({ topic }) => isPopRetry(group, topic))) add(group, 0);
+  const retriedAt = new Map<string, number>();
   const readDue = async (group: string) => {
     const due = await dueRetries(view, group).catch((error: unknown) => void problems.push(problemOf(group, error)));
     if (due !== undefined) counts.set(group, due.unread);
+    if (due?.retriedAt !== undefined) retriedAt.set(group, due.retriedAt);
     return due?.rows ?? [];
   };
   const due = (await Promise.all([...counts.keys()].slice(0, DUE_GROUPS_MAX).map(readDue))).flat();
@@ -92,7 +124,7 @@ async function readRetries(view: ClusterView): Promise<Retries> {
   const attempts = [...due, ...delayed.rows].sort((a, b) => a.storedAt - b.storedAt);
   const rows = [...new Map(attempts.map((row) => [`${row.group} ${row.messageId}`, row])).values()].sort((a, b) => b.storedAt - a.storedAt);
   for (const { group } of rows) add(group, 1);
-  return { rows, counts, scanned: delayed.scanned + due.length, truncated: delayed.truncated, problems };
+  return { rows, counts, retriedAt, scanned: delayed.scanned + due.length, truncated: delayed.truncated, problems };
 }
 
 /** The messages of all groups that have failed and will come again. No broker counts them by group, so they are read. */

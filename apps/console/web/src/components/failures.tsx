@@ -14,13 +14,13 @@ export function useFailures() {
   const byGroup = new Map(data?.groups.map((row) => [row.group, row]));
   const figure = (group: string, kind: Kind) => {
     const count = byGroup.get(group)?.[kind];
-    const isCut = kind === 'retrying' && data?.truncated;
+    const isUnreported = kind === 'retrying' && byGroup.get(group)?.retriedAt !== undefined;
+    const isCut = isUnreported || (kind === 'retrying' && data?.truncated);
     // A count that could not be read must not look like a healthy zero.
-    if (!count) return data?.problems.length === 0 && !isCut ? '0' : '–';
+    if (!count && !isUnreported) return data?.problems.length === 0 && !isCut ? '0' : '–';
     return (
       <a className={`count ${kinds[kind].tone}`} href={href(kinds[kind].page, { group })}>
-        {format.number(count)}
-        {isCut && '+'}
+        {count ? `${format.number(count)}${isCut ? '+' : ''}` : '?'}
       </a>
     );
   };

@@ -265,6 +265,8 @@ export const en = {
     none: 'No retries or pending dead letters were found.',
     retrying: 'Retrying',
     retries: 'Retrying messages',
+    retriedAt: (time: string) => `A message of this group was retried at ${time}`,
+    unreported: 'The broker does not report retries during their pause, so messages may still be failing. Check the logs of the consumers.',
     noRetries: 'No message is waiting for a retry.',
     lastError: 'Last error',
     attempt: 'Next attempt',

@@ -264,6 +264,8 @@ export const zh: typeof en = {
     none: '未发现重试中的消息或待处理的死信。',
     retrying: '重试中',
     retries: '重试中的消息',
+    retriedAt: (time) => `该消费组在 ${time} 重试过消息`,
+    unreported: 'Broker 不报告处于重试间隔中的消息，因此可能仍有消息消费失败。请查看消费者的日志。',
     noRetries: '没有等待重试的消息。',
     lastError: '最近的错误',
     attempt: '下次投递',

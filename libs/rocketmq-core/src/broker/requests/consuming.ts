@@ -29,6 +29,7 @@ import {
   topicOfPopRetry,
 } from '../../protocol/index.js';
 import { offsetBody, type QueuePosition } from '../tables/offset-table.js';
+import type { PopRow } from '../tables/pop-row.js';
 import { queueCountOf } from '../tables/topic-table.js';
 import { invokeBrokerToResetOffset } from './reset-offset.js';
 import { serve, serveWith, type RequestParts, type Requests } from './serve.js';
@@ -55,6 +56,7 @@ type ConsumingParts = Pick<
 
 /** "Nothing to correct": Java's Long.MAX_VALUE, which saturates here as every number of a body does. */
 const NO_CORRECTION = Number.MAX_SAFE_INTEGER;
+const LISTED_LEASES_MAX = 128;
 
 /** How far groups have consumed, and changes of that. */
 export const consumingRequests = {
@@ -172,9 +174,10 @@ export const consumingRequests = {
         const pulled = offsets.queryPulled(position);
         const progress = await queueProgress(broker, position);
         const pullOffset = Math.max(progress.consumerOffset, pulled);
+        const listsLeases = header.withLeases === true && topicOfPopRetry(group, topic) !== undefined;
         offsetTable.push([
           { topic, brokerName: config.brokerName, queueId },
-          { ...progress, pullOffset },
+          { ...progress, pullOffset, ...(listsLeases && leasesOf(offsets.popRows.find(position))) },
         ]);
       }
       consumeTps += stats.getPerSecond(group, topic);
@@ -314,4 +317,13 @@ async function queueProgress(
   const brokerOffset = Math.max(0, store.maxQueueOffset(topic, queueId));
   const lastTimestamp = consumerOffset > 0 ? await store.storeTimeAt(topic, queueId, consumerOffset - 1) : 0;
   return { brokerOffset, consumerOffset, pullOffset: 0, lastTimestamp: Math.max(0, lastTimestamp) };
+}
+
+function leasesOf(row: PopRow | undefined): Pick<OffsetWrapper, 'leaseCount' | 'leases'> {
+  const leases = [];
+  for (const { queueOffset, untilMs } of row?.leases() ?? []) {
+    if (leases.length === LISTED_LEASES_MAX) break;
+    leases.push({ queueOffset, untilMs });
+  }
+  return { leaseCount: row?.size ?? 0, leases };
 }

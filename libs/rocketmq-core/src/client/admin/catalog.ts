@@ -104,9 +104,9 @@ export class CatalogAdmin {
   /** The progress of a group by queue. Unlike `groups.progress`, asks every broker, and names those that fail instead of throwing. */
   async progress(
     group: string,
-    { topic, ...limits }: AdminCallLimits & { readonly topic?: string } = {},
+    { topic, withLeases, ...limits }: AdminCallLimits & { readonly topic?: string; readonly withLeases?: boolean } = {},
   ): Promise<ClusterResult<GroupProgress> & Pick<GroupLag, 'perSecond'>> {
-    const header = { consumerGroup: group, ...(topic !== undefined && { topic }) };
+    const header = { consumerGroup: group, ...(topic !== undefined && { topic }), ...(withLeases === true && { withLeases }) };
     const brokers = await (topic === undefined ? this.call.brokers(limits) : this.store.brokersOf(topic, limits));
     const { items, failures } = await acrossBrokers(brokers, async ({ address }) => [
       decodeConsumeStats((await this.call.broker(address, GetConsumeStats, header, limits)).body),

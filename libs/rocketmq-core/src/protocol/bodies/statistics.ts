@@ -16,10 +16,16 @@ export const TopicStatsTable = defineBody('TopicStatsTable', {
 export type TopicStatsTable = BodyOf<typeof TopicStatsTable>;
 export const { encode: encodeTopicStatsTable, decode: decodeTopicStatsTable } = TopicStatsTable;
 
+/** A popped message that comes again at `untilMs` unless it is acknowledged; 0 when that time has passed. */
+const OpenLease = defineBody('OpenLease', { queueOffset: always(long, 0), untilMs: always(long, 0) });
+
 export const OffsetWrapper = defineBody('OffsetWrapper', {
   brokerOffset: always(long, 0),
   consumerOffset: always(long, 0),
   lastTimestamp: always(long, 0),
+  /** Not in Java, and only for `withLeases`. `leases` has the oldest of them. */
+  leaseCount: maybe(int),
+  leases: maybe(list(OpenLease.kind)),
   pullOffset: always(long, 0),
 });
 export type OffsetWrapper = BodyOf<typeof OffsetWrapper>;

@@ -136,7 +136,14 @@ export const GetConsumeStats = defineCommand({
   name: 'GET_CONSUME_STATS',
   actions: 'Get',
   mayNamePopRetry: true,
-  request: { consumerGroup: required(group), topic: optional(topic), topicList: optional(topics(';')), ...topicFields },
+  // `withLeases` is an extension that Apache ignores: the rows of POP retry topics name their unacknowledged messages.
+  request: {
+    consumerGroup: required(group),
+    topic: optional(topic),
+    topicList: optional(topics(';')),
+    withLeases: optional(boolean),
+    ...topicFields,
+  },
   response: {},
 });
 

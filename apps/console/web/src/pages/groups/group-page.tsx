@@ -84,6 +84,7 @@ function Detail(detail: GroupDetail) {
   const { client } = useColumns();
   const { group, members, contradictions, settings } = detail;
   const failures = useFailures();
+  const retriedAt = failures.byGroup.get(group)?.retriedAt;
   const history = useApi('GET group/lag', { group }).data;
   return (
     <>
@@ -93,6 +94,11 @@ function Detail(detail: GroupDetail) {
         </Notice>
       )}
       {settings?.consumeEnable === false && <Notice tone="warning" title={t.groups.paused} />}
+      {retriedAt !== undefined && (
+        <Notice tone="warning" title={t.failures.retriedAt(format.time(retriedAt))}>
+          {t.failures.unreported}
+        </Notice>
+      )}
       <Figures
         entries={[
           [t.terms.lag, format.number(detail.lag)],
