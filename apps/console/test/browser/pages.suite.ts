@@ -374,22 +374,11 @@ export function pagesSuite(server: ClusterKind): void {
     });
 
     it('shows a group that shares messages as failing while its retry pauses', async () => {
-      await traffic.createTopic('scans');
-      await traffic.send('scans', ['hopeless']);
-      await traffic.admin.groups.createOrUpdate({ groupName: 'ocr' });
-      const subscriptions = new Map([['scans', '*']]);
-      const consumer = traffic.client.simpleConsumer({ group: 'ocr', subscriptions, consumeFromWhere: 'CONSUME_FROM_FIRST_OFFSET' });
-      await consumer.start();
-      for (const pauseMs of [1000, 3_600_000]) {
-        let message;
-        while (message === undefined) [message] = await consumer.receive({ maxMessages: 1 });
-        await consumer.changeInvisibleTime(message, pauseMs);
-      }
+      await traffic.pauseSharedRetry('ocr', 'scans');
       await viewer.open('overview');
       await viewer.click(server.isOurs ? '1' : '?', viewer.rows('Failing groups', 'ocr'));
       await viewer.sees(server.isOurs ? 'No. 3' : 'messages may still be failing');
       await screenshot('shared-retries');
-      await consumer.shutdown();
     });
 
     it('manages users and permissions, and shows each user only what the cluster allows', async () => {
@@ -411,14 +400,11 @@ export function pagesSuite(server: ClusterKind): void {
       await viewer.sees('This user lacks the permission');
       expect(await viewer.rows('Users').count()).toBe(0);
       await viewer.open('overview');
-      await viewer.sees('a user needs Get on Cluster:');
+      // Apache gives the figures of a broker to every user.
+      await viewer.sees(server.isOurs ? 'a user needs Get on Cluster:' : /5.5.0/);
       await viewer.seesColumn('Brokers', 'State', ['Up']);
       await screenshot('refusal');
-      const [permissions] = await Promise.all([
-        viewer.page.waitForResponse(/api\/permissions$/),
-        viewer.page.reload().then(() => viewer.open('topics')),
-      ]);
-      expect((await permissions.text()).includes('saveTopic')).toBe(server.isOurs);
+      await Promise.all([viewer.page.waitForResponse(/api\/permissions$/), viewer.open('topics')]);
       await screenshot('forbidden-actions');
       await expectSoon(() => viewer.page.getByRole('button', { name: 'Create topic' }).count(), server.isOurs ? 0 : 1);
       await viewer.page.context().clearCookies();

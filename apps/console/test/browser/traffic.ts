@@ -58,4 +58,19 @@ export class Traffic {
   hasDeadLetters(group: string, count: number): Promise<void> {
     return expectSoon(async () => (await this.client.deadLetters().list([group]))[0]?.messages, count);
   }
+
+  /** Lets a group that shares messages fail twice on the only message of a new topic. The next attempt is an hour away. */
+  async pauseSharedRetry(group: string, topic: string): Promise<void> {
+    await this.createTopic(topic);
+    await this.send(topic, ['hopeless']);
+    await this.admin.groups.createOrUpdate({ groupName: group });
+    const subscriptions = new Map([[topic, '*']]);
+    const consumer = this.client.simpleConsumer({ group, subscriptions, consumeFromWhere: 'CONSUME_FROM_FIRST_OFFSET' });
+    await consumer.start();
+    for (const pauseMs of [1000, 3_600_000]) {
+      let message;
+      while (message === undefined) [message] = await consumer.receive({ maxMessages: 1 });
+      await consumer.changeInvisibleTime(message, pauseMs);
+    }
+  }
 }

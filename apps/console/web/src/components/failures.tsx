@@ -12,12 +12,14 @@ export function useFailures() {
   const query = useApi('GET failures', {});
   const { data } = query;
   const byGroup = new Map(data?.groups.map((row) => [row.group, row]));
+  const hasUnreported = (group: string) => byGroup.get(group)?.retriedAt !== undefined;
+  const isComplete = data?.problems.length === 0;
   const figure = (group: string, kind: Kind) => {
     const count = byGroup.get(group)?.[kind];
-    const isUnreported = kind === 'retrying' && byGroup.get(group)?.retriedAt !== undefined;
+    const isUnreported = kind === 'retrying' && hasUnreported(group);
     const isCut = isUnreported || (kind === 'retrying' && data?.truncated);
     // A count that could not be read must not look like a healthy zero.
-    if (!count && !isUnreported) return data?.problems.length === 0 && !isCut ? '0' : '–';
+    if (!count && !isUnreported) return isComplete && !isCut ? '0' : '–';
     return (
       <a className={`count ${kinds[kind].tone}`} href={href(kinds[kind].page, { group })}>
         {count ? `${format.number(count)}${isCut ? '+' : ''}` : '?'}
