@@ -71,8 +71,8 @@ describe.each(['Java', 'Node'] as const)('Apache’s SDK for %s, with a user and
       namesrvAddr: namesrv.address,
       enableControllerMode: true,
       controllerAddr: namesrv.controllerAddress,
-      // A busy machine must not cause a fail-over. A killed master is noticed by its closed connection.
-      controllerHeartBeatTimeoutMills: 60_000,
+      // A busy machine must not cause a fail-over, but the first election waits this long too.
+      controllerHeartBeatTimeoutMills: 15_000,
       slaveTimeout: 60_000,
       recallMessageEnable: true,
       transactionTimeOut: 1000,
