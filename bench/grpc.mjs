@@ -103,7 +103,7 @@ async function oneStart(grpcServerPort) {
 
 const pairs = [];
 for (let at = 0; at < options.starts; at++) pairs.push([await oneStart(0), await oneStart(-1)]);
-const added = (key) => whole(median(pairs.map(([open, closed]) => open[key] - closed[key])));
+const added = (key) => Math.round(median(pairs.map(([open, closed]) => open[key] - closed[key])));
 const report = `# gRPC
 
 \`npm run bench:grpc\` on ${machine()}. Apache's Java SDK 5.2.2 sends, receives and singly acknowledges messages of 1 KiB with a key, a tag and a property, with 64 open calls.
