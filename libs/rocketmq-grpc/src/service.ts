@@ -1,12 +1,12 @@
 import type { Socket } from 'node:net';
 import {
   type Clock,
-  deferred,
   type GatewayHost,
   type Logger,
   Loop,
   outgoingTls,
   TlsServer,
+  waitAtMost,
   withLimitedWarnings,
 } from 'rocketmq-core/gateway';
 import { parseHost } from 'rocketmq-core/protocol';
@@ -78,12 +78,9 @@ export class Service {
   }
 
   async stop(deadlineMs: number): Promise<void> {
-    const deadline = deferred<void>();
-    const timer = this.traits.clock.after(deadlineMs, () => deadline.resolve());
     const drained = [...this.connections].map((connection) => connection.drain());
     this.dispatcher.stop();
-    await Promise.race([Promise.all([this.clients.stop(), ...drained]), deadline.promise]);
-    timer.cancel();
+    await waitAtMost(this.traits.clock, deadlineMs, Promise.all([this.clients.stop(), ...drained]));
     this.clients.abort();
     for (const connection of this.connections) connection.close('the gateway was stopped');
     await Promise.all([this.reviewing.stop(), this.tls.stop()]);

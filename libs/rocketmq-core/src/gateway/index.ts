@@ -29,4 +29,4 @@ export {
 } from '../remoting/index.js';
 export { withLimitedWarnings } from '../remoting/limited-warnings.js';
 export { bind } from '../remoting/sockets/listen.js';
-export { countdown, Loop, SerialQueue, sleep, SystemClock, type Clock, type Logger, type Timer } from '../runtime/index.js';
+export { countdown, Loop, SerialQueue, sleep, SystemClock, waitAtMost, type Clock, type Logger, type Timer } from '../runtime/index.js';

@@ -8,7 +8,7 @@ import { ResponseCode } from './response-codes.js';
 export const CHECK_PERMISSIONS = 'checkPermissions';
 const QUESTIONS_MAX = 32;
 
-/** Whether the user who asks may send a request for a resource. */
+/** Whether the signing user may send a request for a resource. */
 export interface PermissionQuestion {
   readonly code: number;
   readonly type: 'Cluster' | 'Topic' | 'Group';

@@ -1,4 +1,4 @@
-import { deferred } from 'rocketmq-core/gateway';
+import { deferred, waitAtMost } from 'rocketmq-core/gateway';
 import { BrokerLink, type ClientIdentity, type LinkParts } from '../cluster/broker-link.js';
 import type { Channel } from '../server/call.js';
 import type { Codec } from '../wire/codec.js';
@@ -83,9 +83,7 @@ export class Client {
     this.telemetry.close();
     await this.membership.leave();
     if (reason !== 'stopped') await this.leases.handBackRenewed(reason === 'left');
-    const timer = this.parts.clock.after(LAST_CALLS_MS, () => this.idle.resolve());
-    if (this.runningCount > 0) await this.idle.promise;
-    timer.cancel();
+    if (this.runningCount > 0) await waitAtMost(this.parts.clock, LAST_CALLS_MS, this.idle.promise);
     await this.abort();
   }
 
