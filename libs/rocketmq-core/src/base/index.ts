@@ -32,3 +32,4 @@ export { INT32_MAX, readInt32, readInt64, SAFE_MAX, SAFE_MIN, saturate, writeInt
 export { nearestName } from './nearest-name.js';
 export { deferred, isPromise, type Deferred } from './promises.js';
 export { KIB, MIB, PAGE_SIZE, sizeOf } from './sizes.js';
+export { byteEqual, byteOutside, bytesBefore, Words } from './words.js';

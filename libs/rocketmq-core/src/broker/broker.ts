@@ -1,6 +1,14 @@
 import type { Login, NewUser } from '../auth/index.js';
 import { messageOf, OperationFailed, RequestRejected } from '../base/index.js';
-import { AUTO_CREATE_TOPIC, HANDOVER_REMARK, isDlqTopic, isRetryTopic, ResponseCode, topicProblem } from '../protocol/index.js';
+import {
+  AUTO_CREATE_TOPIC,
+  HANDOVER_REMARK,
+  isDlqTopic,
+  isRetryTopic,
+  ResponseCode,
+  topicProblem,
+  offsetMessageId,
+} from '../protocol/index.js';
 import { createSystemNetwork, RemotingServer, type Network, type ServerHook } from '../remoting/index.js';
 import {
   type Clock,
@@ -28,7 +36,6 @@ import type { BrokerRoute } from './requests/serve.js';
 import { brokerRoutes, vipRoutes } from './requests/table.js';
 import type { RoleAssignment } from './roles/assignment.js';
 import type { Stage } from './roles/role.js';
-import { offsetIdsOf } from './sending/offset-ids.js';
 import type { Metric } from './stats/metrics.js';
 import type { ReplicationStatus } from './stats/replication-status.js';
 import { sampleLoop } from './stats/sample-loop.js';
@@ -349,7 +356,7 @@ export class Broker {
       address: addressOf(host, port),
       haAddress,
       storeHost,
-      messageId: offsetIdsOf(storeHost),
+      messageId: (physicalOffset) => offsetMessageId(storeHost, physicalOffset),
     });
   }
 }

@@ -24,7 +24,7 @@ function sendMarks(config: BrokerConfig, { clock, random }: Runtime): Pick<Reque
   };
   const [traced, untraced] = [marksOf(true), marksOf(false)];
   const current = () => (config.traceOn ? traced : untraced);
-  return { stamp: (bytes, from, to) => current().stamp(bytes, from, to), sendExt: () => current().ext };
+  return { stamp: (bytes, from, to, isEscaped) => current().stamp(bytes, from, to, isEscaped), sendExt: () => current().ext };
 }
 
 function sendingParts(parts: Parts): Pick<RequestParts, 'redeliveryTopics' | 'retrySends' | 'targetOf'> {

@@ -14,6 +14,13 @@ const END = Buffer.from(`,"serializeTypeCurrentRPC":"JSON","version":${VERSION}}
 const SIZE_MAX = 4096;
 
 type Values = Readonly<Record<string, unknown>>;
+type Row = Command['responseRows'][number];
+
+/** The header of a frequent answer, whose texts are cheaper to write than to make. Its fields can also be read, as those of any header. */
+export abstract class WrittenHeader {
+  /** @returns as `Kind.write`; undefined when the header lacks the field */
+  abstract write(name: string, target: Buffer, at: number): number | undefined;
+}
 
 export interface PlainAnswer<C extends Command> {
   readonly code: number;
@@ -31,8 +38,8 @@ interface SharedExt {
   readonly ext: ReadonlyMap<string, string> | undefined;
   readonly command: Command;
   readonly bytes: Buffer;
-  /** Names that the row also lists. An answer that has such a field in its header needs `encodeFrame`, which writes it once. */
-  readonly overlapping: readonly string[];
+  /** Fields that the row also lists. An answer that has such a field in its header needs `encodeFrame`, which writes it once. */
+  readonly overlapping: readonly Row[];
 }
 
 /**
@@ -43,6 +50,8 @@ interface SharedExt {
 export class AnswerPrinter {
   /** Holds the frame that was printed last. */
   readonly bytes = Buffer.allocUnsafe(SIZE_MAX);
+  /** The part of `bytes` that this frame takes. */
+  frame = this.bytes;
   private size = 0;
   /** The shared ext fields of the frame in `bytes`; undefined when that frame is incomplete. */
   private printed: SharedExt | undefined;
@@ -59,12 +68,13 @@ export class AnswerPrinter {
   /** @returns the size of the frame in `bytes`; 0 when the answer needs `encodeFrame` */
   print<C extends Command>(command: C, answer: PlainAnswer<C>): number {
     const shared = this.sharedOf(command, answer.ext);
-    for (const name of shared.overlapping) if ((answer.header as Values)[name] !== undefined) return 0;
+    for (const row of shared.overlapping) if (this.write(answer.header, row, NO_ROOM) !== undefined) return 0;
     if (this.printed !== shared || this.remark !== answer.remark || !this.overwrite(command, answer)) {
       this.printed = undefined;
       this.size = this.printAll(command, answer, shared.bytes);
       if (this.size === NO_ROOM) return 0;
       writeInt32(this.bytes, this.size - PREFIX_SIZE, LENGTH_SIZE);
+      if (this.frame.length !== this.size) this.frame = this.bytes.subarray(0, this.size);
       this.printed = shared;
       this.remark = answer.remark;
     }
@@ -77,11 +87,9 @@ export class AnswerPrinter {
     const { bytes, places } = this;
     if (writeNumber(bytes, places[0] ?? NO_ROOM, code) !== places[1]) return false;
     let at = 2;
-    for (const { name, field } of command.responseRows) {
-      const value = (header as Values)[name];
+    for (const row of command.responseRows) {
       const start = places[at] ?? NO_ROOM;
-      if ((value === undefined) !== (start === NO_ROOM)) return false;
-      if (value !== undefined && field.kind.write(bytes, start, value) !== places[at + 1]) return false;
+      if (this.write(header, row, start) !== (start === NO_ROOM ? undefined : places[at + 1])) return false;
       at += 2;
     }
     return writeNumber(bytes, places[at] ?? NO_ROOM, opaque) === places[at + 1];
@@ -106,19 +114,22 @@ export class AnswerPrinter {
   private fields(command: Command, header: Values, from: number): number {
     const { bytes } = this;
     let end = from;
-    for (const { name, openingBytes, field } of command.responseRows) {
-      const value = header[name];
-      if (value === undefined) {
-        assert(field.optional, `required header field ${name} was not given`);
+    for (const row of command.responseRows) {
+      const start = writeBytes(bytes, end > from ? writeBytes(bytes, end, COMMA) : end, row.openingBytes);
+      const valueEnd = this.write(header, row, start);
+      if (valueEnd === undefined) {
+        assert(row.field.optional, `required header field ${row.name} was not given`);
         this.placed(NO_ROOM, NO_ROOM);
-        continue;
-      }
-      if (end > from) end = writeBytes(bytes, end, COMMA);
-      end = writeBytes(bytes, end, openingBytes);
-      end = this.placed(end, field.kind.write(bytes, end, value));
-      end = writeBytes(bytes, end, QUOTE);
+      } else end = writeBytes(bytes, this.placed(start, valueEnd), QUOTE);
     }
     return end;
+  }
+
+  /** @returns as `WrittenHeader.write` */
+  private write(header: Values, { name, field }: Row, at: number): number | undefined {
+    if (header instanceof WrittenHeader) return header.write(name, this.bytes, at);
+    const value = header[name];
+    return value === undefined ? undefined : field.kind.write(this.bytes, at, value);
   }
 
   /** Records the place of a value. @returns its end */
@@ -130,7 +141,7 @@ export class AnswerPrinter {
   private sharedOf(command: Command, ext: ReadonlyMap<string, string> | undefined): SharedExt {
     const { shared } = this;
     if (shared !== undefined && shared.ext === ext && shared.command === command) return shared;
-    const overlapping = command.responseRows.filter(({ wireName }) => ext?.has(wireName)).map(({ name }) => name);
+    const overlapping = command.responseRows.filter(({ wireName }) => ext?.has(wireName));
     return (this.shared = { ext, command, overlapping, bytes: Buffer.from(ext === undefined ? '' : printExt(ext)) });
   }
 }

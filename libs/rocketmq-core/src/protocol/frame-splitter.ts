@@ -4,6 +4,8 @@ import { checkPrefix, defaultFrameLimits, PREFIX_SIZE, type FrameLimits } from '
 // cost 16 MiB.
 const EAGER_SIZE_MAX = 65_536;
 
+type Deliver = (bytes: Buffer, from: number, to: number) => void;
+
 /** Splits a byte stream into whole frames, each with its length word. */
 export class FrameSplitter {
   /** The received part of an incomplete frame. */
@@ -27,18 +29,23 @@ export class FrameSplitter {
    * @throws ProtocolViolation for a bad frame, after delivering those before it. After an error the rest of the stream is unusable
    */
   push(chunk: Buffer, deliver: (frame: Buffer) => void): void {
+    this.split(chunk, (bytes, from, to) => deliver(bytes.subarray(from, to)));
+  }
+
+  /** As `push`, but delivers the place of each frame, which is cheaper than a view. */
+  split(chunk: Buffer, deliver: Deliver): void {
     let at = this.partial === undefined ? 0 : this.resume(this.partial, chunk, deliver);
     while (chunk.length - at >= PREFIX_SIZE) {
       const end = at + checkPrefix(chunk, at, this.limits);
       if (end > chunk.length) break;
-      deliver(chunk.subarray(at, end));
+      deliver(chunk, at, end);
       at = end;
     }
     if (at < chunk.length) this.keep(chunk, at);
   }
 
   /** Adds the chunk to the incomplete frame. @returns the start of the rest of the chunk */
-  private resume(partial: Buffer, chunk: Buffer, deliver: (frame: Buffer) => void): number {
+  private resume(partial: Buffer, chunk: Buffer, deliver: Deliver): number {
     let at = 0;
     if (this.wanted === 0) {
       at = chunk.copy(partial, this.filled, 0, PREFIX_SIZE - this.filled);
@@ -55,7 +62,7 @@ export class FrameSplitter {
       this.partial = undefined;
       this.filled = 0;
       this.wanted = 0;
-      deliver(frame);
+      deliver(frame, 0, frame.length);
     }
     return end;
   }

@@ -5,6 +5,7 @@ import { parseJsonHeader, printJsonHeader } from './header-json.js';
 import type { HeaderMemory } from './header-memory.js';
 import { scanJsonHeader } from './header-scan.js';
 import { checkPrefix, defaultFrameLimits, headerSizeOf, headerTypeOf, LENGTH_SIZE, PREFIX_SIZE, type FrameLimits } from './frame-limits.js';
+import type { ByteRange } from './plain-bytes.js';
 
 // One remoting frame, big endian:
 //
@@ -66,14 +67,19 @@ export function encodeFrame(frame: Frame, bodyParts: readonly Buffer[] = frame.b
 export function decodeFrame(bytes: Buffer, limits: FrameLimits = defaultFrameLimits, memory?: HeaderMemory): Frame {
   if (bytes.length < PREFIX_SIZE || checkPrefix(bytes, 0, limits) !== bytes.length)
     throw new ProtocolViolation('the frame length does not match the size of the frame');
-  const headerWord = readInt32(bytes, LENGTH_SIZE);
-  const bodyAt = PREFIX_SIZE + headerSizeOf(headerWord);
+  return decodeFrameIn(bytes, { from: 0, to: bytes.length }, limits, memory);
+}
+
+/** As `decodeFrame`, for a frame that `FrameSplitter.split` has found and checked. */
+export function decodeFrameIn(bytes: Buffer, frame: ByteRange, limits: FrameLimits, memory?: HeaderMemory): Frame {
+  const headerWord = readInt32(bytes, frame.from + LENGTH_SIZE);
+  const from = frame.from + PREFIX_SIZE;
+  const to = from + headerSizeOf(headerWord);
   const isJson = headerTypeOf(headerWord) === 0;
   const header = isJson
-    ? (scanJsonHeader(bytes, [PREFIX_SIZE, bodyAt], limits, memory) ?? parseJsonHeader(bytes.toString('utf8', PREFIX_SIZE, bodyAt), limits))
-    : ((memory && scanBinaryHeader(bytes, [PREFIX_SIZE, bodyAt], limits, memory)) ??
-      parseBinaryHeader(bytes.subarray(PREFIX_SIZE, bodyAt), limits));
-  return new ReceivedFrame(header, bodyAt === bytes.length ? undefined : bytes.subarray(bodyAt), isJson ? 'JSON' : 'ROCKETMQ');
+    ? (scanJsonHeader(bytes, { from, to }, limits, memory) ?? parseJsonHeader(bytes.toString('utf8', from, to), limits))
+    : ((memory && scanBinaryHeader(bytes, { from, to }, limits, memory)) ?? parseBinaryHeader(bytes.subarray(from, to), limits));
+  return new ReceivedFrame(header, to === frame.to ? undefined : bytes.subarray(to, frame.to), isJson ? 'JSON' : 'ROCKETMQ');
 }
 
 // A class, because V8 may allocate object literals in the old generation, where a frame would keep its bytes until a full garbage collection.

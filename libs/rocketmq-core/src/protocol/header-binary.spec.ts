@@ -60,7 +60,7 @@ describe('scanBinaryHeader', () => {
   const memory = new HeaderMemory();
   const sound = withExt(Buffer.concat([field('a', 'x'), field('b', '\\n"'), field('topic', 'K\u0001v')]));
   const scan = (header: Buffer, limits = defaultFrameLimits) => {
-    const found = scanBinaryHeader(Buffer.concat([Buffer.alloc(3), header]), [3, 3 + header.length], limits, memory);
+    const found = scanBinaryHeader(Buffer.concat([Buffer.alloc(3), header]), { from: 3, to: 3 + header.length }, limits, memory);
     return found && { ...found, ext: new Map(found.ext) };
   };
 

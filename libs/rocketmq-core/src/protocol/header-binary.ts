@@ -4,7 +4,7 @@ import type { FrameLimits } from './frame-limits.js';
 import type { HeaderMemory } from './header-memory.js';
 import { LanguageCode, languageNamed, languageNumbered } from './language-codes.js';
 import { nameBit, type Marks } from './marks.js';
-import { isAscii } from './plain-bytes.js';
+import { isAscii, type ByteRange } from './plain-bytes.js';
 import { ScannedExt } from './scanned-ext.js';
 
 // The header in the ROCKETMQ serialisation, big endian:
@@ -96,11 +96,11 @@ export function parseBinaryHeader(header: Buffer, limits: FrameLimits): FrameHea
  */
 export function scanBinaryHeader(
   bytes: Buffer,
-  range: readonly [from: number, to: number],
+  range: ByteRange,
   limits: FrameLimits,
   { marks, texts }: HeaderMemory,
 ): FrameHeader | undefined {
-  const [from, to] = range;
+  const { from, to } = range;
   const extSize = to - from - FIXED_SIZE;
   if (extSize <= 0 || readInt32(bytes, from + 13) !== 0 || readInt32(bytes, from + 17) !== extSize) return undefined;
   if (!markFields(bytes, range, limits.extFieldsMax, marks)) return undefined;
@@ -116,7 +116,7 @@ export function scanBinaryHeader(
 }
 
 /** @returns false unless the fields fill the header, each with a value and a different name in ASCII */
-function markFields(bytes: Buffer, [from, to]: readonly [from: number, to: number], fieldsMax: number, marks: Marks): boolean {
+function markFields(bytes: Buffer, { from, to }: ByteRange, fieldsMax: number, marks: Marks): boolean {
   marks.clear();
   let seen = 0;
   let at = from + FIXED_SIZE;

@@ -8,7 +8,7 @@ import { ScannedExt } from './scanned-ext.js';
 
 function scan(text: string | Buffer, limits = defaultFrameLimits): FrameHeader | undefined {
   const bytes = Buffer.concat([Buffer.from('before'), Buffer.from(text), Buffer.from('after')]);
-  return scanJsonHeader(bytes, [6, bytes.length - 5], limits);
+  return scanJsonHeader(bytes, { from: 6, to: bytes.length - 5 }, limits);
 }
 
 // The parser does not keep the order of names that look like numbers.
@@ -88,7 +88,8 @@ describe('scanJsonHeader', () => {
 });
 
 describe('headers of one connection', () => {
-  const reading = (memory: HeaderMemory, bytes: Buffer) => plain(scanJsonHeader(bytes, [0, bytes.length], defaultFrameLimits, memory));
+  const reading = (memory: HeaderMemory, bytes: Buffer) =>
+    plain(scanJsonHeader(bytes, { from: 0, to: bytes.length }, defaultFrameLimits, memory));
   const parsed = (bytes: Buffer) => plain(parseJsonHeader(bytes.toString('utf8'), defaultFrameLimits));
   const repeated = typical.replace('"opaque":-7,"remark":"r"', '"opaque":107');
   const learned = (text = repeated) => {
@@ -210,7 +211,7 @@ describe('ScannedExt', () => {
 
   it('needs the received bytes no more once it is detached', () => {
     const bytes = Buffer.from(typical);
-    const fields = scanJsonHeader(bytes, [0, bytes.length], defaultFrameLimits)?.ext as ScannedExt;
+    const fields = scanJsonHeader(bytes, { from: 0, to: bytes.length }, defaultFrameLimits)?.ext as ScannedExt;
     fields.detach();
     bytes.fill(0);
     expect(Object.fromEntries(fields)).toEqual({ a: 'group', b: 'topic', e: '2', i: 'KEYS\u0001k\u0002' });

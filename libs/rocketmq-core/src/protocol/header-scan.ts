@@ -1,3 +1,4 @@
+import type { Words } from '../base/index.js';
 import type { FrameHeader } from './frame-header.js';
 import type { FrameLimits } from './frame-limits.js';
 import { HeaderMemory } from './header-memory.js';
@@ -6,6 +7,7 @@ import type { HeaderTexts } from './header-texts.js';
 import { NO_STRING, stringEnd } from './json-escapes.js';
 import { languageNamed } from './language-codes.js';
 import { endOf, nameBit, type Marks } from './marks.js';
+import type { ByteRange } from './plain-bytes.js';
 import { ScannedExt } from './scanned-ext.js';
 
 const QUOTE = 0x22;
@@ -41,20 +43,20 @@ interface Fields {
  */
 export function scanJsonHeader(
   bytes: Buffer,
-  [from, to]: readonly [from: number, to: number],
+  { from, to }: ByteRange,
   limits: FrameLimits,
   memory = new HeaderMemory(),
 ): FrameHeader | undefined {
   const { texts, stencils, marks } = memory;
   const known = stencils.find(bytes, from, to, texts);
   if (known !== undefined) return known;
-  const read = new HeaderScanner({ bytes, from, to, fieldsMax: limits.extFieldsMax, texts, marks }).scan();
+  const read = new HeaderScanner({ chunk: stencils.wordsOf(bytes), from, to, fieldsMax: limits.extFieldsMax, texts, marks }).scan();
   if (read !== undefined) stencils.learn(bytes.subarray(from, to), read, texts);
   return read?.header;
 }
 
 interface ScanOptions {
-  readonly bytes: Buffer;
+  readonly chunk: Words;
   readonly from: number;
   readonly to: number;
   readonly fieldsMax: number;
@@ -74,14 +76,16 @@ class HeaderScanner {
 
   private at: number;
   private readonly from: number;
+  private readonly chunk: Words;
   private readonly bytes: Buffer;
   private readonly end: number;
   private readonly fieldsMax: number;
   private readonly texts: HeaderTexts;
   private readonly marks: Marks;
 
-  constructor({ bytes, from, to, fieldsMax, texts, marks }: ScanOptions) {
-    this.bytes = bytes;
+  constructor({ chunk, from, to, fieldsMax, texts, marks }: ScanOptions) {
+    this.chunk = chunk;
+    this.bytes = chunk.bytes;
     this.at = from;
     this.from = from;
     this.end = to;
@@ -179,7 +183,7 @@ class HeaderScanner {
   /** Skips a string. */
   private string(): boolean {
     if (!this.take(QUOTE)) return false;
-    this.stringEnd = stringEnd(this.bytes, this.at, this.end);
+    this.stringEnd = stringEnd(this.chunk, this.at, this.end);
     this.at = endOf(this.stringEnd) + 1;
     return this.stringEnd !== NO_STRING;
   }

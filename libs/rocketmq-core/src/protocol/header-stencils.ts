@@ -1,8 +1,9 @@
-import { INT32_MAX } from '../base/index.js';
+import { INT32_MAX, Words } from '../base/index.js';
 import type { FrameHeader } from './frame-header.js';
 import type { HeaderTexts } from './header-texts.js';
 import { NO_STRING, stringEnd } from './json-escapes.js';
 import { endOf, type Marks } from './marks.js';
+import type { ByteRange } from './plain-bytes.js';
 import { ScannedExt } from './scanned-ext.js';
 
 /** A scanned header. Positions count from its first byte. */
@@ -36,16 +37,26 @@ export class HeaderStencils {
   /** The newest comes first. */
   private stencils: readonly Stencil[] = [];
   private scannedCount = 0;
+  /** The chunk of the last header, which often has the next one too. */
+  private chunk: Words | undefined;
 
   /** @returns undefined when the header has to be scanned */
   find(bytes: Buffer, from: number, to: number, texts: HeaderTexts): FrameHeader | undefined {
-    const view = new DataView(bytes.buffer, bytes.byteOffset + from, to - from);
-    const candidate = { bytes, from, to, view };
+    const candidate = { chunk: this.wordsOf(bytes), from, to };
     for (const stencil of this.stencils) {
       const header = stencil.match(candidate, texts);
       if (header !== undefined) return header;
     }
     return undefined;
+  }
+
+  wordsOf(bytes: Buffer): Words {
+    return this.chunk?.bytes === bytes ? this.chunk : (this.chunk = new Words(bytes));
+  }
+
+  /** Lets go of the received bytes, which an idle connection must not keep in memory. */
+  endChunk(): void {
+    this.chunk = undefined;
   }
 
   /** Keeps every second scanned header, so that a connection with a single request needs no stencil. @param header its bytes only */
@@ -57,12 +68,8 @@ export class HeaderStencils {
   }
 }
 
-interface Candidate {
-  readonly bytes: Buffer;
-  readonly from: number;
-  readonly to: number;
-  /** The same range. A DataView compares four bytes at a time. */
-  readonly view: DataView;
+interface Candidate extends ByteRange {
+  readonly chunk: Words;
 }
 
 class Stencil {
@@ -81,7 +88,7 @@ class Stencil {
   ) {
     this.size = received.length;
     const bytes = Buffer.alloc(this.size, received);
-    this.view = new DataView(bytes.buffer, bytes.byteOffset, this.size);
+    this.view = new Words(bytes).view;
     this.header = { ...header, ext: undefined };
     this.pattern = new ScannedExt({ bytes, base: 0, marks, texts });
     if (opaqueTo > 0) this.gaps.push({ mark: OPAQUE, from: opaqueFrom, to: opaqueTo });
@@ -92,7 +99,8 @@ class Stencil {
 
   /** @returns undefined when the header differs outside the gaps, or has an invalid value in one */
   match(candidate: Candidate, texts: HeaderTexts): FrameHeader | undefined {
-    const { bytes, from, to } = candidate;
+    const { chunk, from, to } = candidate;
+    const { bytes } = chunk;
     let { marks } = this;
     let { opaque } = this.header;
     let changed = 0;
@@ -103,7 +111,7 @@ class Stencil {
       if (equalTo > gap.to) continue;
       if (equalTo < gap.from) return undefined;
       const start = from + gap.from + shift;
-      const end = gap.mark === OPAQUE ? digitsEnd(bytes, start, to) : stringEnd(bytes, start, to);
+      const end = gap.mark === OPAQUE ? digitsEnd(bytes, start, to) : stringEnd(chunk, start, to);
       if (end === NO_STRING) return undefined;
       if (gap.mark === OPAQUE) opaque = numberAt(bytes, start, end);
       else changed |= 1 << marks.indexOf(gap.mark);
@@ -127,12 +135,13 @@ class Stencil {
   }
 
   /** @returns a position in the stencil from `start` on, at most the end of the shorter header */
-  private firstDifference({ view, from, to }: Candidate, start: number, shift: number): number {
+  private firstDifference({ chunk: { view }, from, to }: Candidate, start: number, shift: number): number {
     const own = this.view;
     const end = Math.min(this.size, to - from - shift);
+    const base = from + shift;
     let at = start;
-    while (at + 4 <= end && own.getInt32(at, true) === view.getInt32(at + shift, true)) at += 4;
-    while (at < end && own.getUint8(at) === view.getUint8(at + shift)) at += 1;
+    while (at + 4 <= end && own.getInt32(at, true) === view.getInt32(base + at, true)) at += 4;
+    while (at < end && own.getUint8(at) === view.getUint8(base + at)) at += 1;
     return at;
   }
 }

@@ -1,13 +1,9 @@
-import { NO_ROOM } from './plain-bytes.js';
+import { byteEqual, byteOutside, bytesBefore, type Words } from '../base/index.js';
+import { NO_ROOM, type ByteRange } from './plain-bytes.js';
 
 const LOWER_U = 0x75;
 const QUOTE = 0x22;
 const BACKSLASH = 0x5c;
-
-/** 1 for each byte that a JSON string contains unescaped; 0 for all others, and for bytes beyond ASCII. */
-const isOrdinary = Uint8Array.from({ length: 256 }, (_, byte) =>
-  byte >= 0x20 && byte < 0x80 && byte !== QUOTE && byte !== BACKSLASH ? 1 : 0,
-);
 
 /** The characters of JSON's escapes by the letter after the backslash, without `u`. */
 const shortEscapes: ReadonlyMap<number, number> = new Map(
@@ -33,33 +29,44 @@ export const NO_STRING = 0;
  * Finds the closing quote of a JSON string whose characters begin at `from`.
  * @returns its position; ~position when the string contains escapes or bytes beyond ASCII; NO_STRING when the string is invalid
  */
-export function stringEnd(json: Buffer, from: number, to: number): number {
+export function stringEnd({ bytes, view }: Words, from: number, to: number): number {
   let isPlain = true;
-  for (let at = from; at < to; at++) {
-    const byte = json[at] ?? 0;
-    if (isOrdinary[byte] === 1) continue;
+  for (let at = skipOrdinary(view, from, to); at < to; at = skipOrdinary(view, at + 1, to)) {
+    const byte = view.getUint8(at);
     if (byte === QUOTE) return isPlain ? at : ~at;
     if (byte < 0x20) return NO_STRING;
+    if (byte === BACKSLASH) {
+      if (escapedAt(bytes, at + 1) < 0) return NO_STRING;
+      at += escapeSize(bytes, at + 1);
+    } else if (byte < 0x80) continue;
     isPlain = false;
-    if (byte !== BACKSLASH) continue;
-    if (escapedAt(json, ++at) < 0) return NO_STRING;
-    if (json[at] === LOWER_U) at += 4;
   }
   return NO_STRING;
+}
+
+/** Skips characters of ASCII that stand for themselves, while four bytes are left. */
+function skipOrdinary(json: DataView, from: number, to: number): number {
+  let at = from;
+  for (; at + 4 <= to; at += 4) {
+    const word = json.getInt32(at, true);
+    const found = byteOutside(word, 0x20) | byteEqual(word, QUOTE) | byteEqual(word, BACKSLASH);
+    if (found !== 0) return at + bytesBefore(found);
+  }
+  return at;
 }
 
 /**
  * Writes the characters of a valid JSON string, given without its quotes.
  * @returns their end in `target`; NO_ROOM also for characters beyond ASCII
  */
-export function writeUnescaped(target: Buffer, at: number, json: Buffer, { from, to }: { from: number; to: number }): number {
+export function writeUnescaped(target: Buffer, at: number, json: Buffer, { from, to }: ByteRange): number {
   if (at < 0 || at + to - from > target.length) return NO_ROOM;
   let end = at;
   for (let i = from; i < to; i++) {
     let code = json[i] ?? 0;
     if (code === BACKSLASH) {
-      code = escapedAt(json, ++i);
-      if (json[i] === LOWER_U) i += 4;
+      code = escapedAt(json, i + 1);
+      i += escapeSize(json, i + 1);
     }
     if (code < 0 || code >= 0x80) return NO_ROOM;
     target[end++] = code;
@@ -67,7 +74,14 @@ export function writeUnescaped(target: Buffer, at: number, json: Buffer, { from,
   return end;
 }
 
-/** @param at the position after the backslash */
-function escapedAt(json: Buffer, at: number): number {
+/** @param at the position after the backslash @returns the UTF-16 unit; below 0 for an invalid escape */
+export function escapedAt(json: Buffer, at: number): number {
   return json[at] === LOWER_U ? hexAt(json, at + 1) : (shortEscapes.get(json[at] ?? 0) ?? -1);
 }
+
+/** Bytes of an escape without its backslash. */
+export const escapeSize = (json: Buffer, at: number): number => (json[at] === LOWER_U ? 5 : 1);
+
+/** The text of a valid JSON string, given without its quotes. */
+export const parseEscaped = (json: Buffer, from: number, to: number): string =>
+  JSON.parse(json.toString('utf8', from - 1, to + 1)) as string;

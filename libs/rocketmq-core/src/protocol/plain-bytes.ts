@@ -5,8 +5,16 @@ import { INT32_MAX } from '../base/index.js';
 /** Returned instead of the end when a value does not fit or needs another way of writing. */
 export const NO_ROOM = -1;
 
-/** Makes a value from a range of bytes, which it must not keep. */
-export type ReadBytes<T> = (bytes: Buffer, from: number, to: number) => T;
+export interface ByteRange {
+  readonly from: number;
+  readonly to: number;
+}
+
+/**
+ * Makes a value from a range of bytes, which it must not keep.
+ * @param isEscaped whether the range is the inside of a valid JSON string that may contain escapes
+ */
+export type ReadBytes<T> = (bytes: Buffer, from: number, to: number, isEscaped?: boolean) => T;
 
 /** Returns the result of `read` for a text in UTF-8. */
 export function readUtf8<T>(text: string, read: ReadBytes<T>): T {
@@ -20,7 +28,7 @@ export function isAscii(bytes: Buffer, from: number, to: number): boolean {
 }
 
 /** @returns NO_ROOM also for bytes beyond ASCII */
-export function writeAscii(target: Buffer, at: number, source: Buffer, { from, to }: { from: number; to: number }): number {
+export function writeAscii(target: Buffer, at: number, source: Buffer, { from, to }: ByteRange): number {
   if (at < 0 || at + to - from > target.length || !isAscii(source, from, to)) return NO_ROOM;
   for (let i = from; i < to; i++) target[at + i - from] = source[i] ?? 0;
   return at + to - from;
@@ -36,16 +44,29 @@ export function writeBytes(target: Buffer, at: number, bytes: Uint8Array): numbe
 const QUOTE = 0x22;
 const BACKSLASH = 0x5c;
 
+const isPlain = (code: number) => code >= 0x20 && code <= 0x7e && code !== QUOTE && code !== BACKSLASH;
+
 /** Writes a text that needs no escapes in JSON: printable ASCII without quotes and backslashes, as nearly all values are. */
 export function writePlainText(target: Buffer, at: number, text: string): number {
   const end = at + text.length;
   if (at < 0 || end > target.length) return NO_ROOM;
   for (let i = 0; i < text.length; i++) {
     const code = text.charCodeAt(i);
-    if (code < 0x20 || code > 0x7e || code === QUOTE || code === BACKSLASH) return NO_ROOM;
+    if (!isPlain(code)) return NO_ROOM;
     target[at + i] = code;
   }
   return end;
+}
+
+/** As `writePlainText`, for a text in bytes. */
+export function writePlainBytes(target: Buffer, at: number, source: Buffer, { from, to }: ByteRange): number {
+  if (at < 0 || at + to - from > target.length) return NO_ROOM;
+  for (let i = from; i < to; i++) {
+    const byte = source[i] ?? 0;
+    if (!isPlain(byte)) return NO_ROOM;
+    target[at + i - from] = byte;
+  }
+  return at + to - from;
 }
 
 const UTF8_PER_UNIT_MAX = 3;

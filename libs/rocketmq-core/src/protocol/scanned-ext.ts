@@ -31,11 +31,12 @@ export class ScannedExt implements ReadonlyMap<string, string> {
   private map: ReadonlyMap<string, string> | undefined;
   // The mark after the last field that was found: callers usually read fields in their order in the header.
   private expected: number;
+  private found: { readonly name: string; readonly mark: number } | undefined;
 
   private bytes: Buffer;
   /** Replaces `bytes` after `detach`, in Latin-1: a string shares its memory with nothing. */
   private detached: string | undefined;
-  private readonly base: number;
+  private base: number;
   private readonly marks: Marks;
   private readonly texts: HeaderTexts;
   private readonly likeness: Likeness | undefined;
@@ -59,10 +60,7 @@ export class ScannedExt implements ReadonlyMap<string, string> {
     const { marks } = this;
     if (!this.hasMarks) return -1;
     let mark = this.expected;
-    if (mark < 0 || !this.isNamed(mark, name)) {
-      mark = marks.first();
-      while (mark >= 0 && !this.isNamed(mark, name)) mark = marks.next(mark);
-    }
+    if (mark < 0 || !this.isNamed(mark, name)) mark = (this.pattern ?? this).search(name);
     if (mark >= 0) this.expected = marks.next(mark);
     return mark;
   }
@@ -82,13 +80,11 @@ export class ScannedExt implements ReadonlyMap<string, string> {
     return end < 0 ? writeUnescaped(target, at, this.bytes, range) : writeAscii(target, at, this.bytes, range);
   }
 
-  /** Returns the result of `read` for the value in UTF-8, without JSON's escapes. The UTF-8 of a binary header may be invalid. */
+  /** Returns the result of `read` for the value as it was received. Its UTF-8 may be invalid. */
   readValue<T>(mark: number, read: ReadBytes<T>): T {
-    const { base, marks, bytes } = this;
-    const from = base + marks.valueFrom(mark);
-    const to = marks.valueEnd(mark);
-    if (to >= 0) return read(bytes, from, base + to);
-    return this.texts.unescape(bytes, from, base + ~to, read) ?? readUtf8(this.textAt(mark), read);
+    const { base, marks } = this;
+    const end = marks.valueEnd(mark);
+    return read(this.bytes, base + marks.valueFrom(mark), base + endOf(end), end < 0);
   }
 
   /** Whether marks are usable. They are until `detach`, or until all fields were copied into a map. */
@@ -139,8 +135,9 @@ export class ScannedExt implements ReadonlyMap<string, string> {
   /** Copies the fields and releases the received bytes. For requests that are held for a long time. */
   detach(): void {
     // With the byte after the last value, which is its closing quote in JSON.
-    if (this.hasMarks) this.detached = this.bytes.toString('latin1', 0, this.base + this.marks.lastEnd + 1);
+    if (this.hasMarks) this.detached = this.bytes.toString('latin1', this.base, this.base + this.marks.lastEnd + 1);
     this.bytes = EMPTY;
+    this.base = 0;
   }
 
   get(name: string): string | undefined {
@@ -166,6 +163,15 @@ export class ScannedExt implements ReadonlyMap<string, string> {
   }
   forEach(each: (value: string, name: string, map: ReadonlyMap<string, string>) => void): void {
     this.all().forEach(each);
+  }
+
+  /** A pattern is asked for the same field by one header after the other, so it keeps the last result. */
+  private search(name: string): number {
+    if (this.found?.name === name) return this.found.mark;
+    let mark = this.marks.first();
+    while (mark >= 0 && !this.isNamed(mark, name)) mark = this.marks.next(mark);
+    this.found = { name, mark };
+    return mark;
   }
 
   private all(): ReadonlyMap<string, string> {

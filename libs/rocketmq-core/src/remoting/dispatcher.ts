@@ -252,11 +252,10 @@ export class Dispatcher implements RequestSink {
       const printer = this.printerFor(frame, target);
       const size = this.print(printer, frame.opaque, reply, command);
       if (reply.body !== undefined) {
-        const buffers =
-          size > 0 ? [Buffer.from(printer.bytes.subarray(0, size)), ...partsOf(reply.body)] : this.encode(frame, reply, command);
+        const buffers = size > 0 ? [Buffer.from(printer.frame), ...partsOf(reply.body)] : this.encode(frame, reply, command);
         if (connection.offer(buffers, reply.release)) return;
         this.refuse(frame, connection, ResponseCode.SYSTEM_BUSY, '[OVERLOAD]the client has not read earlier answers');
-      } else if (size > 0) connection.pushCopy(printer.bytes, size);
+      } else if (size > 0) connection.pushCopy(printer.frame, size);
       else connection.push(this.encode(frame, reply, command));
       reply.release?.();
     } catch (error) {

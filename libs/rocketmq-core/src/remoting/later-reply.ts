@@ -20,6 +20,17 @@ export class LaterReply<C extends Command> implements PromiseLike<Reply<C>> {
     else this.listener.settled(reply);
   }
 
+  /** Settles as a handler would that consists of `work`. */
+  settleWith(work: () => Reply<C> | PromiseLike<Reply<C>>): void {
+    try {
+      const reply = work();
+      if ('then' in reply) reply.then(this.settle.bind(this), this.fail.bind(this));
+      else this.settle(reply);
+    } catch (error) {
+      this.fail(error);
+    }
+  }
+
   /** @param error becomes the response, as if the handler had thrown it */
   fail(error: unknown): void {
     if (this.listener === undefined) this.outcome = { error };

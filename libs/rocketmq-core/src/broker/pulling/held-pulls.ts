@@ -69,11 +69,11 @@ export class HeldPulls implements ArrivalListener {
     if (this.heldCount === 0) return;
     const held = this.queues.get(message.topic)?.get(message.queueId);
     if (held === undefined) return;
-    const tagsCode = BigInt(message.tagsCode);
     for (let i = held.length - 1; i >= 0; i -= 1) {
       const one = held[i];
       if (one === undefined || one.pull.queueOffset > message.queueOffset) continue;
-      if (one.pull.matches?.(tagsCode) !== false && one.pull.matchesProperties?.(message.properties) !== false) this.wake(one);
+      if (one.pull.matches?.(BigInt(message.tagsCode)) !== false && one.pull.matchesProperties?.(message.properties) !== false)
+        this.wake(one);
     }
   }
 
@@ -104,7 +104,7 @@ export class HeldPulls implements ArrivalListener {
   // The store reports many arrivals in one synchronous run. A microtask answers the pulls after that run, still in the same turn of the event loop,
   // so that one answer carries all messages.
   private wake(one: Held): void {
-    if (this.remove(one) && this.ready.push(one.pull) === 1) queueMicrotask(() => this.answerReady());
+    if (this.remove(one) && this.ready.push(one.pull) === 1) void Promise.resolve().then(() => this.answerReady());
   }
 
   private answerReady(): void {

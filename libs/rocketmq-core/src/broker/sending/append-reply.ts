@@ -1,6 +1,23 @@
-import { ResponseCode, encodeRecallHandle, isRetryTopic, PropertyName, propertyOf, type SendMessage } from '../../protocol/index.js';
+import {
+  encodeRecallHandle,
+  isRetryTopic,
+  KnownProperty,
+  PropertyName,
+  propertyOf,
+  ResponseCode,
+  writeNumber,
+  writePlainBytes,
+  writePlainText,
+  WrittenHeader,
+  type HostAddress,
+  type PropertyBytes,
+  type SendMessage,
+} from '../../protocol/index.js';
 import type { Reply } from '../../remoting/index.js';
 import type { AppendOutcome, AppendRefusal, Placement, MessageDraft } from '../../store/index.js';
+import { offsetIdsSize, writeOffsetIds } from './offset-ids.js';
+
+const { UNIQ_KEY } = KnownProperty;
 
 export type Accepted = Exclude<AppendOutcome, AppendRefusal>;
 
@@ -22,37 +39,74 @@ export function refusal(outcome: AppendRefusal, ext: ReadonlyMap<string, string>
   return { code: codes[outcome.kind], remark: outcome.reason, ext };
 }
 
-/** The ids of all messages of a batch are joined by commas; its queue offset is that of the first. */
+/** A message as it was sent, or the envelope of a batch. */
+export type Sent = Pick<MessageDraft<PropertyBytes>, 'topic' | 'queueId' | 'storeHost' | 'properties'>;
+
 export function acceptance(
   outcome: Accepted,
-  message: { readonly queueId: number; readonly uniqueKey: string | undefined; readonly recallHandle?: string | undefined },
+  sent: Sent,
   ext: ReadonlyMap<string, string>,
-  messageId: (physicalOffset: number) => string,
+  recallHandle?: string,
 ): Reply<typeof SendMessage> {
-  const header = {
-    msgId: idsOf(outcome, messageId),
-    queueId: message.queueId,
-    queueOffset: outcome.queueOffset,
-    transactionId: message.uniqueKey,
-    recallHandle: message.recallHandle,
-  };
-  return { code: codes[outcome.kind], header, ext };
+  return { code: codes[outcome.kind], header: new SendAnswer(outcome, sent, recallHandle), ext };
 }
 
-function idsOf({ physicalOffset, physicalOffsets }: Placement, messageId: (physicalOffset: number) => string): string {
-  return physicalOffsets?.map(messageId).join(',') ?? messageId(physicalOffset);
+/** The ids of all messages of a batch are joined by commas; its queue offset is that of the first. */
+class SendAnswer extends WrittenHeader {
+  readonly queueId: number;
+  readonly queueOffset: number;
+  private readonly physicalOffsets: readonly number[];
+  private readonly storeHost: HostAddress;
+  private readonly properties: PropertyBytes;
+
+  constructor(
+    placement: Placement,
+    sent: Sent,
+    readonly recallHandle: string | undefined,
+  ) {
+    super();
+    this.queueId = sent.queueId;
+    this.queueOffset = placement.queueOffset;
+    this.physicalOffsets = placement.physicalOffsets ?? [placement.physicalOffset];
+    this.storeHost = sent.storeHost;
+    this.properties = sent.properties;
+  }
+
+  get msgId(): string {
+    const ids = Buffer.allocUnsafe(offsetIdsSize(this.storeHost, this.physicalOffsets.length));
+    return ids.toString('latin1', 0, this.write('msgId', ids, 0));
+  }
+
+  get transactionId(): string | undefined {
+    return this.properties.get(UNIQ_KEY);
+  }
+
+  write(name: string, target: Buffer, at: number): number | undefined {
+    const { properties, recallHandle } = this;
+    switch (name) {
+      case 'msgId':
+        return writeOffsetIds(target, at, this.storeHost, this.physicalOffsets);
+      case 'queueId':
+        return writeNumber(target, at, this.queueId);
+      case 'queueOffset':
+        return writeNumber(target, at, this.queueOffset);
+      case 'transactionId':
+        return writePlainBytes(target, at, properties.memory.bytes, { from: properties.startOf(UNIQ_KEY), to: properties.endOf(UNIQ_KEY) });
+      case 'recallHandle':
+        return recallHandle === undefined ? undefined : writePlainText(target, at, recallHandle);
+      default:
+        return undefined;
+    }
+  }
 }
 
 /**
  * The handle with which a producer can recall the message; undefined unless the message waits in the timer. As Java:
  * SendMessageProcessor.attachRecallHandle.
  */
-export function recallHandleOf(
-  placed: MessageDraft,
-  sent: { readonly topic: string; readonly uniqueKey: string; readonly brokerName: string },
-): string | undefined {
+export function recallHandleOf(placed: MessageDraft, { topic, properties }: Sent, brokerName: string): string | undefined {
   const outMs = propertyOf(placed.properties, PropertyName.TIMER_OUT_MS);
-  if (outMs === undefined || isRetryTopic(sent.topic)) return undefined;
+  if (outMs === undefined || isRetryTopic(topic)) return undefined;
   // One millisecond later, so that rounding down gives the same tick.
-  return encodeRecallHandle({ topic: sent.topic, brokerName: sent.brokerName, time: String(Number(outMs) + 1), messageId: sent.uniqueKey });
+  return encodeRecallHandle({ topic, brokerName, time: String(Number(outMs) + 1), messageId: properties.get(UNIQ_KEY) ?? '' });
 }

@@ -1,16 +1,18 @@
-import { offsetMessageId } from '../../protocol/index.js';
+import { NO_ROOM, offsetMessageId } from '../../protocol/index.js';
 import { fc, runs } from '../../../test/kit/fast-check.js';
-import { offsetIdsOf } from './offset-ids.js';
+import { offsetIdsSize, writeOffsetIds } from './offset-ids.js';
 
-describe('offsetIdsOf', () => {
+describe('writeOffsetIds', () => {
   it.each([4, 16])('makes the ids of a host with an address of %d bytes', (size) => {
     const host = { ip: Buffer.alloc(size, 0xa1), port: 10911 };
-    const idOf = offsetIdsOf(host);
     fc.assert(
-      fc.property(fc.oneof(fc.nat(), fc.maxSafeNat()), (physicalOffset) => {
-        expect(idOf(physicalOffset)).toBe(offsetMessageId(host, physicalOffset));
+      fc.property(fc.array(fc.oneof(fc.nat(), fc.maxSafeNat()), { minLength: 1 }), (offsets) => {
+        const target = Buffer.alloc(1 + offsetIdsSize(host, offsets.length));
+        expect(writeOffsetIds(target, 2, host, offsets)).toBe(NO_ROOM);
+        expect(writeOffsetIds(target, 1, host, offsets)).toBe(target.length);
+        expect(target.toString('latin1', 1)).toBe(offsets.map((offset) => offsetMessageId(host, offset)).join());
       }),
-      { numRuns: runs(1000) },
+      { numRuns: runs(300) },
     );
   });
 });

@@ -1,4 +1,4 @@
-import { parseProperties, printProperties, PropertyBytes, readUtf8 } from '../../protocol/index.js';
+import { KnownProperty, parseProperties, printProperties, PropertyBytes, readUtf8 } from '../../protocol/index.js';
 import { asksForMore, propertyStamper } from './property-text.js';
 
 const stamper = propertyStamper(
@@ -20,9 +20,9 @@ describe('the stored property text', () => {
   });
 
   it('gets a unique key only when it is missing', () => {
-    expect(stamp(textOf({ TAGS: 'a' })).uniqueKey).toBe('NEW');
+    expect(stamp(textOf({ TAGS: 'a' })).stored.get(KnownProperty.UNIQ_KEY)).toBe('NEW');
     expect(stored(textOf({ TAGS: 'a' }))).toMatchObject({ UNIQ_KEY: 'NEW', TAGS: 'a' });
-    expect(stamp(textOf({ UNIQ_KEY: 'U' })).uniqueKey).toBe('U');
+    expect(stamp(textOf({ UNIQ_KEY: 'U' })).stored.get(KnownProperty.UNIQ_KEY)).toBe('U');
     expect(stored('')).toEqual({ UNIQ_KEY: 'NEW', MSG_REGION: 'R', TRACE_ON: 'true', CLUSTER: 'C' });
   });
 

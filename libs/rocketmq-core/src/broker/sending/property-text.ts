@@ -5,14 +5,15 @@ import {
   printProperties,
   PropertyBytes,
   PropertyName,
+  PropertyReader,
   propertySet,
   type ReadBytes,
 } from '../../protocol/index.js';
 
 /** The properties of a sent message that concern the broker, and the text that it stores. */
 export interface SendProperties {
+  /** Always has UNIQ_KEY. */
   readonly stored: PropertyBytes;
-  readonly uniqueKey: string;
   /** Property WAIT: false answers before flush and replication. */
   readonly waitForStore: boolean;
   /** Undefined when the message has none. */
@@ -41,31 +42,28 @@ const TIMED = propertySet(
  * SendMessageProcessor.clearReservedProperties and sendMessage.
  */
 export function propertyStamper(fixed: ReadonlyMap<string, string>, newUniqueKey: () => string): ReadBytes<SendProperties> {
-  const suffix = PropertyBytes.of(printProperties(fixed));
-  const rewritten = (text: string, uniqueKey: string) => {
-    const properties = parseProperties(text);
+  const reader = new PropertyReader(PropertyBytes.of(printProperties(fixed)));
+  const rewritten = (sent: PropertyBytes) => {
+    const properties = parseProperties(sent.scannedText);
     properties.delete(PropertyName.POP_CK);
-    properties.set(PropertyName.UNIQ_KEY, uniqueKey);
+    properties.set(PropertyName.UNIQ_KEY, sent.get(UNIQ_KEY) ?? newUniqueKey());
     for (const [name, value] of fixed) properties.set(name, value);
     return PropertyBytes.of(printProperties(properties));
   };
-  return (bytes, from, to) => {
-    let stored = PropertyBytes.read(bytes, from, to, suffix);
-    const uniqueKey = stored.get(UNIQ_KEY) ?? newUniqueKey();
-    if (stored.hasInvalidItem || stored.hasAny(RESERVED)) stored = rewritten(bytes.toString('utf8', from, to), uniqueKey);
-    else if (!stored.has(UNIQ_KEY))
-      stored = PropertyBytes.of(appendProperty(bytes.toString('utf8', from, to), UNIQ_KEY.name, uniqueKey), suffix);
-    return meaningOf(stored, uniqueKey);
+  return (bytes, from, to, isEscaped) => {
+    const sent = reader.read(bytes, from, to, isEscaped);
+    if (sent.hasInvalidItem || sent.hasAny(RESERVED)) return meaningOf(rewritten(sent));
+    return meaningOf(sent.has(UNIQ_KEY) ? sent : reader.readText(appendProperty(sent.scannedText, UNIQ_KEY.name, newUniqueKey())));
   };
 }
 
-function meaningOf(stored: PropertyBytes, uniqueKey: string): SendProperties {
+function meaningOf(stored: PropertyBytes): SendProperties {
   const delayed = isDelayed(stored);
   const transactional = stored.isTrue(TRAN_MSG);
   const type = typeOf({ transactional, ordered: stored.has(SHARDING_KEY), delayed });
   // As Java: only a message without delay, transaction and order can have a priority.
   const priority = type === 'normal' ? priorityOf(stored.get(PRIORITY)) : undefined;
-  return { stored, uniqueKey, waitForStore: !stored.has(WAIT) || stored.isTrue(WAIT), priority, delayed, transactional, type };
+  return { stored, waitForStore: !stored.has(WAIT) || stored.isTrue(WAIT), priority, delayed, transactional, type };
 }
 
 function typeOf({ transactional, ordered, delayed }: Record<'transactional' | 'ordered' | 'delayed', boolean>): MessageType {

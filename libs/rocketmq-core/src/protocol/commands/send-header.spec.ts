@@ -10,7 +10,7 @@ import { SendMessageV2 } from './messaging.js';
 function scanned(ext: ReadonlyMap<string, string>, memory = new HeaderMemory()) {
   const bytes = Buffer.from(printJsonHeader({ code: 310, language: 'JAVA', version: 0, opaque: 1, flag: 0, remark: undefined, ext }));
   // Headers that the scanner does not read are parsed.
-  const header = scanJsonHeader(bytes, [0, bytes.length], defaultFrameLimits, memory);
+  const header = scanJsonHeader(bytes, { from: 0, to: bytes.length }, defaultFrameLimits, memory);
   return header === undefined ? ext : header.ext;
 }
 

@@ -1,10 +1,15 @@
 import { isUtf8 } from 'node:buffer';
+import { byteEqual, byteOutside, bytesBefore, KIB, Words } from '../../base/index.js';
+import { escapedAt, escapeSize, parseEscaped } from '../json-escapes.js';
 import { NAME_END, propertyOf, VALUE_END } from './properties.js';
 import { PropertyName } from './property-name.js';
 import { javaHashOn } from './tags-code.js';
 
 const NAME_END_BYTE = NAME_END.charCodeAt(0);
 const VALUE_END_BYTE = VALUE_END.charCodeAt(0);
+const BACKSLASH = 0x5c;
+const TRUE = new Words(Buffer.from('true'));
+const SLAB_SIZE = 32 * KIB;
 
 /** A property that the scan looks for. */
 export interface KnownProperty {
@@ -36,52 +41,57 @@ export const KnownProperty = Object.fromEntries<KnownProperty>(known) as Readonl
 /** The argument of `PropertyBytes.hasAny`. */
 export const propertySet = (...properties: KnownProperty[]): number => properties.reduce((set, { index }) => set | (1 << index), 0);
 
-const knownByInitial = Array.from({ length: 256 }, (_, byte) =>
-  Object.values(KnownProperty).filter(({ name }) => name.charCodeAt(0) === byte),
-);
+const knownNames = known.map(([, { name, index }]) => ({ name: new Words(Buffer.from(name)), index }));
+const knownByInitial = Array.from({ length: 256 }, (_, byte) => knownNames.filter(({ name }) => name.bytes[0] === byte));
 
 /**
- * The property text of a message in UTF-8. One pass copies it and finds all that the checks of a send, the consume queue and the index need,
- * so a plain send makes no string of it. Items count as in `parseProperties`.
+ * The property text of a message in UTF-8. One pass takes out JSON's escapes, copies it and finds all that the checks of a send, the consume
+ * queue and the index need, so a plain send makes no string of it. Items count as in `parseProperties`. Positions are those in `memory`.
  */
 export class PropertyBytes {
-  /** A copy, because it outlives the frame or the chunk of the log that it comes from. */
-  readonly bytes: Buffer;
+  end: number;
+  /** The end without the suffix of the reader. */
+  scannedEnd: number;
   /** Whether some item lacks its name or its value. */
   hasInvalidItem = false;
   hasZero = false;
-  private isAscii = true;
   /** A bit for each known property. */
   private present = 0;
   /** Start and end of the value of each located property. */
   private readonly places = [0, 0, 0, 0, 0, 0, 0, 0];
-  private decoded: string | undefined;
+  /** The item that is being scanned. */
+  private itemStart: number;
+  private nameEnd = -1;
+  private decoded: string | undefined = undefined;
 
-  private constructor(size: number) {
-    this.bytes = Buffer.allocUnsafe(size);
+  /** @param memory takes a copy, because the properties outlive the frame or the chunk of the log that they come from */
+  constructor(
+    readonly memory: Words,
+    readonly start: number,
+  ) {
+    this.end = this.scannedEnd = this.itemStart = start;
   }
 
-  /**
-   * Invalid UTF-8 becomes U+FFFD, as in a string.
-   * @param suffix whole items to append, which only `bytes` and `text` show
-   */
-  static read(source: Buffer, from: number, to: number, suffix?: PropertyBytes): PropertyBytes {
-    const isOpen = suffix !== undefined && to > from && source[to - 1] !== VALUE_END_BYTE;
-    const suffixAt = to - from + (isOpen ? 1 : 0);
-    const properties = new PropertyBytes(suffixAt + (suffix?.bytes.length ?? 0));
-    properties.scan(source, from, to - from);
-    if (isOpen) properties.bytes[suffixAt - 1] = VALUE_END_BYTE;
-    if (suffix !== undefined) properties.append(suffix, suffixAt);
-    return properties.isAscii || isUtf8(properties.bytes) ? properties : PropertyBytes.of(source.toString('utf8', from, to), suffix);
+  /** For a single text. A `PropertyReader` is cheaper for many. */
+  static of(text: string): PropertyBytes {
+    return new PropertyReader(undefined, 0).readText(text);
   }
 
-  static of(text: string, suffix?: PropertyBytes): PropertyBytes {
-    const bytes = Buffer.from(text);
-    return PropertyBytes.read(bytes, 0, bytes.length, suffix);
+  get size(): number {
+    return this.end - this.start;
+  }
+
+  /** Whether the separator after the last item is missing. */
+  get isOpen(): boolean {
+    return this.end > this.start && this.memory.bytes[this.end - 1] !== VALUE_END_BYTE;
   }
 
   get text(): string {
-    return (this.decoded ??= this.bytes.toString());
+    return (this.decoded ??= this.memory.bytes.toString('utf8', this.start, this.end));
+  }
+
+  get scannedText(): string {
+    return this.memory.bytes.toString('utf8', this.start, this.scannedEnd);
   }
 
   has({ index }: KnownProperty): boolean {
@@ -95,16 +105,16 @@ export class PropertyBytes {
   get(property: KnownProperty): string | undefined {
     if (!this.has(property)) return undefined;
     if (property.index >= located.length) return propertyOf(this.text, property.name);
-    return this.bytes.toString('utf8', this.startOf(property), this.endOf(property));
+    return this.memory.bytes.toString('utf8', this.startOf(property), this.endOf(property));
   }
 
   /** As Java: Boolean.parseBoolean. */
   isTrue(property: KnownProperty): boolean {
     if (!this.has(property)) return false;
-    return this.equals('true', this.startOf(property), this.endOf(property)) || this.get(property)?.toLowerCase() === 'true';
+    return this.memory.equals(TRUE, this.startOf(property), this.endOf(property)) || this.get(property)?.toLowerCase() === 'true';
   }
 
-  /** Where the value of a located property starts in `bytes`. A missing one starts and ends at 0. */
+  /** Where the value of a located property starts. A missing one starts and ends at 0. */
   startOf({ index }: KnownProperty): number {
     return this.places[2 * index] ?? 0;
   }
@@ -113,9 +123,9 @@ export class PropertyBytes {
     return this.places[2 * index + 1] ?? 0;
   }
 
-  /** Continues a Java string hash with the characters in a range of `bytes`. */
+  /** Continues a Java string hash with the characters in a range. */
   hashOn(hash: number, from: number, to: number): number {
-    const { bytes } = this;
+    const { bytes } = this.memory;
     for (let at = from; at < to; at++) {
       const byte = bytes[at] ?? 0;
       if (byte >= 0x80) {
@@ -127,48 +137,114 @@ export class PropertyBytes {
     return hash;
   }
 
-  private scan(source: Buffer, from: number, size: number): void {
-    const { bytes } = this;
-    let allBits = 0;
-    let start = 0;
-    let nameEnd = -1;
-    for (let at = 0; at < size; at++) {
-      const byte = source[from + at] ?? 0;
-      bytes[at] = byte;
-      allBits |= byte;
-      if (byte > VALUE_END_BYTE) continue;
-      if (byte === VALUE_END_BYTE) {
-        this.noteItem(start, nameEnd, at);
-        start = at + 1;
-      } else if (byte !== NAME_END_BYTE) this.hasZero = true;
-      else if (nameEnd < start) nameEnd = at;
-    }
-    if (start < size) this.noteItem(start, nameEnd, size);
-    this.isAscii = allBits < 0x80;
+  /** @returns the end in `target` */
+  copyTo(target: Words, at: number): number {
+    return this.memory.copy(target, at, this.start, this.end);
   }
 
-  private noteItem(start: number, nameEnd: number, end: number): void {
+  /** For the reader. @returns false for invalid UTF-8, and for an escape beyond ASCII */
+  scan(source: Words, from: number, to: number, isEscaped: boolean): boolean {
+    const { bytes } = this.memory;
+    const escape = isEscaped ? BACKSLASH : -1;
+    let allBits = 0;
+    for (let at = this.copyOrdinary(source, from, to); at < to; at = this.copyOrdinary(source, at + 1, to)) {
+      let byte = source.view.getUint8(at);
+      if (byte === escape) {
+        byte = escapedAt(source.bytes, at + 1);
+        if (byte >= 0x80) return false;
+        at += escapeSize(source.bytes, at + 1);
+      }
+      if (byte <= VALUE_END_BYTE) this.noteSeparator(byte);
+      bytes[this.end++] = byte;
+      allBits |= byte;
+    }
+    if (this.itemStart < this.end) this.endItem();
+    this.scannedEnd = this.end;
+    return allBits < 0x80 || isUtf8(bytes.subarray(this.start, this.end));
+  }
+
+  /** For the reader. */
+  append(suffix: PropertyBytes): void {
+    if (this.isOpen) this.memory.bytes[this.end++] = VALUE_END_BYTE;
+    this.end = suffix.copyTo(this.memory, this.end);
+    this.hasZero ||= suffix.hasZero;
+  }
+
+  /** Copies characters of ASCII that mean nothing to the scan, while four bytes are left. @returns the position after them */
+  private copyOrdinary(source: Words, from: number, to: number): number {
+    const { view } = this.memory;
+    const shift = this.end - from;
+    let at = from;
+    for (; at + 4 <= to; at += 4) {
+      const word = source.view.getInt32(at, true);
+      view.setInt32(at + shift, word, true);
+      const found = byteOutside(word, VALUE_END_BYTE + 1) | byteEqual(word, BACKSLASH);
+      if (found === 0) continue;
+      at += bytesBefore(found);
+      break;
+    }
+    this.end = at + shift;
+    return at;
+  }
+
+  private noteSeparator(byte: number): void {
+    if (byte === VALUE_END_BYTE) this.endItem();
+    else if (byte !== NAME_END_BYTE) this.hasZero = true;
+    else if (this.nameEnd < this.itemStart) this.nameEnd = this.end;
+  }
+
+  private endItem(): void {
+    const { itemStart: start, nameEnd, end } = this;
+    this.itemStart = end + 1;
     if (nameEnd <= start || nameEnd === end - 1) {
       this.hasInvalidItem = true;
       return;
     }
-    const index = knownByInitial[this.bytes[start] ?? 0]?.find(({ name }) => this.equals(name, start, nameEnd))?.index;
+    const index = knownByInitial[this.memory.bytes[start] ?? 0]?.find(({ name }) => this.memory.equals(name, start, nameEnd))?.index;
     if (index === undefined) return;
     this.present |= 1 << index;
     if (index >= located.length) return;
     this.places[2 * index] = nameEnd + 1;
     this.places[2 * index + 1] = end;
   }
+}
 
-  private append(suffix: PropertyBytes, at: number): void {
-    this.bytes.set(suffix.bytes, at);
-    this.hasZero ||= suffix.hasZero;
+/** Reads the properties of many messages, one after the other, into slabs of memory. It never changes properties that it has returned. */
+export class PropertyReader {
+  private slab: Words | undefined;
+  private used = 0;
+  /** The source of the last text, which often has the next one too. */
+  private source: Words | undefined;
+
+  /** @param suffix whole items to append to each text. `has` and `get` do not see them */
+  constructor(
+    private readonly suffix?: PropertyBytes,
+    private readonly slabSize = SLAB_SIZE,
+  ) {}
+
+  /** Invalid UTF-8 becomes U+FFFD, as in a string. @param isEscaped as in `ReadBytes` */
+  read(source: Buffer, from: number, to: number, isEscaped = false): PropertyBytes {
+    const { suffix } = this;
+    const properties = this.reserve(to - from + (suffix === undefined ? 0 : 1 + suffix.size));
+    if (this.source?.bytes !== source) this.source = new Words(source);
+    if (!properties.scan(this.source, from, to, isEscaped))
+      return this.readText(isEscaped ? parseEscaped(source, from, to) : source.toString('utf8', from, to));
+    if (suffix !== undefined) properties.append(suffix);
+    this.used = properties.end;
+    return properties;
   }
 
-  private equals(ascii: string, from: number, to: number): boolean {
-    if (to - from !== ascii.length) return false;
-    for (let i = 0; i < ascii.length; i++) if (this.bytes[from + i] !== ascii.charCodeAt(i)) return false;
-    return true;
+  readText(text: string): PropertyBytes {
+    const bytes = Buffer.from(text);
+    return this.read(bytes, 0, bytes.length);
+  }
+
+  private reserve(size: number): PropertyBytes {
+    if (this.slab === undefined || this.used + size > this.slab.bytes.length) {
+      this.slab = new Words(Buffer.allocUnsafe(Math.max(size, this.slabSize)));
+      this.used = 0;
+    }
+    return new PropertyBytes(this.slab, this.used);
   }
 }
 

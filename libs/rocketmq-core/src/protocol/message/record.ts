@@ -6,7 +6,7 @@
 //     + 4 bodySize + body + 1 (V1) | 2 (V2) topicSize + topic + 2 propertiesSize + properties
 //
 // Big-endian. A host is an IP of 4 or 16 bytes (sysFlag bits 4 and 5) and an int32 port. See docs/formats/record.md.
-import { assert, crc32, readInt32, readInt64, saturate, writeInt32, writeInt64 } from '../../base/index.js';
+import { assert, crc32, readInt32, readInt64, saturate, Words, writeInt64 } from '../../base/index.js';
 import { NO_ROOM, writeUtf8 } from '../plain-bytes.js';
 import type { HostAddress } from './message.js';
 import { PROPERTIES_SIZE_MAX } from './properties.js';
@@ -75,11 +75,10 @@ export interface RecordPlace {
 }
 
 const hostSize = (host: HostAddress) => host.ip.length + 4;
-const needsValueEnd = (properties: Buffer) => properties.length > 0 && properties.at(-1) !== VALUE_END;
 
 function propertiesSizeOf({ properties }: RecordOf<Properties>, appendPropertyCrc: boolean): number {
-  const { bytes } = propertyBytesOf(properties);
-  return appendPropertyCrc ? bytes.length + PROPERTY_CRC_SIZE + (needsValueEnd(bytes) ? 1 : 0) : bytes.length;
+  const bytes = propertyBytesOf(properties);
+  return appendPropertyCrc ? bytes.size + PROPERTY_CRC_SIZE + (bytes.isOpen ? 1 : 0) : bytes.size;
 }
 
 /** Size of the record in bytes. */
@@ -123,52 +122,57 @@ export function recordProblem(
 // The bytes are counted only for long texts.
 const longerThan = (text: string, sizeMax: number) => text.length * UTF8_BYTES_MAX > sizeMax && Buffer.byteLength(text) > sizeMax;
 
-// Appends call this thousands of times in one turn of the event loop, so it writes into the buffer of the caller and allocates nothing.
 /**
  * Writes the record at `at`. The content must have passed `recordProblem` and `target` must have room for `recordSize` bytes.
  * @returns the size written
  */
 export function encodeRecord(target: Buffer, at: number, content: RecordOf<Properties>, place: RecordPlace): number {
-  let end = encodeHead(target, at, content, place);
+  return writeRecord(new Words(target), at, content, place);
+}
+
+/** As `encodeRecord`. It allocates nothing, because appends call it thousands of times in one turn of the event loop. */
+export function writeRecord(target: Words, at: number, content: RecordOf<Properties>, place: RecordPlace): number {
+  const { bytes, view } = target;
+  let end = writeHead(target, at, content, place);
   const { body } = content;
-  writeInt32(target, body.length, end);
-  target.set(body, end + 4);
-  end = writeTopic(target, end + 4 + body.length, content.topic);
+  view.setInt32(end, body.length);
+  bytes.set(body, end + 4);
+  end = writeTopic(bytes, end + 4 + body.length, content.topic);
   const isV2 = end < 0;
   if (isV2) end = -end;
-  writeInt32(target, isV2 ? MAGIC_V2 : MAGIC_V1, at + RecordPosition.magic);
+  view.setInt32(at + RecordPosition.magic, isV2 ? MAGIC_V2 : MAGIC_V1);
 
   const propertiesAt = end + 2;
-  const properties = propertyBytesOf(content.properties).bytes;
-  end = propertiesAt + properties.length;
-  assert(end <= target.length, 'the record does not fit the buffer');
-  target.set(properties, propertiesAt);
+  const properties = propertyBytesOf(content.properties);
+  assert(propertiesAt + properties.size <= bytes.length, 'the record does not fit the buffer');
+  end = properties.copyTo(target, propertiesAt);
   if (place.appendPropertyCrc === true) {
-    if (needsValueEnd(properties)) end = target.writeUInt8(VALUE_END, end);
+    if (properties.isOpen) end = bytes.writeUInt8(VALUE_END, end);
     end += PROPERTY_CRC_SIZE;
   }
   const propertiesSize = end - propertiesAt;
-  assert(propertiesSize <= PROPERTIES_SIZE_MAX && end <= target.length, 'the record is invalid or does not fit the buffer');
-  target.writeInt16BE(propertiesSize, propertiesAt - 2);
-  writeInt32(target, end - at, at + RecordPosition.size);
-  if (place.appendPropertyCrc === true) writePropertyCrc(target, at, end);
+  assert(propertiesSize <= PROPERTIES_SIZE_MAX && end <= bytes.length, 'the record is invalid or does not fit the buffer');
+  view.setInt16(propertiesAt - 2, propertiesSize);
+  view.setInt32(at + RecordPosition.size, end - at);
+  if (place.appendPropertyCrc === true) writePropertyCrc(bytes, at, end);
   return end - at;
 }
 
 /** Leaves out size and magic, which depend on the rest of the record. @returns the position of the body length */
-function encodeHead(target: Buffer, at: number, content: RecordOf<Properties>, place: RecordPlace): number {
-  writeInt32(target, crc32(content.body), at + RecordPosition.bodyCrc);
-  writeInt32(target, content.queueId, at + RecordPosition.queueId);
-  writeInt32(target, content.flag, at + RecordPosition.flag);
-  writeInt64(target, place.queueOffset, at + RecordPosition.queueOffset);
-  writeInt64(target, place.physicalOffset, at + RecordPosition.physicalOffset);
-  writeInt32(target, sysFlagWithHosts(content), at + RecordPosition.sysFlag);
-  writeInt64(target, content.bornTimestamp, at + RecordPosition.bornTimestamp);
+function writeHead(target: Words, at: number, content: RecordOf<Properties>, place: RecordPlace): number {
+  const { view } = target;
+  view.setInt32(at + RecordPosition.bodyCrc, crc32(content.body));
+  view.setInt32(at + RecordPosition.queueId, content.queueId);
+  view.setInt32(at + RecordPosition.flag, content.flag);
+  target.setInt64(at + RecordPosition.queueOffset, place.queueOffset);
+  target.setInt64(at + RecordPosition.physicalOffset, place.physicalOffset);
+  view.setInt32(at + RecordPosition.sysFlag, sysFlagWithHosts(content));
+  target.setInt64(at + RecordPosition.bornTimestamp, content.bornTimestamp);
   let end = writeHost(target, at + RecordPosition.bornHost, content.bornHost);
-  writeInt64(target, place.storeTimestamp, end);
+  target.setInt64(end, place.storeTimestamp);
   end = writeHost(target, end + 8, content.storeHost);
-  writeInt32(target, content.reconsumeTimes, end);
-  writeInt64(target, content.preparedTransactionOffset, end + 4);
+  view.setInt32(end, content.reconsumeTimes);
+  target.setInt64(end + 4, content.preparedTransactionOffset);
   return end + 12;
 }
 
@@ -179,14 +183,15 @@ function sysFlagWithHosts(content: RecordOf<Properties>): number {
   );
 }
 
-function writeHost(target: Buffer, at: number, host: HostAddress): number {
+function writeHost({ bytes, view }: Words, at: number, host: HostAddress): number {
   const size = host.ip.length;
-  if (size === 4) writeInt32(target, readInt32(host.ip, 0), at);
+  if (size === 4) view.setInt32(at, readInt32(host.ip, 0));
   else {
     assert(size === 16, 'an IP address has 4 or 16 bytes');
-    target.set(host.ip, at);
+    bytes.set(host.ip, at);
   }
-  return writeInt32(target, host.port, at + size);
+  view.setInt32(at + size, host.port);
+  return at + size + 4;
 }
 
 /** @returns the position after the topic; negative when its length takes two bytes */

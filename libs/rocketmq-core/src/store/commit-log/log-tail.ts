@@ -21,7 +21,7 @@ export class LogTail {
     const kept = bytes.length > SIZE ? bytes.subarray(bytes.length - SIZE) : bytes;
     const at = (this.end - kept.length) % SIZE;
     const before = kept.copy(this.ring, at);
-    kept.copy(this.ring, 0, before);
+    if (before < kept.length) kept.copy(this.ring, 0, before);
   }
 
   clear(): void {
@@ -34,7 +34,7 @@ export class LogTail {
     if (from < this.start || to > this.end || from >= to) return undefined;
     const at = from % SIZE;
     const before = this.ring.copy(bytes, 0, at, Math.min(SIZE, at + bytes.length));
-    this.ring.copy(bytes, before, 0, bytes.length - before);
+    if (before < bytes.length) this.ring.copy(bytes, before, 0, bytes.length - before);
     return bytes;
   }
 }

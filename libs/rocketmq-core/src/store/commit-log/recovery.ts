@@ -1,5 +1,5 @@
 import { Corruption, isOperationFailed, messageOf } from '../../base/index.js';
-import type { InspectedRecord } from '../../protocol/index.js';
+import { PropertyReader, type InspectedRecord } from '../../protocol/index.js';
 import type { Logger } from '../../runtime/index.js';
 import { isQueueRebuildUnfinished, type Checkpoint, type CheckpointFile } from '../checkpoint/checkpoint-file.js';
 import type { ConsumeQueue } from '../consume-queue/consume-queue.js';
@@ -85,6 +85,7 @@ export class Recovery {
   private readonly checkpointed: number;
   /** The same for the entries of the queues. */
   private readonly queuesCheckpointed: number;
+  private readonly properties = new PropertyReader();
 
   constructor(private readonly options: RecoveryOptions) {
     this.checkpoint = options.checkpoint.values;
@@ -181,7 +182,7 @@ export class Recovery {
     const { log } = this.options;
     if (physicalOffset < log.minOffset) return true;
     const record = log.recordAt(physicalOffset, log.segments.capacityEnd);
-    return record !== undefined && this.hasher.hashes(record.topic, record.scanProperties()).includes(keyHash);
+    return record !== undefined && this.hasher.hashesOf(record).includes(keyHash);
   }
 
   private async findEnd(): Promise<number> {
@@ -308,13 +309,13 @@ export class Recovery {
 
   private hold(record: InspectedRecord): void {
     const { builders, delays } = this.options;
-    if (this.unconfirmed.push(dispatchRequestOf(record, delays)) < UNCONFIRMED_MAX) return;
+    if (this.unconfirmed.push(dispatchRequestOf(record, this.properties, delays)) < UNCONFIRMED_MAX) return;
     for (const request of this.unconfirmed.splice(0, UNCONFIRMED_MAX / 2)) for (const builder of builders) builder.add(request);
   }
 
   private dispatch(record: InspectedRecord, isInPlace: boolean): void {
     const { index, builders, delays } = this.options;
-    const request = dispatchRequestOf(record, delays);
+    const request = dispatchRequestOf(record, this.properties, delays);
     if (isInPlace) index?.add(request);
     else for (const builder of builders) builder.add(request);
   }

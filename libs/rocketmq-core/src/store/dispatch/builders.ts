@@ -1,4 +1,11 @@
-import { KnownProperty, SCHEDULE_TOPIC, transactionType, type InspectedRecord, type PropertyBytes } from '../../protocol/index.js';
+import {
+  KnownProperty,
+  SCHEDULE_TOPIC,
+  transactionType,
+  type InspectedRecord,
+  type PropertyBytes,
+  type PropertyReader,
+} from '../../protocol/index.js';
 import type { ConsumeQueue } from '../consume-queue/consume-queue.js';
 import type { QueueTable } from '../consume-queue/queue-table.js';
 
@@ -88,8 +95,8 @@ export class LoggedRecord implements DispatchRequest {
   }
 }
 
-export function dispatchRequestOf(record: InspectedRecord, delays: readonly number[]): DispatchRequest {
-  return new LoggedRecord(record, record, record.scanProperties(), delays);
+export function dispatchRequestOf(record: InspectedRecord, reader: PropertyReader, delays: readonly number[]): DispatchRequest {
+  return new LoggedRecord(record, record, record.scanProperties(reader), delays);
 }
 
 export class ConsumeQueueBuilder implements Builder {

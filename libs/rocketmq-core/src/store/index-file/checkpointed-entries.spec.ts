@@ -2,6 +2,7 @@ import { FakeClock } from '../../../testing/fake-clock.js';
 import { crashPolicies, MemoryFileSystem, type CrashPolicy } from '../../../testing/memory-file-system.js';
 import { SeededRandom } from '../../../testing/seeded-random.js';
 import { SlowReadFileSystem } from '../../../testing/slow-read-file-system.js';
+import { Words } from '../../base/index.js';
 import { PropertyBytes } from '../../protocol/index.js';
 import { silentLogger } from '../../runtime/index.js';
 import { seedsOf, sizes } from '../../../test/kit/sizes.js';
@@ -186,13 +187,14 @@ describe('entries behind a checkpoint', () => {
 
   it('are not taken for older ones when one of them is torn', () => {
     const bytes = Buffer.alloc(indexFileSize(sizes));
-    for (let number = 1; number <= 40; number += 1) writeIndexEntry(bytes, entryPosition(sizes, number), entry(number, 5, 0).entry);
+    for (let number = 1; number <= 40; number += 1)
+      writeIndexEntry(new Words(bytes), entryPosition(sizes, number), entry(number, 5, 0).entry);
     // The entry that the binary search reads first.
-    writeIndexEntry(bytes, entryPosition(sizes, 32), { ...entry(32, 5, 0).entry, physicalOffset: 300 });
+    writeIndexEntry(new Words(bytes), entryPosition(sizes, 32), { ...entry(32, 5, 0).entry, physicalOffset: 300 });
     const read = (target: Buffer, position: number) => bytes.copy(target, 0, position);
     expect(endOfCheckpointed({ sizes, read }, 1050)).toBe(11);
     expect(endOfCheckpointed({ sizes, read }, 99)).toBe(1);
-    writeIndexEntry(bytes, entryPosition(sizes, 2), { ...entry(2, 5, 0).entry, physicalOffset: 0 });
+    writeIndexEntry(new Words(bytes), entryPosition(sizes, 2), { ...entry(2, 5, 0).entry, physicalOffset: 0 });
     expect(endOfCheckpointed({ sizes, read }, 99)).toBe(1);
   });
 });

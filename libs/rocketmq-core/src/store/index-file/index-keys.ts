@@ -4,7 +4,9 @@ import {
   KnownProperty,
   PropertyName,
   propertyOf,
+  PropertyReader,
   transactionType,
+  type InspectedRecord,
   type PropertyBytes,
 } from '../../protocol/index.js';
 
@@ -37,28 +39,37 @@ export const isIndexed = ({ sysFlag }: { readonly sysFlag: number }): boolean =>
 export class KeyHasher {
   private topic = '';
   private topicHash = 0;
+  private tagMarkHash = 0;
+  private readonly reader = new PropertyReader();
+
+  hashesOf(record: InspectedRecord): readonly number[] {
+    return this.hashes(record.topic, record.scanProperties(this.reader));
+  }
 
   hashes(topic: string, properties: PropertyBytes): readonly number[] {
     if (topic !== this.topic) {
       this.topic = topic;
       this.topicHash = javaHashCode(`${topic}#`);
+      this.tagMarkHash = javaHashOn(this.topicHash, TAG_MARK, 0, TAG_MARK.length);
     }
     const { UNIQ_KEY, KEYS, TAGS } = KnownProperty;
     const { topicHash } = this;
     const hashes: number[] = [];
-    const add = (prefixHash: number, from: number, to: number) => {
-      if (to > from) hashes.push(positiveHash(properties.hashOn(prefixHash, from, to)));
-    };
-    add(topicHash, properties.startOf(UNIQ_KEY), properties.endOf(UNIQ_KEY));
+    if (properties.has(UNIQ_KEY)) hashes.push(valueHash(topicHash, properties, UNIQ_KEY));
+    const { bytes } = properties.memory;
     const keysEnd = properties.endOf(KEYS);
     for (let at = properties.startOf(KEYS); at < keysEnd; at++) {
       const from = at;
-      while (at < keysEnd && properties.bytes[at] !== KEY_SEPARATOR_BYTE) at += 1;
-      add(topicHash, from, at);
+      while (at < keysEnd && bytes[at] !== KEY_SEPARATOR_BYTE) at += 1;
+      if (at > from) hashes.push(positiveHash(properties.hashOn(topicHash, from, at)));
     }
-    add(javaHashOn(topicHash, TAG_MARK, 0, TAG_MARK.length), properties.startOf(TAGS), properties.endOf(TAGS));
+    if (properties.has(TAGS)) hashes.push(valueHash(this.tagMarkHash, properties, TAGS));
     return hashes;
   }
+}
+
+function valueHash(prefixHash: number, properties: PropertyBytes, property: KnownProperty): number {
+  return positiveHash(properties.hashOn(prefixHash, properties.startOf(property), properties.endOf(property)));
 }
 
 /** Whether the record has the requested key, and not just a key with the same hash. */

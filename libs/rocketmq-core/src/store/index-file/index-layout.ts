@@ -7,7 +7,7 @@
 //              | keyHash | physicalOffset | seconds       | previous  |
 //
 // Big-endian. Entries count from 1; the place of entry 0 is unused. As Java: IndexHeader, IndexFile.
-import { INT32_MAX, readInt32, readInt64, writeInt32, writeInt64 } from '../../base/index.js';
+import { INT32_MAX, readInt64, writeInt64, type Words } from '../../base/index.js';
 
 export const INDEX_HEADER_SIZE = 40;
 export const INDEX_SLOT_SIZE = 4;
@@ -78,15 +78,15 @@ export function decodeIndexHeader(bytes: Buffer): IndexHeader {
   };
 }
 
-export function writeIndexEntry(target: Buffer, at: number, entry: IndexEntry): void {
-  writeInt32(target, entry.keyHash, at);
-  writeInt64(target, entry.physicalOffset, at + 4);
-  writeInt32(target, entry.seconds, at + 12);
-  writeInt32(target, entry.previous, at + 16);
+export function writeIndexEntry(target: Words, at: number, entry: IndexEntry): void {
+  target.view.setInt32(at, entry.keyHash);
+  target.setInt64(at + 4, entry.physicalOffset);
+  target.view.setInt32(at + 12, entry.seconds);
+  writeEntryPrevious(target, at, entry.previous);
 }
 
-export const entryKeyHash = (bytes: Buffer, at: number): number => readInt32(bytes, at);
-export const writeEntryPrevious = (bytes: Buffer, at: number, previous: number): number => writeInt32(bytes, previous, at + 16);
+export const entryKeyHash = ({ view }: Words, at: number): number => view.getInt32(at);
+export const writeEntryPrevious = ({ view }: Words, at: number, previous: number): void => view.setInt32(at + 16, previous);
 
 export function readIndexEntry(bytes: Buffer, at: number): IndexEntry {
   return {

@@ -1,4 +1,4 @@
-import { PAGE_SIZE, readInt32, writeInt32 } from '../../base/index.js';
+import { PAGE_SIZE, Words } from '../../base/index.js';
 import { INDEX_SLOT_SIZE, slotPosition } from './index-layout.js';
 
 const RUN_PAGES = 64;
@@ -9,20 +9,22 @@ const RUN_PAGES = 64;
  */
 export class SlotTable {
   private readonly dirty: Uint8Array;
+  private readonly view: DataView;
 
   /** @param bytes the slots as in the file */
   constructor(private readonly bytes: Buffer) {
+    this.view = new Words(bytes).view;
     this.dirty = new Uint8Array(Math.ceil(bytes.length / PAGE_SIZE));
   }
 
   get(slot: number): number {
-    return readInt32(this.bytes, slot * INDEX_SLOT_SIZE);
+    return this.view.getInt32(slot * INDEX_SLOT_SIZE);
   }
 
   set(slot: number, entry: number): void {
     const at = slot * INDEX_SLOT_SIZE;
-    writeInt32(this.bytes, entry, at);
-    this.dirty[Math.floor(at / PAGE_SIZE)] = 1;
+    this.view.setInt32(at, entry);
+    this.dirty[(at / PAGE_SIZE) | 0] = 1;
   }
 
   /** @returns the slots that point to entry `end` or later or are invalid, and the number of used slots */
@@ -30,7 +32,7 @@ export class SlotTable {
     const ahead = new Set<number>();
     let usedCount = 0;
     for (let at = 0; at < this.bytes.length; at += INDEX_SLOT_SIZE) {
-      const entry = readInt32(this.bytes, at);
+      const entry = this.view.getInt32(at);
       if (entry !== 0) usedCount += 1;
       if (entry >= end || entry < 0) ahead.add(at / INDEX_SLOT_SIZE);
     }

@@ -58,7 +58,7 @@ export class IndexCheck {
   }
 
   private hashesOf(record: InspectedRecord): Set<number> {
-    return new Set(this.hasher.hashes(record.topic, record.scanProperties()));
+    return new Set(this.hasher.hashesOf(record));
   }
 
   private compare({ entry, view }: { entry: PlacedEntry; view: IndexView }, wanted: ReadonlySet<number>, storeTimestamp: number): void {
