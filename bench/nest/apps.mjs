@@ -1,12 +1,12 @@
-// The two applications on our transport and on those of Nest 12. Usage: node apps.mjs <transport> producer|consumer <address>, forked by run.mjs.
+// The two applications on our transport and on those of Nest 12. run.mjs forks it, with the settings as JSON.
 import 'reflect-metadata';
-import { Controller, Injectable, Module } from '@nestjs/common';
+import { Controller, Injectable, Module, UseInterceptors } from '@nestjs/common';
 import { NestFactory } from '@nestjs/core';
-import { ClientsModule, Ctx, EventPattern, Payload, Transport } from '@nestjs/microservices';
+import { ClientsModule, Ctx, EventPattern, NatsRecordBuilder, Payload, RmqRecord, Transport } from '@nestjs/microservices';
 import { lastValueFrom } from 'rxjs';
-import { consumer, decorate, endWith, producer } from './load.mjs';
+import { consumer, decorate, headersOf, producer, serve } from './load.mjs';
 
-const [transport, role, address] = process.argv.slice(2);
+const { name, role, address, library } = JSON.parse(process.argv[2]);
 const quiet = { logger: ['error', 'warn'], abortOnError: false };
 const TOPIC = 'bench';
 /** Unacknowledged messages of a consumer, equal for all transports. */
@@ -40,7 +40,7 @@ const official = {
 
 async function officialConsumer() {
   const load = consumer();
-  const isRabbit = transport === 'rabbitmq';
+  const isRabbit = name === 'rabbitmq';
   class Listens {
     async take(payload, context) {
       await load.handle(payload);
@@ -53,27 +53,38 @@ async function officialConsumer() {
   Ctx()(Listens.prototype, 'take', 1);
   class App {}
   Module({ controllers: [Listens] })(App);
-  const app = await NestFactory.createMicroservice(App, { ...quiet, ...official[transport] });
+  const app = await NestFactory.createMicroservice(App, { ...quiet, ...official[name] });
   await app.listen();
   return { app, load };
 }
 
+/** Returns the function that joins a payload and its labels for the transport. */
+async function recordMaker() {
+  if (name === 'kafka') return (value, { keys, tag, properties }) => ({ key: keys, value, headers: { tag, ...properties } });
+  if (name === 'rabbitmq') return (payload, labels) => new RmqRecord(payload, { headers: headersOf(labels) });
+  const nats = await import('@nats-io/transport-node');
+  return (payload, labels) => {
+    const headers = nats.headers();
+    for (const [header, value] of Object.entries(headersOf(labels))) headers.set(header, value);
+    return new NatsRecordBuilder(payload).setHeaders(headers).build();
+  };
+}
+
 async function officialProducer() {
-  const { transport: kind, options } = official[transport];
+  const recordOf = await recordMaker();
+  const { transport: kind, options } = official[name];
   class App {}
   // A RabbitMQ client acknowledges replies automatically.
-  const own = transport === 'rabbitmq' ? { ...options, noAck: true } : options;
+  const own = name === 'rabbitmq' ? { ...options, noAck: true } : options;
   Module({ imports: [ClientsModule.register([{ name: 'CLIENT', transport: kind, options: own }])] })(App);
   const app = await NestFactory.createApplicationContext(App, quiet);
   const client = app.get('CLIENT');
   await client.connect();
-  return { app, send: (payload) => lastValueFrom(client.emit(TOPIC, payload), { defaultValue: undefined }) };
+  return { app, send: (payload, labels) => lastValueFrom(client.emit(TOPIC, recordOf(payload, labels)), { defaultValue: undefined }) };
 }
 
-const ours = () => import('nest-rocketmq');
-
 async function ourConsumer() {
-  const { RocketMQListener, RocketMQModule } = await ours();
+  const { RocketMQListener, RocketMQModule } = await import(library);
   const load = consumer();
   class Listens {
     take(payload) {
@@ -81,6 +92,7 @@ async function ourConsumer() {
     }
   }
   Injectable()(Listens);
+  if (name === 'interceptor') UseInterceptors({ intercept: (_, next) => next.handle() })(Listens);
   // `consumeMessageBatchMaxSize` stays 1: a call and an acknowledgement for each message.
   decorate(Listens, 'take', RocketMQListener({ topic: TOPIC, group: 'bench', consumeFrom: 'first', concurrency: PREFETCH }));
   class App {}
@@ -89,12 +101,12 @@ async function ourConsumer() {
 }
 
 async function ourProducer() {
-  const { RocketMQModule, RocketMQTemplate } = await ours();
+  const { RocketMQModule, RocketMQTemplate } = await import(library);
   class App {}
-  Module({ imports: [RocketMQModule.forRoot({ namesrvAddr: address })] })(App);
+  Module({ imports: [RocketMQModule.forRoot({ namesrvAddr: address, producer: name === 'autoBatch' ? { autoBatch: true } : {} })] })(App);
   const app = await NestFactory.createApplicationContext(App, quiet);
   const template = app.get(RocketMQTemplate);
-  return { app, send: (payload) => template.send(TOPIC, payload) };
+  return { app, send: (payload, labels) => template.send(TOPIC, payload, labels) };
 }
 
 const bullmq = () => Promise.all([import('@nestjs/bullmq'), import('bullmq')]);
@@ -108,7 +120,7 @@ async function bullConsumer() {
   const load = consumer();
   class Listens extends WorkerHost {
     process(job) {
-      return load.handle(job.data);
+      return load.handle(job.data.payload);
     }
   }
   Processor(TOPIC, { concurrency: PREFETCH })(Listens);
@@ -124,14 +136,14 @@ async function bullProducer() {
   const app = await NestFactory.createApplicationContext(App, quiet);
   const queue = app.get(getQueueToken(TOPIC));
   await queue.waitUntilReady();
-  return { app, send: (payload) => queue.add('message', payload) };
+  // A job has no headers.
+  return { app, send: (payload, labels) => queue.add('message', { payload, headers: headersOf(labels) }) };
 }
 
 const roles = {
   rocketmq: { consumer: ourConsumer, producer: ourProducer },
   bullmq: { consumer: bullConsumer, producer: bullProducer },
 };
-const { app, load, send } = await (roles[transport] ?? { consumer: officialConsumer, producer: officialProducer })[role]();
-endWith(app);
-if (role === 'consumer') load.ready();
-else producer(send);
+const applications = roles[library === undefined ? name : 'rocketmq'] ?? { consumer: officialConsumer, producer: officialProducer };
+const { app, load, send } = await applications[role]();
+serve(app, load ?? producer(send));

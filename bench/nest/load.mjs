@@ -1,82 +1,61 @@
-// The load of both applications of every contestant, independent of Nest and of the transport. The parent process controls it by messages.
+// The load of both applications of every contestant, independent of Nest and of the transport.
+import { setTimeout as sleep } from 'node:timers/promises';
+import { labelsOf } from '../labels.mjs';
 
-/** Size of every payload as JSON. */
-const PAYLOAD_BYTES = 256;
 const OUTSTANDING_MAX = 256;
-
+/** Fills a payload to about 256 bytes of JSON. */
+const pad = 'x'.repeat(224);
 const nowMs = () => performance.timeOrigin + performance.now();
-const ready = (bootedAt) => process.send({ kind: 'ready', atMs: bootedAt });
 
-function payload(id) {
-  const message = { id, at: nowMs(), pad: '' };
-  message.pad = 'x'.repeat(Math.max(0, PAYLOAD_BYTES - JSON.stringify(message).length));
-  return message;
-}
+/** The labels of a message, for transports that have only headers. */
+export const headersOf = ({ keys, tag, properties }) => ({ key: keys, tag, ...properties });
 
-/** Counts the messages of the consumer, whose handler is `handle`, and reports when the expected number has arrived. */
+/** `handle` is the listener. `answer` waits until the messages of a turn have arrived, and returns their latencies. */
 export function consumer() {
-  let expected = Infinity;
-  let latencies = [];
-  let warmUp = 0;
-  process.on('message', (command) => {
-    if (command.kind !== 'expect') return;
-    ({ count: expected, warmUp } = command);
-    latencies = [];
-    process.send({ kind: 'expecting' });
-  });
-  const report = () => {
-    const sorted = Float64Array.from(latencies.slice(warmUp)).sort();
-    const at = (share) => sorted[Math.min(sorted.length - 1, Math.floor(sorted.length * share))];
-    process.send({ kind: 'consumed', atMs: nowMs(), p50Ms: at(0.5), p99Ms: at(0.99) });
-  };
+  const latencies = [];
+  let missing = 0;
+  let arrived;
   return {
-    ready: () => ready(nowMs()),
-    async handle({ at }) {
+    async handle({ sentMs }) {
       await Promise.resolve();
-      latencies.push(nowMs() - at);
-      if (latencies.length === expected) report();
+      if (sentMs !== undefined) latencies.push(nowMs() - sentMs);
+      if (--missing === 0) arrived();
+    },
+    async answer({ count }) {
+      missing += count;
+      if (missing > 0) await new Promise((resolve) => (arrived = resolve));
+      // The first quarter is the warm-up.
+      const sorted = Float64Array.from(latencies.splice(0).slice(count / 4)).sort();
+      const at = (share) => sorted[Math.floor(sorted.length * share)];
+      return { p50Ms: at(0.5), p99Ms: at(0.99) };
     },
   };
 }
 
-async function sendAll(send, count) {
-  let next = 0;
+async function sendAtFullLoad(send, { seconds }) {
+  let [count, isOver] = [0, false];
+  setTimeout(() => (isOver = true), seconds * 1000);
   const lane = async () => {
-    while (next < count) await send(payload(next++));
+    while (!isOver) await send({ id: count, pad }, labelsOf(count++));
   };
   await Promise.all(Array.from({ length: OUTSTANDING_MAX }, lane));
+  return { count };
 }
 
-/** Sends the due messages every few milliseconds, independent of the time that answers take. Keeps no answers, like an application. */
-async function sendAtRate(send, count, perSecond) {
+/** Sends the due messages every millisecond, without waiting for answers. A failed send ends the process. */
+async function sendAtRate(send, { seconds, perSecond }) {
   const beganMs = nowMs();
-  let [begun, open] = [0, 0];
-  let failure;
-  const settled = () => (open -= 1);
-  const failed = (error) => (failure ??= error);
-  while (begun < count || open > 0) {
-    if (failure !== undefined) throw failure;
-    const due = Math.min(count, Math.floor(((nowMs() - beganMs) / 1000) * perSecond));
-    for (; begun < due; begun += 1, open += 1) send(payload(begun)).then(settled, failed);
-    await new Promise((resolve) => setTimeout(resolve, 1));
+  let [count, answered] = [0, 0];
+  while (answered < seconds * perSecond) {
+    const due = Math.min(seconds, (nowMs() - beganMs) / 1000) * perSecond;
+    for (; count < due; count += 1) void send({ id: count, pad, sentMs: nowMs() }, labelsOf(count)).then(() => (answered += 1));
+    await sleep(1);
   }
+  return { count };
 }
 
-/** Drives the producer. `send` resolves when the server has the message. */
-export function producer(send) {
-  process.on('message', async ({ kind, count, perSecond }) => {
-    if (kind !== 'send') return;
-    const beganMs = nowMs();
-    try {
-      if (perSecond === undefined) await sendAll(send, count);
-      else await sendAtRate(send, count, perSecond);
-      process.send({ kind: 'sent', beganMs, atMs: nowMs() });
-    } catch (error) {
-      process.send({ kind: 'failed', error: String(error?.stack ?? error) });
-    }
-  });
-  ready(nowMs());
-}
+/** `send(payload, labels)` resolves when the server has the message. */
+export const producer = (send) => ({ answer: (turn) => (turn.perSecond === undefined ? sendAtFullLoad : sendAtRate)(send, turn) });
 
 /** Applies a decorator to a method, as a compiler does. */
 export function decorate(target, name, decorator) {
@@ -84,7 +63,9 @@ export function decorate(target, name, decorator) {
   Object.defineProperty(target.prototype, name, decorator(target.prototype, name, descriptor) ?? descriptor);
 }
 
-/** Closes the application with the parent process, or on its request. */
-export function endWith(app) {
+/** Answers the commands of the parent process, and closes the application when that disconnects. */
+export function serve(app, load) {
+  process.on('message', async (command) => process.send(await load.answer(command)));
   process.once('disconnect', () => void app.close().finally(() => process.exit()));
+  process.send('ready');
 }

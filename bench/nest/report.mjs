@@ -1,54 +1,45 @@
-// Prints the transports as a table, and compares ours with the fastest of the others that store messages.
-import { table, whole } from '../report.mjs';
-import { stacks } from './servers.mjs';
+// Prints the contestants as a table, and the ratios between their turns of the same round.
+import { machine, median, table, whole } from '../report.mjs';
 
-const OURS = 'rocketmq';
+const sum = (values) => values.reduce((total, value) => total + value);
+const fixed = (digits) => (value) => value.toFixed(digits);
+const withRange = (values, show) => `${show(median(values))} (${show(Math.min(...values))}–${show(Math.max(...values))})`;
 
-const columns = [
-  { head: 'messages/s', of: ({ perSecond }) => whole(perSecond) },
-  { head: 'CPU s per 100 000', of: ({ cpuPer100k }) => cpuPer100k.toFixed(1) },
-  {
-    head: 'producer + consumer + server',
-    of: ({ producerCpu, consumerCpu, serverCpu }) => [producerCpu, consumerCpu, serverCpu].map((used) => used.toFixed(1)).join(' + '),
-  },
-  { head: 'p50 ms', of: ({ p50Ms }) => p50Ms.toFixed(2) },
-  { head: 'p99 ms', of: ({ p99Ms }) => p99Ms.toFixed(2) },
-  { head: 'memory MiB', of: ({ memoryMib }) => whole(memoryMib) },
-  { head: 'boot ms', of: ({ bootMs }) => whole(bootMs) },
-];
+const rate = { title: 'messages/s', of: (turn) => turn.perSecond, show: whole };
+const cpu = { title: 'CPU µs per message', of: (turn) => sum(turn.cpuUs), show: fixed(1), parts: 'cpuUs' };
+const consumerCpu = { title: 'CPU of the consumer', of: (turn) => turn.cpuUs[1] };
+const p50 = { title: 'p50 ms', of: (turn) => turn.p50Ms, show: fixed(2) };
+const p99 = { title: 'p99 ms', of: (turn) => turn.p99Ms, show: fixed(2) };
+const memory = { title: 'memory MiB', of: (turn) => sum(turn.memoryMib), show: whole, parts: 'memoryMib' };
+const columns = [rate, cpu, p50, p99, memory];
 
-const goals = [
-  { title: 'messages/s', of: ({ perSecond }) => perSecond, least: 1.5 },
-  { title: 'CPU seconds for a message', of: ({ cpuPer100k }) => cpuPer100k, most: 0.7 },
-  { title: 'p99 at 1 000/s', of: ({ p99Ms }) => p99Ms, most: 1 },
-];
-
-/** Compares ours with the fastest of the others that store messages. */
-function comparison(results) {
-  const mine = results[OURS];
-  const durable = Object.keys(results).filter((name) => name !== OURS && stacks[name].durable);
-  if (mine === undefined || durable.length === 0) return [];
-  const fastest = durable.reduce((best, name) => (results[name].perSecond > results[best].perSecond ? name : best));
-  const rows = goals.map(({ title, of, least, most }) => {
-    const ratio = of(mine) / of(results[fastest]);
-    const isMet = least === undefined ? ratio <= most : ratio >= least;
-    const goal = least === undefined ? `≤ ${most.toFixed(1)}` : `≥ ${least.toFixed(1)}`;
-    return [title, ratio.toFixed(2), `${goal} ${isMet ? '✓' : '✗'}`];
-  });
-  return ['', ...table([`ours against ${stacks[fastest].title}, the fastest that keeps messages`, 'ratio', 'goal'], rows)];
+function cell(turns, { of, show, parts }) {
+  const terms = turns[0][parts]?.map((_, at) => show(median(turns.map((turn) => turn[parts][at]))));
+  return withRange(turns.map(of), show) + (terms === undefined ? '' : `: ${terms.join(' + ')}`);
 }
 
-export function report(results, { where, how }) {
-  const rows = Object.entries(results).map(([name, one]) => [stacks[name].title, ...columns.map(({ of }) => of(one))]);
-  return [
-    `# ${new Date().toISOString().slice(0, 10)}, Nest applications`,
-    '',
-    where,
-    '',
-    how,
-    '',
-    ...table(['', ...columns.map(({ head }) => head)], rows),
-    ...comparison(results),
-    '',
-  ].join('\n');
+function ratios(contestants) {
+  const { rocketmq, autoBatch, interceptor, other, golevelup } = Object.fromEntries(contestants.map((one) => [one.name, one]));
+  const speed = ({ turns }) => median(turns.map(rate.of));
+  const [fastest] = contestants.filter(({ durable }) => durable).sort((a, b) => speed(b) - speed(a));
+  const pairs = [
+    ...[rocketmq, autoBatch].flatMap((ours) => [cpu, p50].map((measure) => [measure, ours, other])),
+    [consumerCpu, interceptor, rocketmq, '≤', 2],
+    [rate, rocketmq, fastest, '≥', 1.5],
+    [cpu, rocketmq, fastest, '≤', 0.7],
+    [p99, rocketmq, fastest, '≤', 1],
+    [memory, rocketmq, golevelup, '≤', 1],
+  ];
+  return pairs.flatMap(([{ title, of }, ours, peer, sign, goal]) => {
+    if (ours === undefined || peer === undefined) return [];
+    const values = ours.turns.map((turn, round) => of(turn) / of(peer.turns[round]));
+    const isMet = sign === '≤' ? median(values) <= goal : median(values) >= goal;
+    return [[`${title}: ${ours.title} to ${peer.title}`, withRange(values, fixed(2)), sign ? `${sign} ${goal} ${isMet ? '✓' : '✗'}` : '']];
+  });
+}
+
+export function report(contestants, method) {
+  const rows = contestants.map(({ title, turns }) => [title, ...columns.map((column) => cell(turns, column))]);
+  const tables = [table(['', ...columns.map(({ title }) => title)], rows), table(['', 'ratio', 'goal'], ratios(contestants))];
+  return ['# Nest applications', machine(), method, ...tables.map((lines) => lines.join('\n'))].join('\n\n');
 }

@@ -1,205 +1,117 @@
-// Runs the same two Nest applications on our transport and on others, with their real servers. ../README.md lists requirements and
-// output. Usage: node bench/nest/run.mjs [--only rocketmq,golevelup] [--count 100000] [--seconds 10] [--rounds 1] [--node-args '…'] [--profile
-// <folder>] [--save <name>]
+// Runs the same two Nest applications on our transport and on others, with their real servers. ../README.md lists requirements and method.
+// Usage: node bench/nest/run.mjs [--other <built clone>] [--only rocketmq,golevelup] [--seconds 2] [--rounds 5] [--node-args '…'] [--save <name>]
 import { execFileSync, fork } from 'node:child_process';
-import { cpSync, existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
+import { once } from 'node:events';
+import { cpSync, existsSync, mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { dirname, join } from 'node:path';
+import { join, resolve } from 'node:path';
 import { parseArgs } from 'node:util';
+import { argsOf } from '../contestants.mjs';
 import { cpuSeconds, watchMemory } from '../processes.mjs';
-import { argsOf, root, usual } from '../contestants.mjs';
-import { machine } from '../report.mjs';
 import { save } from '../results.mjs';
 import { report } from './report.mjs';
-import { stacks } from './servers.mjs';
+import { otherBuild, stacks } from './servers.mjs';
 
-const HERE = dirname(import.meta.filename);
+const HERE = import.meta.dirname;
+const PACKAGES = [HERE, join(HERE, 'nest-11')];
 const RATE = 1000;
-const STEP_MS = 300_000;
+const ANSWER_MS = 120_000;
 const text = (fallback) => ({ type: 'string', default: fallback });
 const { values } = parseArgs({
-  options: {
-    only: text(Object.keys(stacks).join()),
-    count: text('100000'),
-    seconds: text('10'),
-    rounds: text('1'),
-    // Every application gets the flags that docs/servers.md recommends, whatever its transport.
-    'node-args': text(usual.nodeArgs.filter((arg) => arg.includes('-space-size=')).join(' ')),
-    profile: { type: 'string' },
-    save: { type: 'string' },
-  },
+  options: { other: text(), only: text(), seconds: text('2'), rounds: text('5'), 'node-args': text(''), save: text() },
 });
-const nodeArgs = argsOf(values['node-args']);
-const [count, seconds, rounds] = [values.count, values.seconds, values.rounds].map(Number);
+const execArgv = argsOf(values['node-args']);
+const [seconds, rounds] = [values.seconds, values.rounds].map(Number);
+const cleanUps = [];
 
-/** Installs the packages of the others and copies the libraries beside them. Linked libraries would load the Nest of the work tree. */
-function prepare() {
-  for (const folder of [HERE, join(HERE, 'nest-11')])
-    if (!existsSync(join(folder, 'node_modules')))
-      execFileSync('npm', ['ci', '--ignore-scripts', '--loglevel=error'], { cwd: folder, stdio: 'inherit' });
-  for (const library of ['rocketmq-core', 'nest-rocketmq']) {
-    const [from, to] = [join(root, 'libs', library), join(HERE, 'node_modules', library)];
-    if (!existsSync(join(from, 'dist'))) throw new Error('run `npm run build` first');
-    rmSync(to, { recursive: true, force: true });
-    mkdirSync(to);
-    for (const part of ['package.json', 'dist']) cpSync(join(from, part), join(to, part), { recursive: true });
-  }
+function temporaryFolder(parent) {
+  const folder = mkdtempSync(join(parent, 'bench-nest-'));
+  cleanUps.push(() => rmSync(folder, { recursive: true, force: true }));
+  return folder;
 }
 
-const nestVersions = () =>
-  [HERE, join(HERE, 'nest-11')]
-    .map((folder) => JSON.parse(readFileSync(join(folder, 'node_modules/@nestjs/core/package.json'), 'utf8')).version)
-    .join(', golevelup ');
-
-const parentOf = (pid) => Number(/^PPid:\s+(\d+)/m.exec(readFileSync(`/proc/${pid}/status`, 'utf8'))?.[1]);
-
-/** The processes and their descendants. */
-function family(pids) {
-  const all = readdirSync('/proc')
-    .filter((name) => /^\d+$/.test(name))
-    .map(Number);
-  const parents = new Map(
-    all.flatMap((pid) => {
-      try {
-        return [[pid, parentOf(pid)]];
-      } catch {
-        return [];
-      }
-    }),
-  );
-  const found = new Set(pids);
-  for (let before = -1; before !== found.size;) {
-    before = found.size;
-    for (const [pid, parent] of parents) if (found.has(parent)) found.add(pid);
-  }
-  return [...found];
+/** Copies the libraries of a build beside the peers, because in place they would load the Nest of their clone. Returns their entry. */
+function copyLibraries(clone) {
+  const folder = join(temporaryFolder(join(HERE, 'node_modules')), 'node_modules');
+  for (const library of ['rocketmq-core', 'nest-rocketmq'])
+    for (const part of ['package.json', 'dist'])
+      cpSync(join(clone, 'libs', library, part), join(folder, library, part), { recursive: true });
+  return join(folder, 'nest-rocketmq/dist/src/index.js');
 }
 
-/** Starts an application in a separate process. */
-async function application(name, role, address) {
-  const profiling =
-    values.profile === undefined ? [] : ['--cpu-prof', `--cpu-prof-dir=${values.profile}`, `--cpu-prof-name=${name}-${role}.cpuprofile`];
-  const execArgv = [...nodeArgs, ...profiling];
-  const beganMs = performance.timeOrigin + performance.now();
-  const child = fork(stacks[name].program, [name, role, address], { execArgv, stdio: ['ignore', 'inherit', 'inherit', 'ipc'] });
-  const heard = [];
-  const waiting = [];
-  const settle = () => {
-    for (const one of [...waiting]) {
-      const at = heard.findIndex(({ kind }) => kind === one.kind || kind === 'failed');
-      if (at < 0) continue;
-      const [message] = heard.splice(at, 1);
-      waiting.splice(waiting.indexOf(one), 1);
-      if (message.kind === 'failed') one.reject(new Error(message.error));
-      else one.resolve(message);
-    }
-  };
-  const hear = (message) => {
-    heard.push(message);
-    settle();
-  };
-  child.on('message', hear);
-  const exited = new Promise((resolve) => child.on('exit', resolve));
-  void exited.then((code) => hear({ kind: 'failed', error: `${name} ${role} ended with ${code}` }));
-  const next = (kind) =>
-    new Promise((resolve, reject) => {
-      const timer = setTimeout(() => reject(new Error(`${name} ${role}: no ${kind} after ${STEP_MS} ms`)), STEP_MS);
-      const settled = (end) => (value) => {
-        clearTimeout(timer);
-        end(value);
-      };
-      waiting.push({ kind, resolve: settled(resolve), reject: settled(reject) });
-      settle();
-    });
-  const stop = async () => {
+/** A process and its descendants. */
+function family(pid) {
+  const children = readdirSync(`/proc/${pid}/task`).flatMap((task) => argsOf(readFileSync(`/proc/${pid}/task/${task}/children`, 'utf8')));
+  return [pid, ...children.flatMap(family)];
+}
+
+async function startApplication(program, settings) {
+  const child = fork(program, [JSON.stringify(settings)], { execArgv });
+  const exited = once(child, 'exit');
+  cleanUps.push(async () => {
     if (child.connected) child.disconnect();
-    const timer = setTimeout(() => child.kill('SIGKILL'), 10_000);
+    setTimeout(() => child.kill('SIGKILL'), 10_000).unref();
     await exited;
-    clearTimeout(timer);
+  });
+  const ask = async (command) => {
+    if (command !== undefined) child.send(command);
+    const ended = exited.then(([code]) => Promise.reject(new Error(`the ${settings.role} of ${settings.name} ended with ${code}`)));
+    const [answer] = await Promise.race([once(child, 'message', { signal: AbortSignal.timeout(ANSWER_MS) }), ended]);
+    return answer;
   };
-  const { atMs } = await next('ready');
-  return { pid: child.pid, bootMs: atMs - beganMs, tell: (message) => child.send(message), next, stop };
+  await ask();
+  return { pid: child.pid, ask };
 }
 
-/** Sends a number of messages, as fast as possible or at a rate. */
-async function transfer(apps, messages, { perSecond, warmUp = 0 } = {}) {
-  apps.consumer.tell({ kind: 'expect', count: messages, warmUp });
-  await apps.consumer.next('expecting');
-  apps.producer.tell({ kind: 'send', count: messages, perSecond });
-  const [sent, consumed] = await Promise.all([apps.producer.next('sent'), apps.consumer.next('consumed')]);
-  return { seconds: (Math.max(consumed.atMs, sent.atMs) - sent.beganMs) / 1000, p50Ms: consumed.p50Ms, p99Ms: consumed.p99Ms };
-}
-
-async function drive(apps, server) {
-  // A warm-up with half as many messages, so that the measured run uses compiled code.
-  await transfer(apps, Math.ceil(count / 2));
-  const parts = { producer: [apps.producer.pid], consumer: [apps.consumer.pid], server: family(server.processes.map(({ pid }) => pid)) };
-  const pids = Object.values(parts).flat();
-  const usedBy = () => Object.values(parts).map((some) => cpuSeconds(some));
-  const memory = watchMemory(pids);
-  const before = usedBy();
-  const fast = await transfer(apps, count);
-  const [producerCpu, consumerCpu, serverCpu] = usedBy().map((used, at) => ((used - before[at]) / count) * 100_000);
-  const { all } = memory();
-  const steady = await transfer(apps, seconds * RATE, { perSecond: RATE, warmUp: RATE });
-  return {
-    perSecond: count / fast.seconds,
-    cpuPer100k: producerCpu + consumerCpu + serverCpu,
-    producerCpu,
-    consumerCpu,
-    serverCpu,
-    p50Ms: steady.p50Ms,
-    p99Ms: steady.p99Ms,
-    memoryMib: all,
-    bootMs: apps.consumer.bootMs,
+/** Starts the server and both applications, and warms them up. */
+async function start(name, stack) {
+  const { address, processes, stop } = await stack.server(temporaryFolder(tmpdir()), stack.clone);
+  cleanUps.push(stop ?? (() => Promise.all(processes.map((server) => server.kill()))));
+  const settings = { name, address, library: stack.clone && copyLibraries(stack.clone) };
+  const consumer = await startApplication(stack.program, { ...settings, role: 'consumer' });
+  const producer = await startApplication(stack.program, { ...settings, role: 'producer' });
+  const transfer = async (turn) => {
+    const sent = await producer.ask(turn);
+    return { ...sent, ...(await consumer.ask(sent)) };
   };
+  // The first messages create the topic, which the consumer has to find before a backlog grows.
+  await transfer({ seconds: seconds / 2, perSecond: RATE });
+  await transfer({ seconds: 3 * seconds });
+  return { ...stack, name, transfer, pids: [[producer.pid], [consumer.pid], processes.flatMap(({ pid }) => family(pid))], turns: [] };
 }
 
-async function measure(name) {
-  const folder = mkdtempSync(join(tmpdir(), `bench-nest-${name}-`));
-  const server = await stacks[name].server(folder);
-  const apps = {};
-  try {
-    apps.consumer = await application(name, 'consumer', server.address);
-    apps.producer = await application(name, 'producer', server.address);
-    return await drive(apps, server);
-  } finally {
-    await Promise.all(Object.values(apps).map((app) => app.stop()));
-    for (const { child, exited } of server.processes) {
-      child.kill(server.gentle ? 'SIGTERM' : 'SIGKILL');
-      await exited;
-    }
-    server.after?.();
-    rmSync(folder, { recursive: true, force: true });
-  }
+/** `cpuUs` and `memoryMib` have a value each for producer, consumer and server. */
+async function takeTurn({ transfer, pids }) {
+  const [memories, before, beganMs] = [pids.map(watchMemory), pids.map(cpuSeconds), performance.now()];
+  const { count } = await transfer({ seconds });
+  const perSecond = (count / (performance.now() - beganMs)) * 1000;
+  const cpuUs = pids.map((some, at) => ((cpuSeconds(some) - before[at]) / count) * 1e6);
+  const memoryMib = memories.map((highest) => highest().all);
+  return { perSecond, cpuUs, memoryMib, ...(await transfer({ seconds, perSecond: RATE })) };
 }
 
-const median = (numbers) => numbers.toSorted((a, b) => a - b)[Math.floor(numbers.length / 2)];
-
-prepare();
-const wanted = values.only.split(',');
-const unknown = wanted.filter((name) => !Object.hasOwn(stacks, name));
+for (const cwd of PACKAGES)
+  if (!existsSync(join(cwd, 'node_modules')))
+    execFileSync('npm', ['ci', '--ignore-scripts', '--loglevel=error'], { cwd, stdio: 'inherit' });
+const names = values.only?.split(',') ?? Object.keys(stacks);
+const unknown = names.filter((name) => !Object.hasOwn(stacks, name));
 if (unknown.length > 0) throw new Error(`there is no ${unknown.join()}; there are ${Object.keys(stacks).join()}`);
-const runs = Object.fromEntries(wanted.map((name) => [name, []]));
-// Round by round, so that other load on the machine affects all contestants equally.
-for (let round = 0; round < rounds; round += 1) {
-  for (const name of wanted) {
-    const result = await measure(name);
-    console.error(
-      `${stacks[name].title}: ${JSON.stringify(result, (_, value) => (typeof value === 'number' ? Number(value.toFixed(2)) : value))}`,
-    );
-    runs[name].push(result);
+const contestants = [];
+try {
+  if (values.other !== undefined) contestants.push(await start('other', otherBuild(resolve(values.other))));
+  for (const name of names) contestants.push(await start(name, stacks[name]));
+  for (let round = 1; round <= rounds; round += 1) {
+    console.error(`round ${round} of ${rounds}`);
+    for (const contestant of contestants) contestant.turns.push(await takeTurn(contestant));
   }
+} finally {
+  for (const cleanUp of cleanUps.reverse()) await cleanUp();
 }
-const keys = (list) => Object.keys(list[0]);
-const results = Object.fromEntries(
-  wanted.map((name) => [name, Object.fromEntries(keys(runs[name]).map((key) => [key, median(runs[name].map((one) => one[key]))]))]),
+const nestIn = (folder) => JSON.parse(readFileSync(join(folder, 'node_modules/@nestjs/core/package.json'), 'utf8')).version;
+const summary = report(
+  contestants,
+  `Median and range of ${rounds} rounds, each ${seconds} s at full load and ${seconds} s at ${RATE}/s; Nest ${PACKAGES.map(nestIn).join(', for golevelup ')}; ` +
+    `all applications started as \`${['node', ...execArgv].join(' ')}\`. Sums are producer + consumer + server.`,
 );
-const summary = report(results, {
-  where: machine(),
-  how:
-    `${count} messages, then ${seconds} s at ${RATE}/s; rounds ${rounds} (median); Nest ${nestVersions()}; ` +
-    `all applications started as \`${['node', ...nodeArgs].join(' ')}\`.`,
-});
 console.log(summary);
 if (values.save !== undefined) await save(values.save, summary);

@@ -1,9 +1,9 @@
 // The servers of the transports, each in its own folder, with settings that store messages if the server can.
 import { execFileSync } from 'node:child_process';
-import { existsSync, mkdirSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { connect } from 'node:net';
 import { dirname, join } from 'node:path';
-import { choosePorts, contestants, root, usual } from '../contestants.mjs';
+import { argsOf, choosePorts, properties, root, writeConf } from '../contestants.mjs';
 import { freePorts, launch } from '../processes.mjs';
 
 const START_MS = 60_000;
@@ -28,9 +28,13 @@ async function listening(port, server) {
 
 const running = (server, port) => ({ address: `127.0.0.1:${port}`, processes: [server] });
 
-async function rocketmq(folder) {
+/** Starts the servers of a clone as its npm scripts do. */
+async function rocketmq(folder, clone) {
   const ports = await choosePorts();
-  const { processes } = contestants.ours.start(usual, { folder, ports, flush: 'ASYNC_FLUSH' });
+  const confFiles = writeConf({ folder, ports, flush: 'ASYNC_FLUSH' });
+  const { scripts } = JSON.parse(readFileSync(join(clone, 'package.json'), 'utf8'));
+  const argsFor = (kind) => [...argsOf(scripts[kind].replace(/^(exec )?node /, '')), '-c', confFiles[kind]];
+  const processes = ['broker', 'namesrv'].map((kind) => launch(kind, process.execPath, argsFor(kind), { cwd: clone }));
   await Promise.all([listening(ports.namesrv, processes[1]), listening(ports.broker, processes[0])]);
   return { address: `127.0.0.1:${ports.namesrv}`, processes };
 }
@@ -71,9 +75,13 @@ async function rabbitmq(folder) {
   const env = { ...process.env, HOME: folder, ...epmd, ...Object.fromEntries(named) };
   const server = launch('RabbitMQ', '/usr/lib/rabbitmq/bin/rabbitmq-server', [], { env });
   await listening(port, server);
-  // The daemon that maps names to ports is not a child process of the server. Its port, which no other process uses, identifies it.
-  const stopDaemon = () => execFileSync('epmd', ['-port', String(port + 2), '-kill'], { stdio: 'ignore' });
-  return { ...running(server, port), gentle: true, after: stopDaemon };
+  const stop = async () => {
+    server.child.kill('SIGTERM');
+    await server.exited;
+    // The daemon that maps names to ports is not a child process of the server. Its port, which no other process uses, identifies it.
+    execFileSync('epmd', ['-port', String(port + 2), '-kill'], { stdio: 'ignore' });
+  };
+  return { ...running(server, port), stop };
 }
 
 /** The jars of Kafka. The first call fetches them. */
@@ -125,12 +133,7 @@ async function kafka(folder) {
     'group.initial.rebalance.delay.ms': 0,
   };
   const file = join(folder, 'server.properties');
-  writeFileSync(
-    file,
-    Object.entries(settings)
-      .map(([key, value]) => `${key}=${value}\n`)
-      .join(''),
-  );
+  writeFileSync(file, properties(settings));
   const java = (...args) => ['-Dorg.slf4j.simpleLogger.defaultLogLevel=warn', '-cp', kafkaJars(), ...args];
   const id = execFileSync('java', java('kafka.tools.StorageTool', 'random-uuid'), {
     encoding: 'utf8',
@@ -144,10 +147,14 @@ async function kafka(folder) {
 }
 
 const own = join(HERE, 'apps.mjs');
+const build = (title, clone = root) => ({ title, program: own, server: rocketmq, clone });
+export const otherBuild = (clone) => build('the other build', clone);
 
-/** Title, application program and server of each transport, and whether sent messages survive a restart of the server. */
+/** Title, application program and server of each contestant. `durable` marks the peers whose messages survive a restart of the server. */
 export const stacks = {
-  rocketmq: { title: 'ours', program: own, server: rocketmq, durable: true },
+  rocketmq: build('ours'),
+  autoBatch: build('ours with `autoBatch`'),
+  interceptor: build('ours with an interceptor'),
   golevelup: { title: '@golevelup/nestjs-rabbitmq', program: join(HERE, 'nest-11/golevelup.mjs'), server: rabbitmq, durable: true },
   rabbitmq: { title: 'Nest RabbitMQ', program: own, server: rabbitmq, durable: true },
   bullmq: { title: '@nestjs/bullmq', program: own, server: redis, durable: true },

@@ -3,9 +3,9 @@ import 'reflect-metadata';
 import { Injectable, Module } from '@nestjs/common';
 import { NestFactory } from '@nestjs/core';
 import { AmqpConnection, RabbitMQModule, RabbitSubscribe } from '@golevelup/nestjs-rabbitmq';
-import { consumer, decorate, endWith, producer } from '../load.mjs';
+import { consumer, decorate, headersOf, producer, serve } from '../load.mjs';
 
-const [, role, address] = process.argv.slice(2);
+const { role, address } = JSON.parse(process.argv[2]);
 const [EXCHANGE, KEY, PREFETCH] = ['bench', 'message', 256];
 const rabbit = RabbitMQModule.forRoot({
   uri: `amqp://guest:guest@${address}`,
@@ -26,10 +26,7 @@ decorate(Listens, 'take', RabbitSubscribe(queue));
 class App {}
 Module({ imports: [rabbit], providers: load === undefined ? [] : [Listens] })(App);
 const app = await NestFactory.createApplicationContext(App, { logger: ['error', 'warn'] });
-endWith(app);
-if (load !== undefined) load.ready();
-else {
-  const connection = app.get(AmqpConnection);
-  // Resolves with the confirm of the server.
-  producer((payload) => connection.publish(EXCHANGE, KEY, payload, { persistent: true }));
-}
+const connection = app.get(AmqpConnection);
+// Resolves with the confirm of the server.
+const send = (payload, labels) => connection.publish(EXCHANGE, KEY, payload, { persistent: true, headers: headersOf(labels) });
+serve(app, load ?? producer(send));
