@@ -10,10 +10,13 @@ import type { Sender, Stored } from './sender.js';
 const COUNT_MAX = 32;
 const SIZE_MAX = 32 * 1024;
 
-interface JoinedSend {
-  readonly message: CheckedMessage;
-  readonly resolve: (stored: Stored | Promise<Stored>) => void;
-  readonly reject: (error: unknown) => void;
+// A class for the same reason as CheckedMessage.
+class JoinedSend {
+  constructor(
+    readonly message: CheckedMessage,
+    readonly resolve: (stored: Stored | Promise<Stored>) => void,
+    readonly reject: (error: unknown) => void,
+  ) {}
 }
 
 interface Batch {
@@ -53,7 +56,7 @@ export class AutoBatches {
       let batch = this.open.get(message.topic);
       if (batch === undefined) this.open.set(message.topic, (batch = { sends: [], size: 0 }));
       batch.size += message.body.length + message.properties.length;
-      if (batch.sends.push({ message, resolve, reject }) < COUNT_MAX && batch.size < SIZE_MAX) return;
+      if (batch.sends.push(new JoinedSend(message, resolve, reject)) < COUNT_MAX && batch.size < SIZE_MAX) return;
       batch.size = 0;
       void this.sendTogether(batch.sends.splice(0));
     });

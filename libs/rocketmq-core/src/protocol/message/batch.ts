@@ -28,8 +28,8 @@ export function encodeBatchBody(items: readonly BatchItem[]): Buffer {
   const body = Buffer.allocUnsafe(items.reduce((size, item) => size + batchItemSize(item), 0));
   let at = 0;
   for (const item of items) {
-    const size = batchItemSize(item);
-    const propertiesSize = size - ITEM_SIZE_MIN - item.body.length;
+    const propertiesSize = body.write(item.properties, at + ITEM_SIZE_MIN + item.body.length);
+    const size = ITEM_SIZE_MIN + item.body.length + propertiesSize;
     assert(propertiesSize <= PROPERTIES_SIZE_MAX, 'the properties of a batch item fit an int16');
     body.writeInt32BE(size, at);
     body.writeInt32BE(0, at + 4);
@@ -38,7 +38,6 @@ export function encodeBatchBody(items: readonly BatchItem[]): Buffer {
     body.writeInt32BE(item.body.length, at + 16);
     body.set(item.body, at + 20);
     body.writeInt16BE(propertiesSize, at + 20 + item.body.length);
-    body.write(item.properties, at + 22 + item.body.length);
     at += size;
   }
   return body;
