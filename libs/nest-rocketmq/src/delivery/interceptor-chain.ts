@@ -1,7 +1,7 @@
 import { AsyncResource } from 'node:async_hooks';
 import type { ExecutionContext, NestInterceptor } from '@nestjs/common';
 import type { ExternalContextCreator } from '@nestjs/core';
-import { from, isObservable, mergeAll, Observable, type Subscriber } from 'rxjs';
+import { from, isObservable, lastValueFrom, mergeAll, Observable, type Subscriber } from 'rxjs';
 
 type Call = () => Promise<unknown>;
 
@@ -23,7 +23,7 @@ export function useLightChain(creator: ExternalContextCreator): void {
   consumer.intercept = (...[interceptors, args, instance, method, call, type]) => {
     const context = consumer.createContext(args, instance, method);
     context.setType(type);
-    return intercepted(interceptors, context, call);
+    return lastValueFrom(intercepted(interceptors, context, call));
   };
 }
 
@@ -43,7 +43,7 @@ function intercepted(interceptors: readonly NestInterceptor[], context: Executio
     const scope = new AsyncResource('RocketMQInterceptor');
     return new Observable((subscriber) => scope.runInAsyncScope(run, undefined, index, subscriber));
   };
-  return streamFrom(0);
+  return new Observable((subscriber) => run(0, subscriber));
 }
 
 function emitResult(result: Promise<unknown>, subscriber: Subscriber<unknown>): void {

@@ -19,7 +19,7 @@ export const enhancerKeys = {
 /** Records the original error of the handler and the pipes, and the outcome of the handler before other interceptors wrap it. */
 export class KeepErrorInterceptor implements NestInterceptor {
   intercept(execution: ExecutionContext, next: CallHandler): Observable<unknown> {
-    const context: unknown = execution.switchToRpc().getContext();
+    const context: unknown = execution.getArgByIndex(1);
     if (!isRocketMQContext(context)) return next.handle();
     return next.handle().pipe(
       tap({

@@ -36,7 +36,9 @@ export function plainBody(message: Pick<MessageExt, 'body' | 'sysFlag'>, sizeMax
 
 export function keysOf(properties: ReadonlyMap<string, string>): readonly string[] {
   const text = properties.get(PropertyName.KEYS);
-  return text === undefined ? [] : text.split(' ').filter((key) => key !== '');
+  if (text === undefined || text === '') return [];
+  // Most messages have one key, and `split` is a call into native code.
+  return text.includes(' ') ? text.split(' ').filter((key) => key !== '') : [text];
 }
 
 /** Reads a single property without parsing the others. */
@@ -53,7 +55,8 @@ export function messageIdOf(message: MessageExt): string {
 
 /** The topic that a message was first sent to. As Java: resetRetryAndNamespace. */
 export function originalTopic(message: MessageExt): string {
-  return (isRetryTopic(message.topic) ? message.properties.get(PropertyName.RETRY_TOPIC) : undefined) ?? message.topic;
+  const { topic } = message;
+  return (isRetryTopic(topic) ? message.properties.get(PropertyName.RETRY_TOPIC) : undefined) ?? topic;
 }
 
 /** Failures in the group that consumes the message. The count of a dead letter belongs to another group. */
@@ -117,10 +120,11 @@ class Received implements ReceivedMessage {
   readonly #attempt: number;
 
   constructor({ message, bounds, localFailures }: PulledMessage, queue: MessageQueue) {
-    const { storeHost, physicalOffset, reconsumeTimes } = message;
+    const { physicalOffset, reconsumeTimes } = message;
+    const origin = originOf(message);
     const properties = copyProperties(message, bounds);
     const uniqueKey = properties.get(PropertyName.UNIQ_KEY);
-    this.offsetMessageId = offsetMessageId(storeHost, physicalOffset);
+    this.offsetMessageId = origin.offsetMessageId;
     this.messageId = uniqueKey ?? this.offsetMessageId;
     this.topic = originalTopic(message);
     this.body = plainBody(message);
@@ -134,9 +138,9 @@ class Received implements ReceivedMessage {
     this.physicalOffset = physicalOffset;
     this.storeSize = message.storeSize;
     this.bornTimestamp = message.bornTimestamp;
-    this.bornHost = formatHost(message.bornHost);
+    this.bornHost = origin.bornHost;
     this.storeTimestamp = message.storeTimestamp;
-    this.storeHost = formatHost(storeHost);
+    this.storeHost = origin.storeHost;
     this.reconsumeTimes = reconsumeTimes + localFailures;
     this.transactionId = properties.get(PropertyName.TRAN_MSG) === 'true' ? uniqueKey : undefined;
     this.#attempt = 1 + localFailures + (isDlqTopic(queue.topic) ? 0 : reconsumeTimes);
@@ -151,6 +155,12 @@ class Received implements ReceivedMessage {
   toJSON(): ReceivedMessage {
     return { ...this };
   }
+}
+
+function originOf(message: MessageExt): Pick<ReceivedMessage, 'bornHost' | 'storeHost' | 'offsetMessageId'> {
+  if (message instanceof InspectedRecord) return message.origin();
+  const { bornHost, storeHost, physicalOffset } = message;
+  return { bornHost: formatHost(bornHost), storeHost: formatHost(storeHost), offsetMessageId: offsetMessageId(storeHost, physicalOffset) };
 }
 
 /** A copy: when the message is handed back, it has the original properties, whatever the listener changed. */

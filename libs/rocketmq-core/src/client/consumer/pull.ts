@@ -11,6 +11,7 @@ import {
 import { CallRefused, type Refusal, refusalOf } from '../errors.js';
 import type { PullAnswer, PullHeader } from '../instance/calls.js';
 import { withoutNamespace } from '../namespace/record-names.js';
+import { propertyIn } from '../received-message.js';
 import { unwrapped } from './inner-batch.js';
 import { matches, type Subscription } from './subscription-table.js';
 
@@ -116,5 +117,5 @@ function recordsOf({ body, header }: PullAnswer): readonly MessageExt[] {
 
 function chosen(messages: readonly MessageExt[], subscription: Subscription): readonly MessageExt[] {
   if (subscription.tags.size === 0) return messages;
-  return messages.filter((message) => matches(subscription, message.properties.get(PropertyName.TAGS)));
+  return messages.filter((message) => matches(subscription, propertyIn(message, PropertyName.TAGS)));
 }

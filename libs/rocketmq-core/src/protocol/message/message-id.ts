@@ -1,4 +1,4 @@
-import { readInt64, SAFE_MAX, writeInt64 } from '../../base/index.js';
+import { readInt64, SAFE_MAX } from '../../base/index.js';
 import type { HostAddress } from './message.js';
 
 // Offset id: IP 4 | 16, port int32, physical offset int64 -> upper-case hex, 32 or 56 characters. Clients connect to its host.
@@ -11,14 +11,24 @@ function bytesOfId(id: string): { bytes: Buffer; ipSize: number } | undefined {
   return { bytes: Buffer.from(id, 'hex'), ipSize: id.length === 32 ? 4 : 16 };
 }
 
+const digit = (value: number, shift: number): number => '0123456789ABCDEF'.charCodeAt((value >>> shift) & 15);
+
+// The lowest bits of a number in upper-case hex. `toString(16)` and `toUpperCase` are calls into native code, which take several times as long.
+const hex16 = (value: number): string => String.fromCharCode(digit(value, 12), digit(value, 8), digit(value, 4), digit(value, 0));
+const hex32 = (value: number): string => hex16(value >>> 16) + hex16(value);
+
+/** The part of an offset id that all messages of a broker share. */
+export function offsetIdPrefix({ ip, port }: HostAddress): string {
+  let text = '';
+  for (let at = 0; at < ip.length; at += 4) text += hex32(ip.readInt32BE(at));
+  return text + hex32(port);
+}
+
+export const offsetIdSuffix = (physicalOffset: number): string => hex32(Math.floor(physicalOffset / 2 ** 32)) + hex32(physicalOffset);
+
 /** As Java: MessageDecoder.createMessageId. */
 export function offsetMessageId(host: HostAddress, physicalOffset: number): string {
-  const ipSize = host.ip.length;
-  const bytes = Buffer.allocUnsafe(ipSize + 12);
-  bytes.set(host.ip);
-  bytes.writeInt32BE(host.port, ipSize);
-  writeInt64(bytes, physicalOffset, ipSize + 4);
-  return bytes.toString('hex').toUpperCase();
+  return offsetIdPrefix(host) + offsetIdSuffix(physicalOffset);
 }
 
 /** @returns undefined when the text is not an offset id, or its offset is beyond the safe range */
@@ -81,11 +91,9 @@ export class UniqueIdGenerator {
     const ms = sinceStart < 0 && sinceStart > -STEP_BACK_MAX_MS ? 0 : sinceStart >>> 0;
     const count = this.counter;
     this.counter = (count + 1) & 0xffff;
-    return this.prefix + hex(ms, 8) + hex(count, 4);
+    return this.prefix + hex32(ms) + hex16(count);
   }
 }
-
-const hex = (value: number, digits: number) => value.toString(16).toUpperCase().padStart(digits, '0');
 
 export interface UniqueIdParts extends UniqueIdSource {
   /** Milliseconds from the start of the month to the creation of the id, in the local time of the sender. */

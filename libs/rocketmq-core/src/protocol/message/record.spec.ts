@@ -1,6 +1,8 @@
 import { isProtocolViolation } from '../../base/index.js';
 import { fc } from '../../../test/kit/fast-check.js';
 import { compress } from './compression.js';
+import { formatHost } from './host.js';
+import { offsetMessageId } from './message-id.js';
 import type { MessageExt } from './message.js';
 import { printProperties, propertyProblem } from './properties.js';
 import { PropertyName } from './property-name.js';
@@ -283,6 +285,29 @@ describe('record', () => {
           for (const name of Object.keys(decoded) as (keyof MessageExt)[]) expect(record?.[name]).toEqual(decoded[name]);
           expect([record?.body === record?.body, record?.properties === record?.properties]).toEqual([true, true]);
         });
+      }),
+    );
+  });
+
+  it('gives each record of an answer its topic, hosts and id, whether or not they repeat those before', () => {
+    fc.assert(
+      fc.property(fc.tuple(contents, places), fc.tuple(contents, places), (one, other) => {
+        const [content, where] = one;
+        const otherPort = [{ ...content, bornHost: { ...content.bornHost, port: content.bornHost.port ^ 1 } }, where] as const;
+        const records = [one, one, otherPort, other, one].map(([value, at]) => {
+          const bytes = Buffer.alloc(recordSize(value, at.appendPropertyCrc));
+          encodeRecord(bytes, 0, value, at);
+          return bytes;
+        });
+        const answer = Buffer.concat(records);
+        expect(readRecords(answer).map((record) => ({ topic: record.topic, ...record.origin() }))).toEqual(
+          decodeRecords(answer).map(({ topic, bornHost, storeHost, physicalOffset }) => ({
+            topic,
+            bornHost: formatHost(bornHost),
+            storeHost: formatHost(storeHost),
+            offsetMessageId: offsetMessageId(storeHost, physicalOffset),
+          })),
+        );
       }),
     );
   });

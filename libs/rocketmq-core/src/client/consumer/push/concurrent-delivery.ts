@@ -144,14 +144,10 @@ export class ConcurrentDelivery implements Delivery {
   }
 
   private call(run: DeliveryRun): void {
-    const verdicts = callListener(this.parts, run);
-    if (verdicts instanceof Promise) void verdicts.then((late) => this.ended(run, late));
-    else this.ended(run, verdicts);
-  }
-
-  private ended(run: DeliveryRun, verdicts: Verdicts): void {
-    // The messages of a call that timed out are settled already.
-    if (this.runs.end(run)) this.settle(run, verdicts);
+    void callListener(this.parts, run, (verdicts) => {
+      // The messages of a call that timed out are settled already.
+      if (this.runs.end(run)) this.settle(run, verdicts);
+    });
   }
 
   private settle(run: DeliveryRun, verdicts: Verdicts): void {

@@ -17,7 +17,7 @@ function call(listener: BatchListener, ...bodies: string[]) {
   const run = new DeliveryRun(processQueue, processQueue.put(messages, { minOffset: 0, maxOffset: 9 }), share, 5);
   const called: unknown[] = [];
   const figures = { called: (...figure: unknown[]) => void called.push(figure) };
-  return { run, called, outcome: callListener({ group: 'G', listener, figures, logger: silentLogger }, run) };
+  return { run, called, outcome: callListener({ group: 'G', listener, figures, logger: silentLogger }, run, (verdicts) => verdicts) };
 }
 
 describe('callListener', () => {

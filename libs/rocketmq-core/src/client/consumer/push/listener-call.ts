@@ -49,23 +49,24 @@ class CallContext implements ConsumeContext {
 /**
  * Calls the listener with the messages of a run. Never throws or rejects: when the listener fails, and for messages that cannot be read, the verdict
  * is `retry`.
- * @returns a promise only when the listener returned one. For listeners that answer at once, a promise would cost more than the rest of a delivery
+ * @param done gets the verdicts, at once unless the listener returns a promise. A callback, because promises are the dearest part of a delivery
  */
-export function callListener(parts: ListenerCallParts, run: DeliveryRun): Verdicts | Promise<Verdicts> {
+export function callListener<T>(parts: ListenerCallParts, run: DeliveryRun, done: (verdicts: Verdicts) => T): T | Promise<T> {
   const messages = read(run, parts);
-  const [first] = messages.received;
-  if (first === undefined) return run.messages.map(() => RETRY);
-  const context = new CallContext(parts.group, attemptOf(first), run);
+  const first = messages.received[0];
+  if (first === undefined) return done(run.messages.map(() => RETRY));
+  let result;
   try {
-    const result = parts.listener(messages.received, context);
-    if (!isPromise(result)) return ended(parts, messages, result);
-    return Promise.resolve(result).then(
-      (late) => ended(parts, messages, late),
-      (error: unknown) => failed(parts, messages, error),
-    );
+    result = parts.listener(messages.received, new CallContext(parts.group, attemptOf(first), run));
+    if (isPromise(result))
+      return Promise.resolve(result).then(
+        (late) => done(ended(parts, messages, late)),
+        (error: unknown) => done(failed(parts, messages, error)),
+      );
   } catch (error) {
-    return failed(parts, messages, error);
+    return done(failed(parts, messages, error));
   }
+  return done(ended(parts, messages, result));
 }
 
 function ended(parts: ListenerCallParts, messages: ReadMessages, result: BatchResult): Verdicts {

@@ -227,7 +227,7 @@ export class OrderlyDelivery implements Delivery {
     const run = this.runs.begin(backlog.processQueue, this.nextBatch(backlog, share).messages, share);
     backlog.wait.reset();
     backlog.inCall = run.messages;
-    const verdicts = await callListener(this.parts, run);
+    const verdicts = await callListener(this.parts, run, (given) => given);
     this.runs.end(run);
     if (verdicts === undefined) this.complete(backlog, run.messages);
     else await this.settleEach(backlog, run.messages, verdicts);

@@ -13,6 +13,17 @@ export interface CachedMessage {
   done: boolean;
 }
 
+// A class, because V8 may allocate object literals in the old generation, where an entry would keep its pull until a full garbage collection.
+class CacheEntry implements CachedMessage {
+  localFailures = 0;
+  done = false;
+
+  constructor(
+    readonly message: MessageExt,
+    readonly bounds: QueueBounds,
+  ) {}
+}
+
 /** A queue as the delivery sees it, whether its messages are pulled or popped. */
 export interface DeliveryQueue {
   readonly queue: MessageQueue;
@@ -78,7 +89,7 @@ export class ProcessQueue implements DeliveryQueue {
     const added: CachedMessage[] = [];
     for (const message of messages) {
       if (this.highestOffset !== undefined && message.queueOffset <= this.highestOffset) continue;
-      const cached = { message, bounds, localFailures: 0, done: false };
+      const cached = new CacheEntry(message, bounds);
       this.window.push(cached);
       added.push(cached);
       this.highestOffset = message.queueOffset;
