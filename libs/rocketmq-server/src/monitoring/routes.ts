@@ -1,7 +1,6 @@
-import { STATUS_CODES } from 'node:http';
-import type { HttpBindings } from '@hono/node-server';
-import { type Context, Hono } from 'hono';
+import { type IncomingMessage, STATUS_CODES } from 'node:http';
 import type { Metric } from 'rocketmq-core/broker';
+import { messageOf } from 'rocketmq-core/internal';
 import { isAllowed, LOGIN_CHALLENGE } from './login.js';
 import type { ManagementOptions } from './management-port.js';
 
@@ -22,6 +21,12 @@ export interface MonitoredServer {
   metrics(): Promise<readonly Metric[] | undefined>;
 }
 
+interface Answer {
+  readonly status: number;
+  readonly headers: Readonly<Record<string, string>>;
+  readonly body: string;
+}
+
 const JSON_TYPE = { 'Content-Type': 'application/json; charset=utf-8' };
 const METRICS_TYPE = { 'Content-Type': 'text/plain; version=0.0.4; charset=utf-8' };
 
@@ -32,36 +37,45 @@ export function controllerHealth(controller: ControllerState) {
   return { status: 'ready', role: controller.role } as const;
 }
 
-export function managementRoutes(server: MonitoredServer, { mayRead, logger }: ManagementOptions): Hono<{ Bindings: HttpBindings }> {
-  // Paths match in any case and with a final slash: the probes of installations may rely on that.
-  const getPath = ({ url }: Request) => new URL(url).pathname.toLowerCase().replace(/(?<=.)\/$/, '');
-  const app = new Hono<{ Bindings: HttpBindings }>({ getPath });
-  if (mayRead !== undefined) {
-    app.use(async (context, next) =>
-      isAllowed(context.req.path, context.env.incoming, mayRead) ? next() : context.body(null, 401, LOGIN_CHALLENGE),
-    );
-  }
-  app.get('/healthz', (context) => answer(context, server.health()));
-  app.get('/readyz', (context) => answer(context, server.readiness()));
+const routes = new Map<string, (server: MonitoredServer) => Answer | Promise<Answer>>([
+  ['/healthz', (server) => healthAnswer(server.health())],
+  ['/readyz', (server) => healthAnswer(server.readiness())],
   // Apart from `/readyz`: routes are served without a majority of the controllers, and the first of them must be ready before the second starts.
-  app.get('/readyz/controller', (context) => answer(context, controllerHealth(server.controllerStatus())));
-  app.get('/metrics', async (context) => {
-    const metrics = await server.metrics();
-    if (metrics === undefined) return refuse(context, 503, 'the store is not open yet');
-    // Loaded on demand, so that the start does not wait for prom-client.
-    const { metricsText } = await import('./metrics-text.js');
-    return context.body(await metricsText(metrics), 200, METRICS_TYPE);
-  });
-  app.notFound((context) => refuse(context, 404, `Cannot ${context.req.method} ${context.env.incoming.url}`));
-  app.onError((error, context) => {
-    logger.log('error', 'a request to the management address failed', { path: context.req.path, error: error.message });
-    return refuse(context, 500, 'Internal server error');
-  });
-  return app;
+  ['/readyz/controller', (server) => healthAnswer(controllerHealth(server.controllerStatus()))],
+  ['/metrics', metricsAnswer],
+]);
+
+/** Never rejects. It uses no web framework, because Node's `Request` and `Response` alone add 10 MiB to each server. */
+export async function answerTo(request: IncomingMessage, server: MonitoredServer, { mayRead, logger }: ManagementOptions): Promise<Answer> {
+  const { method, url = '' } = request;
+  const path = pathOf(url);
+  if (path === undefined) return refusal(400, 'the target of the request is not a URL');
+  try {
+    if (mayRead !== undefined && !isAllowed(path, request, mayRead)) return { status: 401, headers: LOGIN_CHALLENGE, body: '' };
+    const route = method === 'GET' || method === 'HEAD' ? routes.get(path) : undefined;
+    return route === undefined ? refusal(404, `Cannot ${method} ${url}`) : await route(server);
+  } catch (error) {
+    logger.log('error', 'a request to the management address failed', { path, error: messageOf(error) });
+    return refusal(500, 'Internal server error');
+  }
 }
 
-const answer = (context: Context, health: Health): Response =>
-  context.json(health, ['up', 'ok', 'ready'].includes(health.status) ? 200 : 503, JSON_TYPE);
+/** Paths match in any case and with a final slash: the probes of installations may rely on that. A proxy sends a whole URL. */
+function pathOf(target: string): string | undefined {
+  const url = target.startsWith('/') ? `http://localhost${target}` : target;
+  return URL.parse(url)
+    ?.pathname.toLowerCase()
+    .replace(/(?<=.)\/$/, '');
+}
 
-const refuse = (context: Context, statusCode: 404 | 500 | 503, message: string): Response =>
-  context.json({ message, error: STATUS_CODES[statusCode], statusCode }, statusCode, JSON_TYPE);
+async function metricsAnswer(server: MonitoredServer): Promise<Answer> {
+  const metrics = await server.metrics();
+  if (metrics === undefined) return refusal(503, 'the store is not open yet');
+  // Loaded on demand, so that the start does not wait for prom-client.
+  const { metricsText } = await import('./metrics-text.js');
+  return { status: 200, headers: METRICS_TYPE, body: await metricsText(metrics) };
+}
+
+const json = (status: number, value: object): Answer => ({ status, headers: JSON_TYPE, body: JSON.stringify(value) });
+const healthAnswer = (health: Health): Answer => json(['up', 'ok', 'ready'].includes(health.status) ? 200 : 503, health);
+const refusal = (statusCode: number, message: string): Answer => json(statusCode, { message, error: STATUS_CODES[statusCode], statusCode });

@@ -61,6 +61,19 @@ describe('the management address', () => {
     expect(await ask('other')).toEqual([404, '{"message":"Cannot GET /other","error":"Not Found","statusCode":404}']);
   });
 
+  it.each([
+    ['GET http://broker/healthz', 200],
+    ['GET //broker/healthz', 404],
+    ['POST /healthz', 404],
+    ['GET http://[/healthz', 400],
+    ['OPTIONS *', 400],
+  ])('answers %s with %i', async (request, status) => {
+    await serve();
+    const socket = dial();
+    socket.write(`${request} HTTP/1.0\r\n\r\n`);
+    expect(await text(socket)).toContain(`HTTP/1.1 ${status} `);
+  });
+
   it('logs an error, and keeps its text out of the answer', async () => {
     await serve({ metrics: () => Promise.reject(new Error('/store: EIO')) });
     expect(await ask('metrics')).toEqual([500, expect.not.stringContaining('EIO')]);

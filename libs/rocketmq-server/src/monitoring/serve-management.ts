@@ -2,9 +2,8 @@ import { once } from 'node:events';
 import { createServer } from 'node:http';
 import { createServer as createHttpsServer } from 'node:https';
 import { type AddressInfo, isIPv6, type Socket } from 'node:net';
-import { getRequestListener } from '@hono/node-server';
 import { httpsOptionsOf, type Management, type ManagementOptions, openPort } from './management-port.js';
-import { managementRoutes, type MonitoredServer } from './routes.js';
+import { answerTo, type MonitoredServer } from './routes.js';
 
 const LOOPBACK_OF_WILDCARD: ReadonlyMap<string, string> = new Map([
   ['0.0.0.0', '127.0.0.1'],
@@ -17,16 +16,14 @@ const LOOPBACK_OF_WILDCARD: ReadonlyMap<string, string> = new Map([
  */
 export async function serveManagement(monitored: MonitoredServer, options: ManagementOptions): Promise<Management> {
   const { managementAddress, certificate, logger } = options;
-  const listener = getRequestListener(managementRoutes(monitored, options).fetch, {
-    // The checks of load balancers may speak HTTP/1.0, without a Host header.
-    hostname: 'localhost',
-    // By default the adapter replaces Request and Response for the whole process.
-    overrideGlobalObjects: false,
-  });
   const httpsOptions = httpsOptionsOf(options);
   const secure = httpsOptions && createHttpsServer(httpsOptions);
   const server = secure ?? createServer();
-  server.on('request', (request, response) => void listener(request, response));
+  server.on('request', (request, response) => {
+    void answerTo(request, monitored, options).then(({ status, headers, body }) =>
+      response.writeHead(status, { ...headers, 'Content-Length': Buffer.byteLength(body) }).end(body),
+    );
+  });
   // `closeAllConnections` would miss those that are still in their TLS handshake.
   const sockets = new Set<Socket>();
   server.on('connection', (socket: Socket) => sockets.add(socket.on('close', () => sockets.delete(socket))));
