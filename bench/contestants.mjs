@@ -89,13 +89,13 @@ export function apacheProcess(folder, kind, mainClass, args, jvm) {
 const mainClasses = { namesrv: 'org.apache.rocketmq.namesrv.NamesrvStartup', broker: 'org.apache.rocketmq.broker.BrokerStartup' };
 
 /** Starts the `namesrv` or the `broker` of the contestant `apache` or `ours`. */
-export function startServer(name, kind, { folder, confFiles }, options) {
+export function startServer(name, kind, { folder, confFiles, cwd = root }, options) {
   if (name === 'apache') {
     const jvm = kind === 'broker' ? options.javaBroker : options.javaNamesrv;
     return apacheProcess(folder, kind, mainClasses[kind], ['-c', confFiles[kind]], jvm.split(' '));
   }
   const [command, ...args] = options[kind].split(' ').map((word) => (word === '<conf>' ? confFiles[kind] : word));
-  return launch(`our ${kind}`, command, args, { cwd: root });
+  return launch(`our ${kind}`, command, args, { cwd });
 }
 
 /** Chooses the ports of one contestant for all its starts, because the load program learns them only once. */
