@@ -1,7 +1,7 @@
 // Lists how many source files run for one send, and for one send with its delivery to a push consumer, an ordered consumer and a Nest listener.
 // V8 counts them in one process, in which an embedded broker serves all clients. Needs a build.
 // Usage: node tools/files-run.mjs [--names]
-import { mkdtempSync, rmSync } from 'node:fs';
+import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { Session } from 'node:inspector/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -33,11 +33,16 @@ async function filesOf(action) {
   await session.post('Profiler.takePreciseCoverage');
   await action();
   const { result } = await session.post('Profiler.takePreciseCoverage');
-  const ran = result.filter(({ functions }) => functions.some(({ ranges }) => ranges[0].count > 0));
-  return ran.flatMap(({ url }) => {
-    const [, library, file] = /\/libs\/([^/]+)\/dist\/src\/(.+)$/.exec(url) ?? [];
-    return file === undefined ? [] : [`${library}/${file}`];
-  });
+  return [...new Set(result.flatMap(sourcesRun))];
+}
+
+/** The build joins the modules of a layer, and begins each with a comment that names it. */
+function sourcesRun({ url, functions }) {
+  const [, library, file] = /\/libs\/([^/]+)\/dist\/src\/(.+)$/.exec(url) ?? [];
+  if (file === undefined) return [];
+  const parts = [...readFileSync(new URL(url), 'utf8').matchAll(/^\/\/ src\/(.+)$/gm)];
+  const ran = functions.map(({ ranges }) => ranges[0]).filter(({ count }) => count > 0);
+  return ran.map(({ startOffset }) => `${library}/${parts.findLast(({ index }) => index < startOffset)?.[1] ?? file}`);
 }
 
 /** Counts the files that run in every round: that leaves out what loops do in the background. */

@@ -3,6 +3,7 @@
 import { transformFile } from '@swc/core';
 import { mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, join, relative } from 'node:path';
+import { joinLayers } from './layers.mjs';
 import { filesUnder, isSource, namesIn, projects } from './tree.mjs';
 
 async function compile(source, target) {
@@ -35,3 +36,4 @@ for (const dist of projects().map((project) => join(project, 'dist')))
   for (const name of namesIn(dist)) if (name !== 'web') rmSync(join(dist, name), { recursive: true });
 const files = [...projects().flatMap(filesOf), ['apps/sample-order/web/page.ts', 'apps/sample-order/dist/web/page.js']];
 await Promise.all(files.map(([source, target]) => compile(source, target)));
+await joinLayers('libs/rocketmq-core/dist');
