@@ -115,7 +115,7 @@ async function restorePositions(backup: BackupFolder, { store, tables, delays, p
   }
   try {
     delays.open();
-    await delays.follow(delayProgressOf(backup), { isWholeLog: true });
+    await delays.follow(delayProgressOf(backup));
   } finally {
     await delays.stop();
   }

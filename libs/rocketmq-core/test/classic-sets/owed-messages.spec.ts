@@ -1,6 +1,7 @@
 import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import * as protocol from '../../src/protocol/index.js';
+import { decodeTimerCheckpoint } from '../../src/store/index.js';
 import { route } from '../../src/remoting/index.js';
 import { PLAIN_POP } from '../../testing/popped.js';
 import { heartbeatOf } from '../broker/broker-fixture.js';
@@ -90,6 +91,28 @@ describe('retention of messages that the broker owes', () => {
       await delivers(member, 'a');
       await deletesFirstFile(member);
     }
+  });
+
+  it('keeps the file of a timer message that a slave with a shorter window has filed again, after newer ones', async () => {
+    const config = { timerRollWindowSlot: 3600 };
+    const slave = await set.addSlave(master, config);
+    const follows = (queueOffset: number, nowMs = set.clock.now()) =>
+      settled(async () => {
+        const timer = decodeTimerCheckpoint((await slave.caller.call(protocol.GetTimerCheckPoint, {})).body ?? Buffer.alloc(0));
+        expect([timer.queueOffset, timer.readTimeMs > nowMs - 2000]).toEqual([queueOffset, true]);
+      });
+    await send('a', { TIMER_DELAY_SEC: '36000' });
+    await fill();
+    set.clock.aheadMs = 0.9 * HOUR_MS;
+    await send('b', { TIMER_DELAY_SEC: '3000' });
+    await follows(2);
+    set.clock.aheadMs = 1.1 * HOUR_MS;
+    await follows(2);
+    await slave.caller.call(protocol.DeleteExpiredCommitlog, {});
+    slave.logs.length = 0;
+    await slave.runAs('SLAVE', config);
+    await keeps(slave);
+    expect(firstOffset(slave)).toBe(0);
   });
 
   it('keeps the file of a popped message while it is invisible', async () => {

@@ -235,10 +235,10 @@ export class DelayedDelivery implements MessageHolder {
   }
 
   /** The log must have all messages that the master had delivered at this progress. */
-  async follow({ levels, timer }: DelayProgress, { isWholeLog = false } = {}): Promise<void> {
+  async follow({ levels, timer }: DelayProgress): Promise<void> {
     this.levels.replace(levels);
     if (timer === undefined) return;
-    await this.timer?.follow(timer, isWholeLog);
+    await this.timer?.follow(timer);
     this.timerCounts.replace(timer.counts);
   }
 

@@ -1,4 +1,4 @@
-import { javaHashCode, PropertyName, TIMER_TOPIC, type MessageExt } from '../../protocol/index.js';
+import { TIMER_TOPIC, type MessageExt } from '../../protocol/index.js';
 import type { Logger } from '../../runtime/index.js';
 import type { MessageStore, TimerFiles, TimerProgress, TimerStart } from '../../store/index.js';
 import type { QueueReader } from '../sending/queue-reader.js';
@@ -6,11 +6,13 @@ import type { Delivery } from './delivery.js';
 import { positionInQueue } from '../tables/position-in-queue.js';
 import type { TopicCountTable } from '../tables/topic-count-table.js';
 import { deliveredDraft, NEVER_ENQUEUED } from './timer-drafts.js';
+import { ExpectedRolls } from './expected-rolls.js';
+import { entryOf, outMsOfMessage, realTopicOf } from './timer-entry.js';
 import { isRecall } from './timer-recalls.js';
 
 export interface TimerEnqueueOptions {
   readonly files: TimerFiles;
-  readonly store: Pick<MessageStore, 'minQueueOffset' | 'maxQueueOffset' | 'nextQueueOffset'>;
+  readonly store: Pick<MessageStore, 'minQueueOffset' | 'maxQueueOffset' | 'nextQueueOffset' | 'queryByKey'>;
   readonly reader: Pick<QueueReader, 'read'>;
   readonly delivery: Delivery;
   readonly counts: TopicCountTable;
@@ -30,22 +32,6 @@ export interface Ticks {
 }
 
 const BATCH_MESSAGES = 256;
-
-/** When a message in the timer's topic is due, ms; NaN when the property is missing. */
-export const outMsOfMessage = (message: MessageExt): number => Number(message.properties.get(PropertyName.TIMER_OUT_MS) ?? NaN);
-
-/** Identifies a record of a message, and the record that was rolled to make it. */
-function rollKeysOf(message: MessageExt): { readonly own: string; readonly original: string } {
-  const { properties, bornTimestamp } = message;
-  const id = [
-    properties.get(PropertyName.UNIQ_KEY),
-    properties.get(PropertyName.TIMER_DEL_UNIQKEY),
-    bornTimestamp,
-    outMsOfMessage(message),
-  ].join();
-  const rolls = Number(properties.get(PropertyName.TIMER_ROLL_TIMES) ?? 0);
-  return { own: `${rolls} ${id}`, original: `${rolls - 1} ${id}` };
-}
 
 /** Reads messages from the timer's topic into the wheel. As Java: TimerMessageStore.enqueue and its services. */
 export class TimerEnqueue {
@@ -110,42 +96,29 @@ export class TimerEnqueue {
     return true;
   }
 
-  /**
-   * Slave: adds the messages that wait in the wheel of the master. The log has the result of the others.
-   * @param isWholeQueue the queue no longer grows, as in a restore, and is first searched for `unrolled` messages
-   */
-  async follow(master: TimerProgress, isWholeQueue = false): Promise<void> {
+  /** Slave: adds the messages that wait in the wheel of the master. The log has the result of the others. */
+  async follow(master: TimerProgress): Promise<void> {
     const { reader, files } = this.options;
-    const unrolled = isWholeQueue ? await this.unrolled(master) : undefined;
+    const isRollExpected = (message: MessageExt) =>
+      outMsOfMessage(message) >= master.readTimeMs && this.filedTickOf(message) < master.readTimeMs;
+    let unrolled: ReadonlySet<number> | undefined;
     while (this.queueOffset < master.queueOffset && this.behind > 0) {
       const maxMessages = Math.min(BATCH_MESSAGES, master.queueOffset - this.queueOffset);
       const { queueOffset } = this;
       const read = await reader.read({ topic: TIMER_TOPIC, queueId: 0, queueOffset, maxMessages });
-      // `fitPosition` may have run during the read.
+      if (unrolled === undefined && read.messages.some(isRollExpected)) {
+        const entries = await new ExpectedRolls(this.options, master.readTimeMs).withoutCopy(queueOffset, isRollExpected);
+        unrolled = new Set(entries.map(({ physicalOffset }) => physicalOffset));
+      }
+      // `fitPosition` may have run during the reads.
       if (read.nextOffset <= queueOffset || this.queueOffset !== queueOffset) return;
       for (const message of read.messages.filter((one) => this.isNew(one))) {
         if (this.filedTickOf(message) >= master.readTimeMs) this.add(message, this.storeTickOf(message));
-        else if (unrolled?.has(message.queueOffset) === true) this.add(message, master.readTimeMs);
+        else if (unrolled?.has(message.physicalOffset) === true) this.add(message, master.readTimeMs);
       }
       this.queueOffset = read.nextOffset;
       files.commit();
       await this.options.nextTurn();
-    }
-  }
-
-  /** Queue offsets of the messages that should have rolled and have no copy: the master filed them with a longer `timerRollWindowSlot`. */
-  private async unrolled({ readTimeMs }: TimerProgress): Promise<ReadonlySet<number>> {
-    const withoutCopy = new Map<string, number[]>();
-    for (let { queueOffset } = this; ;) {
-      const read = await this.options.reader.read({ topic: TIMER_TOPIC, queueId: 0, queueOffset, maxMessages: BATCH_MESSAGES });
-      if (read.nextOffset <= queueOffset) return new Set([...withoutCopy.values()].flat());
-      queueOffset = read.nextOffset;
-      for (const message of read.messages.filter((one) => outMsOfMessage(one) >= readTimeMs)) {
-        const { own, original } = rollKeysOf(message);
-        withoutCopy.get(original)?.shift();
-        if (withoutCopy.get(original)?.length === 0) withoutCopy.delete(original);
-        if (this.filedTickOf(message) < readTimeMs) withoutCopy.set(own, [...(withoutCopy.get(own) ?? []), message.queueOffset]);
-      }
     }
   }
 
@@ -186,11 +159,8 @@ export class TimerEnqueue {
   }
 
   private add(message: MessageExt, writeTimeMs: number): void {
-    const topic = message.properties.get(PropertyName.REAL_TOPIC) ?? '';
-    const { physicalOffset, storeSize: size } = message;
-    const isDelete = isRecall(message);
-    const topicHash = javaHashCode(topic);
-    this.options.files.add({ outMs: outMsOfMessage(message), writeTimeMs, isDelete, physicalOffset, size, topicHash });
-    this.options.counts.add(topic, isDelete ? -1 : 1);
+    const entry = entryOf(message, writeTimeMs);
+    this.options.files.add(entry);
+    this.options.counts.add(realTopicOf(message), entry.isDelete ? -1 : 1);
   }
 }

@@ -81,15 +81,15 @@ export class TimerLoop {
   }
 
   /** Brings the wheel to the state of the master's: without what the master has delivered, with what waits there. */
-  async follow(master: TimerProgress, isWholeQueue = false): Promise<void> {
+  async follow(master: TimerProgress): Promise<void> {
     const { files, precisionMs } = this.options;
     if (master.readTimeMs === 0) return;
     // The checkpoint must exist even when no message waits. Without it a promoted slave would deliver the whole queue again.
     if (master.queueOffset > 0) files.create();
-    let tick = files.nextAt(this.dequeue.readTimeMs, master.readTimeMs);
-    for (; tick !== undefined; tick = files.nextAt(tick + precisionMs, master.readTimeMs)) files.clear(tick);
-    this.dequeue.readTimeMs = master.readTimeMs;
-    await this.enqueue.follow(master, isWholeQueue);
+    // The ticks of the master may be shorter.
+    const readTimeMs = master.readTimeMs - (master.readTimeMs % precisionMs);
+    await this.dequeue.follow(readTimeMs, this.enqueue.queueOffset);
+    await this.enqueue.follow({ readTimeMs, queueOffset: master.queueOffset });
   }
 
   /** Before the start, every message in the timer's queue counts. @param topics spares the reading of most messages for other topics */
@@ -98,10 +98,9 @@ export class TimerLoop {
     const hashes = topics?.map(javaHashCode);
     // The queue comes first, because its messages move into the wheel meanwhile.
     yield* scan.messagesFrom({ topic: TIMER_TOPIC, queueId: 0, queueOffset: this.enqueue.queueOffset });
-    for await (const units of files.waitingUnits(this.dequeue.readTimeMs, store.minPhysicalOffset)) {
+    for await (const units of files.waitingUnits(this.dequeue.readTimeMs, store.minPhysicalOffset, scan.physicalEnd)) {
       scan.assertActive();
       for (const unit of units) {
-        if (unit.physicalOffset >= scan.physicalEnd) return;
         if (hashes?.includes(unit.topicHash) === false) continue;
         const message = messageOfUnit(unit, (await store.findRecords([unit]))[0]);
         if (message !== undefined) yield message;

@@ -13,14 +13,19 @@ export function isRecalled(message: MessageExt, recalled: ReadonlySet<string>): 
   return recalled.has(key) || recalled.has(`${message.properties.get(PropertyName.REAL_TOPIC)}+${key}`);
 }
 
+/** The newest records in the timer's topic with a UNIQ_KEY. @throws OperationFailed `io` */
+export async function indexedRecords(key: string, store: Pick<MessageStore, 'queryByKey'>): Promise<MessageExt[]> {
+  const query = { topic: TIMER_TOPIC, key, type: 'unique', maxNum: RECORDS_MAX, beginMs: 0, endMs: Number.MAX_SAFE_INTEGER } as const;
+  return (await store.queryByKey(query)).records.map((record) => decodeRecord(record));
+}
+
 /** Looks for a recall without the wheel. The index has it under the UNIQ_KEY of its message. @throws OperationFailed `io` */
 export async function hasIndexedRecall(message: MessageExt, store: Pick<MessageStore, 'queryByKey'>): Promise<boolean> {
   const key = message.properties.get(PropertyName.UNIQ_KEY);
   if (key === undefined || isRecall(message)) return false;
-  const query = { topic: TIMER_TOPIC, key, type: 'unique', maxNum: RECORDS_MAX, beginMs: 0, endMs: Number.MAX_SAFE_INTEGER } as const;
   const outMs = message.properties.get(PropertyName.TIMER_OUT_MS);
-  const ofSameTick = (await store.queryByKey(query)).records
-    .map((record) => decodeRecord(record).properties)
+  const ofSameTick = (await indexedRecords(key, store))
+    .map(({ properties }) => properties)
     .filter((properties) => properties.get(PropertyName.TIMER_OUT_MS) === outMs);
   return isRecalled(message, new Set(ofSameTick.flatMap((properties) => properties.get(PropertyName.TIMER_DEL_UNIQKEY) ?? [])));
 }

@@ -1,8 +1,9 @@
+import { Corruption } from '../../base/index.js';
 import type { FileSystem, Logger } from '../../runtime/index.js';
 import { nextDataVersion } from '../../protocol/index.js';
 import { HandleCache } from '../segments/handle-cache.js';
 import { SegmentList } from '../segments/segment-list.js';
-import { isDelete, outMsOf, UnitMagic, type TimerUnit } from './log-layout.js';
+import { isDelete, outMsOf, UNIT_SIZE, UnitMagic, type TimerUnit } from './log-layout.js';
 import { recoverTimer, type TimerStart } from './recovery.js';
 import { TimerCheckpointFile, type TimerCheckpoint } from './timer-checkpoint-file.js';
 import { TimerLog } from './timer-log.js';
@@ -77,6 +78,8 @@ export class TimerFiles {
   private waitingBelow = 0;
   /** No unit before this position of the log waits. */
   private waitingFrom = 0;
+  /** The units from this position of the log on are in the order of their records. */
+  private orderedFrom = 0;
   /** Files taken out of the log that still have to be removed, in log order. */
   private readonly expired: string[] = [];
   /** Names of the files that show that the wheel on the disk is outdated. */
@@ -99,7 +102,7 @@ export class TimerFiles {
    * @param queueOffsetOf returns the position of a unit's message in the timer's queue; undefined when it has no message there
    * @param physicalEnd end of the commit log
    * @returns the state from which to continue; undefined when the timer was never used
-   * @throws Corruption for files of unexpected length
+   * @throws Corruption for files of unexpected length, and for messages that wait in ticks of another length
    */
   open(queueOffsetOf: (unit: TimerUnit) => number | undefined, physicalEnd = Infinity): TimerStart | undefined {
     const { log, wheel, checkpoint } = this;
@@ -109,11 +112,31 @@ export class TimerFiles {
     const hadCheckpoint = checkpoint.exists;
     this.make();
     const { logger } = this.options;
-    const start = wheel.whileInMemory(() =>
-      recoverTimer({ log, wheel, checkpoint: checkpoint.values, hadWheel, hadCheckpoint, logger, queueOffsetOf, physicalEnd }),
-    );
+    const start = wheel.whileInMemory(() => {
+      this.checkPrecision();
+      return recoverTimer({ log, wheel, checkpoint: checkpoint.values, hadWheel, hadCheckpoint, logger, queueOffsetOf, physicalEnd });
+    });
+    this.orderedFrom = log.end;
     this.waitingBelow = start.waitingBelow;
     return start;
+  }
+
+  /** With ticks of another length, the timer would never find the waiting messages. No file names the length, but a slot and its unit imply it. */
+  private checkPrecision(): void {
+    const { root, precisionMs } = this.options;
+    for (const { tick, lastPosition } of this.wheel.slots()) {
+      const unit = this.log.unitBefore(lastPosition + UNIT_SIZE);
+      if (typeof unit !== 'object') continue;
+      const outMs = outMsOf(unit);
+      if (this.wheel.tickOf(outMs) === tick) return;
+      const filedMs = Math.floor(outMs / tick);
+      const isDamaged = Math.floor(outMs / filedMs) !== tick;
+      if (isDamaged || outMs < this.checkpoint.values.readTimeMs) continue;
+      // Otherwise the stop would save a checkpoint.
+      this.close();
+      const advice = `keep that value until they are delivered, instead of ${precisionMs}`;
+      throw new Corruption(`${root}/timerwheel`, 0, `messages wait that were filed with timerPrecisionMs=${filedMs}: ${advice}`);
+    }
   }
 
   /** Prepares the rebuild of a wheel that is missing or outdated, so that a crash during it causes another. @returns whether it is usable */
@@ -162,6 +185,12 @@ export class TimerFiles {
     const prevPosition = this.wheel.slotAt(outMs)?.lastPosition ?? -1;
     const unit = { prevPosition, magic, writeTimeMs, delayMs: outMs - writeTimeMs, physicalOffset, size, topicHash };
     this.wheel.chain(outMs, this.log.append(unit), isDelete ? -1 : 1);
+  }
+
+  /** As `add`, for a message that is older than others in the timer. */
+  addAgain(entry: TimerEntry): void {
+    this.add(entry);
+    this.orderedFrom = this.log.end;
   }
 
   /** The longest time for which the timer needs one record of a message. */
@@ -238,24 +267,32 @@ export class TimerFiles {
   }
 
   /**
-   * The units that wait, in the order of their records and in portions that may be empty.
+   * The units that wait and whose records begin before `physicalEnd`, in portions that may be empty.
    * @param readTimeMs all ticks before this time are delivered
    * @param physicalMin first offset of the commit log
    * @throws OperationFailed `io`
    */
-  async *waitingUnits(readTimeMs: number, physicalMin: number): AsyncGenerator<readonly TimerUnit[]> {
+  async *waitingUnits(readTimeMs: number, physicalMin: number, physicalEnd: number): AsyncGenerator<readonly TimerUnit[]> {
     if (!this.isOpen) return;
-    this.log.commit();
     let hasFound = false;
-    for await (const portion of this.log.portions(this.waitingFrom, this.log.written)) {
+    for await (const portion of this.portionsFrom(this.waitingFrom)) {
       const waiting = portion.filter(({ position, unit }) => {
         const outMs = outMsOf(unit);
         return outMs >= readTimeMs && unit.physicalOffset >= physicalMin && this.lastPositionAt(outMs) >= position;
       });
       if (!hasFound) this.waitingFrom = (waiting[0] ?? portion.at(-1))?.position ?? this.waitingFrom;
       hasFound ||= waiting.length > 0;
-      yield waiting.map(({ unit }) => unit);
+      yield waiting.map(({ unit }) => unit).filter(({ physicalOffset }) => physicalOffset < physicalEnd);
+      if (waiting.some(({ position, unit }) => position >= this.orderedFrom && unit.physicalOffset >= physicalEnd)) return;
     }
+  }
+
+  /** Includes the units that `addAgain` writes meanwhile, because their earlier units no longer wait. */
+  private async *portionsFrom(position: number): ReturnType<TimerLog['portions']> {
+    this.log.commit();
+    const { written } = this.log;
+    yield* this.log.portions(position, written);
+    if (this.orderedFrom > written) yield* this.portionsFrom(written);
   }
 
   /** Removes all messages of a tick. */
