@@ -20,6 +20,7 @@ import { compareText } from '../message-queues.js';
 import type { AdminCall, AdminCallLimits } from './admin-call.js';
 import { type BrokerFigures, brokerFigures } from './broker-figures.js';
 import { acrossBrokers, type BrokerAddress, type ClusterResult } from './cluster-result.js';
+import { changeNameServers } from './name-server-change.js';
 
 /** A broker as the name servers list it. */
 export interface BrokerNode extends BrokerAddress {
@@ -128,20 +129,17 @@ export class ClusterAdmin {
 
   /**
    * Removes the write permission of a broker at every name server, so that producers send to other brokers. A topic becomes writable again when the
-   * broker registers a change of it. Fails when a name server does not answer.
+   * broker registers a change of it. When a name server does not answer, the call changes the others and then fails.
    * @returns the number of changed topics, on the name server that knew most of them
    */
   async wipeWritePermission(brokerName: string, limits: AdminCallLimits = {}): Promise<number> {
-    const counts: number[] = [];
-    for (const address of this.call.nameServerAddresses) {
-      counts.push((await this.call.broker(address, WipeWritePermOfBroker, { brokerName }, limits)).header.wipeTopicCount ?? 0);
-    }
-    return Math.max(0, ...counts);
+    const answers = await changeNameServers(this.call, WipeWritePermOfBroker, { brokerName }, limits);
+    return Math.max(0, ...answers.map(({ header }) => header.wipeTopicCount ?? 0));
   }
 
   /** Restores the write permission. Every topic of the broker is then readable and writable. */
   async addWritePermission(brokerName: string, limits: AdminCallLimits = {}): Promise<void> {
-    for (const address of this.call.nameServerAddresses) await this.call.broker(address, AddWritePermOfBroker, { brokerName }, limits);
+    await changeNameServers(this.call, AddWritePermOfBroker, { brokerName }, limits);
   }
 
   /** A setting that is stored at the name servers. @returns undefined when it does not exist */
@@ -152,17 +150,17 @@ export class ClusterAdmin {
     return answer.header.value;
   }
 
-  /** Stores a setting at every name server. Fails when one does not answer. */
+  /** Stores a setting at every name server. When one does not answer, the call changes the others and then fails. */
   async putKv(
     entry: { readonly namespace: string; readonly key: string; readonly value: string },
     limits: AdminCallLimits = {},
   ): Promise<void> {
-    for (const address of this.call.nameServerAddresses) await this.call.broker(address, PutKvConfig, entry, limits);
+    await changeNameServers(this.call, PutKvConfig, entry, limits);
   }
 
   /** Deletes a setting at every name server. */
   async deleteKv(entry: { readonly namespace: string; readonly key: string }, limits: AdminCallLimits = {}): Promise<void> {
-    for (const address of this.call.nameServerAddresses) await this.call.broker(address, DeleteKvConfig, entry, limits);
+    await changeNameServers(this.call, DeleteKvConfig, entry, limits);
   }
 }
 

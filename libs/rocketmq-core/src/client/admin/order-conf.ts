@@ -2,6 +2,7 @@ import { DeleteKvConfig, GetKvConfig, PutKvConfig, ResponseCode, topicProblem } 
 import { CallRefused, InvalidInput } from '../errors.js';
 import { ORDER_NAMESPACE } from '../reserved-names.js';
 import type { AdminCall, AdminCallLimits } from './admin-call.js';
+import { changeNameServers } from './name-server-change.js';
 
 const QUEUES_MAX = 65_535;
 
@@ -45,15 +46,11 @@ export class OrderConfAdmin {
         throw new InvalidInput('queuesByBroker', `${queues} is not a valid number of queues`);
     }
     const value = [...queuesByBroker].map(([brokerName, queues]) => `${brokerName}:${queues}`).join(';');
-    await this.everywhere((address) => this.call.broker(address, PutKvConfig, { namespace: ORDER_NAMESPACE, key: topic, value }, limits));
+    await changeNameServers(this.call, PutKvConfig, { namespace: ORDER_NAMESPACE, key: topic, value }, limits);
   }
 
   /** Ends the strict order of a topic, at every name server. @throws CallRefused, OperationFailed */
   async delete(topic: string, limits: AdminCallLimits = {}): Promise<void> {
-    await this.everywhere((address) => this.call.broker(address, DeleteKvConfig, { namespace: ORDER_NAMESPACE, key: topic }, limits));
-  }
-
-  private async everywhere(call: (address: string) => Promise<unknown>): Promise<void> {
-    for (const address of this.call.nameServerAddresses) await call(address);
+    await changeNameServers(this.call, DeleteKvConfig, { namespace: ORDER_NAMESPACE, key: topic }, limits);
   }
 }
