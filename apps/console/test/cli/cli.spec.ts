@@ -176,7 +176,7 @@ it('lists dead letters and resends each once, also after a filtered and an inter
     group: 'billing',
     subscriptions: new Map([['orders', '*']]),
     consumeFromWhere: 'CONSUME_FROM_FIRST_OFFSET',
-    onMessage: ({ body }) => (Number(body.toString()) < 40 ? { deadLetter: true, reason: 'no account' } : undefined),
+    onMessage: ({ body }) => (Number(body.toString()) < 40 ? { deadLetter: true, reason: `no account=${body.toString()}` } : undefined),
   });
   await consumer.start();
   await eventually(
@@ -186,11 +186,20 @@ it('lists dead letters and resends each once, also after a filtered and an inter
   );
   await consumer.shutdown();
   expect(new Set(await column('printDeadLetter -g billing', 'body')).size).toBe(40);
-  expect(await rows('printDeadLetter -g billing -m 1')).toMatchObject([{ reason: 'no account', originTopic: 'orders' }]);
+  expect(await rows('printDeadLetter -g billing -m 1')).toMatchObject([
+    { reason: expect.stringMatching(/^no account=\d+$/), originTopic: 'orders' },
+  ]);
 
   const resend = 'resendDeadLetter -g billing';
   expect(await rows(`${resend} --dryRun`)).toMatchObject([{ wouldResend: 40 }]);
   const [id] = await column('printDeadLetter -g billing -m 1', 'messageId');
+  for (const action of ['resend', 'dismiss', 'restore', 'show'])
+    expect(await run(`dlq ${action} billing --id ${String(id)},UNKNOWN`)).toMatchObject({
+      code: 3,
+      stderr: expect.stringContaining('id UNKNOWN'),
+    });
+  expect(await rows(`dlq restore billing --id ${String(id)}`)).toEqual([{ restored: 0 }]);
+  expect(await rows(`${resend} --dryRun --reason account=*`)).toMatchObject([{ wouldResend: 40 }]);
   expect(await rows(`dismissDeadLetter -g billing --id ${String(id)}`)).toEqual([{ dismissed: 1 }]);
   expect(await column('printDeadLetter -g billing --state dismissed', 'messageId')).toEqual([id]);
   expect(await rows(`${resend} --dryRun --all --reason account`)).toMatchObject([{ wouldResend: 39 }]);
@@ -226,6 +235,24 @@ it.each([
     expect(await client.admin().topics.route(topic)).toBeUndefined();
     expect(stderr).toContain(`topic ${topic} was deleted, but name server ${down}`);
   }
+});
+
+it('changes write permissions and strict order past a name server that is down, and names it', async () => {
+  await createTopic('strict');
+  const { topics, orderConf } = client.admin();
+  const down = `127.0.0.1:${await freeListenPort()}`;
+  const perm = async () => (await topics.route('strict'))?.queueDatas.find(({ brokerName }) => brokerName === 'a')?.perm;
+  const queues = async () => (await orderConf.get('strict'))?.get('a');
+  for (const [line, read, expected] of [
+    ['wipeWritePerm -b a', perm, 4],
+    ['addWritePerm -b a', perm, 6],
+    ['updateOrderConf -t strict -m put -v a:2', queues, 2],
+    ['updateOrderConf -t strict -m delete', queues, undefined],
+  ] as const) {
+    const { code, stderr } = await run(`${line} -n ${down};${nameServer.address}`);
+    expect([line, code, await read(), stderr]).toEqual([line, 1, expected, expect.stringContaining(`except ${down}`)]);
+  }
+  expect((await run(`updateOrderConf -t strict -m delete -n ${down}`)).stderr).not.toContain('except');
 });
 
 describe('with a broker that needs a login', () => {

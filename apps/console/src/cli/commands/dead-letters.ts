@@ -1,5 +1,6 @@
 import type { DeadLetter, DeadLetterSelection } from 'rocketmq-core/client';
 import { dlqTopic } from 'rocketmq-core/protocol';
+import { hasId, reasonContains } from '../../server/cluster/letter-filter.js';
 import { defaulted, defineCommand, flag, optional, type ValuesOf } from '../definition/command.js';
 import { NotFound, UsageError } from '../definition/errors.js';
 import type { Session } from '../definition/session.js';
@@ -12,7 +13,7 @@ const PAGE_SIZE = 32;
 
 const filterOptions = {
   id: optional('', listOf(name), 'only these message ids, separated by commas'),
-  reason: optional('', { ...name, placeholder: 'text' }, 'only those whose reason contains this text'),
+  reason: optional('', { ...name, placeholder: 'text' }, 'only those whose reason contains this text; * stands for an id'),
   tag: optional('', name, 'only this tag'),
   key: optional('k', name, 'only this key'),
   text: optional('', { ...name, placeholder: 'text' }, 'only messages that contain this text'),
@@ -22,13 +23,29 @@ const filterOptions = {
 
 function selectionOf({ id: ids, reason, tag, key, text, begin, end }: ValuesOf<typeof filterOptions>): DeadLetterSelection {
   const select = ({ message, reason: given = '' }: DeadLetter) =>
-    given.includes(reason ?? '') && (ids?.some((id) => id === message.messageId || id === message.offsetMessageId) ?? true);
+    reasonContains(given, reason ?? '') && (ids?.some((id) => hasId(message, id)) ?? true);
   return { tag, key, text, begin, end, select: (ids ?? reason) === undefined ? undefined : select };
 }
 
 /** Asks for the dead-letter topic first, because the list of groups needs a permission on the whole cluster. @throws NotFound */
 async function assertGroupExists(session: Session, group: string): Promise<void> {
   if ((await session.admin.topics.route(dlqTopic(group))) === undefined) await findGroup(session, group);
+}
+
+/** Looks at letters in every state, so that a command that is repeated succeeds. @throws NotFound */
+async function assertLettersExist(session: Session, group: string, ids: readonly string[] = []): Promise<void> {
+  let missing = ids;
+  let cursor: string | undefined;
+  const select = ({ message }: DeadLetter) => missing.some((id) => hasId(message, id));
+  while (missing.length > 0) {
+    const query = { select, cursor, limit: Math.min(missing.length, PAGE_SIZE), signal: session.signal };
+    const page = await session.client.deadLetters().browse(group, query);
+    const found = session.itemsOf(page);
+    missing = missing.filter((id) => !found.some(({ message }) => hasId(message, id)));
+    cursor = page.cursor;
+    if (cursor === undefined && missing.length > 0)
+      throw new NotFound(`group ${group} has no dead letter with the id ${missing.join(', ')}`);
+  }
 }
 
 const deadLetterList = defineCommand({
@@ -67,6 +84,7 @@ const printDeadLetter = defineCommand({
     maxNum: defaulted('m', integer(1), 'most messages', 64),
   },
   async *run({ group, maxNum, state, ...filter }, session) {
+    await assertLettersExist(session, group, filter.id);
     let left = maxNum;
     let cursor: string | undefined;
     do {
@@ -99,6 +117,7 @@ const resendDeadLetter = defineCommand({
     const letters = session.client.deadLetters();
     const [count] = await letters.list([group], { signal: session.signal });
     if (!count?.messages) await assertGroupExists(session, group);
+    await assertLettersExist(session, group, filter.id);
     const from = all ? 'first' : 'pending';
     const advance = session.output.progress('dead letters', count?.[from === 'first' ? 'messages' : 'pending'] ?? 0);
     const { seen, redriven, left, unroutable, ended, error } = await letters.redrive(group, {
@@ -127,6 +146,7 @@ const stateCommand = (action: 'dismiss' | 'restore', result: string, summary: st
       if (!all && Object.values(selection).every((value) => value === undefined))
         throw new UsageError('choose letters with a filter such as --id, or use --all');
       await session.client.start();
+      await assertLettersExist(session, group, filter.id);
       const count = await session.client.deadLetters()[action](group, { ...selection, signal: session.signal });
       if (count === 0) await assertGroupExists(session, group);
       return { [result]: count };

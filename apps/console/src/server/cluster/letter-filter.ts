@@ -11,7 +11,10 @@ const words = /(\b(?:status|code|HTTP):? \d{1,5}\b)|\w+(?:[-.:@+]\w+)*/gi;
 export const patternOf = (reason: string): string =>
   reason.slice(0, PATTERN_LENGTH_MAX).replace(words, (word, status) => (status === undefined && /[\d@]/.test(word) ? '*' : word));
 
-const hasId = ({ messageId, offsetMessageId }: ReceivedMessage, id: string): boolean => messageId === id || offsetMessageId === id;
+/** Whether a reason or its pattern contains the text. */
+export const reasonContains = (reason: string, text: string): boolean => reason.includes(text) || patternOf(reason).includes(text);
+
+export const hasId = ({ messageId, offsetMessageId }: ReceivedMessage, id: string): boolean => messageId === id || offsetMessageId === id;
 
 /** One test for the list and for the resend, so that a resend takes what the list shows. */
 export function letterMatcher({ id, reason, pattern, ...filter }: LetterFilter): (letter: DeadLetter) => boolean {
@@ -19,7 +22,7 @@ export function letterMatcher({ id, reason, pattern, ...filter }: LetterFilter):
   const folded = (text = '') => (filter.ignoreCase ? text.toLowerCase() : text);
   return (letter) =>
     (id === undefined || hasId(letter.message, id)) &&
-    (reason === undefined || folded(letter.reason).includes(folded(reason))) &&
+    (reason === undefined || reasonContains(folded(letter.reason), folded(reason))) &&
     (pattern === undefined || patternOf(letter.reason ?? '') === pattern) &&
     matches(letter.message);
 }
