@@ -30,4 +30,26 @@ describe('the login of the console at Apache 5.5.0', () => {
     expect(list.users.find(({ username }) => username === 'guest')).toMatchObject({ policies: [{ resource: 'Cluster:*' }] });
     expect(JSON.stringify([list, settings])).not.toContain('secret-of');
   });
+
+  it('offers a user the actions that the broker accepts', async () => {
+    const [admin, clerk] = [new ApiClient(running.url), new ApiClient(running.url)];
+    const login = { username: 'clerk', password: 'secret-of-the-clerk' };
+    await admin.call('POST session', { username: users.admin.accessKey, password: users.admin.secretKey });
+    await admin.call('POST user', login);
+    await admin.call('PUT policy', { username: 'clerk', resource: 'Cluster:*', actions: ['Get'], decision: 'Allow' });
+    await admin.call('PUT policy', { username: 'clerk', resource: 'Topic:bill*', actions: ['Pub', 'Get'], decision: 'Allow' });
+    await admin.call('PUT policy', { username: 'clerk', resource: 'Topic:bills-old', actions: ['Pub'], decision: 'Deny' });
+    await clerk.call('POST session', login);
+    for (const [topic, expected] of Object.entries({ bills: 'done', 'bills-old': 'no-permission', wages: 'no-permission' })) {
+      await admin.call('POST topic', { topic, readQueueNums: 1, writeQueueNums: 1 });
+      const { forbidden } = await clerk.call('GET permissions', { topic });
+      const outcome = await clerk.call('POST message', { topic, body: 'one' }).then(
+        () => 'done',
+        ({ code }: { code: string }) => code,
+      );
+      expect([topic, outcome, forbidden.includes('send')]).toEqual([topic, expected, expected !== 'done']);
+      expect(forbidden).toContain('deleteTopic');
+    }
+    expect(await admin.call('GET permissions')).toEqual({ forbidden: [] });
+  });
 });

@@ -1,5 +1,6 @@
 import { dlqTopic, type PermissionQuestion, RequestCode } from 'rocketmq-core/protocol';
 import type { Action, ParsedInput } from '../../api/index.js';
+import { readOwnPolicies } from '../access/own-policies.js';
 import type { Handlers } from './handlers.js';
 
 /** The buttons of a page wait for the answer. */
@@ -30,11 +31,15 @@ function requirements({ topic, group }: ParsedInput<'GET permissions'>): (Permis
 
 export const permissionHandlers = {
   /** Only advises the page. Brokers may have different policies, so an action stays on offer unless each of them rules it out. */
-  async 'GET permissions'(input, { admin, brokers, connection }) {
-    if (connection.credentials === undefined) return { forbidden: [] };
+  async 'GET permissions'(input, { admin, brokers, cache, connection }) {
+    const credentials = typeof connection.credentials === 'function' ? connection.credentials() : connection.credentials;
+    if (credentials === undefined) return { forbidden: [] };
     const questions = requirements(input);
+    const answersAt = async (address: string) =>
+      (await admin.users.checkPermissions(address, questions, LIMITS)) ??
+      questions.map(await cache.read(`policies ${address}`, () => readOwnPolicies(admin, credentials.accessKey, address, LIMITS)));
     const forbiddenAt = async ({ address }: { readonly address: string }) => {
-      const answers = await admin.users.checkPermissions(address, questions, LIMITS).catch(() => undefined);
+      const answers = await answersAt(address).catch(() => undefined);
       return new Set(questions.filter((_, index) => answers?.[index] === false).map(({ action }) => action));
     };
     const [first = [], ...others] = await Promise.all((await brokers.onePerSet()).map(forbiddenAt));
