@@ -124,18 +124,27 @@ export interface RetryRow extends MessageRow {
   readonly dueAt?: number;
 }
 
+/** Failures of the last minute that only the consumers know of. */
+export interface ConsumerFailures {
+  /** Otherwise the group shares messages. */
+  readonly isOrderly: boolean;
+  readonly topics: readonly string[];
+}
+
 export interface FailingGroup {
   readonly group: string;
   readonly retrying: number;
   /** The time of a recent retry at a broker that does not report paused ones. `retrying` may then be too low. */
   readonly retriedAt?: number;
+  /** `retrying` may be too low with these as well. */
+  readonly inConsumers?: ConsumerFailures;
   /** The pending ones. */
   readonly deadLetters: number;
   /** Of the newest retry, or else of the newest dead letter. */
   readonly lastError?: string;
 }
 
-/** The groups with retries or pending dead letters, those with the most first. */
+/** The groups with retries or pending dead letters: ordered ones first, then those with the most. */
 export interface FailureList extends PartialResult {
   readonly groups: readonly FailingGroup[];
   /** Whether more retries may wait than were counted. */

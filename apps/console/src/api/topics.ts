@@ -30,6 +30,8 @@ export interface TopicDetail extends TopicRow, PartialResult {
   readonly queues: readonly TopicQueue[];
   /** The number of stored messages, which a deletion loses. */
   readonly messages: number;
+  /** Messages stored per second, over the last minute. Missing when a broker does not say. */
+  readonly inRate?: number;
   readonly groups: readonly string[];
 }
 

@@ -57,7 +57,7 @@ export function pagesSuite(server: ClusterKind): void {
   it('creates a topic, sends to it, changes and deletes it', async () => {
     const config = () => traffic.admin.topics.config('invoices', cluster.brokerAddress);
     await viewer.open('topics');
-    await viewer.rows('Topics', /^ordersNormal010/).waitFor();
+    await viewer.rows('Topics', /^ordersNormal0010/).waitFor();
     await screenshot('topics');
     await viewer.click('Create topic');
     await viewer.fill({ Name: '<b>invoices</b>' });

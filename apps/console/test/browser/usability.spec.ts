@@ -6,9 +6,10 @@ import type { AddressInfo } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { Browser, BrowserContextOptions, Request } from 'playwright-core';
+import { Broker, type ReplicaConfig } from 'rocketmq-core/broker';
 import { NameServer } from 'rocketmq-core/namesrv';
 import { freeListenPort } from 'rocketmq-core/testing';
-import { type Cluster, ourBroker, servers } from '../../../../libs/rocketmq-core/test/interop/clusters.js';
+import { type Cluster, ourConf, servers } from '../../../../libs/rocketmq-core/test/interop/clusters.js';
 import { launchBrowser } from '../../../../tools/browser.mjs';
 import { createConsole, startConsole } from '../../src/index.js';
 import { numbered, Traffic } from './traffic.js';
@@ -54,15 +55,16 @@ async function startNameServer(listenPort = 0): Promise<string> {
   return nameServer.address;
 }
 
-async function startBroker(namesrvAddr: string, topics: readonly string[] = []): Promise<void> {
+async function startBroker(namesrvAddr: string, topics: readonly string[] = [], config: Partial<ReplicaConfig> = {}) {
   const folder = mkdtempSync(join(tmpdir(), 'rocketmq-store-'));
   cleanups.push(() => rmSync(folder, { recursive: true }));
   const configs = topics.map((topicName) => [topicName, { topicName, readQueueNums: 1, writeQueueNums: 1, perm: 6 }] as const);
   mkdirSync(join(folder, 'config'));
   writeFileSync(join(folder, 'config/topics.json'), JSON.stringify({ topicConfigTable: Object.fromEntries(configs) }));
-  const broker = ourBroker(folder, { namesrvAddr, listenPort: await freeListenPort() });
+  const broker = new Broker({ config: { ...ourConf(folder, { namesrvAddr, listenPort: await freeListenPort() }), ...config } });
   await broker.start();
   cleanups.push(() => broker.stop(1000));
+  return broker;
 }
 
 beforeAll(async () => {
@@ -214,6 +216,45 @@ describe('the page of the console', () => {
     await viewer.page.getByRole('combobox').fill('tenant-8123');
     await viewer.page.getByTitle('tenant-8123').click();
     await viewer.sees('This topic has no messages yet');
+  });
+
+  it('leads from the overview to the message that holds up an ordered group', async () => {
+    await traffic.createTopic('entries');
+    await traffic.send('entries', numbered('entry', 3));
+    const consumer = traffic.client.pushConsumer({
+      group: 'ledger',
+      subscriptions: new Map([['entries', '*']]),
+      consumeFromWhere: 'CONSUME_FROM_FIRST_OFFSET',
+      persistConsumerOffsetIntervalMs: 100,
+      orderly: true,
+      onMessage: ({ keys }) => (keys[0] === 'entry-1' ? { retry: true } : undefined),
+    });
+    cleanups.push(() => consumer.shutdown());
+    await consumer.start();
+    await traffic.hasLag('ledger', 'entries', 2);
+    await start();
+    await viewer.open('overview');
+    await viewer.click('?', viewer.rows('Failing groups', /ledger.*ordered queue/));
+    await viewer.sees('a failing message holds up its queue');
+    await viewer.screenshot('ordered-failure');
+    await viewer.click('1', viewer.rows('Queues', 'entries'));
+    await viewer.dialog.getByText('entry-1', { exact: true }).waitFor();
+  });
+
+  it('does not report a set as down when only a replica is', async () => {
+    const namesrvAddr = await startNameServer();
+    const master = await startBroker(namesrvAddr);
+    const slave = await startBroker(namesrvAddr, [], { brokerId: 1, brokerRole: 'SLAVE' });
+    await start({ namesrvAddr });
+    await viewer.open('overview');
+    await viewer.seesColumn('Brokers', 'State', ['Up', 'Up']);
+    const [lost, promoted] = [master.address, slave.address];
+    await Promise.all([master.stop(1000), slave.stop(1000)]);
+    await startBroker(namesrvAddr, [], { listenPort: Number(promoted.split(':')[1]) });
+    await viewer.sees(`The replica at ${lost} is down`);
+    await viewer.sees(`The master at ${promoted} is up`);
+    await expectSoon(() => viewer.page.getByText('does not respond').count(), 0);
+    await viewer.screenshot('fail-over');
   });
 
   it('says what to do while a part of the cluster is missing, and recovers without a reload', async () => {

@@ -9,7 +9,7 @@ const ALL = '*';
 const LIMITS = { timeoutMs: 3000 };
 const departed: Failure = { code: 'broker-unreachable', message: 'the broker is no longer registered at the name servers' };
 
-const rounded = (rate: number): number => Math.round(rate * 100) / 100;
+export const rounded = (rate: number): number => Math.round(rate * 100) / 100;
 
 /** The master of each replica set, or a slave while the set has no master. @param sorted by name and id */
 export const firstOfEachSet = (sorted: readonly BrokerNode[]): BrokerNode[] =>

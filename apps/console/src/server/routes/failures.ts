@@ -1,6 +1,7 @@
 import type { FailingGroup } from '../../api/index.js';
 import { problemsOf } from '../api-error.js';
 import type { ClusterView } from '../cluster/cluster-view.js';
+import { consumerFailures } from './consumer-failures.js';
 import { letterCounts } from './dead-letters.js';
 import type { Handlers } from './handlers.js';
 import { currentRetries } from './retries.js';
@@ -10,6 +11,9 @@ const ROWS_MAX = 500;
 const EXPLAINED_GROUPS_MAX = 10;
 const REASON_TTL_MS = 15_000;
 
+/** Such a group has no count, but a whole queue waits for each of its failures. */
+const isBlocked = ({ inConsumers }: FailingGroup): boolean => inConsumers?.isOrderly === true;
+
 function newestReason({ cache, client }: ClusterView, group: string): Promise<string | undefined> {
   const load = async () => (await client.deadLetters().browse(group, { state: 'pending', limit: 1 })).items[0]?.reason;
   return cache.read(`reason ${group}`, load, () => REASON_TTL_MS);
@@ -17,18 +21,19 @@ function newestReason({ cache, client }: ClusterView, group: string): Promise<st
 
 export const failureHandlers = {
   async 'GET failures'(_, view) {
-    const [retries, letters] = await Promise.all([currentRetries(view), letterCounts(view)]);
+    const [retries, letters, inConsumers] = await Promise.all([currentRetries(view), letterCounts(view), consumerFailures(view)]);
     const pending = new Map(letters.items.map((count) => [count.group, count.pending]));
     const total = ({ retrying, deadLetters }: FailingGroup) => retrying + deadLetters;
-    const failing = [...new Set([...retries.counts.keys(), ...pending.keys()])]
+    const failing = [...new Set([...retries.counts.keys(), ...pending.keys(), ...inConsumers.keys()])]
       .map((group) => ({
         group,
         retrying: retries.counts.get(group) ?? 0,
         deadLetters: pending.get(group) ?? 0,
         retriedAt: retries.retriedAt.get(group),
+        inConsumers: inConsumers.get(group),
       }))
-      .filter((row) => total(row) > 0 || row.retriedAt !== undefined)
-      .sort((a, b) => total(b) - total(a));
+      .filter((row) => total(row) > 0 || row.retriedAt !== undefined || row.inConsumers !== undefined)
+      .sort((a, b) => Number(isBlocked(b)) - Number(isBlocked(a)) || total(b) - total(a));
     const explained = async (row: FailingGroup, index: number) => {
       if (index >= EXPLAINED_GROUPS_MAX) return row;
       const ofRetry = retries.rows.find(({ group, reason }) => group === row.group && reason !== undefined)?.reason;

@@ -1,6 +1,7 @@
 import { acrossBrokers, type BrokerNode, isNoPermission, sleep, SystemClock, topicKind } from 'rocketmq-core/client';
 import type { TopicKind, TopicRow } from '../../api/index.js';
 import { ApiError, complete, problemsOf } from '../api-error.js';
+import { rounded } from '../cluster/broker-monitor.js';
 import type { ClusterView } from '../cluster/cluster-view.js';
 import { ttlBySize } from '../cluster/read-cache.js';
 import type { Handlers } from './handlers.js';
@@ -56,6 +57,13 @@ function configsOf({ admin }: ClusterView, topic: string, brokers: readonly Brok
   });
 }
 
+async function inRateOf({ admin }: ClusterView, topic: string, brokers: readonly BrokerNode[]): Promise<number | undefined> {
+  const { items, failures } = await acrossBrokers(brokers, async ({ address }) => [
+    (await admin.figures.stats(address, { name: 'TOPIC_PUT_NUMS', key: topic }))?.statsMinute?.tps ?? 0,
+  ]);
+  return failures.length > 0 ? undefined : rounded(items.reduce((sum, rate) => sum + rate, 0));
+}
+
 /** A broker confirms a topic before it registers it, and the page opens the topic at once. */
 async function awaitRegistration({ admin, connection }: ClusterView, topic: string, brokerCount: number): Promise<void> {
   const { clock = new SystemClock() } = connection;
@@ -72,10 +80,11 @@ export const topicHandlers = {
       const { catalog, topics } = view.admin;
       const names = await requireTopic(view, topic);
       const brokers = (await view.brokers.onePerSet()).filter(({ brokerName }) => names.includes(brokerName));
-      const [configs, queues, groups] = await Promise.all([
+      const [configs, queues, groups, inRate] = await Promise.all([
         configsOf(view, topic, brokers),
         catalog.queues(topic),
         acrossBrokers(brokers, ({ address }) => topics.groupsAt(topic, address)),
+        inRateOf(view, topic, brokers),
       ]);
       return {
         topic,
@@ -95,6 +104,7 @@ export const topicHandlers = {
           lastStoredAt: lastUpdateTimestamp > 0 ? lastUpdateTimestamp : undefined,
         })),
         messages: queues.items.reduce((sum, { minOffset, maxOffset }) => sum + maxOffset - minOffset, 0),
+        inRate,
         groups: [...new Set(groups.items)].sort(),
         problems: problemsOf(configs, queues, groups),
       };

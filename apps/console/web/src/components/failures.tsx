@@ -12,7 +12,7 @@ export function useFailures() {
   const query = useApi('GET failures', {});
   const { data } = query;
   const byGroup = new Map(data?.groups.map((row) => [row.group, row]));
-  const hasUnreported = (group: string) => byGroup.get(group)?.retriedAt !== undefined;
+  const hasUnreported = (group: string) => (byGroup.get(group)?.retriedAt ?? byGroup.get(group)?.inConsumers) !== undefined;
   const isComplete = data?.problems.length === 0;
   const figure = (group: string, kind: Kind) => {
     const count = byGroup.get(group)?.[kind];

@@ -27,7 +27,7 @@ function Failure({ message: { place, reconsumeTimes }, failure }: { message: Mes
   return (
     <Panel title={t.topics.kinds[kind]} actions={actions}>
       <Notice tone={isLetter ? 'bad' : 'warning'} title={isLetter ? t.filter.reason : t.failures.lastError}>
-        {reason ?? t.letters.noReason}
+        {reason ?? (isLetter ? t.letters.noReason : t.failures.onlyInLog)}
       </Notice>
       <Facts
         entries={[

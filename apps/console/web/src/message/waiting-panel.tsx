@@ -36,7 +36,7 @@ export function RetriesPanel(input: Input<'GET retries'>) {
     ...(input.group === undefined ? [{ ...group, width: 120 }] : []),
     { ...topic, width: 120 },
     keys,
-    { title: t.failures.lastError, value: (row) => row.reason ?? t.letters.noReason },
+    { title: t.failures.lastError, value: (row) => row.reason ?? t.failures.onlyInLog },
     { title: t.failures.attempt, width: 110, value: (row) => t.failures.attemptNumber(row.reconsumeTimes + 1) },
     { title: t.waiting.due, width: 175, value: (row) => row.dueAt, render: ({ dueAt }) => (dueAt ? format.time(dueAt) : t.failures.due) },
   ];

@@ -42,6 +42,8 @@ export interface MemberReport {
   readonly queues: readonly MessageQueue[];
   /** The topics of which the member shares single messages with the others, and so owns no queue. */
   readonly poppedTopics?: readonly string[];
+  /** The topics in which a listener has failed within the last minute. Simple, pull and gRPC consumers do not count failures. */
+  readonly failedTopics?: readonly string[];
   readonly isOrderly: boolean;
 }
 
@@ -136,18 +138,20 @@ export class MemberAdmin {
     const header = { consumerGroup: group, clientId, jstackEnable: false };
     const { items } = await acrossBrokers([broker], async ({ address }) => {
       const { body } = await this.call.broker(address, GetConsumerRunningInfo, header, limits);
-      const { subscriptionSet, mqTable, mqPopTable, properties } = decodeConsumerRunningInfo(body);
+      const { subscriptionSet, mqTable, mqPopTable, statusTable, properties } = decodeConsumerRunningInfo(body);
       const queues = mqTable.flatMap(([queue, { droped }]) => (droped ? [] : [queue])).sort(compareQueues);
       const subscriptions = subscriptionsOf(subscriptionSet);
       // Java's push consumer keeps its type when the broker tells it to pop.
       const popsAll = properties.get('PROP_CONSUME_TYPE') === 'CONSUME_POP';
       const pops = (topic: string) => popsAll || mqPopTable.some(([queue, { droped }]) => queue.topic === topic && !droped);
       const poppedTopics = subscriptions.map(({ topic }) => topic).filter(pops);
+      const failedTopics = [...statusTable].flatMap(([topic, { consumeFailedTPS }]) => (consumeFailedTPS > 0 ? [topic] : []));
       return [
         {
           subscriptions,
           queues,
           ...(poppedTopics.length > 0 && { poppedTopics }),
+          ...(failedTopics.length > 0 && { failedTopics }),
           isOrderly: properties.get('PROP_CONSUMEORDERLY') === 'true',
         },
       ];

@@ -6,15 +6,23 @@ import { Figures, Page, Panel } from '../../components/layout.js';
 import { Loaded } from '../../components/loaded.js';
 import { Badge, Notice } from '../../components/status.js';
 import { TimeChart } from '../../components/time-chart.js';
-import type { GroupDetail, GroupQueue } from '../../api/contract.js';
+import type { FailingGroup, GroupDetail, GroupQueue } from '../../api/contract.js';
 import { pointsOf } from '../../api/figures.js';
 import { useApi } from '../../api/queries.js';
 import { useI18n } from '../../i18n/index.js';
+import { messageKey } from '../../message/message-columns.js';
 import { MessageDrawer } from '../../message/message-drawer.js';
 import { RetriesPanel } from '../../message/waiting-panel.js';
-import { href } from '../../navigation/route.js';
+import { href, useRoute } from '../../navigation/route.js';
 import { DeleteGroup, EditGroup } from './group-dialogs.js';
 import { ResetOffsets } from './reset-offsets.js';
+
+/** Opens the first message that the group has not consumed. */
+function ConsumerOffset({ consumerOffset, lag, ...queue }: GroupQueue) {
+  const text = useI18n().format.number(consumerOffset);
+  const { hrefWith } = useRoute();
+  return lag > 0 ? <a href={hrefWith({ message: messageKey({ place: { ...queue, queueOffset: consumerOffset } }) })}>{text}</a> : text;
+}
 
 function Queues({ queues }: GroupDetail) {
   const { t } = useI18n();
@@ -24,7 +32,7 @@ function Queues({ queues }: GroupDetail) {
     { ...queue, width: 120 },
     lag(queues),
     number(t.groups.inFlight, (row) => row.inFlight, 90),
-    number(t.groups.consumerOffset, (row) => row.consumerOffset, 130),
+    { ...number(t.groups.consumerOffset, (row: GroupQueue) => row.consumerOffset, 130), render: (row) => <ConsumerOffset {...row} /> },
     number(t.groups.brokerOffset, (row) => row.brokerOffset),
     time(t.groups.consumedUpTo, (row) => row.lastConsumedAt),
     { title: t.groups.member, value: (row) => row.clientId ?? (row.isShared ? t.groups.allMembers : undefined) },
@@ -79,12 +87,29 @@ function Subscriptions({ subscriptions, members, contradictions }: GroupDetail) 
   );
 }
 
+function UncountedFailures({ inConsumers, retriedAt }: Partial<FailingGroup>) {
+  const { t, format } = useI18n();
+  return (
+    <>
+      {inConsumers && (
+        <Notice tone="warning" title={t.failures.inConsumers(inConsumers.topics.join(', '))}>
+          {inConsumers.isOrderly ? t.failures.inOrder : t.failures.firstPause}
+        </Notice>
+      )}
+      {retriedAt !== undefined && (
+        <Notice tone="warning" title={t.failures.retriedAt(format.time(retriedAt))}>
+          {t.failures.unreported}
+        </Notice>
+      )}
+    </>
+  );
+}
+
 function Detail(detail: GroupDetail) {
   const { t, format } = useI18n();
   const { client } = useColumns();
   const { group, members, contradictions, settings } = detail;
   const failures = useFailures();
-  const retriedAt = failures.byGroup.get(group)?.retriedAt;
   const history = useApi('GET group/lag', { group }).data;
   return (
     <>
@@ -94,11 +119,7 @@ function Detail(detail: GroupDetail) {
         </Notice>
       )}
       {settings?.consumeEnable === false && <Notice tone="warning" title={t.groups.paused} />}
-      {retriedAt !== undefined && (
-        <Notice tone="warning" title={t.failures.retriedAt(format.time(retriedAt))}>
-          {t.failures.unreported}
-        </Notice>
-      )}
+      <UncountedFailures {...failures.byGroup.get(group)} />
       <Figures
         entries={[
           [t.terms.lag, format.number(detail.lag)],

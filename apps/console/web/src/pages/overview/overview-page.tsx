@@ -7,7 +7,7 @@ import { Loaded } from '../../components/loaded.js';
 import { NoBrokers } from '../../components/no-brokers.js';
 import { Notice } from '../../components/status.js';
 import { TimeChart } from '../../components/time-chart.js';
-import type { FailingGroup, Overview } from '../../api/contract.js';
+import type { BrokerRow, FailingGroup, Overview } from '../../api/contract.js';
 import { pointsOf, sum } from '../../api/figures.js';
 import { useApi } from '../../api/queries.js';
 import { useSession } from '../../api/session.js';
@@ -27,7 +27,10 @@ function FailingGroups() {
     { ...group, width: 220 },
     number(t.terms.lag, (row) => lags?.find((other) => other.group === row.group)?.lag, 90),
     ...counts,
-    { title: t.failures.lastError, value: (row) => row.lastError ?? t.letters.noReason },
+    {
+      title: t.failures.lastError,
+      value: (row) => (row.inConsumers?.isOrderly ? t.failures.blocked : (row.lastError ?? t.failures.onlyInLog)),
+    },
   ];
   const more = byGroup.size - listedFailures;
   return (
@@ -94,6 +97,23 @@ function Totals({ brokers }: Overview) {
   );
 }
 
+function BrokerNotice({ broker: { brokerName, address, failure }, brokers }: Overview & { broker: BrokerRow }) {
+  const { t } = useI18n();
+  if (failure === undefined || failure.code === 'no-permission') return null;
+  const isUnreachable = failure.code === 'broker-unreachable';
+  const master = brokers.find((other) => other.brokerName === brokerName && other.role === 'master' && isUp(other));
+  return isUnreachable && master ? (
+    <Notice tone="warning" title={t.overview.replicaDown(brokerName, address)}>
+      {t.overview.masterUp(master.address)}
+    </Notice>
+  ) : (
+    <Notice tone="bad" title={`${brokerName}: ${t.errors[failure.code]}`}>
+      {isUnreachable && <p>{t.advice.broker}</p>}
+      <pre>{failure.message}</pre>
+    </Notice>
+  );
+}
+
 function Cluster({ brokers, address }: Overview & { address: string | undefined }) {
   const { t } = useI18n();
   if (brokers.length === 0) return <NoBrokers />;
@@ -107,16 +127,9 @@ function Cluster({ brokers, address }: Overview & { address: string | undefined 
           {t.advice.clusterPermission([...new Set(refusing.map(({ cluster }) => `Cluster:${cluster}`))].join(', '))}
         </Notice>
       )}
-      {shown.map(
-        ({ brokerName, address, failure }) =>
-          failure &&
-          failure.code !== 'no-permission' && (
-            <Notice key={address} tone="bad" title={`${brokerName}: ${t.errors[failure.code]}`}>
-              {failure.code === 'broker-unreachable' && <p>{t.advice.broker}</p>}
-              <pre>{failure.message}</pre>
-            </Notice>
-          ),
-      )}
+      {shown.map((broker) => (
+        <BrokerNotice key={broker.address} broker={broker} brokers={brokers} />
+      ))}
       <Totals brokers={shown} />
       {showsGroups && <FailingGroups />}
       {refusing.length < shown.length && <Rates address={address} />}

@@ -36,6 +36,7 @@ function TopicList() {
     useColumns().topic,
     figure(t.terms.type, 130, (detail) => <Badge tone={tones[detail.kind]}>{type.ofTopic(detail)}</Badge>),
     { ...figure(t.pages.messages, 130, ({ messages }) => format.number(messages)), numeric: true },
+    { ...figure(t.overview.inRate, 100, ({ inRate }) => format.number(inRate)), numeric: true },
     { ...figure(t.terms.queues, 90, ({ queues }) => queues.length), numeric: true },
     { ...figure(t.pages.groups, 90, ({ groups }) => groups.length), numeric: true },
     figure(t.topics.lastMessage, 175, ({ queues }) => format.time(greatest(queues, (queue) => queue.lastStoredAt ?? 0) || undefined)),

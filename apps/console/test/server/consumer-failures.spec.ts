@@ -1,0 +1,50 @@
+import type { ClientInstance } from 'rocketmq-core/client';
+import { eventually } from 'rocketmq-core/testing';
+import { ConsoleFixture } from './console-fixture.js';
+
+let fixture: ConsoleFixture;
+let client: ClientInstance;
+
+beforeAll(async () => {
+  fixture = await ConsoleFixture.start(['broker-a']);
+  client = await fixture.cluster.client();
+  await client.admin().topics.createOrUpdate({ topic: 'jobs', readQueueNums: 1, writeQueueNums: 1 });
+  const producer = client.producer({ group: 'shop' });
+  await producer.start();
+  await producer.send({ topic: 'jobs', body: 'hopeless' });
+});
+afterAll(() => fixture.stop());
+
+const subscribed = {
+  subscriptions: new Map([['jobs', '*']]),
+  consumeFromWhere: 'CONSUME_FROM_FIRST_OFFSET',
+  persistConsumerOffsetIntervalMs: 100,
+} as const;
+const failuresOf = async (name: string) => (await (await fixture.open()).call('GET failures')).groups.filter(({ group }) => group === name);
+
+describe('a failure that no broker knows of', () => {
+  it.each([
+    ['ledger', { orderly: true }, true],
+    ['journal', { orderly: true, loadBalancing: 'message' }, true],
+    ['render', { loadBalancing: 'message' }, false],
+  ] as const)('marks the group %s with %j as failing', async (group, options, isOrderly) => {
+    let calls = 0;
+    const onMessage = () => {
+      calls += 1;
+      return { retry: true, delayMs: 30_000 } as const;
+    };
+    await client.pushConsumer({ ...subscribed, ...options, group, onMessage }).start();
+    await eventually(
+      async () => calls > 0 && (await client.admin().catalog.lags()).items.some((row) => row.group === group && row.lag > 0),
+    );
+    expect(await failuresOf(group)).toEqual([{ group, retrying: 0, deadLetters: 0, inConsumers: { isOrderly, topics: ['jobs'] } }]);
+  });
+
+  it('no longer counts once an ordered group has caught up', async () => {
+    let calls = 0;
+    const onMessage = () => (calls++ === 0 ? ({ retry: true, delayMs: 10 } as const) : undefined);
+    await client.pushConsumer({ ...subscribed, group: 'audit', orderly: true, onMessage }).start();
+    await eventually(async () => calls > 1 && (await client.admin().groups.lag('audit', 'jobs')) === 0);
+    expect(await failuresOf('audit')).toEqual([]);
+  });
+});
