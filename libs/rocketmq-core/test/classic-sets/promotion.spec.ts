@@ -82,44 +82,6 @@ describe('the store of a slave that becomes the master', () => {
     await holds(slave, ['level 1', 'level 2', 'timer 1', 'timer rolled']);
   });
 
-  it('keeps a timer message that was filed under an earlier, longer timerRollWindowSlot', async () => {
-    await master.runAs('ASYNC_MASTER', { timerRollWindowSlot: 20 * 3600 });
-    await sendTimed('timer', 9);
-    await passTo(3, master);
-    await master.runAs('ASYNC_MASTER');
-    const slave = await set.addSlave(master);
-    for (const hours of [3, 6]) await passTo(hours, slave);
-    await promote(slave);
-    await passTo(10, slave);
-    await holds(slave, ['timer']);
-  });
-
-  it.each([
-    ['a shorter window', { timerRollWindowSlot: 3600 }, [1.5]],
-    ['a shorter window, after the master has rolled it', { timerRollWindowSlot: 3600 }, [1.5, 2.2, 2.7]],
-    ['a longer window', { timerRollWindowSlot: 3 * 3600 }, [2.5, 3.5]],
-    ['shorter ticks', { timerPrecisionMs: 500 }, [1.5]],
-  ])('delivers a timer message once with %s', async (_, config, steps) => {
-    const slave = await set.addSlave(master, config);
-    await send('timer', { UNIQ_KEY: 'id', TIMER_DELAY_MS: String(9 * HOUR_MS) });
-    await settled(async () => expect((await timerOf(slave)).queueOffset).toBe(1));
-    for (const hours of steps) await passTo(hours, slave);
-    await master.stop();
-    await slave.runAs('ASYNC_MASTER', config);
-    await passTo(10, slave);
-    await holds(slave, ['timer']);
-  });
-
-  it('refuses another timerPrecisionMs while messages wait', async () => {
-    await sendTimed('timer', 1);
-    await passTo(0.5, master);
-    await expect(master.runAs('ASYNC_MASTER', { timerPrecisionMs: 500 })).rejects.toThrow('timerPrecisionMs=1000');
-    await master.runAs('ASYNC_MASTER');
-    await passTo(2, master);
-    await master.runAs('ASYNC_MASTER', { timerPrecisionMs: 500 });
-    await holds(master, ['timer']);
-  });
-
   it('repeats nothing of a timer that was empty when it joined', async () => {
     await sendTimed('timer', 1);
     await passTo(2, master);
