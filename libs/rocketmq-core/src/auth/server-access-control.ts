@@ -66,10 +66,12 @@ export class ServerAccessControl implements AccessControl {
 
   /** For gRPC, whose clients sign one header. @param signature HMAC-SHA1 of `text` */
   hasSignedText(username: string, text: string, signature: Buffer): boolean {
-    const expected = createHmac('sha1', this.passwordOf(username)).update(text).digest();
-    return (
-      signature.length === expected.length && timingSafeEqual(signature, expected) && this.users.find(username)?.userStatus === 'enable'
-    );
+    const user = this.users.find(username);
+    const fits = (password: string) => {
+      const expected = createHmac('sha1', password).update(text).digest();
+      return signature.length === expected.length && timingSafeEqual(signature, expected);
+    };
+    return this.passwordsOf(user).some(fits) && user?.userStatus === 'enable';
   }
 
   /** For requests that the gRPC gateway makes in the name of a user. No server accepts the password of an unknown one. */
