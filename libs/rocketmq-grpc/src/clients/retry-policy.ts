@@ -2,9 +2,10 @@ import { GroupRetryPolicy, type SubscriptionGroupConfig } from 'rocketmq-core/pr
 import type { Encodable } from '../wire/schema.js';
 import { timeOf } from '../wire/times.js';
 
+const defaults = GroupRetryPolicy.decode(Buffer.from('{"customizedRetryPolicy":{},"exponentialRetryPolicy":{}}'));
+
 /** The policy of the group, with Apache's defaults for the parts that it lacks. */
 function policyOf({ groupRetryPolicy: own }: SubscriptionGroupConfig) {
-  const defaults = GroupRetryPolicy.decode(Buffer.from('{"customizedRetryPolicy":{},"exponentialRetryPolicy":{}}'));
   const list = own.customizedRetryPolicy?.next.length ? own.customizedRetryPolicy : defaults.customizedRetryPolicy;
   const exponential = own.type === 'EXPONENTIAL' ? (own.exponentialRetryPolicy ?? defaults.exponentialRetryPolicy) : undefined;
   return { pausesMs: list?.next ?? [], exponential };

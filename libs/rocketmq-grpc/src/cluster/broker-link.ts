@@ -151,7 +151,8 @@ export class BrokerLink {
       throw new OperationFailed('unavailable', `the topic ${route.topic} has no master named ${JSON.stringify(brokerName)}`);
     const running = { topic: route.topic, brokerName, address, sinceMs: this.parts.clock.monotonic() };
     let code: number | undefined;
-    this.running.add(running);
+    // The broker of this process cannot freeze alone. Watching its held requests would cost a route lookup each second.
+    if (onLate === undefined || address !== cluster.host.address) this.running.add(running);
     try {
       const asked = this.remoting.invoke(address, command, header, { body, timeoutMs: onLate ? timeoutMs + LATE_MS_MAX : timeoutMs });
       const answer = await (onLate ? this.inTime(asked, timeoutMs, onLate) : asked);
