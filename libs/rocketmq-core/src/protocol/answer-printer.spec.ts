@@ -44,6 +44,22 @@ const given = (texts: fc.Arbitrary<string>): fc.Arbitrary<Given> =>
 describe('AnswerPrinter', () => {
   const printer = new AnswerPrinter('NODE_JS');
 
+  it('leaves the ext fields out of answers without a header, also between others', () => {
+    fc.assert(
+      fc.property(given(plainText), fc.nat(20), ({ header }, opaque) => {
+        const frame = { code: 0, language: 'NODE_JS', version: VERSION, flag: FrameFlag.RESPONSE, remark: undefined, ext: undefined };
+        for (const next of [opaque, opaque + 1]) {
+          printer.print(Ask, { code: 0, opaque: next });
+          expect([printer.frame]).toEqual(encodeFrame({ ...frame, opaque: next, body: undefined, serialization: 'JSON' }));
+        }
+        const full = { code: 0, opaque, header, ext: undefined };
+        printer.print(Ask, full);
+        expect(printer.frame).toEqual(encoded(full));
+      }),
+      { numRuns: runs(30) },
+    );
+  });
+
   it('writes the bytes that encodeFrame gives', () => {
     fc.assert(
       fc.property(given(plainText), (answer) => {

@@ -8,6 +8,7 @@ import { VERSION } from './versions.js';
 
 const CODE = Buffer.from('{"code":');
 const EXT = Buffer.from(',"extFields":{');
+const EXT_END = Buffer.from('}');
 const COMMA = Buffer.from(',');
 const QUOTE = Buffer.from('"');
 const END = Buffer.from(`,"serializeTypeCurrentRPC":"JSON","version":${VERSION}}`);
@@ -33,6 +34,10 @@ export interface PlainAnswer<C extends Command> {
   readonly bodySize?: number;
 }
 
+/** An answer without any ext fields, such as that to an acknowledgement. */
+type BareAnswer = Omit<PlainAnswer<Command>, 'header' | 'ext'> & { readonly header?: undefined; readonly ext?: undefined };
+type AnyAnswer = PlainAnswer<Command> | BareAnswer;
+
 /** The printed ext fields that all answers of one handler share. */
 interface SharedExt {
   readonly ext: ReadonlyMap<string, string> | undefined;
@@ -56,20 +61,22 @@ export class AnswerPrinter {
   /** The shared ext fields of the frame in `bytes`; undefined when that frame is incomplete. */
   private printed: SharedExt | undefined;
   private remark: string | undefined;
+  private isBare = false;
   /** Start and end of each value in `bytes`: the code, the fields of the row in their order, the opaque. A missing field starts at NO_ROOM. */
   private readonly places: number[] = [];
   private readonly afterExt: Buffer;
   private shared: SharedExt | undefined;
 
   constructor(language: string) {
-    this.afterExt = Buffer.from(`},"flag":1,"language":${quoted(language)},"opaque":`);
+    this.afterExt = Buffer.from(`,"flag":1,"language":${quoted(language)},"opaque":`);
   }
 
   /** @returns the size of the frame in `bytes`; 0 when the answer needs `encodeFrame` */
-  print<C extends Command>(command: C, answer: PlainAnswer<C>): number {
+  print<C extends Command>(command: C, answer: PlainAnswer<C> | BareAnswer): number {
+    const isBare = answer.header === undefined;
     const shared = this.sharedOf(command, answer.ext);
     for (const row of shared.overlapping) if (this.write(answer.header, row, NO_ROOM) !== undefined) return 0;
-    if (this.printed !== shared || this.remark !== answer.remark || !this.overwrite(command, answer)) {
+    if (this.printed !== shared || this.remark !== answer.remark || this.isBare !== isBare || !this.overwrite(command, answer)) {
       this.printed = undefined;
       this.size = this.printAll(command, answer, shared.bytes);
       if (this.size === NO_ROOM) return 0;
@@ -77,17 +84,18 @@ export class AnswerPrinter {
       if (this.frame.length !== this.size) this.frame = this.bytes.subarray(0, this.size);
       this.printed = shared;
       this.remark = answer.remark;
+      this.isBare = isBare;
     }
     writeInt32(this.bytes, this.size - LENGTH_SIZE + (answer.bodySize ?? 0), 0);
     return this.size;
   }
 
   /** @returns false when the answer has other fields than the last frame, or a value of another length; `bytes` then holds no valid frame */
-  private overwrite<C extends Command>(command: C, { code, opaque, header }: PlainAnswer<C>): boolean {
+  private overwrite(command: Command, { code, opaque, header }: AnyAnswer): boolean {
     const { bytes, places } = this;
     if (writeNumber(bytes, places[0] ?? NO_ROOM, code) !== places[1]) return false;
     let at = 2;
-    for (const row of command.responseRows) {
+    for (const row of header === undefined ? [] : command.responseRows) {
       const start = places[at] ?? NO_ROOM;
       if (this.write(header, row, start) !== (start === NO_ROOM ? undefined : places[at + 1])) return false;
       at += 2;
@@ -95,23 +103,19 @@ export class AnswerPrinter {
     return writeNumber(bytes, places[at] ?? NO_ROOM, opaque) === places[at + 1];
   }
 
-  private printAll<C extends Command>(command: C, { code, opaque, header, remark }: PlainAnswer<C>, sharedBytes: Buffer): number {
+  private printAll(command: Command, { code, opaque, header, remark }: AnyAnswer, sharedBytes: Buffer): number {
     const { bytes } = this;
     this.places.length = 0;
     let end = writeBytes(bytes, PREFIX_SIZE, CODE);
     end = this.placed(end, writeNumber(bytes, end, code));
-    end = writeBytes(bytes, end, EXT);
-    const fieldsAt = end;
-    end = this.fields(command, header, end);
-    if (sharedBytes.length > 0 && end > fieldsAt) end = writeBytes(bytes, end, COMMA);
-    end = writeBytes(bytes, end, sharedBytes);
+    if (header !== undefined) end = this.extFields(command, header, sharedBytes, writeBytes(bytes, end, EXT));
     end = writeBytes(bytes, end, this.afterExt);
     end = this.placed(end, writeNumber(bytes, end, opaque));
     if (remark !== undefined) end = writeUtf8(bytes, end, `,"remark":${quoted(remark)}`);
     return writeBytes(bytes, end, END);
   }
 
-  private fields(command: Command, header: Values, from: number): number {
+  private extFields(command: Command, header: Values, sharedBytes: Buffer, from: number): number {
     const { bytes } = this;
     let end = from;
     for (const row of command.responseRows) {
@@ -122,13 +126,14 @@ export class AnswerPrinter {
         this.placed(NO_ROOM, NO_ROOM);
       } else end = writeBytes(bytes, this.placed(start, valueEnd), QUOTE);
     }
-    return end;
+    if (sharedBytes.length > 0 && end > from) end = writeBytes(bytes, end, COMMA);
+    return writeBytes(bytes, writeBytes(bytes, end, sharedBytes), EXT_END);
   }
 
   /** @returns as `WrittenHeader.write` */
-  private write(header: Values, { name, field }: Row, at: number): number | undefined {
+  private write(header: Values | undefined, { name, field }: Row, at: number): number | undefined {
     if (header instanceof WrittenHeader) return header.write(name, this.bytes, at);
-    const value = header[name];
+    const value = header?.[name];
     return value === undefined ? undefined : field.kind.write(this.bytes, at, value);
   }
 

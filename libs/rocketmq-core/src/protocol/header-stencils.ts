@@ -3,7 +3,6 @@ import type { FrameHeader } from './frame-header.js';
 import type { HeaderTexts } from './header-texts.js';
 import { NO_STRING, stringEnd } from './json-escapes.js';
 import { endOf, type Marks } from './marks.js';
-import type { ByteRange } from './plain-bytes.js';
 import { ScannedExt } from './scanned-ext.js';
 
 /** A scanned header. Positions count from its first byte. */
@@ -42,7 +41,7 @@ export class HeaderStencils {
 
   /** @returns undefined when the header has to be scanned */
   find(bytes: Buffer, from: number, to: number, texts: HeaderTexts): FrameHeader | undefined {
-    const candidate = { chunk: this.wordsOf(bytes), from, to };
+    const candidate = new Candidate(this.wordsOf(bytes), from, to);
     for (const stencil of this.stencils) {
       const header = stencil.match(candidate, texts);
       if (header !== undefined) return header;
@@ -68,8 +67,13 @@ export class HeaderStencils {
   }
 }
 
-interface Candidate extends ByteRange {
-  readonly chunk: Words;
+// A class, because V8 gives all literals with these field names one shape. The store has one with doubles, which kept `match` from being optimised.
+class Candidate {
+  constructor(
+    readonly chunk: Words,
+    readonly from: number,
+    readonly to: number,
+  ) {}
 }
 
 class Stencil {

@@ -301,8 +301,9 @@ export class Dispatcher implements RequestSink {
 
   /** Prints a reply without its body. @returns the printed size; 0 when the reply needs `encode` */
   private print(printer: AnswerPrinter, opaque: number, { code, remark, header, ext, body }: Reply, command: Command): number {
-    if (header === undefined) return 0;
     if (serializationFor(code, this.options.identity.serialization) !== 'JSON') return 0;
-    return printer.print(command, { code, opaque, header, ext, remark, bodySize: body === undefined ? 0 : sizeOf(partsOf(body)) });
+    const bodySize = body === undefined ? 0 : sizeOf(partsOf(body));
+    if (header !== undefined) return printer.print(command, { code, opaque, header, ext, remark, bodySize });
+    return ext === undefined ? printer.print(command, { code, opaque, header, ext, remark, bodySize }) : 0;
   }
 }
