@@ -6,7 +6,7 @@ export { apacheLaneCapacities, Lanes, type LaneFigures, type LaneRules } from '.
 export type { Refusal } from './dispatcher.js';
 export { GRPC_AT_REMOTING_PORT } from './grpc-knock.js';
 export type { ClientHook, ServerHook } from './hooks.js';
-export { LaterReply } from './later-reply.js';
+export { LaterReply, settleWith } from './later-reply.js';
 export { parseAddressList } from './name-server-selection.js';
 export { NameServers, nameServerSource, type NameServerSource } from './name-servers.js';
 export { route, type Answer, type CallOptions, type Handler, type Peer, type Request, type Route } from './ports.js';

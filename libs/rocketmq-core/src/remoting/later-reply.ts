@@ -20,17 +20,6 @@ export class LaterReply<C extends Command> implements PromiseLike<Reply<C>> {
     else this.listener.settled(reply);
   }
 
-  /** Settles as a handler would that consists of `work`. */
-  settleWith(work: () => Reply<C> | PromiseLike<Reply<C>>): void {
-    try {
-      const reply = work();
-      if ('then' in reply) reply.then(this.settle.bind(this), this.fail.bind(this));
-      else this.settle(reply);
-    } catch (error) {
-      this.fail(error);
-    }
-  }
-
   /** @param error becomes the response, as if the handler had thrown it */
   fail(error: unknown): void {
     if (this.listener === undefined) this.outcome = { error };
@@ -50,5 +39,16 @@ export class LaterReply<C extends Command> implements PromiseLike<Reply<C>> {
     failed?: ((error: unknown) => B | PromiseLike<B>) | null,
   ): Promise<A | B> {
     return new Promise<Reply<C>>((resolve, reject) => this.whenSettled({ settled: resolve, failed: reject })).then(settled, failed);
+  }
+}
+
+/** Settles a reply with what `work` returns or throws, as the dispatcher does for a handler. */
+export function settleWith<C extends Command>(later: LaterReply<C>, work: () => Reply<C> | PromiseLike<Reply<C>>): void {
+  try {
+    const reply = work();
+    if ('then' in reply) reply.then(later.settle.bind(later), later.fail.bind(later));
+    else later.settle(reply);
+  } catch (error) {
+    later.fail(error);
   }
 }
