@@ -1,11 +1,10 @@
 // The load of bench/java/Load.java for our client, with the same commands on standard input and the same answers.
-// Usage: node bench/client-load.mjs <index.js of the client> <name server> [further options of the client as JSON]
+// Usage: node bench/client-load.mjs <name server> [further options of the client as JSON]
 import { createInterface } from 'node:readline';
-import { pathToFileURL } from 'node:url';
-import { labelsOf } from './labels.mjs';
+import { ClientInstance } from 'rocketmq-core/client';
+import { labelled } from './labels.mjs';
 
-const [clientPath, namesrvAddr, options = '{}'] = process.argv.slice(2);
-const { ClientInstance } = await import(pathToFileURL(clientPath));
+const [namesrvAddr, options = '{}'] = process.argv.slice(2);
 
 const sendTimeoutMs = 10_000;
 const drainTimeoutMs = 600_000;
@@ -20,20 +19,18 @@ async function withClient(work) {
   }
 }
 
-/** Runs senders that each wait for their answer, until enough messages are acknowledged or the time is over. */
-async function sendUntil({ topic, senders, size, count = Infinity, endMs = Infinity }) {
+/** Runs senders that each wait for their answer, until the time is over. */
+async function sendUntil({ topic, senders, size, endMs }) {
   return withClient(async (client) => {
     const producer = client.producer({ group: 'bench-producer', sendMsgTimeoutMs: sendTimeoutMs, compressMsgBodyOverHowmuch: 0x7fffffff });
     await producer.start();
     const result = { count: 0, errors: 0 };
-    let left = count;
     const beginMs = performance.now();
     const sender = async () => {
       const body = Buffer.alloc(size);
-      while (performance.now() < endMs && left-- > 0) {
+      while (performance.now() < endMs) {
         try {
-          const { keys, tag: tags, properties } = labelsOf(result.count);
-          const { status } = await producer.send({ topic, body, keys, tags, properties });
+          const { status } = await producer.send(labelled(topic, body));
           if (status === 'SEND_OK') result.count += 1;
           else result.errors += 1;
         } catch {
@@ -78,8 +75,6 @@ function run([word, ...rest]) {
   switch (word) {
     case 'send':
       return sendUntil({ topic: rest[0], senders: +rest[1], endMs: performance.now() + rest[2] * 1000, size: +rest[3] });
-    case 'fill':
-      return sendUntil({ topic: rest[0], senders: +rest[1], count: +rest[2], size: +rest[3] });
     case 'drain':
       return drain(rest[0], rest[1], +rest[2]);
     default:

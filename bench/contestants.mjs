@@ -67,6 +67,7 @@ export function writeConf({ folder, flush, ports, settings = {}, namesrvSettings
       storePathRootDir: store,
       storePathCommitLog: join(store, 'commitlog'),
       autoCreateTopicEnable: true,
+      grpcServerPort: -1,
       ...anyManagementPort,
       ...settings,
     }),
@@ -96,6 +97,15 @@ export function startServer(name, kind, { folder, confFiles, cwd = root }, optio
   }
   const [command, ...args] = options[kind].split(' ').map((word) => (word === '<conf>' ? confFiles[kind] : word));
   return launch(`our ${kind}`, command, args, { cwd });
+}
+
+/** Apache's broker with its gRPC proxy in one JVM. LOCAL mode is the cheapest: the proxy calls the broker without remoting. */
+export function startProxy({ folder, confFiles }, namesrvAddr, grpcServerPort) {
+  const file = join(folder, 'proxy.json');
+  writeFileSync(file, JSON.stringify({ rocketMQClusterName: 'DefaultCluster', grpcServerPort, remotingListenPort: grpcServerPort + 1 }));
+  const args = ['-pm', 'local', '-n', namesrvAddr, '-pc', file, '-bc', confFiles.broker];
+  const jvm = [...argsOf(usual.javaBroker), '-XX:-UseDynamicNumberOfCompilerThreads'];
+  return apacheProcess(folder, 'proxy', 'org.apache.rocketmq.proxy.ProxyStartup', args, jvm);
 }
 
 /** Chooses the ports of one contestant for all its starts, because the load program learns them only once. */
@@ -139,5 +149,7 @@ const builds = {
   embedded: ['libs/nest-rocketmq/dist/src/embedded/index.js'],
 };
 
-/** The missing files of a contestant. Ours need a build. */
-export const missing = (name) => builds[name].filter((file) => !existsSync(join(root, file)));
+export function requireBuilds(names) {
+  const missing = names.flatMap((name) => builds[name]).filter((file) => !existsSync(join(root, file)));
+  if (missing.length > 0) throw new Error(`build first (npm run build): no ${missing.join(', ')}`);
+}

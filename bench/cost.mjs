@@ -1,16 +1,16 @@
 // The CPU time of a broker for one message, beside Apache's broker, a bare Node server and another build of this project: see README.md.
 // Usage: npm run bench:cost -- [<other built clone>] [--peers apache,floor] [--parts keys,pulls,…] [--rounds n] [--flush SYNC_FLUSH] [--save name]
-import { execFileSync } from 'node:child_process';
-import { mkdtempSync, rmSync } from 'node:fs';
+import { existsSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { parseArgs } from 'node:util';
 import { ClientInstance } from 'rocketmq-core/client';
-import { choosePorts, contestants, root, usual } from './contestants.mjs';
-import { live, pulls, sends } from './cost/light-load.mjs';
-import { cpuSeconds, launch, threadsNamed } from './processes.mjs';
-import { hardware, median, table } from './report.mjs';
+import { root, startProxy, startServer, usual, writeConf } from './contestants.mjs';
+import { grpcSends } from './cost/grpc-load.mjs';
+import { live, pops, pulls, sends } from './cost/light-load.mjs';
+import { cpuSeconds, freePorts, launch, threadsNamed } from './processes.mjs';
+import { hardware, median, ranged, table } from './report.mjs';
 import { save } from './results.mjs';
 
 const parts = {
@@ -22,10 +22,8 @@ const parts = {
   single: { title: 'One send at a time', load: sends, count: 6000, window: 1 },
   live: { title: '… from send to held pull', load: live, count: 4000 },
   pulls: { title: 'Pulls of 32', load: pulls, count: 256_000 },
-  nest: { title: 'Nest application that sends and listens', variant: 'plain' },
-  interceptor: { title: '… with an interceptor', variant: 'interceptor' },
-  autoBatch: { title: '… with `autoBatch`', variant: 'autoBatch' },
-  trace: { title: '… with `enableMsgTrace`', variant: 'trace' },
+  pops: { title: 'POPs of 32, each message acknowledged', load: pops, count: 25_600 },
+  grpc: { title: 'Sends over gRPC, 64 open', load: grpcSends, count: 12_000 },
 };
 const text = (fallback) => ({ type: 'string', default: fallback });
 const { values: flags, positionals } = parseArgs({
@@ -44,35 +42,32 @@ const data = mkdtempSync(join(tmpdir(), 'rocketmq-cost-'));
 process.on('exit', () => rmSync(data, { recursive: true, force: true, maxRetries: 5 }));
 
 async function start(name) {
+  const [folder, namesrv] = [join(data, name), await freePorts(8)];
+  const ports = { namesrv, broker: namesrv + 3, grpc: namesrv + 6 };
+  const floor = [...usual.nodeArgs, join(root, 'bench/cost/floor.mjs'), ports.broker, ports.grpc, folder];
+  if (name === 'floor') return { name, ports, pid: launch(name, process.execPath, floor).pid };
   // Apache would refuse the sends that wait while its code is compiled.
-  const place = { folder: join(data, name), flush: flags.flush, ports: await choosePorts(), settings: { brokerFastFailureEnable: false } };
-  const brokerPort = place.ports.broker;
-  if (name === 'floor')
-    return {
-      name,
-      brokerPort,
-      pids: [launch(name, process.execPath, [...usual.nodeArgs, join(root, 'bench/cost/floor.mjs'), brokerPort, place.folder]).pid],
-    };
-  const [broker, namesrv] = [usual.broker, usual.namesrv].map((command) => command.replace(' apps/', ` ${clones[name]}/apps/`));
-  const server = contestants[name in clones ? 'ours' : name].start({ ...usual, broker, namesrv }, place);
-  const client = new ClientInstance({ namesrvAddr: server.nameServer, instanceName: name });
+  const settings = { brokerFastFailureEnable: false, grpcServerPort: ports.grpc };
+  const place = { folder, cwd: clones[name], confFiles: writeConf({ folder, flush: flags.flush, ports, settings }) };
+  const namesrvAddr = `127.0.0.1:${namesrv}`;
+  startServer(name, 'namesrv', place, usual);
+  const { pid, output } = name === 'apache' ? startProxy(place, namesrvAddr, ports.grpc) : startServer(name, 'broker', place, usual);
+  const client = new ClientInstance({ namesrvAddr, instanceName: name });
   await client.start();
   const producer = client.producer({ group: 'bench' });
   await producer.start();
   for (let attempt = 0; !(await producer.send({ topic: 'first', body: 'first' }).catch(() => sleep(200))); attempt++)
-    if (attempt === 300) throw new Error(`${name} has not started:\n${server.processes[0].output()}`);
+    if (attempt === 300) throw new Error(`${name} has not started:\n${output()}`);
   await client.shutdown(1000);
-  return { name, ...server };
+  return { name, ports, pid };
 }
 
 /** @returns a function that measures one turn, in µs for a message; undefined when the part does not apply to the server */
-async function turnOf(part, { name, brokerPort, nameServer, pids: [pid] }) {
-  if (part.load === undefined) {
-    const args = [...usual.nodeArgs, join(root, 'bench/cost/send-and-listen.mjs'), clones[name], nameServer, part.variant];
-    return name in clones ? () => Number(execFileSync(process.execPath, args)) : undefined;
-  }
-  if (name === 'floor' && (part.load !== sends || flags.flush !== 'ASYNC_FLUSH')) return undefined;
-  const run = await part.load(brokerPort, part);
+async function turnOf(part, { name, ports, pid }) {
+  if (name === 'floor' && (![sends, grpcSends].includes(part.load) || flags.flush !== 'ASYNC_FLUSH')) return undefined;
+  // Releases without the gateway have no POP either.
+  if (name === 'other' && [pops, grpcSends].includes(part.load) && !existsSync(join(clones.other, 'libs/rocketmq-grpc'))) return undefined;
+  const run = await part.load(part.load === grpcSends ? ports.grpc : ports.broker, part);
   const used = () => cpuSeconds([pid]) - cpuSeconds(threadsNamed(pid, /CompilerThre/));
   for (let warmUp = 0; warmUp < (name === 'apache' ? 4 : 2); warmUp++) await run();
   return async () => {
@@ -91,13 +86,13 @@ async function rowOf(part, servers) {
   const [own, ...peers] = entries.map(({ costs }) => costs);
   const cells = peers.flatMap((costs) => {
     const ratios = costs.map((cost, round) => own[round] / cost);
-    const [middle, least, most] = [median(ratios), Math.min(...ratios), Math.max(...ratios)].map((ratio) => ratio.toFixed(2));
-    return costs.length === 0 ? ['', ''] : [median(costs).toFixed(1), `${middle} (${least}–${most})`];
+    return costs.length === 0 ? ['', ''] : [median(costs).toFixed(1), ranged(ratios)];
   });
   return [part.title, median(own).toFixed(1), ...cells];
 }
 
-const servers = await Promise.all(names.map(start));
+const servers = [];
+for (const name of names.toReversed()) servers.unshift(await start(name));
 const rows = [];
 for (const name of flags.parts.split(',')) rows.push(await rowOf(parts[name], servers));
 const method = `CPU µs for a message, ${flags.flush}. Medians of ${flags.rounds} rounds; the lowest and highest ratio show the noise.`;

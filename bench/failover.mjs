@@ -11,6 +11,7 @@ import { apacheProcess, classPath, properties, root } from './contestants.mjs';
 import { freePorts, launch } from './processes.mjs';
 import { hardware, median, table } from './report.mjs';
 import { save } from './results.mjs';
+import { labelled } from './labels.mjs';
 
 const { values: flags } = parseArgs({
   options: {
@@ -96,7 +97,7 @@ async function ourProbe(client) {
   const keepSending = async () => {
     for (; isSending; await pause(50)) {
       const beganMs = Date.now();
-      const sent = await producer.send({ topic, body: Buffer.alloc(100) }).catch(() => undefined);
+      const sent = await producer.send(labelled(topic, Buffer.alloc(100))).catch(() => undefined);
       if (sent?.status === 'SEND_OK') probe.beganMs = beganMs;
     }
   };

@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { parseArgs } from 'node:util';
 import { Worker } from 'node:worker_threads';
-import { choosePorts, contestants, missing, usual } from './contestants.mjs';
+import { choosePorts, contestants, requireBuilds, usual } from './contestants.mjs';
 import { Wire } from './growth/wire.mjs';
 import { residentMib } from './processes.mjs';
 import { hardware } from './report.mjs';
@@ -18,10 +18,7 @@ const { values: flags } = parseArgs({
 const counts = flags.counts.split(',').map(Number);
 const PARALLEL = 64;
 
-if (missing('ours').length > 0) {
-  console.error('bench: build first (npm run build)');
-  process.exit(1);
-}
+requireBuilds(['ours']);
 
 async function inParallel(count, run) {
   let next = 0;

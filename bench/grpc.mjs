@@ -1,14 +1,14 @@
 // What Apache's Java SDK costs our broker, beside Apache's proxy and broker in one JVM, and what an unused gateway adds to a start.
 // Usage: npm run bench:grpc -- [--messages 20000] [--warm-up 100000] [--rounds 3] [--starts 9] [--only ours] [--save]
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
 import { ClientInstance } from 'rocketmq-core/client';
 import { eventually } from 'rocketmq-core/testing';
-import { apacheProcess, argsOf, choosePorts, classPath, startServer, usual, writeConf } from './contestants.mjs';
+import { choosePorts, classPath, startProxy, startServer, usual, writeConf } from './contestants.mjs';
 import { cpuSeconds, freePorts, launch, residentMib, threadsNamed } from './processes.mjs';
-import { machine, median, table, whole } from './report.mjs';
+import { machine, median, ranged, table, whole } from './report.mjs';
 import { save } from './results.mjs';
 
 const texts = { messages: '20000', 'warm-up': '100000', rounds: '3', starts: '9', only: 'apache,ours', broker: usual.broker };
@@ -24,17 +24,6 @@ function printed({ child, exited, title, output }, pattern) {
     child.stdout.on('data', read);
     void exited.then(() => reject(new Error(`${title} has ended:\n${output()}`)));
   });
-}
-
-/** LOCAL mode is Apache's cheapest: the proxy calls the broker without remoting. */
-function startProxy({ folder, confFiles }, namesrvAddr, grpcServerPort) {
-  const file = join(folder, 'proxy.json');
-  writeFileSync(file, JSON.stringify({ rocketMQClusterName: 'DefaultCluster', grpcServerPort, remotingListenPort: grpcServerPort + 1 }));
-  const args = ['-pm', 'local', '-n', namesrvAddr, '-pc', file, '-bc', confFiles.broker];
-  return apacheProcess(folder, 'proxy', 'org.apache.rocketmq.proxy.ProxyStartup', args, [
-    ...argsOf(options.javaBroker),
-    '-XX:-UseDynamicNumberOfCompilerThreads',
-  ]);
 }
 
 async function start(name) {
@@ -78,7 +67,7 @@ async function underLoad() {
   await Promise.all([load, ...contestants.map(({ server }) => server)].map((program) => program.kill()));
   const row = (title, key, goal = '') => {
     const samples = contestants.map(({ rounds }) => rounds.map((figures) => figures[key]));
-    const cells = samples.map((values) => `${whole(median(values))} (${whole(Math.min(...values))}–${whole(Math.max(...values))})`);
+    const cells = samples.map((values) => ranged(values, whole));
     return [title, ...cells, (median(samples.at(-1)) / median(samples[0])).toFixed(2), goal];
   };
   const rows = [

@@ -9,3 +9,9 @@ export function labelText(n) {
   const { keys, tag, properties } = labelsOf(n);
   return `KEYS\x01${keys}\x02TAGS\x01${tag}\x02customer\x01${properties.customer}\x02`;
 }
+
+/** The same as a message of our client. */
+export function labelled(topic, body, n = Math.floor(Math.random() * 2 ** 31)) {
+  const { keys, tag, properties } = labelsOf(n);
+  return { topic, body, keys, tags: tag, properties };
+}

@@ -31,10 +31,8 @@ export async function startLoad(folder, nameServer) {
 }
 
 /** Starts the same load with our client. @param options further options of the client */
-export function startOurLoad(client, nameServer, options = {}) {
-  return commanded(
-    launch('our load', process.execPath, [join(root, 'bench/client-load.mjs'), client, nameServer, JSON.stringify(options)]),
-  );
+export function startOurLoad(nameServer, options = {}) {
+  return commanded(launch('our load', process.execPath, [join(root, 'bench/client-load.mjs'), nameServer, JSON.stringify(options)]));
 }
 
 async function commanded(load) {

@@ -10,6 +10,7 @@ import { root } from './contestants.mjs';
 import { freePorts, launch } from './processes.mjs';
 import { hardware, median, table } from './report.mjs';
 import { save } from './results.mjs';
+import { labelled } from './labels.mjs';
 
 const { values: flags } = parseArgs({
   options: {
@@ -74,7 +75,7 @@ async function startLoad(client) {
   let isSending = true;
   const keepSending = async (options) => {
     for (let lastMs = performance.now(); isSending; await pause(SEND_PAUSE_MS)) {
-      const { status } = await producer.send({ topic, body: Buffer.alloc(1024) }, options).catch((error) => ({ status: error.message }));
+      const { status } = await producer.send(labelled(topic, Buffer.alloc(1024)), options).catch((error) => ({ status: error.message }));
       figures.sent += 1;
       figures.pauseMs = Math.max(figures.pauseMs, performance.now() - lastMs);
       if (status === 'SEND_OK') lastMs = performance.now();

@@ -1,28 +1,28 @@
-// Compares our servers with Apache's on this machine, under the same Java load: see README.md.
+// Compares our servers with Apache's under the same Java load, and our client with Java's: see README.md.
 // Usage: npm run bench -- [--only apache,ours,embedded] [--quick] [--rounds n] [--seconds n] [--warmup n] [--save name] …
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { parseArgs } from 'node:util';
-import { argsOf, choosePorts, contestants, missing, usual } from './contestants.mjs';
-import { startLoad } from './load.mjs';
+import { argsOf, choosePorts, contestants, requireBuilds, usual } from './contestants.mjs';
+import { startLoad, startOurLoad } from './load.mjs';
 import { cpuSeconds, residentMib, watchMemory } from './processes.mjs';
-import { machine, report } from './report.mjs';
 import { save } from './results.mjs';
+import { report } from './run-report.mjs';
 
 const { values: flags } = parseArgs({
   options: {
     only: { type: 'string', default: 'apache,ours,embedded' },
     quick: { type: 'boolean', default: false },
-    rounds: { type: 'string', default: '1' },
+    rounds: { type: 'string', default: '3' },
     seconds: { type: 'string' },
     warmup: { type: 'string' },
     settle: { type: 'string' },
     backlog: { type: 'string' },
     senders: { type: 'string', default: '64' },
     size: { type: 'string', default: '1024' },
-    rate: { type: 'string', default: '2000' },
+    rate: { type: 'string', default: '500' },
     data: { type: 'string' },
     save: { type: 'string' },
     broker: { type: 'string', default: usual.broker },
@@ -36,11 +36,11 @@ const number = (name, usual, quick) => Number(flags[name] ?? (flags.quick ? quic
 const options = {
   data: mkdtempSync(join(flags.data ?? tmpdir(), 'rocketmq-bench-')),
   rounds: Number(flags.rounds),
-  seconds: number('seconds', 20, 5),
+  seconds: number('seconds', 5, 2),
   // A JVM needs at least 8 s until its code is compiled.
   warmup: number('warmup', 20, 10),
   settle: number('settle', 8, 3),
-  backlog: number('backlog', 400_000, 60_000),
+  backlog: number('backlog', 200_000, 60_000),
   senders: Number(flags.senders),
   size: Number(flags.size),
   rate: Number(flags.rate),
@@ -51,116 +51,91 @@ const options = {
   javaNamesrv: flags['java-namesrv'],
 };
 
-const running = new Set();
+const { senders, size, seconds, warmup, backlog, rate } = options;
+const names = flags.only.split(',');
+requireBuilds(names);
+process.on('exit', () => rmSync(options.data, { recursive: true, force: true, maxRetries: 5 }));
+const java = await startLoad(join(options.data, 'load'), '');
+/** For each contestant and kind of work, the figures of all rounds. */
+const results = Object.fromEntries(names.map((name) => [name, {}]));
+const note = (name, work, figures) => (results[name][work] ??= []).push(figures);
 
 /** Starts a contestant on an empty folder and waits for the first acknowledged message. */
-async function start(name, run, flush) {
-  const folder = join(options.data, `${name}-${++run.starts}`);
+async function start(name, flush) {
+  const [folder, ports] = [mkdtempSync(join(options.data, name)), await choosePorts()];
+  await java.run('connect', `127.0.0.1:${ports.namesrv}`, false);
   const begin = performance.now();
-  const first = run.load.run('first', run.ports.broker, 'first', 60);
-  const server = contestants[name].start(options, { folder, flush, ports: run.ports });
-  running.add(server);
-  const died = Promise.race(
-    server.processes.map(async (one) => Promise.reject(new Error(`${one.title} ended (${await one.exited}):\n${one.output()}`))),
-  );
-  died.catch(() => undefined);
-  await Promise.race([first, died]);
-  const startMs = performance.now() - begin;
+  const server = contestants[name].start(options, { folder, flush, ports, settings: { traceTopicEnable: true } });
+  await java.run('first', ports.broker, 'first', 60).catch((error) => {
+    throw new Error(`${name} has not started:\n${server.processes.map((one) => one.output()).join('\n')}`, { cause: error });
+  });
+  return { ...server, name, startMs: performance.now() - begin };
+}
+
+/** Kills, because an Apache broker needs ten seconds for a clean end. */
+async function stop({ processes, folder }) {
+  await Promise.all(processes.map((one) => one.kill()));
+  rmSync(folder, { recursive: true, force: true });
+}
+
+async function withServers(flush, work) {
+  const servers = [];
+  // Apache comes last, because its compilers stay busy after the start.
+  for (const name of names.toSorted().reverse()) servers.push(await start(name, flush));
   await sleep(options.settle * 1000);
-  return { ...server, startMs, idle: residentMib(server.pids), died };
+  for (const { name, startMs, pids } of servers) note(name, 'start', { startMs, memory: residentMib(pids) });
+  await work?.(servers);
+  await Promise.all(servers.map(stop));
 }
 
-async function stop(server) {
-  running.delete(server);
-  // Killed, because an Apache broker needs ten seconds for a clean end and the next start uses another folder.
-  await Promise.all(server.processes.map((one) => one.kill()));
-  rmSync(server.folder, { recursive: true, force: true });
+/** Runs one command of a load program. @returns its answer, with the processor times and the memory of the server */
+async function measured(server, load, words) {
+  await java.run('connect', server.nameServer, false);
+  const pids = [server.pids, [load.pid]];
+  const [before, endWatch] = [pids.map(cpuSeconds), watchMemory(server.pids)];
+  const result = await load.run(...words);
+  const [serverCpu, clientCpu] = pids.map((some, at) => ((cpuSeconds(some) - before[at]) / result.count) * 1e6);
+  return { ...result, memory: endWatch(), serverCpu, clientCpu };
 }
 
-/** Runs one command of the load program. @returns its answer, with the processor time and memory of the server */
-async function measured(server, run, ...words) {
-  const before = cpuSeconds(server.pids);
-  const endWatch = watchMemory(server.pids);
-  const result = await Promise.race([run.load.run(...words), server.died]);
-  const memory = endWatch();
-  const cpu = cpuSeconds(server.pids) - before;
-  return { ...result, memory, cpuPerMillion: (cpu / result.count) * 1e6 };
-}
-
-async function sends(server, run) {
-  const { senders, size } = options;
-  await Promise.race([run.load.run('send', 'bench', senders, options.warmup, size), server.died]);
-  return measured(server, run, 'send', 'bench', senders, options.seconds, size);
-}
-
-async function drains(server, run) {
-  const { senders, size, backlog } = options;
-  await run.load.run('fill', 'backlog', senders, backlog, size);
-  await run.load.run('drain', 'backlog', 'bench-warm-up', backlog);
-  return measured(server, run, 'drain', 'backlog', 'bench-measured', backlog);
-}
-
-async function paces(server, run) {
-  const { rate, size } = options;
-  await run.load.run('pace', 'paced-warm-up', 'bench-paced-warm-up', rate, Math.ceil(options.warmup / 2), size);
-  return measured(server, run, 'pace', 'paced', 'bench-paced', rate, options.seconds, size);
-}
-
-async function drive(name) {
-  const folder = join(options.data, `${name}-load`);
-  const ports = await choosePorts();
-  const load = await startLoad(folder, `127.0.0.1:${ports.namesrv}`);
-  const run = { load, ports, starts: 0 };
-  const step = async (title, work) => {
-    process.stderr.write(`  ${title} …`);
-    const result = await work;
-    process.stderr.write(' done\n');
-    return result;
-  };
-  console.error(contestants[name].title);
-  try {
-    const asyncServer = await step('start, ASYNC_FLUSH', start(name, run, 'ASYNC_FLUSH'));
-    const asyncSend = await step('sends', sends(asyncServer, run));
-    const drain = await step('backlog', drains(asyncServer, run));
-    const pace = await step('end to end', paces(asyncServer, run));
-    await stop(asyncServer);
-    const syncServer = await step('start, SYNC_FLUSH', start(name, run, 'SYNC_FLUSH'));
-    const syncSend = await step('sends', sends(syncServer, run));
-    await stop(syncServer);
-    const third = await step('start once more', start(name, run, 'ASYNC_FLUSH'));
-    await stop(third);
-    // The first start is not counted, because the load program had to load its own classes then.
-    return {
-      asyncSend,
-      syncSend,
-      drain,
-      pace,
-      startMs: [syncServer.startMs, third.startMs],
-      idle: [asyncServer.idle, syncServer.idle, third.idle],
-    };
-  } finally {
-    await load.stop();
+/** The speed of a machine drifts, so servers and clients take short turns. Round 0 is the warm-up. */
+async function inTurns(turns, work, wordsOf) {
+  for (let round = 0; round <= options.rounds; round++) {
+    for (const { server, client, load } of turns) {
+      const figures = await measured(server, load, wordsOf(round, client));
+      console.error(`${work}, round ${round}, ${client} → ${server.name}: ${Math.round(figures.rate)}/s`);
+      if (round > 0) note(server.name, `${client} ${work}`, figures);
+    }
   }
 }
 
-const names = flags.only.split(',');
-for (const name of names) {
-  const lacking = missing(name);
-  if (lacking.length > 0) {
-    console.error(`bench: ${name} cannot run, build first (npm run build): no ${lacking.join(', ')}`);
-    process.exit(1);
+const byJava = (servers) => servers.map((server) => ({ server, client: 'java', load: java }));
+const sends = (round, client) => ['send', 'bench', senders, client === 'java' ? (round === 0 ? warmup : seconds) : seconds / 2, size];
+
+// The load program loads its classes in this start, which therefore does not count.
+await stop(await start(names.at(-1), 'ASYNC_FLUSH'));
+await withServers('ASYNC_FLUSH', async (servers) => {
+  const [turns, traced] = [byJava(servers), []];
+  for (const server of servers.filter(({ name }) => name !== 'embedded')) {
+    turns.push({ server, client: 'node', load: await startOurLoad(server.nameServer) });
+    if (server.name === 'ours')
+      traced.push({ server, client: 'traced', load: await startOurLoad(server.nameServer, { enableMsgTrace: true }) });
   }
-}
-const results = Object.fromEntries(names.map((name) => [name, []]));
-try {
-  for (let round = 1; round <= options.rounds; round++) {
-    if (options.rounds > 1) console.error(`round ${round}`);
-    for (const name of names) results[name].push(await drive(name));
-  }
-} finally {
-  await Promise.all([...running].flatMap(({ processes }) => processes.map((one) => one.kill())));
-  rmSync(options.data, { recursive: true, force: true });
-}
-const text = report(results, options, machine());
+  await inTurns([...turns, ...traced], 'async', sends);
+  for (const server of servers) await measured(server, java, ['fill', 'backlog', senders, backlog, size]);
+  await inTurns(turns, 'drain', (round, client) => ['drain', 'backlog', `drain-${client}-${round}`, backlog]);
+  await inTurns(byJava(servers), 'pace', (round) => [
+    'pace',
+    `paced-${round}`,
+    `paced-${round}`,
+    round === 0 ? 8 * rate : rate,
+    seconds,
+    size,
+  ]);
+});
+await withServers('SYNC_FLUSH', (servers) => inTurns(byJava(servers), 'sync', sends));
+await withServers('ASYNC_FLUSH');
+const text = report(results, options);
 console.log(text);
 if (flags.save !== undefined) await save(flags.save, text);
+process.exit(0);

@@ -5,12 +5,12 @@ import { randomUUID } from 'node:crypto';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { pathToFileURL } from 'node:url';
 import { parseArgs } from 'node:util';
-import { choosePorts, contestants, root, usual } from './contestants.mjs';
+import { ClientInstance } from 'rocketmq-core/client';
+import { choosePorts, contestants, usual } from './contestants.mjs';
 import { startLoad, startOurLoad } from './load.mjs';
 import { cpuSeconds } from './processes.mjs';
-import { machine, median, table, whole } from './report.mjs';
+import { machine, median, ranged, table, whole } from './report.mjs';
 import { save } from './results.mjs';
 
 const { values: flags } = parseArgs({
@@ -32,8 +32,6 @@ const modes = [
 ];
 const goalBesideApache = 1.2;
 
-const clientPath = join(root, 'libs/rocketmq-core/dist/src/client/index.js');
-const { ClientInstance } = await import(pathToFileURL(clientPath));
 const data = mkdtempSync(join(tmpdir(), 'rocketmq-bench-security-'));
 const [cert, key] = ['server.pem', 'server.key'].map((name) => join(data, name));
 const [admin, shop] = ['admin', 'shop'].map((accessKey) => ({ accessKey, secretKey: randomUUID() }));
@@ -90,7 +88,7 @@ async function withClusters(name, java, work) {
   }
 }
 
-/** @returns for each mode the medians of its rate, of its share of the plain rate in the same round, and of the processor times */
+/** @returns for each mode and round its rate, its share of the plain rate, and the processor times */
 async function inTurns(clusterOf, loadOf, { warmup, seconds }) {
   const round = async (duration) => {
     const figures = [];
@@ -109,9 +107,7 @@ async function inTurns(clusterOf, loadOf, { warmup, seconds }) {
   await round(warmup);
   const rounds = [];
   while (rounds.length < Number(flags.rounds)) rounds.push(await round(seconds));
-  return rounds[0].map((first, at) =>
-    Object.fromEntries(Object.keys(first).map((name) => [name, median(rounds.map((one) => one[at][name]))])),
-  );
+  return rounds[0].map((first, at) => Object.fromEntries(Object.keys(first).map((name) => [name, rounds.map((one) => one[at][name])])));
 }
 
 function withJavaClient(clusterOf, java) {
@@ -127,7 +123,7 @@ async function withOurClient(clusterOf) {
   try {
     for (const mode of modes) {
       const client = { credentials: mode.signed ? shop : undefined, tls: mode.tls && { ca: cert } };
-      loads.set(mode, await startOurLoad(clientPath, clusterOf(mode).nameServer, client));
+      loads.set(mode, await startOurLoad(clusterOf(mode).nameServer, client));
     }
     // V8 compiles sooner than a JVM, and this client fills the disk faster.
     return await inTurns(clusterOf, (mode) => loads.get(mode), { warmup: flags.warmup / 4, seconds: flags.seconds / 2 });
@@ -158,11 +154,11 @@ const titles = { apache: `Java → ${contestants.apache.title}`, ours: 'Java →
 const rows = Object.entries(titles).flatMap(([name, title]) =>
   (results[name] ?? []).map(({ rate, share, serverCpu, clientCpu }, at) => [
     `${title}: ${modes[at].title}`,
-    whole(rate),
-    judged(share, name === 'apache' ? undefined : modes[at].goal),
-    name === 'ours' && results.apache ? judged(rate / results.apache[at].rate, goalBesideApache) : '',
-    serverCpu.toFixed(1),
-    clientCpu.toFixed(1),
+    ranged(rate, whole),
+    judged(median(share), name === 'apache' ? undefined : modes[at].goal),
+    name === 'ours' && results.apache ? judged(median(rate) / median(results.apache[at].rate), goalBesideApache) : '',
+    median(serverCpu).toFixed(1),
+    median(clientCpu).toFixed(1),
   ]),
 );
 const text = [

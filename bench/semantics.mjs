@@ -1,21 +1,21 @@
 // Compares transactions, timers, filters and ordered consumption of our broker and Apache's, with our client as the load: see README.md.
 // Usage: npm run bench:semantics -- [--only apache,ours] [--parts transactions,timers,sql,ordered,pop,unacknowledged] [--quick] [--rounds n] [--warm] [--save name]
-import { existsSync, mkdtempSync, rmSync } from 'node:fs';
+import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { pathToFileURL } from 'node:url';
 import { parseArgs } from 'node:util';
-import { choosePorts, contestants, missing, root, usual } from './contestants.mjs';
+import { ClientInstance } from 'rocketmq-core/client';
+import { choosePorts, contestants, requireBuilds, root, usual } from './contestants.mjs';
 import { cpuSeconds } from './processes.mjs';
-import { machine } from './report.mjs';
+import { machine, median, ranged, table } from './report.mjs';
 import { save } from './results.mjs';
 
-const allParts = ['transactions', 'timers', 'sql', 'ordered'].filter((part) => existsSync(join(root, 'bench/semantics', `${part}.mjs`)));
 const { values: flags } = parseArgs({
   options: {
     only: { type: 'string', default: 'apache,ours' },
-    parts: { type: 'string', default: allParts.join(',') },
+    parts: { type: 'string', default: 'transactions,timers,sql,ordered' },
     quick: { type: 'boolean', default: false },
     rounds: { type: 'string', default: '1' },
     warm: { type: 'boolean', default: false },
@@ -35,15 +35,7 @@ const options = {
   javaNamesrv: flags['java-namesrv'],
 };
 const names = flags.only.split(',');
-const compiled = join(root, 'libs/rocketmq-core/dist/src/client/index.js');
-for (const name of names) {
-  const lacking = [...missing(name), ...(existsSync(compiled) ? [] : [compiled])];
-  if (lacking.length > 0) {
-    console.error(`bench: ${name} cannot run, build first (npm run build): no ${lacking.join(', ')}`);
-    process.exit(1);
-  }
-}
-const { ClientInstance } = await import(pathToFileURL(compiled).href);
+requireBuilds(names);
 
 /**
  * A part is a module of bench/semantics. It exports `settings` (lines for broker.conf) and `run(load)`, which returns measures:
@@ -150,7 +142,6 @@ async function drive(name, rounds) {
   return results;
 }
 
-const median = (values) => values.toSorted((a, b) => a - b)[values.length >> 1];
 const shown = (value, digits = 0) => value.toLocaleString('en-US', { maximumFractionDigits: digits, minimumFractionDigits: digits });
 
 function goal({ least, most, limit }, value, ratio) {
@@ -162,10 +153,11 @@ function goal({ least, most, limit }, value, ratio) {
 
 function report(results) {
   const rows = results[names[0]][0].map((measure, row) => {
-    const values = names.map((name) => median(results[name].map((round) => round[row].value)));
+    const samples = names.map((name) => results[name].map((round) => round[row].value));
+    const values = samples.map(median);
     const apache = values[names.indexOf('apache')];
     const cells = names.flatMap((name, at) => {
-      const value = shown(values[at], measure.digits);
+      const value = ranged(samples[at], (one) => shown(one, measure.digits));
       if (name === 'apache' || apache === undefined) return [value];
       return [value, (values[at] / apache).toFixed(2), goal(measure, values[at], values[at] / apache)];
     });
@@ -175,18 +167,7 @@ function report(results) {
     '',
     ...names.flatMap((name) => [contestants[name].title, ...(name === 'apache' || !names.includes('apache') ? [] : ['ratio', 'goal'])]),
   ];
-  const line = (row) => `| ${row.join(' | ')} |`;
-  const ruler = line(head.map((_, at) => (at === 0 ? '---' : '---:')));
-  return [
-    `# ${new Date().toISOString().slice(0, 10)}, semantics`,
-    '',
-    `${machine()}; rounds ${flags.rounds} (median).`,
-    '',
-    line(head),
-    ruler,
-    ...rows.map(line),
-    '',
-  ].join('\n');
+  return ['# Semantics', '', `${machine()}; median and range of ${flags.rounds} rounds.`, '', ...table(head, rows), ''].join('\n');
 }
 
 const results = Object.fromEntries(names.map((name) => [name, []]));

@@ -1,13 +1,16 @@
 // The least that a server in Node does for a send: it cuts frames, appends them to a file once in a turn, and answers.
-// Usage: node bench/cost/floor.mjs <port> <file>
+// Usage: node bench/cost/floor.mjs <port> <gRPC port> <file>
 import { fdatasync, openSync, writevSync } from 'node:fs';
+import { createServer as createHttp2Server } from 'node:http2';
 import { createServer } from 'node:net';
 import { FrameSplitter } from 'rocketmq-core/protocol';
 
-const file = openSync(process.argv[3], 'a');
+const file = openSync(process.argv[4], 'a');
 const OPAQUE = Buffer.from('"opaque":');
 /** A binary header with the code 0, as long as the answer of a broker. */
 const ANSWER = Buffer.concat([Buffer.from([0, 0, 1, 44, 1, 0, 1, 40])], 304);
+/** A gRPC message with the status OK. */
+const GRPC_ANSWER = Buffer.from('00000000060a0408a09c01', 'hex');
 const [chunks, answers] = [[], []];
 
 function opaqueOf(frame) {
@@ -20,7 +23,12 @@ function opaqueOf(frame) {
 
 function endTurn() {
   writevSync(file, chunks.splice(0));
-  for (const [socket, bytes] of answers.splice(0)) socket.write(bytes);
+  for (const answer of answers.splice(0)) answer();
+}
+
+function store(chunk, answer) {
+  answers.push(answer);
+  if (chunks.push(chunk) === 1) setImmediate(endTurn);
 }
 
 setInterval(() => fdatasync(file, () => undefined), 500);
@@ -31,7 +39,13 @@ createServer({ noDelay: true }, (socket) => {
     splitter.push(chunk, (frame) => opaques.push(opaqueOf(frame)));
     const bytes = Buffer.allocUnsafe(opaques.length * ANSWER.length).fill(ANSWER);
     opaques.forEach((opaque, index) => bytes.writeInt32BE(opaque, index * ANSWER.length + 13));
-    answers.push([socket, bytes]);
-    if (chunks.push(chunk) === 1) setImmediate(endTurn);
+    store(chunk, () => socket.write(bytes));
   });
 }).listen(Number(process.argv[2]), '127.0.0.1', 1024);
+createHttp2Server()
+  .listen(Number(process.argv[3]), '127.0.0.1')
+  .on('stream', (stream) => {
+    stream.respond({ 'content-type': 'application/grpc' }, { waitForTrailers: true });
+    stream.on('wantTrailers', () => stream.sendTrailers({ 'grpc-status': '0' }));
+    stream.once('data', (chunk) => store(chunk, () => stream.end(GRPC_ANSWER)));
+  });

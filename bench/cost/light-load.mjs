@@ -6,7 +6,7 @@ import { FrameSplitter, MAGIC_V1, RequestCode, VERSION } from 'rocketmq-core/pro
 import { labelText } from '../labels.mjs';
 
 const QUEUES = 8;
-const BODY = 'x'.repeat(1024);
+export const BODY = 'x'.repeat(1024);
 
 // Frames are Latin-1 strings, one character for each byte.
 const int16 = (value) => String.fromCharCode((value >> 8) & 255, value & 255);
@@ -22,7 +22,7 @@ const headers = {
   },
 };
 
-/** @returns `ask`, which resolves to the body of the answer. The requests of one turn leave in one write */
+/** @returns `ask`, which resolves to header and body of the answer. The requests of one turn leave in one write */
 async function open(port, kind = 'json') {
   const socket = connect({ port, host: '127.0.0.1', noDelay: true });
   await once(socket, 'connect');
@@ -34,7 +34,7 @@ async function open(port, kind = 'json') {
     const isJson = frame[4] === 0;
     if (isJson ? !header.startsWith('{"code":0,') : frame.readInt16BE(8) !== 0) throw new Error(`refused: ${header}`);
     const answered = isJson ? Number(/"opaque":(\d+)/.exec(header)[1]) : frame.readInt32BE(13);
-    waiting.get(answered)(frame.subarray(bodyAt));
+    waiting.get(answered)({ header, body: frame.subarray(bodyAt) });
     waiting.delete(answered);
   };
   socket.on('data', (chunk) => splitter.push(chunk, take));
@@ -72,13 +72,19 @@ async function pull(ask, topic, queueId, { offset = 0, count, onAnswer }) {
   for (let next = offset; next < offset + count; onAnswer?.()) {
     const place = { queueId: `${queueId}`, commitOffset: `${next}`, queueOffset: `${next}`, topic, consumerGroup: 'bench' };
     const limits = { maxMsgNums: '32', maxMsgBytes: '262144', suspendTimeoutMillis: '15000', sysFlag: '7', bname: 'broker-a' };
-    const body = await ask(RequestCode.PULL_MESSAGE, { ...place, ...limits, subscription: '*', expressionType: 'TAG', subVersion: '0' });
+    const { body } = await ask(RequestCode.PULL_MESSAGE, {
+      ...place,
+      ...limits,
+      subscription: '*',
+      expressionType: 'TAG',
+      subVersion: '0',
+    });
     for (let at = 0; at < body.length; at += body.readInt32BE(at), next++)
       if (body.readInt32BE(at + 4) !== MAGIC_V1) throw new Error('the answer to a pull does not consist of records');
   }
 }
 
-const together = (length, work) => Promise.all(Array.from({ length }, (_, index) => work(index)));
+export const together = (length, work) => Promise.all(Array.from({ length }, (_, index) => work(index)));
 
 // Each load connects to a port, and returns a function that passes `count` messages through the broker.
 export async function sends(port, { topic = 'sent', count, window = 64, connections = 1, header, batch = 1, hasKeys }) {
@@ -98,6 +104,26 @@ export async function pulls(port, { count, stored = 12_800 }) {
   return async () => {
     for (let read = 0; read < count; read += stored) await together(QUEUES, (id) => pull(link, 'pulled', id, { count: stored / QUEUES }));
   };
+}
+
+/** Each run is a new group. */
+export async function pops(port, { count }) {
+  const [ask, fill] = [await open(port), await sends(port, { topic: 'popped', count })];
+  await fill();
+  const limits = { maxMsgNums: '32', invisibleTime: '600000', pollTime: '0', bornTime: '0', initMode: '0', expType: 'TAG', exp: '*' };
+  const popQueue = async (consumerGroup, queueId) => {
+    const queue = { consumerGroup, topic: 'popped', queueId };
+    for (let next = 0; next < count / QUEUES;) {
+      const { popTime, reviveQid, msgOffsetInfo } = JSON.parse(
+        (await ask(RequestCode.POP_MESSAGE, { ...queue, ...limits })).header,
+      ).extFields;
+      const offsets = msgOffsetInfo.split(' ')[2].split(',');
+      const handle = `${next} ${popTime} 600000 ${reviveQid} 0 broker-a ${queueId}`;
+      await Promise.all(offsets.map((offset) => ask(RequestCode.ACK_MESSAGE, { ...queue, offset, extraInfo: `${handle} ${offset}` })));
+      next += offsets.length;
+    }
+  };
+  return (group = `popping-${++serial}`) => together(QUEUES, (id) => popQueue(group, `${id}`));
 }
 
 /** One message at a time. The queues take turns, so that the next pull of each is held before its next message comes. */

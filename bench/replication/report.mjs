@@ -1,6 +1,6 @@
 // The modes as tables: each beside the single broker of the same contestant, and ours beside Apache's same mode.
 import { contestants } from '../contestants.mjs';
-import { machine, median, table, whole } from '../report.mjs';
+import { machine, median, ranged, table, whole } from '../report.mjs';
 
 const rateRatioMin = 1.2;
 const fixed = (value) => value.toFixed(2);
@@ -22,7 +22,9 @@ export function report(results, { names, modes, senders, size, seconds, rounds, 
   const toSingle = (name, mode, key) => ratio([name, mode], [name, 'single'], key);
   const row = (name, mode) => [
     `${name === 'ours' ? name : contestants[name].title}, ${mode}`,
-    ...measures.map(([key, , show]) => show(figure(name, mode, key)) + (mode === 'single' ? '' : ` (${fixed(toSingle(name, mode, key))})`)),
+    ...measures.map(([key, , show]) =>
+      mode === 'single' ? ranged(values(name, mode, key), show) : `${show(figure(name, mode, key))} (${fixed(toSingle(name, mode, key))})`,
+    ),
     whole(values(name, mode, 'errors').reduce((sum, count) => sum + count)),
   ];
   const goals = (mode) => {
@@ -33,7 +35,7 @@ export function report(results, { names, modes, senders, size, seconds, rounds, 
     '# Replication',
     '',
     `${machine()}. ${senders} senders, ${size} bytes, ${flush}, median of ${rounds} × ${seconds} s.`,
-    'Each set has two brokers, which share the machine with the load. CPU is that of both. In brackets: the median ratio to the single broker of the same round.',
+    'Each set has two brokers, which share the machine with the load. CPU is that of both. In brackets: the range of the single broker, or the median ratio to it.',
     '',
     ...table(
       ['Set', ...measures.map(([, title]) => title), 'Failed'],

@@ -1,4 +1,6 @@
 // Ordered consumption: one orderly consumer reads a backlog of messages with keys. It locks each queue and calls its listener sequentially.
+import { labelled } from '../labels.mjs';
+
 export const settings = {};
 
 const TOPIC = 'bench-ordered';
@@ -10,7 +12,7 @@ const SIZE = 256;
 async function sendSurely(producer, body, shardingKey) {
   for (;;) {
     try {
-      return await producer.send({ topic: TOPIC, body }, { shardingKey });
+      return await producer.send(labelled(TOPIC, body), { shardingKey });
     } catch (error) {
       if (!error.retrySafe) throw error;
     }

@@ -4,6 +4,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import * as protocol from 'rocketmq-core/protocol';
 import { Wire } from '../growth/wire.mjs';
 import { cpuSeconds, threadsNamed } from '../processes.mjs';
+import { labelled } from '../labels.mjs';
 
 // Apache refuses requests that have waited for 5 s, which happens with 1,000 groups.
 export const settings = { brokerFastFailureEnable: false };
@@ -43,7 +44,11 @@ export class Topic {
   /** Sends one batch to the next queue. */
   async send(count) {
     const first = this.#sent++;
-    const messages = Array.from({ length: count }, (_, at) => ({ topic: this.name, body, tags: 'paid', keys: `order-${first}-${at}` }));
+    const messages = Array.from({ length: count }, (_, at) => ({
+      ...labelled(this.name, body),
+      tags: 'paid',
+      keys: `order-${first}-${at}`,
+    }));
     const results = await this.producer.sendBatch(messages, { selector: (queues) => queues[first % queues.length] });
     if (results.some(({ sent }) => !sent)) throw new Error(`a send to ${this.name} failed`);
   }

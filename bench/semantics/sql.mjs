@@ -1,4 +1,6 @@
 // Messages per second that a broker filters for a consumer whose SQL92 expression selects one in a hundred.
+import { labelled } from '../labels.mjs';
+
 export const settings = { enablePropertyFilter: 'true' };
 
 const QUEUES = 4;
@@ -24,7 +26,7 @@ async function fill(instance, topic, countPerQueue) {
     for (let first = 0; first < countPerQueue; first += BATCH) {
       const messages = Array.from({ length: BATCH }, (_, at) => {
         const number = first + at;
-        return { topic, body, tags: 'T', properties: propertiesOf(number, (number + 1) % WANTED_EACH === 0) };
+        return { ...labelled(topic, body), tags: 'T', properties: propertiesOf(number, (number + 1) % WANTED_EACH === 0) };
       });
       await producer.sendBatch(messages, { selector });
     }

@@ -1,6 +1,7 @@
 // Delayed messages: their lateness at a steady rate, and the delivery rate of many messages that are due at once. Lateness is the time from the due
 // time of a message to the call of its listener. Broker and consumer share a clock.
 import { setTimeout as sleep } from 'node:timers/promises';
+import { labelled } from '../labels.mjs';
 
 export const settings = {};
 
@@ -16,7 +17,8 @@ async function sendSteadily(producer, { topic, count, delayOf }) {
   const sends = [];
   for (let sent = 0; sent < count;) {
     const due = Math.min(count, Math.floor(((performance.now() - started) * RATE) / 1000));
-    for (; sent < due; sent += 1) sends.push(producer.send({ topic, body: 'x'.repeat(256), ...delayOf(sent) }).catch((error) => error));
+    for (; sent < due; sent += 1)
+      sends.push(producer.send({ ...labelled(topic, 'x'.repeat(256)), ...delayOf(sent) }).catch((error) => error));
     await sleep(SLICE_MS);
   }
   const failed = (await Promise.all(sends)).find((result) => result instanceof Error);
@@ -94,7 +96,7 @@ async function pile(load, { topic, title, begin, measure }) {
   const sends = [];
   for (let sent = 0; sent < count; sent += 1) {
     await producer.whenWritable();
-    sends.push(producer.send({ topic, body: 'x'.repeat(256), deliverAt: dueMs }));
+    sends.push(producer.send({ ...labelled(topic, 'x'.repeat(256)), deliverAt: dueMs }));
   }
   await Promise.all(sends);
   const room = dueMs - Date.now();

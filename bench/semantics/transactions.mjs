@@ -1,4 +1,6 @@
 // Transactions per second, each with the half message, an empty local transaction, the commit and the delivery to a consumer.
+import { labelled } from '../labels.mjs';
+
 export const settings = {};
 
 const SENDERS = 64;
@@ -11,7 +13,7 @@ async function transact(producer, count, topic) {
   const one = async () => {
     while (left-- > 0) {
       const begin = performance.now();
-      await producer.sendInTransaction({ topic, body }, undefined);
+      await producer.sendInTransaction(labelled(topic, body), undefined);
       latencies.push(performance.now() - begin);
     }
   };
