@@ -1,7 +1,8 @@
 // Without the times of an earlier run Jest starts the largest files first, so a short file that starts servers could run alone at the end.
 import TestSequencer from '@jest/test-sequencer';
 
-const isUnit = ({ context }) => context.config.displayName?.name === 'unit';
+/** Without the specs in `testing`, which start servers. */
+const isUnit = ({ context, path }) => context.config.displayName?.name === 'unit' && !/[\\/]testing[\\/]/.test(path);
 
 export default class Sequencer extends TestSequencer {
   /** On a first run the unit specs come last: they are quick, and so the workers end together. */

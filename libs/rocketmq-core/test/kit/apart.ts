@@ -12,6 +12,9 @@ export function report(text: string): void {
 
 // A run creates and drops a store every few milliseconds. With V8's default heap sizes, garbage collection takes a fifth of the time.
 const HEAP = ['--min-semi-space-size=32', '--initial-old-space-size=256'];
+// A quick search ends before most of V8's optimizations pay. Later versions of V8 have a cheaper first optimizer, and other flags.
+const OPTIMIZER =
+  (process.env.TEST_SIZE ?? 'quick') === 'quick' && process.versions.v8.startsWith('11.') ? ['--interrupt-budget=2000000'] : [];
 
 type TaskTable = Record<string, (argument: never, progress: (line: string) => void) => Promise<unknown>>;
 
@@ -40,7 +43,7 @@ export class Apart<T extends TaskTable> {
   /** @returns the result of the task; rejects with its error */
   async run<N extends keyof T & string>(name: N, argument: Parameters<T[N]>[0]): Promise<Awaited<ReturnType<T[N]>>> {
     const program = join(import.meta.dirname, 'apart-child.mjs');
-    const args = [...HEAP, program, join(this.folder, this.module), name, JSON.stringify(argument)];
+    const args = [...HEAP, ...OPTIMIZER, program, join(this.folder, this.module), name, JSON.stringify(argument)];
     const child = spawn(process.execPath, args, { stdio: ['pipe', 'pipe', 'pipe'] });
     this.children.add(child);
     let result = '';

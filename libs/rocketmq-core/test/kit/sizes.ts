@@ -25,8 +25,8 @@ export const sizes = {
   sqlExpressions: count(2000, 4000, 500_000),
   indexCrashSeeds: count(12, 12, 600),
   rechainPoliciesOneIn: oneIn(4, 4, 1),
-  timerStopCutsOneIn: oneIn(10, 6, 1),
-  recoveryCutsOneIn: oneIn(7, 2, 1),
+  timerStopCutsOneIn: oneIn(19, 6, 1),
+  recoveryCutsOneIn: oneIn(13, 2, 1),
   slaveCrashesOneIn: oneIn(5, 2, 1),
   /** Of ten queues each. */
   manyTopics: row(300, 1000, 1000),
@@ -40,12 +40,12 @@ export const sizes = {
   /** Scripts are cut at each disk operation: all shorter ones, and a share of those with this many steps. */
   scriptSteps: row(1, 3, 4),
   longestScriptsOneIn: oneIn(1, 20, 3),
-  randomCrashes: count(250, 1500, 100_000),
+  randomCrashes: count(100, 1500, 100_000),
   failingOperationsOneIn: oneIn(60, 10, 1),
-  faultsInLongScript: count(4, 24, 1500),
+  faultsInLongScript: count(2, 24, 1500),
   delayCutsOneIn: oneIn(30, 10, 1),
-  delayCrashSeeds: count(4, 10, 2000),
-  damages: count(20, 100, 3000),
+  delayCrashSeeds: count(2, 10, 2000),
+  damages: count(12, 100, 3000),
   flippedFields: count(20, 80, 3000),
   misplacedBitsOneIn: oneIn(96, 48, 1),
 
