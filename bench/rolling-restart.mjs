@@ -60,7 +60,7 @@ const readiness = ({ readyUrl }) =>
   );
 
 async function start(machine) {
-  const args = ['--min-semi-space-size=16', '--initial-old-space-size=128', join(root, 'apps/broker/dist/main.js')];
+  const args = ['--initial-old-space-size=128', join(root, 'apps/broker/dist/main.js')];
   machine.process = launch('broker', process.execPath, args, { env: machine.env });
   for (const endMs = Date.now() + PATIENCE_MS; (await readiness(machine)).status !== 'up'; await pause(100)) {
     if (Date.now() > endMs) throw new Error(`a replica does not become ready:\n${machine.process.output()}`);

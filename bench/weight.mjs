@@ -10,7 +10,7 @@ import { ClientInstance } from 'rocketmq-core/client';
 import { eventually } from 'rocketmq-core/testing';
 import { filesOf, importTime } from '../scripts/packages/imports.mjs';
 import { nestOf, pack, project } from '../scripts/packages/projects.mjs';
-import { choosePorts, root, startServer, usual, writeConf } from './contestants.mjs';
+import { choosePorts, commandOf, root, startServer, writeConf } from './contestants.mjs';
 import { cpuSeconds, residentMib } from './processes.mjs';
 import { hardware, median, table, whole } from './report.mjs';
 import { save } from './results.mjs';
@@ -62,7 +62,7 @@ async function startOf(cwd) {
   const [ports, servers] = [await choosePorts(), []];
   const confFiles = writeConf({ folder: mkdtempSync(`${folder}/`), flush: 'ASYNC_FLUSH', ports, settings: { grpcServerPort: -1 } });
   for (const kind of ['namesrv', 'broker']) {
-    servers.push(startServer('ours', kind, { confFiles, cwd }, usual));
+    servers.push(startServer('ours', kind, { confFiles, cwd }, { [kind]: `${commandOf(kind, cwd)} -c <conf>` }));
     await eventually(() => /\bready\b/.test(servers.at(-1).output()));
   }
   const client = new ClientInstance({ namesrvAddr: `127.0.0.1:${ports.namesrv}` });

@@ -5,7 +5,7 @@ set -eu
 # Node takes the place of the shell, so that the signals of `docker stop` arrive.
 case $1 in
   # As `npm run broker`: docs/servers.md.
-  broker) shift && exec node --min-semi-space-size=16 --initial-old-space-size=128 /app/apps/broker/dist/main.js "$@" ;;
+  broker) shift && exec node --initial-old-space-size=128 /app/apps/broker/dist/main.js "$@" ;;
   namesrv) shift && exec node /app/apps/namesrv/dist/main.js "$@" ;;
   *) exec node /app/apps/console/dist/cli/main.js "$@" ;;
 esac
