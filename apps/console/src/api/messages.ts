@@ -138,9 +138,11 @@ export interface FailingGroup {
   readonly retriedAt?: number;
   /** `retrying` may be too low with these as well. */
   readonly inConsumers?: ConsumerFailures;
+  /** What the consumers of an ordered group, or of one that shares messages, report. */
+  readonly lastFailure?: { readonly failedAt: number; readonly messageId: string; readonly attempt: number; readonly reason?: string };
   /** The pending ones. */
   readonly deadLetters: number;
-  /** Of the newest retry, or else of the newest dead letter. */
+  /** Of `lastFailure`, or else of the newest retry, or else of the newest dead letter. */
   readonly lastError?: string;
 }
 

@@ -227,15 +227,16 @@ describe('the page of the console', () => {
       consumeFromWhere: 'CONSUME_FROM_FIRST_OFFSET',
       persistConsumerOffsetIntervalMs: 100,
       orderly: true,
-      onMessage: ({ keys }) => (keys[0] === 'entry-1' ? { retry: true } : undefined),
+      onMessage: ({ keys }) => (keys[0] === 'entry-1' ? { retry: true, reason: 'the account is <closed>' } : undefined),
     });
     cleanups.push(() => consumer.shutdown());
     await consumer.start();
     await traffic.hasLag('ledger', 'entries', 2);
     await start();
     await viewer.open('overview');
-    await viewer.click('?', viewer.rows('Failing groups', /ledger.*ordered queue/));
+    await viewer.click('?', viewer.rows('Failing groups', /ledger.*the account is <closed>/));
     await viewer.sees('a failing message holds up its queue');
+    await viewer.sees('Last failure: attempt');
     await viewer.screenshot('ordered-failure');
     await viewer.click('1', viewer.rows('Queues', 'entries'));
     await viewer.dialog.getByText('entry-1', { exact: true }).waitFor();

@@ -4,6 +4,7 @@ import { ConsoleFixture } from './console-fixture.js';
 
 let fixture: ConsoleFixture;
 let client: ClientInstance;
+let messageId: string;
 
 beforeAll(async () => {
   fixture = await ConsoleFixture.start(['broker-a']);
@@ -11,7 +12,7 @@ beforeAll(async () => {
   await client.admin().topics.createOrUpdate({ topic: 'jobs', readQueueNums: 1, writeQueueNums: 1 });
   const producer = client.producer({ group: 'shop' });
   await producer.start();
-  await producer.send({ topic: 'jobs', body: 'hopeless' });
+  ({ messageId } = await producer.send({ topic: 'jobs', body: 'hopeless' }));
 });
 afterAll(() => fixture.stop());
 
@@ -31,13 +32,22 @@ describe('a failure that no broker knows of', () => {
     let calls = 0;
     const onMessage = () => {
       calls += 1;
-      return { retry: true, delayMs: 30_000 } as const;
+      return { retry: true, delayMs: 30_000, reason: 'no account' } as const;
     };
     await client.pushConsumer({ ...subscribed, ...options, group, onMessage }).start();
     await eventually(
       async () => calls > 0 && (await client.admin().catalog.lags()).items.some((row) => row.group === group && row.lag > 0),
     );
-    expect(await failuresOf(group)).toEqual([{ group, retrying: 0, deadLetters: 0, inConsumers: { isOrderly, topics: ['jobs'] } }]);
+    expect(await failuresOf(group)).toEqual([
+      {
+        group,
+        retrying: 0,
+        deadLetters: 0,
+        inConsumers: { isOrderly, topics: ['jobs'] },
+        lastFailure: { failedAt: expect.any(Number) as number, messageId, attempt: 1, reason: 'no account' },
+        lastError: 'no account',
+      },
+    ]);
   });
 
   it('no longer counts once an ordered group has caught up', async () => {

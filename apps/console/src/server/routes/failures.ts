@@ -21,20 +21,21 @@ function newestReason({ cache, client }: ClusterView, group: string): Promise<st
 
 export const failureHandlers = {
   async 'GET failures'(_, view) {
-    const [retries, letters, inConsumers] = await Promise.all([currentRetries(view), letterCounts(view), consumerFailures(view)]);
+    const [retries, letters, reported] = await Promise.all([currentRetries(view), letterCounts(view), consumerFailures(view)]);
     const pending = new Map(letters.items.map((count) => [count.group, count.pending]));
     const total = ({ retrying, deadLetters }: FailingGroup) => retrying + deadLetters;
-    const failing = [...new Set([...retries.counts.keys(), ...pending.keys(), ...inConsumers.keys()])]
+    const failing = [...new Set([...retries.counts.keys(), ...pending.keys(), ...reported.keys()])]
       .map((group) => ({
         group,
         retrying: retries.counts.get(group) ?? 0,
         deadLetters: pending.get(group) ?? 0,
         retriedAt: retries.retriedAt.get(group),
-        inConsumers: inConsumers.get(group),
+        ...reported.get(group),
       }))
       .filter((row) => total(row) > 0 || row.retriedAt !== undefined || row.inConsumers !== undefined)
       .sort((a, b) => Number(isBlocked(b)) - Number(isBlocked(a)) || total(b) - total(a));
     const explained = async (row: FailingGroup, index: number) => {
+      if (row.lastFailure?.reason !== undefined) return { ...row, lastError: row.lastFailure.reason };
       if (index >= EXPLAINED_GROUPS_MAX) return row;
       const ofRetry = retries.rows.find(({ group, reason }) => group === row.group && reason !== undefined)?.reason;
       return { ...row, lastError: ofRetry ?? (await newestReason(view, row.group)) };

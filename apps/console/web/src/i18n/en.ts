@@ -269,11 +269,11 @@ export const en = {
     retries: 'Retrying messages',
     retriedAt: (time: string) => `A message of this group was retried at ${time}`,
     unreported: 'The broker does not report retries during their pause, so messages may still be failing. Check the logs of the consumers.',
+    lastFailure: (id: string, attempt: number, time: string) => `Last failure: attempt ${attempt} of message ${id}, at ${time}`,
     inConsumers: (topics: string) => `Messages of ${topics} have failed within the last minute`,
     inOrder:
-      'This group consumes in order, so a failing message holds up its queue. Click the consumer offset of a queue whose lag does not fall to open that message. Its error and attempts are only in the log of the consumer.',
-    firstPause:
-      'This group shares messages, so a failed one is listed only from its first retry on. Its error is only in the log of the consumer.',
+      'This group consumes in order, so a failing message holds up its queue. Click the consumer offset of a queue whose lag does not fall to open that message.',
+    firstPause: 'This group shares messages, so a failed one is listed only from its first retry on.',
     blocked: 'Fails in an ordered queue; see the log of the consumer',
     onlyInLog: 'Not recorded; see the log of the consumer',
     noRetries: 'No message is waiting for a retry.',

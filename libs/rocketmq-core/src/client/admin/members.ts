@@ -7,6 +7,7 @@ import {
   type SubscriptionData,
   versionName,
 } from '../../protocol/index.js';
+import { type LastFailure, lastFailureIn } from '../last-failure.js';
 import { compareQueues, compareText } from '../message-queues.js';
 import { INNER_PRODUCER_GROUP } from '../reserved-names.js';
 import type { AdminCall, AdminCallLimits } from './admin-call.js';
@@ -44,6 +45,8 @@ export interface MemberReport {
   readonly poppedTopics?: readonly string[];
   /** The topics in which a listener has failed within the last minute. Simple, pull and gRPC consumers do not count failures. */
   readonly failedTopics?: readonly string[];
+  /** Only our push consumers report it. */
+  readonly lastFailure?: LastFailure;
   readonly isOrderly: boolean;
 }
 
@@ -146,12 +149,14 @@ export class MemberAdmin {
       const pops = (topic: string) => popsAll || mqPopTable.some(([queue, { droped }]) => queue.topic === topic && !droped);
       const poppedTopics = subscriptions.map(({ topic }) => topic).filter(pops);
       const failedTopics = [...statusTable].flatMap(([topic, { consumeFailedTPS }]) => (consumeFailedTPS > 0 ? [topic] : []));
+      const lastFailure = lastFailureIn(properties);
       return [
         {
           subscriptions,
           queues,
           ...(poppedTopics.length > 0 && { poppedTopics }),
           ...(failedTopics.length > 0 && { failedTopics }),
+          ...(lastFailure && { lastFailure }),
           isOrderly: properties.get('PROP_CONSUMEORDERLY') === 'true',
         },
       ];

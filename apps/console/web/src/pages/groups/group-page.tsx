@@ -87,10 +87,15 @@ function Subscriptions({ subscriptions, members, contradictions }: GroupDetail) 
   );
 }
 
-function UncountedFailures({ inConsumers, retriedAt }: Partial<FailingGroup>) {
+function UncountedFailures({ inConsumers, lastFailure, retriedAt }: Partial<FailingGroup>) {
   const { t, format } = useI18n();
   return (
     <>
+      {lastFailure && (
+        <Notice tone="bad" title={t.failures.lastFailure(lastFailure.messageId, lastFailure.attempt, format.time(lastFailure.failedAt))}>
+          {lastFailure.reason ?? t.failures.onlyInLog}
+        </Notice>
+      )}
       {inConsumers && (
         <Notice tone="warning" title={t.failures.inConsumers(inConsumers.topics.join(', '))}>
           {inConsumers.isOrderly ? t.failures.inOrder : t.failures.firstPause}

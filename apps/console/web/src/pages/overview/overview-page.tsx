@@ -29,7 +29,8 @@ function FailingGroups() {
     ...counts,
     {
       title: t.failures.lastError,
-      value: (row) => (row.inConsumers?.isOrderly ? t.failures.blocked : (row.lastError ?? t.failures.onlyInLog)),
+      value: (row) =>
+        row.inConsumers?.isOrderly ? (row.lastFailure?.reason ?? t.failures.blocked) : (row.lastError ?? t.failures.onlyInLog),
     },
   ];
   const more = byGroup.size - listedFailures;

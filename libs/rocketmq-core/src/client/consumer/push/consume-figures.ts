@@ -1,6 +1,7 @@
 import { type ConsumeStatus, type MessageQueue, ResponseCode } from '../../../protocol/index.js';
 import type { Clock } from '../../../runtime/index.js';
 import type { BrokerCalls } from '../../instance/calls.js';
+import type { LastFailure } from '../../last-failure.js';
 import { QueueMap } from '../../queue-map.js';
 import { RecentSums } from './recent-sums.js';
 
@@ -27,6 +28,7 @@ const hour = { bucketMs: 60_000, bucketCount: 60 };
  * ConsumerStatsManager.
  */
 export class ConsumeFigures {
+  lastFailure: LastFailure | undefined;
   private readonly topics = new Map<string, TopicSums>();
   private readonly queues = new QueueMap<QueueTimes>();
 
@@ -42,6 +44,10 @@ export class ConsumeFigures {
     if (failedCount === 0) return;
     failed.add(nowMs, failedCount);
     failedLastHour.add(nowMs, failedCount);
+  }
+
+  noteFailure(failure: Omit<LastFailure, 'failedAt'>): void {
+    this.lastFailure = { failedAt: this.clock.now(), ...failure };
   }
 
   /** Wraps `calls` so that each pull is measured. */

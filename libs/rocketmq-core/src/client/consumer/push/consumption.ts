@@ -24,7 +24,7 @@ import type { FailedMessage, Redelivery } from './redelivery.js';
 export interface ConsumptionParts {
   readonly settings: PushConsumerSettings;
   readonly listener: BatchListener;
-  readonly figures: Pick<ConsumeFigures, 'called'>;
+  readonly figures: Pick<ConsumeFigures, 'called' | 'noteFailure'>;
   readonly clientId: string;
   /** The offsets of a broadcasting consumer, on this host. */
   readonly localOffsets: () => GroupOffsets;

@@ -32,7 +32,7 @@ export interface Delivery {
 export interface DeliveryParts {
   readonly group: string;
   readonly listener: BatchListener;
-  readonly figures: Pick<ConsumeFigures, 'called'>;
+  readonly figures: Pick<ConsumeFigures, 'called' | 'noteFailure'>;
   /** The listeners behind `listener`. */
   readonly shares: DeliveryShares;
   readonly consumeTimeoutMs: number;

@@ -16,7 +16,7 @@ function call(listener: BatchListener, ...bodies: string[]) {
   const share = new DeliveryShare({ concurrency: 1, batchSizeMax: 9, batchWaitMs: 0 });
   const run = new DeliveryRun(processQueue, processQueue.put(messages, { minOffset: 0, maxOffset: 9 }), share, 5);
   const called: unknown[] = [];
-  const figures = { called: (...figure: unknown[]) => void called.push(figure) };
+  const figures = { called: (...figure: unknown[]) => void called.push(figure), noteFailure: () => undefined };
   return { run, called, outcome: callListener({ group: 'G', listener, figures, logger: silentLogger }, run, (verdicts) => verdicts) };
 }
 

@@ -97,6 +97,10 @@ function failed(parts: ListenerCallParts, messages: ReadMessages, error: unknown
 function concluded({ figures }: ListenerCallParts, { run, received, unreadable }: ReadMessages, verdicts: Verdicts): Verdicts {
   const failures = verdicts === undefined ? 0 : verdicts.filter((verdict) => verdict !== undefined).length;
   figures.called(run.processQueue.queue, run.startedMs, received.length - failures, failures);
+  verdicts?.forEach((verdict, at) => {
+    const message = received[at];
+    if (verdict && message) figures.noteFailure({ messageId: message.messageId, attempt: attemptOf(message), reason: verdict.reason });
+  });
   if (unreadable === undefined) return verdicts;
   let at = 0;
   return run.messages.map((message) => (unreadable.has(message) ? RETRY : verdicts?.[at++]));

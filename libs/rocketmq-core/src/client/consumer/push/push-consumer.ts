@@ -318,6 +318,7 @@ export class PushConsumer implements GroupConsumer {
       leasedQueues: this.popping?.queues ?? [],
       timesOf: (queue) => consumeFigures.timesOf(queue),
       statusOf: (topic) => consumeFigures.statusOf(topic),
+      lastFailure: consumeFigures.lastFailure,
     });
   }
 

@@ -2,6 +2,7 @@ import { MIB } from '../../../base/index.js';
 import type { ConsumerRunningInfo, ConsumeStatus, ConsumeType, MessageQueue, ProcessQueueInfo } from '../../../protocol/index.js';
 import type { PushConsumerSettings } from '../../config/consumer-options.js';
 import { subscriptionData } from '../../instance/group-table.js';
+import { failureProperties, type LastFailure } from '../../last-failure.js';
 import type { QueueFigures } from './assignment.js';
 import type { QueueTimes } from './consume-figures.js';
 import type { LeasedQueue } from './leased-queue.js';
@@ -19,6 +20,7 @@ export interface RunningInfoSources {
   readonly leasedQueues: readonly LeasedQueue[];
   readonly timesOf: (queue: MessageQueue) => QueueTimes;
   readonly statusOf: (topic: string) => ConsumeStatus;
+  readonly lastFailure: LastFailure | undefined;
 }
 
 export const consumeTypeOf = ({ loadBalancing }: PushConsumerSettings): ConsumeType =>
@@ -26,11 +28,11 @@ export const consumeTypeOf = ({ loadBalancing }: PushConsumerSettings): ConsumeT
 
 /** The report that `mqadmin consumerStatus` shows. As Java: DefaultMQPushConsumerImpl.consumerRunningInfo. */
 export function runningInfo(sources: RunningInfoSources): ConsumerRunningInfo {
-  const { settings, subscribed, queues, leasedQueues, timesOf, statusOf } = sources;
+  const { settings, subscribed, queues, leasedQueues, timesOf, statusOf, lastFailure } = sources;
   return {
     // Node has one thread, so a stack trace shows nothing. The queue table says which calls run.
     jstack: '',
-    properties: new Map([...propertiesOf(settings), ...identityOf(sources)]),
+    properties: new Map([...propertiesOf(settings), ...identityOf(sources), ...(lastFailure ? failureProperties(lastFailure) : [])]),
     subscriptionSet: subscribed.map(subscriptionData),
     mqTable: queues.map((figures) => [figures.queue, processQueueInfo(figures, timesOf(figures.queue))]),
     mqPopTable: leasedQueues.map(({ queue, count, ackingCount }) => [
