@@ -95,7 +95,9 @@ export function startServer(name, kind, { folder, confFiles, cwd = root }, optio
     const jvm = kind === 'broker' ? options.javaBroker : options.javaNamesrv;
     return apacheProcess(folder, kind, mainClasses[kind], ['-c', confFiles[kind]], jvm.split(' '));
   }
-  const [command, ...args] = options[kind].split(' ').map((word) => (word === '<conf>' ? confFiles[kind] : word));
+  // Another build runs with its own options of Node.
+  const line = cwd === root ? options[kind] : `${commandOf(kind, cwd)} -c <conf>`;
+  const [command, ...args] = line.split(' ').map((word) => (word === '<conf>' ? confFiles[kind] : word));
   return launch(`our ${kind}`, command, args, { cwd });
 }
 

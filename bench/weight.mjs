@@ -10,9 +10,9 @@ import { ClientInstance } from 'rocketmq-core/client';
 import { eventually } from 'rocketmq-core/testing';
 import { filesOf, importTime } from '../scripts/packages/imports.mjs';
 import { nestOf, pack, project } from '../scripts/packages/projects.mjs';
-import { choosePorts, commandOf, root, startServer, writeConf } from './contestants.mjs';
+import { choosePorts, root, startServer, usual, writeConf } from './contestants.mjs';
 import { cpuSeconds, residentMib } from './processes.mjs';
-import { hardware, median, table, whole } from './report.mjs';
+import { hardware, median, ranged, table, whole } from './report.mjs';
 import { save } from './results.mjs';
 
 const { values: flags } = parseArgs({ options: { against: { type: 'string' }, save: { type: 'boolean', default: false } } });
@@ -60,9 +60,9 @@ async function clientReport() {
 
 async function startOf(cwd) {
   const [ports, servers] = [await choosePorts(), []];
-  const confFiles = writeConf({ folder: mkdtempSync(`${folder}/`), flush: 'ASYNC_FLUSH', ports, settings: { grpcServerPort: -1 } });
+  const confFiles = writeConf({ folder: mkdtempSync(`${folder}/`), flush: 'ASYNC_FLUSH', ports });
   for (const kind of ['namesrv', 'broker']) {
-    servers.push(startServer('ours', kind, { confFiles, cwd }, { [kind]: `${commandOf(kind, cwd)} -c <conf>` }));
+    servers.push(startServer('ours', kind, { confFiles, cwd }, usual));
     await eventually(() => /\bready\b/.test(servers.at(-1).output()));
   }
   const client = new ClientInstance({ namesrvAddr: `127.0.0.1:${ports.namesrv}` });
@@ -82,11 +82,10 @@ async function serverReport() {
   while (pairs.length < PAIRS) pairs.push([await startOf(root), await startOf(flags.against)]);
   const rows = ['Processor ms to the first acknowledgement', 'Resident MiB idle'].map((title, at) => {
     const ratios = pairs.map(([own, other]) => own[at] / other[at]);
-    const [middle, least, most] = [median(ratios), Math.min(...ratios), Math.max(...ratios)].map((ratio) => ratio.toFixed(2));
-    return [title, ...[0, 1].map((side) => whole(median(pairs.map((pair) => pair[side][at])))), middle, `${least} to ${most}`];
+    return [title, ...[0, 1].map((side) => whole(median(pairs.map((pair) => pair[side][at])))), ranged(ratios)];
   });
   const method = `Name server and broker as two processes, without the gRPC port. Median of ${PAIRS} pairs.`;
-  return [method, '', ...table(['', 'this build', 'other build', 'ratio', 'range'], rows)];
+  return [method, '', ...table(['', 'this build', 'other build', 'ratio'], rows)];
 }
 
 try {
