@@ -45,6 +45,7 @@ export class WaitingCall<C extends Command> implements PendingCall {
   private readonly call: OutgoingCall | undefined;
   private readonly resolve: (answer: Answer<C>) => void;
   private readonly reject: (error: OperationFailed) => void;
+  private readonly onAbort: (() => void) | undefined;
 
   constructor({ owner, command, opaque, startedMs, timeoutMs, signal, call, resolve, reject }: WaitingCallParts<C>) {
     this.opaque = opaque;
@@ -57,7 +58,11 @@ export class WaitingCall<C extends Command> implements PendingCall {
     this.call = call;
     this.resolve = resolve;
     this.reject = reject;
-    signal?.addEventListener('abort', this, { once: true });
+    if (signal === undefined) return;
+    // Bound, because V8 allocates a function literal that is assigned to a property in the old generation, where it would keep the answer until a
+    // full garbage collection. Node makes such a function for a listener with `handleEvent`.
+    this.onAbort = this.aborted.bind(this);
+    signal.addEventListener('abort', this.onAbort, { once: true });
   }
 
   answered(frame: Frame): void {
@@ -79,8 +84,7 @@ export class WaitingCall<C extends Command> implements PendingCall {
     this.fail(reason, text);
   }
 
-  /** Called by the abort signal. */
-  handleEvent(): void {
+  private aborted(): void {
     const { owner, opaque, signal } = this;
     owner.withdraw(opaque);
     this.finish(undefined);
@@ -93,8 +97,8 @@ export class WaitingCall<C extends Command> implements PendingCall {
   }
 
   private finish(code: number | undefined): void {
-    const { owner, signal, call, startedMs } = this;
-    signal?.removeEventListener('abort', this);
+    const { owner, signal, call, startedMs, onAbort } = this;
+    if (onAbort !== undefined) signal?.removeEventListener('abort', onAbort);
     if (call !== undefined) owner.finished(call, code, startedMs);
   }
 }
