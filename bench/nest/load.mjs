@@ -3,6 +3,8 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { labelsOf } from '../labels.mjs';
 
 const OUTSTANDING_MAX = 256;
+/** Ends a turn early. NATS does not slow a producer down, and disconnects a consumer that is 64 MiB behind. */
+const COUNT_MAX = 100_000;
 /** Fills a payload to about 256 bytes of JSON. */
 const pad = 'x'.repeat(224);
 const nowMs = () => performance.timeOrigin + performance.now();
@@ -33,10 +35,10 @@ export function consumer() {
 }
 
 async function sendAtFullLoad(send, { seconds }) {
-  let [count, isOver] = [0, false];
-  setTimeout(() => (isOver = true), seconds * 1000);
+  const endMs = performance.now() + seconds * 1000;
+  let count = 0;
   const lane = async () => {
-    while (!isOver) await send({ id: count, pad }, labelsOf(count++));
+    while (count < COUNT_MAX && performance.now() < endMs) await send({ id: count, pad }, labelsOf(count++));
   };
   await Promise.all(Array.from({ length: OUTSTANDING_MAX }, lane));
   return { count };

@@ -76,7 +76,7 @@ async function start(name, stack) {
   };
   // The first messages create the topic, which the consumer has to find before a backlog grows.
   await transfer({ seconds: seconds / 2, perSecond: RATE });
-  await transfer({ seconds: 3 * seconds });
+  for (let turn = 0; turn < 3; turn += 1) await transfer({ seconds });
   return { ...stack, name, transfer, pids: [[producer.pid], [consumer.pid], processes.flatMap(({ pid }) => family(pid))], turns: [] };
 }
 
@@ -110,7 +110,7 @@ try {
 const nestIn = (folder) => JSON.parse(readFileSync(join(folder, 'node_modules/@nestjs/core/package.json'), 'utf8')).version;
 const summary = report(
   contestants,
-  `Median and range of ${rounds} rounds, each ${seconds} s at full load and ${seconds} s at ${RATE}/s; Nest ${PACKAGES.map(nestIn).join(', for golevelup ')}; ` +
+  `Median and range of ${rounds} rounds, each up to ${seconds} s at full load and ${seconds} s at ${RATE}/s; Nest ${PACKAGES.map(nestIn).join(', for golevelup ')}; ` +
     `all applications started as \`${['node', ...execArgv].join(' ')}\`. Sums are producer + consumer + server.`,
 );
 console.log(summary);
