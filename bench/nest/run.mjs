@@ -1,5 +1,5 @@
 // Runs the same two Nest applications on our transport and on others, with their real servers. ../README.md lists requirements and method.
-// Usage: node bench/nest/run.mjs [--other <built clone>] [--only rocketmq,golevelup] [--seconds 2] [--rounds 5] [--node-args '…'] [--save <name>]
+// Usage: node bench/nest/run.mjs [--other <built clone>] [--only rocketmq,golevelup] [--seconds 3] [--rounds 5] [--node-args '…'] [--save <name>]
 import { execFileSync, fork } from 'node:child_process';
 import { once } from 'node:events';
 import { cpSync, existsSync, mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
@@ -18,7 +18,7 @@ const RATE = 1000;
 const ANSWER_MS = 120_000;
 const text = (fallback) => ({ type: 'string', default: fallback });
 const { values } = parseArgs({
-  options: { other: text(), only: text(), seconds: text('2'), rounds: text('5'), 'node-args': text(''), save: text() },
+  options: { other: text(), only: text(), seconds: text('3'), rounds: text('5'), 'node-args': text(''), save: text() },
 });
 const execArgv = argsOf(values['node-args']);
 const [seconds, rounds] = [values.seconds, values.rounds].map(Number);
