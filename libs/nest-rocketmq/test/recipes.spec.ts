@@ -88,14 +88,15 @@ describe('the recipes', () => {
     await app.get(EventBus).publish(new Viewed());
     const order = app.get(EventPublisher).mergeObjectContext(new Order());
     order.apply(new OrderPlaced('7'));
-    order.apply(new OrderPaid('7'));
+    const paid = Object.assign(new OrderPaid('7'), { cents: 500 });
+    order.apply(paid);
     await order.commit();
     expect((await testing.published('order-events')).map(({ tag }) => tag)).toEqual(['placed', 'paid']);
     await testing.drain();
     await testing.advance(12_000);
     await testing.waitFor('%RETRY%shipping');
     await testing.drain();
-    expect(handled).toStrictEqual([new Viewed(), new OrderPlaced('7'), new OrderPaid('7')]);
+    expect(handled).toStrictEqual([new Viewed(), new OrderPlaced('7'), paid]);
     expect(attempts).toEqual(['7', '7']);
     await app.close();
     await testing.stop();

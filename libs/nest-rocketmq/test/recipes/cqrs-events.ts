@@ -48,7 +48,7 @@ class EventBridge implements IEventPublisher {
   @OrderlyListener({ topic: 'order-events', group: 'shop-events' })
   receive(@Payload() fields: OrderEvent, @Ctx() context: RocketMQContext) {
     const EventClass = eventClasses.get(context.getTag() ?? '');
-    if (EventClass !== undefined) this.events.subject$.next(new EventClass(fields.orderId));
+    if (EventClass !== undefined) this.events.subject$.next(Object.setPrototypeOf(fields, EventClass.prototype) as OrderEvent);
   }
 }
 

@@ -1,6 +1,14 @@
 import { Body, Controller, Injectable, Module, Post } from '@nestjs/common';
 import { Payload } from '@nestjs/microservices';
-import { isRocketMQContext, RocketMQListener, RocketMQModule, RocketMQTemplate, type SendInterceptor } from 'nest-rocketmq';
+import {
+  isRocketMQContext,
+  Messages,
+  type ReceivedMessage,
+  RocketMQListener,
+  RocketMQModule,
+  RocketMQTemplate,
+  type SendInterceptor,
+} from 'nest-rocketmq';
 import { CLS_ID, ClsModule, ClsService } from 'nestjs-cls';
 import { randomUUID } from 'node:crypto';
 import type { IncomingMessage } from 'node:http';
@@ -14,6 +22,11 @@ function sendContext(cls: ClsService): SendInterceptor {
     const context = { ...(tenant && { tenant }), ...(requestId && { requestId }) };
     return next(messages.map((message) => ({ ...message, properties: { ...context, ...message.properties } })));
   };
+}
+
+function receiveContext(cls: ClsService, { properties, messageId }: ReceivedMessage) {
+  cls.set('tenant', properties.get('tenant'));
+  cls.set(CLS_ID, properties.get('requestId') ?? messageId);
 }
 
 @Controller('orders')
@@ -38,6 +51,16 @@ class Billing {
     // This message carries the same context on.
     await this.template.send('invoices', { orderId: order.id, account: this.cls.get<string>('tenant') });
   }
+
+  // A batch can mix tenants, so its listener opens a context for each message.
+  @RocketMQListener({ topic: 'orders', group: 'archive', batch: { size: 50, waitMs: 200 } })
+  async archive(@Payload() orders: { id: string }[], @Messages() messages: ReceivedMessage[]) {
+    for (const [index, message] of messages.entries())
+      await this.cls.run(() => {
+        receiveContext(this.cls, message);
+        return this.template.send('archived', orders[index]);
+      });
+  }
 }
 
 @Module({
@@ -57,10 +80,7 @@ class Billing {
         mount: true,
         setup(cls, execution) {
           const context = execution.switchToRpc().getContext<unknown>();
-          if (!isRocketMQContext(context)) return;
-          const { tenant, requestId } = context.getMetadata();
-          cls.set('tenant', tenant);
-          cls.set(CLS_ID, requestId ?? context.getMessage().messageId);
+          if (isRocketMQContext(context) && context.getMessages().length === 1) receiveContext(cls, context.getMessage());
         },
       },
     }),

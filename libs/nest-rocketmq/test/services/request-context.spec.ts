@@ -26,7 +26,7 @@ async function startRecipe(namesrvAddr: string): Promise<string> {
 }
 
 it('the recipe for nestjs-cls gives each listener call the context of its sender', async () => {
-  const testing = await RocketMQTesting.start({ topics: ['orders', 'invoices'] });
+  const testing = await RocketMQTesting.start({ topics: ['orders', 'invoices', 'archived'] });
   ends.push(() => testing.stop());
   const url = await startRecipe(testing.namesrvAddr);
   const ids = ['1', '2', '3', '4'];
@@ -50,4 +50,13 @@ it('the recipe for nestjs-cls gives each listener call the context of its sender
   const seen = invoices.map(({ payload, properties }) => [payload, properties.get('tenant'), properties.get('requestId')]);
   const ofRequests = ids.map((id) => [{ orderId: id, account: `t${id}` }, `t${id}`, `r${id}`]);
   expect(new Set(seen)).toEqual(new Set([...ofRequests, [{ orderId: '5' }, undefined, messageId]]));
+
+  await producer.sendBatch(['6', '7'].map((id) => ({ topic: 'orders', body: JSON.stringify({ id }), properties: { tenant: `t${id}` } })));
+  const archived = await eventually(
+    'the messages of the batch listener',
+    () => testing.published('archived'),
+    ({ length }) => length === 7,
+  );
+  const tenants = archived.map(({ payload, properties }) => [payload, properties.get('tenant')]);
+  expect(new Set(tenants)).toEqual(new Set([...[...ids, '6', '7'].map((id) => [{ id }, `t${id}`]), [{ id: '5' }, undefined]]));
 }, 120_000);
