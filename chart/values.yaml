@@ -63,6 +63,17 @@ console:
   nodeSelector: {}
   tolerations: []
 
+backup:
+  # A PersistentVolumeClaim for the backups. A restore mounts it in all three pods, so it needs ReadWriteMany.
+  existingClaim: ''
+  # In the format of cron. Empty: only on demand.
+  schedule: ''
+  # A folder of that claim. Pods with an empty volume restore it before they start.
+  restoreFrom: ''
+  resources:
+    requests: { cpu: 100m, memory: 256Mi }
+    limits: { memory: 1Gi }
+
 networkPolicy:
   # Admits only the replicas to the ports of controllers and replication.
   enabled: true

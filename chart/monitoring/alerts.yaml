@@ -54,7 +54,7 @@ groups:
         labels: { severity: critical }
         annotations:
           summary: The set {{ $labels.broker_set }} has no master and takes no sends.
-          action: Start the replicas that `rocketmq getSyncStateSet` lists as in sync.
+          action: Start the replicas that `rocketmq getSyncStateSet -a <controllerAddr> -b {{ $labels.broker_set }}` lists as in sync.
       - alert: RocketMQNoSlaveInSync
         expr: max by (job, node_id) (rocketmq_replication_in_sync_slaves) == 0
         for: 1m
@@ -68,7 +68,7 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: The set {{ $labels.broker_set }} has fewer than three replicas in sync, so the next failure stops it.
-          action: Find the missing replica with `rocketmq getSyncStateSet`, and start or replace it. Restart no other meanwhile.
+          action: Find the missing replica with `rocketmq getSyncStateSet -a <controllerAddr> -b {{ $labels.broker_set }}`, and start or replace it. Restart no other meanwhile.
       - alert: RocketMQControllerWithoutLeader
         expr: rocketmq_controller_role == 1
         for: 2m

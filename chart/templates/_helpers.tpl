@@ -2,6 +2,7 @@
 {{- define "rocketmq.name" -}}
 {{- $name := contains "rocketmq" .Release.Name | ternary .Release.Name (printf "%s-rocketmq" .Release.Name) -}}
 {{- if gt (len $name) 52 }}{{ fail (printf "%s has more than 52 characters: choose a shorter release name" $name) }}{{ end -}}
+{{- if not (regexMatch "^[a-z][a-z0-9-]*$" $name) }}{{ fail (printf "%s cannot name a Service: choose a release name that begins with a letter and has no dot" $name) }}{{ end -}}
 {{- $name -}}
 {{- end }}
 
@@ -53,6 +54,13 @@ labels:
 
 {{- define "rocketmq.tlsSecret" -}}
 {{ .Values.tls.existingSecret | default (printf "%s-tls" (include "rocketmq.name" .)) }}
+{{- end }}
+
+{{/* Labels or annotations. Kubernetes accepts only strings, also for `true` and for a port. */}}
+{{- define "rocketmq.strings" -}}
+{{- range $key, $value := . }}
+{{ quote $key }}: {{ kindIs "string" $value | ternary $value (toJson $value) | quote }}
+{{- end -}}
 {{- end }}
 
 {{- define "rocketmq.pod" -}}

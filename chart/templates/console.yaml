@@ -15,7 +15,7 @@ spec:
       labels: {{ $selector }}
     spec:
       {{- include "rocketmq.pod" . | nindent 6 }}
-      nodeSelector: {{ toJson $console.nodeSelector }}
+      nodeSelector: {{ include "rocketmq.strings" $console.nodeSelector | fromYaml | toJson }}
       tolerations: {{ toJson $console.tolerations }}
       containers:
         - name: console
@@ -48,7 +48,7 @@ spec:
       volumes:
         - name: tls
           secret:
-            secretName: {{ include "rocketmq.tlsSecret" . }}
+            secretName: {{ include "rocketmq.tlsSecret" . | quote }}
             items: [{ key: ca.crt, path: ca.crt }]
           {{- end }}
 ---

@@ -7,7 +7,7 @@ kind: PodMonitor
 metadata:
   {{- include "rocketmq.metadata" (list . "" "monitoring") | nindent 2 }}
     {{- with $monitoring.labels }}
-    {{- toYaml . | nindent 4 }}
+    {{- include "rocketmq.strings" . | trim | nindent 4 }}
     {{- end }}
 spec:
   selector:
@@ -20,15 +20,15 @@ spec:
       relabelings:
         - { action: replace, sourceLabels: [__meta_kubernetes_pod_name], targetLabel: instance }
       basicAuth:
-        username: { name: {{ $login }}, key: username }
-        password: { name: {{ $login }}, key: password }
+        username: { name: {{ $login | quote }}, key: username }
+        password: { name: {{ $login | quote }}, key: password }
       {{- if .Values.tls.enabled }}
       scheme: https
       tlsConfig:
         # All replicas have the same certificate.
         serverName: {{ include "rocketmq.name" . }}-0.{{ include "rocketmq.domain" . }}
         ca:
-          secret: { name: {{ include "rocketmq.tlsSecret" . }}, key: ca.crt }
+          secret: { name: {{ include "rocketmq.tlsSecret" . | quote }}, key: ca.crt }
       {{- end }}
 {{- end }}
 {{- if $monitoring.rules.enabled }}
@@ -38,7 +38,7 @@ kind: PrometheusRule
 metadata:
   {{- include "rocketmq.metadata" (list . "" "monitoring") | nindent 2 }}
     {{- with $monitoring.labels }}
-    {{- toYaml . | nindent 4 }}
+    {{- include "rocketmq.strings" . | trim | nindent 4 }}
     {{- end }}
 spec:
   {{- .Files.Get "monitoring/alerts.yaml" | nindent 2 }}

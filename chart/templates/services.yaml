@@ -19,7 +19,7 @@ apiVersion: v1
 kind: Service
 metadata:
   {{- include "rocketmq.metadata" (list . "-grpc" "broker") | nindent 2 }}
-  annotations: {{ toJson .Values.grpc.serviceAnnotations }}
+  annotations: {{ include "rocketmq.strings" .Values.grpc.serviceAnnotations | fromYaml | toJson }}
 spec:
   type: {{ .Values.grpc.serviceType }}
   # One gateway renews the messages of a client, which may open several connections.

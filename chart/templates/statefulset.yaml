@@ -20,13 +20,13 @@ spec:
       annotations:
         checksum/auth: {{ toJson .Values.auth | sha256sum | quote }}
         {{- with $broker.podAnnotations }}
-        {{- toYaml . | nindent 8 }}
+        {{- include "rocketmq.strings" . | trim | nindent 8 }}
         {{- end }}
     spec:
       {{- include "rocketmq.pod" . | nindent 6 }}
       terminationGracePeriodSeconds: 30
       priorityClassName: {{ $broker.priorityClassName | quote }}
-      nodeSelector: {{ toJson $broker.nodeSelector }}
+      nodeSelector: {{ include "rocketmq.strings" $broker.nodeSelector | fromYaml | toJson }}
       tolerations: {{ toJson $broker.tolerations }}
       affinity:
         podAntiAffinity:
@@ -44,6 +44,24 @@ spec:
                 labelSelector:
                   matchLabels: {{ $selector }}
             {{- end }}
+      {{- if .Values.backup.restoreFrom }}
+      initContainers:
+        - name: restore
+          {{- include "rocketmq.container" . | nindent 10 }}
+          # It runs at each start of the pod and may be killed, so the store gets its name only when it is complete.
+          command: [sh, -ec]
+          args:
+            - |
+              if [ -e /data/store ]; then echo 'nothing is restored, because this volume has a store'; exit; fi
+              rm -rf /data/restoring
+              rocketmq restore --from /backups/{{ .Values.backup.restoreFrom }} --to /data/restoring
+              mv /data/restoring /data/store
+              sync /data
+          resources: {{ toJson $broker.resources }}
+          volumeMounts:
+            - { name: data, mountPath: /data }
+            - { name: backups, mountPath: /backups, readOnly: true }
+      {{- end }}
       containers:
         - name: broker
           {{- include "rocketmq.container" . | nindent 10 }}
@@ -57,13 +75,13 @@ spec:
                 fieldRef: { fieldPath: "metadata.labels['apps.kubernetes.io/pod-index']" }
             - name: ADMIN_PASSWORD
               valueFrom:
-                secretKeyRef: { name: {{ $users }}, key: admin-password }
+                secretKeyRef: { name: {{ $users | quote }}, key: admin-password }
             - name: CLUSTER_SECRET
               valueFrom:
-                secretKeyRef: { name: {{ $users }}, key: cluster-secret }
+                secretKeyRef: { name: {{ $users | quote }}, key: cluster-secret }
             - name: ROCKETMQ_INNER_CLIENT_ALTERNATE_SECRET_KEY
               valueFrom:
-                secretKeyRef: { name: {{ $users }}, key: alternate-cluster-secret, optional: true }
+                secretKeyRef: { name: {{ $users | quote }}, key: alternate-cluster-secret, optional: true }
             {{- include "rocketmq.variables" (dict "prefix" "ROCKETMQ_" "fixed" (include "rocketmq.brokerSettings" .) "given" $broker.config) | trim | nindent 12 }}
             {{- include "rocketmq.variables" (dict "prefix" "ROCKETMQ_INNER_NAMESRV_" "fixed" (include "rocketmq.namesrvSettings" .) "given" $broker.namesrvConfig) | trim | nindent 12 }}
             # For `kubectl exec ... -- rocketmq <command>`.
@@ -109,10 +127,16 @@ spec:
             - { name: data, mountPath: /data }
             {{- if .Values.tls.enabled }}
             - { name: tls, mountPath: /etc/rocketmq/tls, readOnly: true }
-      volumes:
-        - name: tls
-          secret: { secretName: {{ include "rocketmq.tlsSecret" . }} }
             {{- end }}
+      volumes:
+        {{- if .Values.tls.enabled }}
+        - name: tls
+          secret: { secretName: {{ include "rocketmq.tlsSecret" . | quote }} }
+        {{- end }}
+        {{- if .Values.backup.restoreFrom }}
+        - name: backups
+          persistentVolumeClaim: { claimName: {{ quote .Values.backup.existingClaim }}, readOnly: true }
+        {{- end }}
   volumeClaimTemplates:
     - metadata: { name: data }
       spec:

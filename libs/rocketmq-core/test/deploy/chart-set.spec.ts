@@ -3,7 +3,7 @@ import { X509Certificate } from 'node:crypto';
 import { type Container, Containers } from './containers.js';
 import { Manifests, portOf, probe, type Workload } from './manifests.js';
 import { addPrometheus, query } from './prometheus.js';
-import { addApplication, expectConsole, expectGrpc, goesOn, masterOf, settingWarnings } from './users.js';
+import { addApplication, expectConsole, expectGrpc, goesOn, masterOf, settingWarnings, storedOrders } from './users.js';
 
 interface Dashboard {
   readonly panels: { targets?: { expr: string; legendFormat: string }[] }[];
@@ -19,6 +19,8 @@ let password: string;
 let consolePod: Container;
 let application: Container;
 let prometheus: Container;
+let backupJob: Container;
+let ordersBeforeBackup: number;
 
 const probed = (pod: Container, kind: Parameters<typeof probe>[1], status = 200, workload = set) =>
   pod.until(
@@ -36,12 +38,14 @@ const tlsFile = (key: string) => manifests.secret({ name: 'mq-rocketmq-tls', key
 
 beforeAll(async () => {
   manifests = await Manifests.render({
+    backup: { existingClaim: 'backups' },
     monitoring: { podMonitor: { enabled: true, loginSecret: 'login' }, rules: { enabled: true }, dashboard: { enabled: true } },
   });
   set = manifests.get('StatefulSet');
   password = manifests.secret({ name: 'mq-rocketmq-users', key: 'admin-password' });
   for (const pod of manifests.podsOf(set)) replicas.push(await containers.add(pod));
   for (const pod of manifests.podsOf(manifests.get('Deployment'))) consolePod = await containers.add(pod);
+  backupJob = await containers.add(manifests.jobPod('monday'));
   const NAMESRV_ADDR = replicas.map(({ spec }) => `${spec.hostName}:${portOf(set, 'namesrv')}`).join(';');
   application = await addApplication(containers, { NAMESRV_ADDR, PASSWORD: password, CA: tlsFile('ca.crt') });
   prometheus = await addPrometheus(containers, manifests, { replicas, application, login });
@@ -93,12 +97,22 @@ describe('the pods of the chart', () => {
     for (const name of ['DeadLetters', 'LogMovedAside']) expect(await seriesOf(`ALERTS{alertname="RocketMQ${name}"}`)).toHaveLength(1);
   });
 
+  it('are backed up by a job while the application sends', async () => {
+    ordersBeforeBackup = (await goesOn(application)).acknowledged;
+    await backupJob.exec(...backupJob.spec.command);
+    expect(await backupJob.exec('ls', '/backups')).toBe('monday-0\n');
+  });
+
   it('lose no message with their master, and Prometheus notices the loss', async () => {
     const master = masterOf(replicas);
     await master.end('SIGKILL');
     await goesOn(application);
     await seriesOf(`ALERTS{alertname="RocketMQServerDown", instance="${master.ip}:10915"}`);
     await seriesOf('ALERTS{alertname="RocketMQSetDegraded"}');
+    const alerts = await (await fetch(`http://${prometheus.ip}:9090/api/v1/alerts`)).json();
+    const [, advice = ''] = /`(rocketmq .*?)`/.exec(JSON.stringify(alerts)) ?? [];
+    const command = advice.replace('<controllerAddr>', '"$ROCKETMQ_CONTROLLER_ADDR"');
+    expect(await masterOf(replicas).exec('sh', '-c', command)).toContain(master.spec.hostName);
   });
 
   it('stay alive but not ready when only one is left', async () => {
@@ -106,5 +120,23 @@ describe('the pods of the chart', () => {
     await Promise.all(replicas.filter((pod) => pod !== master).map((pod) => pod.end('SIGKILL')));
     await probed(master, 'readiness', 503);
     expect(await probe(set, 'liveness', master.ip)).toBe(200);
+  });
+
+  it('restore that backup on empty volumes, also after a killed attempt, and only once', async () => {
+    const restoring = await Manifests.render({ backup: { existingClaim: 'backups', restoreFrom: 'monday-0' } });
+    const [init] = restoring.podsOf(restoring.get('StatefulSet'), 'initContainers');
+    expect(init?.volumes).toEqual(['/data', '/backups']);
+    const restore = (pod: Container) => pod.exec(...(init?.command ?? []));
+    await Promise.all([application, ...replicas].map((pod) => pod.lose()));
+    for (const pod of replicas) {
+      await backupJob.share('/backups', pod);
+      await pod.exec('install', '-D', '/dev/null', '/data/restoring/incomplete');
+      await restore(pod);
+      expect(await restore(pod)).toContain('nothing is restored');
+      pod.start();
+    }
+    for (const pod of replicas) await probed(pod, 'readiness');
+    expect(await storedOrders(backupJob)).toBeGreaterThanOrEqual(ordersBeforeBackup);
+    expect(await backupJob.exec('rocketmq', 'listUser', '-c', 'DefaultCluster')).toContain(login.username);
   });
 });

@@ -75,9 +75,32 @@ describe('the chart', () => {
     expect(JSON.stringify(manifests.get('StatefulSet'))).toMatch(/our-users.*GRPC_SERVER_PORT","value":"-1".*our-tls/);
   });
 
+  it('writes names, labels and annotations as strings, also as the dependency of another chart', async () => {
+    const given = { flag: true, count: 10_000_000 };
+    const manifests = await Manifests.render({
+      enabled: true,
+      'auth.existingSecret': '2024',
+      'tls.existingSecret': '2024',
+      'backup.existingClaim': '2024',
+      broker: { podAnnotations: given, nodeSelector: given },
+      'console.nodeSelector': given,
+      'grpc.serviceAnnotations': given,
+      monitoring: { labels: given, podMonitor: { enabled: true, loginSecret: '2024' }, rules: { enabled: true } },
+    });
+    const text = JSON.stringify(manifests.all);
+    expect(text.match(/"count":"10000000","flag":"true"/g)).toHaveLength(7);
+    expect(text).not.toContain(':2024');
+  });
+
+  it.each(['1mq', 'mq.prod'])('refuses the release name %s, which no Service can have', (name) =>
+    expect(run('helm', ['template', name, chart, '--kube-version=1.28.0'])).rejects.toThrow('cannot name a Service'),
+  );
+
   it.each([
     [{ 'tls.enabled': false }, 'set broker.config.haAllowedAddresses'],
     [{ 'broker.config.listenPort': 1 }, 'the chart sets listenPort itself'],
+    [{ ...withoutTls, 'backup.schedule': '@daily' }, 'backup.existingClaim has to name'],
+    [{ ...withoutTls, 'backup.restoreFrom': 'monday' }, 'backup.existingClaim has to name'],
     [{ 'broker.replicas': 5 }, /additional propert.*replicas/i],
     [{ 'auth.adminPassword': 'a"b' }, /adminPassword.*match pattern/],
     [{ ...withoutTls, 'monitoring.podMonitor.enabled': true }, 'loginSecret has to name a Secret'],

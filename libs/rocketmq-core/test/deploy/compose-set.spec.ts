@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { pipeline } from 'node:stream';
 import { run } from '../root/system.js';
 import { type Container, Containers, image, repository } from './containers.js';
-import { addApplication, expectConsole, expectGrpc, goesOn, masterOf, settingWarnings } from './users.js';
+import { addApplication, expectConsole, expectGrpc, goesOn, masterOf, settingWarnings, storedOrders } from './users.js';
 
 /** As `docker compose config` prints it. */
 interface Service {
@@ -119,5 +119,20 @@ describe('the services of compose.failover.yaml', () => {
     await master.end('SIGKILL');
     await goesOn(application);
     expect(masterOf(replicas)).not.toBe(master);
+  });
+
+  it('come back from a backup after the loss of all volumes', async () => {
+    // As `docker compose run --volume`.
+    const oneOff = await containers.add({ ...masterOf(replicas).spec, hostName: 'one-off', volumes: ['/backups'] });
+    const { acknowledged } = await goesOn(application);
+    await oneOff.exec('rocketmq', 'backup', '--to', '/backups/monday');
+    await Promise.all([application, ...replicas].map((container) => container.lose()));
+    for (const replica of replicas) {
+      await oneOff.share('/backups', replica);
+      await replica.exec('rocketmq', 'restore', '--from', '/backups/monday', '--to', '/data/store');
+      replica.start();
+    }
+    for (const replica of replicas) await healthy(replica);
+    expect(await storedOrders(oneOff)).toBeGreaterThanOrEqual(acknowledged);
   });
 });

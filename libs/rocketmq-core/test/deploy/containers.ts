@@ -104,6 +104,17 @@ export class Container {
     return (await promisify(execFile)(...this.invocation(command))).stdout;
   }
 
+  /** Copies a folder with its owners to the same path of another container, in place of a shared volume. */
+  async share(path: string, other: Container): Promise<void> {
+    await promisify(execFile)('cp', ['-aT', join(this.root, path), join(other.root, path)]);
+  }
+
+  /** Kills it and empties its volumes. */
+  async lose(): Promise<void> {
+    await this.end('SIGKILL');
+    for (const path of this.spec.volumes ?? []) await this.exec('find', path, '-mindepth', '1', '-delete');
+  }
+
   /** @returns the exit code */
   async end(signal: NodeJS.Signals): Promise<number | null | undefined> {
     this.running?.child.kill(signal);

@@ -18,16 +18,23 @@ interface Probe {
 }
 
 interface PodContainer extends Partial<Record<'startupProbe' | 'livenessProbe' | 'readinessProbe', Probe>> {
+  readonly command?: string[];
   readonly args: string[];
   readonly env?: { name: string; value?: string; valueFrom?: { fieldRef?: { fieldPath: string }; secretKeyRef?: SecretKey } }[];
   readonly ports: { name: string; containerPort: number }[];
   readonly volumeMounts?: { name: string; mountPath: string }[];
 }
 
+interface Volume {
+  readonly name: string;
+  readonly secret?: { secretName: string; items?: { key: string; path: string }[] };
+}
+
 interface Pod {
   readonly securityContext: { runAsUser: number };
   readonly containers: [PodContainer];
-  readonly volumes?: { name: string; secret: { secretName: string; items?: { key: string; path: string }[] } }[];
+  readonly initContainers?: [PodContainer];
+  readonly volumes?: Volume[] | null;
 }
 
 interface Manifest<Spec> {
@@ -49,6 +56,9 @@ function found<T>(value: T | undefined, what: string): T {
   return value;
 }
 
+const expand = (text: string, env: Readonly<Record<string, string>>) =>
+  text.replaceAll(/\$\((\w+)\)/g, (_, name: string) => found(env[name], `${name} before ${text}`));
+
 export class Manifests {
   private constructor(readonly all: readonly Manifest<unknown>[]) {}
 
@@ -68,22 +78,32 @@ export class Manifests {
     return Buffer.from(found(this.get('Secret', name).data?.[key], `${key} in ${name}`), 'base64').toString();
   }
 
-  podsOf({ metadata, spec }: Workload): ContainerSpec[] {
+  podsOf({ metadata, spec }: Workload, kind: 'containers' | 'initContainers' = 'containers'): ContainerSpec[] {
     const pod = spec.template.spec;
-    const [container] = pod.containers;
+    const [container] = found(pod[kind], kind);
     const domain = spec.serviceName === undefined ? '' : `.${spec.serviceName}.${metadata.namespace}.svc.cluster.local`;
-    const claimed = container.volumeMounts?.filter(({ name }) => spec.volumeClaimTemplates?.some((claim) => claim.metadata.name === name));
+    const volumes: Volume[] = [...(pod.volumes ?? []), ...(spec.volumeClaimTemplates ?? []).map((claim) => claim.metadata)];
+    const volumeOf = (name: string) => volumes.find((volume) => volume.name === name);
+    const mounts = (container.volumeMounts ?? []).map(({ name, mountPath }) => ({ ...found(volumeOf(name), name), mountPath }));
     return Array.from({ length: spec.replicas }, (_, index) => {
       const name = `${metadata.name}-${index}`;
+      const env = this.envOf(container, { 'metadata.name': name, "metadata.labels['apps.kubernetes.io/pod-index']": String(index) });
       return {
         hostName: name + domain,
-        command: [...image.entrypoint, ...container.args],
-        env: this.envOf(container, { 'metadata.name': name, "metadata.labels['apps.kubernetes.io/pod-index']": String(index) }),
-        files: this.filesOf(pod),
-        volumes: claimed?.map(({ mountPath }) => mountPath) ?? [],
+        command: [...(container.command ?? image.entrypoint), ...container.args].map((word) => expand(word, env)),
+        env,
+        files: Object.fromEntries(mounts.flatMap((mount) => this.filesOf(mount, mount.mountPath))),
+        volumes: mounts.filter(({ secret }) => secret === undefined).map(({ mountPath }) => mountPath),
         user: pod.securityContext.runAsUser,
       };
     });
+  }
+
+  /** As `kubectl create job <name> --from=cronjob/...`. Its pod is `<name>-0`. */
+  jobPod(name: string): ContainerSpec {
+    const { metadata, spec } = this.get<{ jobTemplate: Workload }>('CronJob');
+    const [pod] = this.podsOf({ kind: 'Job', metadata: { ...metadata, name }, spec: { ...spec.jobTemplate.spec, replicas: 1 } });
+    return found(pod, 'the pod of a job');
   }
 
   /** A value can refer only to earlier variables. */
@@ -92,19 +112,16 @@ export class Manifests {
     for (const { name, value = '', valueFrom: { fieldRef, secretKeyRef } = {} } of container.env ?? []) {
       if (secretKeyRef !== undefined) env[name] = this.secret(secretKeyRef);
       else if (fieldRef !== undefined) env[name] = found(fields[fieldRef.fieldPath], fieldRef.fieldPath);
-      else env[name] = value.replaceAll(/\$\((\w+)\)/g, (_, earlier: string) => found(env[earlier], `${earlier} before ${name}`));
+      else env[name] = expand(value, env);
     }
     return env;
   }
 
-  private filesOf({ volumes = [], containers: [{ volumeMounts = [] }] }: Pod): Record<string, string> {
-    const files = volumes.flatMap(({ name, secret: { secretName, items } }) => {
-      const mount = volumeMounts.find((one) => one.name === name);
-      const { mountPath } = found(mount, `a mount of ${name}`);
-      const keys = items ?? Object.keys(this.get('Secret', secretName).data ?? {}).map((key) => ({ key, path: key }));
-      return keys.map(({ key, path }) => [join(mountPath, path), this.secret({ name: secretName, key })] as const);
-    });
-    return Object.fromEntries(files);
+  private filesOf({ secret }: Volume, mountPath: string): [path: string, content: string][] {
+    if (secret === undefined) return [];
+    const { secretName: name, items } = secret;
+    const keys = items ?? Object.keys(this.get('Secret', name).data ?? {}).map((key) => ({ key, path: key }));
+    return keys.map(({ key, path }) => [join(mountPath, path), this.secret({ name, key })]);
   }
 }
 

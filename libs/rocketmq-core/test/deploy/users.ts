@@ -34,6 +34,11 @@ export function masterOf(replicas: readonly Container[]): Container {
   return master;
 }
 
+export async function storedOrders(replica: Container): Promise<number> {
+  const status = await replica.until('the topic has a route', () => replica.exec('rocketmq', 'topicStatus', '-t', 'orders', '--json'));
+  return (JSON.parse(status) as { maxOffset: number }[]).reduce((sum, { maxOffset }) => sum + maxOffset, 0);
+}
+
 /** Lines about settings that a server does not know or follow. */
 export const settingWarnings = ({ log }: Container): string[] =>
   log.split('\n').filter((line) => /is ignored|are ignored|without effect/.test(line));
