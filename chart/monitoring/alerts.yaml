@@ -107,7 +107,12 @@ groups:
   - name: rocketmq-consumers
     rules:
       - alert: RocketMQGroupBehind
-        expr: max by (job, consumer_group, topic) (rocketmq_consumer_lag_latency_milliseconds{is_system="false"}) > 300000
+        # A group `<name>_redrive` has no consumers: its offset records which dead letters were resent, so it must not be deleted.
+        expr: |
+          max by (job, consumer_group, topic) (
+            rocketmq_consumer_lag_latency_milliseconds{is_system="false"}
+            unless rocketmq_consumer_lag_latency_milliseconds{topic=~"%DLQ%.+", consumer_group=~".+_redrive"}
+          ) > 300000
         for: 5m
         labels: { severity: warning }
         annotations:

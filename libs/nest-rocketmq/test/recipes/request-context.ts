@@ -1,17 +1,10 @@
 import { Body, Controller, Injectable, Module, Post } from '@nestjs/common';
 import { Payload } from '@nestjs/microservices';
-import {
-  isRocketMQContext,
-  Messages,
-  type ReceivedMessage,
-  RocketMQListener,
-  RocketMQModule,
-  RocketMQTemplate,
-  type SendInterceptor,
-} from 'nest-rocketmq';
+import { isRocketMQContext, Messages, RocketMQListener, RocketMQModule, RocketMQTemplate, type SendInterceptor } from 'nest-rocketmq';
 import { CLS_ID, ClsModule, ClsService } from 'nestjs-cls';
 import { randomUUID } from 'node:crypto';
 import type { IncomingMessage } from 'node:http';
+import type { ReceivedMessage } from 'rocketmq-core/client';
 
 // Copies the context into each message. Properties of the message itself take precedence.
 function sendContext(cls: ClsService): SendInterceptor {

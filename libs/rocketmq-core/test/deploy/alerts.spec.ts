@@ -65,6 +65,7 @@ const cases: Readonly<Record<string, Cases>> = {
   },
   RocketMQGroupBehind: lasting('rocketmq_consumer_lag_latency_milliseconds{is_system="false"}', 290_000, 310_000, {
     'rocketmq_consumer_lag_latency_milliseconds{is_system="true"}': '900000x30',
+    'rocketmq_consumer_lag_latency_milliseconds{is_system="false", topic="%DLQ%billing", consumer_group="billing_redrive"}': '900000x30',
   }),
   RocketMQDeadLetters: {
     fires: [{ [deadLetters]: '4x27 5x2' }, { [deadLetters]: '_x28 1x2' }],

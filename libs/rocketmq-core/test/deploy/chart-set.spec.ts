@@ -103,6 +103,13 @@ describe('the pods of the chart', () => {
     expect(await backupJob.exec('ls', '/backups')).toBe('monday-0\n');
   });
 
+  it('give an export to a user whom only the brokers know', async () => {
+    const asUser = ['env', `ROCKETMQ_ACCESS_KEY=${login.username}`, `ROCKETMQ_SECRET_KEY=${login.password}`];
+    const pod = masterOf(replicas);
+    await pod.exec(...asUser, 'rocketmq', 'export', '--only', 'topics', '--to', '/data/cluster.json');
+    expect(await pod.exec('cat', '/data/cluster.json')).toContain('"orders"');
+  });
+
   it('lose no message with their master, and Prometheus notices the loss', async () => {
     const master = masterOf(replicas);
     await master.end('SIGKILL');

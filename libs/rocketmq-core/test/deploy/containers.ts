@@ -112,7 +112,7 @@ export class Container {
   /** Kills it and empties its volumes. */
   async lose(): Promise<void> {
     await this.end('SIGKILL');
-    for (const path of this.spec.volumes ?? []) await this.exec('find', path, '-mindepth', '1', '-delete');
+    for (const path of this.spec.volumes ?? []) await promisify(execFile)('find', [join(this.root, path), '-mindepth', '1', '-delete']);
   }
 
   /** @returns the exit code */

@@ -1,12 +1,5 @@
 import { OperationFailed } from '../../../base/index.js';
-import {
-  type BrokerMetadata,
-  decodeKVTable,
-  GetKvlistByNamespace,
-  MASTER_ID,
-  type MetadataExport,
-  ResponseCode,
-} from '../../../protocol/index.js';
+import { type BrokerMetadata, GetKvConfig, MASTER_ID, type MetadataExport, ResponseCode } from '../../../protocol/index.js';
 import { InvalidInput } from '../../errors.js';
 import { ORDER_NAMESPACE } from '../../reserved-names.js';
 import type { AdminCall, AdminCallLimits } from '../admin-call.js';
@@ -32,8 +25,7 @@ export class MetadataAdmin {
     const brokers: BrokerMetadata[] = [];
     for (const master of await this.masters(options)) brokers.push(await exportBroker(this.call, master, options));
     const topics = new Set(brokers.flatMap((broker) => broker.topics.map(({ topicName }) => topicName)));
-    const orderConf = topics.size === 0 ? [] : [...(await this.orderConf(options))];
-    return { format: METADATA_FORMAT, brokers, orderConf: new Map(orderConf.filter(([topic]) => topics.has(topic))) };
+    return { format: METADATA_FORMAT, brokers, orderConf: await this.orderConf(topics, options) };
   }
 
   /** Each exported broker goes to the one with its name. Where both sides have only one, their names may differ. */
@@ -65,7 +57,7 @@ export class MetadataAdmin {
     await run.apply('', {
       table: 'orderConf',
       rows: rowsOf(orderConf, names),
-      existing: async () => rowsOf(await this.orderConf(run.options)),
+      existing: async () => rowsOf(await this.orderConf(orderConf.keys(), run.options)),
       nameOf: ({ topic }) => topic,
       isSame: ({ queues }, current) => String(queues) === String(current.queues),
       exception({ queues }) {
@@ -76,9 +68,15 @@ export class MetadataAdmin {
     });
   }
 
-  private async orderConf(limits: AdminCallLimits): Promise<ReadonlyMap<string, string>> {
-    const asked = this.call.nameServerSuccess(GetKvlistByNamespace, { namespace: ORDER_NAMESPACE }, limits);
-    return decodeKVTable((await unlessRefusedWith(ResponseCode.QUERY_NOT_FOUND, asked))?.body ?? '{}').table;
+  /** Topic by topic: a name server does not know the users of the brokers, and its usual white list has no request that lists all. */
+  private async orderConf(topics: Iterable<string>, limits: AdminCallLimits): Promise<Map<string, string>> {
+    const table = new Map<string, string>();
+    for (const key of topics) {
+      const asked = this.call.nameServerSuccess(GetKvConfig, { namespace: ORDER_NAMESPACE, key }, limits);
+      const value = (await unlessRefusedWith(ResponseCode.QUERY_NOT_FOUND, asked))?.header.value;
+      if (value !== undefined) table.set(key, value);
+    }
+    return table;
   }
 
   private async masters(scope: MetadataScope & AdminCallLimits) {
