@@ -60,6 +60,15 @@ describe('a producer with autoBatch', () => {
     expect(settled.map(({ status }) => status)).toEqual(Array(6).fill('fulfilled'));
   });
 
+  it('fails a message whose properties leave no room for those of the broker, as without the option', async () => {
+    await cluster.stop();
+    cluster = await Cluster.start(['broker-a']);
+    producer = (await cluster.client()).producer({ group: 'P', autoBatch: true });
+    await producer.start();
+    const settled = await Promise.allSettled([...sendMany(2), ...sendMany(1, { properties: { a: 'x'.repeat(32_690) } })]);
+    expect(settled[2]).toMatchObject({ reason: { responseCode: ResponseCode.MESSAGE_ILLEGAL } });
+  });
+
   it('fails every send of a batch that reaches no broker', async () => {
     await cluster.stopBroker();
     expect(await Promise.allSettled(sendMany(4))).toMatchObject(Array(4).fill({ reason: { outcome: 'failed' } }));

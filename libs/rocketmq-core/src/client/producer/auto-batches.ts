@@ -9,6 +9,8 @@ import type { Sender, Stored } from './sender.js';
 /** A batch leaves at either limit. It goes to one queue, so small batches keep the queues even. */
 const COUNT_MAX = 32;
 const SIZE_MAX = 32 * 1024;
+/** Characters. Near the limit for properties, a message would pass in a batch and fail alone, where the broker adds some. */
+const PROPERTIES_LENGTH_MAX = 8 * 1024;
 
 // A class for the same reason as CheckedMessage.
 class JoinedSend {
@@ -46,7 +48,7 @@ export class AutoBatches {
     if ((queue ?? selector ?? shardingKey ?? timeoutMs ?? signal) !== undefined) return false;
     if (message.delayed || message.reply || !message.waitStoreMsgOK || isRetryTopic(message.topic)) return false;
     const isSmall = message.body.length < Math.min(SIZE_MAX, this.parts.settings.compressMsgBodyOverHowmuch);
-    return isSmall && !message.properties.includes(PropertyName.SHARDING_KEY);
+    return isSmall && message.properties.length <= PROPERTIES_LENGTH_MAX && !message.properties.includes(PropertyName.SHARDING_KEY);
   }
 
   /** @returns the answer as if the message had been sent alone @throws SendFailed */
