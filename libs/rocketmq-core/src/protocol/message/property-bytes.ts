@@ -224,22 +224,28 @@ export class PropertyReader {
 
   /** Invalid UTF-8 becomes U+FFFD, as in a string. @param isEscaped as in `ReadBytes` */
   read(source: Buffer, from: number, to: number, isEscaped = false): PropertyBytes {
-    const { suffix } = this;
-    const properties = this.reserve(to - from + (suffix === undefined ? 0 : 1 + suffix.size));
+    const properties = this.reserve(to - from);
     if (this.source?.bytes !== source) this.source = new Words(source);
-    if (!properties.scan(this.source, from, to, isEscaped))
-      return this.readText(isEscaped ? parseEscaped(source, from, to) : source.toString('utf8', from, to));
-    if (suffix !== undefined) properties.append(suffix);
+    if (properties.scan(this.source, from, to, isEscaped)) return this.complete(properties);
+    return this.readText(isEscaped ? parseEscaped(source, from, to) : source.toString('utf8', from, to));
+  }
+
+  readText(text: string): PropertyBytes {
+    const properties = this.reserve(Buffer.byteLength(text));
+    const { memory, start } = properties;
+    // Without escapes, the scan copies each byte to where it is.
+    properties.scan(memory, start, start + memory.bytes.write(text, start), false);
+    return this.complete(properties);
+  }
+
+  private complete(properties: PropertyBytes): PropertyBytes {
+    if (this.suffix !== undefined) properties.append(this.suffix);
     this.used = properties.end;
     return properties;
   }
 
-  readText(text: string): PropertyBytes {
-    const bytes = Buffer.from(text);
-    return this.read(bytes, 0, bytes.length);
-  }
-
-  private reserve(size: number): PropertyBytes {
+  private reserve(textSize: number): PropertyBytes {
+    const size = this.suffix === undefined ? textSize : textSize + 1 + this.suffix.size;
     if (this.slab === undefined || this.used + size > this.slab.bytes.length) {
       this.slab = new Words(Buffer.allocUnsafe(Math.max(size, this.slabSize)));
       this.used = 0;
