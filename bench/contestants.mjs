@@ -9,8 +9,7 @@ import { freePorts, launch } from './processes.mjs';
 export const root = join(dirname(fileURLToPath(import.meta.url)), '..');
 const apacheVersion = '5.5.0';
 
-export const commandOf = (script, clone = root) =>
-  JSON.parse(readFileSync(join(clone, 'package.json'))).scripts[script].replace(/^exec /, '');
+const commandOf = (script, clone = root) => JSON.parse(readFileSync(join(clone, 'package.json'))).scripts[script].replace(/^exec /, '');
 /** Splits the value of an option. */
 export const argsOf = (text) => text.split(' ').filter((arg) => arg !== '');
 

@@ -1,9 +1,8 @@
 // Prints the contestants as a table, and the ratios between their turns of the same round.
-import { machine, median, table, whole } from '../report.mjs';
+import { machine, median, ranged, table, whole } from '../report.mjs';
 
 const sum = (values) => values.reduce((total, value) => total + value);
 const fixed = (digits) => (value) => value.toFixed(digits);
-const withRange = (values, show) => `${show(median(values))} (${show(Math.min(...values))}–${show(Math.max(...values))})`;
 
 const rate = { title: 'messages/s', of: (turn) => turn.perSecond, show: whole };
 const cpu = { title: 'CPU µs per message', of: (turn) => sum(turn.cpuUs), show: fixed(1), parts: 'cpuUs' };
@@ -15,7 +14,7 @@ const columns = [rate, cpu, p50, p99, memory];
 
 function cell(turns, { of, show, parts }) {
   const terms = turns[0][parts]?.map((_, at) => show(median(turns.map((turn) => turn[parts][at]))));
-  return withRange(turns.map(of), show) + (terms === undefined ? '' : `: ${terms.join(' + ')}`);
+  return ranged(turns.map(of), show) + (terms === undefined ? '' : `: ${terms.join(' + ')}`);
 }
 
 function ratios(contestants) {
@@ -34,7 +33,7 @@ function ratios(contestants) {
     if (ours === undefined || peer === undefined) return [];
     const values = ours.turns.map((turn, round) => of(turn) / of(peer.turns[round]));
     const isMet = sign === '≤' ? median(values) <= goal : median(values) >= goal;
-    return [[`${title}: ${ours.title} to ${peer.title}`, withRange(values, fixed(2)), sign ? `${sign} ${goal} ${isMet ? '✓' : '✗'}` : '']];
+    return [[`${title}: ${ours.title} to ${peer.title}`, ranged(values, fixed(2)), sign ? `${sign} ${goal} ${isMet ? '✓' : '✗'}` : '']];
   });
 }
 

@@ -69,11 +69,11 @@ export class HeldPulls implements ArrivalListener {
     if (this.heldCount === 0) return;
     const held = this.queues.get(message.topic)?.get(message.queueId);
     if (held === undefined) return;
+    const tagsCode = BigInt(message.tagsCode);
     for (let i = held.length - 1; i >= 0; i -= 1) {
       const one = held[i];
       if (one === undefined || one.pull.queueOffset > message.queueOffset) continue;
-      if (one.pull.matches?.(BigInt(message.tagsCode)) !== false && one.pull.matchesProperties?.(message.properties) !== false)
-        this.wake(one);
+      if (one.pull.matches?.(tagsCode) !== false && one.pull.matchesProperties?.(message.properties) !== false) this.wake(one);
     }
   }
 

@@ -2,6 +2,7 @@ import {
   encodeRecallHandle,
   isRetryTopic,
   KnownProperty,
+  offsetMessageId,
   PropertyName,
   propertyOf,
   ResponseCode,
@@ -15,7 +16,7 @@ import {
 } from '../../protocol/index.js';
 import type { Reply } from '../../remoting/index.js';
 import type { AppendOutcome, AppendRefusal, Placement, MessageDraft } from '../../store/index.js';
-import { offsetIdsSize, writeOffsetIds } from './offset-ids.js';
+import { writeOffsetIds } from './offset-ids.js';
 
 const { UNIQ_KEY } = KnownProperty;
 
@@ -73,8 +74,7 @@ class SendAnswer extends WrittenHeader {
   }
 
   get msgId(): string {
-    const ids = Buffer.allocUnsafe(offsetIdsSize(this.storeHost, this.physicalOffsets.length));
-    return ids.toString('latin1', 0, this.write('msgId', ids, 0));
+    return this.physicalOffsets.map((physicalOffset) => offsetMessageId(this.storeHost, physicalOffset)).join();
   }
 
   get transactionId(): string | undefined {
