@@ -122,7 +122,11 @@ await withServers('ASYNC_FLUSH', async (servers) => {
       traced.push({ server, client: 'traced', load: await startOurLoad(server.nameServer, { enableMsgTrace: true }) });
   }
   await inTurns([...turns, ...traced], 'async', sends);
-  for (const server of servers) await measured(server, java, ['fill', 'backlog', senders, backlog, size]);
+  for (const server of servers) {
+    // A consumer that starts before its topic exists would wait 30 s for the route.
+    for (let round = 0; round <= options.rounds; round++) await measured(server, java, ['fill', `paced-${round}`, 1, 1, size]);
+    await measured(server, java, ['fill', 'backlog', senders, backlog, size]);
+  }
   await inTurns(turns, 'drain', (round, client) => ['drain', 'backlog', `drain-${client}-${round}`, backlog]);
   await inTurns(byJava(servers), 'pace', (round) => [
     'pace',

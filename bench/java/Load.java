@@ -206,7 +206,7 @@ public final class Load {
         return String.format(Locale.ROOT, "{\"count\":%d,\"seconds\":%.3f,\"rate\":%.0f}", seen.get(), seconds, seen.get() / seconds);
     }
 
-    /** A steady rate, each message timed from the call of send to the listener. The first tenth is not counted. */
+    /** A steady rate, each message timed from the call of send to the listener. The topic holds one message. The first tenth is not counted. */
     private String pace(String topic, String group, int perSecond, int seconds, int size) throws Exception {
         Histogram latency = new Histogram();
         AtomicBoolean counting = new AtomicBoolean();
@@ -225,10 +225,7 @@ public final class Load {
             return ConsumeConcurrentlyStatus.CONSUME_SUCCESS;
         });
         // Until the consumer holds its queues, messages would wait for the rebalance.
-        long probes = 0;
         while (received.get() == 0) {
-            producer.send(new Message(topic, new byte[size]));
-            probes++;
             Thread.sleep(20);
         }
         long total = (long) perSecond * seconds;
@@ -256,10 +253,10 @@ public final class Load {
             });
         }
         double took = (System.nanoTime() - begin) / 1e9;
-        for (int i = 0; i < 500 && received.get() < total + probes - errors.get(); i++) {
+        for (int i = 0; i < 500 && received.get() < total + 1 - errors.get(); i++) {
             Thread.sleep(10);
         }
-        long lost = total + probes - errors.get() - received.get();
+        long lost = total + 1 - errors.get() - received.get();
         consumer.shutdown();
         producer.shutdown();
         return String.format(Locale.ROOT, "{\"count\":%d,\"errors\":%d,\"missing\":%d,\"rate\":%.0f,%s}", latency.count(), errors.get(), lost, total / took, latency);
