@@ -1,6 +1,7 @@
-import { NO_ROOM, offsetMessageId } from '../../protocol/index.js';
 import { fc, runs } from '../../../test/kit/fast-check.js';
-import { offsetIdsSize, writeOffsetIds } from './offset-ids.js';
+import { NO_ROOM } from '../plain-bytes.js';
+import { offsetMessageId } from './message-id.js';
+import { offsetIdsSize, writeOffsetIds } from './send-answer-header.js';
 
 describe('writeOffsetIds', () => {
   it.each([4, 16])('makes the ids of a host with an address of %d bytes', (size) => {
