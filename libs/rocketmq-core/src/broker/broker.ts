@@ -1,6 +1,7 @@
 import type { Login, NewUser } from '../auth/index.js';
 import { messageOf, OperationFailed, RequestRejected } from '../base/index.js';
 import {
+  AUTO_CREATE_QUEUES,
   AUTO_CREATE_TOPIC,
   HANDOVER_REMARK,
   isDlqTopic,
@@ -65,8 +66,6 @@ export type BrokerHealth =
 
 /** The start waits at most this long for the first registration. */
 const REGISTER_WAIT_MS = 3000;
-/** As Java: DefaultMQProducer.defaultTopicQueueNums. */
-const PRODUCER_DEFAULT_QUEUES = 4;
 
 /** A broker: starts its parts in order, and stops them in reverse order. */
 export class Broker {
@@ -147,7 +146,7 @@ export class Broker {
   async ensureTopic(topic: string): Promise<void> {
     const { tables, config, unsaved, isSystem } = this.parts;
     if (topicProblem(topic) !== undefined || isRetryTopic(topic) || isDlqTopic(topic) || isSystem(topic)) return;
-    const wanted = { topic, queues: PRODUCER_DEFAULT_QUEUES, topicSysFlag: 0 };
+    const wanted = { topic, queues: AUTO_CREATE_QUEUES, topicSysFlag: 0 };
     if (tables.topics.find(topic) === undefined) tables.topics.createFrom(AUTO_CREATE_TOPIC, wanted, config.autoCreateTopicEnable);
     await unsaved.pendingOf(topic);
   }

@@ -1,4 +1,6 @@
 export const AUTO_CREATE_TOPIC = 'TBW102';
+/** How many queues a producer asks for when its send creates a topic. As Java: DefaultMQProducer.defaultTopicQueueNums. */
+export const AUTO_CREATE_QUEUES = 4;
 export const SCHEDULE_TOPIC = 'SCHEDULE_TOPIC_XXXX';
 export const BENCHMARK_TOPIC = 'BenchmarkTest';
 export const TRACE_TOPIC = 'RMQ_SYS_TRACE_TOPIC';

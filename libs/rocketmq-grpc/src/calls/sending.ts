@@ -1,5 +1,6 @@
 import type { Need } from 'rocketmq-core/gateway';
 import {
+  AUTO_CREATE_QUEUES,
   AUTO_CREATE_TOPIC,
   decodeRecallHandle,
   EndTransaction,
@@ -16,7 +17,6 @@ import {
   withTransactionType,
 } from 'rocketmq-core/protocol';
 import type { Cluster } from '../cluster/cluster.js';
-import { NEW_TOPIC_QUEUES } from '../cluster/topic-route.js';
 import { halfPlaceOf, transactionIdOf } from '../messages/handles.js';
 import { messageTypeOf } from '../messages/message-type.js';
 import { type SentMessage, sentMessageOf } from '../messages/sent-message.js';
@@ -83,7 +83,7 @@ async function send(
       producerGroup: topic,
       topic,
       defaultTopic: AUTO_CREATE_TOPIC,
-      defaultTopicQueueNums: NEW_TOPIC_QUEUES,
+      defaultTopicQueueNums: AUTO_CREATE_QUEUES,
       queueId: queue.queueId,
       sysFlag: withTransactionType(0, isHalf ? 'prepared' : 'none'),
       bornTimestamp,

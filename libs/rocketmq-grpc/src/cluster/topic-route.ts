@@ -1,5 +1,6 @@
 import { publishQueuesOf, type QueueCursor } from 'rocketmq-core/gateway';
 import {
+  AUTO_CREATE_QUEUES,
   compareQueues,
   compareText,
   isReadable,
@@ -13,8 +14,6 @@ import {
 import { Code } from '../wire/enums.js';
 import { refuse } from '../wire/status.js';
 
-/** As Java: DefaultMQProducer.defaultTopicQueueNums. */
-export const NEW_TOPIC_QUEUES = 4;
 
 /** The jump hash of Lamping and Veach, with the generator of Guava's Hashing.consistentHash, which Apache's proxy uses. */
 function bucketOf(key: string, bucketCount: number): number {
@@ -75,7 +74,7 @@ export function plannedRoute(topic: string, template: TopicRouteData): TopicRout
   const brokers = template.queueDatas.filter(({ perm }) => isWriteable(perm)).sort((a, b) => compareText(a.brokerName, b.brokerName));
   const broker = brokers[bucketOf(topic, brokers.length)];
   if (broker === undefined) return undefined;
-  const count = Math.min(NEW_TOPIC_QUEUES, broker.writeQueueNums);
+  const count = Math.min(AUTO_CREATE_QUEUES, broker.writeQueueNums);
   const brokerDatas = template.brokerDatas.filter(({ brokerName }) => brokerName === broker.brokerName);
   return { brokerDatas, queueDatas: [{ ...broker, readQueueNums: count, writeQueueNums: count }], filterServerTable: new Map() };
 }
