@@ -1,7 +1,8 @@
-import { DeleteKvConfig, GetKvConfig, PutKvConfig, ResponseCode, topicProblem } from '../../protocol/index.js';
-import { CallRefused, InvalidInput } from '../errors.js';
+import { DeleteKvConfig, PutKvConfig, topicProblem } from '../../protocol/index.js';
+import { InvalidInput } from '../errors.js';
 import { ORDER_NAMESPACE } from '../reserved-names.js';
 import type { AdminCall, AdminCallLimits } from './admin-call.js';
+import { ClusterAdmin } from './cluster.js';
 import { changeNameServers } from './name-server-change.js';
 
 const QUEUES_MAX = 65_535;
@@ -25,10 +26,8 @@ export class OrderConfAdmin {
 
   /** The number of queues by broker, in the order that producers use. @returns undefined when the topic has no strict order */
   async get(topic: string, limits: AdminCallLimits = {}): Promise<ReadonlyMap<string, number> | undefined> {
-    const answer = await this.call.nameServer(GetKvConfig, { namespace: ORDER_NAMESPACE, key: topic }, limits);
-    if (answer.code === ResponseCode.QUERY_NOT_FOUND) return undefined;
-    if (answer.code !== ResponseCode.SUCCESS) throw new CallRefused(GetKvConfig.name, 'the name server', answer);
-    return parseOrderConf(answer.header.value ?? '');
+    const text = await new ClusterAdmin(this.call).kv(ORDER_NAMESPACE, topic, limits);
+    return text === undefined ? undefined : parseOrderConf(text);
   }
 
   /**

@@ -1,9 +1,10 @@
 import { OperationFailed } from '../../../base/index.js';
-import { type BrokerMetadata, GetKvConfig, MASTER_ID, type MetadataExport, ResponseCode } from '../../../protocol/index.js';
+import { type BrokerMetadata, MASTER_ID, type MetadataExport } from '../../../protocol/index.js';
 import { InvalidInput } from '../../errors.js';
 import { ORDER_NAMESPACE } from '../../reserved-names.js';
 import type { AdminCall, AdminCallLimits } from '../admin-call.js';
-import { unlessRefusedWith } from '../cluster-result.js';
+import { mapConcurrently } from '../cluster-result.js';
+import { ClusterAdmin } from '../cluster.js';
 import { OrderConfAdmin, parseOrderConf } from '../order-conf.js';
 import { exportBroker, type ExportOptions } from './broker-export.js';
 import { BrokerImport } from './broker-import.js';
@@ -70,13 +71,9 @@ export class MetadataAdmin {
 
   /** Topic by topic: a name server does not know the users of the brokers, and its usual white list has no request that lists all. */
   private async orderConf(topics: Iterable<string>, limits: AdminCallLimits): Promise<Map<string, string>> {
-    const table = new Map<string, string>();
-    for (const key of topics) {
-      const asked = this.call.nameServerSuccess(GetKvConfig, { namespace: ORDER_NAMESPACE, key }, limits);
-      const value = (await unlessRefusedWith(ResponseCode.QUERY_NOT_FOUND, asked))?.header.value;
-      if (value !== undefined) table.set(key, value);
-    }
-    return table;
+    const cluster = new ClusterAdmin(this.call);
+    const rows = await mapConcurrently([...topics], async (topic) => ({ topic, text: await cluster.kv(ORDER_NAMESPACE, topic, limits) }));
+    return new Map(rows.flatMap(({ topic, text }) => (text === undefined ? [] : [[topic, text]])));
   }
 
   private async masters(scope: MetadataScope & AdminCallLimits) {
