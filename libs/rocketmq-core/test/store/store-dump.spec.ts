@@ -15,6 +15,7 @@ import {
 import { cleanStore, flipBit, writeAt } from '../../testing/disk-pictures.js';
 import { FakeClock } from '../../testing/fake-clock.js';
 import { MemoryFileSystem } from '../../testing/memory-file-system.js';
+import { SlowReadFileSystem } from '../../testing/slow-read-file-system.js';
 import { makeStore, messageDraft } from '../../testing/store-fixtures.js';
 import { temporaryFolder } from '../../testing/temporary-folder.js';
 import { compileCore } from '../kit/compiled-core.js';
@@ -95,6 +96,18 @@ describe('a store that fits', () => {
     const { result, findings } = verify(await ourDisk());
     expect(findings).toEqual([]);
     expect(result).toMatchObject({ findings: 0, records: 60, queueEntries: 60, indexEntries: 240, timerUnits: 6 });
+  });
+
+  it('is verified without a read of a queue for each message, also when many queues take turns', async () => {
+    const files = new SlowReadFileSystem();
+    const store = makeStore(files, { mappedFileSizeConsumeQueue: 2000 });
+    await store.open();
+    await Promise.all(Array.from({ length: 16 * 20 }, (_, i) => store.append(messageDraft({ queueId: i % 16 }))));
+    await store.close();
+    let queueReads = 0;
+    files.onReadSync = (path) => (queueReads += Number(path.includes('consumequeue')));
+    expect(verify(files).result).toMatchObject({ findings: 0, queueEntries: 16 * 20 });
+    expect(queueReads).toBeLessThanOrEqual(16 * 3);
   });
 
   it('is one of ours whose topic was deleted and made again', async () => {

@@ -14,7 +14,6 @@ import {
 import { Code } from '../wire/enums.js';
 import { refuse } from '../wire/status.js';
 
-
 /** The jump hash of Lamping and Veach, with the generator of Guava's Hashing.consistentHash, which Apache's proxy uses. */
 function bucketOf(key: string, bucketCount: number): number {
   let state = BigInt(javaHashCode(key));

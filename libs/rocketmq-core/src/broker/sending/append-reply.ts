@@ -52,5 +52,10 @@ export function recallHandleOf(placed: MessageDraft, { topic, properties }: Sent
   const outMs = propertyOf(placed.properties, PropertyName.TIMER_OUT_MS);
   if (outMs === undefined || isRetryTopic(topic)) return undefined;
   // One millisecond later, so that rounding down gives the same tick.
-  return encodeRecallHandle({ topic, brokerName, time: String(Number(outMs) + 1), messageId: properties.get(KnownProperty.UNIQ_KEY) ?? '' });
+  return encodeRecallHandle({
+    topic,
+    brokerName,
+    time: String(Number(outMs) + 1),
+    messageId: properties.get(KnownProperty.UNIQ_KEY) ?? '',
+  });
 }

@@ -1,20 +1,24 @@
+import { PAGE_SIZE } from '../../base/index.js';
 import type { FileSystem } from '../../runtime/index.js';
 import { HandleCache } from '../segments/handle-cache.js';
 
-const WINDOW = 64 * 1024;
+/** Small, because the messages of one queue can be far apart in the log. */
+const WINDOW = PAGE_SIZE;
 const HANDLES_MAX = 256;
-/** Log, queue and index are read in parallel. */
-const WINDOWS_MAX = 4;
+/** A walk through the log reads all queues in parallel. */
+const WINDOWS_MAX = 32_768;
 
 interface Window {
   readonly position: number;
   readonly bytes: Buffer;
 }
 
+/** Most of a store is zeros, and comparing the bytes with their neighbours is far faster than a loop over them. */
+export const isZero = (bytes: Buffer): boolean => (bytes[0] ?? 0) === 0 && bytes.subarray(1).equals(bytes.subarray(0, -1));
+
 /** Random access to files that are not being written. Opens them read-only. */
 export class FileReader {
   private readonly handles: HandleCache;
-  /** Ordered by last read, the latest last. */
   private readonly windows = new Map<string, Window>();
 
   constructor(readonly files: FileSystem) {
@@ -32,16 +36,11 @@ export class FileReader {
     const window = this.windows.get(path);
     const start = window === undefined ? -1 : position - window.position;
     if (window !== undefined && start >= 0 && start + length <= window.bytes.length) return window.bytes.subarray(start, start + length);
-    const ahead = Math.min(WINDOW, this.sizeOf(path) - position);
-    return this.keep(path, { position, bytes: this.read(path, position, Math.max(length, ahead)) }).subarray(0, length);
-  }
-
-  private keep(path: string, window: Window): Buffer {
-    this.windows.delete(path);
-    this.windows.set(path, window);
-    const [oldest] = this.windows.keys();
-    if (this.windows.size > WINDOWS_MAX && oldest !== undefined) this.windows.delete(oldest);
-    return window.bytes;
+    if (length > WINDOW) return this.read(path, position, length);
+    if (window === undefined && this.windows.size === WINDOWS_MAX) this.windows.clear();
+    const bytes = this.read(path, position, WINDOW);
+    this.windows.set(path, { position, bytes });
+    return bytes.subarray(0, length);
   }
 
   sizeOf(path: string): number {

@@ -68,10 +68,10 @@ export class IndexView {
       if (expected === 0) used += 1;
       newest[slot] = number;
     }
+    const slots = this.reader.read(this.path, slotPosition(0), newest.length * INDEX_SLOT_SIZE);
     newest.forEach((expected, slot) => {
-      const at = slotPosition(slot);
-      const found = this.reader.peek(this.path, at, INDEX_SLOT_SIZE).readInt32BE(0);
-      if (found !== expected) report(this.path, at, `slot ${slot} points to entry ${found}, but its newest is ${expected}`);
+      const found = slots.readInt32BE(slot * INDEX_SLOT_SIZE);
+      if (found !== expected) report(this.path, slotPosition(slot), `slot ${slot} points to entry ${found}, but its newest is ${expected}`);
     });
     if (this.header.hashSlotCount !== used)
       report(this.path, 32, `it claims ${this.header.hashSlotCount} used slots, but ${used} are used`);

@@ -1,5 +1,5 @@
 import { parseSegmentName } from '../paths.js';
-import type { FileReader } from './file-reader.js';
+import { type FileReader, isZero } from './file-reader.js';
 import type { Report } from './finding.js';
 
 interface Part {
@@ -7,7 +7,7 @@ interface Part {
   readonly baseOffset: number;
 }
 
-const PORTION = 4 * 1024 * 1024;
+const PORTION = 1024 * 1024;
 
 /** Read-only view of segment files. Reports what `SegmentList` would reject. */
 export class SegmentsView {
@@ -76,8 +76,7 @@ export class SegmentsView {
     for (let at = offset; at < this.end;) {
       const { path, position } = this.locate(at);
       const bytes = this.reader.read(path, position, Math.min(PORTION, this.fileSize - position));
-      const used = bytes.findIndex((byte) => byte !== 0);
-      if (used >= 0) return at + used;
+      if (!isZero(bytes)) return at + bytes.findIndex((byte) => byte !== 0);
       // A file that is too short was reported before. Its missing bytes count as zeros.
       at += bytes.length > 0 ? bytes.length : this.fileSize - position;
     }

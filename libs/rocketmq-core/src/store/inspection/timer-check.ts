@@ -1,7 +1,7 @@
 import { readUnit, isBlankUnit, outMsOf, UNIT_SIZE, type TimerUnit } from '../timer/log-layout.js';
 import { decodeTimerCheckpoint } from '../timer/timer-checkpoint-file.js';
 import { isEmptySlot, readSlot, SLOT_SIZE, type Slot } from '../timer/wheel-layout.js';
-import type { FileReader } from './file-reader.js';
+import { type FileReader, isZero } from './file-reader.js';
 import type { Report } from './finding.js';
 import type { LogView } from './log-view.js';
 import { SegmentsView } from './segments-view.js';
@@ -88,10 +88,9 @@ function checkWheel(reader: FileReader, path: string, problemOf: SlotProblem, re
 
 /** Of more than a million slots nearly all are empty, so whole portions of zeros are passed over. */
 function* usedSlots(reader: FileReader, path: string, slotCount: number): Generator<[index: number, slot: Slot]> {
-  const zeros = Buffer.alloc(PORTION_SLOTS * SLOT_SIZE);
   for (let first = 0; first < slotCount; first += PORTION_SLOTS) {
     const bytes = reader.read(path, first * SLOT_SIZE, Math.min(PORTION_SLOTS, slotCount - first) * SLOT_SIZE);
-    if (bytes.equals(zeros)) continue;
+    if (isZero(bytes)) continue;
     for (let at = 0; at < bytes.length; at += SLOT_SIZE) if (!isEmptySlot(bytes, at)) yield [first + at / SLOT_SIZE, readSlot(bytes, at)];
   }
 }
