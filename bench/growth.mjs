@@ -1,5 +1,5 @@
 // Measures how the broker grows with topics, groups and clients: see README.md.
-// Usage: npm run bench:growth -- [--counts 100,1000,10000] [--save]
+// Usage: npm run bench:growth -- [--counts 100,1000,10000] [--rounds 3] [--save]
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -9,11 +9,15 @@ import { Worker } from 'node:worker_threads';
 import { choosePorts, contestants, requireBuilds, usual } from './contestants.mjs';
 import { Wire } from './growth/wire.mjs';
 import { residentMib } from './processes.mjs';
-import { hardware } from './report.mjs';
+import { hardware, inRounds, table, whole } from './report.mjs';
 import { save } from './results.mjs';
 
 const { values: flags } = parseArgs({
-  options: { counts: { type: 'string', default: '100,1000,10000' }, save: { type: 'boolean', default: false } },
+  options: {
+    counts: { type: 'string', default: '100,1000,10000' },
+    rounds: { type: 'string', default: '3' },
+    save: { type: 'boolean', default: false },
+  },
 });
 const counts = flags.counts.split(',').map(Number);
 const PARALLEL = 64;
@@ -99,7 +103,6 @@ async function measure(count) {
 }
 
 const seconds = (ms) => `${(ms / 1000).toFixed(ms < 10_000 ? 2 : 1)} s`;
-const whole = (value) => String(Math.round(value));
 const rows = [
   ['Create topics', ({ topics }) => seconds(topics.ms)],
   ['… longest wait of another client, ms', ({ topics }) => whole(topics.stallMs)],
@@ -118,17 +121,10 @@ const rows = [
 const results = [];
 for (const count of counts) {
   console.error(`bench: ${count} topics, groups and clients`);
-  results.push(await measure(count));
+  results.push(await inRounds(flags.rounds, () => measure(count)));
 }
-const line = (cells) => `| ${cells.join(' | ')} |`;
-const report = [
-  '# Growth',
-  '',
-  `${hardware()}. ${PARALLEL} requests at a time.`,
-  '',
-  line(['', ...counts.map((count) => count.toLocaleString('en-US'))]),
-  line(['---', ...counts.map(() => '---:')]),
-  ...rows.map(([title, of]) => line([title, ...results.map(of)])),
-].join('\n');
+const cells = rows.map(([title, of]) => [title, ...results.map(of)]);
+const intro = `${hardware()}. ${PARALLEL} requests at a time; medians of ${flags.rounds} rounds.`;
+const report = ['# Growth', '', intro, '', ...table(['', ...counts.map(whole)], cells)].join('\n');
 console.log(report);
 if (flags.save) await save('growth', report);

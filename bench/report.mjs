@@ -7,6 +7,21 @@ export const median = (values) => {
   const middle = sorted.length >> 1;
   return sorted.length % 2 === 1 ? sorted[middle] : (sorted[middle - 1] + sorted[middle]) / 2;
 };
+
+function medians(results) {
+  const [first] = results;
+  if (typeof first !== 'object' || first === null) return typeof first === 'number' ? median(results) : first;
+  const of = (key) => medians(results.map((result) => result[key]));
+  return Array.isArray(first) ? first.map((_, at) => of(at)) : Object.fromEntries(Object.keys(first).map((key) => [key, of(key)]));
+}
+
+/** Repeats a measurement. @returns a result in which each number is the median of the rounds */
+export async function inRounds(rounds, measure) {
+  const results = [];
+  while (results.length < rounds) results.push(await measure());
+  return medians(results);
+}
+
 export const whole = (value) => Math.round(value).toLocaleString('en-US');
 export const fixed = (value) => value.toFixed(value < 10 ? 2 : 1);
 

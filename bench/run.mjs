@@ -15,7 +15,7 @@ const { values: flags } = parseArgs({
   options: {
     only: { type: 'string', default: 'apache,ours,embedded' },
     quick: { type: 'boolean', default: false },
-    rounds: { type: 'string', default: '3' },
+    rounds: { type: 'string', default: '5' },
     seconds: { type: 'string' },
     warmup: { type: 'string' },
     settle: { type: 'string' },
@@ -36,7 +36,7 @@ const number = (name, usual, quick) => Number(flags[name] ?? (flags.quick ? quic
 const options = {
   data: mkdtempSync(join(flags.data ?? tmpdir(), 'rocketmq-bench-')),
   rounds: Number(flags.rounds),
-  seconds: number('seconds', 5, 2),
+  seconds: number('seconds', 4, 2),
   // A JVM needs at least 8 s until its code is compiled.
   warmup: number('warmup', 20, 10),
   settle: number('settle', 8, 3),

@@ -17,7 +17,7 @@ const { values: flags } = parseArgs({
     only: { type: 'string', default: 'apache,ours' },
     parts: { type: 'string', default: 'transactions,timers,sql,ordered' },
     quick: { type: 'boolean', default: false },
-    rounds: { type: 'string', default: '1' },
+    rounds: { type: 'string', default: '3' },
     warm: { type: 'boolean', default: false },
     data: { type: 'string' },
     save: { type: 'string' },

@@ -1,6 +1,6 @@
 // Measures the store without a network, and compares it with the limits of the machine: see README.md.
 // Usage: npm run bench:store -- [--parts append,reads,…] [--small] [--sizes 256,1024] [--producers 1,16,128] [--modes ASYNC_FLUSH,SYNC_FLUSH]
-//        [--seconds n] [--gib 1,10] [--data folder] [--dist folder] [--save]
+//        [--rounds 3] [--seconds n] [--gib 1,10] [--data folder] [--dist folder] [--save]
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { existsSync, statfsSync } from 'node:fs';
@@ -8,7 +8,7 @@ import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { parseArgs } from 'node:util';
 import { usual } from './contestants.mjs';
-import { hardware } from './report.mjs';
+import { hardware, inRounds } from './report.mjs';
 import { save } from './results.mjs';
 import { storeReport } from './store/store-report.mjs';
 
@@ -21,6 +21,7 @@ const { values: flags } = parseArgs({
     sizes: { type: 'string', default: '256,1024' },
     producers: { type: 'string', default: '1,16,128' },
     modes: { type: 'string', default: 'ASYNC_FLUSH,SYNC_FLUSH' },
+    rounds: { type: 'string', default: '3' },
     seconds: { type: 'string' },
     gib: { type: 'string' },
     data: { type: 'string', default: tmpdir() },
@@ -74,8 +75,9 @@ async function rowsOf(part) {
 const sections = [];
 for (const part of parts) {
   console.error(`bench: ${part}`);
-  sections.push({ part, rows: await rowsOf(part) });
+  // Appends take five turns with their baseline in one run.
+  sections.push({ part, rows: await inRounds(part === 'append' ? 1 : flags.rounds, () => rowsOf(part)) });
 }
-const report = storeReport(sections, `${hardware()}${small ? ', small form' : ''}`);
+const report = storeReport(sections, `${hardware()}${small ? ', small form' : ''}; medians of ${flags.rounds} rounds, for appends of 5`);
 console.log(report);
 if (flags.save) await save('store', report);
