@@ -1,7 +1,7 @@
 import { AsyncLocalStorage } from 'node:async_hooks';
 import { UseInterceptors, type NestInterceptor } from '@nestjs/common';
 import { ApplicationConfig, ExternalContextCreator, ModulesContainer } from '@nestjs/core';
-import { catchError, EMPTY, map, Observable, of, retry, throwError, toArray } from 'rxjs';
+import { catchError, defer, EMPTY, map, Observable, of, race, retry, throwError, toArray } from 'rxjs';
 import { useLightChain } from './interceptor-chain.js';
 
 const storage = new AsyncLocalStorage<string>();
@@ -26,10 +26,22 @@ const interceptors: Record<string, NestInterceptor['intercept']> = {
   throws: fail,
   rejects: () => Promise.resolve().then(fail),
   'calls in a store': (_, next) => storage.run('called', () => next.handle()),
+  'reads the store afterwards': (_, next) =>
+    next.handle().pipe(
+      catchError(() => of('recovered')),
+      map((value: unknown) => [value, storage.getStore()]),
+    ),
+  'unsubscribes at once': (_, next) => race(next.handle(), of('cached')),
   'subscribes in a store': (_, next) =>
     new Observable((subscriber) => storage.run('subscribed', () => next.handle().subscribe(subscriber))),
 };
-const methods = [() => 'value', () => Promise.resolve('later'), () => of(1, 2), () => throwError(() => new Error('streamed')), fail];
+const methods = [
+  () => 'value',
+  () => Promise.resolve('later'),
+  () => defer(() => of(1, storage.getStore())),
+  () => throwError(() => new Error('streamed')),
+  fail,
+];
 
 async function outcomeOf(chain: readonly NestInterceptor['intercept'][], method: () => unknown, prepare?: typeof useLightChain) {
   const calls: unknown[] = [];

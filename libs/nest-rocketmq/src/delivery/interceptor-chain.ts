@@ -28,22 +28,33 @@ export function useLightChain(creator: ExternalContextCreator): void {
 }
 
 /**
- * The stream of a call inside its interceptors. As in Nest, each subscription to `next.handle()` runs the rest of the chain, with the
- * AsyncLocalStorage stores of the caller of `handle`. Nest spends several promises and streams on each interceptor, which cost more than the
- * whole delivery; here only an asynchronous interceptor does.
+ * The stream of a call inside its interceptors. As in Nest, each subscription to `next.handle()` calls the next interceptor or the method with the
+ * AsyncLocalStorage stores of the caller of `handle`, and results arrive with the stores of the subscriber. Nest spends several promises and streams
+ * on each interceptor, which cost more than the whole delivery; here a synchronous interceptor takes one of each.
  */
 function intercepted(interceptors: readonly NestInterceptor[], context: ExecutionContext, call: Call): Observable<unknown> {
-  const run = (index: number, subscriber: Subscriber<unknown>): void => {
-    const interceptor = interceptors[index];
-    if (interceptor === undefined) return emitResult(call(), subscriber);
+  const settled = Promise.resolve();
+  const streamOf = (interceptor: NestInterceptor, index: number): Observable<unknown> => {
     const result = interceptor.intercept(context, { handle: () => streamFrom(index + 1) });
-    (isObservable(result) ? result : from(Promise.resolve(result)).pipe(mergeAll())).subscribe(subscriber);
+    return isObservable(result) ? result : from(Promise.resolve(result)).pipe(mergeAll());
+  };
+  const run = (index: number, scope: AsyncResource, subscriber: Subscriber<unknown>): void => {
+    if (subscriber.closed) return;
+    const interceptor = interceptors[index];
+    try {
+      if (interceptor === undefined) emitResult(scope.runInAsyncScope(call), subscriber);
+      else scope.runInAsyncScope(streamOf, undefined, interceptor, index).subscribe(subscriber);
+    } catch (error) {
+      subscriber.error(error);
+    }
   };
   const streamFrom = (index: number): Observable<unknown> => {
     const scope = new AsyncResource('RocketMQInterceptor');
-    return new Observable((subscriber) => scope.runInAsyncScope(run, undefined, index, subscriber));
+    // A microtask later, so that an interceptor which unsubscribes at once, as in a `race` with a cached value, prevents the call.
+    return new Observable((subscriber) => void settled.then(() => run(index, scope, subscriber)));
   };
-  return new Observable((subscriber) => run(0, subscriber));
+  const [first] = interceptors;
+  return first === undefined ? streamFrom(0) : streamOf(first, 0);
 }
 
 function emitResult(result: Promise<unknown>, subscriber: Subscriber<unknown>): void {
