@@ -4,7 +4,7 @@ import type { MessageQueue } from '../protocol/index.js';
 export interface OutgoingMessage {
   /** 1 to 127 characters of `%|a-zA-Z0-9_-`. */
   readonly topic: string;
-  /** At least one byte. Text is sent as UTF-8. */
+  /** At least one byte. Text is sent as UTF-8. Bytes are not copied, and must not change before the send has ended. */
   readonly body: Uint8Array | string;
   /** A tag, by which consumers can filter. */
   readonly tags?: string | undefined;
