@@ -23,8 +23,9 @@ export function endTransaction(options: EndTransactionOptions): Handler<typeof E
       logger.log('debug', 'a transaction stays open', { peer: peer.address, group, remark: frame.remark });
       return { code: ResponseCode.SUCCESS };
     }
-    const claim = { group, queueOffset, physicalOffset: need(header, 'commitLogOffset'), isChecked };
-    const refused = await ends.end({ ...claim, checkTopic: (topic) => checkTopic(request, topic) }, verdict);
+    const physicalOffset = need(header, 'commitLogOffset');
+    const claim = { group, queueOffset, physicalOffset, isChecked, checkTopic: (topic: string) => checkTopic(request, topic) };
+    const refused = await ends.end(claim, verdict);
     return refused === undefined ? { code: ResponseCode.SUCCESS } : { code: refusal(refused, NO_EXT).code, remark: refused.reason };
   };
 }
