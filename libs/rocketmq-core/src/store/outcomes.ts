@@ -9,7 +9,7 @@ export type AppendRefusal =
   | { readonly kind: 'sync-failed'; readonly reason: string };
 
 /** Position of a stored message. For a batch: of its first message. */
-export interface Placement {
+interface Placement {
   readonly physicalOffset: number;
   readonly queueOffset: number;
   readonly storeTimestamp: number;
