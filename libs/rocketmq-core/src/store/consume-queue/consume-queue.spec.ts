@@ -1,3 +1,4 @@
+import { jest } from '@jest/globals';
 import { MemoryFileSystem } from '../../../testing/memory-file-system.js';
 import { HandleCache } from '../segments/handle-cache.js';
 import { SegmentList } from '../segments/segment-list.js';
@@ -56,6 +57,22 @@ describe('ConsumeQueue', () => {
     expect([queue.maxOffset, writes.length]).toEqual([20, 3]);
     const bytes = queue.readSync(7, 2);
     expect([entryPhysicalOffset(bytes, ENTRY_SIZE), entryTagsCode(bytes, ENTRY_SIZE)]).toEqual([800, -8n]);
+  });
+
+  it('compares entries that are added again without a read for each', () => {
+    filled(8 * PER_FILE);
+    const queue = reopened(-1);
+    const reads = jest.spyOn(queue.segments, 'readSync');
+    for (let i = 0; i < 8 * PER_FILE; i += 1) queue.add(entry(i));
+    expect(reads).toHaveBeenCalledTimes(2);
+  });
+
+  it('compares with the new entries after a cut', () => {
+    filled(4);
+    const queue = reopened(-1);
+    for (const one of [entry(0), entry(1, 150), entry(2, 250), entry(1, 150)]) queue.add(one);
+    queue.commit();
+    expect(offsetsIn(queue.readSync(0, 4))).toEqual([0, 150, 250]);
   });
 
   it('writes by itself when many entries wait', () => {

@@ -25,6 +25,8 @@ export interface Entry {
 const CHUNK_ENTRIES = 4096;
 /** As many entries as fit into a page. In a store with thousands of queues most have no more than this, and a start reads all of them. */
 const PAGE_ENTRIES = 204;
+/** Few, because all queues of a store may hold that many during recovery. */
+const READ_AHEAD_ENTRIES = 32;
 /** Limit of missing entries that are filled with blanks. A record that claims a larger gap is damaged. */
 export const GAP_MAX = 10_000_000;
 /** Limit of consecutive blank entries that a search skips. Each one belongs to a damaged record. */
@@ -64,6 +66,8 @@ export class ConsumeQueue {
   private beginning: Beginning | undefined;
   /** The search that is running. */
   private following: Promise<void> | undefined;
+  /** See `entryToCompare`. Valid until the next cut. */
+  private readAhead: { readonly from: number; readonly entries: readonly QueueEntry[] } | undefined;
   private readonly tail = new EntryTail();
   private readonly dirty = new Set<Segment>();
   /** Bytes written since the last flush. */
@@ -141,7 +145,7 @@ export class ConsumeQueue {
     this.commit();
     if (entry.queueOffset < this.minOffset) return false;
     if (entry.queueOffset < this.maxOffset) {
-      const [there] = this.entries(entry.queueOffset, 1);
+      const there = this.entryToCompare(entry.queueOffset);
       // Also compares the tags code: in a torn entry, that may be the only part missing.
       const isThere = there?.physicalOffset === entry.physicalOffset && there.size === entry.size;
       if (isThere && there.tagsCode === BigInt(entry.tagsCode)) return false;
@@ -150,6 +154,14 @@ export class ConsumeQueue {
     }
     this.fillUpTo(entry.queueOffset);
     return true;
+  }
+
+  // Recovery compares the entries in order. A read for each would take a third of its time.
+  private entryToCompare(queueOffset: number): QueueEntry | undefined {
+    const known = this.readAhead?.entries[queueOffset - this.readAhead.from];
+    if (known !== undefined) return known;
+    this.readAhead = { from: queueOffset, entries: this.entries(queueOffset, READ_AHEAD_ENTRIES) };
+    return this.readAhead.entries[0];
   }
 
   private fillUpTo(queueOffset: number): void {
@@ -265,6 +277,7 @@ export class ConsumeQueue {
 
   /** Removes the entries from `queueOffset` on. The rest of the file becomes zero. */
   cutAt(queueOffset: number): void {
+    this.readAhead = undefined;
     this.drain();
     this.segments.cutAt(queueOffset * ENTRY_SIZE);
     for (const segment of this.dirty) if (!this.segments.segments.includes(segment)) this.dirty.delete(segment);
@@ -319,6 +332,7 @@ export class ConsumeQueue {
 
   /** Called at the end of recovery: entries from here on are written by this process. */
   opened(): void {
+    this.readAhead = undefined;
     this.openOffset = this.maxOffset;
     this.nextOffset = this.maxOffset;
   }

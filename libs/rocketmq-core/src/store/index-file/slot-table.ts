@@ -2,6 +2,11 @@ import { PAGE_SIZE, Words } from '../../base/index.js';
 import { INDEX_SLOT_SIZE, slotPosition } from './index-layout.js';
 
 const RUN_PAGES = 64;
+/**
+ * A run continues across this many unchanged pages. Each write takes a turn of the event loop, and turns are long under load: with a write
+ * for each scattered page, the checkpoint would fall seconds behind, and recovery would have to read all that.
+ */
+const GAP_PAGES_MAX = 16;
 
 /**
  * In-memory slots of the index file that is written to. Keys are spread over all slots, and a read and a write of the file for each key
@@ -49,14 +54,20 @@ export class SlotTable {
   *takeDirty(): Generator<{ readonly position: number; readonly bytes: Buffer }> {
     const run = Buffer.allocUnsafeSlow(Math.min(this.bytes.length, RUN_PAGES * PAGE_SIZE));
     for (let page = this.dirty.indexOf(1); page >= 0; page = this.dirty.indexOf(1, page)) {
-      let end = page;
-      while (end < this.dirty.length && end - page < RUN_PAGES && this.dirty[end] === 1) end += 1;
+      const end = this.endOfRun(page);
       this.dirty.fill(0, page, end);
       // Copied, because slots can change while the run is being written.
       const size = this.bytes.copy(run, 0, page * PAGE_SIZE, end * PAGE_SIZE);
       yield { position: slotPosition(0) + page * PAGE_SIZE, bytes: run.subarray(0, size) };
       page = end;
     }
+  }
+
+  private endOfRun(first: number): number {
+    const limit = Math.min(first + RUN_PAGES, this.dirty.length);
+    let end = first + 1;
+    for (let page = end; page < limit && page - end <= GAP_PAGES_MAX; page++) if (this.dirty[page] === 1) end = page + 1;
+    return end;
   }
 
   /** Marks a run as changed again after a failed write. */
