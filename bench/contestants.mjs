@@ -83,7 +83,9 @@ export function apacheProcess(folder, kind, mainClass, args, jvm) {
   writeFileSync(join(conf, 'rmq.logback.xml'), logback);
   const opens = ['--add-opens=java.base/java.nio=ALL-UNNAMED', '--add-opens=java.base/sun.nio.ch=ALL-UNNAMED'];
   const home = [`-Duser.home=${folder}`, `-Drocketmq.home.dir=${folder}`];
-  return launch(`apache ${kind}`, 'java', [...jvm, ...opens, ...home, '-cp', `${conf}:${classPath(kind)}`, mainClass, ...args]);
+  // The CPU time of a compiler thread can only be read while it lives.
+  const compilers = '-XX:-UseDynamicNumberOfCompilerThreads';
+  return launch(`apache ${kind}`, 'java', [...jvm, compilers, ...opens, ...home, '-cp', `${conf}:${classPath(kind)}`, mainClass, ...args]);
 }
 
 const mainClasses = { namesrv: 'org.apache.rocketmq.namesrv.NamesrvStartup', broker: 'org.apache.rocketmq.broker.BrokerStartup' };
@@ -105,8 +107,7 @@ export function startProxy({ folder, confFiles }, namesrvAddr, grpcServerPort) {
   const file = join(folder, 'proxy.json');
   writeFileSync(file, JSON.stringify({ rocketMQClusterName: 'DefaultCluster', grpcServerPort, remotingListenPort: grpcServerPort + 1 }));
   const args = ['-pm', 'local', '-n', namesrvAddr, '-pc', file, '-bc', confFiles.broker];
-  const jvm = [...argsOf(usual.javaBroker), '-XX:-UseDynamicNumberOfCompilerThreads'];
-  return apacheProcess(folder, 'proxy', 'org.apache.rocketmq.proxy.ProxyStartup', args, jvm);
+  return apacheProcess(folder, 'proxy', 'org.apache.rocketmq.proxy.ProxyStartup', args, argsOf(usual.javaBroker));
 }
 
 /** Chooses the ports of one contestant for all its starts, because the load program learns them only once. */

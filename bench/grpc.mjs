@@ -7,7 +7,7 @@ import { parseArgs } from 'node:util';
 import { ClientInstance } from 'rocketmq-core/client';
 import { eventually } from 'rocketmq-core/testing';
 import { choosePorts, classPath, startProxy, startServer, usual, writeConf } from './contestants.mjs';
-import { cpuSeconds, freePorts, launch, residentMib, threadsNamed } from './processes.mjs';
+import { compilerSeconds, cpuSeconds, freePorts, launch, residentMib, warmUp } from './processes.mjs';
 import { machine, median, ranged, table, whole } from './report.mjs';
 import { save } from './results.mjs';
 
@@ -50,7 +50,7 @@ async function start(name) {
 
 /** Leaves out Java's compilers, which would finish in a longer run. */
 async function round(load, { server: { pid }, endpoint }, count) {
-  const cpu = () => cpuSeconds([pid]) - cpuSeconds(threadsNamed(pid, /CompilerThre/));
+  const cpu = () => cpuSeconds([pid]) - compilerSeconds([pid]);
   const [cpuBefore, began] = [cpu(), performance.now()];
   load.child.stdin.write(`${endpoint} ${count}\n`);
   await printed(load, /^done/m);
@@ -62,7 +62,7 @@ async function underLoad() {
   for (const name of options.only.split(',')) contestants.push(await start(name));
   const source = join(import.meta.dirname, 'grpc/SdkLoad.java');
   const load = launch('the SDK', 'java', ['-XX:+UseSerialGC', `-Duser.home=${home}`, '-cp', classPath('client-java', '5.2.2'), source]);
-  for (const contestant of contestants) await round(load, contestant, options['warm-up']);
+  for (const contestant of contestants) await warmUp([contestant.server.pid], () => round(load, contestant, options['warm-up']));
   for (let at = 0; at < options.rounds; at++) for (const one of contestants) one.rounds.push(await round(load, one, options.messages));
   await Promise.all([load, ...contestants.map(({ server }) => server)].map((program) => program.kill()));
   const row = (title, key, goal = '') => {
@@ -96,7 +96,7 @@ const added = (key) => Math.round(median(pairs.map(([open, closed]) => open[key]
 const report = `# gRPC
 
 \`npm run bench:grpc\` on ${machine()}. Apache's Java SDK 5.2.2 sends, receives and singly acknowledges messages of 1 KiB with a key, a tag and a property, with 64 open calls.
-${options.rounds} rounds of ${whole(options.messages)} in turn, after ${whole(options['warm-up'])}. Apache runs proxy and broker in one JVM (\`${options.javaBroker}\`); its compiler threads and both name servers do not count.
+${options.rounds} rounds of ${whole(options.messages)} in turn, after at least ${whole(options['warm-up'])}. Apache runs proxy and broker in one JVM (\`${options.javaBroker}\`); its compiler threads and both name servers do not count.
 
 ${(await underLoad()).join('\n')}
 

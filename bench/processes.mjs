@@ -69,6 +69,25 @@ export function threadsNamed(pid, pattern) {
     .filter(matches);
 }
 
+/** The part of `cpuSeconds` that Java's compilers have used. */
+export const compilerSeconds = (pids) => cpuSeconds(pids.flatMap((pid) => threadsNamed(pid, /CompilerThre/)));
+
+export const WARM_UP_TURNS_MAX = 12;
+
+/**
+ * Repeats a turn until Java's compilers take less than 5 % of the CPU time of the processes. No fixed time would do: on two busy cores Apache's
+ * broker gets faster for a minute.
+ */
+export async function warmUp(pids, turn) {
+  let share = 1;
+  for (let count = 0; count < WARM_UP_TURNS_MAX && share >= 0.05; count++) {
+    const [compiling, all] = [compilerSeconds(pids), cpuSeconds(pids)];
+    await turn(count);
+    share = (compilerSeconds(pids) - compiling) / (cpuSeconds(pids) - all);
+  }
+  if (share >= 0.05) console.error(`not warm: Java's compilers still take ${Math.round(share * 100)} % of the CPU time`);
+}
+
 /** Resident memory of the processes in MiB, with and without file pages. */
 export function residentMib(pids) {
   const mib = { all: 0, anonymous: 0 };

@@ -36,7 +36,7 @@ function ratioCell(values, peers, goal) {
   return goal === undefined ? ranged(ratios) : `${ranged(ratios)} ${isMet ? '✓' : '✗'}`;
 }
 
-export function report(results, { senders, size, warmup, seconds, backlog, rate, rounds, javaBroker, javaNamesrv }) {
+export function report(results, { senders, size, seconds, backlog, rate, rounds, javaBroker, javaNamesrv }) {
   const names = Object.keys(results);
   const columns = (value, ratio) =>
     names.flatMap((name) => (name === 'apache' || !results.apache ? value(name) : [value(name), ratio(name)]));
@@ -60,7 +60,7 @@ export function report(results, { senders, size, warmup, seconds, backlog, rate,
 
 \`npm run bench\` on ${machine()}.
 
-${senders} senders, ${size} bytes. Medians of ${rounds} rounds of ${seconds} s, after ${warmup} s, with the range of the ratios. Backlog ${whole(backlog)}; from send to listener at ${rate}/s.
+${senders} senders, ${size} bytes. Medians of ${rounds} rounds of ${seconds} s, with the range of the ratios. Backlog ${whole(backlog)}; from send to listener at ${rate}/s.
 Java broker \`${javaBroker}\`, name server \`${javaNamesrv}\`. Failed or missing messages: ${faults.join(', ')}.
 
 ${table(['', ...columns(titleOf, () => 'ratio'), 'goal'], rows).join('\n')}

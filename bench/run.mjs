@@ -7,7 +7,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { parseArgs } from 'node:util';
 import { argsOf, choosePorts, contestants, requireBuilds, usual } from './contestants.mjs';
 import { startLoad, startOurLoad } from './load.mjs';
-import { cpuSeconds, residentMib, watchMemory } from './processes.mjs';
+import { cpuSeconds, residentMib, WARM_UP_TURNS_MAX, warmUp, watchMemory } from './processes.mjs';
 import { save } from './results.mjs';
 import { report } from './run-report.mjs';
 
@@ -37,8 +37,7 @@ const options = {
   data: mkdtempSync(join(flags.data ?? tmpdir(), 'rocketmq-bench-')),
   rounds: Number(flags.rounds),
   seconds: number('seconds', 4, 2),
-  // A JVM needs at least 8 s until its code is compiled.
-  warmup: number('warmup', 20, 10),
+  warmup: number('warmup', 10, 3),
   settle: number('settle', 8, 3),
   backlog: number('backlog', 200_000, 60_000),
   senders: Number(flags.senders),
@@ -98,19 +97,21 @@ async function measured(server, load, words) {
   return { ...result, memory: endWatch(), serverCpu, clientCpu };
 }
 
-/** The speed of a machine drifts, so servers and clients take short turns. Round 0 is the warm-up. */
+/** The speed of a machine drifts, so servers and clients take short turns. The rounds of the warm-up have numbers below 1. */
 async function inTurns(turns, work, wordsOf) {
-  for (let round = 0; round <= options.rounds; round++) {
+  for (const { server, client, load } of turns)
+    await warmUp([...server.pids, load.pid], (count) => measured(server, load, wordsOf(-count, client)));
+  for (let round = 1; round <= options.rounds; round++) {
     for (const { server, client, load } of turns) {
       const figures = await measured(server, load, wordsOf(round, client));
       console.error(`${work}, round ${round}, ${client} → ${server.name}: ${Math.round(figures.rate)}/s`);
-      if (round > 0) note(server.name, `${client} ${work}`, figures);
+      note(server.name, `${client} ${work}`, figures);
     }
   }
 }
 
 const byJava = (servers) => servers.map((server) => ({ server, client: 'java', load: java }));
-const sends = (round, client) => ['send', 'bench', senders, client === 'java' ? (round === 0 ? warmup : seconds) : seconds / 2, size];
+const sends = (round, client) => ['send', 'bench', senders, client === 'java' ? (round < 1 ? warmup : seconds) : seconds / 2, size];
 
 // The load program loads its classes in this start, which therefore does not count.
 await stop(await start(names.at(-1), 'ASYNC_FLUSH'));
@@ -124,7 +125,8 @@ await withServers('ASYNC_FLUSH', async (servers) => {
   await inTurns([...turns, ...traced], 'async', sends);
   for (const server of servers) {
     // A consumer that starts before its topic exists would wait 30 s for the route.
-    for (let round = 0; round <= options.rounds; round++) await measured(server, java, ['fill', `paced-${round}`, 1, 1, size]);
+    for (let round = 1 - WARM_UP_TURNS_MAX; round <= options.rounds; round++)
+      await measured(server, java, ['fill', `paced-${round}`, 1, 1, size]);
     await measured(server, java, ['fill', 'backlog', senders, backlog, size]);
   }
   await inTurns(turns, 'drain', (round, client) => ['drain', 'backlog', `drain-${client}-${round}`, backlog]);
@@ -132,7 +134,7 @@ await withServers('ASYNC_FLUSH', async (servers) => {
     'pace',
     `paced-${round}`,
     `paced-${round}`,
-    round === 0 ? 8 * rate : rate,
+    round < 1 ? 8 * rate : rate,
     seconds,
     size,
   ]);

@@ -9,7 +9,7 @@ import { parseArgs } from 'node:util';
 import { ClientInstance } from 'rocketmq-core/client';
 import { choosePorts, contestants, usual } from './contestants.mjs';
 import { startLoad, startOurLoad } from './load.mjs';
-import { cpuSeconds } from './processes.mjs';
+import { cpuSeconds, warmUp } from './processes.mjs';
 import { machine, median, ranged, table, whole } from './report.mjs';
 import { save } from './results.mjs';
 
@@ -104,7 +104,7 @@ async function inTurns(clusterOf, loadOf, { warmup, seconds }) {
     console.error(`  sends/s: ${figures.map(({ rate }) => whole(rate)).join(', ')}`);
     return figures;
   };
-  await round(warmup);
+  await warmUp([...new Set(modes.flatMap((mode) => clusterOf(mode).pids))], () => round(warmup));
   const rounds = [];
   while (rounds.length < Number(flags.rounds)) rounds.push(await round(seconds));
   return rounds[0].map((first, at) => Object.fromEntries(Object.keys(first).map((name) => [name, rounds.map((one) => one[at][name])])));

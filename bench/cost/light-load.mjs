@@ -2,7 +2,7 @@
 // checks the code, and of a pull also the records.
 import { once } from 'node:events';
 import { connect } from 'node:net';
-import { FrameSplitter, MAGIC_V1, RequestCode, VERSION } from 'rocketmq-core/protocol';
+import { FrameSplitter, MAGIC_V1, RequestCode, ResponseCode, VERSION } from 'rocketmq-core/protocol';
 import { labelText } from '../labels.mjs';
 
 const QUEUES = 8;
@@ -32,7 +32,8 @@ async function open(port, kind = 'json') {
     const bodyAt = 8 + frame.readUIntBE(5, 3);
     const header = frame.toString('latin1', 8, bodyAt);
     const isJson = frame[4] === 0;
-    if (isJson ? !header.startsWith('{"code":0,') : frame.readInt16BE(8) !== 0) throw new Error(`refused: ${header}`);
+    const code = isJson ? parseInt(header.slice('{"code":'.length), 10) : frame.readInt16BE(8);
+    if (code !== ResponseCode.SUCCESS && code !== ResponseCode.POLLING_TIMEOUT) throw new Error(`refused: ${header}`);
     const answered = isJson ? Number(/"opaque":(\d+)/.exec(header)[1]) : frame.readInt32BE(13);
     waiting.get(answered)({ header, body: frame.subarray(bodyAt) });
     waiting.delete(answered);
@@ -117,6 +118,8 @@ export async function pops(port, { count }) {
       const { popTime, reviveQid, msgOffsetInfo } = JSON.parse(
         (await ask(RequestCode.POP_MESSAGE, { ...queue, ...limits })).header,
       ).extFields;
+      // Now and then Apache answers without messages although the queue has some.
+      if (msgOffsetInfo === '') continue;
       const offsets = msgOffsetInfo.split(' ')[2].split(',');
       const handle = `${next} ${popTime} 600000 ${reviveQid} 0 broker-a ${queueId}`;
       await Promise.all(offsets.map((offset) => ask(RequestCode.ACK_MESSAGE, { ...queue, offset, extraInfo: `${handle} ${offset}` })));

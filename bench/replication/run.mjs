@@ -9,7 +9,7 @@ import { decodeHARuntimeInfo, GetBrokerClusterInfo, GetBrokerHaStatus } from 'ro
 import { usual } from '../contestants.mjs';
 import { Wire } from '../growth/wire.mjs';
 import { startLoad } from '../load.mjs';
-import { cpuSeconds, freePorts } from '../processes.mjs';
+import { cpuSeconds, freePorts, warmUp } from '../processes.mjs';
 import { save } from '../results.mjs';
 import { report } from './report.mjs';
 import { modes, portCount, startSet } from './sets.mjs';
@@ -35,8 +35,7 @@ const options = {
   modes: [...new Set(['single', ...flags.parts.split(',')])],
   rounds: Number(flags.rounds),
   seconds: Number(flags.seconds ?? (flags.quick ? 2 : 4)),
-  // A JVM needs at least 8 s until its code is compiled.
-  warmup: Number(flags.warmup ?? (flags.quick ? 12 : 20)),
+  warmup: Number(flags.warmup ?? (flags.quick ? 3 : 10)),
   senders: Number(flags.senders),
   size: Number(flags.size),
   flush: flags.flush,
@@ -106,7 +105,10 @@ async function prepare(name, mode) {
     await connect();
     await load.run('first', brokerPorts[0], 'bench', waitSeconds);
     await replicated(brokerPorts);
-    await measure(options.warmup);
+    await warmUp(
+      brokers.map(({ pid }) => pid),
+      () => measure(options.warmup),
+    );
     return { measure, stop };
   } catch (error) {
     for (const one of [nameServer, ...brokers]) console.error(`${one.title}:\n${one.output()}`);

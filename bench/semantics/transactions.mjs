@@ -1,5 +1,6 @@
 // Transactions per second, each with the half message, an empty local transaction, the commit and the delivery to a consumer.
 import { labelled } from '../labels.mjs';
+import { warmUp } from '../processes.mjs';
 
 export const settings = {};
 
@@ -21,33 +22,38 @@ async function transact(producer, count, topic) {
   return latencies.sort((a, b) => a - b);
 }
 
-export async function run({ client, quick, cpu }) {
+export async function run({ client, quick, cpu, server }) {
   const instance = await client();
   const topic = 'bench-transactions';
   const listener = { executeLocalTransaction: () => 'commit', checkLocalTransaction: () => 'commit' };
   const producer = instance.transactionProducer({ group: 'bench-transactors', listeners: { listener } });
   await producer.start();
-  const warmUp = quick ? 5000 : 30_000;
   const count = quick ? 20_000 : 200_000;
-  let seen = 0;
+  await transact(producer, 1, topic);
+  let undelivered = 1;
   let all;
-  const arrived = new Promise((resolve) => (all = resolve));
-  await transact(producer, warmUp, topic);
   const consumer = instance.pushConsumer({
     group: 'bench-transacted',
     subscriptions: new Map([[topic, '*']]),
     consumeFromWhere: 'CONSUME_FROM_FIRST_OFFSET',
     onMessage: () => {
-      seen += 1;
-      if (seen === warmUp + count) all();
+      undelivered -= 1;
+      if (undelivered === 0) all?.();
     },
   });
   await consumer.start();
+  const turn = async (size) => {
+    undelivered += size;
+    const arrived = new Promise((resolve) => (all = resolve));
+    const begin = performance.now();
+    const latencies = await transact(producer, size, topic);
+    const sentS = (performance.now() - begin) / 1000;
+    await arrived;
+    return { latencies, sentS };
+  };
+  await warmUp(server().pids, () => turn(count / 4));
   const cpuBefore = cpu();
-  const begin = performance.now();
-  const latencies = await transact(producer, count, topic);
-  const sentS = (performance.now() - begin) / 1000;
-  await arrived;
+  const { latencies, sentS } = await turn(count);
   const spent = cpu() - cpuBefore;
   await instance.shutdown(5000);
   const at = (share) => latencies[Math.floor(latencies.length * share)];
