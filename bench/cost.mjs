@@ -9,7 +9,7 @@ import { ClientInstance } from 'rocketmq-core/client';
 import { root, startProxy, startServer, usual, writeConf } from './contestants.mjs';
 import { grpcSends } from './cost/grpc-load.mjs';
 import { live, pops, pulls, sends } from './cost/light-load.mjs';
-import { compilerSeconds, cpuSeconds, freePorts, launch, warmUp } from './processes.mjs';
+import { cpuSecondsWithoutCompilers, freePorts, launch, warmUp } from './processes.mjs';
 import { hardware, median, ranged, table } from './report.mjs';
 import { save } from './results.mjs';
 
@@ -68,7 +68,7 @@ async function turnOf(part, { name, ports, pid }) {
   // Releases without the gateway have no POP either.
   if (name === 'other' && [pops, grpcSends].includes(part.load) && !existsSync(join(clones.other, 'libs/rocketmq-grpc'))) return undefined;
   const run = await part.load(part.load === grpcSends ? ports.grpc : ports.broker, part);
-  const used = () => cpuSeconds([pid]) - compilerSeconds([pid]);
+  const used = () => cpuSecondsWithoutCompilers([pid]);
   await warmUp([pid], async () => {
     await run();
     await run();

@@ -7,7 +7,7 @@ import { parseArgs } from 'node:util';
 import { ClientInstance } from 'rocketmq-core/client';
 import { eventually } from 'rocketmq-core/testing';
 import { choosePorts, classPath, startProxy, startServer, usual, writeConf } from './contestants.mjs';
-import { compilerSeconds, cpuSeconds, freePorts, launch, residentMib, warmUp } from './processes.mjs';
+import { cpuSecondsWithoutCompilers, freePorts, launch, residentMib, warmUp } from './processes.mjs';
 import { machine, median, ranged, table, whole } from './report.mjs';
 import { save } from './results.mjs';
 
@@ -50,7 +50,7 @@ async function start(name) {
 
 /** Leaves out Java's compilers, which would finish in a longer run. */
 async function round(load, { server: { pid }, endpoint }, count) {
-  const cpu = () => cpuSeconds([pid]) - compilerSeconds([pid]);
+  const cpu = () => cpuSecondsWithoutCompilers([pid]);
   const [cpuBefore, began] = [cpu(), performance.now()];
   load.child.stdin.write(`${endpoint} ${count}\n`);
   await printed(load, /^done/m);

@@ -70,7 +70,9 @@ export function threadsNamed(pid, pattern) {
 }
 
 /** The part of `cpuSeconds` that Java's compilers have used. */
-export const compilerSeconds = (pids) => cpuSeconds(pids.flatMap((pid) => threadsNamed(pid, /CompilerThre/)));
+const compilerSeconds = (pids) => cpuSeconds(pids.flatMap((pid) => threadsNamed(pid, /CompilerThre/)));
+
+export const cpuSecondsWithoutCompilers = (pids) => cpuSeconds(pids) - compilerSeconds(pids);
 
 export const WARM_UP_TURNS_MAX = 12;
 

@@ -33,9 +33,10 @@ async function open(port, kind = 'json') {
     const header = frame.toString('latin1', 8, bodyAt);
     const isJson = frame[4] === 0;
     const code = isJson ? parseInt(header.slice('{"code":'.length), 10) : frame.readInt16BE(8);
-    if (code !== ResponseCode.SUCCESS && code !== ResponseCode.POLLING_TIMEOUT) throw new Error(`refused: ${header}`);
     const answered = isJson ? Number(/"opaque":(\d+)/.exec(header)[1]) : frame.readInt32BE(13);
-    waiting.get(answered)({ header, body: frame.subarray(bodyAt) });
+    const { resolve, toleratedCode } = waiting.get(answered);
+    if (code !== ResponseCode.SUCCESS && code !== toleratedCode) throw new Error(`refused: ${header}`);
+    resolve({ header, body: frame.subarray(bodyAt) });
     waiting.delete(answered);
   };
   socket.on('data', (chunk) => splitter.push(chunk, take));
@@ -43,11 +44,11 @@ async function open(port, kind = 'json') {
     socket.write(unsent, 'latin1');
     unsent = '';
   };
-  const ask = (code, ext, body = '') => {
+  const ask = (code, ext, body = '', toleratedCode) => {
     const header = headers[kind](code, ++opaque, ext);
     if (unsent === '') process.nextTick(flush);
     unsent += int32(4 + header.length + body.length) + int32((kind === 'json' ? 0 : 1 << 24) + header.length) + header + body;
-    return new Promise((resolve) => waiting.set(opaque, resolve));
+    return new Promise((resolve) => waiting.set(opaque, { resolve, toleratedCode }));
   };
   return ask;
 }
@@ -115,11 +116,11 @@ export async function pops(port, { count }) {
   const popQueue = async (consumerGroup, queueId) => {
     const queue = { consumerGroup, topic: 'popped', queueId };
     for (let next = 0; next < count / QUEUES;) {
-      const { popTime, reviveQid, msgOffsetInfo } = JSON.parse(
-        (await ask(RequestCode.POP_MESSAGE, { ...queue, ...limits })).header,
-      ).extFields;
+      const { header } = await ask(RequestCode.POP_MESSAGE, { ...queue, ...limits }, '', ResponseCode.POLLING_TIMEOUT);
+      const { popTime, reviveQid, msgOffsetInfo, restNum } = JSON.parse(header).extFields;
       // Now and then Apache answers without messages although the queue has some.
-      if (msgOffsetInfo === '') continue;
+      if (msgOffsetInfo === '' && Number(restNum) > 0) continue;
+      if (!msgOffsetInfo) throw new Error(`no messages: ${header}`);
       const offsets = msgOffsetInfo.split(' ')[2].split(',');
       const handle = `${next} ${popTime} 600000 ${reviveQid} 0 broker-a ${queueId}`;
       await Promise.all(offsets.map((offset) => ask(RequestCode.ACK_MESSAGE, { ...queue, offset, extraInfo: `${handle} ${offset}` })));
