@@ -85,11 +85,11 @@ export { choiceOption, duration as durationOption, switchOption } from './config
 export type { SimpleConsumerOptions } from './config/simple-options.js';
 export type { TlsOptions } from './config/tls-options.js';
 export type { TransactionProducerOptions } from './config/transaction-options.js';
-export type { QueueFigures } from './consumer/push/assignment.js';
+export type { QueueFigures } from './consumer/push/pulling/assignment.js';
 export { LitePullConsumer, type PullCallLimits, type QueuesListener } from './consumer/lite-pull/lite-pull-consumer.js';
 export type { ConsumerState } from './consumer/group-consumer.js';
 export type { ReceiveProblem } from './problems/problem-table.js';
-export type { NextDelivery } from './consumer/push/next-delivery.js';
+export type { NextDelivery } from './consumer/push/delivery/next-delivery.js';
 export { PushConsumer, type ShareFigures } from './consumer/push/push-consumer.js';
 export { SimpleConsumer, type SimpleReceiveOptions } from './consumer/simple/simple-consumer.js';
 export {

@@ -7,7 +7,7 @@ const { folder, namesrvAddr, options, topic, holdMs, isBold } = JSON.parse(proce
 endWithParent();
 const load = loader(folder);
 const { ClientInstance } = await load('client/index.js');
-const { LockLoop } = await load('client/consumer/push/lock-loop.js');
+const { LockLoop } = await load('client/consumer/push/pulling/lock-loop.js');
 if (isBold) {
   LockLoop.prototype.isLocked = () => true;
   LockLoop.prototype.lose = () => undefined;

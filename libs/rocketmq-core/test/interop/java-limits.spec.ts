@@ -2,7 +2,7 @@ import { brokerConfigOf } from '../../src/broker/config/broker-config.js';
 import { brokerLanes } from '../../src/broker/flow-control/broker-lanes.js';
 import { FastFailure } from '../../src/broker/flow-control/fast-failure.js';
 import { WriteAvailability } from '../../src/broker/flow-control/write-availability.js';
-import { ProcessQueue } from '../../src/client/consumer/push/process-queue.js';
+import { ProcessQueue } from '../../src/client/consumer/push/delivery/process-queue.js';
 import { exceededLimit, queueLimits } from '../../src/client/consumer/pull-limits.js';
 import { ENTRY_SIZE, writeEntry } from '../../src/store/consume-queue/entry-layout.js';
 import { selectEntries } from '../../src/store/reading/entry-selection.js';

@@ -1,5 +1,5 @@
 import { QueueLockTable } from '../../src/broker/clients/queue-lock-table.js';
-import { LockLoop } from '../../src/client/consumer/push/lock-loop.js';
+import { LockLoop } from '../../src/client/consumer/push/pulling/lock-loop.js';
 import type { MessageQueue } from '../../src/protocol/index.js';
 import { silentLogger, sleep } from '../../src/runtime/index.js';
 import { FakeClock, SeededRandom } from '../../testing/index.js';

@@ -1,6 +1,6 @@
 import { dlqTopic, type MessageExt, type MessageQueue, printProperties, PropertyName } from '../../protocol/index.js';
-import { RECONSUME_TIMES } from '../consumer/push/next-delivery.js';
-import { COMPRESSION_FLAGS, deliveryProperties } from '../consumer/push/redelivery.js';
+import { RECONSUME_TIMES } from '../consumer/push/delivery/next-delivery.js';
+import { COMPRESSION_FLAGS, deliveryProperties } from '../consumer/push/delivery/redelivery.js';
 import type { Payload } from '../producer/outgoing.js';
 import { queueByKey, shardingKeyOf } from '../producer/queue-choice.js';
 import type { Target } from '../producer/sender.js';

@@ -4,7 +4,7 @@ import { type MessageExt, type MessageQueue, retryTopic, UpdateConsumerOffset } 
 import { sleep } from '../../runtime/index.js';
 import type { AdminCall, AdminCallLimits } from '../admin/admin-call.js';
 import { type QueueRange, READ_MAX, type StoreReader } from '../admin/store-reader.js';
-import { RECONSUME_TIMES } from '../consumer/push/next-delivery.js';
+import { RECONSUME_TIMES } from '../consumer/push/delivery/next-delivery.js';
 import { queueHeader } from '../instance/calls.js';
 import type { Sender } from '../producer/sender.js';
 import { LetterStates, type Mark } from './letter-states.js';

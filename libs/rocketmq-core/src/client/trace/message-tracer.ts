@@ -1,7 +1,7 @@
 import { isPromise, messageOf } from '../../base/index.js';
 import { decodeBatchBody, propertyOf, PropertyName, SysFlag, TRACE_TOPIC } from '../../protocol/index.js';
 import { type Clock, type Logger, Loop } from '../../runtime/index.js';
-import { verdictsOf } from '../consumer/push/verdicts.js';
+import { verdictsOf } from '../consumer/push/delivery/verdicts.js';
 import { within } from '../instance/deadline.js';
 import type { BatchListener, BatchResult, ConsumeContext, ReceivedMessage } from '../message-types.js';
 import { checkMessage, type Payload, singlePayload } from '../producer/outgoing.js';

@@ -10,16 +10,16 @@ import type { BatchListener } from '../../message-types.js';
 import type { GroupOffsets } from '../../offsets/group-offsets.js';
 import { RemoteOffsets } from '../../offsets/remote-offsets.js';
 import { messageIdOf, plainBody } from '../../received-message.js';
-import { ConcurrentDelivery } from './concurrent-delivery.js';
-import type { ConsumeFigures } from './consume-figures.js';
-import type { Delivery } from './delivery.js';
-import { DeliveryShares } from './delivery-shares.js';
-import { LockLoop } from './lock-loop.js';
-import { RECONSUME_TIMES } from './next-delivery.js';
-import { OrderlyDelivery, type OrderlyDeliveryParts } from './orderly-delivery.js';
-import type { DeliveryQueue } from './process-queue.js';
-import { QueueOwnership } from './queue-ownership.js';
-import type { FailedMessage, Redelivery } from './redelivery.js';
+import { ConcurrentDelivery } from './delivery/concurrent-delivery.js';
+import type { ConsumeFigures } from './delivery/consume-figures.js';
+import type { Delivery } from './delivery/delivery.js';
+import { DeliveryShares } from './delivery/delivery-shares.js';
+import { LockLoop } from './pulling/lock-loop.js';
+import { RECONSUME_TIMES } from './delivery/next-delivery.js';
+import { OrderlyDelivery, type OrderlyDeliveryParts } from './delivery/orderly-delivery.js';
+import type { DeliveryQueue } from './delivery/process-queue.js';
+import { QueueOwnership } from './pulling/queue-ownership.js';
+import type { FailedMessage, Redelivery } from './delivery/redelivery.js';
 
 export interface ConsumptionParts {
   readonly settings: PushConsumerSettings;

@@ -30,18 +30,18 @@ import { ShutdownTime } from '../shutdown-time.js';
 import { DEFAULT_START_AGE_MS, startPosition } from '../start-position.js';
 import { SubscriptionCheck } from '../subscription-check.js';
 import { type Subscription, SubscriptionTable } from '../subscription-table.js';
-import { Assignment, type QueueFigures } from './assignment.js';
-import { ConsumeFigures } from './consume-figures.js';
+import { Assignment, type QueueFigures } from './pulling/assignment.js';
+import { ConsumeFigures } from './delivery/consume-figures.js';
 import { type Consumption, consumptionOf } from './consumption.js';
-import type { DeliveryShare } from './delivery-shares.js';
-import { deliverDirectly } from './direct-delivery.js';
-import { nextDelivery, type NextDelivery } from './next-delivery.js';
+import type { DeliveryShare } from './delivery/delivery-shares.js';
+import { deliverDirectly } from './delivery/direct-delivery.js';
+import { nextDelivery, type NextDelivery } from './delivery/next-delivery.js';
 import { ownLag } from './own-lag.js';
-import { Popping } from './popping.js';
-import { type CachedMessage, ProcessQueue } from './process-queue.js';
+import { Popping } from './popping/popping.js';
+import { type CachedMessage, ProcessQueue } from './delivery/process-queue.js';
 import type { GroupOffsets } from '../../offsets/group-offsets.js';
-import { PullLoop } from './pull-loop.js';
-import type { Redelivery } from './redelivery.js';
+import { PullLoop } from './pulling/pull-loop.js';
+import type { Redelivery } from './delivery/redelivery.js';
 import { runningInfo } from './running-info.js';
 
 export interface PushConsumerParts {

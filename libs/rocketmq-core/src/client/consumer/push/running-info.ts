@@ -3,9 +3,9 @@ import type { ConsumerRunningInfo, ConsumeStatus, ConsumeType, MessageQueue, Pro
 import type { PushConsumerSettings } from '../../config/consumer-options.js';
 import { subscriptionData } from '../../instance/group-table.js';
 import { failureProperties, type LastFailure } from '../../last-failure.js';
-import type { QueueFigures } from './assignment.js';
-import type { QueueTimes } from './consume-figures.js';
-import type { LeasedQueue } from './leased-queue.js';
+import type { QueueFigures } from './pulling/assignment.js';
+import type { QueueTimes } from './delivery/consume-figures.js';
+import type { LeasedQueue } from './popping/leased-queue.js';
 import { clientProperties } from '../client-properties.js';
 import type { Subscription } from '../subscription-table.js';
 

@@ -15,7 +15,7 @@ import { clientProperties } from '../client-properties.js';
 import type { ConsumerState, GroupConsumer } from '../group-consumer.js';
 import { type Lease, LeaseCalls } from '../pop/lease-calls.js';
 import { brokersWith, PopSource, type PopSourceParts, prepareAll } from '../pop/pop-source.js';
-import type { Redelivery } from '../push/redelivery.js';
+import type { Redelivery } from '../push/delivery/redelivery.js';
 import { ShutdownTime } from '../shutdown-time.js';
 import { type Subscription, SubscriptionTable } from '../subscription-table.js';
 import { Receiver } from './receiver.js';

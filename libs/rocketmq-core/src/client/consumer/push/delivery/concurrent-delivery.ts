@@ -1,0 +1,220 @@
+import { messageOf, OperationFailed } from '../../../../base/index.js';
+import type { Timer } from '../../../../runtime/index.js';
+import { messageIdOf } from '../../../received-message.js';
+import type { Delivery, DeliveryParts } from './delivery.js';
+import type { DeliveryRun } from './delivery-run.js';
+import type { DeliveryShare, DeliveryShares } from './delivery-shares.js';
+import { callListener } from './listener-call.js';
+import { ListenerRuns } from './listener-runs.js';
+import { ListenerTurn } from './listener-turn.js';
+import type { CachedMessage, DeliveryQueue } from './process-queue.js';
+import { QueueBacklogs } from './queue-backlogs.js';
+import type { Redelivery } from './redelivery.js';
+import type { RetryRequest } from './retry-delay.js';
+import type { Verdict, Verdicts } from './verdicts.js';
+
+export interface ConcurrentDeliveryParts extends DeliveryParts {
+  readonly redelivery: Pick<Redelivery, 'handBack'>;
+}
+
+/** Time until a message that no broker took back is delivered in this process again, ms. As Java: submitConsumeRequestLater. */
+const LOCAL_RETRY_MS = 5000;
+/** Delay level of a message whose listener timed out: 10 s. As Java: ProcessQueue.cleanExpiredMsg. */
+const EXPIRED_LEVEL = 3;
+
+/** Delivers messages concurrently and in no order. As Java: ConsumeMessageConcurrentlyService. */
+export class ConcurrentDelivery implements Delivery {
+  readonly shares: DeliveryShares;
+  /** One for each share. */
+  private readonly backlogs: readonly QueueBacklogs[];
+  /** Index of the share that is next. Shares take turns: otherwise one whose calls end at once would delay the others. */
+  private nextIndex = 0;
+  private readonly runs: ListenerRuns;
+  private readonly retries = new Map<Timer, DeliveryQueue>();
+  private readonly listenerTurn: ListenerTurn;
+  private pumping = false;
+
+  constructor(private readonly parts: ConcurrentDeliveryParts) {
+    const { shares, clock } = parts;
+    this.shares = shares;
+    this.backlogs = shares.all.map((share) => new QueueBacklogs(share, clock, () => this.pump()));
+    this.listenerTurn = new ListenerTurn(clock);
+    this.runs = new ListenerRuns(parts, (run) => this.expire(run));
+  }
+
+  get running(): number {
+    return this.runs.count;
+  }
+
+  start(): void {
+    this.runs.start();
+  }
+
+  placesChanged(): void {
+    this.pump();
+  }
+
+  pause(): void {
+    this.runs.pause();
+  }
+
+  resume(): void {
+    this.runs.resume();
+    this.pump();
+  }
+
+  submit(processQueue: DeliveryQueue, messages: readonly CachedMessage[]): void {
+    if (this.shares.hasSeveral) for (const cached of messages) this.backlogsOf(processQueue, cached).add(processQueue, cached);
+    else this.backlogs[0]?.addAll(processQueue, messages);
+    this.pump();
+  }
+
+  waitingFor(share: DeliveryShare): number {
+    return this.backlogs.find((backlogs) => backlogs.share === share)?.readyCount ?? 0;
+  }
+
+  withdraw(processQueue: DeliveryQueue, messages: ReadonlySet<CachedMessage>): readonly CachedMessage[] {
+    return this.backlogs.flatMap((backlogs) => backlogs.extract(processQueue, messages));
+  }
+
+  abort(message: CachedMessage, reason: Error): void {
+    this.runs.abortCallOf(message, reason);
+  }
+
+  drop(processQueue: DeliveryQueue): void {
+    for (const backlogs of this.backlogs) backlogs.drop(processQueue);
+    for (const [timer, owner] of this.retries) {
+      if (owner === processQueue) this.cancelRetry(timer);
+    }
+    this.runs.abort(processQueue);
+  }
+
+  /** Resolves after failed messages are handed back. Messages that are not settled by the deadline are not committed, and delivered again later. */
+  async stop(deadlineMs: number): Promise<void> {
+    const stopped = this.runs.stop(deadlineMs);
+    for (const backlogs of this.backlogs) backlogs.clear();
+    for (const timer of [...this.retries.keys()]) this.cancelRetry(timer);
+    await stopped;
+  }
+
+  private pump(): void {
+    // A listener that answers at once frees its place during the call. The loop in `beginCalls` then continues; a nested one would grow the stack.
+    if (this.pumping) return;
+    this.pumping = true;
+    if (this.beginCalls()) this.pumping = false;
+    else void this.listenerTurn.next().then(() => this.pumpOn());
+  }
+
+  private pumpOn(): void {
+    this.pumping = false;
+    this.pump();
+  }
+
+  /** @returns false when the turn was over before all possible calls had begun */
+  private beginCalls(): boolean {
+    for (let run = this.nextRun(); run !== undefined; run = this.nextRun()) {
+      this.call(run);
+      if (this.listenerTurn.isOver(run.startedMs)) return false;
+    }
+    return true;
+  }
+
+  private nextRun(): DeliveryRun | undefined {
+    for (let tried = 0; tried < this.backlogs.length && this.runs.open; tried += 1) {
+      const backlogs = this.backlogs[this.nextIndex] as QueueBacklogs;
+      this.nextIndex = this.nextIndex + 1 < this.backlogs.length ? this.nextIndex + 1 : 0;
+      const run = this.nextOf(backlogs);
+      if (run !== undefined) return run;
+    }
+    return undefined;
+  }
+
+  private nextOf(backlogs: QueueBacklogs): DeliveryRun | undefined {
+    const { share } = backlogs;
+    if (!share.hasPlace) return undefined;
+    let batch = backlogs.next();
+    while (batch?.processQueue.dropped === true) batch = backlogs.next();
+    if (batch === undefined) return undefined;
+    share.taken += 1;
+    return this.runs.begin(batch.processQueue, batch.messages, share);
+  }
+
+  private backlogsOf({ queue }: DeliveryQueue, { message }: CachedMessage): QueueBacklogs {
+    return this.backlogs[this.shares.indexOf(message, queue)] as QueueBacklogs;
+  }
+
+  private call(run: DeliveryRun): void {
+    void callListener(this.parts, run, (verdicts) => {
+      // The messages of a call that timed out are settled already.
+      if (this.runs.end(run)) this.settle(run, verdicts);
+    });
+  }
+
+  private settle(run: DeliveryRun, verdicts: Verdicts): void {
+    // Nearly always all messages are consumed. This path creates no promise.
+    if (verdicts === undefined) this.settled(run, run.messages);
+    else void this.settleEach(run, verdicts);
+  }
+
+  private async settleEach(run: DeliveryRun, verdicts: readonly Verdict[]): Promise<void> {
+    const { processQueue, messages } = run;
+    const done: CachedMessage[] = [];
+    const left: CachedMessage[] = [];
+    const settleOne = async (cached: CachedMessage, at: number) => {
+      const verdict = verdicts[at];
+      const confirmed = verdict === undefined || (await this.handBack(processQueue, cached, verdict));
+      (confirmed ? done : left).push(cached);
+    };
+    // The next owner of a lost queue delivers these messages again. Copies in the retry topic would only be duplicates.
+    if (!processQueue.dropped) await Promise.all(messages.map(settleOne));
+    if (!processQueue.dropped) this.retryLater(processQueue, left);
+    this.settled(run, done);
+  }
+
+  private settled({ processQueue, share }: DeliveryRun, done: readonly CachedMessage[]): void {
+    // The next owner of a lost queue starts at the committed offset, whatever was consumed here since.
+    if (!processQueue.dropped) {
+      processQueue.complete(done);
+      this.parts.progress(processQueue);
+    }
+    share.taken -= 1;
+    this.pump();
+    this.runs.placeFreed();
+  }
+
+  private async handBack({ queue }: DeliveryQueue, { message, localFailures }: CachedMessage, request: RetryRequest): Promise<boolean> {
+    try {
+      return await this.parts.redelivery.handBack({ message, queue, localFailures, ...request });
+    } catch (error) {
+      this.parts.logger.log('error', 'a failed message was not handed back', { messageId: messageIdOf(message), error: messageOf(error) });
+      return false;
+    }
+  }
+
+  private retryLater(processQueue: DeliveryQueue, messages: readonly CachedMessage[]): void {
+    if (messages.length === 0 || this.runs.stopped) return;
+    for (const cached of messages) cached.localFailures += 1;
+    const timer = this.parts.clock.after(LOCAL_RETRY_MS, () => {
+      this.retries.delete(timer);
+      this.submit(processQueue, messages);
+    });
+    this.retries.set(timer, processQueue);
+  }
+
+  private cancelRetry(timer: Timer): void {
+    timer.cancel();
+    this.retries.delete(timer);
+  }
+
+  private expire(run: DeliveryRun): void {
+    const { consumeTimeoutMs, logger, group } = this.parts;
+    this.runs.end(run);
+    logger.log('warn', 'a listener timed out, its messages are handed back', { group, afterMs: consumeTimeoutMs });
+    const reason = `the listener did not end within ${consumeTimeoutMs} ms`;
+    run.abort(new OperationFailed('timeout', reason));
+    this.settle(
+      run,
+      run.messages.map(() => ({ retry: true, delayLevel: EXPIRED_LEVEL, reason })),
+    );
+  }
+}

@@ -1,0 +1,85 @@
+import { type MessageExt, type MessageQueue, PropertyName } from '../../../../protocol/index.js';
+import type { ListenerShares, MessageAddress, ShareSettings } from '../../../config/listener-shares.js';
+import { originalTopic, propertyIn } from '../../../received-message.js';
+
+/** The places of one listener: how many calls it may have at once, and how many it has. */
+export class DeliveryShare {
+  concurrency: number;
+  /** Taken places. A call keeps its place until its failed messages are handed back. */
+  taken = 0;
+  /** Calls that have not ended. */
+  running = 0;
+  /** Messages in one call. */
+  readonly batchSizeMax: number;
+  readonly batchWaitMs: number;
+
+  constructor({ concurrency, batchSizeMax, batchWaitMs }: ShareSettings) {
+    this.concurrency = concurrency;
+    this.batchSizeMax = batchSizeMax;
+    this.batchWaitMs = batchWaitMs;
+  }
+
+  get hasPlace(): boolean {
+    return this.taken < this.concurrency;
+  }
+}
+
+/** The listeners of a consumer. Most consumers have one. */
+export class DeliveryShares {
+  readonly all: readonly DeliveryShare[];
+  private readonly numberOf: ListenerShares['of'] | undefined;
+
+  constructor(settings: readonly ShareSettings[], numberOf?: ListenerShares['of']) {
+    this.all = settings.map((one) => new DeliveryShare(one));
+    this.numberOf = settings.length > 1 ? numberOf : undefined;
+  }
+
+  /** Whether the share depends on the message. With one share, callers need not look at each message. */
+  get hasSeveral(): boolean {
+    return this.numberOf !== undefined;
+  }
+
+  get concurrency(): number {
+    return this.all.reduce((sum, share) => sum + share.concurrency, 0);
+  }
+
+  get isIdle(): boolean {
+    return this.all.every(({ taken }) => taken === 0);
+  }
+
+  /** Index of the share that a message belongs to; 0 when the application names a share that does not exist. */
+  indexOf(message: MessageExt, queue: MessageQueue): number {
+    return this.indexAt(new Address(message, queue));
+  }
+
+  of(message: MessageExt, queue: MessageQueue): DeliveryShare {
+    return this.all[this.indexOf(message, queue)] as DeliveryShare;
+  }
+
+  /** The shares that get the messages of a subscription. @param tags empty for all messages */
+  ofTopic(queues: readonly MessageQueue[], tags: ReadonlySet<string>): readonly DeliveryShare[] {
+    const kinds = tags.size > 0 ? [...tags] : [undefined];
+    const indexes = new Set(queues.flatMap((queue) => kinds.map((tag) => this.indexAt({ topic: queue.topic, tags: tag, queue }))));
+    return this.all.filter((_, index) => indexes.has(index));
+  }
+
+  private indexAt(address: MessageAddress): number {
+    const index = this.numberOf?.(address) ?? 0;
+    return index in this.all ? index : 0;
+  }
+}
+
+/** Reads the fields of a message when they are used, and never its body. */
+class Address implements MessageAddress {
+  constructor(
+    private readonly message: MessageExt,
+    readonly queue: MessageQueue,
+  ) {}
+
+  get topic(): string {
+    return originalTopic(this.message);
+  }
+  get tags(): string | undefined {
+    return propertyIn(this.message, PropertyName.TAGS);
+  }
+}

@@ -1,0 +1,45 @@
+import type { Clock, Logger } from '../../../../runtime/index.js';
+import type { BatchListener } from '../../../message-types.js';
+import type { ConsumeFigures } from './consume-figures.js';
+import type { DeliveryShare, DeliveryShares } from './delivery-shares.js';
+import type { CachedMessage, DeliveryQueue } from './process-queue.js';
+
+/** Calls the listener with cached messages: concurrently or in order. */
+export interface Delivery {
+  /** Listener calls that have not ended. */
+  readonly running: number;
+  readonly shares: DeliveryShares;
+  start(): void;
+  /** The concurrency of a share has changed. */
+  placesChanged(): void;
+  /** Begins no call until `resume`. */
+  pause(): void;
+  resume(): void;
+  submit(processQueue: DeliveryQueue, messages: readonly CachedMessage[]): void;
+  /** The messages that lack only a free place of this share. */
+  waitingFor(share: DeliveryShare): number;
+  /** Forgets those of the messages that are in no call. @returns them */
+  withdraw(processQueue: DeliveryQueue, messages: ReadonlySet<CachedMessage>): readonly CachedMessage[];
+  /** Fires the signal of the call that has this message. */
+  abort(message: CachedMessage, reason: Error): void;
+  /** This consumer has lost the queue: forgets its messages and fires the signals of its running calls. */
+  drop(processQueue: DeliveryQueue): void;
+  /** Begins no further call. Resolves when the running calls have ended, or after `deadlineMs`, when their signals have fired. */
+  stop(deadlineMs: number): Promise<void>;
+}
+
+/** What every kind of delivery needs. */
+export interface DeliveryParts {
+  readonly group: string;
+  readonly listener: BatchListener;
+  readonly figures: Pick<ConsumeFigures, 'called' | 'noteFailure'>;
+  /** The listeners behind `listener`. */
+  readonly shares: DeliveryShares;
+  readonly consumeTimeoutMs: number;
+  /** Messages of the queue are done: its commit offset may move, and another pull may have room. */
+  readonly progress: (processQueue: DeliveryQueue) => void;
+  /** A call has given its place back. */
+  readonly placeFreed?: () => void;
+  readonly clock: Clock;
+  readonly logger: Logger;
+}

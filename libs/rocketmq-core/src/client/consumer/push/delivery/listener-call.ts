@@ -1,0 +1,123 @@
+import { isPromise, messageOf } from '../../../../base/index.js';
+import { queueText } from '../../../message-queues.js';
+import type { BatchResult, ConsumeContext, ReceivedMessage } from '../../../message-types.js';
+import { attemptOf, messageIdOf, receivedMessage } from '../../../received-message.js';
+import type { DeliveryParts } from './delivery.js';
+import type { DeliveryRun } from './delivery-run.js';
+import type { CachedMessage } from './process-queue.js';
+import { type Verdict, type Verdicts, verdictsOf } from './verdicts.js';
+
+type ListenerCallParts = Pick<DeliveryParts, 'group' | 'listener' | 'figures' | 'logger'>;
+
+const RETRY: Verdict = { retry: true };
+
+/** The messages of a run as the listener gets them. */
+interface ReadMessages {
+  readonly run: DeliveryRun;
+  readonly received: readonly ReceivedMessage[];
+  /** Messages that the listener does not get. Undefined when all are readable, as nearly always. */
+  readonly unreadable: ReadonlySet<CachedMessage> | undefined;
+}
+
+/**
+ * `signal` is made at its first use, and is an own property, so that a spread copies it. All contexts share its getter: V8 allocates a new
+ * getter of an object literal in the old generation, where it would keep the messages of the run alive until a full garbage collection.
+ */
+class CallContext implements ConsumeContext {
+  private static readonly lazySignal = {
+    enumerable: true,
+    configurable: true,
+    get(this: CallContext) {
+      return this.#run.signal;
+    },
+  };
+  declare readonly signal: AbortSignal;
+  readonly queue: ConsumeContext['queue'];
+  readonly #run: DeliveryRun;
+
+  constructor(
+    readonly group: string,
+    readonly attempt: number,
+    run: DeliveryRun,
+  ) {
+    this.queue = run.processQueue.queue;
+    this.#run = run;
+    Object.defineProperty(this, 'signal', CallContext.lazySignal);
+  }
+}
+
+/**
+ * Calls the listener with the messages of a run. Never throws or rejects: when the listener fails, and for messages that cannot be read, the verdict
+ * is `retry`.
+ * @param done gets the verdicts, at once unless the listener returns a promise. A callback, because promises are the dearest part of a delivery
+ */
+export function callListener<T>(parts: ListenerCallParts, run: DeliveryRun, done: (verdicts: Verdicts) => T): T | Promise<T> {
+  const messages = read(run, parts);
+  const first = messages.received[0];
+  if (first === undefined) return done(run.messages.map(() => RETRY));
+  let result;
+  try {
+    result = parts.listener(messages.received, new CallContext(parts.group, attemptOf(first), run));
+    if (isPromise(result))
+      return Promise.resolve(result).then(
+        (late) => done(ended(parts, messages, late)),
+        (error: unknown) => done(failed(parts, messages, error)),
+      );
+  } catch (error) {
+    return done(failed(parts, messages, error));
+  }
+  return done(ended(parts, messages, result));
+}
+
+function ended(parts: ListenerCallParts, messages: ReadMessages, result: BatchResult): Verdicts {
+  try {
+    return concluded(parts, messages, verdictsOf(result, messages.received.length));
+  } catch (error) {
+    return failed(parts, messages, error);
+  }
+}
+
+function failed(parts: ListenerCallParts, messages: ReadMessages, error: unknown): Verdicts {
+  const { group, logger } = parts;
+  const [first] = messages.received;
+  logger.log('warn', 'a listener failed', {
+    group,
+    queue: queueText(messages.run.processQueue.queue),
+    messageId: first?.messageId,
+    attempt: first && attemptOf(first),
+    error: messageOf(error),
+  });
+  return concluded(
+    parts,
+    messages,
+    messages.received.map(() => ({ retry: true, reason: messageOf(error) })),
+  );
+}
+
+function concluded({ figures }: ListenerCallParts, { run, received, unreadable }: ReadMessages, verdicts: Verdicts): Verdicts {
+  const failures = verdicts === undefined ? 0 : verdicts.filter((verdict) => verdict !== undefined).length;
+  figures.called(run.processQueue.queue, run.startedMs, received.length - failures, failures);
+  verdicts?.forEach((verdict, at) => {
+    const message = received[at];
+    if (verdict && message) figures.noteFailure({ messageId: message.messageId, attempt: attemptOf(message), reason: verdict.reason });
+  });
+  if (unreadable === undefined) return verdicts;
+  let at = 0;
+  return run.messages.map((message) => (unreadable.has(message) ? RETRY : verdicts?.[at++]));
+}
+
+function read(run: DeliveryRun, { logger }: ListenerCallParts): ReadMessages {
+  const { queue } = run.processQueue;
+  const received: ReceivedMessage[] = [];
+  let unreadable: Set<CachedMessage> | undefined;
+  for (const cached of run.messages) {
+    try {
+      received.push(receivedMessage(cached, queue));
+    } catch (error) {
+      (unreadable ??= new Set()).add(cached);
+      const messageId = messageIdOf(cached.message);
+      logger.log('error', 'a message cannot be read', { messageId, queue: queueText(queue), error: messageOf(error) });
+    }
+  }
+  return { run, received, unreadable };
+}

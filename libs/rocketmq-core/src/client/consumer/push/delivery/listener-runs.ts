@@ -1,0 +1,115 @@
+import { OperationFailed } from '../../../../base/index.js';
+import { Loop } from '../../../../runtime/index.js';
+import { within } from '../../../instance/deadline.js';
+import type { DeliveryParts } from './delivery.js';
+import { DeliveryRun } from './delivery-run.js';
+import type { DeliveryShare } from './delivery-shares.js';
+import type { CachedMessage, DeliveryQueue } from './process-queue.js';
+
+const EXPIRY_CHECK_MS = 60_000;
+
+/** The running listener calls: whether another one may begin, and which of them are late or have to be aborted. */
+export class ListenerRuns {
+  // Unordered: the last element fills the gap of a removed one. A Set that changes with each message rehashes all the time.
+  private readonly runs: DeliveryRun[] = [];
+  private state: 'running' | 'paused' | 'stopped' = 'running';
+  private idleListeners: (() => void)[] = [];
+  private readonly expiry: Loop;
+
+  constructor(
+    private readonly parts: Pick<DeliveryParts, 'consumeTimeoutMs' | 'shares' | 'placeFreed' | 'clock' | 'logger'>,
+    /** A call takes longer than `consumeTimeoutMs`. Repeated with every check until the call has ended. */
+    private readonly late: (run: DeliveryRun) => void,
+  ) {
+    const { clock, logger, consumeTimeoutMs } = parts;
+    const periodMs = Math.min(consumeTimeoutMs, EXPIRY_CHECK_MS);
+    this.expiry = new Loop({ name: 'expiry of deliveries', clock, logger, periodMs, run: () => this.expire() });
+  }
+
+  /** Calls that have not ended. */
+  get count(): number {
+    return this.runs.length;
+  }
+
+  /** Whether calls may begin. */
+  get open(): boolean {
+    return this.state === 'running';
+  }
+
+  get stopped(): boolean {
+    return this.state === 'stopped';
+  }
+
+  start(): void {
+    this.expiry.start();
+  }
+
+  pause(): void {
+    if (this.state === 'running') this.state = 'paused';
+  }
+
+  resume(): void {
+    if (this.state === 'paused') this.state = 'running';
+  }
+
+  begin(processQueue: DeliveryQueue, messages: readonly CachedMessage[], share: DeliveryShare): DeliveryRun {
+    const run = new DeliveryRun(processQueue, messages, share, this.parts.clock.monotonic());
+    share.running += 1;
+    run.index = this.runs.push(run) - 1;
+    return run;
+  }
+
+  /** @returns false when the call had ended before */
+  end(run: DeliveryRun): boolean {
+    const { index } = run;
+    if (index < 0) return false;
+    const last = this.runs.pop();
+    if (last !== undefined && last !== run) {
+      this.runs[index] = last;
+      last.index = index;
+    }
+    run.index = -1;
+    run.share.running -= 1;
+    return true;
+  }
+
+  /** Fires the signals of the calls for a queue that this consumer has lost. */
+  abort(processQueue: DeliveryQueue): void {
+    this.abortAll('the queue was given to another consumer', processQueue);
+  }
+
+  abortCallOf(message: CachedMessage, reason: Error): void {
+    this.runs.find(({ messages }) => messages.includes(message))?.abort(reason);
+  }
+
+  /** A call has given its place back. */
+  placeFreed(): void {
+    this.parts.placeFreed?.();
+    if (this.idleListeners.length > 0 && this.parts.shares.isIdle) for (const resolve of this.idleListeners.splice(0)) resolve();
+  }
+
+  /** Begins no further call. Resolves when no place is taken, or after `deadlineMs`, when the signals of the running calls have fired. */
+  async stop(deadlineMs: number): Promise<void> {
+    this.state = 'stopped';
+    const { clock } = this.parts;
+    await within(this.idle(), { clock, timeoutMs: deadlineMs, what: 'waiting for listeners' }).catch(() => undefined);
+    this.abortAll('the consumer is shut down');
+    await this.expiry.stop();
+  }
+
+  private idle(): Promise<void> {
+    return this.parts.shares.isIdle ? Promise.resolve() : new Promise((resolve) => this.idleListeners.push(resolve));
+  }
+
+  private abortAll(reason: string, processQueue?: DeliveryQueue): void {
+    for (const run of [...this.runs]) {
+      if (processQueue === undefined || run.processQueue === processQueue) run.abort(new OperationFailed('aborted', reason));
+    }
+  }
+
+  private expire(): void {
+    const { clock, consumeTimeoutMs } = this.parts;
+    const nowMs = clock.monotonic();
+    for (const run of [...this.runs]) if (nowMs - run.startedMs >= consumeTimeoutMs) this.late(run);
+  }
+}

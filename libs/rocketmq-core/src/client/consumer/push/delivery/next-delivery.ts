@@ -1,0 +1,45 @@
+import { FIRST_RETRY_LEVEL } from '../../../../protocol/index.js';
+import type { PushConsumerSettings } from '../../../config/consumer-options.js';
+import { retryDelay, type RetryRequest } from './retry-delay.js';
+
+/** What becomes of a message that its listener did not consume. */
+export type NextDelivery =
+  { readonly kind: 'retry'; readonly afterMs: number } | { readonly kind: 'dead letter' } | { readonly kind: 'dropped' };
+
+/** Failures after which a message is given up, unless the consumer or its group on the broker has another limit. */
+export const RECONSUME_TIMES = 16;
+
+/** Shortest and longest pause of a queue, ms. As Java: ConsumeMessageOrderlyService.submitConsumeRequestLater. */
+const SUSPEND_MIN_MS = 10;
+const SUSPEND_MAX_MS = 30_000;
+
+/** How long the queue of an orderly consumer waits after a failure. @param failures those of the message in this process, with this one */
+export function suspendTime(failures: number, { delayMs }: RetryRequest, suspendMs: number): number {
+  const isRequested = delayMs !== undefined && !Number.isNaN(delayMs);
+  const ms = isRequested ? delayMs : suspendMs * 2 ** (failures - 1);
+  return Math.min(Math.max(ms, SUSPEND_MIN_MS), SUSPEND_MAX_MS);
+}
+
+type Rules = Pick<PushConsumerSettings, 'maxReconsumeTimes' | 'levelsMs' | 'messageModel' | 'orderly' | 'suspendCurrentQueueTimeMs'>;
+
+/**
+ * What becomes of a message whose delivery has failed, as this consumer and its broker decide it.
+ * @param attempt number of the failed delivery; 1 is the first
+ * @param groupLimit `retryMaxTimes` of the group on its broker, which decides when the consumer has no `maxReconsumeTimes`
+ */
+export function nextDelivery(rules: Rules, attempt: number, request: RetryRequest, groupLimit = RECONSUME_TIMES): NextDelivery {
+  const { maxReconsumeTimes, levelsMs, orderly, suspendCurrentQueueTimeMs } = rules;
+  const isBroadcast = rules.messageModel === 'BROADCASTING';
+  if (isBroadcast && !orderly) return { kind: 'dropped' };
+  const limit = maxReconsumeTimes ?? (orderly ? RECONSUME_TIMES : groupLimit);
+  if (attempt > limit || (request.delayLevel ?? 0) < 0) return { kind: isBroadcast ? 'dropped' : 'dead letter' };
+  if (orderly) return { kind: 'retry', afterMs: suspendTime(attempt, request, suspendCurrentQueueTimeMs) };
+  return { kind: 'retry', afterMs: brokerDelay(attempt, request, levelsMs) };
+}
+
+function brokerDelay(attempt: number, request: RetryRequest, levelsMs: readonly number[]): number {
+  const delay = retryDelay(request, levelsMs);
+  if (delay.kind === 'timer') return delay.delayMs;
+  const level = delay.level === 0 ? FIRST_RETRY_LEVEL + attempt - 1 : delay.level;
+  return levelsMs[Math.min(level, levelsMs.length) - 1] ?? 0;
+}

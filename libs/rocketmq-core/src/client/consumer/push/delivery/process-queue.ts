@@ -1,0 +1,119 @@
+import type { MessageExt, MessageQueue } from '../../../../protocol/index.js';
+import { Deque } from '../../../deque.js';
+import type { QueueBounds } from '../../pull.js';
+
+/** A fetched message that is not consumed yet. */
+export interface CachedMessage {
+  readonly message: MessageExt;
+  /** Undefined for a popped message. */
+  readonly bounds: QueueBounds | undefined;
+  /** Failed deliveries in this process that the broker does not know of, because the message could not be handed back. */
+  localFailures: number;
+  /** Whether the message is consumed or handed back to the broker. */
+  done: boolean;
+}
+
+// A class, because V8 may allocate object literals in the old generation, where an entry would keep its pull until a full garbage collection.
+class CacheEntry implements CachedMessage {
+  localFailures = 0;
+  done = false;
+
+  constructor(
+    readonly message: MessageExt,
+    readonly bounds: QueueBounds,
+  ) {}
+}
+
+/** A queue as the delivery sees it, whether its messages are pulled or popped. */
+export interface DeliveryQueue {
+  readonly queue: MessageQueue;
+  /** Whether this consumer has lost the queue, so that the results of its calls no longer count. */
+  readonly dropped: boolean;
+  /** The messages are consumed or handed back. */
+  complete(messages: readonly CachedMessage[]): void;
+}
+
+/**
+ * The cached messages of one queue in the order of their offsets. Offsets may have gaps, which filtered messages leave. As Java: ProcessQueue.
+ *
+ * Invariant: every message below `commitOffset` is consumed or was handed back to the broker.
+ */
+export class ProcessQueue implements DeliveryQueue {
+  /** The first and the last message are not done; messages between them may be. */
+  private readonly window = new Deque<CachedMessage>();
+  /** The highest offset that was ever put, also of messages that are done. */
+  private highestOffset: number | undefined;
+  private cachedCount = 0;
+  private cachedBytes = 0;
+  private isDropped = false;
+
+  constructor(readonly queue: MessageQueue) {}
+
+  /** Messages that are not done. */
+  get count(): number {
+    return this.cachedCount;
+  }
+
+  /** Bytes of their bodies. */
+  get bytes(): number {
+    return this.cachedBytes;
+  }
+
+  /** Offset of the first message that is not done. */
+  get firstOffset(): number | undefined {
+    return this.window.first?.message.queueOffset;
+  }
+
+  /** Offset of the last message that is not done. */
+  get lastOffset(): number | undefined {
+    return this.window.last?.message.queueOffset;
+  }
+
+  /** Distance between `firstOffset` and `lastOffset`. */
+  get span(): number {
+    const { firstOffset, lastOffset } = this;
+    return firstOffset === undefined || lastOffset === undefined ? 0 : lastOffset - firstOffset;
+  }
+
+  /** Whether this consumer has lost the queue: its messages are discarded and its offset no longer moves. */
+  get dropped(): boolean {
+    return this.isDropped;
+  }
+
+  drop(): void {
+    this.isDropped = true;
+  }
+
+  /** @returns the added messages. Messages at or below the highest offset so far are repetitions and left out */
+  put(messages: readonly MessageExt[], bounds: QueueBounds): CachedMessage[] {
+    const added: CachedMessage[] = [];
+    for (const message of messages) {
+      if (this.highestOffset !== undefined && message.queueOffset <= this.highestOffset) continue;
+      const cached = new CacheEntry(message, bounds);
+      this.window.push(cached);
+      added.push(cached);
+      this.highestOffset = message.queueOffset;
+      this.cachedCount += 1;
+      this.cachedBytes += message.bodySize;
+    }
+    return added;
+  }
+
+  /** Removes messages that are consumed or handed back. */
+  complete(messages: readonly CachedMessage[]): void {
+    for (const cached of messages) {
+      if (cached.done) continue;
+      cached.done = true;
+      this.cachedCount -= 1;
+      this.cachedBytes -= cached.message.bodySize;
+    }
+    while (this.window.first?.done === true) this.window.removeFirst();
+    while (this.window.last?.done === true) this.window.removeLast();
+  }
+
+  /** The offset from which the group continues: the first one that is not consumed. Undefined before the first message. */
+  get commitOffset(): number | undefined {
+    if (this.firstOffset !== undefined) return this.firstOffset;
+    return this.highestOffset === undefined ? undefined : this.highestOffset + 1;
+  }
+}

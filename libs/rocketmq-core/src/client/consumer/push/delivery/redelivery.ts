@@ -1,0 +1,291 @@
+import { isOperationFailed, messageOf } from '../../../../base/index.js';
+import {
+  FIRST_RETRY_LEVEL,
+  formatHost,
+  isDlqTopic,
+  type MessageExt,
+  type MessageQueue,
+  printProperties,
+  PropertyName,
+  reasonText,
+  ResponseCode,
+  RETRY_REASON,
+  retryTopic,
+  SysFlag,
+  VersionGate,
+} from '../../../../protocol/index.js';
+import type { Logger } from '../../../../runtime/index.js';
+import { isSendFailed } from '../../../errors.js';
+import type { BrokerCalls } from '../../../instance/calls.js';
+import type { RouteTable } from '../../../instance/route-table.js';
+import type { Payload } from '../../../producer/outgoing.js';
+import type { Sender, Target } from '../../../producer/sender.js';
+import { failuresOf, messageIdOf, originalTopic } from '../../../received-message.js';
+import { isOfInnerBatch } from '../../inner-batch.js';
+import { DEAD_LETTER_ORIGIN, DEAD_LETTER_REASON } from '../../../reserved-names.js';
+import type { GroupLimits } from './group-limits.js';
+import { retryDelay, type RetryDelay, type RetryRequest } from './retry-delay.js';
+
+export interface RedeliveryParts {
+  readonly group: string;
+  /** Undefined: the group's setting on the broker decides. */
+  readonly maxReconsumeTimes: number | undefined;
+  /** The delay levels of the brokers, ms: index 0 is level 1. */
+  readonly levelsMs: readonly number[];
+  readonly calls: Pick<BrokerCalls, 'sendBack' | 'ignoresReasons'>;
+  readonly table: Pick<RouteTable, 'masterAddress'>;
+  /** Release of each broker as an ordinal, by address. */
+  readonly versions: Pick<ReadonlyMap<string, number>, 'get'>;
+  readonly groupLimits: Pick<GroupLimits, 'at' | 'hasRetries'>;
+  readonly sender: Pick<Sender, 'send'>;
+  readonly logger: Logger;
+}
+
+export interface FailedMessage extends RetryRequest {
+  readonly message: MessageExt;
+  readonly queue: MessageQueue;
+  /** Earlier failures in this process that the broker does not know of, without the current one. */
+  readonly localFailures: number;
+}
+
+/** As Java: DefaultMQPushConsumerImpl.sendMessageBack. */
+const CALL_TIMEOUT_MS = 5000;
+/** Bits that describe how the body is compressed. A resent message keeps them, because its body is not unpacked. */
+export const COMPRESSION_FLAGS =
+  SysFlag.COMPRESSED | SysFlag.COMPRESSION_ZLIB | SysFlag.COMPRESSION_LZ4 | SysFlag.COMPRESSION_ZSTD | (0x4 << 8);
+/**
+ * Properties that controlled the last delivery of a message. A resent message must not have them: its delay would apply again, and a broker treats a
+ * message with TIMER_OUT_MS as one whose delay is over.
+ */
+export const deliveryProperties: readonly string[] = [
+  PropertyName.DELAY,
+  PropertyName.REAL_TOPIC,
+  PropertyName.REAL_QID,
+  PropertyName.TRAN_MSG,
+  PropertyName.TIMER_DELAY_SEC,
+  PropertyName.TIMER_DELAY_MS,
+  PropertyName.TIMER_DELIVER_MS,
+  PropertyName.TIMER_OUT_MS,
+  PropertyName.TIMER_ENQUEUE_MS,
+  PropertyName.TIMER_DEQUEUE_MS,
+  PropertyName.TIMER_ROLL_TIMES,
+  // Brokers set it to false in messages that were handed back. The offset moves after the answer, so the answer has to wait for the disk.
+  PropertyName.WAIT,
+  // Brokers accept it only with a batch.
+  PropertyName.INNER_NUM,
+  // Java's client would take this handle for that of the next delivery.
+  PropertyName.POP_CK,
+  RETRY_REASON,
+];
+
+/** Hands failed messages back to the brokers, which deliver them again later. */
+export class Redelivery {
+  private hasWarnedAboutTimers = false;
+  private nextIndex = 0;
+
+  constructor(private readonly parts: RedeliveryParts) {}
+
+  /** @returns whether a broker has confirmed that it stored the message: only then may the offset pass it */
+  async handBack(failed: FailedMessage): Promise<boolean> {
+    // With CONSUMER_SEND_MSG_BACK the broker makes the dead letter of the message as it is stored. A reason needs the whole message to be sent.
+    if (failed.reason !== undefined && (failed.delayLevel ?? 0) < 0) return this.giveUp(failed);
+    const delay = retryDelay(failed, this.parts.levelsMs);
+    if (delay.kind === 'level') return this.handBackAtLevel(failed, delay.level);
+    return (await this.sendWithTimer(failed, delay)) || this.handBackAtLevel(failed, delay.orLevel);
+  }
+
+  /**
+   * Makes a dead letter of a message that has a reason, or that was consumed in order: the broker does not know of its failures. As Java:
+   * ConsumeMessageOrderlyService.
+   * @returns whether a broker has confirmed that it stored the message
+   */
+  async giveUp(failed: FailedMessage): Promise<boolean> {
+    try {
+      await this.sendToRetryTopic(failed, this.retryForm(failed, -1), 'any');
+      return true;
+    } catch (error) {
+      const fields = { ...about(failed), error: messageOf(error) };
+      this.parts.logger.log('warn', 'sending a dead letter failed, the broker is asked to make one', fields);
+      return this.handBackAtLevel(failed, -1);
+    }
+  }
+
+  /** Failures after which the message becomes a dead letter. Does not throw. */
+  async limitOf(failed: FailedMessage): Promise<number> {
+    return this.parts.maxReconsumeTimes ?? this.parts.groupLimits.at(this.addressOf(failed));
+  }
+
+  /**
+   * Hands back a dead letter that failed in the group that consumes the dead-letter topic. CONSUMER_SEND_MSG_BACK does not work here: the broker
+   * would keep the failure count of the first group, so that the next failure is the last, and the first topic, to which this group does not
+   * subscribe.
+   */
+  private async handDeadLetterBack(failed: FailedMessage, level: number): Promise<boolean> {
+    try {
+      await this.sendToRetryTopic(failed, this.retryForm(failed, level), 'any');
+      return true;
+    } catch (error) {
+      this.parts.logger.log('warn', 'sending a dead letter to the retry topic failed', { ...about(failed), error: messageOf(error) });
+      // The message has no room for the properties of a retry, and never will. The broker stores it as a dead letter without them.
+      if (!isSendFailed(error) || error.responseCode !== ResponseCode.MESSAGE_ILLEGAL) return false;
+    }
+    return this.sendBack(failed, -1).then(
+      () => true,
+      () => false,
+    );
+  }
+
+  private async handBackAtLevel(failed: FailedMessage, level: number): Promise<boolean> {
+    if (isDlqTopic(failed.message.topic)) return this.handDeadLetterBack(failed, level);
+    if (await this.trySendWithReason(failed, level)) return true;
+    // The broker can only take back a whole record, and this one has several messages.
+    if (!isOfInnerBatch(failed.message) && (await this.trySendBack(failed, level))) return true;
+    try {
+      await this.sendToRetryTopic(failed, this.retryForm(failed, level), 'any');
+      return true;
+    } catch (error) {
+      this.parts.logger.log('error', 'no broker took a failed message back', { ...about(failed), error: messageOf(error) });
+      return false;
+    }
+  }
+
+  /**
+   * Apache makes the retry of the message as it is stored, so a reason that the message does not have yet needs a copy. Brokers before 5.0 get no
+   * copy, because they differ in how they count its failures.
+   */
+  private async trySendWithReason(failed: FailedMessage, level: number): Promise<boolean> {
+    const { reason, message, queue } = failed;
+    if (reason === undefined || level < 0 || reasonText(reason) === message.properties.get(RETRY_REASON)) return false;
+    if (!this.parts.calls.ignoresReasons(this.addressOf(failed)) || this.isBefore(VersionGate.TIMERS, failed)) return false;
+    if (!(await this.parts.groupLimits.hasRetries(this.addressOf(failed)))) return false;
+    try {
+      await this.sendToRetryTopic(failed, this.retryForm(failed, level), this.sameBroker(queue));
+      return true;
+    } catch (error) {
+      this.parts.logger.log('debug', 'a failed message goes back without its reason', { ...about(failed), error: messageOf(error) });
+      return false;
+    }
+  }
+
+  private async trySendBack(failed: FailedMessage, level: number): Promise<boolean> {
+    try {
+      await this.sendBack(failed, level);
+      return true;
+    } catch (error) {
+      const fields = { ...about(failed), error: messageOf(error) };
+      this.parts.logger.log('warn', 'the broker did not take a failed message back, it is sent to the retry topic', fields);
+      return false;
+    }
+  }
+
+  private async sendBack(failed: FailedMessage, delayLevel: number): Promise<void> {
+    const { message, queue } = failed;
+    const { group, calls } = this.parts;
+    const maxReconsumeTimes = await this.limitFor(failed);
+    const header = {
+      offset: message.physicalOffset,
+      group,
+      delayLevel,
+      originMsgId: messageIdOf(message),
+      originTopic: originalTopic(message),
+      ...(failed.reason !== undefined && { reason: reasonText(failed.reason) }),
+      unitMode: false,
+      ...(maxReconsumeTimes !== undefined && { maxReconsumeTimes }),
+      bname: queue.brokerName,
+    };
+    await calls.sendBack(this.addressOf(failed), header, { timeoutMs: CALL_TIMEOUT_MS });
+  }
+
+  private async sendWithTimer(failed: FailedMessage, { delayMs }: RetryDelay & { kind: 'timer' }): Promise<boolean> {
+    // A broker without timers stores the property and delivers the message at once, again and again until it becomes a dead letter.
+    if (this.isBefore(VersionGate.TIMERS, failed)) {
+      this.warnAboutTimers(failed, 'it is older than 5.0');
+      return false;
+    }
+    try {
+      // A single attempt, at a broker that has the retry topic: where timers are disabled, another attempt would not help.
+      await this.sendToRetryTopic(failed, { property: [PropertyName.TIMER_DELAY_MS, delayMs] }, this.sameBroker(failed.queue));
+      return true;
+    } catch (error) {
+      if (!isOperationFailed(error)) throw error;
+      if (isSendFailed(error) && error.responseCode !== undefined) this.warnAboutTimers(failed, error.message);
+      else this.parts.logger.log('warn', 'sending a failed message to the retry topic failed', { ...about(failed), error: error.message });
+      return false;
+    }
+  }
+
+  private addressOf({ message, queue }: FailedMessage): string {
+    return this.parts.table.masterAddress(queue.brokerName) ?? formatHost(message.storeHost);
+  }
+
+  /** Whether the broker of the message is known to be older than a release. */
+  private isBefore(version: number, failed: FailedMessage): boolean {
+    return (this.parts.versions.get(this.addressOf(failed)) ?? version) < version;
+  }
+
+  /** @returns undefined when the broker applies the limit of the group */
+  private async limitFor(failed: FailedMessage): Promise<number | undefined> {
+    const { maxReconsumeTimes, groupLimits } = this.parts;
+    if (maxReconsumeTimes !== undefined || !this.isBefore(VersionGate.OPTIONAL_RECONSUME_LIMIT, failed)) return maxReconsumeTimes;
+    return groupLimits.at(this.addressOf(failed));
+  }
+
+  private warnAboutTimers(failed: FailedMessage, reason: string): void {
+    if (this.hasWarnedAboutTimers) return;
+    this.hasWarnedAboutTimers = true;
+    const text = 'the broker has no timer for retries, they use the next longer delay level';
+    this.parts.logger.log('warn', text, { group: this.parts.group, ...about(failed), reason });
+  }
+
+  /** The queues of the retry topic on one broker, in turn; any queue when it has none. */
+  private sameBroker({ brokerName }: MessageQueue): Target {
+    return (queues) => {
+      const near = queues.filter((queue) => queue.brokerName === brokerName);
+      const candidates = near.length > 0 ? near : queues;
+      return candidates[this.nextIndex++ % candidates.length];
+    };
+  }
+
+  private retryForm(failed: FailedMessage, level: number): RetryForm {
+    // With a limit of 0 failures the broker makes a dead letter of the message.
+    if (level < 0) return { property: [PropertyName.DELAY, 0], maxReconsumeTimes: 0 };
+    return { property: [PropertyName.DELAY, level > 0 ? level : FIRST_RETRY_LEVEL + failuresOf(failed)] };
+  }
+
+  // As Java: sendMessageBackAsNormalMessage, but with the origin id, which 5.3.3 loses, and without unpacking the body.
+  private async sendToRetryTopic(failed: FailedMessage, form: RetryForm, target: Target): Promise<void> {
+    const { message, reason } = failed;
+    const { group, sender } = this.parts;
+    const { maxReconsumeTimes = await this.limitFor(failed), property } = form;
+    const messageId = messageIdOf(message);
+    const properties = new Map(message.properties);
+    for (const name of deliveryProperties) properties.delete(name);
+    properties.set(PropertyName.UNIQ_KEY, messageId);
+    properties.set(PropertyName.ORIGIN_MESSAGE_ID, message.properties.get(PropertyName.ORIGIN_MESSAGE_ID) ?? messageId);
+    const origin = properties.get(PropertyName.RETRY_TOPIC);
+    if (origin !== undefined && isDlqTopic(message.topic) && !isDlqTopic(origin)) properties.set(DEAD_LETTER_ORIGIN, origin);
+    properties.set(PropertyName.RETRY_TOPIC, originalTopic(message));
+    properties.set(property[0], String(property[1]));
+    if (reason !== undefined) properties.set(form.maxReconsumeTimes === 0 ? DEAD_LETTER_REASON : RETRY_REASON, reasonText(reason));
+    const payload: Payload = {
+      topic: retryTopic(group),
+      flag: message.flag,
+      sysFlag: message.sysFlag & COMPRESSION_FLAGS,
+      properties: printProperties(properties),
+      body: message.body,
+      batch: false,
+      bornTimestamp: message.bornTimestamp,
+      reconsumeTimes: failuresOf(failed) + 1,
+      maxReconsumeTimes,
+    };
+    await sender.send(payload, target, { timeoutMs: CALL_TIMEOUT_MS });
+  }
+}
+
+interface RetryForm {
+  /** The property that delays the message. */
+  readonly property: readonly [name: string, value: number];
+  readonly maxReconsumeTimes?: number;
+}
+
+const about = ({ message }: FailedMessage) => ({ messageId: messageIdOf(message), topic: message.topic });

@@ -1,0 +1,215 @@
+import { isOperationFailed, messageOf, OperationFailed } from '../../../../base/index.js';
+import type { MessageQueue } from '../../../../protocol/index.js';
+import { type Clock, Loop } from '../../../../runtime/index.js';
+import { levelOfRepeated } from '../../../errors.js';
+import { QueueMap } from '../../../queue-map.js';
+import { messageIdOf } from '../../../received-message.js';
+import { isLeaseGone, type Lease, type LeaseCalls } from '../../pop/lease-calls.js';
+import type { Delivery } from '../delivery/delivery.js';
+import type { DeliveryShare } from '../delivery/delivery-shares.js';
+import { type LeasedMessage, LeasedQueue } from './leased-queue.js';
+import { type PopRetryParts, retryPopped } from './pop-retries.js';
+import type { FailedMessage } from '../delivery/redelivery.js';
+
+export interface LeaseRenewerParts extends PopRetryParts {
+  readonly delivery: Delivery;
+  readonly leaseCalls: LeaseCalls;
+  /** Whether listener calls may begin. */
+  readonly isOpen: () => boolean;
+  /** A message has left this consumer. @param share set when its listener has handled it */
+  readonly left: (share?: DeliveryShare) => void;
+  readonly clock: Clock;
+}
+
+/** Parts of the invisible time: between two checks of the leases, and what is left of a lease when it is renewed. */
+const CHECK_PERIOD = 1 / 10;
+const RENEW_AT = 2 / 3;
+
+/**
+ * Keeps the leases of a push consumer from their arrival until they are acknowledged, handed back or lost.
+ *
+ * Invariants:
+ * - A message is acknowledged only after its listener has consumed it, or a broker has stored its copy.
+ * - A lease counts as lost one check before its deadline, so that the signal of its call fires before another member gets the message.
+ * - An ordered queue that loses one lease loses all: a later message must not be delivered before it.
+ */
+export class LeaseRenewer {
+  private readonly byQueue = new QueueMap<LeasedQueue>();
+  /** Acknowledgements that the next check sends again. */
+  private readonly failedAcks: { readonly queue: LeasedQueue; readonly lease: Lease }[] = [];
+  private readonly checking: Loop;
+  private readonly checkPeriodMs: number;
+
+  constructor(private readonly parts: LeaseRenewerParts) {
+    const { settings, clock, logger } = parts;
+    this.checkPeriodMs = settings.invisibleTimeMs * CHECK_PERIOD;
+    this.checking = new Loop({ name: 'renewal of leases', clock, logger, periodMs: this.checkPeriodMs, run: () => this.check() });
+  }
+
+  get queues(): readonly LeasedQueue[] {
+    return this.byQueue.values();
+  }
+
+  start(): void {
+    this.checking.start();
+  }
+
+  /** Delivers the messages of one answer, or hands them back when no call may begin. */
+  accept(leases: readonly Lease[]): void {
+    const { delivery, leaseCalls, isOpen } = this.parts;
+    if (!isOpen()) {
+      for (const lease of leases) leaseCalls.release(lease);
+      return;
+    }
+    const arrivals = new QueueMap<[Lease, ...Lease[]]>();
+    for (const lease of leases) {
+      const known = arrivals.get(lease.queue);
+      if (known === undefined) arrivals.set(lease.queue, [lease]);
+      else known.push(lease);
+    }
+    const held = arrivals.values().map((ofQueue) => {
+      const queue = this.queueFor(ofQueue[0]);
+      return { queue, messages: ofQueue.map((lease) => this.hold(queue, lease)) };
+    });
+    for (const { queue, messages } of held) delivery.submit(queue, messages);
+    // A listener may have paused the consumer while the first messages were submitted.
+    if (!isOpen()) this.releaseWaiting();
+  }
+
+  /** Takes a failed message of an unordered consumer. */
+  async retry(failed: FailedMessage): Promise<void> {
+    const leased = this.byQueue.get(failed.queue)?.find(failed.message);
+    if (leased !== undefined) await retryPopped(leased, failed, this.parts);
+  }
+
+  /** Hands back the messages whose call has not begun. */
+  releaseWaiting(): void {
+    for (const queue of this.queues) this.release(queue, queue.messages);
+  }
+
+  /**
+   * Ends the renewals, after the delivery has stopped. The messages of calls that still run go back, unless they are ordered: the next member would
+   * handle their queue beside this one, so they wait for their deadline.
+   */
+  async close(): Promise<void> {
+    const { settings, leaseCalls } = this.parts;
+    this.releaseWaiting();
+    if (!settings.orderly) for (const queue of this.queues) for (const leased of queue.messages) this.handBack(queue, leased);
+    this.repeatAcks();
+    await this.checking.stop();
+    await leaseCalls.settled();
+  }
+
+  private queueFor({ queue, message }: Lease): LeasedQueue {
+    const known = this.byQueue.get(queue);
+    // A broker hands out more of an ordered queue only when it no longer knows the earlier leases.
+    if (known !== undefined && this.parts.settings.orderly && (known.count > 0 || known.dropped)) this.drop(known);
+    return this.byQueue.get(queue) ?? this.createQueue(queue, message.topic);
+  }
+
+  private createQueue(queue: MessageQueue, topic: string): LeasedQueue {
+    const { settings, left } = this.parts;
+    const created = new LeasedQueue(queue, topic, {
+      completed: (owner, { lease, share, isHandedBack }) => {
+        if (!isHandedBack) this.ack(owner, lease);
+        left(share);
+      },
+      blocks: ({ lease }) => settings.orderly && this.isOver(lease),
+    });
+    this.byQueue.set(queue, created);
+    return created;
+  }
+
+  private hold(queue: LeasedQueue, lease: Lease): LeasedMessage {
+    const { message, earlierCount: localFailures } = lease;
+    const share = this.parts.delivery.shares.of(message, queue.queue);
+    const leased = { message, bounds: undefined, localFailures, done: false, lease, share, isHandedBack: false };
+    queue.add(leased);
+    return leased;
+  }
+
+  private ack(queue: LeasedQueue, lease: Lease): void {
+    queue.ackingCount += 1;
+    this.parts.leaseCalls.ack(lease).then(
+      () => void (queue.ackingCount -= 1),
+      (error: unknown) => {
+        queue.ackingCount -= 1;
+        if (isOperationFailed(error) && error.retriable && !this.isOver(lease)) this.failedAcks.push({ queue, lease });
+        else this.report('a consumed message was not acknowledged, it comes again', lease, error);
+      },
+    );
+  }
+
+  private repeatAcks(): void {
+    for (const { queue, lease } of this.failedAcks.splice(0)) this.ack(queue, lease);
+  }
+
+  private check(): void {
+    this.repeatAcks();
+    if (!this.parts.isOpen()) this.releaseWaiting();
+    for (const queue of this.queues) this.checkQueue(queue);
+  }
+
+  private checkQueue(queue: LeasedQueue): void {
+    const { settings, clock } = this.parts;
+    for (const leased of queue.messages) if (queue.dropped || this.isOver(leased.lease)) this.lose(queue, leased);
+    const renewBeforeMs = clock.monotonic() + settings.invisibleTimeMs * RENEW_AT;
+    const due = queue.messages.filter(
+      ({ lease, isHandedBack }) => lease.deadlineMs <= renewBeforeMs && lease.changing === undefined && !isHandedBack,
+    );
+    // Another member may be idle while these wait for a place.
+    const stuck = settings.orderly ? [] : due.filter(({ share }) => !share.hasPlace);
+    this.release(queue, stuck);
+    for (const leased of due) if (!leased.isHandedBack) this.renew(queue, leased);
+  }
+
+  private renew(queue: LeasedQueue, leased: LeasedMessage): void {
+    const { leaseCalls, settings } = this.parts;
+    leaseCalls.change(leased.lease, settings.invisibleTimeMs).catch((error: unknown) => {
+      if (isLeaseGone(error)) this.lose(queue, leased);
+      else this.report('the invisible time of a message was not extended', leased.lease, error);
+    });
+  }
+
+  private lose(queue: LeasedQueue, leased: LeasedMessage): void {
+    const { settings, delivery, logger, left } = this.parts;
+    if (leased.isHandedBack || !queue.remove(leased)) return;
+    leased.isHandedBack = true;
+    const reason = 'the invisible time of a message has ended, another consumer may get it';
+    logger.log('warn', reason, { group: settings.group, messageId: messageIdOf(leased.message) });
+    if (settings.orderly) this.drop(queue);
+    else if (delivery.withdraw(queue, new Set([leased])).length === 0) delivery.abort(leased, new OperationFailed('aborted', reason));
+    left();
+  }
+
+  private drop(queue: LeasedQueue): void {
+    queue.drop();
+    for (const leased of queue.messages) queue.remove(leased);
+    this.byQueue.delete(queue.queue);
+    this.parts.delivery.drop(queue);
+  }
+
+  /** Hands back those of the messages whose call has not begun. */
+  private release(queue: LeasedQueue, messages: readonly LeasedMessage[]): void {
+    if (messages.length === 0) return;
+    const withdrawn = new Set(this.parts.delivery.withdraw(queue, new Set(messages)));
+    for (const leased of messages) if (withdrawn.has(leased)) this.handBack(queue, leased);
+    if (withdrawn.size > 0) this.parts.left();
+  }
+
+  private handBack(queue: LeasedQueue, leased: LeasedMessage): void {
+    queue.remove(leased);
+    // On Apache a change after the deadline would deliver the message once more.
+    if (!leased.isHandedBack && !this.isOver(leased.lease)) this.parts.leaseCalls.release(leased.lease);
+    leased.isHandedBack = true;
+  }
+
+  private isOver({ deadlineMs }: Lease): boolean {
+    return deadlineMs - this.parts.clock.monotonic() <= this.checkPeriodMs;
+  }
+
+  private report(text: string, { message }: Lease, error: unknown): void {
+    const { settings, logger } = this.parts;
+    logger.log(levelOfRepeated(error), text, { group: settings.group, messageId: messageIdOf(message), error: messageOf(error) });
+  }
+}

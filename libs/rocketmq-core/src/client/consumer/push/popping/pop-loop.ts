@@ -1,0 +1,86 @@
+import { messageOf } from '../../../../base/index.js';
+import { type Clock, detached, type Logger, sleep } from '../../../../runtime/index.js';
+import type { RouteTable } from '../../../instance/route-table.js';
+import type { Attempts } from '../../../problems/problem-table.js';
+import type { Lease } from '../../pop/lease-calls.js';
+import type { PopSource } from '../../pop/pop-source.js';
+import { FAILOVER_PAUSE_MS } from '../../pull-source.js';
+
+export interface PopLoopParts {
+  readonly group: string;
+  /** How many messages the listeners can take now. */
+  readonly room: () => number;
+  /** Gets every answer, also one that arrives after the loop was stopped. */
+  readonly accept: (leases: readonly Lease[]) => void;
+  readonly table: Pick<RouteTable, 'isReplicated'>;
+  readonly attempts: Attempts;
+  readonly clock: Clock;
+  readonly logger: Logger;
+}
+
+/** Pauses between POPs, ms. */
+const WHEN_FAILED_MS = 1000;
+/** A broker that stops answers at once instead of holding the request. */
+const WHEN_EMPTY_MS = 10;
+
+/** Pops one topic at one broker, whenever the listeners have room. */
+export class PopLoop {
+  private readonly ending = new AbortController();
+  private endWait: (() => void) | undefined;
+
+  constructor(
+    readonly source: PopSource,
+    private readonly parts: PopLoopParts,
+  ) {}
+
+  start(): void {
+    detached(() => void this.run());
+  }
+
+  /** Sends no further POP. One that is held goes on, because the broker may be handing out messages for it. */
+  stop(): void {
+    this.ending.abort();
+    this.wake();
+    this.parts.attempts.passed();
+  }
+
+  /** The listeners may have room. */
+  wake(): void {
+    this.endWait?.();
+    this.endWait = undefined;
+  }
+
+  private async run(): Promise<void> {
+    const { room, clock } = this.parts;
+    const { signal } = this.ending;
+    while (!signal.aborted) {
+      const count = room();
+      if (count <= 0) {
+        await new Promise<void>((resolve) => (this.endWait = resolve));
+        continue;
+      }
+      const pauseMs = await this.pop(count).catch((error: unknown) => this.failed(error));
+      if (pauseMs > 0) await sleep(clock, pauseMs, signal).catch(() => undefined);
+    }
+  }
+
+  /** @returns the pause before the next POP, ms */
+  private async pop(count: number): Promise<number> {
+    const { attempts, accept } = this.parts;
+    // After a failure the broker answers at once, so that the end of the problem shows without a new message.
+    const leases = await this.source.pop(count, attempts.isFailing ? 0 : Infinity);
+    attempts.passed();
+    if (leases.length === 0) return WHEN_EMPTY_MS;
+    accept(leases);
+    return 0;
+  }
+
+  private failed(error: unknown): number {
+    if (this.ending.signal.aborted) return 0;
+    const { group, table, attempts, logger } = this.parts;
+    const { subscription, brokerName } = this.source;
+    logger.log('debug', 'POP failed', { group, topic: subscription.topic, brokerName, reason: messageOf(error) });
+    attempts.failed(error);
+    return table.isReplicated(brokerName) ? FAILOVER_PAUSE_MS : WHEN_FAILED_MS;
+  }
+}

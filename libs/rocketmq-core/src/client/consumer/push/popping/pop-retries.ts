@@ -1,0 +1,42 @@
+import { messageOf } from '../../../../base/index.js';
+import { PropertyName } from '../../../../protocol/index.js';
+import type { Logger } from '../../../../runtime/index.js';
+import type { PushConsumerSettings } from '../../../config/consumer-options.js';
+import { isCallRefused, levelOfRepeated } from '../../../errors.js';
+import { failuresOf, messageIdOf } from '../../../received-message.js';
+import { isLeaseGone, type LeaseCalls } from '../../pop/lease-calls.js';
+import type { LeasedMessage } from './leased-queue.js';
+import { nextDelivery } from '../delivery/next-delivery.js';
+import type { FailedMessage, Redelivery } from '../delivery/redelivery.js';
+
+export interface PopRetryParts {
+  readonly settings: PushConsumerSettings;
+  readonly leaseCalls: Pick<LeaseCalls, 'change'>;
+  readonly redelivery: Pick<Redelivery, 'handBack' | 'giveUp' | 'limitOf'>;
+  readonly logger: Logger;
+}
+
+/**
+ * Has a popped message delivered again, or makes it a dead letter. A retry is a change of its invisible time, so that any member may get it. Whatever
+ * fails here, the message is not acknowledged without a copy, and comes again at its deadline.
+ */
+export async function retryPopped(leased: LeasedMessage, failed: FailedMessage, parts: PopRetryParts): Promise<void> {
+  const { settings, leaseCalls, redelivery, logger } = parts;
+  const next = nextDelivery(settings, failuresOf(failed) + 1, failed, await redelivery.limitOf(failed));
+  if (leased.isHandedBack) return;
+  leased.isHandedBack = true;
+  if (next.kind === 'retry') {
+    try {
+      return await leaseCalls.change(leased.lease, next.afterMs);
+    } catch (error) {
+      const about = { group: settings.group, messageId: messageIdOf(failed.message), error: messageOf(error) };
+      logger.log(levelOfRepeated(error), 'the time of a retry was not set', about);
+      // A time beyond the broker's timer is refused. The retry topic of the group then has the longest delay level for it.
+      if (!isCallRefused(error) || isLeaseGone(error) || error.retriable) return;
+    }
+  }
+  // Apache's retry copy does not name its first topic, and neither would a dead letter that the broker makes of it.
+  const lacksOrigin = leased.lease.handle.retryFlag !== 0 && !failed.message.properties.has(PropertyName.RETRY_TOPIC);
+  if (lacksOrigin && next.kind === 'retry') return;
+  leased.isHandedBack = !(await (lacksOrigin ? redelivery.giveUp(failed) : redelivery.handBack(failed)));
+}

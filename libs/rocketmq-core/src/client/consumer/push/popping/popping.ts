@@ -1,0 +1,177 @@
+import { MIB } from '../../../../base/index.js';
+import { type MessageQueue, retryTopic } from '../../../../protocol/index.js';
+import type { PushConsumerSettings } from '../../../config/consumer-options.js';
+import { POP_COUNT_MAX } from '../../../config/pop-options.js';
+import { RemoteOffsets } from '../../../offsets/remote-offsets.js';
+import type { ProblemTable } from '../../../problems/problem-table.js';
+import type { AppliedShare } from '../../../rebalance/rebalance-loop.js';
+import { LeaseCalls } from '../../pop/lease-calls.js';
+import { brokersWith, PopSource, type PopSourceParts, prepareAll } from '../../pop/pop-source.js';
+import type { Subscription } from '../../subscription-table.js';
+import type { ConsumeFigures } from '../delivery/consume-figures.js';
+import type { Delivery } from '../delivery/delivery.js';
+import type { DeliveryShare } from '../delivery/delivery-shares.js';
+import { LeaseRenewer } from './lease-renewer.js';
+import type { LeasedQueue } from './leased-queue.js';
+import { RECONSUME_TIMES } from '../delivery/next-delivery.js';
+import { ownLag } from '../own-lag.js';
+import { PopLoop } from './pop-loop.js';
+import { RecentSums } from '../delivery/recent-sums.js';
+import type { FailedMessage, Redelivery } from '../delivery/redelivery.js';
+
+export interface PoppingParts extends Omit<PopSourceParts, 'leaseCalls'> {
+  readonly settings: PushConsumerSettings;
+  readonly subscribed: readonly Subscription[];
+  readonly delivery: Delivery;
+  readonly redelivery: Redelivery;
+  /** Whether listener calls may begin. */
+  readonly isOpen: () => boolean;
+  readonly figures: Pick<ConsumeFigures, 'pulled' | 'timesOf'>;
+  readonly problems: Pick<ProblemTable, 'track'>;
+}
+
+/** A consumer fetches ahead as many messages as its listeners have handled in about this time. More would be missing at the other members. */
+const AHEAD = { bucketMs: 50, bucketCount: 2 };
+
+/**
+ * The part of a push consumer with `loadBalancing: 'message'` that fetches the messages of its topics. The retry topic of the group is still pulled:
+ * it has resent dead letters, and what failed before the group changed its mode.
+ */
+export class Popping {
+  private readonly leaseCalls: LeaseCalls;
+  private readonly renewer: LeaseRenewer;
+  private readonly sourceParts: PopSourceParts;
+  /** Those of `prepare`, until their loops begin. */
+  private prepared: readonly PopSource[] = [];
+  private readonly loops = new Set<PopLoop>();
+  private readonly handled: ReadonlyMap<DeliveryShare, RecentSums>;
+  private isStopped = false;
+
+  constructor(private readonly parts: PoppingParts) {
+    const { settings, delivery, clock } = parts;
+    this.leaseCalls = new LeaseCalls({ ...parts, group: settings.group });
+    const maxReconsumeTimes = settings.maxReconsumeTimes ?? (settings.orderly ? RECONSUME_TIMES : undefined);
+    this.sourceParts = { ...parts, leaseCalls: this.leaseCalls, settings: { ...settings, maxReconsumeTimes } };
+    this.handled = new Map(delivery.shares.all.map((share) => [share, new RecentSums(AHEAD, clock.monotonic())]));
+    const left = (share?: DeliveryShare) => {
+      if (share !== undefined) this.handled.get(share)?.add(clock.monotonic(), 1);
+      this.wake();
+    };
+    this.renewer = new LeaseRenewer({ ...parts, leaseCalls: this.leaseCalls, left });
+  }
+
+  get queues(): readonly LeasedQueue[] {
+    return this.renewer.queues;
+  }
+
+  /** Whether messages that are stored in this topic are popped. */
+  has(topic: string): boolean {
+    return topic !== retryTopic(this.parts.settings.group);
+  }
+
+  /** @throws CallRefused with code 3 when a server cannot serve POP */
+  async prepare(): Promise<void> {
+    const { subscribed, table } = this.parts;
+    this.prepared = subscribed
+      .filter(({ topic }) => this.has(topic))
+      .flatMap((one) => [...brokersWith(table.subscribeQueues(one.topic))].map((name) => new PopSource(one, name, this.sourceParts)));
+    await prepareAll(this.prepared);
+  }
+
+  start(): void {
+    this.renewer.start();
+    for (const source of this.prepared) this.begin(source);
+    this.prepared = [];
+  }
+
+  /** Pops the topic at the brokers of these queues, and at no others. */
+  apply(topic: string, queues: readonly MessageQueue[]): AppliedShare {
+    const missing = new Set(brokersWith(queues));
+    for (const loop of this.loops) {
+      if (loop.source.subscription.topic !== topic || missing.delete(loop.source.brokerName)) continue;
+      loop.stop();
+      this.loops.delete(loop);
+    }
+    const subscription = this.parts.subscribed.find((one) => one.topic === topic);
+    if (subscription !== undefined) for (const name of missing) this.begin(new PopSource(subscription, name, this.sourceParts));
+    return { changed: false, complete: true };
+  }
+
+  /** The messages of a topic that the group has not consumed. @throws CallRefused, OperationFailed */
+  async lag(topic: string): Promise<number> {
+    const { settings, table } = this.parts;
+    const offsets = new RemoteOffsets({ ...this.parts, group: settings.group });
+    const queues = table.subscribeQueues(topic);
+    await Promise.all(queues.map((queue) => offsets.fetch(queue)));
+    return ownLag(queues, (queue) => offsets.read(queue), this.parts);
+  }
+
+  /** The listeners may have room. */
+  wake(): void {
+    for (const loop of this.loops) loop.wake();
+  }
+
+  /** No call may begin any more, so the other members get the messages that wait here. */
+  pause(): void {
+    this.renewer.releaseWaiting();
+  }
+
+  /** Sends no further POP. Running calls keep their messages. */
+  stop(): void {
+    this.isStopped = true;
+    for (const loop of this.loops) loop.stop();
+    this.pause();
+  }
+
+  /** After the delivery has stopped: sends the last acknowledgements and hands the rest back. */
+  close(): Promise<void> {
+    return this.renewer.close();
+  }
+
+  /** Resolves when the messages of late answers have gone back. */
+  settled(): Promise<void> {
+    return this.leaseCalls.settled();
+  }
+
+  /** Takes a failed message of an unordered consumer. Always confirms: a message that is not acknowledged comes again in any case. */
+  async handBack(failed: FailedMessage): Promise<true> {
+    await this.renewer.retry(failed);
+    return true;
+  }
+
+  private begin(source: PopSource): void {
+    if (this.isStopped) return;
+    const { settings, figures, problems, delivery, clock } = this.parts;
+    const { topic, tags } = source.subscription;
+    const shares = delivery.shares.ofTopic(source.queues, tags);
+    const loop = new PopLoop(source, {
+      ...this.parts,
+      group: settings.group,
+      room: () => this.room(topic, shares),
+      accept: (leases) => {
+        figures.pulled(topic, leases.length);
+        for (const { queue } of leases) figures.timesOf(queue).lastPull = clock.now();
+        this.renewer.accept(leases);
+      },
+      attempts: problems.track(topic),
+    });
+    this.loops.add(loop);
+    loop.start();
+  }
+
+  /** A POP cannot choose among listeners, so one with free places brings messages for the others too. The pull thresholds limit those. */
+  private room(topic: string, shares: readonly DeliveryShare[]): number {
+    const { settings, delivery, clock, isOpen } = this.parts;
+    const waitingCount = sum(delivery.shares.all, (share) => delivery.waitingFor(share));
+    const bytes = sum(this.queues, (queue) => (queue.topic === topic ? queue.bytes : 0));
+    if (!isOpen() || waitingCount >= settings.pullThresholdForQueue || bytes >= settings.pullThresholdSizeForQueue * MIB) return 0;
+    const room = sum(shares, (share) => {
+      const free = (share.concurrency - share.taken) * share.batchSizeMax;
+      const ahead = this.handled.get(share)?.read(clock.monotonic()).sum ?? 0;
+      return Math.max(0, free + ahead - delivery.waitingFor(share));
+    });
+    return Math.min(room, settings.pullBatchSize, POP_COUNT_MAX);
+  }
+}
+
+const sum = <T>(items: readonly T[], numberOf: (item: T) => number): number => items.reduce((total, item) => total + numberOf(item), 0);

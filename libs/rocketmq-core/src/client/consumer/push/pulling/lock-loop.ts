@@ -1,0 +1,201 @@
+import { messageOf } from '../../../../base/index.js';
+import type { MessageQueue } from '../../../../protocol/index.js';
+import { Loop, type Clock, type Logger, type Timer } from '../../../../runtime/index.js';
+import { missingMaster } from '../../../errors.js';
+import type { BrokerCalls } from '../../../instance/calls.js';
+import type { RouteTable } from '../../../instance/route-table.js';
+import { byBroker, queueKey, queueText } from '../../../message-queues.js';
+import { QueueMap } from '../../../queue-map.js';
+
+export interface LockLoopParts {
+  readonly group: string;
+  readonly clientId: string;
+  readonly calls: Pick<BrokerCalls, 'lockQueues' | 'unlockQueues'>;
+  readonly table: Pick<RouteTable, 'masterAddress' | 'onMasterChange'>;
+  /** Time between two renewals, ms. */
+  readonly periodMs: number;
+  /** Time without a confirmation after which a lock counts as lost, ms. Must be shorter than the life of a lock at the broker. */
+  readonly lifeMs: number;
+  /** Another consumer may have the queue now. Called once for each lost lock. */
+  readonly lost: (queue: MessageQueue) => void;
+  readonly clock: Clock;
+  readonly logger: Logger;
+}
+
+interface Lock {
+  readonly queue: MessageQueue;
+  /** When the last granted request was sent, monotonic. The life of the lock at the broker began later, when the request arrived. */
+  confirmedMs: number;
+  expiry: Timer;
+}
+
+/** As Java: RebalanceImpl.lock and unlock, ConsumeMessageOrderlyService.start. */
+const CALL_TIMEOUT_MS = 1000;
+const FIRST_RENEWAL_MS = 1000;
+/** Time until the next renewal after a broker did not answer. */
+const RETRY_MS = 3000;
+/** A new master of Apache knows no locks. For this long a consumer takes no further queue there, so that the holders find it and renew first. */
+const HANDOVER_MS = 3000;
+
+/**
+ * The queue locks that an orderly consumer has at the brokers. As Java: the locking part of RebalanceImpl.
+ *
+ * Invariant: while `isLocked` is true, no broker has given the queue to another consumer, provided that `lifeMs` is shorter than the life of a lock
+ * at the broker. A lost lock stays lost: the consumer has to take the queue again, from the offset that is committed then.
+ */
+export class LockLoop {
+  private readonly locks = new QueueMap<Lock>();
+  private readonly loop: Loop;
+  private retry: Timer | undefined;
+  /** The last renewal at each broker, by broker name. */
+  private readonly renewing = new Map<string, Promise<boolean>>();
+  /** When each set got its new master, monotonic. */
+  private readonly handovers = new Map<string, number>();
+  /** Why the last request to each broker failed, by broker name. */
+  private readonly failures = new Map<string, unknown>();
+  /** Queues whose unlock has reached no master. The next master may have inherited their locks. */
+  private readonly unreleased = new QueueMap<MessageQueue>();
+  private unwatch: (() => void) | undefined;
+  private stopped = false;
+
+  constructor(private readonly parts: LockLoopParts) {
+    const { clock, logger, periodMs } = parts;
+    const initialDelayMs = Math.min(FIRST_RENEWAL_MS, periodMs);
+    this.loop = new Loop({ name: 'renewal of queue locks', clock, logger, periodMs, initialDelayMs, run: () => this.renewAll() });
+  }
+
+  start(): void {
+    this.loop.start();
+    this.unwatch ??= this.parts.table.onMasterChange(({ brokerName }) => {
+      this.handovers.set(brokerName, this.parts.clock.monotonic());
+      this.loop.kick();
+      const left = this.unreleased.values().filter((queue) => queue.brokerName === brokerName);
+      if (left.length > 0) void this.unlockAt(brokerName, left);
+    });
+  }
+
+  /** Ends the renewals. `unlock` still works. */
+  async stop(): Promise<void> {
+    this.stopped = true;
+    this.unwatch?.();
+    this.retry?.cancel();
+    await this.loop.stop();
+  }
+
+  isLocked(queue: MessageQueue): boolean {
+    const lock = this.locks.get(queue);
+    // The expiry timer alone is not enough: when a process continues after minutes of suspension, other callbacks run before it.
+    return lock !== undefined && this.isLive(lock);
+  }
+
+  /** @returns false when another consumer has the queue, or when its broker does not answer */
+  async lock(queue: MessageQueue): Promise<boolean> {
+    const { clock } = this.parts;
+    const startedMs = clock.monotonic();
+    if (startedMs - (this.handovers.get(queue.brokerName) ?? -Infinity) < HANDOVER_MS) return false;
+    this.unreleased.delete(queue);
+    const granted = await this.request(queue.brokerName, [queue]);
+    if (granted?.has(queueKey(queue)) !== true) return false;
+    this.locks.get(queue)?.expiry.cancel();
+    this.locks.set(queue, { queue, confirmedMs: startedMs, expiry: this.expiryOf(queue, startedMs) });
+    return true;
+  }
+
+  /** Why the broker of the queue did not answer the last request. Undefined when it did. */
+  failureAt({ brokerName }: MessageQueue): unknown {
+    return this.failures.get(brokerName);
+  }
+
+  /** Releases locks. Does not fail: a broker that cannot be reached lets them expire. */
+  async unlock(queues: readonly MessageQueue[]): Promise<void> {
+    for (const queue of queues) {
+      this.remove(queue);
+      this.unreleased.set(queue, queue);
+    }
+    await Promise.all([...byBroker(queues)].map(([brokerName, mqSet]) => this.unlockAt(brokerName, mqSet)));
+  }
+
+  private async unlockAt(brokerName: string, queues: readonly MessageQueue[]): Promise<void> {
+    const { group, clientId, calls, table, logger } = this.parts;
+    // A renewal that reached the broker after the unlock would lock the queues again.
+    await this.renewing.get(brokerName);
+    const address = table.masterAddress(brokerName);
+    if (address === undefined) return;
+    try {
+      await calls.unlockQueues(address, { group, clientId, queues }, { timeoutMs: CALL_TIMEOUT_MS });
+      for (const queue of queues) this.unreleased.delete(queue);
+    } catch (error) {
+      const fields = { group, queues: queues.map(queueText).join(' '), error: messageOf(error) };
+      logger.log('warn', 'queues were not unlocked, their locks expire at the broker', fields);
+    }
+  }
+
+  private async renewAll(): Promise<void> {
+    this.retry?.cancel();
+    const round = byBroker(this.locks.values().map(({ queue }) => queue));
+    this.renewing.clear();
+    for (const [name, queues] of round) this.renewing.set(name, this.renew(name, queues));
+    const answered = (await Promise.all(this.renewing.values())).every(Boolean);
+    if (!answered && !this.stopped) this.retry = this.parts.clock.after(RETRY_MS, () => this.loop.kick());
+  }
+
+  /** @returns whether the broker answered */
+  private async renew(brokerName: string, queues: readonly MessageQueue[]): Promise<boolean> {
+    const { clock } = this.parts;
+    const startedMs = clock.monotonic();
+    const before = queues.map((queue) => this.locks.get(queue));
+    const granted = await this.request(brokerName, queues);
+    if (granted === undefined) return false;
+    for (const lock of before) {
+      // The lock was released, or lost and taken again, during the request.
+      if (lock === undefined || this.locks.get(lock.queue) !== lock) continue;
+      const isGranted = granted.has(queueKey(lock.queue));
+      if (!isGranted || !this.isLive(lock)) {
+        this.lose(lock.queue, isGranted ? 'it was not renewed in time' : 'the broker gave it to another consumer');
+        continue;
+      }
+      lock.confirmedMs = startedMs;
+      lock.expiry.cancel();
+      lock.expiry = this.expiryOf(lock.queue, startedMs);
+    }
+    return true;
+  }
+
+  /** @returns the keys of the queues that the broker has locked for this consumer; undefined when it did not answer */
+  private async request(brokerName: string, queues: readonly MessageQueue[]): Promise<ReadonlySet<string> | undefined> {
+    const { group, clientId, calls, table, logger } = this.parts;
+    const address = table.masterAddress(brokerName);
+    try {
+      if (address === undefined) throw missingMaster(brokerName);
+      const granted = await calls.lockQueues(address, { group, clientId, queues }, { timeoutMs: CALL_TIMEOUT_MS });
+      this.failures.delete(brokerName);
+      return new Set(granted.map(queueKey));
+    } catch (error) {
+      this.failures.set(brokerName, error);
+      logger.log('debug', 'locking queues failed', { group, broker: brokerName, error: messageOf(error) });
+      return undefined;
+    }
+  }
+
+  private isLive(lock: Lock): boolean {
+    return this.parts.clock.monotonic() - lock.confirmedMs < this.parts.lifeMs;
+  }
+
+  private expiryOf(queue: MessageQueue, confirmedMs: number): Timer {
+    const { clock, lifeMs } = this.parts;
+    const leftMs = lifeMs - (clock.monotonic() - confirmedMs);
+    return clock.after(leftMs, () => this.lose(queue, 'it was not renewed in time'));
+  }
+
+  private lose(queue: MessageQueue, reason: string): void {
+    if (!this.remove(queue)) return;
+    this.parts.logger.log('warn', 'the lock of a queue is lost', { group: this.parts.group, queue: queueText(queue), reason });
+    this.parts.lost(queue);
+  }
+
+  /** @returns whether there was a lock */
+  private remove(queue: MessageQueue): boolean {
+    this.locks.get(queue)?.expiry.cancel();
+    return this.locks.delete(queue);
+  }
+}
