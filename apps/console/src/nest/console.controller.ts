@@ -1,5 +1,6 @@
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import { All, type CanActivate, Controller, Inject, Req, Res, type Type, UseGuards, VERSION_NEUTRAL } from '@nestjs/common';
+import type { AbstractHttpAdapter } from '@nestjs/core';
 import type { ConsoleHandler } from '../server/index.js';
 
 export const CONSOLE_HANDLER = Symbol('RocketMQ console');
@@ -8,7 +9,7 @@ export type Guard = CanActivate | Type<CanActivate>;
 
 /** Express extends the objects of Node; Fastify wraps them. */
 type PlatformRequest = (IncomingMessage | { readonly raw: IncomingMessage }) & {
-  readonly params: { readonly consolePath?: readonly string[]; readonly '*'?: string };
+  readonly params: { readonly consolePath?: readonly string[]; readonly '*'?: string; readonly 0?: string };
   readonly body?: unknown;
 };
 type PlatformResponse = ServerResponse | { readonly raw: ServerResponse; hijack(): void };
@@ -16,14 +17,18 @@ type PlatformResponse = ServerResponse | { readonly raw: ServerResponse; hijack(
 /** What precedes the wildcard, including a global prefix and the path of a RouterModule. */
 function basePathOf(url: string, params: PlatformRequest['params']): string {
   const segments = url.replace(/\/?(?:\?.*)?$/s, '').split('/');
-  const matched = (params.consolePath ?? params['*']?.split('/') ?? []).filter((segment) => segment !== '');
+  const matched = (params.consolePath ?? (params['*'] ?? params[0])?.split('/') ?? []).filter((segment) => segment !== '');
   return segments.slice(0, segments.length - matched.length).join('/');
 }
 
-/** Express and Fastify share no syntax for wildcards, and on Fastify only a wildcard matches the final slash of the page. */
-export function declareRoutes(controller: Type, platform: string): void {
+/** Express 5 requires a name for a wildcard, which Fastify and Express 4 (Nest 10) do not accept. Express has no version field, but 5 has removed `del`. */
+const wildcardOf = (adapter: AbstractHttpAdapter): string =>
+  adapter.getType() === 'fastify' || 'del' in adapter.getInstance<object>() ? '*' : '*consolePath';
+
+/** On Fastify only the wildcard matches the final slash of the page. */
+export function declareRoutes(controller: Type, adapter: AbstractHttpAdapter): void {
   const prototype = controller.prototype as { readonly serve: unknown };
-  All(['', platform === 'fastify' ? '*' : '*consolePath'])(prototype, 'serve', { value: prototype.serve });
+  All(['', wildcardOf(adapter)])(prototype, 'serve', { value: prototype.serve });
 }
 
 /** A controller, because guards do not run for middleware. Each mount has a class, because Nest stores path and guards on the class. */

@@ -63,13 +63,15 @@ export class RocketMQConsoleModule implements NestModule, OnApplicationBootstrap
       providers: [
         { provide: CONSOLE_HANDLER, useFactory: create, inject },
         { provide: CONTROLLER, useValue: controller },
+        // Nest 10 merges dynamic modules whose definitions serialize to the same text, and would drop a second mount.
+        { provide: Symbol('RocketMQ console path'), useValue: path },
       ],
     };
   }
 
   /** Nest calls this hook when the platform is known, before it registers routes. */
   configure(): void {
-    declareRoutes(this.controller, this.host.httpAdapter.getType());
+    declareRoutes(this.controller, this.host.httpAdapter);
   }
 
   onApplicationBootstrap(): void {

@@ -17,15 +17,3 @@ export function assertSingle(modules: ModulesContainer, token: InjectionToken, n
       `${count} modules provide the RocketMQ connection ${name}: import it once, or give each import its own name (connection: '…')`,
     );
 }
-
-// The root module has distance 1.
-const LAST = -1;
-
-/**
- * Makes Nest call the start hooks of the module with this provider last, and its shutdown hooks first. Nest orders modules by their distance from the
- * root, farthest first, and gives global modules the greatest distance. Consumers would otherwise start before the application is ready, and drain
- * after other modules have closed what handlers need.
- */
-export function startLastAndEndFirst(modules: ModulesContainer, token: InjectionToken): void {
-  for (const module of modules.values()) if (module.providers.has(token)) module.distance = LAST;
-}

@@ -1,5 +1,5 @@
 import type { PipeTransform } from '@nestjs/common';
-import { Ctx } from '@nestjs/microservices';
+import { Ctx } from '../compat/microservices.js';
 import type { RocketMQContext } from '../listener/rocketmq.context.js';
 
 // `@Ctx` accepts pipes, although its type does not. Built on `@Ctx` instead of createParamDecorator, these decorators work on controllers and on

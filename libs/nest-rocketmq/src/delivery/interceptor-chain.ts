@@ -5,7 +5,7 @@ import { from, isObservable, lastValueFrom, mergeAll, Observable, type Subscribe
 
 type Call = () => Promise<unknown>;
 
-/** The part of a creator that runs interceptors, in Nest 11 and 12. */
+/** The part of a creator that runs interceptors, in Nest 10 to 12. */
 interface InterceptorsConsumer {
   createContext(args: unknown[], instance: object, method: object): ExecutionContext & { setType(type: string): void };
   intercept(

@@ -1,5 +1,5 @@
 import { Catch, type ExceptionFilter, type Logger } from '@nestjs/common';
-import { BaseRpcExceptionFilter } from '@nestjs/microservices';
+import { BaseRpcExceptionFilter } from '../compat/microservices.js';
 import { currentDelivery } from './delivery-scope.js';
 
 // Nest logs each error that no filter has caught, without the message that it belongs to. The failure log has these errors with their message, so the
@@ -17,7 +17,7 @@ const silenced = Symbol.for('nest-rocketmq.silenced');
 
 /**
  * For listeners on controllers: replaces the logger of Nest's own filter, once for the process, by one that leaves out errors of deliveries and writes all
- * others as before. In Nest 11 and 12 nothing smaller reaches the entry:
+ * others as before. In Nest 10 to 12 nothing smaller reaches the entry:
  * - RpcExceptionsHandler logs through a static field of its base class. Nest creates one handler for each method, but a transport gets only the function
  *   around it.
  * - A filter that takes the error prevents the entry. Nest asks the filters of a method and of its class before the global ones, so a filter of ours would

@@ -1,4 +1,4 @@
-import { RpcException } from '@nestjs/microservices';
+import { RpcException } from '../compat/microservices.js';
 import type { ReplyMessage } from 'rocketmq-core/client';
 
 /** This property marks a reply with an error instead of a result. Clients in other languages see an ordinary reply. */

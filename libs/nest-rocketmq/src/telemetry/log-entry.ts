@@ -20,7 +20,7 @@ function fieldsText({ stack, ...others }: Fields): string {
   return typeof stack === 'string' ? `${line}\n${stack}` : line;
 }
 
-/** An entry for the ConsoleLogger of Nest 11, which takes a single value. As JSON it is an object with the text and all fields. */
+/** An entry for the ConsoleLogger of Nest 10 and 11, which takes a single value. As JSON it is an object with the text and all fields. */
 class EntryObject {
   constructor(
     readonly message: string,
@@ -30,6 +30,10 @@ class EntryObject {
   }
 
   [inspect.custom](): string {
+    return this.toString();
+  }
+
+  toString(): string {
     const { message, ...fields } = this;
     return `${message} ${fieldsText(fields)}`;
   }

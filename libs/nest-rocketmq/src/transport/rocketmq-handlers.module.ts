@@ -1,6 +1,6 @@
 import { Module, type DynamicModule, type OnModuleDestroy } from '@nestjs/common';
-import { DiscoveryModule, DiscoveryService, ModulesContainer } from '@nestjs/core';
-import { startLastAndEndFirst } from '../consumers/application-modules.js';
+import { DiscoveryModule, DiscoveryService } from '@nestjs/core';
+import { HookOrder, HookOrderModule } from '../compat/hook-order.module.js';
 import type { RocketMQServer } from './rocketmq.server.js';
 
 export interface RocketMQHandlersModuleOptions {
@@ -21,16 +21,15 @@ class StrategyLifecycle implements OnModuleDestroy {
  * `@EventPattern` and `@MessagePattern`, and drains handlers on a signal before any module is destroyed. A transport can do neither alone: Nest does
  * not give it the methods of its handlers, and closes it only after the modules. RocketMQModule does both itself.
  */
-@Module({ imports: [DiscoveryModule] })
+@Module({ imports: [DiscoveryModule, HookOrderModule] })
 export class RocketMQHandlersModule {
   static forRoot({ strategy }: RocketMQHandlersModuleOptions): DynamicModule {
     const lifecycle = {
       provide: StrategyLifecycle,
-      inject: [DiscoveryService, ModulesContainer],
-      useFactory: (discovery: DiscoveryService, modules: ModulesContainer) => {
+      inject: [DiscoveryService, HookOrder],
+      useFactory: (discovery: DiscoveryService, order: HookOrder) => {
         strategy.adoptHandlers(discovery);
-        startLastAndEndFirst(modules, StrategyLifecycle);
-        return new StrategyLifecycle(strategy);
+        return order.startLastAndEndFirst(StrategyLifecycle, new StrategyLifecycle(strategy));
       },
     };
     return { module: RocketMQHandlersModule, providers: [lifecycle] };

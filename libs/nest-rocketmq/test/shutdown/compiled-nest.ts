@@ -15,7 +15,7 @@ export async function compileNest(folder: string, programs: readonly string[]): 
   const [core, nest] = [join(folder, 'core'), join(folder, 'nest')];
   await compileCore(core);
   const names = await readdir(join(library, 'src'), { recursive: true });
-  const sources = names.filter((name) => name.endsWith('.ts') && !name.endsWith('.spec.ts')).map((name) => join('src', name));
+  const sources = names.filter((name) => /\.c?ts$/.test(name) && !name.endsWith('.spec.ts')).map((name) => join('src', name));
   const to = { nest, coreUrl: pathToFileURL(join(core, 'src')).href };
   await Promise.all([...sources, ...programs.map((name) => `${name}.ts`)].map((name) => compile(name, to)));
   await writeFile(join(nest, 'package.json'), JSON.stringify({ name: 'nest-rocketmq', type: 'module', exports: './src/index.js' }));
@@ -32,7 +32,7 @@ async function compile(name: string, { nest, coreUrl }: { readonly nest: string;
       target: 'es2023',
       keepClassNames: true,
     },
-    module: { type: 'es6' },
+    module: name.endsWith('.cts') ? { type: 'commonjs', exportInteropAnnotation: true } : { type: 'es6' },
   });
   const target = join(nest, name.replace(/ts$/, 'js'));
   await mkdir(dirname(target), { recursive: true });

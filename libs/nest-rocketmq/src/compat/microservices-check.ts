@@ -1,0 +1,32 @@
+interface InstalledNest {
+  readonly core: string | undefined;
+  readonly microservices: string | undefined;
+  readonly loadMicroservices: () => unknown;
+}
+
+/**
+ * Checks that the installed @nestjs/microservices fits @nestjs/core.
+ * @returns a warning when only the parts that this package uses can be loaded
+ * @throws Error when it is missing or has another major version
+ */
+export function checkMicroservices({ core, microservices, loadMicroservices }: InstalledNest): string | undefined {
+  if (core === undefined || core === microservices) return undefined;
+  // A range, because not every release of the core has a release of the other packages.
+  const remedy = `Run: npm add -E "@nestjs/microservices@<=${core}" (or the same with pnpm or yarn)`;
+  if (microservices === undefined) throw new Error(`nest-rocketmq needs @nestjs/microservices. ${remedy}`);
+  const mismatch = `@nestjs/microservices ${microservices} does not fit @nestjs/core ${core}`;
+  if (Number.parseInt(microservices) !== Number.parseInt(core)) throw new Error(`${mismatch}. ${remedy}`);
+  const isNewer = microservices.localeCompare(core, 'en', { numeric: true }) > 0;
+  if (!isNewer || !lacksImports(loadMicroservices)) return undefined;
+  return `${mismatch}. Sending and listeners on providers work, but connectMicroservice and your own imports of it fail. ${remedy}`;
+}
+
+function lacksImports(load: () => unknown): boolean {
+  try {
+    load();
+    return false;
+  } catch (error) {
+    // Other errors say nothing about the versions: Jest, for one, cannot `require` an ES module.
+    return /Cannot find module|does not provide an export/.test(String(error));
+  }
+}
