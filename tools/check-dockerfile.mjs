@@ -83,7 +83,8 @@ const wanted = [namesrvPort, controllerPort, brokerPort, brokerPort - 2, brokerP
 expect(of('EXPOSE').join(' ') === wanted, `EXPOSE ${of('EXPOSE').join(' ')}: the ports are ${wanted}`);
 for (const image of of('FROM')) {
   const major = /^node:(\d+)-/.exec(image)?.[1];
-  expect(root.engines.node.includes(`^${major}.`), `FROM ${image}: package.json asks for Node ${root.engines.node}`);
+  const { engines } = JSON.parse(read('apps/broker/package.json'));
+  expect(engines.node.includes(`^${major}.`), `FROM ${image}: the broker asks for Node ${engines.node}`);
 }
 
 // `rocketmq dev` has no login, so its compose file publishes ports on loopback only.
