@@ -33,7 +33,8 @@ export default {
     'apps/console/web': {},
     'libs/rocketmq-core': {
       entry: [
-        'src/{protocol,client,broker,namesrv,service,internal,gateway}/index.ts',
+        'src/{client,broker,namesrv,internal,gateway}/index.ts',
+        'src/{protocol,service}/public.ts',
         'test/**/*.spec.ts',
         'src/**/*.spec.ts',
         'testing/**/*.spec.ts',

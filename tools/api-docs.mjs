@@ -1,22 +1,13 @@
 // Writes docs/api from the doc comments of the exports: one page for each entry point of the libraries. The packages of a release contain these pages, so
 // run this before you pack one.
 // Usage: node tools/api-docs.mjs
-import { readFileSync } from 'node:fs';
 import { Application, Converter, OptionDefaults } from 'typedoc';
+import { publicEntries } from '../scripts/public-names.mjs';
 
-/** [source file, import path] of each entry point in the package.json of a library. */
-function entriesOf(library) {
-  const { name, exports } = JSON.parse(readFileSync(`libs/${library}/package.json`, 'utf8'));
-  return Object.entries(exports)
-    .filter(
-      ([path, target]) =>
-        !['./internal', './gateway'].includes(path) && typeof target === 'object' && target.import?.default?.endsWith('/index.js'),
-    )
-    .map(([path, target]) => [target.import.default.replace('./dist', `libs/${library}`).replace(/js$/, 'ts'), name + path.slice(1)]);
-}
-
-const entries = ['rocketmq-core', 'nest-rocketmq', 'rocketmq-server'].flatMap(entriesOf);
-const nameOf = new Map(entries.map(([file, name]) => [file.replace(/^libs\/|\/index\.ts$/g, ''), name]));
+const entries = publicEntries('.')
+  .filter(({ name }) => !/^rocketmq-(console|grpc)/.test(name))
+  .map(({ source, name }) => [source, name]);
+const nameOf = new Map(entries.map(([file, name]) => [file.replace(/^libs\/|(\/index)?\.ts$/g, ''), name]));
 
 async function write(out) {
   const app = await Application.bootstrapWithPlugins({

@@ -6,15 +6,15 @@ import { isAbsolute, relative, resolve, sep } from 'node:path';
 import { build } from 'rolldown';
 import { filesUnder } from './tree.mjs';
 
-/** The index of each layer, and the defaults that `tools/capture-release` reads. */
-const ENTRY = /^((src\/[^/]+|testing)\/index|src\/client\/config\/(client|producer)-options)\.js$/;
+/** The entries of each layer, and the defaults that `tools/capture-release` reads. */
+const ENTRY = /^((src\/[^/]+|testing)\/(index|public)|src\/client\/config\/(client|producer)-options)\.js$/;
 
 export async function joinLayers(dist) {
   const nameOf = (file) => relative(dist, file).replaceAll(sep, '/');
   const modules = filesUnder(resolve(dist)).filter((file) => file.endsWith('.js'));
   const entries = modules.filter((file) => ENTRY.test(nameOf(file)));
   const layerFileOf = (file) => {
-    const [, layer] = /^src\/([^/]+)\/(?!index\.js)/.exec(nameOf(file)) ?? [];
+    const [, layer] = /^src\/([^/]+)\/(?!(?:index|public)\.js)/.exec(nameOf(file)) ?? [];
     return layer && `src/${layer}/${layer}`;
   };
   const { output } = await build({

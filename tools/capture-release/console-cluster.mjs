@@ -59,7 +59,7 @@ export class ConsoleCluster {
     const connection = { namesrvAddr, mqClientApiTimeoutMs: 60_000 };
     this.console = await this.programs.startConsole({ connection, port: 0, clock: this.clock });
     this.#stops.unshift(() => this.console.close());
-    this.#values = { ...ids, controller, master, slave, consolePort: new URL(this.console.url).port };
+    this.#values = { ...ids, folder, controller, master, slave, consolePort: new URL(this.console.url).port };
   }
 
   async stop() {
@@ -73,8 +73,11 @@ export class ConsoleCluster {
 
   /** Runs a command line or calls a route. @returns the exit code or HTTP status, and the shape of the answer */
   answerTo(call) {
-    const filled = JSON.parse(JSON.stringify(call).replaceAll(/\$(\w+)/g, (_, name) => this.#values[name]));
-    return 'line' in filled ? this.#runLine(filled) : this.#callRoute(filled);
+    const fill = (text) => text.replaceAll(/\$(\w+)/g, (_, name) => this.#values[name]);
+    // A line is split first, because the path of the folder may have blanks.
+    return 'line' in call
+      ? this.#runLine({ ...call, line: call.line.split(' ').map(fill) })
+      : this.#callRoute(JSON.parse(fill(JSON.stringify(call))));
   }
 
   async #runLine({ line, isInterrupted }) {

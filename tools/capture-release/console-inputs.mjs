@@ -13,8 +13,7 @@ const VARIABLES = [
 ];
 
 /** Runs `rocketmq …` or `rocketmq-console …` in this process. The console stops as soon as it has started. */
-export async function runLine({ runCli, runConsole }, line, { env = {}, isInterrupted = false } = {}) {
-  const [program, ...args] = line.split(' ');
+export async function runLine({ runCli, runConsole }, [program, ...args], { env = {}, isInterrupted = false } = {}) {
   const printed = { stdout: '', stderr: '' };
   const [stdout, stderr] = Object.keys(printed).map(
     (name) =>
@@ -51,7 +50,7 @@ function optionsIn(help) {
 
 /** The options of both programs and of each command, and the client settings that the environment gives them. */
 export async function commandLinesOf(programs) {
-  const helpOf = async (line) => (await runLine(programs, line)).stdout;
+  const helpOf = async (line) => (await runLine(programs, line.split(' '))).stdout;
   const help = await helpOf('rocketmq --help');
   const commands = {};
   for (const [, name] of help.matchAll(/^ {2}(\w+) {2}/gm)) commands[name] = optionsIn(await helpOf(`rocketmq help ${name}`));
@@ -64,12 +63,12 @@ export async function commandLinesOf(programs) {
   };
 }
 
-/** The commands that reach a cluster repeat the options of `rocketmq`, so a record has only `--json` in their place. */
+/** The commands that reach a cluster repeat the options of `rocketmq`, so a record has only `--json` in their place. `dev` reaches none. */
 const sharedIn = ({ rocketmq }) => Object.entries(rocketmq).filter(([long]) => long !== '--version');
 const mapCommands = (record, change) => ({
   ...record,
   commands: Object.fromEntries(
-    Object.entries(record.commands).map(([name, options]) => [name, '--json' in options ? change(options) : options]),
+    Object.entries(record.commands).map(([name, options]) => [name, '--json' in options && name !== 'dev' ? change(options) : options]),
   ),
 });
 

@@ -1,11 +1,11 @@
 // Joins the declarations that the entry points of the packages lead to into one module, sorted by name, so that two releases can be compared as text.
-// Comments and private members are left out; names that two modules declare get a number.
-import { existsSync, readdirSync, readFileSync, realpathSync } from 'node:fs';
+// Comments, private members and those marked `@internal` are left out; names that two modules declare get a number.
+import { existsSync, readdirSync, realpathSync } from 'node:fs';
 import { join } from 'node:path';
 import ts from 'typescript';
 import { compareEntries } from '../../scripts/compare-types.mjs';
+import { publicEntries } from '../../scripts/public-names.mjs';
 
-const PACKAGES = ['libs/rocketmq-core', 'libs/nest-rocketmq', 'libs/rocketmq-server', 'apps/console'];
 const COMPILER_OPTIONS = {
   module: ts.ModuleKind.NodeNext,
   moduleResolution: ts.ModuleResolutionKind.NodeNext,
@@ -16,15 +16,7 @@ const COMPILER_OPTIONS = {
   skipLibCheck: true,
 };
 
-/** [name that a program imports, declaration file] of every entry point of a built clone. */
-function entriesOf(clone) {
-  return PACKAGES.flatMap((folder) => {
-    const { name, exports } = JSON.parse(readFileSync(join(clone, folder, 'package.json'), 'utf8'));
-    return Object.entries(exports)
-      .filter(([path, target]) => !['./internal', './gateway'].includes(path) && target.import?.types !== undefined)
-      .map(([path, target]) => [name + path.slice(1), join(clone, folder, target.import.types)]);
-  });
-}
+const isInternal = (member) => ts.getJSDocTags(member).some(({ tagName }) => tagName.text === 'internal');
 
 const isHidden = (member) =>
   ts.getCombinedModifierFlags(member) & ts.ModifierFlags.Private && !ts.isConstructorDeclaration(member)
@@ -155,6 +147,10 @@ class Collector {
     const { factory } = context;
     const visit = (node) => {
       if (ts.isClassElement(node) && isHidden(node)) return undefined;
+      if ((ts.isClassElement(node) || ts.isTypeElement(node)) && isInternal(node)) return undefined;
+      // A program only hands this from a broker to a gateway. Its members belong to `rocketmq-core/gateway`, which is private.
+      if (ts.isTypeReferenceNode(node) && node.typeName.text === 'GatewayHost')
+        return factory.createKeywordTypeNode(ts.SyntaxKind.NeverKeyword);
       if (ts.isConstructorDeclaration(node)) return this.#rewriteConstructor(ts.visitEachChild(node, visit, context), node, factory);
       if (ts.isVariableDeclaration(node) && node !== declaration && ts.isSourceFile(statementOf(node).parent)) return undefined;
       if (ts.isImportTypeNode(node)) return this.#rewriteImportType(node, factory, visit) ?? ts.visitEachChild(node, visit, context);
@@ -200,7 +196,7 @@ class Collector {
 
 /** @returns the text of each declaration file to keep, by its name */
 export function declarationsOf(clone) {
-  const entries = entriesOf(clone);
+  const entries = publicEntries(clone).map(({ name, types }) => [name, types]);
   const missing = entries.filter(([, file]) => !existsSync(file));
   if (missing.length > 0) throw new Error(`${clone} is not built: ${missing[0][1]} is missing`);
   const program = ts.createProgram(

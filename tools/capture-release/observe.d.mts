@@ -7,6 +7,8 @@ type Messages = Readonly<Record<string, readonly string[]>>;
 /** The JSON file beside the image of a store. */
 export interface StoreRecord {
   readonly writtenAt: number;
+  /** Recorded since format 3. */
+  readonly format?: number;
   /** Of a super user, when the store has users. */
   readonly credentials?: Credentials;
   /** What the release itself has read from the image. */

@@ -1,5 +1,6 @@
 // Reads a store through a broker and a client, both from `core`: the modules of a release, or today's.
 import { LOGIN, startClient } from './cluster.mjs';
+import { letterStatesOf, poppedOf } from './format-3.mjs';
 
 /** Small files, so that the store has several of each kind. A store is opened with the sizes with which it was written. */
 export const STORE_SIZES = {
@@ -26,7 +27,7 @@ export function clockAt(startMs) {
 }
 
 /** @returns a running broker on the store, and a client of it */
-async function openStore(core, storePathRootDir, { clock, credentials, config = {} }) {
+export async function openStore(core, storePathRootDir, { clock, credentials, config = {} }) {
   const nameServer = new core.namesrv.NameServer({ config: { listenPort: 0 } });
   await nameServer.start();
   const namesrvAddr = nameServer.address;
@@ -140,19 +141,26 @@ const TWO_HOURS = 7_200_000;
 export const TOPICS = ['orders', 'steps', 'batches', 'delayed', 'failing', 'paid', '%DLQ%burying'];
 
 /** Opens a store on the day on which it was written, and two hours later, when all delays have passed. A store with users has `credentials`. */
-export async function observeStore(core, folder, { writtenAt, credentials }) {
+export async function observeStore(core, folder, { writtenAt, credentials, format }) {
   const opened = await openStore(core, folder, { clock: clockAt(writtenAt), credentials });
   const found = {};
   try {
     found.tables = await tablesOf(opened.instance, opened.address);
     found.messages = await messagesOf(opened.instance, TOPICS);
     if (credentials !== undefined) found.access = await accessOf(core, opened);
+    if (format >= 3) found.deadLetters = await letterStatesOf(opened.instance);
   } finally {
     await opened.close();
   }
   const config = { transactionCheckInterval: 200, transactionTimeOut: 100, transactionCheckMax: 1000 };
   const later = await openStore(core, folder, { clock: clockAt(writtenAt + TWO_HOURS), credentials, config });
-  return { ...found, twoHoursLater: await arrivalsOf(core, later.instance).finally(later.close) };
+  try {
+    found.twoHoursLater = await arrivalsOf(core, later.instance);
+    if (format >= 3) found.popped = await poppedOf(core, later.instance);
+  } finally {
+    await later.close();
+  }
+  return found;
 }
 
 /** Waits for the delayed messages, the open transaction and the retry. */

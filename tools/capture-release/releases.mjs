@@ -11,7 +11,10 @@ export const releasedPath = (release, ...path) => join(RELEASED, release, ...pat
 export const releasedJson = (release, ...path) => JSON.parse(readFileSync(releasedPath(release, ...path), 'utf8'));
 
 /** The versions, the oldest first. */
-export const releases = () => readdirSync(RELEASED).sort(compareVersions);
+export const releases = () =>
+  readdirSync(RELEASED)
+    .filter((name) => /^\d/.test(name))
+    .sort(compareVersions);
 
 /** The first release that has a part, and all later ones. A later release that lacks the part then fails its tests instead of skipping them. */
 export function releasesSince(part) {

@@ -1,14 +1,18 @@
-// Has the servers of a release write two stores, of which one is closed in order and one killed, and reads them with the release.
-import { existsSync, mkdtempSync, rmSync } from 'node:fs';
+// Has the servers of a release write two stores, of which one is closed in order and one killed, and a backup and an export. Reads them with the release.
+import { execFileSync } from 'node:child_process';
+import { existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { FIRST_USER, LOGIN, ROOT, startClient } from './cluster.mjs';
 import { changeTables, fillStore, fillTables, fillUsers } from './fill.mjs';
 import { packFolder, unpackFolder } from './folder-image.mjs';
+import { fillLeases, fillLetterStates } from './format-3.mjs';
+import { observeBackup, observeImport } from './observe-backup.mjs';
 import { observeStore, STORE_SIZES } from './observe.mjs';
-import { coreOf, startProgram } from './programs.mjs';
+import { coreOf, load, startProgram } from './programs.mjs';
 
+const FORMAT = 3;
 const SHORT_PAUSES = { flushConsumerOffsetInterval: 100, flushDelayOffsetInterval: 100, timerFlushIntervalMs: 100 };
 export const BROKER = { listenPort: 0, managementPort: -1, ...LOGIN, ...FIRST_USER, ...STORE_SIZES, ...SHORT_PAUSES };
 /** By then a broker with these pauses has saved its offsets, and its slaves have copied its tables. */
@@ -33,16 +37,23 @@ export async function imagesOf(core, write, observe) {
   return files;
 }
 
+async function startFilled(clone, core, folder) {
+  const nameServer = await startProgram(clone, 'namesrv', { listenPort: 0, managementPort: -1, kvConfigPath: '' });
+  const connection = { namesrvAddr: nameServer.address, credentials: ROOT };
+  const broker = await startProgram(clone, 'broker', { ...BROKER, namesrvAddr: nameServer.address, storePathRootDir: folder });
+  const instance = await startClient(core, connection);
+  await fillStore(core, connection);
+  await fillUsers(instance.admin());
+  await fillLeases(instance);
+  await fillLetterStates(core, instance);
+  return { nameServer, broker, instance };
+}
+
 /** @returns the text or bytes of each file to keep, by its name */
 export async function storesOf(clone) {
   const core = await coreOf(clone);
   const write = async (folder, signal) => {
-    const nameServer = await startProgram(clone, 'namesrv', { listenPort: 0, managementPort: -1, kvConfigPath: '' });
-    const connection = { namesrvAddr: nameServer.address, credentials: ROOT };
-    const broker = await startProgram(clone, 'broker', { ...BROKER, namesrvAddr: nameServer.address, storePathRootDir: folder });
-    const instance = await startClient(core, connection);
-    await fillStore(core, connection);
-    await fillUsers(instance.admin());
+    const { nameServer, broker, instance } = await startFilled(clone, core, folder);
     await fillTables(instance.admin());
     await sleep(SAVED_AFTER_MS);
     // The broker folds its journals into the tables every 5 s, so the time just after that is the safest for the last changes.
@@ -55,6 +66,35 @@ export async function storesOf(clone) {
       throw new Error('the killed store lacks a journal: capture again on an idle machine');
     await instance.shutdown(0);
     await nameServer.end();
+    return { format: FORMAT };
   };
   return imagesOf(core, write, observeStore);
+}
+
+/** @returns what `rocketmq backup` and `rocketmq export` write, and what the release makes of both */
+export async function backupsOf(clone) {
+  const core = await coreOf(clone);
+  const folder = mkdtempSync(join(tmpdir(), 'capture-'));
+  const { nameServer, broker, instance } = await startFilled(clone, core, join(folder, 'store'));
+  await sleep(SAVED_AFTER_MS);
+  const env = { NAMESRV_ADDR: nameServer.address, ROCKETMQ_ACCESS_KEY: ROOT.accessKey, ROCKETMQ_SECRET_KEY: ROOT.secretKey };
+  const outputOf = (command) => {
+    const path = join(folder, `output-of-${command}`);
+    execFileSync(process.execPath, [join(clone, 'apps/console/dist/cli/main.js'), command, '--to', path], { env });
+    return path;
+  };
+  const [image, exported] = [packFolder(outputOf('backup')), readFileSync(outputOf('export'), 'utf8')];
+  const record = { format: FORMAT, writtenAt: Date.now(), credentials: ROOT };
+  await instance.shutdown(0);
+  await broker.end();
+  await nameServer.end();
+  const found = await observeBackup(core, folder, image, record);
+  const { MetadataExport } = await load(clone, 'libs/rocketmq-core/dist/src/protocol/index.js');
+  const imported = await observeImport(core, folder, MetadataExport.decode(exported), record);
+  rmSync(folder, { recursive: true });
+  return new Map([
+    ['backup.image', image],
+    ['export.json', exported],
+    ['record.json', JSON.stringify({ ...record, found, imported })],
+  ]);
 }

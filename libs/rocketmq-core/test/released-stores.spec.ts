@@ -3,12 +3,14 @@ import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { unpackFolder } from '../../../tools/capture-release/folder-image.mjs';
+import { observeBackup, observeImport, type BackupRecord } from '../../../tools/capture-release/observe-backup.mjs';
 import { observeSet, type SetRecord } from '../../../tools/capture-release/observe-set.mjs';
 import { observeStore, type StoreRecord } from '../../../tools/capture-release/observe.mjs';
 import { releasedJson, releasedPath, releasesSince } from '../../../tools/capture-release/releases.mjs';
 import * as broker from '../src/broker/index.js';
 import * as client from '../src/client/index.js';
 import * as namesrv from '../src/namesrv/index.js';
+import { MetadataExport } from '../src/protocol/index.js';
 import * as testing from '../testing/index.js';
 
 const core = { client, broker, namesrv, testing };
@@ -33,5 +35,19 @@ describe.each(imagesOf('sets'))('a set of three of $release that was $end', ({ r
     unpackFolder(readFileSync(releasedPath(release, 'sets', `${end}.image`)), folder);
     const record = releasedJson<SetRecord>(release, 'sets', `${end}.json`);
     expect(await observeSet(core, folder, record)).toEqual(record.found);
+  });
+});
+
+describe.each(releasesSince('backups'))('of %s', (release) => {
+  const record = releasedJson<BackupRecord>(release, 'backups/record.json');
+
+  it('a backup is restored with all that its store had', async () => {
+    const image = readFileSync(releasedPath(release, 'backups/backup.image'));
+    expect(await observeBackup(core, folder, image, record)).toEqual(record.found);
+  });
+
+  it('an export gives a new broker its topics, groups and users', async () => {
+    const metadata = MetadataExport.decode(readFileSync(releasedPath(release, 'backups/export.json')));
+    expect(await observeImport(core, folder, metadata, record)).toEqual(record.imported);
   });
 });

@@ -1,4 +1,4 @@
-import { isTopicRef, type TopicRef } from '../topics/topic-ref.js';
+import type { TopicRef } from '../topics/topic-ref.js';
 
 /** Where a message goes: `topic`, `topic:tag`, or a typed topic of `defineTopics`. */
 export type Destination<In = unknown, Reply = unknown> = string | TopicRef<In, unknown, Reply>;
@@ -11,5 +11,3 @@ export function parseDestination(destination: string | ParsedDestination): Parse
   const colon = destination.indexOf(':');
   return colon < 0 ? { topic: destination } : { topic: destination.slice(0, colon), tag: destination.slice(colon + 1) };
 }
-
-export const isDestination = (value: unknown): value is Destination => typeof value === 'string' || isTopicRef(value);

@@ -21,10 +21,9 @@ describe('ByteWriter and ByteReader', () => {
     expect(reader.remaining).toBe(0);
   });
 
-  it('saturates what a double cannot hold and keeps it as bigint', () => {
+  it('saturates what a double cannot hold', () => {
     const bytes = Buffer.from('7fffffffffffffff', 'hex');
     expect(new ByteReader(bytes).int64()).toBe(SAFE_MAX);
-    expect(new ByteReader(bytes).bigint64()).toBe(2n ** 63n - 1n);
   });
 
   it('never reads outside its slice', () => {

@@ -48,9 +48,6 @@ export class ByteReader {
   int64(): number {
     return saturate(readInt64(this.bytes, this.take(8)));
   }
-  bigint64(): bigint {
-    return this.bytes.readBigInt64BE(this.take(8));
-  }
   /** A view, not a copy. */
   slice(size: number): Buffer {
     const at = this.take(size);

@@ -1,9 +1,2 @@
-export { bool, int, OperationFailed, text, type Setting, type SettingsOf, type SettingTable } from '../base/index.js';
-export type { Logger, LogLevel } from '../runtime/index.js';
-export { managementAsks, managementCertificate, managementProblem, managementSettings } from './management-settings.js';
-export { runProgram, settingsOfFile, type CommandLine, type ProcessDoor } from './program.js';
-export type { Service } from './service-run.js';
-export { decodeText } from '../runtime/index.js';
-export { reviewConfig } from './settings-review.js';
-export { tlsInEffect } from './tls-in-effect.js';
-export { grpcSettings, withGrpcEndpoint, type GrpcSettings } from './grpc-settings.js';
+// The entry for the other layers. Names that are added here stay private; sibling packages get them through `internal`.
+export * from './public.js';

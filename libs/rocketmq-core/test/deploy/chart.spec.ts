@@ -1,6 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { parse } from 'yaml';
+import { releasedPath, releasesSince } from '../../../../tools/capture-release/releases.mjs';
 import { run } from '../root/system.js';
 import { image, repository } from './containers.js';
 import { chart, Manifests, portOf } from './manifests.js';
@@ -18,6 +19,12 @@ describe('the chart', () => {
     expect(await run('helm', ['lint', '--strict', '--kube-version=1.28.0', chart])).toContain('0 chart(s) failed');
     const { version } = JSON.parse(readFileSync(join(repository, 'package.json'), 'utf8')) as { version: string };
     expect(parse(readFileSync(join(chart, 'Chart.yaml'), 'utf8'))).toMatchObject({ version, appVersion: version });
+  });
+
+  it.each(releasesSince('chart'))('has the values of %s with their defaults, and renders with that file', async (release) => {
+    const values = parse(readFileSync(releasedPath(release, 'chart/values.yaml'), 'utf8')) as Record<string, unknown>;
+    expect(parse(readFileSync(join(chart, 'values.yaml'), 'utf8'))).toMatchObject(values);
+    expect((await Manifests.render(values)).get('StatefulSet').spec.replicas).toBe(3);
   });
 
   it('leads its services and its budget to the right pods and ports', async () => {

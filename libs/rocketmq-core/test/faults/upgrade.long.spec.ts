@@ -1,3 +1,4 @@
+import { releasesSince } from '../../../../tools/capture-release/releases.mjs';
 import { messageOf } from '../../src/base/index.js';
 import { type Machine, Machines } from '../failover/machines.js';
 import { MixedLoad } from '../failover/mixed-load.js';
@@ -6,7 +7,7 @@ import { compileRelease } from '../kit/compiled-core.js';
 import { SEARCH_TIMEOUT_MS } from '../kit/sizes.js';
 import { testFolder } from '../kit/test-folder.js';
 
-describe('a set of release 0.2.0', () => {
+describe.each(releasesSince('sets'))('a set of release %s', (release) => {
   const folder = testFolder('upgrade');
 
   async function upgrade(machines: Machines, watch: SetWatch, load: MixedLoad, released: string): Promise<void> {
@@ -19,7 +20,7 @@ describe('a set of release 0.2.0', () => {
       await until('sends go on', () => load.goesOnSince(sinceMs), Boolean);
       topics.push(`step${topics.length}`);
       await watch.createTopic(`step${topics.length - 1}`);
-      // Replicas of the release do not confirm a change, so the next step could take it from them.
+      // Replicas of 0.2.0 do not confirm a change, so the next step could take it from them.
       for (const { address } of machines.all) await hasTopics(address);
     };
     const hasTopics = (address: string) =>
@@ -54,7 +55,7 @@ describe('a set of release 0.2.0', () => {
     'loses no acknowledged message while one machine after the other is upgraded, and one goes back',
     async () => {
       const released = await folder.of('released');
-      await compileRelease('0.2.0', released);
+      await compileRelease(release, released);
       const machines = new Machines({ compiled: released, folders: await Promise.all(['a', 'b', 'c'].map((name) => folder.of(name))) });
       const running: { stop(): Promise<void> }[] = [machines];
       try {

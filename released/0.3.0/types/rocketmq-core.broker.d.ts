@@ -1,4 +1,7 @@
 export {
+  BackupOptions,
+  BackupProgress,
+  BackupSummary,
   Broker,
   BrokerConfig as ReplicaConfig,
   BrokerHealth,
@@ -9,8 +12,13 @@ export {
   Replica,
   ReplicaOptions,
   ReplicationStatus,
+  RestoreBackupOptions,
   SingleBrokerConfig as BrokerConfig,
+  TakeBackupOptions,
   brokerSettings as replicaSettings,
+  checkBackup,
   createBroker,
+  restoreBackup,
   singleBrokerSettings as brokerSettings,
+  takeBackup,
 } from './declarations.js';

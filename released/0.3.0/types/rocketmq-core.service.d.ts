@@ -1,5 +1,6 @@
 export {
   CommandLine,
+  GrpcSettings,
   LogLevel,
   Logger,
   OperationFailed,
@@ -10,6 +11,7 @@ export {
   SettingsOf,
   bool,
   decodeText,
+  grpcSettings,
   int_2 as int,
   managementAsks,
   managementCertificate,
@@ -20,4 +22,5 @@ export {
   settingsOfFile,
   text,
   tlsInEffect,
+  withGrpcEndpoint,
 } from './declarations.js';

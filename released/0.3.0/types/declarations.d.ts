@@ -36,28 +36,26 @@ import type { Type } from '@nestjs/common';
 import type { WritePacket } from '@nestjs/microservices';
 
 export declare const ACCESS_KEY = 'AccessKey';
+export declare const AUTO_CREATE_QUEUES = 4;
 export declare const AUTO_CREATE_TOPIC = 'TBW102';
 export type Access = 'pub' | 'sub' | 'admin' | 'any';
 export interface AccessOptions {
   readonly actions: RequestAction | readonly RequestAction[];
   readonly inBody?: (body: Buffer | undefined) => NamedResources;
   readonly mayNameNone?: true;
+  readonly mayNamePopRetry?: true;
 }
 export interface AccessRule {
   readonly actions: readonly RequestAction[];
   readonly fields: readonly ResourceField[];
   readonly inBody: AccessOptions['inBody'];
   readonly mayNameNone: boolean;
+  readonly mayNamePopRetry?: boolean;
 }
 export declare const Ack: Outcome;
 export declare const AckLiteMessage: CheckedCommand<{}, {}>;
 export declare const AckMessage: CheckedCommand<
   {
-    readonly lo: {
-      kind: Kind<boolean>;
-      optional: true;
-      short: string | undefined;
-    };
     readonly ns: {
       kind: Kind<string>;
       optional: true;
@@ -74,6 +72,11 @@ export declare const AckMessage: CheckedCommand<
       short: string | undefined;
     };
     readonly oway: {
+      kind: Kind<boolean>;
+      optional: true;
+      short: string | undefined;
+    };
+    readonly lo: {
       kind: Kind<boolean>;
       optional: true;
       short: string | undefined;
@@ -205,7 +208,7 @@ export declare class AdminCall {
     address: string,
     command: C,
     header: HeaderOf<C['request']>,
-    limits?: AdminCallLimits & Pick<CallOptions, 'body'>,
+    limits?: AdminCallLimits & Pick<CallOptions, 'body' | 'ext'>,
   ): Promise<Answer_3<C>>;
   read(
     address: string,
@@ -241,6 +244,8 @@ export declare class AdminClient {
   readonly transactions: TransactionAdmin;
   readonly users: UserAdmin;
   readonly acls: AclAdmin;
+  readonly backups: BackupAdmin;
+  readonly metadata: MetadataAdmin;
   readonly traces: TraceAdmin;
   readonly procedures: Procedures;
   protected constructor();
@@ -292,8 +297,9 @@ export type AlwaysKeys<F extends BodyFields> = {
 export type Answer = (packet: WritePacket) => void;
 export declare class AnswerPrinter {
   readonly bytes: Buffer<ArrayBuffer>;
+  frame: Buffer<ArrayBuffer>;
   constructor(language: string);
-  print<C extends Command>(command: C, answer: PlainAnswer<C>): number;
+  print<C extends Command>(command: C, answer: PlainAnswer<C> | BareAnswer): number;
 }
 export type Answer_2<Reply> = Reply | Outcome;
 export interface Answer_3<C extends Command> {
@@ -321,10 +327,10 @@ export declare class AppendBatch {
   await(waiter: Waiter): void;
   bytesOf(piece: Piece): Buffer;
   pageBytesOf(piece: Piece): Buffer;
-  sizeOf(content: RecordContent): number;
-  roomFor(content: RecordContent): number;
+  sizeOf(content: RecordOf<Properties>): number;
+  roomFor(content: RecordOf<Properties>): number;
   place(size: number): void;
-  encode(content: RecordContent, queueOffset: number, storeTimestamp: number): number;
+  encode(content: RecordOf<Properties>, queueOffset: number, storeTimestamp: number): number;
 }
 export type AppendOutcome = AppendAcceptance | AppendRefusal;
 export type AppendRefusal =
@@ -457,6 +463,11 @@ export declare const AuthListUser: CheckedCommand<
       optional: true;
       short: string | undefined;
     };
+    readonly sealed: {
+      kind: Kind<boolean>;
+      optional: true;
+      short: string | undefined;
+    };
   },
   {}
 >;
@@ -526,6 +537,69 @@ export declare class BackgroundQueue {
   run<T>(work: () => Promise<T>): Promise<T>;
   startNext(): void;
 }
+export declare class BackupAdmin {
+  protected constructor();
+  source(address: string): BackupSource;
+}
+export declare const BackupManifest: Body<
+  Fielded<{
+    readonly format: DefaultedField<number>;
+    readonly backupId: DefaultedField<string>;
+    readonly takenAtMs: DefaultedField<number>;
+    readonly fromSlave: DefaultedField<boolean>;
+    readonly usersLeftOut: DefaultedField<boolean>;
+    readonly logStart: DefaultedField<number>;
+    readonly logEnd: DefaultedField<number>;
+    readonly tables: DefaultedField<ReadonlyMap<string, number>>;
+    readonly settings: DefaultedField<ReadonlyMap<string, string>>;
+  }>
+>;
+export type BackupManifest = BodyOf<typeof BackupManifest>;
+export interface BackupOptions {
+  readonly folder: string;
+  readonly onProgress?: (progress: BackupProgress) => void;
+  readonly signal?: AbortSignal;
+  readonly files?: FileSystem;
+}
+export interface BackupProgress {
+  readonly step: 'copy' | 'check' | 'build';
+  readonly doneBytes: number;
+  readonly totalBytes: number;
+}
+export declare class BackupSource {
+  protected constructor();
+  begin({
+    allowStale,
+    ...limits
+  }?: AdminCallLimits & {
+    readonly allowStale?: boolean;
+  }): Promise<BackupManifest>;
+  read(
+    place: {
+      readonly backupId: string;
+      readonly table?: string;
+      readonly position: number;
+    },
+    limits?: AdminCallLimits,
+  ): Promise<Buffer>;
+  end(backupId: string): Promise<void>;
+}
+export interface BackupSummary {
+  readonly brokerName: string;
+  readonly takenAt: Date;
+  readonly logBytes: number;
+  readonly records: number;
+  readonly topics: number;
+  readonly groups: number;
+  readonly offsets: number;
+  readonly users: number;
+  readonly settings: Readonly<Record<string, string>>;
+  readonly warnings: readonly string[];
+}
+export type BareAnswer = Omit<PlainAnswer<Command>, 'header' | 'ext'> & {
+  readonly header?: undefined;
+  readonly ext?: undefined;
+};
 export type BatchAck = BodyOf<typeof BatchAck_2>;
 export declare const BatchAckMessage: CheckedCommand<{}, {}>;
 export declare const BatchAckMessageRequestBody: Body<
@@ -560,13 +634,14 @@ export declare const BatchAck_2: Body<
     readonly t: DefaultedField<string>;
   }>
 >;
-export interface BatchDraft extends Omit<MessageDraft, keyof BatchItem_2 | 'isCopy'> {
-  readonly messages: readonly BatchItem_2[];
+export interface BatchDraft<P extends Properties = string> extends Omit<MessageDraft, keyof BatchItem_2 | 'isCopy'> {
+  readonly messages: readonly BatchItem_2<P>[];
 }
-export interface BatchItem {
+export type BatchItem = BatchItemOf<string>;
+export interface BatchItemOf<P> {
   readonly flag: number;
   readonly body: Buffer;
-  readonly properties: string;
+  readonly properties: P;
 }
 export type BatchItemResult =
   | {
@@ -578,7 +653,7 @@ export type BatchItemResult =
       readonly messageId: string;
       readonly error: Error;
     };
-export type BatchItem_2 = Pick<RecordContent, 'body' | 'properties' | 'flag'>;
+export type BatchItem_2<P extends Properties = string> = Pick<RecordOf<P>, 'body' | 'properties' | 'flag'>;
 export type BatchListener = (messages: readonly ReceivedMessage[], context: ConsumeContext) => BatchResult | Promise<BatchResult>;
 export type BatchListenerOptions = TopicListenerOptions & Required<Pick<TopicListenerOptions, 'batch'>>;
 export interface BatchOptions {
@@ -586,6 +661,16 @@ export interface BatchOptions {
   readonly waitMs?: number;
 }
 export type BatchResult = ListenerResult | readonly ConsumeResult_2[] | PartlyConsumed;
+export declare const BeginBackup: CheckedCommand<
+  {
+    readonly allowStale: {
+      kind: Kind<boolean>;
+      optional: true;
+      short: string | undefined;
+    };
+  },
+  {}
+>;
 export interface Body<T> {
   readonly name: string;
   readonly kind: BodyKind<T>;
@@ -654,13 +739,16 @@ export declare class BrokerCalls {
   endTransaction(address: string, header: HeaderOf<(typeof EndTransaction)['request']>): Promise<void>;
   pull(address: string, header: PullHeader, limits: CallLimits): Promise<PullAnswer>;
   litePull(address: string, header: LitePullHeader, limits: CallLimits): Promise<PullAnswer>;
+  pop(address: string, header: HeaderOf<(typeof PopMessage)['request']>, limits: CallLimits): Promise<PopAnswer>;
   minOffset(address: string, queue: MessageQueue, limits: CallLimits): Promise<number>;
   sendBack(address: string, header: HeaderOf<(typeof ConsumerSendMsgBack)['request']>, limits: CallLimits): Promise<void>;
   heartbeat(address: string, data: HeartbeatData, limits: CallLimits): Promise<number>;
+  ignoresReasons(address: string): boolean;
   checkClientConfig(address: string, check: ClientCheck, limits: CallLimits): Promise<void>;
   unregister(address: string, header: HeaderOf<(typeof UnregisterClient)['request']>, limits: CallLimits): Promise<void>;
   consumerIds(address: string, group: string, limits: CallLimits): Promise<readonly string[]>;
   runningInfo(address: string, group: string, clientId: string, limits: CallLimits): Promise<ConsumerRunningInfo>;
+  groupSubscriptions(address: string, group: string, limits: CallLimits): Promise<readonly SubscriptionData[]>;
   consumerOffset(
     address: string,
     {
@@ -675,8 +763,8 @@ export declare class BrokerCalls {
   commitOffsetOneway(address: string, of: GroupQueue, commitOffset: number): Promise<void>;
   maxOffset(address: string, queue: MessageQueue, limits: CallLimits): Promise<number>;
   searchOffset(address: string, queue: MessageQueue, timestamp: number, limits: CallLimits): Promise<number>;
-  lockQueues(address: string, locks: QueueLocks, limits: CallLimits): Promise<readonly MessageQueue[]>;
-  unlockQueues(address: string, locks: QueueLocks, limits: CallLimits): Promise<void>;
+  lockQueues(address: string, locks: QueueLocks_2, limits: CallLimits): Promise<readonly MessageQueue[]>;
+  unlockQueues(address: string, locks: QueueLocks_2, limits: CallLimits): Promise<void>;
 }
 export type BrokerConfig = SettingsOf<typeof brokerSettings>;
 export declare const BrokerData: Body<
@@ -779,9 +867,28 @@ export declare const BrokerHeartbeat: CheckedCommand<
       optional: true;
       short: string | undefined;
     };
+    readonly loneSetEpoch: {
+      kind: Kind<number>;
+      optional: true;
+      short: string | undefined;
+    };
   },
   {}
 >;
+export declare class BrokerHost implements MonitoredServer {
+  constructor(broker: Broker | Replica, givesReasons?: boolean, namesrv?: NameServer | undefined);
+  get address(): string;
+  get grpcEndpoint(): string | undefined;
+  health(): Health;
+  mayRead(login: Parameters<Broker['mayRead']>[0]): boolean;
+  readiness(): Health;
+  controllerStatus(): ControllerStatus | undefined;
+  metrics(): Promise<Metric[] | undefined>;
+  start(): Promise<void>;
+  openGateway(config: Partial<GrpcSettings>, logger: Logger): Promise<void>;
+  stop(deadlineMs: number): Promise<void>;
+  onFailure(listener: (reason: string) => void): void;
+}
 export declare const BrokerMemberGroup: Body<
   Fielded<{
     readonly brokerAddrs: DefaultedField<ReadonlyMap<number, string>>;
@@ -790,6 +897,115 @@ export declare const BrokerMemberGroup: Body<
   }>
 >;
 export type BrokerMemberGroup = BodyOf<typeof BrokerMemberGroup>;
+export declare const BrokerMetadata: Body<
+  Fielded<{
+    readonly brokerName: DefaultedField<string>;
+    readonly topics: DefaultedField<
+      readonly Fielded<{
+        attributes: DefaultedField<ReadonlyMap<string, string>>;
+        order: DefaultedField<boolean>;
+        perm: DefaultedField<number>;
+        readQueueNums: DefaultedField<number>;
+        topicFilterType: DefaultedField<'MULTI_TAG' | 'SINGLE_TAG'>;
+        topicName: DefaultedField<string>;
+        topicSysFlag: DefaultedField<number>;
+        writeQueueNums: DefaultedField<number>;
+      }>[]
+    >;
+    readonly groups: DefaultedField<
+      readonly Fielded<{
+        readonly attributes: DefaultedField<ReadonlyMap<string, string>>;
+        readonly brokerId: DefaultedField<number>;
+        readonly consumeBroadcastEnable: DefaultedField<boolean>;
+        readonly consumeEnable: DefaultedField<boolean>;
+        readonly consumeFromMinEnable: DefaultedField<boolean>;
+        readonly consumeMessageOrderly: DefaultedField<boolean>;
+        readonly consumeTimeoutMinute: DefaultedField<number>;
+        readonly groupName: DefaultedField<string>;
+        readonly groupRetryPolicy: DefaultedField<
+          Fielded<{
+            readonly customizedRetryPolicy: BodyField<
+              Fielded<{
+                readonly next: DefaultedField<readonly number[]>;
+              }>
+            >;
+            readonly exponentialRetryPolicy: BodyField<
+              Fielded<{
+                readonly initial: DefaultedField<number>;
+                readonly max: DefaultedField<number>;
+                readonly multiplier: DefaultedField<number>;
+              }>
+            >;
+            readonly type: DefaultedField<'CUSTOMIZED' | 'EXPONENTIAL'>;
+          }>
+        >;
+        readonly groupSysFlag: DefaultedField<number>;
+        readonly notifyConsumerIdsChangedEnable: DefaultedField<boolean>;
+        readonly retryMaxTimes: DefaultedField<number>;
+        readonly retryQueueNums: DefaultedField<number>;
+        readonly subscriptionDataSet: BodyField<
+          readonly Fielded<{
+            readonly expression: DefaultedField<string>;
+            readonly expressionType: DefaultedField<string>;
+            readonly topic: DefaultedField<string>;
+            readonly version: DefaultedField<number>;
+          }>[]
+        >;
+        readonly whichBrokerWhenConsumeSlowly: DefaultedField<number>;
+      }>[]
+    >;
+    readonly forbiddenReads: DefaultedField<
+      readonly Fielded<{
+        group: DefaultedField<string>;
+        topic: DefaultedField<string>;
+      }>[]
+    >;
+    readonly consumeModes: DefaultedField<
+      readonly Fielded<{
+        readonly consumerGroup: DefaultedField<string>;
+        readonly mode: DefaultedField<'POP' | 'PULL'>;
+        readonly popShareQueueNum: DefaultedField<number>;
+        readonly topic: DefaultedField<string>;
+      }>[]
+    >;
+    readonly offsets: DefaultedField<
+      readonly Fielded<{
+        readonly group: DefaultedField<string>;
+        readonly topic: DefaultedField<string>;
+        readonly queueId: DefaultedField<number>;
+        readonly offset: DefaultedField<number>;
+        readonly lastMessageId: BodyField<string>;
+      }>[]
+    >;
+    readonly users: DefaultedField<
+      readonly Fielded<{
+        readonly password: BodyField<string>;
+        readonly userStatus: BodyField<string>;
+        readonly userType: BodyField<string>;
+        readonly username: BodyField<string>;
+      }>[]
+    >;
+    readonly acls: DefaultedField<
+      readonly Fielded<{
+        readonly policies: BodyField<
+          readonly Fielded<{
+            readonly entries: BodyField<
+              readonly Fielded<{
+                readonly actions: BodyField<readonly string[]>;
+                readonly decision: BodyField<string>;
+                readonly resource: BodyField<string>;
+                readonly sourceIps: BodyField<readonly string[]>;
+              }>[]
+            >;
+            readonly policyType: BodyField<string>;
+          }>[]
+        >;
+        readonly subject: BodyField<string>;
+      }>[]
+    >;
+  }>
+>;
+export type BrokerMetadata = BodyOf<typeof BrokerMetadata>;
 export declare const BrokerNameList: Body<readonly string[]>;
 export interface BrokerNode extends BrokerAddress {
   readonly cluster: string;
@@ -899,6 +1115,10 @@ export interface Builder {
   add(request: DispatchRequest): void;
   commit?(): void;
 }
+export interface ByteRange {
+  readonly from: number;
+  readonly to: number;
+}
 export interface ByteStream {
   readonly remote: HostAddress;
   readonly local: HostAddress;
@@ -911,7 +1131,9 @@ export interface ByteStream {
   end(): void;
   destroy(): void;
 }
+export declare const CHANGEABLE_SETTINGS = 'changeableSettings';
 export declare const CHECKPOINT_TOPIC = 'CHECKPOINT_TOPIC';
+export declare const CHECK_PERMISSIONS = 'checkPermissions';
 export declare const COMPRESSION_LEVEL = 5;
 export interface CallLimits {
   readonly timeoutMs: number;
@@ -943,9 +1165,11 @@ export declare class CatalogAdmin {
     group: string,
     {
       topic,
+      withLeases,
       ...limits
     }?: AdminCallLimits & {
       readonly topic?: string;
+      readonly withLeases?: boolean;
     },
   ): Promise<ClusterResult<GroupProgress> & Pick<GroupLag, 'perSecond'>>;
 }
@@ -967,11 +1191,6 @@ export type CertificateSettings = TlsSettings &
   };
 export declare const ChangeMessageInvisibletime: CheckedCommand<
   {
-    readonly lo: {
-      kind: Kind<boolean>;
-      optional: true;
-      short: string | undefined;
-    };
     readonly ns: {
       kind: Kind<string>;
       optional: true;
@@ -988,6 +1207,11 @@ export declare const ChangeMessageInvisibletime: CheckedCommand<
       short: string | undefined;
     };
     readonly oway: {
+      kind: Kind<boolean>;
+      optional: true;
+      short: string | undefined;
+    };
+    readonly lo: {
       kind: Kind<boolean>;
       optional: true;
       short: string | undefined;
@@ -1240,6 +1464,7 @@ export declare class ClientInstance {
   transactionProducer(options: TransactionProducerOptions): TransactionProducer;
   pushConsumer(options: PushConsumerOptions): PushConsumer;
   litePullConsumer(options: LitePullConsumerOptions): LitePullConsumer;
+  simpleConsumer(options: SimpleConsumerOptions): SimpleConsumer;
   admin(): AdminClient;
   deadLetters(): DeadLetters;
   shutdown(deadlineMs?: number): Promise<void>;
@@ -1251,6 +1476,7 @@ export interface ClientOptions {
   readonly namesrvEndpoint?: string;
   readonly credentials?: CredentialsSource | undefined;
   readonly namespace?: string | undefined;
+  readonly namespaceV2?: string | undefined;
   readonly enableMsgTrace?: boolean;
   readonly customizedTraceTopic?: string | undefined;
   readonly instanceName?: string;
@@ -1346,6 +1572,7 @@ export declare class ClusterAdmin {
   runtimeInfo(address: string, limits?: AdminCallLimits): Promise<ReadonlyMap<string, string>>;
   brokerConfig(address: string, limits?: AdminCallLimits): Promise<string>;
   settings(address: string, limits?: AdminCallLimits): Promise<ReadonlyMap<string, string>>;
+  changeableSettings(address: string, limits?: AdminCallLimits): Promise<readonly string[] | undefined>;
   nameServerSettings(address: string, limits?: AdminCallLimits): Promise<ReadonlyMap<string, string>>;
   updateBrokerConfig(address: string, settings: Readonly<Record<string, string>>, limits?: AdminCallLimits): Promise<void>;
   wipeWritePermission(brokerName: string, limits?: AdminCallLimits): Promise<number>;
@@ -1438,6 +1665,7 @@ export declare class CommitLog {
   startAt(end: number): void;
   write(batch: Pick<AppendBatch, 'pieces' | 'bytesOf' | 'pageBytesOf' | 'end'>): void;
   eraseFailedWrite(): boolean;
+  get needsPreparing(): boolean;
   prepareAhead(): void;
   flush(): Promise<void>;
   flushUnused(): Promise<void>;
@@ -1507,12 +1735,15 @@ export declare class ConfirmGate {
   startAt(end: number, unconfirmed: readonly DispatchRequest[]): void;
   get confirmOffset(): number;
   confirm(replicatedOffset: number, refusal?: string): void;
+  drain(reason: string): void;
   close(reason: string): void;
+  get problem(): string | undefined;
   admit(draft: Pick<MessageDraft, 'waitForStore' | 'isCopy'>, done: Done): Done | undefined;
   dispatch(requests: readonly DispatchRequest[], end: number): void;
   commit(): void;
   release(end: number): void;
   lastHeld(topic: string, queueId: number): DispatchRequest | undefined;
+  firstHeld(topic: string, queueId: number): DispatchRequest | undefined;
 }
 export interface ConfirmGateOptions extends StoreReplication {
   readonly clock: Clock;
@@ -1535,7 +1766,7 @@ export declare const Connection: Body<
     readonly clientAddr: DefaultedField<string>;
     readonly clientId: DefaultedField<string>;
     readonly language: BodyField<
-      'JAVA' | 'CPP' | 'DOTNET' | 'PYTHON' | 'DELPHI' | 'ERLANG' | 'RUBY' | 'OTHER' | 'HTTP' | 'GO' | 'PHP' | 'OMS' | 'RUST' | 'NODE_JS'
+      'CPP' | 'DELPHI' | 'DOTNET' | 'ERLANG' | 'GO' | 'HTTP' | 'JAVA' | 'NODE_JS' | 'OMS' | 'OTHER' | 'PHP' | 'PYTHON' | 'RUBY' | 'RUST'
     >;
     readonly version: DefaultedField<number>;
   }>
@@ -1544,6 +1775,7 @@ export type Connection = BodyOf<typeof Connection>;
 export type ConnectionPhase = 'created' | 'connecting' | 'connected' | 'draining' | 'stopped' | 'crashed';
 export type ConnectionState = ConnectionPhase | 'disconnected' | 'reconnecting' | 'rebalancing';
 export declare class ConnectionStatus {
+  unstarted: () => readonly string[];
   get state(): ConnectionState;
   get hasStarted(): boolean;
   get error(): Error | undefined;
@@ -1605,11 +1837,6 @@ export type ConsumeFromWhere = (typeof consumeFromWheres)[number];
 export type ConsumeFromWhere_2 = 'CONSUME_FROM_LAST_OFFSET' | 'CONSUME_FROM_FIRST_OFFSET' | 'CONSUME_FROM_TIMESTAMP';
 export declare const ConsumeMessageDirectly: CheckedCommand<
   {
-    readonly lo: {
-      kind: Kind<boolean>;
-      optional: true;
-      short: string | undefined;
-    };
     readonly ns: {
       kind: Kind<string>;
       optional: true;
@@ -1626,6 +1853,11 @@ export declare const ConsumeMessageDirectly: CheckedCommand<
       short: string | undefined;
     };
     readonly oway: {
+      kind: Kind<boolean>;
+      optional: true;
+      short: string | undefined;
+    };
+    readonly lo: {
       kind: Kind<boolean>;
       optional: true;
       short: string | undefined;
@@ -1671,7 +1903,7 @@ export declare const ConsumeMessageDirectly: CheckedCommand<
 export declare const ConsumeMessageDirectlyResult: Body<
   Fielded<{
     readonly autoCommit: DefaultedField<boolean>;
-    readonly consumeResult: BodyField<'CR_SUCCESS' | 'CR_LATER' | 'CR_ROLLBACK' | 'CR_COMMIT' | 'CR_THROW_EXCEPTION' | 'CR_RETURN_NULL'>;
+    readonly consumeResult: BodyField<'CR_COMMIT' | 'CR_LATER' | 'CR_RETURN_NULL' | 'CR_ROLLBACK' | 'CR_SUCCESS' | 'CR_THROW_EXCEPTION'>;
     readonly order: DefaultedField<boolean>;
     readonly remark: BodyField<string>;
     readonly spentTimeMills: DefaultedField<number>;
@@ -1738,6 +1970,7 @@ export type ConsumeResult_2 =
   | undefined
   | ({
       readonly retry: boolean;
+      readonly reason?: string;
     } & RetryChoice)
   | {
       readonly deadLetter: true;
@@ -1758,6 +1991,13 @@ export declare const ConsumeStats: Body<
           readonly brokerOffset: DefaultedField<number>;
           readonly consumerOffset: DefaultedField<number>;
           readonly lastTimestamp: DefaultedField<number>;
+          readonly leaseCount: BodyField<number>;
+          readonly leases: BodyField<
+            readonly Fielded<{
+              readonly queueOffset: DefaultedField<number>;
+              readonly untilMs: DefaultedField<number>;
+            }>[]
+          >;
           readonly pullOffset: DefaultedField<number>;
         }>
       >
@@ -1779,6 +2019,13 @@ export declare const ConsumeStatsList: Body<
                 readonly brokerOffset: DefaultedField<number>;
                 readonly consumerOffset: DefaultedField<number>;
                 readonly lastTimestamp: DefaultedField<number>;
+                readonly leaseCount: BodyField<number>;
+                readonly leases: BodyField<
+                  readonly Fielded<{
+                    readonly queueOffset: DefaultedField<number>;
+                    readonly untilMs: DefaultedField<number>;
+                  }>[]
+                >;
                 readonly pullOffset: DefaultedField<number>;
               }>
             >
@@ -1814,17 +2061,17 @@ export declare const ConsumerConnection: Body<
         readonly clientAddr: DefaultedField<string>;
         readonly clientId: DefaultedField<string>;
         readonly language: BodyField<
-          'JAVA' | 'CPP' | 'DOTNET' | 'PYTHON' | 'DELPHI' | 'ERLANG' | 'RUBY' | 'OTHER' | 'HTTP' | 'GO' | 'PHP' | 'OMS' | 'RUST' | 'NODE_JS'
+          'CPP' | 'DELPHI' | 'DOTNET' | 'ERLANG' | 'GO' | 'HTTP' | 'JAVA' | 'NODE_JS' | 'OMS' | 'OTHER' | 'PHP' | 'PYTHON' | 'RUBY' | 'RUST'
         >;
         readonly version: DefaultedField<number>;
       }>[]
     >;
     readonly consumeFromWhere: BodyField<
+      | 'CONSUME_FROM_FIRST_OFFSET'
       | 'CONSUME_FROM_LAST_OFFSET'
       | 'CONSUME_FROM_LAST_OFFSET_AND_FROM_MIN_WHEN_BOOT_FIRST'
-      | 'CONSUME_FROM_MIN_OFFSET'
       | 'CONSUME_FROM_MAX_OFFSET'
-      | 'CONSUME_FROM_FIRST_OFFSET'
+      | 'CONSUME_FROM_MIN_OFFSET'
       | 'CONSUME_FROM_TIMESTAMP'
     >;
     readonly consumeType: BodyField<'CONSUME_ACTIVELY' | 'CONSUME_PASSIVELY' | 'CONSUME_POP'>;
@@ -1849,11 +2096,11 @@ export type ConsumerConnection = BodyOf<typeof ConsumerConnection>;
 export declare const ConsumerData: Body<
   Fielded<{
     readonly consumeFromWhere: BodyField<
+      | 'CONSUME_FROM_FIRST_OFFSET'
       | 'CONSUME_FROM_LAST_OFFSET'
       | 'CONSUME_FROM_LAST_OFFSET_AND_FROM_MIN_WHEN_BOOT_FIRST'
-      | 'CONSUME_FROM_MIN_OFFSET'
       | 'CONSUME_FROM_MAX_OFFSET'
-      | 'CONSUME_FROM_FIRST_OFFSET'
+      | 'CONSUME_FROM_MIN_OFFSET'
       | 'CONSUME_FROM_TIMESTAMP'
     >;
     readonly consumeType: BodyField<'CONSUME_ACTIVELY' | 'CONSUME_PASSIVELY' | 'CONSUME_POP'>;
@@ -1931,7 +2178,7 @@ export interface ConsumerGroup {
   readonly group: string;
   readonly consumeFromWhere: ConsumeFromWhere_2;
   readonly messageModel?: MessageModel_2;
-  readonly consumeType?: 'CONSUME_ACTIVELY' | 'CONSUME_PASSIVELY';
+  readonly consumeType?: ConsumeType;
   readonly subscribed: readonly {
     readonly topic: string;
     readonly type: 'TAG' | 'SQL92';
@@ -1944,6 +2191,8 @@ export interface ConsumerGroup {
 export interface ConsumerMembership extends Membership {
   announce(): Promise<void>;
   knownAt(address: string): Promise<void>;
+  renewAt(address: string): Promise<boolean>;
+  hasLostBroker(): boolean;
 }
 export declare const ConsumerOffsetSerializeWrapper: Body<
   Fielded<{
@@ -1955,6 +2204,8 @@ export declare const ConsumerOffsetSerializeWrapper: Body<
       }>
     >;
     readonly offsetTable: DefaultedField<ReadonlyMap<string, ReadonlyMap<number, number>>>;
+    readonly pendingResetTable: BodyField<ReadonlyMap<string, ReadonlyMap<number, number>>>;
+    readonly popTable: BodyField<Buffer<ArrayBufferLike>>;
   }>
 >;
 export type ConsumerOffsetSerializeWrapper = BodyOf<typeof ConsumerOffsetSerializeWrapper>;
@@ -2074,6 +2325,11 @@ export declare const ConsumerSendMsgBack: CheckedCommand<
       short: string | undefined;
     };
     readonly originTopic: {
+      kind: Kind<string>;
+      optional: true;
+      short: string | undefined;
+    };
+    readonly reason: {
       kind: Kind<string>;
       optional: true;
       short: string | undefined;
@@ -2215,6 +2471,21 @@ export declare const ControllerElectMaster: CheckedCommand<
       optional: true;
       short: string | undefined;
     };
+    readonly incompleteId: {
+      kind: Kind<number>;
+      optional: true;
+      short: string | undefined;
+    };
+    readonly epoch: {
+      kind: Kind<number>;
+      optional: true;
+      short: string | undefined;
+    };
+    readonly maxOffset: {
+      kind: Kind<number>;
+      optional: true;
+      short: string | undefined;
+    };
   },
   {
     readonly masterBrokerId: {
@@ -2335,7 +2606,7 @@ export interface ControllerGroup {
 }
 export declare const ControllerMessage: Body<
   Fielded<{
-    readonly kind: BodyField<'pre-vote' | 'pre-voted' | 'vote' | 'voted' | 'append' | 'appended' | 'recover' | 'state'>;
+    readonly kind: BodyField<'append' | 'appended' | 'pre-vote' | 'pre-voted' | 'recover' | 'state' | 'vote' | 'voted'>;
     readonly from: DefaultedField<string>;
     readonly to: DefaultedField<string>;
     readonly term: DefaultedField<number>;
@@ -2364,6 +2635,9 @@ export declare const ControllerMessage: Body<
           readonly masterEpoch: DefaultedField<number>;
           readonly syncStateSet: DefaultedField<readonly number[]>;
           readonly syncStateSetEpoch: DefaultedField<number>;
+          readonly confirmOffset: BodyField<number>;
+          readonly eligible: BodyField<readonly number[]>;
+          readonly loneEnd: BodyField<number>;
         }>
       >
     >;
@@ -2461,11 +2735,20 @@ export declare const ControllerState: Body<
           readonly masterEpoch: DefaultedField<number>;
           readonly syncStateSet: DefaultedField<readonly number[]>;
           readonly syncStateSetEpoch: DefaultedField<number>;
+          readonly confirmOffset: BodyField<number>;
+          readonly eligible: BodyField<readonly number[]>;
+          readonly loneEnd: BodyField<number>;
         }>
       >
     >;
   }>
 >;
+export type ControllerState_2 =
+  | {
+      readonly role: string;
+      readonly problem: string | undefined;
+    }
+  | undefined;
 export interface ControllerStatus {
   readonly id: string;
   readonly role: 'leader' | 'follower' | 'candidate';
@@ -2474,6 +2757,10 @@ export interface ControllerStatus {
   readonly problem: string | undefined;
   readonly elections: number;
   readonly sets: readonly ReplicaSetStatus[];
+}
+export interface CopyMark {
+  readonly queueOffset: number;
+  readonly physicalOffset: number;
 }
 export type CrashPolicy = 'nothing' | 'everything' | 'prefix' | 'torn' | 'scattered' | 'extended';
 export declare const CreateTopicListRequestBody: Body<
@@ -2484,7 +2771,7 @@ export declare const CreateTopicListRequestBody: Body<
         order: DefaultedField<boolean>;
         perm: DefaultedField<number>;
         readQueueNums: DefaultedField<number>;
-        topicFilterType: DefaultedField<'SINGLE_TAG' | 'MULTI_TAG'>;
+        topicFilterType: DefaultedField<'MULTI_TAG' | 'SINGLE_TAG'>;
         topicName: DefaultedField<string>;
         topicSysFlag: DefaultedField<number>;
         writeQueueNums: DefaultedField<number>;
@@ -2520,7 +2807,7 @@ export declare const DataVersion: Body<
   }>
 >;
 export type DataVersion = BodyOf<typeof DataVersion>;
-export interface DeadLetter {
+export interface DeadLetter extends DeadLetterStatus {
   readonly group: string;
   readonly message: ReceivedMessage;
   readonly place: DeadLetterPlace;
@@ -2528,12 +2815,20 @@ export interface DeadLetter {
   readonly reason: string | undefined;
   readonly redrivenFrom: string | undefined;
 }
+export interface DeadLetterBrowseOptions extends BrowseOptions, Pick<DeadLetterSelection, 'select'> {
+  readonly state?: DeadLetterState | undefined;
+}
 export interface DeadLetterCount {
   readonly group: string;
   readonly topic: string;
   readonly messages: number;
   readonly pending: number;
   readonly lastAt: number | undefined;
+}
+export interface DeadLetterDismissOptions<T = unknown> extends Omit<DeadLetterSelection, 'select'> {
+  readonly select?: (letter: RocketMQDeadLetter<T>) => boolean | Promise<boolean>;
+  readonly codec?: Codec;
+  readonly signal?: AbortSignal;
 }
 export interface DeadLetterListOptions {
   readonly groups?: 'own' | 'all' | readonly string[];
@@ -2549,6 +2844,7 @@ export interface DeadLetterPage {
 }
 export interface DeadLetterParts {
   readonly admin: AdminClient;
+  readonly call: AdminCall;
   readonly store: StoreReader;
   readonly calls: Pick<BrokerCalls, 'lockQueues' | 'unlockQueues'>;
   readonly table: Pick<RouteTable, 'masterAddress'>;
@@ -2582,6 +2878,15 @@ export interface DeadLetterRedriveOptions<T = unknown> extends Omit<RedriveOptio
   readonly onEach?: (letter: RocketMQDeadLetter<T>, fate: RedriveFate) => void | Promise<void>;
   readonly codec?: Codec;
 }
+export interface DeadLetterSelection extends MessageCriteria {
+  readonly places?: readonly DeadLetterPlace[] | undefined;
+  readonly select?: (letter: DeadLetter) => boolean | Promise<boolean>;
+}
+export type DeadLetterState = 'pending' | 'resent' | 'dismissed';
+export interface DeadLetterStatus {
+  readonly state?: DeadLetterState | undefined;
+  readonly stateAt?: number | undefined;
+}
 export declare class DeadLetters {
   protected constructor();
   list(groups?: readonly string[], limits?: AdminCallLimits): Promise<readonly DeadLetterCount[]>;
@@ -2591,10 +2896,13 @@ export declare class DeadLetters {
   }?: AdminCallLimits & {
     readonly groups?: readonly string[] | undefined;
   }): Promise<ClusterResult<DeadLetterCount>>;
-  browse(group: string, options?: BrowseOptions): Promise<MessagePage<DeadLetter>>;
+  browse(group: string, options?: DeadLetterBrowseOptions): Promise<MessagePage<DeadLetter>>;
+  at(group: string, { brokerName, queueId, queueOffset }: DeadLetterPlace, limits?: AdminCallLimits): Promise<DeadLetter | undefined>;
   reasons(group: string, { scanMax, ...limits }?: Omit<ScanOptions, 'limit' | 'cursor'>): Promise<DeadLetterReasons>;
   peek(group: string, { from, limit, ...limits }?: PeekOptions): Promise<DeadLetterPage>;
   redrive(group: string, options?: RedriveOptions): Promise<RedriveResult>;
+  dismiss(group: string, selection?: DeadLetterSelection & AdminCallLimits): Promise<number>;
+  restore(group: string, selection?: DeadLetterSelection & AdminCallLimits): Promise<number>;
 }
 export declare class DecodeError extends Error {
   readonly name = 'DecodeError';
@@ -2629,6 +2937,7 @@ export declare class DelayedAdmin {
   protected constructor();
   counts(limits?: AdminCallLimits): Promise<ClusterResult<DelayedCounts>>;
   list(options?: WaitingOptions): Promise<MessagePage<DelayedMessage>>;
+  retries(options?: ScanOptions): Promise<MessagePage<DelayedMessage>>;
 }
 export interface DelayedCounts {
   readonly brokerName: string;
@@ -2699,16 +3008,16 @@ export declare const DeleteSubscriptiongroup: CheckedCommand<
       optional: true;
       short: string | undefined;
     };
+    readonly removeOffset: {
+      kind: Kind<boolean>;
+      optional: true;
+      short: string | undefined;
+    };
   },
   {}
 >;
 export declare const DeleteTopicInBroker: CheckedCommand<
   {
-    readonly lo: {
-      kind: Kind<boolean>;
-      optional: true;
-      short: string | undefined;
-    };
     readonly ns: {
       kind: Kind<string>;
       optional: true;
@@ -2725,6 +3034,11 @@ export declare const DeleteTopicInBroker: CheckedCommand<
       short: string | undefined;
     };
     readonly oway: {
+      kind: Kind<boolean>;
+      optional: true;
+      short: string | undefined;
+    };
+    readonly lo: {
       kind: Kind<boolean>;
       optional: true;
       short: string | undefined;
@@ -2740,11 +3054,6 @@ export declare const DeleteTopicInBroker: CheckedCommand<
 export declare const DeleteTopicInBrokerList: CheckedCommand<{}, {}>;
 export declare const DeleteTopicInNamesrv: CheckedCommand<
   {
-    readonly lo: {
-      kind: Kind<boolean>;
-      optional: true;
-      short: string | undefined;
-    };
     readonly ns: {
       kind: Kind<string>;
       optional: true;
@@ -2761,6 +3070,11 @@ export declare const DeleteTopicInNamesrv: CheckedCommand<
       short: string | undefined;
     };
     readonly oway: {
+      kind: Kind<boolean>;
+      optional: true;
+      short: string | undefined;
+    };
+    readonly lo: {
       kind: Kind<boolean>;
       optional: true;
       short: string | undefined;
@@ -2779,6 +3093,11 @@ export declare const DeleteTopicInNamesrv: CheckedCommand<
   {}
 >;
 export type DeletionEnds = ReadonlyMap<string, number>;
+export type Deliver = (bytes: Buffer, from: number, to: number) => void;
+export interface Delivered {
+  readonly key: string;
+  readonly queueOffsets: readonly number[];
+}
 export type DeliveryEnd =
   | 'returned'
   | 'returned Ack'
@@ -2815,6 +3134,25 @@ export interface DeliveryReport {
 }
 export type Destination<In = unknown, Reply = unknown> = string | TopicRef<In, unknown, Reply>;
 export type Destination_2 = Pick<DispatchRequest, 'topic' | 'queueId' | 'physicalOffset'>;
+export interface DevOptions {
+  readonly host: string;
+  readonly advertisedHost?: string | undefined;
+  readonly allowAnonymous?: boolean | undefined;
+  readonly namesrvPort: number;
+  readonly brokerPort: number;
+  readonly grpcPort?: number | undefined;
+  readonly managementPort?: number | undefined;
+  readonly dataDir: string | undefined;
+  readonly json?: boolean | undefined;
+  readonly verbose?: boolean | undefined;
+  readonly startConsole: (
+    namesrvAddr: string,
+    logger: Logger,
+  ) => Promise<{
+    readonly url: string;
+    close(): Promise<void>;
+  }>;
+}
 export interface DialOptions {
   readonly timeoutMs: number;
   readonly clock: Clock;
@@ -2839,6 +3177,7 @@ export interface DispatchRequest {
   readonly tagsCode: number;
   readonly storeTimestamp: number;
   readonly sysFlag: number;
+  readonly propertyBytes: PropertyBytes;
   readonly properties: string;
 }
 export type Done = (outcome: AppendOutcome) => void;
@@ -2890,6 +3229,7 @@ export declare class EmbeddedRocketMQ implements OnApplicationShutdown {
   static start(options: EmbeddedRocketMQOptions): Promise<EmbeddedRocketMQ>;
   get namesrvAddr(): string;
   get brokerAddr(): string;
+  get grpcEndpoint(): string | undefined;
   health(): ReturnType<Broker['health']>;
   stopMaster(): Promise<void>;
   waitForMaster(timeoutMs?: number): Promise<void>;
@@ -2903,6 +3243,7 @@ export interface EmbeddedRocketMQOptions {
   readonly dataDir?: string;
   readonly namesrvPort?: number;
   readonly brokerPort?: number;
+  readonly grpc?: boolean | Partial<GrpcSettings>;
   readonly replicas?: number;
   readonly namesrv?: Partial<NamesrvConfig>;
   readonly broker?: Partial<SingleBrokerConfig>;
@@ -2928,6 +3269,16 @@ export type Encoded =
       readonly body: Buffer;
       readonly properties: Readonly<Record<string, string>>;
     };
+export declare const EndBackup: CheckedCommand<
+  {
+    readonly backupId: {
+      kind: Kind<string>;
+      optional: false;
+      short: string | undefined;
+    };
+  },
+  {}
+>;
 export declare const EndTransaction: CheckedCommand<
   {
     readonly ns: {
@@ -3068,6 +3419,9 @@ export declare const ExchangeBrokerHaInfo: CheckedCommand<
     };
   }
 >;
+export interface ExportOptions extends MetadataOptions {
+  readonly onWarning?: (text: string) => void;
+}
 export declare const ExportRocksdbConfigToJson: CheckedCommand<
   {
     readonly configType: {
@@ -3078,11 +3432,22 @@ export declare const ExportRocksdbConfigToJson: CheckedCommand<
   },
   {}
 >;
+export declare const ExportedOffset: Body<
+  Fielded<{
+    readonly group: DefaultedField<string>;
+    readonly topic: DefaultedField<string>;
+    readonly queueId: DefaultedField<number>;
+    readonly offset: DefaultedField<number>;
+    readonly lastMessageId: BodyField<string>;
+  }>
+>;
+export type ExportedOffset = BodyOf<typeof ExportedOffset>;
 export interface Extent {
   readonly physicalOffset: number;
   readonly size: number;
 }
 export declare const FIRST_RETRY_LEVEL = 3;
+export declare const FROM_GRPC_CLIENT = 'fromGrpcClient';
 export interface FailedDelivery {
   readonly error: Error;
   readonly end: DeliveryEnd;
@@ -3100,6 +3465,7 @@ export declare class FailoverLoop {
   stop(): Promise<void>;
   isFailingOver(brokerName: string): boolean;
   lost(address: string): void;
+  handsOver(brokerName: string): void;
   suspect(brokerName: string, isUnreachable?: boolean): void;
   awaitsMaster(brokerName: string): Promise<boolean>;
 }
@@ -3107,6 +3473,7 @@ export interface FailoverLoopParts {
   readonly table: RouteTable;
   readonly fetchRoute: (topic: string) => Promise<TopicRouteData | undefined>;
   readonly switchNameServer: () => void;
+  readonly disconnect: (address: string) => void;
   readonly clock: Clock;
   readonly logger: Logger;
 }
@@ -3240,9 +3607,23 @@ export declare class FrameSplitter {
   constructor(limits?: FrameLimits);
   get bufferedSize(): number;
   push(chunk: Buffer, deliver: (frame: Buffer) => void): void;
+  split(chunk: Buffer, deliver: Deliver): void;
 }
 export interface FrequentEntry extends LogEntry {
   readonly kind: string;
+}
+export declare class Gateway {
+  private constructor();
+  static open(options: GatewayOptions): Promise<Gateway | undefined>;
+  get endpoint(): string;
+  stop(deadlineMs: number): Promise<void>;
+}
+export interface GatewayOptions {
+  readonly broker: {
+    readonly gatewayHost: never;
+  };
+  readonly config?: Partial<GrpcSettings>;
+  readonly clock?: Clock;
 }
 export interface Gauge {
   set(labels: Labels, value: number): void;
@@ -3255,6 +3636,11 @@ export declare const GetAllMessageRequestMode: CheckedCommand<{}, {}>;
 export declare const GetAllProducerInfo: CheckedCommand<{}, {}>;
 export declare const GetAllSubscriptiongroupConfig: CheckedCommand<
   {
+    readonly changesOnly: {
+      kind: Kind<boolean>;
+      optional: true;
+      short: string | undefined;
+    };
     readonly groupSeq: {
       kind: Kind<number>;
       optional: true;
@@ -3272,6 +3658,11 @@ export declare const GetAllSubscriptiongroupConfig: CheckedCommand<
     };
   },
   {
+    readonly changesOnly: {
+      kind: Kind<boolean>;
+      optional: true;
+      short: string | undefined;
+    };
     readonly totalGroupNum: {
       kind: Kind<number>;
       optional: true;
@@ -3281,6 +3672,11 @@ export declare const GetAllSubscriptiongroupConfig: CheckedCommand<
 >;
 export declare const GetAllTopicConfig: CheckedCommand<
   {
+    readonly changesOnly: {
+      kind: Kind<boolean>;
+      optional: true;
+      short: string | undefined;
+    };
     readonly topicSeq: {
       kind: Kind<number>;
       optional: true;
@@ -3298,6 +3694,11 @@ export declare const GetAllTopicConfig: CheckedCommand<
     };
   },
   {
+    readonly changesOnly: {
+      kind: Kind<boolean>;
+      optional: true;
+      short: string | undefined;
+    };
     readonly totalTopicNum: {
       kind: Kind<number>;
       optional: true;
@@ -3382,11 +3783,6 @@ export declare const GetClientConfig: CheckedCommand<{}, {}>;
 export declare const GetColdDataFlowCtrInfo: CheckedCommand<{}, {}>;
 export declare const GetConsumeStats: CheckedCommand<
   {
-    readonly lo: {
-      kind: Kind<boolean>;
-      optional: true;
-      short: string | undefined;
-    };
     readonly ns: {
       kind: Kind<string>;
       optional: true;
@@ -3407,6 +3803,11 @@ export declare const GetConsumeStats: CheckedCommand<
       optional: true;
       short: string | undefined;
     };
+    readonly lo: {
+      kind: Kind<boolean>;
+      optional: true;
+      short: string | undefined;
+    };
     readonly consumerGroup: {
       kind: Kind<string>;
       optional: false;
@@ -3419,6 +3820,11 @@ export declare const GetConsumeStats: CheckedCommand<
     };
     readonly topicList: {
       kind: Kind<string>;
+      optional: true;
+      short: string | undefined;
+    };
+    readonly withLeases: {
+      kind: Kind<boolean>;
       optional: true;
       short: string | undefined;
     };
@@ -3540,11 +3946,6 @@ export declare const GetConsumerStatusBody: Body<
 export type GetConsumerStatusBody = BodyOf<typeof GetConsumerStatusBody>;
 export declare const GetConsumerStatusFromClient: CheckedCommand<
   {
-    lo: {
-      kind: Kind<boolean>;
-      optional: true;
-      short: string | undefined;
-    };
     ns: {
       kind: Kind<string>;
       optional: true;
@@ -3561,6 +3962,11 @@ export declare const GetConsumerStatusFromClient: CheckedCommand<
       short: string | undefined;
     };
     oway: {
+      kind: Kind<boolean>;
+      optional: true;
+      short: string | undefined;
+    };
+    lo: {
       kind: Kind<boolean>;
       optional: true;
       short: string | undefined;
@@ -3586,11 +3992,6 @@ export declare const GetConsumerStatusFromClient: CheckedCommand<
 export declare const GetControllerConfig: CheckedCommand<{}, {}>;
 export declare const GetEarliestMsgStoretime: CheckedCommand<
   {
-    readonly lo: {
-      kind: Kind<boolean>;
-      optional: true;
-      short: string | undefined;
-    };
     readonly ns: {
       kind: Kind<string>;
       optional: true;
@@ -3607,6 +4008,11 @@ export declare const GetEarliestMsgStoretime: CheckedCommand<
       short: string | undefined;
     };
     readonly oway: {
+      kind: Kind<boolean>;
+      optional: true;
+      short: string | undefined;
+    };
+    readonly lo: {
       kind: Kind<boolean>;
       optional: true;
       short: string | undefined;
@@ -3658,6 +4064,11 @@ export declare const GetKvlistByNamespace: CheckedCommand<
     readonly namespace: {
       kind: Kind<string>;
       optional: false;
+      short: string | undefined;
+    };
+    readonly listsNamespaces: {
+      kind: Kind<boolean>;
+      optional: true;
       short: string | undefined;
     };
   },
@@ -3744,6 +4155,13 @@ export declare const GetLiteGroupInfoResponseBody: Body<
         readonly brokerOffset: DefaultedField<number>;
         readonly consumerOffset: DefaultedField<number>;
         readonly lastTimestamp: DefaultedField<number>;
+        readonly leaseCount: BodyField<number>;
+        readonly leases: BodyField<
+          readonly Fielded<{
+            readonly queueOffset: DefaultedField<number>;
+            readonly untilMs: DefaultedField<number>;
+          }>[]
+        >;
         readonly pullOffset: DefaultedField<number>;
       }>
     >;
@@ -3790,11 +4208,6 @@ export declare const GetLiteTopicInfoResponseBody: Body<
 export type GetLiteTopicInfoResponseBody = BodyOf<typeof GetLiteTopicInfoResponseBody>;
 export declare const GetMaxOffset: CheckedCommand<
   {
-    readonly lo: {
-      kind: Kind<boolean>;
-      optional: true;
-      short: string | undefined;
-    };
     readonly ns: {
       kind: Kind<string>;
       optional: true;
@@ -3811,6 +4224,11 @@ export declare const GetMaxOffset: CheckedCommand<
       short: string | undefined;
     };
     readonly oway: {
+      kind: Kind<boolean>;
+      optional: true;
+      short: string | undefined;
+    };
+    readonly lo: {
       kind: Kind<boolean>;
       optional: true;
       short: string | undefined;
@@ -3841,11 +4259,6 @@ export declare const GetMaxOffset: CheckedCommand<
 >;
 export declare const GetMinOffset: CheckedCommand<
   {
-    readonly lo: {
-      kind: Kind<boolean>;
-      optional: true;
-      short: string | undefined;
-    };
     readonly ns: {
       kind: Kind<string>;
       optional: true;
@@ -3862,6 +4275,11 @@ export declare const GetMinOffset: CheckedCommand<
       short: string | undefined;
     };
     readonly oway: {
+      kind: Kind<boolean>;
+      optional: true;
+      short: string | undefined;
+    };
+    readonly lo: {
       kind: Kind<boolean>;
       optional: true;
       short: string | undefined;
@@ -3958,11 +4376,6 @@ export interface GetRequest {
 }
 export declare const GetRouteinfoByTopic: CheckedCommand<
   {
-    readonly lo: {
-      kind: Kind<boolean>;
-      optional: true;
-      short: string | undefined;
-    };
     readonly ns: {
       kind: Kind<string>;
       optional: true;
@@ -3979,6 +4392,11 @@ export declare const GetRouteinfoByTopic: CheckedCommand<
       short: string | undefined;
     };
     readonly oway: {
+      kind: Kind<boolean>;
+      optional: true;
+      short: string | undefined;
+    };
+    readonly lo: {
       kind: Kind<boolean>;
       optional: true;
       short: string | undefined;
@@ -4042,11 +4460,6 @@ export declare const GetTimerCheckPoint: CheckedCommand<{}, {}>;
 export declare const GetTimerMetrics: CheckedCommand<{}, {}>;
 export declare const GetTopicConfig: CheckedCommand<
   {
-    readonly lo: {
-      kind: Kind<boolean>;
-      optional: true;
-      short: string | undefined;
-    };
     readonly ns: {
       kind: Kind<string>;
       optional: true;
@@ -4063,6 +4476,11 @@ export declare const GetTopicConfig: CheckedCommand<
       short: string | undefined;
     };
     readonly oway: {
+      kind: Kind<boolean>;
+      optional: true;
+      short: string | undefined;
+    };
+    readonly lo: {
       kind: Kind<boolean>;
       optional: true;
       short: string | undefined;
@@ -4079,11 +4497,6 @@ export declare const GetTopicConfigList: CheckedCommand<{}, {}>;
 export declare const GetTopicNameList: CheckedCommand<{}, {}>;
 export declare const GetTopicStatsInfo: CheckedCommand<
   {
-    readonly lo: {
-      kind: Kind<boolean>;
-      optional: true;
-      short: string | undefined;
-    };
     readonly ns: {
       kind: Kind<string>;
       optional: true;
@@ -4104,9 +4517,19 @@ export declare const GetTopicStatsInfo: CheckedCommand<
       optional: true;
       short: string | undefined;
     };
+    readonly lo: {
+      kind: Kind<boolean>;
+      optional: true;
+      short: string | undefined;
+    };
     readonly topic: {
       kind: Kind<string>;
       optional: false;
+      short: string | undefined;
+    };
+    readonly withClosedQueues: {
+      kind: Kind<boolean>;
+      optional: true;
       short: string | undefined;
     };
   },
@@ -4137,7 +4560,16 @@ export declare class GroupAdmin {
       readonly target?: AdminTarget;
     } & AdminCallLimits,
   ): Promise<void>;
-  config(group: string, address: string, limits?: AdminCallLimits): Promise<SubscriptionGroupConfig | undefined>;
+  config(
+    group: string,
+    address: string,
+    {
+      mayCreate,
+      ...limits
+    }?: AdminCallLimits & {
+      readonly mayCreate?: boolean;
+    },
+  ): Promise<SubscriptionGroupConfig | undefined>;
   configs(address: string, limits?: AdminCallLimits): Promise<ReadonlyMap<string, SubscriptionGroupConfig>>;
   connections(group: string, address: string, limits?: AdminCallLimits): Promise<ConsumerConnection | undefined>;
   mayRead(group: string, topic: string, address: string, limits?: AdminCallLimits): Promise<boolean>;
@@ -4152,12 +4584,36 @@ export declare class GroupAdmin {
       readonly target?: AdminTarget;
     },
   ): Promise<void>;
+  consumeMode(group: string, topic: string, address: string, limits?: AdminCallLimits): Promise<MessageRequestMode | undefined>;
+  setConsumeMode(
+    group: string,
+    topic: string,
+    mode: MessageRequestMode,
+    {
+      target,
+      popShareQueueNum,
+      ...limits
+    }?: AdminCallLimits & {
+      readonly target?: AdminTarget;
+      readonly popShareQueueNum?: number;
+    },
+  ): Promise<void>;
   progress(group: string, topic?: string, limits?: AdminCallLimits): Promise<readonly GroupProgress[]>;
   progressAt(address: string, group: string, topic: string, limits?: AdminCallLimits): Promise<readonly GroupProgress[]>;
   lag(group: string, topic?: string, limits?: AdminCallLimits): Promise<number>;
+  retryLag(group: string, topic: string, limits?: AdminCallLimits): Promise<number>;
+  idleCount(group: string, topic: string, address: string, limits?: AdminCallLimits): Promise<number>;
 }
 export declare const GroupChanges: Body<
   Fielded<{
+    readonly changed: DefaultedField<readonly string[]>;
+    readonly dataVersion: DefaultedField<
+      Fielded<{
+        readonly counter: DefaultedField<number>;
+        readonly stateVersion: DefaultedField<number>;
+        readonly timestamp: DefaultedField<number>;
+      }>
+    >;
     readonly forbiddenTable: DefaultedField<ReadonlyMap<string, ReadonlyMap<string, number>>>;
     readonly subscriptionGroupTable: DefaultedField<
       ReadonlyMap<
@@ -4185,7 +4641,7 @@ export declare const GroupChanges: Body<
                   readonly multiplier: DefaultedField<number>;
                 }>
               >;
-              readonly type: DefaultedField<'EXPONENTIAL' | 'CUSTOMIZED'>;
+              readonly type: DefaultedField<'CUSTOMIZED' | 'EXPONENTIAL'>;
             }>
           >;
           readonly groupSysFlag: DefaultedField<number>;
@@ -4204,17 +4660,12 @@ export declare const GroupChanges: Body<
         }>
       >
     >;
-    readonly changed: DefaultedField<readonly string[]>;
-    readonly dataVersion: DefaultedField<
-      Fielded<{
-        readonly counter: DefaultedField<number>;
-        readonly stateVersion: DefaultedField<number>;
-        readonly timestamp: DefaultedField<number>;
-      }>
-    >;
   }>
 >;
 export type GroupChanges = BodyOf<typeof GroupChanges>;
+export interface GroupConfigs {
+  config(group: string, address: string): Promise<RetrySettings | undefined>;
+}
 export interface GroupConsumer extends AdministeredConsumer {
   readonly group: string;
   readonly subscribed: ConsumerGroup['subscribed'];
@@ -4237,6 +4688,11 @@ export interface GroupLag {
     readonly topic: string;
     readonly lag: number;
   }[];
+}
+export declare class GroupLimits {
+  constructor(group: string, groups: () => GroupConfigs, clock: Clock);
+  at(address: string): Promise<number>;
+  hasRetries(address: string): Promise<boolean>;
 }
 export declare const GroupList: Body<
   Fielded<{
@@ -4262,9 +4718,12 @@ export interface GroupOffsets {
   commit(queue: MessageQueue): Promise<void>;
   store(queue: MessageQueue): Promise<void>;
   commitAll(): Promise<void>;
+  readonly acceptsPull?: ((queue: MessageQueue, pulled: PulledLog) => boolean) | undefined;
 }
 export interface GroupOptions {
   readonly consumeFrom?: ConsumeFrom;
+  readonly loadBalancing?: Setting_2<LoadBalancing>;
+  readonly invisibleTimeMs?: Setting_2<number>;
   readonly broadcasting?: boolean;
   readonly maxReconsumeTimes?: Setting_2<number>;
   readonly consumeTimeoutMs?: Setting_2<number>;
@@ -4292,7 +4751,7 @@ export declare const GroupRetryPolicy: Body<
         readonly multiplier: DefaultedField<number>;
       }>
     >;
-    readonly type: DefaultedField<'EXPONENTIAL' | 'CUSTOMIZED'>;
+    readonly type: DefaultedField<'CUSTOMIZED' | 'EXPONENTIAL'>;
   }>
 >;
 export type GroupRetryPolicy = BodyOf<typeof GroupRetryPolicy>;
@@ -4307,12 +4766,16 @@ export declare class GroupRunner {
     readonly concurrency: number | undefined;
   };
   get conflictingMember(): string | undefined;
+  problemOf({ settings }: ListenerEndpoint): ListenerProblem | undefined;
+  ownLag(topic: string): Promise<number>;
   get topics(): readonly string[];
+  get sharesMessages(): boolean;
   get startsAutomatically(): boolean;
   join(endpoints: readonly ListenerEndpoint[]): void;
   leave(endpoint: ListenerEndpoint): void;
   start(): Promise<void>;
   restart(): Promise<void>;
+  startAgain(): Promise<void>;
   stop(): Promise<void>;
   drain(): Promise<void>;
   pause(): void;
@@ -4328,7 +4791,9 @@ export interface GroupSummary {
     readonly config: SubscriptionGroupConfig;
   }[];
 }
+export type GrpcSettings = SettingsOf<typeof grpcSettings>;
 export type Guard = CanActivate | Type<CanActivate>;
+export declare const HANDOVER_REMARK = 'the master is handing over to another replica';
 export declare const HARuntimeInfo: Body<
   Fielded<{
     readonly haClientRuntimeInfo: DefaultedField<
@@ -4384,11 +4849,16 @@ export type HeaderOf<F extends Fields> = {
 };
 export declare class HeaderStencils {
   find(bytes: Buffer, from: number, to: number, texts: HeaderTexts): FrameHeader | undefined;
+  wordsOf(bytes: Buffer): Words;
+  endChunk(): void;
   learn(header: Buffer, read: ReadHeader, texts: HeaderTexts): void;
 }
 export declare class HeaderTexts {
   plain(bytes: Buffer, from: number, to: number): string;
   escaped(bytes: Buffer, from: number, to: number): string;
+}
+export interface Health {
+  readonly status: 'up' | 'ok' | 'ready' | 'starting' | 'stopping' | 'down' | 'off';
 }
 export interface HealthEnvironment {
   readonly showsDegraded?: () => boolean;
@@ -4436,11 +4906,11 @@ export declare const HeartbeatData: Body<
     readonly consumerDataSet: DefaultedField<
       readonly Fielded<{
         readonly consumeFromWhere: BodyField<
+          | 'CONSUME_FROM_FIRST_OFFSET'
           | 'CONSUME_FROM_LAST_OFFSET'
           | 'CONSUME_FROM_LAST_OFFSET_AND_FROM_MIN_WHEN_BOOT_FIRST'
-          | 'CONSUME_FROM_MIN_OFFSET'
           | 'CONSUME_FROM_MAX_OFFSET'
-          | 'CONSUME_FROM_FIRST_OFFSET'
+          | 'CONSUME_FROM_MIN_OFFSET'
           | 'CONSUME_FROM_TIMESTAMP'
         >;
         readonly consumeType: BodyField<'CONSUME_ACTIVELY' | 'CONSUME_PASSIVELY' | 'CONSUME_POP'>;
@@ -4504,6 +4974,18 @@ export interface Identity {
   readonly language: LanguageName;
   readonly serialization: Serialization;
 }
+export interface ImportOptions extends MetadataOptions {
+  readonly overwrite?: boolean | undefined;
+  readonly forceOffsets?: boolean | undefined;
+  readonly dryRun?: boolean | undefined;
+}
+export interface ImportedItem {
+  readonly brokerName: string;
+  readonly table: string;
+  readonly name: string;
+  readonly outcome: 'created' | 'changed' | 'unchanged' | 'kept' | 'adjusted' | 'failed';
+  readonly reason?: string;
+}
 export type InOf<S> = S extends StandardSchema ? SchemaInput<S> : S extends PayloadType<infer T> ? T : unknown;
 export interface IncomingAbout {
   readonly topic: string;
@@ -4512,6 +4994,15 @@ export interface IncomingAbout {
 }
 export type IndexQuery = HeaderOf<(typeof QueryMessage)['request']>;
 export type IndexType = 'unique' | 'key' | 'tag';
+export declare class InheritedLocks {
+  readonly locks: QueueLocks;
+  learn(masterEpoch: number, hasMaster: boolean): void;
+  isOver(masterEpoch: number): boolean;
+  assured(masterEpoch: number, nowMs: number): void;
+  led(masterEpoch: number): void;
+  doubt(): void;
+  areCompleteFor(masterEpoch: number, nowMs: number): boolean;
+}
 export declare const InjectRocketMQConnection: (connection?: string) => ParameterDecorator & PropertyDecorator;
 export declare const InjectRocketMQDeadLetters: (connection?: string) => ParameterDecorator & PropertyDecorator;
 export declare const InjectRocketMQRegistry: (connection?: string) => ParameterDecorator & PropertyDecorator;
@@ -4550,12 +5041,20 @@ export declare class InspectedRecord implements MessageExt {
   get bodySize(): number;
   get topic(): string;
   get propertiesText(): string;
+  scanProperties(reader: PropertyReader): PropertyBytes;
   get properties(): ReadonlyMap<string, string>;
+  copyProperties(): Map<string, string>;
   property(name: string): string | undefined;
   get tags(): string | undefined;
   get keys(): string | undefined;
   get uniqueKey(): string | undefined;
   get bytes(): Buffer;
+  origin(): {
+    readonly bornHost: string;
+    readonly storeHost: string;
+    readonly offsetMessageId: string;
+  };
+  shareTextsWith(other: InspectedRecord): void;
 }
 export type Inspection =
   | InspectedRecord
@@ -4593,13 +5092,11 @@ export declare class InvalidInput extends OperationFailed {
   readonly [kind] = 'invalid-input';
   constructor(field: string, message: string);
 }
+export interface InvisibleTimeOption {
+  readonly invisibleTimeMs?: number;
+}
 export declare const InvokeBrokerToGetConsumerStatus: CheckedCommand<
   {
-    lo: {
-      kind: Kind<boolean>;
-      optional: true;
-      short: string | undefined;
-    };
     ns: {
       kind: Kind<string>;
       optional: true;
@@ -4616,6 +5113,11 @@ export declare const InvokeBrokerToGetConsumerStatus: CheckedCommand<
       short: string | undefined;
     };
     oway: {
+      kind: Kind<boolean>;
+      optional: true;
+      short: string | undefined;
+    };
+    lo: {
       kind: Kind<boolean>;
       optional: true;
       short: string | undefined;
@@ -4640,11 +5142,6 @@ export declare const InvokeBrokerToGetConsumerStatus: CheckedCommand<
 >;
 export declare const InvokeBrokerToResetOffset: CheckedCommand<
   {
-    lo: {
-      kind: Kind<boolean>;
-      optional: true;
-      short: string | undefined;
-    };
     ns: {
       kind: Kind<string>;
       optional: true;
@@ -4661,6 +5158,11 @@ export declare const InvokeBrokerToResetOffset: CheckedCommand<
       short: string | undefined;
     };
     oway: {
+      kind: Kind<boolean>;
+      optional: true;
+      short: string | undefined;
+    };
+    lo: {
       kind: Kind<boolean>;
       optional: true;
       short: string | undefined;
@@ -4771,6 +5273,11 @@ export interface Kind<T> {
   write(target: Buffer, at: number, value: T): number;
   readonly resource?: ResourceMark;
 }
+export interface KnownProperty {
+  readonly name: string;
+  readonly index: number;
+}
+export declare const KnownProperty: Readonly<Record<(typeof known)[number][0], KnownProperty>>;
 export declare const LMQ_PREFIX = '%LMQ%';
 export interface Labelled {
   readonly tags: string | undefined;
@@ -4837,6 +5344,12 @@ export declare const LanguageCode: {
   readonly NODE_JS: 13;
 };
 export type LanguageName = keyof typeof LanguageCode;
+export interface LastFailure {
+  readonly failedAt: number;
+  readonly messageId: string;
+  readonly attempt: number;
+  readonly reason?: string;
+}
 export declare class LaterReply<C extends Command> implements PromiseLike<Reply<C>> {
   settle(reply: Reply<C>): void;
   fail(error: unknown): void;
@@ -4845,6 +5358,31 @@ export declare class LaterReply<C extends Command> implements PromiseLike<Reply<
     settled?: ((reply: Reply<C>) => A | PromiseLike<A>) | null,
     failed?: ((error: unknown) => B | PromiseLike<B>) | null,
   ): Promise<A | B>;
+}
+export interface Lease {
+  readonly message: MessageExt;
+  readonly queue: MessageQueue;
+  readonly earlierCount: number;
+  handle: PopHandle;
+  deadlineMs: number;
+  changing: Promise<void> | undefined;
+}
+export declare class LeaseCalls {
+  protected constructor();
+  ack(lease: Lease): Promise<void>;
+  change(lease: Lease, invisibleTimeMs: number, isUncounted?: boolean): Promise<void>;
+  release(lease: Lease): void;
+  settled(): Promise<void>;
+}
+export interface LeaseCallsParts {
+  readonly group: string;
+  readonly calls: Pick<BrokerCalls, 'ask'>;
+  readonly table: Pick<RouteTable, 'masterAddress'>;
+  readonly routes: Pick<RouteFinder, 'refresh'>;
+  readonly namespace: Namespace | undefined;
+  readonly callTimeoutMs: number;
+  readonly clock: Clock;
+  readonly logger: Logger;
 }
 export interface LeasedElsewhere {
   readonly leaseLeftMs: number;
@@ -4922,6 +5460,11 @@ export interface ListenerInfo {
   readonly running: number;
   readonly sharedWith: readonly string[];
   readonly conflictingMember?: string | undefined;
+  readonly problem?: ListenerProblem | undefined;
+}
+export interface ListenerProblem {
+  readonly cause: string;
+  readonly remedy: string;
 }
 export type ListenerResult = void | ConsumeResult_2;
 export type ListenerSelector =
@@ -4962,6 +5505,7 @@ export declare class LitePullConsumer implements AsyncIterable<ReceivedMessage>,
   get group(): string;
   get state(): ConsumerState;
   get subscribed(): readonly Subscription[];
+  get problems(): readonly ReceiveProblem[];
   get assignment(): readonly MessageQueue[];
   start(): Promise<void>;
   shutdown(deadlineMs?: number): Promise<void>;
@@ -5032,11 +5576,6 @@ export interface LitePullConsumerParts {
 export type LitePullHeader = HeaderOf<(typeof LitePullMessage)['request']>;
 export declare const LitePullMessage: CheckedCommand<
   {
-    lo: {
-      kind: Kind<boolean>;
-      optional: true;
-      short: string | undefined;
-    };
     ns: {
       kind: Kind<string>;
       optional: true;
@@ -5053,6 +5592,11 @@ export declare const LitePullMessage: CheckedCommand<
       short: string | undefined;
     };
     oway: {
+      kind: Kind<boolean>;
+      optional: true;
+      short: string | undefined;
+    };
+    lo: {
       kind: Kind<boolean>;
       optional: true;
       short: string | undefined;
@@ -5174,6 +5718,11 @@ export declare const LitePullMessage: CheckedCommand<
       optional: true;
       short: string | undefined;
     };
+    deletedBefore: {
+      kind: Kind<number>;
+      optional: true;
+      short: string | undefined;
+    };
   }
 >;
 export interface LitePullSettings extends Readonly<Required<Omit<LitePullConsumerOptions, 'consumeTimestamp'>>> {
@@ -5209,13 +5758,13 @@ export declare const LiteSubscriptionCtlRequestBody: Body<
   Fielded<{
     readonly subscriptionSet: DefaultedField<
       readonly Fielded<{
-        readonly action: BodyField<'PARTIAL_ADD' | 'PARTIAL_REMOVE' | 'COMPLETE_ADD' | 'COMPLETE_REMOVE'>;
+        readonly action: BodyField<'COMPLETE_ADD' | 'COMPLETE_REMOVE' | 'PARTIAL_ADD' | 'PARTIAL_REMOVE'>;
         readonly clientId: DefaultedField<string>;
         readonly group: DefaultedField<string>;
         readonly liteTopicSet: BodyField<readonly string[]>;
         readonly offsetOption: BodyField<
           Fielded<{
-            readonly type: BodyField<'POLICY' | 'OFFSET' | 'TAIL_N' | 'TIMESTAMP'>;
+            readonly type: BodyField<'OFFSET' | 'POLICY' | 'TAIL_N' | 'TIMESTAMP'>;
             readonly value: DefaultedField<number>;
           }>
         >;
@@ -5228,13 +5777,13 @@ export declare const LiteSubscriptionCtlRequestBody: Body<
 export type LiteSubscriptionCtlRequestBody = BodyOf<typeof LiteSubscriptionCtlRequestBody>;
 export declare const LiteSubscriptionDTO: Body<
   Fielded<{
-    readonly action: BodyField<'PARTIAL_ADD' | 'PARTIAL_REMOVE' | 'COMPLETE_ADD' | 'COMPLETE_REMOVE'>;
+    readonly action: BodyField<'COMPLETE_ADD' | 'COMPLETE_REMOVE' | 'PARTIAL_ADD' | 'PARTIAL_REMOVE'>;
     readonly clientId: DefaultedField<string>;
     readonly group: DefaultedField<string>;
     readonly liteTopicSet: BodyField<readonly string[]>;
     readonly offsetOption: BodyField<
       Fielded<{
-        readonly type: BodyField<'POLICY' | 'OFFSET' | 'TAIL_N' | 'TIMESTAMP'>;
+        readonly type: BodyField<'OFFSET' | 'POLICY' | 'TAIL_N' | 'TIMESTAMP'>;
         readonly value: DefaultedField<number>;
       }>
     >;
@@ -5255,10 +5804,17 @@ export declare const LmqConsumerOffset: Body<
   }>
 >;
 export type LmqConsumerOffset = BodyOf<typeof LmqConsumerOffset>;
+export type LoadBalancing = 'queue' | 'message';
 export interface LocalTransaction {
   readonly transactionId: string;
 }
 export type LocalWork<T = unknown> = (message: TransactionMessage<T>) => unknown;
+export interface Lock {
+  readonly queue: MessageQueue;
+  readonly clientId: string;
+  readonly renewedAtMs: number;
+  isCopied: boolean;
+}
 export declare const LockBatchMq: CheckedCommand<
   {
     readonly ns: {
@@ -5288,6 +5844,7 @@ export declare const LockBatchRequestBody: Body<
   Fielded<{
     clientId: DefaultedField<string>;
     consumerGroup: DefaultedField<string>;
+    masterEpoch: BodyField<number>;
     mqSet: DefaultedField<readonly MessageQueue[]>;
     onlyThisBroker: DefaultedField<boolean>;
   }>
@@ -5299,6 +5856,15 @@ export declare const LockBatchResponseBody: Body<
   }>
 >;
 export type LockBatchResponseBody = BodyOf<typeof LockBatchResponseBody>;
+export interface LockCopies {
+  readonly waitMs: number;
+  locked(owner: LockOwner, queues: readonly MessageQueue[]): Promise<MessageQueue[]>;
+  unlocked(owner: LockOwner, queues: readonly MessageQueue[]): void;
+}
+export interface LockOwner {
+  readonly group: string;
+  readonly clientId: string;
+}
 export type LogChange =
   | {
       readonly kind: 'cut';
@@ -5325,6 +5891,14 @@ export type LogLine = Readonly<Record<string, unknown>> & {
 export interface LogSettings {
   readonly logLevel: string;
   readonly logFormat: string;
+}
+export declare class LogSnapshot {
+  readonly start: number;
+  readonly end: number;
+  neededFrom: number;
+  protected constructor();
+  read(from: number, sizeMax: number): Promise<Buffer>;
+  release(): void;
 }
 export interface Logger {
   log(level: LogLevel, message: string, fields?: Readonly<Record<string, unknown>>): void;
@@ -5395,7 +5969,10 @@ export declare class Marks {
   copy(): Marks;
   clear(): void;
   get count(): number;
+  get lastEnd(): number;
   add(nameFrom: number, nameTo: number, valueFrom: number, valueEnd: number): void;
+  setValueEnd(mark: number, valueEnd: number): void;
+  moveAfter(position: number, distance: number): void;
   indexOf(mark: number): number;
   next(mark: number): number;
   first(): number;
@@ -5411,13 +5988,21 @@ export interface MasterChange {
   readonly after: string | undefined;
 }
 export interface MasterLink {
+  readonly lockCopies?: LockCopies;
   readonly isCutOff?: boolean;
+  readonly awaitsFirstSlave?: boolean;
   start(port: number): Promise<{
     readonly port: number;
   }>;
   drain?(): Promise<void>;
   stop(): Promise<void>;
   runtimeInfo(): HARuntimeInfo;
+}
+export interface MasterLinkParts extends LinkParts {
+  readonly client: RemotingClient;
+  readonly nameServers: NameServers | undefined;
+  readonly locks: QueueLockTable;
+  readonly retryRegistration: () => void;
 }
 export type MayRead = (login: { readonly username: string; readonly password: string; readonly address: string }) => boolean;
 export interface Measured {
@@ -5440,6 +6025,9 @@ export declare class MemberAdmin {
 export interface MemberReport {
   readonly subscriptions: readonly MemberSubscription[];
   readonly queues: readonly MessageQueue[];
+  readonly poppedTopics?: readonly string[];
+  readonly failedTopics?: readonly string[];
+  readonly lastFailure?: LastFailure;
   readonly isOrderly: boolean;
 }
 export interface MemberSubscription {
@@ -5538,6 +6126,11 @@ export declare class MessageAdmin {
       readonly topic?: string | undefined;
     },
   ): Promise<ClusterResult<ReceivedMessage>>;
+  find(
+    idOrKey: string,
+    topics: readonly string[],
+    { limit, ...limits }?: AdminCallLimits & Pick<KeyQuery, 'limit'>,
+  ): Promise<ClusterResult<ReceivedMessage>>;
   at(queue: MessageQueue, queueOffset: number, limits?: AdminCallLimits): Promise<ReceivedMessage | undefined>;
   read(
     queue: MessageQueue,
@@ -5570,8 +6163,9 @@ export interface MessageCriteria extends StorePeriod {
   readonly tag?: string;
   readonly key?: string;
   readonly text?: string;
+  readonly ignoreCase?: boolean;
 }
-export interface MessageDraft extends RecordContent {
+export interface MessageDraft<P extends Properties = string> extends RecordOf<P> {
   readonly waitForStore: boolean;
   readonly isCopy?: boolean;
 }
@@ -5633,7 +6227,7 @@ export declare const MessageQueueAssignment_2: Body<
   Fielded<{
     readonly attachments: BodyField<ReadonlyMap<string, string>>;
     readonly messageQueue: BodyField<MessageQueue>;
-    readonly mode: DefaultedField<'PULL' | 'POP'>;
+    readonly mode: DefaultedField<'POP' | 'PULL'>;
   }>
 >;
 export type MessageRequestMode = (typeof messageRequestModes)[number];
@@ -5646,7 +6240,7 @@ export declare const MessageRequestModeSerializeWrapper: Body<
           string,
           Fielded<{
             readonly consumerGroup: DefaultedField<string>;
-            readonly mode: DefaultedField<'PULL' | 'POP'>;
+            readonly mode: DefaultedField<'POP' | 'PULL'>;
             readonly popShareQueueNum: DefaultedField<number>;
             readonly topic: DefaultedField<string>;
           }>
@@ -5668,12 +6262,17 @@ export declare class MessageStore {
   reopen(change: LogChange): Promise<void>;
   get isReopening(): boolean;
   append(draft: MessageDraft): Promise<AppendOutcome>;
-  appendThen(draft: MessageDraft, done: (outcome: AppendOutcome) => void): void;
-  appendBatch(draft: BatchDraft): Promise<AppendOutcome>;
+  appendThen(draft: MessageDraft<Properties>, done: (outcome: AppendOutcome) => void): void;
+  appendBatch(draft: BatchDraft<Properties>): Promise<AppendOutcome>;
+  get replicaProblem(): string | undefined;
+  appendMarker(tables: readonly string[], deletedTopic?: string): Promise<AppendOutcome>;
   rawAppender(listener?: TopicListener_2): RawAppender;
+  mayStartQueue(start: QueueStart): boolean;
+  startQueues(starts: readonly QueueStart[], logStart: number): Promise<void>;
   get writeProblem(): string | undefined;
   get role(): StoreRole | undefined;
   confirm(replicatedOffset: number, refusal?: string): void;
+  refuseAppends(reason: string): void;
   resign(reason: string): void;
   get confirmOffset(): number;
   get durableOffset(): number;
@@ -5707,7 +6306,11 @@ export declare class MessageStore {
   topics(): Iterable<string>;
   queueIdsOf(topic: string): number[];
   deleteTopics(topics: readonly string[]): Promise<void>;
+  deletedBefore(topic: string): number | undefined;
+  deletionText(): string;
+  snapshotLog(): LogSnapshot;
   expireNow(): void;
+  stopRetention(): Promise<void>;
   cleanExpiredQueues(): void;
   get status(): StoreStatus;
   onFailure(listener: (reason: string) => void): void;
@@ -5719,6 +6322,7 @@ export interface MessageStoreOptions {
   readonly clock: Clock;
   readonly logger: Logger;
   readonly arrivals?: ArrivalListener;
+  readonly owed?: OwedMessages;
   readonly replication?: StoreReplication | undefined;
   readonly onWriteUnblocked?: () => void;
   readonly memoryTotal?: number;
@@ -5730,6 +6334,135 @@ export type MessageTrace = TraceRecord & {
 };
 export declare const Message_2: () => ParameterDecorator;
 export declare const Messages: () => ParameterDecorator;
+export declare class MetadataAdmin {
+  protected constructor();
+  export(options?: ExportOptions & MetadataScope): Promise<MetadataExport>;
+  import(metadata: MetadataExport, options?: ImportOptions & MetadataScope): Promise<readonly ImportedItem[]>;
+}
+export declare const MetadataExport: Body<
+  Fielded<{
+    readonly format: DefaultedField<number>;
+    readonly brokers: DefaultedField<
+      readonly Fielded<{
+        readonly brokerName: DefaultedField<string>;
+        readonly topics: DefaultedField<
+          readonly Fielded<{
+            attributes: DefaultedField<ReadonlyMap<string, string>>;
+            order: DefaultedField<boolean>;
+            perm: DefaultedField<number>;
+            readQueueNums: DefaultedField<number>;
+            topicFilterType: DefaultedField<'MULTI_TAG' | 'SINGLE_TAG'>;
+            topicName: DefaultedField<string>;
+            topicSysFlag: DefaultedField<number>;
+            writeQueueNums: DefaultedField<number>;
+          }>[]
+        >;
+        readonly groups: DefaultedField<
+          readonly Fielded<{
+            readonly attributes: DefaultedField<ReadonlyMap<string, string>>;
+            readonly brokerId: DefaultedField<number>;
+            readonly consumeBroadcastEnable: DefaultedField<boolean>;
+            readonly consumeEnable: DefaultedField<boolean>;
+            readonly consumeFromMinEnable: DefaultedField<boolean>;
+            readonly consumeMessageOrderly: DefaultedField<boolean>;
+            readonly consumeTimeoutMinute: DefaultedField<number>;
+            readonly groupName: DefaultedField<string>;
+            readonly groupRetryPolicy: DefaultedField<
+              Fielded<{
+                readonly customizedRetryPolicy: BodyField<
+                  Fielded<{
+                    readonly next: DefaultedField<readonly number[]>;
+                  }>
+                >;
+                readonly exponentialRetryPolicy: BodyField<
+                  Fielded<{
+                    readonly initial: DefaultedField<number>;
+                    readonly max: DefaultedField<number>;
+                    readonly multiplier: DefaultedField<number>;
+                  }>
+                >;
+                readonly type: DefaultedField<'CUSTOMIZED' | 'EXPONENTIAL'>;
+              }>
+            >;
+            readonly groupSysFlag: DefaultedField<number>;
+            readonly notifyConsumerIdsChangedEnable: DefaultedField<boolean>;
+            readonly retryMaxTimes: DefaultedField<number>;
+            readonly retryQueueNums: DefaultedField<number>;
+            readonly subscriptionDataSet: BodyField<
+              readonly Fielded<{
+                readonly expression: DefaultedField<string>;
+                readonly expressionType: DefaultedField<string>;
+                readonly topic: DefaultedField<string>;
+                readonly version: DefaultedField<number>;
+              }>[]
+            >;
+            readonly whichBrokerWhenConsumeSlowly: DefaultedField<number>;
+          }>[]
+        >;
+        readonly forbiddenReads: DefaultedField<
+          readonly Fielded<{
+            group: DefaultedField<string>;
+            topic: DefaultedField<string>;
+          }>[]
+        >;
+        readonly consumeModes: DefaultedField<
+          readonly Fielded<{
+            readonly consumerGroup: DefaultedField<string>;
+            readonly mode: DefaultedField<'POP' | 'PULL'>;
+            readonly popShareQueueNum: DefaultedField<number>;
+            readonly topic: DefaultedField<string>;
+          }>[]
+        >;
+        readonly offsets: DefaultedField<
+          readonly Fielded<{
+            readonly group: DefaultedField<string>;
+            readonly topic: DefaultedField<string>;
+            readonly queueId: DefaultedField<number>;
+            readonly offset: DefaultedField<number>;
+            readonly lastMessageId: BodyField<string>;
+          }>[]
+        >;
+        readonly users: DefaultedField<
+          readonly Fielded<{
+            readonly password: BodyField<string>;
+            readonly userStatus: BodyField<string>;
+            readonly userType: BodyField<string>;
+            readonly username: BodyField<string>;
+          }>[]
+        >;
+        readonly acls: DefaultedField<
+          readonly Fielded<{
+            readonly policies: BodyField<
+              readonly Fielded<{
+                readonly entries: BodyField<
+                  readonly Fielded<{
+                    readonly actions: BodyField<readonly string[]>;
+                    readonly decision: BodyField<string>;
+                    readonly resource: BodyField<string>;
+                    readonly sourceIps: BodyField<readonly string[]>;
+                  }>[]
+                >;
+                readonly policyType: BodyField<string>;
+              }>[]
+            >;
+            readonly subject: BodyField<string>;
+          }>[]
+        >;
+      }>[]
+    >;
+    readonly orderConf: DefaultedField<ReadonlyMap<string, string>>;
+  }>
+>;
+export type MetadataExport = BodyOf<typeof MetadataExport>;
+export type MetadataKind = (typeof metadataKinds)[number];
+export interface MetadataOptions extends AdminCallLimits {
+  readonly only?: readonly MetadataKind[] | undefined;
+  readonly progress?: (unit: string, total: number) => () => void;
+}
+export interface MetadataScope {
+  readonly cluster?: string | undefined;
+  readonly brokerName?: string | undefined;
+}
 export type MeteredAttributes = Record<string, string>;
 export interface Metric {
   readonly name: string;
@@ -5794,6 +6527,12 @@ export declare class MissingTopicsError extends Error {
   readonly name = 'MissingTopicsError';
   readonly [missingTopics] = true;
   constructor(topics: readonly string[], connection: string);
+}
+export interface MonitoredServer {
+  health(): Health;
+  readiness(): Health;
+  controllerStatus(): ControllerState_2;
+  metrics(): Promise<readonly Metric[] | undefined>;
 }
 export interface Mount {
   readonly basePath?: string;
@@ -5875,7 +6614,10 @@ export declare class Namespace {
   has(name: string): boolean;
   add(name: string): string;
   remove(name: string): string;
+  removeAll(name: string): string;
   removeIn(text: string): string;
+  noteCluster(cluster: string): void;
+  mayBeReplyTopic(name: string): boolean;
 }
 export type NamesrvConfig = SettingsOf<typeof namesrvSettings>;
 export type Naming = 'long' | 'short';
@@ -5917,11 +6659,6 @@ export declare class NoReply extends OperationFailed {
 }
 export declare const Notification: CheckedCommand<
   {
-    readonly lo: {
-      kind: Kind<boolean>;
-      optional: true;
-      short: string | undefined;
-    };
     readonly ns: {
       kind: Kind<string>;
       optional: true;
@@ -5938,6 +6675,11 @@ export declare const Notification: CheckedCommand<
       short: string | undefined;
     };
     readonly oway: {
+      kind: Kind<boolean>;
+      optional: true;
+      short: string | undefined;
+    };
+    readonly lo: {
       kind: Kind<boolean>;
       optional: true;
       short: string | undefined;
@@ -6138,6 +6880,7 @@ export declare const NotifyUnsubscribeLite: CheckedCommand<
 >;
 export declare const OFFSET_MOVED_TOPIC = 'OFFSET_MOVED_EVENT';
 export declare const OP_TAG = 'd';
+export declare const ORDERED_REVIVE_QUEUE = 999;
 export interface Observations {
   isDown(address: string): boolean;
   isFailingOver(brokerName: string): boolean;
@@ -6157,7 +6900,7 @@ export interface OfTopic extends Common {
 export declare class OffsetAdmin {
   protected constructor();
   reset(group: string, topic: string, options?: ResetOptions): Promise<readonly (readonly [MessageQueue, number])[]>;
-  previewReset(group: string, topic: string, options?: Omit<ResetOptions, 'force'>): Promise<ResetPreview>;
+  previewReset(group: string, topic: string, options?: ResetOptions): Promise<ResetPreview>;
   clone(
     source: string,
     destination: string,
@@ -6198,6 +6941,7 @@ export type OffsetMovedEvent = BodyOf<typeof OffsetMovedEvent>;
 export declare const OffsetSerializeWrapper: Body<
   Fielded<{
     readonly offsetTable: DefaultedField<QueueEntries<number>>;
+    readonly physicalOffsetTable: BodyField<ReadonlyMap<string, number>>;
   }>
 >;
 export type OffsetSerializeWrapper = BodyOf<typeof OffsetSerializeWrapper>;
@@ -6206,6 +6950,13 @@ export declare const OffsetWrapper: Body<
     readonly brokerOffset: DefaultedField<number>;
     readonly consumerOffset: DefaultedField<number>;
     readonly lastTimestamp: DefaultedField<number>;
+    readonly leaseCount: BodyField<number>;
+    readonly leases: BodyField<
+      readonly Fielded<{
+        readonly queueOffset: DefaultedField<number>;
+        readonly untilMs: DefaultedField<number>;
+      }>[]
+    >;
     readonly pullOffset: DefaultedField<number>;
   }>
 >;
@@ -6344,6 +7095,12 @@ export interface OutgoingMessage {
   readonly deliverAt?: Date | number | undefined;
   readonly replyTo?: ReplyAddress | undefined;
 }
+export interface OwedMessage {
+  readonly kind: 'timer message' | 'recall' | 'message with a delay level' | 'open transaction' | 'message in flight';
+  readonly topic: string;
+  readonly messageId: string;
+}
+export type OwedMessages = (physicalEnd: number, signal: AbortSignal) => AsyncIterable<OwedMessage>;
 export declare const PROPERTIES_SIZE_MAX = 32767;
 export interface PacketOptions {
   readonly serializer?: Serializer;
@@ -6366,6 +7123,7 @@ export interface Payload {
   readonly batch: boolean;
   readonly reply?: boolean;
   readonly needsTimer?: boolean;
+  readonly bornTimestamp?: number;
   readonly reconsumeTimes: number;
   readonly maxReconsumeTimes?: number | undefined;
 }
@@ -6390,11 +7148,6 @@ export interface PayloadType<T> {
 }
 export declare const PeekMessage: CheckedCommand<
   {
-    readonly lo: {
-      kind: Kind<boolean>;
-      optional: true;
-      short: string | undefined;
-    };
     readonly ns: {
       kind: Kind<string>;
       optional: true;
@@ -6411,6 +7164,11 @@ export declare const PeekMessage: CheckedCommand<
       short: string | undefined;
     };
     readonly oway: {
+      kind: Kind<boolean>;
+      optional: true;
+      short: string | undefined;
+    };
+    readonly lo: {
       kind: Kind<boolean>;
       optional: true;
       short: string | undefined;
@@ -6499,6 +7257,11 @@ export declare const Permission: {
   readonly READ_WRITE: 6;
   readonly INHERIT: 1;
 };
+export interface PermissionQuestion {
+  readonly code: number;
+  readonly type: 'Cluster' | 'Topic' | 'Group';
+  readonly name?: string | undefined;
+}
 export interface PgClient {
   query(
     text: string,
@@ -6558,6 +7321,8 @@ export interface PlainAnswer<C extends Command> {
   readonly opaque: number;
   readonly header: HeaderOf<C['response']>;
   readonly ext: ReadonlyMap<string, string> | undefined;
+  readonly remark?: string | undefined;
+  readonly bodySize?: number;
 }
 export interface PlainRequest<C extends Command> {
   readonly header: HeaderOf<C['request']>;
@@ -6580,11 +7345,6 @@ export interface PolicySettings {
 }
 export declare const PollingInfo: CheckedCommand<
   {
-    readonly lo: {
-      kind: Kind<boolean>;
-      optional: true;
-      short: string | undefined;
-    };
     readonly ns: {
       kind: Kind<string>;
       optional: true;
@@ -6601,6 +7361,11 @@ export declare const PollingInfo: CheckedCommand<
       short: string | undefined;
     };
     readonly oway: {
+      kind: Kind<boolean>;
+      optional: true;
+      short: string | undefined;
+    };
+    readonly lo: {
       kind: Kind<boolean>;
       optional: true;
       short: string | undefined;
@@ -6629,6 +7394,22 @@ export declare const PollingInfo: CheckedCommand<
     };
   }
 >;
+export type PopAnswer = Answer_3<typeof PopMessage>;
+export interface PopHandle {
+  readonly startOffset: number;
+  readonly popTime: number;
+  readonly invisibleTime: number;
+  readonly reviveQid: number;
+  readonly retryFlag: RetryFlag;
+  readonly brokerName: string;
+  readonly queueId: number;
+  readonly queueOffset: number;
+}
+export interface PopLists {
+  readonly startOffsetInfo?: string | undefined;
+  readonly msgOffsetInfo?: string | undefined;
+  readonly orderCountInfo?: string | undefined;
+}
 export declare const PopLiteMessage: CheckedCommand<
   {
     readonly ns: {
@@ -6727,11 +7508,6 @@ export declare const PopLiteMessage: CheckedCommand<
 >;
 export declare const PopMessage: CheckedCommand<
   {
-    readonly lo: {
-      kind: Kind<boolean>;
-      optional: true;
-      short: string | undefined;
-    };
     readonly ns: {
       kind: Kind<string>;
       optional: true;
@@ -6748,6 +7524,11 @@ export declare const PopMessage: CheckedCommand<
       short: string | undefined;
     };
     readonly oway: {
+      kind: Kind<boolean>;
+      optional: true;
+      short: string | undefined;
+    };
+    readonly lo: {
       kind: Kind<boolean>;
       optional: true;
       short: string | undefined;
@@ -6812,6 +7593,11 @@ export declare const PopMessage: CheckedCommand<
       optional: true;
       short: string | undefined;
     };
+    readonly maxReconsumeTimes: {
+      kind: Kind<number>;
+      optional: true;
+      short: string | undefined;
+    };
   },
   {
     popTime: {
@@ -6860,6 +7646,29 @@ export declare const PopProcessQueueInfo_2: Body<
   }>
 >;
 export declare const PopRollback: CheckedCommand<{}, {}>;
+export interface PopSourceParts extends Omit<LeaseCallsParts, 'group'> {
+  readonly settings: Omit<SimpleConsumerSettings, 'subscriptions'>;
+  readonly leaseCalls: Pick<LeaseCalls, 'ack'>;
+  readonly calls: BrokerCalls;
+  readonly table: RouteTable;
+  readonly random: Random;
+}
+export interface PopTableContent {
+  readonly logEnd: number;
+  readonly entries: readonly PopTableEntry[];
+}
+export interface PopTableEntry extends SavedRow {
+  readonly topic: string;
+  readonly group: string;
+  readonly queueId: number;
+}
+export interface PoppedQueue {
+  readonly retryFlag: RetryFlag;
+  readonly queueId: number;
+  readonly startOffset: number;
+  readonly queueOffsets: readonly number[];
+  readonly counts?: readonly number[] | undefined;
+}
 export interface PostgresOutboxOptions {
   readonly pool: PgPool_2;
   readonly table?: string;
@@ -6943,7 +7752,7 @@ export declare const ProducerConnection: Body<
         readonly clientAddr: DefaultedField<string>;
         readonly clientId: DefaultedField<string>;
         readonly language: BodyField<
-          'JAVA' | 'CPP' | 'DOTNET' | 'PYTHON' | 'DELPHI' | 'ERLANG' | 'RUBY' | 'OTHER' | 'HTTP' | 'GO' | 'PHP' | 'OMS' | 'RUST' | 'NODE_JS'
+          'CPP' | 'DELPHI' | 'DOTNET' | 'ERLANG' | 'GO' | 'HTTP' | 'JAVA' | 'NODE_JS' | 'OMS' | 'OTHER' | 'PHP' | 'PYTHON' | 'RUBY' | 'RUST'
         >;
         readonly version: DefaultedField<number>;
       }>[]
@@ -6962,7 +7771,7 @@ export declare const ProducerInfo_2: Body<
   Fielded<{
     readonly clientId: DefaultedField<string>;
     readonly language: BodyField<
-      'JAVA' | 'CPP' | 'DOTNET' | 'PYTHON' | 'DELPHI' | 'ERLANG' | 'RUBY' | 'OTHER' | 'HTTP' | 'GO' | 'PHP' | 'OMS' | 'RUST' | 'NODE_JS'
+      'CPP' | 'DELPHI' | 'DOTNET' | 'ERLANG' | 'GO' | 'HTTP' | 'JAVA' | 'NODE_JS' | 'OMS' | 'OTHER' | 'PHP' | 'PYTHON' | 'RUBY' | 'RUST'
     >;
     readonly lastUpdateTimestamp: DefaultedField<number>;
     readonly remoteIP: DefaultedField<string>;
@@ -6985,6 +7794,7 @@ export interface ProducerOptions {
   readonly defaultTopicQueueNums?: number;
   readonly fifoShardingKey?: boolean;
   readonly sendLatencyFaultEnable?: boolean;
+  readonly autoBatch?: boolean;
   readonly inFlightMax?: number;
   readonly inFlightBytesMax?: number;
   readonly waitingRequestsMax?: number;
@@ -7015,20 +7825,20 @@ export declare const ProducerTableInfo: Body<
         readonly Fielded<{
           readonly clientId: DefaultedField<string>;
           readonly language: BodyField<
-            | 'JAVA'
             | 'CPP'
-            | 'DOTNET'
-            | 'PYTHON'
             | 'DELPHI'
+            | 'DOTNET'
             | 'ERLANG'
-            | 'RUBY'
-            | 'OTHER'
-            | 'HTTP'
             | 'GO'
-            | 'PHP'
-            | 'OMS'
-            | 'RUST'
+            | 'HTTP'
+            | 'JAVA'
             | 'NODE_JS'
+            | 'OMS'
+            | 'OTHER'
+            | 'PHP'
+            | 'PYTHON'
+            | 'RUBY'
+            | 'RUST'
           >;
           readonly lastUpdateTimestamp: DefaultedField<number>;
           readonly remoteIP: DefaultedField<string>;
@@ -7068,8 +7878,33 @@ export interface PrometheusClient<Registry> {
     },
   ) => Gauge;
 }
-export type Properties = ReturnType<typeof requestProperties>;
-export type Properties_2 = readonly (readonly [name: string, value: string])[];
+export type Properties = string | PropertyBytes;
+export type Properties_2 = ReturnType<typeof requestProperties>;
+export type Properties_3 = readonly (readonly [name: string, value: string])[];
+export declare class PropertyBytes {
+  readonly memory: Words;
+  readonly start: number;
+  end: number;
+  scannedEnd: number;
+  hasInvalidItem: boolean;
+  hasZero: boolean;
+  protected constructor();
+  static of(text: string): PropertyBytes;
+  get size(): number;
+  get isOpen(): boolean;
+  get text(): string;
+  get scannedText(): string;
+  has({ index }: KnownProperty): boolean;
+  hasAny(set: number): boolean;
+  get(property: KnownProperty): string | undefined;
+  isTrue(property: KnownProperty): boolean;
+  startOf({ index }: KnownProperty): number;
+  endOf({ index }: KnownProperty): number;
+  hashOn(hash: number, from: number, to: number): number;
+  copyTo(target: Words, at: number): number;
+  scan(source: Words, from: number, to: number, isEscaped: boolean): boolean;
+  append(suffix: PropertyBytes): void;
+}
 export declare const PropertyName: {
   readonly KEYS: 'KEYS';
   readonly TAGS: 'TAGS';
@@ -7140,6 +7975,11 @@ export declare const PropertyName: {
   readonly TRANSIENT_TOPIC_SYS_FLAG: '__RMQ.TRANSIENT.TOPIC_SYS_FLAG';
   readonly TRANSIENT_GROUP_SYS_FLAG: '__RMQ.TRANSIENT.GROUP_SYS_FLAG';
 };
+export declare class PropertyReader {
+  constructor(suffix?: PropertyBytes | undefined, slabSize?: number);
+  read(source: Buffer, from: number, to: number, isEscaped?: boolean): PropertyBytes;
+  readText(text: string): PropertyBytes;
+}
 export interface PublishedMessage<T = unknown> {
   readonly messageId: string;
   readonly topic: string;
@@ -7161,11 +8001,6 @@ export interface PullCallLimits {
 export type PullHeader = HeaderOf<(typeof PullMessage)['request']>;
 export declare const PullMessage: CheckedCommand<
   {
-    lo: {
-      kind: Kind<boolean>;
-      optional: true;
-      short: string | undefined;
-    };
     ns: {
       kind: Kind<string>;
       optional: true;
@@ -7182,6 +8017,11 @@ export declare const PullMessage: CheckedCommand<
       short: string | undefined;
     };
     oway: {
+      kind: Kind<boolean>;
+      optional: true;
+      short: string | undefined;
+    };
+    lo: {
       kind: Kind<boolean>;
       optional: true;
       short: string | undefined;
@@ -7303,8 +8143,18 @@ export declare const PullMessage: CheckedCommand<
       optional: true;
       short: string | undefined;
     };
+    deletedBefore: {
+      kind: Kind<number>;
+      optional: true;
+      short: string | undefined;
+    };
   }
 >;
+export interface PulledLog {
+  readonly deletedBefore: number;
+  readonly physicalOffset: number;
+  readonly isFromStart: boolean;
+}
 export interface PulledPayload<T = unknown> {
   readonly payload: T | undefined;
   readonly undecodable: Error | undefined;
@@ -7321,7 +8171,9 @@ export declare class PushConsumer implements GroupConsumer {
   nextDelivery(attempt: number, request: RetryChoice, groupLimit?: number): NextDelivery;
   get subscribed(): readonly Subscription[];
   get conflictingMember(): string | undefined;
+  get problems(): readonly ReceiveProblem[];
   figures(): readonly QueueFigures[];
+  lag(topic: string): Promise<number>;
   start(): Promise<void>;
   pause(): void;
   resume(): void;
@@ -7334,12 +8186,13 @@ export declare class PushConsumer implements GroupConsumer {
   runningInfo(): ConsumerRunningInfo;
   consumeDirectly(message: MessageExt, brokerName: string): Promise<ConsumeMessageDirectlyResult>;
 }
-export interface PushConsumerOptions extends ListenerShare, OrderOptions, BroadcastOptions {
+export interface PushConsumerOptions extends ListenerShare, OrderOptions, BroadcastOptions, InvisibleTimeOption {
   readonly group: string;
   readonly subscriptions: ReadonlyMap<string, string | MessageSelector>;
   readonly onMessage?: MessageListener;
   readonly onBatch?: BatchListener;
   readonly shares?: ListenerShares;
+  readonly loadBalancing?: LoadBalancing;
   readonly consumeFromWhere?: ConsumeFromWhere_2;
   readonly consumeTimestamp?: number;
   readonly allocateMessageQueueStrategy?: AllocateStrategy;
@@ -7366,6 +8219,7 @@ export interface PushConsumerParts {
   readonly routes: RouteFinder;
   readonly membership: ConsumerMembership;
   readonly redelivery: Redelivery;
+  readonly namespace: Namespace | undefined;
   readonly callTimeoutMs: number;
   readonly nameServers: () => readonly string[];
   readonly doublingPlan: (topic: string) => Promise<DoublingPlan | undefined>;
@@ -7388,11 +8242,6 @@ export interface PushConsumerSettings extends Readonly<
 }
 export declare const PushReplyMessageToClient: CheckedCommand<
   {
-    readonly lo: {
-      kind: Kind<boolean>;
-      optional: true;
-      short: string | undefined;
-    };
     readonly ns: {
       kind: Kind<string>;
       optional: true;
@@ -7409,6 +8258,11 @@ export declare const PushReplyMessageToClient: CheckedCommand<
       short: string | undefined;
     };
     readonly oway: {
+      kind: Kind<boolean>;
+      optional: true;
+      short: string | undefined;
+    };
+    readonly lo: {
       kind: Kind<boolean>;
       optional: true;
       short: string | undefined;
@@ -7523,7 +8377,7 @@ export declare const QueryAssignmentResponseBody: Body<
       readonly Fielded<{
         readonly attachments: BodyField<ReadonlyMap<string, string>>;
         readonly messageQueue: BodyField<MessageQueue>;
-        readonly mode: DefaultedField<'PULL' | 'POP'>;
+        readonly mode: DefaultedField<'POP' | 'PULL'>;
       }>[]
     >;
   }>
@@ -7532,11 +8386,6 @@ export type QueryAssignmentResponseBody = BodyOf<typeof QueryAssignmentResponseB
 export declare const QueryBrokerOffset: CheckedCommand<{}, {}>;
 export declare const QueryConsumeQueue: CheckedCommand<
   {
-    readonly lo: {
-      kind: Kind<boolean>;
-      optional: true;
-      short: string | undefined;
-    };
     readonly ns: {
       kind: Kind<string>;
       optional: true;
@@ -7553,6 +8402,11 @@ export declare const QueryConsumeQueue: CheckedCommand<
       short: string | undefined;
     };
     readonly oway: {
+      kind: Kind<boolean>;
+      optional: true;
+      short: string | undefined;
+    };
+    readonly lo: {
       kind: Kind<boolean>;
       optional: true;
       short: string | undefined;
@@ -7617,11 +8471,6 @@ export declare const QueryConsumeQueueResponseBody: Body<
 export type QueryConsumeQueueResponseBody = BodyOf<typeof QueryConsumeQueueResponseBody>;
 export declare const QueryConsumeTimeSpan: CheckedCommand<
   {
-    readonly lo: {
-      kind: Kind<boolean>;
-      optional: true;
-      short: string | undefined;
-    };
     readonly ns: {
       kind: Kind<string>;
       optional: true;
@@ -7638,6 +8487,11 @@ export declare const QueryConsumeTimeSpan: CheckedCommand<
       short: string | undefined;
     };
     readonly oway: {
+      kind: Kind<boolean>;
+      optional: true;
+      short: string | undefined;
+    };
+    readonly lo: {
       kind: Kind<boolean>;
       optional: true;
       short: string | undefined;
@@ -7674,11 +8528,6 @@ export declare const QueryConsumeTimeSpanBody: Body<
 export type QueryConsumeTimeSpanBody = BodyOf<typeof QueryConsumeTimeSpanBody>;
 export declare const QueryConsumerOffset: CheckedCommand<
   {
-    readonly lo: {
-      kind: Kind<boolean>;
-      optional: true;
-      short: string | undefined;
-    };
     readonly ns: {
       kind: Kind<string>;
       optional: true;
@@ -7695,6 +8544,11 @@ export declare const QueryConsumerOffset: CheckedCommand<
       short: string | undefined;
     };
     readonly oway: {
+      kind: Kind<boolean>;
+      optional: true;
+      short: string | undefined;
+    };
+    readonly lo: {
       kind: Kind<boolean>;
       optional: true;
       short: string | undefined;
@@ -7730,11 +8584,6 @@ export declare const QueryConsumerOffset: CheckedCommand<
 >;
 export declare const QueryCorrectionOffset: CheckedCommand<
   {
-    readonly lo: {
-      kind: Kind<boolean>;
-      optional: true;
-      short: string | undefined;
-    };
     readonly ns: {
       kind: Kind<string>;
       optional: true;
@@ -7751,6 +8600,11 @@ export declare const QueryCorrectionOffset: CheckedCommand<
       short: string | undefined;
     };
     readonly oway: {
+      kind: Kind<boolean>;
+      optional: true;
+      short: string | undefined;
+    };
+    readonly lo: {
       kind: Kind<boolean>;
       optional: true;
       short: string | undefined;
@@ -7812,11 +8666,6 @@ export declare const QueryDataVersion: CheckedCommand<
 >;
 export declare const QueryMessage: CheckedCommand<
   {
-    readonly lo: {
-      kind: Kind<boolean>;
-      optional: true;
-      short: string | undefined;
-    };
     readonly ns: {
       kind: Kind<string>;
       optional: true;
@@ -7833,6 +8682,11 @@ export declare const QueryMessage: CheckedCommand<
       short: string | undefined;
     };
     readonly oway: {
+      kind: Kind<boolean>;
+      optional: true;
+      short: string | undefined;
+    };
+    readonly lo: {
       kind: Kind<boolean>;
       optional: true;
       short: string | undefined;
@@ -7893,11 +8747,6 @@ export declare const QueryMessage: CheckedCommand<
 >;
 export declare const QuerySubscriptionByConsumer: CheckedCommand<
   {
-    readonly lo: {
-      kind: Kind<boolean>;
-      optional: true;
-      short: string | undefined;
-    };
     readonly ns: {
       kind: Kind<string>;
       optional: true;
@@ -7914,6 +8763,11 @@ export declare const QuerySubscriptionByConsumer: CheckedCommand<
       short: string | undefined;
     };
     readonly oway: {
+      kind: Kind<boolean>;
+      optional: true;
+      short: string | undefined;
+    };
+    readonly lo: {
       kind: Kind<boolean>;
       optional: true;
       short: string | undefined;
@@ -7951,11 +8805,6 @@ export declare const QuerySubscriptionResponseBody: Body<
 export type QuerySubscriptionResponseBody = BodyOf<typeof QuerySubscriptionResponseBody>;
 export declare const QueryTopicConsumeByWho: CheckedCommand<
   {
-    readonly lo: {
-      kind: Kind<boolean>;
-      optional: true;
-      short: string | undefined;
-    };
     readonly ns: {
       kind: Kind<string>;
       optional: true;
@@ -7972,6 +8821,11 @@ export declare const QueryTopicConsumeByWho: CheckedCommand<
       short: string | undefined;
     };
     readonly oway: {
+      kind: Kind<boolean>;
+      optional: true;
+      short: string | undefined;
+    };
+    readonly lo: {
       kind: Kind<boolean>;
       optional: true;
       short: string | undefined;
@@ -8038,7 +8892,25 @@ export interface QueueFigures {
   readonly heldTo: number | undefined;
   readonly commitOffset: number | undefined;
 }
-export interface QueueLocks {
+export declare class QueueLockTable {
+  constructor(
+    settings?: {
+      rebalanceLockMaxLiveTime: number;
+    },
+    groups?: QueueLocks,
+  );
+  lock(owner: LockOwner, queues: readonly MessageQueue[], nowMs: number): MessageQueue[];
+  adopt({ group, clientId }: LockOwner, queues: readonly MessageQueue[], nowMs: number): void;
+  isCopied(owner: LockOwner, queue: MessageQueue): boolean;
+  markCopied(owner: LockOwner, queues: readonly MessageQueue[]): void;
+  holders(nowMs: number): Generator<readonly [LockOwner, MessageQueue[]]>;
+  unlock(owner: LockOwner, queues: readonly MessageQueue[]): void;
+  hasLocks(group: string, nowMs: number): boolean;
+  dropExpired(nowMs: number): void;
+  get size(): number;
+}
+export type QueueLocks = Map<string, Map<string, Lock>>;
+export interface QueueLocks_2 {
   readonly group: string;
   readonly clientId: string;
   readonly queues: readonly MessageQueue[];
@@ -8077,6 +8949,11 @@ export interface QueueReset {
   readonly maxOffset: number;
 }
 export type QueueSelector<A = unknown> = (queues: readonly MessageQueue[], message: OutgoingMessage, arg: A) => MessageQueue;
+export interface QueueStart {
+  readonly topic: string;
+  readonly queueId: number;
+  readonly queueOffset: number;
+}
 export declare class QueueTable {
   readonly folder: string;
   readonly handles: HandleCache;
@@ -8091,6 +8968,8 @@ export declare class QueueTable {
   queues(): Iterable<ConsumeQueue>;
   has(topic: string): boolean;
   remove(topic: string, physicalOffset: number): string | undefined;
+  startAfterExpired({ topic, queueId, queueOffset }: { topic: string; queueId: number; queueOffset: number }): void;
+  forget(queue: ConsumeQueue): void;
   physicalEnd(): number;
   close(): void;
 }
@@ -8114,12 +8993,18 @@ export declare const QueueTimeSpan_2: Body<
   }>
 >;
 export type QueuesListener = (topic: string, queues: readonly MessageQueue[]) => void;
+export declare const READ_FORBIDDEN: number;
 export declare const RECORD_HEAD_SIZE: number;
 export declare const RECORD_SIZE_MIN: number;
+export declare const RESETS_ALL_MEMBERS = 'resetsAllMembers';
 export declare const RETRY_PREFIX = '%RETRY%';
+export declare const RETRY_REASON = 'retryReason';
+export declare const REVIVE_GROUP = 'CID_RMQ_SYS_REVIVE_GROUP';
+export declare const REVIVE_TOPIC_PREFIX = 'rmq_sys_REVIVE_LOG_';
 export declare const ROCKETMQ_TRANSPORT: unique symbol;
 export declare const ROCKSDB_TRANS_HALF_TOPIC = 'RMQ_SYS_ROCKSDB_TRANS_HALF_TOPIC';
 export declare const ROCKSDB_TRANS_OP_HALF_TOPIC = 'RMQ_SYS_ROCKSDB_TRANS_OP_HALF_TOPIC';
+export declare const ROUTES_RESENT_LETTERS = 'routesResentLetters';
 export interface Random {
   below(bound: number): number;
   bytes(size: number): Buffer;
@@ -8139,6 +9024,27 @@ export interface RawAppenderOptions {
   readonly listener: TopicListener_2 | undefined;
 }
 export type Reachability = 'connected' | 'reconnecting' | 'disconnected';
+export declare const ReadBackup: CheckedCommand<
+  {
+    readonly backupId: {
+      kind: Kind<string>;
+      optional: false;
+      short: string | undefined;
+    };
+    readonly table: {
+      kind: Kind<string>;
+      optional: true;
+      short: string | undefined;
+    };
+    readonly position: {
+      kind: Kind<number>;
+      optional: false;
+      short: string | undefined;
+    };
+  },
+  {}
+>;
+export type ReadBytes<T> = (bytes: Buffer, from: number, to: number, isEscaped?: boolean) => T;
 export interface ReadHeader {
   readonly header: FrameHeader;
   readonly marks: Marks | undefined;
@@ -8159,11 +9065,6 @@ export interface RecallHandle {
 }
 export declare const RecallMessage: CheckedCommand<
   {
-    readonly lo: {
-      kind: Kind<boolean>;
-      optional: true;
-      short: string | undefined;
-    };
     readonly ns: {
       kind: Kind<string>;
       optional: true;
@@ -8180,6 +9081,11 @@ export declare const RecallMessage: CheckedCommand<
       short: string | undefined;
     };
     readonly oway: {
+      kind: Kind<boolean>;
+      optional: true;
+      short: string | undefined;
+    };
+    readonly lo: {
       kind: Kind<boolean>;
       optional: true;
       short: string | undefined;
@@ -8230,6 +9136,11 @@ export interface ReceiveOptions {
   readonly signal?: AbortSignal;
   readonly codec?: Codec;
 }
+export interface ReceiveProblem {
+  readonly topic: string;
+  readonly cause: string;
+  readonly remedy: string;
+}
 export type Received<F extends Fields> = {
   readonly [K in keyof F]?: ValueOf_2<F[K]>;
 };
@@ -8246,7 +9157,8 @@ export interface ReceivedMessage extends ArrivedMessage {
   readonly transactionId: string | undefined;
 }
 export type ReceivedOf<R> = R extends TopicRef<never, infer Out, unknown> ? Out : never;
-export interface RecordContent {
+export type RecordContent = RecordOf<string>;
+export interface RecordOf<P extends Properties> {
   readonly topic: string;
   readonly queueId: number;
   readonly flag: number;
@@ -8257,7 +9169,7 @@ export interface RecordContent {
   readonly reconsumeTimes: number;
   readonly preparedTransactionOffset: number;
   readonly body: Buffer;
-  readonly properties: string;
+  readonly properties: P;
 }
 export interface RecordParts {
   readonly storeTimestampAt: number;
@@ -8288,14 +9200,16 @@ export declare class Redelivery {
   protected constructor();
   handBack(failed: FailedMessage): Promise<boolean>;
   giveUp(failed: FailedMessage): Promise<boolean>;
+  limitOf(failed: FailedMessage): Promise<number>;
 }
 export interface RedeliveryParts {
   readonly group: string;
   readonly maxReconsumeTimes: number | undefined;
   readonly levelsMs: readonly number[];
-  readonly calls: Pick<BrokerCalls, 'sendBack'>;
+  readonly calls: Pick<BrokerCalls, 'sendBack' | 'ignoresReasons'>;
   readonly table: Pick<RouteTable, 'masterAddress'>;
   readonly versions: Pick<ReadonlyMap<string, number>, 'get'>;
+  readonly groupLimits: Pick<GroupLimits, 'at' | 'hasRetries'>;
   readonly sender: Pick<Sender, 'send'>;
   readonly logger: Logger;
 }
@@ -8313,13 +9227,12 @@ export declare class RedisIdempotencyStore implements IdempotencyStore {
   run({ group, key, ttlMs, leaseMs }: IdempotencyEntry, work: () => Promise<void>): Promise<IdempotencyResult>;
 }
 export type RedriveFate = 'redriven' | 'left' | 'unroutable';
-export interface RedriveOptions extends MessageCriteria {
+export interface RedriveOptions extends DeadLetterSelection {
   readonly to?: RedriveTarget;
-  readonly select?: (letter: DeadLetter) => boolean | Promise<boolean>;
   readonly limit?: number;
   readonly ratePerSecond?: number;
   readonly dryRun?: boolean;
-  readonly from?: 'progress' | 'first';
+  readonly from?: 'pending' | 'progress' | 'first';
   readonly progressGroup?: string;
   readonly onEach?: (letter: DeadLetter, fate: RedriveFate) => void | Promise<void>;
   readonly signal?: AbortSignal;
@@ -8425,7 +9338,7 @@ export declare const RegisterBrokerBody: Body<
               order: DefaultedField<boolean>;
               perm: DefaultedField<number>;
               readQueueNums: DefaultedField<number>;
-              topicFilterType: DefaultedField<'SINGLE_TAG' | 'MULTI_TAG'>;
+              topicFilterType: DefaultedField<'MULTI_TAG' | 'SINGLE_TAG'>;
               topicName: DefaultedField<string>;
               topicSysFlag: DefaultedField<number>;
               writeQueueNums: DefaultedField<number>;
@@ -8436,6 +9349,13 @@ export declare const RegisterBrokerBody: Body<
           ReadonlyMap<
             string,
             Fielded<{
+              readonly bname: BodyField<string>;
+              readonly currIdMap: DefaultedField<ReadonlyMap<number, number>>;
+              readonly dirty: DefaultedField<boolean>;
+              readonly epoch: DefaultedField<number>;
+              readonly scope: DefaultedField<string>;
+              readonly topic: BodyField<string>;
+              readonly totalQueues: DefaultedField<number>;
               readonly hostedQueues: DefaultedField<
                 ReadonlyMap<
                   number,
@@ -8451,13 +9371,6 @@ export declare const RegisterBrokerBody: Body<
                   }>[]
                 >
               >;
-              readonly bname: BodyField<string>;
-              readonly currIdMap: DefaultedField<ReadonlyMap<number, number>>;
-              readonly dirty: DefaultedField<boolean>;
-              readonly epoch: DefaultedField<number>;
-              readonly scope: DefaultedField<string>;
-              readonly topic: BodyField<string>;
-              readonly totalQueues: DefaultedField<number>;
             }>
           >
         >;
@@ -8484,11 +9397,6 @@ export declare const RegisterFilterServer: CheckedCommand<{}, {}>;
 export declare const RegisterMessageFilterClass: CheckedCommand<{}, {}>;
 export declare const RegisterTopicInNamesrv: CheckedCommand<
   {
-    readonly lo: {
-      kind: Kind<boolean>;
-      optional: true;
-      short: string | undefined;
-    };
     readonly ns: {
       kind: Kind<string>;
       optional: true;
@@ -8505,6 +9413,11 @@ export declare const RegisterTopicInNamesrv: CheckedCommand<
       short: string | undefined;
     };
     readonly oway: {
+      kind: Kind<boolean>;
+      optional: true;
+      short: string | undefined;
+    };
+    readonly lo: {
       kind: Kind<boolean>;
       optional: true;
       short: string | undefined;
@@ -8616,7 +9529,12 @@ export declare class Replica {
   onFailure(listener: (reason: string) => void): void;
   metrics(): Promise<Metric[]>;
   start(): Promise<void>;
-  stop(deadlineMs: number): Promise<void>;
+  stop(
+    deadlineMs: number,
+    options?: {
+      readonly handsOver?: boolean;
+    },
+  ): Promise<void>;
 }
 export interface ReplicaOptions extends Omit<BrokerOptions, 'assignment'> {
   readonly bootId?: string;
@@ -8651,6 +9569,9 @@ export declare const ReplicaSet_2: Body<
     readonly masterEpoch: DefaultedField<number>;
     readonly syncStateSet: DefaultedField<readonly number[]>;
     readonly syncStateSetEpoch: DefaultedField<number>;
+    readonly confirmOffset: BodyField<number>;
+    readonly eligible: BodyField<readonly number[]>;
+    readonly loneEnd: BodyField<number>;
   }>
 >;
 export declare class ReplicationAdmin {
@@ -8930,6 +9851,9 @@ export declare const RequestCode: {
   readonly SWITCH_TIMER_ENGINE: 5001;
   readonly DELETE_TOPIC_IN_BROKER_LIST: 5002;
   readonly DELETE_SUBSCRIPTION_GROUP_LIST: 5003;
+  readonly BEGIN_BACKUP: 21101;
+  readonly READ_BACKUP: 21102;
+  readonly END_BACKUP: 21103;
   readonly POP_MESSAGE: 200050;
   readonly ACK_MESSAGE: 200051;
   readonly PEEK_MESSAGE: 200052;
@@ -8954,7 +9878,7 @@ export interface RequestOptions extends SendOptions {
 }
 export interface RequestPlan extends CallLimits {
   readonly topic: string;
-  readonly send: (properties: Properties, timeoutMs: number) => Promise<unknown>;
+  readonly send: (properties: Properties_2, timeoutMs: number) => Promise<unknown>;
 }
 export declare class RequestPrinter {
   readonly bytes: Buffer<ArrayBuffer>;
@@ -8972,6 +9896,7 @@ export interface RequesterParts {
   readonly clientId: string;
   readonly replies: ReplyTable;
   readonly registerClient: (topic: string) => Promise<void>;
+  readonly obstacle?: () => string | undefined;
   readonly ids: {
     next(): string;
   };
@@ -8980,11 +9905,6 @@ export interface RequesterParts {
 }
 export declare const ResetConsumerClientOffset: CheckedCommand<
   {
-    lo: {
-      kind: Kind<boolean>;
-      optional: true;
-      short: string | undefined;
-    };
     ns: {
       kind: Kind<string>;
       optional: true;
@@ -9001,6 +9921,11 @@ export declare const ResetConsumerClientOffset: CheckedCommand<
       short: string | undefined;
     };
     oway: {
+      kind: Kind<boolean>;
+      optional: true;
+      short: string | undefined;
+    };
+    lo: {
       kind: Kind<boolean>;
       optional: true;
       short: string | undefined;
@@ -9162,6 +10087,9 @@ export declare const ResponseCode: {
   readonly RPC_SEND_TO_CHANNEL_FAILED: -1004;
   readonly RPC_TIME_OUT: -1006;
 };
+export interface RestoreBackupOptions extends BackupOptions {
+  readonly storePathRootDir: string;
+}
 export declare const ResumeCheckHalfMessage: CheckedCommand<
   {
     readonly topic: {
@@ -9197,6 +10125,7 @@ export declare class RetryException extends RpcException implements OutcomeExcep
   );
   getError(): this;
 }
+export type RetryFlag = 0 | 1 | 2;
 export interface RetryOptions {
   readonly delayMs?: number;
   readonly delayLevel?: number;
@@ -9213,6 +10142,24 @@ export interface RetryRequest {
   readonly delayMs?: number | undefined;
   readonly reason?: string | undefined;
 }
+export interface RetrySettings {
+  readonly retryMaxTimes: number;
+  readonly retryQueueNums?: number;
+}
+export interface ReviveCheckpoint extends Delivered {
+  readonly kind: 'checkpoint';
+  readonly group: string;
+  readonly topic: string;
+  readonly queueId: number;
+  readonly popTime: number;
+  readonly untilMs: number;
+  readonly isSuspended: boolean;
+}
+export type ReviveRecord =
+  | ReviveCheckpoint
+  | (Delivered & {
+      readonly kind: 'ack';
+    });
 export declare class RocketMQClient extends ClientProxy<RocketMQClientEvents> {
   constructor(options: RocketMQClientOptions);
   get status(): Observable<RocketMQClientStatus>;
@@ -9318,7 +10265,7 @@ export declare class RocketMQContext extends BaseRpcContext<[ReceivedMessage, st
   getMetadata(): Record<string, string>;
   getAttempt(): number;
 }
-export interface RocketMQDeadLetter<T = unknown> {
+export interface RocketMQDeadLetter<T = unknown> extends DeadLetterStatus {
   readonly group: string;
   readonly place: DeadLetterPlace;
   readonly messageId: string;
@@ -9347,6 +10294,8 @@ export declare class RocketMQDeadLetters {
     readonly next: DeadLetterPlace | undefined;
   }>;
   redrive<T = unknown>(group: string, { codec, select, onEach, ...options }?: DeadLetterRedriveOptions<T>): Promise<RedriveResult>;
+  dismiss<T = unknown>(group: string, options?: DeadLetterDismissOptions<T>): Promise<number>;
+  restore<T = unknown>(group: string, options?: DeadLetterDismissOptions<T>): Promise<number>;
 }
 export interface RocketMQEvents extends Record<string, (...args: never[]) => void> {
   connecting: () => void;
@@ -9596,8 +10545,11 @@ export interface RoleAssignment {
   readonly masterEpoch: number;
   readonly masterAddress?: string | undefined;
   readonly isStandby?: boolean;
+  readonly isColdStart?: boolean;
+  readonly bootTimestamp?: number;
   readonly boundPort?: number | undefined;
-  masterLink(parts: LinkParts): MasterLink;
+  readonly inherited?: InheritedLocks;
+  masterLink(parts: MasterLinkParts): MasterLink;
   slaveLink(parts: LinkParts, tableGate: TableGate): SlaveLink;
   epochs(): EpochEntryCache;
   roleChanged(header: Received<(typeof NotifyBrokerRoleChanged)['request']>, body: Buffer | undefined): void;
@@ -9625,6 +10577,7 @@ export declare class RouteFinder {
   refresh(topic: string): Promise<boolean>;
   refreshAll(): Promise<void>;
   publishQueues(topic: string, defaults: TopicDefaults | undefined): Promise<readonly MessageQueue[]>;
+  createsTopics(): Promise<boolean>;
 }
 export declare class RouteTable {
   constructor(seen?: Observations);
@@ -9662,7 +10615,22 @@ export declare const SCHEDULE_TOPIC = 'SCHEDULE_TOPIC_XXXX';
 export declare const SECURITY_TOKEN = 'SecurityToken';
 export declare const SELF_TEST_TOPIC = 'SELF_TEST_TOPIC';
 export declare const SIGNATURE = 'Signature';
+export declare const STORES_RETRY_REASONS = 'storesRetryReasons';
 export declare const SYSTEM_TOPIC_PREFIX = 'rmq_sys_';
+export interface SavedLease {
+  readonly queueOffset: number;
+  readonly sinceMs: number;
+  readonly untilMs: number;
+  readonly count: number;
+  readonly isOrdered: boolean;
+  readonly isSuspended: boolean;
+}
+export interface SavedRow {
+  readonly cursor: number;
+  readonly leases: readonly SavedLease[];
+  readonly attemptId?: string | undefined;
+  readonly copies?: readonly CopyMark[] | undefined;
+}
 export interface ScanOptions extends AdminCallLimits {
   readonly limit?: number | undefined;
   readonly scanMax?: number | undefined;
@@ -9674,6 +10642,7 @@ export declare class ScannedExt implements ReadonlyMap<string, string> {
   find(name: string): number;
   textAt(mark: number): string;
   writeValue(target: Buffer, at: number, mark: number): number;
+  readValue<T>(mark: number, read: ReadBytes<T>): T;
   get hasMarks(): boolean;
   firstMark(): number;
   nextMark(mark: number): number;
@@ -9681,7 +10650,7 @@ export declare class ScannedExt implements ReadonlyMap<string, string> {
   marksByName(): Map<string, number>;
   get pattern(): ScannedExt | undefined;
   differs(mark: number): boolean;
-  remembered<T>(read: (ext: ScannedExt) => T): T;
+  remembered<T>(read: (ext: ScannedExt) => T, key?: unknown): T;
   bytesAt<T>(mark: number, read: (bytes: Buffer, from: number, to: number) => T | undefined): T | undefined;
   detach(): void;
   get(name: string): string | undefined;
@@ -9736,11 +10705,6 @@ export declare class ScriptedServer {
 }
 export declare const SearchOffsetByTimestamp: CheckedCommand<
   {
-    readonly lo: {
-      kind: Kind<boolean>;
-      optional: true;
-      short: string | undefined;
-    };
     readonly ns: {
       kind: Kind<string>;
       optional: true;
@@ -9757,6 +10721,11 @@ export declare const SearchOffsetByTimestamp: CheckedCommand<
       short: string | undefined;
     };
     readonly oway: {
+      kind: Kind<boolean>;
+      optional: true;
+      short: string | undefined;
+    };
+    readonly lo: {
       kind: Kind<boolean>;
       optional: true;
       short: string | undefined;
@@ -9816,6 +10785,10 @@ export declare class SegmentList {
   load(afterCrash: boolean): void;
   get startOnDisk(): number;
   find(offset: number): Segment | undefined;
+  placeOf(offset: number): {
+    readonly file: string;
+    readonly offset: number;
+  };
   handleOf(segment: Segment): FileHandle;
   create(offset?: number): Segment;
   writeSync(bytes: Buffer, offset: number): void;
@@ -9840,18 +10813,29 @@ export interface SegmentListOptions {
 }
 export type Send<T> = (messages: readonly OutgoingMessage[]) => Promise<T>;
 export type SendAnswer = Answer_3<typeof SendMessageV2>;
+export declare class SendAnswerHeader extends WrittenHeader {
+  readonly recallHandle: string | undefined;
+  readonly queueId: number;
+  readonly queueOffset: number;
+  constructor(
+    placement: {
+      readonly queueOffset: number;
+      readonly physicalOffset: number;
+      readonly physicalOffsets?: readonly number[] | undefined;
+    },
+    sent: {
+      readonly queueId: number;
+      readonly storeHost: HostAddress;
+      readonly properties: PropertyBytes;
+    },
+    recallHandle: string | undefined,
+  );
+  get msgId(): string;
+  get transactionId(): string | undefined;
+  write(name: string, target: Buffer, at: number): number | undefined;
+}
 export declare const SendBatchMessage: CheckedCommand<
   {
-    bname: {
-      kind: Kind<string>;
-      optional: true;
-      short: string | undefined;
-    };
-    lo: {
-      kind: Kind<boolean>;
-      optional: true;
-      short: string | undefined;
-    };
     ns: {
       kind: Kind<string>;
       optional: true;
@@ -9863,6 +10847,11 @@ export declare const SendBatchMessage: CheckedCommand<
       short: string | undefined;
     };
     oway: {
+      kind: Kind<boolean>;
+      optional: true;
+      short: string | undefined;
+    };
+    lo: {
       kind: Kind<boolean>;
       optional: true;
       short: string | undefined;
@@ -9929,6 +10918,11 @@ export declare const SendBatchMessage: CheckedCommand<
     };
     batch: {
       kind: Kind<boolean>;
+      optional: true;
+      short: string | undefined;
+    };
+    bname: {
+      kind: Kind<string>;
       optional: true;
       short: string | undefined;
     };
@@ -9999,16 +10993,6 @@ export type SendInterceptor = (sending: Sending, next: (messages?: readonly Outg
 export type SendKind = 'send' | 'oneway' | 'batch' | 'request' | 'transaction';
 export declare const SendMessage: CheckedCommand<
   {
-    bname: {
-      kind: Kind<string>;
-      optional: true;
-      short: string | undefined;
-    };
-    lo: {
-      kind: Kind<boolean>;
-      optional: true;
-      short: string | undefined;
-    };
     ns: {
       kind: Kind<string>;
       optional: true;
@@ -10020,6 +11004,11 @@ export declare const SendMessage: CheckedCommand<
       short: string | undefined;
     };
     oway: {
+      kind: Kind<boolean>;
+      optional: true;
+      short: string | undefined;
+    };
+    lo: {
       kind: Kind<boolean>;
       optional: true;
       short: string | undefined;
@@ -10086,6 +11075,11 @@ export declare const SendMessage: CheckedCommand<
     };
     batch: {
       kind: Kind<boolean>;
+      optional: true;
+      short: string | undefined;
+    };
+    bname: {
+      kind: Kind<string>;
       optional: true;
       short: string | undefined;
     };
@@ -10135,16 +11129,6 @@ export declare const SendMessage: CheckedCommand<
 >;
 export declare const SendMessageV2: CheckedCommand<
   {
-    bname: {
-      kind: Kind<string>;
-      optional: true;
-      short: string | undefined;
-    };
-    lo: {
-      kind: Kind<boolean>;
-      optional: true;
-      short: string | undefined;
-    };
     ns: {
       kind: Kind<string>;
       optional: true;
@@ -10156,6 +11140,11 @@ export declare const SendMessageV2: CheckedCommand<
       short: string | undefined;
     };
     oway: {
+      kind: Kind<boolean>;
+      optional: true;
+      short: string | undefined;
+    };
+    lo: {
       kind: Kind<boolean>;
       optional: true;
       short: string | undefined;
@@ -10222,6 +11211,11 @@ export declare const SendMessageV2: CheckedCommand<
     };
     batch: {
       kind: Kind<boolean>;
+      optional: true;
+      short: string | undefined;
+    };
+    bname: {
+      kind: Kind<string>;
       optional: true;
       short: string | undefined;
     };
@@ -10303,16 +11297,6 @@ export declare class SendQueue {
 }
 export declare const SendReplyMessage: CheckedCommand<
   {
-    bname: {
-      kind: Kind<string>;
-      optional: true;
-      short: string | undefined;
-    };
-    lo: {
-      kind: Kind<boolean>;
-      optional: true;
-      short: string | undefined;
-    };
     ns: {
       kind: Kind<string>;
       optional: true;
@@ -10324,6 +11308,11 @@ export declare const SendReplyMessage: CheckedCommand<
       short: string | undefined;
     };
     oway: {
+      kind: Kind<boolean>;
+      optional: true;
+      short: string | undefined;
+    };
+    lo: {
       kind: Kind<boolean>;
       optional: true;
       short: string | undefined;
@@ -10390,6 +11379,11 @@ export declare const SendReplyMessage: CheckedCommand<
     };
     batch: {
       kind: Kind<boolean>;
+      optional: true;
+      short: string | undefined;
+    };
+    bname: {
+      kind: Kind<string>;
       optional: true;
       short: string | undefined;
     };
@@ -10439,16 +11433,6 @@ export declare const SendReplyMessage: CheckedCommand<
 >;
 export declare const SendReplyMessageV2: CheckedCommand<
   {
-    bname: {
-      kind: Kind<string>;
-      optional: true;
-      short: string | undefined;
-    };
-    lo: {
-      kind: Kind<boolean>;
-      optional: true;
-      short: string | undefined;
-    };
     ns: {
       kind: Kind<string>;
       optional: true;
@@ -10460,6 +11444,11 @@ export declare const SendReplyMessageV2: CheckedCommand<
       short: string | undefined;
     };
     oway: {
+      kind: Kind<boolean>;
+      optional: true;
+      short: string | undefined;
+    };
+    lo: {
       kind: Kind<boolean>;
       optional: true;
       short: string | undefined;
@@ -10526,6 +11515,11 @@ export declare const SendReplyMessageV2: CheckedCommand<
     };
     batch: {
       kind: Kind<boolean>;
+      optional: true;
+      short: string | undefined;
+    };
+    bname: {
+      kind: Kind<string>;
       optional: true;
       short: string | undefined;
     };
@@ -10613,7 +11607,7 @@ export interface SenderParts {
   readonly table: Pick<RouteTable, 'masterAddress' | 'publishQueues'>;
   readonly routes: Pick<RouteFinder, 'publishQueues'>;
   readonly calls: Pick<BrokerCalls, 'send' | 'sendOneway' | 'sendReply' | 'sendReplyOneway'>;
-  readonly failover: Pick<FailoverLoop, 'suspect' | 'awaitsMaster'>;
+  readonly failover: Pick<FailoverLoop, 'suspect' | 'handsOver' | 'awaitsMaster'>;
   readonly brokerVersion: (address: string) => Promise<number | undefined>;
   readonly clock: Clock;
   readonly random: Random;
@@ -10662,7 +11656,7 @@ export declare const SetMessageRequestMode: CheckedCommand<{}, {}>;
 export declare const SetMessageRequestModeRequestBody: Body<
   Fielded<{
     readonly consumerGroup: DefaultedField<string>;
-    readonly mode: DefaultedField<'PULL' | 'POP'>;
+    readonly mode: DefaultedField<'POP' | 'PULL'>;
     readonly popShareQueueNum: DefaultedField<number>;
     readonly topic: DefaultedField<string>;
   }>
@@ -10687,6 +11681,7 @@ export interface SettingTraits {
   readonly changeable?: boolean;
   readonly unit?: string;
   readonly secret?: boolean;
+  readonly doubt?: (text: string) => string | undefined;
 }
 export type Setting_2<T extends string | number | boolean | readonly string[]> = T | ((source: SettingSource) => T);
 export type SettingsOf<T extends SettingTable> = {
@@ -10710,6 +11705,11 @@ export interface ShareSettings {
   readonly batchSizeMax: number;
   readonly batchWaitMs: number;
 }
+export interface Sharing {
+  readonly clientId: string;
+  readonly queues: readonly MessageQueue[];
+  readonly clientIds: readonly string[];
+}
 export interface ShrinkOptions extends ProcedureOptions {
   readonly queues: number;
 }
@@ -10722,6 +11722,49 @@ export declare class Signer {
   verify(ext: ReadonlyMap<string, string>, body: readonly Buffer[], secretKey: string): boolean;
   sign(ext: ReadonlyMap<string, string>, body: readonly Buffer[], secretKey: string): string;
   signHeader(command: Command, header: Readonly<Record<string, unknown>>, body: readonly Buffer[], keys: Keys): string | undefined;
+}
+export declare class SimpleConsumer implements GroupConsumer {
+  readonly startedAt: number;
+  protected constructor();
+  get group(): string;
+  get state(): ConsumerState;
+  get subscribed(): readonly Subscription[];
+  start(): Promise<void>;
+  receive({ maxMessages, timeoutMs, signal }?: SimpleReceiveOptions): Promise<readonly ReceivedMessage[]>;
+  ack(message: ReceivedMessage): Promise<void>;
+  changeInvisibleTime(message: ReceivedMessage, invisibleTimeMs: number): Promise<void>;
+  shutdown(deadlineMs?: number): Promise<void>;
+  rebalance(): void;
+  resetOffsets(): void;
+  offsetsOf(): [MessageQueue, number][];
+  runningInfo(): ConsumerRunningInfo;
+  consumeDirectly(): never;
+}
+export interface SimpleConsumerOptions
+  extends InvisibleTimeOption, Pick<PushConsumerOptions, 'group' | 'subscriptions' | 'consumeFromWhere' | 'consumeTimestamp'> {
+  readonly orderly?: boolean;
+  readonly maxReconsumeTimes?: number;
+}
+export interface SimpleConsumerParts extends Omit<PopSourceParts, 'leaseCalls'> {
+  readonly settings: SimpleConsumerSettings;
+  readonly clientId: string;
+  readonly routes: RouteFinder;
+  readonly membership: ConsumerMembership;
+  readonly redelivery: Pick<Redelivery, 'giveUp' | 'limitOf'>;
+  readonly nameServers: () => readonly string[];
+  readonly trace: TraceSource;
+}
+export interface SimpleConsumerSettings extends Pick<PushConsumerOptions, 'group' | 'subscriptions'> {
+  readonly consumeFromWhere: ConsumeFromWhere_2;
+  readonly consumeTimestamp: number | undefined;
+  readonly invisibleTimeMs: number;
+  readonly orderly: boolean;
+  readonly maxReconsumeTimes: number | undefined;
+}
+export interface SimpleReceiveOptions {
+  readonly maxMessages?: number;
+  readonly timeoutMs?: number;
+  readonly signal?: AbortSignal;
 }
 export type SingleBrokerConfig = SettingsOf<typeof singleBrokerSettings>;
 export interface SlaveLink {
@@ -10823,10 +11866,11 @@ export declare class StoreHealth {
   get status(): StoreStatus;
   get isRunning(): boolean;
   get isWritable(): boolean;
+  get acceptsCopies(): boolean;
   get reason(): string;
   started(): void;
   closed(): void;
-  diskFull(reason: string): void;
+  diskFull(reason: string, hasReserve?: boolean): void;
   diskHasRoom(): void;
   fail(reason: string): void;
   syncFailed(error: unknown): void;
@@ -10842,6 +11886,7 @@ export declare class StoreReader {
   queues(address: string, topic: string, limits: AdminCallLimits): Promise<readonly TopicQueue[]>;
   ranges(address: string, topic: string, limits: AdminCallLimits): Promise<readonly QueueRange[]>;
   offsetAt(address: string, queue: MessageQueue, timestamp: number, limits: AdminCallLimits): Promise<number>;
+  rangeInPeriod(address: string, stored: TopicQueue, options: StorePeriod & AdminCallLimits): Promise<QueueRange>;
   committed(address: string, queue: MessageQueue, group: string, limits: AdminCallLimits): Promise<number>;
   read({ address, queue, from, to }: QueueRange, limits: AdminCallLimits): AsyncIterable<MessageExt>;
   withKey(address: string, query: IndexQuery, limits: AdminCallLimits): Promise<readonly MessageExt[]>;
@@ -10933,7 +11978,7 @@ export declare const SubscriptionGroupConfig: Body<
             readonly multiplier: DefaultedField<number>;
           }>
         >;
-        readonly type: DefaultedField<'EXPONENTIAL' | 'CUSTOMIZED'>;
+        readonly type: DefaultedField<'CUSTOMIZED' | 'EXPONENTIAL'>;
       }>
     >;
     readonly groupSysFlag: DefaultedField<number>;
@@ -10978,7 +12023,7 @@ export declare const SubscriptionGroupList: Body<
                 readonly multiplier: DefaultedField<number>;
               }>
             >;
-            readonly type: DefaultedField<'EXPONENTIAL' | 'CUSTOMIZED'>;
+            readonly type: DefaultedField<'CUSTOMIZED' | 'EXPONENTIAL'>;
           }>
         >;
         readonly groupSysFlag: DefaultedField<number>;
@@ -11035,7 +12080,7 @@ export declare const SubscriptionGroupWrapper: Body<
                   readonly multiplier: DefaultedField<number>;
                 }>
               >;
-              readonly type: DefaultedField<'EXPONENTIAL' | 'CUSTOMIZED'>;
+              readonly type: DefaultedField<'CUSTOMIZED' | 'EXPONENTIAL'>;
             }>
           >;
           readonly groupSysFlag: DefaultedField<number>;
@@ -11104,10 +12149,31 @@ export declare const TRANS_HALF_TOPIC = 'RMQ_SYS_TRANS_HALF_TOPIC';
 export declare const TRANS_OP_HALF_TOPIC = 'RMQ_SYS_TRANS_OP_HALF_TOPIC';
 export interface TableGate extends TopicListener_2 {
   copied(): Promise<void>;
+  queueEndsCopied(): Promise<void>;
+  aligned(): Promise<void>;
   readonly problem: string | undefined;
+}
+export interface TakeBackupOptions extends BackupOptions {
+  readonly source: {
+    begin(options: { allowStale?: boolean; signal?: AbortSignal }): Promise<BackupManifest>;
+    read(
+      place: {
+        backupId: string;
+        table?: string;
+        position: number;
+      },
+      limits: {
+        signal?: AbortSignal;
+      },
+    ): Promise<Buffer>;
+    end(backupId: string): Promise<void>;
+  };
+  readonly secretKey?: string | undefined;
+  readonly allowStale?: boolean;
 }
 export type Target = 'any' | ((queues: readonly MessageQueue[]) => MessageQueue | undefined);
 export type Task = () => Promise<void>;
+export type Terminal = Pick<ProcessDoor, 'stdout' | 'stderr' | 'signals'>;
 export interface Timer {
   cancel(): void;
 }
@@ -11134,7 +12200,7 @@ export declare const TimerMetricsSerializeWrapper: Body<
 export type TimerMetricsSerializeWrapper = BodyOf<typeof TimerMetricsSerializeWrapper>;
 export type Timer_2 = ReturnType<Clock_2['after']>;
 export declare class TlsClient {
-  constructor(options: TlsClientOptions, files: FileSystem);
+  constructor(options: TlsClientOptions, files: FileSystem, names?: Readonly<Record<'ca' | 'servername', string>>);
   secure(socket: Socket, host: string): Promise<TLSSocket>;
 }
 export interface TlsClientOptions extends TlsMaterial {
@@ -11165,6 +12231,7 @@ export interface TlsServerOptions {
   readonly files: FileSystem;
   readonly clock: Clock;
   readonly logger: Logger;
+  readonly makeCertificate?: () => Promise<SecureContextOptions>;
 }
 export type TlsSettings = SettingsOf<typeof tlsSettings>;
 export type Topic<Out> = string | TopicRef<never, Out>;
@@ -11175,6 +12242,7 @@ export declare class TopicAdmin {
   delete(topic: string, target?: AdminTarget, limits?: AdminCallLimits): Promise<void>;
   list(limits?: AdminCallLimits): Promise<readonly string[]>;
   route(topic: string, limits?: AdminCallLimits): Promise<TopicRouteData | undefined>;
+  routes(topic: string, limits?: AdminCallLimits): Promise<ReadonlyMap<string, TopicRouteData | undefined>>;
   config(topic: string, address: string, limits?: AdminCallLimits): Promise<TopicConfig | undefined>;
   configs(address: string, limits?: AdminCallLimits): Promise<ReadonlyMap<string, TopicConfig>>;
   stats(topic: string, limits?: AdminCallLimits): Promise<readonly (readonly [MessageQueue, TopicOffset])[]>;
@@ -11185,6 +12253,14 @@ export declare class TopicAdmin {
 }
 export declare const TopicChanges: Body<
   Fielded<{
+    readonly changed: DefaultedField<readonly string[]>;
+    readonly dataVersion: DefaultedField<
+      Fielded<{
+        readonly counter: DefaultedField<number>;
+        readonly stateVersion: DefaultedField<number>;
+        readonly timestamp: DefaultedField<number>;
+      }>
+    >;
     readonly topicConfigTable: DefaultedField<
       ReadonlyMap<
         string,
@@ -11193,20 +12269,12 @@ export declare const TopicChanges: Body<
           order: DefaultedField<boolean>;
           perm: DefaultedField<number>;
           readQueueNums: DefaultedField<number>;
-          topicFilterType: DefaultedField<'SINGLE_TAG' | 'MULTI_TAG'>;
+          topicFilterType: DefaultedField<'MULTI_TAG' | 'SINGLE_TAG'>;
           topicName: DefaultedField<string>;
           topicSysFlag: DefaultedField<number>;
           writeQueueNums: DefaultedField<number>;
         }>
       >
-    >;
-    readonly changed: DefaultedField<readonly string[]>;
-    readonly dataVersion: DefaultedField<
-      Fielded<{
-        readonly counter: DefaultedField<number>;
-        readonly stateVersion: DefaultedField<number>;
-        readonly timestamp: DefaultedField<number>;
-      }>
     >;
   }>
 >;
@@ -11217,7 +12285,7 @@ export declare const TopicConfig: Body<
     order: DefaultedField<boolean>;
     perm: DefaultedField<number>;
     readQueueNums: DefaultedField<number>;
-    topicFilterType: DefaultedField<'SINGLE_TAG' | 'MULTI_TAG'>;
+    topicFilterType: DefaultedField<'MULTI_TAG' | 'SINGLE_TAG'>;
     topicName: DefaultedField<string>;
     topicSysFlag: DefaultedField<number>;
     writeQueueNums: DefaultedField<number>;
@@ -11248,7 +12316,7 @@ export declare const TopicConfigAndMappingSerializeWrapper: Body<
           order: DefaultedField<boolean>;
           perm: DefaultedField<number>;
           readQueueNums: DefaultedField<number>;
-          topicFilterType: DefaultedField<'SINGLE_TAG' | 'MULTI_TAG'>;
+          topicFilterType: DefaultedField<'MULTI_TAG' | 'SINGLE_TAG'>;
           topicName: DefaultedField<string>;
           topicSysFlag: DefaultedField<number>;
           writeQueueNums: DefaultedField<number>;
@@ -11259,6 +12327,13 @@ export declare const TopicConfigAndMappingSerializeWrapper: Body<
       ReadonlyMap<
         string,
         Fielded<{
+          readonly bname: BodyField<string>;
+          readonly currIdMap: DefaultedField<ReadonlyMap<number, number>>;
+          readonly dirty: DefaultedField<boolean>;
+          readonly epoch: DefaultedField<number>;
+          readonly scope: DefaultedField<string>;
+          readonly topic: BodyField<string>;
+          readonly totalQueues: DefaultedField<number>;
           readonly hostedQueues: DefaultedField<
             ReadonlyMap<
               number,
@@ -11274,13 +12349,6 @@ export declare const TopicConfigAndMappingSerializeWrapper: Body<
               }>[]
             >
           >;
-          readonly bname: BodyField<string>;
-          readonly currIdMap: DefaultedField<ReadonlyMap<number, number>>;
-          readonly dirty: DefaultedField<boolean>;
-          readonly epoch: DefaultedField<number>;
-          readonly scope: DefaultedField<string>;
-          readonly topic: BodyField<string>;
-          readonly totalQueues: DefaultedField<number>;
         }>
       >
     >;
@@ -11303,8 +12371,23 @@ export declare const TopicConfigAndMappingSerializeWrapper: Body<
 export type TopicConfigAndMappingSerializeWrapper = BodyOf<typeof TopicConfigAndMappingSerializeWrapper>;
 export declare const TopicConfigAndQueueMapping: Body<
   Fielded<{
+    readonly attributes: DefaultedField<ReadonlyMap<string, string>>;
+    readonly order: DefaultedField<boolean>;
+    readonly perm: DefaultedField<number>;
+    readonly readQueueNums: DefaultedField<number>;
+    readonly topicFilterType: DefaultedField<'MULTI_TAG' | 'SINGLE_TAG'>;
+    readonly topicName: DefaultedField<string>;
+    readonly topicSysFlag: DefaultedField<number>;
+    readonly writeQueueNums: DefaultedField<number>;
     readonly mappingDetail: BodyField<
       Fielded<{
+        readonly bname: BodyField<string>;
+        readonly currIdMap: DefaultedField<ReadonlyMap<number, number>>;
+        readonly dirty: DefaultedField<boolean>;
+        readonly epoch: DefaultedField<number>;
+        readonly scope: DefaultedField<string>;
+        readonly topic: BodyField<string>;
+        readonly totalQueues: DefaultedField<number>;
         readonly hostedQueues: DefaultedField<
           ReadonlyMap<
             number,
@@ -11320,23 +12403,8 @@ export declare const TopicConfigAndQueueMapping: Body<
             }>[]
           >
         >;
-        readonly bname: BodyField<string>;
-        readonly currIdMap: DefaultedField<ReadonlyMap<number, number>>;
-        readonly dirty: DefaultedField<boolean>;
-        readonly epoch: DefaultedField<number>;
-        readonly scope: DefaultedField<string>;
-        readonly topic: BodyField<string>;
-        readonly totalQueues: DefaultedField<number>;
       }>
     >;
-    readonly attributes: DefaultedField<ReadonlyMap<string, string>>;
-    readonly order: DefaultedField<boolean>;
-    readonly perm: DefaultedField<number>;
-    readonly readQueueNums: DefaultedField<number>;
-    readonly topicFilterType: DefaultedField<'SINGLE_TAG' | 'MULTI_TAG'>;
-    readonly topicName: DefaultedField<string>;
-    readonly topicSysFlag: DefaultedField<number>;
-    readonly writeQueueNums: DefaultedField<number>;
   }>
 >;
 export type TopicConfigAndQueueMapping = BodyOf<typeof TopicConfigAndQueueMapping>;
@@ -11357,7 +12425,7 @@ export declare const TopicConfigSerializeWrapper: Body<
           order: DefaultedField<boolean>;
           perm: DefaultedField<number>;
           readQueueNums: DefaultedField<number>;
-          topicFilterType: DefaultedField<'SINGLE_TAG' | 'MULTI_TAG'>;
+          topicFilterType: DefaultedField<'MULTI_TAG' | 'SINGLE_TAG'>;
           topicName: DefaultedField<string>;
           topicSysFlag: DefaultedField<number>;
           writeQueueNums: DefaultedField<number>;
@@ -11419,7 +12487,9 @@ export declare function TopicListener<In, Out, Reply>(
 export type TopicListenerOptions = Omit<RocketMQListenerOptions, 'topic' | 'selector' | 'codec'>;
 export interface TopicListener_2 {
   beforeQueue(record: Destination_2): Promise<void> | undefined;
+  beforeMarker?(tables: readonly string[], physicalOffset: number): Promise<void> | undefined;
   beforeDeletion(topic: string): Promise<void> | undefined;
+  afterDeletion?(): Promise<void> | undefined;
 }
 export type TopicMethod<Payload, Reply> = (
   payload: Payload,
@@ -11444,6 +12514,13 @@ export interface TopicQueue extends TopicOffset {
 }
 export declare const TopicQueueMappingDetail: Body<
   Fielded<{
+    readonly bname: BodyField<string>;
+    readonly currIdMap: DefaultedField<ReadonlyMap<number, number>>;
+    readonly dirty: DefaultedField<boolean>;
+    readonly epoch: DefaultedField<number>;
+    readonly scope: DefaultedField<string>;
+    readonly topic: BodyField<string>;
+    readonly totalQueues: DefaultedField<number>;
     readonly hostedQueues: DefaultedField<
       ReadonlyMap<
         number,
@@ -11459,13 +12536,6 @@ export declare const TopicQueueMappingDetail: Body<
         }>[]
       >
     >;
-    readonly bname: BodyField<string>;
-    readonly currIdMap: DefaultedField<ReadonlyMap<number, number>>;
-    readonly dirty: DefaultedField<boolean>;
-    readonly epoch: DefaultedField<number>;
-    readonly scope: DefaultedField<string>;
-    readonly topic: BodyField<string>;
-    readonly totalQueues: DefaultedField<number>;
   }>
 >;
 export type TopicQueueMappingDetail = BodyOf<typeof TopicQueueMappingDetail>;
@@ -11494,6 +12564,13 @@ export declare const TopicQueueMappingSerializeWrapper: Body<
       ReadonlyMap<
         string,
         Fielded<{
+          readonly bname: BodyField<string>;
+          readonly currIdMap: DefaultedField<ReadonlyMap<number, number>>;
+          readonly dirty: DefaultedField<boolean>;
+          readonly epoch: DefaultedField<number>;
+          readonly scope: DefaultedField<string>;
+          readonly topic: BodyField<string>;
+          readonly totalQueues: DefaultedField<number>;
           readonly hostedQueues: DefaultedField<
             ReadonlyMap<
               number,
@@ -11509,13 +12586,6 @@ export declare const TopicQueueMappingSerializeWrapper: Body<
               }>[]
             >
           >;
-          readonly bname: BodyField<string>;
-          readonly currIdMap: DefaultedField<ReadonlyMap<number, number>>;
-          readonly dirty: DefaultedField<boolean>;
-          readonly epoch: DefaultedField<number>;
-          readonly scope: DefaultedField<string>;
-          readonly topic: BodyField<string>;
-          readonly totalQueues: DefaultedField<number>;
         }>
       >
     >;
@@ -11858,6 +12928,7 @@ export declare const UnlockBatchRequestBody: Body<
   Fielded<{
     clientId: DefaultedField<string>;
     consumerGroup: DefaultedField<string>;
+    masterEpoch: BodyField<number>;
     mqSet: DefaultedField<readonly MessageQueue[]>;
     onlyThisBroker: DefaultedField<boolean>;
   }>
@@ -11930,11 +13001,6 @@ export declare const UnregisterClient: CheckedCommand<
 >;
 export declare const UpdateAndCreateStaticTopic: CheckedCommand<
   {
-    lo: {
-      kind: Kind<boolean>;
-      optional: true;
-      short: string | undefined;
-    };
     ns: {
       kind: Kind<string>;
       optional: true;
@@ -11951,6 +13017,11 @@ export declare const UpdateAndCreateStaticTopic: CheckedCommand<
       short: string | undefined;
     };
     oway: {
+      kind: Kind<boolean>;
+      optional: true;
+      short: string | undefined;
+    };
+    lo: {
       kind: Kind<boolean>;
       optional: true;
       short: string | undefined;
@@ -12012,11 +13083,6 @@ export declare const UpdateAndCreateSubscriptiongroup: CheckedCommand<{}, {}>;
 export declare const UpdateAndCreateSubscriptiongroupList: CheckedCommand<{}, {}>;
 export declare const UpdateAndCreateTopic: CheckedCommand<
   {
-    lo: {
-      kind: Kind<boolean>;
-      optional: true;
-      short: string | undefined;
-    };
     ns: {
       kind: Kind<string>;
       optional: true;
@@ -12033,6 +13099,11 @@ export declare const UpdateAndCreateTopic: CheckedCommand<
       short: string | undefined;
     };
     oway: {
+      kind: Kind<boolean>;
+      optional: true;
+      short: string | undefined;
+    };
+    lo: {
       kind: Kind<boolean>;
       optional: true;
       short: string | undefined;
@@ -12117,11 +13188,6 @@ export declare const UpdateAndCreateTopicList: CheckedCommand<
 >;
 export declare const UpdateAndGetGroupForbidden: CheckedCommand<
   {
-    readonly lo: {
-      kind: Kind<boolean>;
-      optional: true;
-      short: string | undefined;
-    };
     readonly ns: {
       kind: Kind<string>;
       optional: true;
@@ -12138,6 +13204,11 @@ export declare const UpdateAndGetGroupForbidden: CheckedCommand<
       short: string | undefined;
     };
     readonly oway: {
+      kind: Kind<boolean>;
+      optional: true;
+      short: string | undefined;
+    };
+    readonly lo: {
       kind: Kind<boolean>;
       optional: true;
       short: string | undefined;
@@ -12164,11 +13235,6 @@ export declare const UpdateBrokerConfig: CheckedCommand<{}, {}>;
 export declare const UpdateColdDataFlowCtrConfig: CheckedCommand<{}, {}>;
 export declare const UpdateConsumerOffset: CheckedCommand<
   {
-    readonly lo: {
-      kind: Kind<boolean>;
-      optional: true;
-      short: string | undefined;
-    };
     readonly ns: {
       kind: Kind<string>;
       optional: true;
@@ -12185,6 +13251,11 @@ export declare const UpdateConsumerOffset: CheckedCommand<
       short: string | undefined;
     };
     readonly oway: {
+      kind: Kind<boolean>;
+      optional: true;
+      short: string | undefined;
+    };
+    readonly lo: {
       kind: Kind<boolean>;
       optional: true;
       short: string | undefined;
@@ -12221,6 +13292,11 @@ export declare class UserAdmin {
   delete(username: string, target?: AdminTarget, limits?: AdminCallLimits): Promise<void>;
   get(username: string, address: string, limits?: AdminCallLimits): Promise<UserInfo | undefined>;
   checkLogin(address: string, limits?: AdminCallLimits): Promise<boolean>;
+  checkPermissions(
+    address: string,
+    questions: readonly PermissionQuestion[],
+    limits?: AdminCallLimits,
+  ): Promise<readonly boolean[] | undefined>;
   list(
     address: string,
     {
@@ -12271,10 +13347,13 @@ export declare const VersionGate: {
   readonly MAX_RECONSUME_TIMES: 121;
   readonly UNKNOWN_LANGUAGES: 232;
   readonly SQL92: 232;
+  readonly OPTIONAL_RECONSUME_LIMIT: 399;
   readonly SIGNS_UNIQUE_KEY_QUERY: 400;
   readonly STANDARD_ROUTE: 401;
   readonly MAPPING_IN_REGISTRATION: 413;
   readonly TIMERS: 413;
+  readonly SEARCH_BOUNDARY: 413;
+  readonly POP_CONSUMERS: 439;
   readonly GO_AWAY: 475;
 };
 export declare const ViewBrokerStatsData: CheckedCommand<
@@ -12347,6 +13426,17 @@ export declare const WipeWritePermOfBroker: CheckedCommand<
     };
   }
 >;
+export declare class Words {
+  readonly bytes: Buffer;
+  readonly view: DataView;
+  constructor(bytes: Buffer);
+  setInt64(at: number, value: number): void;
+  equals(expected: Words, from: number, to: number): boolean;
+  copy(target: Words, at: number, from: number, to: number): number;
+}
+export declare abstract class WrittenHeader {
+  abstract write(name: string, target: Buffer, at: number): number | undefined;
+}
 export declare class ZeroFiller {
   protected constructor();
   advance(end: number): void;
@@ -12354,6 +13444,8 @@ export declare class ZeroFiller {
   stop(): Promise<void>;
   resume(): void;
 }
+export declare function ackBits(startOffset: number, queueOffsets: readonly number[]): Buffer;
+export declare function ackedOffsets({ so, b }: { readonly so: number; readonly b: Buffer }): number[];
 export declare function acrossBrokers<B extends BrokerAddress, T>(
   brokers: readonly B[],
   ask: (broker: B) => Promise<readonly T[]>,
@@ -12375,18 +13467,46 @@ export declare const brand_2: unique symbol;
 export declare const brand_3: unique symbol;
 export declare const brand_4: unique symbol;
 export declare const brokerSettings: {
-  readonly flushIntervalCommitLog: Setting<number>;
-  readonly flushIntervalConsumeQueue: Setting<number>;
+  readonly authenticationEnabled: Setting<boolean>;
+  readonly authorizationEnabled: Setting<boolean>;
+  readonly initAuthenticationUser: Setting<string>;
+  readonly innerClientAuthenticationCredentials: Setting<string>;
+  readonly innerClientAlternateSecretKey: Setting<string>;
+  readonly authConfigPath: Setting<string>;
+  readonly authenticationWhitelist: Setting<string>;
+  readonly authorizationWhitelist: Setting<string>;
+  readonly loginTimeout: Setting<number>;
+  readonly loginFrameSizeMax: Setting<number>;
+  readonly loginRequestsMax: Setting<number>;
+  readonly 'tls.server.mode': Setting<'disabled' | 'enforcing' | 'permissive'>;
+  readonly 'tls.config.file': Setting<string>;
+  readonly 'tls.server.certPath': Setting<string>;
+  readonly 'tls.server.keyPath': Setting<string>;
+  readonly 'tls.server.keyPassword': Setting<string>;
+  readonly 'tls.server.need.client.auth': Setting<'none' | 'optional' | 'require'>;
+  readonly 'tls.server.authClient': Setting<boolean>;
+  readonly 'tls.server.trustCertPath': Setting<string>;
+  readonly useTLS: Setting<boolean | undefined>;
+  readonly 'tls.enable': Setting<boolean | undefined>;
+  readonly 'tls.client.certPath': Setting<string>;
+  readonly 'tls.client.keyPath': Setting<string>;
+  readonly 'tls.client.keyPassword': Setting<string>;
+  readonly 'tls.client.authServer': Setting<boolean>;
+  readonly 'tls.client.trustCertPath': Setting<string>;
+  readonly 'tls.client.serverName': Setting<string>;
+  readonly 'tls.ciphers': Setting<string>;
+  readonly 'tls.protocols': Setting<string>;
   readonly storePathRootDir: Setting<string>;
   readonly storePathCommitLog: {
-    readonly accepts: 'one folder without a comma, because the log cannot be spread over several,';
-    readonly parse: (path: string) => string | undefined;
-    readonly fallback: string;
-    readonly doc: string;
-    readonly print: (value: string) => string;
     readonly changeable?: boolean;
     readonly unit?: string;
     readonly secret?: boolean;
+    readonly doubt?: (text: string) => string | undefined;
+    readonly fallback: string;
+    readonly doc: string;
+    readonly print: (value: string) => string;
+    readonly accepts: 'one folder without a comma, because the log cannot be spread over several,';
+    readonly parse: (path: string) => string | undefined;
   };
   readonly mappedFileSizeCommitLog: Setting<number>;
   readonly mappedFileSizeConsumeQueue: Setting<number>;
@@ -12419,29 +13539,126 @@ export declare const brokerSettings: {
   readonly diskMaxUsedSpaceRatio: Setting<number>;
   readonly diskSpaceCleanForciblyRatio: Setting<number>;
   readonly diskSpaceWarningLevelRatio: Setting<number>;
+  readonly diskSpaceAmpleSize: Setting<number>;
   readonly cleanFileForciblyEnable: Setting<boolean>;
   readonly checkCRCOnRecover: Setting<boolean>;
   readonly enabledAppendPropCRC: Setting<boolean>;
   readonly messageDelayLevel: Setting<string>;
   readonly readUnCommitted: Setting<boolean>;
-  readonly 'tls.server.mode': Setting<'disabled' | 'permissive' | 'enforcing'>;
-  readonly 'tls.config.file': Setting<string>;
-  readonly 'tls.server.certPath': Setting<string>;
-  readonly 'tls.server.keyPath': Setting<string>;
-  readonly 'tls.server.keyPassword': Setting<string>;
-  readonly 'tls.server.need.client.auth': Setting<'optional' | 'none' | 'require'>;
-  readonly 'tls.server.authClient': Setting<boolean>;
-  readonly 'tls.server.trustCertPath': Setting<string>;
-  readonly useTLS: Setting<boolean | undefined>;
-  readonly 'tls.enable': Setting<boolean | undefined>;
-  readonly 'tls.client.certPath': Setting<string>;
-  readonly 'tls.client.keyPath': Setting<string>;
-  readonly 'tls.client.keyPassword': Setting<string>;
-  readonly 'tls.client.authServer': Setting<boolean>;
-  readonly 'tls.client.trustCertPath': Setting<string>;
-  readonly 'tls.client.serverName': Setting<string>;
-  readonly 'tls.ciphers': Setting<string>;
-  readonly 'tls.protocols': Setting<string>;
+  readonly haAllowedAddresses: Setting<string>;
+  readonly haTlsEnable: Setting<boolean>;
+  readonly haMasterAddress: Setting<string>;
+  readonly haSendHeartbeatInterval: Setting<number>;
+  readonly haHousekeepingInterval: Setting<number>;
+  readonly haTransferBatchSize: Setting<number>;
+  readonly haFlowControlEnable: Setting<boolean>;
+  readonly maxHaTransferByteInSecond: Setting<number>;
+  readonly haMaxGapNotInSync: Setting<number>;
+  readonly inSyncReplicas: Setting<number>;
+  readonly slaveTimeout: Setting<number>;
+  readonly slaveReadEnable: Setting<boolean>;
+  readonly enableControllerMode: Setting<boolean>;
+  readonly controllerAddr: Setting<string>;
+  readonly allAckInSyncStateSet: Setting<boolean>;
+  readonly minInSyncReplicas: Setting<number>;
+  readonly haMaxTimeSlaveNotCatchup: Setting<number>;
+  readonly syncFromLastFile: Setting<boolean>;
+  readonly asyncLearner: Setting<boolean>;
+  readonly brokerElectionPriority: Setting<number>;
+  readonly brokerHeartbeatInterval: Setting<number>;
+  readonly controllerHeartBeatTimeoutMills: Setting<number>;
+  readonly checkSyncStateSetPeriod: Setting<number>;
+  readonly syncBrokerMetadataPeriod: Setting<number>;
+  readonly syncControllerMetadataPeriod: Setting<number>;
+  readonly brokerClusterName: Setting<string>;
+  readonly brokerName: Setting<string>;
+  readonly brokerId: Setting<number>;
+  readonly brokerRole: Setting<'ASYNC_MASTER' | 'SLAVE' | 'SYNC_MASTER'>;
+  readonly namesrvAddr: Setting<string>;
+  readonly namesrvEndpoint: Setting<string>;
+  readonly bindAddress: Setting<string>;
+  readonly allowAnonymous: Setting<boolean>;
+  readonly listenPort: Setting<number>;
+  readonly brokerIP1: Setting<string>;
+  readonly brokerIP2: Setting<string>;
+  readonly haListenPort: Setting<number>;
+  readonly regionId: Setting<string>;
+  readonly traceOn: Setting<boolean>;
+  readonly brokerPermission: Setting<number>;
+  readonly autoCreateTopicEnable: Setting<boolean>;
+  readonly defaultTopicQueueNums: Setting<number>;
+  readonly autoCreateSubscriptionGroup: Setting<boolean>;
+  readonly enableCreateSysGroup: Setting<boolean>;
+  readonly clusterTopicEnable: Setting<boolean>;
+  readonly brokerTopicEnable: Setting<boolean>;
+  readonly traceTopicEnable: Setting<boolean>;
+  readonly msgTraceTopicName: Setting<string>;
+  readonly validateSystemTopicWhenUpdateTopic: Setting<boolean>;
+  readonly enableMixedMessageType: Setting<boolean>;
+  readonly enableSplitMetadata: Setting<boolean>;
+  readonly splitMetadataSize: Setting<number>;
+  readonly longPollingEnable: Setting<boolean>;
+  readonly shortPollingTimeMills: Setting<number>;
+  readonly pullHeldMax: Setting<number>;
+  readonly pullBatchMaxMessageCount: Setting<number>;
+  readonly storeReplyMessageEnable: Setting<boolean>;
+  readonly litePullMessageEnable: Setting<boolean>;
+  readonly rejectPullConsumerEnable: Setting<boolean>;
+  readonly notifyConsumerIdsChangedEnable: Setting<boolean>;
+  readonly defaultMessageRequestMode: Setting<'POP' | 'PULL'>;
+  readonly useServerSideResetOffset: Setting<boolean>;
+  readonly enablePropertyFilter: Setting<boolean>;
+  readonly filterSupportRetry: Setting<boolean>;
+  readonly filterDataCleanTimeSpan: Setting<number>;
+  readonly maxErrorRateOfBloomFilter: Setting<number>;
+  readonly expectConsumerNumUseFilter: Setting<number>;
+  readonly channelExpiredTimeout: Setting<number>;
+  readonly subscriptionExpiredTimeout: Setting<number>;
+  readonly flushConsumerOffsetInterval: Setting<number>;
+  readonly rebalanceLockMaxLiveTime: Setting<number>;
+  readonly rejectTransactionMessage: Setting<boolean>;
+  readonly startAcceptSendRequestTimeStamp: Setting<number>;
+  readonly updateBrokerConfigEnable: Setting<boolean>;
+  readonly popInflightMessageThreshold: Setting<number>;
+  readonly popInflightMessageTotalMax: Setting<number>;
+  readonly popPollingSize: Setting<number>;
+  readonly maxPopPollingSize: Setting<number>;
+  readonly popFromRetryProbability: Setting<number>;
+  readonly popFromRetryProbabilityForPriority: Setting<number>;
+  readonly priorityOrderAsc: Setting<boolean>;
+  readonly initPopOffsetByCheckMsgInMem: Setting<boolean>;
+  readonly enableRetryTopicV2: Setting<boolean>;
+  readonly flushDelayOffsetInterval: Setting<number>;
+  readonly timerWheelEnable: Setting<boolean>;
+  readonly timerPrecisionMs: Setting<number>;
+  readonly timerMaxDelaySec: Setting<number>;
+  readonly timerRollWindowSlot: Setting<number>;
+  readonly timerCongestNumEachSlot: Setting<number>;
+  readonly timerFlushIntervalMs: Setting<number>;
+  readonly mappedFileSizeTimerLog: Setting<number>;
+  readonly appendTopicForTimerDeleteKey: Setting<boolean>;
+  readonly recallMessageEnable: Setting<boolean>;
+  readonly allowRecallWhenBrokerNotWriteable: Setting<boolean>;
+  readonly registerNameServerPeriod: Setting<number>;
+  readonly registerBrokerTimeoutMills: Setting<number>;
+  readonly compressedRegister: Setting<boolean>;
+  readonly transactionTimeOut: Setting<number>;
+  readonly transactionCheckMax: Setting<number>;
+  readonly transactionCheckInterval: Setting<number>;
+  readonly transactionOpMsgMaxSize: Setting<number>;
+  readonly transactionOpBatchInterval: Setting<number>;
+  readonly transactionMetricFlushInterval: Setting<number>;
+  readonly sendThreadPoolQueueCapacity: Setting<number>;
+  readonly pullThreadPoolQueueCapacity: Setting<number>;
+  readonly litePullThreadPoolQueueCapacity: Setting<number>;
+  readonly ackThreadPoolQueueCapacity: Setting<number>;
+  readonly replyThreadPoolQueueCapacity: Setting<number>;
+  readonly queryThreadPoolQueueCapacity: Setting<number>;
+  readonly clientManagerThreadPoolQueueCapacity: Setting<number>;
+  readonly consumerManagerThreadPoolQueueCapacity: Setting<number>;
+  readonly heartbeatThreadPoolQueueCapacity: Setting<number>;
+  readonly endTransactionPoolQueueCapacity: Setting<number>;
+  readonly adminBrokerThreadPoolQueueCapacity: Setting<number>;
   readonly brokerFastFailureEnable: Setting<boolean>;
   readonly waitTimeMillsInSendQueue: Setting<number>;
   readonly waitTimeMillsInPullQueue: Setting<number>;
@@ -12460,128 +13677,19 @@ export declare const brokerSettings: {
   readonly serverInputSizeMax: Setting<number>;
   readonly connectionOutputSizeMax: Setting<number>;
   readonly serverOutputSizeMax: Setting<number>;
-  readonly sendThreadPoolQueueCapacity: Setting<number>;
-  readonly pullThreadPoolQueueCapacity: Setting<number>;
-  readonly litePullThreadPoolQueueCapacity: Setting<number>;
-  readonly ackThreadPoolQueueCapacity: Setting<number>;
-  readonly replyThreadPoolQueueCapacity: Setting<number>;
-  readonly queryThreadPoolQueueCapacity: Setting<number>;
-  readonly clientManagerThreadPoolQueueCapacity: Setting<number>;
-  readonly consumerManagerThreadPoolQueueCapacity: Setting<number>;
-  readonly heartbeatThreadPoolQueueCapacity: Setting<number>;
-  readonly endTransactionPoolQueueCapacity: Setting<number>;
-  readonly adminBrokerThreadPoolQueueCapacity: Setting<number>;
-  readonly transactionTimeOut: Setting<number>;
-  readonly transactionCheckMax: Setting<number>;
-  readonly transactionCheckInterval: Setting<number>;
-  readonly transactionOpMsgMaxSize: Setting<number>;
-  readonly transactionOpBatchInterval: Setting<number>;
-  readonly transactionMetricFlushInterval: Setting<number>;
-  readonly enableControllerMode: Setting<boolean>;
-  readonly controllerAddr: Setting<string>;
-  readonly allAckInSyncStateSet: Setting<boolean>;
-  readonly minInSyncReplicas: Setting<number>;
-  readonly haMaxTimeSlaveNotCatchup: Setting<number>;
-  readonly syncFromLastFile: Setting<boolean>;
-  readonly asyncLearner: Setting<boolean>;
-  readonly brokerElectionPriority: Setting<number>;
-  readonly brokerHeartbeatInterval: Setting<number>;
-  readonly controllerHeartBeatTimeoutMills: Setting<number>;
-  readonly checkSyncStateSetPeriod: Setting<number>;
-  readonly syncBrokerMetadataPeriod: Setting<number>;
-  readonly syncControllerMetadataPeriod: Setting<number>;
-  readonly haAllowedAddresses: Setting<string>;
-  readonly haTlsEnable: Setting<boolean>;
-  readonly haMasterAddress: Setting<string>;
-  readonly haSendHeartbeatInterval: Setting<number>;
-  readonly haHousekeepingInterval: Setting<number>;
-  readonly haTransferBatchSize: Setting<number>;
-  readonly haFlowControlEnable: Setting<boolean>;
-  readonly maxHaTransferByteInSecond: Setting<number>;
-  readonly haMaxGapNotInSync: Setting<number>;
-  readonly inSyncReplicas: Setting<number>;
-  readonly slaveTimeout: Setting<number>;
-  readonly slaveReadEnable: Setting<boolean>;
-  readonly registerNameServerPeriod: Setting<number>;
-  readonly registerBrokerTimeoutMills: Setting<number>;
-  readonly compressedRegister: Setting<boolean>;
-  readonly flushDelayOffsetInterval: Setting<number>;
-  readonly timerWheelEnable: Setting<boolean>;
-  readonly timerPrecisionMs: Setting<number>;
-  readonly timerMaxDelaySec: Setting<number>;
-  readonly timerRollWindowSlot: Setting<number>;
-  readonly timerCongestNumEachSlot: Setting<number>;
-  readonly timerFlushIntervalMs: Setting<number>;
-  readonly mappedFileSizeTimerLog: Setting<number>;
-  readonly appendTopicForTimerDeleteKey: Setting<boolean>;
-  readonly recallMessageEnable: Setting<boolean>;
-  readonly allowRecallWhenBrokerNotWriteable: Setting<boolean>;
-  readonly longPollingEnable: Setting<boolean>;
-  readonly shortPollingTimeMills: Setting<number>;
-  readonly pullHeldMax: Setting<number>;
-  readonly pullBatchMaxMessageCount: Setting<number>;
-  readonly storeReplyMessageEnable: Setting<boolean>;
-  readonly litePullMessageEnable: Setting<boolean>;
-  readonly rejectPullConsumerEnable: Setting<boolean>;
-  readonly notifyConsumerIdsChangedEnable: Setting<boolean>;
-  readonly useServerSideResetOffset: Setting<boolean>;
-  readonly enablePropertyFilter: Setting<boolean>;
-  readonly filterSupportRetry: Setting<boolean>;
-  readonly filterDataCleanTimeSpan: Setting<number>;
-  readonly maxErrorRateOfBloomFilter: Setting<number>;
-  readonly expectConsumerNumUseFilter: Setting<number>;
-  readonly channelExpiredTimeout: Setting<number>;
-  readonly subscriptionExpiredTimeout: Setting<number>;
-  readonly flushConsumerOffsetInterval: Setting<number>;
-  readonly rebalanceLockMaxLiveTime: Setting<number>;
-  readonly rejectTransactionMessage: Setting<boolean>;
-  readonly startAcceptSendRequestTimeStamp: Setting<number>;
-  readonly updateBrokerConfigEnable: Setting<boolean>;
-  readonly brokerPermission: Setting<number>;
-  readonly autoCreateTopicEnable: Setting<boolean>;
-  readonly defaultTopicQueueNums: Setting<number>;
-  readonly autoCreateSubscriptionGroup: Setting<boolean>;
-  readonly enableCreateSysGroup: Setting<boolean>;
-  readonly clusterTopicEnable: Setting<boolean>;
-  readonly brokerTopicEnable: Setting<boolean>;
-  readonly traceTopicEnable: Setting<boolean>;
-  readonly msgTraceTopicName: Setting<string>;
-  readonly validateSystemTopicWhenUpdateTopic: Setting<boolean>;
-  readonly enableMixedMessageType: Setting<boolean>;
-  readonly enableSplitMetadata: Setting<boolean>;
-  readonly splitMetadataSize: Setting<number>;
-  readonly authenticationEnabled: Setting<boolean>;
-  readonly authorizationEnabled: Setting<boolean>;
-  readonly initAuthenticationUser: Setting<string>;
-  readonly innerClientAuthenticationCredentials: Setting<string>;
-  readonly authConfigPath: Setting<string>;
-  readonly authenticationWhitelist: Setting<string>;
-  readonly authorizationWhitelist: Setting<string>;
-  readonly loginTimeout: Setting<number>;
-  readonly loginFrameSizeMax: Setting<number>;
-  readonly loginRequestsMax: Setting<number>;
-  readonly brokerClusterName: Setting<string>;
-  readonly brokerName: Setting<string>;
-  readonly brokerId: Setting<number>;
-  readonly brokerRole: Setting<'ASYNC_MASTER' | 'SYNC_MASTER' | 'SLAVE'>;
-  readonly namesrvAddr: Setting<string>;
-  readonly namesrvEndpoint: Setting<string>;
-  readonly bindAddress: Setting<string>;
-  readonly allowAnonymous: Setting<boolean>;
-  readonly listenPort: Setting<number>;
-  readonly brokerIP1: Setting<string>;
-  readonly brokerIP2: Setting<string>;
-  readonly haListenPort: Setting<number>;
-  readonly regionId: Setting<string>;
-  readonly traceOn: Setting<boolean>;
+  readonly flushIntervalCommitLog: Setting<number>;
+  readonly flushIntervalConsumeQueue: Setting<number>;
 };
 export declare const bySql: (expression: string) => MessageSelector;
 export declare const byTag: (expression: string) => MessageSelector;
+export declare function checkBackup(options: BackupOptions): Promise<BackupSummary>;
 export declare function choiceOption<C extends string>(field: string, value: C | undefined, choices: readonly [C, ...C[]]): C;
 export declare function cloudEventsCodec(options: CloudEventsOptions): Codec;
 export declare const cluster: Kind<string>;
 export declare const commandByCode: (code: number) => Command | undefined;
 export declare function compareDataVersions(one: DataVersion, other: DataVersion): number;
+export declare function compareQueues(a: MessageQueue, b: MessageQueue): number;
+export declare const compareText: (a: string, b: string) => number;
 export declare function compress(body: Buffer, type: CompressionType, level?: number): Buffer;
 export declare function compressionType(sysFlag: number): CompressionType | undefined;
 export declare const configFileBodies: readonly Body<any>[];
@@ -12794,7 +13902,7 @@ export declare const decodeConsumeMessageDirectlyResult: (
   limits?: Partial<JsonLimits>,
 ) => Fielded<{
   readonly autoCommit: DefaultedField<boolean>;
-  readonly consumeResult: BodyField<'CR_SUCCESS' | 'CR_LATER' | 'CR_ROLLBACK' | 'CR_COMMIT' | 'CR_THROW_EXCEPTION' | 'CR_RETURN_NULL'>;
+  readonly consumeResult: BodyField<'CR_COMMIT' | 'CR_LATER' | 'CR_RETURN_NULL' | 'CR_ROLLBACK' | 'CR_SUCCESS' | 'CR_THROW_EXCEPTION'>;
   readonly order: DefaultedField<boolean>;
   readonly remark: BodyField<string>;
   readonly spentTimeMills: DefaultedField<number>;
@@ -12810,6 +13918,13 @@ export declare const decodeConsumeStats: (
         readonly brokerOffset: DefaultedField<number>;
         readonly consumerOffset: DefaultedField<number>;
         readonly lastTimestamp: DefaultedField<number>;
+        readonly leaseCount: BodyField<number>;
+        readonly leases: BodyField<
+          readonly Fielded<{
+            readonly queueOffset: DefaultedField<number>;
+            readonly untilMs: DefaultedField<number>;
+          }>[]
+        >;
         readonly pullOffset: DefaultedField<number>;
       }>
     >
@@ -12831,6 +13946,13 @@ export declare const decodeConsumeStatsList: (
               readonly brokerOffset: DefaultedField<number>;
               readonly consumerOffset: DefaultedField<number>;
               readonly lastTimestamp: DefaultedField<number>;
+              readonly leaseCount: BodyField<number>;
+              readonly leases: BodyField<
+                readonly Fielded<{
+                  readonly queueOffset: DefaultedField<number>;
+                  readonly untilMs: DefaultedField<number>;
+                }>[]
+              >;
               readonly pullOffset: DefaultedField<number>;
             }>
           >
@@ -12850,17 +13972,17 @@ export declare const decodeConsumerConnection: (
       readonly clientAddr: DefaultedField<string>;
       readonly clientId: DefaultedField<string>;
       readonly language: BodyField<
-        'JAVA' | 'CPP' | 'DOTNET' | 'PYTHON' | 'DELPHI' | 'ERLANG' | 'RUBY' | 'OTHER' | 'HTTP' | 'GO' | 'PHP' | 'OMS' | 'RUST' | 'NODE_JS'
+        'CPP' | 'DELPHI' | 'DOTNET' | 'ERLANG' | 'GO' | 'HTTP' | 'JAVA' | 'NODE_JS' | 'OMS' | 'OTHER' | 'PHP' | 'PYTHON' | 'RUBY' | 'RUST'
       >;
       readonly version: DefaultedField<number>;
     }>[]
   >;
   readonly consumeFromWhere: BodyField<
+    | 'CONSUME_FROM_FIRST_OFFSET'
     | 'CONSUME_FROM_LAST_OFFSET'
     | 'CONSUME_FROM_LAST_OFFSET_AND_FROM_MIN_WHEN_BOOT_FIRST'
-    | 'CONSUME_FROM_MIN_OFFSET'
     | 'CONSUME_FROM_MAX_OFFSET'
-    | 'CONSUME_FROM_FIRST_OFFSET'
+    | 'CONSUME_FROM_MIN_OFFSET'
     | 'CONSUME_FROM_TIMESTAMP'
   >;
   readonly consumeType: BodyField<'CONSUME_ACTIVELY' | 'CONSUME_PASSIVELY' | 'CONSUME_POP'>;
@@ -12892,6 +14014,8 @@ export declare const decodeConsumerOffsetSerializeWrapper: (
     }>
   >;
   readonly offsetTable: DefaultedField<ReadonlyMap<string, ReadonlyMap<number, number>>>;
+  readonly pendingResetTable: BodyField<ReadonlyMap<string, ReadonlyMap<number, number>>>;
+  readonly popTable: BodyField<Buffer<ArrayBufferLike>>;
 }>;
 export declare const decodeConsumerRunningInfo: (
   source: Buffer | string | undefined,
@@ -12964,7 +14088,7 @@ export declare const decodeCreateTopicListRequestBody: (
       order: DefaultedField<boolean>;
       perm: DefaultedField<number>;
       readQueueNums: DefaultedField<number>;
-      topicFilterType: DefaultedField<'SINGLE_TAG' | 'MULTI_TAG'>;
+      topicFilterType: DefaultedField<'MULTI_TAG' | 'SINGLE_TAG'>;
       topicName: DefaultedField<string>;
       topicSysFlag: DefaultedField<number>;
       writeQueueNums: DefaultedField<number>;
@@ -13014,6 +14138,7 @@ export declare function decodeFields<F extends Fields>(
   naming?: Naming,
 ): Received<F>;
 export declare function decodeFrame(bytes: Buffer, limits?: FrameLimits, memory?: HeaderMemory): Frame;
+export declare function decodeFrameIn(bytes: Buffer, frame: ByteRange, limits: FrameLimits, memory?: HeaderMemory): Frame;
 export declare const decodeGetBrokerLiteInfoResponseBody: (
   source: Buffer | string | undefined,
   limits?: Partial<JsonLimits>,
@@ -13092,6 +14217,13 @@ export declare const decodeGetLiteGroupInfoResponseBody: (
       readonly brokerOffset: DefaultedField<number>;
       readonly consumerOffset: DefaultedField<number>;
       readonly lastTimestamp: DefaultedField<number>;
+      readonly leaseCount: BodyField<number>;
+      readonly leases: BodyField<
+        readonly Fielded<{
+          readonly queueOffset: DefaultedField<number>;
+          readonly untilMs: DefaultedField<number>;
+        }>[]
+      >;
       readonly pullOffset: DefaultedField<number>;
     }>
   >;
@@ -13179,11 +14311,11 @@ export declare const decodeHeartbeatData: (
   readonly consumerDataSet: DefaultedField<
     readonly Fielded<{
       readonly consumeFromWhere: BodyField<
+        | 'CONSUME_FROM_FIRST_OFFSET'
         | 'CONSUME_FROM_LAST_OFFSET'
         | 'CONSUME_FROM_LAST_OFFSET_AND_FROM_MIN_WHEN_BOOT_FIRST'
-        | 'CONSUME_FROM_MIN_OFFSET'
         | 'CONSUME_FROM_MAX_OFFSET'
-        | 'CONSUME_FROM_FIRST_OFFSET'
+        | 'CONSUME_FROM_MIN_OFFSET'
         | 'CONSUME_FROM_TIMESTAMP'
       >;
       readonly consumeType: BodyField<'CONSUME_ACTIVELY' | 'CONSUME_PASSIVELY' | 'CONSUME_POP'>;
@@ -13223,13 +14355,13 @@ export declare const decodeLiteSubscriptionCtlRequestBody: (
 ) => Fielded<{
   readonly subscriptionSet: DefaultedField<
     readonly Fielded<{
-      readonly action: BodyField<'PARTIAL_ADD' | 'PARTIAL_REMOVE' | 'COMPLETE_ADD' | 'COMPLETE_REMOVE'>;
+      readonly action: BodyField<'COMPLETE_ADD' | 'COMPLETE_REMOVE' | 'PARTIAL_ADD' | 'PARTIAL_REMOVE'>;
       readonly clientId: DefaultedField<string>;
       readonly group: DefaultedField<string>;
       readonly liteTopicSet: BodyField<readonly string[]>;
       readonly offsetOption: BodyField<
         Fielded<{
-          readonly type: BodyField<'POLICY' | 'OFFSET' | 'TAIL_N' | 'TIMESTAMP'>;
+          readonly type: BodyField<'OFFSET' | 'POLICY' | 'TAIL_N' | 'TIMESTAMP'>;
           readonly value: DefaultedField<number>;
         }>
       >;
@@ -13244,6 +14376,7 @@ export declare const decodeLockBatchRequestBody: (
 ) => Fielded<{
   clientId: DefaultedField<string>;
   consumerGroup: DefaultedField<string>;
+  masterEpoch: BodyField<number>;
   mqSet: DefaultedField<readonly MessageQueue[]>;
   onlyThisBroker: DefaultedField<boolean>;
 }>;
@@ -13264,7 +14397,7 @@ export declare const decodeMessageRequestModeSerializeWrapper: (
         string,
         Fielded<{
           readonly consumerGroup: DefaultedField<string>;
-          readonly mode: DefaultedField<'PULL' | 'POP'>;
+          readonly mode: DefaultedField<'POP' | 'PULL'>;
           readonly popShareQueueNum: DefaultedField<number>;
           readonly topic: DefaultedField<string>;
         }>
@@ -13281,6 +14414,9 @@ export declare const decodeOffsetMovedEvent: (
   readonly offsetNew: DefaultedField<number>;
   readonly offsetRequest: DefaultedField<number>;
 }>;
+export declare function decodePopHandle(text: string): PopHandle | undefined;
+export declare function decodePopLists(lists: PopLists): PoppedQueue[];
+export declare function decodePopTable(bytes: Buffer): PopTableContent | undefined;
 export declare const decodeProducerConnection: (
   source: Buffer | string | undefined,
   limits?: Partial<JsonLimits>,
@@ -13290,7 +14426,7 @@ export declare const decodeProducerConnection: (
       readonly clientAddr: DefaultedField<string>;
       readonly clientId: DefaultedField<string>;
       readonly language: BodyField<
-        'JAVA' | 'CPP' | 'DOTNET' | 'PYTHON' | 'DELPHI' | 'ERLANG' | 'RUBY' | 'OTHER' | 'HTTP' | 'GO' | 'PHP' | 'OMS' | 'RUST' | 'NODE_JS'
+        'CPP' | 'DELPHI' | 'DOTNET' | 'ERLANG' | 'GO' | 'HTTP' | 'JAVA' | 'NODE_JS' | 'OMS' | 'OTHER' | 'PHP' | 'PYTHON' | 'RUBY' | 'RUST'
       >;
       readonly version: DefaultedField<number>;
     }>[]
@@ -13306,7 +14442,7 @@ export declare const decodeProducerTableInfo: (
       readonly Fielded<{
         readonly clientId: DefaultedField<string>;
         readonly language: BodyField<
-          'JAVA' | 'CPP' | 'DOTNET' | 'PYTHON' | 'DELPHI' | 'ERLANG' | 'RUBY' | 'OTHER' | 'HTTP' | 'GO' | 'PHP' | 'OMS' | 'RUST' | 'NODE_JS'
+          'CPP' | 'DELPHI' | 'DOTNET' | 'ERLANG' | 'GO' | 'HTTP' | 'JAVA' | 'NODE_JS' | 'OMS' | 'OTHER' | 'PHP' | 'PYTHON' | 'RUBY' | 'RUST'
         >;
         readonly lastUpdateTimestamp: DefaultedField<number>;
         readonly remoteIP: DefaultedField<string>;
@@ -13333,7 +14469,7 @@ export declare const decodeQueryAssignmentResponseBody: (
     readonly Fielded<{
       readonly attachments: BodyField<ReadonlyMap<string, string>>;
       readonly messageQueue: BodyField<MessageQueue>;
-      readonly mode: DefaultedField<'PULL' | 'POP'>;
+      readonly mode: DefaultedField<'POP' | 'PULL'>;
     }>[]
   >;
 }>;
@@ -13439,12 +14575,13 @@ export declare const decodeResetOffsetBodyForC: (
     }>[]
   >;
 }>;
+export declare function decodeReviveRecord(tag: string | undefined, body: Buffer): ReviveRecord | undefined;
 export declare const decodeSetMessageRequestModeRequestBody: (
   source: Buffer | string | undefined,
   limits?: Partial<JsonLimits>,
 ) => Fielded<{
   readonly consumerGroup: DefaultedField<string>;
-  readonly mode: DefaultedField<'PULL' | 'POP'>;
+  readonly mode: DefaultedField<'POP' | 'PULL'>;
   readonly popShareQueueNum: DefaultedField<number>;
   readonly topic: DefaultedField<string>;
 }>;
@@ -13474,7 +14611,7 @@ export declare const decodeSubscriptionGroupConfig: (
           readonly multiplier: DefaultedField<number>;
         }>
       >;
-      readonly type: DefaultedField<'EXPONENTIAL' | 'CUSTOMIZED'>;
+      readonly type: DefaultedField<'CUSTOMIZED' | 'EXPONENTIAL'>;
     }>
   >;
   readonly groupSysFlag: DefaultedField<number>;
@@ -13519,7 +14656,7 @@ export declare const decodeSubscriptionGroupList: (
               readonly multiplier: DefaultedField<number>;
             }>
           >;
-          readonly type: DefaultedField<'EXPONENTIAL' | 'CUSTOMIZED'>;
+          readonly type: DefaultedField<'CUSTOMIZED' | 'EXPONENTIAL'>;
         }>
       >;
       readonly groupSysFlag: DefaultedField<number>;
@@ -13576,7 +14713,7 @@ export declare const decodeSubscriptionGroupWrapper: (
                 readonly multiplier: DefaultedField<number>;
               }>
             >;
-            readonly type: DefaultedField<'EXPONENTIAL' | 'CUSTOMIZED'>;
+            readonly type: DefaultedField<'CUSTOMIZED' | 'EXPONENTIAL'>;
           }>
         >;
         readonly groupSysFlag: DefaultedField<number>;
@@ -13612,7 +14749,7 @@ export declare const decodeTopicConfig: (
   order: DefaultedField<boolean>;
   perm: DefaultedField<number>;
   readQueueNums: DefaultedField<number>;
-  topicFilterType: DefaultedField<'SINGLE_TAG' | 'MULTI_TAG'>;
+  topicFilterType: DefaultedField<'MULTI_TAG' | 'SINGLE_TAG'>;
   topicName: DefaultedField<string>;
   topicSysFlag: DefaultedField<number>;
   writeQueueNums: DefaultedField<number>;
@@ -13643,7 +14780,7 @@ export declare const decodeTopicConfigAndMappingSerializeWrapper: (
         order: DefaultedField<boolean>;
         perm: DefaultedField<number>;
         readQueueNums: DefaultedField<number>;
-        topicFilterType: DefaultedField<'SINGLE_TAG' | 'MULTI_TAG'>;
+        topicFilterType: DefaultedField<'MULTI_TAG' | 'SINGLE_TAG'>;
         topicName: DefaultedField<string>;
         topicSysFlag: DefaultedField<number>;
         writeQueueNums: DefaultedField<number>;
@@ -13654,6 +14791,13 @@ export declare const decodeTopicConfigAndMappingSerializeWrapper: (
     ReadonlyMap<
       string,
       Fielded<{
+        readonly bname: BodyField<string>;
+        readonly currIdMap: DefaultedField<ReadonlyMap<number, number>>;
+        readonly dirty: DefaultedField<boolean>;
+        readonly epoch: DefaultedField<number>;
+        readonly scope: DefaultedField<string>;
+        readonly topic: BodyField<string>;
+        readonly totalQueues: DefaultedField<number>;
         readonly hostedQueues: DefaultedField<
           ReadonlyMap<
             number,
@@ -13669,13 +14813,6 @@ export declare const decodeTopicConfigAndMappingSerializeWrapper: (
             }>[]
           >
         >;
-        readonly bname: BodyField<string>;
-        readonly currIdMap: DefaultedField<ReadonlyMap<number, number>>;
-        readonly dirty: DefaultedField<boolean>;
-        readonly epoch: DefaultedField<number>;
-        readonly scope: DefaultedField<string>;
-        readonly topic: BodyField<string>;
-        readonly totalQueues: DefaultedField<number>;
       }>
     >
   >;
@@ -13698,8 +14835,23 @@ export declare const decodeTopicConfigAndQueueMapping: (
   source: Buffer | string | undefined,
   limits?: Partial<JsonLimits>,
 ) => Fielded<{
+  readonly attributes: DefaultedField<ReadonlyMap<string, string>>;
+  readonly order: DefaultedField<boolean>;
+  readonly perm: DefaultedField<number>;
+  readonly readQueueNums: DefaultedField<number>;
+  readonly topicFilterType: DefaultedField<'MULTI_TAG' | 'SINGLE_TAG'>;
+  readonly topicName: DefaultedField<string>;
+  readonly topicSysFlag: DefaultedField<number>;
+  readonly writeQueueNums: DefaultedField<number>;
   readonly mappingDetail: BodyField<
     Fielded<{
+      readonly bname: BodyField<string>;
+      readonly currIdMap: DefaultedField<ReadonlyMap<number, number>>;
+      readonly dirty: DefaultedField<boolean>;
+      readonly epoch: DefaultedField<number>;
+      readonly scope: DefaultedField<string>;
+      readonly topic: BodyField<string>;
+      readonly totalQueues: DefaultedField<number>;
       readonly hostedQueues: DefaultedField<
         ReadonlyMap<
           number,
@@ -13715,23 +14867,8 @@ export declare const decodeTopicConfigAndQueueMapping: (
           }>[]
         >
       >;
-      readonly bname: BodyField<string>;
-      readonly currIdMap: DefaultedField<ReadonlyMap<number, number>>;
-      readonly dirty: DefaultedField<boolean>;
-      readonly epoch: DefaultedField<number>;
-      readonly scope: DefaultedField<string>;
-      readonly topic: BodyField<string>;
-      readonly totalQueues: DefaultedField<number>;
     }>
   >;
-  readonly attributes: DefaultedField<ReadonlyMap<string, string>>;
-  readonly order: DefaultedField<boolean>;
-  readonly perm: DefaultedField<number>;
-  readonly readQueueNums: DefaultedField<number>;
-  readonly topicFilterType: DefaultedField<'SINGLE_TAG' | 'MULTI_TAG'>;
-  readonly topicName: DefaultedField<string>;
-  readonly topicSysFlag: DefaultedField<number>;
-  readonly writeQueueNums: DefaultedField<number>;
 }>;
 export declare const decodeTopicConfigSerializeWrapper: (
   source: Buffer | string | undefined,
@@ -13752,7 +14889,7 @@ export declare const decodeTopicConfigSerializeWrapper: (
         order: DefaultedField<boolean>;
         perm: DefaultedField<number>;
         readQueueNums: DefaultedField<number>;
-        topicFilterType: DefaultedField<'SINGLE_TAG' | 'MULTI_TAG'>;
+        topicFilterType: DefaultedField<'MULTI_TAG' | 'SINGLE_TAG'>;
         topicName: DefaultedField<string>;
         topicSysFlag: DefaultedField<number>;
         writeQueueNums: DefaultedField<number>;
@@ -13771,6 +14908,13 @@ export declare const decodeTopicQueueMappingDetail: (
   source: Buffer | string | undefined,
   limits?: Partial<JsonLimits>,
 ) => Fielded<{
+  readonly bname: BodyField<string>;
+  readonly currIdMap: DefaultedField<ReadonlyMap<number, number>>;
+  readonly dirty: DefaultedField<boolean>;
+  readonly epoch: DefaultedField<number>;
+  readonly scope: DefaultedField<string>;
+  readonly topic: BodyField<string>;
+  readonly totalQueues: DefaultedField<number>;
   readonly hostedQueues: DefaultedField<
     ReadonlyMap<
       number,
@@ -13786,13 +14930,6 @@ export declare const decodeTopicQueueMappingDetail: (
       }>[]
     >
   >;
-  readonly bname: BodyField<string>;
-  readonly currIdMap: DefaultedField<ReadonlyMap<number, number>>;
-  readonly dirty: DefaultedField<boolean>;
-  readonly epoch: DefaultedField<number>;
-  readonly scope: DefaultedField<string>;
-  readonly topic: BodyField<string>;
-  readonly totalQueues: DefaultedField<number>;
 }>;
 export declare const decodeTopicQueueMappingSerializeWrapper: (
   source: Buffer | string | undefined,
@@ -13809,6 +14946,13 @@ export declare const decodeTopicQueueMappingSerializeWrapper: (
     ReadonlyMap<
       string,
       Fielded<{
+        readonly bname: BodyField<string>;
+        readonly currIdMap: DefaultedField<ReadonlyMap<number, number>>;
+        readonly dirty: DefaultedField<boolean>;
+        readonly epoch: DefaultedField<number>;
+        readonly scope: DefaultedField<string>;
+        readonly topic: BodyField<string>;
+        readonly totalQueues: DefaultedField<number>;
         readonly hostedQueues: DefaultedField<
           ReadonlyMap<
             number,
@@ -13824,13 +14968,6 @@ export declare const decodeTopicQueueMappingSerializeWrapper: (
             }>[]
           >
         >;
-        readonly bname: BodyField<string>;
-        readonly currIdMap: DefaultedField<ReadonlyMap<number, number>>;
-        readonly dirty: DefaultedField<boolean>;
-        readonly epoch: DefaultedField<number>;
-        readonly scope: DefaultedField<string>;
-        readonly topic: BodyField<string>;
-        readonly totalQueues: DefaultedField<number>;
       }>
     >
   >;
@@ -13895,6 +15032,7 @@ export declare const decodeUnlockBatchRequestBody: (
 ) => Fielded<{
   clientId: DefaultedField<string>;
   consumerGroup: DefaultedField<string>;
+  masterEpoch: BodyField<number>;
   mqSet: DefaultedField<readonly MessageQueue[]>;
   onlyThisBroker: DefaultedField<boolean>;
 }>;
@@ -13928,6 +15066,7 @@ export declare function defineCommand<const Q extends Fields, const R extends Fi
 ): CheckedCommand<Q, R>;
 export declare function defineTopics<const D extends Readonly<Record<string, TopicDefinition>>>(definitions: D): Topics<D>;
 export declare function deliveryLogFields(): DeliveryLogFields | undefined;
+export declare function detached<T>(task: () => T): T;
 export declare const dlqTopic: (group: string) => string;
 export declare function drizzleQueries<Sql>(
   transaction: {
@@ -14110,7 +15249,7 @@ export declare function encodeCompressedRegisterBrokerBody(body: RegisterBrokerB
 export declare const encodeConsumeMessageDirectlyResult: (
   value: Fielded<{
     readonly autoCommit: DefaultedField<boolean>;
-    readonly consumeResult: BodyField<'CR_SUCCESS' | 'CR_LATER' | 'CR_ROLLBACK' | 'CR_COMMIT' | 'CR_THROW_EXCEPTION' | 'CR_RETURN_NULL'>;
+    readonly consumeResult: BodyField<'CR_COMMIT' | 'CR_LATER' | 'CR_RETURN_NULL' | 'CR_ROLLBACK' | 'CR_SUCCESS' | 'CR_THROW_EXCEPTION'>;
     readonly order: DefaultedField<boolean>;
     readonly remark: BodyField<string>;
     readonly spentTimeMills: DefaultedField<number>;
@@ -14126,6 +15265,13 @@ export declare const encodeConsumeStats: (
           readonly brokerOffset: DefaultedField<number>;
           readonly consumerOffset: DefaultedField<number>;
           readonly lastTimestamp: DefaultedField<number>;
+          readonly leaseCount: BodyField<number>;
+          readonly leases: BodyField<
+            readonly Fielded<{
+              readonly queueOffset: DefaultedField<number>;
+              readonly untilMs: DefaultedField<number>;
+            }>[]
+          >;
           readonly pullOffset: DefaultedField<number>;
         }>
       >
@@ -14147,6 +15293,13 @@ export declare const encodeConsumeStatsList: (
                 readonly brokerOffset: DefaultedField<number>;
                 readonly consumerOffset: DefaultedField<number>;
                 readonly lastTimestamp: DefaultedField<number>;
+                readonly leaseCount: BodyField<number>;
+                readonly leases: BodyField<
+                  readonly Fielded<{
+                    readonly queueOffset: DefaultedField<number>;
+                    readonly untilMs: DefaultedField<number>;
+                  }>[]
+                >;
                 readonly pullOffset: DefaultedField<number>;
               }>
             >
@@ -14166,17 +15319,17 @@ export declare const encodeConsumerConnection: (
         readonly clientAddr: DefaultedField<string>;
         readonly clientId: DefaultedField<string>;
         readonly language: BodyField<
-          'JAVA' | 'CPP' | 'DOTNET' | 'PYTHON' | 'DELPHI' | 'ERLANG' | 'RUBY' | 'OTHER' | 'HTTP' | 'GO' | 'PHP' | 'OMS' | 'RUST' | 'NODE_JS'
+          'CPP' | 'DELPHI' | 'DOTNET' | 'ERLANG' | 'GO' | 'HTTP' | 'JAVA' | 'NODE_JS' | 'OMS' | 'OTHER' | 'PHP' | 'PYTHON' | 'RUBY' | 'RUST'
         >;
         readonly version: DefaultedField<number>;
       }>[]
     >;
     readonly consumeFromWhere: BodyField<
+      | 'CONSUME_FROM_FIRST_OFFSET'
       | 'CONSUME_FROM_LAST_OFFSET'
       | 'CONSUME_FROM_LAST_OFFSET_AND_FROM_MIN_WHEN_BOOT_FIRST'
-      | 'CONSUME_FROM_MIN_OFFSET'
       | 'CONSUME_FROM_MAX_OFFSET'
-      | 'CONSUME_FROM_FIRST_OFFSET'
+      | 'CONSUME_FROM_MIN_OFFSET'
       | 'CONSUME_FROM_TIMESTAMP'
     >;
     readonly consumeType: BodyField<'CONSUME_ACTIVELY' | 'CONSUME_PASSIVELY' | 'CONSUME_POP'>;
@@ -14208,6 +15361,8 @@ export declare const encodeConsumerOffsetSerializeWrapper: (
       }>
     >;
     readonly offsetTable: DefaultedField<ReadonlyMap<string, ReadonlyMap<number, number>>>;
+    readonly pendingResetTable: BodyField<ReadonlyMap<string, ReadonlyMap<number, number>>>;
+    readonly popTable: BodyField<Buffer<ArrayBufferLike>>;
   }>,
   style?: JsonStyle,
 ) => Buffer;
@@ -14280,7 +15435,7 @@ export declare const encodeCreateTopicListRequestBody: (
         order: DefaultedField<boolean>;
         perm: DefaultedField<number>;
         readQueueNums: DefaultedField<number>;
-        topicFilterType: DefaultedField<'SINGLE_TAG' | 'MULTI_TAG'>;
+        topicFilterType: DefaultedField<'MULTI_TAG' | 'SINGLE_TAG'>;
         topicName: DefaultedField<string>;
         topicSysFlag: DefaultedField<number>;
         writeQueueNums: DefaultedField<number>;
@@ -14404,6 +15559,13 @@ export declare const encodeGetLiteGroupInfoResponseBody: (
         readonly brokerOffset: DefaultedField<number>;
         readonly consumerOffset: DefaultedField<number>;
         readonly lastTimestamp: DefaultedField<number>;
+        readonly leaseCount: BodyField<number>;
+        readonly leases: BodyField<
+          readonly Fielded<{
+            readonly queueOffset: DefaultedField<number>;
+            readonly untilMs: DefaultedField<number>;
+          }>[]
+        >;
         readonly pullOffset: DefaultedField<number>;
       }>
     >;
@@ -14491,11 +15653,11 @@ export declare const encodeHeartbeatData: (
     readonly consumerDataSet: DefaultedField<
       readonly Fielded<{
         readonly consumeFromWhere: BodyField<
+          | 'CONSUME_FROM_FIRST_OFFSET'
           | 'CONSUME_FROM_LAST_OFFSET'
           | 'CONSUME_FROM_LAST_OFFSET_AND_FROM_MIN_WHEN_BOOT_FIRST'
-          | 'CONSUME_FROM_MIN_OFFSET'
           | 'CONSUME_FROM_MAX_OFFSET'
-          | 'CONSUME_FROM_FIRST_OFFSET'
+          | 'CONSUME_FROM_MIN_OFFSET'
           | 'CONSUME_FROM_TIMESTAMP'
         >;
         readonly consumeType: BodyField<'CONSUME_ACTIVELY' | 'CONSUME_PASSIVELY' | 'CONSUME_POP'>;
@@ -14535,13 +15697,13 @@ export declare const encodeLiteSubscriptionCtlRequestBody: (
   value: Fielded<{
     readonly subscriptionSet: DefaultedField<
       readonly Fielded<{
-        readonly action: BodyField<'PARTIAL_ADD' | 'PARTIAL_REMOVE' | 'COMPLETE_ADD' | 'COMPLETE_REMOVE'>;
+        readonly action: BodyField<'COMPLETE_ADD' | 'COMPLETE_REMOVE' | 'PARTIAL_ADD' | 'PARTIAL_REMOVE'>;
         readonly clientId: DefaultedField<string>;
         readonly group: DefaultedField<string>;
         readonly liteTopicSet: BodyField<readonly string[]>;
         readonly offsetOption: BodyField<
           Fielded<{
-            readonly type: BodyField<'POLICY' | 'OFFSET' | 'TAIL_N' | 'TIMESTAMP'>;
+            readonly type: BodyField<'OFFSET' | 'POLICY' | 'TAIL_N' | 'TIMESTAMP'>;
             readonly value: DefaultedField<number>;
           }>
         >;
@@ -14556,6 +15718,7 @@ export declare const encodeLockBatchRequestBody: (
   value: Fielded<{
     clientId: DefaultedField<string>;
     consumerGroup: DefaultedField<string>;
+    masterEpoch: BodyField<number>;
     mqSet: DefaultedField<readonly MessageQueue[]>;
     onlyThisBroker: DefaultedField<boolean>;
   }>,
@@ -14576,7 +15739,7 @@ export declare const encodeMessageRequestModeSerializeWrapper: (
           string,
           Fielded<{
             readonly consumerGroup: DefaultedField<string>;
-            readonly mode: DefaultedField<'PULL' | 'POP'>;
+            readonly mode: DefaultedField<'POP' | 'PULL'>;
             readonly popShareQueueNum: DefaultedField<number>;
             readonly topic: DefaultedField<string>;
           }>
@@ -14595,6 +15758,9 @@ export declare const encodeOffsetMovedEvent: (
   }>,
   style?: JsonStyle,
 ) => Buffer;
+export declare const encodePopHandle: (handle: PopHandle) => string;
+export declare function encodePopLists(queues: readonly PoppedQueue[]): PopLists;
+export declare function encodePopTable({ logEnd, entries }: PopTableContent): Buffer;
 export declare const encodeProducerConnection: (
   value: Fielded<{
     readonly connectionSet: DefaultedField<
@@ -14602,7 +15768,7 @@ export declare const encodeProducerConnection: (
         readonly clientAddr: DefaultedField<string>;
         readonly clientId: DefaultedField<string>;
         readonly language: BodyField<
-          'JAVA' | 'CPP' | 'DOTNET' | 'PYTHON' | 'DELPHI' | 'ERLANG' | 'RUBY' | 'OTHER' | 'HTTP' | 'GO' | 'PHP' | 'OMS' | 'RUST' | 'NODE_JS'
+          'CPP' | 'DELPHI' | 'DOTNET' | 'ERLANG' | 'GO' | 'HTTP' | 'JAVA' | 'NODE_JS' | 'OMS' | 'OTHER' | 'PHP' | 'PYTHON' | 'RUBY' | 'RUST'
         >;
         readonly version: DefaultedField<number>;
       }>[]
@@ -14618,20 +15784,20 @@ export declare const encodeProducerTableInfo: (
         readonly Fielded<{
           readonly clientId: DefaultedField<string>;
           readonly language: BodyField<
-            | 'JAVA'
             | 'CPP'
-            | 'DOTNET'
-            | 'PYTHON'
             | 'DELPHI'
+            | 'DOTNET'
             | 'ERLANG'
-            | 'RUBY'
-            | 'OTHER'
-            | 'HTTP'
             | 'GO'
-            | 'PHP'
-            | 'OMS'
-            | 'RUST'
+            | 'HTTP'
+            | 'JAVA'
             | 'NODE_JS'
+            | 'OMS'
+            | 'OTHER'
+            | 'PHP'
+            | 'PYTHON'
+            | 'RUBY'
+            | 'RUST'
           >;
           readonly lastUpdateTimestamp: DefaultedField<number>;
           readonly remoteIP: DefaultedField<string>;
@@ -14658,7 +15824,7 @@ export declare const encodeQueryAssignmentResponseBody: (
       readonly Fielded<{
         readonly attachments: BodyField<ReadonlyMap<string, string>>;
         readonly messageQueue: BodyField<MessageQueue>;
-        readonly mode: DefaultedField<'PULL' | 'POP'>;
+        readonly mode: DefaultedField<'POP' | 'PULL'>;
       }>[]
     >;
   }>,
@@ -14736,7 +15902,7 @@ export declare const encodeQuerySubscriptionResponseBody: (
   style?: JsonStyle,
 ) => Buffer;
 export declare function encodeRecallHandle({ topic, brokerName, time, messageId }: RecallHandle): string;
-export declare function encodeRecord(target: Buffer, at: number, content: RecordContent, place: RecordPlace): number;
+export declare function encodeRecord(target: Buffer, at: number, content: RecordOf<Properties>, place: RecordPlace): number;
 export declare const encodeRegisterBrokerBody: (
   value: Fielded<{
     readonly filterServerList: DefaultedField<readonly string[]>;
@@ -14764,7 +15930,7 @@ export declare const encodeRegisterBrokerBody: (
               order: DefaultedField<boolean>;
               perm: DefaultedField<number>;
               readQueueNums: DefaultedField<number>;
-              topicFilterType: DefaultedField<'SINGLE_TAG' | 'MULTI_TAG'>;
+              topicFilterType: DefaultedField<'MULTI_TAG' | 'SINGLE_TAG'>;
               topicName: DefaultedField<string>;
               topicSysFlag: DefaultedField<number>;
               writeQueueNums: DefaultedField<number>;
@@ -14775,6 +15941,13 @@ export declare const encodeRegisterBrokerBody: (
           ReadonlyMap<
             string,
             Fielded<{
+              readonly bname: BodyField<string>;
+              readonly currIdMap: DefaultedField<ReadonlyMap<number, number>>;
+              readonly dirty: DefaultedField<boolean>;
+              readonly epoch: DefaultedField<number>;
+              readonly scope: DefaultedField<string>;
+              readonly topic: BodyField<string>;
+              readonly totalQueues: DefaultedField<number>;
               readonly hostedQueues: DefaultedField<
                 ReadonlyMap<
                   number,
@@ -14790,13 +15963,6 @@ export declare const encodeRegisterBrokerBody: (
                   }>[]
                 >
               >;
-              readonly bname: BodyField<string>;
-              readonly currIdMap: DefaultedField<ReadonlyMap<number, number>>;
-              readonly dirty: DefaultedField<boolean>;
-              readonly epoch: DefaultedField<number>;
-              readonly scope: DefaultedField<string>;
-              readonly topic: BodyField<string>;
-              readonly totalQueues: DefaultedField<number>;
             }>
           >
         >;
@@ -14842,7 +16008,7 @@ export declare const encodeResetOffsetBodyForC: (
 export declare const encodeSetMessageRequestModeRequestBody: (
   value: Fielded<{
     readonly consumerGroup: DefaultedField<string>;
-    readonly mode: DefaultedField<'PULL' | 'POP'>;
+    readonly mode: DefaultedField<'POP' | 'PULL'>;
     readonly popShareQueueNum: DefaultedField<number>;
     readonly topic: DefaultedField<string>;
   }>,
@@ -14872,7 +16038,7 @@ export declare const encodeSubscriptionGroupConfig: (
             readonly multiplier: DefaultedField<number>;
           }>
         >;
-        readonly type: DefaultedField<'EXPONENTIAL' | 'CUSTOMIZED'>;
+        readonly type: DefaultedField<'CUSTOMIZED' | 'EXPONENTIAL'>;
       }>
     >;
     readonly groupSysFlag: DefaultedField<number>;
@@ -14917,7 +16083,7 @@ export declare const encodeSubscriptionGroupList: (
                 readonly multiplier: DefaultedField<number>;
               }>
             >;
-            readonly type: DefaultedField<'EXPONENTIAL' | 'CUSTOMIZED'>;
+            readonly type: DefaultedField<'CUSTOMIZED' | 'EXPONENTIAL'>;
           }>
         >;
         readonly groupSysFlag: DefaultedField<number>;
@@ -14974,7 +16140,7 @@ export declare const encodeSubscriptionGroupWrapper: (
                   readonly multiplier: DefaultedField<number>;
                 }>
               >;
-              readonly type: DefaultedField<'EXPONENTIAL' | 'CUSTOMIZED'>;
+              readonly type: DefaultedField<'CUSTOMIZED' | 'EXPONENTIAL'>;
             }>
           >;
           readonly groupSysFlag: DefaultedField<number>;
@@ -15009,7 +16175,7 @@ export declare const encodeTopicConfig: (
     order: DefaultedField<boolean>;
     perm: DefaultedField<number>;
     readQueueNums: DefaultedField<number>;
-    topicFilterType: DefaultedField<'SINGLE_TAG' | 'MULTI_TAG'>;
+    topicFilterType: DefaultedField<'MULTI_TAG' | 'SINGLE_TAG'>;
     topicName: DefaultedField<string>;
     topicSysFlag: DefaultedField<number>;
     writeQueueNums: DefaultedField<number>;
@@ -15040,7 +16206,7 @@ export declare const encodeTopicConfigAndMappingSerializeWrapper: (
           order: DefaultedField<boolean>;
           perm: DefaultedField<number>;
           readQueueNums: DefaultedField<number>;
-          topicFilterType: DefaultedField<'SINGLE_TAG' | 'MULTI_TAG'>;
+          topicFilterType: DefaultedField<'MULTI_TAG' | 'SINGLE_TAG'>;
           topicName: DefaultedField<string>;
           topicSysFlag: DefaultedField<number>;
           writeQueueNums: DefaultedField<number>;
@@ -15051,6 +16217,13 @@ export declare const encodeTopicConfigAndMappingSerializeWrapper: (
       ReadonlyMap<
         string,
         Fielded<{
+          readonly bname: BodyField<string>;
+          readonly currIdMap: DefaultedField<ReadonlyMap<number, number>>;
+          readonly dirty: DefaultedField<boolean>;
+          readonly epoch: DefaultedField<number>;
+          readonly scope: DefaultedField<string>;
+          readonly topic: BodyField<string>;
+          readonly totalQueues: DefaultedField<number>;
           readonly hostedQueues: DefaultedField<
             ReadonlyMap<
               number,
@@ -15066,13 +16239,6 @@ export declare const encodeTopicConfigAndMappingSerializeWrapper: (
               }>[]
             >
           >;
-          readonly bname: BodyField<string>;
-          readonly currIdMap: DefaultedField<ReadonlyMap<number, number>>;
-          readonly dirty: DefaultedField<boolean>;
-          readonly epoch: DefaultedField<number>;
-          readonly scope: DefaultedField<string>;
-          readonly topic: BodyField<string>;
-          readonly totalQueues: DefaultedField<number>;
         }>
       >
     >;
@@ -15095,8 +16261,23 @@ export declare const encodeTopicConfigAndMappingSerializeWrapper: (
 ) => Buffer;
 export declare const encodeTopicConfigAndQueueMapping: (
   value: Fielded<{
+    readonly attributes: DefaultedField<ReadonlyMap<string, string>>;
+    readonly order: DefaultedField<boolean>;
+    readonly perm: DefaultedField<number>;
+    readonly readQueueNums: DefaultedField<number>;
+    readonly topicFilterType: DefaultedField<'MULTI_TAG' | 'SINGLE_TAG'>;
+    readonly topicName: DefaultedField<string>;
+    readonly topicSysFlag: DefaultedField<number>;
+    readonly writeQueueNums: DefaultedField<number>;
     readonly mappingDetail: BodyField<
       Fielded<{
+        readonly bname: BodyField<string>;
+        readonly currIdMap: DefaultedField<ReadonlyMap<number, number>>;
+        readonly dirty: DefaultedField<boolean>;
+        readonly epoch: DefaultedField<number>;
+        readonly scope: DefaultedField<string>;
+        readonly topic: BodyField<string>;
+        readonly totalQueues: DefaultedField<number>;
         readonly hostedQueues: DefaultedField<
           ReadonlyMap<
             number,
@@ -15112,23 +16293,8 @@ export declare const encodeTopicConfigAndQueueMapping: (
             }>[]
           >
         >;
-        readonly bname: BodyField<string>;
-        readonly currIdMap: DefaultedField<ReadonlyMap<number, number>>;
-        readonly dirty: DefaultedField<boolean>;
-        readonly epoch: DefaultedField<number>;
-        readonly scope: DefaultedField<string>;
-        readonly topic: BodyField<string>;
-        readonly totalQueues: DefaultedField<number>;
       }>
     >;
-    readonly attributes: DefaultedField<ReadonlyMap<string, string>>;
-    readonly order: DefaultedField<boolean>;
-    readonly perm: DefaultedField<number>;
-    readonly readQueueNums: DefaultedField<number>;
-    readonly topicFilterType: DefaultedField<'SINGLE_TAG' | 'MULTI_TAG'>;
-    readonly topicName: DefaultedField<string>;
-    readonly topicSysFlag: DefaultedField<number>;
-    readonly writeQueueNums: DefaultedField<number>;
   }>,
   style?: JsonStyle,
 ) => Buffer;
@@ -15149,7 +16315,7 @@ export declare const encodeTopicConfigSerializeWrapper: (
           order: DefaultedField<boolean>;
           perm: DefaultedField<number>;
           readQueueNums: DefaultedField<number>;
-          topicFilterType: DefaultedField<'SINGLE_TAG' | 'MULTI_TAG'>;
+          topicFilterType: DefaultedField<'MULTI_TAG' | 'SINGLE_TAG'>;
           topicName: DefaultedField<string>;
           topicSysFlag: DefaultedField<number>;
           writeQueueNums: DefaultedField<number>;
@@ -15168,6 +16334,13 @@ export declare const encodeTopicList: (
 ) => Buffer;
 export declare const encodeTopicQueueMappingDetail: (
   value: Fielded<{
+    readonly bname: BodyField<string>;
+    readonly currIdMap: DefaultedField<ReadonlyMap<number, number>>;
+    readonly dirty: DefaultedField<boolean>;
+    readonly epoch: DefaultedField<number>;
+    readonly scope: DefaultedField<string>;
+    readonly topic: BodyField<string>;
+    readonly totalQueues: DefaultedField<number>;
     readonly hostedQueues: DefaultedField<
       ReadonlyMap<
         number,
@@ -15183,13 +16356,6 @@ export declare const encodeTopicQueueMappingDetail: (
         }>[]
       >
     >;
-    readonly bname: BodyField<string>;
-    readonly currIdMap: DefaultedField<ReadonlyMap<number, number>>;
-    readonly dirty: DefaultedField<boolean>;
-    readonly epoch: DefaultedField<number>;
-    readonly scope: DefaultedField<string>;
-    readonly topic: BodyField<string>;
-    readonly totalQueues: DefaultedField<number>;
   }>,
   style?: JsonStyle,
 ) => Buffer;
@@ -15206,6 +16372,13 @@ export declare const encodeTopicQueueMappingSerializeWrapper: (
       ReadonlyMap<
         string,
         Fielded<{
+          readonly bname: BodyField<string>;
+          readonly currIdMap: DefaultedField<ReadonlyMap<number, number>>;
+          readonly dirty: DefaultedField<boolean>;
+          readonly epoch: DefaultedField<number>;
+          readonly scope: DefaultedField<string>;
+          readonly topic: BodyField<string>;
+          readonly totalQueues: DefaultedField<number>;
           readonly hostedQueues: DefaultedField<
             ReadonlyMap<
               number,
@@ -15221,13 +16394,6 @@ export declare const encodeTopicQueueMappingSerializeWrapper: (
               }>[]
             >
           >;
-          readonly bname: BodyField<string>;
-          readonly currIdMap: DefaultedField<ReadonlyMap<number, number>>;
-          readonly dirty: DefaultedField<boolean>;
-          readonly epoch: DefaultedField<number>;
-          readonly scope: DefaultedField<string>;
-          readonly topic: BodyField<string>;
-          readonly totalQueues: DefaultedField<number>;
         }>
       >
     >;
@@ -15292,6 +16458,7 @@ export declare const encodeUnlockBatchRequestBody: (
   value: Fielded<{
     clientId: DefaultedField<string>;
     consumerGroup: DefaultedField<string>;
+    masterEpoch: BodyField<number>;
     mqSet: DefaultedField<readonly MessageQueue[]>;
     onlyThisBroker: DefaultedField<boolean>;
   }>,
@@ -15315,15 +16482,17 @@ export declare const encodeUserList: (
   }>[],
   style?: JsonStyle,
 ) => Buffer;
+export declare function eventually(holds: () => boolean | Promise<boolean>): Promise<void>;
 export declare function eventually<T>(
   what: string,
   ask: () => Promise<T>,
   isExpected: (answer: T) => boolean,
-  { timeoutMs, pauseMs }?: Patience,
+  patience?: Patience,
 ): Promise<T>;
 export declare const exceptionBrand: unique symbol;
-export declare function expectsReply(message: Pick<ReceivedMessage, 'properties'>): boolean;
+export declare function expectsReply({ properties }: Pick<ReceivedMessage, 'properties'>): boolean;
 export declare const family: unique symbol;
+export declare const floorOf: ({ cursor, leases }: SavedRow) => number;
 export declare function formatHost(host: HostAddress): string;
 export declare function formatIp(ip: Buffer): string;
 export declare function freeListenPort(): Promise<number>;
@@ -15331,12 +16500,20 @@ export declare const group: Kind<string>;
 export declare const groupProblem: (group: string) => string | undefined;
 export declare const groupRetryPolicyTypes: readonly ['EXPONENTIAL', 'CUSTOMIZED'];
 export declare const groups: (separator: string) => Kind<string>;
+export declare const grpcSettings: {
+  readonly grpcServerPort: Setting<number>;
+  readonly enableTopicMessageTypeCheck: Setting<boolean>;
+  readonly minInvisibleTimeMillsForRecv: Setting<number>;
+  readonly grpcClientConsumerMaxLongPollingTimeoutMillis: Setting<number>;
+  readonly grpcClientsMax: Setting<number>;
+};
 export declare function heartbeatFingerprint(heartbeat: HeartbeatData): number;
 export declare const id: Kind<number>;
 export declare const initialDataVersion: DataVersion;
 export declare function inspectRecord(buffer: Buffer, position: number, options?: InspectOptions): Inspection;
 export declare const int: Kind<number>;
 export declare function int_2(fallback: number, doc: string, traits?: IntTraits): Setting<number>;
+export declare const isBrokerGroup: (group: string) => boolean;
 export declare const isCallRefused: (error: unknown) => error is CallRefused;
 export declare function isCompressed(sysFlag: number): boolean;
 export declare const isDlqTopic: (topic: string) => boolean;
@@ -15365,6 +16542,46 @@ export declare const jsonCodec: {
   decode: (body: Buffer) => unknown;
 };
 export declare const kind: unique symbol;
+export declare const known: (readonly [
+  (
+    | 'CLUSTER'
+    | 'DELAY'
+    | 'KEYS'
+    | 'MSG_REGION'
+    | 'POP_CK'
+    | 'PRIORITY'
+    | 'SHARDING_KEY'
+    | 'TAGS'
+    | 'TIMER_DELAY_MS'
+    | 'TIMER_DELAY_SEC'
+    | 'TIMER_DELIVER_MS'
+    | 'TIMER_DEL_UNIQKEY'
+    | 'TRACE_ON'
+    | 'TRAN_MSG'
+    | 'UNIQ_KEY'
+    | 'WAIT'
+  ),
+  {
+    readonly name:
+      | 'CLUSTER'
+      | 'DELAY'
+      | 'KEYS'
+      | 'MSG_REGION'
+      | 'POP_CK'
+      | 'TAGS'
+      | 'TIMER_DELAY_MS'
+      | 'TIMER_DELAY_SEC'
+      | 'TIMER_DELIVER_MS'
+      | 'TIMER_DEL_UNIQKEY'
+      | 'TRACE_ON'
+      | 'TRAN_MSG'
+      | 'UNIQ_KEY'
+      | 'WAIT'
+      | '_SYS_MSG_PRIORITY_'
+      | '__SHARDINGKEY';
+    readonly index: number;
+  },
+])[];
 export declare function languageFor(version: number, name: LanguageName): LanguageName;
 export declare const limit: Kind<number>;
 export declare const liteSubscriptionActions: readonly ['PARTIAL_ADD', 'PARTIAL_REMOVE', 'COMPLETE_ADD', 'COMPLETE_REMOVE'];
@@ -15387,29 +16604,33 @@ export declare function managementSettings(port: number): {
   readonly managementCertPath: Setting<string>;
   readonly managementKeyPath: Setting<string>;
   readonly managementKeyPassword: Setting<string>;
-  readonly logLevel: Setting<'info' | 'debug' | 'warn' | 'error'>;
-  readonly logFormat: Setting<'pretty' | 'json'>;
+  readonly logLevel: Setting<'debug' | 'error' | 'info' | 'warn'>;
+  readonly logFormat: Setting<'json' | 'pretty'>;
 };
 export declare const messageKinds: readonly ['normal', 'half', 'commit', 'delayed', 'ordered'];
 export declare const messageModels: readonly ['BROADCASTING', 'CLUSTERING', 'LITE_SELECTIVE'];
 export declare const messageRequestModes: readonly ['PULL', 'POP'];
 export declare function messageTest(criteria: MessageCriteria): (message: ReceivedMessage) => boolean;
+export declare const metadataKinds: readonly ['topics', 'groups', 'offsets', 'users'];
 export declare const missingTopics: unique symbol;
 export declare function movePileUp(client: PileUpClient, options: MovePileUpOptions): Promise<PileUpMove>;
 export declare const namesrvSettings: {
-  controllerDLegerGroup: Setting<string>;
-  controllerDLegerPeers: Setting<string>;
-  controllerDLegerSelfId: Setting<string>;
-  controllerStorePath: Setting<string>;
-  controllerRequestThreadPoolQueueCapacity: Setting<number>;
-  scanInactiveMasterInterval: Setting<number>;
-  enableControllerInNamesrv: Setting<boolean>;
-  'tls.server.mode': Setting<'disabled' | 'permissive' | 'enforcing'>;
+  authenticationEnabled: Setting<boolean>;
+  authorizationEnabled: Setting<boolean>;
+  initAuthenticationUser: Setting<string>;
+  innerClientAuthenticationCredentials: Setting<string>;
+  innerClientAlternateSecretKey: Setting<string>;
+  authConfigPath: Setting<string>;
+  authenticationWhitelist: Setting<string>;
+  authorizationWhitelist: Setting<string>;
+  loginTimeout: Setting<number>;
+  loginRequestsMax: Setting<number>;
+  'tls.server.mode': Setting<'disabled' | 'enforcing' | 'permissive'>;
   'tls.config.file': Setting<string>;
   'tls.server.certPath': Setting<string>;
   'tls.server.keyPath': Setting<string>;
   'tls.server.keyPassword': Setting<string>;
-  'tls.server.need.client.auth': Setting<'optional' | 'none' | 'require'>;
+  'tls.server.need.client.auth': Setting<'none' | 'optional' | 'require'>;
   'tls.server.authClient': Setting<boolean>;
   'tls.server.trustCertPath': Setting<string>;
   useTLS: Setting<boolean | undefined>;
@@ -15422,18 +16643,29 @@ export declare const namesrvSettings: {
   'tls.client.serverName': Setting<string>;
   'tls.ciphers': Setting<string>;
   'tls.protocols': Setting<string>;
+  controllerDLegerGroup: Setting<string>;
+  controllerDLegerPeers: Setting<string>;
+  controllerDLegerSelfId: Setting<string>;
+  controllerStorePath: Setting<string>;
+  controllerRequestThreadPoolQueueCapacity: Setting<number>;
+  scanInactiveMasterInterval: Setting<number>;
+  listenPort: Setting<number>;
+  bindAddress: Setting<string>;
+  allowAnonymous: Setting<boolean>;
   loginFrameSizeMax: {
-    fallback: number;
-    doc: string;
-    accepts: string;
-    parse(text: string): number | undefined;
-    print(value: number): string;
     changeable?: boolean;
     unit?: string;
     secret?: boolean;
+    doubt?: (text: string) => string | undefined;
+    accepts: string;
+    parse(text: string): number | undefined;
+    print(value: number): string;
+    fallback: number;
+    doc: string;
   };
   clusterName: Setting<string>;
   kvConfigPath: Setting<string>;
+  namesrvPeers: Setting<string>;
   orderMessageEnable: Setting<boolean>;
   returnOrderTopicConfigToBroker: Setting<boolean>;
   supportActingMaster: Setting<boolean>;
@@ -15447,18 +16679,7 @@ export declare const namesrvSettings: {
   clientRequestThreadPoolQueueCapacity: Setting<number>;
   defaultThreadPoolQueueCapacity: Setting<number>;
   serverChannelMaxIdleTimeSeconds: Setting<number>;
-  authenticationEnabled: Setting<boolean>;
-  authorizationEnabled: Setting<boolean>;
-  initAuthenticationUser: Setting<string>;
-  innerClientAuthenticationCredentials: Setting<string>;
-  authConfigPath: Setting<string>;
-  authenticationWhitelist: Setting<string>;
-  authorizationWhitelist: Setting<string>;
-  loginTimeout: Setting<number>;
-  loginRequestsMax: Setting<number>;
-  listenPort: Setting<number>;
-  bindAddress: Setting<string>;
-  allowAnonymous: Setting<boolean>;
+  enableControllerInNamesrv: Setting<boolean>;
 };
 export declare function nearestName(name: string, known: readonly string[], distanceMax?: number): string | undefined;
 export declare function need<H extends object, K extends keyof H & string>(header: H, name: K): Exclude<H[K], undefined>;
@@ -15471,10 +16692,7 @@ export declare function opBody(queueOffsets: readonly number[]): Buffer;
 export declare function opOffsets({ body, properties }: Pick<MessageExt, 'body' | 'properties'>): number[];
 export declare const opSize: (queueOffset: number) => number;
 export declare function openLogger({ logLevel, logFormat }: LogSettings, { stdout }: Pick<ProcessDoor, 'stdout'>): Promise<Logger>;
-export declare function openManagement(
-  module: DynamicModule,
-  { managementAddress, managementPort, isPortDefault, logger, mayRead, certificate }: ManagementOptions,
-): Promise<Management>;
+export declare function openManagement(module: DynamicModule, options: ManagementOptions): Promise<Management>;
 export declare const optional: <T>(
   kind: Kind<T>,
   short?: string,
@@ -15493,6 +16711,7 @@ export declare function parseOffsetMessageId(id: string):
       readonly physicalOffset: number;
     }
   | undefined;
+export declare function parsePermissionQuestions(text: string): PermissionQuestion[];
 export declare function parseProperties(text: string): Map<string, string>;
 export declare function parseUniqueId(id: string): UniqueIdParts | undefined;
 export declare function patchPhysicalOffset(record: Buffer, at: number, physicalOffset: number): void;
@@ -15500,34 +16719,45 @@ export declare function patchQueueOffset(record: Buffer, at: number, queueOffset
 export declare function patchStoreTimestamp(record: Buffer, at: number, storeTimestamp: number): void;
 export declare const payloadOf: <T>() => PayloadType<T>;
 export declare function pgTransactions<Client extends PgClient>(pool: PgPool<Client>): SqlTransactions<Client>;
+export declare const popRetryTopic: (group: string, topic: string, version: 1 | 2) => string;
+export declare const popRetryTopics: (group: string, topic: string) => string[];
 export declare const predefinedGroups: ReadonlySet<string>;
+export declare const printPermissionQuestions: (questions: readonly PermissionQuestion[]) => string;
 export declare function printProperties(properties: ReadonlyMap<string, string>): string;
 export declare const progressGroupOf: (group: string) => string;
 export declare const propertyItem: (name: string, value: string) => string;
 export declare function propertyOf(text: string, name: string): string | undefined;
 export declare function propertyProblem(name: string, value: string): string | undefined;
+export declare const propertySet: (...properties: KnownProperty[]) => number;
+export declare function queuesOf(topic: string, brokerName: string, count: number): MessageQueue[];
 export declare const rawCodec: {
   encode: (payload: unknown) => Buffer;
   decode: (body: Buffer) => Buffer;
 };
+export declare function readBatchBody<P>(body: Buffer, itemsMax: number, readProperties: ReadBytes<P>): BatchItemOf<P>[];
 export declare function readCommandLine(table: SettingTable, { argv, stdout, stderr }: ProcessDoor, manifest: URL): CommandLine;
+export declare function readExtValue<T>(ext: ReadonlyMap<string, string>, name: string, read: ReadBytes<T>): T;
 export declare function readJson(source: string | Buffer, limits?: Partial<JsonLimits>): JsonValue;
 export declare function readPlainAclFiles(home: string, logger: Logger): readonly MigratedUser[];
 export declare function readRecords(buffer: Buffer): InspectedRecord[];
+export declare function readUtf8<T>(text: string, read: ReadBytes<T>): T;
+export declare const reasonText: (reason: string) => string;
 export declare function recordProblem(
-  content: RecordContent,
+  content: RecordOf<Properties>,
   limits: {
     bodySizeMax: number;
     appendPropertyCrc?: boolean;
   },
 ): string | undefined;
-export declare function recordSize(content: RecordContent, appendPropertyCrc?: boolean): number;
-export declare function recordSizeBound(content: RecordContent, appendPropertyCrc?: boolean): number;
+export declare const recordQueueOffset: (record: Buffer, at: number) => number;
+export declare function recordReconsumeTimes(record: Buffer, at: number): number;
+export declare function recordSize(content: RecordOf<Properties>, appendPropertyCrc?: boolean): number;
+export declare function recordSizeBound(content: RecordOf<Properties>, appendPropertyCrc?: boolean): number;
 export declare function recordStoreTimestamp(head: Buffer, at?: number): number;
 export declare const registryToken: (connection?: string) => symbol;
 export declare function removeProperty(text: string, name: string): string;
 export declare const replyTopic: (cluster: string) => string;
-export declare function requestProperties({ correlationId, clientId }: ReplyAddress, timeoutMs: number): Properties_2;
+export declare function requestProperties({ correlationId, clientId }: ReplyAddress, timeoutMs: number): Properties_3;
 export declare const required: <T>(
   kind: Kind<T>,
   short?: string,
@@ -15536,41 +16766,69 @@ export declare const required: <T>(
   optional: false;
   short: string | undefined;
 };
+export declare function restoreBackup(options: RestoreBackupOptions): Promise<BackupSummary>;
+export declare function retryFlagOf(storedTopic: string): RetryFlag;
 export declare const retryTopic: (group: string) => string;
 export declare function reviewConfig(table: SettingTable, config: object): SettingsReview;
+export declare function runDev(options: DevOptions, { stdout, stderr, signals }: Terminal): Promise<void>;
 export declare function runMain(run: (door: ProcessDoor) => Promise<number>): Promise<number>;
 export declare function runProgram<T extends SettingTable>(program: Program<T>, door: ProcessDoor): Promise<number>;
 export declare function sameDataVersion(one: DataVersion, other: DataVersion): boolean;
+export declare function serveManagement(monitored: MonitoredServer, options: ManagementOptions): Promise<Management>;
 export declare const serverToken: (connection?: string) => symbol;
 export declare function settingsOfFile<T extends SettingTable>(
   source: Pick<Program<T>, 'table' | 'readFile'>,
   file: string,
   logger: Logger,
+  variables?: {
+    readonly env: ProcessDoor['env'];
+    readonly prefix: string;
+  },
 ): SettingsOf<T>;
+export declare function shareAveragely({ clientId, queues, clientIds }: Sharing): readonly MessageQueue[];
+export declare function shareByCircle({ clientId, queues, clientIds }: Sharing): readonly MessageQueue[];
 export declare function signatureOf(ext: ReadonlyMap<string, string>, body: readonly Buffer[], secretKey: string): string;
 export declare const singleBrokerSettings: {
-  brokerRole: {
-    accepts: string;
-    fallback: 'ASYNC_MASTER';
-    doc: string;
-    parse(text: string): 'ASYNC_MASTER' | undefined;
-    print(value: 'ASYNC_MASTER'): string;
-    changeable?: boolean;
-    unit?: string;
-    secret?: boolean;
-  };
-  flushIntervalCommitLog: Setting<number>;
-  flushIntervalConsumeQueue: Setting<number>;
+  authenticationEnabled: Setting<boolean>;
+  authorizationEnabled: Setting<boolean>;
+  initAuthenticationUser: Setting<string>;
+  innerClientAuthenticationCredentials: Setting<string>;
+  innerClientAlternateSecretKey: Setting<string>;
+  authConfigPath: Setting<string>;
+  authenticationWhitelist: Setting<string>;
+  authorizationWhitelist: Setting<string>;
+  loginTimeout: Setting<number>;
+  loginFrameSizeMax: Setting<number>;
+  loginRequestsMax: Setting<number>;
+  'tls.server.mode': Setting<'disabled' | 'enforcing' | 'permissive'>;
+  'tls.config.file': Setting<string>;
+  'tls.server.certPath': Setting<string>;
+  'tls.server.keyPath': Setting<string>;
+  'tls.server.keyPassword': Setting<string>;
+  'tls.server.need.client.auth': Setting<'none' | 'optional' | 'require'>;
+  'tls.server.authClient': Setting<boolean>;
+  'tls.server.trustCertPath': Setting<string>;
+  useTLS: Setting<boolean | undefined>;
+  'tls.enable': Setting<boolean | undefined>;
+  'tls.client.certPath': Setting<string>;
+  'tls.client.keyPath': Setting<string>;
+  'tls.client.keyPassword': Setting<string>;
+  'tls.client.authServer': Setting<boolean>;
+  'tls.client.trustCertPath': Setting<string>;
+  'tls.client.serverName': Setting<string>;
+  'tls.ciphers': Setting<string>;
+  'tls.protocols': Setting<string>;
   storePathRootDir: Setting<string>;
   storePathCommitLog: {
-    readonly accepts: 'one folder without a comma, because the log cannot be spread over several,';
-    readonly parse: (path: string) => string | undefined;
-    readonly fallback: string;
-    readonly doc: string;
-    readonly print: (value: string) => string;
     readonly changeable?: boolean;
     readonly unit?: string;
     readonly secret?: boolean;
+    readonly doubt?: (text: string) => string | undefined;
+    readonly fallback: string;
+    readonly doc: string;
+    readonly print: (value: string) => string;
+    readonly accepts: 'one folder without a comma, because the log cannot be spread over several,';
+    readonly parse: (path: string) => string | undefined;
   };
   mappedFileSizeCommitLog: Setting<number>;
   mappedFileSizeConsumeQueue: Setting<number>;
@@ -15603,29 +16861,125 @@ export declare const singleBrokerSettings: {
   diskMaxUsedSpaceRatio: Setting<number>;
   diskSpaceCleanForciblyRatio: Setting<number>;
   diskSpaceWarningLevelRatio: Setting<number>;
+  diskSpaceAmpleSize: Setting<number>;
   cleanFileForciblyEnable: Setting<boolean>;
   checkCRCOnRecover: Setting<boolean>;
   enabledAppendPropCRC: Setting<boolean>;
   messageDelayLevel: Setting<string>;
   readUnCommitted: Setting<boolean>;
-  'tls.server.mode': Setting<'disabled' | 'permissive' | 'enforcing'>;
-  'tls.config.file': Setting<string>;
-  'tls.server.certPath': Setting<string>;
-  'tls.server.keyPath': Setting<string>;
-  'tls.server.keyPassword': Setting<string>;
-  'tls.server.need.client.auth': Setting<'optional' | 'none' | 'require'>;
-  'tls.server.authClient': Setting<boolean>;
-  'tls.server.trustCertPath': Setting<string>;
-  useTLS: Setting<boolean | undefined>;
-  'tls.enable': Setting<boolean | undefined>;
-  'tls.client.certPath': Setting<string>;
-  'tls.client.keyPath': Setting<string>;
-  'tls.client.keyPassword': Setting<string>;
-  'tls.client.authServer': Setting<boolean>;
-  'tls.client.trustCertPath': Setting<string>;
-  'tls.client.serverName': Setting<string>;
-  'tls.ciphers': Setting<string>;
-  'tls.protocols': Setting<string>;
+  haAllowedAddresses: Setting<string>;
+  haTlsEnable: Setting<boolean>;
+  haMasterAddress: Setting<string>;
+  haSendHeartbeatInterval: Setting<number>;
+  haHousekeepingInterval: Setting<number>;
+  haTransferBatchSize: Setting<number>;
+  haFlowControlEnable: Setting<boolean>;
+  maxHaTransferByteInSecond: Setting<number>;
+  haMaxGapNotInSync: Setting<number>;
+  inSyncReplicas: Setting<number>;
+  slaveTimeout: Setting<number>;
+  slaveReadEnable: Setting<boolean>;
+  enableControllerMode: Setting<boolean>;
+  controllerAddr: Setting<string>;
+  allAckInSyncStateSet: Setting<boolean>;
+  minInSyncReplicas: Setting<number>;
+  haMaxTimeSlaveNotCatchup: Setting<number>;
+  syncFromLastFile: Setting<boolean>;
+  asyncLearner: Setting<boolean>;
+  brokerElectionPriority: Setting<number>;
+  brokerHeartbeatInterval: Setting<number>;
+  controllerHeartBeatTimeoutMills: Setting<number>;
+  checkSyncStateSetPeriod: Setting<number>;
+  syncBrokerMetadataPeriod: Setting<number>;
+  syncControllerMetadataPeriod: Setting<number>;
+  brokerClusterName: Setting<string>;
+  brokerName: Setting<string>;
+  brokerId: Setting<number>;
+  namesrvAddr: Setting<string>;
+  namesrvEndpoint: Setting<string>;
+  bindAddress: Setting<string>;
+  allowAnonymous: Setting<boolean>;
+  listenPort: Setting<number>;
+  brokerIP1: Setting<string>;
+  brokerIP2: Setting<string>;
+  haListenPort: Setting<number>;
+  regionId: Setting<string>;
+  traceOn: Setting<boolean>;
+  brokerPermission: Setting<number>;
+  autoCreateTopicEnable: Setting<boolean>;
+  defaultTopicQueueNums: Setting<number>;
+  autoCreateSubscriptionGroup: Setting<boolean>;
+  enableCreateSysGroup: Setting<boolean>;
+  clusterTopicEnable: Setting<boolean>;
+  brokerTopicEnable: Setting<boolean>;
+  traceTopicEnable: Setting<boolean>;
+  msgTraceTopicName: Setting<string>;
+  validateSystemTopicWhenUpdateTopic: Setting<boolean>;
+  enableMixedMessageType: Setting<boolean>;
+  enableSplitMetadata: Setting<boolean>;
+  splitMetadataSize: Setting<number>;
+  longPollingEnable: Setting<boolean>;
+  shortPollingTimeMills: Setting<number>;
+  pullHeldMax: Setting<number>;
+  pullBatchMaxMessageCount: Setting<number>;
+  storeReplyMessageEnable: Setting<boolean>;
+  litePullMessageEnable: Setting<boolean>;
+  rejectPullConsumerEnable: Setting<boolean>;
+  notifyConsumerIdsChangedEnable: Setting<boolean>;
+  defaultMessageRequestMode: Setting<'POP' | 'PULL'>;
+  useServerSideResetOffset: Setting<boolean>;
+  enablePropertyFilter: Setting<boolean>;
+  filterSupportRetry: Setting<boolean>;
+  filterDataCleanTimeSpan: Setting<number>;
+  maxErrorRateOfBloomFilter: Setting<number>;
+  expectConsumerNumUseFilter: Setting<number>;
+  channelExpiredTimeout: Setting<number>;
+  subscriptionExpiredTimeout: Setting<number>;
+  flushConsumerOffsetInterval: Setting<number>;
+  rebalanceLockMaxLiveTime: Setting<number>;
+  rejectTransactionMessage: Setting<boolean>;
+  startAcceptSendRequestTimeStamp: Setting<number>;
+  updateBrokerConfigEnable: Setting<boolean>;
+  popInflightMessageThreshold: Setting<number>;
+  popInflightMessageTotalMax: Setting<number>;
+  popPollingSize: Setting<number>;
+  maxPopPollingSize: Setting<number>;
+  popFromRetryProbability: Setting<number>;
+  popFromRetryProbabilityForPriority: Setting<number>;
+  priorityOrderAsc: Setting<boolean>;
+  initPopOffsetByCheckMsgInMem: Setting<boolean>;
+  enableRetryTopicV2: Setting<boolean>;
+  flushDelayOffsetInterval: Setting<number>;
+  timerWheelEnable: Setting<boolean>;
+  timerPrecisionMs: Setting<number>;
+  timerMaxDelaySec: Setting<number>;
+  timerRollWindowSlot: Setting<number>;
+  timerCongestNumEachSlot: Setting<number>;
+  timerFlushIntervalMs: Setting<number>;
+  mappedFileSizeTimerLog: Setting<number>;
+  appendTopicForTimerDeleteKey: Setting<boolean>;
+  recallMessageEnable: Setting<boolean>;
+  allowRecallWhenBrokerNotWriteable: Setting<boolean>;
+  registerNameServerPeriod: Setting<number>;
+  registerBrokerTimeoutMills: Setting<number>;
+  compressedRegister: Setting<boolean>;
+  transactionTimeOut: Setting<number>;
+  transactionCheckMax: Setting<number>;
+  transactionCheckInterval: Setting<number>;
+  transactionOpMsgMaxSize: Setting<number>;
+  transactionOpBatchInterval: Setting<number>;
+  transactionMetricFlushInterval: Setting<number>;
+  sendThreadPoolQueueCapacity: Setting<number>;
+  pullThreadPoolQueueCapacity: Setting<number>;
+  litePullThreadPoolQueueCapacity: Setting<number>;
+  ackThreadPoolQueueCapacity: Setting<number>;
+  replyThreadPoolQueueCapacity: Setting<number>;
+  queryThreadPoolQueueCapacity: Setting<number>;
+  clientManagerThreadPoolQueueCapacity: Setting<number>;
+  consumerManagerThreadPoolQueueCapacity: Setting<number>;
+  heartbeatThreadPoolQueueCapacity: Setting<number>;
+  endTransactionPoolQueueCapacity: Setting<number>;
+  adminBrokerThreadPoolQueueCapacity: Setting<number>;
   brokerFastFailureEnable: Setting<boolean>;
   waitTimeMillsInSendQueue: Setting<number>;
   waitTimeMillsInPullQueue: Setting<number>;
@@ -15644,119 +16998,19 @@ export declare const singleBrokerSettings: {
   serverInputSizeMax: Setting<number>;
   connectionOutputSizeMax: Setting<number>;
   serverOutputSizeMax: Setting<number>;
-  sendThreadPoolQueueCapacity: Setting<number>;
-  pullThreadPoolQueueCapacity: Setting<number>;
-  litePullThreadPoolQueueCapacity: Setting<number>;
-  ackThreadPoolQueueCapacity: Setting<number>;
-  replyThreadPoolQueueCapacity: Setting<number>;
-  queryThreadPoolQueueCapacity: Setting<number>;
-  clientManagerThreadPoolQueueCapacity: Setting<number>;
-  consumerManagerThreadPoolQueueCapacity: Setting<number>;
-  heartbeatThreadPoolQueueCapacity: Setting<number>;
-  endTransactionPoolQueueCapacity: Setting<number>;
-  adminBrokerThreadPoolQueueCapacity: Setting<number>;
-  transactionTimeOut: Setting<number>;
-  transactionCheckMax: Setting<number>;
-  transactionCheckInterval: Setting<number>;
-  transactionOpMsgMaxSize: Setting<number>;
-  transactionOpBatchInterval: Setting<number>;
-  transactionMetricFlushInterval: Setting<number>;
-  enableControllerMode: Setting<boolean>;
-  controllerAddr: Setting<string>;
-  allAckInSyncStateSet: Setting<boolean>;
-  minInSyncReplicas: Setting<number>;
-  haMaxTimeSlaveNotCatchup: Setting<number>;
-  syncFromLastFile: Setting<boolean>;
-  asyncLearner: Setting<boolean>;
-  brokerElectionPriority: Setting<number>;
-  brokerHeartbeatInterval: Setting<number>;
-  controllerHeartBeatTimeoutMills: Setting<number>;
-  checkSyncStateSetPeriod: Setting<number>;
-  syncBrokerMetadataPeriod: Setting<number>;
-  syncControllerMetadataPeriod: Setting<number>;
-  haAllowedAddresses: Setting<string>;
-  haTlsEnable: Setting<boolean>;
-  haMasterAddress: Setting<string>;
-  haSendHeartbeatInterval: Setting<number>;
-  haHousekeepingInterval: Setting<number>;
-  haTransferBatchSize: Setting<number>;
-  haFlowControlEnable: Setting<boolean>;
-  maxHaTransferByteInSecond: Setting<number>;
-  haMaxGapNotInSync: Setting<number>;
-  inSyncReplicas: Setting<number>;
-  slaveTimeout: Setting<number>;
-  slaveReadEnable: Setting<boolean>;
-  registerNameServerPeriod: Setting<number>;
-  registerBrokerTimeoutMills: Setting<number>;
-  compressedRegister: Setting<boolean>;
-  flushDelayOffsetInterval: Setting<number>;
-  timerWheelEnable: Setting<boolean>;
-  timerPrecisionMs: Setting<number>;
-  timerMaxDelaySec: Setting<number>;
-  timerRollWindowSlot: Setting<number>;
-  timerCongestNumEachSlot: Setting<number>;
-  timerFlushIntervalMs: Setting<number>;
-  mappedFileSizeTimerLog: Setting<number>;
-  appendTopicForTimerDeleteKey: Setting<boolean>;
-  recallMessageEnable: Setting<boolean>;
-  allowRecallWhenBrokerNotWriteable: Setting<boolean>;
-  longPollingEnable: Setting<boolean>;
-  shortPollingTimeMills: Setting<number>;
-  pullHeldMax: Setting<number>;
-  pullBatchMaxMessageCount: Setting<number>;
-  storeReplyMessageEnable: Setting<boolean>;
-  litePullMessageEnable: Setting<boolean>;
-  rejectPullConsumerEnable: Setting<boolean>;
-  notifyConsumerIdsChangedEnable: Setting<boolean>;
-  useServerSideResetOffset: Setting<boolean>;
-  enablePropertyFilter: Setting<boolean>;
-  filterSupportRetry: Setting<boolean>;
-  filterDataCleanTimeSpan: Setting<number>;
-  maxErrorRateOfBloomFilter: Setting<number>;
-  expectConsumerNumUseFilter: Setting<number>;
-  channelExpiredTimeout: Setting<number>;
-  subscriptionExpiredTimeout: Setting<number>;
-  flushConsumerOffsetInterval: Setting<number>;
-  rebalanceLockMaxLiveTime: Setting<number>;
-  rejectTransactionMessage: Setting<boolean>;
-  startAcceptSendRequestTimeStamp: Setting<number>;
-  updateBrokerConfigEnable: Setting<boolean>;
-  brokerPermission: Setting<number>;
-  autoCreateTopicEnable: Setting<boolean>;
-  defaultTopicQueueNums: Setting<number>;
-  autoCreateSubscriptionGroup: Setting<boolean>;
-  enableCreateSysGroup: Setting<boolean>;
-  clusterTopicEnable: Setting<boolean>;
-  brokerTopicEnable: Setting<boolean>;
-  traceTopicEnable: Setting<boolean>;
-  msgTraceTopicName: Setting<string>;
-  validateSystemTopicWhenUpdateTopic: Setting<boolean>;
-  enableMixedMessageType: Setting<boolean>;
-  enableSplitMetadata: Setting<boolean>;
-  splitMetadataSize: Setting<number>;
-  authenticationEnabled: Setting<boolean>;
-  authorizationEnabled: Setting<boolean>;
-  initAuthenticationUser: Setting<string>;
-  innerClientAuthenticationCredentials: Setting<string>;
-  authConfigPath: Setting<string>;
-  authenticationWhitelist: Setting<string>;
-  authorizationWhitelist: Setting<string>;
-  loginTimeout: Setting<number>;
-  loginFrameSizeMax: Setting<number>;
-  loginRequestsMax: Setting<number>;
-  brokerClusterName: Setting<string>;
-  brokerName: Setting<string>;
-  brokerId: Setting<number>;
-  namesrvAddr: Setting<string>;
-  namesrvEndpoint: Setting<string>;
-  bindAddress: Setting<string>;
-  allowAnonymous: Setting<boolean>;
-  listenPort: Setting<number>;
-  brokerIP1: Setting<string>;
-  brokerIP2: Setting<string>;
-  haListenPort: Setting<number>;
-  regionId: Setting<string>;
-  traceOn: Setting<boolean>;
+  flushIntervalCommitLog: Setting<number>;
+  flushIntervalConsumeQueue: Setting<number>;
+  brokerRole: {
+    changeable?: boolean;
+    unit?: string;
+    secret?: boolean;
+    doubt?: (text: string) => string | undefined;
+    fallback: 'ASYNC_MASTER';
+    doc: string;
+    parse(text: string): 'ASYNC_MASTER' | undefined;
+    print(value: 'ASYNC_MASTER'): string;
+    accepts: string;
+  };
 };
 export declare function sleep(clock: Clock, delayMs: number, signal?: AbortSignal): Promise<void>;
 export declare const springCodec: {
@@ -15767,14 +17021,15 @@ export declare function startConsole({ host, port, allowAnonymous, ...options }:
 export declare const storeSettings: {
   readonly storePathRootDir: Setting<string>;
   readonly storePathCommitLog: {
-    readonly accepts: 'one folder without a comma, because the log cannot be spread over several,';
-    readonly parse: (path: string) => string | undefined;
-    readonly fallback: string;
-    readonly doc: string;
-    readonly print: (value: string) => string;
     readonly changeable?: boolean;
     readonly unit?: string;
     readonly secret?: boolean;
+    readonly doubt?: (text: string) => string | undefined;
+    readonly fallback: string;
+    readonly doc: string;
+    readonly print: (value: string) => string;
+    readonly accepts: 'one folder without a comma, because the log cannot be spread over several,';
+    readonly parse: (path: string) => string | undefined;
   };
   readonly mappedFileSizeCommitLog: Setting<number>;
   readonly mappedFileSizeConsumeQueue: Setting<number>;
@@ -15809,27 +17064,31 @@ export declare const storeSettings: {
   readonly diskMaxUsedSpaceRatio: Setting<number>;
   readonly diskSpaceCleanForciblyRatio: Setting<number>;
   readonly diskSpaceWarningLevelRatio: Setting<number>;
+  readonly diskSpaceAmpleSize: Setting<number>;
   readonly cleanFileForciblyEnable: Setting<boolean>;
   readonly checkCRCOnRecover: Setting<boolean>;
   readonly enabledAppendPropCRC: Setting<boolean>;
   readonly messageDelayLevel: Setting<string>;
   readonly readUnCommitted: Setting<boolean>;
 };
+export declare const storedPopTopic: (group: string, topic: string, flag: RetryFlag) => string;
 export declare function streamPair(clock: Clock): [MemoryStream, MemoryStream];
 export declare const string: Kind<string>;
+export declare function subscribeQueuesOf(topic: string, route: TopicRouteData): MessageQueue[];
 export declare function switchOption(field: string, value: boolean | undefined, fallback: boolean): boolean;
 export declare function tagsCodeOf(tags: string | undefined): bigint;
+export declare function takeBackup(options: TakeBackupOptions): Promise<BackupSummary>;
 export declare const templateToken: (connection?: string) => symbol;
 export declare function text(fallback: string, doc: string, traits?: SettingTraits): Setting<string>;
 export declare const time: Kind<number>;
 export declare const tlsInEffect: (settings: TlsSettings) => TlsSettings;
 export declare const tlsSettings: {
-  readonly 'tls.server.mode': Setting<'disabled' | 'permissive' | 'enforcing'>;
+  readonly 'tls.server.mode': Setting<'disabled' | 'enforcing' | 'permissive'>;
   readonly 'tls.config.file': Setting<string>;
   readonly 'tls.server.certPath': Setting<string>;
   readonly 'tls.server.keyPath': Setting<string>;
   readonly 'tls.server.keyPassword': Setting<string>;
-  readonly 'tls.server.need.client.auth': Setting<'optional' | 'none' | 'require'>;
+  readonly 'tls.server.need.client.auth': Setting<'none' | 'optional' | 'require'>;
   readonly 'tls.server.authClient': Setting<boolean>;
   readonly 'tls.server.trustCertPath': Setting<string>;
   readonly useTLS: Setting<boolean | undefined>;
@@ -15852,6 +17111,7 @@ export declare function topicKind(
     readonly brokerName: string;
   }[],
 ): TopicKind;
+export declare function topicOfPopRetry(group: string, storedTopic: string): string | undefined;
 export declare function topicProblem(topic: string): string | undefined;
 export declare const topics: (separator: string) => Kind<string>;
 export declare function transactionType(sysFlag: number): TransactionType;
@@ -15861,7 +17121,10 @@ export declare function typeOrmTransactions<Manager extends TypeOrmManager>(
 export declare const versionName: (ordinal: number) => string;
 export declare const versionOrdinal: (name: string) => number | undefined;
 export declare function withCompression(sysFlag: number, type: CompressionType): number;
+export declare function withGrpcEndpoint(logger: Logger, endpoint: () => string | undefined): Logger;
 export declare function withTransactionType(sysFlag: number, type: TransactionType): number;
 export declare function withoutCompression(sysFlag: number): number;
+export declare function withoutProperties<C extends Command>(send: C): C;
 export declare function writeBlank(target: Buffer, at: number, size: number): void;
 export declare function writeJson(value: JsonValue, style?: JsonStyle): string;
+export declare function writeRecord(target: Words, at: number, content: RecordOf<Properties>, place: RecordPlace): number;

@@ -1,0 +1,10 @@
+// What `rocketmq-core/service` promises to programs. A helper that only our own layers share belongs in index.ts.
+export { bool, int, OperationFailed, text, type Setting, type SettingsOf, type SettingTable } from '../base/index.js';
+export type { Logger, LogLevel } from '../runtime/index.js';
+export { managementAsks, managementCertificate, managementProblem, managementSettings } from './management-settings.js';
+export { runProgram, settingsOfFile, type CommandLine, type ProcessDoor } from './program.js';
+export type { Service } from './service-run.js';
+export { decodeText } from '../runtime/index.js';
+export { reviewConfig } from './settings-review.js';
+export { tlsInEffect } from './tls-in-effect.js';
+export { grpcSettings, withGrpcEndpoint, type GrpcSettings } from './grpc-settings.js';

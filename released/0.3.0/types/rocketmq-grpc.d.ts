@@ -1,0 +1,1 @@
+export { Gateway, GatewayOptions } from './declarations.js';

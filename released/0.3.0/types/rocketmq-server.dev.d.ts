@@ -1,0 +1,1 @@
+export { DevOptions, runDev } from './declarations.js';

@@ -1,0 +1,1 @@
+export { BrokerHost, Health, Management, ManagementOptions, MonitoredServer, serveManagement } from './declarations.js';
