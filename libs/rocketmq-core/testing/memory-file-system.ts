@@ -2,7 +2,12 @@ import { hash } from 'node:crypto';
 import { OperationFailed } from '../src/base/index.js';
 import { refused } from '../src/runtime/files/refused.js';
 import type { FileHandle, FileStatus, FileSystem, Random } from '../src/runtime/index.js';
+import { diskRules, type DiskRules } from './disk-rules.js';
 import { FileContent } from './file-content.js';
+import { isData, survivorsOf } from './unsynced-operations.js';
+import type { CrashPolicy, DataOperation, Inode, NameOperation, Node, Pending } from './unsynced-operations.js';
+
+export { crashPolicies, type CrashPolicy } from './unsynced-operations.js';
 
 /** An operation of a file system. Reads are not counted. */
 export interface DiskOperation {
@@ -12,39 +17,6 @@ export interface DiskOperation {
   readonly path: string;
 }
 
-/**
- * The unsynced operations that survive a power cut:
- *
- * - `nothing`: no operation; `everything`: all operations, as after a killed process
- * - `prefix`: the operations up to a random one; `torn`: also a part of the next one
- * - `scattered`: random sectors of all writes, because the operating system writes pages back in any order
- * - `extended`: as `scattered`, but all files have their new lengths, filled with zeros
- *
- * Changes of names always survive in their order, as in a journal.
- */
-export type CrashPolicy = 'nothing' | 'everything' | 'prefix' | 'torn' | 'scattered' | 'extended';
-export const crashPolicies: readonly CrashPolicy[] = ['nothing', 'everything', 'prefix', 'torn', 'scattered', 'extended'];
-
-interface Inode {
-  current: FileContent;
-  durable: FileContent;
-  lockedBy: object | undefined;
-  modifiedMs: number;
-}
-
-type DataOperation =
-  | { readonly kind: 'write'; readonly inode: Inode; readonly position: number; readonly bytes: Buffer }
-  | { readonly kind: 'truncate'; readonly inode: Inode; readonly length: number };
-type NameOperation =
-  | { readonly kind: 'link'; readonly path: string; readonly node: Node }
-  | { readonly kind: 'unlink'; readonly path: string }
-  | { readonly kind: 'rename'; readonly path: string; readonly to: string };
-type Node = Inode | 'folder';
-/** `lost`: a sync of the operation has failed. Its data can be read, but no later sync makes it durable. */
-type Pending = (DataOperation | NameOperation) & { lost?: boolean };
-
-const isData = (operation: Pending): operation is DataOperation & { lost?: boolean } => 'inode' in operation;
-const SECTOR = 512;
 const SHORT = 'SHORT';
 const parentOf = (path: string) => path.slice(0, path.lastIndexOf('/')) || '/';
 
@@ -66,6 +38,13 @@ export class MemoryFileSystem implements FileSystem {
   private count = 0;
   private halted = false;
   private syncGate: Promise<void> = Promise.resolve();
+  private readonly rules: DiskRules;
+  private readonly guardedHandles = new Set<MemoryFileHandle>();
+
+  /** @param system whose rules for names and open files apply: `linux`, `macos` or `windows`. Default: ROCKETMQ_TEST_DISK, else `linux` */
+  constructor(private readonly system = process.env.ROCKETMQ_TEST_DISK ?? 'linux') {
+    this.rules = diskRules(system);
+  }
 
   folderOf(path: string): string {
     return parentOf(path);
@@ -100,7 +79,7 @@ export class MemoryFileSystem implements FileSystem {
 
   /** Returns the disk as it would be after a power cut now. This disk continues to work. */
   picture(policy: CrashPolicy, random: Random): MemoryFileSystem {
-    const after = new MemoryFileSystem();
+    const after = new MemoryFileSystem(this.system);
     const copies = new Map<Inode, Inode>();
     const copyOf = (node: Node): Node => {
       if (node === 'folder') return node;
@@ -127,7 +106,7 @@ export class MemoryFileSystem implements FileSystem {
   /** Kills the process. @returns the disk for the next one, which sees all operations; only synced ones survive a later power cut */
   restart(): MemoryFileSystem {
     this.halt();
-    const after = new MemoryFileSystem();
+    const after = new MemoryFileSystem(this.system);
     after.names = this.names;
     after.durableNames = this.durableNames;
     after.pending = this.pending;
@@ -145,63 +124,70 @@ export class MemoryFileSystem implements FileSystem {
     return hash('sha1', Buffer.concat([Buffer.from(`${names}\n\n`), ...pages]), 'base64url');
   }
 
-  openSync(path: string, mode: 'read' | 'write' | 'create'): FileHandle {
-    this.alive();
+  openSync(given: string, mode: 'read' | 'write' | 'create'): FileHandle {
+    const path = this.resolve(given);
     let node = this.names.get(path);
     if (node === 'folder') throw failed('open', path, 'EISDIR');
     if (node === undefined) {
       if (mode !== 'create' || this.names.get(parentOf(path)) !== 'folder') throw failed('open', path, 'ENOENT');
+      this.checkNewName('open', path);
       this.note('create', path);
       node = newInode(new FileContent());
       this.changeName({ kind: 'link', path, node });
     } else this.noteOpen(path);
-    return new MemoryFileHandle(this, path, node);
+    const { guardsOpenFiles } = this.rules;
+    const handle = new MemoryFileHandle(this, path, node, !(guardsOpenFiles && mode === 'read'));
+    if (guardsOpenFiles) this.guardedHandles.add(handle);
+    return handle;
   }
 
-  existsSync(path: string): boolean {
-    this.alive();
+  existsSync(given: string): boolean {
+    const path = this.resolve(given);
     return this.names.has(path);
   }
 
-  statSync(path: string): FileStatus | undefined {
-    this.alive();
+  statSync(given: string): FileStatus | undefined {
+    const path = this.resolve(given);
     const node = this.names.get(path);
     if (node === undefined) return undefined;
     if (node === 'folder') return { size: 0, allocated: 0, modifiedMs: 0, isDirectory: true };
     return { size: node.current.size, allocated: node.current.allocated, modifiedMs: node.modifiedMs, isDirectory: false };
   }
 
-  listSync(folder: string): string[] {
-    this.alive();
+  listSync(given: string): string[] {
+    const folder = this.resolve(given);
     const names = [...this.names.keys()].filter((path) => path !== '/' && parentOf(path) === folder);
     return names.map((path) => path.slice(path.lastIndexOf('/') + 1)).sort();
   }
 
-  makeFolderSync(folder: string): void {
-    this.alive();
+  makeFolderSync(given: string): void {
+    const folder = this.resolve(given);
     if (this.names.get(folder) === 'folder') return;
     if (this.names.has(folder)) throw failed('make', folder, 'EEXIST');
     this.makeFolderSync(parentOf(folder));
+    this.checkNewName('make', folder);
     this.note('make-folder', folder);
     this.changeName({ kind: 'link', path: folder, node: 'folder' });
   }
 
-  readFileSync(path: string): Buffer | undefined {
-    this.alive();
+  readFileSync(given: string): Buffer | undefined {
+    const path = this.resolve(given);
     const node = this.names.get(path);
     if (node === 'folder') throw failed('read', path, 'EISDIR');
+    if (this.rules.guardsOpenFiles && node?.lockedBy !== undefined) throw failed('read', path, 'EBUSY');
     return node?.current.read(0, node.current.size);
   }
 
-  renameSync(from: string, to: string): void {
-    this.alive();
+  renameSync(source: string, target: string): void {
+    const [from, to] = [this.resolve(source), this.resolve(target)];
     if (!this.names.has(from)) throw failed('rename', from, 'ENOENT');
+    this.checkNewName('rename', to);
     this.note('rename', from);
     this.changeName({ kind: 'rename', path: from, to });
   }
 
-  removeSync(path: string): void {
-    this.alive();
+  removeSync(given: string): void {
+    const path = this.resolve(given);
     if (!this.names.has(path)) return;
     this.note('remove', path);
     this.changeName({ kind: 'unlink', path });
@@ -212,17 +198,18 @@ export class MemoryFileSystem implements FileSystem {
     this.removeSync(path);
   }
 
-  removeFolderSync(folder: string): void {
-    this.alive();
+  removeFolderSync(given: string): void {
+    const folder = this.resolve(given);
     const inside = [...this.names.keys()].filter((path) => path === folder || path.startsWith(`${folder}/`));
     for (const path of inside.sort().reverse()) {
+      if (this.isGuarded((open) => parentOf(open) === path)) throw failed('remove', path, 'ENOTEMPTY');
       this.note('remove-folder', path);
       this.changeName({ kind: 'unlink', path });
     }
   }
 
-  syncFolderSync(folder: string): void {
-    this.alive();
+  syncFolderSync(given: string): void {
+    const folder = this.resolve(given);
     if (this.names.get(folder) !== 'folder') throw failed('open', folder, 'ENOENT');
     this.noteOpen(folder);
     this.note('sync-folder', folder);
@@ -247,6 +234,29 @@ export class MemoryFileSystem implements FileSystem {
   note(kind: DiskOperation['kind'], path: string): void {
     const code = this.ask(kind, path);
     if (code !== undefined && code !== SHORT) throw failed(kind, path, code);
+  }
+
+  /** The path as the disk spells it. @throws OperationFailed after `halt` */
+  private resolve(path: string): string {
+    this.alive();
+    if (!this.rules.ignoresCase || this.names.has(path)) return path;
+    const wanted = path.toLowerCase();
+    for (const name of this.names.keys()) if (name.length === path.length && name.toLowerCase() === wanted) return name;
+    const slash = path.lastIndexOf('/');
+    return slash <= 0 ? path : this.resolve(path.slice(0, slash)) + path.slice(slash);
+  }
+
+  private checkNewName(action: string, path: string): void {
+    if (this.rules.forbiddenName?.test(path.slice(path.lastIndexOf('/') + 1)) === true) throw failed(action, path, 'EINVAL');
+    if (this.isGuarded((open) => open === path)) throw failed(action, path, 'EPERM');
+  }
+
+  private isGuarded(matches: (openPath: string) => boolean): boolean {
+    for (const handle of this.guardedHandles) {
+      if (handle.closed) this.guardedHandles.delete(handle);
+      else if (matches(handle.path)) return true;
+    }
+    return false;
   }
 
   private noteOpen(path: string): void {
@@ -315,12 +325,13 @@ export class MemoryFileSystem implements FileSystem {
 }
 
 class MemoryFileHandle implements FileHandle {
-  private closed = false;
+  closed = false;
 
   constructor(
     private readonly files: MemoryFileSystem,
     readonly path: string,
     private readonly inode: Inode,
+ private readonly maySync: boolean,
   ) {}
 
   writeSync(bytes: Uint8Array, position: number): void {
@@ -347,11 +358,13 @@ class MemoryFileHandle implements FileHandle {
 
   datasync(): Promise<void> {
     this.usable();
+    if (!this.maySync) return Promise.reject(failed('sync', this.path, 'EPERM'));
     return this.files.sync(this.path, this.inode);
   }
 
   datasyncSync(): void {
     this.usable();
+    if (!this.maySync) throw failed('sync', this.path, 'EPERM');
     this.files.syncSync(this.path, this.inode);
   }
 
@@ -382,55 +395,6 @@ class MemoryFileHandle implements FileHandle {
     this.files.alive();
     if (this.closed) throw failed('use', this.path, 'EBADF');
   }
-}
-
-function survivorsOf(pending: readonly Pending[], policy: CrashPolicy, random: Random): Pending[] {
-  const writable = pending.filter((operation) => operation.lost !== true);
-  const cut = random.below(writable.length + 1);
-  switch (policy) {
-    case 'nothing':
-    case 'everything':
-      return [];
-    case 'prefix':
-      return writable.slice(0, cut);
-    case 'torn':
-      return [...writable.slice(0, cut), ...writable.slice(cut, cut + 1).flatMap((operation) => tornPart(operation, random))];
-    case 'scattered':
-    case 'extended':
-      return scattered(writable, policy === 'extended', random);
-  }
-}
-
-function tornPart(operation: Pending, random: Random): Pending[] {
-  if (operation.kind !== 'write') return [];
-  const sectors = Math.ceil(operation.bytes.length / SECTOR);
-  const size = random.below(2) === 0 ? random.below(operation.bytes.length + 1) : random.below(sectors + 1) * SECTOR;
-  return [{ ...operation, bytes: operation.bytes.subarray(0, size) }];
-}
-
-function scattered(pending: readonly Pending[], allLengths: boolean, random: Random): Pending[] {
-  const namesKept = random.below(pending.length + 1);
-  return pending.flatMap((operation, i): Pending[] => {
-    if (!isData(operation)) return i < namesKept ? [operation] : [];
-    if (operation.kind === 'truncate') return allLengths || random.below(2) === 0 ? [operation] : [];
-    const growth: Pending[] = allLengths ? [growthOf(operation)] : [];
-    return [...growth, ...sectorsOf(operation).filter(() => random.below(2) === 0)];
-  });
-}
-
-function growthOf(write: DataOperation & { kind: 'write' }): Pending {
-  return { ...write, position: write.position + write.bytes.length, bytes: Buffer.alloc(0) };
-}
-
-/** Splits a write at the sector boundaries of the file. */
-function sectorsOf(write: DataOperation & { kind: 'write' }): Pending[] {
-  const parts: Pending[] = [];
-  for (let at = 0; at < write.bytes.length;) {
-    const size = Math.min(SECTOR - ((write.position + at) % SECTOR), write.bytes.length - at);
-    parts.push({ ...write, position: write.position + at, bytes: write.bytes.subarray(at, at + size) });
-    at += size;
-  }
-  return parts;
 }
 
 function applyData(content: FileContent, operation: DataOperation): void {

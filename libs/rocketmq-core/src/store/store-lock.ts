@@ -2,7 +2,7 @@ import { OperationFailed } from '../base/index.js';
 import type { FileHandle, FileSystem } from '../runtime/index.js';
 
 /**
- * Keeps other brokers, including Apache's, from opening the store: an exclusive lock on byte 0 that ends with the process. As Java:
+ * Keeps other brokers, including Apache's, from opening the store: an exclusive file lock that ends with the process. As Java:
  * DefaultMessageStore.start.
  * @throws OperationFailed `refused` when another process has the lock
  */

@@ -83,7 +83,8 @@ export class JsonFile<T> {
   private async makeFolder(folder: string): Promise<void> {
     if (this.files.existsSync(folder)) return;
     const parent = this.files.folderOf(folder);
-    await this.makeFolder(parent);
+    // On Windows even the root can be missing: a drive that is not connected.
+    if (parent !== folder) await this.makeFolder(parent);
     this.files.makeFolderSync(folder);
     await this.files.syncFolder(parent);
   }

@@ -1,9 +1,11 @@
 import { isCorruption, isOperationFailed } from '../../base/index.js';
 import type { FileSystem, Logger } from '../../runtime/index.js';
+import { folderProblem } from '../paths.js';
 import { HandleCache } from '../segments/handle-cache.js';
 import { SegmentList } from '../segments/segment-list.js';
 import { ConsumeQueue } from './consume-queue.js';
 import { ENTRY_SIZE, EXPIRED_ENTRY } from './entry-layout.js';
+import { TopicFolders } from './topic-folders.js';
 
 export interface QueueTableOptions {
   readonly files: FileSystem;
@@ -22,6 +24,7 @@ export class QueueTable {
   readonly handles: HandleCache;
   private readonly fileSize: number;
   private readonly byTopic = new Map<string, Map<number, ConsumeQueue>>();
+  private readonly topicFolders = new TopicFolders(() => this.ignoresCase());
   /** Queues with missing or unreadable files. */
   private broken: ConsumeQueue[] = [];
 
@@ -37,12 +40,23 @@ export class QueueTable {
    */
   load(afterCrash: boolean): boolean {
     let whole = true;
-    for (const topic of this.foldersIn(this.folder)) {
-      for (const name of this.foldersIn(`${this.folder}/${topic}`)) {
+    for (const topicFolder of this.foldersIn(this.folder)) {
+ const topic = this.topicFolders.adopt(topicFolder);
+      for (const name of this.foldersIn(`${this.folder}/${topicFolder}`)) {
         if (/^\d{1,10}$/.test(name)) whole = this.loadQueue(topic, Number(name), afterCrash) && whole;
       }
     }
     return whole;
+  }
+
+  /** Asks the disk and not the operating system, because a Linux container may have a folder of a Mac as its volume. */
+  private ignoresCase(): boolean {
+    return this.options.files.existsSync(this.folder.replace(/[^/]+$/, (name) => name.toUpperCase()));
+  }
+
+  /** @returns why the topic cannot have a folder on this disk */
+  folderProblem(topic: string): string | undefined {
+    return folderProblem(topic) ?? folderProblem(this.topicFolders.nameOf(topic));
   }
 
   private foldersIn(folder: string): string[] {
@@ -105,7 +119,7 @@ export class QueueTable {
   }
 
   private make(topic: string, queueId: number): ConsumeQueue {
-    const folder = `${this.folder}/${topic}/${queueId}`;
+    const folder = `${this.folder}/${this.topicFolders.assign(topic)}/${queueId}`;
     return new ConsumeQueue(
       topic,
       queueId,
@@ -142,11 +156,12 @@ export class QueueTable {
       const isGone = queue.physicalEnd < 0 ? queue.minOffset === queue.nextOffset : queue.endsAt(physicalOffset);
       if (isGone) this.forget(queue);
     }
-    const folder = `${this.folder}/${topic}`;
+    const folder = `${this.folder}/${this.topicFolders.nameOf(topic)}`;
     if (queues?.size === before) return undefined;
     if (queues?.size !== 0) return folder;
     this.byTopic.delete(topic);
     this.options.files.removeFolderSync(folder);
+this.topicFolders.release(topic);
     return this.folder;
   }
 

@@ -193,10 +193,10 @@ export class QueueFlushLoop {
   }
 
   // The queue's own folder comes last, because its sync clears `needsFolderSync`.
-  private async syncFolders({ topic, segments }: ConsumeQueue, syncOnce: SyncFolder): Promise<void> {
+  private async syncFolders({ segments }: ConsumeQueue, syncOnce: SyncFolder): Promise<void> {
     const { folder } = this.options.queues;
     await syncOnce(folder);
-    await syncOnce(`${folder}/${topic}`);
+    await syncOnce(this.options.files.folderOf(segments.folder));
     await segments.syncFolder();
   }
 

@@ -1,4 +1,4 @@
-import type { FileSystem } from '../../runtime/index.js';
+import { unescapeName, type FileSystem } from '../../runtime/index.js';
 import type { FileReader } from './file-reader.js';
 import type { Report } from './finding.js';
 import { SegmentsView } from './segments-view.js';
@@ -14,7 +14,7 @@ export function* queueViews(reader: FileReader, folder: string, report?: Report)
   for (const topic of foldersIn(reader.files, folder)) {
     for (const name of foldersIn(reader.files, `${folder}/${topic}`)) {
       if (/^\d{1,10}$/.test(name)) {
-        yield { topic, queueId: Number(name), segments: new SegmentsView(reader, `${folder}/${topic}/${name}`, report) };
+        yield { topic: unescapeName(topic), queueId: Number(name), segments: new SegmentsView(reader, `${folder}/${topic}/${name}`, report) };
       }
     }
   }

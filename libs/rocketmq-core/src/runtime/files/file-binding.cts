@@ -1,0 +1,48 @@
+/* eslint-disable @typescript-eslint/no-require-imports -- loaded on first use: a process that only sends and consumes needs no native code */
+
+interface Extensions {
+  tryLock(fd: number): boolean;
+  sparseSync(fd: number): void;
+}
+
+interface Addon {
+  /** Length 0 is the whole file. Throws when the lock is taken. */
+  tryLock(fd: number, offset: number, length: number, isExclusive: boolean): void;
+}
+
+const extensions = () => require('fs-native-extensions') as Extensions;
+const codeOf = (error: unknown) => (error as NodeJS.ErrnoException).code;
+
+function lock(fd: number): boolean {
+  try {
+    return extensions().tryLock(fd);
+  } catch (error) {
+    if (process.platform !== 'linux' || codeOf(error) !== 'ADDON_NOT_FOUND') throw error;
+  }
+  // On Alpine the package looks for a musl build, which it does not ship. Its glibc build needs only functions that musl has too, and musl's
+  // loader resolves libc.so.6 to itself.
+  (require(`fs-native-extensions/prebuilds/linux-${process.arch}/fs-native-extensions.node`) as Addon).tryLock(fd, 0, 0, true);
+  return true;
+}
+
+/**
+ * Locks the whole file, because macOS (flock) has no ranges. Linux uses an open file description lock, and Windows LockFileEx.
+ * @returns false when another handle has the lock, which Windows reports as EBUSY
+ */
+export function tryLockFile(fd: number): boolean {
+  try {
+    return lock(fd);
+  } catch (error) {
+    if (codeOf(error) === 'EAGAIN' || codeOf(error) === 'EBUSY') return false;
+    throw error;
+  }
+}
+
+/** NTFS allocates the full length of a file unless it is marked as sparse. */
+export function markSparse(fd: number): void {
+  try {
+    extensions().sparseSync(fd);
+  } catch {
+    // FAT and exFAT have no sparse files. The file is still correct, only larger.
+  }
+}
