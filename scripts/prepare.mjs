@@ -83,7 +83,7 @@ async function build(chain) {
 async function prepare({ withTools, chains }) {
   // Two programs that start together would prepare the same folders.
   const lockFile = '.cache/prepare.lock';
-  await lock(lockFile, (pid) => console.error(`waiting for process ${pid}, which installs or builds here (${lockFile})`));
+  await lock(lockFile, (pid) => console.error(`waiting for process ${pid}, which installs or builds here (${lockFile}.${pid})`));
   const install = installCommand(withTools);
   if (install !== undefined) await run(withTools ? 'installing packages and tools' : 'installing packages', install);
   // The lock is kept until every chain has ended.
@@ -91,7 +91,15 @@ async function prepare({ withTools, chains }) {
   if (failure !== undefined) throw failure.reason;
 }
 
+/** Rolldown and Vite need these versions. On older ones npm leaves out their binaries, and the error would blame the lock file. */
+function checkNode() {
+  const [major, minor] = process.versions.node.split('.').map(Number);
+  if (major > 22 || (major === 22 && minor >= 12) || (major === 20 && minor >= 19)) return;
+  throw new Error(`Node ${process.versions.node} is too old to build RocketMQ: install Node 20.19, or 22.12 or later`);
+}
+
 try {
+  checkNode();
   if (!Object.hasOwn(goals, process.argv[2])) throw new Error(`usage: node scripts/prepare.mjs ${Object.keys(goals).join(' | ')}`);
   await prepare(goals[process.argv[2]]);
 } catch (error) {

@@ -1,22 +1,23 @@
-import { execFileSync, spawn } from 'node:child_process';
+import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { mkdirSync, mkdtempSync, readdirSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
-import { writeFile } from 'node:fs/promises';
+import { mkdirSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { dirname, join, resolve } from 'node:path';
+import { delimiter, dirname, join, resolve } from 'node:path';
 
 const script = resolve('scripts/prepare.mjs');
 const packages = { 'node_modules/runs': { version: '1' }, 'node_modules/lints': { version: '1', dev: true } };
 const record = (paths) => JSON.stringify({ packages: Object.fromEntries(paths.map((path) => [path, packages[path]])) });
-/** Replaces npm, and prints what it was asked for. While there is a gate, an installation ends when the test writes to it. */
-const npm = `#!/bin/sh
-case "$*" in *--omit=dev*) set -- "$1" small ;; *) set -- "$1" all ;; esac
-echo "npm $1 $2"
-[ -p gate ] && read -r _ <gate
-mkdir -p node_modules && cp "$2.json" node_modules/.package-lock.json
-`;
+/** Replaces npm, and prints what it was asked for. An installation does not end while the file `gate` exists. */
+const npm = `const fs = require('node:fs');
+const size = process.argv.includes('--omit=dev') ? 'small' : 'all';
+console.log('npm', process.argv[2], size);
+(function install() {
+  if (fs.existsSync('gate')) setTimeout(install, 10);
+  else fs.cpSync(size + '.json', 'node_modules/.package-lock.json');
+})();`;
 const files = {
-  'bin/npm': npm,
+  'bin/npm': `#!/usr/bin/env node\n${npm}`,
+  'bin/npm.cmd': '@node "%~dp0npm" %*',
   'package-lock.json': JSON.stringify({ packages }),
   'all.json': record(Object.keys(packages)),
   'small.json': record(['node_modules/runs']),
@@ -42,13 +43,13 @@ describe('prepare', () => {
     for (const [name, text] of Object.entries(files)) write(name, text);
   });
   afterEach(() => {
-    for (const child of children.splice(0)) if (child.exitCode === null) process.kill(-child.pid, 'SIGKILL');
+    for (const child of children.splice(0)) child.kill('SIGKILL');
     rmSync(clone, { recursive: true });
   });
 
-  function start(goal) {
-    const env = { ...process.env, PATH: `${join(clone, 'bin')}:${process.env.PATH}` };
-    const child = spawn(process.execPath, [script, goal], { cwd: clone, env, stdio: ['ignore', 'ignore', 'pipe'], detached: true });
+  function start(goal, flags = []) {
+    const env = { ...process.env, PATH: `${join(clone, 'bin')}${delimiter}${process.env.PATH}` };
+    const child = spawn(process.execPath, [...flags, script, goal], { cwd: clone, env, stdio: ['ignore', 'ignore', 'pipe'] });
     children.push(child);
     const run = { child, output: '', closed: once(child, 'close'), said: once(child.stderr, 'data') };
     child.stderr.on('data', (text) => (run.output += text));
@@ -89,23 +90,29 @@ describe('prepare', () => {
   });
 
   it('installs and builds once when two begin together: the second waits, and says for whom', async () => {
-    execFileSync('mkfifo', [join(clone, 'gate')]);
+    write('gate', '');
     const first = start('servers');
     await first.said;
     const second = start('servers');
     await second.said;
     expect(second.output).toContain(`waiting for process ${first.child.pid}`);
-    await writeFile(join(clone, 'gate'), '\n');
+    rmSync(join(clone, 'gate'));
     expect(await Promise.all([first, second].map(workOf))).toEqual([['npm ci small', 'compiled', 0], [0]]);
-    expect(readdirSync(join(clone, '.cache'))).not.toContain('prepare.lock');
+    expect(readdirSync(join(clone, '.cache'))).toEqual(['modules.stamp']);
+  });
+
+  it.each(['18.20.8', '20.18.3', '21.7.3', '22.11.0'])('says in one line that Node %s is too old, and installs nothing', async (version) => {
+    write('old.cjs', `Object.defineProperty(process.versions, 'node', { value: '${version}' });`);
+    const run = start('servers', ['--require', './old.cjs']);
+    expect(await workOf(run)).toEqual([1]);
+    expect(run.output).toMatch(new RegExp(`^Node ${version} is too old.*\n$`));
   });
 
   it('does not wait for a process that has ended', async () => {
-    const ended = spawn('true');
+    const ended = spawn(process.execPath, ['--version']);
     await once(ended, 'close');
-    mkdirSync(join(clone, '.cache'));
-    symlinkSync(String(ended.pid), join(clone, '.cache/prepare.lock'));
+    write(`.cache/prepare.lock.${ended.pid}`, '');
     expect(await prepare('servers')).toEqual(['npm ci small', 'compiled', 0]);
-    expect(readdirSync(join(clone, '.cache'))).not.toContain('prepare.lock');
+    expect(readdirSync(join(clone, '.cache'))).toEqual(['modules.stamp']);
   });
 });

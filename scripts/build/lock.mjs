@@ -1,55 +1,43 @@
-import { mkdirSync, readlinkSync, renameSync, rmSync, symlinkSync } from 'node:fs';
-import { dirname } from 'node:path';
+import { mkdirSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
+import { basename, dirname } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 
 const POLL_MS = 200;
 
 /**
- * Resolves when this process has the lock, which it keeps until it ends.
- * @param file a symbolic link to the pid of its owner, because a link is created together with its content in one atomic step
+ * Resolves when this process has the lock, which it keeps until it ends. A process creates `<file>.<pid>`, and has the lock if it then finds no
+ * such file of another live process. This needs no links, which Windows reserves for administrators and exFAT lacks.
  * @param onWait called with the pid of each process that this one waits for
  */
 export async function lock(file, onWait) {
   mkdirSync(dirname(file), { recursive: true });
+  const claim = `${file}.${process.pid}`;
+  process.once('exit', () => rmSync(claim, { force: true }));
   let reportedOwner;
-  while (unless('EEXIST', () => symlinkSync(String(process.pid), file)) === undefined) {
-    const owner = unless('ENOENT', () => readlinkSync(file))?.value;
-    if (owner === undefined) continue;
-    if (!isAlive(Number(owner))) {
-      takeAway(file, owner);
-      continue;
-    }
-    if (owner !== reportedOwner) onWait(owner);
-    reportedOwner = owner;
-    await sleep(POLL_MS);
+  for (;;) {
+    writeFileSync(claim, '');
+    const rivals = rivalsFor(file);
+    if (rivals.length === 0) return;
+    rmSync(claim);
+    if (!rivals.includes(reportedOwner)) onWait((reportedOwner = rivals[0]));
+    // Random, so that two processes that have both stepped back do not meet again.
+    await sleep(POLL_MS * (0.5 + Math.random()));
   }
-  process.once('exit', () => rmSync(file, { force: true }));
 }
 
-/** @returns undefined when the work fails with this code */
-function unless(code, work) {
-  try {
-    return { value: work() };
-  } catch (error) {
-    if (error.code === code) return undefined;
-    throw error;
-  }
+/** The pids of the other claims. Removes those of processes that were killed. */
+function rivalsFor(file) {
+  const prefix = `${basename(file)}.`;
+  const pids = readdirSync(dirname(file)).flatMap((name) => (name.startsWith(prefix) ? [Number(name.slice(prefix.length))] : []));
+  const dead = pids.filter((pid) => !isAlive(pid));
+  for (const pid of dead) rmSync(`${file}.${pid}`, { force: true });
+  return pids.filter((pid) => pid !== process.pid && !dead.includes(pid));
 }
 
 function isAlive(pid) {
-  // A restarted container may give this process the pid of the former owner.
-  if (pid === process.pid) return false;
   try {
     return process.kill(pid, 0);
   } catch (error) {
     return error.code === 'EPERM';
   }
-}
-
-function takeAway(file, owner) {
-  const aside = `${file}.${process.pid}`;
-  if (unless('ENOENT', () => renameSync(file, aside)) === undefined) return;
-  // Another process may have taken the lock in the meantime.
-  if (readlinkSync(aside) === owner) rmSync(aside);
-  else renameSync(aside, file);
 }

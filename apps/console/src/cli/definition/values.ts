@@ -26,7 +26,7 @@ export const address: ValueType<string> = {
 export const integer = (min = 0, max = Number.MAX_SAFE_INTEGER): ValueType<number> => ({
   placeholder: 'number',
   parse(word) {
-    const value = /^\d+$/.test(word) ? Number(word) : NaN;
+    const value = /^(\d+|-[1-9]\d*)$/.test(word) ? Number(word) : NaN;
     return value >= min && value <= max ? value : expected(`an integer from ${min} to ${max}`);
   },
 });
