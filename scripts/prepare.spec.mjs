@@ -101,12 +101,15 @@ describe('prepare', () => {
     expect(readdirSync(join(clone, '.cache'))).toEqual(['modules.stamp']);
   });
 
-  it.each(['18.20.8', '20.18.3', '21.7.3', '22.11.0'])('says in one line that Node %s is too old, and installs nothing', async (version) => {
-    write('old.cjs', `Object.defineProperty(process.versions, 'node', { value: '${version}' });`);
-    const run = start('servers', ['--require', './old.cjs']);
-    expect(await workOf(run)).toEqual([1]);
-    expect(run.output).toMatch(new RegExp(`^Node ${version} is too old.*\n$`));
-  });
+  it.each(['18.20.8', '20.18.3', '21.7.3', '22.11.0'])(
+    'says in one line that Node %s is too old, and installs nothing',
+    async (version) => {
+      write('old.cjs', `Object.defineProperty(process.versions, 'node', { value: '${version}' });`);
+      const run = start('servers', ['--require', './old.cjs']);
+      expect(await workOf(run)).toEqual([1]);
+      expect(run.output).toMatch(new RegExp(`^Node ${version} is too old.*\n$`));
+    },
+  );
 
   it('does not wait for a process that has ended', async () => {
     const ended = spawn(process.execPath, ['--version']);

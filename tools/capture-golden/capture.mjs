@@ -27,6 +27,9 @@ const filesOf = (folder) =>
     .map((entry) => relative(folder, join(entry.parentPath, entry.name)).replaceAll('\\', '/'))
     .sort();
 
+/** Git for Windows checks out no path of 260 characters. `golden-set.ts` finds the files by the same rule. */
+const shortened = (name) => name.replace(/[^/]{100,}/g, (part) => part.slice(0, 40));
+
 const rowsOf = (file) => (existsSync(file) ? JSON.parse(readFileSync(file, 'utf8')) : []);
 const idOf = (row) => [row.table, row.kind, row.code, row.name ?? row.input ?? row.text].filter((part) => part !== undefined).join(' ');
 const writeRows = (file, rows) => {
@@ -63,7 +66,7 @@ function keepDifferences(from, base, target) {
       if (rows.length > 0) writeRows(join(target, name), rows);
       report.changed.push(...rows.map((row) => `${name}: ${idOf(row)}`));
     } else if (!sameFile(join(from, name), join(base, name))) {
-      cpSync(join(from, name), join(target, name), { recursive: true });
+      cpSync(join(from, name), join(target, shortened(name)), { recursive: true });
     }
   }
   for (const name of filesOf(base)) {
@@ -76,7 +79,7 @@ const temporary = mkdtempSync(join(tmpdir(), 'golden-'));
 try {
   for (const version of [complete, older]) capture(version, join(temporary, version));
   for (const version of [complete, older]) rmSync(join(golden, version), { recursive: true, force: true });
-  cpSync(join(temporary, complete), join(golden, complete), { recursive: true });
+  for (const name of filesOf(join(temporary, complete))) cpSync(join(temporary, complete, name), join(golden, complete, shortened(name)));
   keepDifferences(join(temporary, older), join(temporary, complete), join(golden, older));
 } finally {
   rmSync(temporary, { recursive: true, force: true });

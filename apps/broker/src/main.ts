@@ -1,5 +1,7 @@
 #!/usr/bin/env node
-import { runMain } from 'rocketmq-server/program';
-import { runBroker } from './broker-app.js';
+import { launch } from 'rocketmq-core/launch';
 
-process.exit(await runMain(runBroker));
+await launch(async () => {
+  const [{ runMain }, { runBroker }] = await Promise.all([import('rocketmq-server/program'), import('./broker-app.js')]);
+  process.exit(await runMain(runBroker));
+});

@@ -1,5 +1,7 @@
 #!/usr/bin/env node
-import { runMain } from 'rocketmq-server/program';
-import { runNamesrv } from './namesrv-app.js';
+import { launch } from 'rocketmq-core/launch';
 
-process.exit(await runMain(runNamesrv));
+await launch(async () => {
+  const [{ runMain }, { runNamesrv }] = await Promise.all([import('rocketmq-server/program'), import('./namesrv-app.js')]);
+  process.exit(await runMain(runNamesrv));
+});

@@ -1,4 +1,5 @@
 import { hash } from 'node:crypto';
+import { sep } from 'node:path';
 import { OperationFailed } from '../src/base/index.js';
 import { refused } from '../src/runtime/files/refused.js';
 import type { FileHandle, FileStatus, FileSystem, Random } from '../src/runtime/index.js';
@@ -47,7 +48,7 @@ export class MemoryFileSystem implements FileSystem {
   }
 
   folderOf(path: string): string {
-    return parentOf(path);
+    return parentOf(path.replaceAll(sep, '/'));
   }
 
   /** Number of operations so far. */
@@ -237,8 +238,9 @@ export class MemoryFileSystem implements FileSystem {
   }
 
   /** The path as the disk spells it. @throws OperationFailed after `halt` */
-  private resolve(path: string): string {
+  private resolve(given: string): string {
     this.alive();
+    const path = sep === '/' ? given : given.replaceAll(sep, '/');
     if (!this.rules.ignoresCase || this.names.has(path)) return path;
     const wanted = path.toLowerCase();
     for (const name of this.names.keys()) if (name.length === path.length && name.toLowerCase() === wanted) return name;
@@ -331,7 +333,7 @@ class MemoryFileHandle implements FileHandle {
     private readonly files: MemoryFileSystem,
     readonly path: string,
     private readonly inode: Inode,
- private readonly maySync: boolean,
+    private readonly maySync: boolean,
   ) {}
 
   writeSync(bytes: Uint8Array, position: number): void {

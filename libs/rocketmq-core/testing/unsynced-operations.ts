@@ -83,4 +83,3 @@ function sectorsOf(write: DataOperation & { kind: 'write' }): Pending[] {
   }
   return parts;
 }
-

@@ -1,4 +1,6 @@
 #!/usr/bin/env node
+import { launch } from 'rocketmq-core/launch';
+
 const interrupt = new AbortController();
 const signals = ['SIGINT', 'SIGTERM'] as const;
 
@@ -12,12 +14,7 @@ function onSignal(signal: NodeJS.Signals): void {
   interrupt.abort(signal);
 }
 
-if (process.argv[2] === 'console') {
-  process.argv.splice(2, 1);
-  await import('../main.js');
-} else if (process.argv[2] === 'dev') {
-  await import('./dev-main.js');
-} else {
+async function runCommand(): Promise<void> {
   const { runCli } = await import('./run-cli.js');
   for (const signal of signals) process.on(signal, onSignal);
   const { stdout, stderr, env } = process;
@@ -30,4 +27,11 @@ if (process.argv[2] === 'console') {
     process.kill(process.pid, interrupt.signal.reason as NodeJS.Signals);
     process.exit();
   }
+}
+
+if (process.argv[2] === 'console') {
+  process.argv.splice(2, 1);
+  await import('../main.js');
+} else {
+  await launch(process.argv[2] === 'dev' ? () => import('./dev-main.js') : runCommand);
 }

@@ -6,7 +6,8 @@ import { withGrpcEndpoint } from 'rocketmq-core/service';
 import type { Gateway } from 'rocketmq-grpc';
 import { coreLogger } from '../core-logger.js';
 import { EmbeddedReplicaSet } from './embedded-replica-set.js';
-import { type EmbeddedRocketMQOptions, embeddedSettings } from './embedded.options.js';
+import { dataFolder, type EmbeddedRocketMQOptions, embeddedSettings } from './embedded.options.js';
+import { fileSizesFor } from './file-sizes.js';
 import { controllerSettings, replicaSettings } from './replica-settings.js';
 
 const STOP_TIMEOUT_MS = 5000;
@@ -25,6 +26,7 @@ export class EmbeddedRocketMQ implements OnApplicationShutdown {
   static async start(options: EmbeddedRocketMQOptions): Promise<EmbeddedRocketMQ> {
     const config = embeddedSettings(options);
     const controller = controllerSettings(options);
+    const sizes = options.broker?.storePathRootDir === undefined && fileSizesFor(dataFolder(options));
     const { clock, intercept } = options;
     let embedded: EmbeddedRocketMQ | undefined;
     const logger = withGrpcEndpoint(coreLogger('EmbeddedRocketMQ'), () => embedded?.grpcEndpoint);
@@ -36,7 +38,7 @@ export class EmbeddedRocketMQ implements OnApplicationShutdown {
         logger,
         ...(clock && { clock }),
         ...(intercept && { intercept }),
-        config: { namesrvAddr: namesrv.address, ...config.broker },
+        config: { namesrvAddr: namesrv.address, ...sizes, ...config.broker },
       };
       const broker = await (controller ? startReplicaSet(single, namesrv, options) : startBroker(single, options));
       embedded = new EmbeddedRocketMQ(namesrv, broker, options);

@@ -44,13 +44,16 @@ function reviewKeys({ namesrv = {}, broker = {}, grpc }: EmbeddedRocketMQOptions
   }
 }
 
+/** A configuration file may give the name as a number. */
+export const dataFolder = ({ dataDir }: EmbeddedRocketMQOptions): string => resolve(String(dataDir ?? 'data'));
+
 /** The configuration of name server and broker. The address of the name server is added when it is known. */
 export function embeddedSettings(options: EmbeddedRocketMQOptions): {
   readonly namesrv: Partial<NamesrvConfig>;
   readonly broker: Partial<BrokerConfig>;
 } {
   reviewKeys(options);
-  const folder = resolve(options.dataDir ?? 'data');
+  const folder = dataFolder(options);
   return {
     namesrv: { listenPort: options.namesrvPort ?? 9876, kvConfigPath: join(folder, 'namesrv', 'kvConfig.json'), ...options.namesrv },
     broker: { listenPort: options.brokerPort ?? 10_911, storePathRootDir: join(folder, 'store'), ...options.broker },

@@ -114,8 +114,9 @@ export function parseSettings<T extends SettingTable>(
 export function withDefaults<T extends SettingTable>(table: T, given: Partial<SettingsOf<T>> = {}): SettingsOf<T> {
   const texts = new Map<string, string>();
   const others: Record<string, unknown> = {};
-  for (const [key, value] of Object.entries<unknown>(given)) {
+  for (const [key, raw] of Object.entries<unknown>(given)) {
     const row = Object.hasOwn(table, key) ? table[key] : undefined;
+    const value = numberAsText(key, raw, row);
     if (value === undefined) continue;
     if (row === undefined || typeof value !== 'string') others[key] = value;
     else if (value.trim() !== '' || row.parse('') !== undefined) texts.set(key, value);
@@ -123,6 +124,13 @@ export function withDefaults<T extends SettingTable>(table: T, given: Partial<Se
   const { values, problems } = parseSettings(table, texts);
   if (problems.length > 0) throw new OperationFailed('refused', problems.join('; '));
   return { ...values, ...others };
+}
+
+/** YAML and JSON turn a text of digits into a number. For a secret that is an error, because leading zeros may be lost. */
+function numberAsText(key: string, value: unknown, row: SettingTable[string] | undefined): unknown {
+  if (typeof value !== 'number' || typeof row?.fallback !== 'string') return value;
+  if (row.secret === true) throw new OperationFailed('refused', `${key} is of type number: text is expected`);
+  return String(value);
 }
 
 /** The settings as `key=value` rows, in the order of the table. */

@@ -31,5 +31,5 @@ export {
 export { INT32_MAX, readInt32, readInt64, SAFE_MAX, SAFE_MIN, saturate, writeInt32, writeInt64 } from './int64.js';
 export { nearestName } from './nearest-name.js';
 export { deferred, isPromise, type Deferred } from './promises.js';
-export { KIB, MIB, PAGE_SIZE, sizeOf } from './sizes.js';
+export { KIB, MIB, PAGE_SIZE, sizeOf, smallFileSizes } from './sizes.js';
 export { byteEqual, byteOutside, bytesBefore, Words } from './words.js';

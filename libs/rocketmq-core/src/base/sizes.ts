@@ -8,3 +8,12 @@ export function sizeOf(buffers: readonly Buffer[]): number {
   for (const buffer of buffers) size += buffer.length;
   return size;
 }
+
+/** Store settings for development and tests. Apache's files have up to 1 GiB each. Existing folders depend on these sizes. */
+export const smallFileSizes = {
+  mappedFileSizeCommitLog: 64 * MIB,
+  mappedFileSizeConsumeQueue: 20 * 10_000,
+  mappedFileSizeTimerLog: 4 * MIB,
+  maxHashSlotNum: 100_000,
+  maxIndexNum: 400_000,
+};

@@ -1,4 +1,5 @@
 import type { BrokerConfig } from 'rocketmq-core/broker';
+import { smallFileSizes } from 'rocketmq-core/internal';
 
 const MIB = 1024 * 1024;
 
@@ -8,12 +9,8 @@ export const devBrokerSettings: Partial<BrokerConfig> = {
   traceTopicEnable: true,
   recallMessageEnable: true,
   updateBrokerConfigEnable: true,
-  // Apache's files have up to 1 GiB each, which some file systems and most backups allocate in full. Existing folders depend on these sizes.
-  mappedFileSizeCommitLog: 64 * MIB,
-  mappedFileSizeConsumeQueue: 20 * 10_000,
-  mappedFileSizeTimerLog: 4 * MIB,
-  maxHashSlotNum: 100_000,
-  maxIndexNum: 400_000,
+  // Some file systems and most backups allocate sparse files in full.
+  ...smallFileSizes,
   // The disk of a laptop is often 90 % full, and the machine sleeps at 4 o'clock.
   diskSpaceAmpleSize: 1024 * MIB,
   deleteWhen: Array.from({ length: 24 }, (_, hour) => hour).join(';'),

@@ -1,6 +1,7 @@
 import { homedir } from 'node:os';
 import type { MessageQueue } from '../../protocol/index.js';
 import { InvalidInput } from '../errors.js';
+import { inputText } from '../input-text.js';
 import type { MessageModel } from './order-options.js';
 
 /** A message that a broadcasting consumer failed to consume. It is not delivered again. */
@@ -35,5 +36,9 @@ const models: ReadonlySet<string> = new Set<MessageModel>(['CLUSTERING', 'BROADC
 /** @throws InvalidInput */
 export function broadcastSettings({ messageModel = 'CLUSTERING', onDropped, localOffsetStoreDir }: BroadcastOptions) {
   if (!models.has(messageModel)) throw new InvalidInput('messageModel', `${String(messageModel)} is not a message model`);
-  return { messageModel, onDropped, localOffsetStoreDir: localOffsetStoreDir ?? `${homedir()}/.rocketmq_offsets` };
+  return {
+    messageModel,
+    onDropped,
+    localOffsetStoreDir: inputText('localOffsetStoreDir', localOffsetStoreDir ?? `${homedir()}/.rocketmq_offsets`),
+  };
 }

@@ -1,6 +1,7 @@
+import { join } from 'node:path';
 import { messageOf } from '../../base/index.js';
 import { type MessageQueue, OffsetSerializeWrapper } from '../../protocol/index.js';
-import { type FileSystem, JsonFile, type Logger } from '../../runtime/index.js';
+import { escapeName, type FileSystem, isPortableName, JsonFile, type Logger } from '../../runtime/index.js';
 import { queueKey } from '../message-queues.js';
 import type { Namespace } from '../namespace/namespace.js';
 import type { GroupOffsets, PulledLog } from './group-offsets.js';
@@ -11,6 +12,20 @@ type Rows = readonly Row[];
 
 const renamed = (rows: Rows, rename: (topic: string) => string): Rows =>
   rows.map(([queue, offset]) => [{ ...queue, topic: rename(queue.topic) }, offset]);
+
+/**
+ * The file of a group's offsets. A name is escaped if Windows forbids it, as with `|` in a group and `:` in an IPv6 address, or if a disk that
+ * ignores case already has its folder in another spelling.
+ */
+export function localOffsetsPath(files: FileSystem, root: string, names: readonly string[], platform = process.platform): string {
+  const folder = names.reduce((parent, name) => {
+    const [plain, escaped] = [join(parent, name), join(parent, escapeName(name))];
+    if (files.existsSync(escaped)) return escaped;
+    const isUsable = files.existsSync(plain) ? files.listSync(parent).includes(name) : platform !== 'win32' || isPortableName(name);
+    return isUsable ? plain : escaped;
+  }, root);
+  return join(folder, 'offsets.json');
+}
 
 /**
  * The offsets of a broadcasting consumer, stored in a file of this host. As Java: LocalFileOffsetStore.

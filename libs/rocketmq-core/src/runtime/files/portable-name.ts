@@ -14,7 +14,8 @@ export function escapeName(name: string): string {
 /** Reverses `escapeName`, and returns any other name unchanged. */
 export function unescapeName(name: string): string {
   if (!name.startsWith('@')) return name;
-  const unescape = (code: string) => (code.startsWith('^') ? code.slice(1).toUpperCase() : String.fromCharCode(parseInt(code.slice(1), 16)));
+  const unescape = (code: string) =>
+    code.startsWith('^') ? code.slice(1).toUpperCase() : String.fromCharCode(parseInt(code.slice(1), 16));
   const original = name.slice(1).replace(/\^[a-z]|\+[\da-f]{4}/g, unescape);
   return escapeName(original) === name ? original : name;
 }

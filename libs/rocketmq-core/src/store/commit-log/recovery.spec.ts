@@ -352,8 +352,8 @@ describe('recovery', () => {
   it('tells the next start that this one was not closed', async () => {
     const store = await open();
     expect(files.readFileSync('/store/abort')?.toString()).toBe(String(process.pid));
-    expect(files.readFileSync('/store/lock')?.toString()).toBe('lock');
     await store.close();
+    expect(files.readFileSync('/store/lock')?.toString()).toBe('lock');
     expect(files.existsSync('/store/abort')).toBe(false);
   });
 });

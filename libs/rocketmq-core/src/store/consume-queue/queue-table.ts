@@ -41,7 +41,7 @@ export class QueueTable {
   load(afterCrash: boolean): boolean {
     let whole = true;
     for (const topicFolder of this.foldersIn(this.folder)) {
- const topic = this.topicFolders.adopt(topicFolder);
+      const topic = this.topicFolders.adopt(topicFolder);
       for (const name of this.foldersIn(`${this.folder}/${topicFolder}`)) {
         if (/^\d{1,10}$/.test(name)) whole = this.loadQueue(topic, Number(name), afterCrash) && whole;
       }
@@ -161,7 +161,7 @@ export class QueueTable {
     if (queues?.size !== 0) return folder;
     this.byTopic.delete(topic);
     this.options.files.removeFolderSync(folder);
-this.topicFolders.release(topic);
+    this.topicFolders.release(topic);
     return this.folder;
   }
 

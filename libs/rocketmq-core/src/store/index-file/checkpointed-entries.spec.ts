@@ -80,6 +80,7 @@ describe('an index file behind a checkpoint', () => {
     const index = indexOn(disk, sizes);
     add(index, 1, 4);
     expect(await index.flush()).toBe(true);
+    index.close();
     const [, second] = disk.listSync('/index');
     disk.removeSync(`/index/${second}`);
     const again = indexOn(disk, sizes);

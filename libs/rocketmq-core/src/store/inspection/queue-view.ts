@@ -14,7 +14,11 @@ export function* queueViews(reader: FileReader, folder: string, report?: Report)
   for (const topic of foldersIn(reader.files, folder)) {
     for (const name of foldersIn(reader.files, `${folder}/${topic}`)) {
       if (/^\d{1,10}$/.test(name)) {
-        yield { topic: unescapeName(topic), queueId: Number(name), segments: new SegmentsView(reader, `${folder}/${topic}/${name}`, report) };
+        yield {
+          topic: unescapeName(topic),
+          queueId: Number(name),
+          segments: new SegmentsView(reader, `${folder}/${topic}/${name}`, report),
+        };
       }
     }
   }

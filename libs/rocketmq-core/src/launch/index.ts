@@ -1,0 +1,2 @@
+// For the commands of this project. Any release may change these names.
+export { launch } from './launch-command.js';
