@@ -147,7 +147,8 @@ describe('the log of an application', () => {
       const { text, more, ...line } = found[0] as Line;
       expect(line.level).toBe(level);
       expect(text.slice(0, says.length)).toBe(says);
-      const about = JSON.parse(text.slice(says.length)) as object;
+      const [fields = '', stackInText] = text.slice(says.length).split(/\n(.*)/s);
+      const about = JSON.parse(fields) as object;
       expect(about).toEqual({
         topic: 'logged',
         group: tag === 'last' ? `${group}-last` : group,
@@ -160,8 +161,8 @@ describe('the log of an application', () => {
         messageId: expect.stringMatching(/^[0-9A-F]{32}$/) as string,
         listener: expect.stringMatching(new RegExp(`\\.${tag}$`)) as string,
       });
-      if (stack === undefined) expect(more[0]).toBeUndefined();
-      else expect(more[0]).toMatch(stack);
+      if (stack === undefined) expect(more[0] ?? stackInText).toBeUndefined();
+      else expect(level === 'error' ? more[0] : stackInText).toMatch(stack);
     });
 
     it('has nothing of Nest beside it', () => {

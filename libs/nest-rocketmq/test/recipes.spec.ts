@@ -10,6 +10,7 @@ import { lastValueFrom } from 'rxjs';
 import {
   RocketMQDeadLetters,
   RocketMQListenerRegistry,
+  RocketMQModule,
   RocketMQServer,
   RocketMQTemplate,
   templateToken,
@@ -21,6 +22,7 @@ import { Mails, MailModule } from './recipes/from-golevelup.js';
 import { Payments as KafkaPayments, paymentsModule } from './recipes/from-kafka-transport.js';
 import { AppModule as SpringModule, InvoiceListener, Orders } from './recipes/from-rocketmq-spring.js';
 import { OrdersController, start } from './recipes/hybrid-app.js';
+import { reportFailures } from './recipes/sentry.js';
 import { Bridge, clusters } from './recipes/several-clusters.js';
 import { rejectsWhatIsNothing, sendsReceiptsAfterAMinute } from './recipes/tests.js';
 
@@ -175,6 +177,23 @@ describe('the recipes', () => {
     await testing.waitFor('%RETRY%mail-welcome');
     await testing.drain();
     expect(mails.sent).toEqual(['ada@example.org', 'all@example.org', 'bob@example.test']);
+    await app.close();
+    await testing.stop();
+  });
+
+  it('run: failures in Sentry', async () => {
+    const testing = await RocketMQTesting.start({ topics: ['orders'] });
+    const events: unknown[] = [];
+    const observer = reportFailures({ withIsolationScope: (run) => run(), captureException: (...event) => events.push(event) });
+    const root = RocketMQModule.forRoot({ ...testing.connectionOptions, observers: [observer] });
+    const app = await NestFactory.createApplicationContext(root, { logger: ['fatal'], abortOnError: false });
+    const declined = new Error('card declined');
+    const handler = (isPaid: boolean) => (isPaid ? undefined : Promise.reject(declined));
+    await app.get(RocketMQListenerRegistry).register({ id: 'bill', topic: 'orders', group: 'billing', maxReconsumeTimes: 0, handler });
+    await app.get(RocketMQTemplate).send('orders', true);
+    const { messageId } = await app.get(RocketMQTemplate).send('orders', false);
+    await testing.drain();
+    expect(events).toEqual([[declined, { level: 'error', tags: { topic: 'orders', listener: 'bill', messageId, fate: 'dead letter' } }]]);
     await app.close();
     await testing.stop();
   });

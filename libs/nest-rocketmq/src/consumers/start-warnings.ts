@@ -64,6 +64,6 @@ export function startWarnings(methods: readonly ClassMethod[], hasGlobalPipes: b
   const warnings = single.filter((warning) => warning !== undefined);
   const unpiped = hasGlobalPipes ? methods.filter(leavesOutGlobalPipes).map(({ name }) => name) : [];
   if (unpiped.length === 0) return warnings;
-  const remedy = 'set globalEnhancers in the options of the listener to true, or to false if that is intended';
+  const remedy = "set globalEnhancers in the options of the listener to ['pipes'], or to false if that is intended";
   return [...warnings, `the global pipes do not apply to listeners of providers: ${unpiped.join(', ')}. Use @UsePipes, or ${remedy}`];
 }

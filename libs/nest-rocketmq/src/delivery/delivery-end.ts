@@ -13,6 +13,26 @@ export async function runToEnd(call: () => unknown): Promise<unknown> {
   return isObservable(result) ? lastValueOf(result) : result;
 }
 
+const NO_VALUE = Symbol('no value');
+
+/**
+ * Awaits the end of a call through Nest's pipeline. Nest takes whatever an exception filter returns for the result of the call, even the empty promise
+ * of an `async` filter that only logs. Here a filter ends a failure only with an outcome, a stream that completes, or the reply to a request.
+ * @returns the last value
+ * @throws the error that reached the filters, when none of them ended it
+ */
+export async function pipelineEnd(called: unknown, context: Pick<RocketMQContext, 'caught'>, isRequest: () => boolean): Promise<unknown> {
+  const result = await called;
+  let value = result;
+  // On a controller, the stream that an `async` filter returns arrives as a value of the outer stream.
+  while (isObservable(value)) value = await lastValueFrom(value, { defaultValue: NO_VALUE });
+  if (value === NO_VALUE) return undefined;
+  if (context.caught === undefined || [value].flat().some(isOutcome)) return value;
+  if (value instanceof Error) throw value;
+  if (value !== undefined && (isObservable(result) || isRequest())) return value;
+  throw context.caught.error;
+}
+
 /**
  * The outcome of each message of a batch.
  * @param returned one outcome for all messages, an array of outcomes, or any other value, which means `Ack`

@@ -1,7 +1,7 @@
 import { AsyncLocalStorage } from 'node:async_hooks';
 import { UseInterceptors, type NestInterceptor } from '@nestjs/common';
 import { ApplicationConfig, ExternalContextCreator, ModulesContainer } from '@nestjs/core';
-import { catchError, defer, EMPTY, map, Observable, of, race, retry, throwError, toArray } from 'rxjs';
+import { catchError, defer, EMPTY, map, Observable, of, race, retry, throwError, toArray, EmptyError } from 'rxjs';
 import { useLightChain } from './interceptor-chain.js';
 
 const storage = new AsyncLocalStorage<string>();
@@ -64,7 +64,9 @@ async function outcomeOf(chain: readonly NestInterceptor['intercept'][], method:
     { interceptors: true },
     'rpc',
   );
-  return { result: (await handler('payload').catch(String)) as unknown, calls };
+  // The one difference: Nest's creator fails on an empty stream, which is a success on a controller and in the light chain.
+  const failed = (error: unknown) => (prepare === undefined && error instanceof EmptyError ? undefined : String(error));
+  return { result: (await handler('payload').catch(failed)) as unknown, calls };
 }
 
 describe('the light chain', () => {

@@ -1,7 +1,8 @@
 import { AsyncResource } from 'node:async_hooks';
 import type { ExecutionContext, NestInterceptor } from '@nestjs/common';
 import type { ExternalContextCreator } from '@nestjs/core';
-import { from, isObservable, lastValueFrom, mergeAll, Observable, type Subscriber } from 'rxjs';
+import { from, isObservable, mergeAll, Observable, type Subscriber } from 'rxjs';
+import { lastValueOf } from './delivery-end.js';
 
 type Call = () => Promise<unknown>;
 
@@ -23,7 +24,7 @@ export function useLightChain(creator: ExternalContextCreator): void {
   consumer.intercept = (...[interceptors, args, instance, method, call, type]) => {
     const context = consumer.createContext(args, instance, method);
     context.setType(type);
-    return lastValueFrom(intercepted(interceptors, context, call));
+    return lastValueOf(intercepted(interceptors, context, call));
   };
 }
 

@@ -1,5 +1,5 @@
 import type { Clock, Timer } from 'rocketmq-core/client';
-import { writeEntry, type LogEntry } from './log-entry.js';
+import { writeEntry, type LogEntry, type LogFormat } from './log-entry.js';
 
 /** An entry that may occur for every message. Entries of one kind share a limit. */
 export interface FrequentEntry extends LogEntry {
@@ -27,6 +27,7 @@ export class LimitedLog {
     private readonly clock: Pick<Clock, 'after' | 'monotonic'>,
     private readonly intervalMs: number,
     private readonly entriesMax: number,
+    private readonly format?: LogFormat,
   ) {}
 
   write(entry: FrequentEntry): void {
@@ -34,7 +35,7 @@ export class LimitedLog {
     const interval = this.intervalOf(key);
     if (interval.written < this.entriesMax) {
       interval.written += 1;
-      writeEntry(entry);
+      writeEntry(entry, this.format);
       return;
     }
     interval.counted += 1;
@@ -65,6 +66,9 @@ export class LimitedLog {
     timer?.cancel();
     this.summaries.delete(key);
     this.begin(key, this.entriesMax);
-    writeEntry({ context, level, text: `${count} more like this within ${this.intervalMs / 1000} s: ${kind}`, fields: { count } });
+    writeEntry(
+      { context, level, text: `${count} more like this within ${this.intervalMs / 1000} s: ${kind}`, fields: { count } },
+      this.format,
+    );
   }
 }

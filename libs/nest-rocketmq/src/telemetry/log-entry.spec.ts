@@ -41,9 +41,27 @@ describe('writeEntry', () => {
     );
   });
 
-  it('gives other loggers a text and a stack', () => {
-    const calls: unknown[][] = [];
-    written({ log: () => undefined, error: () => undefined, warn: (...args: unknown[]) => calls.push(args) });
-    expect(calls).toEqual([['threw: no till {"messageId":"A1","keys":["order-7"]}', 'Error: no till\n    at bill', 'Orders.bill']]);
+  const line = 'threw: no till {"messageId":"A1","keys":["order-7"]}';
+  const { stack } = entry.fields;
+
+  it.each([
+    ['nest', 'warn', [`${line}\n${stack}`]],
+    ['nest', 'error', [line, stack]],
+    ['pino', 'warn', [{ msg: entry.text, ...entry.fields }]],
+    ['winston', 'warn', [{ message: entry.text, ...entry.fields }]],
+  ] as const)('gives another logger the format %s at the level %s, with the context last', (format, level, args) => {
+    const write = jest.fn();
+    Logger.overrideLogger({ log: write, error: write, warn: write });
+    writeEntry({ ...entry, level }, format);
+    expect(write.mock.calls).toEqual([[...args, 'Orders.bill']]);
+  });
+
+  it('gives text to a subclass of ConsoleLogger that passes entries on', () => {
+    class Forwarding extends ConsoleLogger {
+      override warn(message: string, context: string) {
+        process.stdout.write(`${context}: ${message}`);
+      }
+    }
+    expect(written(new Forwarding())).toEqual([`Orders.bill: ${line}\n${stack}`]);
   });
 });

@@ -3,6 +3,8 @@ import { ConsoleLogger, Logger } from '@nestjs/common';
 
 type LogLevel = 'debug' | 'log' | 'warn' | 'error';
 
+export type LogFormat = 'nest' | 'pino' | 'winston';
+
 type Fields = Readonly<Record<string, unknown>>;
 
 export interface LogEntry {
@@ -29,38 +31,48 @@ class EntryObject {
     Object.assign(this, fields);
   }
 
-  [inspect.custom](): string {
-    return this.toString();
-  }
-
   toString(): string {
     const { message, ...fields } = this;
     return `${message} ${fieldsText(fields)}`;
+  }
+
+  [inspect.custom](): string {
+    return this.toString();
   }
 }
 
 /** Only subclasses of Logger can read which logger the application has given to Nest. */
 class NestLogger extends Logger {
-  static get isConsole(): boolean {
+  /** False for a subclass of ConsoleLogger that overrides the method, for example to call winston, unless it writes Nest's JSON. */
+  static isConsole(level: LogLevel): boolean {
     const { staticInstanceRef: logger } = NestLogger;
-    return logger instanceof ConsoleLogger || logger instanceof Logger;
+    if (!(logger instanceof ConsoleLogger)) return logger instanceof Logger;
+    const { options } = logger as unknown as { readonly options?: { readonly json?: boolean } };
+    return logger[level] === ConsoleLogger.prototype[level] || options?.json === true;
   }
 }
 
 /** Since Nest 12 fields may follow the text. */
 const takesFields = (): boolean => 'stringifyParams' in ConsoleLogger.prototype;
 
-/**
- * Writes one entry with fields. Nest's JSON logger writes them as such. Loggers of the application and of other libraries get them as JSON in the text,
- * because many of them expect a string, and a stack as their second argument.
- */
-export function writeEntry({ context, level, text, fields }: LogEntry): void {
-  const logger = new Logger(context);
-  const write = (...args: unknown[]) => (logger[level] as (...all: unknown[]) => void).apply(logger, args);
-  const present: Fields = Object.fromEntries(Object.entries(fields).filter(([, value]) => value !== undefined));
-  if (!NestLogger.isConsole) {
-    const { stack, ...others } = present;
-    write(`${text} ${JSON.stringify(others)}`, ...(stack === undefined ? [] : [stack]));
-  } else if (takesFields()) write(text, { ...present, [inspect.custom]: () => fieldsText(present) });
-  else write(new EntryObject(text, present));
+/** Many loggers expect a string. Only `error` has a parameter for the stack: the other methods drop it, or take it for the context. */
+function textArguments({ level, text, fields: { stack, ...others } }: LogEntry): readonly unknown[] {
+  const line = `${text} ${JSON.stringify(others)}`;
+  if (typeof stack !== 'string') return [line];
+  return level === 'error' ? [line, stack] : [`${line}\n${stack}`];
+}
+
+function loggerArguments(entry: LogEntry, format: LogFormat): readonly unknown[] {
+  const { level, text, fields } = entry;
+  if (format === 'pino') return [{ ...fields, msg: text }];
+  if (format === 'winston') return [{ ...fields, message: text }];
+  if (!NestLogger.isConsole(level)) return textArguments(entry);
+  return takesFields() ? [text, { ...fields, [inspect.custom]: () => fieldsText(fields) }] : [new EntryObject(text, fields)];
+}
+
+/** Writes one entry with its fields to the logger of the application. */
+export function writeEntry(entry: LogEntry, format: LogFormat = 'nest'): void {
+  const fields = Object.fromEntries(Object.entries(entry.fields).filter(([, value]) => value !== undefined));
+  const [message, ...more] = loggerArguments({ ...entry, fields }, format);
+  new Logger(entry.context)[entry.level](message, ...more);
 }

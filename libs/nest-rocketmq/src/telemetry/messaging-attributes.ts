@@ -9,6 +9,8 @@ export const Messaging = {
   MESSAGE_COUNT: 'messaging.batch.message_count',
   MESSAGE_ID: 'messaging.message.id',
   CONVERSATION_ID: 'messaging.message.conversation_id',
+  NAMESPACE: 'messaging.rocketmq.namespace',
+  MESSAGE_GROUP: 'messaging.rocketmq.message.group',
   TAG: 'messaging.rocketmq.message.tag',
   KEYS: 'messaging.rocketmq.message.keys',
   TYPE: 'messaging.rocketmq.message.type',
@@ -27,6 +29,12 @@ export function operationAttributes(name: string, type: 'send' | 'process', topi
     [Messaging.OPERATION_TYPE]: type,
     [Messaging.DESTINATION]: topic,
   };
+}
+
+/** @param address `host:port` of a broker */
+export function serverAttributes(address: string): Record<string, string | number> {
+  const colon = address.lastIndexOf(':');
+  return { [Messaging.SERVER_ADDRESS]: address.slice(0, colon), [Messaging.SERVER_PORT]: Number(address.slice(colon + 1)) };
 }
 
 /** Prefix of metrics and attributes that the conventions do not define. */

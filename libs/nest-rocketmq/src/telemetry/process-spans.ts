@@ -1,6 +1,6 @@
-import { PropertyName, type MessageQueue, type ReceivedMessage } from 'rocketmq-core/client';
+import { PropertyName, shardingKeyOf, type MessageQueue, type ReceivedMessage } from 'rocketmq-core/client';
 import { failureOf, isLastOfCall, type DeliveryObserver, type DeliveryReport } from './delivery-observer.js';
-import { Messaging, operationAttributes } from './messaging-attributes.js';
+import { Messaging, operationAttributes, serverAttributes } from './messaging-attributes.js';
 import type { RocketMQContext } from '../listener/rocketmq.context.js';
 import { extractContext, linksTo, TRACER, type SpanSettings, type TracingApi, type TracingSpan } from './tracing-api.js';
 
@@ -16,7 +16,10 @@ interface CallSpan {
 export class ProcessSpans implements DeliveryObserver {
   private readonly spans = new WeakMap<RocketMQContext, CallSpan>();
 
-  constructor(private readonly api: TracingApi) {}
+  constructor(
+    private readonly api: TracingApi,
+    private readonly namespace: string,
+  ) {}
 
   around<T>(context: RocketMQContext, run: () => Promise<T>): Promise<T> {
     const { api } = this;
@@ -27,7 +30,7 @@ export class ProcessSpans implements DeliveryObserver {
     const parent = (senders.length === 1 ? senders[0] : api.ROOT_CONTEXT) as never;
     const settings = {
       kind: api.SpanKind.CONSUMER,
-      attributes: attributesOf(context, properties[0]?.[PropertyName.CORRELATION_ID]),
+      attributes: { ...attributesOf(context, properties[0]?.[PropertyName.CORRELATION_ID]), [Messaging.NAMESPACE]: this.namespace },
       links: linksTo(api, senders),
     };
     const span = api.trace.getTracer(TRACER).startSpan(`process ${context.getTopic()}`, settings, parent);
@@ -65,13 +68,13 @@ function attributesOf(context: RocketMQContext, conversation: string | undefined
   };
 }
 
-function messageAttributes({ messageId, tags, keys, queue, storeHost }: ReceivedMessage): SpanSettings['attributes'] {
-  const port = storeHost.lastIndexOf(':');
+function messageAttributes({ messageId, tags, keys, queue, storeHost, properties }: ReceivedMessage): SpanSettings['attributes'] {
+  const shardingKey = shardingKeyOf(properties);
   return {
     [Messaging.MESSAGE_ID]: messageId,
     [Messaging.PARTITION]: partitionOf(queue),
-    [Messaging.SERVER_ADDRESS]: storeHost.slice(0, port),
-    [Messaging.SERVER_PORT]: Number(storeHost.slice(port + 1)),
+    ...serverAttributes(storeHost),
+    ...(shardingKey !== undefined && { [Messaging.MESSAGE_GROUP]: shardingKey }),
     ...(tags !== undefined && { [Messaging.TAG]: tags }),
     ...(keys.length > 0 && { [Messaging.KEYS]: [...keys] }),
   };

@@ -6,7 +6,7 @@ import type { SpanSettings } from './tracing-api.js';
 type Attributes = SpanSettings['attributes'];
 
 /** The attributes that are known before a send. */
-export function sendAttributes({ kind, messages }: Sending, clock: Pick<Clock, 'now'>): Attributes {
+export function sendAttributes({ kind, messages, shardingKey }: Sending, clock: Pick<Clock, 'now'>): Attributes {
   const [first] = messages;
   const operation = operationAttributes(kind, 'send', first?.topic ?? '');
   if (kind === 'batch' || first === undefined) return { ...operation, [Messaging.MESSAGE_COUNT]: messages.length };
@@ -16,11 +16,11 @@ export function sendAttributes({ kind, messages }: Sending, clock: Pick<Clock, '
     ...operation,
     ...(tags !== undefined && { [Messaging.TAG]: tags }),
     ...(allKeys.length > 0 && { [Messaging.KEYS]: allKeys }),
+    ...(shardingKey !== undefined && { [Messaging.TYPE]: 'fifo', [Messaging.MESSAGE_GROUP]: shardingKey }),
     ...typeAttributes(kind, first, clock),
   };
 }
 
-/** Whether a message is ordered is in the send options, which are not available here. Such messages get no type. */
 function typeAttributes(kind: SendKind, message: OutgoingMessage, clock: Pick<Clock, 'now'>): Attributes {
   if (kind === 'transaction') return { [Messaging.TYPE]: 'transaction' };
   const { delayTimeLevel } = message;

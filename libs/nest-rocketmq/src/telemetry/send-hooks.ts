@@ -6,6 +6,8 @@ export interface Sending {
   readonly kind: SendKind;
   /** One message, except for a batch. */
   readonly messages: readonly OutgoingMessage[];
+  /** The key by which a single message is ordered. */
+  readonly shardingKey?: string | undefined;
 }
 
 /**
@@ -17,13 +19,13 @@ export type SendInterceptor = (sending: Sending, next: (messages?: readonly Outg
 /** Calls `send` inside the interceptors. */
 export function intercepted<T>(
   interceptors: readonly SendInterceptor[],
-  { kind, messages }: Sending,
+  sending: Sending,
   send: (messages: readonly OutgoingMessage[]) => Promise<T>,
 ): Promise<T> {
   const [first] = interceptors;
-  if (first === undefined) return send(messages);
+  if (first === undefined) return send(sending.messages);
   const others = interceptors.slice(1);
-  return first({ kind, messages }, (changed = messages) => intercepted(others, { kind, messages: changed }, send)) as Promise<T>;
+  return first(sending, (messages = sending.messages) => intercepted(others, { ...sending, messages }, send)) as Promise<T>;
 }
 
 /** How one sending call ended. */

@@ -1,6 +1,6 @@
-import type { Clock, ReplyMessage, SendResult } from 'rocketmq-core/client';
+import { storeHostOf, type Clock, type ReplyMessage, type SendResult } from 'rocketmq-core/client';
 import { asError, errorTypeOf } from '../errors.js';
-import { Messaging } from './messaging-attributes.js';
+import { Messaging, serverAttributes } from './messaging-attributes.js';
 import { type SendInterceptor, type SendKind, errorsIn } from './send-hooks.js';
 import { extractContext, linksTo, TRACER, type TracingApi, type TracingSpan } from './tracing-api.js';
 import { partitionOf } from './process-spans.js';
@@ -10,7 +10,7 @@ import { propertiesOf, sendAttributes } from './send-attributes.js';
  * Creates a span for each send and adds its context to the properties of the messages (W3C `traceparent`). A message that already has a context keeps
  * it, and the span has a link to it.
  */
-export function sendSpans(api: TracingApi, clock: Pick<Clock, 'now'>): SendInterceptor {
+export function sendSpans(api: TracingApi, clock: Pick<Clock, 'now'>, namespace: string): SendInterceptor {
   return async (sending, next) => {
     const { kind, messages } = sending;
     const active = api.context.active() as never;
@@ -18,7 +18,7 @@ export function sendSpans(api: TracingApi, clock: Pick<Clock, 'now'>): SendInter
     const settings = {
       // By the conventions a span is of kind PRODUCER when it creates the context of a message.
       kind: brought.every((links) => links.length > 0) ? api.SpanKind.CLIENT : api.SpanKind.PRODUCER,
-      attributes: sendAttributes(sending, clock),
+      attributes: { ...sendAttributes(sending, clock), [Messaging.NAMESPACE]: namespace },
       links: brought.flat(),
     };
     const span = api.trace.getTracer(TRACER).startSpan(`${kind} ${messages[0]?.topic ?? ''}`, settings, active);
@@ -53,9 +53,11 @@ function recordFailure(api: TracingApi, span: TracingSpan, failure: Error): void
 function describeResult(span: TracingSpan, kind: SendKind, result: unknown): void {
   if (typeof result !== 'object' || result === null) return;
   if (kind === 'send' || kind === 'transaction') {
-    const { messageId, queue } = result as Partial<SendResult>;
+    const { messageId, queue, offsetMessageId = '' } = result as Partial<SendResult>;
     if (messageId !== undefined) span.setAttribute(Messaging.MESSAGE_ID, messageId);
     if (queue !== undefined) span.setAttribute(Messaging.PARTITION, partitionOf(queue));
+    const broker = storeHostOf(offsetMessageId);
+    if (broker !== undefined) for (const [name, value] of Object.entries(serverAttributes(broker))) span.setAttribute(name, value);
   }
   const { correlationId } = result as Partial<ReplyMessage>;
   if (kind === 'request' && correlationId !== undefined) span.setAttribute(Messaging.CONVERSATION_ID, correlationId);

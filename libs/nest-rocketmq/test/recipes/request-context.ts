@@ -1,6 +1,6 @@
 import { Body, Controller, Injectable, Module, Post } from '@nestjs/common';
 import { Payload } from '@nestjs/microservices';
-import { isRocketMQContext, Messages, RocketMQListener, RocketMQModule, RocketMQTemplate, type SendInterceptor } from 'nest-rocketmq';
+import { Messages, RocketMQListener, RocketMQModule, RocketMQTemplate, type Observer, type SendInterceptor } from 'nest-rocketmq';
 import { CLS_ID, ClsModule, ClsService } from 'nestjs-cls';
 import { randomUUID } from 'node:crypto';
 import type { IncomingMessage } from 'node:http';
@@ -22,6 +22,17 @@ function receiveContext(cls: ClsService, { properties, messageId }: ReceivedMess
   cls.set(CLS_ID, properties.get('requestId') ?? messageId);
 }
 
+// Opens a context around each listener call, with its guards, pipes and interceptors.
+function listenerContext(cls: ClsService): Observer {
+  return {
+    around: (context, run) =>
+      cls.run(() => {
+        if (context.getMessages().length === 1) receiveContext(cls, context.getMessage());
+        return run();
+      }),
+  };
+}
+
 @Controller('orders')
 class OrdersController {
   constructor(private readonly template: RocketMQTemplate) {}
@@ -39,7 +50,7 @@ class Billing {
     private readonly template: RocketMQTemplate,
   ) {}
 
-  @RocketMQListener({ topic: 'orders', group: 'billing', globalEnhancers: true })
+  @RocketMQListener({ topic: 'orders', group: 'billing' })
   async bill(@Payload() order: { id: string }) {
     // This message carries the same context on.
     await this.template.send('invoices', { orderId: order.id, account: this.cls.get<string>('tenant') });
@@ -68,18 +79,14 @@ class Billing {
           cls.set(CLS_ID, headers['x-request-id'] ?? randomUUID());
         },
       },
-      // A context for each message.
-      interceptor: {
-        mount: true,
-        setup(cls, execution) {
-          const context = execution.switchToRpc().getContext<unknown>();
-          if (isRocketMQContext(context) && context.getMessages().length === 1) receiveContext(cls, context.getMessage());
-        },
-      },
     }),
     RocketMQModule.forRootAsync({
       inject: [ClsService],
-      useFactory: (cls: ClsService) => ({ namesrvAddr: process.env.NAMESRV ?? '127.0.0.1:9876', sendInterceptors: [sendContext(cls)] }),
+      useFactory: (cls: ClsService) => ({
+        namesrvAddr: process.env.NAMESRV ?? '127.0.0.1:9876',
+        sendInterceptors: [sendContext(cls)],
+        observers: [listenerContext(cls)],
+      }),
     }),
   ],
   controllers: [OrdersController],

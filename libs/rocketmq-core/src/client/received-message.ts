@@ -3,6 +3,7 @@ import {
   compressionType,
   decompress,
   formatHost,
+  parseOffsetMessageId,
   InspectedRecord,
   isCompressed,
   isDlqTopic,
@@ -168,4 +169,10 @@ function copyProperties(message: MessageExt, bounds: PulledMessage['bounds']): M
   const properties = message instanceof InspectedRecord ? message.copyProperties() : new Map(message.properties);
   if (bounds === undefined) return properties;
   return properties.set(PropertyName.MIN_OFFSET, String(bounds.minOffset)).set(PropertyName.MAX_OFFSET, String(bounds.maxOffset));
+}
+
+/** `host:port` of the broker that has stored a message. Undefined when the text is not an offset id. */
+export function storeHostOf(offsetId: string): string | undefined {
+  const parsed = parseOffsetMessageId(offsetId);
+  return parsed && formatHost(parsed.host);
 }
