@@ -2,6 +2,7 @@ import { execFile, execFileSync } from 'node:child_process';
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join, resolve } from 'node:path';
+import { itWith } from '../libs/rocketmq-core/test/kit/conditions.js';
 
 const script = resolve('scripts/ci.mjs');
 /** Replaces npm. It fails while the ignored file `red` exists. */
@@ -33,7 +34,7 @@ describe('ci --changed', () => {
     });
   }
 
-  it('runs the steps that read a changed file, and those that have failed', async () => {
+  itWith('git')('runs the steps that read a changed file, and those that have failed', async () => {
     const all = ['check', 'test:planted', 'test:services'];
     expect(await changed()).toEqual([...all, 0]);
     expect(await changed()).toEqual([0]);

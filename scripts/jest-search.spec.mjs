@@ -3,6 +3,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { searchEnvironment } from './jest-search.mjs';
+import { itWith } from '../libs/rocketmq-core/test/kit/conditions.js';
 
 describe('the size and the seed of a run', () => {
   let root;
@@ -23,7 +24,7 @@ describe('the size and the seed of a run', () => {
     expect(searchEnvironment({ TEST_LONG: '1', TEST_SIZE: 'ci', TEST_SEED: '7' }, root)).toEqual({ TEST_SIZE: 'long', TEST_SEED: '7' });
   });
 
-  it('take a seed of its own for each commit', () => {
+  itWith('git')('take a seed of its own for each commit', () => {
     git('init', '-q');
     git('commit', '-q', '--no-gpg-sign', '--allow-empty', '-m', 'first');
     const first = seedInCi();

@@ -51,7 +51,8 @@ module.exports = class SharedRuntime extends Runtime {
   /** Each Nest application writes its `logger` option into static fields. */
   #resetNestLogger() {
     const { esModuleRegistry } = this.registries;
-    const find = (pattern) => esModuleRegistry.get([...esModuleRegistry.keys()].find((key) => pattern.test(key)))?.namespace;
+    const find = (pattern) =>
+      esModuleRegistry.get([...esModuleRegistry.keys()].find((key) => pattern.test(key.replaceAll('\\', '/'))))?.namespace;
     const Logger = find(NEST_LOGGER)?.Logger;
     if (Logger === undefined) return;
     const { ConsoleLogger } = find(/@nestjs\/common\/index\.js$/);

@@ -5,6 +5,7 @@ import { open } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as realDelay } from 'node:timers/promises';
+import { itWith } from '../libs/rocketmq-core/test/kit/conditions.js';
 
 const delay = (ms) => new Promise((resolve) => setTimeout(resolve, ms));
 
@@ -24,7 +25,7 @@ describe('the time of a test', () => {
     expect(performance.now() - startMs).toBeLessThan(30);
   });
 
-  it('stands still while a file operation is pending', async () => {
+  itWith('mkfifo')('stands still while a file operation is pending', async () => {
     const folder = mkdtempSync(join(tmpdir(), 'jest-time-'));
     const pipe = join(folder, 'pipe');
     execFileSync('mkfifo', [pipe]);

@@ -22,8 +22,16 @@ export const ciSteps = {
   test: { command: 'TEST_SIZE=quick npm test', inputs: everything },
   check: { command: npm('check'), inputs: everything, isBackground: true },
   planted: { command: npm('test:planted'), inputs: core, isBackground: true },
+  disks: {
+    command: ['macos', 'windows']
+      .map((system) => `TEST_SIZE=quick ROCKETMQ_TEST_DISK=${system} ${npm('jest:store -- --runInBand')}`)
+      .join(' && '),
+    inputs: core,
+    isBackground: true,
+  },
   faults: { command: `${npm('test:faults')} && node scripts/check-failover-times.mjs`, inputs: core },
   cluster: { command: built('node scripts/check-cluster.mjs failover'), inputs: servers },
+  systems: { command: built('node scripts/check-systems.mjs windows alpine node24'), inputs: programs },
   services: { command: npm('test:services'), inputs: code },
   root: { command: npm('test:root'), inputs: core },
   // Not a part of `root`: its mount namespaces would keep the disks of those tests mounted through their power cuts.
@@ -48,6 +56,7 @@ export const longSteps = {
   scenarios: { command: `TEST_SIZE=ci TEST_DEFAULTS=1 ${npm('jest -- --selectProjects interop --runInBand scenarios')}` },
   packages: { command: built('node scripts/check-packages.mjs') },
   cluster: { command: built('node scripts/check-cluster.mjs') },
+  systems: { command: built('node scripts/check-systems.mjs windows-start') },
   services: { command: npm('test:services') },
   browser: { command: built(npm('test:browser')) },
   root: { command: npm('test:root') },

@@ -1,12 +1,12 @@
 import { jest } from '@jest/globals';
-import { execFileSync } from 'node:child_process';
-import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { get } from 'node:https';
 import { connect } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { TLSSocket } from 'node:tls';
 import { ScriptedProcess } from 'rocketmq-core/testing';
+import { generate } from 'selfsigned';
 import { runBroker } from '../src/broker-app.js';
 
 describe('a management address with managementHttps=true', () => {
@@ -15,10 +15,14 @@ describe('a management address with managementHttps=true', () => {
   const key = join(folder, 'own.key');
   const store = ['--storePathRootDir', folder, '--storePathCommitLog', join(folder, 'commitlog')];
   const flags = [...store, '--listenPort', '0', '--managementPort', '0', '--managementHttps', 'true'];
-  beforeAll(() => {
-    const names = ['-subj', '/CN=test', '-addext', 'subjectAltName=IP:127.0.0.1'];
-    const made = ['-newkey', 'ec', '-pkeyopt', 'ec_paramgen_curve:prime256v1', '-nodes', '-keyout', key, '-out', cert];
-    execFileSync('openssl', ['req', '-x509', ...made, ...names], { stdio: 'ignore' });
+  beforeAll(async () => {
+    const made = await generate([{ name: 'commonName', value: 'test' }], {
+      keyType: 'ec',
+      algorithm: 'sha256',
+      extensions: [{ name: 'subjectAltName', altNames: [{ type: 7, ip: '127.0.0.1' }] }],
+    });
+    writeFileSync(cert, made.cert);
+    writeFileSync(key, made.private);
   });
   afterAll(() => rmSync(folder, { recursive: true }));
 

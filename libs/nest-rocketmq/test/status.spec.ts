@@ -20,6 +20,7 @@ import {
   RocketMQServer,
   type RocketMQModuleOptions,
 } from '../src/index.js';
+import { itOnLinux } from '../../rocketmq-core/test/kit/conditions.js';
 
 @Controller()
 class Listener {
@@ -87,7 +88,7 @@ describe('the status of a connection', () => {
     await testing.stop();
   });
 
-  it('says why no broker answers, in the log and to its health', async () => {
+  itOnLinux('says why no broker answers, in the log and to its health', async () => {
     const dataDir = await mkdtemp(join(tmpdir(), 'nest-status-'));
     const ports = { namesrvPort: 0, brokerPort: await freeListenPort() };
     const first = await EmbeddedRocketMQ.start({ dataDir, ...ports, stopTimeoutMs: 100 });

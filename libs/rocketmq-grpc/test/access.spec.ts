@@ -13,6 +13,7 @@ import {
   signed,
   subscribing,
 } from './kit/raw-client.js';
+import { itOnLinux } from '../../rocketmq-core/test/kit/conditions.js';
 
 const keysOf = (user: string) => signed(user, `secret of ${user}`);
 
@@ -99,7 +100,7 @@ describe('a gateway with users', () => {
     expect((await ada.call('Heartbeat', {}, signed('ada', 'secret of ada', 'adatrueada'))).code).toBe('UNAUTHORIZED');
   });
 
-  it('judges by the address of the client', async () => {
+  itOnLinux('judges by the address of the client', async () => {
     const from = (localAddress: string) => bed.client(undefined, keysOf('far'), { localAddress } as object);
     expect((await from('127.0.0.1').send('far')).code).toBe('UNAUTHORIZED');
     expect(await handle(from('127.0.0.9'), 'far')).not.toBe('');

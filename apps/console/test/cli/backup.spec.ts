@@ -6,6 +6,7 @@ import { ClientInstance } from 'rocketmq-core/client';
 import { NameServer } from 'rocketmq-core/namesrv';
 import { credentials, fill, login, secured } from './metadata-fill.js';
 import { jsonRows, runLine, type RunOptions } from './terminal.js';
+import { isPosix } from '../../../../libs/rocketmq-core/test/kit/conditions.js';
 
 const root = mkdtempSync(join(tmpdir(), 'rocketmq-backup-'));
 const ends: (() => Promise<void>)[] = [];
@@ -64,7 +65,7 @@ describe('backup and restore', () => {
     mkdirSync(join(root, 'new/lost+found'), { recursive: true });
     expect(await old.rows('restore --from ~/backup --to ~/new')).toMatchObject([{ settings: { maxIndexNum: '1000' } }]);
     const secrets = ['backup/tables/auth.json', `backup/log/${'0'.repeat(20)}`, 'new/config/auth.json', 'export.json'];
-    expect(secrets.map(permissionsOf)).toEqual([0o600, 0o600, 0o600, 0o600]);
+    if (isPosix) expect(secrets.map(permissionsOf)).toEqual([0o600, 0o600, 0o600, 0o600]);
     const restored = await startCluster('new');
     await restored.rows('import --from ~/export.json --only topics');
     expect(await restored.admin.metadata.export()).toEqual(await old.admin.metadata.export());

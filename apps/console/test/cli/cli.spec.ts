@@ -6,6 +6,7 @@ import { eventually, freeListenPort, MemoryFileSystem } from 'rocketmq-core/test
 import stringWidth from 'string-width';
 import { TestAuthority } from '../../../../libs/rocketmq-core/testing/certificates.js';
 import { jsonRows, runLine, type RunOptions } from './terminal.js';
+import { itWith } from '../../../../libs/rocketmq-core/test/kit/conditions.js';
 
 const nameServer = new NameServer({ config: { listenPort: 0 } });
 const brokers: Broker[] = [];
@@ -100,7 +101,7 @@ describe('the command line', () => {
     expect(await run(line)).toEqual({ code, stdout: '', stderr: expect.stringContaining(text) });
   });
 
-  it.each([
+  itWith('bash').each([
     ['topicS', 'topicStatus'],
     ['updateTopic --re', '--readQueueNums'],
     ['createAcl -d D', 'Deny'],

@@ -19,7 +19,7 @@ export async function compileNest(folder: string, programs: readonly string[]): 
   const to = { nest, coreUrl: pathToFileURL(join(core, 'src')).href };
   await Promise.all([...sources, ...programs.map((name) => `${name}.ts`)].map((name) => compile(name, to)));
   await writeFile(join(nest, 'package.json'), JSON.stringify({ name: 'nest-rocketmq', type: 'module', exports: './src/index.js' }));
-  await symlink(resolve(library, '../../node_modules'), join(nest, 'node_modules'));
+  await symlink(resolve(library, '../../node_modules'), join(nest, 'node_modules'), 'junction');
   return programs.map((name) => join(nest, `${name}.js`));
 }
 

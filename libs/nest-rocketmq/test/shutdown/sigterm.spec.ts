@@ -7,6 +7,7 @@ import { createInterface } from 'node:readline';
 import { sampleOf, sizes } from '../../../rocketmq-core/test/kit/sizes.js';
 import { Arrivals, Cluster } from '../listening.js';
 import { compileNest } from './compiled-nest.js';
+import { itOnPosix } from '../../../rocketmq-core/test/kit/conditions.js';
 
 /** Longer than any test here waits. */
 const NEVER_MS = 3_600_000;
@@ -53,7 +54,7 @@ describe('an application that gets SIGTERM', () => {
   const bySignal = [null, 'SIGTERM'];
 
   describe.each(sampleOf(['context', 'hybrid', 'microservice'], sizes.applicationFormsOneIn))('as %s', (form) => {
-    it('ends its running handler, commits, and exits by the signal; the next process goes on behind it', async () => {
+    itOnPosix('ends its running handler, commits, and exits by the signal; the next process goes on behind it', async () => {
       const topic = `sigterm-${form}`;
       await cluster.createTopic(topic, 1);
       await cluster.send(topic, ['1']);
@@ -74,7 +75,7 @@ describe('an application that gets SIGTERM', () => {
       expect(await waiting(topic)).toBe(0);
     });
 
-    it('tells a handler that outlives the drain to stop; its message is delivered again to the next process', async () => {
+    itOnPosix('tells a handler that outlives the drain to stop; its message is delivered again to the next process', async () => {
       const topic = `outlived-${form}`;
       await cluster.createTopic(topic, 1);
       await cluster.send(topic, ['1']);

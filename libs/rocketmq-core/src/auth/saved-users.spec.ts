@@ -6,6 +6,7 @@ import { SavedUsers } from './saved-users.js';
 import { UserFile } from './user-file.js';
 import { UserTable } from './user-table.js';
 import type { User } from './user.js';
+import { itOnPosix } from '../../test/kit/conditions.js';
 
 const admin: User = { username: 'admin', password: 'secret "ü" of the admin', userType: 'Super', userStatus: 'enable', policies: [] };
 const shop: User = {
@@ -56,7 +57,7 @@ describe('the users of a server', () => {
     expect(logged).toEqual([]);
   });
 
-  it('are in files that only their owner can read, also when an old draft was left behind', async () => {
+  itOnPosix('are in files that only their owner can read, also when an old draft was left behind', async () => {
     const table = open();
     await table.change('admin', () => admin);
     files.openSync(`${path()}.tmp`, 'create', 0o644).closeSync();
@@ -64,7 +65,7 @@ describe('the users of a server', () => {
     expect([permissionsOf(path()), permissionsOf(`${path()}.bak`)]).toEqual(['600', '600']);
   });
 
-  it('are reported when others can read the file, without a password', async () => {
+  itOnPosix('are reported when others can read the file, without a password', async () => {
     await open().change('admin', () => admin);
     const text = files.readFileSync(path())?.toString() ?? '';
     write(text, 0o644);

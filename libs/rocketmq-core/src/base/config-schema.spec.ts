@@ -63,6 +63,12 @@ describe('withDefaults', () => {
     expect(settings).toEqual({ listenPort: 1, autoCreateTopicEnable: false, flushDiskType: 'ASYNC_FLUSH', brokerName: 'broker-a' });
   });
 
+  it('takes a number as text, but not for a secret', () => {
+    expect(settingsOf({ brokerName: 7, listenPort: 1 })).toMatchObject({ brokerName: '7', listenPort: 1 });
+    const secrets = { keyPassword: text('', 'Password.', { secret: true }) };
+    expect(() => withDefaults(secrets, { keyPassword: 1234 } as object)).toThrow(/^keyPassword is of type number: text is expected$/);
+  });
+
   it('refuses a word that would silently mean the default', () => {
     expect(() => settingsOf({ flushDiskType: 'SYNC' })).toThrow('flushDiskType=SYNC is refused: one of ASYNC_FLUSH, SYNC_FLUSH');
   });

@@ -3,6 +3,7 @@ import { join } from 'node:path';
 import { ClientInstance, type AdminClient, type Credentials } from '../../src/client/index.js';
 import { AuthCreateUser, AuthUpdateUser, ResponseCode } from '../../src/protocol/index.js';
 import { BrokerFixture } from './broker-fixture.js';
+import { itOnPosix } from '../kit/conditions.js';
 
 const boss = { accessKey: 'boss', secretKey: 'secret-of-boss' };
 const deputy = { accessKey: 'deputy', secretKey: 'secret-of-deputy' };
@@ -135,7 +136,7 @@ describe('the users of a broker', () => {
     expect(await acls.get('deputy', fixture.broker.address)).toMatchObject({ subject: 'User:deputy', policies: [{ entries: [cluster] }] });
   });
 
-  it('are in a file for the owner of the broker alone', () => {
+  itOnPosix('are in a file for the owner of the broker alone', () => {
     const file = join(fixture.root, 'config/auth.json');
     expect((statSync(file).mode & 0o777).toString(8)).toBe('600');
     expect(readFileSync(file, 'utf8')).toContain(deputy.secretKey);

@@ -23,7 +23,7 @@ describe('TLS only, with certificates of both ends', () => {
     const issue = (): TestCertificate => {
       const { cert, key } = authority.issue('IP:127.0.0.1');
       // The form that Apache's instructions suggest, with a cipher that OpenSSL still has.
-      return { cert, key: authority.encrypt(key, PASSWORD, '-v1', 'PBE-SHA1-3DES') };
+      return { cert, key: authority.encryptWithTripleDes(key, PASSWORD) };
     };
     [server, client] = [issue(), issue()];
   });

@@ -29,7 +29,7 @@ export async function compileRelease(version: string, folder: string): Promise<v
 async function compileFrom(root: string, folder: string, parts: readonly string[]): Promise<void> {
   const files = (await Promise.all(parts.map((part) => sourcesIn(root, part)))).flat();
   await writeFile(await made(join(folder, 'package.json')), '{"type":"module"}');
-  await symlink(join(repository, 'node_modules'), join(folder, 'node_modules'));
+  await symlink(join(repository, 'node_modules'), join(folder, 'node_modules'), 'junction');
   const compileNext = async (): Promise<void> => {
     for (let name = files.pop(); name !== undefined; name = files.pop()) await compile(root, name, folder);
   };

@@ -15,6 +15,15 @@ describe('resolveClientOptions', () => {
     expect(resolve({ namesrvAddr: '', namesrvEndpoint }).nameServers).toEqual({ kind: 'endpoint', url: namesrvEndpoint });
   });
 
+  it.each<[object, string]>([
+    [{ namesrvAddr: 9876 }, 'name server "9876" is not host:port'],
+    [{ namesrvAddresses: [9876] }, 'name server "9876" is not host:port'],
+    [{ namesrvEndpoint: 8080 }, '"8080" is not an http'],
+    [{ namesrvAddr: 'a:1', tls: { passphrase: 1234 } }, 'tls.passphrase must not be a number'],
+  ])('names the cause when text comes as a number: %j', (options, cause) => {
+    expect(() => resolve(options)).toThrow(cause);
+  });
+
   it('says what to do when there is none', () => {
     expect(() => resolve({})).toThrow('NAMESRV_ADDR');
   });

@@ -3,6 +3,7 @@ import { createPrivateKey, X509Certificate } from 'node:crypto';
 import { NodeFileSystem } from '../../runtime/index.js';
 import { type TestCertificate, TestAuthority } from '../../../testing/certificates.js';
 import { secureContextOptions, type TlsMaterial } from './secure-context.js';
+import { itWith } from '../../../test/kit/conditions.js';
 
 /** Made with `openssl pkcs8 -topk8 -v1 PBE-SHA1-RC4-128`, which newer installations of OpenSSL cannot do. */
 const RC4_KEY = `-----BEGIN ENCRYPTED PRIVATE KEY-----
@@ -23,14 +24,17 @@ describe('certificates and keys', () => {
 
   const check = (material: TlsMaterial) => () => secureContextOptions(material, new NodeFileSystem());
 
-  it('are read from encrypted files, also in the form that older instructions of Apache make', () => {
-    for (const cipher of [[], ['-v1', 'PBE-SHA1-3DES']]) {
-      const key = authority.encrypt(own.key, 'secret', ...cipher);
-      expect(check({ ...own, key, passphrase: 'secret' })()).toMatchObject({ minVersion: 'TLSv1.2', passphrase: 'secret' });
-      expect(check({ ...own, key, passphrase: 'wrong' })).toThrow(`the private key in ${key} cannot be opened with this password`);
-      expect(check({ ...own, key })).toThrow(`the private key in ${key} is encrypted and needs its password`);
-    }
-  });
+  function checkEncrypted(key: string): void {
+    expect(check({ ...own, key, passphrase: 'secret' })()).toMatchObject({ minVersion: 'TLSv1.2', passphrase: 'secret' });
+    expect(check({ ...own, key, passphrase: 'wrong' })).toThrow(`the private key in ${key} cannot be opened with this password`);
+    expect(check({ ...own, key })).toThrow(`the private key in ${key} is encrypted and needs its password`);
+  }
+
+  it('are read from encrypted files', () => checkEncrypted(authority.encrypt(own.key, 'secret')));
+
+  itWith('openssl')('are read in the form that older instructions of Apache make', () =>
+    checkEncrypted(authority.encryptWithTripleDes(own.key, 'secret')),
+  );
 
   it('say how to convert a key whose cipher OpenSSL has given up', () => {
     expect(check({ ...own, key: RC4_KEY, passphrase: 'secret' })).toThrow(
