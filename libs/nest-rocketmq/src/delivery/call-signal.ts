@@ -34,10 +34,11 @@ export class CallSignal {
     const expired = new Promise<never>((_, reject) => (expire = () => reject(error)));
     // Prevents an unhandled rejection when the handler ends in time.
     expired.catch(() => undefined);
-    const timer = clock.after(timeoutMs, () => {
+    const timeOut = () => {
       ownTime.abort(error);
       expire();
-    });
+    };
+    const timer = clock.after(timeoutMs, timeOut, 'timeout');
     try {
       const running = task();
       if (waits) {

@@ -1,5 +1,8 @@
 import type { Clock, Timer } from '../runtime/index.js';
 
+/** Deadlines this close end together. Later ones get another timer, and so another look at the socket, even if they have passed by then. */
+const SHARED_MS = 50;
+
 /** One timer for many deadlines. It calls `ring` at the earliest requested one; `ring` then requests the next. */
 export class DeadlineTimer {
   private timer: Timer | undefined;
@@ -15,10 +18,11 @@ export class DeadlineTimer {
     if (dueMs >= this.dueMs) return;
     this.timer?.cancel();
     this.dueMs = dueMs;
-    this.timer = this.clock.after(Math.ceil(dueMs - this.clock.monotonic()), () => {
+    const timeOut = () => {
       this.dueMs = Infinity;
-      this.ring(this.clock.monotonic());
-    });
+      this.ring(Math.min(this.clock.monotonic(), dueMs + SHARED_MS));
+    };
+    this.timer = this.clock.after(Math.ceil(dueMs - this.clock.monotonic()), timeOut, 'timeout');
   }
 
   cancel(): void {

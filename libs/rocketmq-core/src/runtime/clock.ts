@@ -12,14 +12,21 @@ export interface Clock {
   now(): number;
   /** Milliseconds from an arbitrary start; never goes back. */
   monotonic(): number;
-  /** Runs `callback` once after `delayMs` (monotonic). */
-  after(delayMs: number, callback: () => void): Timer;
+  /**
+   * Runs `callback` once after `delayMs` (monotonic).
+   * @param kind `timeout` for a timer that gives up on an answer: input that arrived while the event loop was blocked is handled first
+   */
+  after(delayMs: number, callback: () => void, kind?: 'timeout'): Timer;
   /** Runs `callback` after the I/O events of the current turn of the event loop. */
   nextTurn(callback: () => void): void;
 }
 
 // setTimeout fires at once for a delay above 2^31-1 ms.
 const LONGEST_TIMER_MS = 0x7fffffff;
+/** A timer that is later than this has met a blocked event loop. */
+const LATE_MS = 10;
+/** The most time that a timeout adds after a blocked event loop. */
+const GRACE_MAX_MS = 1000;
 
 /** Callbacks run outside of the caller's AsyncLocalStorages: one timer often serves many calls. */
 export class SystemClock implements Clock {
@@ -31,14 +38,39 @@ export class SystemClock implements Clock {
   monotonic(): number {
     return performance.now();
   }
-  after(delayMs: number, callback: () => void): Timer {
+  after(delayMs: number, callback: () => void, kind?: 'timeout'): Timer {
+    if (kind === 'timeout') return this.timeout(delayMs, callback);
     const handle = detached(() => setTimeout(callback, Math.min(Math.max(delayMs, 0), LONGEST_TIMER_MS)));
     return { cancel: () => clearTimeout(handle) };
   }
   nextTurn(callback: () => void): void {
     this.setImmediate(callback);
   }
+
+  /**
+   * Node runs due timers before it reads sockets, so a timeout waits for the input of its turn. A late one first waits as long again as it was late:
+   * the request may have been written only after the block.
+   */
+  private timeout(delayMs: number, callback: () => void): Timer {
+    const dueMs = this.monotonic() + Math.max(delayMs, 0);
+    let isCancelled = false;
+    const expire = () => this.nextTurn(() => (isCancelled ? undefined : callback()));
+    let timer = this.after(delayMs, () => {
+      const lateMs = this.monotonic() - dueMs;
+      if (lateMs > LATE_MS) timer = this.after(Math.min(lateMs, GRACE_MAX_MS), expire);
+      else expire();
+    });
+    return {
+      cancel: () => {
+        isCancelled = true;
+        timer.cancel();
+      },
+    };
+  }
 }
+
+/** The time for the next step of a call. When the last step succeeded after the deadline, the event loop was blocked, and the call may still finish. */
+export const restOrGrace = (leftMs: number, timeoutMs: number): number => (leftMs > 0 ? leftMs : Math.min(timeoutMs, GRACE_MAX_MS));
 
 /** Shares one timeout among several steps. @returns a function that tells the rest of `timeoutMs` since this call, at least 0 */
 export function countdown(clock: Clock, timeoutMs: number): () => number {
@@ -50,7 +82,7 @@ export function countdown(clock: Clock, timeoutMs: number): () => number {
  * Resolves after `delayMs`.
  * @throws OperationFailed with reason `aborted` when `signal` fires first
  */
-export function sleep(clock: Clock, delayMs: number, signal?: AbortSignal): Promise<void> {
+export function sleep(clock: Clock, delayMs: number, signal?: AbortSignal, kind?: 'timeout'): Promise<void> {
   return new Promise((resolve, reject) => {
     if (signal?.aborted) {
       reject(new OperationFailed('aborted', 'aborted', { cause: signal.reason }));
@@ -60,10 +92,11 @@ export function sleep(clock: Clock, delayMs: number, signal?: AbortSignal): Prom
       timer.cancel();
       reject(new OperationFailed('aborted', 'aborted', { cause: signal?.reason }));
     };
-    const timer = clock.after(delayMs, () => {
+    const wake = () => {
       signal?.removeEventListener('abort', onAbort);
       resolve();
-    });
+    };
+    const timer = clock.after(delayMs, wake, kind);
     signal?.addEventListener('abort', onAbort, { once: true });
   });
 }
@@ -71,7 +104,7 @@ export function sleep(clock: Clock, delayMs: number, signal?: AbortSignal): Prom
 /** Waits for `work`, but at most `timeoutMs`. The work itself continues. */
 export async function waitAtMost(clock: Clock, timeoutMs: number, work: Promise<unknown>): Promise<void> {
   const done = new AbortController();
-  const late = sleep(clock, timeoutMs, done.signal).catch(() => undefined);
+  const late = sleep(clock, timeoutMs, done.signal, 'timeout').catch(() => undefined);
   try {
     await Promise.race([work, late]);
   } finally {

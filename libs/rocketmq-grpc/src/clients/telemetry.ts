@@ -52,7 +52,7 @@ export class Telemetry {
     const reply = deferred<Reply | undefined>();
     this.send(commandOf(nonce));
     this.questions.set(nonce, (value) => reply.resolve(value));
-    const timer = this.clock.after(ANSWER_MS, () => reply.resolve(undefined));
+    const timer = this.clock.after(ANSWER_MS, () => reply.resolve(undefined), 'timeout');
     return reply.promise.finally(() => {
       timer.cancel();
       this.questions.delete(nonce);

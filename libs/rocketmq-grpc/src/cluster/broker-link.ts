@@ -168,10 +168,11 @@ export class BrokerLink {
 
   private inTime<T>(asked: Promise<T>, timeoutMs: number, onLate: (answer: T) => Promise<void>): Promise<T> {
     return new Promise((resolve, reject) => {
-      const timer = this.parts.clock.after(timeoutMs, () => {
+      const timeOut = () => {
         reject(new OperationFailed('timeout', `the broker has not answered within ${timeoutMs} ms`));
         asked.then(onLate).catch(() => undefined);
-      });
+      };
+      const timer = this.parts.clock.after(timeoutMs, timeOut, 'timeout');
       asked.finally(() => timer.cancel()).then(resolve, reject);
     });
   }

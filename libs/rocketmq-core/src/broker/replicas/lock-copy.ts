@@ -147,7 +147,7 @@ export class LockCopy implements LockCopies {
       return outcome === 'down' ? clock.monotonic() - disconnectedMs >= DEPARTURE_MS : outcome !== 'failed';
     };
     return new Promise((resolve) => {
-      const timer = clock.after(CONFIRM_MS, () => resolve(false));
+      const timer = clock.after(CONFIRM_MS, () => resolve(false), 'timeout');
       void Promise.all(awaited.map(permits)).then((answers) => {
         timer.cancel();
         resolve(answers.every(Boolean));

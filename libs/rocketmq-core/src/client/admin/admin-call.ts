@@ -104,6 +104,14 @@ export class AdminCall {
     return onePerSet((await this.clusterInfo(limits)).brokerAddrTable.values());
   }
 
+  /** Name servers forget the topics of a broker that is down: without any broker, a missing route says nothing. @throws OperationFailed */
+  async assertBrokers(topic: string, limits: AdminCallLimits): Promise<void> {
+    // Apache's proxy refuses this request.
+    const { code, body } = await this.nameServer(GetBrokerClusterInfo, {}, limits);
+    if (code !== ResponseCode.SUCCESS || decodeClusterInfo(body).brokerAddrTable.size > 0) return;
+    throw new OperationFailed('unavailable', `${topic} cannot be read: no broker is registered at the name servers`, { retriable: true });
+  }
+
   /** The master of a replica set, or a slave while the set has no master. @throws OperationFailed `unavailable` */
   async readerOf(brokerName: string, limits: AdminCallLimits): Promise<string> {
     const found = (await this.brokers(limits)).find((broker) => broker.brokerName === brokerName);

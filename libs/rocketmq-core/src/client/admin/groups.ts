@@ -230,6 +230,7 @@ export class GroupAdmin {
   async lag(group: string, topic?: string, limits: AdminCallLimits = {}): Promise<number> {
     if (topic === undefined) return sum(lagsOf(await this.rowsOf(group, limits)));
     const addresses = await this.topics.brokersOf(topic, limits);
+    if (addresses.length === 0 && !isRetryTopic(topic)) await this.call.assertBrokers(topic, limits);
     const lags = await this.rowsIn(addresses, { consumerGroup: group, topic }, limits).then(lagsOf, (error: unknown) => {
       if (isNoPermission(error) || (isCallRefused(error) && error.responseCode === ResponseCode.REQUEST_CODE_NOT_SUPPORTED)) return [];
       throw error;

@@ -48,7 +48,9 @@ export class StoreReader {
 
   /** @throws InvalidInput */
   async brokersOf(topic: string, limits: AdminCallLimits): Promise<readonly BrokerAddress[]> {
-    return onePerSet((await this.topics.route(topicName('topic', topic), limits))?.brokerDatas ?? []);
+    const route = await this.topics.route(topicName('topic', topic), limits);
+    if (route === undefined) await this.call.assertBrokers(topic, limits);
+    return onePerSet(route?.brokerDatas ?? []);
   }
 
   /** Sorted by id. Empty when the broker does not have the topic. */

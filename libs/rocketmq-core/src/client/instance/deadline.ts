@@ -18,10 +18,11 @@ export function within<T>(work: Promise<T>, limits: CallLimits & { readonly cloc
       end();
       reject(new OperationFailed('aborted', `${what}: aborted`, { cause: signal?.reason }));
     };
-    const timer = clock.after(timeoutMs, () => {
+    const timeOut = () => {
       end();
       reject(new OperationFailed('timeout', `${what} took more than ${Math.round(timeoutMs)} ms`));
-    });
+    };
+    const timer = clock.after(timeoutMs, timeOut, 'timeout');
     signal?.addEventListener('abort', abort, { once: true });
     if (signal?.aborted) abort();
     work

@@ -53,9 +53,8 @@ export function dial({ host, port }: Endpoint, { timeoutMs, clock, signal, tls }
       fail(new OperationFailed('connection', `cannot connect to ${host}:${port}: ${messageOf(cause)}`, { cause }));
     const giveUp = () => fail(new OperationFailed('closed', `connecting to ${host}:${port} was given up`));
     signal.addEventListener('abort', giveUp);
-    const timer = clock.after(timeoutMs, () =>
-      fail(new OperationFailed('timeout', `connecting to ${host}:${port} took more than ${Math.round(timeoutMs)} ms`)),
-    );
+    const timeOut = () => fail(new OperationFailed('timeout', `connecting to ${host}:${port} took more than ${Math.round(timeoutMs)} ms`));
+    const timer = clock.after(timeoutMs, timeOut, 'timeout');
     const finish = (ready: Socket) => {
       settle();
       const stream = streamOf(ready, { silence: tls === undefined ? SILENT_PLAIN : SILENT_TLS });

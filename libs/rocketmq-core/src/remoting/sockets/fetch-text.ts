@@ -37,6 +37,6 @@ export function fetchText(
       response.on('error', (error) => fail('connection', error.message, error));
     });
     request.on('error', (error) => fail('connection', messageOf(error), error));
-    const timer = clock.after(timeoutMs, () => fail('timeout', `no answer after ${timeoutMs} ms`));
+    const timer = clock.after(timeoutMs, () => fail('timeout', `no answer after ${timeoutMs} ms`), 'timeout');
   });
 }

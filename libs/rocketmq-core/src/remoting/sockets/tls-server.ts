@@ -106,7 +106,11 @@ export class TlsServer {
   }
 
   private limitTime(socket: Socket): () => void {
-    const timer = this.options.clock.after(HANDSHAKE_MS, () => this.refuse(socket, `no TLS handshake within ${HANDSHAKE_MS} ms`));
+    const timer = this.options.clock.after(
+      HANDSHAKE_MS,
+      () => this.refuse(socket, `no TLS handshake within ${HANDSHAKE_MS} ms`),
+      'timeout',
+    );
     const cancel = () => timer.cancel();
     socket.once('close', cancel);
     return () => {

@@ -131,7 +131,7 @@ export class ConfirmGate {
 
   private armTimeout(deadlineMs: number): void {
     const { clock } = this.options;
-    if (deadlineMs < Infinity) this.timeout ??= clock.after(deadlineMs - clock.monotonic(), () => this.onTimeout());
+    if (deadlineMs < Infinity) this.timeout ??= clock.after(deadlineMs - clock.monotonic(), () => this.onTimeout(), 'timeout');
   }
 
   private onTimeout(): void {
