@@ -12,6 +12,7 @@ export default {
     '.': {
       entry: [
         'scripts/*.{mjs,cjs}',
+        'scripts/systems/{scene.mjs,*.cjs}',
         'tools/*.mjs',
         'tools/*/*.mjs',
         'bench/*.mjs',

@@ -22,7 +22,15 @@ async function scene({ node, env }) {
 /** Windows' npm installs, builds and starts a fresh clone through cmd.exe. */
 async function freshStart({ env }) {
   const registry = execFileSync('npm', ['config', 'get', 'registry'], { encoding: 'utf8' }).trim();
-  const settings = { npm_config_registry: registry, HTTP_PORT: '23100', NAMESRV_PORT: '29976', BROKER_PORT: '21011', GRPC_PORT: '28181' };
+  const NODE_OPTIONS = `--require "Z:${join(import.meta.dirname, 'systems/no-keep-alive.cjs')}"`;
+  const settings = {
+    NODE_OPTIONS,
+    npm_config_registry: registry,
+    HTTP_PORT: '23100',
+    NAMESRV_PORT: '29976',
+    BROKER_PORT: '21011',
+    GRPC_PORT: '28181',
+  };
   const npm = startProgram(scratch, ['wine', 'cmd', '/c', 'npm', 'start'], {
     cwd: commitCopy(join(scratch, 'clone')),
     env: { ...env, ...settings },

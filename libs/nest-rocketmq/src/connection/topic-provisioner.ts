@@ -14,7 +14,7 @@ export async function provisionTopics(connection: RocketMQConnection, ofListener
   if (ensureTopics === 'off') return;
   const wanted = new Map<string, TopicSettings>(ofListeners.filter((topic) => !isOfTheBroker(topic)).map((topic) => [topic, { topic }]));
   for (const one of topics) {
-    const settings = typeof one === 'string' ? { topic: one } : one;
+    const settings = typeof one === 'object' ? one : { topic: String(one) };
     wanted.set(settings.topic, settings);
   }
   const admin = connection.unwrap().admin().topics;

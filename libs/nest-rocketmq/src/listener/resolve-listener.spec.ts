@@ -19,6 +19,10 @@ describe('resolveListener', () => {
     });
   });
 
+  it('takes names of digits that a configuration file gives as numbers', () => {
+    expect(resolve({ topic: 2024, group: 7 } as object)).toMatchObject({ topics: ['2024'], group: '7' });
+  });
+
   it('asks the application where a setting is a function', () => {
     const settings = resolve({
       topic: ({ get }) => [get<string>('TOPIC'), 'b', 'b'],

@@ -182,7 +182,7 @@ export function checkedStrategy(strategy: AllocateStrategy = 'AVG'): AllocateStr
 
 function checkedLevels(text: string): readonly number[] {
   try {
-    return parseDelayLevels(text);
+    return parseDelayLevels(String(text));
   } catch (error) {
     throw new InvalidInput('messageDelayLevel', messageOf(error));
   }
