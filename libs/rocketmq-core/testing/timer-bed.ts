@@ -6,7 +6,7 @@ import { printProperties, type MessageExt } from '../src/protocol/index.js';
 import { silentLogger } from '../src/runtime/index.js';
 import { TimerFiles, type AppendOutcome, type MessageDraft, type MessageStore, type StoreRole } from '../src/store/index.js';
 import { MessageWriter } from '../src/broker/sending/message-writer.js';
-import { QueueReader } from '../src/broker/sending/queue-reader.js';
+import { QueueReader } from '../src/broker/readers/queue-reader.js';
 import { TopicCountTable } from '../src/broker/tables/topic-count-table.js';
 import { TimerLoop } from '../src/broker/delay/timer-loop.js';
 import { timerRedirect, congestion } from '../src/broker/delay/timer-redirect.js';

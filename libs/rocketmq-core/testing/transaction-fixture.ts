@@ -1,14 +1,14 @@
 import { endTransaction } from '../src/broker/requests/end-transaction.js';
 import { brokerConfigOf, type BrokerConfig } from '../src/broker/config/broker-config.js';
 import type { BrokerIdentity } from '../src/broker/config/listen-address.js';
-import { OffsetTable, type OffsetSnapshot } from '../src/broker/tables/offset-table.js';
+import { OffsetTable, type OffsetSnapshot } from '../src/broker/offsets/offset-table.js';
 import { ProducerTable } from '../src/broker/clients/producer-table.js';
 import { isAccepted } from '../src/broker/sending/append-reply.js';
 import { StatsTable } from '../src/broker/stats/stats-table.js';
 import { TopicTable } from '../src/broker/tables/topic-table.js';
 import { Transactions } from '../src/broker/transactions/transactions.js';
 import { MessageWriter } from '../src/broker/sending/message-writer.js';
-import { QueueReader } from '../src/broker/sending/queue-reader.js';
+import { QueueReader } from '../src/broker/readers/queue-reader.js';
 import {
   decodeRecord,
   offsetMessageId,

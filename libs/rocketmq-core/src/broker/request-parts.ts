@@ -7,7 +7,7 @@ import { propertyStamper } from './sending/property-text.js';
 import { RetrySends } from './sending/retry-sends.js';
 import { sendTargetFinder } from './sending/send-target.js';
 import { savedOrRefused } from './tables/table-saver.js';
-import { withFloorsWithin } from './tables/offset-table.js';
+import { withFloorsWithin } from './offsets/offset-table.js';
 
 /** The properties that the broker adds to every message, and the fields that it adds to the answer to a send. */
 function sendMarks(config: BrokerConfig, { clock, random }: Runtime): Pick<RequestParts, 'stamp' | 'sendExt'> {

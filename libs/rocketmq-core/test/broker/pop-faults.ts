@@ -1,9 +1,9 @@
 import { LeaseKeeper } from '../../src/broker/pop/lease-keeper.js';
 import { PopSources, type PopSourcesOptions } from '../../src/broker/pop/pop-sources.js';
 import { GroupPositions } from '../../src/broker/pulling/group-positions.js';
-import { PopRowCopy } from '../../src/broker/roles/pop-row-copy.js';
-import { PopRow } from '../../src/broker/tables/pop-row.js';
-import { PopTable } from '../../src/broker/tables/pop-table.js';
+import { PopRowCopy } from '../../src/broker/roles/sync/pop-row-copy.js';
+import { PopRow } from '../../src/broker/offsets/pop-row.js';
+import { PopTable } from '../../src/broker/offsets/pop-table.js';
 import { patch } from '../simulation/patch.js';
 
 /**

@@ -6,7 +6,7 @@ import { brokerConfigOf } from '../../src/broker/config/broker-config.js';
 import { DelayedDelivery } from '../../src/broker/delay/delayed-delivery.js';
 import { StatsTable } from '../../src/broker/stats/stats-table.js';
 import { MessageWriter } from '../../src/broker/sending/message-writer.js';
-import { QueueReader } from '../../src/broker/sending/queue-reader.js';
+import { QueueReader } from '../../src/broker/readers/queue-reader.js';
 import { printProperties, TIMER_TOPIC, type MessageExt } from '../../src/protocol/index.js';
 import { silentLogger } from '../../src/runtime/index.js';
 import type { MessageDraft } from '../../src/store/index.js';

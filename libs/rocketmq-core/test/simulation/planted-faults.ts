@@ -4,10 +4,10 @@ import { TimerEnqueue } from '../../src/broker/delay/timer-enqueue.js';
 import { GroupPositions } from '../../src/broker/pulling/group-positions.js';
 import { BootFile } from '../../src/broker/replicas/boot-file.js';
 import { LockCopy } from '../../src/broker/replicas/lock-copy.js';
-import { SetKeeper } from '../../src/broker/replicas/set-keeper.js';
+import { InSyncTracker } from '../../src/broker/replicas/in-sync-tracker.js';
 import { MasterRole } from '../../src/broker/roles/master-role.js';
-import { TableCopyLoop } from '../../src/broker/roles/table-copy-loop.js';
-import { OffsetTable, positionsOf } from '../../src/broker/tables/offset-table.js';
+import { TableCopyLoop } from '../../src/broker/roles/sync/table-copy-loop.js';
+import { OffsetTable, positionsOf } from '../../src/broker/offsets/offset-table.js';
 import { HALVES, OPS } from '../../src/broker/transactions/half-check.js';
 import { Transactions } from '../../src/broker/transactions/transactions.js';
 import { StateFile } from '../../src/controller/group/state-file.js';
@@ -58,7 +58,7 @@ export const plantedFaults = {
       },
     })),
   'a slave leaves the set without the controller': () =>
-    patch(SetKeeper, (original) => ({
+    patch(InSyncTracker, (original) => ({
       propose() {
         const proposal = original.propose.call(this);
         if (proposal !== undefined) this['awaited'] = this['awaited'].filter((id) => proposal.syncStateSet.includes(id));
@@ -66,7 +66,7 @@ export const plantedFaults = {
       },
     })),
   'a slave joins before it has caught up': () =>
-    patch(SetKeeper, (original) => ({
+    patch(InSyncTracker, (original) => ({
       propose() {
         const confirmed = this['confirmed'];
         this['confirmed'] = 0;
@@ -75,8 +75,8 @@ export const plantedFaults = {
         return proposal;
       },
     })),
-  'a proposed slave does not count yet': () => patch(SetKeeper, () => ({ proposedSlaves: () => [] })),
-  'a stalled slave stays in the set': () => patch(SetKeeper, () => ({ keepsUp: () => true })),
+  'a proposed slave does not count yet': () => patch(InSyncTracker, () => ({ proposedSlaves: () => [] })),
+  'a stalled slave stays in the set': () => patch(InSyncTracker, () => ({ keepsUp: () => true })),
   'an election leaves only its winner in the set': () =>
     patch(HeartbeatTable, (original) => ({
       beat(...[key, heartbeat, ...rest]: Parameters<HeartbeatTable['beat']>) {

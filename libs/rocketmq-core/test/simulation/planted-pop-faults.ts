@@ -2,9 +2,9 @@ import { CopyLoop } from '../../src/broker/pop/copy-loop.js';
 import { LeaseKeeper } from '../../src/broker/pop/lease-keeper.js';
 import { PopAttempt } from '../../src/broker/pop/pop-attempt.js';
 import { PopSources } from '../../src/broker/pop/pop-sources.js';
-import { OffsetTable } from '../../src/broker/tables/offset-table.js';
-import { PopRow, type Lease } from '../../src/broker/tables/pop-row.js';
-import type { QueuePosition } from '../../src/broker/tables/queue-position.js';
+import { OffsetTable } from '../../src/broker/offsets/offset-table.js';
+import { PopRow, type Lease } from '../../src/broker/offsets/pop-row.js';
+import type { QueuePosition } from '../../src/broker/offsets/queue-position.js';
 import { isRetryTopic } from '../../src/protocol/index.js';
 import { patch } from './patch.js';
 

@@ -2,7 +2,7 @@ import { isOperationFailed, messageOf, MIB, RequestRejected } from '../../base/i
 import { ResponseCode, type BackupManifest } from '../../protocol/index.js';
 import { countdown, sleep, type Timer } from '../../runtime/index.js';
 import { isMaster } from '../config/broker-config.js';
-import { masterLogEnd } from '../roles/progress-copy.js';
+import { masterLogEnd } from '../roles/sync/progress-copy.js';
 import { callsTo } from '../roles/replica-calls.js';
 import type { RoleParts } from '../roles/role-parts.js';
 import type { Role } from '../roles/role.js';

@@ -3,8 +3,8 @@ import type { Clock, FileSystem, JsonFile, Logger, Random } from '../../runtime/
 import { encodeTimerCheckpoint, TimerFiles, type MessageStore, type TimerProgress } from '../../store/index.js';
 import type { BrokerConfig } from '../config/broker-config.js';
 import type { MessageWriter, Redirect } from '../sending/message-writer.js';
-import { stayMaxMs, type MessageHolder, type OwedScan } from '../sending/owed-scan.js';
-import type { QueueReader } from '../sending/queue-reader.js';
+import { stayMaxMs, type MessageHolder, type OwedScan } from '../readers/owed-scan.js';
+import type { QueueReader } from '../readers/queue-reader.js';
 import type { TimerFigures } from '../stats/metrics.js';
 import type { StatsTable } from '../stats/stats-table.js';
 import { CountLoop, timerCounts } from '../tables/count-loop.js';

@@ -1,6 +1,6 @@
 import { PropertyName, TIMER_TOPIC, type MessageExt } from '../../protocol/index.js';
 import type { MessageStore, TimerEntry } from '../../store/index.js';
-import type { QueueReader } from '../sending/queue-reader.js';
+import type { QueueReader } from '../readers/queue-reader.js';
 import { entryOf, outMsOfMessage, realTopicOf } from './timer-entry.js';
 import { indexedRecords } from './timer-recalls.js';
 

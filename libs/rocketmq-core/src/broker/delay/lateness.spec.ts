@@ -8,7 +8,7 @@ import type { AppendOutcome, MessageDraft, MessageStore } from '../../store/inde
 import { brokerConfigOf } from '../config/broker-config.js';
 import { StatsTable } from '../stats/stats-table.js';
 import { MessageWriter } from '../sending/message-writer.js';
-import { QueueReader } from '../sending/queue-reader.js';
+import { QueueReader } from '../readers/queue-reader.js';
 import { DelayedDelivery } from './delayed-delivery.js';
 
 const LEVELS = 18;

@@ -5,7 +5,7 @@ import { printProperties, PropertyName, SCHEDULE_TOPIC, type MessageExt } from '
 import { silentLogger, type LogLevel } from '../../runtime/index.js';
 import type { AppendOutcome, MessageDraft, MessageStore } from '../../store/index.js';
 import { MessageWriter } from '../sending/message-writer.js';
-import { QueueReader } from '../sending/queue-reader.js';
+import { QueueReader } from '../readers/queue-reader.js';
 import { LevelLoop } from './level-loop.js';
 import { levelRedirect } from './level-redirect.js';
 import { LevelTable } from './level-table.js';

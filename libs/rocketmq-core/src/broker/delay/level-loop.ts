@@ -1,6 +1,6 @@
 import { SCHEDULE_TOPIC } from '../../protocol/index.js';
 import { Loop } from '../../runtime/index.js';
-import { positionInQueue } from '../tables/position-in-queue.js';
+import { positionInQueue } from '../offsets/position-in-queue.js';
 import { LevelDelivery, type LevelDeliveryParts } from './level-delivery.js';
 import { levelOfQueue, queueOfLevel } from './level-redirect.js';
 

@@ -1,9 +1,9 @@
 import { TIMER_TOPIC, type MessageExt } from '../../protocol/index.js';
 import type { Logger } from '../../runtime/index.js';
 import type { MessageStore, TimerFiles, TimerProgress, TimerStart } from '../../store/index.js';
-import type { QueueReader } from '../sending/queue-reader.js';
+import type { QueueReader } from '../readers/queue-reader.js';
 import type { Delivery } from './delivery.js';
-import { positionInQueue } from '../tables/position-in-queue.js';
+import { positionInQueue } from '../offsets/position-in-queue.js';
 import type { TopicCountTable } from '../tables/topic-count-table.js';
 import { deliveredDraft, NEVER_ENQUEUED } from './timer-drafts.js';
 import { ExpectedRolls } from './expected-rolls.js';

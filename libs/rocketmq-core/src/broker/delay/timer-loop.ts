@@ -3,8 +3,8 @@ import { Loop, SerialQueue, type Clock, type Logger } from '../../runtime/index.
 import type { MessageStore, TimerFiles, TimerProgress, TimerStart } from '../../store/index.js';
 import type { StatsTable } from '../stats/stats-table.js';
 import type { MessageWriter } from '../sending/message-writer.js';
-import type { OwedScan } from '../sending/owed-scan.js';
-import type { QueueReader } from '../sending/queue-reader.js';
+import type { OwedScan } from '../readers/owed-scan.js';
+import type { QueueReader } from '../readers/queue-reader.js';
 import { Delivery } from './delivery.js';
 import type { TopicCountTable } from '../tables/topic-count-table.js';
 import { messageOfUnit, TimerDequeue } from './timer-dequeue.js';

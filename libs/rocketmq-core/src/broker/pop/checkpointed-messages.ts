@@ -2,8 +2,8 @@ import { isProtocolViolation } from '../../base/index.js';
 import { decodeReviveRecord, PropertyName, REVIVE_GROUP, type MessageExt, type ReviveCheckpoint } from '../../protocol/index.js';
 import type { MessageStore } from '../../store/index.js';
 import type { DelayedDelivery } from '../delay/delayed-delivery.js';
-import type { MessageHolder, OwedScan } from '../sending/owed-scan.js';
-import { positionKey } from '../tables/queue-position.js';
+import type { MessageHolder, OwedScan } from '../readers/owed-scan.js';
+import { positionKey } from '../offsets/queue-position.js';
 import type { SavedTables } from '../tables/saved-tables.js';
 import { reviveTopicsOf } from './revive-loop.js';
 

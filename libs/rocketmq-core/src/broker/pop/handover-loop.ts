@@ -2,7 +2,7 @@ import { isRequestRejected } from '../../base/index.js';
 import { popRetryTopics, retryTopic, storedPopTopic } from '../../protocol/index.js';
 import { Loop, type Clock, type Logger } from '../../runtime/index.js';
 import type { ConsumerGroup, ConsumerTable } from '../clients/consumer-table.js';
-import type { OffsetTable } from '../tables/offset-table.js';
+import type { OffsetTable } from '../offsets/offset-table.js';
 import type { HeldPops } from './held-pops.js';
 import type { PopAdmission } from './pop-admission.js';
 import { PopAttempt, type PopAttemptParts } from './pop-attempt.js';

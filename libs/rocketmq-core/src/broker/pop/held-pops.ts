@@ -2,7 +2,7 @@ import { popRetryTopics } from '../../protocol/index.js';
 import { SerialQueue, type Clock } from '../../runtime/index.js';
 import type { ArrivalListener } from '../../store/index.js';
 import type { BrokerConfig } from '../config/broker-config.js';
-import type { QueuePosition } from '../tables/queue-position.js';
+import type { QueuePosition } from '../offsets/queue-position.js';
 import { Deadlines, type Scheduled } from './deadlines.js';
 import type { Admitted } from './pop-admission.js';
 import type { Caller, Polled, Waiting } from './pop-calls.js';

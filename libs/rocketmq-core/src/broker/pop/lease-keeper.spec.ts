@@ -1,8 +1,8 @@
 import { FakeClock } from '../../../testing/index.js';
 import type { MessageExt } from '../../protocol/index.js';
 import type { AppendOutcome } from '../../store/index.js';
-import type { QueueRead, QueueReadRequest } from '../sending/queue-reader.js';
-import { OffsetTable } from '../tables/offset-table.js';
+import type { QueueRead, QueueReadRequest } from '../readers/queue-reader.js';
+import { OffsetTable } from '../offsets/offset-table.js';
 import { LeaseKeeper } from './lease-keeper.js';
 
 const INVISIBLE_MS = 1000;

@@ -2,7 +2,7 @@ import type { PoppedQueue } from '../../protocol/index.js';
 import type { Clock } from '../../runtime/index.js';
 import type { MessageStore } from '../../store/index.js';
 import type { BrokerConfig } from '../config/broker-config.js';
-import type { Lease, LeaseTerms, PopRow } from '../tables/pop-row.js';
+import type { Lease, LeaseTerms, PopRow } from '../offsets/pop-row.js';
 import type { LeaseKeeper } from './lease-keeper.js';
 import { runsOf } from './lease-runs.js';
 import type { Popped, PopTerms, Selection } from './pop-calls.js';

@@ -1,7 +1,7 @@
 import { Loop } from '../../runtime/index.js';
 import type { PopFigures } from '../stats/metrics.js';
 import type { StatsTable } from '../stats/stats-table.js';
-import type { QueuePosition } from '../tables/queue-position.js';
+import type { QueuePosition } from '../offsets/queue-position.js';
 import { HandoverLoop, type HandoverLoopOptions } from './handover-loop.js';
 import type { Attempted, HeldPops } from './held-pops.js';
 import { LeaseKeeper, type LeaseKeeperOptions } from './lease-keeper.js';

@@ -1,7 +1,7 @@
 import { recordQueueOffset, recordReconsumeTimes } from '../../protocol/index.js';
 import type { MessageStore } from '../../store/index.js';
 import type { MessageFilter } from '../filtering/message-filter.js';
-import type { QueuePosition } from '../tables/queue-position.js';
+import type { QueuePosition } from '../offsets/queue-position.js';
 
 export interface FoundRecord {
   readonly queueOffset: number;

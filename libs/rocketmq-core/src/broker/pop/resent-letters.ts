@@ -12,7 +12,7 @@ import type { ConsumerTable } from '../clients/consumer-table.js';
 import type { RedeliveryQueue } from '../sending/redelivery-topics.js';
 import type { SendHeader } from '../sending/send-target.js';
 import type { GroupTable } from '../tables/group-table.js';
-import type { OffsetTable } from '../tables/offset-table.js';
+import type { OffsetTable } from '../offsets/offset-table.js';
 import type { TopicTable } from '../tables/topic-table.js';
 import type { RetryCopies } from './retry-copies.js';
 

@@ -11,9 +11,9 @@ import { Loop, type Clock, type FileSystem, type Logger } from '../../runtime/in
 import type { MessageStore } from '../../store/index.js';
 import type { DelayedDelivery } from '../delay/delayed-delivery.js';
 import { isAccepted } from '../sending/append-reply.js';
-import type { QueueReader } from '../sending/queue-reader.js';
-import { positionInQueue } from '../tables/position-in-queue.js';
-import { positionKey, type QueuePosition } from '../tables/queue-position.js';
+import type { QueueReader } from '../readers/queue-reader.js';
+import { positionInQueue } from '../offsets/position-in-queue.js';
+import { positionKey, type QueuePosition } from '../offsets/queue-position.js';
 import type { SavedTables } from '../tables/saved-tables.js';
 import type { UnsavedTopics } from '../tables/unsaved-topics.js';
 import { OpenCheckpoints, type OpenCheckpoint } from './open-checkpoints.js';

@@ -3,11 +3,11 @@ import type { Peer } from '../../remoting/index.js';
 import type { Logger } from '../../runtime/index.js';
 import type { MessageStore } from '../../store/index.js';
 import type { ConsumerTable } from '../clients/consumer-table.js';
-import { rowWithin } from '../tables/copy-marks.js';
-import { inheritedRow } from '../tables/inherited-row.js';
-import { positionsOf, type OffsetTable, type QueuePosition } from '../tables/offset-table.js';
-import { positionInQueue } from '../tables/position-in-queue.js';
-import { positionKey as keyOf } from '../tables/queue-position.js';
+import { rowWithin } from '../offsets/copy-marks.js';
+import { inheritedRow } from '../offsets/inherited-row.js';
+import { positionsOf, type OffsetTable, type QueuePosition } from '../offsets/offset-table.js';
+import { positionInQueue } from '../offsets/position-in-queue.js';
+import { positionKey as keyOf } from '../offsets/queue-position.js';
 
 export interface GroupPositionsOptions {
   readonly store: Pick<MessageStore, 'minQueueOffset' | 'maxQueueOffset' | 'nextQueueOffset' | 'deletedBefore' | 'maxPhysicalOffset'>;

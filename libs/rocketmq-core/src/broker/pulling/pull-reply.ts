@@ -1,7 +1,7 @@
 import { MASTER_ID, ResponseCode, type PullMessage, type SubscriptionGroupConfig, type TopicConfig } from '../../protocol/index.js';
 import type { Reply } from '../../remoting/index.js';
 import type { GetOutcome, GetStatus, MessageStore } from '../../store/index.js';
-import type { QueuePosition } from '../tables/offset-table.js';
+import type { QueuePosition } from '../offsets/offset-table.js';
 
 /** An empty queue is not an error for a consumer at offset 0. Other consumers are moved to the beginning of the queue. */
 function emptyQueueCode(queueOffset: number): number {

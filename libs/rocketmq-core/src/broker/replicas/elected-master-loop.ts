@@ -5,7 +5,7 @@ import type { InheritedLocks } from '../clients/inherited-locks.js';
 import type { MasterLink, MasterLinkParts } from '../roles/assignment.js';
 import type { ControllerClient, SetView } from './controller-client.js';
 import { LockCopy } from './lock-copy.js';
-import { SetKeeper } from './set-keeper.js';
+import { InSyncTracker } from './in-sync-tracker.js';
 
 export interface Election {
   readonly brokerId: number;
@@ -15,10 +15,10 @@ export interface Election {
   readonly locks: InheritedLocks;
 }
 
-/** A master for one epoch: connects the set keeper to the slaves, the store and the controller. */
+/** A master for one epoch: connects the in-sync tracker to the slaves, the store and the controller. */
 export class ElectedMasterLoop implements MasterLink {
   readonly lockCopies: LockCopy;
-  private readonly keeper: SetKeeper;
+  private readonly tracker: InSyncTracker;
   private readonly port: HaMaster;
   private readonly loop: Loop;
   private loggedMembers: readonly number[];
@@ -31,25 +31,25 @@ export class ElectedMasterLoop implements MasterLink {
     const { config, store, clock, logger } = parts;
     const { brokerId: masterId, view, epochs, locks } = election;
     const inherited = { agreed: view.set, inheritedEnd: store.maxPhysicalOffset, isSuccessor: this.isSuccessor };
-    const keeper = (this.keeper = new SetKeeper({ masterId, ...inherited, settings: config }));
-    this.loggedMembers = keeper.members;
+    const tracker = (this.tracker = new InSyncTracker({ masterId, ...inherited, settings: config }));
+    this.loggedMembers = tracker.members;
     const { masterEpoch } = view;
     const isComplete = !inherited.isSuccessor || locks.areCompleteFor(masterEpoch, clock.monotonic());
-    this.lockCopies = new LockCopy(parts, { masterEpoch, isComplete, inSync: () => keeper.members });
+    this.lockCopies = new LockCopy(parts, { masterEpoch, isComplete, inSync: () => tracker.members });
     const onReport = ({ brokerId, isLearner, ackOffset, reportCount }: SlaveState) => {
       // The name server on the machine of a returning slave has usually restarted too, and has no routes.
       if (reportCount === 1) parts.retryRegistration();
       if (!isLearner) this.lockCopies.connected(brokerId);
-      if (!isLearner) keeper.reported(brokerId, ackOffset);
+      if (!isLearner) tracker.reported(brokerId, ackOffset);
       this.advance();
     };
     const onDisconnect = ({ brokerId }: SlaveState) => {
-      keeper.disconnected(brokerId);
+      tracker.disconnected(brokerId);
       this.lockCopies.disconnected(brokerId);
       this.advance();
     };
     const run = () => {
-      keeper.tick(clock.monotonic(), store.maxPhysicalOffset);
+      tracker.tick(clock.monotonic(), store.maxPhysicalOffset);
       this.advance();
     };
     this.port = new HaMaster({ ...parts, epochs, onReport, onDisconnect });
@@ -58,16 +58,16 @@ export class ElectedMasterLoop implements MasterLink {
 
   /** Why sends are refused. */
   get refusal(): string | undefined {
-    if (this.keeper.acceptsWrites) return undefined;
+    if (this.tracker.acceptsWrites) return undefined;
     return `fewer than minInSyncReplicas=${this.parts.config.minInSyncReplicas} replicas are in sync`;
   }
 
   get isCutOff(): boolean {
-    return this.keeper.isCutOff;
+    return this.tracker.isCutOff;
   }
 
   get loneSetEpoch(): number | undefined {
-    return this.state === 'leading' ? this.keeper.loneSetEpoch : undefined;
+    return this.state === 'leading' ? this.tracker.loneSetEpoch : undefined;
   }
 
   /** Whether the set has had a master before this one. */
@@ -76,19 +76,19 @@ export class ElectedMasterLoop implements MasterLink {
   }
 
   get awaitsFirstSlave(): boolean {
-    const { keeper } = this;
-    return !this.isSuccessor && keeper.isAlone && !keeper.acceptsWrites && !this.port.hasConnections;
+    const { tracker } = this;
+    return !this.isSuccessor && tracker.isAlone && !tracker.acceptsWrites && !this.port.hasConnections;
   }
 
   /** Whether this master cannot write, while the other members are enough to go on. */
   get shouldYield(): boolean {
     const { store, config } = this.parts;
-    const { acceptsWrites, members } = this.keeper;
+    const { acceptsWrites, members } = this.tracker;
     return this.state === 'leading' && store.writeProblem !== undefined && acceptsWrites && members.length > config.minInSyncReplicas;
   }
 
   get canHandOver(): boolean {
-    return this.state === 'leading' && this.keeper.isDispensable;
+    return this.state === 'leading' && this.tracker.isDispensable;
   }
 
   /** Refuses further appends. Resolves when the in-sync slaves have the earlier ones and the offsets of the groups, or cannot get them. */
@@ -123,31 +123,31 @@ export class ElectedMasterLoop implements MasterLink {
   /** Makes up for a lost answer to a proposal. */
   learn({ masterEpoch, master, set }: SetView): void {
     if (masterEpoch !== this.election.view.masterEpoch || master === undefined) return;
-    this.keeper.learn(set);
+    this.tracker.learn(set);
     this.advance();
   }
 
   runtimeInfo(): HARuntimeInfo {
-    return this.port.runtimeInfo(({ brokerId }) => this.keeper.members.includes(brokerId));
+    return this.port.runtimeInfo(({ brokerId }) => this.tracker.members.includes(brokerId));
   }
 
   // One synchronous step, so that no record is confirmed between the check of a slave and its proposal.
   private advance(): void {
     if (this.state !== 'leading') return;
-    const { keeper } = this;
+    const { tracker } = this;
     const { store, logger } = this.parts;
-    const confirmOffset = keeper.confirmOffset(store.maxPhysicalOffset);
-    const proposal = keeper.propose();
-    store.confirm(keeper.isAlone ? Infinity : confirmOffset, this.refusal);
+    const confirmOffset = tracker.confirmOffset(store.maxPhysicalOffset);
+    const proposal = tracker.propose();
+    store.confirm(tracker.isAlone ? Infinity : confirmOffset, this.refusal);
     if (proposal !== undefined) void this.submit(proposal);
-    if (keeper.members === this.loggedMembers) return;
-    logger.log('info', 'the sync state set has changed', { from: this.loggedMembers, to: keeper.members });
-    this.loggedMembers = keeper.members;
+    if (tracker.members === this.loggedMembers) return;
+    logger.log('info', 'the sync state set has changed', { from: this.loggedMembers, to: tracker.members });
+    this.loggedMembers = tracker.members;
   }
 
   private async submit(proposal: SyncStateSet): Promise<void> {
     const { controller, brokerId, view } = this.election;
-    this.keeper.settled(await controller.alter(brokerId, view.masterEpoch, proposal));
+    this.tracker.settled(await controller.alter(brokerId, view.masterEpoch, proposal));
     this.advance();
   }
 }

@@ -28,8 +28,8 @@ import {
   encodeConsumerOffsetSerializeWrapper,
   topicOfPopRetry,
 } from '../../protocol/index.js';
-import { offsetBody, type QueuePosition } from '../tables/offset-table.js';
-import type { PopRow } from '../tables/pop-row.js';
+import { offsetBody, type QueuePosition } from '../offsets/offset-table.js';
+import type { PopRow } from '../offsets/pop-row.js';
 import { queueCountOf } from '../tables/topic-table.js';
 import { invokeBrokerToResetOffset } from './reset-offset.js';
 import { serve, serveWith, type RequestParts, type Requests } from './serve.js';

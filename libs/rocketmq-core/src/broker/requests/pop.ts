@@ -21,7 +21,7 @@ import {
 } from '../../protocol/index.js';
 import type { Reply, Request } from '../../remoting/index.js';
 import type { PopTerms, Receipt, Selection, Waiting } from '../pop/pop-calls.js';
-import type { QueuePosition } from '../tables/queue-position.js';
+import type { QueuePosition } from '../offsets/queue-position.js';
 import { decodeRequestBody } from './request-body.js';
 import { serve, type RequestParts, type Requests } from './serve.js';
 import { anyBroker, masterOnly } from './served-by.js';

@@ -5,7 +5,7 @@ import { silentLogger } from '../../runtime/index.js';
 import type { GetOutcome } from '../../store/index.js';
 import { ConsumerTable } from '../clients/consumer-table.js';
 import { GroupPositions } from '../pulling/group-positions.js';
-import { OffsetTable } from '../tables/offset-table.js';
+import { OffsetTable } from '../offsets/offset-table.js';
 import { PullFlag, type AdmittedPull } from '../pulling/pull-admission.js';
 import { StatsTable } from '../stats/stats-table.js';
 import { newTopicConfig } from '../tables/topic-table.js';

@@ -1,7 +1,7 @@
 import { decodeResetOffsetBody, ResponseCode, type InvokeBrokerToResetOffset, type TopicConfig } from '../../protocol/index.js';
 import type { Request } from '../../remoting/index.js';
 import { silentLogger } from '../../runtime/index.js';
-import { OffsetTable } from '../tables/offset-table.js';
+import { OffsetTable } from '../offsets/offset-table.js';
 import { invokeBrokerToResetOffset } from './reset-offset.js';
 
 const position = { group: 'G', topic: 'T', queueId: 0 };

@@ -15,7 +15,7 @@ import type { MessageStore } from '../../store/index.js';
 import type { ConsumerTable } from '../clients/consumer-table.js';
 import type { HeldPulls } from '../pulling/held-pulls.js';
 import type { GroupTable } from '../tables/group-table.js';
-import type { OffsetTable } from '../tables/offset-table.js';
+import type { OffsetTable } from '../offsets/offset-table.js';
 import { type TopicTable, queueCountOf } from '../tables/topic-table.js';
 
 export interface ResetOffsetOptions {

@@ -1,7 +1,7 @@
 import { isBrokerGroup, topicProblem } from '../../protocol/index.js';
-import { inheritedRow } from '../tables/inherited-row.js';
-import { positionsOf, type OffsetSnapshot } from '../tables/offset-table.js';
-import { positionKey, type QueuePosition } from '../tables/queue-position.js';
+import { inheritedRow } from '../offsets/inherited-row.js';
+import { positionsOf, type OffsetSnapshot } from '../offsets/offset-table.js';
+import { positionKey, type QueuePosition } from '../offsets/queue-position.js';
 import { newTopicConfig } from '../tables/topic-table.js';
 import type { RoleParts } from './role-parts.js';
 

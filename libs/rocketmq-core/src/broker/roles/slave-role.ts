@@ -5,7 +5,7 @@ import { MasterLookupLoop } from './master-lookup-loop.js';
 import { RoleFile } from './role-file.js';
 import type { RoleParts } from './role-parts.js';
 import type { Role, Stage } from './role.js';
-import { TableCopyLoop } from './table-copy-loop.js';
+import { TableCopyLoop } from './sync/table-copy-loop.js';
 
 /** A slave: finds its master and copies its log and tables. It writes no message itself. */
 export class SlaveRole implements Role {

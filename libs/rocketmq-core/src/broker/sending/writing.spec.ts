@@ -5,7 +5,7 @@ import { silentLogger } from '../../runtime/index.js';
 import type { MessageDraft, MessageStore } from '../../store/index.js';
 import { draftOf } from './draft-of.js';
 import { MessageWriter, type Redirect } from './message-writer.js';
-import { QueueReader } from './queue-reader.js';
+import { QueueReader } from '../readers/queue-reader.js';
 
 const toOther: Redirect = (draft) => (draft.topic === 'TopicTest' ? { ...draft, topic: 'Other' } : undefined);
 const refuse: Redirect = (draft) => (draft.topic === 'Bad' ? { kind: 'message-illegal', reason: 'bad' } : undefined);

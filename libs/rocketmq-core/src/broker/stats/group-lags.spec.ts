@@ -1,7 +1,7 @@
 import { SlowReadFileSystem } from '../../../testing/slow-read-file-system.js';
 import { makeStore, messageDraft } from '../../../testing/store-fixtures.js';
 import type { MessageStore } from '../../store/index.js';
-import { OffsetTable } from '../tables/offset-table.js';
+import { OffsetTable } from '../offsets/offset-table.js';
 import { GroupLags } from './group-lags.js';
 
 const QUEUES = 40;

@@ -1,5 +1,5 @@
 import type { MessageStore } from '../../store/index.js';
-import type { OffsetTable } from '../tables/offset-table.js';
+import type { OffsetTable } from '../offsets/offset-table.js';
 
 /** How far a group is behind in a topic. */
 export interface GroupLag {

@@ -13,7 +13,7 @@ import {
 } from '../../protocol/index.js';
 import { alterAttributes, groupAttributes } from './attributes.js';
 import { RecentChanges } from './recent-changes.js';
-import { replaceAllRows, replaceRows, rowsOf } from './replace-rows.js';
+import { replaceAllRows, replaceRows, rowsOf } from '../offsets/replace-rows.js';
 
 /** The content of subscriptionGroup.json. */
 export interface GroupSnapshot {

@@ -2,7 +2,7 @@ import { Loop, type Clock, type FileSystem, type Logger } from '../../runtime/in
 import type { BrokerConfig } from '../config/broker-config.js';
 import { groupAttributes, ignoredAttributes, topicAttributes, type AttributeTable } from './attributes.js';
 import { GroupTable } from './group-table.js';
-import { OffsetTable, type OffsetSnapshot } from './offset-table.js';
+import { OffsetTable, type OffsetSnapshot } from '../offsets/offset-table.js';
 import { RequestModeTable } from './request-mode-table.js';
 import { systemTopicsOf } from './system-topics.js';
 import { groupFile, groupText, modeFile, modeText, offsetFile, offsetText, topicFile, topicText } from './table-files.js';

@@ -12,9 +12,9 @@ import {
 } from '../../protocol/index.js';
 import { JournaledFile, JsonFile, type FileSystem } from '../../runtime/index.js';
 import type { GroupSnapshot, GroupTable } from './group-table.js';
-import { offsetBody, withFloorsWithin, type OffsetSnapshot } from './offset-table.js';
-import { keyOf } from './queue-position.js';
-import { replaceRows } from './replace-rows.js';
+import { offsetBody, withFloorsWithin, type OffsetSnapshot } from '../offsets/offset-table.js';
+import { keyOf } from '../offsets/queue-position.js';
+import { replaceRows } from '../offsets/replace-rows.js';
 import type { RequestModeTable } from './request-mode-table.js';
 import type { TopicSnapshot, TopicTable } from './topic-table.js';
 

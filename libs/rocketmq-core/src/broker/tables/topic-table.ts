@@ -12,7 +12,7 @@ import {
 } from '../../protocol/index.js';
 import { alterAttributes, topicAttributes } from './attributes.js';
 import { RecentChanges } from './recent-changes.js';
-import { replaceAllRows, replaceRows, rowsOf } from './replace-rows.js';
+import { replaceAllRows, replaceRows, rowsOf } from '../offsets/replace-rows.js';
 import type { SystemTopic } from './system-topics.js';
 
 /** The content of topics.json. */

@@ -9,7 +9,7 @@ import {
   type MessageExt,
 } from '../../protocol/index.js';
 import type { MessageDraft } from '../../store/index.js';
-import type { QueueReader } from '../sending/queue-reader.js';
+import type { QueueReader } from '../readers/queue-reader.js';
 import { HALF_QUEUE } from './half-message.js';
 
 /** As Java: TransactionalMessageBridge.makeOpMessageInner. */

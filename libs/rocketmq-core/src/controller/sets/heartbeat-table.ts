@@ -11,7 +11,7 @@ export interface Heartbeat extends LogEnd {
   readonly timeoutMs: number;
   /** Whether it reduces the sync state set to itself before it leads. Apache's brokers expect that of the election. */
   readonly claimsSet: boolean;
-  /** Of a master: see `SetKeeper.loneSetEpoch`. */
+  /** Of a master: see `InSyncTracker.loneSetEpoch`. */
   readonly loneSetEpoch?: number | undefined;
 }
 

@@ -1,4 +1,4 @@
-import { isOperationFailed, OperationFailed } from '../../base/index.js';
+import { isOperationFailed, OperationFailed } from '../../../base/index.js';
 import {
   decodeHARuntimeInfo,
   GetAllConsumerOffset,
@@ -7,16 +7,16 @@ import {
   GetTimerCheckPoint,
   GetTimerMetrics,
   isBrokerGroup,
-} from '../../protocol/index.js';
-import { decodeTimerCheckpoint } from '../../store/index.js';
-import type { DelayProgress } from '../delay/delayed-delivery.js';
-import { parseLevels } from '../delay/level-table.js';
-import { timerCounts } from '../tables/count-loop.js';
-import type { OffsetSnapshot } from '../tables/offset-table.js';
-import { parseReplicaOffsets } from '../tables/table-files.js';
+} from '../../../protocol/index.js';
+import { decodeTimerCheckpoint } from '../../../store/index.js';
+import type { DelayProgress } from '../../delay/delayed-delivery.js';
+import { parseLevels } from '../../delay/level-table.js';
+import { timerCounts } from '../../tables/count-loop.js';
+import type { OffsetSnapshot } from '../../offsets/offset-table.js';
+import { parseReplicaOffsets } from '../../tables/table-files.js';
 import { hasCheckpoints, limitedTo, PopRowCopy } from './pop-row-copy.js';
-import type { Call } from './replica-calls.js';
-import type { RoleParts } from './role-parts.js';
+import type { Call } from '../replica-calls.js';
+import type { RoleParts } from '../role-parts.js';
 
 interface Progress extends DelayProgress {
   readonly offsets: OffsetSnapshot;

@@ -11,9 +11,9 @@ import {
   TopicChanges,
   TopicConfigSerializeWrapper,
   type DataVersion,
-} from '../../protocol/index.js';
-import type { Call } from './replica-calls.js';
-import type { RoleParts } from './role-parts.js';
+} from '../../../protocol/index.js';
+import type { Call } from '../replica-calls.js';
+import type { RoleParts } from '../role-parts.js';
 import { changedPages, PAGE_ROWS, type KnownTable } from './table-pages.js';
 
 /** A heartbeat creates groups and retry topics at a slave too. The table is then no longer the copied one. */

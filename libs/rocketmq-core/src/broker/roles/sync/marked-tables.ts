@@ -1,9 +1,9 @@
-import { isOperationFailed } from '../../base/index.js';
+import { isOperationFailed } from '../../../base/index.js';
 import type { ConfigCopy } from './config-copy.js';
 import type { ProgressCopy } from './progress-copy.js';
-import type { Call } from './replica-calls.js';
-import type { RoleParts } from './role-parts.js';
-import { tableNames, type TableName } from './role.js';
+import type { Call } from '../replica-calls.js';
+import type { RoleParts } from '../role-parts.js';
+import { tableNames, type TableName } from '../role.js';
 import { copyUsers } from './user-copy.js';
 
 interface Copies {

@@ -1,4 +1,4 @@
-import { OffsetTable } from '../tables/offset-table.js';
+import { OffsetTable } from '../../offsets/offset-table.js';
 import { PopRowCopy } from './pop-row-copy.js';
 
 const position = { group: 'G', topic: 'T', queueId: 0 };

@@ -1,7 +1,7 @@
-import { floorOf, REVIVE_GROUP, type PopTableContent, type PopTableEntry } from '../../protocol/index.js';
-import type { MessageStore } from '../../store/index.js';
-import type { OffsetSnapshot, OffsetTable } from '../tables/offset-table.js';
-import { keyOf, positionKey } from '../tables/queue-position.js';
+import { floorOf, REVIVE_GROUP, type PopTableContent, type PopTableEntry } from '../../../protocol/index.js';
+import type { MessageStore } from '../../../store/index.js';
+import type { OffsetSnapshot, OffsetTable } from '../../offsets/offset-table.js';
+import { keyOf, positionKey } from '../../offsets/queue-position.js';
 
 /** Whether `later` can have grown out of `earlier`. After a reset or a deletion it has not. */
 const isContinuation = (earlier: PopTableEntry, later: PopTableEntry): boolean =>

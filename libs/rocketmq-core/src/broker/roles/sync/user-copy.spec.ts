@@ -1,8 +1,8 @@
-import { SavedUsers, UserTable } from '../../auth/index.js';
-import { OperationFailed } from '../../base/index.js';
-import { AuthListUser, type AclInfo, type Command, encodeAclList, encodeUserList } from '../../protocol/index.js';
-import { brokerConfigOf } from '../config/broker-config.js';
-import type { Call } from './replica-calls.js';
+import { SavedUsers, UserTable } from '../../../auth/index.js';
+import { OperationFailed } from '../../../base/index.js';
+import { AuthListUser, type AclInfo, type Command, encodeAclList, encodeUserList } from '../../../protocol/index.js';
+import { brokerConfigOf } from '../../config/broker-config.js';
+import type { Call } from '../replica-calls.js';
 import { copyUsers } from './user-copy.js';
 
 const checksPolicies = brokerConfigOf({ authenticationEnabled: true, authorizationEnabled: true });

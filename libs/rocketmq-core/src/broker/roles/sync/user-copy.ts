@@ -1,8 +1,8 @@
-import { innerCredentials, isSealed, policiesOf, unseal, userOf, usernameOf, type SavedUsers, type User } from '../../auth/index.js';
-import { isOperationFailed, messageOf, OperationFailed } from '../../base/index.js';
-import { AuthListAcl, AuthListUser, decodeAclList, decodeUserList, type AclInfo, type UserInfo } from '../../protocol/index.js';
-import type { BrokerConfig } from '../config/broker-config.js';
-import type { Call } from './replica-calls.js';
+import { innerCredentials, isSealed, policiesOf, unseal, userOf, usernameOf, type SavedUsers, type User } from '../../../auth/index.js';
+import { isOperationFailed, messageOf, OperationFailed } from '../../../base/index.js';
+import { AuthListAcl, AuthListUser, decodeAclList, decodeUserList, type AclInfo, type UserInfo } from '../../../protocol/index.js';
+import type { BrokerConfig } from '../../config/broker-config.js';
+import type { Call } from '../replica-calls.js';
 
 /** Apache takes a resource with a star inside, such as `Topic:*_test`, as a plain name, which no topic or group can have. */
 const MATCHES_NOTHING = /\*.*[^*]$/;

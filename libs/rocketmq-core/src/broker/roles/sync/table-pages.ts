@@ -1,5 +1,5 @@
-import { OperationFailed } from '../../base/index.js';
-import { encodeDataVersion, sameDataVersion, type DataVersion } from '../../protocol/index.js';
+import { OperationFailed } from '../../../base/index.js';
+import { encodeDataVersion, sameDataVersion, type DataVersion } from '../../../protocol/index.js';
 
 interface Page {
   readonly dataVersion: DataVersion;

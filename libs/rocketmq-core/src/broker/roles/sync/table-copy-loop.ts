@@ -1,16 +1,16 @@
-import { messageOf, OperationFailed } from '../../base/index.js';
-import type { TableGate } from '../../replication/index.js';
-import { Loop } from '../../runtime/index.js';
-import type { TopicListener } from '../../store/index.js';
+import { messageOf, OperationFailed } from '../../../base/index.js';
+import type { TableGate } from '../../../replication/index.js';
+import { Loop } from '../../../runtime/index.js';
+import type { TopicListener } from '../../../store/index.js';
 import { ConfigCopy } from './config-copy.js';
 import { MarkedTables } from './marked-tables.js';
-import { fitOwnPositions } from './promotion.js';
-import { ProblemLog } from './problem-log.js';
+import { fitOwnPositions } from '../promotion.js';
+import { ProblemLog } from '../problem-log.js';
 import { masterLogEnd, ProgressCopy } from './progress-copy.js';
 import { copyQueueEnds } from './queue-end-copy.js';
-import { callsTo, isLoginRefusal, type Call } from './replica-calls.js';
-import type { RoleParts } from './role-parts.js';
-import { tableNames, type TableName } from './role.js';
+import { callsTo, isLoginRefusal, type Call } from '../replica-calls.js';
+import type { RoleParts } from '../role-parts.js';
+import { tableNames, type TableName } from '../role.js';
 import { type SettingDifferences, settingDifferences } from './shared-settings.js';
 import { copyUsers } from './user-copy.js';
 

@@ -1,4 +1,4 @@
-import { pageOf } from '../requests/page.js';
+import { pageOf } from '../../requests/page.js';
 import { changedPages } from './table-pages.js';
 
 const versionOf = (counter: number) => ({ counter, stateVersion: 0, timestamp: 1 });

@@ -1,6 +1,6 @@
 import type { SyncStateSet } from '../../protocol/index.js';
 
-export interface SetKeeperOptions {
+export interface InSyncTrackerOptions {
   readonly masterId: number;
   /** The set as the controller has it at the election. */
   readonly agreed: SyncStateSet;
@@ -28,7 +28,7 @@ interface Progress {
  * The set does not shrink below `minInSyncReplicas`. Nothing is confirmed then, so the slaves that left last stay complete and electable,
  * as in Kafka's KIP-966.
  */
-export class SetKeeper {
+export class InSyncTracker {
   private agreed: SyncStateSet;
   private readonly slaves = new Map<number, Progress>();
   private inFlight: SyncStateSet | undefined;
@@ -40,7 +40,7 @@ export class SetKeeper {
   private failures = 0;
   private waitsForTick = false;
 
-  constructor(private readonly options: SetKeeperOptions) {
+  constructor(private readonly options: InSyncTrackerOptions) {
     this.agreed = options.agreed;
     this.confirmed = options.inheritedEnd;
     this.recount();

@@ -1,4 +1,4 @@
-import type { PopTable } from '../tables/pop-table.js';
+import type { PopTable } from '../offsets/pop-table.js';
 import type { MessageHolder } from './owed-scan.js';
 
 /**

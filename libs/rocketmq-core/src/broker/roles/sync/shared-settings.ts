@@ -1,7 +1,7 @@
-import { GetBrokerConfig } from '../../protocol/index.js';
-import { readPropertiesText } from '../../runtime/index.js';
-import type { BrokerConfig } from '../config/broker-config.js';
-import type { Call } from './replica-calls.js';
+import { GetBrokerConfig } from '../../../protocol/index.js';
+import { readPropertiesText } from '../../../runtime/index.js';
+import type { BrokerConfig } from '../../config/broker-config.js';
+import type { Call } from '../replica-calls.js';
 
 /** A difference in these may not show until the first segment is full or the slave is promoted, possibly months later. */
 const sharedKeys = [

@@ -1,4 +1,4 @@
-import { OperationFailed } from '../../base/index.js';
+import { OperationFailed } from '../../../base/index.js';
 import {
   decodeKVTable,
   decodeQueryConsumeQueueResponseBody,
@@ -9,10 +9,10 @@ import {
   ResponseCode,
   type MessageQueue,
   type TopicOffset,
-} from '../../protocol/index.js';
-import type { QueueStart } from '../../store/index.js';
-import type { Call } from './replica-calls.js';
-import type { RoleParts } from './role-parts.js';
+} from '../../../protocol/index.js';
+import type { QueueStart } from '../../../store/index.js';
+import type { Call } from '../replica-calls.js';
+import type { RoleParts } from '../role-parts.js';
 
 type Parts = Pick<RoleParts, 'store' | 'tables'>;
 
