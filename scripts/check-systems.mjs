@@ -22,7 +22,7 @@ async function scene({ node, env }) {
 /** Windows' npm installs, builds and starts a fresh clone through cmd.exe. */
 async function freshStart({ env }) {
   const registry = execFileSync('npm', ['config', 'get', 'registry'], { encoding: 'utf8' }).trim();
-  const NODE_OPTIONS = `--require "Z:${join(import.meta.dirname, 'systems/no-keep-alive.cjs')}"`;
+  const NODE_OPTIONS = `--require "Z:${join(import.meta.dirname, 'systems/wine-gaps.cjs')}"`;
   const settings = {
     NODE_OPTIONS,
     npm_config_registry: registry,
