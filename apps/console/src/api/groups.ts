@@ -24,7 +24,7 @@ export interface GroupQueue {
   readonly brokerOffset: number;
   readonly consumerOffset: number;
   readonly lag: number;
-  /** The part of the lag that consumers have received: from the consumer offset to the newest delivered message. */
+  /** The part of the lag that consumers have received. */
   readonly inFlight: number;
   /** The store time of the last consumed message. */
   readonly lastConsumedAt?: number;

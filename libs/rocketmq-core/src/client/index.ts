@@ -32,6 +32,7 @@ export type { AdminCallLimits, AdminTarget } from './admin/admin-call.js';
 export { AdminClient } from './admin/admin-client.js';
 export type { BackupAdmin, BackupSource } from './admin/backups.js';
 export type { BrokerFigures } from './admin/broker-figures.js';
+export { backlogOf } from './admin/queue-lags.js';
 export { topicKind, type CatalogAdmin, type GroupLag, type GroupSummary, type TopicKind, type TopicSummary } from './admin/catalog.js';
 export { acrossBrokers, type BrokerAddress, type BrokerFailure, type ClusterResult } from './admin/cluster-result.js';
 export type { BrokerNode, ClusterAdmin } from './admin/cluster.js';

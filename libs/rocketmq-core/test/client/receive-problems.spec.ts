@@ -1,5 +1,14 @@
 import type { BrokerConfig } from '../../src/broker/index.js';
-import type { ClientInstance, ClientOptions, PolicySettings, PushConsumerOptions } from '../../src/client/index.js';
+import {
+  type ClientInstance,
+  type ClientOptions,
+  type PolicySettings,
+  type PushConsumerOptions,
+  backlogOf,
+} from '../../src/client/index.js';
+import { encodeLockBatchRequestBody, LockBatchMq } from '../../src/protocol/index.js';
+import { RemotingClient } from '../../src/remoting/index.js';
+import { silentLogger, SystemClock } from '../../src/runtime/index.js';
 import { eventually } from '../../testing/index.js';
 import { Cluster, Inbox } from './cluster.js';
 
@@ -186,5 +195,66 @@ describe('a client whose user has few permissions', () => {
     const shop = await startWithUser([...allow('Group:billing'), { resource: 'Topic:orders', actions: ['Sub', 'Get'], decision: 'Allow' }]);
     await send('orders', 'a', 'b', 'c');
     expect([await root.admin().groups.lag('billing', 'orders'), await shop.admin().groups.lag('billing', 'orders')]).toEqual([3, 3]);
+  });
+});
+
+describe('a group that shares messages and postpones some', () => {
+  async function postponing() {
+    const inbox = new Inbox<string>();
+    const { consumer } = await listen(await loggingClient(), 'billing', ['orders'], {
+      loadBalancing: 'message',
+      invisibleTimeMs: 10_000,
+      onMessage: ({ body }) => (body.toString() === 'later' ? { retry: true, delayMs: 600_000 } : inbox.add(body.toString())),
+    });
+    return { consumer, inbox };
+  }
+
+  it('has only those in its lag, whoever counts', async () => {
+    await start({});
+    await send('orders', 'later', 'a', 'b', 'later', 'c');
+    const { consumer } = await postponing();
+    const { groups, catalog } = root.admin();
+    await eventually(async () => (await groups.lag('billing', 'orders')) === 2);
+    expect([await consumer.lag('orders'), await groups.lag('billing')]).toEqual([2, 2]);
+    expect((await catalog.lags()).items.find(({ group }) => group === 'billing')).toMatchObject({ lag: 2 });
+    const queues = (await catalog.progress('billing')).items.map(({ offsets }) => backlogOf(offsets));
+    expect(queues.filter(({ lag }) => lag > 0)).toEqual([{ lag: 2, inFlight: 2 }]);
+  });
+
+  it('has a problem while they keep new messages back', async () => {
+    await start({ popInflightMessageThreshold: 2, updateBrokerConfigEnable: true });
+    await send('orders', 'later', 'later', 'a');
+    const { consumer, inbox } = await postponing();
+    await eventually(() => consumer.problems.length > 0);
+    expect(consumer.problems).toMatchObject([{ topic: 'orders', remedy: expect.stringContaining('popInflightMessageThreshold') }]);
+    await root.admin().cluster.updateBrokerConfig(cluster.broker().address, { popInflightMessageThreshold: '3' });
+    await inbox.until(1);
+    expect(consumer.problems).toEqual([]);
+  });
+});
+
+describe('an orderly consumer whose predecessor has ended without unlocking', () => {
+  async function succeed(config: Partial<BrokerConfig>) {
+    await start(config);
+    await send('orders', 'a');
+    const mqSet = [0, 1].map((queueId) => ({ topic: 'orders', brokerName: 'broker-a', queueId }));
+    const body = encodeLockBatchRequestBody({ consumerGroup: 'billing', clientId: 'laptop@41', mqSet, onlyThisBroker: false });
+    const predecessor = new RemotingClient({ clock: new SystemClock(), logger: silentLogger });
+    await predecessor.invoke(cluster.broker().address, LockBatchMq, {}, { body, timeoutMs: 3000 });
+    await predecessor.close(0);
+    return listen(await loggingClient(), 'billing', ['orders'], { orderly: true });
+  }
+
+  it('names the holder until the locks expire', async () => {
+    const { inbox, consumer } = await succeed({ rebalanceLockMaxLiveTime: 12_000 });
+    await inbox.until(1);
+    expect(lines).toMatchObject([{ cause: 'a queue of orders that belongs to this consumer is still locked by laptop@41' }]);
+    await eventually(() => consumer.problems.length === 0);
+  });
+
+  it('does not wait with unlockQueuesOnDisconnect', async () => {
+    const { inbox } = await succeed({ unlockQueuesOnDisconnect: true });
+    await inbox.until(1);
+    expect(lines).toEqual([]);
   });
 });

@@ -54,6 +54,6 @@ it('fails a search and a lag while no broker is registered, but not for an unkno
   expect(await messages.byKey('unknown', 'k')).toEqual({ items: [], failures: [] });
   await cluster.stopBroker('broker-a');
   await eventually(async () => (await topics.route('orders')) === undefined);
-  for (const call of [() => messages.byKey('orders', 'k'), () => messages.browse('orders'), () => groups.lag('billing', 'orders')])
+  for (const call of [() => messages.byKey('orders', 'k'), () => messages.find('k', []), () => groups.lag('billing', 'orders')])
     await expect(call()).rejects.toThrow('no broker is registered');
 });

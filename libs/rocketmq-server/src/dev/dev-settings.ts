@@ -9,6 +9,8 @@ export const devBrokerSettings: Partial<BrokerConfig> = {
   traceTopicEnable: true,
   recallMessageEnable: true,
   updateBrokerConfigEnable: true,
+  // A watch mode restarts the application without a shutdown, and its ordered listeners would wait a minute for their own locks.
+  unlockQueuesOnDisconnect: true,
   // Some file systems and most backups allocate sparse files in full.
   ...smallFileSizes,
   // The disk of a laptop is often 90 % full, and the machine sleeps at 4 o'clock.

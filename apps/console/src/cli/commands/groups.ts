@@ -1,4 +1,4 @@
-import { dlqTopic, isRetryTopic, type MessageQueue, progressGroupOf, retryTopic } from 'rocketmq-core/client';
+import { dlqTopic, isRetryTopic, type MessageQueue, progressGroupOf, retryTopic, backlogOf } from 'rocketmq-core/client';
 import {
   isDlqTopic,
   isSystemGroup,
@@ -41,9 +41,8 @@ async function progressOf(session: Session, group: string, { topicName, cluster 
     ...placeOf(queue),
     brokerOffset: offsets.brokerOffset,
     consumerOffset: offsets.consumerOffset,
-    lag: offsets.brokerOffset - offsets.consumerOffset,
-    // A 4.x broker sends no pull offset.
-    inflight: Math.max(0, offsets.pullOffset - offsets.consumerOffset),
+    lag: backlogOf(offsets).lag,
+    inflight: backlogOf(offsets).inFlight,
     lastTime: dateOf(offsets.lastTimestamp),
   }));
   return { queues, tps: progress.perSecond, lag: sumOf(queues, ({ lag }) => lag), inflight: sumOf(queues, ({ inflight }) => inflight) };

@@ -1,4 +1,4 @@
-import { topicKind } from 'rocketmq-core/client';
+import { topicKind, backlogOf } from 'rocketmq-core/client';
 import { isDlqTopic, isRetryTopic } from 'rocketmq-core/protocol';
 import { defineCommand, flag, optional } from '../definition/command.js';
 import type { Session } from '../definition/session.js';
@@ -93,11 +93,8 @@ async function trafficOf(session: Session, topic: string) {
   const rows = [];
   for (const group of (await topics.groups(topic)).toSorted()) {
     const got = await counter('GROUP_GET_NUMS', `${topic}@${group}`);
-    const lag = sumOf(
-      session.itemsOf(await catalog.progress(group, { topic })),
-      ({ offsets }) => offsets.brokerOffset - offsets.consumerOffset,
-    );
-    rows.push({ ...unconsumed, group, lag: Math.max(0, lag), outTps: got.tps, outLastDay: got.day });
+    const lag = sumOf(session.itemsOf(await catalog.progress(group, { topic })), ({ offsets }) => backlogOf(offsets).lag);
+    rows.push({ ...unconsumed, group, lag, outTps: got.tps, outLastDay: got.day });
   }
   return rows.length > 0 ? rows : [unconsumed];
 }

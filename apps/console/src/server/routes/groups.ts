@@ -5,6 +5,7 @@ import {
   isRetryTopic,
   type MemberSubscription,
   type MessageQueue,
+  backlogOf,
 } from 'rocketmq-core/client';
 import { dlqTopic, retryTopic, topicOfPopRetry } from 'rocketmq-core/protocol';
 import type { GroupDetail, GroupList, GroupQueue, ParsedInput } from '../../api/index.js';
@@ -76,14 +77,12 @@ function queueRows(group: string, progress: readonly GroupProgress[], members: G
   const keyOf = ({ topic, queueId, brokerName }: MessageQueue) => `${topic} ${queueId} ${brokerName}`;
   const owners = new Map(members.items.flatMap(({ clientId, report }) => report?.queues.map((queue) => [keyOf(queue), clientId]) ?? []));
   const popped = new Set(members.items.flatMap(({ report }) => report?.poppedTopics ?? []));
-  return progress.map(({ queue, offsets: { brokerOffset, consumerOffset, pullOffset, lastTimestamp } }) => ({
+  return progress.map(({ queue, offsets }) => ({
     ...queue,
-    brokerOffset,
-    consumerOffset,
-    lag: Math.max(0, brokerOffset - consumerOffset),
-    // A 4.x broker sends no pull offset.
-    inFlight: Math.max(0, pullOffset - consumerOffset),
-    lastConsumedAt: lastTimestamp > 0 ? lastTimestamp : undefined,
+    brokerOffset: offsets.brokerOffset,
+    consumerOffset: offsets.consumerOffset,
+    ...backlogOf(offsets),
+    lastConsumedAt: offsets.lastTimestamp > 0 ? offsets.lastTimestamp : undefined,
     clientId: owners.get(keyOf(queue)),
     isShared: popped.has(topicOfPopRetry(group, queue.topic) ?? queue.topic),
   }));

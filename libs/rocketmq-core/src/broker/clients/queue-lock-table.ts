@@ -1,4 +1,5 @@
 import type { MessageQueue } from '../../protocol/index.js';
+import type { Peer } from '../../remoting/index.js';
 
 /** As Java: RebalanceLockManager.REBALANCE_LOCK_MAX_LIVE_TIME. */
 const LIFE_MS = 60_000;
@@ -9,6 +10,8 @@ interface Lock {
   readonly renewedAtMs: number;
   /** Whether the other replicas of a set know the holder. */
   isCopied: boolean;
+  /** The connection with which the lock ends. */
+  peerId?: number;
 }
 
 export interface LockOwner {
@@ -24,6 +27,8 @@ const keyOf = (queue: MessageQueue) => `${queue.topic.length}:${queue.topic}${qu
 
 /** Which client of a group may consume a queue in order. As Java: RebalanceLockManager. Times are monotonic milliseconds. */
 export class QueueLockTable {
+  private readonly watched = new Set<number>();
+
   /** @param settings a lock expires when it is not renewed for longer than rebalanceLockMaxLiveTime */
   constructor(
     private readonly settings = { rebalanceLockMaxLiveTime: LIFE_MS },
@@ -59,6 +64,23 @@ export class QueueLockTable {
     for (const lock of queues.map((queue) => this.find(owner, queue))) if (lock !== undefined) lock.isCopied = true;
   }
 
+  /** Another client that has one of the queues. */
+  rivalOf({ group, clientId }: LockOwner, queues: readonly MessageQueue[]): string | undefined {
+    const locks = this.groups.get(group);
+    return queues.map((queue) => locks?.get(keyOf(queue))?.clientId).find((holder) => holder !== undefined && holder !== clientId);
+  }
+
+  /** Frees these locks when the connection closes, unless they have been renewed through another one. */
+  releaseOnClose(owner: LockOwner, queues: readonly MessageQueue[], peer: Peer): void {
+    for (const lock of queues.map((queue) => this.find(owner, queue))) if (lock !== undefined) lock.peerId = peer.id;
+    if (this.watched.has(peer.id)) return;
+    this.watched.add(peer.id);
+    peer.onClose(() => {
+      this.watched.delete(peer.id);
+      this.dropWhere(({ peerId }) => peerId === peer.id);
+    });
+  }
+
   /** Every holder with its queues. */
   *holders(nowMs: number): Generator<readonly [LockOwner, MessageQueue[]]> {
     for (const [group, locks] of this.groups) {
@@ -91,8 +113,12 @@ export class QueueLockTable {
   }
 
   dropExpired(nowMs: number): void {
+    this.dropWhere((lock) => !this.isLive(lock, nowMs));
+  }
+
+  private dropWhere(hasEnded: (lock: Lock) => boolean): void {
     for (const [group, locks] of this.groups) {
-      for (const [key, lock] of locks) if (!this.isLive(lock, nowMs)) locks.delete(key);
+      for (const [key, lock] of locks) if (hasEnded(lock)) locks.delete(key);
       if (locks.size === 0) this.groups.delete(group);
     }
   }

@@ -1,5 +1,5 @@
 import { RequestRejected } from '../../base/index.js';
-import { ResponseCode } from '../../protocol/index.js';
+import { ResponseCode, popRetryTopics } from '../../protocol/index.js';
 import type { MessageStore } from '../../store/index.js';
 import type { BrokerConfig } from '../config/broker-config.js';
 import type { OffsetTable } from '../offsets/offset-table.js';
@@ -66,17 +66,13 @@ export class LeaseKeeper implements RowWatcher {
 
   /** How many new leases a row with waiting messages may have. */
   roomOf(row: PopRow, isRetry: boolean): number {
-    const { config, offsets, logger } = this.options;
-    const { leaseCount } = offsets.popRows;
-    const totalMax = config.popInflightMessageTotalMax;
-    const own = config.popInflightMessageThreshold * (isRetry ? RETRY_QUEUE_FACTOR : 1);
-    const limit = leaseCount < totalMax ? own : Math.min(own, leaseCount < 2 * totalMax ? RESERVED_LEASES : 1);
+    const { logger } = this.options;
+    const { limit, setting } = this.limitOf(isRetry);
     if (row.size < limit) return limit - row.size;
     if (!row.isStalled) this.limitedCount += 1;
     row.isStalled = true;
     if (!this.loggedLimits.has(row)) {
       this.loggedLimits.add(row);
-      const setting = limit === own ? 'popInflightMessageThreshold' : 'popInflightMessageTotalMax';
       logger.log('warn', 'a group gets no new messages of a queue until it acknowledges some', {
         ...row.position,
         inflight: row.size,
@@ -84,6 +80,18 @@ export class LeaseKeeper implements RowWatcher {
       });
     }
     return 0;
+  }
+
+  /** The setting whose limit keeps waiting messages of a topic, or its retries, from a group. */
+  limitedBy({ group, topic }: QueuePosition): string | undefined {
+    const { offsets, store } = this.options;
+    if (offsets.popRows.leaseCount < this.limitOf(false).limit) return undefined;
+    for (const name of [topic, ...popRetryTopics(group, topic)]) {
+      const { limit, setting } = this.limitOf(name !== topic);
+      for (const [queueId, row] of offsets.popRows.ofTopic(group, name) ?? [])
+        if (row.size >= limit && row.cursor < store.maxQueueOffset(name, queueId)) return setting;
+    }
+    return undefined;
   }
 
   /** Starts the invisible time of messages that were just handed out. */
@@ -145,6 +153,15 @@ export class LeaseKeeper implements RowWatcher {
     if (invisibleMs > 0) this.watch([lease], invisibleMs);
     else this.expire(lease);
     return { popTime, isOrdered: lease.isOrdered };
+  }
+
+  private limitOf(isRetry: boolean): { readonly limit: number; readonly setting: string } {
+    const { config, offsets } = this.options;
+    const { leaseCount } = offsets.popRows;
+    const totalMax = config.popInflightMessageTotalMax;
+    const own = config.popInflightMessageThreshold * (isRetry ? RETRY_QUEUE_FACTOR : 1);
+    const limit = leaseCount < totalMax ? own : Math.min(own, leaseCount < 2 * totalMax ? RESERVED_LEASES : 1);
+    return { limit, setting: limit === own ? 'popInflightMessageThreshold' : 'popInflightMessageTotalMax' };
   }
 
   /** The codes are Apache's. */

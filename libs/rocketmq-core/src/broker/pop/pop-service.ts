@@ -112,6 +112,10 @@ export class PopService {
     return held.countIn(position, lineOf(position)) + held.countIn(position, lineOf({ ...position, isOrdered: true }));
   }
 
+  limitedBy(position: QueuePosition): string | undefined {
+    return this.leases.limitedBy(position);
+  }
+
   ack(receipt: Receipt): void {
     this.leases.ack(receipt);
   }

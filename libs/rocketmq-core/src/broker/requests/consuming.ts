@@ -30,6 +30,7 @@ import {
 } from '../../protocol/index.js';
 import { offsetBody, type QueuePosition } from '../offsets/offset-table.js';
 import type { PopRow } from '../offsets/pop-row.js';
+import { doneCountOf } from '../stats/group-lags.js';
 import { queueCountOf } from '../tables/topic-table.js';
 import { invokeBrokerToResetOffset } from './reset-offset.js';
 import { serve, serveWith, type RequestParts, type Requests } from './serve.js';
@@ -58,6 +59,9 @@ type ConsumingParts = Pick<
 const NO_CORRECTION = Number.MAX_SAFE_INTEGER;
 const LISTED_LEASES_MAX = 128;
 
+/** Left out when it is 0, so that most answers are those of Apache. */
+const doneField = (doneCount: number) => (doneCount > 0 ? { doneCount } : {});
+
 /** How far groups have consumed, and changes of that. */
 export const consumingRequests = {
   /**
@@ -74,7 +78,8 @@ export const consumingRequests = {
       const queueId = need(header, 'queueId');
       const position = { group: need(header, 'consumerGroup'), topic, queueId };
       const committed = offsets.query(position);
-      if (committed >= 0) return { code: ResponseCode.SUCCESS, header: { offset: committed } };
+      if (committed >= 0)
+        return { code: ResponseCode.SUCCESS, header: { offset: committed, ...doneField(doneCountOf(position, offsets, store)) } };
       const { readQueueNums = 0 } = topics.find(topic) ?? {};
       const isEmpty = () => queueId >= 0 && queueId < readQueueNums && store.maxQueueOffset(topic, queueId) <= 0;
       const isYoung = async () => store.minQueueOffset(topic, queueId) <= 0 && (isEmpty() || (await firstMessageInMemory(topic, queueId)));
@@ -277,18 +282,20 @@ async function progressByQueue(
   return offsetTable;
 }
 
+/** One row for all queues, whose offsets differ by the lag. */
 function summedProgress(
   group: string,
-  { topicName: topic, writeQueueNums }: TopicConfig,
+  { topicName: topic, readQueueNums }: TopicConfig,
   { offsets, store, config }: ConsumingParts,
 ): ConsumeStats['offsetTable'] {
   const committed = offsets.ofTopic(group, topic);
   const sums = { brokerOffset: 0, consumerOffset: 0, pullOffset: 0, lastTimestamp: 0 };
-  for (let queueId = 0; queueId < writeQueueNums; queueId += 1) {
+  for (let queueId = 0; queueId < readQueueNums; queueId += 1) {
     const end = Math.max(0, store.maxQueueOffset(topic, queueId));
     sums.brokerOffset += end;
+    const doneCount = doneCountOf({ group, topic, queueId }, offsets, store);
     // An offset beyond the end of one queue must not hide the lag of another.
-    sums.consumerOffset += Math.min(end, Math.max(0, committed?.get(queueId) ?? 0));
+    sums.consumerOffset += Math.min(end, Math.max(0, committed?.get(queueId) ?? 0) + doneCount);
   }
   return [[{ topic, brokerName: config.brokerName, queueId: -1 }, sums]];
 }
@@ -315,8 +322,9 @@ async function queueProgress(
   const { topic, queueId } = position;
   const consumerOffset = Math.max(0, offsets.query(position));
   const brokerOffset = Math.max(0, store.maxQueueOffset(topic, queueId));
+  const done = doneField(doneCountOf(position, offsets, store));
   const lastTimestamp = consumerOffset > 0 ? await store.storeTimeAt(topic, queueId, consumerOffset - 1) : 0;
-  return { brokerOffset, consumerOffset, pullOffset: 0, lastTimestamp: Math.max(0, lastTimestamp) };
+  return { brokerOffset, consumerOffset, ...done, pullOffset: 0, lastTimestamp: Math.max(0, lastTimestamp) };
 }
 
 function leasesOf(row: PopRow | undefined): Pick<OffsetWrapper, 'leaseCount' | 'leases'> {

@@ -83,13 +83,14 @@ async function popMessage(
   };
   const { found, restCount: restNum, isFull } = await pop.pop(selectionOf(request), terms, waitingOf(request));
   const reviveQid = reviveQidOf(header.order);
+  const limitedBy = pop.limitedBy(positionOf(header));
   if (found === undefined) {
     const code = isFull === true ? ResponseCode.POLLING_FULL : ResponseCode.POLLING_TIMEOUT;
-    return { code, remark: 'NO_MESSAGE_IN_QUEUE', header: { popTime: clock.now(), invisibleTime, reviveQid, restNum } };
+    return { code, remark: 'NO_MESSAGE_IN_QUEUE', header: { popTime: clock.now(), invisibleTime, reviveQid, restNum, limitedBy } };
   }
   const { popTime, queues, records, release } = found;
   const { startOffsetInfo, msgOffsetInfo, orderCountInfo } = encodePopLists(queues);
-  const answer = { popTime, invisibleTime, reviveQid, restNum, startOffsetInfo, msgOffsetInfo, orderCountInfo };
+  const answer = { popTime, invisibleTime, reviveQid, restNum, startOffsetInfo, msgOffsetInfo, orderCountInfo, limitedBy };
   return { code: ResponseCode.SUCCESS, remark: 'FOUND', header: answer, body: records, release };
 }
 

@@ -35,7 +35,7 @@ const unknownHolders = (waitMs: number): Reply =>
 /** The locks of orderly consumers. A master copies them to its slaves with `onlyThisBroker`. */
 export const queueLockRequests = {
   /** Answers with the queues that the client may consume in order now. */
-  LockBatchMq: serve(LockBatchMq, 'admin', anyBroker, async ({ body }, { assignment, config, clock, locks, role }) => {
+  LockBatchMq: serve(LockBatchMq, 'admin', anyBroker, async ({ body, peer }, { assignment, config, clock, locks, role }) => {
     const request = decodeRequestBody(decodeLockBatchRequestBody, body);
     const { consumerGroup: group, clientId, mqSet, onlyThisBroker } = request;
     const copies = onlyThisBroker ? undefined : role.lockCopies;
@@ -45,9 +45,10 @@ export const queueLockRequests = {
     const owner = { group, clientId };
     if (assignment !== undefined && !isMaster(config)) takeCopy(request, { assignment, clock, locks });
     const granted = locks.lock(owner, mqSet, clock.monotonic());
+    if (config.unlockQueuesOnDisconnect && !onlyThisBroker) locks.releaseOnClose(owner, granted, peer);
     const lockOKMQSet = copies === undefined ? granted : await copies.locked(owner, granted);
     if (lockOKMQSet.length === 0 && granted.length > 0) return unavailable('an in-sync replica has not confirmed the lock');
-    return { code: ResponseCode.SUCCESS, body: encodeLockBatchResponseBody({ lockOKMQSet }) };
+    return { code: ResponseCode.SUCCESS, body: encodeLockBatchResponseBody({ lockOKMQSet, holder: locks.rivalOf(owner, mqSet) }) };
   }),
 
   UnlockBatchMq: serve(UnlockBatchMq, 'admin', anyBroker, ({ body }, { assignment, config, locks, role }) => {

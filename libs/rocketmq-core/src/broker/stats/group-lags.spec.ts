@@ -1,8 +1,9 @@
 import { SlowReadFileSystem } from '../../../testing/slow-read-file-system.js';
 import { makeStore, messageDraft } from '../../../testing/store-fixtures.js';
+import type { TopicConfig } from '../../protocol/index.js';
 import type { MessageStore } from '../../store/index.js';
 import { OffsetTable } from '../offsets/offset-table.js';
-import { GroupLags } from './group-lags.js';
+import { doneCountOf, GroupLags } from './group-lags.js';
 
 const QUEUES = 40;
 
@@ -15,7 +16,7 @@ describe('GroupLags', () => {
   const open = async () => {
     store = makeStore(files, { mappedFileSizeCommitLog: 64 * 1024 });
     await store.open();
-    lags = new GroupLags(offsets, store);
+    lags = new GroupLags(offsets, store, { find: () => ({ readQueueNums: QUEUES }) as TopicConfig });
   };
   afterEach(() => store.close());
 
@@ -38,6 +39,15 @@ describe('GroupLags', () => {
     expect(files.runningMost).toBe(1);
     // For each queue one read of the entry and one of the record's head.
     expect(files.begun).toHaveLength(2 * QUEUES);
+  });
+
+  it('counts a queue without an offset, and nothing that retention has removed', async () => {
+    await open();
+    await store.append(messageDraft({ topic: 'Grown', queueId: 1 }));
+    const position = { group: 'R', topic: 'Grown', queueId: 0 };
+    offsets.commit(position, 2);
+    expect((await lags.collect()).find(({ group }) => group === 'R')).toMatchObject({ messages: 1 });
+    expect([0, 2, 7].map((first) => doneCountOf(position, offsets, { minQueueOffset: () => first }))).toEqual([0, 0, 5]);
   });
 
   it('tells delivered messages from those that wait', async () => {

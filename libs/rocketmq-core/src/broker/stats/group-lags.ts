@@ -1,5 +1,6 @@
 import type { MessageStore } from '../../store/index.js';
-import type { OffsetTable } from '../offsets/offset-table.js';
+import type { OffsetTable, QueuePosition } from '../offsets/offset-table.js';
+import type { TopicTable } from '../tables/topic-table.js';
 
 /** How far a group is behind in a topic. */
 export interface GroupLag {
@@ -16,6 +17,20 @@ export interface GroupLag {
   readonly oldestReadyMs: number | undefined;
 }
 
+/**
+ * The messages beyond a group's offset that are not part of its lag: a group that pops has acknowledged them, or retention has removed them.
+ * Every figure of the lag subtracts these.
+ */
+export function doneCountOf(
+  position: QueuePosition,
+  offsets: Pick<OffsetTable, 'query' | 'popRows'>,
+  store: Pick<MessageStore, 'minQueueOffset'>,
+): number {
+  const row = offsets.popRows.find(position);
+  const passed = Math.max(row?.cursor ?? 0, store.minQueueOffset(position.topic, position.queueId));
+  return Math.max(0, passed - Math.max(0, offsets.query(position)) - (row?.size ?? 0));
+}
+
 const earlier = (a: number | undefined, storedMs: number): number | undefined => (storedMs > 0 ? Math.min(a ?? Infinity, storedMs) : a);
 
 /** Computes the lag of all groups. */
@@ -23,8 +38,9 @@ export class GroupLags {
   private collecting: Promise<readonly GroupLag[]> | undefined;
 
   constructor(
-    private readonly offsets: Pick<OffsetTable, 'pairs' | 'ofTopic' | 'queryPulled' | 'popRows'>,
-    private readonly store: Pick<MessageStore, 'maxQueueOffset' | 'storeTimeAt'>,
+    private readonly offsets: Pick<OffsetTable, 'pairs' | 'query' | 'queryPulled' | 'popRows'>,
+    private readonly store: Pick<MessageStore, 'minQueueOffset' | 'maxQueueOffset' | 'storeTimeAt'>,
+    private readonly topics: Pick<TopicTable, 'find'>,
   ) {}
 
   /** Calls during a computation share its result, so that frequent scrapes do not add reads to a slow disk. @throws OperationFailed `io` */
@@ -45,16 +61,18 @@ export class GroupLags {
     let ready = 0;
     let oldestMs: number | undefined;
     let oldestReadyMs: number | undefined;
-    for (const [queueId, offset] of [...(offsets.ofTopic(group, topic) ?? [])]) {
+    const { readQueueNums = 0 } = this.topics.find(topic) ?? {};
+    for (let queueId = 0; queueId < readQueueNums; queueId += 1) {
+      const position = { group, topic, queueId };
+      const committed = Math.max(0, offsets.query(position));
+      const offset = Math.max(committed, store.minQueueOffset(topic, queueId));
       const maxOffset = store.maxQueueOffset(topic, queueId);
       // Without a pull since the start of the broker, nothing is known to be in flight.
-      const pulled = Math.max(offset, offsets.queryPulled({ group, topic, queueId }));
+      const pulled = Math.max(offset, offsets.queryPulled(position));
       const waiting = Math.max(0, maxOffset - pulled);
-      // A group that pops has acknowledged some of the messages beyond its offset.
-      const row = offsets.popRows.find({ group, topic, queueId });
-      const behind = row === undefined ? Math.max(0, maxOffset - offset) : waiting + row.size;
+      const behind = Math.max(0, maxOffset - committed - doneCountOf(position, offsets, store));
       messages += behind;
-      ready += waiting + (row?.dueCount ?? 0);
+      ready += waiting + (offsets.popRows.find(position)?.dueCount ?? 0);
       const storedMs = behind > 0 ? await store.storeTimeAt(topic, queueId, offset) : -1;
       oldestMs = earlier(oldestMs, storedMs);
       if (waiting > 0)

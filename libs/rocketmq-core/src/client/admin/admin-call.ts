@@ -41,6 +41,9 @@ export interface AdminParts {
 /** As Java: DefaultMQAdminExt. */
 const TIMEOUT_MS = 5000;
 
+export const noBroker = (): OperationFailed =>
+  new OperationFailed('unavailable', 'no broker is registered at the name servers', { retriable: true });
+
 /** Sends the requests of an administrator to brokers and name servers. */
 export class AdminCall {
   constructor(private readonly parts: AdminParts) {}
@@ -105,11 +108,10 @@ export class AdminCall {
   }
 
   /** Name servers forget the topics of a broker that is down: without any broker, a missing route says nothing. @throws OperationFailed */
-  async assertBrokers(topic: string, limits: AdminCallLimits): Promise<void> {
+  async assertBrokers(limits: AdminCallLimits): Promise<void> {
     // Apache's proxy refuses this request.
     const { code, body } = await this.nameServer(GetBrokerClusterInfo, {}, limits);
-    if (code !== ResponseCode.SUCCESS || decodeClusterInfo(body).brokerAddrTable.size > 0) return;
-    throw new OperationFailed('unavailable', `${topic} cannot be read: no broker is registered at the name servers`, { retriable: true });
+    if (code === ResponseCode.SUCCESS && decodeClusterInfo(body).brokerAddrTable.size === 0) throw noBroker();
   }
 
   /** The master of a replica set, or a slave while the set has no master. @throws OperationFailed `unavailable` */

@@ -20,6 +20,7 @@ import type { GroupAdmin, GroupProgress } from './groups.js';
 import { groupedBy, sumOf } from './rows.js';
 import type { StoreReader, TopicQueue } from './store-reader.js';
 import type { TopicAdmin } from './topics.js';
+import { backlogOf } from './queue-lags.js';
 
 export type TopicKind = 'normal' | 'retry' | 'dead-letter' | 'system';
 
@@ -86,7 +87,7 @@ export class CatalogAdmin {
     return { items: groups, failures };
   }
 
-  /** The lag of every group in the write queues of its topics, with one request to each broker. As Java: mqadmin brokerConsumeStats. */
+  /** The lag of every group in its topics, with one request to each broker. As Java: mqadmin brokerConsumeStats. */
   async lags(limits: AdminCallLimits = {}): Promise<ClusterResult<GroupLag>> {
     const { items, failures } = await acrossBrokers(await this.call.brokers(limits), async ({ address }) => {
       const { body } = await this.call.broker(address, GetBrokerConsumeStats, { isOrder: false, sumByTopic: true }, limits);
@@ -129,7 +130,7 @@ function lagOf(stats: readonly ConsumeStats[]): Omit<GroupLag, 'group'> {
   const queues = stats.flatMap(({ offsetTable }) => offsetTable);
   const topics = groupedBy(queues, ([queue]) => queue.topic).map(([topic, rows]) => ({
     topic,
-    lag: sumOf(rows, ([, { brokerOffset, consumerOffset }]) => Math.max(0, brokerOffset - consumerOffset)),
+    lag: sumOf(rows, ([, offsets]) => backlogOf(offsets).lag),
   }));
   return { lag: sumOf(topics, ({ lag }) => lag), perSecond: sumOf(stats, ({ consumeTps }) => consumeTps), topics };
 }

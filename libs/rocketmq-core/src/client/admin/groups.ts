@@ -37,7 +37,7 @@ import { InvalidInput, isCallRefused, isNoPermission } from '../errors.js';
 import type { AdminCall, AdminCallLimits, AdminTarget } from './admin-call.js';
 import { unlessCallRefused, unlessRefusedWith } from './cluster-result.js';
 import { everyPage } from './pages.js';
-import { queueLags } from './queue-lags.js';
+import { backlogOf, queueLags } from './queue-lags.js';
 import type { TopicAdmin } from './topics.js';
 
 /** The progress of a group in one queue. */
@@ -52,8 +52,7 @@ interface StatsHeader {
 }
 
 const sum = (numbers: readonly number[]): number => numbers.reduce((total, number) => total + number, 0);
-const lagsOf = (rows: readonly GroupProgress[]): number[] =>
-  rows.map(({ offsets }) => Math.max(0, offsets.brokerOffset - offsets.consumerOffset));
+const lagsOf = (rows: readonly GroupProgress[]): number[] => rows.map(({ offsets }) => backlogOf(offsets).lag);
 
 /** Manages consumer groups. As Java: the group part of DefaultMQAdminExt. */
 export class GroupAdmin {
@@ -230,7 +229,7 @@ export class GroupAdmin {
   async lag(group: string, topic?: string, limits: AdminCallLimits = {}): Promise<number> {
     if (topic === undefined) return sum(lagsOf(await this.rowsOf(group, limits)));
     const addresses = await this.topics.brokersOf(topic, limits);
-    if (addresses.length === 0 && !isRetryTopic(topic)) await this.call.assertBrokers(topic, limits);
+    if (addresses.length === 0 && !isRetryTopic(topic)) await this.call.assertBrokers(limits);
     const lags = await this.rowsIn(addresses, { consumerGroup: group, topic }, limits).then(lagsOf, (error: unknown) => {
       if (isNoPermission(error) || (isCallRefused(error) && error.responseCode === ResponseCode.REQUEST_CODE_NOT_SUPPORTED)) return [];
       throw error;

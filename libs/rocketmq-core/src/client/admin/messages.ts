@@ -21,7 +21,7 @@ import type { ReceivedMessage } from '../message-types.js';
 import { withoutNamespace } from '../namespace/record-names.js';
 import { type MessageCriteria, messageTest, periodOf, type StorePeriod } from '../reading/message-criteria.js';
 import { storedMessage } from '../received-message.js';
-import type { AdminCall, AdminCallLimits } from './admin-call.js';
+import { type AdminCall, type AdminCallLimits, noBroker } from './admin-call.js';
 import { acrossBrokers, type BrokerAddress, type ClusterResult, mapConcurrently, unlessRefusedWith } from './cluster-result.js';
 import type { BrokerNode, ClusterAdmin } from './cluster.js';
 import { consumptionOf, type MessageConsumption } from './consumption.js';
@@ -109,7 +109,9 @@ export class MessageAdmin {
     const query = { key, maxNum: pageLimit(limit), beginTimestamp: 0, endTimestamp: Number.MAX_SAFE_INTEGER };
     const byOffset = await this.byOffsetId(key, undefined, limits);
     if (byOffset !== undefined && byOffset.items.length > 0) return byOffset;
-    const { items, failures } = await gather(await this.call.brokers(limits), async (address) => {
+    const brokers = await this.call.brokers(limits);
+    if (brokers.length === 0) throw noBroker();
+    const { items, failures } = await gather(brokers, async (address) => {
       const found = new Map<number, MessageExt>();
       await mapConcurrently(topics, async (topic) => {
         if (found.size >= limit) return;

@@ -49,7 +49,7 @@ export class StoreReader {
   /** @throws InvalidInput */
   async brokersOf(topic: string, limits: AdminCallLimits): Promise<readonly BrokerAddress[]> {
     const route = await this.topics.route(topicName('topic', topic), limits);
-    if (route === undefined) await this.call.assertBrokers(topic, limits);
+    if (route === undefined) await this.call.assertBrokers(limits);
     return onePerSet(route?.brokerDatas ?? []);
   }
 

@@ -10,8 +10,8 @@ const Patience = {
   SECOND_ATTEMPT: 2000,
   /** Longer than a fail-over or the start of a broker. */
   OUTAGE: 15_000,
-  /** Longer than a hand-over of a queue and the life of its lock together. */
-  HANDOVER: 120_000,
+  /** Longer than a running member usually takes to hand a queue over. */
+  HANDOVER: 10_000,
 } as const;
 
 /** Something that keeps a consumer from its messages, with what an operator can do about it. */
@@ -69,11 +69,20 @@ export const emptyShare = (topic: string): Obstacle =>
 export const unlistedMember = (): Obstacle =>
   new Obstacle('the broker does not list this consumer among the members of its group', 'see the log of the broker', Patience.OUTAGE);
 
-export const occupiedQueue = (topic: string): Obstacle =>
+/** @param holder the client that has the lock; Apache's brokers do not name it */
+export const occupiedQueue = (topic: string, holder?: string): Obstacle =>
   new Obstacle(
-    `a queue of ${topic} that belongs to this consumer is still locked`,
-    'end the listener call that hangs, and give all members of the group the same allocateMessageQueueStrategy',
+    `a queue of ${topic} that belongs to this consumer is still locked${holder === undefined ? '' : ` by ${holder}`}`,
+    'the locks of a process that ended without a shutdown expire, by default within a minute (in Nest, call enableShutdownHooks). ' +
+      'Otherwise end the listener call that hangs, and give all members of the group the same allocateMessageQueueStrategy',
     Patience.HANDOVER,
+  );
+
+export const limitedQueue = (topic: string, setting: string): Obstacle =>
+  new Obstacle(
+    `a queue of ${topic} hands out no new messages, because too many are in flight or wait for a retry`,
+    `fix what makes the messages fail, shorten the delay of their retries, or raise ${setting} of the broker`,
+    Patience.SECOND_ATTEMPT,
   );
 
 /** What the failure of an attempt to read a topic means for an operator. */

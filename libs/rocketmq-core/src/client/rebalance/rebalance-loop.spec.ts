@@ -121,13 +121,13 @@ describe('RebalanceLoop', () => {
     await loop.stop();
   });
 
-  it('has a problem when a queue stays occupied for longer than a lock lives', async () => {
+  it('has a problem when a queue stays occupied for longer than a handover takes', async () => {
     const { clock, loop, result, problems } = create();
     result.complete = false;
     loop.start();
-    await clock.advance(90_000);
+    await clock.advance(9000);
     expect(problems.all).toEqual([]);
-    await clock.advance(30_000);
+    await clock.advance(1000);
     expect(problems.all).toMatchObject([{ cause: 'a queue of T that belongs to this consumer is still locked' }]);
     await loop.stop();
   });

@@ -19,6 +19,10 @@ export const UnlockBatchRequestBody = defineBody('UnlockBatchRequestBody', lockF
 export type UnlockBatchRequestBody = BodyOf<typeof UnlockBatchRequestBody>;
 export const { encode: encodeUnlockBatchRequestBody, decode: decodeUnlockBatchRequestBody } = UnlockBatchRequestBody;
 
-export const LockBatchResponseBody = defineBody('LockBatchResponseBody', { lockOKMQSet: always(list(messageQueue), []) });
+export const LockBatchResponseBody = defineBody('LockBatchResponseBody', {
+  /** Not in Java: a client that has one of the queues that were not granted. */
+  holder: maybe(string),
+  lockOKMQSet: always(list(messageQueue), []),
+});
 export type LockBatchResponseBody = BodyOf<typeof LockBatchResponseBody>;
 export const { encode: encodeLockBatchResponseBody, decode: decodeLockBatchResponseBody } = LockBatchResponseBody;

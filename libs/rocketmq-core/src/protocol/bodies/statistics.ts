@@ -22,6 +22,8 @@ const OpenLease = defineBody('OpenLease', { queueOffset: always(long, 0), untilM
 export const OffsetWrapper = defineBody('OffsetWrapper', {
   brokerOffset: always(long, 0),
   consumerOffset: always(long, 0),
+  /** Not in Java: the messages beyond `consumerOffset` that are acknowledged or that retention has removed. */
+  doneCount: maybe(long),
   lastTimestamp: always(long, 0),
   /** Not in Java, and only for `withLeases`. `leases` has the oldest of them. */
   leaseCount: maybe(int),

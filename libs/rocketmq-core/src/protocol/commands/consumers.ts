@@ -75,7 +75,8 @@ export const QueryConsumerOffset = defineCommand({
     setZeroIfNotFound: optional(boolean),
     ...topicFields,
   },
-  response: { offset: required(offset) },
+  // `doneCount` is an extension, as in OffsetWrapper: it gives the lag to users who may only consume.
+  response: { offset: required(offset), doneCount: optional(offset) },
 });
 
 export const UpdateConsumerOffset = defineCommand({

@@ -39,7 +39,8 @@ export const PopMessage = defineCommand({
     maxReconsumeTimes: optional(int),
     ...topicFields,
   },
-  response: popAnswer,
+  // `limitedBy` is an extension: the broker setting whose limit holds back messages of the topic.
+  response: { ...popAnswer, limitedBy: optional(string) },
 });
 
 export const AckMessage = defineCommand({

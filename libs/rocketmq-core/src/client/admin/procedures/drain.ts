@@ -2,6 +2,7 @@ import { isBrokerGroup, TIMER_TOPIC, TRANS_HALF_TOPIC, TRANSACTION_GROUP } from 
 import type { AdminCallLimits } from '../admin-call.js';
 import type { ProcedureParts } from './procedure-parts.js';
 import { type ProcedureOptions, ProcedureWait } from './waiting.js';
+import { backlogOf } from '../queue-lags.js';
 
 export interface DrainOptions extends ProcedureOptions {
   /** Groups to ignore, for example because they no longer have consumers. */
@@ -103,7 +104,7 @@ async function groupsBehind({ figures }: ProcedureParts, { address, options, lim
     // The half messages are counted separately, and the reader of Apache's POP records always stays one message behind.
     if (isBrokerGroup(group) || options.leaveOut?.includes(group) === true) continue;
     const rows = stats.flatMap(({ offsetTable }) => offsetTable);
-    const lag = rows.reduce((sum, [, { brokerOffset, consumerOffset }]) => sum + Math.max(0, brokerOffset - consumerOffset), 0);
+    const lag = rows.reduce((sum, [, offsets]) => sum + backlogOf(offsets).lag, 0);
     if (lag > 0) late.push(`${group}, ${lag} messages behind`);
   }
   return late;

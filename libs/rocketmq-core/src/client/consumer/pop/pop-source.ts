@@ -15,6 +15,7 @@ import type { BrokerCalls } from '../../instance/calls.js';
 import { needMaster } from '../../instance/find-master.js';
 import type { RouteTable } from '../../instance/route-table.js';
 import { RemoteOffsets } from '../../offsets/remote-offsets.js';
+import { limitedQueue, type Obstacle } from '../../problems/obstacles.js';
 import { propertyIn } from '../../received-message.js';
 import { DEFAULT_START_AGE_MS, startPosition } from '../start-position.js';
 import { matches, type Subscription } from '../subscription-table.js';
@@ -62,6 +63,8 @@ export async function prepareAll(sources: readonly PopSource[]): Promise<void> {
 
 /** Pops the messages of one topic at one broker, from all of its queues. One POP at a time. */
 export class PopSource {
+  /** What held messages back at the last answer, although the POP succeeded. */
+  obstacle: Obstacle | undefined;
   private readonly startAt: number;
   /** One object for each queue, so that a `QueueMap` builds its key once. */
   private readonly knownQueues = new Map<number, MessageQueue>();
@@ -107,6 +110,8 @@ export class PopSource {
     const pollTime = Math.ceil(Math.min(waitMs, HOLD_MAX_MS, settings.invisibleTimeMs / 4));
     const deadlineMs = clock.monotonic() + settings.invisibleTimeMs;
     const answer = await calls.pop(address, this.header(countMax, pollTime), { timeoutMs: pollTime + ANSWER_MS });
+    const { limitedBy } = answer.header;
+    this.obstacle = limitedBy === undefined ? undefined : limitedQueue(topic, limitedBy);
     if (answer.code === ResponseCode.POLLING_TIMEOUT) return [];
     if (answer.code !== ResponseCode.SUCCESS) throw this.refusal(address, answer);
     this.attemptId = undefined;

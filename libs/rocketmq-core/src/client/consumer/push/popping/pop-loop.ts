@@ -14,6 +14,8 @@ export interface PopLoopParts {
   readonly accept: (leases: readonly Lease[]) => void;
   readonly table: Pick<RouteTable, 'isReplicated'>;
   readonly attempts: Attempts;
+  /** Limits of the broker. Unlike after a failure, the next POP is still held. */
+  readonly limits: Attempts;
   readonly clock: Clock;
   readonly logger: Logger;
 }
@@ -42,6 +44,7 @@ export class PopLoop {
     this.ending.abort();
     this.wake();
     this.parts.attempts.passed();
+    this.parts.limits.passed();
   }
 
   /** The listeners may have room. */
@@ -66,10 +69,13 @@ export class PopLoop {
 
   /** @returns the pause before the next POP, ms */
   private async pop(count: number): Promise<number> {
-    const { attempts, accept } = this.parts;
+    const { attempts, limits, accept } = this.parts;
     // After a failure the broker answers at once, so that the end of the problem shows without a new message.
     const leases = await this.source.pop(count, attempts.isFailing ? 0 : Infinity);
     attempts.passed();
+    const { obstacle } = this.source;
+    if (obstacle === undefined || this.ending.signal.aborted) limits.passed();
+    else limits.failed(obstacle);
     if (leases.length === 0) return WHEN_EMPTY_MS;
     accept(leases);
     return 0;

@@ -2,7 +2,6 @@ import { MIB } from '../../../../base/index.js';
 import { type MessageQueue, retryTopic } from '../../../../protocol/index.js';
 import type { PushConsumerSettings } from '../../../config/consumer-options.js';
 import { POP_COUNT_MAX } from '../../../config/pop-options.js';
-import { RemoteOffsets } from '../../../offsets/remote-offsets.js';
 import type { ProblemTable } from '../../../problems/problem-table.js';
 import type { AppliedShare } from '../../../rebalance/rebalance-loop.js';
 import { LeaseCalls } from '../../pop/lease-calls.js';
@@ -14,7 +13,7 @@ import type { DeliveryShare } from '../delivery/delivery-shares.js';
 import { LeaseRenewer } from './lease-renewer.js';
 import type { LeasedQueue } from './leased-queue.js';
 import { RECONSUME_TIMES } from '../delivery/next-delivery.js';
-import { ownLag } from '../own-lag.js';
+import { sharedLag } from '../own-lag.js';
 import { PopLoop } from './pop-loop.js';
 import { RecentSums } from '../delivery/recent-sums.js';
 import type { FailedMessage, Redelivery } from '../delivery/redelivery.js';
@@ -98,12 +97,9 @@ export class Popping {
   }
 
   /** The messages of a topic that the group has not consumed. @throws CallRefused, OperationFailed */
-  async lag(topic: string): Promise<number> {
+  lag(topic: string): Promise<number> {
     const { settings, table } = this.parts;
-    const offsets = new RemoteOffsets({ ...this.parts, group: settings.group });
-    const queues = table.subscribeQueues(topic);
-    await Promise.all(queues.map((queue) => offsets.fetch(queue)));
-    return ownLag(queues, (queue) => offsets.read(queue), this.parts);
+    return sharedLag(table.subscribeQueues(topic), settings.group, this.parts);
   }
 
   /** The listeners may have room. */
@@ -154,6 +150,7 @@ export class Popping {
         this.renewer.accept(leases);
       },
       attempts: problems.track(topic),
+      limits: problems.track(topic),
     });
     this.loops.add(loop);
     loop.start();

@@ -22,6 +22,9 @@ export interface LockLoopParts {
   readonly logger: Logger;
 }
 
+/** Gets the client that has a refused queue, when the broker names it. */
+type HeldBy = (clientId: string) => void;
+
 interface Lock {
   readonly queue: MessageQueue;
   /** When the last granted request was sent, monotonic. The life of the lock at the broker began later, when the request arrived. */
@@ -89,12 +92,12 @@ export class LockLoop {
   }
 
   /** @returns false when another consumer has the queue, or when its broker does not answer */
-  async lock(queue: MessageQueue): Promise<boolean> {
+  async lock(queue: MessageQueue, heldBy?: HeldBy): Promise<boolean> {
     const { clock } = this.parts;
     const startedMs = clock.monotonic();
     if (startedMs - (this.handovers.get(queue.brokerName) ?? -Infinity) < HANDOVER_MS) return false;
     this.unreleased.delete(queue);
-    const granted = await this.request(queue.brokerName, [queue]);
+    const granted = await this.request(queue.brokerName, [queue], heldBy);
     if (granted?.has(queueKey(queue)) !== true) return false;
     this.locks.get(queue)?.expiry.cancel();
     this.locks.set(queue, { queue, confirmedMs: startedMs, expiry: this.expiryOf(queue, startedMs) });
@@ -162,12 +165,12 @@ export class LockLoop {
   }
 
   /** @returns the keys of the queues that the broker has locked for this consumer; undefined when it did not answer */
-  private async request(brokerName: string, queues: readonly MessageQueue[]): Promise<ReadonlySet<string> | undefined> {
+  private async request(brokerName: string, queues: readonly MessageQueue[], heldBy?: HeldBy): Promise<ReadonlySet<string> | undefined> {
     const { group, clientId, calls, table, logger } = this.parts;
     const address = table.masterAddress(brokerName);
     try {
       if (address === undefined) throw missingMaster(brokerName);
-      const granted = await calls.lockQueues(address, { group, clientId, queues }, { timeoutMs: CALL_TIMEOUT_MS });
+      const granted = await calls.lockQueues(address, { group, clientId, queues }, { timeoutMs: CALL_TIMEOUT_MS }, heldBy);
       this.failures.delete(brokerName);
       return new Set(granted.map(queueKey));
     } catch (error) {

@@ -1,5 +1,6 @@
 import { isOperationFailed } from '../../../../base/index.js';
 import type { MessageQueue } from '../../../../protocol/index.js';
+import { occupiedQueue } from '../../../problems/obstacles.js';
 import type { LockLoop } from './lock-loop.js';
 import type { OrderlyDelivery } from '../delivery/orderly-delivery.js';
 import type { ProcessQueue } from '../delivery/process-queue.js';
@@ -16,11 +17,13 @@ export class QueueOwnership {
 
   /**
    * @returns false when another consumer has the queue, or when a call from an earlier ownership still runs here
-   * @throws OperationFailed when the broker does not answer, or refuses the request
+   * @throws OperationFailed when the broker does not answer, or refuses the request; Obstacle when it names the other consumer
    */
   async acquire(queue: MessageQueue): Promise<boolean> {
     if (this.delivery.isBusy(queue)) return false;
-    if (await this.locks.lock(queue)) return true;
+    let holder: string | undefined;
+    if (await this.locks.lock(queue, (clientId) => (holder = clientId))) return true;
+    if (holder !== undefined) throw occupiedQueue(queue.topic, holder);
     const failure = this.locks.failureAt(queue);
     if (isOperationFailed(failure)) throw failure;
     return false;
