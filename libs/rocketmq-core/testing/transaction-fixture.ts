@@ -80,6 +80,7 @@ export class TransactionFixture {
     const messageId = (physicalOffset: number) => offsetMessageId(STORE_HOST, physicalOffset);
     const identity = () => ({ brokerName: 'b', storeHost: STORE_HOST, messageId }) as Partial<BrokerIdentity> as BrokerIdentity;
     this.transactions = new Transactions({
+      offsetSaver: { saveIf: () => Promise.resolve() },
       config,
       root: '/store',
       store,
@@ -127,7 +128,7 @@ export class TransactionFixture {
     await store.open();
     const fixture = new TransactionFixture({ clock, files, store, config, logger, stayDistanceMax });
     if (saved !== undefined) fixture.offsets.restore(saved);
-    fixture.transactions.fitPositions();
+    await fixture.transactions.reconcile();
     fixture.transactions.start();
     return fixture;
   }

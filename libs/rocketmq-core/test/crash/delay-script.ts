@@ -73,7 +73,7 @@ export class DelayBed {
   private async open(): Promise<void> {
     await this.store.open();
     this.delays.open();
-    await this.delays.fitPositions();
+    await this.delays.reconcile();
     this.delays.start();
   }
 

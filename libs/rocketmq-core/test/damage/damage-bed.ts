@@ -70,7 +70,7 @@ export class DamageBed {
     filtering.start();
     if (isTimed) {
       delays.open();
-      await delays.fitPositions();
+      await delays.reconcile();
       delays.start();
     }
     transactions.start();

@@ -3,7 +3,7 @@ import type { Clock, FileSystem, JsonFile, Logger, Random } from '../../runtime/
 import { encodeTimerCheckpoint, TimerFiles, type MessageStore, type TimerProgress } from '../../store/index.js';
 import type { BrokerConfig } from '../config/broker-config.js';
 import type { MessageWriter, Redirect } from '../sending/message-writer.js';
-import { stayMaxMs, type MessageHolder, type OwedScan } from '../readers/owed-scan.js';
+import { stayMaxMs, type OwedScan, type SystemReader } from '../readers/owed-scan.js';
 import type { QueueReader } from '../readers/queue-reader.js';
 import type { TimerFigures } from '../stats/metrics.js';
 import type { StatsTable } from '../stats/stats-table.js';
@@ -62,7 +62,7 @@ function distributionOf(
 }
 
 /** Delayed messages: connects the delay levels and the timer. */
-export class DelayedDelivery implements MessageHolder {
+export class DelayedDelivery implements SystemReader {
   readonly levels: LevelTable;
   readonly timerCounts: TopicCountTable;
   private readonly delaysMs: readonly number[];
@@ -228,10 +228,8 @@ export class DelayedDelivery implements MessageHolder {
     logger.log('warn', 'timerWheelEnable=false: messages that still wait in the timer are not delivered, and retention deletes them', {});
   }
 
-  /** Takes positions beyond the end of their queue back, and saves them. @throws OperationFailed `io` */
-  async fitPositions(): Promise<void> {
-    const isUnsaved = this.levelLoop.fitPositions() || this.levelSaver.failing;
-    await Promise.all([this.timer?.fitPosition(), isUnsaved ? this.levelSaver.save() : undefined]);
+  async reconcile(): Promise<void> {
+    await Promise.all([this.timer?.fitPosition(), this.levelSaver.saveIf(this.levelLoop.fitPositions())]);
   }
 
   /** The log must have all messages that the master had delivered at this progress. */

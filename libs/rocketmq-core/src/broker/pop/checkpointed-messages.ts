@@ -1,11 +1,17 @@
 import { isProtocolViolation } from '../../base/index.js';
-import { decodeReviveRecord, PropertyName, REVIVE_GROUP, type MessageExt, type ReviveCheckpoint } from '../../protocol/index.js';
+import {
+  decodeReviveRecord,
+  PropertyName,
+  REVIVE_GROUP,
+  REVIVE_TOPIC_PREFIX,
+  type MessageExt,
+  type ReviveCheckpoint,
+} from '../../protocol/index.js';
 import type { MessageStore } from '../../store/index.js';
 import type { DelayedDelivery } from '../delay/delayed-delivery.js';
-import type { MessageHolder, OwedScan } from '../readers/owed-scan.js';
+import type { OwedScan } from '../readers/owed-scan.js';
 import { positionKey } from '../offsets/queue-position.js';
 import type { SavedTables } from '../tables/saved-tables.js';
-import { reviveTopicsOf } from './revive-loop.js';
 
 interface Parts {
   readonly store: Pick<MessageStore, 'queueIdsOf'>;
@@ -13,29 +19,29 @@ interface Parts {
   readonly delays: Pick<DelayedDelivery, 'waitingFor'>;
 }
 
+/** The name ends with that of the cluster, which may have been another one at Apache. */
+export const reviveTopicsOf = (topics: SavedTables['topics']): string[] =>
+  [...topics.all()].map(({ topicName }) => topicName).filter((topic) => topic.startsWith(REVIVE_TOPIC_PREFIX));
+
 /**
  * The messages that Apache's unfinished checkpoints name, also if an acknowledgement follows. A checkpoint comes later in the log than its
  * messages, so it stays with them.
  */
-export function checkpointedMessages(parts: Parts): MessageHolder {
-  return {
-    async *owed(scan) {
-      /** By group and queue: the messages from this offset on lie beyond the search. */
-      const ends = new Map<string, number>();
-      for await (const record of unfinishedRecords(parts, scan.unbounded)) {
-        const checkpoint = checkpointIn(record);
-        if (checkpoint === undefined) continue;
-        const { topic, queueId, queueOffsets } = checkpoint;
-        for (const queueOffset of queueOffsets) {
-          if (queueOffset >= (ends.get(positionKey(checkpoint)) ?? Infinity)) continue;
-          const [message] = (await scan.read({ topic, queueId, queueOffset, maxMessages: 1 })).messages;
-          if (message === undefined) continue;
-          if (message.physicalOffset < scan.physicalEnd) yield message;
-          else ends.set(positionKey(checkpoint), queueOffset);
-        }
-      }
-    },
-  };
+export async function* checkpointedMessages(parts: Parts, scan: OwedScan): AsyncGenerator<MessageExt> {
+  /** By group and queue: the messages from this offset on lie beyond the search. */
+  const ends = new Map<string, number>();
+  for await (const record of unfinishedRecords(parts, scan.unbounded)) {
+    const checkpoint = checkpointIn(record);
+    if (checkpoint === undefined) continue;
+    const { topic, queueId, queueOffsets } = checkpoint;
+    for (const queueOffset of queueOffsets) {
+      if (queueOffset >= (ends.get(positionKey(checkpoint)) ?? Infinity)) continue;
+      const [message] = (await scan.read({ topic, queueId, queueOffset, maxMessages: 1 })).messages;
+      if (message === undefined) continue;
+      if (message.physicalOffset < scan.physicalEnd) yield message;
+      else ends.set(positionKey(checkpoint), queueOffset);
+    }
+  }
 }
 
 async function* unfinishedRecords({ store, tables, delays }: Parts, scan: OwedScan): AsyncGenerator<MessageExt> {

@@ -1,21 +1,16 @@
 import { isProtocolViolation } from '../../base/index.js';
-import {
-  decodeReviveRecord,
-  PropertyName,
-  REVIVE_GROUP,
-  REVIVE_TOPIC_PREFIX,
-  type MessageExt,
-  type ReviveCheckpoint,
-} from '../../protocol/index.js';
+import { decodeReviveRecord, PropertyName, REVIVE_GROUP, type MessageExt, type ReviveCheckpoint } from '../../protocol/index.js';
 import { Loop, type Clock, type FileSystem, type Logger } from '../../runtime/index.js';
 import type { MessageStore } from '../../store/index.js';
 import type { DelayedDelivery } from '../delay/delayed-delivery.js';
+import type { OwedScan, SystemReader } from '../readers/owed-scan.js';
 import { isAccepted } from '../sending/append-reply.js';
 import type { QueueReader } from '../readers/queue-reader.js';
 import { positionInQueue } from '../offsets/position-in-queue.js';
 import { positionKey, type QueuePosition } from '../offsets/queue-position.js';
 import type { SavedTables } from '../tables/saved-tables.js';
 import type { UnsavedTopics } from '../tables/unsaved-topics.js';
+import { checkpointedMessages, reviveTopicsOf } from './checkpointed-messages.js';
 import { OpenCheckpoints, type OpenCheckpoint } from './open-checkpoints.js';
 import type { RetryCopies } from './retry-copies.js';
 
@@ -24,8 +19,8 @@ export interface ReviveLoopOptions {
   readonly root: string;
   readonly store: Pick<MessageStore, 'minQueueOffset' | 'nextQueueOffset' | 'queueIdsOf'>;
   readonly reader: Pick<QueueReader, 'read'>;
-  readonly tables: Pick<SavedTables, 'topics' | 'groups' | 'offsets'>;
-  readonly delays: Pick<DelayedDelivery, 'timerReadMs'>;
+  readonly tables: Pick<SavedTables, 'topics' | 'groups' | 'offsets' | 'offsetSaver'>;
+  readonly delays: Pick<DelayedDelivery, 'timerReadMs' | 'waitingFor'>;
   readonly copies: RetryCopies;
   readonly unsaved: Pick<UnsavedTopics, 'pendingOf'>;
   readonly files: FileSystem;
@@ -41,17 +36,13 @@ interface Reading {
 const PERIOD_MS = 1000;
 const READ_MAX = 256;
 
-/** The name ends with that of the cluster, which may have been another one at Apache. */
-export const reviveTopicsOf = (topics: SavedTables['topics']): string[] =>
-  [...topics.all()].map(({ topicName }) => topicName).filter((topic) => topic.startsWith(REVIVE_TOPIC_PREFIX));
-
 /**
  * Takes over the messages that were in flight at Apache. Apache commits an offset when it hands messages out, and remembers them only by
  * checkpoints, which its timer delivers to the revive topic. This broker writes none itself. As Java: PopReviveService.
  *
  * Invariant: the offset of the revive group is that of the last finished record, as in Apache, and passes a checkpoint only after its retries.
  */
-export class ReviveLoop {
+export class ReviveLoop implements SystemReader {
   private readonly readings = new Map<string, Reading>();
   private readonly loop: Loop;
   private topics: readonly string[] = [];
@@ -80,13 +71,16 @@ export class ReviveLoop {
     return this.loop.stop();
   }
 
-  /** Takes offsets beyond the end of their queue back: the reader would skip the next records. @returns whether one has changed */
-  fitPositions(): boolean {
-    const { offsets } = this.options.tables;
+  owed(scan: OwedScan): AsyncIterable<MessageExt> {
+    return checkpointedMessages(this.options, scan);
+  }
+
+  reconcile(): Promise<void> {
+    const { offsets, offsetSaver } = this.options.tables;
     const positions = offsets.topicsOf(REVIVE_GROUP).flatMap((topic) => positionsIn(topic, offsets.ofTopic(REVIVE_GROUP, topic)?.keys()));
     const beyond = positions.filter((position) => offsets.query(position) >= this.startOf(position));
     for (const position of beyond) offsets.commit(position, this.startOf(position) - 1);
-    return beyond.length > 0;
+    return offsetSaver.saveIf(beyond.length > 0);
   }
 
   private startOf(position: QueuePosition): number {

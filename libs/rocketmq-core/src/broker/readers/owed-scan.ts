@@ -8,6 +8,20 @@ export interface MessageHolder {
   owed(scan: OwedScan): AsyncIterable<MessageExt>;
 }
 
+/** A part of the broker that reads system queues at saved offsets. `Parts.readers` lists them for retention and for changes of role. */
+export interface SystemReader extends MessageHolder {
+  /**
+   * Rewinds offsets that are past the end of their queue, and saves them. Must finish before the queues grow, after which such an offset can
+   * no longer be recognised.
+   * @throws OperationFailed `io`
+   */
+  reconcile(): Promise<void>;
+}
+
+export async function reconcileAll(readers: readonly SystemReader[]): Promise<void> {
+  await Promise.all(readers.map((reader) => reader.reconcile()));
+}
+
 const HOUR_MS = 3_600_000;
 const READ_MAX = 32;
 

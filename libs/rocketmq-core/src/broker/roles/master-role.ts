@@ -3,9 +3,10 @@ import { decodeHARuntimeInfo, ExchangeBrokerHaInfo, GetAllConsumerOffset, MASTER
 import { HaMaster } from '../../replication/index.js';
 import type { Timer } from '../../runtime/index.js';
 import { closedHaPortReason, haPortOf } from '../config/ha-port.js';
+import { reconcileAll } from '../readers/owed-scan.js';
 import { parseOffsets } from '../tables/table-files.js';
 import type { LockCopies, MasterLink } from './assignment.js';
-import { fitOwnPositions, fitTablesToLog, mergeOffsets } from './promotion.js';
+import { fitTablesToLog, mergeOffsets } from './promotion.js';
 import { callsTo, membersOf, type Call } from './replica-calls.js';
 import { RoleFile } from './role-file.js';
 import type { RoleParts } from './role-parts.js';
@@ -66,7 +67,7 @@ export class MasterRole implements Role {
       { name: 'tables of the set', start: () => this.takeOverTables(), stop: () => this.endCalls() },
       { name: 'replication', start: () => this.startLink(), stop: () => this.drainAndStopLink() },
       { name: 'delayed messages', start: () => delays.open(), stop: () => delays.stop() },
-      { name: 'positions', start: () => fitOwnPositions(this.parts).catch(logUnsaved), stop: () => undefined },
+      { name: 'positions', start: () => reconcileAll(this.parts.readers).catch(logUnsaved), stop: () => undefined },
       { name: 'delayed delivery', start: () => delays.start(), stop: () => undefined },
       { name: 'transactions', start: () => transactions.start(), stop: () => transactions.stop() },
       { name: 'leases', start: () => pop.start(), stop: () => pop.stop() },

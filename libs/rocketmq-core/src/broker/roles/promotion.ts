@@ -13,22 +13,6 @@ export async function fitTablesToLog(parts: Parts): Promise<void> {
   await parts.tables.topicSaver.settled();
 }
 
-/**
- * Takes the positions of delay levels, timer, transaction checks and the revive reader back that lie beyond the ends of their queues. They are saved before the
- * queues grow, after which a position that is too high can no longer be recognised.
- * @throws OperationFailed `io`
- */
-export async function fitOwnPositions({
-  delays,
-  transactions,
-  revive,
-  tables,
-}: Pick<RoleParts, 'delays' | 'transactions' | 'revive' | 'tables'>): Promise<void> {
-  const { offsetSaver } = tables;
-  const isUnsaved = [transactions.fitPositions(), revive.fitPositions(), offsetSaver.failing].includes(true);
-  await Promise.all([delays.fitPositions(), isUnsaved ? offsetSaver.save() : undefined]);
-}
-
 /** Without its topic, consumers could not read an acknowledged message. */
 function restoreTopics({ store, tables: { topics }, isSystem, logger }: Parts): void {
   for (const topic of store.topics()) {

@@ -3,6 +3,7 @@ import type { BrokerIdentity } from '../config/listen-address.js';
 import type { DelayedDelivery } from '../delay/delayed-delivery.js';
 import type { PopService } from '../pop/pop-service.js';
 import type { ReviveLoop } from '../pop/revive-loop.js';
+import type { SystemReader } from '../readers/owed-scan.js';
 import type { SavedTables } from '../tables/saved-tables.js';
 import type { Transactions } from '../transactions/transactions.js';
 import type { MasterLinkParts, RoleAssignment } from './assignment.js';
@@ -19,6 +20,7 @@ export interface RoleParts extends MasterLinkParts {
   readonly transactions: Transactions;
   readonly pop: PopService;
   readonly revive: ReviveLoop;
+  readonly readers: readonly SystemReader[];
   readonly identity: () => BrokerIdentity;
   readonly isSystem: (topic: string) => boolean;
 }

@@ -61,6 +61,11 @@ export class TableSaver {
     return this.failed ? this.save() : this.latest;
   }
 
+  /** Saves after a change, and also when the last save failed. @throws OperationFailed `io` */
+  saveIf(hasChanged: boolean): Promise<void> {
+    return hasChanged || this.failed ? this.save() : Promise.resolve();
+  }
+
   /** Saves without waiting. A failure is logged, and the next save includes the change. */
   saveSoon(): void {
     this.save().catch(() => undefined);

@@ -8,11 +8,12 @@ import type { BrokerConfig } from '../config/broker-config.js';
 import type { BrokerIdentity } from '../config/listen-address.js';
 import { isAccepted } from '../sending/append-reply.js';
 import type { MessageWriter } from '../sending/message-writer.js';
-import type { MessageHolder, OwedScan } from '../readers/owed-scan.js';
+import type { OwedScan, SystemReader } from '../readers/owed-scan.js';
 import type { QueueReader } from '../readers/queue-reader.js';
 import { CountLoop, transactionCounts } from '../tables/count-loop.js';
 import type { OffsetTable, QueuePosition } from '../offsets/offset-table.js';
 import { positionInQueue } from '../offsets/position-in-queue.js';
+import type { TableSaver } from '../tables/table-saver.js';
 import type { TopicTable } from '../tables/topic-table.js';
 import { CheckBack } from './check-back.js';
 import { checkLoop } from './check-loop.js';
@@ -30,6 +31,7 @@ export interface TransactionsOptions {
   readonly writer: MessageWriter;
   readonly reader: QueueReader;
   readonly offsets: OffsetTable;
+  readonly offsetSaver: Pick<TableSaver, 'saveIf'>;
   readonly topics: TopicTable;
   readonly producers: ProducerTable;
   /** Undefined without access control. */
@@ -45,7 +47,7 @@ export interface TransactionsOptions {
 const STAY_DISTANCE_MAX = 100_000;
 
 /** Connects the parts that handle the transactions of a broker. */
-export class Transactions implements MessageHolder {
+export class Transactions implements SystemReader {
   readonly halves = new HalfTable();
   readonly counts: TransactionCountTable;
   readonly ops: OpBatchLoop;
@@ -135,9 +137,8 @@ export class Transactions implements MessageHolder {
     }
   }
 
-  /** Takes offsets beyond the end of their queue back: the checks would skip the next messages. @returns whether one has changed */
-  fitPositions(): boolean {
-    const { offsets, store, logger } = this.options;
+  reconcile(): Promise<void> {
+    const { offsets, offsetSaver, store, logger } = this.options;
     const isBeyond = (queue: QueuePosition) => offsets.query(queue) > positionInQueue(offsets.query(queue), store, queue);
     // Half messages that are read again need their op messages, or ended transactions would be checked again.
     const queues = isBeyond(HALVES) ? [HALVES, OPS] : [OPS].filter(isBeyond);
@@ -150,7 +151,7 @@ export class Transactions implements MessageHolder {
       });
       offsets.commit(queue, start);
     }
-    return queues.length > 0;
+    return offsetSaver.saveIf(queues.length > 0);
   }
 
   // As Java: TopicConfigManager.createTopicOfTranCheckMaxTime.

@@ -2,9 +2,9 @@ import { messageOf, OperationFailed } from '../../../base/index.js';
 import type { TableGate } from '../../../replication/index.js';
 import { Loop } from '../../../runtime/index.js';
 import type { TopicListener } from '../../../store/index.js';
+import { reconcileAll } from '../../readers/owed-scan.js';
 import { ConfigCopy } from './config-copy.js';
 import { MarkedTables } from './marked-tables.js';
-import { fitOwnPositions } from '../promotion.js';
 import { ProblemLog } from '../problem-log.js';
 import { masterLogEnd, ProgressCopy } from './progress-copy.js';
 import { copyQueueEnds } from './queue-end-copy.js';
@@ -123,7 +123,7 @@ export class TableCopyLoop implements TableGate {
    */
   afterDeletion(): Promise<void> {
     if (this.parts.assignment === undefined) this.progress?.dropWaiting();
-    return fitOwnPositions(this.parts);
+    return reconcileAll(this.parts.readers);
   }
 
   /** A message waits for its topic: a promoted slave could restore neither the empty queues nor the attributes from the log. */
