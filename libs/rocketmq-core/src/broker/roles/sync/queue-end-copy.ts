@@ -1,4 +1,4 @@
-import { OperationFailed } from '../../../base/index.js';
+import { messageOf, OperationFailed } from '../../../base/index.js';
 import {
   decodeKVTable,
   decodeQueryConsumeQueueResponseBody,
@@ -11,6 +11,7 @@ import {
   type TopicOffset,
 } from '../../../protocol/index.js';
 import type { QueueStart } from '../../../store/index.js';
+import { ProblemLog } from '../problem-log.js';
 import type { Call } from '../replica-calls.js';
 import type { RoleParts } from '../role-parts.js';
 
@@ -19,12 +20,47 @@ type Parts = Pick<RoleParts, 'store' | 'tables'>;
 /** Topics whose queues share one sync. A copy that is interrupted keeps the finished batches. */
 const BATCH_TOPICS = 64;
 
+interface EndsRequest {
+  readonly resolve?: () => void;
+  readonly reject?: (error: unknown) => void;
+}
+
+/** Copies the ends of the queues beside the rounds of table copies, because it takes a request for each topic. */
+export class QueueEndCopy {
+  /** Set until a copy succeeds that began after this request. */
+  request: EndsRequest | undefined;
+  /** Never rejects. */
+  running: Promise<void> | undefined;
+  readonly problems: ProblemLog;
+
+  constructor(private readonly parts: Parts & Pick<RoleParts, 'logger'>) {
+    this.problems = new ProblemLog(parts.logger, 'the ends of the queues of the master were not copied');
+  }
+
+  /** @param request the one that was open before the topics were copied @param left aborted when the slave leaves this master */
+  start(request: EndsRequest | undefined, call: Call, left: AbortSignal): void {
+    if (request === undefined || request !== this.request) return;
+    const onCopied = () => {
+      if (request === this.request) this.request = undefined;
+      this.problems.note(undefined);
+      request.resolve?.();
+    };
+    const onFailed = (error: unknown) => {
+      request.reject?.(error);
+      if (!left.aborted) this.problems.note(messageOf(error));
+    };
+    this.running ??= copyQueueEnds(call, this.parts)
+      .then(onCopied, onFailed)
+      .finally(() => (this.running = undefined));
+  }
+}
+
 /**
  * Gives each queue that this slave does not have the offset at which it stood where the slave's log starts. The log cannot tell it: without
  * the copy, a queue whose messages have all expired would begin at 0 again after a promotion. Every release answers these requests, Apache's too.
  * @throws OperationFailed when the master does not answer, or has moved on; `io` when the disk fails
  */
-export async function copyQueueEnds(call: Call, { store, tables }: Parts): Promise<void> {
+async function copyQueueEnds(call: Call, { store, tables }: Parts): Promise<void> {
   const logStart = store.minPhysicalOffset;
   if (logStart === 0) return;
   const topics = [...tables.topics.all()].map(({ topicName }) => topicName);

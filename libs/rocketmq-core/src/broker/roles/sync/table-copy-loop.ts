@@ -7,12 +7,12 @@ import { ConfigCopy } from './config-copy.js';
 import { MarkedTables } from './marked-tables.js';
 import { ProblemLog } from '../problem-log.js';
 import { masterLogEnd, ProgressCopy } from './progress-copy.js';
-import { copyQueueEnds } from './queue-end-copy.js';
+import { QueueEndCopy } from './queue-end-copy.js';
 import { callsTo, isLoginRefusal, type Call } from '../replica-calls.js';
 import type { RoleParts } from '../role-parts.js';
 import { tableNames, type TableName } from '../role.js';
 import { type SettingDifferences, settingDifferences } from './shared-settings.js';
-import { copyUsers } from './user-copy.js';
+import { tableCopies, type TableCopies } from './table-copies.js';
 
 /** The copies from one master. */
 interface Source {
@@ -21,6 +21,7 @@ interface Source {
   readonly left: AbortController;
   readonly config: ConfigCopy;
   readonly progress: ProgressCopy;
+  readonly tables: TableCopies;
   logEnd: number;
   /** The copied topics are newer than the records before this offset. Undefined before the first copy and while the master is silent. */
   topicsEnd?: number | undefined;
@@ -28,11 +29,9 @@ interface Source {
   differences?: SettingDifferences;
 }
 
-interface Wait {
-  /** `topics` and `tables` are waited for until they are copied, a list of tables until they are saved too. */
-  readonly for: 'topics' | 'tables' | readonly TableName[];
-  readonly end: () => void;
-}
+/** What the log waits for: a copy of the topics, a copy of all tables that are needed to join, or saved copies of some tables. */
+type Need = { readonly kind: 'topics' | 'join' } | { readonly kind: 'saved'; readonly tables: readonly TableName[] };
+type Wait = Need & { readonly end: () => void };
 
 /** Half of the second within which a change reaches the slave. */
 const PERIOD_MS = 500;
@@ -46,14 +45,10 @@ export class TableCopyLoop implements TableGate {
   private progress: ProgressCopy | undefined;
   /** The log has one writer, so it waits for one thing at a time. A round ends only a wait that began before it. */
   private wait: Wait | undefined;
-  private readonly marked: MarkedTables;
+  private readonly marked = new MarkedTables();
   /** Monotonic time of the last round that copied all tables. */
   private roundMs = -Infinity;
-  /** Set until a copy of the queue ends succeeds that began after this request. */
-  private endsRequest: { readonly resolve?: () => void; readonly reject?: (error: unknown) => void } | undefined;
-  /** Never rejects. It takes a request for each topic, so no round waits for it. */
-  private endsCopy: Promise<void> | undefined;
-  private readonly endsProblems: ProblemLog;
+  private readonly ends: QueueEndCopy;
   private readonly problems: ProblemLog;
   private readonly loop: Loop;
 
@@ -63,9 +58,8 @@ export class TableCopyLoop implements TableGate {
     private readonly isConnected: () => boolean,
   ) {
     const { clock, logger } = parts;
-    this.marked = new MarkedTables(parts);
     this.problems = new ProblemLog(logger, 'tables of the master were not copied');
-    this.endsProblems = new ProblemLog(logger, 'the ends of the queues of the master were not copied');
+    this.ends = new QueueEndCopy(parts);
     this.loop = new Loop({ name: 'copying of tables', clock, logger, periodMs: PERIOD_MS, run: () => this.run() });
   }
 
@@ -76,7 +70,7 @@ export class TableCopyLoop implements TableGate {
 
   get problem(): string | undefined {
     const [difference] = this.source?.differences?.values() ?? [];
-    return difference ?? this.problems.problem ?? this.endsProblems.problem;
+    return difference ?? this.problems.problem ?? this.ends.problems.problem;
   }
 
   start(): void {
@@ -87,7 +81,7 @@ export class TableCopyLoop implements TableGate {
     this.source?.left.abort();
     this.wait?.end();
     await this.loop.stop();
-    await this.endsCopy;
+    await this.ends.running;
     await this.progress?.applyReached();
   }
 
@@ -98,21 +92,21 @@ export class TableCopyLoop implements TableGate {
   }
 
   copied(): Promise<void> {
-    return this.waitFor('tables');
+    return this.waitFor({ kind: 'join' });
   }
 
   async queueEndsCopied(): Promise<void> {
     // The markers of earlier changes have expired.
-    await this.waitFor(tableNames);
+    await this.waitFor({ kind: 'saved', tables: tableNames });
     return new Promise((resolve, reject) => {
-      this.endsRequest = { resolve, reject };
+      this.ends.request = { resolve, reject };
       this.loop.kick();
     });
   }
 
   /** Each connection asks for the ends again: an earlier release has not copied them, and a classic slave does not wait for them. */
   aligned(): Promise<void> {
-    this.endsRequest = {};
+    this.ends.request = {};
     this.marked.forget();
     return this.afterDeletion();
   }
@@ -132,14 +126,14 @@ export class TableCopyLoop implements TableGate {
     if (queueId < (tables.topics.find(topic)?.writeQueueNums ?? 0) || isSystem(topic)) return undefined;
     if (physicalOffset < (this.source?.topicsEnd ?? Infinity)) return undefined;
     const timer = clock.after(TOPIC_WAIT_MS, () => this.wait?.end());
-    return this.waitFor('topics').finally(() => timer.cancel());
+    return this.waitFor({ kind: 'topics' }).finally(() => timer.cancel());
   };
 
   beforeMarker(tables: readonly string[], physicalOffset: number): Promise<void> | undefined {
     // With haMasterAddress, a slave may get the log of a master that no name server shows it. It has nothing to copy tables from.
     if (this.source === undefined && this.parts.assignment === undefined) return undefined;
     const missing = this.marked.missing(tables, physicalOffset);
-    return missing.length === 0 ? undefined : this.waitFor(missing);
+    return missing.length === 0 ? undefined : this.waitFor({ kind: 'saved', tables: missing });
   }
 
   /**
@@ -156,9 +150,9 @@ export class TableCopyLoop implements TableGate {
     await offsetSaver.save();
   }
 
-  private waitFor(what: Wait['for']): Promise<void> {
+  private waitFor(need: Need): Promise<void> {
     this.wait?.end();
-    const ended = new Promise<void>((end) => (this.wait = { for: what, end }));
+    const ended = new Promise<void>((end) => (this.wait = { ...need, end }));
     this.loop.kick();
     return ended;
   }
@@ -166,7 +160,8 @@ export class TableCopyLoop implements TableGate {
   private sourceAt(address: string): Source {
     const left = new AbortController();
     const call = callsTo(address, this.parts, left.signal);
-    return { address, call, left, config: new ConfigCopy(this.parts, call), progress: new ProgressCopy(this.parts, call), logEnd: 0 };
+    const copies = { call, config: new ConfigCopy(this.parts, call), progress: new ProgressCopy(this.parts, call) };
+    return { ...copies, address, left, tables: tableCopies(this.parts, copies), logEnd: 0 };
   }
 
   private async run(): Promise<void> {
@@ -188,8 +183,10 @@ export class TableCopyLoop implements TableGate {
   /** A marker holds up the log, so its tables do not wait for the others. A series of markers does not hold up the others either. */
   private async copyDue(source: Source): Promise<string | undefined> {
     const { wait } = this;
-    if (typeof wait?.for !== 'object') return this.copy(source);
-    const failure = await this.marked.copy(wait.for, source, () => this.readLogEnd(source)).catch((error: unknown) => ({ error }));
+    if (wait?.kind !== 'saved') return this.copy(source);
+    const failure = await this.marked
+      .copy(wait.tables, source.tables, () => this.readLogEnd(source))
+      .catch((error: unknown) => ({ error }));
     // An operator may have changed the password of the servers. Sends must go on until the slave is started with the new one.
     if (failure === undefined || isLoginRefusal(failure.error)) {
       if (wait === this.wait) this.wait = undefined;
@@ -210,46 +207,28 @@ export class TableCopyLoop implements TableGate {
 
   /** A table that fails does not hold up the others. @returns the first problem */
   private async copy(source: Source): Promise<string | undefined> {
-    const { users, config, clock } = this.parts;
-    const { wait, endsRequest } = this;
-    this.roundMs = clock.monotonic();
+    const { wait } = this;
+    const { tables, call, left } = source;
+    const endsRequest = this.ends.request;
+    this.roundMs = this.parts.clock.monotonic();
     this.progress = source.progress;
     // A new connection may bring another log than the one for which the progress waits.
-    if (wait?.for === 'tables') source.progress.dropWaiting();
+    if (wait?.kind === 'join') source.progress.dropWaiting();
     await this.readLogEnd(source);
-    const topics = this.copyTopics(source).finally(wait?.for === 'topics' ? wait.end : undefined);
-    const needed = [topics, source.config.copyGroups(), source.config.copyModes(), source.progress.copy()];
+    const topics = this.copyTopics(source).finally(wait?.kind === 'topics' ? wait.end : undefined);
     const results = await Promise.allSettled([
-      ...needed,
-      topics.then(() => this.startEndsCopy(source, endsRequest)),
+      ...tableNames.map((name) => (name === 'topics' ? topics : tables[name].fetch('round'))),
+      topics.then(() => this.ends.start(endsRequest, call, left.signal)),
       topics.then(() => source.config.copyDeletions((topic) => this.beforeDeletion(topic))),
       this.compareSettings(source),
-      // A master of another release may withhold passwords or policies, and the slave must join nevertheless.
-      config.authenticationEnabled ? copyUsers(source.call, users, config) : Promise.resolve(),
     ]);
     // With another segment size, this slave could be elected and then write a log that no other replica can copy. So it waits until it knows.
     // The other differences do not keep it out, or they could not be changed by a rolling restart.
     const hasSameSegments = source.differences?.has('mappedFileSizeCommitLog') === false;
-    const isCopied = hasSameSegments && results.slice(0, needed.length).every(({ status }) => status === 'fulfilled');
-    if (isCopied && wait?.for === 'tables') wait.end();
+    const isCopied = hasSameSegments && tableNames.every((name, i) => !tables[name].isNeededToJoin || results[i]?.status === 'fulfilled');
+    if (isCopied && wait?.kind === 'join') wait.end();
     const failed = results.find((result) => result.status === 'rejected');
     return failed && messageOf(failed.reason);
-  }
-
-  private startEndsCopy({ call, left }: Source, request: TableCopyLoop['endsRequest']): void {
-    if (request === undefined || request !== this.endsRequest) return;
-    const onCopied = () => {
-      if (request === this.endsRequest) this.endsRequest = undefined;
-      this.endsProblems.note(undefined);
-      request.resolve?.();
-    };
-    const onFailed = (error: unknown) => {
-      request.reject?.(error);
-      if (!left.signal.aborted) this.endsProblems.note(messageOf(error));
-    };
-    this.endsCopy ??= copyQueueEnds(call, this.parts)
-      .then(onCopied, onFailed)
-      .finally(() => (this.endsCopy = undefined));
   }
 
   private async compareSettings(source: Source): Promise<void> {
@@ -260,7 +239,7 @@ export class TableCopyLoop implements TableGate {
   }
 
   private async copyTopics(source: Source): Promise<void> {
-    await source.config.copyTopics();
+    await source.tables.topics.fetch('round');
     source.topicsEnd = source.logEnd;
   }
 }
