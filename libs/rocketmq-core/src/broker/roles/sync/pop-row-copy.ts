@@ -2,6 +2,7 @@ import { floorOf, REVIVE_GROUP, type PopTableContent, type PopTableEntry } from 
 import type { MessageStore } from '../../../store/index.js';
 import type { OffsetSnapshot, OffsetTable } from '../../offsets/offset-table.js';
 import { keyOf, positionKey } from '../../offsets/queue-position.js';
+import { PendingSnapshot } from './pending-snapshot.js';
 
 /** Whether `later` can have grown out of `earlier`. After a reset or a deletion it has not. */
 const isContinuation = (earlier: PopTableEntry, later: PopTableEntry): boolean =>
@@ -30,8 +31,7 @@ export function limitedTo(newest: OffsetSnapshot, safe: readonly OffsetSnapshot[
  * failed message neither in its queue nor in the retry topic.
  */
 export class PopRowCopy {
-  /** Kept until the log reaches it: a slave that always lags would never reach the newest rows. */
-  private waiting: PopTableContent | undefined;
+  private readonly waiting = new PendingSnapshot<readonly PopTableEntry[]>();
   private areOwnRowsOutdated = false;
 
   constructor(
@@ -41,15 +41,15 @@ export class PopRowCopy {
 
   /** An administrator has changed offsets, or the log has changed: no row from before may stand in for a newer one. */
   outdate(): void {
-    this.waiting = undefined;
+    this.waiting.invalidate();
     this.areOwnRowsOutdated = true;
   }
 
   /** @returns the offsets of the master, with earlier rows or offsets in place of the rows that are ahead of the log */
   applicable(ofMaster: OffsetSnapshot): OffsetSnapshot {
     const { pop } = ofMaster;
-    if (pop === undefined || this.isReached(pop)) {
-      this.waiting = undefined;
+    if (pop === undefined || this.logEnd >= pop.logEnd) {
+      this.waiting.invalidate();
       this.areOwnRowsOutdated = false;
       return ofMaster;
     }
@@ -68,15 +68,13 @@ export class PopRowCopy {
   }
 
   private takeEarlierRows(newest: PopTableContent): readonly PopTableEntry[] {
-    const { waiting, areOwnRowsOutdated } = this;
-    const isReached = waiting !== undefined && this.isReached(waiting);
-    if (waiting === undefined || isReached) this.waiting = newest;
+    const rows = this.waiting.takeIfReached(this.logEnd) ?? (this.areOwnRowsOutdated ? [] : this.offsets.popRows.entries());
+    this.waiting.offer(newest.entries, newest.logEnd);
     this.areOwnRowsOutdated = false;
-    if (isReached) return waiting.entries;
-    return areOwnRowsOutdated ? [] : this.offsets.popRows.entries();
+    return rows;
   }
 
-  private isReached({ logEnd }: PopTableContent): boolean {
-    return !this.store.isReopening && this.store.maxPhysicalOffset >= logEnd;
+  private get logEnd(): number {
+    return this.store.isReopening ? -1 : this.store.maxPhysicalOffset;
   }
 }

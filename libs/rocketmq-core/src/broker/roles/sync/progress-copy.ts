@@ -14,14 +14,13 @@ import { parseLevels } from '../../delay/level-table.js';
 import { timerCounts } from '../../tables/count-loop.js';
 import type { OffsetSnapshot } from '../../offsets/offset-table.js';
 import { parseReplicaOffsets } from '../../tables/table-files.js';
+import { PendingSnapshot } from './pending-snapshot.js';
 import { hasCheckpoints, limitedTo, PopRowCopy } from './pop-row-copy.js';
 import type { Call } from '../replica-calls.js';
 import type { RoleParts } from '../role-parts.js';
 
 interface Progress extends DelayProgress {
   readonly offsets: OffsetSnapshot;
-  /** End of the master's log, read after everything else. */
-  readonly logEnd: number;
   readonly outdatings: number;
 }
 
@@ -42,8 +41,7 @@ export async function masterLogEnd(call: Call): Promise<number> {
  * delayed message as delivered, or a transaction as committed, without having the result.
  */
 export class ProgressCopy {
-  /** Kept until it applies: a slave that always lags would never reach the newest progress. */
-  private waiting: Progress | undefined;
+  private readonly waiting = new PendingSnapshot<Progress>();
   private offsets: OffsetSnapshot | undefined;
   private readonly popRows: PopRowCopy;
   private roundsToSkip = 0;
@@ -59,21 +57,21 @@ export class ProgressCopy {
 
   async copy(): Promise<void> {
     const offsets = await this.copyOffsets();
-    if (this.waiting !== undefined) return;
+    if (!this.waiting.isEmpty) return;
     const { outdatings } = this;
     const levels = parseLevels((await this.call(GetAllDelayOffset, {})).body);
     const timer = await this.readTimer();
-    this.waiting = { offsets, levels, timer, outdatings, logEnd: await masterLogEnd(this.call) };
+    // The end of the master's log is read last, so that it covers all this progress.
+    this.waiting.offer({ offsets, levels, timer, outdatings }, await masterLogEnd(this.call));
     await this.applyReached();
   }
 
   /** Needs no master. */
   async applyReached(): Promise<void> {
     const { store, tables, delays } = this.parts;
-    const { waiting } = this;
     const { maxPhysicalOffset, dispatchBehindBytes } = store.figures();
-    if (waiting === undefined || store.isReopening || maxPhysicalOffset - dispatchBehindBytes < waiting.logEnd) return;
-    this.waiting = undefined;
+    const waiting = store.isReopening ? undefined : this.waiting.takeIfReached(maxPhysicalOffset - dispatchBehindBytes);
+    if (waiting === undefined) return;
     // The version stays that of the other groups, whose copy is newer.
     tables.offsets.replace({ ...tables.offsets.snapshot(), offsets: waiting.offsets.offsets }, isBrokerGroup);
     if (this.offsets !== undefined && waiting.outdatings === this.outdatings && hasCheckpoints(this.offsets))
@@ -83,7 +81,7 @@ export class ProgressCopy {
 
   dropWaiting(): void {
     this.popRows.outdate();
-    this.waiting = undefined;
+    this.waiting.invalidate();
   }
 
   /** Offsets that are on their way from the master must not be used. */
