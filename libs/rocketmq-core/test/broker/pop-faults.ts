@@ -38,7 +38,7 @@ const faults = {
         return original['startAtEnd'].apply(new PopSources(options), args);
       },
     })),
-  'a slave applies rows that are ahead of its log': () => patch(PopRowCopy, () => ({ isReached: () => true })),
+  'a slave applies rows that are ahead of its log': () => patch(PopRowCopy, () => ({ logEnd: Infinity })),
   'rows are not fitted to the log': () => patch(GroupPositions, () => ({ takeOver: () => true })),
   'fitted rows are not saved before the first append': () =>
     patch(GroupPositions, (original) => ({
