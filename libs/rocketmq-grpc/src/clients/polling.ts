@@ -1,5 +1,5 @@
 import { type Answer, countdown, poppedMessages, sleep } from 'rocketmq-core/gateway';
-import { type MessageExt, Notification, PopMessage, ResponseCode, type SubscriptionData } from 'rocketmq-core/protocol';
+import { FROM_GRPC_CLIENT, type MessageExt, Notification, PopMessage, ResponseCode, type SubscriptionData } from 'rocketmq-core/protocol';
 import { type BrokerLink, type LinkParts, oneAttempt, type Patience } from '../cluster/broker-link.js';
 import type { TopicRoute } from '../cluster/topic-route.js';
 import type { Receipt } from '../messages/handles.js';
@@ -106,7 +106,8 @@ export class Polling {
         invisibleTime: wanted.invisibleMs,
         initMode: START_AT_END,
       };
-      return { brokerName, header, timeoutMs: heldMs + ANSWER_MS, onLate };
+      const ext = wanted.isOrdered ? new Map([[FROM_GRPC_CLIENT, 'true']]) : undefined;
+      return { brokerName, header, ext, timeoutMs: heldMs + ANSWER_MS, onLate };
     });
     return poppedIn(answer, wanted, brokerName);
   }

@@ -57,6 +57,7 @@ interface Forwarded<C extends Command> {
   readonly brokerName: string;
   readonly header: HeaderOf<C['request']>;
   readonly body?: Buffer;
+  readonly ext?: ReadonlyMap<string, string>;
   /** Default: the rest of the patience. */
   readonly timeoutMs?: number;
   /** Gets an answer that comes after the timeout. */
@@ -145,7 +146,14 @@ export class BrokerLink {
 
   private async attempt<C extends Command>(route: TopicRoute, command: C, request: Forwarded<C>, leftMs: number): Promise<Answer<C>> {
     const { cluster } = this.parts;
-    const { brokerName, header, body, onLate, timeoutMs = Math.max(RESERVE_MS, Math.min(leftMs - RESERVE_MS, PATIENCE_MS_MAX)) } = request;
+    const {
+      brokerName,
+      header,
+      body,
+      ext,
+      onLate,
+      timeoutMs = Math.max(RESERVE_MS, Math.min(leftMs - RESERVE_MS, PATIENCE_MS_MAX)),
+    } = request;
     const address = route.masters.get(brokerName);
     if (address === undefined)
       throw new OperationFailed('unavailable', `the topic ${route.topic} has no master named ${JSON.stringify(brokerName)}`);
@@ -154,7 +162,7 @@ export class BrokerLink {
     // The broker of this process cannot freeze alone. Watching its held requests would cost a route lookup each second.
     if (onLate === undefined || address !== cluster.host.address) this.running.add(running);
     try {
-      const asked = this.remoting.invoke(address, command, header, { body, timeoutMs: onLate ? timeoutMs + LATE_MS_MAX : timeoutMs });
+      const asked = this.remoting.invoke(address, command, header, { body, ext, timeoutMs: onLate ? timeoutMs + LATE_MS_MAX : timeoutMs });
       const answer = await (onLate ? this.inTime(asked, timeoutMs, onLate) : asked);
       code = answer.code;
       return answer;

@@ -56,7 +56,7 @@ export class Lease implements SavedLease {
   }
 }
 
-/** Ended leases stay in the list until they outnumber the others by this many. */
+/** Ended leases stay in the list until they outnumber the others by this many. So `rewind` finds all of a batch. */
 const ENDED_SLACK = 32;
 
 /**
@@ -167,6 +167,19 @@ export class PopRow {
     lease.copyKind = 'dead letter';
     this.attemptId = undefined;
     this.setState(lease, 'copying');
+  }
+
+  /** Makes the acknowledged messages behind the first open one of an ordered batch due again, so that their effects come last. */
+  rewind(): void {
+    this.list = this.list.slice(this.first);
+    this.first = 0;
+    const [head] = this.list;
+    if (head?.isOrdered !== true) return;
+    const acknowledged = this.list.filter(({ state, isOrdered }) => state === 'ended' && isOrdered);
+    for (const lease of acknowledged) Object.assign(lease, { state: 'due', untilMs: 0, isSuspended: head.isSuspended });
+    this.leaseCount += acknowledged.length;
+    this.dueLeaseCount += acknowledged.length;
+    this.onChange(this, acknowledged.length);
   }
 
   /** Takes a retry away from the consumers that pop, for those that pull. */

@@ -16,7 +16,7 @@ export interface PopAttemptParts {
   readonly clock: Pick<Clock, 'now'>;
 }
 
-/** What was read from one queue: new messages up to `cursor`, or messages that have a lease. Never both, because of `OFFSET_SPAN_MAX`. */
+/** What was read from one queue: new messages up to `cursor`, or messages that have a lease. */
 type QueueRead = { readonly source: Source; readonly row: PopRow; readonly found: readonly FoundRecord[] } & (
   { readonly cursor: number; readonly leases?: undefined } | { readonly leases: readonly Lease[] }
 );
@@ -86,7 +86,8 @@ export class PopAttempt {
       const { row } = source;
       if (records.isFull) return;
       if (row === undefined || isBlocked(row, selection)) continue;
-      if (rankOf(source) !== NEW) await this.readLeased(source, row);
+      if (rankOf(source) === DUE && this.terms.rewinds === true) await this.readRewound(source, row);
+      else if (rankOf(source) !== NEW) await this.readLeased(source, row);
       else if (row.cursor < parts.store.maxQueueOffset(source.topic, source.queueId)) await this.readNew(source, row);
     }
   }
@@ -96,6 +97,12 @@ export class PopAttempt {
     if (room === 0) return;
     const { found, nextOffset } = await this.records.read(source, row.cursor, room, source.filter);
     if (nextOffset > row.cursor) this.reads.push({ source, row, found, cursor: nextOffset });
+  }
+
+  private async readRewound(source: Source, row: PopRow): Promise<void> {
+    row.rewind();
+    await this.readLeased(source, row);
+    if (!this.records.isFull && source.retryFlag === 0) await this.readNew(source, row);
   }
 
   private async readLeased(source: Source, row: PopRow): Promise<void> {
@@ -128,9 +135,9 @@ export class PopAttempt {
     const terms = { popTime, untilMs: nowMs + invisibleMs, isOrdered: selection.isOrdered === true };
     const queues: PoppedQueue[] = [];
     const records: FoundRecord[] = [];
-    for (const read of this.reads) {
-      if (read.row.isDropped || isBlocked(read.row, selection)) continue;
-      const deliveries = read.leases === undefined ? this.leaseNew(read, terms) : this.leaseAgain(read, terms);
+    for (const [at, read] of this.reads.entries()) {
+      if (read.row === this.reads[at - 1]?.row || read.row.isDropped || isBlocked(read.row, selection)) continue;
+      const deliveries = this.leaseQueue(read, this.reads[at + 1], terms);
       const leases = deliveries.map(({ lease }) => lease);
       if (leases[0] === undefined) continue;
       read.row.attemptId = terms.isOrdered ? selection.attemptId : undefined;
@@ -156,6 +163,14 @@ export class PopAttempt {
     for (const { leases = [] } of this.reads)
       for (const { state, newestMs } of leases) popTime = Math.max(popTime, state === 'due' ? newestMs + 1 : newestMs);
     return popTime;
+  }
+
+  /** A rewound queue has two reads. Its new messages may follow only when all earlier ones are in the answer. */
+  private leaseQueue(read: QueueRead, next: QueueRead | undefined, terms: LeaseTerms): Delivery[] {
+    if (read.leases === undefined) return this.leaseNew(read, terms);
+    const again = this.leaseAgain(read, terms);
+    if (next?.row !== read.row || next.leases !== undefined || again.length < read.row.size) return again;
+    return [...again, ...this.leaseNew(next, terms)];
   }
 
   private leaseNew({ source, row, found, cursor }: QueueRead & { readonly cursor: number }, terms: LeaseTerms): Delivery[] {

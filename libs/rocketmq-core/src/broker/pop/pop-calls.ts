@@ -35,6 +35,11 @@ export interface PopTerms {
   readonly startAt: 'first' | 'last';
   /** Default: `retryMaxTimes` of the group. */
   readonly maxReconsumeTimes?: number | undefined;
+  /**
+   * With order: a queue is delivered again as by Apache, which reads on from the first open message, through acknowledged ones and into new ones.
+   * Otherwise only the open messages come.
+   */
+  readonly rewinds?: boolean;
 }
 
 export interface Records {

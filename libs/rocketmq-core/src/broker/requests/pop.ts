@@ -7,6 +7,7 @@ import {
   decodeBatchAckMessageRequestBody,
   decodePopHandle,
   encodePopLists,
+  FROM_GRPC_CLIENT,
   need,
   Notification,
   ORDERED_REVIVE_QUEUE,
@@ -41,6 +42,9 @@ const retryFlags: ReadonlyMap<string, RetryFlag> = new Map([
 
 const invalid = (remark: string) => new RequestRejected(ResponseCode.INVALID_PARAMETER, remark);
 const reviveQidOf = (isOrdered: boolean | undefined) => (isOrdered === true ? ORDERED_REVIVE_QUEUE : 0);
+
+/** The only remoting client that says NODE_JS is ours. The gateway says it for Apache's SDK. */
+const isApacheClient = ({ frame }: Polling): boolean => frame.language !== 'NODE_JS' || frame.ext?.get(FROM_GRPC_CLIENT) === 'true';
 
 function positionOf(header: Received<(typeof PollingInfo)['request']>): QueuePosition {
   return { group: need(header, 'consumerGroup'), topic: need(header, 'topic'), queueId: need(header, 'queueId') };
@@ -80,6 +84,7 @@ async function popMessage(
     invisibleMs: invisibleTime,
     startAt: (header.initMode ?? INIT_MODE_FIRST) === INIT_MODE_FIRST ? 'first' : 'last',
     maxReconsumeTimes: header.maxReconsumeTimes,
+    rewinds: header.order === true && isApacheClient(request),
   };
   const { found, restCount: restNum, isFull } = await pop.pop(selectionOf(request), terms, waitingOf(request));
   const reviveQid = reviveQidOf(header.order);
