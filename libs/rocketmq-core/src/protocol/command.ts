@@ -1,5 +1,6 @@
 import { assert, RequestRejected, SAFE_MAX, SAFE_MIN, saturate } from '../base/index.js';
 import { accessRuleOf, type AccessOptions, type AccessRule, type ResourceMark } from './access-rule.js';
+import { subscriptionVersionMs } from './dialects.js';
 import { quoted } from './json-quote.js';
 import { writeNumber, writePlainText } from './plain-bytes.js';
 import { ResponseCode } from './response-codes.js';
@@ -98,6 +99,15 @@ export const limit: Kind<number> = {
 };
 /** @alias */
 export const time = limit;
+/** In milliseconds, also from clients that count in nanoseconds or ticks. */
+export const subscriptionVersion: Kind<number> = {
+  ...time,
+  parse: (text, field) => subscriptionVersionMs(integer(text, field)),
+};
+
+/** A client may write a number that it has not set as an empty text or `null`. Apache reads that as a missing field. */
+const parsed = <T>(kind: Kind<T>, text: string, field: string): T | undefined =>
+  (text === '' || text === 'null') && kind.write === writeNumber ? undefined : kind.parse(text, field);
 
 export interface Field<T> {
   readonly kind: Kind<T>;
@@ -204,7 +214,7 @@ function decodeRows(rows: FieldRows, ext: ReadonlyMap<string, string> | undefine
   if (ext instanceof ScannedExt && ext.hasMarks) return decodeScanned(rows, ext, header);
   for (const { name, wireName, field } of rows) {
     const text = ext.get(wireName);
-    if (text !== undefined) header[name] = field.kind.parse(text, name) as unknown;
+    if (text !== undefined) header[name] = parsed<unknown>(field.kind, text, name);
   }
   return header;
 }
@@ -233,8 +243,8 @@ function decodeScanned(rows: FieldRows, ext: ScannedExt, header: Record<string, 
 }
 
 /** @throws RequestRejected when the field is malformed */
-export function scannedValue<T>(kind: Kind<T>, name: string, ext: ScannedExt, mark: number): T {
-  return (kind.scan && ext.bytesAt(mark, kind.scan)) ?? kind.parse(ext.textAt(mark), name);
+export function scannedValue<T>(kind: Kind<T>, name: string, ext: ScannedExt, mark: number): T | undefined {
+  return (kind.scan && ext.bytesAt(mark, kind.scan)) ?? parsed(kind, ext.textAt(mark), name);
 }
 
 /** @throws RequestRejected when a field is malformed */

@@ -5,6 +5,15 @@ import { parseJsonHeader } from './header-json.js';
 const parse = (text: string) => parseJsonHeader(text, defaultFrameLimits);
 
 describe('the JSON header of a peer', () => {
+  it('reads names in any case, and a language by its number', () => {
+    expect(parse('{"Code":11,"Language":"dotnet","ExtFields":{"A":"1"}}')).toMatchObject({
+      code: 11,
+      language: 'DOTNET',
+      ext: new Map([['A', '1']]),
+    });
+    expect(parse('{"language":9}').language).toBe('GO');
+  });
+
   it('may hold the keys in any order, unknown ones, and nulls', () => {
     const header = parse(
       '{"version":433,"opaque":-7,"surprise":{"a":[1]},"language":"GO","remark":null,"extFields":null,"flag":2,"code":11}',

@@ -1,8 +1,9 @@
 import { ProtocolViolation } from '../base/index.js';
+import { foldedName } from './dialects.js';
 import type { FrameHeader } from './frame-header.js';
 import type { FrameLimits } from './frame-limits.js';
 import { quoted } from './json-quote.js';
-import { languageNamed } from './language-codes.js';
+import { languageNamed, languageNumbered } from './language-codes.js';
 
 // The header as JSON. Java writes the keys in alphabetical order and omits `remark` and `extFields` when they are null.
 
@@ -47,6 +48,11 @@ function readExt(fields: JsonFields, fieldsMax: number): Map<string, string> {
   return ext;
 }
 
+function readLanguage(value: unknown): string | undefined {
+  if (typeof value === 'number') return languageNumbered(value);
+  return typeof value === 'string' ? languageNamed(value) : undefined;
+}
+
 function parse(text: string): unknown {
   try {
     return JSON.parse(text);
@@ -57,12 +63,13 @@ function parse(text: string): unknown {
 
 /** @throws ProtocolViolation */
 export function parseJsonHeader(text: string, limits: FrameLimits): FrameHeader {
-  const fields = parse(text);
-  if (!isObject(fields)) throw new ProtocolViolation('the header is not a JSON object');
-  const { extFields, language, remark } = fields;
+  const json = parse(text);
+  if (!isObject(json)) throw new ProtocolViolation('the header is not a JSON object');
+  const fields = Object.fromEntries(Object.entries(json).map(([name, value]) => [foldedName(name), value]));
+  const { extfields: extFields, language, remark } = fields;
   return {
     code: readInt(fields, 'code'),
-    language: typeof language === 'string' ? languageNamed(language) : undefined,
+    language: readLanguage(language),
     version: readInt(fields, 'version'),
     opaque: readInt(fields, 'opaque'),
     flag: readInt(fields, 'flag'),

@@ -25,7 +25,7 @@ const byName: ReadonlyMap<string, LanguageName> = new Map(names.map((name) => [n
 const byCode: ReadonlyMap<number, LanguageName> = new Map(names.map((name) => [LanguageCode[name], name]));
 
 /** @returns undefined for a name that Java does not define */
-export const languageNamed = (name: string): LanguageName | undefined => byName.get(name);
+export const languageNamed = (name: string): LanguageName | undefined => byName.get(name) ?? byName.get(name.toUpperCase());
 /** @returns undefined for a number that Java does not define */
 export const languageNumbered = (code: number): LanguageName | undefined => byCode.get(code);
 

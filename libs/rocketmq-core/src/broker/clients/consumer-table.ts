@@ -7,6 +7,8 @@ import { SubscriptionParties, type Contradiction } from './subscription-parties.
 interface Subscription {
   readonly data: SubscriptionData;
   readonly filter: TagFilter;
+  /** The connection that sent it. */
+  readonly peerId: number;
 }
 
 type GroupTraits = Pick<ConsumerData, 'consumeType' | 'messageModel' | 'consumeFromWhere'>;
@@ -60,9 +62,9 @@ export class ConsumerTable {
     group.messageModel = data.messageModel;
     group.consumeFromWhere = data.consumeFromWhere;
     const joined = this.join(group, member);
-    const changed = keepSubscriptions ? false : subscribe(group, data.subscriptionDataSet);
     const contradiction = group.parties.note(member, keepSubscriptions ? undefined : data.subscriptionDataSet);
     if (contradiction !== undefined) this.onContradiction(group.name, contradiction);
+    const changed = keepSubscriptions ? false : subscribe(group, member, data.subscriptionDataSet);
     return joined || changed;
   }
 
@@ -170,14 +172,21 @@ export class ConsumerTable {
   }
 }
 
+function givesWay({ peerId, data }: Subscription, other: SubscriptionData, { members, parties }: Group): boolean {
+  // Among clients that send no version the last heartbeat wins, as at Apache.
+  if (data.subVersion === 0 || data.subVersion < other.subVersion) return true;
+  // The clock of a former member may have been ahead.
+  return !members.has(peerId) && !parties.has(data);
+}
+
 /** @returns whether a topic was added or removed; a new expression for a known topic does not change how the queues are distributed */
-function subscribe(group: Group, list: readonly SubscriptionData[]): boolean {
+function subscribe(group: Group, { peer }: Member, list: readonly SubscriptionData[]): boolean {
   let changed = false;
   for (const data of list) {
     const known = group.subscriptions.get(data.topic);
-    if (known !== undefined && known.data.subVersion >= data.subVersion) continue;
+    if (known !== undefined && !givesWay(known, data, group)) continue;
     changed ||= known === undefined;
-    group.subscriptions.set(data.topic, { data, filter: filterOf(data) });
+    group.subscriptions.set(data.topic, { data, filter: filterOf(data), peerId: peer.id });
   }
   const topics = new Set(list.map(({ topic }) => topic));
   for (const topic of group.subscriptions.keys()) {

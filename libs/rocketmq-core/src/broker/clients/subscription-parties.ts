@@ -51,6 +51,12 @@ export class SubscriptionParties {
     return this.parties.size === 1 || party.reported ? undefined : this.contradictionOf(party, clientId, party === before);
   }
 
+  /** Whether a member has this expression for the topic. */
+  has(data: SubscriptionData): boolean {
+    const expression = expressionOf(data);
+    return [...this.parties.values()].some(({ expressions }) => expressions.get(data.topic) === expression);
+  }
+
   remove(peerId: number): void {
     const party = this.partyOf.get(peerId);
     if (party === undefined) return;

@@ -34,8 +34,8 @@ describe('FilterTable', () => {
   });
 
   it.each([
-    ['an older version', sql('T', 'a = 2', 4), { expression: 'a = 1', clientVersion: 5 }],
-    ['another expression of the same version', sql('T', 'a = 2', 5), { expression: 'a = 1', clientVersion: 5 }],
+    ['an older version', sql('T', 'a = 2', 4), { expression: 'a = 2', clientVersion: 4 }],
+    ['another expression of the same version', sql('T', 'a = 2', 5), { expression: 'a = 2', clientVersion: 5 }],
     ['the same expression in a newer version', sql('T', 'a = 1', 6), { expression: 'a = 1', clientVersion: 6 }],
     ['a newer version', sql('T', 'a = 2', 6), { expression: 'a = 2', clientVersion: 6 }],
   ])('given %s', (_, newer, expected) => {

@@ -57,7 +57,7 @@ export class FilterTable {
     return this.topics.get(topic)?.get(group);
   }
 
-  /** Registers the subscriptions of a heartbeat, which are all that the group has. */
+  /** Registers all subscriptions of a group. `ConsumerTable` has chosen among their versions. */
   register(group: string, subscriptions: readonly SubscriptionData[]): void {
     for (const data of subscriptions) this.registerOne(group, data);
     const topics = new Set(subscriptions.map(({ topic }) => topic));
@@ -106,14 +106,11 @@ export class FilterTable {
     return true;
   }
 
-  /** As Java: FilterDataMapByTopic.register. */
   private registerOne(group: string, data: SubscriptionData): void {
     const { topic, subString: expression, expressionType, subVersion: clientVersion } = data;
     if (isTagExpression(expressionType) || expression === '') return;
     const known = this.topics.get(topic)?.get(group);
-    if (known !== undefined && clientVersion < known.clientVersion) return;
-    if (known !== undefined && (clientVersion === known.clientVersion || known.expression === expression))
-      return this.renew(known, clientVersion);
+    if (known?.expression === expression) return this.renew(known, clientVersion);
     const filter = this.compiled(expression, expressionType);
     // An invalid expression also removes the older one, so that pulls get an error instead of messages of the old filter.
     if (filter === undefined) return this.remove(topic, group);

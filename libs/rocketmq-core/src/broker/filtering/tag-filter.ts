@@ -27,8 +27,9 @@ function filterByCodes(codes: Iterable<number>): TagFilter {
 }
 
 export function filterOf(subscription: Pick<SubscriptionData, 'subString' | 'classFilterMode' | 'codeSet'>): TagFilter {
-  if (subscription.classFilterMode || subscription.subString === ALL_TAGS) return undefined;
-  return filterByCodes(subscription.codeSet);
+  if (subscription.classFilterMode || [ALL_TAGS, ''].includes(subscription.subString)) return undefined;
+  // Some clients leave the codes out, and Go's hashes the bytes of a tag, which gives another code beyond ASCII.
+  return filterByCodes([...subscription.codeSet, ...(tagsOf(subscription.subString) ?? []).map(javaHashCode)]);
 }
 
 /**

@@ -50,7 +50,7 @@ type Offsets = readonly (readonly [MessageQueue, number])[];
  * it sends them to the consumers that are online now. As Java: AdminBrokerProcessor.resetOffset, resetOffsetInner, Broker2Client.resetOffset.
  */
 export function invokeBrokerToResetOffset(options: ResetOffsetOptions): Handler<typeof InvokeBrokerToResetOffset> {
-  return ({ header, frame, peer }) => {
+  return ({ header, peer }) => {
     const topic = need(header, 'topic');
     const group = need(header, 'group');
     const topicConfig = options.topics.find(topic);
@@ -58,9 +58,9 @@ export function invokeBrokerToResetOffset(options: ResetOffsetOptions): Handler<
     const { timestamp = -1, offset, queueId = -1, isForce: force = false } = header;
     const request = { group, topic, topicConfig, timestamp, offset, queueId, force };
     options.logger.log('info', 'offsets are reset by request', { peer: peer.address, group, topic, queueId, timestamp, force });
-    if (needsEveryMember(request, options)) return resetBroadcasting(request, frame.language === 'CPP', options);
+    if (needsEveryMember(request, options)) return resetBroadcasting(request, options);
     if (options.config.useServerSideResetOffset) return resetHere(request, options);
-    return resetInConsumers(request, frame.language === 'CPP', options);
+    return resetInConsumers(request, options);
   };
 }
 
@@ -111,32 +111,33 @@ function needsEveryMember({ group, force }: ResetRequest, { consumers, config }:
   return online?.messageModel === 'BROADCASTING' && (config.useServerSideResetOffset ? online.members.size > 1 : force);
 }
 
-async function resetBroadcasting(request: ResetRequest, isCpp: boolean, options: ResetOffsetOptions): Promise<Reply> {
+async function resetBroadcasting(request: ResetRequest, options: ResetOffsetOptions): Promise<Reply> {
   const online = options.consumers.find(request.group);
   // As Java: MQClientInstance.resetOffset ignores pull consumers.
   if (online?.consumeType === 'CONSUME_ACTIVELY' && [...online.members.values()].some(({ language }) => language === 'JAVA')) {
     const remark = `Java's pull consumers in the broadcasting group ${request.group} take no reset: call seek in each of them`;
     return { code: ResponseCode.SYSTEM_ERROR, remark };
   }
-  return sendToMembers(request, await targetsOf(request, options), isCpp, options);
+  return sendToMembers(request, await targetsOf(request, options), options);
 }
 
-async function resetInConsumers(request: ResetRequest, isCpp: boolean, options: ResetOffsetOptions): Promise<Reply> {
-  return sendToMembers(request, await offsetsForConsumers(request, options), isCpp, options);
+async function resetInConsumers(request: ResetRequest, options: ResetOffsetOptions): Promise<Reply> {
+  return sendToMembers(request, await offsetsForConsumers(request, options), options);
 }
 
-function sendToMembers(request: ResetRequest, offsetTable: Offsets, isCpp: boolean, options: ResetOffsetOptions): Reply {
+function sendToMembers(request: ResetRequest, offsetTable: Offsets, options: ResetOffsetOptions): Reply {
   const { group, topic, timestamp, force } = request;
   const members = [...(options.consumers.find(group)?.members.values() ?? [])];
   if (members.length === 0) {
     const remark = `Consumer not online, so can not reset offset, Group: ${group} Topic: ${topic} Timestamp: ${timestamp}`;
     return { code: ResponseCode.CONSUMER_NOT_ONLINE, remark };
   }
-  const body = isCpp
-    ? encodeResetOffsetBodyForC({ offsetTable: offsetTable.map(([queue, offset]) => ({ ...queue, offset })) })
-    : encodeResetOffsetBody({ offsetTable });
-  for (const { peer } of members) peer.oneway(ResetConsumerClientOffset, { topic, group, timestamp, isForce: force }, { body });
-  return { code: ResponseCode.SUCCESS, body: encodeResetOffsetBody({ offsetTable }) };
+  const body = encodeResetOffsetBody({ offsetTable });
+  // The C++ client reads only standard JSON, in which a queue cannot be a key.
+  const bodyForCpp = encodeResetOffsetBodyForC({ offsetTable: offsetTable.map(([queue, offset]) => ({ ...queue, offset })) });
+  for (const { peer, language } of members)
+    peer.oneway(ResetConsumerClientOffset, { topic, group, timestamp, isForce: force }, { body: language === 'CPP' ? bodyForCpp : body });
+  return { code: ResponseCode.SUCCESS, body };
 }
 
 /** Without `isForce`, a reset never moves a consumer forward. */

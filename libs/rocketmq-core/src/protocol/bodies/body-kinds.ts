@@ -1,4 +1,5 @@
 import { ProtocolViolation, SAFE_MAX, SAFE_MIN } from '../../base/index.js';
+import { foldedName, subscriptionVersionMs } from '../dialects.js';
 import { readJson } from '../json/json-reader.js';
 import { JsonObject, type JsonKey, type JsonValue } from '../json/json-value.js';
 import { type JsonWriter, quoted, writeJson } from '../json/json-writer.js';
@@ -59,6 +60,15 @@ export const long: BodyKind<number> = {
     return value === undefined ? undefined : saturated(value);
   },
   write: writeInteger,
+};
+
+/** In milliseconds, also from clients that count in nanoseconds or ticks. */
+export const subscriptionVersion: BodyKind<number> = {
+  ...long,
+  read(json, field) {
+    const value = wholeNumber(json, field);
+    return value === undefined ? undefined : subscriptionVersionMs(Number(value));
+  },
 };
 
 /** A position: refused when a double cannot hold it exactly. */
@@ -131,14 +141,14 @@ export const bytes: BodyKind<Buffer> = {
   write: (value, out) => out.string(value.toString('base64')),
 };
 
-/** @param names in the order of Java's ordinals. Unknown ones read as undefined, as Java reads null. */
+/** @param names in the order of Java's ordinals. Case does not matter. Unknown ones read as undefined, as Java reads null. */
 export function enumeration<const N extends string>(names: readonly N[]): BodyKind<N> {
   return {
     type: 'enumeration',
     names,
     read(json) {
-      const name = typeof json === 'number' ? names[json] : json;
-      return names.find((one) => one === name);
+      if (typeof json === 'number') return names[json];
+      return typeof json === 'string' ? names.find((one) => one.toLowerCase() === json.toLowerCase()) : undefined;
     },
     write: (value, out) => out.string(value),
   };
@@ -240,12 +250,31 @@ export function intMap<T>(item: BodyKind<T>): BodyKind<ReadonlyMap<number, T>> {
   };
 }
 
+/** @returns a function that gives the fields of an object the spelling of `names`. A field that has it already wins. */
+export function respelling(names: readonly string[]): (json: JsonObject) => JsonObject {
+  const exact = new Set(names);
+  const byFolded = new Map(names.map((name) => [foldedName(name), name]));
+  return (json) => {
+    let entries: Map<JsonKey, JsonValue> | undefined;
+    for (const [key, value] of json.entries) {
+      if (typeof key !== 'string' || exact.has(key)) continue;
+      const folded = foldedName(key);
+      const name = byFolded.get(folded) ?? (typeof value === 'boolean' ? byFolded.get(folded.replace(/^is/, '')) : undefined);
+      if (name !== undefined && !json.entries.has(name)) (entries ??= new Map(json.entries)).set(name, value);
+    }
+    return entries === undefined ? json : new JsonObject(entries);
+  };
+}
+
+const respellQueue = respelling(['topic', 'brokerName', 'queueId']);
+
 export const messageQueue: BodyKind<MessageQueue> = {
   type: 'messageQueue',
   read(json, field) {
     if (json === null) return undefined;
     if (!(json instanceof JsonObject)) throw refusal(json, field, 'message queue');
-    const part = (name: string) => json.get(name) ?? null;
+    const queue = respellQueue(json);
+    const part = (name: string) => queue.get(name) ?? null;
     return {
       topic: string.read(part('topic'), field) ?? '',
       brokerName: string.read(part('brokerName'), field) ?? '',

@@ -1,5 +1,5 @@
 // Configuration files have the JSON of the bodies. Java writes them with tabs (style `pretty`), except kvConfig.json.
-import { array, boolean, int, intMap, list, long, map, offset, queueMap, string } from './body-kinds.js';
+import { array, boolean, int, intMap, list, long, map, offset, queueMap, string, subscriptionVersion } from './body-kinds.js';
 import { DataVersion, initialDataVersion } from './data-version.js';
 import { always, defineBody, maybe, type BodyOf } from './define-body.js';
 import { SubscriptionGroupConfig } from './subscription-group.js';
@@ -79,7 +79,7 @@ const BloomFilterData = defineBody('BloomFilterData', {
 const ConsumerFilterData = defineBody('ConsumerFilterData', {
   bloomFilterData: maybe(BloomFilterData.kind),
   bornTime: always(long, 0),
-  clientVersion: always(long, 0),
+  clientVersion: always(subscriptionVersion, 0),
   consumerGroup: always(string, ''),
   dead: always(boolean, false),
   deadTime: always(long, 0),

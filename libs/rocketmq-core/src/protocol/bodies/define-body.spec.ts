@@ -58,6 +58,9 @@ describe('a body', () => {
 
   it.each<[string, unknown]>([
     ['{}', {}],
+    ['{"Alpha":1,"BY_ID":{"0":"a"},"colour":"Green"}', { alpha: 1, byId: new Map([[0, 'a']]), colour: 'GREEN' }],
+    ['{"alpha":1,"Alpha":2,"isEnabled":true,"isZulu":"z"}', { alpha: 1, on: true }],
+    ['{"Queue":{"Topic":"T","BrokerName":"b","QueueId":1},"table":{"A":1}}', { queue, table: new Map([['A', 1]]) }],
     ['{"alpha":null,"zulu":null,"unknown":{"x":[1]}}', {}],
     ['{"alpha":"12"}', { alpha: 12 }],
     ['{"alpha":1.9}', { alpha: 1 }],

@@ -3,7 +3,7 @@ import { type JsonLimits, readJson } from '../json/json-reader.js';
 import { followReferences } from '../json/json-references.js';
 import { JsonObject, type JsonValue } from '../json/json-value.js';
 import { type JsonStyle, JsonWriter } from '../json/json-writer.js';
-import { type BodyKind, runAll } from './body-kinds.js';
+import { type BodyKind, respelling, runAll } from './body-kinds.js';
 
 /** One field of a body. `fallback` is the initial value in Java's class. */
 export interface BodyField<T> {
@@ -55,6 +55,7 @@ interface FieldRow {
 function object<const F extends BodyFields>(fields: F): ObjectKind<F> {
   const names = Object.keys(fields).sort();
   const rows = names.map((name): FieldRow => ({ name, quoted: `${JSON.stringify(name)}:`, field: fields[name] as BodyField<unknown> }));
+  let respell: ReturnType<typeof respelling> | undefined;
   function* steps(value: Fielded<F>, out: JsonWriter) {
     out.open('{');
     for (const { name, quoted, field } of rows) {
@@ -72,7 +73,8 @@ function object<const F extends BodyFields>(fields: F): ObjectKind<F> {
     read(json, at) {
       if (json === null || json === '') return undefined;
       if (!(json instanceof JsonObject)) throw new ProtocolViolation(`field ${at} is not an object`);
-      return readFields(rows, json) as Fielded<F>;
+      respell ??= respelling(rows.flatMap(({ name, field }) => [name, field.alias ?? name]));
+      return readFields(rows, respell(json)) as Fielded<F>;
     },
     write: (value, out) => runAll(steps(value, out)),
     steps,

@@ -1,5 +1,5 @@
 import { javaHashCode } from '../message/tags-code.js';
-import { boolean, enumeration, int, list, long, string } from './body-kinds.js';
+import { boolean, enumeration, int, list, string, subscriptionVersion } from './body-kinds.js';
 import { always, defineBody, maybe, type BodyOf } from './define-body.js';
 
 export const consumeFromWheres = [
@@ -22,7 +22,7 @@ export const SubscriptionData = defineBody('SubscriptionData', {
   codeSet: always(list(int), []),
   expressionType: always(string, 'TAG'),
   subString: always(string, ''),
-  subVersion: always(long, 0),
+  subVersion: always(subscriptionVersion, 0),
   tagsSet: always(list(string), []),
   topic: always(string, ''),
 });
