@@ -25,3 +25,22 @@ describe('longAsTextCodec', () => {
     expect(longAsTextCodec.decode(Buffer.from(body))).toEqual(payload);
   });
 });
+
+describe('the payloads of rocketmq-spring', () => {
+  const ID = '1234567890123456789';
+  const marked = (contentType: string) => ({ topic: 't', tags: undefined, properties: new Map([['contentType', contentType]]) });
+  const [text, json] = [marked('text/plain;charset=UTF-8'), marked('application/json')];
+
+  it.each(Object.entries({ jsonCodec, longAsTextCodec, springCodec }))('%s keeps a String, unless it is a JSON object', (_, codec) => {
+    const strings = [ID, '[INFO] started', '1.10', 'true', 'null', '"quoted"'];
+    expect([...strings, '{"n":1}'].map((body) => codec.decode(Buffer.from(body), text))).toEqual([...strings, { n: 1 }]);
+  });
+
+  it.each([text, json, undefined])('springCodec keeps every digit of a long', (message) => {
+    expect(springCodec.decode(Buffer.from(`{"id":${ID},"n":1}`), message)).toEqual({ id: ID, n: 1 });
+  });
+
+  it('jsonCodec reads a number of Spring as a number', () => {
+    expect(jsonCodec.decode(Buffer.from('42'), json)).toBe(42);
+  });
+});
