@@ -62,7 +62,6 @@ describe('the gRPC port', () => {
   it.each([
     ['a size beyond the limit of a send', 'SendMessage', framed(Buffer.alloc(0), 5 * MIB), 'MESSAGE_BODY_TOO_LARGE'],
     ['a size beyond the limit of other calls', 'AckMessage', framed(Buffer.alloc(0), MIB + 1), 'PAYLOAD_TOO_LARGE'],
-    ['a compressed message', 'Heartbeat', Buffer.from([1, 0, 0, 0, 0]), 'UNSUPPORTED'],
     ['half a message', 'Heartbeat', framed(Buffer.alloc(1), 2), 'BAD_REQUEST'],
     ['bytes that are not protobuf', 'Telemetry', framed(Buffer.from([10, 99])), 'BAD_REQUEST'],
     ['1,025 messages', 'SendMessage', framed(Buffer.alloc(2050, '0a00', 'hex')), 'BAD_REQUEST'],

@@ -102,6 +102,68 @@ describe('receiving by gRPC', () => {
     expect(attemptsOf(await client.take(1, 'lost', 'lost'))).toEqual([2]);
   });
 
+  it.each([
+    ['pooled', false, [2]],
+    ['streamless', true, []],
+  ])('after the end of the telemetry stream, trusts a connection only if calls follow: %s', async (name, isAlive, attempts) => {
+    const { holder } = await holding(name);
+    (await holder.telemetry(subscribing(name, name))).stream.destroy();
+    // Another client on the same connection, as behind a proxy.
+    for (let turn = 0; turn < 2; turn++) await holder.call('Heartbeat', {}, { 'x-mq-client-id': 'neighbour' });
+    if (isAlive) await holder.call('Heartbeat', {});
+    await bed.pass(7000, client);
+    expect(attemptsOf((await client.receive(name, name, { longPollingTimeout: seconds(1) })).messages)).toEqual(attempts);
+  });
+
+  it('leaves half of the request timeout to an SDK that names no wait', async () => {
+    const old = bed.client();
+    await old.telemetry({ settings: { ...subscribing('old', 'old').settings, requestTimeout: seconds(10) } });
+    const beganMs = bed.clock.monotonic();
+    const { code } = await old.call('ReceiveMessage', receiving('old', 'old', { longPollingTimeout: undefined }), {
+      'grpc-timeout': '11S',
+    });
+    expect([code, Math.round((bed.clock.monotonic() - beganMs) / 1000)]).toEqual(['MESSAGE_NOT_FOUND', 6]);
+  });
+
+  it('uses the words of Apache that programs look for', async () => {
+    const { handle } = await holding('words');
+    await client.ack('words', 'words', handle);
+    const calls = [1, 50_000].map((time) => client.receive('words', 'words', { invisibleDuration: seconds(time) }));
+    const texts = (await Promise.all([...calls, client.change('words', 'words', handle, 10)])).map(({ first }) => first.status?.message);
+    expect(texts.join()).toMatch(/the invisibleTime is too small.*the invisibleTime is too large.*INVALID_RECEIPT_HANDLE/);
+  });
+
+  it.each([
+    ['JAVA', 32, ['b2 c2 d1 e1']],
+    ['HTTP', 3, ['b2 c2 d1', 'e1']],
+    ['GO', 1, ['b2', 'c2', 'd1', 'e1']],
+  ])('reads an ordered queue again from its first open message, for %s in batches of %d', async (name, batchSize, batches) => {
+    const sdk = bed.client(undefined, { 'x-mq-language': name });
+    await bed.admin.groups.createOrUpdate({ groupName: name, consumeMessageOrderly: true });
+    for (const body of 'abcde') await sdk.send(name, body, { messageGroup: 'g' });
+    const [a, b, c] = await sdk.take(3, name, name, { batchSize: 3 });
+    await sdk.ack(name, name, handleOf(a), handleOf(c));
+    await sdk.change(name, name, handleOf(b), 0);
+    for (const batch of batches) {
+      const messages = await sdk.take(1, name, name, { batchSize });
+      expect(messages.map(({ body, systemProperties }) => `${String(body)}${systemProperties.deliveryAttempt}`).join(' ')).toBe(batch);
+      await sdk.ack(name, name, ...messages.map(handleOf));
+    }
+    expect(await bed.admin.groups.lag(name)).toBe(0);
+  });
+
+  it('lets no new message pass an ordered one that becomes a dead letter', async () => {
+    await bed.admin.groups.createOrUpdate({ groupName: 'spent', consumeMessageOrderly: true, retryMaxTimes: 0 });
+    for (const body of 'abc') await client.send('spent', body, { messageGroup: 'g' });
+    for (const one of await client.take(2, 'spent', 'spent', { batchSize: 2 })) await client.change('spent', 'spent', handleOf(one), 0);
+    expect(bodiesOf(await client.take(2, 'spent', 'spent'))).toEqual(['b', 'c']);
+  });
+
+  it('warns once that the namespace of a client has no effect', async () => {
+    for (const name of 'ab') await client.call('QueryRoute', { topic: { name, resourceNamespace: 'staging' } });
+    expect(bed.logged.filter((line) => line.includes('"namespace":"staging"'))).toHaveLength(1);
+  });
+
   it('hands back a message that was popped for a cancelled call', async () => {
     await bed.createTopic('cancelled');
     (await held(client, 'cancelled')).stream.close(8);

@@ -14,7 +14,7 @@ function ruleOf(field: protobuf.Field): string[] {
 const isLeftOut = (type: string, field: string) => type !== 'SystemProperties' && /lite|reconnect/i.test(field);
 
 describe('the schema and the published definitions', () => {
-  it.each(Object.entries(schema))('agree on the message %s', (name, fields) => {
+  it.each(Object.entries(schema).filter(([name]) => !name.startsWith('HealthCheck')))('agree on the message %s', (name, fields) => {
     const theirs = published.lookupType(name).fieldsArray.filter((field) => !isLeftOut(name, field.name));
     expect(fields).toEqual(
       Object.fromEntries(theirs.map((field) => [field.name, [field.id, field.resolvedType?.name ?? field.type, ...ruleOf(field)]])),

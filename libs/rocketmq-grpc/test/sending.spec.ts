@@ -42,9 +42,13 @@ describe('sending by gRPC', () => {
   });
 
   it('lists PRIORITY only to an SDK that knows it', async () => {
-    const typesFor = async (version: string) =>
-      (await routeOf('new', {}, { 'x-mq-client-version': version, 'x-mq-client-id': version }))[0]?.acceptMessageTypes.join();
+    const typesFor = async (version: string, language = 'JAVA') =>
+      (
+        await routeOf('new', {}, { 'x-mq-language': language, 'x-mq-client-version': version, 'x-mq-client-id': version })
+      )[0]?.acceptMessageTypes.join();
     expect(await typesFor('5.0.8')).toBe('NORMAL,FIFO,DELAY,TRANSACTION');
+    expect(await typesFor('5.2.1.0', 'DOTNET')).not.toContain('PRIORITY');
+    expect(await typesFor('5.1.4', 'GO')).toContain('PRIORITY');
     expect(await typesFor('5.2.2')).toBe('NORMAL,FIFO,DELAY,TRANSACTION,PRIORITY');
   });
 

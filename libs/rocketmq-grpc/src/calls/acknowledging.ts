@@ -19,11 +19,14 @@ type Names = Pick<Decoded<'AckMessageRequest'>, 'group' | 'topic'>;
 export function invisibleTimeOf(duration: Decoded<'Duration'> | null, minMs: number): number {
   const ms = millisOf(duration) ?? 0;
   if (ms >= minMs && ms <= INVISIBLE_MS_MAX) return ms;
-  return refuse(Code.ILLEGAL_INVISIBLE_TIME, `the invisible time is ${ms} ms, but must be from ${minMs} to ${INVISIBLE_MS_MAX}`);
+  // The exceptions of the SDKs have only a text, so programs look for Apache's words.
+  const problem = ms < minMs ? `too small. min is ${minMs}` : `too large. max is ${INVISIBLE_MS_MAX}`;
+  return refuse(Code.ILLEGAL_INVISIBLE_TIME, `the invisibleTime is ${problem} ms, and the request has ${ms}`);
 }
 
 /** The only refusal that Java's push consumer does not repeat every second. */
-const refuseStale = (): never => refuse(Code.INVALID_RECEIPT_HANDLE, 'the message is no longer in flight under this receipt handle');
+const refuseStale = (): never =>
+  refuse(Code.INVALID_RECEIPT_HANDLE, 'INVALID_RECEIPT_HANDLE: the receipt handle is expired, or its message is no longer in flight');
 
 const hasExpired = ({ handle }: Receipt, { host }: Cluster): boolean => handle.popTime + handle.invisibleTime <= host.runtime.clock.now();
 

@@ -5,7 +5,7 @@ import { ClientType, Code } from '../wire/enums.js';
 import { filterOf, groupOf, limited, topicOf } from '../wire/names.js';
 import type { Decoded, Encodable } from '../wire/schema.js';
 import { OK, refuse } from '../wire/status.js';
-import { timeOf } from '../wire/times.js';
+import { millisOf, timeOf } from '../wire/times.js';
 import { type CallParts, type Method, onGroup, onTopic, unary } from './method.js';
 import { BATCH_SIZE_MAX } from './receive.js';
 
@@ -62,6 +62,7 @@ const Telemetry: Method<'TelemetryCommand'> = {
         ? producerSettings(publishing?.topics ?? [], client, parts)
         : await consumerSettings(subscription, client, parts);
     await client.membership.announceIfDue(true);
+    client.requestTimeoutMs = millisOf(requestTimeout) ?? client.requestTimeoutMs;
     client.telemetry.open(call, { clientType, accessPoint, requestTimeout, userAgent, metric: { on: false }, ...added });
   },
 };

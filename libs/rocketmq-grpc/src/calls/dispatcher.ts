@@ -1,19 +1,22 @@
+import { constants } from 'node:http2';
 import { KIB, MIB, RefusalLog, SerialQueue } from 'rocketmq-core/gateway';
 import { formatHost } from 'rocketmq-core/protocol';
 import type { ClientIdentity } from '../cluster/broker-link.js';
 import type { Call, SizeLimit } from '../server/call.js';
 import { Code } from '../wire/enums.js';
 import type { MessageName } from '../wire/schema.js';
-import { GrpcStatus, refuse, type Status, statusOf } from '../wire/status.js';
+import { GrpcRefusal, GrpcStatus, refuse, type Status, statusOf } from '../wire/status.js';
 import { acknowledgeMethods } from './acknowledging.js';
 import { clientMethods } from './clients.js';
+import { Health, isHealthPath } from './health.js';
 import { authenticate, authorize } from './login.js';
 import type { CallParts, Method } from './method.js';
 import { ReceiveMessage } from './receive.js';
 import { routeMethods } from './routes.js';
 import { sendMethods } from './sending.js';
 
-const SERVICE = '/apache.rocketmq.v2.MessagingService/';
+const SERVICE_NAME = 'apache.rocketmq.v2.MessagingService';
+const SERVICE = `/${SERVICE_NAME}/`;
 const LITE_PATH = `${SERVICE}SyncLiteSubscription`;
 const REQUEST_LIMIT: SizeLimit = { sizeMax: MIB, code: Code.PAYLOAD_TOO_LARGE };
 /** For the properties of a send. */
@@ -27,27 +30,31 @@ const byPath = new Map(Object.entries(methods).map(([name, method]) => [SERVICE 
 export class Dispatcher {
   private readonly parts: CallParts;
   private readonly refusals: RefusalLog;
+  private readonly health: Health;
   private readonly streams = new Set<Call>();
   private isStopped = false;
 
   constructor(parts: Omit<CallParts, 'noteRefusal'>) {
     this.parts = { ...parts, noteRefusal: (call, status) => this.noteRefusal(call, status) };
     this.refusals = new RefusalLog(parts.clock, parts.logger);
+    this.health = new Health(SERVICE_NAME, parts.codec);
   }
 
   async serve(call: Call): Promise<void> {
     const path = call.header(':path');
     const method = byPath.get(path);
-    const isGrpc = call.header(':method') === 'POST' && call.header('content-type').startsWith('application/grpc');
-    if (!isGrpc || (method === undefined && path !== LITE_PATH))
-      return void call.end(undefined, GrpcStatus.UNIMPLEMENTED, 'there is no such method');
+    if (!/^application\/grpc(?:$|[+;])/.test(call.header('content-type')))
+      return call.endWithHttpError(constants.HTTP_STATUS_UNSUPPORTED_MEDIA_TYPE);
+    if (call.header(':method') !== 'POST') return call.endWithHttpError(constants.HTTP_STATUS_METHOD_NOT_ALLOWED);
+    if (isHealthPath(path)) return this.health.serve(call);
+    if (method === undefined && path !== LITE_PATH) return void call.end(undefined, GrpcStatus.UNIMPLEMENTED, 'there is no such method');
     try {
       const identity = authenticate(call, this.parts.cluster.host);
       if (method === undefined) refuse(Code.NOT_IMPLEMENTED, 'lite topics are not supported');
       if (method.request === 'TelemetryCommand') await this.serveStream(method, call);
       else await this.serveRequest(method, await call.readOne(this.limitOf(method)), call, identity);
     } catch (error) {
-      this.refuse(call, statusOf(error));
+      this.refuse(call, error, GrpcStatus.OK);
     }
   }
 
@@ -55,6 +62,7 @@ export class Dispatcher {
   stop(): void {
     this.isStopped = true;
     this.refusals.stop();
+    this.health.stop();
     for (const call of this.streams) call.end(undefined);
   }
 
@@ -68,7 +76,7 @@ export class Dispatcher {
     const request = codec.decode(method.request, bytes);
     authorize(identity, method.needs(request), cluster.host);
     const client = clients.clientOf(identity, call.channel);
-    return client.run(call.channel, () => method.serve(request, { call, client }, this.parts));
+    return client.run(call, () => method.serve(request, { call, client }, this.parts));
   }
 
   /** A stream can outlive a password, so the login is checked for each message. */
@@ -77,10 +85,8 @@ export class Dispatcher {
     const serveOne = async (bytes: Buffer) => {
       if (!call.isOver) await this.serveRequest(method, bytes, call, authenticate(call, this.parts.cluster.host));
     };
-    const fail = (error: unknown) => {
-      const status = statusOf(error);
-      this.refuse(call, status, status.code < Code.INTERNAL_ERROR ? GrpcStatus.INVALID_ARGUMENT : GrpcStatus.INTERNAL);
-    };
+    const fail = (error: unknown) =>
+      this.refuse(call, error, statusOf(error).code < Code.INTERNAL_ERROR ? GrpcStatus.INVALID_ARGUMENT : GrpcStatus.INTERNAL);
     this.streams.add(call);
     await call.readAll(REQUEST_LIMIT, (bytes) => messages.run(() => serveOne(bytes).catch(fail))).catch(fail);
     await messages.drained();
@@ -88,7 +94,9 @@ export class Dispatcher {
     call.end(undefined);
   }
 
-  private refuse(call: Call, status: Status, grpcStatus: number = GrpcStatus.OK): void {
+  private refuse(call: Call, error: unknown, usualGrpcStatus: number): void {
+    const status = statusOf(error);
+    const grpcStatus = error instanceof GrpcRefusal ? error.grpcStatus : usualGrpcStatus;
     this.noteRefusal(call, status);
     // Every response has its status in field 1, and this one has nothing else.
     call.end(this.parts.codec.encode('HeartbeatResponse', [{ status }]), grpcStatus, grpcStatus === GrpcStatus.OK ? '' : status.message);

@@ -51,6 +51,12 @@ function termsOf(request: Request, { settings }: CallParts): Omit<Wanted, 'isOrd
   };
 }
 
+/** SDKs of 5.0 name no wait: their deadline is the wait plus their request timeout. Apache leaves half of that timeout for the response. */
+function impliedWaitMs({ call, client }: Caller): number {
+  const leftMs = Math.max(0, call.leftMs());
+  return leftMs - Math.min(client.requestTimeoutMs, leftMs) / 2;
+}
+
 /** One call of ReceiveMessage. Each popped message is delivered, acknowledged, made a dead letter or handed back. */
 class Receive {
   constructor(
@@ -172,7 +178,7 @@ export const ReceiveMessage: Method<'ReceiveMessageRequest'> = {
   async serve(request, caller, parts) {
     const { cluster, settings } = parts;
     const terms = termsOf(request, parts);
-    const askedMs = millisOf(request.longPollingTimeout) ?? Infinity;
+    const askedMs = millisOf(request.longPollingTimeout) ?? impliedWaitMs(caller);
     if (askedMs < 0) refuse(Code.ILLEGAL_POLLING_TIME, 'the polling time is negative');
     const config = await cluster.group(terms.group, await cluster.route(terms.subscription.topic));
     caller.client.membership.subscribe(terms.group, terms.subscription);

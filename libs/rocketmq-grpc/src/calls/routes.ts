@@ -1,6 +1,7 @@
 import { isIP } from 'node:net';
-import { endpointOf } from 'rocketmq-core/gateway';
+import { endpointOf, type Logger } from 'rocketmq-core/gateway';
 import { isReadable, isWriteable, MASTER_ID, type QueueData, queuesOf } from 'rocketmq-core/protocol';
+import type { Client } from '../clients/client.js';
 import type { ClientIdentity } from '../cluster/broker-link.js';
 import type { Call } from '../server/call.js';
 import { AddressScheme, Code, MessageType, Permission } from '../wire/enums.js';
@@ -12,6 +13,7 @@ import { onTopic, toConsume, unary } from './method.js';
 /** Each queue of a route repeats them. */
 const ADDRESSES_MAX = 32;
 const schemes: Readonly<Record<number, number>> = { 4: AddressScheme.IPv4, 6: AddressScheme.IPv6 };
+const prioritySince: Readonly<Record<string, string>> = { JAVA: '5.2.0', DOTNET: '5.2.2' };
 
 /** Every gateway serves all queues, so each queue names the endpoints that the client has used. They are right behind any port mapping. */
 function endpointsOf(given: Decoded<'Endpoints'> | null, call: Call): Decoded<'Endpoints'> {
@@ -30,10 +32,10 @@ function authorityOf(call: Call): Decoded<'Endpoints'> {
   }
 }
 
-/** Java's SDK throws for a type that it does not know, and others may. Node's keeps the numbers as they are. */
+/** The SDKs for Java and C# throw for a type that they do not know. The others keep the numbers as they are. */
 function knowsPriority({ language, version }: ClientIdentity): boolean {
-  const [major = 0, minor = 0] = version.split('.', 2).map(Number);
-  return language === 'NODE_JS' || (language === 'JAVA' && (major > 5 || (major === 5 && minor >= 2)));
+  const since = prioritySince[language];
+  return since === undefined || (/^\d/.test(version) && version.localeCompare(since, 'en', { numeric: true }) >= 0);
 }
 
 function acceptedTypes(topicType: string, client: ClientIdentity): number[] {
@@ -46,6 +48,15 @@ function permissionOf({ perm, readQueueNums, writeQueueNums }: QueueData, queueI
   const mayWrite = isWriteable(perm) && queueId < writeQueueNums;
   if (isReadable(perm) && queueId < readQueueNums) return mayWrite ? Permission.READ_WRITE : Permission.READ;
   return mayWrite ? Permission.WRITE : Permission.NONE;
+}
+
+function warnAboutNamespace(topic: Decoded<'Resource'> | null, client: Client, logger: Logger): void {
+  if (!topic?.resourceNamespace || client.hasWarnedAboutNamespace) return;
+  client.hasWarnedAboutNamespace = true;
+  logger.log('warn', 'the namespace of a gRPC client has no effect: name its topics and groups "<namespace>%<name>" instead', {
+    clientId: client.identity.clientId,
+    namespace: topic.resourceNamespace,
+  });
 }
 
 const idsBelow = (count: number): number[] => queuesOf('', '', count).map(({ queueId }) => queueId);
@@ -62,9 +73,10 @@ export const routeMethods = {
   QueryRoute: unary(
     'QueryRoute',
     ({ topic }) => [onTopic(topic, 'Pub', 'Sub')],
-    async (request, { call, client }, { cluster }) => {
+    async (request, { call, client }, { cluster, logger }) => {
       const endpoints = endpointsOf(request.endpoints, call);
       const route = await cluster.route(topicOf(request.topic), 0);
+      warnAboutNamespace(request.topic, client, logger);
       const acceptMessageTypes = acceptedTypes(await cluster.typeOf(route), client.identity);
       const messageQueues = route.brokers.flatMap((row) =>
         idsBelow(Math.max(row.readQueueNums, row.writeQueueNums)).map((id) => ({

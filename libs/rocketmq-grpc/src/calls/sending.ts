@@ -63,7 +63,7 @@ async function checkTypes(topic: string, types: readonly string[], { cluster, se
   const accepted = await cluster.typeOf(await cluster.route(topic));
   const other = accepted === 'MIXED' ? undefined : types.find((type) => type !== accepted);
   if (other === undefined) return;
-  const remedy = `"rocketmq updateTopic -c ${cluster.host.config.brokerClusterName} -t ${topic} -a +message.type=MIXED" lets it take all`;
+  const remedy = `at brokers with enableMixedMessageType=true, "rocketmq updateTopic -c ${cluster.host.config.brokerClusterName} -t ${topic} -a +message.type=MIXED" lets it take all`;
   refuse(Code.MESSAGE_PROPERTY_CONFLICT_WITH_TYPE, `the topic ${topic} takes ${accepted} messages, and this one is ${other}: ${remedy}`);
 }
 

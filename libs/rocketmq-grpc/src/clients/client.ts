@@ -1,6 +1,6 @@
 import { deferred, waitAtMost } from 'rocketmq-core/gateway';
 import { BrokerLink, type ClientIdentity, type LinkParts } from '../cluster/broker-link.js';
-import type { Channel } from '../server/call.js';
+import type { Call, Channel } from '../server/call.js';
 import type { Codec } from '../wire/codec.js';
 import { Leases } from './leases.js';
 import { Membership } from './membership.js';
@@ -27,10 +27,17 @@ export class Client {
   readonly polling: Polling;
   readonly leases: Leases;
   hasWarnedAboutOrder = false;
+  hasWarnedAboutNamespace = false;
+  /** From its settings. Until they come, the default of the SDKs. */
+  requestTimeoutMs = 3000;
+  /**
+   * The connections of the calls since the last telemetry stream ended. Earlier ones prove nothing, because a proxy keeps them open after the death
+   * of the client. Later ones count, because the SDKs for Go and Python work for minutes before they open a new stream.
+   */
   private readonly channels = new Set<Channel>();
   private heardAtMs = 0;
   private connectedAtMs = 0;
-  private runningCount = 0;
+  private readonly running = new Set<Call>();
   private readonly idle = deferred<void>();
 
   constructor(
@@ -38,7 +45,7 @@ export class Client {
     private readonly parts: ClientParts,
   ) {
     const { codec, clock } = parts;
-    this.telemetry = new Telemetry(codec, clock);
+    this.telemetry = new Telemetry(codec, clock, () => this.channels.clear());
     this.link = new BrokerLink(
       identity,
       relays(this.telemetry, () => [...this.membership.subscriptions.values()], clock),
@@ -50,21 +57,22 @@ export class Client {
   }
 
   /** The connections to the brokers stay open until the work has ended. */
-  async run(channel: Channel, work: () => Promise<void>): Promise<void> {
-    this.channels.add(channel);
+  async run(call: Call, work: () => Promise<void>): Promise<void> {
+    this.channels.add(call.channel);
     this.heardAtMs = this.connectedAtMs = this.parts.clock.monotonic();
-    this.runningCount += 1;
+    this.running.add(call);
     try {
       await work();
     } finally {
-      if (--this.runningCount === 0 && this.link.isClosing) this.idle.resolve();
+      this.running.delete(call);
+      if (this.running.size === 0 && this.link.isClosing) this.idle.resolve();
     }
   }
 
   /** Starts the work that is due. @returns false when the client is gone */
   review(nowMs: number): boolean {
     for (const channel of this.channels) if (channel.isClosed) this.channels.delete(channel);
-    if (this.channels.size > 0) this.connectedAtMs = nowMs;
+    if (this.channels.size > 0 || this.telemetry.isOpen || [...this.running].some(({ isOver }) => !isOver)) this.connectedAtMs = nowMs;
     const isSilent = nowMs - this.heardAtMs >= SILENT_MS;
     if (nowMs - this.connectedAtMs >= DISCONNECTED_MS || (isSilent && !this.telemetry.isOpen)) return false;
     void (isSilent ? this.leases.handBackRenewed(false) : this.leases.renewDue(nowMs));
@@ -83,7 +91,7 @@ export class Client {
     this.telemetry.close();
     await this.membership.leave();
     if (reason !== 'stopped') await this.leases.handBackRenewed(reason === 'left');
-    if (this.runningCount > 0) await waitAtMost(this.parts.clock, LAST_CALLS_MS, this.idle.promise);
+    if (this.running.size > 0) await waitAtMost(this.parts.clock, LAST_CALLS_MS, this.idle.promise);
     await this.abort();
   }
 

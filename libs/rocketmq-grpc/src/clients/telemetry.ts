@@ -19,9 +19,11 @@ export class Telemetry {
   private questionCount = 0;
   private repetition: Timer | undefined;
 
+  /** @param onEnd called when a stream has closed */
   constructor(
     private readonly codec: Codec,
     private readonly clock: Clock,
+    private readonly onEnd: () => void,
   ) {}
 
   get isOpen(): boolean {
@@ -30,6 +32,7 @@ export class Telemetry {
 
   /** Answers the settings of the client. Further commands take the same stream. */
   open(call: Call, settings: Encodable<'Settings'>): void {
+    if (call !== this.call) void call.closed.then(this.onEnd);
     this.call = call;
     this.settings = settings;
     this.send({ settings });

@@ -2,7 +2,7 @@ import { constants, type IncomingHttpHeaders, type ServerHttp2Stream } from 'nod
 import { type Clock, KIB, MIB } from 'rocketmq-core/gateway';
 import type { HostAddress } from 'rocketmq-core/protocol';
 import { Code } from '../wire/enums.js';
-import { GrpcStatus, Refusal, refuse } from '../wire/status.js';
+import { GrpcRefusal, GrpcStatus, refuse } from '../wire/status.js';
 import type { Allowances } from './allowances.js';
 import { MessageSplitter } from './message-splitter.js';
 
@@ -16,6 +16,9 @@ const LARGE_SIZE = 64 * KIB;
 const SHORT_SIZE = KIB;
 /** For a call with a later deadline or without one. */
 const TIMEOUT_MS_MAX = 120_000;
+const HEADERS = { 'content-type': 'application/grpc' };
+const HEADERS_WITH_ENCODINGS = { ...HEADERS, 'grpc-accept-encoding': 'identity' };
+const RESPONSE_OPTIONS = { waitForTrailers: true };
 const unitsMs: Readonly<Record<string, number>> = { H: 3_600_000, M: 60_000, S: 1000, m: 1, u: 1e-3, n: 1e-6 };
 
 /** The connection of a call. */
@@ -47,6 +50,7 @@ export class Call {
   readonly closed: Promise<boolean>;
   private deadlineMs: number;
   private isEnded = false;
+  private isHttpError = false;
   private splitter: MessageSplitter | undefined;
   /** Gives back the memory of the message that is being read, or was read last. */
   private releaseInput: (() => void) | undefined;
@@ -59,7 +63,7 @@ export class Call {
     private readonly clock: Clock,
   ) {
     this.deadlineMs = clock.monotonic() + timeoutOf(this.header('grpc-timeout'));
-    this.closed = new Promise((resolve) => stream.on('close', () => resolve(stream.sentTrailers !== undefined)));
+    this.closed = new Promise((resolve) => stream.on('close', () => resolve(stream.sentTrailers !== undefined || this.isHttpError)));
   }
 
   /** Empty when it is missing. */
@@ -83,7 +87,7 @@ export class Call {
         this.splitter = undefined;
         resolve(message);
       };
-      this.read(limit, received, (error) => reject(error ?? new Refusal(Code.BAD_REQUEST, 'the call has ended before its request')));
+      this.read(limit, received, (error) => reject(error ?? new GrpcRefusal(GrpcStatus.INTERNAL, 'the call has ended before its request')));
     });
   }
 
@@ -92,7 +96,7 @@ export class Call {
    * @throws Refusal, and what `handle` rejects with
    */
   readAll(limit: SizeLimit, handle: (message: Buffer) => Promise<void>): Promise<void> {
-    this.deadlineMs = Infinity;
+    this.removeDeadline();
     return new Promise((resolve, reject) => {
       const received = (message: Buffer) => {
         const release = this.releaseInput;
@@ -137,6 +141,19 @@ export class Call {
     return true;
   }
 
+  /** Answers a request that is not a gRPC call. Its client would take the status 200 of a gRPC error for success. */
+  endWithHttpError(status: number): void {
+    if (this.isOver) return;
+    this.isEnded = this.isHttpError = true;
+    this.stream.respond({ ':status': status, allow: 'POST' }, { endStream: true });
+    this.stream.resume();
+  }
+
+  /** For a stream that lasts as long as its client wants. */
+  removeDeadline(): void {
+    this.deadlineMs = Infinity;
+  }
+
   cancel(): void {
     this.stream.close(constants.NGHTTP2_CANCEL);
     this.stream.destroy();
@@ -150,7 +167,8 @@ export class Call {
 
   private beginWrite(size: number): () => void {
     const { stream } = this;
-    if (!stream.headersSent) stream.respond({ 'content-type': 'application/grpc' }, { waitForTrailers: true });
+    if (!stream.headersSent)
+      stream.respond(this.headers['grpc-encoding'] === undefined ? HEADERS : HEADERS_WITH_ENCODINGS, RESPONSE_OPTIONS);
     const release = this.channel.allowances.output.take(size);
     this.unsent.add(release);
     return release;
@@ -162,7 +180,7 @@ export class Call {
       this.splitter = undefined;
     };
     this.splitter = new MessageSplitter({
-      announced: (size) => this.reserve(size, limit),
+      announced: (size, isCompressed) => (isCompressed ? this.refuseCompressed() : this.reserve(size, limit)),
       received: (message) => {
         received(message);
         return this.splitter !== undefined;
@@ -176,6 +194,12 @@ export class Call {
         stop(error as Error);
       }
     });
+  }
+
+  private refuseCompressed(): never {
+    if (['', 'identity'].includes(this.header('grpc-encoding')))
+      throw new GrpcRefusal(GrpcStatus.INTERNAL, 'the message is compressed, but grpc-encoding names no compression');
+    throw new GrpcRefusal(GrpcStatus.UNIMPLEMENTED, 'compressed gRPC messages are not supported: the only encoding is identity');
   }
 
   private reserve(size: number, { sizeMax, code }: SizeLimit): void {

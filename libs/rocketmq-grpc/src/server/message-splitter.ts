@@ -1,10 +1,8 @@
 import { PREFIX_SIZE } from '../wire/codec.js';
-import { Code } from '../wire/enums.js';
-import { refuse } from '../wire/status.js';
 
 interface MessageListener {
   /** Called before memory is allocated for a message. @throws to refuse it */
-  announced(size: number): void;
+  announced(size: number, isCompressed: boolean): void;
   /** @returns whether more messages are wanted */
   received(message: Buffer): boolean;
 }
@@ -33,9 +31,8 @@ export class MessageSplitter {
   }
 
   private sizeIn(prefix: Buffer): number {
-    if (prefix[0] !== 0) refuse(Code.UNSUPPORTED, 'compressed gRPC messages are not supported');
     const size = prefix.readUInt32BE(1);
-    this.listener.announced(size);
+    this.listener.announced(size, prefix[0] !== 0);
     return size;
   }
 }

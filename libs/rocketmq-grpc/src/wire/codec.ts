@@ -1,8 +1,7 @@
 import protobuf from 'protobufjs/light.js';
 import { messageOf } from 'rocketmq-core/gateway';
-import { Code } from './enums.js';
 import { type Decoded, type Encodable, type Field, type MessageName, schema } from './schema.js';
-import { Refusal } from './status.js';
+import { GrpcRefusal, GrpcStatus } from './status.js';
 
 /** Before each message of a call: a flag for compression, and the size as an int32. */
 export const PREFIX_SIZE = 5;
@@ -46,7 +45,7 @@ export class Codec {
     try {
       return this.types[name].decode(new CountingReader(bytes)) as unknown as Decoded<N>;
     } catch (error) {
-      throw new Refusal(Code.BAD_REQUEST, `the ${name} cannot be read: ${messageOf(error)}`);
+      throw new GrpcRefusal(GrpcStatus.INTERNAL, `the ${name} cannot be read: ${messageOf(error)}`);
     }
   }
 

@@ -150,6 +150,9 @@ export const schema = {
     printThreadStackTraceCommand: [6, 'PrintThreadStackTraceCommand'],
     verifyMessageCommand: [7, 'VerifyMessageCommand'],
   },
+  // Of grpc.health.v1.
+  HealthCheckRequest: { service: [1, 'string'] },
+  HealthCheckResponse: { status: [1, 'int32'] },
 } as const satisfies Record<string, Record<string, Field>>;
 
 type Schema = typeof schema;

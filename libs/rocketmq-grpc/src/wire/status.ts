@@ -8,7 +8,15 @@ export type Status = Decoded<'Status'>;
 export const OK: Status = { code: Code.OK, message: 'OK' };
 
 /** Values of the trailer `grpc-status`. A refusal of RocketMQ is a `Status` in the response, and leaves the trailer at OK. */
-export const GrpcStatus = { OK: 0, INVALID_ARGUMENT: 3, RESOURCE_EXHAUSTED: 8, UNIMPLEMENTED: 12, INTERNAL: 13, UNAVAILABLE: 14 } as const;
+export const GrpcStatus = {
+  OK: 0,
+  INVALID_ARGUMENT: 3,
+  NOT_FOUND: 5,
+  RESOURCE_EXHAUSTED: 8,
+  UNIMPLEMENTED: 12,
+  INTERNAL: 13,
+  UNAVAILABLE: 14,
+} as const;
 
 /** Refuses a call, or one entry of it. */
 export class Refusal extends Error {
@@ -19,6 +27,16 @@ export class Refusal extends Error {
     message: string,
   ) {
     super(message);
+  }
+}
+
+/** A fault below the protocol of RocketMQ, for which gRPC's specification names a status. */
+export class GrpcRefusal extends Refusal {
+  constructor(
+    readonly grpcStatus: number,
+    message: string,
+  ) {
+    super(grpcStatus === GrpcStatus.UNIMPLEMENTED ? Code.UNSUPPORTED : Code.BAD_REQUEST, message);
   }
 }
 
