@@ -21,6 +21,24 @@ export class ListenerConflictError extends Error {
   override readonly name = 'ListenerConflictError';
 }
 
+/** A store cannot work, for example without its table. Thrown at start, before any listener consumes. */
+export class StoreConfigurationError extends Error {
+  override readonly name = 'StoreConfigurationError';
+}
+
+/** A send with the transaction log failed although its work did not. */
+export class TransactionFailedError extends Error {
+  override readonly name = 'TransactionFailedError';
+  /** @param transactionState `rollback`: the work has not run. `unknown`: it may have committed, and then the message is delivered. */
+  constructor(
+    readonly transactionState: 'rollback' | 'unknown',
+    message: string,
+    options?: { readonly cause?: unknown },
+  ) {
+    super(message, options);
+  }
+}
+
 const missingTopics = Symbol.for('nest-rocketmq.missing-topics');
 
 /** With `ensureTopics: 'check'`: topics that the name servers do not know. */

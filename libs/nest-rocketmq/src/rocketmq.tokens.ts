@@ -22,3 +22,5 @@ export const orchestratorToken = (connection = DEFAULT_CONNECTION) => token('orc
 export const registryToken = (connection = DEFAULT_CONNECTION) => token('registry', connection);
 export const deadLettersToken = (connection = DEFAULT_CONNECTION) => token('dead-letters', connection);
 export const configuredListenersToken = (connection = DEFAULT_CONNECTION) => token('configured-listeners', connection);
+export const keyTableToken = (connection = DEFAULT_CONNECTION) => token('key-table', connection);
+export const transactionLogToken = (connection = DEFAULT_CONNECTION) => token('transaction-log', connection);

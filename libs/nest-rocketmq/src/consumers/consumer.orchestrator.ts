@@ -67,7 +67,7 @@ export class ConsumerOrchestrator {
   async add(endpoints: readonly ListenerEndpoint[]): Promise<void> {
     const own = endpoints.filter((endpoint) => this.keepOrExclude(endpoint));
     const changed = this.joinOrCrash(own);
-    await this.prepareOrCrash(own);
+    await this.orCrash(Promise.all(own.map(async (endpoint) => endpoint.prepare?.(this.endpoints))));
     if (this.phase !== 'running' || changed.length === 0) return;
     await this.connectAnd(async () => {
       await this.provision(changed);
@@ -80,7 +80,7 @@ export class ConsumerOrchestrator {
    * @throws ListenerConfigurationError, ListenerConflictError, InvalidInput, MissingTopicsError, OperationFailed; then the listener is not added
    */
   async register(endpoint: ListenerEndpoint): Promise<void> {
-    if (this.isEnabled(endpoint)) await endpoint.prepare?.();
+    if (this.isEnabled(endpoint)) await endpoint.prepare?.(this.endpoints);
     await this.runExclusively(async () => {
       if (this.phase === 'drained') throw new OperationFailed('closed', `connection ${this.connection.name} is shut down`);
       const { id } = endpoint.settings;
@@ -115,6 +115,7 @@ export class ConsumerOrchestrator {
   async start(): Promise<void> {
     if (this.phase !== 'waiting') return;
     this.phase = 'running';
+    await this.orCrash(this.connection.stores.start());
     await this.connectAnd(async () => {
       await this.connection.probe();
       await this.connection.unwrap().checkAccess();
@@ -147,12 +148,13 @@ export class ConsumerOrchestrator {
     this.connection.status.become('draining');
     await this.startup.stop();
     await this.runExclusively(() => Promise.all(this.groups.map((runner) => runner.drain())));
+    await this.connection.stores.stop(this.connection.closeTimeoutMs);
     this.connection.status.become('stopped');
   }
 
-  private async prepareOrCrash(endpoints: readonly ListenerEndpoint[]): Promise<void> {
+  private async orCrash(preparation: Promise<unknown>): Promise<void> {
     try {
-      await Promise.all(endpoints.map(async (endpoint) => endpoint.prepare?.()));
+      await preparation;
     } catch (error) {
       this.connection.status.become('crashed', error);
       throw error;
@@ -216,6 +218,7 @@ export class ConsumerOrchestrator {
   }
 
   private async connectAnd(task: () => Promise<void>): Promise<void> {
+    if (this.phase === 'drained') return;
     const { status } = this.connection;
     status.become('connecting');
     try {

@@ -13,11 +13,14 @@ export type RedeliveryRule = (attempt: number, request: RetryOptions) => NextDel
 /** One listener that the consumer can call: a method of a controller or a provider, or the handler of a RuntimeListener. */
 export interface ListenerEndpoint {
   readonly settings: ListenerSettings;
+  /** Whether it is idempotent by a `key` function without a `scope`. */
+  readonly hasUnscopedKeys?: boolean;
   /**
    * Runs before the first message.
+   * @param all the listeners of the connection
    * @throws any error that keeps the listener from working
    */
-  readonly prepare?: () => Promise<void>;
+  readonly prepare?: (all?: readonly ListenerEndpoint[]) => Promise<void>;
   /** Handles one message. Not for listeners with `batch`. Never rejects. */
   readonly handleOne: (message: ReceivedMessage, call: EndpointCall, redelivery?: RedeliveryRule) => Promise<ConsumeResult>;
   /**

@@ -28,12 +28,14 @@ export class TransactionListenerTable {
     return [...this.byName.values()];
   }
 
+  find(name: string | undefined, topic: string, tag: string | undefined): NamedTransactionListener | undefined {
+    if (name !== undefined) return this.byName.get(name);
+    return this.all.find((listener) => listener.topic === topic && (listener.tag === undefined || listener.tag === tag));
+  }
+
   /** @throws Error without a matching listener */
   choose(name: string | undefined, topic: string, tag: string | undefined): NamedTransactionListener {
-    const found =
-      name === undefined
-        ? this.all.find((listener) => listener.topic === topic && (listener.tag === undefined || listener.tag === tag))
-        : this.byName.get(name);
+    const found = this.find(name, topic, tag);
     if (found !== undefined) return found;
     const known = this.all.map((listener) => listener.name).join(', ') || 'none';
     const wanted = name === undefined ? `for ${tag === undefined ? topic : `${topic}:${tag}`}` : `with the name ${name}`;

@@ -15,7 +15,22 @@ export interface TransactionMessage<T = unknown> {
   readonly payload: T;
 }
 
-/** The methods of a class with `@TransactionListener`. */
+/** A class with `@TransactionListener` whose checks are answered by the transaction log of RocketMQDatabaseModule. */
+export interface LoggedTransactionListener<T = unknown, A = unknown> {
+  /**
+   * Runs in a database transaction, which `RocketMQDatabase.current()` returns. Transaction and message are committed unless the method throws or
+   * returns `rollback`. Its error reaches the caller of `sendInTransaction`.
+   */
+  executeLocalTransaction(message: TransactionMessage<T>, arg: A): unknown;
+}
+
+/**
+ * The listener name in all messages that the log decides. It is not the name of their class: a process that still has an earlier version of the class,
+ * with its own check, must not answer for them, nor the log for the messages of that process.
+ */
+export const LOG_LISTENER = 'rocketmq-transaction-log';
+
+/** A class with `@TransactionListener` that answers checks itself. */
 export interface RocketMQTransactionListener<T = unknown, A = unknown> {
   /**
    * Runs the local transaction. The broker has stored the message, and consumers do not see it yet. Store the result under `transactionId`, where
@@ -58,12 +73,14 @@ export interface NamedTransactionListener {
 
 export const TRANSACTION_METADATA = 'nest-rocketmq:transaction-listener';
 
+type AnyListener<T, A> = RocketMQTransactionListener<T, A> | (LoggedTransactionListener<T, A> & { checkLocalTransaction?: never });
+
 // eslint-disable-next-line @typescript-eslint/no-explicit-any -- sendInTransaction and the listener agree on its type
-type ListenerClass<Out> = new (...parts: never[]) => RocketMQTransactionListener<Out, any>;
+type ListenerClass<Out> = new (...parts: never[]) => AnyListener<Out, any>;
 
 /**
- * Makes a provider run the local transactions of messages: `executeLocalTransaction` and `checkLocalTransaction`. A connection can have any number of
- * them. `template.sendInTransaction` selects one by name, or by topic and tag.
+ * Makes a provider run the local transactions of messages. Without a `checkLocalTransaction`, the transaction log answers the broker. A connection
+ * can have any number of them. `template.sendInTransaction` selects one by name, or by topic and tag.
  */
 export const TransactionListener =
   <In, Out>(options: TransactionListenerOptions<In, Out> = {}) =>

@@ -10,9 +10,11 @@ import type {
   TransactionState,
 } from 'rocketmq-core/client';
 import type { RocketMQConnection } from '../connection/rocketmq.connection.js';
+import { ListenerConfigurationError } from '../errors.js';
 import { PRODUCER_GROUP } from '../rocketmq.options.js';
+import type { LoggedSends } from './logged-sends.js';
 import { TransactionListenerTable } from './transaction-listener.table.js';
-import type { NamedTransactionListener, TransactionMessage } from './transaction-listener.js';
+import { LOG_LISTENER, type NamedTransactionListener, type TransactionMessage } from './transaction-listener.js';
 
 /**
  * A local transaction given as a function. The message is committed when it resolves, unless it returns `rollback` or `unknown`. After an error the
@@ -33,23 +35,33 @@ interface TransactionCall {
  */
 const PROBE_TOPIC = 'TBW102';
 
+const hasCheck = ({ instance }: NamedTransactionListener): boolean => 'checkLocalTransaction' in instance;
+
 /** Sends the transactional messages of one connection, and answers the checks of the brokers from the start of the application on. */
 export class TransactionSender implements OnModuleInit, OnApplicationBootstrap {
   private readonly logger = new Logger(TransactionSender.name);
   private listeners: TransactionListenerTable | undefined;
+  private found: { readonly log: LoggedSends | undefined } | undefined;
   private started: Promise<TransactionProducer> | undefined;
 
   constructor(
     private readonly connection: RocketMQConnection,
     private readonly findListeners: () => readonly NamedTransactionListener[],
+    private readonly findLog: () => LoggedSends | undefined = () => undefined,
   ) {}
 
   onModuleInit(): void {
-    this.table();
+    const logged = this.table().all.find((listener) => !hasCheck(listener));
+    if (logged === undefined) return;
+    if (this.log === undefined)
+      throw new ListenerConfigurationError(
+        `${logged.className} has no checkLocalTransaction: import RocketMQDatabaseModule, whose log answers checks`,
+      );
+    this.log.assertGroup();
   }
 
   async onApplicationBootstrap(): Promise<void> {
-    if (this.table().all.length > 0) await this.producer();
+    if (this.table().all.length > 0 || this.log?.hasGroup === true) await this.producer();
   }
 
   /**
@@ -60,9 +72,27 @@ export class TransactionSender implements OnModuleInit, OnApplicationBootstrap {
     return this.table().choose(name, topic, tag);
   }
 
+  /** As `listenerFor`, but a local transaction that is given as a function needs no listener when there is a transaction log. */
+  listenerNameFor(name: string | undefined, { topic, tags }: OutgoingMessage, isFunction: boolean): string {
+    if (!isFunction || this.log === undefined) return this.listenerFor(name, topic, tags).name;
+    return name ?? this.table().find(name, topic, tags)?.name ?? LOG_LISTENER;
+  }
+
   async send(message: OutgoingMessage, call: TransactionCall, options: TransactionSendOptions): Promise<TransactionSendResult> {
-    const producer = await this.producer();
-    return producer.sendInTransaction(message, call, options);
+    const { log } = this;
+    const listener = options.listener === LOG_LISTENER ? undefined : this.listenerFor(options.listener, message.topic, message.tags);
+    if (log === undefined || (listener !== undefined && hasCheck(listener)))
+      return (await this.producer()).sendInTransaction(message, call, options);
+    const { payload, arg, work = (about) => listener?.instance.executeLocalTransaction(about, arg) } = call;
+    return log.send(
+      (transaction) => work(transactionMessage(message, transaction, payload)),
+      async (logged) => (await this.producer()).sendInTransaction(message, logged, { ...options, listener: LOG_LISTENER }),
+    );
+  }
+
+  private get log(): LoggedSends | undefined {
+    this.found ??= { log: this.findLog() };
+    return this.found.log;
   }
 
   private table(): TransactionListenerTable {
@@ -87,13 +117,16 @@ export class TransactionSender implements OnModuleInit, OnApplicationBootstrap {
       );
     }
     const all = this.table().all;
+    const log = this.log?.hasGroup === true ? this.log : undefined;
+    const topics = [...all.flatMap(({ topic }) => topic ?? []), ...((await log?.recentTopics()) ?? [])];
+    const listeners = Object.fromEntries(all.filter(hasCheck).map((listener) => [listener.name, this.adapterOf(listener)]));
     const producer = client.transactionProducer({
       ...settings,
-      topics: [PROBE_TOPIC, ...new Set(all.flatMap(({ topic }) => topic ?? []))],
+      topics: [PROBE_TOPIC, ...new Set(topics)],
       ...transactions,
       // Not the group of the template's producer: brokers send a check to any member of the group, and a plain producer cannot answer.
       group: transactions?.group ?? `${settings?.group ?? PRODUCER_GROUP}-transactions`,
-      listeners: Object.fromEntries(all.map((listener) => [listener.name, this.adapterOf(listener)])),
+      listeners: log === undefined ? listeners : { ...listeners, [LOG_LISTENER]: log },
     });
     await producer.start();
     return producer;

@@ -48,3 +48,11 @@ export function linksTo(api: TracingApi, contexts: readonly unknown[]): { readon
     return context === undefined ? [] : [{ context: context as never }];
   });
 }
+
+/** Adds the active trace context to the properties of a message that is sent later. A message that already has a context keeps it. */
+export function withActiveTrace(api: TracingApi | undefined, properties?: Record<string, string>): Record<string, string> | undefined {
+  if (api === undefined || linksTo(api, [extractContext(api, properties ?? {})]).length > 0) return properties;
+  const carrier = { ...properties };
+  api.propagation.inject(api.context.active() as never, carrier);
+  return carrier;
+}

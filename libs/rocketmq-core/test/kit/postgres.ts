@@ -1,9 +1,9 @@
-import { execFileSync, spawn, type ChildProcess } from 'node:child_process';
-import { once } from 'node:events';
+import { execFileSync, type ChildProcess } from 'node:child_process';
 import { mkdtemp, readdir, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { freeListenPort } from '../../testing/free-ports.js';
+import { endServer, launchServer } from './database-process.js';
 import { tethered } from './tethered.js';
 
 async function binaries(): Promise<string> {
@@ -18,7 +18,8 @@ async function binaries(): Promise<string> {
 export class Postgres {
   private constructor(
     readonly url: string,
-    private readonly server: ChildProcess,
+    private server: ChildProcess,
+    private readonly launch: () => Promise<ChildProcess>,
     private readonly folder: string,
   ) {}
 
@@ -35,21 +36,23 @@ export class Postgres {
     // No test cuts the power, so the server need not wait for the disk.
     const settings = ['listen_addresses=127.0.0.1', `port=${port}`, `unix_socket_directories=${folder}`, 'fsync=off'];
     const command = tethered(join(bin, 'postgres'), [...data, ...settings.flatMap((setting) => ['-c', setting])], user);
-    const server = spawn(...command, { stdio: ['ignore', 'ignore', 'pipe'], cwd: folder });
-    await new Promise<void>((resolve, reject) => {
-      server.stderr.on('data', (text: Buffer) => {
-        if (text.includes('ready to accept connections')) resolve();
-      });
-      server.once('exit', (code) => reject(new Error(`PostgreSQL ended with ${code}`)));
-    });
-    return new Postgres(`postgres://postgres@127.0.0.1:${port}/postgres`, server, folder);
+    const launch = () => launchServer(command, folder, 'ready to accept connections');
+    return new Postgres(`postgres://postgres@127.0.0.1:${port}/postgres`, await launch(), launch, folder);
+  }
+
+  /** Stops the server, and starts it again with the same port and data. */
+  async restart(whileDown?: () => Promise<unknown>): Promise<void> {
+    await endServer(this.server, 'SIGINT');
+    try {
+      await whileDown?.();
+    } finally {
+      this.server = await this.launch();
+    }
   }
 
   /** @param signal SIGINT ends the connections that are open, SIGTERM waits for them to end */
   async stop(signal: 'SIGINT' | 'SIGTERM' = 'SIGINT'): Promise<void> {
-    const ended = once(this.server, 'exit');
-    this.server.kill(signal);
-    await ended;
+    await endServer(this.server, signal);
     await rm(this.folder, { recursive: true, force: true });
   }
 }

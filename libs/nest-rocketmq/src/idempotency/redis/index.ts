@@ -1,1 +1,1 @@
-export { RedisIdempotencyStore, type RedisClient, type RedisIdempotencyOptions } from './redis-idempotency-store.js';
+export { RedisIdempotencyStore, type NodeRedisClient, type RedisClient, type RedisIdempotencyOptions } from './redis-idempotency-store.js';

@@ -1,12 +1,4 @@
-export {
-  drizzleTransactions,
-  pgTransactions,
-  typeOrmTransactions,
-  type DrizzleDatabase,
-  type PgClient,
-  type PgPool,
-  type TypeOrmDataSource,
-  type TypeOrmManager,
-} from './adapters.js';
+export type { DrizzleDatabase, PgClient, PgPool, TypeOrmDataSource, TypeOrmManager } from '../../sql/adapters.js';
+export { drizzleTransactions, pgTransactions, typeOrmTransactions } from './adapters.js';
 export { SqlIdempotencyStore, type SqlIdempotencyOptions } from './sql-idempotency-store.js';
 export type { SqlStatement, SqlTransactions } from './sql-transactions.js';

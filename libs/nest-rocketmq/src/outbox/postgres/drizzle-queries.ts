@@ -1,3 +1,4 @@
+import { splitStatement } from '../../sql/database-adapter.js';
 import type { PgQueries } from './postgres-outbox.store.js';
 
 /** The tag `sql` of `drizzle-orm`. */
@@ -12,13 +13,10 @@ export interface DrizzleSql<Sql> {
  */
 export function drizzleQueries<Sql>(transaction: { execute(query: Sql): PromiseLike<unknown> }, sql: DrizzleSql<Sql>): PgQueries {
   return {
-    query: async (text, values = []) => {
-      // The split alternates between text and the number of a value.
-      const parts = text.split(/\$(\d+)/);
-      const texts = parts.filter((_, at) => at % 2 === 0);
+    query: async (text, given = []) => {
+      const { texts, values } = splitStatement('postgres', text, given);
       // As parameters, because drizzle expands a plain array into a list of values.
-      const params = parts.filter((_, at) => at % 2 === 1).map((number) => sql.param(values[Number(number) - 1]));
-      const result = await transaction.execute(sql(Object.assign(texts, { raw: texts }), ...params));
+      const result = await transaction.execute(sql(texts, ...values.map((value) => sql.param(value))));
       return Array.isArray(result) ? { rows: result } : (result as { rows: unknown[] });
     },
   };

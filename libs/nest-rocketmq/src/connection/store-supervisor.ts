@@ -1,0 +1,126 @@
+import { Loop, type Clock, type Logger } from 'rocketmq-core/client';
+import { StoreConfigurationError } from '../errors.js';
+import { causeText, DatabaseUnavailableError, isOutage } from '../outage.js';
+import type { OutboxBacklog, SupervisedStore } from '../supervised-store.js';
+import { within } from '../within.js';
+
+const ANSWER_TIMEOUT_MS = 5000;
+const WATCH_INTERVAL_MS = 1000;
+/** Also the time before the first purge. After a long stop, brokers thus ask about old transactions before their log rows are deleted. */
+const PURGE_INTERVAL_MS = 5 * 60_000;
+
+type Task = Pick<Loop, 'start' | 'stop'>;
+
+/** Looks after the stores of one connection: checks them at startup, purges them, runs their relays, and reports their problems to log and health. */
+export class StoreSupervisor {
+  /** One entry for each call of a listener that waits for its store. */
+  readonly waits = new Set<{ readonly problem: string }>();
+  private readonly stores = new Set<SupervisedStore>();
+  /** The stores that were down at startup and have not passed their check since, each with the problem. */
+  private readonly unchecked = new Map<SupervisedStore, string>();
+  private readonly stopped = new AbortController();
+  private readonly loops: readonly Loop[];
+  private readonly tasks: Task[] = [];
+  private ended: Promise<unknown> | undefined;
+  private hasStarted = false;
+  private logged: readonly string[] = [];
+  private measuring: Promise<OutboxBacklog[]> | undefined;
+
+  constructor(
+    private readonly clock: Clock,
+    private readonly logger: Logger,
+  ) {
+    this.loops = [
+      new Loop({ name: 'the check of the stores', clock, logger, periodMs: WATCH_INTERVAL_MS, run: () => this.watch() }),
+      new Loop({ name: 'the purge of the stores', clock, logger, periodMs: PURGE_INTERVAL_MS, run: () => this.purge() }),
+    ];
+  }
+
+  get problems(): readonly string[] {
+    const slow = [...this.stores].flatMap((store) => store.problem?.() ?? []);
+    return [...new Set([...this.unchecked.values(), ...slow, ...[...this.waits].map(({ problem }) => problem)])];
+  }
+
+  /** The check waits for `start`, because the application may run its migrations in any start hook. @throws StoreConfigurationError */
+  async add(store: SupervisedStore | undefined): Promise<void> {
+    if (store === undefined || this.stores.has(store)) return;
+    if (this.hasStarted) await this.check(store);
+    this.stores.add(store);
+    if (this.hasStarted) this.startLoops();
+  }
+
+  /** Runs a task from the successful check of the stores until `stop`. */
+  addTask(task: Task): void {
+    this.tasks.push(task);
+    if (this.hasStarted) task.start();
+  }
+
+  /** @throws StoreConfigurationError */
+  async start(): Promise<void> {
+    this.hasStarted = true;
+    await Promise.all([...this.stores].map((store) => this.check(store)));
+    if (this.stores.size > 0) this.startLoops();
+    for (const task of this.tasks) task.start();
+  }
+
+  /** Waits for running work, but a database that stalls must not hold up the shutdown. Idempotent. */
+  async stop(timeoutMs: number): Promise<void> {
+    this.stopped.abort();
+    const stopAll = () => Promise.all([...this.loops, ...this.tasks].map((task) => task.stop()));
+    this.ended ??= within(this.clock, timeoutMs, stopAll()).catch((error: unknown) => {
+      this.logger.log('warn', 'the outbox relay or a purge did not stop', { error: causeText(error) });
+    });
+    await this.ended;
+  }
+
+  /** A store that is merely down passes, and is checked again until it answers. @throws StoreConfigurationError */
+  async check(store: SupervisedStore): Promise<void> {
+    try {
+      await within(this.clock, ANSWER_TIMEOUT_MS, store.check(), DatabaseUnavailableError);
+      this.unchecked.delete(store);
+    } catch (cause) {
+      if (!isOutage(cause)) throw new StoreConfigurationError(`${store.name} does not work: ${causeText(cause)}`, { cause });
+      this.unchecked.set(store, `${store.name} is unavailable: ${causeText(cause)}`);
+    }
+    this.logProblems();
+  }
+
+  /** Concurrent callers share one query. @returns undefined without an outbox */
+  async backlog(timeoutMs = ANSWER_TIMEOUT_MS): Promise<OutboxBacklog | undefined> {
+    this.measuring ??= Promise.all([...this.stores].flatMap((store) => store.backlog?.() ?? [])).finally(
+      () => (this.measuring = undefined),
+    );
+    const all = await within(this.clock, timeoutMs, this.measuring);
+    if (all.length === 0) return undefined;
+    return all.reduce((a, b) => ({
+      waiting: a.waiting + b.waiting,
+      failed: a.failed + b.failed,
+      oldestAgeMs: Math.max(a.oldestAgeMs, b.oldestAgeMs),
+    }));
+  }
+
+  /** Logs the problems that are new since the last call. */
+  logProblems(): void {
+    const { problems, logged } = this;
+    for (const problem of problems) if (!logged.includes(problem)) this.logger.log('warn', problem);
+    this.logged = problems;
+  }
+
+  private startLoops(): void {
+    for (const loop of this.loops) loop.start();
+  }
+
+  private async watch(): Promise<void> {
+    for (const store of this.unchecked.keys())
+      await this.check(store).catch((error: unknown) => this.unchecked.set(store, (error as StoreConfigurationError).message));
+    this.logProblems();
+  }
+
+  private async purge(): Promise<void> {
+    for (const store of this.stores) {
+      await store.purge?.(this.stopped.signal).catch((error: unknown) => {
+        this.logger.log('warn', `expired rows of ${store.name} were not purged`, { error: causeText(error) });
+      });
+    }
+  }
+}

@@ -1,0 +1,50 @@
+import { durationOption, InvalidInput, switchOption } from 'rocketmq-core/client';
+import type { RelayOptions } from '../outbox/relay-loop.js';
+import type { DatabaseAdapter } from '../sql/database-adapter.js';
+import type { DatabaseTables } from '../sql/schema.js';
+import { CONNECTION_TIMEOUT_MS } from '../sql/transaction-runner.js';
+import { warnAboutUnknown } from '../unknown-options.js';
+
+export interface RocketMQDatabaseOptions {
+  /** The application's database, for example `typeOrmAdapter(dataSource)`. */
+  readonly adapter: DatabaseAdapter<unknown>;
+  /** Whether missing tables are created at startup. Default false: a migration runs the statements of `databaseSchema`. */
+  readonly createTables?: boolean;
+  readonly tables?: DatabaseTables;
+  /** Settings of the outbox relay. False: this process only adds messages, and another process sends them. */
+  readonly relay?: RelayOptions | false;
+  /** How many transactions all listeners and sends may have open together. Default: three quarters of the pool, leaving at least 2 connections. */
+  readonly transactionsMax?: number;
+  /** How long a transaction waits for its connection, in milliseconds. Default 30 000. */
+  readonly connectionTimeoutMs?: number;
+  /** How long the transaction log keeps a row, in milliseconds; at least an hour. Default 7 days. */
+  readonly transactionLogTtlMs?: number;
+}
+
+const HOUR_MS = 3_600_000;
+
+/** Numbers may be texts of the environment. */
+function atLeast(field: string, given: unknown, min: number): number | undefined {
+  if (given === undefined) return undefined;
+  const value = Number(given);
+  if (!Number.isSafeInteger(value) || value < min) throw new InvalidInput(field, `${field} must be a whole number of at least ${min}`);
+  return value;
+}
+
+/** @throws InvalidInput */
+export function checkedDatabaseOptions(options: RocketMQDatabaseOptions) {
+  const adapter = options.adapter as Partial<DatabaseAdapter<unknown>> | undefined;
+  if (typeof adapter?.transaction !== 'function' || typeof adapter.query !== 'function' || adapter.dialect === undefined)
+    throw new InvalidInput('adapter', 'RocketMQDatabaseModule needs an adapter, such as typeOrmAdapter(dataSource) or pgAdapter(pool)');
+  const checked = {
+    adapter: options.adapter,
+    createTables: switchOption('createTables', options.createTables, false),
+    tables: options.tables ?? {},
+    relay: options.relay,
+    transactionsMax: atLeast('transactionsMax', options.transactionsMax, 1),
+    connectionTimeoutMs: durationOption('connectionTimeoutMs', options.connectionTimeoutMs, CONNECTION_TIMEOUT_MS, 1),
+    transactionLogTtlMs: atLeast('transactionLogTtlMs', options.transactionLogTtlMs, HOUR_MS) ?? 7 * 24 * HOUR_MS,
+  } satisfies Record<keyof RocketMQDatabaseOptions, unknown>;
+  warnAboutUnknown('RocketMQDatabaseModule', options, Object.keys(checked), {});
+  return checked;
+}

@@ -1,0 +1,65 @@
+import type { RocketMQTemplate, TransactionalMessage } from '../sending/rocketmq.template.js';
+import { LOG_LISTENER, type TransactionMessage } from '../sending/transaction-listener.js';
+import type { TransactionRunner } from '../sql/transaction-runner.js';
+
+/** The transactions in the database of RocketMQDatabaseModule. `Tx` is the adapter's type for one, such as TypeORM's `EntityManager`. */
+export abstract class RocketMQDatabase<Tx> {
+  /**
+   * The transaction that the calling code runs in: that of an `@Idempotent()` listener, of a transactional send, of `transaction`, or of a
+   * `@Transactional()` method.
+   * @throws Error outside of a transaction
+   */
+  abstract current(): Tx;
+
+  /**
+   * Runs the work in the current transaction, or else in a new one that commits when the work resolves.
+   * @throws the error of the work or of the database; DatabaseUnavailableError
+   */
+  abstract transaction<T>(work: (transaction: Tx) => PromiseLike<T>): Promise<T>;
+
+  /**
+   * Runs the work in a new transaction, and sends a message that consumers get if, and only if, that transaction commits.
+   * @returns the result of the work, after the commit
+   * @throws the error of the work or of the database, after the rollback; InvalidInput, SendFailed and DatabaseUnavailableError before the work has
+   * run; TransactionFailedError
+   */
+  abstract sendInTransaction<T, In = unknown>(
+    message: TransactionalMessage<In>,
+    work: (transaction: Tx, message: TransactionMessage<In>) => PromiseLike<T>,
+  ): Promise<T>;
+}
+
+export class AdaptedDatabase<Tx> extends RocketMQDatabase<Tx> {
+  constructor(
+    private readonly runner: TransactionRunner<Tx>,
+    private readonly template: RocketMQTemplate,
+  ) {
+    super();
+  }
+
+  current(): Tx {
+    const { current } = this.runner;
+    if (current === undefined)
+      throw new Error(
+        'there is no transaction here: use @Idempotent() without a store, database.transaction or database.sendInTransaction',
+      );
+    return current;
+  }
+
+  async transaction<T>(work: (transaction: Tx) => PromiseLike<T>): Promise<T> {
+    const { current } = this.runner;
+    return current === undefined ? this.runner.run(async (transaction) => work(transaction)) : work(current);
+  }
+
+  async sendInTransaction<T, In>(
+    message: TransactionalMessage<In>,
+    work: (transaction: Tx, message: TransactionMessage<In>) => PromiseLike<T>,
+  ): Promise<T> {
+    let result: T | undefined;
+    const local = async (about: TransactionMessage<In>) => {
+      result = await work(this.current(), about);
+    };
+    await this.template.transaction(message, local, { listener: LOG_LISTENER });
+    return result as T;
+  }
+}

@@ -1,0 +1,47 @@
+import type { Query } from '../sql/database-adapter.js';
+import type { KeyClaim, KeySql } from '../sql/dialect.js';
+import { Table } from '../sql/table.js';
+import type { TransactionRunner } from '../sql/transaction-runner.js';
+import type { IdempotencyEntry, IdempotencyResult, IdempotencyStore } from './idempotency-store.js';
+
+/** Inserts the key of a message in the same transaction as the writes of its handler. A second delivery waits until that transaction has ended. */
+export class KeyTable<Tx> extends Table<Tx, KeySql> implements IdempotencyStore {
+  constructor(runner: TransactionRunner<Tx>, table: string) {
+    super(runner, runner.dialect.keys(table));
+  }
+
+  async run(entry: IdempotencyEntry, work: () => Promise<void>): Promise<IdempotencyResult> {
+    let failed: KeyClaim | undefined;
+    try {
+      const hasRun = await this.runner.runOnce(
+        (query) => this.claim(query, entry),
+        async (claim) => {
+          failed = claim;
+          await work();
+          // From here on a lost answer to COMMIT may hide that the writes are stored, so the key must stay.
+          failed = undefined;
+        },
+      );
+      return hasRun ? 'ran' : 'done';
+    } catch (error) {
+      if (failed !== undefined) await this.release(failed);
+      throw error;
+    }
+  }
+
+  private async claim(query: Query, entry: IdempotencyEntry): Promise<KeyClaim | undefined> {
+    const claim = await this.sql.claim(query, entry);
+    if (entry.alias === undefined) return claim;
+    const second = await this.sql.claim(query, { ...entry, key: entry.alias });
+    return claim && second && { ...claim, release: (later) => claim.release(later).then(() => second.release(later)) };
+  }
+
+  /** Deletes the key of a failed handler that committed the transaction itself. Otherwise the rollback has removed the key. */
+  private async release(claim: KeyClaim): Promise<void> {
+    try {
+      await this.runner.maintain((query) => claim.release(query));
+    } catch {
+      // Ignored: the caller needs the error of the handler.
+    }
+  }
+}

@@ -1,0 +1,77 @@
+import {
+  InvalidInput,
+  type LocalTransaction,
+  type OutgoingMessage,
+  type ReceivedMessage,
+  type TransactionListener,
+  type TransactionSendResult,
+  type TransactionState,
+} from 'rocketmq-core/client';
+import type { RocketMQConnection } from '../connection/rocketmq.connection.js';
+import { TransactionFailedError } from '../errors.js';
+import { within } from '../within.js';
+import { LOG_LISTENER } from './transaction-listener.js';
+import type { LoggedResult, TransactionLog } from './transaction-log.js';
+
+/** Passes through the producer, which would log an error of the work as a fault and report `unknown` for it. */
+interface LoggedCall {
+  readonly work: (transaction: LocalTransaction) => unknown;
+  result?: LoggedResult;
+}
+
+/** The work returned `rollback`. As an error it makes the adapter roll back. */
+class RolledBack extends Error {}
+
+const TOPICS_TIMEOUT_MS = 5000;
+
+/** Connects the transaction producer to the transaction log. */
+export class LoggedSends implements TransactionListener<LoggedCall> {
+  constructor(
+    private readonly connection: RocketMQConnection,
+    private readonly log: TransactionLog<unknown>,
+  ) {}
+
+  get hasGroup(): boolean {
+    const { producer, transactions } = this.connection.options;
+    return (transactions?.group ?? producer?.group) !== undefined;
+  }
+
+  assertGroup(): void {
+    if (this.hasGroup) return;
+    const reason = 'in the default group the broker may ask another service, whose log does not have the transaction';
+    throw new InvalidInput('group', `the transaction log needs producer.group in the options of RocketMQModule: ${reason}`);
+  }
+
+  /** Empty while the database does not answer, which the check of the stores reports. */
+  recentTopics(): Promise<string[]> {
+    return within(this.connection.clock, TOPICS_TIMEOUT_MS, this.log.recentTopics()).catch(() => []);
+  }
+
+  /** @throws the error of the work, TransactionFailedError, InvalidInput */
+  async send(work: LoggedCall['work'], produce: (call: LoggedCall) => Promise<TransactionSendResult>): Promise<TransactionSendResult> {
+    this.assertGroup();
+    // A second transaction would commit even when the outer one fails, and would wait for a connection while holding one.
+    if (this.log.isInTransaction)
+      throw new InvalidInput('transaction', 'a transactional send cannot join the open transaction: add the message to the outbox instead');
+    const call: LoggedCall = { work };
+    const sent = await produce(call);
+    if (call.result === undefined)
+      throw new TransactionFailedError('rollback', `the transaction did not begin, because the broker answered ${sent.status}`);
+    const { failure } = call.result;
+    if (failure !== undefined && !(failure.error instanceof RolledBack)) throw failure.error;
+    return sent;
+  }
+
+  async executeLocalTransaction({ topic }: OutgoingMessage, call: LoggedCall, transaction: LocalTransaction): Promise<TransactionState> {
+    call.result = await this.log.execute({ id: transaction.transactionId, topic }, async () => {
+      if ((await call.work(transaction)) === 'rollback') throw new RolledBack();
+    });
+    return call.result.state;
+  }
+
+  async checkLocalTransaction({ messageId, topic, bornTimestamp, properties }: ReceivedMessage): Promise<TransactionState> {
+    // The only listener of a producer is also asked about the messages of producers in other languages, which write no row.
+    if (properties.get('NEST_TX_LISTENER') !== LOG_LISTENER) return 'unknown';
+    return this.log.settle({ id: messageId, topic }, this.connection.clock.now() - bornTimestamp);
+  }
+}

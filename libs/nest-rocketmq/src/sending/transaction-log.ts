@@ -1,0 +1,89 @@
+import type { TransactionState } from 'rocketmq-core/client';
+import { TransactionFailedError } from '../errors.js';
+import { causeText } from '../outage.js';
+import { rowsOf, type Query } from '../sql/database-adapter.js';
+import type { Claim, LogSql } from '../sql/dialect.js';
+import { Table } from '../sql/table.js';
+import type { TransactionRunner } from '../sql/transaction-runner.js';
+
+interface Logged {
+  /** The id of the transaction. */
+  readonly id: string;
+  readonly topic: string;
+}
+
+/** The state for the broker, and the error for the caller. */
+export interface LoggedResult {
+  readonly state: TransactionState;
+  readonly failure?: { readonly error: unknown };
+}
+
+const RECENT_ROWS = 10_000;
+
+/**
+ * Decides transactional messages by one row each. The local transaction inserts it as `commit` before its work, and a check inserts it as `rollback`.
+ * The primary key makes the second insert wait for the first, so the two always agree.
+ */
+export class TransactionLog<Tx> extends Table<Tx, LogSql> {
+  constructor(
+    runner: TransactionRunner<Tx>,
+    private readonly table: string,
+    private readonly ttlMs: number,
+  ) {
+    super(runner, runner.dialect.log(table));
+  }
+
+  get isInTransaction(): boolean {
+    return this.runner.current !== undefined;
+  }
+
+  /** Runs the local transaction. Never rejects. */
+  async execute(transaction: Logged, work: () => Promise<void>): Promise<LoggedResult> {
+    const progress = { hasBegun: false, hasEnded: false };
+    try {
+      const hasRun = await this.runner.runOnce(
+        (query) => this.claim(query, transaction),
+        async () => {
+          progress.hasBegun = true;
+          await work();
+          progress.hasEnded = true;
+        },
+      );
+      if (!hasRun) throw new TransactionFailedError('rollback', 'a check of the broker rolled the transaction back before it could begin');
+      return { state: 'commit' };
+    } catch (error) {
+      // An error does not prove a rollback: the answer to COMMIT may be lost, or the work may have committed by itself.
+      const state = progress.hasBegun ? await this.settle(transaction, 0).catch(() => 'unknown' as const) : 'rollback';
+      if (!progress.hasEnded || state === 'rollback') return { state, failure: { error } };
+      if (state === 'commit') return { state };
+      const text = `the database did not confirm the commit, and the message will be delivered only if it took place: ${causeText(error)}`;
+      return { state, failure: { error: new TransactionFailedError('unknown', text, { cause: error }) } };
+    }
+  }
+
+  /**
+   * Answers a check. Waits for the local transaction if it is open, and prevents it if it has not begun.
+   * @throws Error when the row may have been purged
+   */
+  settle({ id, topic }: Logged, ageMs: number): Promise<TransactionState> {
+    const { runner, sql, ttlMs } = this;
+    return runner.run(async (transaction) => {
+      const query = runner.queryIn(transaction);
+      // The other half of the time allows for clocks that differ.
+      const state = await (ageMs < ttlMs / 2 ? sql.decide(query, { id, topic, ttlMs, state: 'rollback' }) : sql.stateOf(query, id));
+      if (state === undefined) throw new Error(`transaction ${id} is too old for the log to prove a rollback (transactionLogTtlMs)`);
+      return state;
+    });
+  }
+
+  /** The topics of the latest transactions, whose brokers may have checks for a process that has sent nothing yet. */
+  async recentTopics(): Promise<string[]> {
+    const recent = `SELECT DISTINCT topic FROM (SELECT topic FROM ${this.table} ORDER BY expires_at DESC LIMIT ${RECENT_ROWS}) AS recent`;
+    return rowsOf<{ topic: string }>(await this.runner.maintain((query) => query(recent))).map(({ topic }) => topic);
+  }
+
+  private async claim(query: Query, { id, topic }: Logged): Promise<Claim | undefined> {
+    if ((await this.sql.decide(query, { id, topic, ttlMs: this.ttlMs, state: 'commit' })) !== 'commit') return undefined;
+    return { isHeld: async (later) => (await this.sql.stateOf(later, id)) === 'commit' };
+  }
+}

@@ -1,0 +1,44 @@
+import { isOutage } from '../outage.js';
+import type { TableSql } from './dialect.js';
+import type { TransactionRunner } from './transaction-runner.js';
+
+const PURGE_BATCH = 1000;
+
+/** The upkeep that the tables of keys, outbox and transaction log have in common. */
+export abstract class Table<Tx, Sql extends TableSql> {
+  protected constructor(
+    protected readonly runner: TransactionRunner<Tx>,
+    protected readonly sql: Sql,
+  ) {}
+
+  async check(): Promise<void> {
+    await this.runner.maintain((query) => query(this.sql.probe));
+  }
+
+  /** Looks first, because PostgreSQL locks a table against writers even to find that an index exists. */
+  async createIfMissing(): Promise<void> {
+    try {
+      await this.check();
+    } catch (error) {
+      if (isOutage(error)) throw error;
+      // When two processes create a table at the same time, PostgreSQL fails the second in spite of IF NOT EXISTS.
+      await this.create().catch(() => this.create());
+      await this.check();
+    }
+  }
+
+  /** Deletes expired rows, each batch in a short transaction. @returns how many */
+  async purge(signal?: AbortSignal): Promise<number> {
+    for (let total = 0; ;) {
+      const count = await this.runner.maintain(async (query) => (await this.sql.purge?.(query, PURGE_BATCH)) ?? 0);
+      total += count;
+      if (count < PURGE_BATCH || signal?.aborted === true) return total;
+    }
+  }
+
+  private create(): Promise<void> {
+    return this.runner.maintain(async (query) => {
+      for (const statement of this.sql.schema) await query(statement);
+    });
+  }
+}
