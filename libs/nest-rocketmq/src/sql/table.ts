@@ -32,7 +32,8 @@ export abstract class Table<Tx, Sql extends TableSql> {
     for (let total = 0; ;) {
       const count = await this.runner.maintain(async (query) => (await this.sql.purge?.(query, PURGE_BATCH)) ?? 0);
       total += count;
-      if (count < PURGE_BATCH || signal?.aborted === true) return total;
+      // Locked rows are skipped, so a batch that is nearly full is not the last.
+      if (count < PURGE_BATCH / 2 || signal?.aborted === true) return total;
     }
   }
 

@@ -15,7 +15,7 @@ import { RocketMQConnection, RocketMQModule, RocketMQOutbox, RocketMQOutboxModul
 import type { OutboxLease } from '../../src/outbox/outbox-store.js';
 import { drizzleQueries, PostgresOutboxStore, type PgQueries } from '../../src/outbox/postgres/index.js';
 import { Cluster } from '../cluster.js';
-import { compileOutbox } from './compiled-outbox.js';
+import { compileNest } from '../shutdown/compiled-nest.js';
 import { PgBouncer } from './pgbouncer.js';
 import { Postgres } from '../../../rocketmq-core/test/kit/postgres.js';
 import { sizes } from '../../../rocketmq-core/test/kit/sizes.js';
@@ -259,7 +259,7 @@ describe('the outbox on PostgreSQL', () => {
 
   it('loses nothing and keeps the order of each key when its relay is killed again and again', async () => {
     const folder = await mkdtemp(join(tmpdir(), 'outbox-'));
-    await compileOutbox(folder);
+    await compileNest(folder, []);
     const store = await tableOf('killed_outbox');
     const outbox = new RocketMQOutbox(new RocketMQConnection('adds', { namesrvAddr: cluster.namesrvAddr }), store);
     const inbox = await cluster.inbox('outbox-killed');

@@ -1,0 +1,129 @@
+// What every adapter must do in every dialect.
+import { eventually } from 'rocketmq-core/testing';
+import { rawCodec, StoreConfigurationError } from '../../../src/index.js';
+import { numbers } from './service.js';
+import type { World } from './world.js';
+
+/** More than the 10 connections of a pool and the 20 calls of a listener. */
+export const MANY = numbers(30);
+
+export function idempotencyContract(world: World): void {
+  it('consumes, writes and adds to the outbox once, although messages come twice, fail once, and need a second connection', async () => {
+    const service = await world.start();
+    const failed = new Set<number>();
+    const first = async (value: number) => {
+      await world.library.read();
+      await service.write(value);
+      await service.outbox.add(service.database.current(), world.nextTopic, value + 100, { shardingKey: `k${value}` });
+      if (value % 3 !== 0 || failed.has(value)) return;
+      failed.add(value);
+      throw new Error('the first attempt');
+    };
+    await service.template.sendBatch(
+      world.topic,
+      MANY.flatMap((value) => [value, value]),
+    );
+    await service.listen(world.nextTopic, (value) => world.library.read().then(() => service.write(value)));
+    await service.listen(world.topic, first, { idempotent: { key: (value: number) => value } });
+    await eventually(async () => (await service.effects()).length >= 2 * MANY.length);
+    await service.outboxSent();
+    await world.testing.drain();
+    expect(await service.effects()).toEqual([...MANY, ...MANY.map((value) => value + 100)]);
+  });
+
+  it('tells keys apart that a collation or a column would not', async () => {
+    const long = 'x'.repeat(1024);
+    const keys = ['ab', 'aB', 'áb', 'ab ', 'ab\0', '😀', '😁', `'?$1\\`, long, `${long} `, `${long}y`];
+    const service = await world.start();
+    await service.template.sendBatch(world.topic, [...keys.keys(), ...keys.keys()]);
+    await service.listen(world.topic, (at) => service.write(at), { idempotent: { key: (at: number) => keys[at] } });
+    await world.testing.drain();
+    expect(await service.effects()).toEqual([...keys.keys()]);
+    expect(service.warnings).toEqual([]);
+  });
+
+  it('handles an expired key again, and purges only expired rows', async () => {
+    const service = await world.start();
+    await service.listen(world.topic, (value) => service.write(value), { idempotent: { key: String } });
+    const send = async (...values: number[]) => {
+      for (const payload of values)
+        await service.database.sendInTransaction({ destination: world.topic, payload }, () => Promise.resolve());
+    };
+    const tables = ['rocketmq_idempotency', 'rocketmq_transactions'];
+    await send(1, 2);
+    await eventually(async () => (await service.effects()).length === 2);
+    await world.execute(...tables.map((table) => `UPDATE ${table} SET expires_at = '2000-01-01'`));
+    await send(1);
+    await eventually(async () => (await service.effects()).length === 3);
+    await world.testing.advance(5 * 60_000);
+    await eventually(async () => (await world.count('rocketmq_transactions')) < 3);
+    for (const table of tables) expect(await world.count(table)).toBe(1);
+  });
+}
+
+export function sendingContract(world: World): void {
+  it('sends the messages of committed transactions, and rejects the others with their error', async () => {
+    const service = await world.start();
+    const refusal = new Error('out of stock');
+    const place = (payload: number) =>
+      service.database.sendInTransaction({ destination: world.topic, payload }, async () => {
+        await world.library.read();
+        await service.write(payload);
+        if (payload % 2 === 0) throw refusal;
+        return payload;
+      });
+    const results = await Promise.all(MANY.map((value) => place(value).catch((error: unknown) => error)));
+    expect(results).toEqual(MANY.map((value) => (value % 2 === 0 ? refusal : value)));
+    const odd = MANY.filter((value) => value % 2 === 1);
+    await eventually(async () => (await world.published()).length >= odd.length);
+    expect((await world.published()).sort((a, b) => a - b)).toEqual(odd);
+    expect(await service.effects()).toEqual(odd);
+    expect(service.warnings).toEqual([]);
+  });
+
+  it('relays bytes and text unchanged from a transaction that the application has opened', async () => {
+    const service = await world.start();
+    const [body, text] = [Buffer.from(numbers(256)), `订单😀'"\\?$1`];
+    const options = { codec: rawCodec, keys: text, shardingKey: text, properties: { text } };
+    const id = await world.library.adapter.transaction((tx) => service.outbox.add(tx, `${world.topic}:tag`, body, options));
+    await service.outboxSent();
+    const message = await world.testing.waitFor(world.topic);
+    expect(message).toMatchObject({ body, keys: [text], tags: 'tag', messageId: id.replaceAll('-', '').toUpperCase() });
+    expect(Object.fromEntries(message.properties)).toMatchObject({ text, queueKey: text, NEST_OUTBOX_ID: id });
+  });
+
+  it('holds back only the key of a failed message, and keeps an invalid one for the operator', async () => {
+    const refused = new Set(['1']);
+    const service = await world.start({
+      relay: { backoffMs: 3_600_000, backoffMaxMs: 3_600_000 },
+      rocketmq: {
+        sendInterceptors: [
+          ({ messages }, next) => (refused.delete(String(messages[0]?.body)) ? Promise.reject(new Error('busy')) : next()),
+        ],
+      },
+    });
+    const add = (topic: string, values: number[], shardingKey: string) =>
+      service.database.transaction((tx) => service.outbox.addAll(tx, topic, values, { shardingKey }));
+    await add(world.topic, [1, 2], 'key');
+    await add('not a topic', [3], 'KEY');
+    await add(world.topic, [4], 'KEY');
+    await eventually(async () => (await world.count('rocketmq_outbox')) <= 3);
+    await world.execute(`UPDATE rocketmq_outbox SET added_at = '2000-01-01'`);
+    expect(await service.health()).toMatchObject({ status: 'degraded', outbox: { waiting: 2, failed: 1 } });
+    await world.execute(`UPDATE rocketmq_outbox SET next_attempt_at = '2000-01-01'`);
+    await service.outboxSent();
+    expect((await world.published()).filter((value) => value !== 4)).toEqual([1, 2]);
+    expect(await service.health()).toEqual({ status: 'up', outbox: { waiting: 0, failed: 1, oldestAgeMs: 0 } });
+  });
+}
+
+export function startupContract(world: World): void {
+  it('fails the startup for a missing table, or creates it when asked', async () => {
+    const tables = { transactions: 'forgotten' };
+    const starting = world.start({ tables });
+    await expect(starting).rejects.toThrow(StoreConfigurationError);
+    await expect(starting).rejects.toThrow(/does not work: .*forgotten/s);
+    await Promise.all([1, 2].map(() => world.start({ tables, createTables: true })));
+    await world.execute('DROP TABLE forgotten');
+  });
+}

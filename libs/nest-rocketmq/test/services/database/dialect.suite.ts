@@ -1,0 +1,167 @@
+// Races and faults, which depend on the locks of a database rather than on the library.
+import { eventually } from 'rocketmq-core/testing';
+import { DatabaseUnavailableError, type DatabaseAdapter } from '../../../src/index.js';
+import { KeyTable } from '../../../src/idempotency/key-table.js';
+import { TransactionLog } from '../../../src/sending/transaction-log.js';
+import { TransactionRunner } from '../../../src/sql/transaction-runner.js';
+import { signal } from '../../listening.js';
+import { MANY } from './adapter.suite.js';
+import { numbers } from './service.js';
+import type { World } from './world.js';
+
+const DAY_MS = 86_400_000;
+const nothing = () => Promise.resolve();
+
+/** Starts a transaction and keeps it open until `end`. */
+async function held<T>(start: (hold: () => Promise<void>) => Promise<T>) {
+  const [begun, ending] = [signal(), signal<Error | undefined>()];
+  const result = start(async () => {
+    begun.fire();
+    const error = await ending.fired;
+    if (error !== undefined) throw error;
+  });
+  await begun.fired;
+  return {
+    end: (error?: Error) => {
+      ending.fire(error);
+      return result;
+    },
+  };
+}
+
+/** The next `count` transactions run to their end, but the caller gets an error in place of the answer. */
+function losingAnswers(adapter: DatabaseAdapter<unknown>, losses: { count: number }): DatabaseAdapter<unknown> {
+  return {
+    ...adapter,
+    transaction: async (work) => {
+      const result = await adapter.transaction(work);
+      if (losses.count === 0) return result;
+      losses.count -= 1;
+      throw new Error('Connection terminated');
+    },
+  };
+}
+
+export function checkRaces(world: World): void {
+  const log = () => new TransactionLog(new TransactionRunner(world.library.adapter), 'rocketmq_transactions', DAY_MS);
+  const transaction = { id: 'A1', topic: 'orders' };
+
+  it.each([
+    ['commit', undefined],
+    ['rollback', new Error('refused')],
+  ])('makes a check wait for the %s of an open transaction', async (state, error) => {
+    const open = await held((hold) => log().execute(transaction, hold));
+    const check = log().settle(transaction, 0);
+    await eventually(async () => (await world.inserting('rocketmq_transactions')) === 1);
+    expect((await open.end(error)).state).toBe(state);
+    expect(await check).toBe(state);
+  });
+
+  it('does not begin a transaction after its check', async () => {
+    expect(await log().settle(transaction, 0)).toBe('rollback');
+    const result = await log().execute(transaction, () => Promise.reject(new Error('the work ran')));
+    expect(result).toMatchObject({ state: 'rollback', failure: { error: { name: 'TransactionFailedError' } } });
+  });
+
+  it('does not take a purged row for a rollback', async () => {
+    await log().execute(transaction, nothing);
+    expect(await log().settle(transaction, DAY_MS)).toBe('commit');
+    expect(await log().recentTopics()).toEqual(['orders']);
+    await world.execute('DELETE FROM rocketmq_transactions');
+    await expect(log().settle(transaction, DAY_MS)).rejects.toThrow('too old');
+  });
+
+  it('delivers the message of a commit whose answer was lost, if need be through the check of another process', async () => {
+    const losses = { count: 0 };
+    const service = await world.start({ adapter: losingAnswers(world.library.adapter, losses), relay: false });
+    const place = (count: number) => {
+      losses.count = count;
+      return service.database.sendInTransaction({ destination: world.topic, payload: count }, () => service.write(count));
+    };
+    await place(1);
+    await expect(place(2)).rejects.toMatchObject({ name: 'TransactionFailedError', transactionState: 'unknown' });
+    await service.app.close();
+    await world.start();
+    await eventually(() => world.testing.advance(10_000).then(async () => (await world.published()).includes(2)));
+    expect(new Set(await world.published())).toEqual(new Set(await service.effects()));
+  });
+}
+
+export function keyRaces(world: World): void {
+  const table = (runner = new TransactionRunner(world.library.adapter)) => new KeyTable(runner, 'rocketmq_idempotency');
+  const entry = (key: string, ttlMs = DAY_MS) => ({ group: 'billing', key, ttlMs, leaseMs: 1 });
+
+  it('lets one of the duplicates run that wait for a transaction which fails', async () => {
+    const open = await held((hold) => table().run(entry('k'), hold));
+    const duplicates = Promise.all(numbers(5).map(() => table().run(entry('k'), nothing)));
+    await eventually(async () => (await world.inserting('rocketmq_idempotency')) === 5);
+    await expect(open.end(new Error('failed'))).rejects.toThrow('failed');
+    expect((await duplicates).sort()).toEqual(['done', 'done', 'done', 'done', 'ran']);
+  });
+
+  it('fails a handler whose transaction has ended under it', async () => {
+    const runner = new TransactionRunner(world.library.adapter);
+    const ending = async () => void (await runner.queryIn(runner.current)('ROLLBACK'));
+    await expect(table(runner).run(entry('k'), ending)).rejects.toThrow('rolled back');
+    expect(await table().run(entry('k'), nothing)).toBe('ran');
+  });
+
+  it('purges more than one batch, past a key that a handler holds', async () => {
+    const runner = new TransactionRunner(world.library.adapter);
+    await runner.maintain(async (query) => {
+      for (const key of numbers(1100)) await runner.dialect.keys('rocketmq_idempotency').claim(query, entry(String(key), -1000));
+    });
+    const open = await held((hold) => table().run(entry('0'), hold));
+    expect(await table().purge()).toBe(1099);
+    await open.end();
+    expect(await table().run(entry('0'), nothing)).toBe('done');
+  });
+
+  it('bounds the wait for a connection when the application has used up the pool', async () => {
+    const { adapter } = world.library;
+    const open = await Promise.all(numbers(10).map(() => held((hold) => adapter.transaction(hold))));
+    const waiting = table(new TransactionRunner(adapter, { connectionTimeoutMs: 1 })).run(entry('k'), nothing);
+    await expect(waiting).rejects.toThrow(DatabaseUnavailableError);
+    await Promise.all(open.map(({ end }) => end()));
+    expect(await table().run(entry('k'), nothing)).toBe('ran');
+  });
+}
+
+export function relayRaces(world: World): void {
+  it('keeps the order of the commits of a key with two relays, while another transaction stays open', async () => {
+    const [one, other] = [await world.start({ relay: { batchSize: 4 } }), await world.start({ relay: { batchSize: 4 } })];
+    const open = await held((hold) =>
+      one.database.transaction((tx) => one.outbox.add(tx, world.nextTopic, 0, { shardingKey: 'K' }).then(hold)),
+    );
+    const commits: number[] = [];
+    const add = ({ database, outbox }: typeof one, value: number) =>
+      database.transaction((tx) => outbox.add(tx, world.topic, value, { shardingKey: 'k' }).then(() => commits.push(value)));
+    await Promise.all(MANY.map((value) => add(value % 2 === 0 ? one : other, value)));
+    await one.outboxSent();
+    await open.end();
+    expect(await world.published()).toEqual(commits);
+  });
+
+  it('has one effect for a message that the relay sends twice', async () => {
+    const { adapter } = world.library;
+    const faults = [new Error('Connection terminated')];
+    const query: typeof adapter.query = (tx, text, values) => {
+      const fault = /^DELETE.*rocketmq_outbox/s.test(text) ? faults.pop() : undefined;
+      return fault === undefined ? adapter.query(tx, text, values) : Promise.reject(fault);
+    };
+    const service = await world.start({ adapter: { ...adapter, query } });
+    await service.listen(world.topic, (value) => service.write(value));
+    await service.database.transaction((tx) => service.outbox.addAll(tx, world.topic, MANY));
+    await service.outboxSent();
+    await world.testing.drain();
+    expect(await world.published()).toHaveLength(2 * MANY.length);
+    expect(await service.effects()).toEqual(MANY);
+  });
+
+  it('adds more rows and bytes in one call than fit into a statement', async () => {
+    const { database, outbox } = await world.start({ relay: false });
+    const payloads = [...numbers(14_000), ...numbers(3).map(() => 'x'.repeat(3_000_000))];
+    await database.transaction((tx) => outbox.addAll(tx, world.topic, payloads));
+    expect(await world.count('rocketmq_outbox')).toBe(payloads.length);
+  });
+}

@@ -1,0 +1,92 @@
+// The embedded database has one connection. The tests that do not depend on a dialect run here too.
+import 'reflect-metadata';
+import { PGlite } from '@electric-sql/pglite';
+import { Injectable } from '@nestjs/common';
+import { sql } from 'drizzle-orm';
+import { drizzle } from 'drizzle-orm/pglite';
+import {
+  drizzleAdapter,
+  ListenerConflictError,
+  RocketMQDatabase,
+  TransactionListener,
+  type LoggedTransactionListener,
+  type TransactionMessage,
+} from '../../../src/index.js';
+import { idempotencyContract, sendingContract, startupContract } from './adapter.suite.js';
+import type { Library } from './libraries.js';
+import type { ServiceOptions } from './service.js';
+import { World } from './world.js';
+
+const nothing = () => Promise.resolve();
+
+describe('the database contract on PGlite', () => {
+  const world = new World('postgres', async (): Promise<Library> => {
+    const client = await PGlite.create();
+    const adapter: Library['adapter'] = drizzleAdapter(drizzle(client), sql);
+    return { adapter, write: (tx, text) => adapter.query(tx, text, []), read: nothing, close: () => client.close() };
+  });
+  for (const contract of [idempotencyContract, sendingContract, startupContract]) contract(world);
+
+  @TransactionListener({ name: 'placing' })
+  @Injectable()
+  class Placing implements LoggedTransactionListener<number, () => unknown> {
+    constructor(private readonly database: RocketMQDatabase<unknown>) {}
+
+    async executeLocalTransaction({ payload }: TransactionMessage<number>, end: () => unknown) {
+      await world.library.write(this.database.current(), `INSERT INTO effects VALUES (${payload})`);
+      return end();
+    }
+  }
+
+  it('runs a @TransactionListener without a check, and template.transaction without a listener, through the log', async () => {
+    const service = await world.start({ providers: [Placing] });
+    const message = (payload: number) => ({ destination: world.topic, payload });
+    const place = (payload: number, end: () => unknown) =>
+      service.template.sendInTransaction(message(payload), end, { listener: 'placing' });
+    await expect(place(1, () => Promise.reject(new Error('conflict')))).rejects.toThrow('conflict');
+    expect(await place(2, () => 'rollback')).toMatchObject({ transactionState: 'rollback' });
+    expect(await place(3, nothing)).toMatchObject({ transactionState: 'commit' });
+    await service.template.transaction(message(4), () => service.write(4));
+    await world.testing.waitFor(world.topic, ({ payload }) => payload === 4);
+    expect((await world.published()).sort()).toEqual([3, 4]);
+    expect(await service.effects()).toEqual([3, 4]);
+  });
+
+  it('joins an open transaction, refuses a transactional send in it, and has none afterwards', async () => {
+    const { database } = await world.start();
+    const outer: Promise<{ late: Promise<unknown> }> = database.transaction(async (transaction) => {
+      expect(await database.transaction((inner) => Promise.resolve(inner === transaction))).toBe(true);
+      await expect(database.sendInTransaction({ destination: world.topic, payload: 1 }, nothing)).rejects.toThrow('outbox instead');
+      return { late: outer.then(() => database.current()) };
+    });
+    await expect((await outer).late).rejects.toThrow('there is no transaction here');
+  });
+
+  it('knows the copies that a relay of release 0.3.0 sent, and does not take a forwarded message for a copy', async () => {
+    const service = await world.start();
+    await service.listen(world.topic, (value) => service.write(value));
+    const id = await service.database.transaction((tx) => service.outbox.add(tx, world.topic, 1));
+    const message = await world.testing.waitFor(world.topic);
+    await service.template.sendBatch(world.topic, [1, 1], { properties: { NEST_OUTBOX_ID: id } });
+    await service.template.send(world.topic, 2, {
+      properties: Object.fromEntries([...message.properties].filter(([name]) => name.startsWith('NEST_'))),
+    });
+    await world.testing.drain();
+    expect(await service.effects()).toEqual([1, 2]);
+  });
+
+  it('refuses two listeners that would share their keys by accident', async () => {
+    const service = await world.start();
+    const listen = (topic: string) => service.listen(topic, nothing, { id: topic, group: 'shared', idempotent: { key: String } });
+    await listen(world.topic);
+    await expect(listen(world.nextTopic)).rejects.toThrow(ListenerConflictError);
+  });
+
+  it.each<[string, ServiceOptions]>([
+    ['needs an adapter', { adapter: {} as never }],
+    ['transactionsMax must be', { transactionsMax: 0 }],
+    ['transactionLogTtlMs must be', { transactionLogTtlMs: 1000 }],
+    ['is not the name of a table', { tables: { outbox: 'a; b' } }],
+    ['needs producer.group', { providers: [Placing], rocketmq: { producer: { group: undefined } } }],
+  ])('fails the startup with "%s"', (text, options) => expect(world.start(options)).rejects.toThrow(text));
+});

@@ -1,0 +1,59 @@
+import { eventually } from 'rocketmq-core/testing';
+import { StoreConfigurationError, type DatabaseDialect } from '../../../src/index.js';
+import { idempotencyContract, MANY, sendingContract, startupContract } from './adapter.suite.js';
+import { checkRaces, keyRaces, relayRaces } from './dialect.suite.js';
+import { driver, libraries } from './libraries.js';
+import { numbers, Service } from './service.js';
+import { World, type DatabaseServer } from './world.js';
+
+function outages(world: World, server: () => DatabaseServer): void {
+  it('fails the startup for an unknown user', async () => {
+    const stranger = driver(world.dialect, server().url.replace(/\/\/\w+@/, '//stranger:wrong@'));
+    await expect(world.start({ adapter: stranger.adapter })).rejects.toThrow(StoreConfigurationError);
+    await stranger.close();
+  });
+
+  it('starts while the database is down, names the wait, and uses up no attempt of a message, with every library', async () => {
+    const opened = await Promise.all(Object.values(libraries).map(async (open) => open(world.dialect, server().url)));
+    const services: Service[] = [];
+    await server().restart(async () => {
+      services.push(...(await Promise.all(opened.map((library) => Service.start(world.testing, library, {})))));
+      await services[0]?.template.sendBatch(world.topic, MANY);
+      for (const [at, service] of services.entries())
+        await service.listen(world.topic, (value) => service.write(at * MANY.length + value), {
+          group: `outage-${at}`,
+          maxReconsumeTimes: 0,
+        });
+      // Nest has one logger for the process: that of the last application.
+      await eventually(() =>
+        services.some(({ warnings }) => warnings.some((text) => text.includes('outage-0 waits for its idempotency store'))),
+      );
+      expect(await services[0]?.health()).toMatchObject({ status: 'degraded', error: expect.stringContaining('ECONNREFUSED') as string });
+    });
+    await world.testing.drain({ timeoutMs: 120_000 });
+    expect(await services[0]?.effects()).toEqual(numbers(services.length * MANY.length));
+    for (const service of services) await eventually(async () => (await service.health()).status === 'up');
+    await Promise.all(services.map(({ app }) => app.close()));
+    await Promise.all(opened.map((library) => library.close()));
+  });
+}
+
+/** The whole contract on one real server. */
+export function describeServer(dialect: DatabaseDialect, start: () => Promise<DatabaseServer>): void {
+  let server: DatabaseServer;
+  beforeAll(async () => {
+    server = await start();
+  });
+  afterAll(() => server.stop());
+
+  describe.each(Object.entries(libraries))('with %s', (_name, open) => {
+    const world = new World(dialect, () => open(dialect, server.url));
+    for (const contract of [idempotencyContract, sendingContract, startupContract]) contract(world);
+  });
+
+  describe('races and faults', () => {
+    const world = new World(dialect, () => driver(dialect, server.url));
+    for (const races of [checkRaces, keyRaces, relayRaces]) races(world);
+    outages(world, () => server);
+  });
+}

@@ -1,0 +1,89 @@
+import { Module, type INestApplicationContext, type Provider } from '@nestjs/common';
+import { NestFactory } from '@nestjs/core';
+import { eventually } from 'rocketmq-core/testing';
+import { RocketMQHealthIndicator, RocketMQHealthModule } from '../../../src/health/index.js';
+import {
+  RocketMQDatabase,
+  RocketMQDatabaseModule,
+  RocketMQListenerRegistry,
+  RocketMQOutbox,
+  RocketMQTemplate,
+  type RocketMQConnectionOptions,
+  type RocketMQDatabaseOptions,
+  type RuntimeListener,
+} from '../../../src/index.js';
+import { rowsOf } from '../../../src/sql/database-adapter.js';
+import { RocketMQTestingModule, type RocketMQTesting } from '../../../testing/index.js';
+import type { Library } from './libraries.js';
+
+export interface ServiceOptions extends Partial<RocketMQDatabaseOptions> {
+  readonly rocketmq?: RocketMQConnectionOptions;
+  readonly providers?: Provider[];
+}
+
+export const numbers = (count: number) => Array.from({ length: count }, (_, at) => at);
+
+export const select = <Row>({ adapter }: Library, text: string) =>
+  adapter.transaction(async (tx) => rowsOf<Row>(await adapter.query(tx, text, [])));
+
+export const execute = ({ adapter }: Library, ...texts: string[]) =>
+  adapter.transaction(async (tx) => {
+    for (const text of texts) await adapter.query(tx, text, []);
+  });
+
+/** An application with RocketMQDatabaseModule. Its business is to write numbers into the table `effects`. */
+export class Service {
+  readonly database: RocketMQDatabase<unknown>;
+  readonly outbox: RocketMQOutbox<unknown>;
+  readonly template: RocketMQTemplate;
+
+  private constructor(
+    readonly app: INestApplicationContext,
+    private readonly library: Library,
+    readonly warnings: readonly string[],
+  ) {
+    this.database = app.get(RocketMQDatabase);
+    this.outbox = app.get(RocketMQOutbox);
+    this.template = app.get(RocketMQTemplate);
+  }
+
+  static async start(testing: RocketMQTesting, library: Library, { rocketmq, providers, ...options }: ServiceOptions): Promise<Service> {
+    @Module({
+      imports: [
+        RocketMQTestingModule.forRoot({ testing, options: rocketmq }),
+        RocketMQDatabaseModule.forRoot({ adapter: library.adapter, ...options }),
+        RocketMQHealthModule.register({ outboxAgeMaxMs: 3_600_000, timeoutMs: 3_600_000 }),
+      ],
+      providers: providers ?? [],
+    })
+    class App {}
+    const warnings: string[] = [];
+    const warn = (text: unknown) => warnings.push(JSON.stringify(text));
+    const logger = { log: () => undefined, warn, error: warn };
+    return new Service(await NestFactory.createApplicationContext(App, { logger, abortOnError: false }), library, warnings);
+  }
+
+  async write(value: number): Promise<void> {
+    await this.library.write(this.database.current(), `INSERT INTO effects VALUES (${value})`);
+  }
+
+  async effects(): Promise<number[]> {
+    return (await select<{ value: number }>(this.library, 'SELECT value FROM effects ORDER BY value')).map(({ value }) => value);
+  }
+
+  /** Adds an idempotent listener with the default concurrency. */
+  async listen(topic: string, handler: (value: number) => unknown, more: Partial<RuntimeListener<number>> = {}): Promise<void> {
+    const { group = topic } = more as { group?: string };
+    await this.app
+      .get(RocketMQListenerRegistry)
+      .register({ id: group, topic, group, consumeFrom: 'first', idempotent: {}, handler, ...more });
+  }
+
+  async health(): Promise<{ status: string; error?: string; outbox?: { waiting: number } }> {
+    return (await this.app.get(RocketMQHealthIndicator).check()).rocketmq;
+  }
+
+  outboxSent(): Promise<void> {
+    return eventually(async () => (await this.health()).outbox?.waiting === 0);
+  }
+}
