@@ -88,7 +88,7 @@ export function sendingContract(world: World): void {
     const id = await world.library.adapter.transaction((tx) => service.outbox.add(tx, `${world.topic}:tag`, body, options));
     await service.outboxSent();
     const message = await world.testing.waitFor(world.topic);
-    expect(message).toMatchObject({ body, keys: [text], tags: 'tag', messageId: id.replaceAll('-', '').toUpperCase() });
+    expect(message).toMatchObject({ body, keys: [text], tag: 'tag', messageId: id.replaceAll('-', '').toUpperCase() });
     expect(Object.fromEntries(message.properties)).toMatchObject({ text, queueKey: text, NEST_OUTBOX_ID: id });
   });
 
