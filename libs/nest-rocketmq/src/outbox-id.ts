@@ -1,8 +1,8 @@
 import { randomUUID } from 'node:crypto';
 
-const OUTBOX_ID = 'NEST_OUTBOX_ID';
+export const OUTBOX_ID = 'NEST_OUTBOX_ID';
 /** Marks a message whose id is the same in all copies. */
-const STABLE_ID = 'NEST_OUTBOX_STABLE';
+export const STABLE_ID = 'NEST_OUTBOX_STABLE';
 
 /** A UUID whose bytes 10 to 13 are the milliseconds since the month began. Apache's tools read them from a message id to know where to search. */
 export function newOutboxId(nowMs: number): string {
@@ -17,8 +17,6 @@ export function messageIdOf(outboxId: string): string | undefined {
   const digits = outboxId.replaceAll('-', '').toUpperCase();
   return /^[0-9A-F]{32}$/.test(digits) ? digits : undefined;
 }
-
-export const outboxProperties = (outboxId: string) => ({ [OUTBOX_ID]: outboxId, [STABLE_ID]: 'true' });
 
 /**
  * Relays up to release 0.3.0 give each copy a new message id. For such a copy, returns the id that later relays use. The mark prevents a message that

@@ -1,5 +1,7 @@
 import type { RocketMQConnection } from '../connection/rocketmq.connection.js';
 import { clientLogger } from '../core-logger.js';
+import { STABLE_ID } from '../outbox-id.js';
+import { propertiesOf } from '../telemetry/send-attributes.js';
 import { OutboxRelay, type BatchStore, type RelayOptions, type RelayParts } from './relay-loop.js';
 
 /** Adds a relay that sends through the connection, and starts and stops with it. */
@@ -9,7 +11,8 @@ export function addRelay(
   options: RelayOptions | false = {},
 ): void {
   if (options === false) return;
-  const send: RelayParts['send'] = async (message, shardingKey, messageId) => {
+  const send: RelayParts['send'] = async (stored, shardingKey, messageId) => {
+    const message = { ...stored, properties: { ...propertiesOf(stored), [STABLE_ID]: 'true' } };
     const producer = await connection.producer();
     return connection.sends.run({ kind: 'send', messages: [message], shardingKey }, ([changed = message]) =>
       producer.send(changed, { shardingKey, messageId }),
