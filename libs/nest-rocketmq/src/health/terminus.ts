@@ -9,12 +9,20 @@ interface HealthIndicatorService {
  * because the package is an optional peer. Call this when all providers of the application exist.
  */
 export function showsDegraded(modules: ModulesContainer): boolean {
-  const providers = [...modules.values()].flatMap((module) => [...module.providers.values()]);
-  const service: unknown = providers.find(({ name, instance }) => name === 'HealthIndicatorService' && isService(instance))?.instance;
-  if (isService(service)) return 'degraded' in service.check('rocketmq');
-  // Terminus 10 lacks that service. Without any Terminus, the caller reads the result itself.
-  return !providers.some(({ name }) => name === 'HealthCheckExecutor');
+  const service = instanceNamed(modules, 'HealthIndicatorService');
+  return isService(service) ? 'degraded' in service.check('rocketmq') : !isTerminus10(modules);
 }
+
+/** Terminus 10 counts every result as healthy, whatever its status. An indicator fails by throwing. */
+export const isTerminus10 = (modules: ModulesContainer): boolean =>
+  instanceNamed(modules, 'HealthCheckExecutor') !== undefined && instanceNamed(modules, 'HealthIndicatorService') === undefined;
+
+/** Has the fields by which Terminus 10 recognizes its HealthCheckError. */
+export const healthCheckError = (causes: object): Error =>
+  Object.assign(new Error('RocketMQ is down'), { isHealthCheckError: true, causes });
+
+const instanceNamed = (modules: ModulesContainer, wanted: string): unknown =>
+  [...modules.values()].flatMap(({ providers }) => [...providers.values()]).find(({ name }) => name === wanted)?.instance;
 
 const isService = (instance: unknown): instance is HealthIndicatorService =>
   typeof (instance as Partial<HealthIndicatorService> | null | undefined)?.check === 'function';
