@@ -1,0 +1,51 @@
+// Makes the files of a release: a tarball of each package, one of them all, the Helm chart, their checksums, and the notes from the changelog.
+// Usage: node scripts/release.mjs [--out artifacts/release] [--tag v1.2.3] [--no-chart]
+import { execSync } from 'node:child_process';
+import { createHash } from 'node:crypto';
+import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { join, resolve } from 'node:path';
+import { parseArgs } from 'node:util';
+import { projects } from './build/tree.mjs';
+import { manifest } from './packages/projects.mjs';
+
+/** Through a shell, because npm is a batch file on Windows. */
+const run = (command) => execSync(command, { stdio: ['ignore', 'ignore', 'inherit'] });
+
+/** @returns the section of the changelog @throws Error when tag, chart or changelog name another version than the packages */
+function checkedNotes(version, tag) {
+  if (tag !== undefined && tag !== `v${version}`) throw new Error(`the tag is ${tag}, but package.json has the version ${version}`);
+  const chart = readFileSync('chart/Chart.yaml', 'utf8').split(/\r?\n/);
+  for (const line of [`version: ${version}`, `appVersion: ${version}`])
+    if (!chart.includes(line)) throw new Error(`chart/Chart.yaml lacks the line "${line}"`);
+  const [heading, ...notes] = readFileSync('CHANGELOG.md', 'utf8').split(/^## /m)[1].split(/\r?\n/);
+  if (tag !== undefined && heading !== version) throw new Error(`CHANGELOG.md begins with "${heading}" instead of "${version}"`);
+  return `${notes.join('\n').trim()}\n`;
+}
+
+function release({ out, tag, 'no-chart': withoutChart }) {
+  const { version } = manifest('.');
+  const notes = checkedNotes(version, tag);
+  mkdirSync(out, { recursive: true });
+  if (!withoutChart) run(`helm package chart --destination "${resolve(out)}"`);
+  const packages = ['.', ...projects().filter((project) => !manifest(project).private)];
+  // Each package builds what is outdated when it is packed.
+  for (const path of packages) run(`npm pack ./${path} --loglevel=error --pack-destination "${resolve(out)}"`);
+  const files = [...packages.map((path) => manifest(path).name), ...(withoutChart ? [] : ['rocketmq'])].map(
+    (name) => `${name}-${version}.tgz`,
+  );
+  const checksumOf = (file) =>
+    createHash('sha256')
+      .update(readFileSync(join(out, file)))
+      .digest('hex');
+  writeFileSync(join(out, 'SHA256SUMS'), files.map((file) => `${checksumOf(file)}  ${file}\n`).join(''));
+  writeFileSync(join(out, 'NOTES.md'), notes);
+  for (const file of files) console.log(join(out, file));
+}
+
+try {
+  const options = { out: { type: 'string', default: 'artifacts/release' }, tag: { type: 'string' }, 'no-chart': { type: 'boolean' } };
+  release(parseArgs({ options }).values);
+} catch (error) {
+  console.error(error.message);
+  process.exitCode = 1;
+}
