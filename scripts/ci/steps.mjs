@@ -21,6 +21,7 @@ export const ciSteps = {
   build: { command: npm('build'), inputs: programs },
   test: { command: 'TEST_SIZE=quick npm test', inputs: everything },
   check: { command: npm('check'), inputs: everything, isBackground: true },
+  workflows: { command: 'actionlint', inputs: ['.github'] },
   planted: { command: npm('test:planted'), inputs: core, isBackground: true },
   disks: {
     command: ['macos', 'windows']
@@ -62,5 +63,5 @@ export const longSteps = {
   root: { command: npm('test:root') },
   outage: { command: built('node bench/failover.mjs --only ours --runs 20 --slow-runs 1') },
   // `npm run build` does not use the Nest CLI, whose project file must work too.
-  nest: { command: `${npm('build')} && npx nest build --all` },
+  nest: { command: 'node scripts/check-nest-cli.mjs' },
 };
