@@ -20,7 +20,7 @@ export default {
         '.dependency-cruiser*.cjs',
       ],
       ignore: [
-        'scripts/packages/{order-app.ts,health-app.ts,both-forms.mjs,console-*.cjs,gateway.cjs}',
+        'scripts/packages/{order-app.ts,health-app.ts,both-forms.mjs,shop/*.ts,gateway.cjs}',
         'bench/nest/**',
         'released/**',
         'tools/**/*.d.mts',
@@ -29,7 +29,7 @@ export default {
       ignoreBinaries: ['java', 'javac', 'mkfifo', 'mvn', 'openssl', 'redis-server'],
     },
     'scripts/build': {
-      entry: ['{as-dependency,declarations,modules}.mjs'],
+      entry: ['{as-dependency,declarations,modules}.mjs', 'nest-plugin.cjs'],
     },
     'apps/console/web': {},
     'libs/rocketmq-core': {

@@ -1,20 +1,29 @@
-// Checks what users get from `npm install`, not the work tree. Packs every published workspace, checks it with publint and attw, and installs the
+// Checks what users get from `npm install`, not the work tree. Makes a release, checks its packages with publint and attw, and installs the
 // tarballs into separate projects. There it loads every entry by `import`, by `require`, which fails for a graph with a top-level await, and by both
 // in one process. It runs each bin, a small service as an ES module and as CommonJS, a service with a health route for each Terminus, and the
-// contract specs of the Nest layer on the lowest and newest Nest, in both forms, with both test runners. It runs the commands of docs/install.md,
-// the tutorial, and Apache's Java client against the installed `rocketmq dev`, and checks the license and the pages that each README names.
+// contract specs of the Nest layer on the lowest and newest Nest, in both forms, with both test runners. It runs the commands of docs/install.md
+// in existing applications, the tutorial, and Apache's Java client against the installed `rocketmq dev`, and checks the license and the pages that each README names.
 // Usage: node scripts/check-packages.mjs              what continuous integration runs
-//        node scripts/check-packages.mjs console      only the console
-//        TEST_LONG=1 node scripts/check-packages.mjs  the other combinations of Nest, form and runner, and of Nest and Terminus; Nest 11 from git
+//        node scripts/check-packages.mjs <pattern>    only the checks whose names match, such as `console` or `pnpm`
+//        TEST_LONG=1 node scripts/check-packages.mjs  the other combinations of Nest, form and runner, and of Nest and Terminus; more applications
 import { copyFileSync, existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join, resolve } from 'node:path';
-import { combinations, furtherCombinations, furtherHealthChecks, installs, VITEST } from './packages/combinations.mjs';
+import { runApplication } from './packages/applications.mjs';
+import {
+  applications,
+  combinations,
+  furtherApplications,
+  furtherCombinations,
+  furtherHealthChecks,
+  VITEST,
+} from './packages/combinations.mjs';
 import { runConsole } from './packages/console.mjs';
 import { filesOf } from './packages/imports.mjs';
-import { bareApplication, install, newApplication, ways } from './packages/installs.mjs';
+import { install, newApplication, ways } from './packages/installs.mjs';
 import { runJavaClient } from './packages/java-client.mjs';
-import { compile, manifest, nestOf, pack, project, run, runContract } from './packages/projects.mjs';
+import { compile, manifest, nestOf, project, run, runContract } from './packages/projects.mjs';
+import { environmentWith } from './packages/toolchain.mjs';
 import { runTutorial } from './packages/tutorial.mjs';
 
 const libraries = ['libs/rocketmq-core', 'libs/nest-rocketmq'];
@@ -25,28 +34,31 @@ const consoleWorkspace = 'apps/console';
 /** Two tasks at a time use the disk and the processors well: installs wait for the disk, compilers and tests for a processor. */
 const AT_ONCE = 2;
 const folder = mkdtempSync(join(tmpdir(), 'packages-'));
+const release = join(folder, 'release');
+const tarballOf = (workspace) => join(release, `${manifest(workspace).name}-${manifest(workspace).version}.tgz`);
 
-/** Runs tasks in parallel and prints the lines that they return. After a failure it starts no further task, waits for the running ones and throws. */
+/** Runs tasks in parallel and prints the lines that they return. After a failure it runs the rest, and then throws. */
 async function each(tasks) {
   const waiting = [...tasks];
   const failures = [];
   const worker = async () => {
-    for (let task = waiting.shift(); task !== undefined && failures.length === 0; task = waiting.shift()) {
+    for (let task = waiting.shift(); task !== undefined; task = waiting.shift()) {
       try {
         const began = performance.now();
         console.log(`${await task()} (${((performance.now() - began) / 1000).toFixed(0)} s)`);
       } catch (error) {
+        console.error(error.stack);
         failures.push(error);
       }
     }
   };
   await Promise.all(Array.from({ length: AT_ONCE }, worker));
-  if (failures.length > 0) throw failures[0];
+  if (failures.length > 0) throw new Error(`${failures.length} checks failed; their projects are in ${folder}`);
 }
 
-async function judge(path, tarball) {
-  await run('npx', ['publint', '--strict', path]);
-  if (!programs.includes(path)) await run('npx', ['attw', '--no-color', '--no-emoji', tarball]);
+async function judge(path) {
+  await run('npx', ['publint', '--strict', tarballOf(path)]);
+  if (!programs.includes(path)) await run('npx', ['attw', '--no-color', '--no-emoji', tarballOf(path)]);
   return `nothing is wrong with ${path}`;
 }
 
@@ -86,19 +98,14 @@ async function runGateway(path, isInstalled) {
   return isInstalled ? 'the gateway answers' : 'the gateway is not installed';
 }
 
-/** Installs as the manual says, and runs a service there, and one with a health route if the application has Terminus. */
-async function installAndRun(way, { nest, terminus }) {
-  const application = bareApplication(join(folder, way), { ...nestOf(nest), '@nestjs/terminus': terminus });
-  await install(application, ways[way]);
-  const lines = [ways[way], await runService(application), await runGateway(application, ['git', 'oneTarball'].includes(way))];
-  if (terminus !== undefined) lines.push(await runHealth(application));
-  return lines.join('\n');
-}
-
-/** One after the other, because packing a workspace of this clone replaces the pages in its folder. */
-async function installFromClone() {
-  const lines = [];
-  for (const [way, releases] of Object.entries(installs)) lines.push(await installAndRun(way, releases));
+async function checkApplication(application, at) {
+  const { path, line } = await runApplication(join(folder, `application-${at}`), application, {
+    env: await environmentWith(application),
+    release,
+  });
+  const lines = [line, await runGateway(path, ['git', 'oneTarball'].includes(application.way))];
+  if (application.platform === 'express') lines.push(await runService(path));
+  if (application.terminus !== undefined) lines.push(await runHealth(path));
   return lines.join('\n');
 }
 
@@ -106,7 +113,7 @@ async function installFromClone() {
 async function installFromGit() {
   const application = await newApplication(join(folder, 'tutorial'));
   const began = performance.now();
-  await install(application, ways.git);
+  await install(application, ways.git, await environmentWith());
   const lines = [`${ways.git} took ${((performance.now() - began) / 1000).toFixed(0)} s`, await loadEntries(application)];
   for (const workspace of [...libraries, consoleWorkspace]) checkContent(application, workspace);
   lines.push(await runTutorial(application), await runJavaClient(application), await runService(application));
@@ -177,52 +184,58 @@ async function checkSchematics(path) {
 }
 
 async function checkComplete(tarballs) {
-  const path = await project(join(folder, 'with-all'), { dependencies: nestOf() }, tarballs);
+  const path = await project(join(folder, 'with-all'), { dependencies: { ...nestOf(), '@nestjs/terminus': '^12' } }, tarballs);
   const loaded = await loadEntries(path);
   for (const workspace of [...libraries, gateway, ...programs]) checkContent(path, workspace);
   for (const name of ['rocketmq-broker', 'rocketmq-namesrv'])
     await run(join(path, 'node_modules/.bin', name), ['--version'], { cwd: path });
-  return [loaded, await checkClient(path), await runGateway(path, true), await checkSchematics(path)].join('\n');
+  return [loaded, await checkClient(path), await runGateway(path, true), await runHealth(path), await checkSchematics(path)].join('\n');
 }
 
 /** The console needs only the tarball of rocketmq-core beside its own. */
-async function checkConsole(core, tarball) {
-  const path = await project(join(folder, 'console'), { dependencies: {} }, [core, tarball]);
+async function checkConsole() {
+  const path = await project(join(folder, 'console'), { dependencies: {} }, [libraries[0], consoleWorkspace].map(tarballOf));
   checkContent(path, consoleWorkspace);
-  return [await runConsole(path), await judge(consoleWorkspace, tarball)].join('\n');
+  return [await runConsole(path), await judge(consoleWorkspace)].join('\n');
 }
 
-async function checkAll() {
+async function checkRelease() {
+  await run('sha256sum', ['--check', 'SHA256SUMS'], { cwd: release });
+  await run('helm', ['lint', `rocketmq-${manifest('.').version}.tgz`], { cwd: release });
+  await run('npm', ['pack', '--workspaces', '--dry-run', '--ignore-scripts']);
+  return 'the release has its checksums and its chart, and npm packs the workspaces';
+}
+
+/** @returns [name, task] of each check */
+async function checks() {
   const workspaces = [...libraries, gateway, ...programs];
-  const tarballs = await Promise.all(workspaces.map((path) => pack(path, folder)));
-  if (readdirSync(folder).length !== tarballs.length) throw new Error('two packages have one name');
-  const consoleTarball = await pack(consoleWorkspace, folder);
   // Only the libraries and their required dependencies.
-  const alone = tarballs.slice(0, libraries.length);
+  const alone = libraries.map(tarballOf);
   const vitest = await project(join(folder, 'vitest'), { dependencies: { vitest: VITEST } });
-  const contract = (one, at) => () => runContract(join(folder, `contract-${at}`), one, { tarballs: alone, vitest });
-  const health =
-    ({ nest, terminus }, at) =>
-    async () =>
-      runHealth(await project(join(folder, `health-${at}`), { dependencies: { ...nestOf(nest), '@nestjs/terminus': terminus } }, alone));
-  // The same package as `oneTarball`, which is built only once.
-  const gitWithNest11 = () => installAndRun('git', { nest: '^11' });
-  if (process.env.TEST_LONG) await each([gitWithNest11, ...furtherHealthChecks.map(health), ...furtherCombinations.map(contract)]);
-  else
-    await each([
-      installFromGit,
-      installFromClone,
-      ...workspaces.map((path, at) => () => judge(path, tarballs[at])),
-      () => checkComplete(tarballs),
-      () => checkConsole(tarballs[0], consoleTarball),
-      ...combinations.map(contract),
-    ]);
+  const contract = (one, at) => runContract(join(folder, `contract-${at}`), one, { tarballs: alone, vitest });
+  const health = async ({ nest, terminus }, at) =>
+    runHealth(await project(join(folder, `health-${at}`), { dependencies: { ...nestOf(nest), '@nestjs/terminus': terminus } }, alone));
+  const named = (kind, rows, check) => rows.map((row, at) => [`${kind} ${JSON.stringify(row)}`, () => check(row, at)]);
+  if (process.env.TEST_LONG)
+    return [
+      ...named('application', furtherApplications, checkApplication),
+      ...named('health', furtherHealthChecks, health),
+      ...named('contract', furtherCombinations, contract),
+    ];
+  return [
+    ['tutorial', installFromGit],
+    ...named('application', applications, checkApplication),
+    ...named('lint', workspaces, judge),
+    ['release', checkRelease],
+    ['complete', () => checkComplete(workspaces.map(tarballOf))],
+    ['console', checkConsole],
+    ...named('contract', combinations, contract),
+  ];
 }
 
-try {
-  if (process.argv[2] === 'console')
-    console.log(await checkConsole(await pack(libraries[0], folder), await pack(consoleWorkspace, folder)));
-  else await checkAll();
-} finally {
-  rmSync(folder, { recursive: true, force: true });
-}
+const wanted = (await checks()).filter(([name]) => new RegExp(process.argv[2] ?? '').test(name));
+if (wanted.length === 0) throw new Error(`no check matches ${process.argv[2]}`);
+await run(process.execPath, ['scripts/release.mjs', '--out', release]);
+await each(wanted.map(([, task]) => task));
+// After a failure the projects stay, for inspection.
+rmSync(folder, { recursive: true, force: true });

@@ -1,20 +1,22 @@
 // The projects in which the contract specs run: lowest and newest release of each Nest that the libraries accept, as ES modules and as CommonJS, with
-// Jest and with Vitest: 16 combinations in all.
+// Jest and with Vitest: 16 combinations of Nest 11 and 12, and two of Nest 10.
 // Vitest itself is an ES module, but it runs test files that are CommonJS, and leaves their `require` of what is installed to Node.
 // Nest 12 consists of ES modules. Before Node 24.9 Jest cannot load them by `require`, so a transform compiles Nest to CommonJS.
 
-// Nest 11.0.0 does not support transports from a factory.
+// Nest 10 and 11.0.0 do not support transports from a factory.
 const lowest = { nest: '11.0.0', without: ['factory.spec.ts'] };
 
 /** `node10` is the module resolution of projects from before Nest 11.1. It ignores `exports`. */
 export const combinations = [
-  { ...lowest, form: 'commonjs', runner: 'jest', resolution: 'node10' },
+  { ...lowest, nest: '10.4.0', form: 'commonjs', runner: 'jest', resolution: 'node10' },
   { nest: '^11', form: 'module', runner: 'vitest' },
   { nest: '^12', form: 'module', runner: 'jest' },
 ];
 
 /** The other combinations, for the long run. `compiled`: packages that are compiled to CommonJS for Jest. */
 export const furtherCombinations = [
+  { ...lowest, nest: '^10', form: 'module', runner: 'vitest' },
+  { ...lowest, form: 'commonjs', runner: 'jest', resolution: 'node10' },
   { nest: '^11', form: 'commonjs', runner: 'jest' },
   { nest: '12.0.1', form: 'module', runner: 'vitest' },
   { nest: '^12', form: 'module', runner: 'vitest' },
@@ -30,21 +32,32 @@ export const furtherCombinations = [
   { nest: '^12', form: 'commonjs', runner: 'jest', compiled: '@nestjs' },
 ];
 
-/** What the application has in which each command of docs/install.md runs. With Terminus it also checks the health indicator. */
-export const installs = {
-  oneTarball: { nest: '^11', terminus: '^11' },
-  tarballs: { nest: '^11' },
-  pnpm: { nest: '^12' },
-  folders: { nest: '^12', terminus: '^12' },
-};
+/** npm then adds a @nestjs/microservices whose root does not load. */
+const mismatched = { skipsFirstStep: true, hasMismatch: true };
+
+/** Existing applications. `way` names a command of docs/install.md. With `terminus` the health indicator is checked too. */
+export const applications = [
+  { nest: '10.4.0', platform: 'express', node: '24', manager: 'npm@12', way: 'oneTarball', terminus: '^10' },
+  { nest: '11.0.13', platform: 'fastify', node: '22.12', manager: 'pnpm@10', way: 'pnpm', isMonorepo: true },
+  { nest: '11.0.13', platform: 'express', node: '20.19', manager: 'npm@10', way: 'tarballs', terminus: '^11', ...mismatched },
+];
+
+/** For the long run. With the tutorial and the rows above they cover each command, each package manager, and each Nest on both platforms. */
+export const furtherApplications = [
+  { nest: '10.4.22', platform: 'fastify', node: '22.12', manager: 'yarn@1', way: 'yarn', isMonorepo: true },
+  { nest: '12.0.1', platform: 'fastify', node: '24', manager: 'pnpm@12', way: 'pnpm' },
+  { nest: '11.0.13', platform: 'fastify', node: '24', manager: 'npm@12', way: 'git' },
+  { nest: '11.1.18', platform: 'fastify', node: '20.19', manager: 'npm@10', way: 'git', ...mismatched },
+  { nest: '10.4.15', platform: 'express', node: '20.19', manager: 'pnpm@9', way: 'pnpm' },
+  { nest: '11.1.18', platform: 'express', node: '22.12', manager: '@yarnpkg/cli-dist@4', way: 'yarn' },
+  { nest: '12.0.1', platform: 'express', node: '24', manager: 'npm@11', way: 'folders', skipsFirstStep: true, terminus: '12.0.0' },
+];
 
 /** Terminus 11 requires Nest 11; Terminus 12 accepts Nest 11 and 12. */
 export const furtherHealthChecks = [
   { nest: '11.0.0', terminus: '11.0.0' },
   { nest: '^11', terminus: '^12' },
-  { nest: '12.0.1', terminus: '12.0.0' },
 ];
 
-// These are used only here; the repository itself uses Jest and npm.
+// Used only here; the repository itself uses Jest.
 export const VITEST = '4.1.12';
-export const PNPM = '10';

@@ -1,9 +1,9 @@
-// Runs the installed console against a broker: its commands in a project without Nest, then its module in a CommonJS application.
+// Runs the installed console against a broker, in a project without Nest.
 import assert from 'node:assert/strict';
-import { copyFileSync, existsSync } from 'node:fs';
+import { existsSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { join } from 'node:path';
-import { nestOf, run, whileRunning } from './projects.mjs';
+import { run, whileRunning } from './projects.mjs';
 
 async function fetchPageAndStop(child, output) {
   const [url] = /http:\S+/.exec(output);
@@ -26,14 +26,6 @@ async function runPrograms(path, namesrvAddr) {
   assert.match(await run(`${rocketmq}-console`, ['--help'], options), /--namesrvAddr/);
   assert.equal((await whileRunning([rocketmq, 'console', '--port', '0'], options, fetchPageAndStop)).end, 0);
   await assert.rejects(run(rocketmq, ['dev', '--temporary'], options), /rocketmq dev: the package rocketmq-server is missing/);
-
-  const nest = Object.entries(nestOf('^11')).map((entry) => entry.join('@'));
-  await run('npm', ['install', '--no-audit', '--no-fund', '--prefer-offline', ...nest, '@nestjs/platform-fastify@^11'], options);
-  copyFileSync('scripts/packages/console-app.cjs', join(path, 'app.cjs'));
-  // As under Jest, `require` cannot load an ES module.
-  await whileRunning([process.execPath, '--no-experimental-require-module', 'app.cjs'], options, fetchPageAndStop);
-  copyFileSync('scripts/packages/console-fastify.cjs', join(path, 'fastify.cjs'));
-  await run(process.execPath, ['fastify.cjs'], options);
 }
 
 /** @param path a project with rocketmq-console @returns a line for the log */
@@ -52,5 +44,5 @@ export async function runConsole(path) {
     await broker.stop(1000);
     await nameServer.stop(0);
   }
-  return 'rocketmq and the console run without Nest, and a CommonJS application mounts the console';
+  return 'rocketmq and the console run without Nest';
 }

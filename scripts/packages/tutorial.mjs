@@ -1,79 +1,14 @@
 // Follows docs/start.md block by block, as a reader does. A `ts` block is the file that its first line names, an `sh` block has commands, and each line
 // of a `text` block has to appear in the output of the shop or of the test. Only the ports, the folder of the data and a time limit differ from the page.
 import assert from 'node:assert/strict';
-import { spawn } from 'node:child_process';
-import { once } from 'node:events';
 import { readFileSync, writeFileSync } from 'node:fs';
-import { createServer } from 'node:net';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { run } from './projects.mjs';
+import { freePort, Terminal, TIMEOUT_MS } from './terminal.mjs';
 
-/** Ends a program that hangs. */
-const TIMEOUT_MS = 300_000;
 /** What the caller has done already. */
-const PREPARATION = ['npx @nestjs/cli new shop --package-manager npm', 'cd shop', 'npm install <git URL>'];
-
-/** A command in a terminal of its own: a process group, which Ctrl-C reaches as a whole. */
-class Terminal {
-  #child;
-  #output = '';
-  #readUpTo = 0;
-  #onOutput = () => undefined;
-
-  constructor(command, options) {
-    this.command = command;
-    this.#child = spawn(command, { ...options, shell: true, detached: true, stdio: ['ignore', 'pipe', 'pipe'] });
-    for (const stream of [this.#child.stdout, this.#child.stderr])
-      stream.setEncoding('utf8').on('data', (text) => {
-        this.#output += text;
-        this.#onOutput();
-      });
-    const limit = setTimeout(() => this.#signal('SIGKILL'), TIMEOUT_MS);
-    this.exitCode = once(this.#child, 'close')
-      .then(([code]) => code)
-      .finally(() => clearTimeout(limit));
-  }
-
-  /** Waits for a text behind the one that the last call found. @returns the line that contains it */
-  async shows(text) {
-    for (let hasEnded = false; ;) {
-      const at = this.#output.indexOf(text, this.#readUpTo);
-      const end = at < 0 ? -1 : this.#output.indexOf('\n', at);
-      if (end >= 0) {
-        this.#readUpTo = end;
-        return this.#output.slice(this.#output.lastIndexOf('\n', at) + 1, end);
-      }
-      assert.ok(!hasEnded, `${this.command} did not print "${text}":\n${this.#output}`);
-      hasEnded = await Promise.race([new Promise((resolve) => (this.#onOutput = resolve)), this.exitCode.then(() => true)]);
-    }
-  }
-
-  async succeeds() {
-    assert.equal(await this.exitCode, 0, `${this.command} failed:\n${this.#output}`);
-  }
-
-  async stop() {
-    this.#signal('SIGINT');
-    await this.exitCode;
-  }
-
-  #signal(signal) {
-    try {
-      process.kill(-this.#child.pid, signal);
-    } catch (error) {
-      if (error.code !== 'ESRCH') throw error;
-    }
-  }
-}
-
-async function freePort() {
-  const server = createServer().listen(0, '127.0.0.1');
-  await once(server, 'listening');
-  const { port } = server.address();
-  await once(server.close(), 'close');
-  return port;
-}
+const PREPARATION = ['npx @nestjs/cli new shop --package-manager npm', 'cd shop', 'npm install --allow-git=root <git URL>'];
 
 class Reader {
   /** In the order of their start. */

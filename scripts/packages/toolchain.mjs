@@ -1,0 +1,40 @@
+// Other releases of Node and of the package managers, kept in .cache.
+import { existsSync } from 'node:fs';
+import { delimiter, join, resolve } from 'node:path';
+import { run } from './projects.mjs';
+
+/** @returns the folder with `node` of that release, from conda-forge */
+async function nodeFolder(version) {
+  const prefix = resolve(`.cache/node-${version}`);
+  if (!existsSync(join(prefix, 'bin/node')))
+    await run('micromamba', ['create', '-qy', '-p', prefix, '-c', 'conda-forge', `nodejs=${version}`]);
+  return join(prefix, 'bin');
+}
+
+/** @param manager a package with its version, such as `pnpm@10` @returns the folder with its command */
+async function managerFolder(manager) {
+  const prefix = resolve('.cache/managers', manager.replaceAll('/', '-'));
+  const bin = join(prefix, 'node_modules/.bin');
+  if (!existsSync(bin)) await run('npm', ['install', '--prefix', prefix, '--no-audit', '--no-fund', manager]);
+  return bin;
+}
+
+/** @returns an environment whose PATH begins with the given Node and package manager; without them, those of this machine */
+export async function environmentWith({ node, manager } = {}) {
+  const folders = [manager && (await managerFolder(manager)), node && (await nodeFolder(node)), process.env.PATH];
+  const registry = (await run('npm', ['config', 'get', 'registry'])).trim();
+  return {
+    ...process.env,
+    PATH: folders.filter(Boolean).join(delimiter),
+    // Where CI is set, pnpm and yarn refuse to write a lock file.
+    CI: 'false',
+    NO_COLOR: '1',
+    npm_config_prefer_offline: 'true',
+    npm_config_audit: 'false',
+    npm_config_fund: 'false',
+    // Yarn 4 does not read the settings of npm.
+    YARN_NPM_REGISTRY_SERVER: registry,
+    YARN_NODE_LINKER: 'node-modules',
+    YARN_ENABLE_TELEMETRY: '0',
+  };
+}
