@@ -1,12 +1,12 @@
 import type { Logger } from 'rocketmq-core/client';
 import type { LimitedLog } from './telemetry/limited-log.js';
-import { writeEntry, type LogFormat } from './telemetry/log-entry.js';
+import { writeEntry } from './telemetry/log-entry.js';
 
 const levels = { debug: 'debug', info: 'log', warn: 'warn', error: 'error' } as const;
 
 /** Sends the log entries of rocketmq-core to Nest's logger. */
-export function coreLogger(context: string, format?: LogFormat): Logger {
-  return { log: (level, text, fields = {}) => writeEntry({ context, level: levels[level], text, fields }, format) };
+export function coreLogger(context: string): Logger {
+  return { log: (level, text, fields = {}) => writeEntry({ context, level: levels[level], text, fields }) };
 }
 
 /** The same for the client of a connection: at a limited rate, and without its debug entries, which Nest would print by default. */

@@ -36,6 +36,10 @@ export class StoreSupervisor {
     ];
   }
 
+  get hasOutbox(): boolean {
+    return [...this.stores].some((store) => 'backlog' in store);
+  }
+
   get problems(): readonly string[] {
     const slow = [...this.stores].flatMap((store) => store.problem?.() ?? []);
     return [...new Set([...this.unchecked.values(), ...slow, ...[...this.waits].map(({ problem }) => problem)])];

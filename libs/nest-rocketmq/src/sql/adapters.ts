@@ -165,9 +165,10 @@ interface TypeOrmOptions {
 
 /** For a TypeORM `DataSource` of the type `postgres`, `mysql` or `mariadb`. The transaction is an `EntityManager`. */
 export function typeOrmAdapter<Manager extends TypeOrmManager>(dataSource: TypeOrmDataSource<Manager>): DatabaseAdapter<Manager> {
-  const { type = '', poolSize, extra } = (dataSource as { options?: TypeOrmOptions }).options ?? {};
+  const { type = 'postgres', poolSize, extra } = (dataSource as { options?: TypeOrmOptions }).options ?? {};
   return {
-    dialect: /mysql|mariadb/.test(type) ? 'mysql' : 'postgres',
+    // The module refuses any other type by its name.
+    dialect: (type === 'mariadb' ? 'mysql' : type) as DatabaseDialect,
     pool: dataSource,
     poolSize: poolOf({ options: extra, config: extra }).poolSize ?? poolSize,
     transaction: (work) => dataSource.transaction(work),

@@ -1,20 +1,16 @@
 import { Test } from '@nestjs/testing';
-import { RocketMQTemplate } from 'nest-rocketmq';
-import { RocketMQTesting, RocketMQTestingModule } from 'nest-rocketmq/testing';
+import { RocketMQDatabase } from 'nest-rocketmq';
 import { OrderSignedTransactionListener } from './order-signed.transaction-listener.js';
 
 describe('OrderSignedTransactionListener', () => {
-  it('commits the message with its local transaction', async () => {
+  it('writes in the transaction of the message', async () => {
+    const written: unknown[] = [];
+    const transaction = { query: (_text: string, values: unknown[]) => Promise.resolve(written.push(...values)) };
     const module = await Test.createTestingModule({
-      imports: [RocketMQTestingModule.forRoot({ topics: ['order-signed'] })],
-      providers: [OrderSignedTransactionListener],
+      providers: [OrderSignedTransactionListener, { provide: RocketMQDatabase, useValue: { current: () => transaction } }],
     }).compile();
-    const app = await module.init();
 
-    await app.get(RocketMQTemplate).sendInTransaction({ destination: 'order-signed', payload: { id: 1 } });
-    const message = await app.get<RocketMQTesting>(RocketMQTesting).waitFor('order-signed');
-    expect(message.payload).toEqual({ id: 1 });
-
-    await app.close();
+    await module.get(OrderSignedTransactionListener).executeLocalTransaction({ payload: { id: 1 } });
+    expect(written).toEqual(['{"id":1}']);
   });
 });

@@ -1,18 +1,19 @@
 import { Injectable } from '@nestjs/common';
-import { TransactionListener, type RocketMQTransactionListener, type TransactionMessage } from 'nest-rocketmq';
+import { RocketMQDatabase, TransactionListener, type LoggedTransactionListener, type TransactionMessage } from 'nest-rocketmq';
 
+/** Replace this by the transaction type of your adapter, such as TypeORM's EntityManager. */
+interface Transaction {
+  query(text: string, values: unknown[]): Promise<unknown>;
+}
+
+/** Needs RocketMQDatabaseModule, whose transaction log answers the checks of the broker. */
 @TransactionListener({ topic: 'order-signed' })
 @Injectable()
-export class OrderSignedTransactionListener implements RocketMQTransactionListener {
-  /** Replace this by a database: any process must find the result of a transaction by its id, also after a restart. */
-  private readonly committed = new Set<string>();
+export class OrderSignedTransactionListener implements LoggedTransactionListener {
+  constructor(private readonly database: RocketMQDatabase<Transaction>) {}
 
-  executeLocalTransaction({ transactionId }: TransactionMessage) {
-    this.committed.add(transactionId);
-    return 'commit' as const;
-  }
-
-  checkLocalTransaction({ transactionId }: TransactionMessage) {
-    return this.committed.has(transactionId) ? ('commit' as const) : ('rollback' as const);
+  /** Replace the statement by your writes. An error rolls back the writes and the message, and reaches the sender. */
+  async executeLocalTransaction({ payload }: Pick<TransactionMessage, 'payload'>) {
+    await this.database.current().query('INSERT INTO events (payload) VALUES ($1)', [JSON.stringify(payload)]);
   }
 }

@@ -11,9 +11,11 @@ import { drizzle } from 'drizzle-orm/node-postgres';
 import pg from 'pg';
 import type { ReceivedMessage } from 'rocketmq-core/client';
 import { eventually } from 'rocketmq-core/testing';
-import { RocketMQConnection, RocketMQModule, RocketMQOutbox, RocketMQOutboxModule } from '../../src/index.js';
+import { pgAdapter, RocketMQConnection, RocketMQModule, RocketMQOutbox, RocketMQOutboxModule } from '../../src/index.js';
 import type { OutboxLease } from '../../src/outbox/outbox-store.js';
 import { drizzleQueries, PostgresOutboxStore, type PgQueries } from '../../src/outbox/postgres/index.js';
+import { OutboxTable } from '../../src/outbox/outbox-table.js';
+import { TransactionRunner } from '../../src/sql/transaction-runner.js';
 import { Cluster } from '../cluster.js';
 import { compileNest } from '../shutdown/compiled-nest.js';
 import { PgBouncer } from './pgbouncer.js';
@@ -232,6 +234,17 @@ describe('the outbox on PostgreSQL', () => {
       expect((await direct.query(leaseOfRelease)).rows).toEqual([{ mine: true }]);
       expect(await store.lease(() => undefined)).toBeUndefined();
       direct.release(true);
+    });
+
+    it('shares rows and lock with the relay of RocketMQDatabaseModule', async () => {
+      const released = await tableOf('mixed_outbox');
+      const table = new OutboxTable(new TransactionRunner(pgAdapter(behindPooler)), 'mixed_outbox');
+      const id = await new RocketMQOutbox(cluster.beside, released).add(pool, 'outbox-mixed', 'a');
+      const seen = await table.withLease(async (batch) => [await batch.due(10), await released.lease(() => undefined)]);
+      expect(seen).toMatchObject([[{ id }], undefined]);
+      const theirs = await released.lease(() => undefined);
+      expect(await table.withLease((batch) => batch.due(10))).toBeUndefined();
+      await theirs?.release();
     });
 
     it('removes the lock that a relay of release 0.1.0 left in a session of the pooler', async () => {

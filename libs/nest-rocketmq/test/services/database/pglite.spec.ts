@@ -2,8 +2,10 @@
 import 'reflect-metadata';
 import { PGlite } from '@electric-sql/pglite';
 import { Injectable } from '@nestjs/common';
+import * as api from '@opentelemetry/api';
 import { sql } from 'drizzle-orm';
 import { drizzle } from 'drizzle-orm/pglite';
+import * as prometheus from 'prom-client';
 import {
   drizzleAdapter,
   ListenerConflictError,
@@ -12,6 +14,8 @@ import {
   type LoggedTransactionListener,
   type TransactionMessage,
 } from '../../../src/index.js';
+import { RocketMQMetricsModule } from '../../../src/metrics/index.js';
+import { Telemetry } from '../../telemetry.js';
 import { idempotencyContract, sendingContract, startupContract } from './adapter.suite.js';
 import type { Library } from './libraries.js';
 import type { ServiceOptions } from './service.js';
@@ -73,6 +77,24 @@ describe('the database contract on PGlite', () => {
     });
     await world.testing.drain();
     expect(await service.effects()).toEqual([1, 2]);
+  });
+
+  it('measures the outbox, and continues the trace of a message that another process relays', async () => {
+    const [telemetry, register] = [Telemetry.start(), new prometheus.Registry()];
+    const rocketmq = { tracing: api, metrics: { metrics: telemetry.metrics } };
+    const { database, outbox } = await world.start({
+      relay: false,
+      rocketmq,
+      imports: [RocketMQMetricsModule.register({ prometheus, register })],
+    });
+    await telemetry.inSpan('request', () => database.transaction((tx) => outbox.add(tx, world.topic, 1)));
+    await world.execute(`UPDATE rocketmq_outbox SET added_at = now() - interval '5000 s'`);
+    expect(await telemetry.measured('nest_rocketmq.outbox.waiting')).toMatchObject([{ value: 1 }]);
+    expect(await register.metrics()).toMatch(/^rocketmq_outbox_age_seconds\{connection="default"\} 5\d{3}\b/m);
+    await (await world.start({ rocketmq: { tracing: api } })).listen(world.topic, nothing);
+    const [request, process] = [await telemetry.span('request'), await telemetry.span(`process ${world.topic}`)];
+    expect(process.spanContext().traceId).toBe(request.spanContext().traceId);
+    await telemetry.stop();
   });
 
   it('refuses two listeners that would share their keys by accident', async () => {

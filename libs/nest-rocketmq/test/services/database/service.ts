@@ -1,4 +1,4 @@
-import { Module, type INestApplicationContext, type Provider } from '@nestjs/common';
+import { Module, type INestApplicationContext, type DynamicModule, type Provider } from '@nestjs/common';
 import { NestFactory } from '@nestjs/core';
 import { eventually } from 'rocketmq-core/testing';
 import { RocketMQHealthIndicator, RocketMQHealthModule } from '../../../src/health/index.js';
@@ -19,6 +19,7 @@ import type { Library } from './libraries.js';
 export interface ServiceOptions extends Partial<RocketMQDatabaseOptions> {
   readonly rocketmq?: RocketMQConnectionOptions;
   readonly providers?: Provider[];
+  readonly imports?: DynamicModule[];
 }
 
 export const numbers = (count: number) => Array.from({ length: count }, (_, at) => at);
@@ -47,11 +48,16 @@ export class Service {
     this.template = app.get(RocketMQTemplate);
   }
 
-  static async start(testing: RocketMQTesting, library: Library, { rocketmq, providers, ...options }: ServiceOptions): Promise<Service> {
+  static async start(
+    testing: RocketMQTesting,
+    library: Library,
+    { rocketmq, providers, imports = [], ...options }: ServiceOptions,
+  ): Promise<Service> {
     @Module({
       imports: [
         RocketMQTestingModule.forRoot({ testing, options: rocketmq }),
         RocketMQDatabaseModule.forRoot({ adapter: library.adapter, ...options }),
+        ...imports,
         RocketMQHealthModule.register({ outboxAgeMaxMs: 3_600_000, timeoutMs: 3_600_000 }),
       ],
       providers: providers ?? [],

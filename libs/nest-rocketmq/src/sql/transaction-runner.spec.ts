@@ -1,0 +1,43 @@
+import { FakeClock } from 'rocketmq-core/testing';
+import type { DatabaseAdapter } from './database-adapter.js';
+import { TransactionRunner } from './transaction-runner.js';
+
+const adapterOn = (pool: object, poolSize: number | undefined): DatabaseAdapter<string> => ({
+  dialect: 'postgres',
+  pool,
+  poolSize,
+  transaction: (work) => work('transaction'),
+  query: () => Promise.resolve([]),
+});
+
+describe('TransactionRunner', () => {
+  it.each([
+    [1, 1],
+    [3, 1],
+    [5, 3],
+    [undefined, 7],
+    [40, 30],
+  ])('lets all runners on a pool of %s open %s transactions together', async (size, limit) => {
+    const [pool, clock] = [{}, new FakeClock()];
+    let open = 0;
+    for (let at = 0; at < 50; at += 1)
+      void new TransactionRunner(adapterOn(pool, size), {}, clock).run(() => new Promise(() => (open += 1)));
+    await new TransactionRunner(adapterOn(pool, size), {}, clock).maintain((query) => query('SELECT 1'));
+    expect(open).toBe(limit);
+  });
+
+  it('reports a long wait, ends it at the limit, and gives the slot to the next caller', async () => {
+    const clock = new FakeClock();
+    const runner = new TransactionRunner(adapterOn({}, 10), { transactionsMax: 1 }, clock);
+    const end = await new Promise<() => void>((begun) => void runner.run(() => new Promise<void>((resolve) => begun(resolve))));
+    const late = runner.run(() => Promise.resolve('late')).catch(String);
+    expect(runner.problem).toBeUndefined();
+    await clock.advance(5000);
+    expect(runner.problem).toContain('transactionsMax');
+    await clock.advance(25_000);
+    expect(await late).toContain('DatabaseUnavailableError: no database connection within 30000 ms');
+    expect(runner.problem).toBeUndefined();
+    end();
+    expect(await runner.run(() => Promise.resolve(runner.current))).toBe('transaction');
+  });
+});
