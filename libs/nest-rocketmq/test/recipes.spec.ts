@@ -203,19 +203,16 @@ describe('the recipes', () => {
     process.env.NAMESRV = testing.namesrvAddr;
     const app = await NestFactory.createApplicationContext(SpringModule, { logger: ['fatal'], abortOnError: false });
     const { invoiced } = app.get(InvoiceListener);
-    const tags = async () => (await testing.published('order-paid')).map(({ tag }) => tag ?? 'none').sort();
-    expect(await app.get(Orders).pay('7')).toMatchObject({ transactionState: 'commit' });
+    const tags = async () => (await testing.published('order-paid')).map(({ tag }) => tag).sort();
+    await app.get(Orders).pay('7');
     await testing.drain();
-    // The message of the transaction has no tag and therefore no listener. The message with tag B has a delay of 30 s.
-    expect(await tags()).toEqual(['A', 'none']);
+    // The message with tag B has a delay of 30 s.
+    expect(await tags()).toEqual(['A']);
     expect(invoiced).toEqual(['7', '7']);
-    const unpaid = { destination: 'order-paid:A', payload: { orderId: '8' } };
-    const template = app.get(RocketMQTemplate);
-    expect(await template.sendInTransaction(unpaid, { amount: 0 })).toMatchObject({ transactionState: 'rollback' });
     await testing.advance(32_000);
     await testing.waitFor('order-paid', ({ tag }) => tag === 'B');
     await testing.drain();
-    expect(await tags()).toEqual(['A', 'B', 'none']);
+    expect(await tags()).toEqual(['A', 'B']);
     expect(invoiced).toEqual(['7', '7', '7']);
     expect(app.get(RocketMQListenerRegistry).get('InvoiceListener.onStep')).toMatchObject({ group: 'steps', orderly: true });
     await app.close();

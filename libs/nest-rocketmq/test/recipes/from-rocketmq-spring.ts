@@ -1,13 +1,5 @@
 import { Injectable, Module } from '@nestjs/common';
-import {
-  OrderlyListener,
-  RocketMQListener,
-  RocketMQModule,
-  RocketMQTemplate,
-  TransactionListener,
-  type RocketMQTransactionListener,
-  type TransactionMessage,
-} from 'nest-rocketmq';
+import { OrderlyListener, RocketMQListener, RocketMQModule, RocketMQTemplate } from 'nest-rocketmq';
 
 interface OrderPaid {
   readonly orderId: string;
@@ -30,19 +22,6 @@ export class InvoiceListener {
   }
 }
 
-// @RocketMQTransactionListener; there may be several
-@TransactionListener({ topic: 'order-paid' })
-@Injectable()
-export class PaidListener implements RocketMQTransactionListener<OrderPaid, { readonly amount: number }> {
-  executeLocalTransaction(_message: TransactionMessage<OrderPaid>, { amount }: { readonly amount: number }) {
-    return amount > 0 ? ('commit' as const) : ('rollback' as const);
-  }
-
-  checkLocalTransaction() {
-    return 'unknown' as const;
-  }
-}
-
 @Injectable()
 export class Orders {
   constructor(private readonly template: RocketMQTemplate) {}
@@ -55,8 +34,6 @@ export class Orders {
     await this.template.sendOrderly('order-steps', payload, orderId);
     // rocketMQTemplate.syncSendDelayTimeSeconds("order-paid:B", payload, 30)
     await this.template.send('order-paid:B', payload, { delayMs: 30_000 });
-    // rocketMQTemplate.sendMessageInTransaction("order-paid", message, arg)
-    return this.template.sendInTransaction({ destination: 'order-paid', payload }, { amount: 1 });
   }
 }
 
@@ -71,6 +48,6 @@ export class Orders {
       }),
     }),
   ],
-  providers: [InvoiceListener, PaidListener, Orders],
+  providers: [InvoiceListener, Orders],
 })
 export class AppModule {}

@@ -112,6 +112,7 @@ export function sendingContract(world: World): void {
     expect(await service.health()).toMatchObject({ status: 'degraded', outbox: { waiting: 2, failed: 1 } });
     await world.execute(`UPDATE rocketmq_outbox SET next_attempt_at = '2000-01-01'`);
     await service.outboxSent();
+    await world.testing.waitFor(world.topic, ({ payload }) => payload === 2);
     expect((await world.published()).filter((value) => value !== 4)).toEqual([1, 2]);
     expect(await service.health()).toEqual({ status: 'up', outbox: { waiting: 0, failed: 1, oldestAgeMs: 0 } });
   });

@@ -51,7 +51,7 @@ describe('the database contract on PGlite', () => {
     expect(await place(2, () => 'rollback')).toMatchObject({ transactionState: 'rollback' });
     expect(await place(3, nothing)).toMatchObject({ transactionState: 'commit' });
     await service.template.transaction(message(4), () => service.write(4));
-    await world.testing.waitFor(world.topic, ({ payload }) => payload === 4);
+    for (const value of [3, 4]) await world.testing.waitFor(world.topic, ({ payload }) => payload === value);
     expect((await world.published()).sort()).toEqual([3, 4]);
     expect(await service.effects()).toEqual([3, 4]);
   });
