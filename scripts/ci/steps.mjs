@@ -40,6 +40,7 @@ export const ciSteps = {
   browser: { command: built(npm('test:browser')), inputs: code },
   interop: { command: npm('test:interop'), inputs: code },
   packages: { command: built('node scripts/check-packages.mjs'), inputs: ['.', ':!bench', ':!released', ':!libs/rocketmq-core/test/*.ts'] },
+  sample: { command: 'node scripts/check-sample.mjs', inputs: code },
   // One processor is left for the end of the background steps.
   searches: { command: npm('jest:searches -- --runInBand'), inputs: [...core, 'libs/nest-rocketmq'] },
   outage: {

@@ -1,15 +1,14 @@
-import type { INestApplication, LogLevel } from '@nestjs/common';
+import type { DynamicModule, INestApplication, NestApplicationOptions } from '@nestjs/common';
 import { NestFactory } from '@nestjs/core';
-import { AppModule } from './app.module.js';
-import { ServiceLogger } from './service-logger.js';
-import type { Settings } from './settings.js';
+import { settings, type Settings } from './settings.js';
 
 /** Starts the service and its HTTP server. When the HTTP port is taken, it stops the servers and the database that have started, and rejects. */
-export async function startService(settings: Settings, logLevels: LogLevel[]): Promise<INestApplication> {
-  const app = await NestFactory.create(AppModule.forRoot(settings), { logger: new ServiceLogger({ logLevels }), abortOnError: false });
+export async function startService(root: DynamicModule, options?: NestApplicationOptions): Promise<INestApplication> {
+  const app = await NestFactory.create(root, { abortOnError: false, ...options });
   app.enableShutdownHooks(['SIGTERM', 'SIGINT']);
+  const { HTTP_PORT, HTTP_HOST } = app.get<Settings>(settings.KEY);
   try {
-    await app.listen(settings.HTTP_PORT, settings.HTTP_HOST);
+    await app.listen(HTTP_PORT, HTTP_HOST);
   } catch (error) {
     await app.close();
     throw error;

@@ -1,8 +1,10 @@
+// Starts the service with its page and the console. A copy of the service starts with standalone.ts instead.
 import 'reflect-metadata';
 import { EmbeddedRocketMQ } from 'nest-rocketmq/embedded';
 import { startService } from './bootstrap.js';
 import { demoAddresses } from './demo/demo.module.js';
-import { isListenError } from './service-logger.js';
+import { isListenError, ServiceLogger } from './demo/service-logger.js';
+import { ShopModule } from './demo/shop.module.js';
 import { readSettings, type Settings } from './settings.js';
 
 /** What the service prints when it has started: its addresses, and a first request to try. */
@@ -15,23 +17,24 @@ function startMessage(settings: Settings, url: string, embedded: EmbeddedRocketM
         `gRPC         ${embedded.grpcEndpoint ?? 'closed (GRPC_PORT opens it)'}`,
       ]
     : [`name server  ${settings.NAMESRV_ADDR ?? ''} (external cluster)`];
-  const order = `'{"customer":"ada","sku":"book","quantity":1}'`;
+  const curl = `curl -s ${url}/orders -H 'Content-Type: application/json' -H 'Idempotency-Key: first' -d '{"customer":"ada","sku":"book","quantity":1}'`;
   return [
     '',
     ...cluster,
     `orders       ${url}/orders, ${database}`,
     `points       ${url}/points?customer=ada, keys in ${settings.REDIS_URL === undefined ? 'memory' : 'Redis'}`,
-    ...demoAddresses(settings, url),
+    ...demoAddresses(process.env, url),
     '',
     'Place an order:',
-    `curl -s ${url}/orders -H 'Content-Type: application/json' -H 'Idempotency-Key: first' -d ${order}`,
+    // cmd.exe knows only double quotes.
+    process.platform === 'win32' ? curl.replaceAll('"', '\\"').replaceAll("'", '"') : curl,
     '',
   ].join('\n');
 }
 
 async function main(): Promise<void> {
+  const app = await startService(await ShopModule.register(), { logger: new ServiceLogger({ logLevels: ['log', 'warn', 'error'] }) });
   const settings = readSettings(process.env);
-  const app = await startService(settings, ['log', 'warn', 'error']);
   const embedded = settings.NAMESRV_ADDR === undefined ? app.get(EmbeddedRocketMQ, { strict: false }) : undefined;
   console.log(startMessage(settings, await app.getUrl(), embedded));
 }

@@ -1,3 +1,4 @@
+import { registerAs } from '@nestjs/config';
 import { z } from 'zod';
 
 const port = z.coerce.number().int().min(0).max(65535);
@@ -23,8 +24,6 @@ const schema = z.object({
   DATABASE_URL: z.url({ protocol: /^postgres(ql)?$/ }).optional(),
   /** `redis://…`. Without it this process remembers in its memory which orders have earned their points. */
   REDIS_URL: z.url({ protocol: /^rediss?$/ }).optional(),
-  /** `off` removes the demonstration page and the console. They exist only on a loopback HTTP_HOST in any case. */
-  DEMO_PAGES: z.enum(['on', 'off']).optional(),
 });
 
 export type Settings = Readonly<z.infer<typeof schema>>;
@@ -39,9 +38,12 @@ export function readSettings(env: NodeJS.ProcessEnv): Settings {
   throw new Error(`invalid settings\n${z.prettifyError(parsed.error)}`);
 }
 
+/** Inject the values with `@Inject(settings.KEY)`. */
+export const settings = registerAs('settings', () => readSettings(process.env));
+
 /** The client options for a cluster with access control or TLS. */
-export function clusterAccess(settings: Settings) {
-  const { ROCKETMQ_ACCESS_KEY: accessKey = '', ROCKETMQ_SECRET_KEY: secretKey = '', ROCKETMQ_TLS_CA: ca } = settings;
+export function clusterAccess(values: Settings) {
+  const { ROCKETMQ_ACCESS_KEY: accessKey = '', ROCKETMQ_SECRET_KEY: secretKey = '', ROCKETMQ_TLS_CA: ca } = values;
   return {
     credentials: accessKey === '' && secretKey === '' ? undefined : { accessKey, secretKey },
     tls: ca === undefined ? false : { ca },

@@ -1,10 +1,9 @@
 import 'reflect-metadata';
 import { NestFactory } from '@nestjs/core';
 import request from 'supertest';
-import { AppModule } from '../src/app.module.js';
 import { hasDemo } from '../src/demo/demo.module.js';
-import { readSettings } from '../src/settings.js';
-import { startOrderService, type OrderService } from './order-service.js';
+import { ShopModule } from '../src/demo/shop.module.js';
+import { startOrderService, withSettings, type OrderService } from './order-service.js';
 
 const paths = ['/', '/demo/events', '/console/', '/console/api/topics'];
 
@@ -12,7 +11,7 @@ describe('the demonstration page and the console', () => {
   let service: OrderService;
 
   beforeAll(async () => {
-    service = await startOrderService();
+    service = await startOrderService({}, ShopModule);
   });
   afterAll(() => service.stop());
 
@@ -50,13 +49,14 @@ describe('the demonstration page and the console', () => {
     [{ HTTP_HOST: '127.0.0.1.example' }, false],
     [{ DEMO_PAGES: 'off' }, false],
   ])('with %j exist: %s', (env, expected) => {
-    expect(hasDemo(readSettings(env))).toBe(expected);
+    expect(hasDemo(env)).toBe(expected);
   });
 
   it('do not exist in a service for a public address', async () => {
     await service.stop(true);
-    const settings = readSettings({ HTTP_HOST: '0.0.0.0', NAMESRV_PORT: '0', BROKER_PORT: '0', GRPC_PORT: '0', DATA_DIR: service.folder });
-    const app = await NestFactory.create(AppModule.forRoot(settings), { logger: ['error'] });
+    const app = await withSettings({ HTTP_HOST: '0.0.0.0', DATA_DIR: service.folder }, async () =>
+      NestFactory.create(await ShopModule.register(), { logger: ['error'] }),
+    );
     try {
       // The setting decides, so the test can stay on loopback.
       await app.listen(0, '127.0.0.1');

@@ -3,7 +3,7 @@ import { cp, mkdir, mkdtemp, readFile, rename, rm } from 'node:fs/promises';
 import { createRequire } from 'node:module';
 import { join, resolve } from 'node:path';
 
-const cache = resolve(import.meta.dirname, '../../../node_modules/.cache');
+const cache = resolve('node_modules/.cache');
 
 /** Puts a database without tables into `folder`. PGlite's initdb takes seconds, so it runs once for each version and tests get copies. */
 export async function copyEmptyDatabase(folder: string): Promise<void> {

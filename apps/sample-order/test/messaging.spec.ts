@@ -29,21 +29,6 @@ describe('the messages of the order service', () => {
     testing.waitFor(topics.changed, ({ payload }) => payload.orderId === id && payload.event === event);
   const statusOf = async (id: string) => ((await http().get(`/orders/${id}`).expect(200)).body as { status: string }).status;
 
-  it('cancels an order that is not paid in time, and leaves one that is', async () => {
-    const [unpaid, paid] = [await placed(), await placed()];
-    await changed(unpaid, 'confirmed');
-    await changed(paid, 'confirmed');
-    await http().post(`/orders/${paid}/pay`).expect(204);
-    await testing.advance(62_000);
-    await changed(unpaid, 'cancelled');
-    await testing.waitFor(topics.paymentDue, ({ payload }) => payload.orderId === paid);
-    await testing.drain();
-    expect([await statusOf(unpaid), await statusOf(paid)]).toEqual(['CANCELLED', 'PAID']);
-    await http().post(`/orders/${unpaid}/pay`).expect(409);
-    expect((await http().get(`/orders/${unpaid}/history`)).body).toEqual(['confirmed', 'cancelled']);
-    expect((await http().get(`/orders/${paid}/history`)).body).toEqual(['confirmed', 'paid']);
-  });
-
   it('publishes nothing for an order that could not be stored', async () => {
     const before = (await testing.published(topics.placed)).length;
     const key = 'once';
@@ -92,5 +77,21 @@ describe('the messages of the order service', () => {
     await testing.waitFor('%DLQ%order-shipping');
     await testing.drain({ timeoutMs: 15_000 });
     expect(shipping.refused).toEqual([id]);
+  });
+
+  // Last, because it leaves the clock of the broker a payment period ahead of the service.
+  it('cancels an order that is not paid in time, and leaves one that is', async () => {
+    const [unpaid, paid] = [await placed(), await placed()];
+    await changed(unpaid, 'confirmed');
+    await changed(paid, 'confirmed');
+    await http().post(`/orders/${paid}/pay`).expect(204);
+    await testing.advance(62_000);
+    await changed(unpaid, 'cancelled');
+    await testing.waitFor(topics.paymentDue, ({ payload }) => payload.orderId === paid);
+    await testing.drain();
+    expect([await statusOf(unpaid), await statusOf(paid)]).toEqual(['CANCELLED', 'PAID']);
+    await http().post(`/orders/${unpaid}/pay`).expect(409);
+    expect((await http().get(`/orders/${unpaid}/history`)).body).toEqual(['confirmed', 'cancelled']);
+    expect((await http().get(`/orders/${paid}/history`)).body).toEqual(['confirmed', 'paid']);
   });
 });

@@ -1,11 +1,12 @@
+import { jest } from '@jest/globals';
 import type { INestApplication } from '@nestjs/common';
 import { RocketMQConnection, type DeliveryReport } from 'nest-rocketmq';
 import { existsSync } from 'node:fs';
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { AppModule } from '../src/app.module.js';
 import { startService } from '../src/bootstrap.js';
-import { readSettings } from '../src/settings.js';
 import { copyEmptyDatabase } from './empty-database.js';
 
 /** The order service on free ports, with its data in a temporary folder. */
@@ -16,12 +17,26 @@ export interface OrderService {
   stop(keepData?: boolean): Promise<void>;
 }
 
-export async function startOrderService(env: Record<string, string> = {}, folder?: string): Promise<OrderService> {
-  const dataDir = folder ?? (await mkdtemp(join(tmpdir(), 'sample-order-')));
-  const settings = readSettings({ HTTP_PORT: '0', NAMESRV_PORT: '0', BROKER_PORT: '0', GRPC_PORT: '0', DATA_DIR: dataDir, ...env });
+/** Runs `start` with these settings. Empty ones keep the servers of a `.env` file or of the shell out of the tests. */
+export async function withSettings<T>(env: Record<string, string>, start: () => Promise<T>): Promise<T> {
+  const empty = ['HTTP_HOST', 'NAMESRV_ADDR', 'DATABASE_URL', 'REDIS_URL', 'ROCKETMQ_TLS_CA'].map((name) => [name, ''] as const);
+  const ports = { HTTP_PORT: '0', NAMESRV_PORT: '0', BROKER_PORT: '0', GRPC_PORT: '0' };
+  const replaced = jest.replaceProperty(process, 'env', { ...process.env, ...Object.fromEntries(empty), ...ports, ...env });
+  try {
+    return await start();
+  } finally {
+    replaced.restore();
+  }
+}
+
+export async function startOrderService(
+  env: Record<string, string> = {},
+  root: Pick<typeof AppModule, 'register'> = AppModule,
+): Promise<OrderService> {
+  const dataDir = env.DATA_DIR ?? (await mkdtemp(join(tmpdir(), 'sample-order-')));
   const database = join(dataDir, 'orders');
-  if (settings.DATABASE_URL === undefined && !existsSync(database)) await copyEmptyDatabase(database);
-  const app = await startService(settings, ['error']);
+  if (env.DATABASE_URL === undefined && !existsSync(database)) await copyEmptyDatabase(database);
+  const app = await withSettings({ ...env, DATA_DIR: dataDir }, async () => startService(await root.register(), { logger: ['error'] }));
   let closed: Promise<void> | undefined;
   const stop = async (keepData = false) => {
     await (closed ??= app.close());

@@ -22,7 +22,7 @@ describe('the order service on PGlite', () => {
         .expect(201);
     const answer = await post(first);
     await first.stop(true);
-    const second = await startOrderService({}, first.folder);
+    const second = await startOrderService({ DATA_DIR: first.folder });
     expect((await post(second)).body).toEqual(answer.body);
     await second.stop();
   });
@@ -32,11 +32,11 @@ describe('the order service on PGlite', () => {
     await once(taken, 'listening');
     const ports = { HTTP_PORT: String((taken.address() as AddressInfo).port), NAMESRV_PORT: String(await freePort()) };
     const folder = await mkdtemp(join(tmpdir(), 'sample-order-'));
-    await expect(startOrderService(ports, folder)).rejects.toMatchObject({ code: 'EADDRINUSE' });
+    await expect(startOrderService({ ...ports, DATA_DIR: folder })).rejects.toMatchObject({ code: 'EADDRINUSE' });
     taken.close();
     await once(taken, 'close');
     // Uses the same port and folder again: this fails if a name server, a broker or a database is still running.
-    const service = await startOrderService(ports, folder);
+    const service = await startOrderService({ ...ports, DATA_DIR: folder });
     await service.stop();
   });
 });

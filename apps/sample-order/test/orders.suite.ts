@@ -1,7 +1,6 @@
 import { EventEmitter, once } from 'node:events';
-import { RocketMQTemplate } from 'nest-rocketmq';
+import { RocketMQConnection, RocketMQTemplate } from 'nest-rocketmq';
 import request from 'supertest';
-import { OrdersService } from '../src/orders/orders.service.js';
 import type { OrderService } from './order-service.js';
 
 const order = { customer: 'ada', sku: 'book', quantity: 1 };
@@ -18,15 +17,15 @@ export function ordersSuite(start: () => Promise<OrderService>): void {
 
   beforeAll(async () => {
     service = await start();
-    const orders = service.app.get(OrdersService);
-    const confirm = orders.confirm.bind(orders);
     // Emits an event after each handled message, so that no test has to poll.
-    orders.confirm = async (event) => {
-      const result = await confirm(event);
-      seen.add(event.orderId);
-      confirmed.emit(event.orderId);
-      return result;
-    };
+    service.app.get(RocketMQConnection).observers.add({
+      ended: ({ context }) => {
+        if (context.getListener() !== 'OrderConfirmationListener.confirm') return;
+        const [orderId = ''] = context.getKeys();
+        seen.add(orderId);
+        confirmed.emit(orderId);
+      },
+    });
   });
   afterAll(() => service.stop());
 
@@ -55,12 +54,9 @@ export function ordersSuite(start: () => Promise<OrderService>): void {
     expect(again.body).toEqual(responses[0]?.body);
   });
 
-  it('never stores an order whose message was given up, and takes the next one of its key', async () => {
-    const orders = service.app.get(OrdersService);
-    expect(await orders.settlePlacement('given-up')).toBe(false);
-    expect(await orders.store('given-up', order, 'key-late')).toBe(false);
-    await http().get('/orders/given-up').expect(404);
-    expect(await orders.settlePlacement(idOf(await place(order, 'key-late').expect(201)))).toBe(true);
+  it('is healthy', async () => {
+    const { body } = await http().get('/health').expect(200);
+    expect(body).toMatchObject({ rocketmq: { status: 'up' }, database: { status: 'up' } });
   });
 
   it('refuses the key of another order', async () => {

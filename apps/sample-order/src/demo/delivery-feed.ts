@@ -27,7 +27,7 @@ export class DeliveryFeed implements OnModuleDestroy {
       group: context.getGroup(),
       listener: context.getListener(),
       attempt: context.getAttempt(),
-      // The listeners of this service return `Ack` only for duplicates.
+      // `@Idempotent` reports a duplicate as `Ack`, which no listener of this service returns.
       result: end === 'returned Ack' ? 'duplicate' : fate,
       error: error?.message,
     });

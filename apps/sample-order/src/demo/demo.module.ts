@@ -1,45 +1,45 @@
-import { Module, type BeforeApplicationShutdown, type DynamicModule } from '@nestjs/common';
+import { Module, type BeforeApplicationShutdown } from '@nestjs/common';
 import { HttpAdapterHost } from '@nestjs/core';
 import { RocketMQConnection } from 'nest-rocketmq';
 import type { Server } from 'node:http';
 import { RocketMQConsoleModule } from 'rocketmq-console/nest';
 import { OrdersModule } from '../orders/orders.module.js';
-import type { Settings } from '../settings.js';
+import { readSettings } from '../settings.js';
 import { DeliveryFeed } from './delivery-feed.js';
 import { DemoController } from './demo.controller.js';
 import { isLoopback, LocalGuard } from './local.guard.js';
 import { PageController } from './page.controller.js';
-import { UnreliableCarrier } from './unreliable-carrier.js';
 
 const CLOSE_GRACE_MS = 2000;
 
 /** The page and the console ask for no password, so a service that other machines can reach has neither. */
-export const hasDemo = ({ HTTP_HOST, DEMO_PAGES }: Settings): boolean => DEMO_PAGES !== 'off' && isLoopback(HTTP_HOST);
+export function hasDemo(env: NodeJS.ProcessEnv): boolean {
+  const { DEMO_PAGES: pages = '' } = env;
+  if (!['', 'on', 'off'].includes(pages)) throw new Error('invalid settings\nDEMO_PAGES must be on or off');
+  return pages !== 'off' && isLoopback(readSettings(env).HTTP_HOST);
+}
 
 /** Lines for the start message. */
-export function demoAddresses(settings: Settings, url: string): string[] {
-  if (hasDemo(settings)) return [`page         ${url}/`, `console      ${url}/console/`];
-  const reason = settings.DEMO_PAGES === 'off' ? 'DEMO_PAGES is off' : 'HTTP_HOST is not a loopback address';
+export function demoAddresses(env: NodeJS.ProcessEnv, url: string): string[] {
+  if (hasDemo(env)) return [`page         ${url}/`, `console      ${url}/console/`];
+  const reason = env.DEMO_PAGES === 'off' ? 'DEMO_PAGES is off' : 'HTTP_HOST is not a loopback address';
   return [`console      off, because ${reason}; start one with: npm run console -- -n <name server>`];
 }
 
-/** OrdersModule with a carrier that fails on request, a page that shows the deliveries, and the console. The service works without it. */
-@Module({ controllers: [PageController, DemoController], providers: [DeliveryFeed] })
+const consoleModule = RocketMQConsoleModule.forRootAsync({
+  path: 'console',
+  guard: LocalGuard,
+  inject: [RocketMQConnection],
+  // Without the keys of the service: on a cluster with access control each person logs in.
+  useFactory: ({ options }: RocketMQConnection) => ({
+    connection: { namesrvAddr: options.namesrvAddr, tls: options.client?.tls },
+  }),
+});
+
+/** A page that shows the deliveries, and the console. */
+@Module({ imports: [OrdersModule, consoleModule], controllers: [PageController, DemoController], providers: [DeliveryFeed] })
 export class DemoModule implements BeforeApplicationShutdown {
   constructor(private readonly http: HttpAdapterHost) {}
-
-  static forRoot(settings: Settings): DynamicModule {
-    const consoleModule = RocketMQConsoleModule.forRootAsync({
-      path: 'console',
-      guard: LocalGuard,
-      inject: [RocketMQConnection],
-      // Without the keys of the service: on a cluster with access control each person logs in.
-      useFactory: ({ options }: RocketMQConnection) => ({
-        connection: { namesrvAddr: options.namesrvAddr, tls: options.client?.tls },
-      }),
-    });
-    return { module: DemoModule, imports: [OrdersModule.forRoot(settings, UnreliableCarrier), consoleModule] };
-  }
 
   /** Browsers open spare connections and reconnect event streams, and the HTTP server would wait for both. */
   beforeApplicationShutdown(): void {

@@ -1,20 +1,24 @@
 import { Injectable } from '@nestjs/common';
 import { Payload } from '@nestjs/microservices';
-import { Ack, TopicListener } from 'nest-rocketmq';
+import { Idempotent, TopicListener } from 'nest-rocketmq';
 import { topics, type OrderPlaced, type OrderReference } from './order-messages.js';
-import { CONFIRMATION_GROUP, OrdersService } from './orders.service.js';
+import { OrdersService } from './orders.service.js';
+
+const CONFIRMATION_GROUP = 'order-confirmation';
 
 /** Two listeners of one consumer group. Each gets only the messages with the tag of its topic definition. */
 @Injectable()
 export class OrderConfirmationListener {
   constructor(private readonly orders: OrdersService) {}
 
-  // `consumeFrom: 'first'`: a new group also gets the orders that were placed before its first start.
+  /**
+   * Strong idempotent consumption: the key, the change of the order and its outgoing messages commit in one database transaction.
+   * With `consumeFrom: 'first'` a new group also gets the orders that were placed before its first start.
+   */
+  @Idempotent({ key: ({ orderId }: OrderPlaced) => orderId })
   @TopicListener(topics.placed, { group: CONFIRMATION_GROUP, consumeFrom: 'first' })
-  async confirm(@Payload() event: OrderPlaced) {
-    const result = await this.orders.confirm(event);
-    // Both values consume the message. An explicit `Ack` lets observers recognize a duplicate; `@Idempotent` reports one in the same way.
-    return result === 'duplicate' ? Ack : undefined;
+  async confirm(@Payload() { orderId }: OrderPlaced): Promise<void> {
+    await this.orders.confirm(orderId);
   }
 
   @TopicListener(topics.paymentDue, { group: CONFIRMATION_GROUP })

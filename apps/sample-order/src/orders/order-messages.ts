@@ -14,7 +14,7 @@ export type OrderReference = z.infer<typeof orderReference>;
  * validate them: an invalid message is not sent, and one that arrives becomes a dead letter.
  */
 export const topics = defineTopics({
-  /** A new order. Sent in a transaction with the order itself: see OrderTransactionListener. */
+  /** A new order. Sent in a transaction with the order itself. */
   placed: { topic: 'orders', tag: 'placed', payload: orderPlaced },
   /** A delayed message that arrives when the payment is due. */
   paymentDue: { topic: 'orders', tag: 'payment-due', payload: orderReference },

@@ -18,7 +18,7 @@ export class PointsListener {
   /**
    * Weak idempotent consumption. The key is stored apart from the change, so this works for any effect, also a mail or a remote call. A duplicate gets
    * through when the key has expired or is lost, or when the process dies between the change and the key. That is acceptable for points; for money
-   * see `OrdersService.confirm`.
+   * see OrderConfirmationListener.
    *
    * The key is the order id, because a message that the application sends twice has two message ids.
    */

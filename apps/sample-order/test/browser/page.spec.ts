@@ -5,6 +5,7 @@ import { RocketMQTesting } from 'nest-rocketmq/testing';
 import type { Browser, Page } from 'playwright-core';
 import { Postgres } from '../../../../libs/rocketmq-core/test/kit/postgres.js';
 import { launchBrowser } from '../../../../tools/browser.mjs';
+import { ShopModule } from '../../src/demo/shop.module.js';
 import { startOrderService, type OrderService } from '../order-service.js';
 
 describe('the page of the order service', () => {
@@ -20,7 +21,7 @@ describe('the page of the order service', () => {
     [testing, postgres] = await Promise.all([RocketMQTesting.start(), Postgres.start()]);
     [browser, service] = await Promise.all([
       launchBrowser(),
-      startOrderService({ NAMESRV_ADDR: testing.namesrvAddr, DATABASE_URL: postgres.url }),
+      startOrderService({ NAMESRV_ADDR: testing.namesrvAddr, DATABASE_URL: postgres.url }, ShopModule),
     ]);
     Logger.overrideLogger(false);
     page = await browser.newPage();

@@ -1,10 +1,14 @@
 import 'reflect-metadata';
 import { jest } from '@jest/globals';
 import { Logger } from '@nestjs/common';
+import { RocketMQConnection } from 'nest-rocketmq';
+import { RocketMQTesting } from 'nest-rocketmq/testing';
 import pg from 'pg';
 import request from 'supertest';
 import { Postgres } from '../../../../libs/rocketmq-core/test/kit/postgres.js';
-import { OrdersService } from '../../src/orders/orders.service.js';
+import { Database } from '../../src/database/database.js';
+import { ShopModule } from '../../src/demo/shop.module.js';
+import { topics } from '../../src/orders/order-messages.js';
 import { startOrderService } from '../order-service.js';
 import { ordersSuite } from '../orders.suite.js';
 
@@ -17,23 +21,46 @@ describe('the order service on PostgreSQL', () => {
   // Runs after the `afterAll` of the suite, which closes the connections.
   afterAll(() => postgres.stop());
 
+  it('migrates once when several processes start together', async () => {
+    const databases = await Promise.all([1, 2, 3].map(() => Database.postgres(postgres.url)));
+    expect(await databases[0]?.queries.execute('SELECT FROM drizzle.__drizzle_migrations')).toMatchObject({ rowCount: 2 });
+    await Promise.all(databases.map((database) => database.onApplicationShutdown()));
+  });
+
   describe('by URL', () => {
     ordersSuite(() => startOrderService({ DATABASE_URL: postgres.url }));
   });
 
-  it('waits for an order that another process is storing before it answers for it', async () => {
-    const service = await startOrderService({ DATABASE_URL: postgres.url });
-    const other = new pg.Client({ connectionString: postgres.url });
-    await other.connect();
-    await other.query('BEGIN');
-    await other.query(`INSERT INTO placements VALUES ('on-its-way', true)`);
-    const placed = service.app.get(OrdersService).settlePlacement('on-its-way');
-    const isWaiting = async () => (await other.query('SELECT FROM pg_locks WHERE NOT granted')).rowCount === 1;
+  it('keeps the tables of an earlier release, and decides the transactions that it left open', async () => {
+    const old = new pg.Client({ connectionString: postgres.url });
+    await old.connect();
+    await old.query(
+      'DROP SCHEMA IF EXISTS drizzle CASCADE; CREATE TABLE placements (order_id text PRIMARY KEY, is_placed boolean NOT NULL)',
+    );
+    await old.query(`BEGIN; INSERT INTO placements VALUES ('on-its-way', true)`);
+    const testing = await RocketMQTesting.start();
+    const service = await startOrderService({ DATABASE_URL: postgres.url, NAMESRV_ADDR: testing.namesrvAddr }, ShopModule);
+    const former = await new RocketMQConnection('former', { namesrvAddr: testing.namesrvAddr }).start();
+    const undecided = { executeLocalTransaction: () => 'unknown' as const, checkLocalTransaction: () => 'unknown' as const };
+    const producer = former.transactionProducer({
+      group: 'order-service-transactions',
+      listeners: { OrderTransactionListener: undecided },
+    });
+    await producer.start();
+    for (const orderId of ['never-stored', 'on-its-way']) {
+      const body = JSON.stringify({ orderId, customer: 'ada', sku: 'book', quantity: 1 });
+      await producer.sendInTransaction({ topic: 'orders', tags: 'placed', body }, undefined, { listener: 'OrderTransactionListener' });
+    }
+    await former.shutdown(1000);
+    const isWaiting = async () => (await old.query('SELECT FROM pg_locks WHERE NOT granted')).rowCount !== 0;
+    await testing.advance(70_000);
     while (!(await isWaiting()));
-    await other.query('COMMIT');
-    expect(await placed).toBe(true);
-    await other.end();
+    await old.query('COMMIT');
+    await testing.waitFor(topics.placed);
+    expect((await testing.published(topics.placed)).map(({ payload }) => payload.orderId)).toEqual(['on-its-way']);
+    await old.end();
     await service.stop();
+    await testing.stop();
   });
 
   it('lives on when PostgreSQL ends its connections', async () => {

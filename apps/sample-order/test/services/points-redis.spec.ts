@@ -34,7 +34,7 @@ describe('points with Redis', () => {
   const deliveries = () => Promise.all(['order-points', 'order-confirmation'].map((group) => nextDelivery(service, group)));
   const balance = (customer: string) => service.app.get(PointsService).balance(customer);
 
-  it('suppresses duplicates until the key expires, while the confirmation does so for good', async () => {
+  it('suppresses duplicates until the key expires, while the confirmation keeps its own key', async () => {
     const order = { customer: 'ada', sku: 'book', quantity: 2 };
     const orders = service.app.get(OrdersService);
     const [, { id }] = await Promise.all([deliveries(), orders.place(order, 'first')]);
@@ -58,15 +58,14 @@ describe('points with Redis', () => {
     Logger.overrideLogger(false);
     await server.stop();
     const order = { customer: 'grace', sku: 'book', quantity: 1 };
-    const [reports] = await Promise.all([deliveries(), service.app.get(OrdersService).place(order, 'second')]);
-    expect(reports.map(({ fate }) => fate)).toEqual(['retry', 'consumed']);
+    const awarded = nextDelivery(service, 'order-points');
+    const confirmed = nextDelivery(service, 'order-confirmation');
+    await service.app.get(OrdersService).place(order, 'second');
+    expect((await confirmed).fate).toBe('consumed');
     expect(await balance('grace')).toBe(0);
 
     server = await RedisServer.start(server.port);
-    while ((await balance('grace')) === 0) {
-      await testing.advance(11_000);
-      await testing.drain({ timeoutMs: 30_000 });
-    }
+    expect((await awarded).fate).toBe('consumed');
     expect(await balance('grace')).toBe(10);
   });
 });

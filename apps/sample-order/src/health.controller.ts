@@ -1,0 +1,20 @@
+import { Controller, Get, ServiceUnavailableException } from '@nestjs/common';
+import { RocketMQHealthIndicator } from 'nest-rocketmq/health';
+import { Database } from './database/database.js';
+
+@Controller('health')
+export class HealthController {
+  constructor(
+    private readonly indicator: RocketMQHealthIndicator,
+    private readonly database: Database,
+  ) {}
+
+  /** Answers 503 while the service cannot take orders. A `degraded` connection, as with a stuck listener, still can. */
+  @Get()
+  async check() {
+    const [{ rocketmq }, status] = await Promise.all([this.indicator.check(), this.database.status()]);
+    const health = { rocketmq, database: { status } };
+    if (rocketmq.status === 'down' || status === 'down') throw new ServiceUnavailableException(health);
+    return health;
+  }
+}
