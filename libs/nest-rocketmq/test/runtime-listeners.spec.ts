@@ -42,9 +42,27 @@ describe('a listener that is registered at run time', () => {
   let cluster: Cluster;
   beforeAll(async () => {
     cluster = await Cluster.start();
-    for (const topic of ['declared', 'alone', 'joining', 'early', 'letters-of', 'once', 'steps']) await cluster.createTopic(topic, 1);
+    for (const topic of ['declared', 'alone', 'joining', 'early', 'letters-of', 'once', 'steps', 'paced'])
+      await cluster.createTopic(topic, 1);
   });
   afterAll(() => cluster.stop());
+
+  it('has a rate limit that the registry changes, also across a restart', async () => {
+    const app = await cluster.application([]);
+    const registry = app.get(RocketMQListenerRegistry);
+    const rateLimit = { messages: 1, perMs: 3_600_000 };
+    const { seen, listener } = keeping('paced', { rateLimit, orderly: true, orderBy: 'key' });
+    await cluster.send('paced', ['1', '2', '3']);
+    expect(await registry.register(listener)).toMatchObject({ rateLimit });
+    await seen.atLeast(1);
+    await registry.stop('paced');
+    expect(await registry.lag('paced')).toBe(2);
+    await registry.setRateLimit('paced', undefined);
+    await registry.start('paced');
+    expect(await seen.atLeast(3)).toEqual(['1 paced 1', '2 paced 1', '3 paced 1']);
+    expect(registry.get('paced')?.rateLimit).toBeUndefined();
+    await app.close();
+  });
 
   it('consumes until it is taken away, and another one goes on where it ended', async () => {
     const app = await cluster.application([]);

@@ -1,4 +1,4 @@
-import { isNoPermission, retryTopic } from 'rocketmq-core/client';
+import { isNoPermission, retryTopic, type RateLimit } from 'rocketmq-core/client';
 import type { RocketMQConnection } from '../connection/rocketmq.connection.js';
 import type { ListenerEndpoint } from '../listener/listener-endpoint.js';
 import type { SettingSources } from '../listener/resolve-listener.js';
@@ -23,6 +23,8 @@ export interface ListenerInfo {
   readonly state: GroupState | 'excluded';
   /** How many calls may run at the same time. Undefined for a stopped listener without this option. */
   readonly concurrency: number | undefined;
+  /** Undefined without a limit. */
+  readonly rateLimit?: RateLimit | undefined;
   /** How many calls run now. */
   readonly running: number;
   /** The ids of the other listeners of its group. They share a consumer, so they start, stop and pause together. */
@@ -132,6 +134,17 @@ export class RocketMQListenerRegistry {
   }
 
   /**
+   * Sets the rate limit in this process, for one listener or for each listener of a group.
+   * @param rateLimit undefined removes the limit
+   * @throws InvalidInput
+   */
+  setRateLimit(name: string, rateLimit: RateLimit | undefined): Promise<void> {
+    const { endpoint, runner } = this.find(name);
+    const endpoints = name === runner.group ? runner.endpoints : [endpoint];
+    return this.orchestrator.runExclusively(() => runner.setRateLimit(rateLimit, endpoints));
+  }
+
+  /**
    * How many messages wait for the group, over all of its members, as the brokers count them: in the topics of a listener, or in all topics and
    * retries of a group. For a broadcasting listener, the messages that wait for this process.
    * @throws OperationFailed or CallRefused when the lag is not known
@@ -194,6 +207,7 @@ export class RocketMQListenerRegistry {
       orderly,
       state: runner?.state ?? 'excluded',
       concurrency,
+      rateLimit: runner === undefined ? settings.rateLimit : runner.rateLimitOf(endpoint),
       running,
       sharedWith: runner?.endpoints.map((other) => other.settings.id).filter((other) => other !== id) ?? [],
       conflictingMember: runner?.conflictingMember,

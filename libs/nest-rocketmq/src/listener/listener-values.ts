@@ -31,6 +31,7 @@ const readers: Readonly<Record<string, (field: string, value: never) => unknown>
   invisibleTimeMs: wholeNumber,
   loadBalancing: (field, value: LoadBalancing) => choiceOption(field, value, ['queue', 'message']),
   maxReconsumeTimes: wholeNumber,
+  orderBy: (field, value: 'queue' | 'key') => choiceOption(field, value, ['queue', 'key']),
 };
 
 /**

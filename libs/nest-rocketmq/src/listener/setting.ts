@@ -8,7 +8,7 @@ export interface SettingSource {
 }
 
 /** A value, or a function that returns it. The function is called once, when all providers of the application exist. */
-export type Setting<T extends string | number | boolean | readonly string[]> = T | ((source: SettingSource) => T);
+export type Setting<T extends string | number | boolean | object> = T | ((source: SettingSource) => T);
 
 export function resolveSetting<T extends string | number | boolean | readonly string[]>(
   setting: Setting<T> | undefined,

@@ -77,7 +77,7 @@ export type { BroadcastOptions, DroppedMessage } from './config/broadcast-option
 export type { ClientOptions } from './config/client-options.js';
 export type { Credentials, CredentialsSource } from './config/credentials.js';
 export type { ConsumeFromWhere, PushConsumerOptions } from './config/consumer-options.js';
-export type { ListenerShare, ListenerShares, MessageAddress } from './config/listener-shares.js';
+export type { ListenerShare, ListenerShares, MessageAddress, RateLimit } from './config/listener-shares.js';
 export type { LitePullConsumerOptions } from './config/lite-pull-options.js';
 export type { MessageModel, OrderOptions } from './config/order-options.js';
 export type { InvisibleTimeOption, LoadBalancing } from './config/pop-options.js';

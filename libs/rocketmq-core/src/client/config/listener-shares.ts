@@ -1,11 +1,24 @@
+import { inspect } from 'node:util';
 import { InvalidInput } from '../errors.js';
 import type { ReceivedMessage } from '../message-types.js';
 import { duration, ranged } from './ranges.js';
 
-/** The concurrency and batch settings of one listener. */
+/** At most `messages` messages reach the listener in any `perMs` milliseconds, evenly spaced. */
+export interface RateLimit {
+  /** 1 to 1000000. Each message of a batch counts, and so does each retry. */
+  readonly messages: number;
+  /** 1 to 2147483647. */
+  readonly perMs: number;
+}
+
+/** The concurrency, rate and batch settings of one listener. */
 export interface ListenerShare {
   /** Most listener calls that run at once, over all queues, 1 to 1000; default 20. */
   readonly concurrency?: number;
+  /** Limits the rate in this process; default: no limit. Waiting counts neither as an attempt nor towards `consumeTimeoutMs`. */
+  readonly rateLimit?: RateLimit | undefined;
+  /** Time after which a call of an orderly consumer is listed in its `problems`, ms; default and at most `consumeTimeoutMs`. */
+  readonly hungAfterMs?: number;
   /** Most messages in one call of `onBatch`, 1 to 1024; default 1. */
   readonly consumeMessageBatchMaxSize?: number;
   /**
@@ -31,21 +44,36 @@ export interface ShareSettings {
   readonly batchSizeMax: number;
   /** 0: batches do not wait. */
   readonly batchWaitMs: number;
+  readonly rateLimit?: RateLimit | undefined;
+  readonly hungAfterMs?: number | undefined;
+}
+
+/** @throws InvalidInput */
+export function checkedRateLimit(limit: Partial<RateLimit> | null | undefined): RateLimit | undefined {
+  if (limit === undefined || limit === null) return undefined;
+  const { messages, perMs } = limit;
+  if (messages === undefined || perMs === undefined)
+    throw new InvalidInput('rateLimit', `rateLimit is ${inspect(limit)}: { messages, perMs } is expected`);
+  return { messages: ranged('rateLimit.messages', messages, messages, [1, 1_000_000]), perMs: duration('rateLimit.perMs', perMs, perMs) };
 }
 
 function shareSettings(share: ListenerShare, takesBatches: boolean): ShareSettings {
   const batchSizeMax = ranged('consumeMessageBatchMaxSize', share.consumeMessageBatchMaxSize, 1, [1, 1024]);
-  const { consumeMessageBatchWaitMs: waitMs } = share;
+  const { consumeMessageBatchWaitMs: waitMs, hungAfterMs } = share;
   return {
     concurrency: ranged('concurrency', share.concurrency, 20, [1, 1000]),
     batchSizeMax: takesBatches ? batchSizeMax : 1,
     batchWaitMs: waitMs === undefined ? 0 : duration('consumeMessageBatchWaitMs', waitMs, waitMs),
+    rateLimit: checkedRateLimit(share.rateLimit),
+    hungAfterMs: hungAfterMs === undefined ? undefined : duration('hungAfterMs', hungAfterMs, hungAfterMs),
   };
 }
 
 /** @param own the share of a consumer without `shares` @throws InvalidInput */
 export function resolveShares(own: ListenerShare, shares: ListenerShares | undefined, takesBatches: boolean) {
   const { all, of } = shares ?? { all: [own], of: undefined };
+  if (shares !== undefined && own.rateLimit !== undefined)
+    throw new InvalidInput('rateLimit', 'a consumer with shares takes rateLimit in each share');
   if (all.length === 0) throw new InvalidInput('shares', 'at least one share is expected');
   return { shares: all.map((share) => shareSettings(share, takesBatches)), shareOf: of };
 }

@@ -1,5 +1,5 @@
 import { InvalidInput } from '../errors.js';
-import { duration, switchOption } from './ranges.js';
+import { choiceOption, duration, switchOption } from './ranges.js';
 
 /** Whether a message is delivered to one member of a group or to all. As Java: MessageModel. */
 export type MessageModel = 'CLUSTERING' | 'BROADCASTING';
@@ -11,6 +11,11 @@ export interface OrderOptions {
    * must have the same setting. As Java: MessageListenerOrderly.
    */
   readonly orderly?: boolean;
+  /**
+   * What an orderly consumer keeps in order. `queue` (default): one call at a time for each queue. `key`: one call at a time for each sharding key, and
+   * up to `concurrency` keys at once. The messages of a queue that have no key count as one key.
+   */
+  readonly orderBy?: 'queue' | 'key';
   /**
    * Pause of an orderly queue after the first failure of a message, ms, 10 to 30000; default 1000. It doubles with each further failure, up to 30 s.
    */
@@ -52,8 +57,12 @@ export function orderSettings(options: OrderOptions): OrderSettings {
       `suspendCurrentQueueTimeMs is ${suspendCurrentQueueTimeMs}: at most ${SUSPEND_MAX_MS} is expected`,
     );
   }
+  const orderly = switchOption('orderly', options.orderly, false);
+  const orderBy = choiceOption('orderBy', options.orderBy, ['queue', 'key']);
+  if (orderBy === 'key' && !orderly) throw new InvalidInput('orderBy', "orderBy 'key' needs an orderly listener");
   return {
-    orderly: switchOption('orderly', options.orderly, false),
+    orderly,
+    orderBy,
     suspendCurrentQueueTimeMs,
     maxTimeConsumeContinuouslyMs: duration('maxTimeConsumeContinuouslyMs', options.maxTimeConsumeContinuouslyMs, 60_000),
     lockIntervalMs,

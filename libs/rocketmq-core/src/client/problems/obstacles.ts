@@ -85,6 +85,13 @@ export const limitedQueue = (topic: string, setting: string): Obstacle =>
     Patience.SECOND_ATTEMPT,
   );
 
+export const hungCall = (messageId: string, queue: MessageQueue, afterMs: number): Obstacle =>
+  new Obstacle(
+    `the listener call for message ${messageId} has not ended after ${afterMs} ms, and later messages of ${queueText(queue)} wait for it`,
+    'restart the process, and make the listener end when its signal fires',
+    Patience.CERTAIN,
+  );
+
 /** What the failure of an attempt to read a topic means for an operator. */
 export function obstacleOf(error: unknown, group: string, topic: string): Obstacle {
   if (error instanceof Obstacle) return error;

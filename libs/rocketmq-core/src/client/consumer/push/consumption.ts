@@ -25,6 +25,7 @@ export interface ConsumptionParts {
   readonly settings: PushConsumerSettings;
   readonly listener: BatchListener;
   readonly figures: Pick<ConsumeFigures, 'called' | 'noteFailure'>;
+  readonly problems: OrderlyDeliveryParts['problems'];
   readonly clientId: string;
   /** The offsets of a broadcasting consumer, on this host. */
   readonly localOffsets: () => GroupOffsets;
@@ -107,6 +108,7 @@ function orderlyDelivery(
     consumeTimeoutMs: settings.consumeTimeoutMs,
     maxReconsumeTimes: settings.maxReconsumeTimes ?? RECONSUME_TIMES,
     shares: sharesOf(parts),
+    isByKey: settings.orderBy === 'key',
     suspendMs: settings.suspendCurrentQueueTimeMs,
     consumeContinuouslyMs: settings.maxTimeConsumeContinuouslyMs,
     isLocked,

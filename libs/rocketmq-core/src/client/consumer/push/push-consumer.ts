@@ -8,6 +8,7 @@ import {
 } from '../../../protocol/index.js';
 import { type Clock, detached, detaching, type Logger, Loop, type Random } from '../../../runtime/index.js';
 import type { PushConsumerSettings } from '../../config/consumer-options.js';
+import { checkedRateLimit, type RateLimit } from '../../config/listener-shares.js';
 import { ranged } from '../../config/ranges.js';
 import { DoublingBarrier } from '../../doubling/doubling-barrier.js';
 import type { DoublingPlan } from '../../doubling/doubling-plan.js';
@@ -106,6 +107,7 @@ export class PushConsumer implements GroupConsumer {
     this.subscriptions = new SubscriptionTable(this.isBroadcasting ? undefined : group, settings.subscriptions, clock.now());
     this.subscriptionCheck = new SubscriptionCheck({ ...parts, group, subscribed: () => this.subscribed, timeoutMs: parts.callTimeoutMs });
     this.consumption = this.createConsumption();
+    settings.shares.forEach(({ rateLimit }, number) => this.limitRate(this.shareOf(number), rateLimit));
     this.assignment = this.createAssignment();
     this.popping = settings.loadBalancing === 'message' ? this.createPopping() : undefined;
     this.rebalancing = new RebalanceLoop({
@@ -262,11 +264,19 @@ export class PushConsumer implements GroupConsumer {
    * @throws InvalidInput
    */
   setConcurrency(concurrency: number, shareNumber?: number): void {
-    const { delivery } = this.consumption;
     const places = ranged('concurrency', concurrency, concurrency, [1, 1000]);
-    for (const share of shareNumber === undefined ? delivery.shares.all : [this.shareOf(shareNumber)]) share.concurrency = places;
-    detached(() => delivery.placesChanged());
-    this.popping?.wake();
+    this.changeShares(shareNumber, (share) => (share.concurrency = places));
+  }
+
+  /**
+   * Changes the rate limit. A different limit counts from now.
+   * @param rateLimit undefined removes the limit
+   * @param shareNumber index of the share; default: every share
+   * @throws InvalidInput
+   */
+  setRateLimit(rateLimit: RateLimit | undefined, shareNumber?: number): void {
+    const limit = checkedRateLimit(rateLimit);
+    this.changeShares(shareNumber, (share) => this.limitRate(share, limit));
   }
 
   /** Shares the queues among the members now. The client calls it when members or queues have changed. */
@@ -329,6 +339,20 @@ export class PushConsumer implements GroupConsumer {
     return detached(() => deliverDirectly(message, brokerName, { group, listener, ordered: orderly, consumeTimeoutMs, clock, logger }));
   }
 
+  private changeShares(number: number | undefined, change: (share: DeliveryShare) => void): void {
+    for (const share of number === undefined ? this.consumption.delivery.shares.all : [this.shareOf(number)]) change(share);
+    this.placesChanged();
+  }
+
+  private limitRate(share: DeliveryShare, limit: RateLimit | undefined): void {
+    share.limitRate(limit, this.parts.clock, () => this.placesChanged());
+  }
+
+  private placesChanged(): void {
+    detached(() => this.consumption.delivery.placesChanged());
+    this.popping?.wake();
+  }
+
   private shareOf(number: number): DeliveryShare {
     const { all } = this.consumption.delivery.shares;
     return all[ranged('share', number, number, [0, all.length - 1])] as DeliveryShare;
@@ -343,7 +367,7 @@ export class PushConsumer implements GroupConsumer {
     const { clock, logger, membership } = this.parts;
     const time = new ShutdownTime(deadlineMs, this.group, clock, logger);
     // Cached messages whose delivery has not begun are left to the next owner of their queue.
-    this.consumption.delivery.pause();
+    this.consumption.delivery.windDown(time.leftMs);
     this.popping?.stop();
     const changes = [this.rebalancing.stop(), this.assignment.stopPulling()];
     if (this.doublingBarrier !== undefined) changes.push(this.doublingBarrier.stop());
@@ -413,6 +437,7 @@ export class PushConsumer implements GroupConsumer {
     return consumptionOf({
       ...this.parts,
       listener: detaching(this.parts.settings.listener),
+      problems: this.problemTable,
       figures: this.consumeFigures,
       redelivery: {
         handBack: (failed) => (this.poppingOf(failed.queue.topic) ?? redelivery).handBack(failed),

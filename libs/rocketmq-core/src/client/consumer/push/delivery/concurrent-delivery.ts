@@ -58,6 +58,10 @@ export class ConcurrentDelivery implements Delivery {
     this.runs.pause();
   }
 
+  windDown(): void {
+    this.pause();
+  }
+
   resume(): void {
     this.runs.resume();
     this.pump();
@@ -131,7 +135,7 @@ export class ConcurrentDelivery implements Delivery {
 
   private nextOf(backlogs: QueueBacklogs): DeliveryRun | undefined {
     const { share } = backlogs;
-    if (!share.hasPlace) return undefined;
+    if (!share.mayBegin) return undefined;
     let batch = backlogs.next();
     while (batch?.processQueue.dropped === true) batch = backlogs.next();
     if (batch === undefined) return undefined;

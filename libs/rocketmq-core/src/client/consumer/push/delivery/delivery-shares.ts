@@ -1,6 +1,9 @@
+import { isDeepStrictEqual } from 'node:util';
 import { type MessageExt, type MessageQueue, PropertyName } from '../../../../protocol/index.js';
-import type { ListenerShares, MessageAddress, ShareSettings } from '../../../config/listener-shares.js';
+import type { Clock } from '../../../../runtime/index.js';
+import type { ListenerShares, MessageAddress, RateLimit, ShareSettings } from '../../../config/listener-shares.js';
 import { originalTopic, propertyIn } from '../../../received-message.js';
+import { RateLimiter } from './rate-limiter.js';
 
 /** The places of one listener: how many calls it may have at once, and how many it has. */
 export class DeliveryShare {
@@ -12,11 +15,30 @@ export class DeliveryShare {
   /** Messages in one call. */
   readonly batchSizeMax: number;
   readonly batchWaitMs: number;
+  readonly hungAfterMs: number;
+  limiter: RateLimiter | undefined;
 
-  constructor({ concurrency, batchSizeMax, batchWaitMs }: ShareSettings) {
+  constructor({ concurrency, batchSizeMax, batchWaitMs, hungAfterMs = Infinity }: ShareSettings) {
+    this.hungAfterMs = hungAfterMs;
     this.concurrency = concurrency;
     this.batchSizeMax = batchSizeMax;
     this.batchWaitMs = batchWaitMs;
+  }
+
+  /** An equal limit keeps its count, so that setting it repeatedly lets no more messages pass. */
+  limitRate(limit: RateLimit | undefined, clock: Clock, reopened: () => void): void {
+    if (isDeepStrictEqual(limit, this.limiter?.limit)) return;
+    this.limiter?.stop();
+    this.limiter = limit && new RateLimiter(limit, clock, reopened);
+  }
+
+  /** The most messages in a call that begins now; 0 while the rate limit allows none. */
+  get allowance(): number {
+    return this.limiter === undefined ? this.batchSizeMax : Math.min(this.batchSizeMax, this.limiter.allowance());
+  }
+
+  get mayBegin(): boolean {
+    return this.hasPlace && this.allowance > 0;
   }
 
   get hasPlace(): boolean {

@@ -10,11 +10,13 @@ export interface Delivery {
   readonly running: number;
   readonly shares: DeliveryShares;
   start(): void;
-  /** The concurrency of a share has changed. */
+  /** A share may have room for more calls. */
   placesChanged(): void;
   /** Begins no call until `resume`. */
   pause(): void;
   resume(): void;
+  /** The shutdown begins: only calls that the next owner of a queue could not make without duplicates may still begin. */
+  windDown(deadlineMs: number): void;
   submit(processQueue: DeliveryQueue, messages: readonly CachedMessage[]): void;
   /** The messages that lack only a free place of this share. */
   waitingFor(share: DeliveryShare): number;

@@ -20,9 +20,11 @@ export class ListenerRuns {
     private readonly parts: Pick<DeliveryParts, 'consumeTimeoutMs' | 'shares' | 'placeFreed' | 'clock' | 'logger'>,
     /** A call takes longer than `consumeTimeoutMs`. Repeated with every check until the call has ended. */
     private readonly late: (run: DeliveryRun) => void,
+    /** The same for `hungAfterMs` of its share. */
+    private readonly hung?: (run: DeliveryRun, afterMs: number) => void,
   ) {
-    const { clock, logger, consumeTimeoutMs } = parts;
-    const periodMs = Math.min(consumeTimeoutMs, EXPIRY_CHECK_MS);
+    const { clock, logger, consumeTimeoutMs, shares } = parts;
+    const periodMs = Math.min(consumeTimeoutMs, EXPIRY_CHECK_MS, ...shares.all.map(({ hungAfterMs }) => hungAfterMs));
     this.expiry = new Loop({ name: 'expiry of deliveries', clock, logger, periodMs, run: () => this.expire() });
   }
 
@@ -55,6 +57,7 @@ export class ListenerRuns {
   begin(processQueue: DeliveryQueue, messages: readonly CachedMessage[], share: DeliveryShare): DeliveryRun {
     const run = new DeliveryRun(processQueue, messages, share, this.parts.clock.monotonic());
     share.running += 1;
+    share.limiter?.take(messages.length, run.startedMs);
     run.index = this.runs.push(run) - 1;
     return run;
   }
@@ -91,7 +94,8 @@ export class ListenerRuns {
   /** Begins no further call. Resolves when no place is taken, or after `deadlineMs`, when the signals of the running calls have fired. */
   async stop(deadlineMs: number): Promise<void> {
     this.state = 'stopped';
-    const { clock } = this.parts;
+    const { clock, shares } = this.parts;
+    for (const { limiter } of shares.all) limiter?.stop();
     await within(this.idle(), { clock, timeoutMs: deadlineMs, what: 'waiting for listeners' }).catch(() => undefined);
     this.abortAll('the consumer is shut down');
     await this.expiry.stop();
@@ -110,6 +114,10 @@ export class ListenerRuns {
   private expire(): void {
     const { clock, consumeTimeoutMs } = this.parts;
     const nowMs = clock.monotonic();
-    for (const run of [...this.runs]) if (nowMs - run.startedMs >= consumeTimeoutMs) this.late(run);
+    for (const run of [...this.runs]) {
+      const hungAfterMs = Math.min(consumeTimeoutMs, run.share.hungAfterMs);
+      if (nowMs - run.startedMs >= hungAfterMs) this.hung?.(run, hungAfterMs);
+      if (nowMs - run.startedMs >= consumeTimeoutMs) this.late(run);
+    }
   }
 }

@@ -1,7 +1,8 @@
 import type { Clock, Timer } from '../../../../runtime/index.js';
 import { Deque } from '../../../deque.js';
 import type { BatchWait } from './batch-wait.js';
-import type { CachedMessage, DeliveryQueue } from './process-queue.js';
+import type { DeliveryShare } from './delivery-shares.js';
+import type { CachedMessage } from './process-queue.js';
 
 export interface NextBatch {
   readonly messages: readonly CachedMessage[];
@@ -9,23 +10,23 @@ export interface NextBatch {
   readonly isFull: boolean;
 }
 
-/** The messages of one ordered queue that are not consumed yet, with the state of its delivery. */
+/** The messages of one ordered queue, or of one key in it, that are not consumed yet, with the state of its delivery. */
 export class OrderedBacklog {
   private readonly waiting = new Deque<CachedMessage>();
   /** The messages of the running call, until they are settled. */
   inCall: readonly CachedMessage[] = [];
   private pauseTimer: Timer | undefined;
-  private closed = false;
-  private closeListeners: ((ended: boolean) => void)[] = [];
+  /** The share for whose place it waits. */
+  awaited: DeliveryShare | undefined;
+  hasPlace = false;
 
   constructor(
-    readonly processQueue: DeliveryQueue,
+    readonly key: string,
     readonly wait: BatchWait,
   ) {}
 
-  /** Whether a message may be delivered now. */
-  get hasWork(): boolean {
-    return !this.closed && this.pauseTimer === undefined && this.waiting.length > 0;
+  get isPaused(): boolean {
+    return this.pauseTimer !== undefined;
   }
 
   get length(): number {
@@ -36,7 +37,7 @@ export class OrderedBacklog {
     for (const message of messages) this.waiting.push(message);
   }
 
-  /** The next message of the queue. */
+  /** The next message. */
   get next(): CachedMessage | undefined {
     return this.waiting.first;
   }
@@ -72,22 +73,9 @@ export class OrderedBacklog {
     });
   }
 
-  /** Cancels the timers of the backlog. */
+  /** Cancels the timers of the backlog. A paused one stays paused. */
   cancelTimers(): void {
     this.wait.reset();
     this.pauseTimer?.cancel();
-    this.pauseTimer = undefined;
-  }
-
-  /** Delivers no further message. @returns resolves after the running call: with true when it has ended, with false when it was given up */
-  close(): Promise<boolean> {
-    this.closed = true;
-    this.cancelTimers();
-    return new Promise((resolve) => this.closeListeners.push(resolve));
-  }
-
-  /** The running call has ended, or was given up. */
-  callEnded(ended: boolean): void {
-    for (const resolve of this.closeListeners.splice(0)) resolve(ended);
   }
 }

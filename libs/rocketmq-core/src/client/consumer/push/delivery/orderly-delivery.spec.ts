@@ -4,6 +4,7 @@ import { storedMessage, type StoredMessageOptions } from '../../../../../testing
 import { deferred, type Deferred } from '../../../../base/index.js';
 import { silentLogger } from '../../../../runtime/index.js';
 import type { BatchResult, ConsumeContext, ReceivedMessage } from '../../../message-types.js';
+import { ProblemTable } from '../../../problems/problem-table.js';
 import { ConsumeFigures } from './consume-figures.js';
 import { DeliveryShares } from './delivery-shares.js';
 import { OrderlyDelivery, type OrderlyDeliveryParts } from './orderly-delivery.js';
@@ -32,6 +33,8 @@ function create({ share, ...options }: Partial<OrderlyDeliveryParts> & { readonl
     shares: new DeliveryShares([{ ...terms, ...share }]),
     consumeTimeoutMs: 900_000,
     suspendMs: 1000,
+    isByKey: false,
+    problems: new ProblemTable({ group: 'G', hasLostBroker: () => false, clock, logger: silentLogger }),
     maxReconsumeTimes: 16,
     consumeContinuouslyMs: 60_000,
     listener: (messages, context) => {

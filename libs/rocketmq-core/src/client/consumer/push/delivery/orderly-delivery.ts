@@ -1,8 +1,12 @@
 import { OperationFailed } from '../../../../base/index.js';
 import type { MessageQueue } from '../../../../protocol/index.js';
+import { countdown } from '../../../../runtime/index.js';
 import { within } from '../../../instance/deadline.js';
 import { queueKey, queueText } from '../../../message-queues.js';
-import { failuresOf } from '../../../received-message.js';
+import { hungCall } from '../../../problems/obstacles.js';
+import type { Attempts, ProblemTable } from '../../../problems/problem-table.js';
+import { shardingKeyOf } from '../../../producer/queue-choice.js';
+import { failuresOf, messageIdOf, originalTopic } from '../../../received-message.js';
 import { BatchWait } from './batch-wait.js';
 import type { Delivery, DeliveryParts } from './delivery.js';
 import type { DeliveryRun } from './delivery-run.js';
@@ -12,49 +16,67 @@ import { ListenerRuns } from './listener-runs.js';
 import { ListenerTurn } from './listener-turn.js';
 import { suspendTime } from './next-delivery.js';
 import { type NextBatch, OrderedBacklog } from './ordered-backlog.js';
+import { OrderedQueue } from './ordered-queue.js';
 import type { CachedMessage, DeliveryQueue } from './process-queue.js';
 import type { RetryRequest } from './retry-delay.js';
 import type { Verdict } from './verdicts.js';
 
 export interface OrderlyDeliveryParts extends DeliveryParts {
+  /** Whether each sharding key of a queue has its own order. */
+  readonly isByKey: boolean;
+  readonly problems: Pick<ProblemTable, 'track'>;
   /** Pause of a queue after the first failure of a message; it doubles with each further failure. */
   readonly suspendMs: number;
   /** Failures after which a message is no longer delivered. */
   readonly maxReconsumeTimes: number;
   /** How long a queue may be consumed without a break before another queue gets its place, ms. */
   readonly consumeContinuouslyMs: number;
-  /** Whether this consumer has the lock of the queue. */
+  /** Whether this consumer is sure to have the queue. After a false, either `confirmed` or `drop` follows. */
   readonly isLocked: (queue: MessageQueue) => boolean;
   /** Gives up a message that has failed too often. Does not throw. @returns false when it is not stored elsewhere: the queue then has to wait */
   readonly giveUp: (cached: CachedMessage, queue: MessageQueue, reason: string | undefined) => Promise<boolean>;
 }
 
+function hasCallFor(queue: MessageQueue, candidates: Iterable<OrderedQueue>): boolean {
+  for (const { processQueue, workingCount } of candidates)
+    if (workingCount > 0 && queueKey(processQueue.queue) === queueKey(queue)) return true;
+  return false;
+}
+
 /**
- * Delivers the messages of each queue one after the other, and those of different queues concurrently. As Java: ConsumeMessageOrderlyService.
+ * Delivers the messages of each backlog one after the other, and different backlogs concurrently. A backlog is a queue, as in Java's
+ * ConsumeMessageOrderlyService, or one key in a queue.
  *
  * Invariants:
- * - A queue never has two running calls. A consumer that locks a lost queue again asks `isBusy` first; popped messages wait here.
- * - A queue passes a message only when the listener has consumed it or `giveUp` has stored it.
- * - Results that come after the lock of the queue was lost are ignored.
+ * - A backlog never has two running calls. A consumer that locks a lost queue again asks `isBusy` first; popped messages wait here.
+ * - A backlog passes a message only when the listener has consumed it or `giveUp` has stored it.
+ * - Results that come after the queue was dropped are ignored. While its lock is in doubt, successes count and everything else waits.
  */
 export class OrderlyDelivery implements Delivery {
   readonly shares: DeliveryShares;
-  private readonly backlogs = new Map<DeliveryQueue, OrderedBacklog>();
-  /** Backlogs that wait for a free place. */
-  private readonly ready = new Set<OrderedBacklog>();
-  /** Backlogs that have a place. */
-  private readonly working = new Set<OrderedBacklog>();
-  /** Those of them whose queue is lost. */
-  private readonly lostInCall = new Set<OrderedBacklog>();
+  private readonly queues = new Map<DeliveryQueue, OrderedQueue>();
+  /** The backlogs that wait for a place of each share, oldest first. */
+  private readonly ready: ReadonlyMap<DeliveryShare, Map<OrderedBacklog, OrderedQueue>>;
+  /** Lost queues whose calls still run. */
+  private readonly lostInCall = new Set<OrderedQueue>();
+  private readonly hungCalls = new Map<DeliveryRun, Attempts>();
+  /** Failed calls that wait to learn whether their queue is still owned. */
+  private readonly doubts: (() => void)[] = [];
   private readonly runs: ListenerRuns;
   private readonly listenerTurn: ListenerTurn;
   /** Whether the shutdown deadline has passed: the shutdown no longer waits for running calls. */
   private abandoned = false;
+  private isWindingDown = false;
 
   constructor(private readonly parts: OrderlyDeliveryParts) {
     this.shares = parts.shares;
     this.listenerTurn = new ListenerTurn(parts.clock);
-    this.runs = new ListenerRuns(parts, (run) => this.expire(run));
+    this.runs = new ListenerRuns(
+      parts,
+      (run) => this.expire(run),
+      (run, afterMs) => this.reportHung(run, afterMs),
+    );
+    this.ready = new Map(parts.shares.all.map((share) => [share, new Map<OrderedBacklog, OrderedQueue>()]));
   }
 
   get running(): number {
@@ -75,27 +97,34 @@ export class OrderlyDelivery implements Delivery {
 
   resume(): void {
     this.runs.resume();
-    for (const backlog of this.backlogs.values()) this.offer(backlog);
+    this.offerAll();
+  }
+
+  confirmed(): void {
+    this.endDoubts();
+    this.offerAll();
   }
 
   submit(processQueue: DeliveryQueue, messages: readonly CachedMessage[]): void {
-    if (this.runs.stopped || processQueue.dropped) return;
-    const backlog = this.backlogs.get(processQueue) ?? this.createBacklog(processQueue);
-    backlog.add(messages);
-    this.offer(backlog);
+    if (this.isWindingDown || processQueue.dropped) return;
+    const queue = this.queues.get(processQueue) ?? new OrderedQueue(processQueue, this.parts.clock);
+    this.queues.set(processQueue, queue);
+    if (!this.parts.isByKey) this.add(queue, '', messages);
+    else for (const cached of messages) this.add(queue, shardingKeyOf(cached.message.properties) ?? '', [cached]);
+    this.pump();
   }
 
   waitingFor(share: DeliveryShare): number {
     let count = 0;
-    for (const backlog of this.ready) if (this.shareOf(backlog) === share) count += backlog.length;
+    for (const backlog of this.ready.get(share)?.keys() ?? []) count += backlog.length;
     return count;
   }
 
   withdraw(processQueue: DeliveryQueue, messages: ReadonlySet<CachedMessage>): readonly CachedMessage[] {
-    const backlog = this.backlogs.get(processQueue);
-    if (backlog === undefined) return [];
-    const withdrawn = backlog.extract(messages);
-    if (backlog.length === 0) this.ready.delete(backlog);
+    const queue = this.queues.get(processQueue);
+    if (queue === undefined) return [];
+    const withdrawn = [...queue.backlogs.values()].flatMap((backlog) => backlog.extract(messages));
+    this.offerEach(queue);
     return withdrawn;
   }
 
@@ -105,162 +134,212 @@ export class OrderlyDelivery implements Delivery {
 
   /** Whether a call for this queue runs, possibly one that began before the queue was lost. */
   isBusy(queue: MessageQueue): boolean {
-    const key = queueKey(queue);
-    for (const backlog of this.working) if (queueKey(backlog.processQueue.queue) === key) return true;
-    return false;
+    return hasCallFor(queue, this.queues.values()) || hasCallFor(queue, this.lostInCall);
   }
 
   /**
-   * Begins no further call for the queue and waits for the running one, whose result still counts.
-   * @returns false when it did not end within `timeoutMs`
+   * Ends the delivery of the queue and waits for its calls, whose results still count.
+   * @returns false when they did not end within `timeoutMs`
    */
   async close(processQueue: DeliveryQueue, timeoutMs: number): Promise<boolean> {
-    const backlog = this.backlogs.get(processQueue);
-    if (backlog === undefined) return true;
-    this.ready.delete(backlog);
-    const closed = backlog.close();
-    if (!this.working.has(backlog)) return true;
-    if (this.abandoned) return false;
+    const queue = this.queues.get(processQueue);
+    if (queue === undefined) return true;
+    this.beginClosing(queue, timeoutMs);
+    if (this.abandoned) return queue.workingCount === 0;
     const { clock } = this.parts;
-    return within(closed, { clock, timeoutMs, what: 'waiting for a listener' }).catch(() => false);
+    return within(queue.idle(), { clock, timeoutMs, what: 'waiting for a listener' }).catch(() => false);
   }
 
   drop(processQueue: DeliveryQueue): void {
-    const backlog = this.backlogs.get(processQueue);
-    if (backlog === undefined) return;
-    this.backlogs.delete(processQueue);
-    this.ready.delete(backlog);
-    if (this.working.has(backlog)) this.lostInCall.add(backlog);
-    void backlog.close();
+    const queue = this.queues.get(processQueue);
+    if (queue === undefined) return;
+    this.queues.delete(processQueue);
+    if (queue.workingCount > 0) this.lostInCall.add(queue);
+    this.beginClosing(queue, 0);
     this.runs.abort(processQueue);
+    this.endDoubts();
+  }
+
+  windDown(deadlineMs: number): void {
+    this.isWindingDown = true;
+    if (!this.parts.isByKey) this.pause();
+    for (const queue of this.queues.values()) this.beginClosing(queue, deadlineMs);
   }
 
   async stop(deadlineMs: number): Promise<void> {
-    const stopped = this.runs.stop(deadlineMs);
-    this.ready.clear();
-    for (const backlog of this.backlogs.values()) backlog.cancelTimers();
-    await stopped;
+    const leftMs = countdown(this.parts.clock, deadlineMs);
+    this.windDown(deadlineMs);
+    if (this.parts.isByKey) await Promise.all([...this.queues.keys()].map((processQueue) => this.close(processQueue, deadlineMs)));
+    await this.runs.stop(leftMs());
     this.abandoned = true;
-    for (const backlog of this.working) backlog.callEnded(false);
+    for (const queue of [...this.queues.values(), ...this.lostInCall]) queue.abandon();
   }
 
-  private createBacklog(processQueue: DeliveryQueue): OrderedBacklog {
-    const backlog: OrderedBacklog = new OrderedBacklog(processQueue, new BatchWait(this.parts.clock, () => this.offer(backlog)));
-    this.backlogs.set(processQueue, backlog);
-    return backlog;
+  /** Overtaken messages may begin in the first half of the time, so that their calls can end in the second. */
+  private beginClosing(queue: OrderedQueue, timeoutMs: number): void {
+    queue.close(this.parts.isByKey ? timeoutMs / 2 : 0);
+    this.offerEach(queue);
+    if (queue.readyCount > 0) this.pump();
   }
 
-  private offer(backlog: OrderedBacklog): void {
-    if (this.working.has(backlog) || !this.mayDeliver(backlog)) return;
-    this.ready.add(backlog);
+  private add(queue: OrderedQueue, key: string, messages: readonly CachedMessage[]): void {
+    const backlog: OrderedBacklog =
+      queue.backlogs.get(key) ?? new OrderedBacklog(key, new BatchWait(this.parts.clock, () => this.wake(queue, backlog)));
+    queue.backlogs.set(key, backlog);
+    backlog.add(messages);
+    this.offer(queue, backlog);
+  }
+
+  private offerAll(): void {
+    for (const queue of this.queues.values()) this.offerEach(queue);
     this.pump();
   }
 
-  private mayDeliver(backlog: OrderedBacklog): boolean {
-    return this.runs.open && backlog.hasWork && this.isOwned(backlog) && this.isBatchReady(backlog);
+  private offerEach(queue: OrderedQueue): void {
+    for (const backlog of queue.backlogs.values()) this.offer(queue, backlog);
+    queue.checkIdle();
   }
 
-  /** Whether this consumer still owns the queue, so that the result of a call counts. */
-  private isOwned({ processQueue }: OrderedBacklog): boolean {
+  private wake(queue: OrderedQueue, backlog: OrderedBacklog): void {
+    this.offer(queue, backlog);
+    this.pump();
+  }
+
+  /** Lines the backlog up for a place if it can deliver, and forgets it if it is empty. */
+  private offer(queue: OrderedQueue, backlog: OrderedBacklog): void {
+    if (backlog.hasPlace) return;
+    this.lineUp(queue, backlog, this.dueShare(queue, backlog));
+    if (backlog.length > 0) return;
+    backlog.cancelTimers();
+    queue.backlogs.delete(backlog.key);
+    if (queue.backlogs.size === 0 && !queue.isClosing) this.queues.delete(queue.processQueue);
+  }
+
+  private lineUp(queue: OrderedQueue, backlog: OrderedBacklog, share: DeliveryShare | undefined): void {
+    const { awaited } = backlog;
+    if (awaited === share) return;
+    if (awaited !== undefined) this.ready.get(awaited)?.delete(backlog);
+    if (share !== undefined) this.ready.get(share)?.set(backlog, queue);
+    queue.readyCount += Number(share !== undefined) - Number(awaited !== undefined);
+    backlog.awaited = share;
+  }
+
+  /** The share of the next message, if that may be delivered now. Later messages wait for it, also when they belong to other shares. */
+  private dueShare(queue: OrderedQueue, backlog: OrderedBacklog): DeliveryShare | undefined {
+    const { next } = backlog;
+    if (!this.runs.open || next === undefined || backlog.isPaused || !queue.admits(next) || !this.isOwned(queue)) return undefined;
+    const share = this.shares.of(next.message, queue.processQueue.queue);
+    if (share.batchWaitMs === 0 || queue.isClosing) return share;
+    const { messages, isFull } = this.nextBatch(queue, backlog, share, share.batchSizeMax);
+    return backlog.wait.allows(isFull ? share.batchSizeMax : messages.length, share) ? share : undefined;
+  }
+
+  private isOwned({ processQueue }: OrderedQueue): boolean {
     return !processQueue.dropped && this.parts.isLocked(processQueue.queue);
   }
 
-  /** The share of the next message. Later messages of the queue wait for it, also when they belong to other shares. */
-  private shareOf({ next, processQueue }: OrderedBacklog): DeliveryShare | undefined {
-    return next && this.shares.of(next.message, processQueue.queue);
-  }
-
-  private nextBatch(backlog: OrderedBacklog, share: DeliveryShare): NextBatch {
-    const { queue } = backlog.processQueue;
-    return backlog.nextBatch(share.batchSizeMax, ({ message }) => this.shares.of(message, queue) === share);
-  }
-
-  private isBatchReady(backlog: OrderedBacklog): boolean {
-    const share = this.shareOf(backlog);
-    if (share === undefined || share.batchWaitMs === 0) return true;
-    const { messages, isFull } = this.nextBatch(backlog, share);
-    return backlog.wait.allows(isFull ? share.batchSizeMax : messages.length, share);
+  private nextBatch(queue: OrderedQueue, backlog: OrderedBacklog, share: DeliveryShare, countMax: number): NextBatch {
+    const belongs = (cached: CachedMessage) =>
+      cached === backlog.next || (queue.admits(cached) && this.shares.of(cached.message, queue.processQueue.queue) === share);
+    return backlog.nextBatch(countMax, belongs);
   }
 
   private pump(): void {
-    if (!this.runs.open) return;
-    for (const backlog of this.ready) {
-      const share = this.shareOf(backlog);
-      if (share?.hasPlace !== true || this.awaitsLostCall(backlog)) continue;
-      this.ready.delete(backlog);
-      this.working.add(backlog);
-      share.taken += 1;
-      void this.work(backlog, share);
+    for (const [share, backlogs] of this.ready) {
+      for (const [backlog, queue] of backlogs) {
+        if (!this.runs.open || !share.mayBegin) break;
+        if (hasCallFor(queue.processQueue.queue, this.lostInCall)) continue;
+        this.lineUp(queue, backlog, undefined);
+        if (this.dueShare(queue, backlog) === share) void this.work(queue, backlog, share);
+        else queue.checkIdle();
+      }
     }
   }
 
-  /** Whether a call still runs that began before the queue was lost. */
-  private awaitsLostCall({ processQueue: { queue } }: OrderedBacklog): boolean {
-    for (const { processQueue } of this.lostInCall) if (queueKey(processQueue.queue) === queueKey(queue)) return true;
-    return false;
-  }
-
-  private async work(backlog: OrderedBacklog, share: DeliveryShare): Promise<void> {
-    const { clock, consumeContinuouslyMs } = this.parts;
-    const startedMs = clock.monotonic();
-    let nowMs = startedMs;
-    const mayContinue = () =>
-      this.mayDeliver(backlog) &&
-      this.shareOf(backlog) === share &&
-      share.taken <= share.concurrency &&
-      nowMs - startedMs <= consumeContinuouslyMs;
-    while (mayContinue()) {
-      await this.deliver(backlog, share);
-      nowMs = clock.monotonic();
+  private async work(queue: OrderedQueue, backlog: OrderedBacklog, share: DeliveryShare): Promise<void> {
+    const { clock, consumeContinuouslyMs, isByKey } = this.parts;
+    const endMs = clock.monotonic() + consumeContinuouslyMs;
+    backlog.hasPlace = true;
+    queue.workingCount += 1;
+    share.taken += 1;
+    let keepsPlace;
+    do {
+      await this.deliver(queue, backlog, share);
+      const nowMs = clock.monotonic();
       if (this.listenerTurn.isOver(nowMs)) await this.listenerTurn.next();
-    }
-    this.working.delete(backlog);
-    this.lostInCall.delete(backlog);
+      // Keys, and queues under a rate limit, take turns after each call: a busy one would starve the others.
+      keepsPlace = !isByKey && share.limiter === undefined && share.taken <= share.concurrency && nowMs <= endMs;
+    } while (keepsPlace && this.dueShare(queue, backlog) === share);
+    backlog.hasPlace = false;
+    queue.workingCount -= 1;
     share.taken -= 1;
-    backlog.callEnded(true);
-    this.offer(backlog);
-    this.pump();
+    if (queue.workingCount === 0) this.lostInCall.delete(queue);
+    this.wake(queue, backlog);
+    queue.checkIdle();
     this.runs.placeFreed();
   }
 
-  private async deliver(backlog: OrderedBacklog, share: DeliveryShare): Promise<void> {
-    const run = this.runs.begin(backlog.processQueue, this.nextBatch(backlog, share).messages, share);
+  private async deliver(queue: OrderedQueue, backlog: OrderedBacklog, share: DeliveryShare): Promise<void> {
+    const run = this.runs.begin(queue.processQueue, this.nextBatch(queue, backlog, share, share.allowance).messages, share);
+    queue.noteCall(run.messages);
     backlog.wait.reset();
     backlog.inCall = run.messages;
     const verdicts = await callListener(this.parts, run, (given) => given);
     this.runs.end(run);
-    if (verdicts === undefined) this.complete(backlog, run.messages);
-    else await this.settleEach(backlog, run.messages, verdicts);
+    if (this.hungCalls.size > 0) {
+      this.hungCalls.get(run)?.passed();
+      this.hungCalls.delete(run);
+    }
+    if (verdicts === undefined) this.complete(queue, backlog, run.messages);
+    else await this.settleEach(queue, backlog, run.messages, verdicts);
     backlog.inCall = [];
   }
 
-  private async settleEach(backlog: OrderedBacklog, messages: readonly CachedMessage[], verdicts: readonly Verdict[]): Promise<void> {
+  private async settleEach(
+    queue: OrderedQueue,
+    backlog: OrderedBacklog,
+    messages: readonly CachedMessage[],
+    verdicts: readonly Verdict[],
+  ): Promise<void> {
+    const { processQueue } = queue;
     const done: CachedMessage[] = [];
     let pauseMs: number | undefined;
     for (const [at, cached] of messages.entries()) {
-      if (!this.isOwned(backlog)) return;
+      while (!processQueue.dropped && !this.isOwned(queue)) await new Promise<void>((resolve) => this.doubts.push(resolve));
+      if (processQueue.dropped) return;
       const verdict = verdicts[at];
       if (verdict === undefined) {
         // A consumed message behind a failed one is delivered again, too: otherwise the order would change.
         if (pauseMs === undefined) done.push(cached);
-      } else if (await this.tryGiveUp(cached, verdict, backlog.processQueue.queue)) {
+      } else if (await this.tryGiveUp(cached, verdict, processQueue.queue)) {
         done.push(cached);
       } else {
         cached.localFailures += 1;
         pauseMs ??= suspendTime(cached.localFailures, verdict, this.parts.suspendMs);
       }
     }
-    if (!this.complete(backlog, done) || pauseMs === undefined || this.runs.stopped) return;
-    backlog.pause(this.parts.clock, pauseMs, () => this.offer(backlog));
+    this.complete(queue, backlog, done);
+    if (pauseMs !== undefined) backlog.pause(this.parts.clock, pauseMs, () => this.wake(queue, backlog));
+    if (queue.isClosing) backlog.cancelTimers();
   }
 
-  /** @returns false when this consumer has lost the queue; nothing is completed then */
-  private complete(backlog: OrderedBacklog, done: readonly CachedMessage[]): boolean {
-    if (!this.isOwned(backlog)) return false;
-    backlog.processQueue.complete(done);
+  private endDoubts(): void {
+    for (const resolve of this.doubts.splice(0)) resolve();
+  }
+
+  private complete({ processQueue }: OrderedQueue, backlog: OrderedBacklog, done: readonly CachedMessage[]): void {
+    if (processQueue.dropped) return;
+    processQueue.complete(done);
     backlog.dropDone();
-    this.parts.progress(backlog.processQueue);
-    return true;
+    this.parts.progress(processQueue);
+  }
+
+  private reportHung(run: DeliveryRun, afterMs: number): void {
+    const message = run.messages[0]?.message;
+    if (message === undefined || this.hungCalls.has(run)) return;
+    const attempts = this.parts.problems.track(originalTopic(message));
+    this.hungCalls.set(run, attempts);
+    attempts.failed(hungCall(messageIdOf(message), run.processQueue.queue, afterMs));
   }
 
   private async tryGiveUp(cached: CachedMessage, { delayLevel = 0, reason }: RetryRequest, queue: MessageQueue): Promise<boolean> {

@@ -2,6 +2,9 @@ import type { MessageExt, MessageQueue } from '../../../../protocol/index.js';
 import { Deque } from '../../../deque.js';
 import type { QueueBounds } from '../../pull.js';
 
+/** Finished messages stay in the window until they outnumber the others by this many. */
+const DONE_SLACK = 32;
+
 /** A fetched message that is not consumed yet. */
 export interface CachedMessage {
   readonly message: MessageExt;
@@ -109,6 +112,8 @@ export class ProcessQueue implements DeliveryQueue {
     }
     while (this.window.first?.done === true) this.window.removeFirst();
     while (this.window.last?.done === true) this.window.removeLast();
+    // Behind a message that takes long, the finished ones would otherwise stay in memory without counting towards any limit.
+    if (this.window.length > 2 * this.cachedCount + DONE_SLACK) this.window.extract(({ done }) => done);
   }
 
   /** The offset from which the group continues: the first one that is not consumed. Undefined before the first message. */

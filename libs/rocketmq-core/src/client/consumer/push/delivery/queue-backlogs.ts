@@ -64,7 +64,7 @@ export class QueueBacklogs {
     const backlog = this.readyBacklogs[this.nextIndex];
     if (backlog === undefined) return undefined;
     const { processQueue, wait } = backlog;
-    const messages = backlog.messages.take(this.share.batchSizeMax);
+    const messages = backlog.messages.take(this.share.allowance);
     wait.reset();
     if (this.hasBatch(backlog)) this.moveTo(this.nextIndex + 1);
     else this.withdraw(backlog);

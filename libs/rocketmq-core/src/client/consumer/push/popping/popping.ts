@@ -165,7 +165,8 @@ export class Popping {
     const room = sum(shares, (share) => {
       const free = (share.concurrency - share.taken) * share.batchSizeMax;
       const ahead = this.handled.get(share)?.read(clock.monotonic()).sum ?? 0;
-      return Math.max(0, free + ahead - delivery.waitingFor(share));
+      const allowed = share.limiter?.expectedWithin(AHEAD.bucketMs * AHEAD.bucketCount, share.batchSizeMax) ?? Infinity;
+      return Math.max(0, Math.min(free + ahead, allowed) - delivery.waitingFor(share));
     });
     return Math.min(room, settings.pullBatchSize, POP_COUNT_MAX);
   }
