@@ -19,7 +19,9 @@ function dependOnDurable(roots: readonly Wrapper[]): boolean {
   for (const wrapper of reached) {
     if (wrapper === undefined) continue;
     if (wrapper.durable === true) return true;
-    const properties = wrapper.getPropertiesMetadata()?.map((property) => property.wrapper);
+    // Contrary to Nest's types, each of these lists may be undefined.
+    const injected = wrapper.getPropertiesMetadata() as readonly { readonly wrapper: Wrapper }[] | undefined;
+    const properties = injected?.map((property) => property.wrapper);
     for (const next of [wrapper.getCtorMetadata(), wrapper.getEnhancersMetadata(), properties].flat()) reached.add(next);
   }
   return false;

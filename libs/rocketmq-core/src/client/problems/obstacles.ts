@@ -78,6 +78,13 @@ export const occupiedQueue = (topic: string, holder?: string): Obstacle =>
     Patience.HANDOVER,
   );
 
+export const heldQueue = (queue: MessageQueue, queueOffset: number | undefined): Obstacle =>
+  new Obstacle(
+    `${queueText(queue)} is not read further until the message at offset ${queueOffset} is done`,
+    'limit the time of a listener call with consumeTimeoutMs, or raise consumeConcurrentlyMaxSpan',
+    Patience.OUTAGE,
+  );
+
 export const limitedQueue = (topic: string, setting: string): Obstacle =>
   new Obstacle(
     `a queue of ${topic} hands out no new messages, because too many are in flight or wait for a retry`,

@@ -78,6 +78,11 @@ export class ProcessQueue implements DeliveryQueue {
     return firstOffset === undefined || lastOffset === undefined ? 0 : lastOffset - firstOffset;
   }
 
+  /** Whether messages after the first one are done before it. */
+  get isOvertaken(): boolean {
+    return this.window.length > this.cachedCount;
+  }
+
   /** Whether this consumer has lost the queue: its messages are discarded and its offset no longer moves. */
   get dropped(): boolean {
     return this.isDropped;

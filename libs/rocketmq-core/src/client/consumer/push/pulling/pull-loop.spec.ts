@@ -33,6 +33,7 @@ function create(steps: Step[], options: { window?: Partial<CacheLimits>; pullInt
   const delivered: CachedMessage[][] = [];
   const events: string[] = [];
   const offsets = new OffsetTable();
+  const problems = new ProblemTable({ group: 'G', hasLostBroker: () => false, clock, logger: silentLogger });
   let paused = false;
   const pull = (address: string, header: PullHeader, { signal }: CallLimits): Promise<PullAnswer> => {
     pulls.push({ header, address });
@@ -61,14 +62,25 @@ function create(steps: Step[], options: { window?: Partial<CacheLimits>; pullInt
       deliver: (messages) => delivered.push([...messages]),
       offsetMoved: (nextOffset) => events.push(`moved ${nextOffset}`),
       unregistered: () => events.push('forgotten'),
-      attempts: new ProblemTable({ group: 'G', hasLostBroker: () => false, clock, logger: silentLogger }).track('T'),
+      attempts: problems.track('T'),
       clock,
       logger: silentLogger,
     },
     5,
   );
   const offsetsPulled = () => pulls.map(({ header }) => header.queueOffset);
-  return { clock, processQueue, pulls, delivered, events, offsets, loop, offsetsPulled, pause: (value: boolean) => (paused = value) };
+  return {
+    problems,
+    clock,
+    processQueue,
+    pulls,
+    delivered,
+    events,
+    offsets,
+    loop,
+    offsetsPulled,
+    pause: (value: boolean) => (paused = value),
+  };
 }
 
 describe('PullLoop', () => {
@@ -129,6 +141,20 @@ describe('PullLoop', () => {
     expect(offsetsPulled()).toEqual([5, 20]);
     await loop.stop();
     expect(clock.timerCount).toBe(0);
+  });
+
+  it('has a problem while an overtaken message holds the queue at the limit of the span', async () => {
+    const { clock, loop, processQueue, delivered, problems } = create([found(20, 5, 6, 10)], { window: { span: 3 } });
+    loop.start();
+    await clock.advance(16_000);
+    expect(problems.all).toEqual([]);
+    processQueue.complete(delivered[0]!.slice(1, 2));
+    await clock.advance(16_000);
+    expect(problems.all).toMatchObject([{ cause: expect.stringContaining('until the message at offset 5 is done') as string }]);
+    processQueue.complete(delivered[0]!);
+    loop.progress();
+    expect(problems.all).toEqual([]);
+    await loop.stop();
   });
 
   it('goes on by itself when no event reports free room', async () => {

@@ -5,6 +5,7 @@ import { unknownBroker } from '../../../errors.js';
 import type { BrokerCalls, PullAnswer } from '../../../instance/calls.js';
 import type { RouteFinder } from '../../../instance/route-finder.js';
 import { queueText } from '../../../message-queues.js';
+import { heldQueue } from '../../../problems/obstacles.js';
 import type { GroupOffsets } from '../../../offsets/group-offsets.js';
 import type { Attempts } from '../../../problems/problem-table.js';
 import { PULL_TIMEOUT_MS, pullHeader, type PullOutcome, pullOutcome, refusedPull } from '../../pull.js';
@@ -92,7 +93,9 @@ export class PullLoop {
 
   /** Messages were consumed. Pulls again when the cache is at most half full. */
   progress(): void {
-    if (this.pause?.until === 'room' && this.exceededLimit(0.5) === undefined) this.pause.end();
+    if (this.pause?.until !== 'room') return;
+    this.parts.attempts.passed();
+    if (this.exceededLimit(0.5) === undefined) this.pause.end();
   }
 
   /** The consumer is no longer paused. */
@@ -102,6 +105,7 @@ export class PullLoop {
 
   private async run(): Promise<void> {
     for (let pause: Pause; pause !== 'ended'; pause = await this.step().catch((error: unknown) => this.failed(error))) {
+      if (pause?.until === 'room') this.checkSpan();
       if (pause !== undefined) await this.sleep(pause.ms, pause.until);
     }
   }
@@ -201,6 +205,13 @@ export class PullLoop {
     if (this.isStopped()) return 'ended';
     this.report(error);
     return { ms: this.source.failed(WHEN_FAILED_MS) };
+  }
+
+  /** A full cache is ordinary backpressure. At the limit of the span, however, a few slow messages stop a queue whose other messages are done. */
+  private checkSpan(): void {
+    const { processQueue, attempts } = this.parts;
+    if (processQueue.isOvertaken && this.exceededLimit(1) === 'span')
+      attempts.failed(heldQueue(processQueue.queue, processQueue.firstOffset));
   }
 
   /** @returns the limit that the cached messages exceed, when each limit is multiplied by `share` */
