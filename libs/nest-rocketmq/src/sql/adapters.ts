@@ -50,7 +50,7 @@ function poolOf(driver: unknown): Pick<DatabaseAdapter<never>, 'pool' | 'poolSiz
 const ignore = () => undefined;
 
 function ensureListener(emitter: unknown, event: string, listener: (...values: never[]) => void): void {
-  const untyped = listener as () => void;
+  const untyped = listener;
   if (emitter instanceof EventEmitter && !emitter.listeners(event).includes(untyped)) emitter.on(event, untyped);
 }
 
