@@ -6,13 +6,15 @@ import { join, resolve } from 'node:path';
 import { commitCopy } from '../ci/work-tree.mjs';
 import { run } from './projects.mjs';
 
-const commands = [...readFileSync('docs/install.md', 'utf8').matchAll(/^```sh\n(.*)\n```$/gm)].map(([, line]) => line);
+const page = readFileSync('docs/install.md', 'utf8');
+const commands = [...page.matchAll(/^```sh\n(.*)\n```$/gm)].map(([, line]) => line);
 const [microservices, git, oneTarball, tarballs, pnpm, yarn, folders, ...unknown] = commands;
 assert.deepEqual(unknown, [], 'docs/install.md has a command that is not checked');
 assert.ok(readFileSync('README.md', 'utf8').includes(`\n${microservices}\n${git}`), 'the README has other commands than docs/install.md');
 
 /** The command that precedes each of the `ways`. */
 export const firstStep = (manager, nest) => microservices.replace('npm', manager).replace('VERSION', nest);
+export const [, pnpmSettings] = /^```yaml\n([^]*?)^```$/m.exec(page);
 export const ways = { git, oneTarball, tarballs, pnpm, yarn, folders };
 
 /** @returns the folder of an application that the Nest CLI has made */

@@ -1,15 +1,8 @@
 // Other releases of Node and of the package managers, kept in .cache.
 import { existsSync } from 'node:fs';
 import { delimiter, join, resolve } from 'node:path';
+import { condaNode } from '../systems/runtimes.mjs';
 import { run } from './projects.mjs';
-
-/** @returns the folder with `node` of that release, from conda-forge */
-async function nodeFolder(version) {
-  const prefix = resolve(`.cache/node-${version}`);
-  if (!existsSync(join(prefix, 'bin/node')))
-    await run('micromamba', ['create', '-qy', '-p', prefix, '-c', 'conda-forge', `nodejs=${version}`]);
-  return join(prefix, 'bin');
-}
 
 /** @param manager a package with its version, such as `pnpm@10` @returns the folder with its command */
 async function managerFolder(manager) {
@@ -21,7 +14,7 @@ async function managerFolder(manager) {
 
 /** @returns an environment whose PATH begins with the given Node and package manager; without them, those of this machine */
 export async function environmentWith({ node, manager } = {}) {
-  const folders = [manager && (await managerFolder(manager)), node && (await nodeFolder(node)), process.env.PATH];
+  const folders = [manager && (await managerFolder(manager)), node && join(condaNode('linux-64', node), 'bin'), process.env.PATH];
   const registry = (await run('npm', ['config', 'get', 'registry'])).trim();
   return {
     ...process.env,

@@ -15,7 +15,7 @@ function fetched(name, fetch) {
   return folder;
 }
 
-function condaNode(platform, major) {
+export function condaNode(platform, major) {
   const create = (folder) =>
     run('micromamba', ['create', '-qy', '-p', join(folder, 'env'), '--platform', platform, '-c', 'conda-forge', `nodejs=${major}`]);
   return join(fetched(`node-${major}-${platform}`, create), 'env');
