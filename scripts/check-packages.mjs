@@ -22,7 +22,7 @@ import { runConsole } from './packages/console.mjs';
 import { filesOf } from './packages/imports.mjs';
 import { install, newApplication, ways } from './packages/installs.mjs';
 import { runJavaClient } from './packages/java-client.mjs';
-import { compile, manifest, nestOf, project, run, runContract } from './packages/projects.mjs';
+import { compile, manifest, nestOf, project, run, runContract, withoutSlowStart } from './packages/projects.mjs';
 import { environmentWith } from './packages/toolchain.mjs';
 import { runTutorial } from './packages/tutorial.mjs';
 
@@ -81,7 +81,7 @@ async function runService(path) {
   await compile(path, ['service.mts', 'service.cts']);
   for (const file of ['service.mjs', 'service.cjs']) {
     const said = (await run(process.execPath, [file, join(path, `data-of-${file}`)], { cwd: path })).trim();
-    if (said !== 'confirmed first') throw new Error(`${file} in ${path} said ${said}`);
+    if (withoutSlowStart(said) !== 'confirmed first') throw new Error(`${file} in ${path} said ${said}`);
   }
   copyFileSync('scripts/packages/both-forms.mjs', join(path, 'both-forms.mjs'));
   await run(process.execPath, ['both-forms.mjs'], { cwd: path });

@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { cpSync, mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { firstStep, install, pnpmSettings, ways } from './installs.mjs';
-import { emptyProject, manifest, run } from './projects.mjs';
+import { emptyProject, manifest, run, withoutSlowStart } from './projects.mjs';
 
 /** What `nest new` gave at the time of each major version. */
 const templates = {
@@ -52,9 +52,8 @@ async function buildAndRun({ nest, isMonorepo, hasMismatch }, shell) {
   }
   const output = await shell(`${start} data 2>&1`);
   assert.match(output, /the warehouse is closed[^]*^shipped$/m);
-  // On a busy machine Nest 10 warns that it was slow.
   assert.equal(
-    output.match(/WARN (?!\[ModuleTokenFactory)|ERROR|does not fit/g).length,
+    withoutSlowStart(output).match(/WARN|ERROR|does not fit/g).length,
     1,
     `the log has more than the failed delivery:\n${output}`,
   );

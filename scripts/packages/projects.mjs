@@ -40,6 +40,9 @@ export async function whileRunning([command, ...args], options, use) {
   }
 }
 
+/** On a busy machine Nest 10 warns that hashing a module took long. */
+export const withoutSlowStart = (log) => log.replaceAll(/^.*\[ModuleTokenFactory\].*\n/gm, '');
+
 /** Packs a workspace into a folder. @returns the tarball */
 export async function pack(workspace, folder) {
   const [tarball] = JSON.parse(await run('npm', ['pack', '--json', '--pack-destination', folder, resolve(workspace)]));
