@@ -3,7 +3,7 @@ import { type ConsumerRunningInfo, type MessageQueue, ResponseCode } from '../..
 import type { Clock, Logger, Random } from '../../../runtime/index.js';
 import type { LitePullSettings } from '../../config/lite-pull-options.js';
 import { duration } from '../../config/ranges.js';
-import { InvalidInput, isNoPermission } from '../../errors.js';
+import { InvalidInput } from '../../errors.js';
 import type { BrokerCalls, CallLimits } from '../../instance/calls.js';
 import type { TraceSource } from '../../tracer.js';
 import type { ConsumerMembership } from '../../instance/membership.js';
@@ -14,13 +14,15 @@ import type { MessageSelector } from '../../message-selector.js';
 import type { ReceivedMessage } from '../../message-types.js';
 import type { GroupOffsets } from '../../offsets/group-offsets.js';
 import { RebalanceLoop } from '../../rebalance/rebalance-loop.js';
-import { checkFilters } from '../filter-check.js';
+import { CacheBudget } from '../cache-budget.js';
+import { ConsumerLifecycle, SHUTDOWN_MS } from '../consumer-lifecycle.js';
 import type { ConsumerState, GroupConsumer } from '../group-consumer.js';
 import { groupMembers } from '../group-members.js';
 import { unknownPullGroup } from '../../problems/obstacles.js';
-import { ProblemTable, type ReceiveProblem } from '../../problems/problem-table.js';
+import type { ReceiveProblem } from '../../problems/problem-table.js';
+import { QueueContinuity } from '../queue-continuity.js';
 import { routeObstacle } from '../route-check.js';
-import { ShutdownTime } from '../shutdown-time.js';
+import type { ShutdownTime } from '../shutdown-time.js';
 import { DEFAULT_START_AGE_MS, startPosition } from '../start-position.js';
 import { SubscriptionCheck } from '../subscription-check.js';
 import type { Subscription } from '../subscription-table.js';
@@ -61,8 +63,6 @@ export interface PullCallLimits {
 /** Receives all readable queues of a topic after they have changed. */
 export type QueuesListener = (topic: string, queues: readonly MessageQueue[]) => void;
 
-const SHUTDOWN_MS = 25_000;
-
 /**
  * Returns messages when the application asks for them. Either subscribes to topics, whose queues the members of its group share, or reads the queues
  * that the application assigns. Made by `ClientInstance.litePullConsumer`.
@@ -70,25 +70,23 @@ const SHUTDOWN_MS = 25_000;
 export class LitePullConsumer implements AsyncIterable<ReceivedMessage>, GroupConsumer {
   /** When the consumer was created, milliseconds since the epoch. */
   readonly startedAt: number;
+  private readonly lifecycle: ConsumerLifecycle;
   private readonly subscriptions = new LitePullSubscriptions();
-  private readonly problemTable: ProblemTable;
+  private readonly budget: CacheBudget;
   private readonly queues: LitePullAssignment;
   private readonly reader: LitePullReader;
   private readonly commits: LitePullCommits;
   private readonly positions: LitePullPositions;
   private readonly rebalancing: RebalanceLoop;
-  /** Ends the watch of each subscribed topic. */
-  private readonly watches = new Map<string, () => void>();
   /** Ends each listener for changed routes. */
   private readonly routeListeners = new Set<() => void>();
-  private current: Exclude<ConsumerState, 'paused'> = 'created';
-  private ended: Promise<void> | undefined;
 
   constructor(private readonly parts: LitePullConsumerParts) {
     const { settings, calls, table, routes, offsets, clock, logger, trace } = parts;
     const { group } = settings;
     this.startedAt = clock.now();
-    this.problemTable = new ProblemTable({ group, hasLostBroker: () => parts.membership.hasLostBroker(), clock, logger });
+    this.lifecycle = new ConsumerLifecycle(this, parts);
+    this.budget = new CacheBudget(clock);
     this.positions = new LitePullPositions(calls, table, routes);
     this.queues = new LitePullAssignment({
       group,
@@ -106,7 +104,7 @@ export class LitePullConsumer implements AsyncIterable<ReceivedMessage>, GroupCo
   }
 
   get state(): ConsumerState {
-    return this.current;
+    return this.lifecycle.state;
   }
 
   /** The subscriptions that heartbeats report; none for a consumer with assigned queues. */
@@ -116,7 +114,7 @@ export class LitePullConsumer implements AsyncIterable<ReceivedMessage>, GroupCo
 
   /** What keeps this consumer from messages now. Each problem is logged once, when it begins. */
   get problems(): readonly ReceiveProblem[] {
-    return this.problemTable.all;
+    return this.lifecycle.problems.all;
   }
 
   /** The queues that this consumer reads now. */
@@ -131,28 +129,14 @@ export class LitePullConsumer implements AsyncIterable<ReceivedMessage>, GroupCo
    * SQL92
    * @throws CallRefused with code 16 when the user may not use the group or a topic
    */
-  async start(): Promise<void> {
-    if (this.current !== 'created')
-      throw new OperationFailed('closed', `consumer ${this.group} cannot start, because it is ${this.current}`);
-    this.current = 'starting';
-    const { routes, membership, offsets } = this.parts;
-    try {
-      await offsets.load();
-      await Promise.all(this.subscriptions.topics.map((topic) => this.watch(topic)));
-      await checkFilters(this.subscribed, { ...this.parts, group: this.group, timeoutMs: this.parts.callTimeoutMs });
-      this.assertStarting();
-      await membership.join();
-    } catch (error) {
-      if (isNoPermission(error)) await membership.leave();
-      this.unwatchAll();
-      if (this.isCurrent('starting')) this.current = 'created';
-      throw error;
-    }
-    this.assertStarting();
-    this.current = 'running';
-    this.routeListeners.add(routes.onChange((topic) => this.subscriptions.topics.includes(topic) && this.rebalancing.kick()));
-    this.queues.start();
-    this.rebalancing.start();
+  start(): Promise<void> {
+    return this.lifecycle.start({
+      prepare: () => this.parts.offsets.load(),
+      run: () => {
+        this.queues.start();
+        this.rebalancing.start();
+      },
+    });
   }
 
   /**
@@ -161,8 +145,9 @@ export class LitePullConsumer implements AsyncIterable<ReceivedMessage>, GroupCo
    * @param deadlineMs how long to wait for the brokers, ms; default 25000
    */
   shutdown(deadlineMs = SHUTDOWN_MS): Promise<void> {
-    this.ended ??= this.end(deadlineMs);
-    return this.ended;
+    this.reader.close();
+    for (const end of [...this.routeListeners]) end();
+    return this.lifecycle.shutdown(deadlineMs, (time) => this.leave(time));
   }
 
   /**
@@ -171,22 +156,22 @@ export class LitePullConsumer implements AsyncIterable<ReceivedMessage>, GroupCo
    * @throws InvalidInput; OperationFailed `refused` when queues are assigned to this consumer
    */
   async subscribe(topic: string, selector: string | MessageSelector = '*'): Promise<void> {
-    this.assertNotStopped();
+    this.lifecycle.assertNotStopped();
     this.subscriptions.add(topic, selector, this.parts.clock.now());
-    if (this.current !== 'running') return;
-    await this.watch(topic);
+    if (this.state !== 'running') return;
+    await this.lifecycle.watch(topic);
     await this.parts.membership.announce();
     this.rebalancing.kick();
   }
 
   /** Ends the subscription and gives up the queues of the topic. */
   async unsubscribe(topic: string): Promise<void> {
-    this.assertNotStopped();
+    this.lifecycle.assertNotStopped();
     if (!this.subscriptions.remove(topic)) return;
-    this.unwatch(topic);
+    this.lifecycle.unwatch(topic);
     await this.queues.apply([], topic);
     this.rebalancing.kick();
-    if (this.current === 'running') await this.parts.membership.announce();
+    if (this.state === 'running') await this.parts.membership.announce();
   }
 
   /**
@@ -194,7 +179,7 @@ export class LitePullConsumer implements AsyncIterable<ReceivedMessage>, GroupCo
    * @throws OperationFailed `refused` when this consumer has subscribed to topics
    */
   async assign(queues: readonly MessageQueue[]): Promise<void> {
-    this.assertNotStopped();
+    this.lifecycle.assertNotStopped();
     this.subscriptions.choose('assign');
     await this.queues.apply(queues);
   }
@@ -211,7 +196,7 @@ export class LitePullConsumer implements AsyncIterable<ReceivedMessage>, GroupCo
    * @throws OperationFailed `aborted`; `closed` when the consumer does not run; `refused` while another poll or loop waits
    */
   async poll(timeoutMs?: number, { signal }: { readonly signal?: AbortSignal } = {}): Promise<readonly ReceivedMessage[]> {
-    this.assertRunning();
+    this.lifecycle.assertRunning();
     const { pollTimeoutMs, pullBatchSize } = this.parts.settings;
     return this.reader.next(pullBatchSize, { timeoutMs: duration('timeoutMs', timeoutMs, pollTimeoutMs, 0), signal });
   }
@@ -222,7 +207,7 @@ export class LitePullConsumer implements AsyncIterable<ReceivedMessage>, GroupCo
    * @throws OperationFailed `closed` when the consumer does not run; `refused` while another poll or loop waits
    */
   messages({ signal }: { readonly signal?: AbortSignal } = {}): AsyncIterableIterator<ReceivedMessage> {
-    this.assertRunning();
+    this.lifecycle.assertRunning();
     return this.reader.iterate(signal);
   }
 
@@ -236,7 +221,7 @@ export class LitePullConsumer implements AsyncIterable<ReceivedMessage>, GroupCo
    * @throws InvalidInput for a queue that this consumer does not read; CallRefused, OperationFailed
    */
   async commit(what?: readonly MessageQueue[] | ReadonlyMap<MessageQueue, number>): Promise<void> {
-    this.assertRunning();
+    this.lifecycle.assertRunning();
     await this.commits.commit(this.chosen(what));
   }
 
@@ -245,7 +230,7 @@ export class LitePullConsumer implements AsyncIterable<ReceivedMessage>, GroupCo
    * is none
    */
   async committed(queue: MessageQueue): Promise<number | undefined> {
-    this.assertRunning();
+    this.lifecycle.assertRunning();
     const { offsets } = this.parts;
     return offsets.read(queue) ?? (await offsets.fetch(queue));
   }
@@ -260,7 +245,7 @@ export class LitePullConsumer implements AsyncIterable<ReceivedMessage>, GroupCo
    * @throws InvalidInput when the queue does not have the offset, or is not read by this consumer; CallRefused, OperationFailed
    */
   async seek(queue: MessageQueue, offset: number, limits: PullCallLimits = {}): Promise<void> {
-    this.assertRunning();
+    this.lifecycle.assertRunning();
     this.assignedQueue(queue);
     await this.positions.check(queue, offset, this.limitsOf(limits));
     this.seekTo(queue, offset);
@@ -268,14 +253,14 @@ export class LitePullConsumer implements AsyncIterable<ReceivedMessage>, GroupCo
 
   /** Continues from the first stored message. @throws as `seek` */
   async seekToBegin(queue: MessageQueue, limits: PullCallLimits = {}): Promise<void> {
-    this.assertRunning();
+    this.lifecycle.assertRunning();
     this.assignedQueue(queue);
     this.seekTo(queue, await this.positions.begin(queue, this.limitsOf(limits)));
   }
 
   /** Continues behind the last stored message. @throws as `seek` */
   async seekToEnd(queue: MessageQueue, limits: PullCallLimits = {}): Promise<void> {
-    this.assertRunning();
+    this.lifecycle.assertRunning();
     this.assignedQueue(queue);
     this.seekTo(queue, await this.positions.end(queue, this.limitsOf(limits)));
   }
@@ -291,7 +276,7 @@ export class LitePullConsumer implements AsyncIterable<ReceivedMessage>, GroupCo
 
   /** All readable queues of the topic. @throws OperationFailed when no name server answers; `unavailable` when the topic has none */
   async fetchMessageQueues(topic: string): Promise<readonly MessageQueue[]> {
-    this.assertRunning();
+    this.lifecycle.assertRunning();
     const { routes, table } = this.parts;
     await routes.refresh(topic);
     const queues = table.subscribeQueues(topic);
@@ -305,7 +290,7 @@ export class LitePullConsumer implements AsyncIterable<ReceivedMessage>, GroupCo
    * @throws CallRefused, OperationFailed
    */
   async offsetForTimestamp(queue: MessageQueue, timestamp: number, limits: PullCallLimits = {}): Promise<number> {
-    this.assertRunning();
+    this.lifecycle.assertRunning();
     return this.positions.at(queue, timestamp, this.limitsOf(limits));
   }
 
@@ -369,17 +354,8 @@ export class LitePullConsumer implements AsyncIterable<ReceivedMessage>, GroupCo
     throw new RequestRejected(ResponseCode.SYSTEM_ERROR, `The Consumer Group <${this.group}> not exist in this consumer`);
   }
 
-  private async end(deadlineMs: number): Promise<void> {
-    const joined = this.current !== 'created';
-    this.current = 'stopped';
-    this.problemTable.close();
-    this.reader.close();
-    this.unwatchAll();
-    for (const end of [...this.routeListeners]) end();
-    this.routeListeners.clear();
-    if (!joined) return;
-    const { clock, logger, membership } = this.parts;
-    const time = new ShutdownTime(deadlineMs, this.group, clock, logger);
+  private async leave(time: ShutdownTime): Promise<void> {
+    const { membership } = this.parts;
     await time.waitFor('the last change of queues', Promise.all([this.rebalancing.stop(), this.queues.stopPulling()]));
     time.beginLeaving();
     await this.commits.commitAllLast(time.leftMs);
@@ -419,35 +395,22 @@ export class LitePullConsumer implements AsyncIterable<ReceivedMessage>, GroupCo
     return { timeoutMs: duration('timeoutMs', timeoutMs, this.parts.callTimeoutMs), signal };
   }
 
-  private async watch(topic: string): Promise<void> {
-    const { routes } = this.parts;
-    if (!this.watches.has(topic)) this.watches.set(topic, routes.watch([topic]));
-    await routes.refresh(topic);
-  }
-
-  private unwatch(topic: string): void {
-    this.watches.get(topic)?.();
-    this.watches.delete(topic);
-  }
-
-  private unwatchAll(): void {
-    for (const topic of [...this.watches.keys()]) this.unwatch(topic);
-  }
-
   private createLoop(assigned: AssignedQueue): LitePullLoop {
     const { settings, calls, table, routes, offsets, callTimeoutMs, clock, logger } = this.parts;
     const { group, consumeFromWhere, consumeTimestamp = clock.now() - DEFAULT_START_AGE_MS } = settings;
-    const isWanted = () => !assigned.dropped && this.current !== 'stopped';
+    const isWanted = () => !assigned.dropped && this.state !== 'stopped';
     const position = { group, consumeFromWhere, consumeTimestamp, offsets, isWanted, calls, table, timeoutMs: callTimeoutMs };
     return new LitePullLoop({
       group,
       assigned,
       settings,
       subscription: (topic) => this.subscriptions.of(topic),
+      account: this.budget.open(assigned),
+      continuity: new QueueContinuity(assigned.queue, this.parts),
       waitingInAll: () => this.queues.waitingCount,
       startOffset: () => startPosition(assigned.queue, position),
       arrived: () => this.reader.queueReady(assigned),
-      attempts: this.problemTable.track(assigned.queue.topic),
+      attempts: this.lifecycle.problems.track(assigned.queue.topic),
       calls,
       table,
       routes,
@@ -477,26 +440,9 @@ export class LitePullConsumer implements AsyncIterable<ReceivedMessage>, GroupCo
       apply: (topic, queues) => this.queues.apply(queues, topic),
       changed: () => Promise.resolve(),
       periodMs: settings.rebalanceIntervalMs,
-      problems: this.problemTable,
+      problems: this.lifecycle.problems,
       clock,
       logger,
     });
-  }
-
-  private isCurrent(state: ConsumerState): boolean {
-    return this.current === state;
-  }
-
-  private assertStarting(): void {
-    if (!this.isCurrent('starting')) throw new OperationFailed('closed', `consumer ${this.group} was shut down while it started`);
-  }
-
-  private assertNotStopped(): void {
-    if (this.current === 'stopped') throw new OperationFailed('closed', `consumer ${this.group} was shut down`);
-  }
-
-  private assertRunning(): void {
-    if (this.current === 'running') return;
-    throw new OperationFailed('closed', `consumer ${this.group} ${this.current === 'stopped' ? 'was shut down' : 'was not started'}`);
   }
 }

@@ -37,6 +37,8 @@ function create(options: Partial<LitePullConsumerOptions> = {}, startOffset = ()
     group: 'G',
     assigned,
     settings: resolveLitePullOptions({ group: 'G', ...options }),
+    account: { isNew: false, reserve: () => true, answered: () => undefined, close: () => undefined },
+    continuity: { beforePull: () => undefined, checked: (outcome) => Promise.resolve(outcome) },
     subscription: (topic) => subscribe(topic, 'A', 1),
     waitingInAll: () => assigned.count,
     startOffset,

@@ -7,9 +7,11 @@ import type { BrokerCalls, LitePullHeader } from '../../instance/calls.js';
 import type { RouteFinder } from '../../instance/route-finder.js';
 import { queueText } from '../../message-queues.js';
 import type { Attempts } from '../../problems/problem-table.js';
+import type { CacheAccount } from '../cache-budget.js';
 import { type PullOutcome, pullOutcome, refusedPull, SUBSCRIPTION, SUSPEND } from '../pull.js';
 import { exceededLimit } from '../pull-limits.js';
 import { FAILOVER_PAUSE_MS, PullSource, type ReplicaAddresses } from '../pull-source.js';
+import type { QueueContinuity } from '../queue-continuity.js';
 import type { Subscription } from '../subscription-table.js';
 import type { AssignedQueue } from './assigned-queue.js';
 
@@ -36,6 +38,8 @@ export interface LitePullLoopParts {
   readonly startOffset: () => Promise<number>;
   /** The queue has new messages. */
   readonly arrived: (assigned: AssignedQueue) => void;
+  readonly account: Pick<CacheAccount, 'isNew' | 'reserve' | 'answered' | 'close'>;
+  readonly continuity: Pick<QueueContinuity, 'beforePull' | 'checked'>;
   readonly calls: Pick<BrokerCalls, 'litePull'>;
   readonly table: ReplicaAddresses;
   readonly routes: Pick<RouteFinder, 'refresh'>;
@@ -76,6 +80,7 @@ export class LitePullLoop {
     this.stopped = true;
     this.redirect();
     await this.running;
+    this.parts.account.close();
     this.parts.attempts.passed();
   }
 
@@ -102,7 +107,7 @@ export class LitePullLoop {
   private async step(): Promise<number> {
     const { assigned } = this.parts;
     if (assigned.paused) return WHEN_PAUSED_MS;
-    if (this.isFull()) return WHEN_FULL_MS;
+    if (this.isFull() || !this.parts.account.reserve()) return WHEN_FULL_MS;
     const subscription = this.parts.subscription(assigned.queue.topic);
     if (subscription === undefined || !(await this.hasStarted())) return WHEN_NOT_STARTED_MS;
     return this.pullOnce(subscription);
@@ -134,7 +139,7 @@ export class LitePullLoop {
   }
 
   private async pull(queueOffset: number, subscription: Subscription): Promise<PullOutcome> {
-    const { assigned, settings, calls, routes, attempts } = this.parts;
+    const { assigned, settings, calls, routes, attempts, account, continuity } = this.parts;
     const { queue } = assigned;
     const broker = this.source.next();
     if (broker === undefined) {
@@ -142,8 +147,11 @@ export class LitePullLoop {
       throw unknownBroker(queue.brokerName);
     }
     const limits = { timeoutMs: settings.consumerTimeoutMsWhenSuspend, signal: this.interruption.signal };
+    continuity.beforePull();
     const answer = await calls.litePull(broker.address, this.header(queueOffset, subscription), limits);
-    const outcome = pullOutcome(answer, subscription, queueOffset);
+    const pull = { address: broker.address, queueOffset, minOffset: answer.header.minOffset };
+    const outcome = await continuity.checked(pullOutcome(answer, subscription, queueOffset), pull);
+    account.answered(outcome);
     if (outcome.kind !== 'refused') attempts.passed();
     else if (outcome.code !== ResponseCode.FLOW_CONTROL) this.reportFailure('pull failed', refusedPull(broker.address, outcome));
     return outcome;
@@ -160,7 +168,7 @@ export class LitePullLoop {
       queueOffset,
       maxMsgNums: settings.pullBatchSize,
       // After a failure the broker answers at once, so that the end of the problem shows without a new message.
-      sysFlag: LITE_PULL | SUBSCRIPTION | (attempts.isFailing ? 0 : SUSPEND),
+      sysFlag: LITE_PULL | SUBSCRIPTION | (attempts.isFailing || this.parts.account.isNew ? 0 : SUSPEND),
       commitOffset: 0,
       suspendTimeoutMillis: settings.brokerSuspendMaxTimeMs,
       subscription: subscription.expression,

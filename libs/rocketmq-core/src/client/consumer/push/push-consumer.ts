@@ -1,4 +1,3 @@
-import { OperationFailed } from '../../../base/index.js';
 import {
   type ConsumeMessageDirectlyResult,
   type ConsumerRunningInfo,
@@ -12,7 +11,7 @@ import { checkedRateLimit, type RateLimit } from '../../config/listener-shares.j
 import { ranged } from '../../config/ranges.js';
 import { DoublingBarrier } from '../../doubling/doubling-barrier.js';
 import type { DoublingPlan } from '../../doubling/doubling-plan.js';
-import { isNoPermission, unknownBroker } from '../../errors.js';
+import { unknownBroker } from '../../errors.js';
 import type { BrokerCalls } from '../../instance/calls.js';
 import type { ConsumerMembership } from '../../instance/membership.js';
 import type { RouteFinder } from '../../instance/route-finder.js';
@@ -20,14 +19,16 @@ import type { RouteTable } from '../../instance/route-table.js';
 import type { Namespace } from '../../namespace/namespace.js';
 import { RebalanceLoop } from '../../rebalance/rebalance-loop.js';
 import type { RetryChoice } from '../../message-types.js';
-import { checkFilters } from '../filter-check.js';
+import { CacheBudget } from '../cache-budget.js';
+import { ConsumerLifecycle, SHUTDOWN_MS } from '../consumer-lifecycle.js';
 import type { ConsumerState, GroupConsumer } from '../group-consumer.js';
 import { groupMembers } from '../group-members.js';
 import { unknownGroup } from '../../problems/obstacles.js';
-import { ProblemTable, type ReceiveProblem } from '../../problems/problem-table.js';
+import type { ReceiveProblem } from '../../problems/problem-table.js';
 import { queueLimits } from '../pull-limits.js';
+import { QueueContinuity } from '../queue-continuity.js';
 import { routeObstacle } from '../route-check.js';
-import { ShutdownTime } from '../shutdown-time.js';
+import type { ShutdownTime } from '../shutdown-time.js';
 import { DEFAULT_START_AGE_MS, startPosition } from '../start-position.js';
 import { SubscriptionCheck } from '../subscription-check.js';
 import { type Subscription, SubscriptionTable } from '../subscription-table.js';
@@ -72,8 +73,6 @@ export interface ShareFigures {
   readonly running: number;
 }
 
-const SHUTDOWN_MS = 25_000;
-
 /**
  * Calls a listener with the messages of its subscriptions. The members of a group share the queues of the topics, or with
  * `loadBalancing: 'message'` their single messages. Made by `ClientInstance.pushConsumer`.
@@ -81,31 +80,31 @@ const SHUTDOWN_MS = 25_000;
 export class PushConsumer implements GroupConsumer {
   /** When the consumer was created, milliseconds since the epoch. */
   readonly startedAt: number;
+  private readonly lifecycle: ConsumerLifecycle;
   private readonly subscriptions: SubscriptionTable;
-  private readonly problemTable: ProblemTable;
   private readonly consumeFigures: ConsumeFigures;
   private readonly doublingBarrier: DoublingBarrier | undefined;
   private readonly subscriptionCheck: SubscriptionCheck;
+  private readonly budget: CacheBudget;
   private readonly consumption: Consumption;
   private readonly assignment: Assignment;
   private readonly popping: Popping | undefined;
   private readonly rebalancing: RebalanceLoop;
   private readonly committing: Loop;
-  private current: ConsumerState = 'created';
-  private ended: Promise<void> | undefined;
   private announcing = false;
-  private unwatch: () => void = () => undefined;
+  private isPaused = false;
   private readonly rebalanceListeners = new Set<(moving: boolean) => void>();
 
   constructor(private readonly parts: PushConsumerParts) {
     const { settings, clock, logger, table, clientId } = parts;
     const { group } = settings;
     this.startedAt = clock.now();
-    this.problemTable = new ProblemTable({ group, hasLostBroker: () => parts.membership.hasLostBroker(), clock, logger });
+    this.lifecycle = new ConsumerLifecycle(this, parts);
     this.consumeFigures = new ConsumeFigures(clock);
     this.doublingBarrier = settings.followQueueDoubling ? this.createDoublingBarrier() : undefined;
     this.subscriptions = new SubscriptionTable(this.isBroadcasting ? undefined : group, settings.subscriptions, clock.now());
     this.subscriptionCheck = new SubscriptionCheck({ ...parts, group, subscribed: () => this.subscribed, timeoutMs: parts.callTimeoutMs });
+    this.budget = new CacheBudget(clock, settings.pullThresholdSizeForTopic);
     this.consumption = this.createConsumption();
     settings.shares.forEach(({ rateLimit }, number) => this.limitRate(this.shareOf(number), rateLimit));
     this.assignment = this.createAssignment();
@@ -124,7 +123,7 @@ export class PushConsumer implements GroupConsumer {
       changed: (topic) => this.queuesChanged(topic),
       moving: (moving) => this.notifyRebalance(moving),
       periodMs: settings.rebalanceIntervalMs,
-      problems: this.problemTable,
+      problems: this.lifecycle.problems,
       clock,
       logger,
     });
@@ -137,7 +136,8 @@ export class PushConsumer implements GroupConsumer {
   }
 
   get state(): ConsumerState {
-    return this.current;
+    const { state } = this.lifecycle;
+    return state === 'running' && this.isPaused ? 'paused' : state;
   }
 
   /** Listener calls that run now, of all shares together. */
@@ -180,7 +180,7 @@ export class PushConsumer implements GroupConsumer {
 
   /** What keeps this consumer from messages now. Each problem is logged once, when it begins. */
   get problems(): readonly ReceiveProblem[] {
-    return this.problemTable.all;
+    return this.lifecycle.problems.all;
   }
 
   /** The queues that this consumer has now. With `loadBalancing: 'message'` that is at most the retry topic of the group. */
@@ -208,34 +208,21 @@ export class PushConsumer implements GroupConsumer {
    * @throws CallRefused with code 16 when the user may not use the group or a topic
    * @throws CallRefused with code 3 when a server cannot serve `loadBalancing: 'message'`
    */
-  async start(): Promise<void> {
-    if (this.current !== 'created')
-      throw new OperationFailed('closed', `consumer ${this.group} cannot start, because it is ${this.current}`);
-    this.current = 'starting';
-    const { routes, membership } = this.parts;
-    this.unwatch = routes.watch(this.subscriptions.topics);
-    try {
-      await Promise.all(this.subscriptions.topics.map((topic) => routes.refresh(topic)));
-      await checkFilters(this.subscribed, { ...this.parts, group: this.group, timeoutMs: this.parts.callTimeoutMs });
-      await this.popping?.prepare();
-      this.assertStarting();
-      await this.consumption.offsets.load();
-      await membership.join();
-    } catch (error) {
-      if (isNoPermission(error)) await membership.leave();
-      this.unwatch();
-      if (this.isCurrent('starting')) this.current = 'created';
-      throw error;
-    }
-    this.assertStarting();
-    this.current = 'running';
-    this.listenToRoutes();
-    this.consumption.delivery.start();
-    this.consumption.locked?.locks.start();
-    this.popping?.start();
-    this.committing.start();
-    this.rebalancing.start();
-    this.doublingBarrier?.start();
+  start(): Promise<void> {
+    return this.lifecycle.start({
+      prepare: async () => {
+        await this.popping?.prepare();
+        await this.consumption.offsets.load();
+      },
+      run: () => {
+        this.consumption.delivery.start();
+        this.consumption.locked?.locks.start();
+        this.popping?.start();
+        this.committing.start();
+        this.rebalancing.start();
+        this.doublingBarrier?.start();
+      },
+    });
   }
 
   /**
@@ -243,15 +230,15 @@ export class PushConsumer implements GroupConsumer {
    * `loadBalancing: 'message'` the other members get all further messages.
    */
   pause(): void {
-    if (this.current !== 'running') return;
-    this.current = 'paused';
+    if (this.state !== 'running') return;
+    this.isPaused = true;
     this.consumption.delivery.pause();
     this.popping?.pause();
   }
 
   resume(): void {
-    if (this.current !== 'paused') return;
-    this.current = 'running';
+    if (this.state !== 'paused') return;
+    this.isPaused = false;
     detached(() => this.consumption.delivery.resume());
     this.assignment.resumed();
     this.popping?.wake();
@@ -298,8 +285,7 @@ export class PushConsumer implements GroupConsumer {
    * Brokers that do not answer cannot prolong the shutdown by more than a second. Further calls return the same promise.
    */
   shutdown(deadlineMs = SHUTDOWN_MS): Promise<void> {
-    this.ended ??= this.end(deadlineMs);
-    return this.ended;
+    return this.lifecycle.shutdown(deadlineMs, (time) => this.leave(time));
   }
 
   /** Continues from other offsets, in those of the queues that this consumer has. The client calls it when an administrator resets the group. */
@@ -358,14 +344,8 @@ export class PushConsumer implements GroupConsumer {
     return all[ranged('share', number, number, [0, all.length - 1])] as DeliveryShare;
   }
 
-  private async end(deadlineMs: number): Promise<void> {
-    const joined = this.current === 'running' || this.current === 'paused' || this.current === 'starting';
-    this.current = 'stopped';
-    this.problemTable.close();
-    this.unwatch();
-    if (!joined) return;
-    const { clock, logger, membership } = this.parts;
-    const time = new ShutdownTime(deadlineMs, this.group, clock, logger);
+  private async leave(time: ShutdownTime): Promise<void> {
+    const { membership } = this.parts;
     // Cached messages whose delivery has not begun are left to the next owner of their queue.
     this.consumption.delivery.windDown(time.leftMs);
     this.popping?.stop();
@@ -406,25 +386,6 @@ export class PushConsumer implements GroupConsumer {
     return this.parts.settings.messageModel === 'BROADCASTING';
   }
 
-  private isCurrent(state: ConsumerState): boolean {
-    return this.current === state;
-  }
-
-  private assertStarting(): void {
-    if (!this.isCurrent('starting')) throw new OperationFailed('closed', `consumer ${this.group} was shut down while it started`);
-  }
-
-  private listenToRoutes(): void {
-    const endWatching = this.unwatch;
-    const endListening = this.parts.routes.onChange((topic) => {
-      if (this.subscriptions.of(topic) !== undefined) this.rebalancing.kick();
-    });
-    this.unwatch = () => {
-      endListening();
-      endWatching();
-    };
-  }
-
   /** Registers the group again at a broker that has forgotten it. All queues of the broker notice this at once; one heartbeat is enough. */
   private announceAgain(): void {
     if (this.announcing) return;
@@ -451,8 +412,9 @@ export class PushConsumer implements GroupConsumer {
   }
 
   private createPopping(): Popping {
-    const { subscribed, consumeFigures: figures, problemTable: problems } = this;
-    const isOpen = () => this.current === 'running';
+    const { subscribed, consumeFigures: figures } = this;
+    const { problems } = this.lifecycle;
+    const isOpen = () => this.state === 'running';
     return new Popping({ ...this.parts, subscribed, delivery: this.consumption.delivery, isOpen, figures, problems });
   }
 
@@ -468,7 +430,7 @@ export class PushConsumer implements GroupConsumer {
         return calls.consumerOffset(broker.address, { group, queue }, { timeoutMs });
       },
       released: () => this.assignment.resumed(),
-      problems: this.problemTable,
+      problems: this.lifecycle.problems,
       clock,
       logger,
     });
@@ -478,7 +440,7 @@ export class PushConsumer implements GroupConsumer {
     const { settings, calls, table, clock, logger, callTimeoutMs } = this.parts;
     const { consumeFromWhere, consumeTimestamp = clock.now() - DEFAULT_START_AGE_MS } = settings;
     const { offsets } = this.consumption;
-    const isWanted = () => this.current !== 'stopped';
+    const isWanted = () => this.state !== 'stopped';
     const position = { group: this.group, consumeFromWhere, consumeTimestamp, offsets, isWanted, calls, table, timeoutMs: callTimeoutMs };
     return new Assignment({
       group: this.group,
@@ -504,8 +466,10 @@ export class PushConsumer implements GroupConsumer {
       processQueue,
       subscription: () => this.subscriptions.of(processQueue.queue.topic),
       limits: settings,
+      account: this.budget.open(processQueue),
+      continuity: new QueueContinuity(queue, this.parts),
       cacheLimits: () => queueLimits(settings, this.assignment.size),
-      paused: () => this.current === 'paused' || this.doublingBarrier?.isBlocked(queue) === true,
+      paused: () => this.state === 'paused' || this.doublingBarrier?.isBlocked(queue) === true,
       calls: this.consumeFigures.measuredPulls(this.parts.calls, queue),
       table,
       routes,
@@ -516,7 +480,7 @@ export class PushConsumer implements GroupConsumer {
       },
       offsetMoved,
       unregistered: () => this.announceAgain(),
-      attempts: this.problemTable.track(queue.topic),
+      attempts: this.lifecycle.problems.track(queue.topic),
       clock,
       logger,
     };

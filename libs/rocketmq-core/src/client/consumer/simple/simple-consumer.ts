@@ -1,22 +1,25 @@
-import { isProtocolViolation, messageOf, OperationFailed, RequestRejected } from '../../../base/index.js';
+import { isProtocolViolation, messageOf, RequestRejected } from '../../../base/index.js';
 import { type ConsumerRunningInfo, type MessageQueue, ResponseCode } from '../../../protocol/index.js';
 import { POP_COUNT_MAX } from '../../config/pop-options.js';
 import { duration, ranged } from '../../config/ranges.js';
 import type { SimpleConsumerSettings } from '../../config/simple-options.js';
-import { InvalidInput, isNoPermission } from '../../errors.js';
+import { InvalidInput } from '../../errors.js';
 import { subscriptionData } from '../../instance/group-table.js';
 import type { ConsumerMembership } from '../../instance/membership.js';
 import type { RouteFinder } from '../../instance/route-finder.js';
 import type { ReceivedMessage } from '../../message-types.js';
+import type { Attempts, ReceiveProblem } from '../../problems/problem-table.js';
+import { RebalanceLoop } from '../../rebalance/rebalance-loop.js';
 import { messageIdOf, receivedMessage } from '../../received-message.js';
 import type { TraceSource } from '../../tracer.js';
-import { checkFilters } from '../filter-check.js';
+import { ConsumerLifecycle, SHUTDOWN_MS } from '../consumer-lifecycle.js';
 import { clientProperties } from '../client-properties.js';
 import type { ConsumerState, GroupConsumer } from '../group-consumer.js';
 import { type Lease, LeaseCalls } from '../pop/lease-calls.js';
 import { brokersWith, PopSource, type PopSourceParts, prepareAll } from '../pop/pop-source.js';
 import type { Redelivery } from '../push/delivery/redelivery.js';
-import { ShutdownTime } from '../shutdown-time.js';
+import { routeObstacle } from '../route-check.js';
+import type { ShutdownTime } from '../shutdown-time.js';
 import { type Subscription, SubscriptionTable } from '../subscription-table.js';
 import { Receiver } from './receiver.js';
 
@@ -39,8 +42,6 @@ export interface SimpleReceiveOptions {
   readonly signal?: AbortSignal;
 }
 
-const SHUTDOWN_MS = 25_000;
-
 /**
  * Receives messages when the application asks for them, and leaves it to the application to acknowledge each one. The members of a group share single
  * messages, however many queues the topics have. Made by `ClientInstance.simpleConsumer`.
@@ -48,20 +49,22 @@ const SHUTDOWN_MS = 25_000;
 export class SimpleConsumer implements GroupConsumer {
   /** When the consumer was created, milliseconds since the epoch. */
   readonly startedAt: number;
+  private readonly lifecycle: ConsumerLifecycle;
   private readonly subscriptions: SubscriptionTable;
   private readonly leaseCalls: LeaseCalls;
   private readonly receiver: Receiver;
   private readonly leases = new WeakMap<ReceivedMessage, Lease>();
   private sources: readonly PopSource[] = [];
-  private current: ConsumerState = 'created';
-  private ended: Promise<void> | undefined;
-  private watches: (() => void)[] = [];
+  private readonly routeChecks: RebalanceLoop;
+  private readonly attempts = new Map<PopSource, Attempts>();
 
   constructor(private readonly parts: SimpleConsumerParts) {
     const { settings, clock } = parts;
     this.startedAt = clock.now();
+    this.lifecycle = new ConsumerLifecycle(this, parts);
     this.subscriptions = new SubscriptionTable(undefined, settings.subscriptions, this.startedAt);
     this.leaseCalls = new LeaseCalls({ ...parts, group: settings.group });
+    this.routeChecks = this.createRouteChecks();
     this.receiver = new Receiver({
       sources: () => this.sources,
       pop: (source, countMax, waitMs) => this.pop(source, countMax, waitMs),
@@ -76,12 +79,17 @@ export class SimpleConsumer implements GroupConsumer {
   }
 
   get state(): ConsumerState {
-    return this.current;
+    return this.lifecycle.state;
   }
 
   /** The subscriptions that heartbeats report. */
   get subscribed(): readonly Subscription[] {
     return this.subscriptions.all;
+  }
+
+  /** What keeps this consumer from messages now. Each problem is logged once, when it begins. */
+  get problems(): readonly ReceiveProblem[] {
+    return this.lifecycle.problems.all;
   }
 
   /**
@@ -90,27 +98,14 @@ export class SimpleConsumer implements GroupConsumer {
    * @throws CallRefused with code 3 when a server cannot share single messages, with code 16 when the user may not use the group or a topic, and
    * when a broker cannot apply an SQL92 filter
    */
-  async start(): Promise<void> {
-    if (this.current !== 'created')
-      throw new OperationFailed('closed', `consumer ${this.group} cannot start, because it is ${this.current}`);
-    this.current = 'starting';
-    const { routes, membership, callTimeoutMs: timeoutMs } = this.parts;
-    this.watches = [routes.watch(this.subscriptions.topics), routes.onChange(() => this.rebalance())];
-    try {
-      await Promise.all(this.subscriptions.topics.map((topic) => routes.refresh(topic)));
-      await checkFilters(this.subscribed, { ...this.parts, group: this.group, timeoutMs });
-      this.rebalance();
-      await prepareAll(this.sources);
-      this.assertIs('starting');
-      await membership.join();
-      this.assertIs('starting');
-    } catch (error) {
-      if (isNoPermission(error)) await membership.leave();
-      this.unwatch();
-      if (this.ended === undefined) this.current = 'created';
-      throw error;
-    }
-    this.current = 'running';
+  start(): Promise<void> {
+    return this.lifecycle.start({
+      prepare: () => {
+        this.followBrokers();
+        return prepareAll(this.sources);
+      },
+      run: () => this.routeChecks.start(),
+    });
   }
 
   /**
@@ -121,7 +116,7 @@ export class SimpleConsumer implements GroupConsumer {
   async receive({ maxMessages, timeoutMs, signal }: SimpleReceiveOptions = {}): Promise<readonly ReceivedMessage[]> {
     const countMax = ranged('maxMessages', maxMessages, 16, [1, POP_COUNT_MAX]);
     const waitMs = duration('timeoutMs', timeoutMs, 20_000);
-    this.assertIs('running');
+    this.lifecycle.assertRunning();
     const messages = (await this.receiver.receive(countMax, waitMs, signal)).flatMap((lease) => this.read(lease));
     if (messages.length > 0) this.parts.trace?.()?.polled(this.group, messages);
     return messages;
@@ -151,21 +146,13 @@ export class SimpleConsumer implements GroupConsumer {
    * acknowledged come again after their invisible time. Further calls return the same promise.
    */
   shutdown(deadlineMs = SHUTDOWN_MS): Promise<void> {
-    this.ended ??= this.end(deadlineMs);
-    return this.ended;
+    return this.lifecycle.shutdown(deadlineMs, (time) => this.leave(time));
   }
 
   /** Follows the brokers of the topics. The client calls it when members or queues have changed. */
   rebalance(): void {
-    const parts = { ...this.parts, leaseCalls: this.leaseCalls };
-    this.sources = this.subscribed.flatMap((subscription) =>
-      [...brokersWith(parts.table.subscribeQueues(subscription.topic))].map(
-        (brokerName) =>
-          this.sources.find((known) => known.subscription === subscription && known.brokerName === brokerName) ??
-          new PopSource(subscription, brokerName, parts),
-      ),
-    );
-    this.receiver.serve();
+    this.followBrokers();
+    this.routeChecks.kick();
   }
 
   /** Does nothing: the brokers keep the positions of this group. */
@@ -196,8 +183,53 @@ export class SimpleConsumer implements GroupConsumer {
     throw new RequestRejected(ResponseCode.SYSTEM_ERROR, `${this.group} has a simple consumer here, which has no listener to call`);
   }
 
+  private followBrokers(): void {
+    const parts = { ...this.parts, leaseCalls: this.leaseCalls };
+    this.sources = this.subscribed.flatMap((subscription) =>
+      [...brokersWith(parts.table.subscribeQueues(subscription.topic))].map(
+        (brokerName) =>
+          this.sources.find((known) => known.subscription === subscription && known.brokerName === brokerName) ??
+          new PopSource(subscription, brokerName, parts),
+      ),
+    );
+    for (const [source, attempts] of this.attempts) {
+      if (this.sources.includes(source)) continue;
+      attempts.passed();
+      this.attempts.delete(source);
+    }
+    this.receiver.serve();
+  }
+
+  /** Every member reads all queues, so the rounds only look for missing topics and unreadable queues. */
+  private createRouteChecks(): RebalanceLoop {
+    const { table, routes } = this.parts;
+    return new RebalanceLoop({
+      ...this.parts,
+      group: this.group,
+      strategy: ({ queues }) => queues,
+      members: undefined,
+      topics: () => this.subscriptions.topics,
+      queues: (topic) => table.subscribeQueues(topic),
+      refreshRoute: (topic) => routes.refresh(topic),
+      checkRoute: (topic) => routeObstacle(topic, this.parts),
+      apply: () => {
+        this.followBrokers();
+        return Promise.resolve({ changed: false, complete: true });
+      },
+      changed: () => Promise.resolve(),
+      problems: this.lifecycle.problems,
+    });
+  }
+
   private async pop(source: PopSource, countMax: number, waitMs: number): Promise<readonly Lease[]> {
-    const leases = await source.pop(countMax, waitMs);
+    const attempts = this.attempts.get(source) ?? this.lifecycle.problems.track(source.subscription.topic);
+    this.attempts.set(source, attempts);
+    const leases = await source.pop(countMax, waitMs).catch((error: unknown) => {
+      if (this.attempts.has(source)) attempts.failed(error);
+      throw error;
+    });
+    if (source.obstacle === undefined) attempts.passed();
+    else attempts.failed(source.obstacle);
     const areDead = await Promise.all(leases.map((lease) => this.putAway(lease)));
     return leases.filter((_, at) => areDead[at] === false);
   }
@@ -233,27 +265,17 @@ export class SimpleConsumer implements GroupConsumer {
     const lease = this.leases.get(message);
     if (lease === undefined)
       throw new InvalidInput('message', 'a message as `receive` of this consumer returned it is expected, not a copy');
-    this.assertIs('running');
+    this.lifecycle.assertRunning();
     return lease;
   }
 
-  private async end(deadlineMs: number): Promise<void> {
-    const { clock, logger, membership } = this.parts;
-    this.current = 'stopped';
-    this.unwatch();
+  private async leave(time: ShutdownTime): Promise<void> {
+    const { membership } = this.parts;
     this.receiver.close();
-    const time = new ShutdownTime(deadlineMs, this.group, clock, logger);
+    const checks = this.routeChecks.stop();
     time.beginLeaving();
     // Leaving ends the held POPs. Messages that they have taken meanwhile go back with the other calls.
     await time.waitFor('leaving the group', membership.leave());
-    await time.waitFor('the last acknowledgements', this.leaseCalls.settled());
-  }
-
-  private unwatch(): void {
-    for (const end of this.watches.splice(0)) end();
-  }
-
-  private assertIs(state: ConsumerState): void {
-    if (this.current !== state) throw new OperationFailed('closed', `consumer ${this.group} is ${this.current}, not ${state}`);
+    await time.waitFor('the last acknowledgements', Promise.all([this.leaseCalls.settled(), checks]));
   }
 }

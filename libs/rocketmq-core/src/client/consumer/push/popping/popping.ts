@@ -4,6 +4,7 @@ import type { PushConsumerSettings } from '../../../config/consumer-options.js';
 import { POP_COUNT_MAX } from '../../../config/pop-options.js';
 import type { ProblemTable } from '../../../problems/problem-table.js';
 import type { AppliedShare } from '../../../rebalance/rebalance-loop.js';
+import { CACHE_MIB } from '../../cache-budget.js';
 import { LeaseCalls } from '../../pop/lease-calls.js';
 import { brokersWith, PopSource, type PopSourceParts, prepareAll } from '../../pop/pop-source.js';
 import type { Subscription } from '../../subscription-table.js';
@@ -162,6 +163,7 @@ export class Popping {
     const waitingCount = sum(delivery.shares.all, (share) => delivery.waitingFor(share));
     const bytes = sum(this.queues, (queue) => (queue.topic === topic ? queue.bytes : 0));
     if (!isOpen() || waitingCount >= settings.pullThresholdForQueue || bytes >= settings.pullThresholdSizeForQueue * MIB) return 0;
+    if (bytes > 0 && sum(this.queues, (queue) => queue.bytes) >= (settings.pullThresholdSizeForTopic ?? CACHE_MIB) * MIB) return 0;
     const room = sum(shares, (share) => {
       const free = (share.concurrency - share.taken) * share.batchSizeMax;
       const ahead = this.handled.get(share)?.read(clock.monotonic()).sum ?? 0;

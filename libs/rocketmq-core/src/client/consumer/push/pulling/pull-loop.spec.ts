@@ -48,6 +48,8 @@ function create(steps: Step[], options: { window?: Partial<CacheLimits>; pullInt
     {
       group: 'G',
       processQueue,
+      account: { isNew: false, reserve: () => true, answered: () => undefined, close: () => undefined },
+      continuity: { beforePull: () => undefined, checked: (outcome) => Promise.resolve(outcome) },
       subscription: () => subscribe('T', '*', 1),
       limits: { ...limits, pullIntervalMs: options.pullIntervalMs ?? 0 },
       cacheLimits: () => ({ ...wide, ...options.window }),

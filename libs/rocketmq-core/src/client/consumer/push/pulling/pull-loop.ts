@@ -8,9 +8,11 @@ import { queueText } from '../../../message-queues.js';
 import { heldQueue } from '../../../problems/obstacles.js';
 import type { GroupOffsets } from '../../../offsets/group-offsets.js';
 import type { Attempts } from '../../../problems/problem-table.js';
+import type { CacheAccount } from '../../cache-budget.js';
 import { PULL_TIMEOUT_MS, pullHeader, type PullOutcome, pullOutcome, refusedPull } from '../../pull.js';
 import { type CacheLimits, exceededLimit } from '../../pull-limits.js';
 import { FAILOVER_PAUSE_MS, PullSource, type ReplicaAddresses } from '../../pull-source.js';
+import type { QueueContinuity } from '../../queue-continuity.js';
 import type { Subscription } from '../../subscription-table.js';
 import type { CachedMessage, ProcessQueue } from '../delivery/process-queue.js';
 
@@ -28,6 +30,8 @@ export interface PullLoopParts {
   /** Read before each pull, because the limits change with the number of queues. */
   readonly cacheLimits: () => CacheLimits;
   readonly paused: () => boolean;
+  readonly account: Pick<CacheAccount, 'isNew' | 'reserve' | 'answered' | 'close'>;
+  readonly continuity: Pick<QueueContinuity, 'beforePull' | 'checked'>;
   readonly calls: Pick<BrokerCalls, 'pull'>;
   readonly table: ReplicaAddresses;
   readonly routes: Pick<RouteFinder, 'refresh'>;
@@ -88,6 +92,7 @@ export class PullLoop {
     this.ending.abort();
     this.pause?.end();
     await this.running;
+    this.parts.account.close();
     this.parts.attempts.passed();
   }
 
@@ -115,7 +120,7 @@ export class PullLoop {
     const { parts, nextOffset } = this;
     const { queue } = parts.processQueue;
     if (parts.paused()) return { ms: WHEN_PAUSED_MS, until: 'resumed' };
-    if (this.exceededLimit(1) !== undefined) return { ms: WHEN_FULL_MS, until: 'room' };
+    if (this.exceededLimit(1) !== undefined || !parts.account.reserve()) return { ms: WHEN_FULL_MS, until: 'room' };
     const subscription = parts.subscription();
     if (subscription === undefined) return { ms: WHEN_FAILED_MS };
     const broker = this.source.next();
@@ -135,11 +140,15 @@ export class PullLoop {
       maxMsgBytes: pullBatchSizeInBytes,
       commitOffset: committed === 0 ? undefined : committed,
       // After a failure the broker answers at once, so that the end of the problem shows without a new message.
-      isHeld: !parts.attempts.isFailing,
+      isHeld: !parts.attempts.isFailing && !parts.account.isNew,
     });
+    parts.continuity.beforePull();
     const answer = await parts.calls.pull(broker.address, header, { timeoutMs: PULL_TIMEOUT_MS, signal: this.ending.signal });
+    const pull = { address: broker.address, queueOffset: nextOffset, minOffset: answer.header.minOffset };
+    const outcome = await parts.continuity.checked(pullOutcome(answer, subscription, nextOffset), pull);
+    parts.account.answered(outcome);
     if (this.isStopped() || parts.processQueue.dropped) return 'ended';
-    return this.apply(this.checked(pullOutcome(answer, subscription, nextOffset), answer), broker.address);
+    return this.apply(this.checked(outcome, answer), broker.address);
   }
 
   /** Leads to the start of the queue when the topic was made again since the last pull. */

@@ -1,0 +1,122 @@
+import { OperationFailed } from '../../base/index.js';
+import type { Clock } from '../../runtime/index.js';
+import { isNoPermission } from '../errors.js';
+import type { ConsumerMembership } from '../instance/membership.js';
+import type { RouteFinder } from '../instance/route-finder.js';
+import { ProblemTable } from '../problems/problem-table.js';
+import { checkFilters, type FilterCheckParts } from './filter-check.js';
+import type { ConsumerState, GroupConsumer } from './group-consumer.js';
+import { ShutdownTime } from './shutdown-time.js';
+import type { Subscription } from './subscription-table.js';
+
+interface LifecycleParts extends Omit<FilterCheckParts, 'group' | 'timeoutMs'> {
+  readonly routes: Pick<RouteFinder, 'watch' | 'refresh' | 'onChange'>;
+  readonly membership: ConsumerMembership;
+  readonly callTimeoutMs: number;
+  readonly clock: Clock;
+}
+
+type Consumer = Pick<GroupConsumer, 'group' | 'rebalance'> & { readonly subscribed: readonly Subscription[] };
+
+interface StartSteps {
+  /** Runs when the routes are known, before the consumer joins its group. Runs again when a failed start is repeated. */
+  readonly prepare: () => Promise<unknown>;
+  /** Starts the loops. It is synchronous, so that no shutdown can come between the change of state and their start. */
+  readonly run: () => void;
+}
+
+export const SHUTDOWN_MS = 25_000;
+
+/** The state, start and shutdown that all kinds of consumers share, with the routes that they watch and their problems. */
+export class ConsumerLifecycle {
+  readonly problems: ProblemTable;
+  private current: Exclude<ConsumerState, 'paused'> = 'created';
+  private ended: Promise<void> | undefined;
+  /** Ends the watch of each subscribed topic. */
+  private readonly watches = new Map<string, () => void>();
+  private stopListening: (() => void) | undefined;
+
+  constructor(
+    private readonly consumer: Consumer,
+    private readonly parts: LifecycleParts,
+  ) {
+    const { membership, clock, logger } = parts;
+    this.problems = new ProblemTable({ group: consumer.group, hasLostBroker: () => membership.hasLostBroker(), clock, logger });
+  }
+
+  get state(): Exclude<ConsumerState, 'paused'> {
+    return this.current;
+  }
+
+  /** A start that fails leaves the consumer as it was created. */
+  async start({ prepare, run }: StartSteps): Promise<void> {
+    if (this.current !== 'created') throw this.closed(`cannot start, because it is ${this.current}`);
+    this.current = 'starting';
+    const { consumer, parts } = this;
+    try {
+      await Promise.all(consumer.subscribed.map(({ topic }) => this.watch(topic)));
+      await checkFilters(consumer.subscribed, { ...parts, group: consumer.group, timeoutMs: parts.callTimeoutMs });
+      this.assertStarting();
+      await prepare();
+      this.assertStarting();
+      await parts.membership.join();
+      this.assertStarting();
+    } catch (error) {
+      if (isNoPermission(error)) await parts.membership.leave();
+      this.unwatchAll();
+      if (this.ended === undefined) this.current = 'created';
+      throw error;
+    }
+    this.current = 'running';
+    this.stopListening = parts.routes.onChange((topic) => {
+      if (this.watches.has(topic)) consumer.rebalance();
+    });
+    run();
+  }
+
+  /** Further calls return the same promise. @param leave ends the work and leaves the group; not called for a consumer that has not started */
+  shutdown(deadlineMs: number, leave: (time: ShutdownTime) => Promise<void>): Promise<void> {
+    if (this.ended !== undefined) return this.ended;
+    const { clock, logger } = this.parts;
+    const hasStarted = this.current !== 'created';
+    this.current = 'stopped';
+    this.problems.close();
+    this.stopListening?.();
+    this.unwatchAll();
+    this.ended = hasStarted ? leave(new ShutdownTime(deadlineMs, this.consumer.group, clock, logger)) : Promise.resolve();
+    return this.ended;
+  }
+
+  /** Fetches the route of a topic and keeps it up to date. */
+  async watch(topic: string): Promise<void> {
+    const { routes } = this.parts;
+    if (!this.watches.has(topic)) this.watches.set(topic, routes.watch([topic]));
+    await routes.refresh(topic);
+  }
+
+  unwatch(topic: string): void {
+    this.watches.get(topic)?.();
+    this.watches.delete(topic);
+  }
+
+  assertNotStopped(): void {
+    if (this.current === 'stopped') throw this.closed('was shut down');
+  }
+
+  assertRunning(): void {
+    this.assertNotStopped();
+    if (this.current !== 'running') throw this.closed('was not started');
+  }
+
+  private assertStarting(): void {
+    if (this.current !== 'starting') throw this.closed('was shut down while it started');
+  }
+
+  private unwatchAll(): void {
+    for (const topic of this.watches.keys()) this.unwatch(topic);
+  }
+
+  private closed(what: string): OperationFailed {
+    return new OperationFailed('closed', `consumer ${this.consumer.group} ${what}`);
+  }
+}
