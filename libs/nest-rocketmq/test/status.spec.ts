@@ -65,8 +65,8 @@ describe('the status of a connection', () => {
 
   it('says that two processes of a group subscribe to different messages, in the log and to its health', async () => {
     const testing = await RocketMQTesting.start({ topics: ['status'] });
-    const errors: string[] = [];
-    const logger = { log: () => undefined, warn: () => undefined, error: (line: string) => void errors.push(line) };
+    const warnings: string[] = [];
+    const logger = { log: () => undefined, error: () => undefined, warn: (line: string) => void warnings.push(line) };
     const { app } = await listening({ namesrvAddr: testing.namesrvAddr }, logger);
     const other = new RocketMQConnection('other', { namesrvAddr: testing.namesrvAddr });
     const consumer = (await other.start()).pushConsumer({
@@ -82,7 +82,7 @@ describe('the status of a connection', () => {
       ({ rocketmq }) => rocketmq.status === 'degraded' && 'error' in rocketmq,
     );
     expect(health.error).toContain('members of the group status have different subscriptions, here and at ');
-    expect(errors).toContainEqual(expect.stringContaining('members of a consumer group have different subscriptions'));
+    expect(warnings).toContainEqual(expect.stringContaining('members of a consumer group have different subscriptions'));
     await other.close();
     await app.close();
     await testing.stop();

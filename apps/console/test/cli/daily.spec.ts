@@ -71,6 +71,24 @@ it('shows units and bodies and hides internal topics, but only in a terminal', a
   expect((await run('queryMsgByKey -t orders -k k1')).stdout).not.toContain('m1');
 });
 
+it('follows a topic that is recreated with as many messages', async () => {
+  const create = async (body: string) => {
+    await rows('updateTopic -t again -r 1 -w 1');
+    await eventually(async () => (await run(`send again ${body}`)).code === 0);
+  };
+  await create('first');
+  const interrupt = new AbortController();
+  let lines = 0;
+  const following = run('tail -f again', { signal: interrupt.signal, onOutput: () => void (lines += 1) });
+  await eventually(() => lines === 1);
+  await rows('topic delete again');
+  await create('second');
+  await eventually(() => lines === 2);
+  interrupt.abort();
+  expect((await following).stdout.match(/\w+$/gm)).toEqual(['first', 'second']);
+  await rows('topic delete again');
+});
+
 it('follows a topic into new queues until Ctrl-C, and deletes it', async () => {
   await createTopic('live');
   await rows('send live first');

@@ -29,7 +29,7 @@ export interface ListenerInfo {
   readonly running: number;
   /** The ids of the other listeners of its group. They share a consumer, so they start, stop and pause together. */
   readonly sharedWith: readonly string[];
-  /** The client id of a process whose listeners in this group subscribe to other messages. Some messages of the group then reach no listener. */
+  /** The client id of a process whose listeners in this group subscribe to other messages, as during a deployment. */
   readonly conflictingMember?: string | undefined;
   /** What keeps the listener from its messages now. */
   readonly problem?: ListenerProblem | undefined;
@@ -73,8 +73,8 @@ export class RocketMQListenerRegistry {
 
   /**
    * Adds a listener at run time. It consumes when the promise resolves; or, with `autoStart: false`, after `start`. An application that is not ready
-   * yet starts it when it is. Running listeners of the same group pause for a moment, because their consumer subscribes again. All processes of the
-   * group need the same listeners, so add it to each of them. `ensureTopics` applies to its topics.
+   * yet starts it when it is. Running listeners of the same group pause for a moment, because their consumer subscribes again. Add it to each process of the
+   * group: the others pass its messages on, which is slower. `ensureTopics` applies to its topics.
    * @throws ListenerConfigurationError, ListenerConflictError, InvalidInput, MissingTopicsError, OperationFailed; then the listener is not added
    */
   async register<T = unknown>(listener: RuntimeListener<T>): Promise<ListenerInfo> {

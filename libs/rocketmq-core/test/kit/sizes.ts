@@ -34,6 +34,8 @@ export const sizes = {
   // A broker in the test's process.
   damagedFrameRounds: row(1, 2, 20),
   hostileRequests: row(4000, 4000, 20_000),
+  /** For each mode of consumption. */
+  deploymentSeeds: count(1, 3, 100),
   lockRounds: row(100, 100, 2000),
 
   // The store on a simulated disk.

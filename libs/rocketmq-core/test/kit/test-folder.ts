@@ -4,11 +4,11 @@ import { join } from 'node:path';
 import { compileCore } from './compiled-core.js';
 
 /** A folder for the tests of one `describe`, with the compiled core for the processes that they kill. */
-export function testFolder(name: string) {
+export function testFolder(name: string, more: readonly string[] = []) {
   let folder = '';
   beforeAll(async () => {
     folder = await mkdtemp(join(tmpdir(), `rocketmq-${name}-`));
-    await compileCore(join(folder, 'core'));
+    await compileCore(join(folder, 'core'), more);
   });
   afterAll(() => rm(folder, { recursive: true, force: true }));
   return {

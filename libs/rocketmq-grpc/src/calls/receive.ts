@@ -1,5 +1,5 @@
 import { countdown, KIB, messageOf, MIB } from 'rocketmq-core/gateway';
-import { PropertyName, type SubscriptionGroupConfig } from 'rocketmq-core/protocol';
+import { javaHashCode, PropertyName, type SubscriptionGroupConfig } from 'rocketmq-core/protocol';
 import { IN_BACKGROUND, RENEWAL_MS } from '../clients/leases.js';
 import type { Popped, Wanted } from '../clients/polling.js';
 import { deliveredMessageOf } from '../messages/delivered-message.js';
@@ -98,12 +98,13 @@ class Receive {
 
   private sort(popped: readonly Popped[], room: number): Sorted {
     const { config, subscription } = this.wanted;
-    const { tagsSet } = subscription;
+    const { tagsSet, codeSet } = subscription;
     const sorted: Sorted = { messages: [], delivered: [], filtered: [], dead: [], surplus: [] };
     for (const one of popped) {
       const { stored, receipt, attempt } = one;
-      // Brokers compare only the hash codes of tags.
-      if (tagsSet.length > 0 && !tagsSet.includes(stored.properties.get(PropertyName.TAGS) ?? '')) sorted.filtered.push(receipt);
+      const tag = stored.properties.get(PropertyName.TAGS) ?? '';
+      // Brokers compare only the hash codes of tags. A message with another code is a redelivery for an earlier subscription, and must not vanish.
+      if (!tagsSet.includes(tag) && codeSet.includes(javaHashCode(tag))) sorted.filtered.push(receipt);
       // Apache's brokers make no dead letters themselves.
       else if (attempt > Math.max(config.retryMaxTimes, 0) + 1) sorted.dead.push(receipt);
       else if (room <= 0) sorted.surplus.push(receipt);

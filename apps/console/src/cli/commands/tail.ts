@@ -21,6 +21,8 @@ const keyOf = ({ brokerName, queueId }: MessageQueue) => `${queueId} ${brokerNam
 /** Reads what arrives in a topic, without a group, so that it leaves nothing behind in the cluster. */
 class Follower {
   private readonly offsets: Map<string, number>;
+  /** The store time of the last message of each queue, when it was last seen. */
+  private readonly lastTimes: Map<string, number>;
   private readonly startedAt = Date.now();
 
   constructor(
@@ -28,6 +30,7 @@ class Follower {
     private readonly topic: string,
     queues: readonly TopicQueue[],
   ) {
+    this.lastTimes = new Map(queues.map(({ queue, lastUpdateTimestamp }) => [keyOf(queue), lastUpdateTimestamp]));
     this.offsets = new Map(queues.map(({ queue, maxOffset }) => [keyOf(queue), maxOffset]));
   }
 
@@ -55,7 +58,19 @@ class Follower {
     }
   }
 
-  private async nextBatch({ queue, maxOffset }: TopicQueue): Promise<readonly ReceivedMessage[]> {
+  /** A recreated queue, or one of a broker that lost its store, begins with a message that is younger than the last known one. */
+  private async hasRestarted({ queue, minOffset, lastUpdateTimestamp }: TopicQueue): Promise<boolean> {
+    const { admin, signal } = this.session;
+    const lastTime = this.lastTimes.get(keyOf(queue)) ?? 0;
+    if (lastTime <= 0 || lastUpdateTimestamp <= lastTime || minOffset > 0) return false;
+    const [first] = (await admin.messages.read(queue, 0, { limit: 1, signal })).messages;
+    return first !== undefined && first.storeTimestamp > lastTime;
+  }
+
+  private async nextBatch(state: TopicQueue): Promise<readonly ReceivedMessage[]> {
+    const { queue, maxOffset, lastUpdateTimestamp } = state;
+    if (await this.hasRestarted(state)) this.offsets.set(keyOf(queue), 0);
+    this.lastTimes.set(keyOf(queue), lastUpdateTimestamp);
     const { admin, signal } = this.session;
     // A queue that appears later may be an old one, of a broker that was away.
     const offset = this.offsets.get(keyOf(queue)) ?? (await admin.offsets.search(queue, this.startedAt, { signal }));

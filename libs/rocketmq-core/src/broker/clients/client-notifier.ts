@@ -38,6 +38,13 @@ export class ClientNotifier {
     this.changed.add(group);
   }
 
+  /** Notifies without a rest: a member must know of new subscriptions before the next answer to a pull skips their messages. */
+  subscriptionsAdded(consumerGroup: string): void {
+    const group = this.consumers.find(consumerGroup);
+    if (!this.settings.notifyConsumerIdsChangedEnable || group === undefined || group.messageModel === 'BROADCASTING') return;
+    for (const { peer } of group.members.values()) peer.oneway(NotifyConsumerIdsChanged, { consumerGroup });
+  }
+
   /** Drops the notifications that wait for the end of a rest. */
   stop(): void {
     for (const timer of this.timers.values()) timer.cancel();

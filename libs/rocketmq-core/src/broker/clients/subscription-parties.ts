@@ -13,6 +13,7 @@ interface Subscriber {
 export type Contradiction = readonly [Subscriber, Subscriber];
 
 interface Party {
+  readonly data: readonly SubscriptionData[];
   readonly subscriptions: string;
   readonly expressions: ReadonlyMap<string, string>;
   /** Client ids by connection. */
@@ -26,14 +27,18 @@ function expressionOf({ subString, expressionType, tagsSet }: SubscriptionData):
   return tagsSet.length === 0 ? subString : [...tagsSet].sort().join(' || ');
 }
 
-/**
- * The members of one group by what they subscribe to. A group has one subscription for each topic, and the newest one wins. Members that subscribe
- * differently therefore lose messages: the broker filters the queues of one member by the tags of another, and queues of a topic that a member does
- * not consume are still given to it.
- */
+/** The members of one group by what they subscribe to. A group has several parties while a deployment changes its subscriptions. */
 export class SubscriptionParties {
   private readonly parties = new Map<string, Party>();
   private readonly partyOf = new Map<number, Party>();
+
+  get size(): number {
+    return this.parties.size;
+  }
+
+  get all(): Pick<Party, 'data' | 'members'>[] {
+    return [...this.parties.values()];
+  }
 
   /**
    * @param subscriptions undefined for a heartbeat that leaves them out
@@ -69,7 +74,7 @@ export class SubscriptionParties {
     const rows = subscriptions.map((data) => [data.topic, expressionOf(data)] as const);
     const expressions = new Map(rows.sort(([a], [b]) => (a < b ? -1 : 1)));
     const text = Array.from(expressions, ([topic, expression]) => `${topic}: ${expression}`).join(', ');
-    return this.parties.get(text) ?? { subscriptions: text, expressions, members: new Map(), reported: false };
+    return this.parties.get(text) ?? { data: subscriptions, subscriptions: text, expressions, members: new Map(), reported: false };
   }
 
   /**

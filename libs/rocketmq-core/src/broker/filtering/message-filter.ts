@@ -1,4 +1,11 @@
-import { isRetryTopic, PropertyName, propertyOf, RETRY_PREFIX, type SubscriptionData } from '../../protocol/index.js';
+import {
+  isPopRetryOfOtherGroup,
+  isRetryTopic,
+  PropertyName,
+  propertyOf,
+  RETRY_PREFIX,
+  type SubscriptionData,
+} from '../../protocol/index.js';
 import type { SqlFilter } from '../../filter/index.js';
 import { filterOf, type TagFilter } from './tag-filter.js';
 import type { FilterTable } from './filter-table.js';
@@ -9,6 +16,8 @@ export interface MessageFilter {
   readonly matches: TagFilter;
   /** Undefined: every one. */
   readonly matchesProperties: ((propertyText: string) => boolean) | undefined;
+  /** For a POP: ends the read before a message that belongs to another member of the group. */
+  readonly stopsAt?: ((propertyText: string) => boolean) | undefined;
 }
 
 export const tagFilter = (subscription: SubscriptionData): MessageFilter => ({
@@ -35,3 +44,9 @@ export function retryFilter(retryTopic: string, filters: Pick<FilterTable, 'find
 }
 
 export const usesOriginalFilter = (topic: string, filterSupportRetry: boolean): boolean => filterSupportRetry && isRetryTopic(topic);
+
+/** For a group that pulls its own retry topic. */
+export const withoutForeignRetries = (retryTopic: string, { matches, matchesProperties }: MessageFilter): MessageFilter => ({
+  matches,
+  matchesProperties: (text) => !isPopRetryOfOtherGroup(retryTopic, (name) => propertyOf(text, name)) && matchesProperties?.(text) !== false,
+});

@@ -30,7 +30,7 @@ interface Subscription {
   /** Requests that are not answered yet, held or not. */
   openCount: number;
   isWoken: boolean;
-  /** That of the newest request: the members of a group subscribe alike. */
+  /** That of the newest request. Members that subscribe differently wait in different lines. */
   admitted: Admitted;
 }
 
@@ -104,7 +104,8 @@ export class HeldPops implements ArrivalListener {
     for (const subscription of groups.values()) {
       const { isWoken, admitted } = subscription;
       const { filter } = admitted;
-      if (!isWoken && filter.matches?.(code) !== false && filter.matchesProperties?.(message.properties) !== false)
+      const isUnfiltered = subscription.lines.size > 1 || topic !== admitted.topic.topicName;
+      if (!isWoken && (isUnfiltered || (filter.matches?.(code) !== false && filter.matchesProperties?.(message.properties) !== false)))
         this.wakeLines(subscription);
     }
   }

@@ -5,6 +5,7 @@ import type { QueuePosition } from '../offsets/queue-position.js';
 import { HandoverLoop, type HandoverLoopOptions } from './handover-loop.js';
 import type { Attempted, HeldPops } from './held-pops.js';
 import { LeaseKeeper, type LeaseKeeperOptions } from './lease-keeper.js';
+import { membersDiffer } from './member-filters.js';
 import { PopAdmission, type Admitted, type PopAdmissionOptions } from './pop-admission.js';
 import { isBlocked, isRepeated, PopAttempt, type PopAttemptParts } from './pop-attempt.js';
 import type { Caller, Polled, Popped, PopTerms, Receipt, Records, Selection, Waiting } from './pop-calls.js';
@@ -78,7 +79,7 @@ export class PopService {
       waiting,
       group: selection.group,
       topic: selection.topic,
-      line: lineOf(selection),
+      line: membersDiffer(selection.group, this.options) ? `${lineOf(selection)} for ${first.subscription.subString}` : lineOf(selection),
       admitted: first,
       attempt,
     });
@@ -151,6 +152,8 @@ export class PopService {
       this.options.stats.countGet(selection.group, selection.topic, { messages: attempt.messageCount, bytes });
     }
     const restCount = this.sources.restCountOf(sources);
+    // The cursor may now stand at a message of another member.
+    if (attempt.hasProgressed && restCount > 0 && membersDiffer(selection.group, this.options)) this.options.held.wake(selection);
     return { found, restCount, isUnfinished: attempt.hasProgressed && restCount > 0 };
   }
 
@@ -172,6 +175,6 @@ export class PopService {
     const { found, nextOffset } = await reads.read(source, cursor, 1, filter);
     reads.release();
     // One read examines only so many messages. Only a POP moves the cursor past them.
-    return found.length > 0 || nextOffset < end;
+    return found.length > 0 || (nextOffset > cursor && nextOffset < end);
   }
 }

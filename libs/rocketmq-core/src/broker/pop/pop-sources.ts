@@ -10,6 +10,7 @@ import type { PopRow } from '../offsets/pop-row.js';
 import { positionInQueue } from '../offsets/position-in-queue.js';
 import type { QueuePosition } from '../offsets/queue-position.js';
 import type { TopicTable } from '../tables/topic-table.js';
+import { memberFilter, type MemberFilterOptions } from './member-filters.js';
 import type { Admitted } from './pop-admission.js';
 import type { PopTerms, Selection } from './pop-calls.js';
 import { hasRivalGroup } from './retry-copies.js';
@@ -22,7 +23,7 @@ export interface Source extends QueuePosition {
   readonly row: PopRow | undefined;
 }
 
-export interface PopSourcesOptions {
+export interface PopSourcesOptions extends MemberFilterOptions {
   readonly config: Pick<
     BrokerConfig,
     'popFromRetryProbability' | 'popFromRetryProbabilityForPriority' | 'priorityOrderAsc' | 'initPopOffsetByCheckMsgInMem'
@@ -31,7 +32,7 @@ export interface PopSourcesOptions {
   readonly topics: Pick<TopicTable, 'find'>;
   readonly groups: Pick<GroupTable, 'find'>;
   readonly offsets: OffsetTable;
-  readonly consumers: Pick<ConsumerTable, 'notePulled'>;
+  readonly consumers: Pick<ConsumerTable, 'notePulled' | 'find'>;
   readonly clock: Pick<Clock, 'monotonic'>;
   readonly random: Random;
   readonly firstMessageInMemory: (topic: string, queueId: number) => Promise<boolean>;
@@ -52,13 +53,14 @@ export class PopSources {
   /** In the order in which to read them. Chance varies it, so that neither a queue nor the retries starve. */
   of(selection: Selection, admitted: Admitted): Source[] {
     const { config, random } = this.options;
-    const { topic, group, filter } = admitted;
+    const { topic, group } = admitted;
+    const filter = memberFilter(admitted, this.options);
     const hasPriorities = topic.attributes.get('message.type') === 'PRIORITY' && selection.isOrdered !== true;
     const isByPriority = hasPriorities && random.below(100) < Number(group.attributes.get('priority.factor') ?? 100);
     const queueIds = selection.queueId >= 0 ? [selection.queueId] : this.queueOrder(topic, isByPriority);
     const own = this.sourcesIn(group.groupName, topic.topicName, queueIds, { retryFlag: 0, filter });
     // Unlike in Apache, also with order: resent dead letters and the retries from before the group was ordered would stay unread.
-    const retries = [...this.retriesOf(admitted, 1), ...this.retriesOf(admitted, 2)];
+    const retries = [...this.retriesOf(admitted, 1, filter.stopsAt), ...this.retriesOf(admitted, 2, filter.stopsAt)];
     if (retries.length === 0) return own;
     const percent = isByPriority ? config.popFromRetryProbabilityForPriority : config.popFromRetryProbability;
     return random.below(100) < percent ? [...retries, ...own] : [...own, ...retries];
@@ -164,15 +166,20 @@ export class PopSources {
     return config.priorityOrderAsc ? queueIdsOf(topic).reverse() : queueIdsOf(topic);
   }
 
-  /** A name of version 1 can also belong to another pair of group and topic, or to the rival group, so each record has to show its owner. */
+  /**
+   * Retries are not filtered: the subscription may have changed since they failed.
+   * A name of version 1 can also belong to another pair of group and topic, or to the rival group, so each record has to show its owner.
+   */
   private retriesOf(
-    { group: { groupName: group }, topic: { topicName: topic }, filter, retryTopics }: Admitted,
+    { group: { groupName: group }, topic: { topicName: topic }, retryTopics }: Admitted,
     retryFlag: 1 | 2,
+    stopsAt?: MessageFilter['stopsAt'],
   ): Source[] {
     const { topics, groups, offsets } = this.options;
     const name = retryTopics[retryFlag === 1 ? 0 : 1];
     const config = topics.find(name);
     if (config === undefined) return [];
+    const filter = { matches: undefined, matchesProperties: undefined, stopsAt };
     if (retryFlag === 2) return this.sourcesIn(group, name, queueIdsOf(config), { retryFlag, filter });
     const hasRival = hasRivalGroup(groups, group, topic);
     // With an offset there, the group has had retries before its rival was created.
@@ -182,8 +189,7 @@ export class PopSources {
       // Older releases of Apache name no owner.
       return owner === undefined ? !hasRival && (propertyOf(text, PropertyName.RETRY_TOPIC) ?? topic) === topic : owner === group;
     };
-    const matchesProperties = (text: string) => isOwn(text) && filter.matchesProperties?.(text) !== false;
-    return this.sourcesIn(group, name, queueIdsOf(config), { retryFlag, filter: { matches: filter.matches, matchesProperties } });
+    return this.sourcesIn(group, name, queueIdsOf(config), { retryFlag, filter: { ...filter, matchesProperties: isOwn } });
   }
 
   private sourcesIn(

@@ -1,4 +1,4 @@
-import { recordQueueOffset, recordReconsumeTimes } from '../../protocol/index.js';
+import { decodeRecord, printProperties, recordQueueOffset, recordReconsumeTimes } from '../../protocol/index.js';
 import type { MessageStore } from '../../store/index.js';
 import type { MessageFilter } from '../filtering/message-filter.js';
 import type { QueuePosition } from '../offsets/queue-position.js';
@@ -34,16 +34,18 @@ export class RecordReads {
   /** @throws OperationFailed `io` */
   async read({ topic, queueId }: QueuePosition, queueOffset: number, countMax: number, filter?: MessageFilter): Promise<RecordRead> {
     const maxMessages = Math.min(countMax, this.messagesLeft);
-    const { matches, matchesProperties } = filter ?? {};
+    const { matches, matchesProperties, stopsAt } = filter ?? {};
     const maxBytes = this.bytesLeft;
     const outcome = await this.store.get({ topic, queueId, queueOffset, maxMessages, maxBytes, matches, matchesProperties });
     if (outcome.release !== undefined) this.releases.push(outcome.release);
-    this.messagesLeft -= outcome.messageCount;
-    this.bytesLeft -= outcome.sizeTotal;
     const found: FoundRecord[] = [];
     for (const buffer of outcome.records) {
       for (let start = 0; start < buffer.length; start += buffer.readInt32BE(start)) {
         const end = start + buffer.readInt32BE(start);
+        if (stopsAt?.(printProperties(decodeRecord(buffer.subarray(start, end)).properties)) === true)
+          return { found, nextOffset: recordQueueOffset(buffer, start) };
+        this.messagesLeft -= 1;
+        this.bytesLeft -= end - start;
         found.push({
           queueOffset: recordQueueOffset(buffer, start),
           reconsumeTimes: recordReconsumeTimes(buffer, start),

@@ -1,12 +1,14 @@
 import {
   isPredefinedGroup,
   isReadable,
+  isRetryTopic,
   isSystemGroup,
   LitePullMessage,
   need,
-  ResponseCode,
   type PullMessage,
   type Received,
+  ResponseCode,
+  retryTopic,
   type SubscriptionData,
   type SubscriptionGroupConfig,
   type TopicConfig,
@@ -16,7 +18,14 @@ import type { ConsumerTable } from '../clients/consumer-table.js';
 import type { SqlCompilation, SqlFilterTable } from '../../filter/index.js';
 import { isTagExpression, subscriptionOf } from '../filtering/tag-filter.js';
 import type { FilterTable } from '../filtering/filter-table.js';
-import { usesOriginalFilter, retryFilter, sqlFilter, tagFilter, type MessageFilter } from '../filtering/message-filter.js';
+import {
+  type MessageFilter,
+  retryFilter,
+  sqlFilter,
+  tagFilter,
+  usesOriginalFilter,
+  withoutForeignRetries,
+} from '../filtering/message-filter.js';
 import type { GroupTable } from '../tables/group-table.js';
 import type { TopicTable } from '../tables/topic-table.js';
 
@@ -91,7 +100,10 @@ export function pullAdmission(options: PullAdmissionOptions): (request: Request<
     const wanted = inHeader ? fromHeader(options, header, topic.topicName) : fromHeartbeat(options, header, group);
     if (wanted.kind === 'refused') return wanted;
     const rejected = settings.rejectPullConsumerEnable ? rejectUnregisteredConsumer(options, request, group.groupName) : undefined;
-    return rejected ?? { kind: 'admitted', group, topic, queueId, filter: wanted.filter };
+    const { topicName } = topic;
+    const isOwnRetryTopic = isRetryTopic(topicName) && topicName === retryTopic(group.groupName);
+    const filter = isOwnRetryTopic ? withoutForeignRetries(topicName, wanted.filter) : wanted.filter;
+    return rejected ?? { kind: 'admitted', group, topic, queueId, filter };
   };
 }
 

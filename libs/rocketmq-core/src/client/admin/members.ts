@@ -55,7 +55,7 @@ export interface GroupMember extends ConnectedClient {
   readonly report: MemberReport | undefined;
 }
 
-/** Members of a group subscribe differently to a topic, so the group misses messages. */
+/** Members of a group subscribe differently to a topic, so Apache's consumers in it can miss messages. */
 export interface SubscriptionConflict {
   readonly topic: string;
   /** `expression` is undefined for the members that do not subscribe to the topic. */

@@ -19,8 +19,8 @@ export interface PushConsumerOptions extends ListenerShare, OrderOptions, Broadc
   /** Consumer group: 1 to 120 characters of `%|a-zA-Z0-9_-`. */
   readonly group: string;
   /**
-   * What to consume, by topic: `*` for all messages, tags joined by `||`, or the result of `byTag` or `bySql`. All members of a group must have the
-   * same subscriptions.
+   * What to consume, by topic: `*` for all messages, tags joined by `||`, or the result of `byTag` or `bySql`. The members of a group may differ
+   * during a deployment.
    */
   readonly subscriptions: ReadonlyMap<string, string | MessageSelector>;
   /** Called with each message. Set either `onMessage` or `onBatch`. */
@@ -59,7 +59,7 @@ export interface PushConsumerOptions extends ListenerShare, OrderOptions, Broadc
   readonly pullThresholdSizeForQueue?: number;
   /** Pulling pauses when all queues of this consumer together have more cached messages, 1 to 6553500; default: no limit. */
   readonly pullThresholdForTopic?: number;
-  /** Pulling pauses when all queues of this consumer together have larger cached bodies, MiB, 1 to 102400; default: no limit. */
+  /** Pulling pauses when all queues of this consumer together have larger cached messages, MiB, 1 to 102400; default 48. */
   readonly pullThresholdSizeForTopic?: number;
   /** Pulling pauses when the first and the last cached offset of one queue are further apart, 1 to 65535; default 2000. */
   readonly consumeConcurrentlyMaxSpan?: number;

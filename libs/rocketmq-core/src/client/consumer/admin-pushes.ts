@@ -14,7 +14,7 @@ import {
 import { type Route, route } from '../../remoting/index.js';
 import type { Namespace } from '../namespace/namespace.js';
 import { withoutNamespace } from '../namespace/record-names.js';
-import type { AdministeredConsumer } from './group-consumer.js';
+import { type AdministeredConsumer, FORWARD_FIELD } from './group-consumer.js';
 
 const absent = (group: string) => ({
   code: ResponseCode.SYSTEM_ERROR,
@@ -54,13 +54,14 @@ export function adminPushes(consumerOf: (group: string) => AdministeredConsumer 
     ),
     route(
       ConsumeMessageDirectly,
-      async ({ header, body }) => {
+      async ({ header, body, ext }) => {
         const group = need(header, 'consumerGroup');
         const consumer = consumerOf(group);
         if (consumer === undefined) return absent(group);
         // A copy: the received bytes are only valid until the reply, and the listener may keep the message.
         const message = withoutNamespace(decodeRecord(Buffer.from(body ?? [])), namespace);
-        const result = await consumer.consumeDirectly(message, header.brokerName ?? '');
+        const step = (['deliver', 'cancel'] as const).find((one) => one === ext.get(FORWARD_FIELD));
+        const result = await consumer.consumeDirectly(message, header.brokerName ?? '', step);
         return { code: ResponseCode.SUCCESS, body: encodeConsumeMessageDirectlyResult(result) };
       },
       'default',

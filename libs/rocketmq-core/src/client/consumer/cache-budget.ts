@@ -37,8 +37,6 @@ export class CacheBudget {
 
 /** One queue's use of the budget. */
 export class CacheAccount {
-  /** Until the first answer the queue has a large reservation, so the broker must not hold its pull. */
-  isNew = true;
   private expectedBytes = FIRST_ANSWER_BYTES;
   private reservedUntilMs = -Infinity;
   /** Memory of a message besides its body. */
@@ -64,7 +62,6 @@ export class CacheAccount {
   }
 
   answered(outcome: PullOutcome): void {
-    this.isNew = false;
     this.reservedUntilMs = -Infinity;
     this.expectedBytes = 0;
     if (outcome.kind !== 'found') return;

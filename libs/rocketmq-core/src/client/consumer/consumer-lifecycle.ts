@@ -1,15 +1,22 @@
 import { OperationFailed } from '../../base/index.js';
 import type { Clock } from '../../runtime/index.js';
 import { isNoPermission } from '../errors.js';
+import type { BrokerCalls } from '../instance/calls.js';
 import type { ConsumerMembership } from '../instance/membership.js';
 import type { RouteFinder } from '../instance/route-finder.js';
+import type { RouteTable } from '../instance/route-table.js';
 import { ProblemTable } from '../problems/problem-table.js';
 import { checkFilters, type FilterCheckParts } from './filter-check.js';
 import type { ConsumerState, GroupConsumer } from './group-consumer.js';
+import { GroupPeers } from './members/group-peers.js';
+import { outlastHeldPops } from './members/pop-filter.js';
 import { ShutdownTime } from './shutdown-time.js';
 import type { Subscription } from './subscription-table.js';
 
 interface LifecycleParts extends Omit<FilterCheckParts, 'group' | 'timeoutMs'> {
+  readonly settings: { readonly group: string; readonly messageModel?: string };
+  readonly calls: BrokerCalls;
+  readonly table: RouteTable;
   readonly routes: Pick<RouteFinder, 'watch' | 'refresh' | 'onChange'>;
   readonly membership: ConsumerMembership;
   readonly callTimeoutMs: number;
@@ -19,6 +26,7 @@ interface LifecycleParts extends Omit<FilterCheckParts, 'group' | 'timeoutMs'> {
 type Consumer = Pick<GroupConsumer, 'group' | 'rebalance'> & { readonly subscribed: readonly Subscription[] };
 
 interface StartSteps {
+  readonly pops?: boolean;
   /** Runs when the routes are known, before the consumer joins its group. Runs again when a failed start is repeated. */
   readonly prepare: () => Promise<unknown>;
   /** Starts the loops. It is synchronous, so that no shutdown can come between the change of state and their start. */
@@ -30,17 +38,22 @@ export const SHUTDOWN_MS = 25_000;
 /** The state, start and shutdown that all kinds of consumers share, with the routes that they watch and their problems. */
 export class ConsumerLifecycle {
   readonly problems: ProblemTable;
+  readonly peers: GroupPeers;
   private current: Exclude<ConsumerState, 'paused'> = 'created';
   private ended: Promise<void> | undefined;
   /** Ends the watch of each subscribed topic. */
   private readonly watches = new Map<string, () => void>();
   private stopListening: (() => void) | undefined;
 
+  /** @param peersChanged called when other members than before subscribe differently */
   constructor(
     private readonly consumer: Consumer,
     private readonly parts: LifecycleParts,
+    peersChanged: () => void,
   ) {
     const { membership, clock, logger } = parts;
+    const shared = () => (parts.settings.messageModel === 'BROADCASTING' ? [] : consumer.subscribed);
+    this.peers = new GroupPeers({ ...parts, group: consumer.group, shared, changed: peersChanged });
     this.problems = new ProblemTable({ group: consumer.group, hasLostBroker: () => membership.hasLostBroker(), clock, logger });
   }
 
@@ -49,7 +62,7 @@ export class ConsumerLifecycle {
   }
 
   /** A start that fails leaves the consumer as it was created. */
-  async start({ prepare, run }: StartSteps): Promise<void> {
+  async start({ prepare, run, pops = false }: StartSteps): Promise<void> {
     if (this.current !== 'created') throw this.closed(`cannot start, because it is ${this.current}`);
     this.current = 'starting';
     const { consumer, parts } = this;
@@ -60,6 +73,9 @@ export class ConsumerLifecycle {
       await prepare();
       this.assertStarting();
       await parts.membership.join();
+      this.assertStarting();
+      this.peers.start();
+      if (pops) await outlastHeldPops(this.peers.all, parts);
       this.assertStarting();
     } catch (error) {
       if (isNoPermission(error)) await parts.membership.leave();
@@ -81,6 +97,7 @@ export class ConsumerLifecycle {
     const hasStarted = this.current !== 'created';
     this.current = 'stopped';
     this.problems.close();
+    this.peers.stop();
     this.stopListening?.();
     this.unwatchAll();
     this.ended = hasStarted ? leave(new ShutdownTime(deadlineMs, this.consumer.group, clock, logger)) : Promise.resolve();

@@ -3,6 +3,10 @@ import type { ConsumerGroup } from '../instance/group-table.js';
 
 export type ConsumerState = 'created' | 'starting' | 'running' | 'paused' | 'stopped';
 
+/** An extension of CONSUME_MESSAGE_DIRECTLY: the request comes from the member that reads the queue of the message. */
+export const FORWARD_FIELD = 'forwardStep';
+export type ForwardStep = 'deliver' | 'cancel';
+
 /** What administrators may request from a consumer, through a broker. */
 export interface AdministeredConsumer {
   /** Continues from other offsets in those of the queues that it has. */
@@ -10,7 +14,7 @@ export interface AdministeredConsumer {
   /** The offsets of its queues of a topic. */
   offsetsOf(topic: string): readonly (readonly [MessageQueue, number])[];
   runningInfo(): ConsumerRunningInfo;
-  consumeDirectly(message: MessageExt, brokerName: string): Promise<ConsumeMessageDirectlyResult>;
+  consumeDirectly(message: MessageExt, brokerName: string, step?: ForwardStep): Promise<ConsumeMessageDirectlyResult>;
 }
 
 /** A consumer of any kind, as its client uses it. */

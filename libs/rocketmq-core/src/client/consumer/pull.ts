@@ -42,18 +42,20 @@ export interface PullPlan {
   readonly commitOffset: number | undefined;
   /** Whether the broker holds the pull until a message arrives. */
   readonly isHeld: boolean;
+  /** Whether the pull carries its expression. Otherwise the broker knows it from the heartbeats. As Java: postSubscriptionWhenPull. */
+  readonly isPosted?: boolean;
 }
 
-// Without the expression, which the broker knows from the heartbeats. As Java: postSubscriptionWhenPull is false.
 export function pullHeader(plan: PullPlan): PullHeader {
-  const { group, queue, queueOffset, subscription, maxMsgNums, maxMsgBytes, commitOffset, isHeld } = plan;
+  const { group, queue, queueOffset, subscription, maxMsgNums, maxMsgBytes, commitOffset, isHeld, isPosted = false } = plan;
   return {
     consumerGroup: group,
     topic: queue.topic,
     queueId: queue.queueId,
     queueOffset,
     maxMsgNums,
-    sysFlag: (isHeld ? SUSPEND : 0) | (commitOffset === undefined ? 0 : COMMIT_OFFSET),
+    sysFlag: (isHeld ? SUSPEND : 0) | (commitOffset === undefined ? 0 : COMMIT_OFFSET) | (isPosted ? SUBSCRIPTION : 0),
+    subscription: isPosted ? subscription.expression : undefined,
     commitOffset: commitOffset ?? 0,
     suspendTimeoutMillis: SUSPEND_MS,
     subVersion: subscription.version,

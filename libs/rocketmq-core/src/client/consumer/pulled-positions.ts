@@ -1,6 +1,6 @@
 import type { MessageQueue } from '../../protocol/index.js';
 import type { BrokerCalls } from '../instance/calls.js';
-import { pullHeader, pullOutcome, refusedPull, SUBSCRIPTION } from './pull.js';
+import { pullHeader, pullOutcome, refusedPull } from './pull.js';
 import { subscribe } from './subscription-table.js';
 
 interface PulledPositionParts {
@@ -45,7 +45,7 @@ export class PulledPositions {
     const { group, calls, timeoutMs } = this.parts;
     const subscription = subscribe(queue.topic, '*', 0);
     const plan = { group, queue, queueOffset, subscription, maxMsgNums: 1, maxMsgBytes: ANY_SIZE, commitOffset: undefined, isHeld: false };
-    const header = { ...pullHeader(plan), sysFlag: SUBSCRIPTION, subscription: subscription.expression };
+    const header = pullHeader({ ...plan, isPosted: true });
     const answer = await calls.pull(address, header, { timeoutMs });
     const outcome = pullOutcome(answer, subscription, queueOffset);
     if (outcome.kind === 'refused') throw refusedPull(address, outcome);

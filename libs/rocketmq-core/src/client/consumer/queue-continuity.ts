@@ -35,9 +35,11 @@ export class QueueContinuity {
     private readonly parts: ContinuityParts,
   ) {}
 
-  beforePull(): void {
+  /** @returns whether the broker may hold the pull: not the first one, nor one after an interruption, whose answer has to be checked */
+  beforePull(): boolean {
     this.wasInterrupted = this.answeredMs === undefined || this.parts.clock.monotonic() - this.answeredMs > GAP_MS;
     this.answeredMs = undefined;
+    return !this.wasInterrupted;
   }
 
   /** @returns a move to offset 0 instead of the outcome when the queue has restarted @throws OperationFailed */

@@ -66,6 +66,13 @@ export const emptyShare = (topic: string): Obstacle =>
     Patience.OUTAGE,
   );
 
+export const waitsForMember = (topic: string, detail: string): Obstacle =>
+  new TopicObstacle(
+    `a message of ${topic} waits for a member with other subscriptions: ${detail}`,
+    'finish the deployment or roll it back',
+    Patience.OUTAGE,
+  );
+
 export const unlistedMember = (): Obstacle =>
   new Obstacle('the broker does not list this consumer among the members of its group', 'see the log of the broker', Patience.OUTAGE);
 

@@ -32,6 +32,8 @@ export interface RebalanceParts {
    * @throws OperationFailed when no broker of the topic answers
    */
   readonly members: ((topic: string) => Promise<readonly string[]> | undefined) | undefined;
+  /** Those of the members that share the queues of a topic; default: all. */
+  readonly readers?: (topic: string, clientIds: readonly string[]) => readonly string[];
   readonly apply: (topic: string, queues: readonly MessageQueue[]) => Promise<AppliedShare>;
   /** This consumer has other queues of the topic now. */
   readonly changed: (topic: string) => Promise<void>;
@@ -122,7 +124,10 @@ export class RebalanceLoop {
     if (queues.length === 0) return { complete: this.quickRounds === 0, failure: await checkRoute(topic) };
     const clientIds = await members?.(topic);
     if (clientIds?.length === 0) return { complete: false, failure: unlistedMember() };
-    const mine = clientIds === undefined ? queues : allocate(strategy, { group, clientId, queues, clientIds });
+    const mine =
+      clientIds === undefined
+        ? queues
+        : allocate(strategy, { group, clientId, queues, clientIds: this.parts.readers?.(topic, clientIds) ?? clientIds });
     this.noteShare(topic, mine);
     const result = await apply(topic, mine);
     if (result.changed && !this.stopped) {

@@ -20,11 +20,11 @@ import type { ConsumerState, GroupConsumer } from '../group-consumer.js';
 import { groupMembers } from '../group-members.js';
 import { unknownPullGroup } from '../../problems/obstacles.js';
 import type { ReceiveProblem } from '../../problems/problem-table.js';
+import { PullFilter } from '../members/pull-filter.js';
 import { QueueContinuity } from '../queue-continuity.js';
 import { routeObstacle } from '../route-check.js';
 import type { ShutdownTime } from '../shutdown-time.js';
 import { DEFAULT_START_AGE_MS, startPosition } from '../start-position.js';
-import { SubscriptionCheck } from '../subscription-check.js';
 import type { Subscription } from '../subscription-table.js';
 import type { AssignedQueue } from './assigned-queue.js';
 import { LitePullAssignment } from './assignment.js';
@@ -85,7 +85,7 @@ export class LitePullConsumer implements AsyncIterable<ReceivedMessage>, GroupCo
     const { settings, calls, table, routes, offsets, clock, logger, trace } = parts;
     const { group } = settings;
     this.startedAt = clock.now();
-    this.lifecycle = new ConsumerLifecycle(this, parts);
+    this.lifecycle = new ConsumerLifecycle(this, parts, () => this.rebalancing.kick());
     this.budget = new CacheBudget(clock);
     this.positions = new LitePullPositions(calls, table, routes);
     this.queues = new LitePullAssignment({
@@ -159,9 +159,10 @@ export class LitePullConsumer implements AsyncIterable<ReceivedMessage>, GroupCo
     this.lifecycle.assertNotStopped();
     this.subscriptions.add(topic, selector, this.parts.clock.now());
     if (this.state !== 'running') return;
+    this.lifecycle.peers.refresh();
     await this.lifecycle.watch(topic);
     await this.parts.membership.announce();
-    this.rebalancing.kick();
+    this.rebalance();
   }
 
   /** Ends the subscription and gives up the queues of the topic. */
@@ -170,7 +171,7 @@ export class LitePullConsumer implements AsyncIterable<ReceivedMessage>, GroupCo
     if (!this.subscriptions.remove(topic)) return;
     this.lifecycle.unwatch(topic);
     await this.queues.apply([], topic);
-    this.rebalancing.kick();
+    this.rebalance();
     if (this.state === 'running') await this.parts.membership.announce();
   }
 
@@ -319,6 +320,7 @@ export class LitePullConsumer implements AsyncIterable<ReceivedMessage>, GroupCo
 
   /** Shares the queues among the members now. The client calls it when members or queues have changed. */
   rebalance(): void {
+    this.lifecycle.peers.refresh();
     this.rebalancing.kick();
   }
 
@@ -405,6 +407,7 @@ export class LitePullConsumer implements AsyncIterable<ReceivedMessage>, GroupCo
       assigned,
       settings,
       subscription: (topic) => this.subscriptions.of(topic),
+      filter: new PullFilter(this.lifecycle.peers.at(assigned.queue.brokerName), clock),
       account: this.budget.open(assigned),
       continuity: new QueueContinuity(assigned.queue, this.parts),
       waitingInAll: () => this.queues.waitingCount,
@@ -422,12 +425,7 @@ export class LitePullConsumer implements AsyncIterable<ReceivedMessage>, GroupCo
   private createRebalancing(): RebalanceLoop {
     const { settings, clientId, table, routes, callTimeoutMs: timeoutMs, clock, logger } = this.parts;
     const { group, allocateMessageQueueStrategy: strategy, messageModel } = settings;
-    const subscriptionCheck = new SubscriptionCheck({ ...this.parts, group, subscribed: () => this.subscribed, timeoutMs });
-    const members = async (topic: string) => {
-      const clientIds = await groupMembers(topic, { ...this.parts, group, ignoredAt: unknownPullGroup, timeoutMs });
-      subscriptionCheck.observe(topic, clientIds);
-      return clientIds;
-    };
+    const members = (topic: string) => groupMembers(topic, { ...this.parts, group, ignoredAt: unknownPullGroup, timeoutMs });
     return new RebalanceLoop({
       group,
       clientId,
@@ -437,6 +435,7 @@ export class LitePullConsumer implements AsyncIterable<ReceivedMessage>, GroupCo
       refreshRoute: (topic) => routes.refresh(topic),
       checkRoute: (topic) => routeObstacle(topic, this.parts),
       members: messageModel === 'BROADCASTING' ? () => Promise.resolve([clientId]) : members,
+      readers: (topic, clientIds) => this.lifecycle.peers.widestOf(topic, clientIds),
       apply: (topic, queues) => this.queues.apply(queues, topic),
       changed: () => Promise.resolve(),
       periodMs: settings.rebalanceIntervalMs,

@@ -8,6 +8,7 @@ import type { RouteFinder } from '../../instance/route-finder.js';
 import { queueText } from '../../message-queues.js';
 import type { Attempts } from '../../problems/problem-table.js';
 import type { CacheAccount } from '../cache-budget.js';
+import type { PullFilter } from '../members/pull-filter.js';
 import { type PullOutcome, pullOutcome, refusedPull, SUBSCRIPTION, SUSPEND } from '../pull.js';
 import { exceededLimit } from '../pull-limits.js';
 import { FAILOVER_PAUSE_MS, PullSource, type ReplicaAddresses } from '../pull-source.js';
@@ -38,7 +39,8 @@ export interface LitePullLoopParts {
   readonly startOffset: () => Promise<number>;
   /** The queue has new messages. */
   readonly arrived: (assigned: AssignedQueue) => void;
-  readonly account: Pick<CacheAccount, 'isNew' | 'reserve' | 'answered' | 'close'>;
+  readonly filter: Pick<PullFilter, 'choose' | 'review' | 'ownPart'>;
+  readonly account: Pick<CacheAccount, 'reserve' | 'answered' | 'close'>;
   readonly continuity: Pick<QueueContinuity, 'beforePull' | 'checked'>;
   readonly calls: Pick<BrokerCalls, 'litePull'>;
   readonly table: ReplicaAddresses;
@@ -117,11 +119,17 @@ export class LitePullLoop {
     const { assigned } = this.parts;
     const { pullOffset, seekCount } = assigned;
     if (this.isStopped() || pullOffset === undefined) return 0;
-    const outcome = await this.pull(pullOffset, subscription);
+    const { filter } = this.parts;
+    const choice = { ...filter.choose(subscription, false), isPosted: true };
+    const outcome = await filter.review(await this.pull(pullOffset, choice.subscription), pullOffset, choice);
+    if (outcome === undefined) return 0;
     // The answer is obsolete when the caller has sought another offset during the pull, or the consumer has given the queue up.
     if (this.isStopped() || assigned.dropped || assigned.seekCount !== seekCount) return 0;
     if (!this.source.answered(outcome, pullOffset)) return FAILOVER_PAUSE_MS;
-    return outcome.kind === 'refused' ? this.refused(outcome) : this.advance(outcome);
+    const own = filter.ownPart(outcome);
+    if (own.kind === 'refused') return this.refused(own);
+    this.advance(own);
+    return own === outcome ? 0 : WHEN_PAUSED_MS;
   }
 
   private async hasStarted(): Promise<boolean> {
@@ -147,8 +155,8 @@ export class LitePullLoop {
       throw unknownBroker(queue.brokerName);
     }
     const limits = { timeoutMs: settings.consumerTimeoutMsWhenSuspend, signal: this.interruption.signal };
-    continuity.beforePull();
-    const answer = await calls.litePull(broker.address, this.header(queueOffset, subscription), limits);
+    const mayHold = continuity.beforePull();
+    const answer = await calls.litePull(broker.address, this.header(queueOffset, subscription, mayHold), limits);
     const pull = { address: broker.address, queueOffset, minOffset: answer.header.minOffset };
     const outcome = await continuity.checked(pullOutcome(answer, subscription, queueOffset), pull);
     account.answered(outcome);
@@ -158,7 +166,7 @@ export class LitePullLoop {
   }
 
   /** As Java: DefaultLitePullConsumerImpl.pullSyncImpl. */
-  private header(queueOffset: number, subscription: Subscription): LitePullHeader {
+  private header(queueOffset: number, subscription: Subscription, mayHold: boolean): LitePullHeader {
     const { group, assigned, settings, attempts } = this.parts;
     const { queue } = assigned;
     return {
@@ -168,7 +176,7 @@ export class LitePullLoop {
       queueOffset,
       maxMsgNums: settings.pullBatchSize,
       // After a failure the broker answers at once, so that the end of the problem shows without a new message.
-      sysFlag: LITE_PULL | SUBSCRIPTION | (attempts.isFailing || this.parts.account.isNew ? 0 : SUSPEND),
+      sysFlag: LITE_PULL | SUBSCRIPTION | (attempts.isFailing || !mayHold ? 0 : SUSPEND),
       commitOffset: 0,
       suspendTimeoutMillis: settings.brokerSuspendMaxTimeMs,
       subscription: subscription.expression,
@@ -179,7 +187,7 @@ export class LitePullLoop {
     };
   }
 
-  private advance(outcome: Exclude<PullOutcome, { kind: 'refused' }>): number {
+  private advance(outcome: Exclude<PullOutcome, { kind: 'refused' }>): void {
     const { assigned, arrived } = this.parts;
     if (outcome.kind === 'moved')
       this.report('warn', 'the broker does not have the pull offset, it named another one', `next offset ${outcome.nextOffset}`);
@@ -190,7 +198,6 @@ export class LitePullLoop {
       assigned.put(outcome.messages, outcome.bounds, outcome.nextOffset);
       if (outcome.messages.length > 0) arrived(assigned);
     }
-    return 0;
   }
 
   private refused({ code }: Extract<PullOutcome, { kind: 'refused' }>): number {

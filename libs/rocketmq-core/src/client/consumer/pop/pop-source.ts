@@ -3,7 +3,6 @@ import {
   PollingInfo,
   type PopHandle,
   PopMessage,
-  PropertyName,
   ResponseCode,
   storedPopTopic,
   VersionGate,
@@ -16,15 +15,17 @@ import { needMaster } from '../../instance/find-master.js';
 import type { RouteTable } from '../../instance/route-table.js';
 import { RemoteOffsets } from '../../offsets/remote-offsets.js';
 import { limitedQueue, type Obstacle } from '../../problems/obstacles.js';
-import { propertyIn } from '../../received-message.js';
+import type { GroupPeers } from '../members/group-peers.js';
+import { type PopChoice, PopFilter } from '../members/pop-filter.js';
 import { DEFAULT_START_AGE_MS, startPosition } from '../start-position.js';
-import { matches, type Subscription } from '../subscription-table.js';
+import type { Subscription } from '../subscription-table.js';
 import type { Lease, LeaseCalls, LeaseCallsParts } from './lease-calls.js';
 import { poppedMessages } from './pop-answer.js';
 
 export interface PopSourceParts extends Omit<LeaseCallsParts, 'group'> {
   readonly settings: Omit<SimpleConsumerSettings, 'subscriptions'>;
-  readonly leaseCalls: Pick<LeaseCalls, 'ack'>;
+  readonly leaseCalls: Pick<LeaseCalls, 'ack' | 'release'>;
+  readonly peers: Pick<GroupPeers, 'at'>;
   readonly calls: BrokerCalls;
   readonly table: RouteTable;
   readonly random: Random;
@@ -66,6 +67,7 @@ export class PopSource {
   /** What held messages back at the last answer, although the POP succeeded. */
   obstacle: Obstacle | undefined;
   private readonly startAt: number;
+  private readonly filter: PopFilter;
   /** One object for each queue, so that a `QueueMap` builds its key once. */
   private readonly knownQueues = new Map<number, MessageQueue>();
   private isPrepared = false;
@@ -77,6 +79,7 @@ export class PopSource {
     readonly brokerName: string,
     private readonly parts: PopSourceParts,
   ) {
+    this.filter = new PopFilter(subscription, parts.peers.at(brokerName), parts);
     this.startAt = parts.settings.consumeTimestamp ?? parts.clock.now() - DEFAULT_START_AGE_MS;
   }
 
@@ -107,9 +110,11 @@ export class PopSource {
     const { brokerName, subscription } = this;
     const { topic } = subscription;
     const address = await this.master();
-    const pollTime = Math.ceil(Math.min(waitMs, HOLD_MAX_MS, settings.invisibleTimeMs / 4));
+    const choice = await this.filter.choose(countMax, waitMs);
+    if (choice === undefined) return [];
+    const pollTime = Math.ceil(Math.min(choice.waitMs, HOLD_MAX_MS, settings.invisibleTimeMs / 4));
     const deadlineMs = clock.monotonic() + settings.invisibleTimeMs;
-    const answer = await calls.pop(address, this.header(countMax, pollTime), { timeoutMs: pollTime + ANSWER_MS });
+    const answer = await calls.pop(address, this.header(choice, pollTime), { timeoutMs: pollTime + ANSWER_MS });
     const { limitedBy } = answer.header;
     this.obstacle = limitedBy === undefined ? undefined : limitedQueue(topic, limitedBy);
     if (answer.code === ResponseCode.POLLING_TIMEOUT) return [];
@@ -120,7 +125,7 @@ export class PopSource {
       return { message, queue: this.queueOf(handle), earlierCount, handle, deadlineMs, changing: undefined };
     });
     // An answer that has waited in the socket of a frozen process has messages that other members may have by now.
-    return clock.monotonic() < deadlineMs ? leases.filter((lease) => this.keepOrAck(lease)) : [];
+    return clock.monotonic() < deadlineMs ? this.filter.sort(leases, choice) : [];
   }
 
   private queueOf({ retryFlag, queueId }: PopHandle): MessageQueue {
@@ -133,10 +138,10 @@ export class PopSource {
     return queue;
   }
 
-  private header(maxMsgNums: number, pollTime: number) {
+  private header({ filter, countMax: maxMsgNums }: PopChoice, pollTime: number) {
     const { settings, random } = this.parts;
     const { group, invisibleTimeMs, orderly, maxReconsumeTimes } = settings;
-    const { topic, type, expression } = this.subscription;
+    const { topic, type, expression } = filter;
     return {
       consumerGroup: group,
       topic,
@@ -154,14 +159,6 @@ export class PopSource {
       ...(maxReconsumeTimes !== undefined && { maxReconsumeTimes }),
       bname: this.brokerName,
     };
-  }
-
-  /** Brokers compare only the hash codes of tags. A message whose acknowledgement fails comes again, and is acknowledged then. */
-  private keepOrAck(lease: Lease): boolean {
-    const { subscription } = this;
-    if (subscription.tags.size === 0 || matches(subscription, propertyIn(lease.message, PropertyName.TAGS))) return true;
-    this.parts.leaseCalls.ack(lease).catch(() => undefined);
-    return false;
   }
 
   /** POLLING_INFO exists wherever POP works, and takes no message. */

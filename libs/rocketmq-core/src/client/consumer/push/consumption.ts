@@ -35,8 +35,8 @@ export interface ConsumptionParts {
   readonly redelivery: Pick<Redelivery, 'handBack' | 'giveUp'>;
   readonly progress: (processQueue: DeliveryQueue) => void;
   readonly placeFreed: () => void;
-  /** Whether the messages of a queue are popped. It then needs no lock: the broker keeps its order. */
-  readonly isPopped: (queue: MessageQueue) => boolean;
+  /** Whether the messages of a queue are popped or forwarded. The broker or the sending member then keeps their order. */
+  readonly needsNoLock: (queue: MessageQueue) => boolean;
   /** The lock of a queue is lost. */
   readonly lost: (queue: MessageQueue) => void;
   readonly clock: Clock;
@@ -74,7 +74,7 @@ function orderly(parts: ConsumptionParts): Consumption {
   const locks = new LockLoop({ ...parts, group, periodMs, lifeMs });
   const isLocked = (queue: MessageQueue) => locks.isLocked(queue);
   const offsets = new RemoteOffsets({ ...parts, group, mayCommit: isLocked });
-  const mayDeliver = (queue: MessageQueue) => parts.isPopped(queue) || isLocked(queue);
+  const mayDeliver = (queue: MessageQueue) => parts.needsNoLock(queue) || isLocked(queue);
   const delivery = orderlyDelivery(parts, mayDeliver, (failed) => parts.redelivery.giveUp(failed));
   const ownership = new QueueOwnership(locks, delivery);
   return { delivery, offsets, locked: { locks, ownership }, committable: (queue) => (isLocked(queue) ? offsets.read(queue) : undefined) };

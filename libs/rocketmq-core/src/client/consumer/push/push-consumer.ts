@@ -21,17 +21,19 @@ import { RebalanceLoop } from '../../rebalance/rebalance-loop.js';
 import type { RetryChoice } from '../../message-types.js';
 import { CacheBudget } from '../cache-budget.js';
 import { ConsumerLifecycle, SHUTDOWN_MS } from '../consumer-lifecycle.js';
-import type { ConsumerState, GroupConsumer } from '../group-consumer.js';
+import type { ConsumerState, ForwardStep, GroupConsumer } from '../group-consumer.js';
 import { groupMembers } from '../group-members.js';
 import { unknownGroup } from '../../problems/obstacles.js';
 import type { ReceiveProblem } from '../../problems/problem-table.js';
+import { PullFilter } from '../members/pull-filter.js';
 import { queueLimits } from '../pull-limits.js';
 import { QueueContinuity } from '../queue-continuity.js';
 import { routeObstacle } from '../route-check.js';
 import type { ShutdownTime } from '../shutdown-time.js';
 import { DEFAULT_START_AGE_MS, startPosition } from '../start-position.js';
-import { SubscriptionCheck } from '../subscription-check.js';
 import { type Subscription, SubscriptionTable } from '../subscription-table.js';
+import { ForwardedMessages } from './forwarding/forwarded-messages.js';
+import { Forwarder } from './forwarding/forwarder.js';
 import { Assignment, type QueueFigures } from './pulling/assignment.js';
 import { ConsumeFigures } from './delivery/consume-figures.js';
 import { type Consumption, consumptionOf } from './consumption.js';
@@ -84,9 +86,9 @@ export class PushConsumer implements GroupConsumer {
   private readonly subscriptions: SubscriptionTable;
   private readonly consumeFigures: ConsumeFigures;
   private readonly doublingBarrier: DoublingBarrier | undefined;
-  private readonly subscriptionCheck: SubscriptionCheck;
   private readonly budget: CacheBudget;
   private readonly consumption: Consumption;
+  private readonly forwarded: ForwardedMessages;
   private readonly assignment: Assignment;
   private readonly popping: Popping | undefined;
   private readonly rebalancing: RebalanceLoop;
@@ -99,14 +101,18 @@ export class PushConsumer implements GroupConsumer {
     const { settings, clock, logger, table, clientId } = parts;
     const { group } = settings;
     this.startedAt = clock.now();
-    this.lifecycle = new ConsumerLifecycle(this, parts);
+    this.lifecycle = new ConsumerLifecycle(this, parts, () => {
+      this.assignment.refilter();
+      this.rebalancing.kick();
+    });
     this.consumeFigures = new ConsumeFigures(clock);
     this.doublingBarrier = settings.followQueueDoubling ? this.createDoublingBarrier() : undefined;
     this.subscriptions = new SubscriptionTable(this.isBroadcasting ? undefined : group, settings.subscriptions, clock.now());
-    this.subscriptionCheck = new SubscriptionCheck({ ...parts, group, subscribed: () => this.subscribed, timeoutMs: parts.callTimeoutMs });
     this.budget = new CacheBudget(clock, settings.pullThresholdSizeForTopic);
     this.consumption = this.createConsumption();
     settings.shares.forEach(({ rateLimit }, number) => this.limitRate(this.shareOf(number), rateLimit));
+    const accepts = (message: MessageExt, broker: string) => this.state === 'running' && this.lifecycle.peers.at(broker).isOwn(message);
+    this.forwarded = new ForwardedMessages(this.consumption.delivery, accepts, clock);
     this.assignment = this.createAssignment();
     this.popping = settings.loadBalancing === 'message' ? this.createPopping() : undefined;
     this.rebalancing = new RebalanceLoop({
@@ -119,6 +125,7 @@ export class PushConsumer implements GroupConsumer {
       refreshRoute: (topic) => parts.routes.refresh(topic),
       checkRoute: (topic) => routeObstacle(topic, parts),
       members: (topic) => (this.isBroadcasting || this.poppingOf(topic) ? undefined : this.membersOf(topic)),
+      readers: (topic, clientIds) => this.lifecycle.peers.subscribersOf(topic, clientIds),
       apply: async (topic, queues) => (this.poppingOf(topic) ?? this.assignment).apply(topic, queues),
       changed: (topic) => this.queuesChanged(topic),
       moving: (moving) => this.notifyRebalance(moving),
@@ -171,11 +178,11 @@ export class PushConsumer implements GroupConsumer {
   }
 
   /**
-   * The client id of a member of the group whose subscriptions differ from those of this consumer, so that some messages reach no listener. Undefined
+   * The client id of a member of the group whose subscriptions differ from those of this consumer, as during a deployment. Undefined
    * when none is known.
    */
   get conflictingMember(): string | undefined {
-    return this.subscriptionCheck.conflictingMember;
+    return this.lifecycle.peers.conflict?.[0];
   }
 
   /** What keeps this consumer from messages now. Each problem is logged once, when it begins. */
@@ -210,6 +217,7 @@ export class PushConsumer implements GroupConsumer {
    */
   start(): Promise<void> {
     return this.lifecycle.start({
+      pops: this.popping !== undefined,
       prepare: async () => {
         await this.popping?.prepare();
         await this.consumption.offsets.load();
@@ -268,6 +276,7 @@ export class PushConsumer implements GroupConsumer {
 
   /** Shares the queues among the members now. The client calls it when members or queues have changed. */
   rebalance(): void {
+    this.lifecycle.peers.refresh();
     this.rebalancing.kick();
   }
 
@@ -318,8 +327,9 @@ export class PushConsumer implements GroupConsumer {
     });
   }
 
-  /** Calls the listener with one message that an administrator chose. Moves no offset. */
-  consumeDirectly(message: MessageExt, brokerName: string): Promise<ConsumeMessageDirectlyResult> {
+  /** Calls the listener with one message that an administrator chose, or with `step` one that another member forwards. Moves no offset. */
+  consumeDirectly(message: MessageExt, brokerName: string, step?: ForwardStep): Promise<ConsumeMessageDirectlyResult> {
+    if (step !== undefined) return detached(() => this.forwarded.serve(message, brokerName, step));
     const { settings, clock, logger } = this.parts;
     const { group, listener, orderly, consumeTimeoutMs } = settings;
     return detached(() => deliverDirectly(message, brokerName, { group, listener, ordered: orderly, consumeTimeoutMs, clock, logger }));
@@ -353,6 +363,7 @@ export class PushConsumer implements GroupConsumer {
     if (this.doublingBarrier !== undefined) changes.push(this.doublingBarrier.stop());
     await time.waitFor('the last change of queues', Promise.all(changes));
     await this.consumption.delivery.stop(time.leftMs);
+    this.forwarded.drop();
     time.beginLeaving();
     await time.waitFor('the last commit', this.leaveQueues());
     await time.waitFor('leaving the group', membership.leave());
@@ -367,11 +378,9 @@ export class PushConsumer implements GroupConsumer {
     await Promise.all([renewals, this.committing.stop(), this.assignment.close(), this.popping?.close()]);
   }
 
-  private async membersOf(topic: string): Promise<readonly string[]> {
+  private membersOf(topic: string): Promise<readonly string[]> {
     const { parts, group } = this;
-    const clientIds = await groupMembers(topic, { ...parts, group, ignoredAt: unknownGroup, timeoutMs: parts.callTimeoutMs });
-    this.subscriptionCheck.observe(topic, clientIds);
-    return clientIds;
+    return groupMembers(topic, { ...parts, group, ignoredAt: unknownGroup, timeoutMs: parts.callTimeoutMs });
   }
 
   private notifyRebalance(moving: boolean): void {
@@ -398,24 +407,25 @@ export class PushConsumer implements GroupConsumer {
     return consumptionOf({
       ...this.parts,
       listener: detaching(this.parts.settings.listener),
-      problems: this.problemTable,
+      problems: this.lifecycle.problems,
       figures: this.consumeFigures,
       redelivery: {
-        handBack: (failed) => (this.poppingOf(failed.queue.topic) ?? redelivery).handBack(failed),
+        handBack: (failed) =>
+          (this.forwarded.has(failed.queue) ? redelivery : (this.poppingOf(failed.queue.topic) ?? redelivery)).handBack(failed),
         giveUp: (failed) => redelivery.giveUp(failed),
       },
       progress: (queue) => (queue instanceof ProcessQueue ? this.assignment.progress(queue) : undefined),
       placeFreed: () => this.popping?.wake(),
-      isPopped: ({ topic }) => this.poppingOf(topic) !== undefined,
+      needsNoLock: (queue) => this.poppingOf(queue.topic) !== undefined || this.forwarded.has(queue),
       lost: (queue) => this.assignment.lockLost(queue),
     });
   }
 
   private createPopping(): Popping {
     const { subscribed, consumeFigures: figures } = this;
-    const { problems } = this.lifecycle;
+    const { problems, peers } = this.lifecycle;
     const isOpen = () => this.state === 'running';
-    return new Popping({ ...this.parts, subscribed, delivery: this.consumption.delivery, isOpen, figures, problems });
+    return new Popping({ ...this.parts, subscribed, delivery: this.consumption.delivery, isOpen, figures, problems, peers });
   }
 
   private createDoublingBarrier(): DoublingBarrier {
@@ -461,9 +471,22 @@ export class PushConsumer implements GroupConsumer {
     this.doublingBarrier?.add(queue);
     // Only this process knows where a broadcasting consumer began.
     if (this.isBroadcasting) offsets.advance(queue, startOffset);
+    this.forwarded.drop(queue);
+    const peers = this.lifecycle.peers.at(queue.brokerName);
+    const forwarder = new Forwarder(processQueue, {
+      ...this.parts,
+      group: this.group,
+      isOrderly: settings.orderly,
+      peers,
+      submit: (messages) => this.consumption.delivery.submit(processQueue, messages),
+      progress: () => this.assignment.progress(processQueue),
+      attempts: this.lifecycle.problems.track(queue.topic),
+    });
     const parts = {
       group: this.group,
       processQueue,
+      forwarder,
+      filter: new PullFilter(peers, clock),
       subscription: () => this.subscriptions.of(processQueue.queue.topic),
       limits: settings,
       account: this.budget.open(processQueue),
@@ -476,7 +499,7 @@ export class PushConsumer implements GroupConsumer {
       offsets: { read: committable, advance: offsets.advance.bind(offsets), acceptsPull: offsets.acceptsPull?.bind(offsets) },
       deliver: (messages: readonly CachedMessage[]) => {
         this.consumeFigures.pulled(queue.topic, messages.length);
-        this.consumption.delivery.submit(processQueue, messages);
+        forwarder.deliver(messages);
       },
       offsetMoved,
       unregistered: () => this.announceAgain(),

@@ -23,7 +23,7 @@ import type { ShutdownTime } from '../shutdown-time.js';
 import { type Subscription, SubscriptionTable } from '../subscription-table.js';
 import { Receiver } from './receiver.js';
 
-export interface SimpleConsumerParts extends Omit<PopSourceParts, 'leaseCalls'> {
+export interface SimpleConsumerParts extends Omit<PopSourceParts, 'leaseCalls' | 'peers'> {
   readonly settings: SimpleConsumerSettings;
   readonly clientId: string;
   readonly routes: RouteFinder;
@@ -61,7 +61,7 @@ export class SimpleConsumer implements GroupConsumer {
   constructor(private readonly parts: SimpleConsumerParts) {
     const { settings, clock } = parts;
     this.startedAt = clock.now();
-    this.lifecycle = new ConsumerLifecycle(this, parts);
+    this.lifecycle = new ConsumerLifecycle(this, parts, () => this.receiver.serve());
     this.subscriptions = new SubscriptionTable(undefined, settings.subscriptions, this.startedAt);
     this.leaseCalls = new LeaseCalls({ ...parts, group: settings.group });
     this.routeChecks = this.createRouteChecks();
@@ -100,6 +100,7 @@ export class SimpleConsumer implements GroupConsumer {
    */
   start(): Promise<void> {
     return this.lifecycle.start({
+      pops: true,
       prepare: () => {
         this.followBrokers();
         return prepareAll(this.sources);
@@ -151,6 +152,7 @@ export class SimpleConsumer implements GroupConsumer {
 
   /** Follows the brokers of the topics. The client calls it when members or queues have changed. */
   rebalance(): void {
+    this.lifecycle.peers.refresh();
     this.followBrokers();
     this.routeChecks.kick();
   }
@@ -184,7 +186,7 @@ export class SimpleConsumer implements GroupConsumer {
   }
 
   private followBrokers(): void {
-    const parts = { ...this.parts, leaseCalls: this.leaseCalls };
+    const parts = { ...this.parts, leaseCalls: this.leaseCalls, peers: this.lifecycle.peers };
     this.sources = this.subscribed.flatMap((subscription) =>
       [...brokersWith(parts.table.subscribeQueues(subscription.topic))].map(
         (brokerName) =>

@@ -4,7 +4,9 @@ import type { Logger } from '../../../../runtime/index.js';
 import type { PushConsumerSettings } from '../../../config/consumer-options.js';
 import { isCallRefused, levelOfRepeated } from '../../../errors.js';
 import { failuresOf, messageIdOf } from '../../../received-message.js';
+import type { GroupPeers } from '../../members/group-peers.js';
 import { isLeaseGone, type LeaseCalls } from '../../pop/lease-calls.js';
+import type { Subscription } from '../../subscription-table.js';
 import type { LeasedMessage } from './leased-queue.js';
 import { nextDelivery } from '../delivery/next-delivery.js';
 import type { FailedMessage, Redelivery } from '../delivery/redelivery.js';
@@ -13,6 +15,8 @@ export interface PopRetryParts {
   readonly settings: PushConsumerSettings;
   readonly leaseCalls: Pick<LeaseCalls, 'change'>;
   readonly redelivery: Pick<Redelivery, 'handBack' | 'giveUp' | 'limitOf'>;
+  readonly subscribed: readonly Subscription[];
+  readonly peers: Pick<GroupPeers, 'at'>;
   readonly logger: Logger;
 }
 
@@ -25,7 +29,9 @@ export async function retryPopped(leased: LeasedMessage, failed: FailedMessage, 
   const next = nextDelivery(settings, failuresOf(failed) + 1, failed, await redelivery.limitOf(failed));
   if (leased.isHandedBack) return;
   leased.isHandedBack = true;
-  if (next.kind === 'retry') {
+  // Apache's retry copy does not name its first topic, and neither would a dead letter that the broker makes of it.
+  const lacksOrigin = leased.lease.handle.retryFlag !== 0 && !failed.message.properties.has(PropertyName.RETRY_TOPIC);
+  if (next.kind === 'retry' && (lacksOrigin || !isFilteredAgain(failed, parts))) {
     try {
       return await leaseCalls.change(leased.lease, next.afterMs);
     } catch (error) {
@@ -35,8 +41,11 @@ export async function retryPopped(leased: LeasedMessage, failed: FailedMessage, 
       if (!isCallRefused(error) || isLeaseGone(error) || error.retriable) return;
     }
   }
-  // Apache's retry copy does not name its first topic, and neither would a dead letter that the broker makes of it.
-  const lacksOrigin = leased.lease.handle.retryFlag !== 0 && !failed.message.properties.has(PropertyName.RETRY_TOPIC);
   if (lacksOrigin && next.kind === 'retry') return;
   leased.isHandedBack = !(await (lacksOrigin ? redelivery.giveUp(failed) : redelivery.handBack(failed)));
 }
+
+/** Apache applies the filter of each POP to the retries too, so a deployment could make them vanish. The retry topic of the group has no filter. */
+const isFilteredAgain = ({ queue, message }: FailedMessage, { peers, subscribed }: PopRetryParts): boolean =>
+  !peers.at(queue.brokerName).survey.isBrokerAware &&
+  subscribed.some(({ topic, expression }) => topic === message.topic && expression !== '*');

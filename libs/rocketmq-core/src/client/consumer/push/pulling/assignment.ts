@@ -152,6 +152,10 @@ export class Assignment {
     if (entry !== undefined) this.moveTo(entry.processQueue, nextOffset);
   }
 
+  refilter(): void {
+    for (const { pulling } of this.entries.values()) pulling.refilter();
+  }
+
   resumed(): void {
     for (const { pulling } of this.entries.values()) pulling.resumed();
   }

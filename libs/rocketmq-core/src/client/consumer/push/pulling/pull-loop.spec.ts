@@ -48,8 +48,10 @@ function create(steps: Step[], options: { window?: Partial<CacheLimits>; pullInt
     {
       group: 'G',
       processQueue,
-      account: { isNew: false, reserve: () => true, answered: () => undefined, close: () => undefined },
-      continuity: { beforePull: () => undefined, checked: (outcome) => Promise.resolve(outcome) },
+      filter: { choose: (own) => ({ own, subscription: own, isPosted: false }), review: (outcome) => Promise.resolve(outcome) },
+      forwarder: { proceed: () => undefined, stop: () => Promise.resolve() },
+      account: { reserve: () => true, answered: () => undefined, close: () => undefined },
+      continuity: { beforePull: () => true, checked: (outcome) => Promise.resolve(outcome) },
       subscription: () => subscribe('T', '*', 1),
       limits: { ...limits, pullIntervalMs: options.pullIntervalMs ?? 0 },
       cacheLimits: () => ({ ...wide, ...options.window }),

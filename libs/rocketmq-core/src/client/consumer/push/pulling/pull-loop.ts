@@ -4,17 +4,20 @@ import { type Clock, detached, type Logger, type Timer } from '../../../../runti
 import { unknownBroker } from '../../../errors.js';
 import type { BrokerCalls, PullAnswer } from '../../../instance/calls.js';
 import type { RouteFinder } from '../../../instance/route-finder.js';
+import type { BrokerAddress } from '../../../instance/route-table.js';
 import { queueText } from '../../../message-queues.js';
 import { heldQueue } from '../../../problems/obstacles.js';
 import type { GroupOffsets } from '../../../offsets/group-offsets.js';
 import type { Attempts } from '../../../problems/problem-table.js';
 import type { CacheAccount } from '../../cache-budget.js';
+import type { FilterChoice, PullFilter } from '../../members/pull-filter.js';
 import { PULL_TIMEOUT_MS, pullHeader, type PullOutcome, pullOutcome, refusedPull } from '../../pull.js';
 import { type CacheLimits, exceededLimit } from '../../pull-limits.js';
 import { FAILOVER_PAUSE_MS, PullSource, type ReplicaAddresses } from '../../pull-source.js';
 import type { QueueContinuity } from '../../queue-continuity.js';
 import type { Subscription } from '../../subscription-table.js';
 import type { CachedMessage, ProcessQueue } from '../delivery/process-queue.js';
+import type { Forwarder } from '../forwarding/forwarder.js';
 
 interface PullLimits {
   readonly pullBatchSize: number;
@@ -30,7 +33,9 @@ export interface PullLoopParts {
   /** Read before each pull, because the limits change with the number of queues. */
   readonly cacheLimits: () => CacheLimits;
   readonly paused: () => boolean;
-  readonly account: Pick<CacheAccount, 'isNew' | 'reserve' | 'answered' | 'close'>;
+  readonly filter: Pick<PullFilter, 'choose' | 'review'>;
+  readonly forwarder: Pick<Forwarder, 'proceed' | 'stop'>;
+  readonly account: Pick<CacheAccount, 'reserve' | 'answered' | 'close'>;
   readonly continuity: Pick<QueueContinuity, 'beforePull' | 'checked'>;
   readonly calls: Pick<BrokerCalls, 'pull'>;
   readonly table: ReplicaAddresses;
@@ -62,9 +67,18 @@ const awaitsHeartbeat: ReadonlySet<number> = new Set([
 /** `until`: what ends the pause early. */
 type Pause = { readonly ms: number; readonly until?: 'room' | 'resumed' } | 'ended' | undefined;
 
+function pullController(): AbortController {
+  const controller = new AbortController();
+  // A permanent listener saves memory. Without it Node discards the listener table of the signal after each pull and creates another for the next
+  // one. Each old table references its successor, and thereby the pull that listened, until a full garbage collection.
+  controller.signal.addEventListener('abort', () => undefined);
+  return controller;
+}
+
 /** Pulls one queue. Each pull starts as soon as the last one is answered, so that messages keep coming while the cache has room. */
 export class PullLoop {
-  private readonly ending = new AbortController();
+  private ending = pullController();
+  private stopped = false;
   private running: Promise<void> | undefined;
   private readonly source: PullSource;
   private pause: { readonly until: 'room' | 'resumed' | undefined; end(): void } | undefined;
@@ -74,9 +88,6 @@ export class PullLoop {
     private nextOffset: number,
   ) {
     this.source = new PullSource(parts.table, parts.processQueue.queue.brokerName);
-    // A permanent listener saves memory. Without it Node discards the listener table of the signal after each pull and creates another for the next
-    // one. Each old table references its successor, and thereby the pull that listened, until a full garbage collection.
-    this.ending.signal.addEventListener('abort', () => undefined);
   }
 
   start(): void {
@@ -84,23 +95,31 @@ export class PullLoop {
   }
 
   private isStopped(): boolean {
-    return this.ending.signal.aborted;
+    return this.stopped;
   }
 
   /** Aborts a running pull. Resolves when the loop has ended. */
   async stop(): Promise<void> {
+    this.stopped = true;
     this.ending.abort();
     this.pause?.end();
-    await this.running;
+    await Promise.all([this.running, this.parts.forwarder.stop()]);
     this.parts.account.close();
     this.parts.attempts.passed();
   }
 
   /** Messages were consumed. Pulls again when the cache is at most half full. */
   progress(): void {
+    this.parts.forwarder.proceed();
     if (this.pause?.until !== 'room') return;
     this.parts.attempts.passed();
     if (this.exceededLimit(0.5) === undefined) this.pause.end();
+  }
+
+  /** Pulls again at once, because the subscriptions in the group have changed. */
+  refilter(): void {
+    this.ending.abort();
+    this.pause?.end();
   }
 
   /** The consumer is no longer paused. */
@@ -117,7 +136,8 @@ export class PullLoop {
 
   private async step(): Promise<Pause> {
     if (this.isStopped()) return 'ended';
-    const { parts, nextOffset } = this;
+    if (this.ending.signal.aborted) this.ending = pullController();
+    const { parts } = this;
     const { queue } = parts.processQueue;
     if (parts.paused()) return { ms: WHEN_PAUSED_MS, until: 'resumed' };
     if (this.exceededLimit(1) !== undefined || !parts.account.reserve()) return { ms: WHEN_FULL_MS, until: 'room' };
@@ -128,27 +148,37 @@ export class PullLoop {
       await parts.routes.refresh(queue.topic);
       throw unknownBroker(queue.brokerName);
     }
+    return this.pull(broker, parts.filter.choose(subscription, parts.attempts.isFailing));
+  }
+
+  private async pull(broker: BrokerAddress, choice: FilterChoice): Promise<Pause> {
+    const { parts, nextOffset } = this;
+    const { queue } = parts.processQueue;
+    const { subscription, isPosted } = choice;
     const { pullBatchSize, pullBatchSizeInBytes } = parts.limits;
     // A slave takes offsets only from the periodic commit.
     const committed = broker.brokerId === MASTER_ID ? parts.offsets.read(queue) : undefined;
+    const mayHold = parts.continuity.beforePull();
     const header = pullHeader({
       group: parts.group,
       queue,
       queueOffset: nextOffset,
       subscription,
+      isPosted,
       maxMsgNums: pullBatchSize,
       maxMsgBytes: pullBatchSizeInBytes,
       commitOffset: committed === 0 ? undefined : committed,
       // After a failure the broker answers at once, so that the end of the problem shows without a new message.
-      isHeld: !parts.attempts.isFailing && !parts.account.isNew,
+      isHeld: !parts.attempts.isFailing && mayHold,
     });
-    parts.continuity.beforePull();
     const answer = await parts.calls.pull(broker.address, header, { timeoutMs: PULL_TIMEOUT_MS, signal: this.ending.signal });
     const pull = { address: broker.address, queueOffset: nextOffset, minOffset: answer.header.minOffset };
-    const outcome = await parts.continuity.checked(pullOutcome(answer, subscription, nextOffset), pull);
-    parts.account.answered(outcome);
+    const pulled = await parts.continuity.checked(pullOutcome(answer, subscription, nextOffset), pull);
+    const outcome = await parts.filter.review(pulled, nextOffset, choice);
+    parts.account.answered(pulled);
     if (this.isStopped() || parts.processQueue.dropped) return 'ended';
-    return this.apply(this.checked(outcome, answer), broker.address);
+    if (pulled.kind !== 'refused') parts.attempts.passed();
+    return outcome && this.apply(this.checked(outcome, answer), broker.address);
   }
 
   /** Leads to the start of the queue when the topic was made again since the last pull. */
@@ -161,7 +191,6 @@ export class PullLoop {
   }
 
   private apply(outcome: PullOutcome, address: string): Pause {
-    if (outcome.kind !== 'refused') this.parts.attempts.passed();
     if (!this.source.answered(outcome, this.nextOffset)) return { ms: FAILOVER_PAUSE_MS };
     switch (outcome.kind) {
       case 'found':
@@ -212,6 +241,7 @@ export class PullLoop {
 
   private failed(error: unknown): Pause {
     if (this.isStopped()) return 'ended';
+    if (this.ending.signal.aborted) return undefined;
     this.report(error);
     return { ms: this.source.failed(WHEN_FAILED_MS) };
   }

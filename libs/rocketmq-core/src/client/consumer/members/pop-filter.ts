@@ -1,0 +1,82 @@
+import { type MessageQueue, PropertyName } from '../../../protocol/index.js';
+import { type Clock, sleep } from '../../../runtime/index.js';
+import { within } from '../../instance/deadline.js';
+import { propertyIn } from '../../received-message.js';
+import type { Lease, LeaseCalls } from '../pop/lease-calls.js';
+import { matches, type Subscription } from '../subscription-table.js';
+import type { BrokerPeers } from './broker-peers.js';
+
+interface PopFilterParts {
+  readonly settings: { readonly orderly: boolean };
+  readonly leaseCalls: Pick<LeaseCalls, 'ack' | 'release'>;
+  readonly clock: Clock;
+}
+
+export interface PopChoice {
+  readonly filter: Subscription;
+  readonly countMax: number;
+  readonly waitMs: number;
+}
+
+/** A held POP cannot be recalled, and at Apache it skips the messages of a member that joins meanwhile. */
+const FILTERED_HOLD_MS = 1000;
+/** Lets the other members take the messages that this one leaves to them. */
+const YIELD_MS = 100;
+
+/** For a member that has just joined: resolves when the others no longer have a POP at Apache that would skip its messages. */
+export async function outlastHeldPops(brokers: readonly BrokerPeers[], { clock }: Pick<PopFilterParts, 'clock'>): Promise<void> {
+  const surveys = Promise.all(brokers.flatMap(({ outdated }) => outdated ?? []));
+  await within(surveys, { clock, timeoutMs: 2 * FILTERED_HOLD_MS, what: 'the survey of members' }).catch(() => undefined);
+  if (brokers.some(({ differing, survey }) => differing.size > 0 && !survey.isBrokerAware)) await sleep(clock, 2 * FILTERED_HOLD_MS);
+}
+
+/**
+ * Keeps the POPs of a topic from losing a message that another member subscribes to. Our broker sees to that itself, except for messages that
+ * come again in place. At Apache this member leaves the topic to members that subscribe to everything, or else pops for all and hands back.
+ */
+export class PopFilter {
+  constructor(
+    private readonly subscription: Subscription,
+    private readonly peers: BrokerPeers,
+    private readonly parts: PopFilterParts,
+  ) {}
+
+  /** @returns undefined when this member must not pop now */
+  async choose(countMax: number, waitMs: number): Promise<PopChoice | undefined> {
+    const { subscription, peers, parts } = this;
+    if (subscription.expression !== '*' && !peers.survey.isBrokerAware) await peers.outdated;
+    if (peers.isStopped) return undefined;
+    if (subscription.expression === '*' || peers.survey.isBrokerAware) return { filter: subscription, countMax, waitMs };
+    if (peers.isSuperseded(subscription.topic)) return sleep(parts.clock, YIELD_MS).then(() => undefined);
+    const filter = peers.filterFor(subscription);
+    return {
+      filter,
+      countMax: parts.settings.orderly && filter !== subscription ? 1 : countMax,
+      waitMs: Math.min(waitMs, FILTERED_HOLD_MS),
+    };
+  }
+
+  /** @returns the messages for this member. A redelivery that no member subscribes to any more is among them, so that it does not vanish */
+  async sort(leases: Lease[], { filter }: PopChoice): Promise<Lease[]> {
+    const { subscription, peers } = this;
+    const { settings, leaseCalls, clock } = this.parts;
+    if (subscription.expression === '*') return leases;
+    const isWidened = filter !== subscription;
+    const isOwn = ({ message }: Lease) =>
+      isWidened || peers.differing.size > 0 ? peers.isOwn(message) : matches(subscription, propertyIn(message, PropertyName.TAGS));
+    if (!leases.every(isOwn)) await peers.outdated;
+    const yielded = new Set<MessageQueue>();
+    const kept = leases.filter((lease) => {
+      if (peers.isStopped || (settings.orderly && yielded.has(lease.queue)) || peers.takersOf(lease.message).length > 0) {
+        yielded.add(lease.queue);
+        leaseCalls.release(lease);
+      } else if (isOwn(lease) || lease.handle.retryFlag !== 0 || lease.earlierCount > 0) return true;
+      // Brokers compare only the hash codes of tags. A message whose acknowledgement fails comes again.
+      else leaseCalls.ack(lease).catch(() => undefined);
+      return false;
+    });
+    if (kept.length === 0 && yielded.size > 0 && !peers.isStopped) await sleep(clock, YIELD_MS);
+    // Apache counts it as an attempt when another member hands an ordered message back.
+    return isWidened && settings.orderly ? kept.map((lease) => ({ ...lease, earlierCount: 0 })) : kept;
+  }
+}

@@ -1,0 +1,67 @@
+import { isPopRetryOfOtherGroup, isRetryTopic, type MessageExt } from '../../../protocol/index.js';
+import type { Clock } from '../../../runtime/index.js';
+import type { PullOutcome } from '../pull.js';
+import type { Subscription } from '../subscription-table.js';
+import type { BrokerPeers } from './broker-peers.js';
+
+/** The filter of one pull. */
+export interface FilterChoice {
+  readonly own: Subscription;
+  /** Passes the messages of all members. */
+  readonly subscription: Subscription;
+  /** Whether the pull carries its filter. Otherwise the broker applies the newest one of any member, even of one that has left. */
+  readonly isPosted: boolean;
+}
+
+/** Brokers check some settings of a group only for pulls without a filter, so such a pull is made this often. */
+const POSTING_MS = 30_000;
+
+/** Keeps the pulls of a queue from skipping a message that a member of the group subscribes to. */
+export class PullFilter {
+  private postUntilMs = -Infinity;
+
+  constructor(
+    private readonly peers: BrokerPeers,
+    private readonly clock: Pick<Clock, 'monotonic'>,
+  ) {}
+
+  /** @param isFailing the broker may have restarted. It refuses a pull without a filter until it knows this member again */
+  choose(own: Subscription, isFailing: boolean): FilterChoice {
+    const { peers, clock } = this;
+    if (peers.differing.size > 0) this.postUntilMs = clock.monotonic() + POSTING_MS;
+    else if (isFailing) this.postUntilMs = -Infinity;
+    return { own, subscription: peers.filterFor(own), isPosted: clock.monotonic() < this.postUntilMs };
+  }
+
+  /** @returns the outcome without the messages that no member takes; undefined when the pull has to be repeated with another filter */
+  async review(outcome: PullOutcome, queueOffset: number, choice: FilterChoice): Promise<PullOutcome | undefined> {
+    if (outcome.kind !== 'found' && outcome.kind !== 'nothing') return outcome;
+    const { peers } = this;
+    const { own, subscription, isPosted } = choice;
+    const hasSkipped = outcome.nextOffset - queueOffset > (outcome.kind === 'found' ? outcome.messages.length : 0);
+    const isRetry = isRetryTopic(own.topic);
+    if (!hasSkipped && !isRetry && subscription === own && own.type === 'TAG') return outcome;
+    await peers.outdated;
+    if (peers.isStopped) return undefined;
+    if (!isPosted && (hasSkipped || peers.differing.size > 0)) {
+      this.postUntilMs = this.clock.monotonic() + POSTING_MS;
+      return undefined;
+    }
+    if (peers.filterFor(own).expression !== subscription.expression) return undefined;
+    if (outcome.kind === 'nothing' || (subscription === own && !isRetry)) return outcome;
+    return { ...outcome, messages: outcome.messages.filter((message) => this.isWanted(message)) };
+  }
+
+  /** For a consumer that cannot forward: ends the outcome before the first message of another member. */
+  ownPart(outcome: PullOutcome): PullOutcome {
+    if (outcome.kind !== 'found' || this.peers.differing.size === 0) return outcome;
+    const at = outcome.messages.findIndex((message) => this.peers.takersOf(message).length > 0);
+    const foreign = outcome.messages[at];
+    return foreign === undefined ? outcome : { ...outcome, messages: outcome.messages.slice(0, at), nextOffset: foreign.queueOffset };
+  }
+
+  private isWanted(message: MessageExt): boolean {
+    if (isRetryTopic(message.topic)) return !isPopRetryOfOtherGroup(message.topic, (name) => message.properties.get(name));
+    return this.peers.isOwn(message) || this.peers.takersOf(message).length > 0;
+  }
+}

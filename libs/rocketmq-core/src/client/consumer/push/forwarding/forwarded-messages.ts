@@ -1,0 +1,93 @@
+import type { ConsumeMessageDirectlyResult, MessageExt, MessageQueue } from '../../../../protocol/index.js';
+import type { Clock, Timer } from '../../../../runtime/index.js';
+import { within } from '../../../instance/deadline.js';
+import { queueKey } from '../../../message-queues.js';
+import type { ForwardStep } from '../../group-consumer.js';
+import type { Delivery } from '../delivery/delivery.js';
+import type { CachedMessage, DeliveryQueue } from '../delivery/process-queue.js';
+
+/** The remark of an answer that asks the sender to repeat its request. */
+export const PENDING = 'the forwarded message is not done yet';
+
+/** How long a request waits for the listener. Brokers give up after 10 s, while a listener may take minutes. */
+const HOLD_MS = 1000;
+/** A sender that has not asked for this long has died or lost its queue. */
+const ABANDONED_MS = 15_000;
+
+/** A forwarded message, as a queue with one message for the delivery. */
+class Forwarded implements DeliveryQueue {
+  dropped = false;
+  isDone = false;
+  expiry: Timer | undefined;
+  onDone: (() => void) | undefined;
+
+  constructor(readonly queue: MessageQueue) {}
+
+  complete(messages: readonly CachedMessage[]): void {
+    for (const cached of messages) {
+      cached.done = this.isDone = true;
+      this.onDone?.();
+    }
+  }
+}
+
+/** Delivers the messages that other members forward, with the same concurrency, batches, retries and dead letters as those of this member. */
+export class ForwardedMessages {
+  private readonly open = new Map<string, Forwarded>();
+  private readonly queues = new WeakSet<MessageQueue>();
+
+  /** @param accepts whether this member runs and subscribes to the message */
+  constructor(
+    private readonly delivery: Pick<Delivery, 'submit' | 'drop'>,
+    private readonly accepts: (message: MessageExt, brokerName: string) => boolean,
+    private readonly clock: Clock,
+  ) {}
+
+  /** Whether this very object stands for the queue of a forwarded message. The sender has its lock and its offset. */
+  has(queue: MessageQueue): boolean {
+    return this.queues.has(queue);
+  }
+
+  async serve(message: MessageExt, brokerName: string, step: ForwardStep): Promise<ConsumeMessageDirectlyResult> {
+    const { clock } = this;
+    const key = `${brokerName} ${message.physicalOffset}`;
+    const forwarded = this.open.get(key) ?? (step === 'deliver' ? this.begin(key, message, brokerName) : undefined);
+    if (forwarded === undefined) return result('CR_LATER', 'that it is paused, stopping, or does not subscribe to the message');
+    forwarded.expiry?.cancel();
+    forwarded.expiry = clock.after(ABANDONED_MS, () => this.forget(key), 'timeout');
+    if (!forwarded.isDone && step === 'deliver') {
+      const done = new Promise<void>((resolve) => (forwarded.onDone = resolve));
+      await within(done, { clock, timeoutMs: HOLD_MS, what: 'a forwarded message' }).catch(() => undefined);
+    }
+    if (forwarded.isDone || step === 'cancel') this.forget(key);
+    return forwarded.isDone ? result('CR_SUCCESS') : result('CR_LATER', PENDING);
+  }
+
+  /** Forgets the messages of a queue that this member now reads itself, or those of all queues. */
+  drop(queue?: MessageQueue): void {
+    for (const [key, forwarded] of this.open) if (queue === undefined || queueKey(queue) === queueKey(forwarded.queue)) this.forget(key);
+  }
+
+  private begin(key: string, message: MessageExt, brokerName: string): Forwarded | undefined {
+    if (!this.accepts(message, brokerName)) return undefined;
+    const forwarded = new Forwarded({ topic: message.topic, brokerName, queueId: message.queueId });
+    this.open.set(key, forwarded);
+    this.queues.add(forwarded.queue);
+    this.delivery.submit(forwarded, [{ message, bounds: undefined, localFailures: 0, done: false }]);
+    return forwarded;
+  }
+
+  private forget(key: string): void {
+    const forwarded = this.open.get(key);
+    if (forwarded === undefined) return;
+    this.open.delete(key);
+    forwarded.expiry?.cancel();
+    forwarded.dropped = true;
+    forwarded.onDone?.();
+    this.delivery.drop(forwarded);
+  }
+}
+
+function result(consumeResult: 'CR_SUCCESS' | 'CR_LATER', remark?: string): ConsumeMessageDirectlyResult {
+  return { order: false, autoCommit: true, spentTimeMills: 0, consumeResult, remark };
+}

@@ -1,0 +1,14 @@
+import { list, string } from './body-kinds.js';
+import { always, defineBody, maybe } from './define-body.js';
+import { SubscriptionData } from './heartbeat.js';
+
+/** An extension of GET_CONSUMER_LIST_BY_GROUP, which asks for `parties` in the answer. Apache ignores it. */
+export const WITH_SUBSCRIPTIONS = 'withSubscriptions';
+
+/** Members with the same subscriptions. */
+const Party = defineBody('Party', { clientIds: always(list(string), []), subscriptionDataSet: always(list(SubscriptionData.kind), []) });
+
+export const GroupMemberList = defineBody('GroupMemberList', {
+  consumerIdList: always(list(string), []),
+  parties: maybe(list(Party.kind)),
+});

@@ -1,0 +1,68 @@
+import type { ClientInstance, Producer } from '../../src/client/index.js';
+import { eventually } from '../../testing/eventually.js';
+import { Cluster, Inbox } from '../client/cluster.js';
+
+let cluster: Cluster;
+let client: ClientInstance;
+let producer: Producer;
+
+beforeAll(async () => {
+  cluster = await Cluster.start();
+  client = await cluster.client();
+  producer = client.producer({ group: 'shop' });
+  await producer.start();
+  for (const topic of ['orders', 'mail', 'news'])
+    await client.admin().topics.createOrUpdate({ topic, readQueueNums: 2, writeQueueNums: 2 }, 'all');
+});
+afterAll(() => cluster.stop());
+
+it('leaves a topic to the lite pull consumer that subscribes to more', async () => {
+  const start = async (tags: string) => {
+    const consumer = (await cluster.client()).litePullConsumer({ group: 'lite' });
+    await consumer.subscribe('orders', tags);
+    await consumer.start();
+    return consumer;
+  };
+  const [old, next] = [await start('paid'), await start('paid || refunded')];
+  for (const body of 'abcd') await producer.send({ topic: 'orders', tags: 'refunded', body });
+  const bodies = new Set<string>();
+  for await (const { body } of next) if (bodies.add(body.toString()).size === 4) break;
+  expect(old.assignment).toEqual([]);
+});
+
+it('does not give the POP retries of the group shop to a later group shop_mail', async () => {
+  const start = async (group: string, topic: string, loadBalancing: 'queue' | 'message') => {
+    const calls = new Inbox<string>();
+    await client
+      .pushConsumer({
+        group,
+        loadBalancing,
+        subscriptions: new Map([[topic, '*']]),
+        onMessage: (message, { attempt }) => {
+          calls.add(message.topic);
+          return attempt === 1 ? { retry: true, delayMs: 1000 } : undefined;
+        },
+      })
+      .start();
+    await producer.send({ topic, body: 'x' });
+    return calls.until(2);
+  };
+  await start('shop', 'mail', 'message');
+  expect(await start('shop_mail', 'news', 'queue')).toEqual(['news', 'news']);
+});
+
+it('names a member with other subscriptions until it leaves, also in a namespace', async () => {
+  const [one, other] = [await cluster.client({ namespace: 'dev' }), await cluster.client({ namespace: 'dev' })];
+  await one.admin().topics.createOrUpdate({ topic: 'orders', readQueueNums: 2, writeQueueNums: 2 }, 'all');
+  const start = async (instance: ClientInstance, tags: string) => {
+    const consumer = instance.pushConsumer({ group: 'named', subscriptions: new Map([['orders', tags]]), onMessage: () => undefined });
+    await consumer.start();
+    return consumer;
+  };
+  const consumer = await start(one, 'a || b');
+  await start(await cluster.client({ namespace: 'dev' }), 'b || a');
+  await start(other, 'a');
+  await eventually(() => consumer.conflictingMember === other.clientId);
+  await other.shutdown();
+  await eventually(() => consumer.conflictingMember === undefined);
+});

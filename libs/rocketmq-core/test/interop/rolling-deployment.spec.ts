@@ -1,0 +1,84 @@
+import { once } from 'node:events';
+import { createServer } from 'node:http';
+import type { AddressInfo } from 'node:net';
+import { ClientInstance } from '../../src/client/index.js';
+import { dlqTopic } from '../../src/protocol/index.js';
+import { SeededRandom } from '../../testing/seeded-random.js';
+import { Deployment, type Launch, topicsOf } from '../deployments/deployment.js';
+import { type Call, type Mode, modes } from '../deployments/member.js';
+import { MortalProcess } from '../faults/mortal-process.js';
+import { isLong } from '../kit/sizes.js';
+import { testFolder } from '../kit/test-folder.js';
+import { apache, type Cluster, servers } from './clusters.js';
+import { createTopic } from './our-clients.js';
+
+const played = isLong ? (Object.keys(modes) as Mode[]) : (['queue', 'ordered', 'message'] as const);
+const folder = testFolder('deployment', ['test/deployments']);
+
+describe.each([...servers.filter(({ isOurs }) => isOurs), apache('5.5.0')])('a rolling deployment at $title', (server) => {
+  let cluster: Cluster;
+  let client: ClientInstance;
+  const processes: MortalProcess[] = [];
+
+  beforeAll(async () => {
+    cluster = await server.start({ conf: { enablePropertyFilter: true } });
+    client = new ClientInstance({ namesrvAddr: cluster.nameServers });
+    await client.start();
+  }, 240_000);
+
+  afterAll(async () => {
+    await Promise.all(processes.map((child) => child.kill()));
+    await client.shutdown();
+    await cluster.stop();
+  }, 240_000);
+
+  const launch: Launch = async (plan, report) => {
+    const reports = createServer(({ url = '' }, response) => {
+      const [, id, end] = url.split('/');
+      report({ id: Number(id), end: end as Call['end'] });
+      response.end();
+    });
+    await once(reports.listen(0, '127.0.0.1'), 'listening');
+    const { port } = reports.address() as AddressInfo;
+    const child = new MortalProcess('deployed-child.mjs', { folder: folder.compiled, namesrvAddr: cluster.nameServers, plan, port });
+    processes.push(child);
+    const ended = child.died.then(() => void reports.close());
+    if ((await child.ready()) === undefined) throw new Error(child.complaints);
+    return {
+      kill: () => child.kill(),
+      stop: () => {
+        child.signal('SIGTERM');
+        return ended;
+      },
+      blockDuring: (work) => {
+        child.signal('SIGSTOP');
+        return work().finally(() => child.signal('SIGCONT'));
+      },
+    };
+  };
+
+  async function play(mode: Mode): Promise<void> {
+    const producer = client.producer({ group: 'shop', sendMsgTimeoutMs: 20_000 });
+    await producer.start();
+    await Promise.all([...topicsOf(mode), dlqTopic(mode)].map((topic) => createTopic(cluster.nameServers, topic)));
+    const deployment = new Deployment(mode, mode, { producer, launch, leaseMs: 16_000, random: new SeededRandom(1) });
+    await deployment.watchDeadLetters(client);
+    const old = await deployment.deploy('addedTopic');
+    const next = await deployment.deploy('addedTag');
+    await deployment.send(20);
+    const rival = await deployment.deploy('changedTag');
+    await next.blockDuring(() => deployment.send(20));
+    await deployment.settle();
+    await deployment.remove(old, 'stop');
+    await deployment.send(20);
+    // The queue locks of a killed process last for a minute.
+    await deployment.remove(rival, mode.startsWith('ordered') && !isLong ? 'stop' : 'kill', { isDuringCalls: true });
+    await deployment.send(20);
+    await deployment.settle();
+  }
+
+  it('loses no message while processes with other listeners come, freeze and die', async () => {
+    const results = await Promise.allSettled(played.map(play));
+    expect(results.filter(({ status }) => status === 'rejected')).toEqual([]);
+  }, 600_000);
+});
