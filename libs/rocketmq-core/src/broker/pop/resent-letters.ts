@@ -62,7 +62,8 @@ export class ResentLetters {
     const config = topics.find(topic);
     const members = consumers.find(group);
     if (config === undefined) return false;
-    if (members !== undefined) return members.consumeType === 'CONSUME_POP' && members.subscriptions.has(topic);
+    if (members !== undefined)
+      return members.consumeType === 'CONSUME_POP' && members.parties.all.some(({ data }) => data.some((one) => one.topic === topic));
     const rows = offsets.popRows.ofTopic(group, topic);
     const hasOffsets = (name: string) => offsets.ofTopic(group, name) !== undefined;
     if (rows === undefined) return !hasOffsets(retryTopic(group)) && popRetryTopics(group, topic).some(hasOffsets);

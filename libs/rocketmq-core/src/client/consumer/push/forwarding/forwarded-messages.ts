@@ -21,7 +21,10 @@ class Forwarded implements DeliveryQueue {
   expiry: Timer | undefined;
   onDone: (() => void) | undefined;
 
-  constructor(readonly queue: MessageQueue) {}
+  constructor(
+    readonly queue: MessageQueue,
+    readonly cached: CachedMessage,
+  ) {}
 
   complete(messages: readonly CachedMessage[]): void {
     for (const cached of messages) {
@@ -38,7 +41,7 @@ export class ForwardedMessages {
 
   /** @param accepts whether this member runs and subscribes to the message */
   constructor(
-    private readonly delivery: Pick<Delivery, 'submit' | 'drop'>,
+    private readonly delivery: Pick<Delivery, 'submit' | 'withdraw' | 'drop'>,
     private readonly accepts: (message: MessageExt, brokerName: string) => boolean,
     private readonly clock: Clock,
   ) {}
@@ -53,13 +56,18 @@ export class ForwardedMessages {
     const key = `${brokerName} ${message.physicalOffset}`;
     const forwarded = this.open.get(key) ?? (step === 'deliver' ? this.begin(key, message, brokerName) : undefined);
     if (forwarded === undefined) return result('CR_LATER', 'that it is paused, stopping, or does not subscribe to the message');
+    // A running call is not cancelled: the next owner of an ordered queue would begin beside it.
+    if (step === 'cancel' && this.delivery.withdraw(forwarded, new Set([forwarded.cached])).length > 0) {
+      this.forget(key);
+      return result('CR_LATER');
+    }
     forwarded.expiry?.cancel();
     forwarded.expiry = clock.after(ABANDONED_MS, () => this.forget(key), 'timeout');
-    if (!forwarded.isDone && step === 'deliver') {
+    if (!forwarded.isDone) {
       const done = new Promise<void>((resolve) => (forwarded.onDone = resolve));
       await within(done, { clock, timeoutMs: HOLD_MS, what: 'a forwarded message' }).catch(() => undefined);
     }
-    if (forwarded.isDone || step === 'cancel') this.forget(key);
+    if (forwarded.isDone) this.forget(key);
     return forwarded.isDone ? result('CR_SUCCESS') : result('CR_LATER', PENDING);
   }
 
@@ -70,10 +78,13 @@ export class ForwardedMessages {
 
   private begin(key: string, message: MessageExt, brokerName: string): Forwarded | undefined {
     if (!this.accepts(message, brokerName)) return undefined;
-    const forwarded = new Forwarded({ topic: message.topic, brokerName, queueId: message.queueId });
+    const forwarded = new Forwarded(
+      { topic: message.topic, brokerName, queueId: message.queueId },
+      { message, bounds: undefined, localFailures: 0, done: false },
+    );
     this.open.set(key, forwarded);
     this.queues.add(forwarded.queue);
-    this.delivery.submit(forwarded, [{ message, bounds: undefined, localFailures: 0, done: false }]);
+    this.delivery.submit(forwarded, [forwarded.cached]);
     return forwarded;
   }
 

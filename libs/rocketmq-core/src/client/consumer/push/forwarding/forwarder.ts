@@ -7,7 +7,7 @@ import {
   type MessageExt,
   offsetMessageId,
 } from '../../../../protocol/index.js';
-import { type Clock, sleep } from '../../../../runtime/index.js';
+import { type Clock, countdown, sleep } from '../../../../runtime/index.js';
 import { Deque } from '../../../deque.js';
 import { unknownBroker } from '../../../errors.js';
 import type { BrokerCalls } from '../../../instance/calls.js';
@@ -19,6 +19,7 @@ import { isOfInnerBatch } from '../../inner-batch.js';
 import type { BrokerPeers } from '../../members/broker-peers.js';
 import type { CachedMessage, ProcessQueue } from '../delivery/process-queue.js';
 import type { Redelivery } from '../delivery/redelivery.js';
+import { LISTENER_WAIT_MS } from '../pulling/queue-ownership.js';
 import { PENDING } from './forwarded-messages.js';
 
 interface ForwarderParts {
@@ -128,7 +129,14 @@ export class Forwarder {
         await sleep(clock, WHEN_FAILED_MS, this.ending.signal).catch(() => undefined);
       }
     }
-    return holder !== undefined && this.ask(holder, message, 'cancel').catch(() => false);
+    return holder !== undefined && this.cancel(holder, message).catch(() => false);
+  }
+
+  /** Waits for a call that has begun. @returns whether it has consumed the message */
+  private async cancel(holder: string, message: MessageExt): Promise<boolean> {
+    const leftMs = countdown(this.parts.clock, LISTENER_WAIT_MS);
+    while (leftMs() > 0) if (await this.ask(holder, message, 'cancel')) return true;
+    return false;
   }
 
   private async mayContinue(): Promise<boolean> {

@@ -6,7 +6,7 @@ import type { OrderlyDelivery } from '../delivery/orderly-delivery.js';
 import type { ProcessQueue } from '../delivery/process-queue.js';
 
 /** As Java: RebalancePushImpl.tryRemoveOrderMessageQueue, UNLOCK_DELAY_TIME_MILLS. */
-const LISTENER_WAIT_MS = 20_000;
+export const LISTENER_WAIT_MS = 20_000;
 
 /** Keeps a queue locked for this consumer from before its offset is read until after its last commit. */
 export class QueueOwnership {
