@@ -8,9 +8,13 @@ export const modes = {
   sql: {},
   batches: { consumeMessageBatchMaxSize: 4 },
   ordered,
+  'ordered-by-key': { ...ordered, orderBy: 'key' },
+  'rate-limited': { rateLimit: { messages: 5, perMs: 100 } },
   message: popping,
   'message-sql': popping,
   'message-ordered': { ...popping, ...ordered },
+  'message-ordered-by-key': { ...popping, ...ordered, orderBy: 'key' },
+  'message-rate-limited': { ...popping, rateLimit: { messages: 5, perMs: 100 } },
   simple: {},
 } as const;
 export type Mode = keyof typeof modes;
