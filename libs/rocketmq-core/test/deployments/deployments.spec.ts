@@ -7,7 +7,12 @@ const seeds = Array.from({ length: sizes.deploymentSeeds }, (_, run) => seed + 1
 it.each(seeds)(
   'deployments in every mode lose no message and keep the order of each key: seed %i',
   async (first) => {
-    expect(await failuresOf((Object.keys(modes) as Mode[]).map((mode, at) => [mode, first + at]))).toEqual([]);
+    expect(
+      await failuresOf(
+        (Object.keys(modes) as Mode[]).map((mode, at) => [mode, first + at]),
+        sizes.deploymentSteps,
+      ),
+    ).toEqual([]);
   },
   SEARCH_TIMEOUT_MS,
 );

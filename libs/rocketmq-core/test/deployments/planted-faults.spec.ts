@@ -55,7 +55,10 @@ it.each(faults)(
   'the search of deployments finds that %s',
   async (_, mode, finding, plant) => {
     const undo = plant();
-    const failures = await failuresOf([1, 2, 3, 4, 5, 6].map((seed) => [mode, seed])).finally(undo);
+    const failures = await failuresOf(
+      [1, 2, 3, 4, 5, 6].map((seed) => [mode, seed]),
+      10,
+    ).finally(undo);
     expect(failures).toContainEqual(expect.stringMatching(finding));
   },
   SEARCH_TIMEOUT_MS,

@@ -5,7 +5,6 @@ import { Deployment, type Launch, pick, topicsOf, type Version, versions } from 
 import { type Mode, startMember } from './member.js';
 
 const GROUP = 'billing';
-const STEPS = 10;
 const LEASE_MS = 2000;
 
 /** Lets time pass as a step of the scenario. In `npm test` the timers are fake. */
@@ -34,7 +33,7 @@ function inProcess(cluster: Cluster, random: SeededRandom): Launch {
 }
 
 /** Deploys, rolls back, kills and blocks members at random, with messages after each step. @throws Error for the first wrong fate */
-async function runDeployments(mode: Mode, seed: number): Promise<void> {
+async function runDeployments(mode: Mode, seed: number, steps: number): Promise<void> {
   const cluster = await Cluster.start(['broker-a'], { enablePropertyFilter: true, rebalanceLockMaxLiveTime: LEASE_MS });
   try {
     const random = new SeededRandom(seed);
@@ -45,7 +44,7 @@ async function runDeployments(mode: Mode, seed: number): Promise<void> {
       await client.admin().topics.createOrUpdate({ topic, readQueueNums: 3, writeQueueNums: 3 }, 'all');
     const deployment = new Deployment(mode, GROUP, { producer, random, leaseMs: LEASE_MS, launch: inProcess(cluster, random) });
     await deployment.watchDeadLetters(client);
-    for (let step = 0; step < STEPS; step += 1) {
+    for (let step = 0; step < steps; step += 1) {
       await change(deployment, random);
       await deployment.send(10);
       // The next change meets either a quiet group, or retries that are stored and still wait.
@@ -67,11 +66,11 @@ async function change(deployment: Deployment, random: SeededRandom): Promise<voi
 }
 
 /** The runs wait for their timers together. @returns what went wrong in each failed one */
-export async function failuresOf(runs: readonly (readonly [Mode, number])[]): Promise<string[]> {
+export async function failuresOf(runs: readonly (readonly [Mode, number])[], steps: number): Promise<string[]> {
   const failures: string[] = [];
   await Promise.all(
     runs.map(([mode, seed]) =>
-      runDeployments(mode, seed).catch((error: unknown) => failures.push(`${mode}, seed ${seed}: ${String(error)}`)),
+      runDeployments(mode, seed, steps).catch((error: unknown) => failures.push(`${mode}, seed ${seed}: ${String(error)}`)),
     ),
   );
   return failures;

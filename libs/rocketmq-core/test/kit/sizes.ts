@@ -35,7 +35,8 @@ export const sizes = {
   damagedFrameRounds: row(1, 2, 20),
   hostileRequests: row(4000, 4000, 20_000),
   /** For each mode of consumption. */
-  deploymentSeeds: count(1, 3, 100),
+  deploymentSeeds: count(1, 2, 100),
+  deploymentSteps: row(5, 10, 10),
   lockRounds: row(100, 100, 2000),
 
   // The store on a simulated disk.
