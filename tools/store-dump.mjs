@@ -3,6 +3,7 @@
 //        node tools/store-dump.mjs --verify <folder of the store> [--commitlog <folder>]
 // Exit code: 0, 1 for a damaged or inconsistent store, 2 when files cannot be read, 64 for a wrong command line.
 import { resolve } from 'node:path';
+import { pathToFileURL } from 'node:url';
 import { parseArgs } from 'node:util';
 
 const USAGE = 'usage: store-dump <file> [--kind <kind>] | store-dump --verify <folder> [--commitlog <folder>]';
@@ -71,8 +72,8 @@ async function main() {
     console.error(error.message);
     return 64;
   }
-  const { NodeFileSystem } = await import(`${resolve(wanted.dist)}/src/runtime/index.js`);
-  const store = await import(`${resolve(wanted.dist)}/src/store/index.js`);
+  const { NodeFileSystem } = await import(`${pathToFileURL(wanted.dist)}/src/runtime/index.js`);
+  const store = await import(`${pathToFileURL(wanted.dist)}/src/store/index.js`);
   const files = new NodeFileSystem();
   const problem = problemOf(files, wanted);
   if (problem !== undefined) {

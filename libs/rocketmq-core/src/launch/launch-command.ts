@@ -38,6 +38,7 @@ function hasEnded(parent: number): boolean {
   // Only Windows does not give an orphan a new parent.
   if (process.platform !== 'win32') return process.ppid !== parent;
   try {
+    // eslint-disable-next-line no-restricted-properties -- signal 0 only asks whether the process exists
     process.kill(parent, 0);
     return false;
   } catch (error) {

@@ -4,7 +4,7 @@ import fs from 'node:fs';
 
 const renameSync = jest.fn();
 jest.unstable_mockModule('node:fs', () => ({ ...fs, renameSync }));
-const { NodeFileSystem } = await import('./node-file-system.js');
+const filesOn = async (platform: string) => new (await import('./node-file-system.js')).NodeFileSystem(platform);
 
 const failWith = (code: string) => () => {
   throw Object.assign(new Error(code), { code });
@@ -17,9 +17,9 @@ describe('a file that a virus scanner has open', () => {
   });
   afterEach(() => void jest.restoreAllMocks());
 
-  it('is renamed on Windows once it is released', () => {
+  it('is renamed on Windows once it is released', async () => {
     renameSync.mockImplementationOnce(failWith('EPERM')).mockImplementationOnce(failWith('EBUSY'));
-    new NodeFileSystem('win32').renameSync('a', 'b');
+    (await filesOn('win32')).renameSync('a', 'b');
     expect(renameSync).toHaveBeenCalledTimes(3);
   });
 
@@ -27,9 +27,10 @@ describe('a file that a virus scanner has open', () => {
     ['win32', 'EPERM', 9],
     ['win32', 'ENOSPC', 1],
     ['linux', 'EPERM', 1],
-  ])('fails on %s with a lasting %s after %d attempts', (platform, code, attempts) => {
+  ])('fails on %s with a lasting %s after %d attempts', async (platform, code, attempts) => {
+    const files = await filesOn(platform);
     renameSync.mockImplementation(failWith(code));
-    expect(() => new NodeFileSystem(platform).renameSync('a', 'b')).toThrow(`rename a: ${code}`);
+    expect(() => files.renameSync('a', 'b')).toThrow(`rename a: ${code}`);
     expect(renameSync).toHaveBeenCalledTimes(attempts);
   });
 });
