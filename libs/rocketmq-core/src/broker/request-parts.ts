@@ -77,6 +77,7 @@ export function requestPartsOf(parts: Parts): RequestParts {
     consumers: parts.consumers,
     notifier: parts.notifier,
     watch: parts.watch,
+    openCalls: parts.openCalls,
     held: parts.held,
     pop: parts.pop,
     positions: parts.positions,

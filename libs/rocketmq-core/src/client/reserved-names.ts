@@ -1,7 +1,6 @@
 // Names under which clients keep data in messages and on name servers.
 
-/** Property of a dead letter: why its consumer gave it up. */
-export const DEAD_LETTER_REASON = 'deadLetterReason';
+export { DEAD_LETTER_REASON } from '../protocol/index.js';
 
 /**
  * Property of a dead letter that was consumed and failed again: the topic that the message was first sent to. RETRY_TOPIC then names the dead-letter

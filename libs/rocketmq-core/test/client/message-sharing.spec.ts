@@ -1,35 +1,11 @@
 import { bySql, ClientInstance, type PushConsumer, type PushConsumerOptions, type ReceivedMessage } from '../../src/client/index.js';
-import { sleep, SystemClock, type Timer } from '../../src/runtime/index.js';
+import { sleep, SystemClock } from '../../src/runtime/index.js';
 import { eventually } from '../../testing/eventually.js';
 import { freeListenPort } from '../../testing/free-ports.js';
 import { Cluster, Inbox } from './cluster.js';
+import { FreezingClock } from './freezing-clock.js';
 import { numbered, receiveAll, SharingScene, sharingScenes, textOf } from './message-sharing.suite.js';
 import { ScriptedBroker } from './scripted-broker.js';
-
-/** The clock of a process that can freeze: no timer fires until it thaws. */
-class FreezingClock extends SystemClock {
-  private due: Set<() => void> | undefined;
-
-  freeze(): void {
-    this.due = new Set();
-  }
-
-  thaw(): void {
-    const { due = [] } = this;
-    this.due = undefined;
-    for (const callback of due) callback();
-  }
-
-  override after(delayMs: number, callback: () => void): Timer {
-    const timer = super.after(delayMs, () => (this.due === undefined ? callback() : this.due.add(callback)));
-    return {
-      cancel: () => {
-        timer.cancel();
-        this.due?.delete(callback);
-      },
-    };
-  }
-}
 
 const never = () => new Promise<undefined>(() => undefined);
 const aborted = (signal: AbortSignal) => new Promise((resolve) => signal.addEventListener('abort', resolve));

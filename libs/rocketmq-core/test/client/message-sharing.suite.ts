@@ -137,7 +137,7 @@ async function retriesAndGivesUp(scene: SharingScene): Promise<void> {
   await scene.send(['good', 'flaky', 'poison', 'rejected']);
   const letters = await scene.deadLetters(2);
   expect(letters.map(({ message, originTopic, reason }) => [textOf(message), originTopic, reason]).sort()).toEqual([
-    ['poison', scene.name, undefined],
+    ['poison', scene.name, expect.stringContaining('gave no reason')],
     ['rejected', scene.name, 'no such order'],
   ]);
   const expected = ['flaky 1', 'flaky 2', 'good 1', 'poison 1', 'poison 2', 'rejected 1'];
@@ -197,6 +197,20 @@ async function resendsDeadLetters(scene: SharingScene): Promise<void> {
   await receiveResent(await scene.simple(options));
 }
 
+const letsKeysPass = (loadBalancing: 'queue' | 'message') => async (scene: SharingScene) => {
+  // Both keys have the same hash code, and so the same queue.
+  await scene.send(numbered(2, 'a'), { shardingKey: 'Aa' });
+  await scene.send(numbered(3, 'b'), { shardingKey: 'BB' });
+  await eventually(async () => (await scene.admin.topics.stats(scene.name)).some(([, { maxOffset }]) => maxOffset === 5));
+  const done = new Inbox<string>();
+  const onMessage = (message: ReceivedMessage) =>
+    textOf(message) === 'a0' && done.items.length < 3 ? { retry: true } : done.add(textOf(message));
+  await scene.member({ ...lasting, loadBalancing, orderly: true, orderBy: 'key', onMessage });
+  await done.until(5);
+  await scene.send(['b3'], { shardingKey: 'BB' });
+  expect(await done.until(6)).toEqual(['b0', 'b1', 'b2', 'a0', 'a1', 'b3']);
+};
+
 /** What holds on every broker that serves POP. Each scene has a topic and a group of its own, so all may run at once. */
 export const sharingScenes: readonly { readonly title: string; readonly play: (client: ClientOptions) => Promise<void> }[] = (
   [
@@ -207,6 +221,8 @@ export const sharingScenes: readonly { readonly title: string; readonly play: (c
     ['a shutdown hands waiting messages back without counting an attempt', handsBackAtShutdown, undefined],
     ['resent dead letters reach a group that only pops', resendsDeadLetters, undefined],
     ['resent dead letters reach a group that only pops in a namespace', resendsDeadLetters, 'tenant'],
+    ['other keys of a popped queue pass one that fails', letsKeysPass('message'), undefined],
+    ['other keys of a locked queue pass one that fails', letsKeysPass('queue'), undefined],
   ] as const
 ).map(([title, play, namespace], at) => ({
   title,

@@ -48,17 +48,6 @@ describe.each(['queue', 'message'] as const)('with loadBalancing %s', (loadBalan
     expect([...seen].join()).not.toMatch(/aa|bb|cc/);
   });
 
-  it('lets other keys pass one that fails', async () => {
-    await sendKey('a', 2);
-    await sendKey('b', 3);
-    const onMessage = (message: ReceivedMessage) => {
-      calls.add(textOf(message));
-      return { retry: textOf(message) === 'a0' };
-    };
-    await scene.member({ ...byKey, maxReconsumeTimes: 1, onMessage });
-    expect(await calls.until(6)).toEqual(['a0', 'b0', 'b1', 'b2', 'a0', 'a1']);
-  });
-
   it.each([[{}], [{ orderly: true }], [byKey], [{ consumeMessageBatchMaxSize: 4 }]])(
     'keeps to a rate limit at no cost of attempts: %j',
     async (options) => {

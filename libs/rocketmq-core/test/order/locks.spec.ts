@@ -36,6 +36,8 @@ class Client {
         unlockQueues: (_, { queues: given }) => asked(() => table.unlock(owner, given)),
       },
       table: { onMasterChange: () => () => undefined, masterAddress: () => 'broker' },
+      isOvertaken: () => asked(() => false),
+      regained: () => undefined,
       lost: ({ queueId }) => void this.lost.push(queueId),
       clock,
       logger: silentLogger,

@@ -41,6 +41,8 @@ export interface ConsumerRegistration {
 
 /** The connected consumers by group, with their subscriptions. As Java: ConsumerManager. */
 export class ConsumerTable {
+  /** Called when a member of a clustering group vanishes without unregistering. */
+  onMemberLost: ((group: ConsumerGroup) => void) | undefined;
   private readonly groups = new Map<string, Group>();
   /** The groups of each connection. Without it, a connection that closes would cost a look at every group. */
   private readonly groupsOfPeer = new Map<number, Set<Group>>();
@@ -96,9 +98,16 @@ export class ConsumerTable {
     return true;
   }
 
+  /** Removes a member that has vanished. @returns whether the peer was a member */
+  evict(groupName: string, peer: Peer): boolean {
+    const group = this.groups.get(groupName);
+    if (group?.messageModel === 'CLUSTERING') this.onMemberLost?.(group);
+    return this.unregister(groupName, peer);
+  }
+
   /** @returns the groups that lost a member */
   removePeer(peer: Peer): ConsumerGroup[] {
-    return [...(this.groupsOfPeer.get(peer.id) ?? [])].filter((group) => this.unregister(group.name, peer));
+    return [...(this.groupsOfPeer.get(peer.id) ?? [])].filter((group) => this.evict(group.name, peer));
   }
 
   find(groupName: string): ConsumerGroup | undefined {

@@ -37,7 +37,7 @@ export function idleLoop(options: IdleLoopOptions): Loop {
     const consuming = consumers.expired(nowMs, silentMs);
     for (const { group, peer } of producing) producers.unregister(group, peer);
     for (const { group, peer } of consuming) {
-      consumers.unregister(group, peer);
+      consumers.evict(group, peer);
       notifier.membersChanged(group);
     }
     for (const peer of new Set([...producing, ...consuming].map((membership) => membership.peer))) {

@@ -74,6 +74,8 @@ export class OffsetTable {
   private offsets = new Map<string, Map<number, number>>();
   /** How far messages were delivered, committed or not. Memory only. */
   private readonly pulled = new Map<string, Map<number, number>>();
+  /** `pulled` as it was when a member of the group vanished, until the group has committed that far. */
+  private readonly interrupted = new Map<string, Map<number, number>>();
   /** Offsets that an administrator set and that no pull has received yet. */
   private resets = new Map<string, Map<number, number>>();
   /** A slave keeps those of its master for the time after a promotion. Served now, each copy would send a consumer back again. */
@@ -175,6 +177,28 @@ export class OffsetTable {
     put(this.pulled, keyOf(topic, group), [queueId, queueOffset]);
   }
 
+  /** A member of the group has vanished, possibly because of a message that it had pulled. */
+  noteInterruption(group: string, topics: Iterable<string>): void {
+    for (const topic of topics) {
+      const key = keyOf(topic, group);
+      for (const [queueId, end] of this.pulled.get(key) ?? [])
+        put(this.interrupted, key, [queueId, Math.max(end, this.interrupted.get(key)?.get(queueId) ?? 0)]);
+    }
+  }
+
+  /** Whether a member that has vanished may have had the message at this offset. */
+  isInterrupted(position: QueuePosition, queueOffset: number): boolean {
+    if (this.interrupted.size === 0) return false;
+    const key = keyOf(position.topic, position.group);
+    const ends = this.interrupted.get(key);
+    const end = ends?.get(position.queueId);
+    if (ends === undefined || end === undefined) return false;
+    if (Math.max(0, this.query(position)) < end) return queueOffset < end;
+    ends.delete(position.queueId);
+    if (ends.size === 0) this.interrupted.delete(key);
+    return false;
+  }
+
   /** @returns the committed offset when the group has not pulled since the broker started; -1 when there is none either */
   queryPulled(position: QueuePosition): number {
     const cursor = this.popRows.find(position)?.cursor;
@@ -270,7 +294,7 @@ export class OffsetTable {
   private removeWhere(matches: (pair: { topic: string; group: string }) => boolean): () => void {
     this.popRows.dropWhere(matches);
     const removed: (() => void)[] = [];
-    for (const table of [this.offsets, this.pulled, this.resets]) {
+    for (const table of [this.offsets, this.pulled, this.interrupted, this.resets]) {
       for (const [key, queues] of table) {
         const pair = partsOf(key);
         if (pair === undefined || !matches(pair)) continue;

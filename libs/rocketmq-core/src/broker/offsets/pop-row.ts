@@ -19,7 +19,10 @@ type LeaseState = 'invisible' | 'due' | 'copying' | 'ended';
 /** A `pulled retry` moves a retry to `%RETRY%<group>`, for a group that has gone back to pulling. */
 export type CopyKind = 'retry' | 'pulled retry' | 'dead letter';
 
-/** One message in flight. Only its row changes it, except for the two fields of the deadline queue. */
+/** The kinds of this project's consumers. A push consumer renews its leases, so one expires only when its process has died or frozen. */
+export type Holder = 'push' | 'simple';
+
+/** One message in flight. Only its row changes it, except for `holder` and the two fields of the deadline queue. */
 export class Lease implements SavedLease {
   state: LeaseState = 'invisible';
   sinceMs: number;
@@ -29,6 +32,8 @@ export class Lease implements SavedLease {
   count = 0;
   isOrdered: boolean;
   isSuspended = false;
+  /** Set until that consumer asks for a retry. Not saved: after a restart an expired message is copied, as for other consumers. */
+  holder: Holder | undefined;
   copyKind: CopyKind = 'retry';
   /** The store has refused the last copy. The next delivery goes to a consumer even if the message has had all its attempts. */
   isCopyRefused = false;
@@ -47,12 +52,14 @@ export class Lease implements SavedLease {
 
   /** Whether the message stays in its queue when its invisible time ends. */
   get staysInPlace(): boolean {
-    return this.isOrdered || this.isSuspended;
+    return this.isOrdered || this.isSuspended || this.holder !== undefined;
   }
 
   /** `count` as the next delivery in place will have it. */
   get nextCount(): number {
-    return this.state === 'due' && !this.isSuspended ? this.count + 1 : this.count;
+    if (this.state !== 'due' || this.isSuspended) return this.count;
+    // A crash hits every message of the process, so only the first one counts. TRACK_CALL then finds the message that causes them.
+    return this.holder === 'push' ? Math.max(1, this.count) : this.count + 1;
   }
 }
 

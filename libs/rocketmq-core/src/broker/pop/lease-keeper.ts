@@ -139,7 +139,12 @@ export class LeaseKeeper implements RowWatcher {
   }
 
   /** @throws RequestRejected when the handle is stale, or there is no such message */
-  renew(receipt: Receipt, invisibleMs: number, isSuspended: boolean): { readonly popTime: number; readonly isOrdered: boolean } {
+  renew(
+    receipt: Receipt,
+    invisibleMs: number,
+    isSuspended: boolean,
+    isRenewal = false,
+  ): { readonly popTime: number; readonly isOrdered: boolean } {
     const lease = this.leaseOf(receipt);
     if (lease === undefined)
       throw new RequestRejected(
@@ -149,6 +154,7 @@ export class LeaseKeeper implements RowWatcher {
     const nowMs = this.options.clock.now();
     // The new handle has to count even if the clock was set back.
     const popTime = Math.max(nowMs, lease.sinceMs);
+    lease.holder = isRenewal ? 'push' : undefined;
     lease.row.renew(lease, { popTime, untilMs: nowMs + invisibleMs }, isSuspended);
     if (invisibleMs > 0) this.watch([lease], invisibleMs);
     else this.expire(lease);

@@ -129,7 +129,7 @@ export class PopAttempt {
 
   private handOut(): Popped | undefined {
     const { selection, parts } = this;
-    const { invisibleMs } = this.terms;
+    const { invisibleMs, holder } = this.terms;
     const nowMs = parts.clock.now();
     const popTime = this.popTimeAt(nowMs);
     const terms = { popTime, untilMs: nowMs + invisibleMs, isOrdered: selection.isOrdered === true };
@@ -141,9 +141,10 @@ export class PopAttempt {
       const leases = deliveries.map(({ lease }) => lease);
       if (leases[0] === undefined) continue;
       read.row.attemptId = terms.isOrdered ? selection.attemptId : undefined;
+      for (const lease of leases) lease.holder = holder;
       parts.leases.watch(leases, invisibleMs);
       const { retryFlag, queueId } = read.source;
-      const counts = terms.isOrdered ? leases.map(({ count }) => count) : undefined;
+      const counts = terms.isOrdered || (holder !== undefined && read.leases !== undefined) ? leases.map(({ count }) => count) : undefined;
       queues.push({
         retryFlag,
         queueId,
@@ -152,8 +153,9 @@ export class PopAttempt {
         counts,
       });
       for (const { record } of deliveries) records.push(record);
+      this.messageCount = records.length;
+      if (deliveries.some((delivery) => this.goesAlone(delivery, read.source))) break;
     }
-    this.messageCount = records.length;
     return records.length === 0 ? undefined : { popTime, queues, records: bytesOf(records), release: this.records.release };
   }
 
@@ -181,7 +183,14 @@ export class PopAttempt {
       const record = found[deliveries.length];
       if (record !== undefined) deliveries.push({ record, lease });
     }
-    return this.withoutDeadLetters(deliveries, source);
+    const kept = this.withoutDeadLetters(deliveries, source);
+    // The messages behind an ordered dead letter are not handed out. Without a deadline they would block their queue.
+    if (terms.isOrdered && kept.length === 0)
+      this.parts.leases.watch(
+        deliveries.slice(1).map(({ lease }) => lease),
+        0,
+      );
+    return kept;
   }
 
   private leaseAgain({ source, row, found, leases }: QueueRead & { readonly leases: readonly Lease[] }, terms: LeaseTerms): Delivery[] {
@@ -192,15 +201,29 @@ export class PopAttempt {
       else readable.push({ record, lease });
     }
     this.hasProgressed ||= leases.length > 0;
-    const deliveries = this.withoutDeadLetters(readable, source);
+    const deliveries = this.isolated(this.withoutDeadLetters(readable, source), source);
     for (const { lease } of deliveries) row.redeliver(lease, terms);
     return deliveries;
   }
 
-  private withoutDeadLetters(deliveries: Delivery[], { retryFlag }: Source): Delivery[] {
-    // Outside of a retry topic, the count of a record stems from another group or an earlier life of the message.
-    const isSpent = ({ record, lease }: Delivery) =>
-      (retryFlag === 0 ? 0 : record.reconsumeTimes) + lease.nextCount > this.retriesMax && !lease.isCopyRefused;
+  private failuresOf({ record, lease }: Delivery, { retryFlag }: Source): number {
+    // Outside of a retry topic, the count of a record stems from another group or an earlier life of the message. A push consumer judges expired
+    // deliveries itself.
+    return (retryFlag === 0 ? 0 : record.reconsumeTimes) + (this.terms.holder === 'push' ? 0 : lease.nextCount);
+  }
+
+  /** A simple consumer gets the last attempt of an expired message alone, so that a message which kills its process takes no other with it. */
+  private goesAlone(delivery: Delivery, source: Source): boolean {
+    return this.terms.holder === 'simple' && delivery.lease.nextCount > 0 && this.failuresOf(delivery, source) >= this.retriesMax;
+  }
+
+  private isolated(deliveries: Delivery[], source: Source): Delivery[] {
+    const at = deliveries.findIndex((delivery) => this.goesAlone(delivery, source));
+    return at < 0 ? deliveries : deliveries.slice(0, at === 0 && this.messageCount === 0 ? 1 : at);
+  }
+
+  private withoutDeadLetters(deliveries: Delivery[], source: Source): Delivery[] {
+    const isSpent = (delivery: Delivery) => this.failuresOf(delivery, source) > this.retriesMax && !delivery.lease.isCopyRefused;
     // In an ordered queue only the first message can have failed by itself, and the others wait until it is put away.
     const isOrdered = this.selection.isOrdered === true;
     const spent = (isOrdered ? deliveries.slice(0, 1) : deliveries).filter(isSpent);

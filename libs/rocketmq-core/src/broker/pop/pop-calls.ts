@@ -1,5 +1,6 @@
 // What the callers of `PopService` give and get: plain values, which no wire format shapes.
 import type { PoppedQueue } from '../../protocol/index.js';
+import type { Holder } from '../offsets/pop-row.js';
 import type { QueuePosition } from '../offsets/queue-position.js';
 
 /** The connection of a consumer. */
@@ -31,6 +32,7 @@ export interface Waiting {
 export interface PopTerms {
   readonly maxMessages: number;
   readonly invisibleMs: number;
+  readonly holder?: Holder | undefined;
   /** Where a group begins that has no offset in the topic. */
   readonly startAt: 'first' | 'last';
   /** Default: `retryMaxTimes` of the group. */

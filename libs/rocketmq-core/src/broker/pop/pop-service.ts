@@ -127,9 +127,9 @@ export class PopService {
   }
 
   /** @param isSuspended the message then comes again without counting as failed */
-  changeInvisibleTime(receipt: Receipt, invisibleMs: number, isSuspended: boolean): ReturnType<LeaseKeeper['renew']> {
+  changeInvisibleTime(receipt: Receipt, invisibleMs: number, isSuspended: boolean, isRenewal = false): ReturnType<LeaseKeeper['renew']> {
     this.admission.checkInvisibleTime(invisibleMs, 0);
-    return this.leases.renew(receipt, invisibleMs, isSuspended);
+    return this.leases.renew(receipt, invisibleMs, isSuspended, isRenewal);
   }
 
   leave(caller: Caller, group: string): void {

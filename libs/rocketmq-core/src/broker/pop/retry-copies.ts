@@ -1,4 +1,13 @@
-import { offsetMessageId, popRetryTopic, PropertyName, retryTopic, topicOfPopRetry, type MessageExt } from '../../protocol/index.js';
+import {
+  DefaultReason,
+  offsetMessageId,
+  popRetryTopic,
+  PropertyName,
+  RETRY_REASON,
+  retryTopic,
+  topicOfPopRetry,
+  type MessageExt,
+} from '../../protocol/index.js';
 import type { AppendOutcome, MessageStore } from '../../store/index.js';
 import type { BrokerConfig } from '../config/broker-config.js';
 import { isAccepted } from '../sending/append-reply.js';
@@ -76,7 +85,9 @@ export class RetryCopies {
     // Without the redirects: a message that came through the timer must not wait there again.
     const appendWith = (properties: ReadonlyMap<string, string>) => writer.append(draftOf(message, { ...place, properties }));
     const properties = retriedProperties(message, popped, failure);
-    let outcome = await appendWith(isDeadLetter ? deadLetterProperties(properties) : properties);
+    let outcome = await appendWith(
+      isDeadLetter ? deadLetterProperties(properties).set(RETRY_REASON, DefaultReason.UNACKNOWLEDGED) : properties,
+    );
     // What does not fit with more properties fits as it was stored before.
     if (outcome.kind === 'message-illegal') outcome = await appendWith(withoutOwner(message.properties));
     if (!isAccepted(outcome)) return outcome;

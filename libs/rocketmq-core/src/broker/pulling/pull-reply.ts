@@ -38,7 +38,11 @@ export function pullReply(
   outcome: GetOutcome,
   queueOffset: number,
   { topic, group }: { readonly topic: TopicConfig; readonly group: SubscriptionGroupConfig },
-  { suggestWhichBrokerId, deletedBefore }: { readonly suggestWhichBrokerId: number; readonly deletedBefore?: number | undefined },
+  {
+    suggestWhichBrokerId,
+    deletedBefore,
+    interrupted,
+  }: { readonly suggestWhichBrokerId: number; readonly deletedBefore?: number | undefined; readonly interrupted?: true | undefined },
 ): Reply<typeof PullMessage> {
   const header = {
     suggestWhichBrokerId,
@@ -48,6 +52,7 @@ export function pullReply(
     topicSysFlag: topic.topicSysFlag,
     groupSysFlag: group.groupSysFlag,
     deletedBefore,
+    interrupted,
   };
   const body = outcome.status === 'found' ? outcome.records : undefined;
   return { code: codes[outcome.status](queueOffset), remark: remarks[outcome.status], header, body, release: outcome.release };

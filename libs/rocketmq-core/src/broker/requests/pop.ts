@@ -84,6 +84,7 @@ async function popMessage(
     invisibleMs: invisibleTime,
     startAt: (header.initMode ?? INIT_MODE_FIRST) === INIT_MODE_FIRST ? 'first' : 'last',
     maxReconsumeTimes: header.maxReconsumeTimes,
+    holder: header.holder === 'push' || header.holder === 'simple' ? header.holder : undefined,
     rewinds: header.order === true && isApacheClient(request),
   };
   const { found, restCount: restNum, isFull } = await pop.pop(selectionOf(request), terms, waitingOf(request));
@@ -95,7 +96,8 @@ async function popMessage(
   }
   const { popTime, queues, records, release } = found;
   const { startOffsetInfo, msgOffsetInfo, orderCountInfo } = encodePopLists(queues);
-  const answer = { popTime, invisibleTime, reviveQid, restNum, startOffsetInfo, msgOffsetInfo, orderCountInfo, limitedBy };
+  const keepsExpired = terms.holder !== undefined || undefined;
+  const answer = { popTime, invisibleTime, reviveQid, restNum, startOffsetInfo, msgOffsetInfo, orderCountInfo, limitedBy, keepsExpired };
   return { code: ResponseCode.SUCCESS, remark: 'FOUND', header: answer, body: records, release };
 }
 
@@ -124,7 +126,7 @@ export const popRequests = {
 
   ChangeMessageInvisibletime: serve(ChangeMessageInvisibletime, 'ack', atMaster, ({ header }, { pop }) => {
     const invisibleTime = need(header, 'invisibleTime');
-    const { popTime, isOrdered } = pop.changeInvisibleTime(receiptOf(header), invisibleTime, header.suspend === true);
+    const { popTime, isOrdered } = pop.changeInvisibleTime(receiptOf(header), invisibleTime, header.suspend === true, header.renewal);
     return { code: ResponseCode.SUCCESS, header: { popTime, invisibleTime, reviveQid: reviveQidOf(isOrdered) } };
   }),
 

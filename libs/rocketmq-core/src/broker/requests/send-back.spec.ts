@@ -207,11 +207,11 @@ describe('a message that is sent back', () => {
   it('is a dead letter with the properties it had when those of a retry do not fit', async () => {
     const { written, send, propertiesOf } = setUp({
       message: { properties: { KEYS: 'k' } },
-      outcomes: [refused, refused],
+      outcomes: [refused, refused, refused],
     });
     expect(await send()).toEqual({ code: ResponseCode.SUCCESS });
-    expect(written.map(({ topic }) => topic)).toEqual(['%RETRY%G', '%DLQ%G', '%DLQ%G']);
-    expect(propertiesOf(2)).toEqual({ KEYS: 'k' });
+    expect(written.map(({ topic }) => topic)).toEqual(['%RETRY%G', '%DLQ%G', '%DLQ%G', '%DLQ%G']);
+    expect(propertiesOf(3)).toEqual({ KEYS: 'k' });
   });
 });
 

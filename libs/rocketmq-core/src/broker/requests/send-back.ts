@@ -2,6 +2,7 @@ import { isProtocolViolation, RequestRejected } from '../../base/index.js';
 import {
   type ConsumerSendMsgBack,
   decodeRecord,
+  DefaultReason,
   FIRST_RETRY_LEVEL,
   isWriteable,
   type MessageExt,
@@ -136,7 +137,11 @@ async function putAway(options: ConsumerSendMsgBackOptions, request: SendBackReq
   const queue = redeliveryTopics.deadLetterQueue(group);
   await unsaved.pendingOf(queue.topic.topicName);
   const append = (properties: ReadonlyMap<string, string>) => writer.append(failedDraft(options, message, queue, properties));
-  let outcome = await writeWithReason(deadLetterProperties(retryProperties(message, 0)), request.header.reason, append);
+  let outcome = await writeWithReason(
+    deadLetterProperties(retryProperties(message, 0)),
+    request.header.reason ?? DefaultReason.FAILED,
+    append,
+  );
   // What does not fit with more properties fits as it was stored before.
   if (outcome.kind === 'message-illegal') outcome = await append(message.properties);
   if (outcome.kind === 'ok') stats.countDeadLetter(group, message.properties.get('RETRY_TOPIC') ?? message.topic);

@@ -1,4 +1,4 @@
-import { type MessageExt, offsetMessageId, PropertyName } from '../../protocol/index.js';
+import { DEAD_LETTER_REASON, DefaultReason, type MessageExt, offsetMessageId, PropertyName, RETRY_REASON } from '../../protocol/index.js';
 
 /** Properties that set a delivery time. */
 const timers = [
@@ -33,5 +33,6 @@ export function deadLetterProperties(failed: ReadonlyMap<string, string>): Map<s
   if (topic !== undefined) properties.set(PropertyName.DLQ_ORIGIN_TOPIC, topic);
   const messageId = properties.get(PropertyName.ORIGIN_MESSAGE_ID);
   if (messageId !== undefined) properties.set(PropertyName.DLQ_ORIGIN_MESSAGE_ID, messageId);
+  if (!properties.has(DEAD_LETTER_REASON) && !properties.has(RETRY_REASON)) properties.set(RETRY_REASON, DefaultReason.FAILED);
   return properties.set(PropertyName.DELAY, '0');
 }

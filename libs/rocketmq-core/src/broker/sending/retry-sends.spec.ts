@@ -89,6 +89,7 @@ describe('a send to a retry topic', () => {
       DELAY: '0',
       DLQ_ORIGIN_TOPIC: 'T',
       DLQ_ORIGIN_MESSAGE_ID: 'id',
+      retryReason: expect.stringContaining('gave no reason'),
     });
   });
 });

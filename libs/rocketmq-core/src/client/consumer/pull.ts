@@ -29,6 +29,8 @@ export const PULL_TIMEOUT_MS = 30_000;
 export interface QueueBounds {
   readonly minOffset: number;
   readonly maxOffset: number;
+  /** Whether a member that has vanished had pulled the same messages. */
+  readonly interrupted?: boolean | undefined;
 }
 
 export interface PullPlan {
@@ -97,7 +99,7 @@ export function pullOutcome(answer: PullAnswer, subscription: Subscription, queu
   const place = { nextOffset: nextBeginOffset, nextBrokerId: suggestWhichBrokerId };
   if (code !== ResponseCode.SUCCESS) return { kind: 'nothing', ...place };
   const messages = chosen(unwrapped(messagesOf(answer), queueOffset), subscription);
-  return { kind: 'found', messages, bounds: { minOffset, maxOffset }, ...place };
+  return { kind: 'found', messages, bounds: { minOffset, maxOffset, interrupted: answer.header.interrupted }, ...place };
 }
 
 export const refusedPull = (address: string, refusal: Refusal): CallRefused => new CallRefused(PullMessage.name, address, refusal);

@@ -323,3 +323,16 @@ export const WhoConsumeTheMessage = defineCommand({
   request: {},
   response: {},
 });
+
+/**
+ * An extension: a push consumer reports a listener call for messages whose earlier consumer has vanished. `step` is `begin`, `begin-alone` or `end`.
+ * `messages` are ids of the form `<physicalOffset>:<queueOffset>`, joined by commas. `crashCount` is the most calls for one of them that never
+ * ended. With `needsIsolation` the call must not begin beside others.
+ */
+export const TrackCall = defineCommand({
+  code: RequestCode.TRACK_CALL,
+  name: 'TRACK_CALL',
+  actions: 'Sub',
+  request: { consumerGroup: required(group), messages: required(string), step: required(string) },
+  response: { crashCount: required(int), needsIsolation: required(boolean) },
+});

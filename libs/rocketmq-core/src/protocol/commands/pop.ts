@@ -37,10 +37,12 @@ export const PopMessage = defineCommand({
     attemptId: optional(string),
     // An extension that Apache ignores: replaces the group's `retryMaxTimes` as the limit beyond which a message becomes a dead letter.
     maxReconsumeTimes: optional(int),
+    // An extension, `push` or `simple`: a message whose time runs out stays in its queue, where late answers count. The broker confirms with `keepsExpired`.
+    holder: optional(string),
     ...topicFields,
   },
   // `limitedBy` is an extension: the broker setting whose limit holds back messages of the topic.
-  response: { ...popAnswer, limitedBy: optional(string) },
+  response: { ...popAnswer, limitedBy: optional(string), keepsExpired: optional(boolean) },
 });
 
 export const AckMessage = defineCommand({
@@ -94,6 +96,8 @@ export const ChangeMessageInvisibletime = defineCommand({
     invisibleTime: required(limit),
     liteTopic: optional(string),
     suspend: optional(boolean),
+    // An extension: a push consumer still works on the message, so this is not the pause of a retry.
+    renewal: optional(boolean),
     ...topicFields,
   },
   response: { popTime: required(time), invisibleTime: required(limit), reviveQid: required(int) },

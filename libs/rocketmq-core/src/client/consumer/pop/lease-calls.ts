@@ -29,11 +29,18 @@ export interface Lease {
   readonly queue: MessageQueue;
   /** Earlier deliveries that the record does not count. */
   readonly earlierCount: number;
+  /** Whether its broker accepts late answers until another member has the message, and refuses late renewals after that. Apache does neither. */
+  readonly outlivesDeadline: boolean;
   handle: PopHandle;
   /** Monotonic. Counts from the sending of the request, so it is never later than the broker's deadline, whatever the clocks show. */
   deadlineMs: number;
   /** Resolves when the changes that are under way have ended. */
   changing: Promise<void> | undefined;
+}
+
+interface ChangeFlags {
+  readonly suspend: boolean;
+  readonly renewal?: true;
 }
 
 export interface LeaseCallsParts {
@@ -82,7 +89,16 @@ export class LeaseCalls {
    * @throws CallRefused, OperationFailed
    */
   change(lease: Lease, invisibleTimeMs: number, isUncounted = false): Promise<void> {
-    const send = () => this.sendChange(lease, invisibleTimeMs, isUncounted);
+    return this.changeInTurn(lease, invisibleTimeMs, { suspend: isUncounted });
+  }
+
+  /** Keeps a message that a push consumer still works on. @throws CallRefused, OperationFailed */
+  renew(lease: Lease, invisibleTimeMs: number): Promise<void> {
+    return this.changeInTurn(lease, invisibleTimeMs, { suspend: false, renewal: true });
+  }
+
+  private changeInTurn(lease: Lease, invisibleTimeMs: number, flags: ChangeFlags): Promise<void> {
+    const send = () => this.sendChange(lease, invisibleTimeMs, flags);
     const changed = lease.changing === undefined ? send() : lease.changing.then(send);
     const changing = this.track(changed, () => {
       if (lease.changing === changing) lease.changing = undefined;
@@ -143,7 +159,7 @@ export class LeaseCalls {
     };
   }
 
-  private async sendChange(lease: Lease, invisibleTimeMs: number, isUncounted: boolean): Promise<void> {
+  private async sendChange(lease: Lease, invisibleTimeMs: number, flags: ChangeFlags): Promise<void> {
     const { group, calls, callTimeoutMs: timeoutMs, clock } = this.parts;
     const { handle, message } = lease;
     const sentMs = clock.monotonic();
@@ -154,7 +170,7 @@ export class LeaseCalls {
       offset: handle.queueOffset,
       extraInfo: encodePopHandle(handle),
       invisibleTime: invisibleTimeMs,
-      suspend: isUncounted,
+      ...flags,
       bname: handle.brokerName,
     };
     const { header } = await calls.ask(await this.masterOf(lease), ChangeMessageInvisibletime, request, { timeoutMs });

@@ -9,7 +9,7 @@ export interface PoppedMessage {
   /** Has the topic that was asked for, also when it is stored in a retry topic. */
   readonly message: MessageExt;
   readonly handle: PopHandle;
-  /** Earlier deliveries that the record does not count: an ordered queue repeats its messages in place. */
+  /** Earlier deliveries that the record does not count: ordered and expired messages are repeated in place. */
   readonly earlierCount: number;
 }
 

@@ -29,6 +29,8 @@ export interface PopSourceParts extends Omit<LeaseCallsParts, 'group'> {
   readonly calls: BrokerCalls;
   readonly table: RouteTable;
   readonly random: Random;
+  /** Default `simple`. */
+  readonly holder?: 'push';
 }
 
 /** Longest time for which a broker holds a POP, ms. */
@@ -122,7 +124,15 @@ export class PopSource {
     this.attemptId = undefined;
     const leases = poppedMessages(answer, { topic, brokerName, namespace }).map((popped): Lease => {
       const { message, handle, earlierCount } = popped;
-      return { message, queue: this.queueOf(handle), earlierCount, handle, deadlineMs, changing: undefined };
+      return {
+        message,
+        queue: this.queueOf(handle),
+        earlierCount,
+        handle,
+        deadlineMs,
+        outlivesDeadline: answer.header.keepsExpired === true,
+        changing: undefined,
+      };
     });
     // An answer that has waited in the socket of a frozen process has messages that other members may have by now.
     return clock.monotonic() < deadlineMs ? this.filter.sort(leases, choice) : [];
@@ -155,6 +165,7 @@ export class PopSource {
       expType: type,
       exp: expression,
       order: orderly,
+      holder: this.parts.holder ?? 'simple',
       ...(orderly && { attemptId: (this.attemptId ??= random.bytes(16).toString('hex')) }),
       ...(maxReconsumeTimes !== undefined && { maxReconsumeTimes }),
       bname: this.brokerName,

@@ -12,6 +12,7 @@ import { RemoteOffsets } from '../../offsets/remote-offsets.js';
 import { messageIdOf, plainBody } from '../../received-message.js';
 import { ConcurrentDelivery } from './delivery/concurrent-delivery.js';
 import type { ConsumeFigures } from './delivery/consume-figures.js';
+import type { CallTracking } from './delivery/crash-guard.js';
 import type { Delivery } from './delivery/delivery.js';
 import { DeliveryShares } from './delivery/delivery-shares.js';
 import { LockLoop } from './pulling/lock-loop.js';
@@ -35,8 +36,9 @@ export interface ConsumptionParts {
   readonly redelivery: Pick<Redelivery, 'handBack' | 'giveUp'>;
   readonly progress: (processQueue: DeliveryQueue) => void;
   readonly placeFreed: () => void;
-  /** Whether the messages of a queue are popped or forwarded. The broker or the sending member then keeps their order. */
-  readonly needsNoLock: (queue: MessageQueue) => boolean;
+  /** Whether this consumer still has popped or forwarded messages, which need no lock. Undefined for a pulled queue. */
+  readonly isLeased: (queue: MessageQueue) => boolean | undefined;
+  readonly tracking: CallTracking;
   /** The lock of a queue is lost. */
   readonly lost: (queue: MessageQueue) => void;
   readonly clock: Clock;
@@ -71,10 +73,19 @@ function concurrent(parts: ConsumptionParts): Consumption {
 
 function orderly(parts: ConsumptionParts): Consumption {
   const { group, lockIntervalMs: periodMs, lockMaxLiveTimeMs: lifeMs } = parts.settings;
-  const locks = new LockLoop({ ...parts, group, periodMs, lifeMs });
+  const locks: LockLoop = new LockLoop({
+    ...parts,
+    group,
+    periodMs,
+    lifeMs,
+    // Through another table, because a fetch would replace the offset of this consumer.
+    isOvertaken: async (queue) => ((await new RemoteOffsets({ ...parts, group }).fetch(queue)) ?? 0) > (offsets.read(queue) ?? 0),
+    // Commits first: the next call may block the process again.
+    regained: (queue) => void offsets.commit(queue).then(() => delivery.confirmed()),
+  });
   const isLocked = (queue: MessageQueue) => locks.isLocked(queue);
   const offsets = new RemoteOffsets({ ...parts, group, mayCommit: isLocked });
-  const mayDeliver = (queue: MessageQueue) => parts.needsNoLock(queue) || isLocked(queue);
+  const mayDeliver = (queue: MessageQueue) => parts.isLeased(queue) ?? isLocked(queue);
   const delivery = orderlyDelivery(parts, mayDeliver, (failed) => parts.redelivery.giveUp(failed));
   const ownership = new QueueOwnership(locks, delivery);
   return { delivery, offsets, locked: { locks, ownership }, committable: (queue) => (isLocked(queue) ? offsets.read(queue) : undefined) };

@@ -5,7 +5,7 @@ import {
   type MessageExt,
   type MessageQueue,
 } from '../../../protocol/index.js';
-import { type Clock, detached, detaching, type Logger, Loop, type Random } from '../../../runtime/index.js';
+import { type Clock, detached, detaching, type Logger, Loop, type Random, type SerialQueue } from '../../../runtime/index.js';
 import type { PushConsumerSettings } from '../../config/consumer-options.js';
 import { checkedRateLimit, type RateLimit } from '../../config/listener-shares.js';
 import { ranged } from '../../config/ranges.js';
@@ -58,6 +58,7 @@ export interface PushConsumerParts {
   readonly routes: RouteFinder;
   readonly membership: ConsumerMembership;
   readonly redelivery: Redelivery;
+  readonly isolatedCalls: SerialQueue;
   readonly namespace: Namespace | undefined;
   readonly callTimeoutMs: number;
   readonly nameServers: () => readonly string[];
@@ -416,7 +417,8 @@ export class PushConsumer implements GroupConsumer {
       },
       progress: (queue) => (queue instanceof ProcessQueue ? this.assignment.progress(queue) : undefined),
       placeFreed: () => this.popping?.wake(),
-      needsNoLock: (queue) => this.poppingOf(queue.topic) !== undefined || this.forwarded.has(queue),
+      isLeased: (queue) => this.forwarded.has(queue) || this.poppingOf(queue.topic)?.isLeased(queue),
+      tracking: { ...this.parts, commit: () => this.consumption.offsets.commitAll() },
       lost: (queue) => this.assignment.lockLost(queue),
     });
   }

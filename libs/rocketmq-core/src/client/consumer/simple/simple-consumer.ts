@@ -1,5 +1,5 @@
 import { isProtocolViolation, messageOf, RequestRejected } from '../../../base/index.js';
-import { type ConsumerRunningInfo, type MessageQueue, ResponseCode } from '../../../protocol/index.js';
+import { type ConsumerRunningInfo, DefaultReason, type MessageQueue, ResponseCode } from '../../../protocol/index.js';
 import { POP_COUNT_MAX } from '../../config/pop-options.js';
 import { duration, ranged } from '../../config/ranges.js';
 import type { SimpleConsumerSettings } from '../../config/simple-options.js';
@@ -243,7 +243,12 @@ export class SimpleConsumer implements GroupConsumer {
     const failures = message.reconsumeTimes + earlierCount;
     // The last failure is counted already.
     const failed = { message, queue, localFailures: earlierCount - 1 };
-    if (failures === 0 || failures <= (await redelivery.limitOf(failed)) || !(await redelivery.giveUp(failed))) return false;
+    if (
+      failures === 0 ||
+      failures <= (await redelivery.limitOf(failed)) ||
+      !(await redelivery.giveUp({ ...failed, reason: DefaultReason.UNACKNOWLEDGED }))
+    )
+      return false;
     // Without the acknowledgement the message only becomes a dead letter twice.
     await this.leaseCalls.ack(lease).catch(() => undefined);
     return true;

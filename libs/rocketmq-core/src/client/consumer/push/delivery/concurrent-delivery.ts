@@ -1,6 +1,7 @@
 import { messageOf, OperationFailed } from '../../../../base/index.js';
 import type { Timer } from '../../../../runtime/index.js';
 import { messageIdOf } from '../../../received-message.js';
+import { CrashGuard, SKIPPED } from './crash-guard.js';
 import type { Delivery, DeliveryParts } from './delivery.js';
 import type { DeliveryRun } from './delivery-run.js';
 import type { DeliveryShare, DeliveryShares } from './delivery-shares.js';
@@ -30,6 +31,7 @@ export class ConcurrentDelivery implements Delivery {
   /** Index of the share that is next. Shares take turns: otherwise one whose calls end at once would delay the others. */
   private nextIndex = 0;
   private readonly runs: ListenerRuns;
+  private readonly guard: CrashGuard | undefined;
   private readonly retries = new Map<Timer, DeliveryQueue>();
   private readonly listenerTurn: ListenerTurn;
   private pumping = false;
@@ -39,6 +41,7 @@ export class ConcurrentDelivery implements Delivery {
     this.shares = shares;
     this.backlogs = shares.all.map((share) => new QueueBacklogs(share, clock, () => this.pump()));
     this.listenerTurn = new ListenerTurn(clock);
+    this.guard = parts.tracking && new CrashGuard(parts, parts.tracking, () => this.runs.open);
     this.runs = new ListenerRuns(parts, (run) => this.expire(run));
   }
 
@@ -148,10 +151,11 @@ export class ConcurrentDelivery implements Delivery {
   }
 
   private call(run: DeliveryRun): void {
-    void callListener(this.parts, run, (verdicts) => {
+    const ended = (verdicts: Verdicts) => {
       // The messages of a call that timed out are settled already.
       if (this.runs.end(run)) this.settle(run, verdicts);
-    });
+    };
+    void (this.guard?.covers(run) === true ? this.guard.call(run).then(ended) : callListener(this.parts, run, ended));
   }
 
   private settle(run: DeliveryRun, verdicts: Verdicts): void {
@@ -166,12 +170,15 @@ export class ConcurrentDelivery implements Delivery {
     const left: CachedMessage[] = [];
     const settleOne = async (cached: CachedMessage, at: number) => {
       const verdict = verdicts[at];
+      if (verdict === SKIPPED) return;
       const confirmed = verdict === undefined || (await this.handBack(processQueue, cached, verdict));
       (confirmed ? done : left).push(cached);
     };
     // The next owner of a lost queue delivers these messages again. Copies in the retry topic would only be duplicates.
     if (!processQueue.dropped) await Promise.all(messages.map(settleOne));
     if (!processQueue.dropped) this.retryLater(processQueue, left);
+    const skipped = messages.filter((_, at) => verdicts[at] === SKIPPED);
+    if (skipped.length > 0 && !processQueue.dropped && !this.runs.stopped) this.submit(processQueue, skipped);
     this.settled(run, done);
   }
 
@@ -184,6 +191,7 @@ export class ConcurrentDelivery implements Delivery {
     share.taken -= 1;
     this.pump();
     this.runs.placeFreed();
+    this.guard?.placeFreed();
   }
 
   private async handBack({ queue }: DeliveryQueue, { message, localFailures }: CachedMessage, request: RetryRequest): Promise<boolean> {

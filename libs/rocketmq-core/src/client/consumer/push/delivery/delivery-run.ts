@@ -13,8 +13,8 @@ export class DeliveryRun {
     readonly messages: readonly CachedMessage[],
     /** The share whose place the call takes. */
     readonly share: DeliveryShare,
-    /** Monotonic. */
-    readonly startedMs: number,
+    /** Monotonic; Infinity while the crash guard holds the call back. */
+    public startedMs: number,
   ) {}
 
   get signal(): AbortSignal {

@@ -12,6 +12,8 @@ export class DeliveryShare {
   taken = 0;
   /** Calls that have not ended. */
   running = 0;
+  /** Calls that run alone or wait to do so, of all shares. No other call begins meanwhile. */
+  isolatedCount = 0;
   /** Messages in one call. */
   readonly batchSizeMax: number;
   readonly batchWaitMs: number;
@@ -38,7 +40,7 @@ export class DeliveryShare {
   }
 
   get mayBegin(): boolean {
-    return this.hasPlace && this.allowance > 0;
+    return this.hasPlace && this.isolatedCount === 0 && this.allowance > 0;
   }
 
   get hasPlace(): boolean {

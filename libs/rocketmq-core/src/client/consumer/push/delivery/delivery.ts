@@ -1,6 +1,7 @@
 import type { Clock, Logger } from '../../../../runtime/index.js';
 import type { BatchListener } from '../../../message-types.js';
 import type { ConsumeFigures } from './consume-figures.js';
+import type { CallTracking } from './crash-guard.js';
 import type { DeliveryShare, DeliveryShares } from './delivery-shares.js';
 import type { CachedMessage, DeliveryQueue } from './process-queue.js';
 
@@ -15,6 +16,8 @@ export interface Delivery {
   /** Begins no call until `resume`. */
   pause(): void;
   resume(): void;
+  /** A lock or an ordered lease that was in doubt holds again. */
+  confirmed?(): void;
   /** The shutdown begins: only calls that the next owner of a queue could not make without duplicates may still begin. */
   windDown(deadlineMs: number): void;
   submit(processQueue: DeliveryQueue, messages: readonly CachedMessage[]): void;
@@ -37,6 +40,7 @@ export interface DeliveryParts {
   readonly figures: Pick<ConsumeFigures, 'called' | 'noteFailure'>;
   /** The listeners behind `listener`. */
   readonly shares: DeliveryShares;
+  readonly tracking?: CallTracking;
   readonly consumeTimeoutMs: number;
   /** Messages of the queue are done: its commit offset may move, and another pull may have room. */
   readonly progress: (processQueue: DeliveryQueue) => void;

@@ -8,6 +8,7 @@ import type { Attempts, ProblemTable } from '../../../problems/problem-table.js'
 import { shardingKeyOf } from '../../../producer/queue-choice.js';
 import { failuresOf, messageIdOf, originalTopic } from '../../../received-message.js';
 import { BatchWait } from './batch-wait.js';
+import { CrashGuard, SKIPPED } from './crash-guard.js';
 import type { Delivery, DeliveryParts } from './delivery.js';
 import type { DeliveryRun } from './delivery-run.js';
 import type { DeliveryShare, DeliveryShares } from './delivery-shares.js';
@@ -63,6 +64,7 @@ export class OrderlyDelivery implements Delivery {
   /** Failed calls that wait to learn whether their queue is still owned. */
   private readonly doubts: (() => void)[] = [];
   private readonly runs: ListenerRuns;
+  private readonly guard: CrashGuard | undefined;
   private readonly listenerTurn: ListenerTurn;
   /** Whether the shutdown deadline has passed: the shutdown no longer waits for running calls. */
   private abandoned = false;
@@ -71,6 +73,7 @@ export class OrderlyDelivery implements Delivery {
   constructor(private readonly parts: OrderlyDeliveryParts) {
     this.shares = parts.shares;
     this.listenerTurn = new ListenerTurn(parts.clock);
+    this.guard = parts.tracking && new CrashGuard(parts, parts.tracking, (run) => this.runs.open && this.isOwned(run));
     this.runs = new ListenerRuns(
       parts,
       (run) => this.expire(run),
@@ -234,7 +237,7 @@ export class OrderlyDelivery implements Delivery {
     return backlog.wait.allows(isFull ? share.batchSizeMax : messages.length, share) ? share : undefined;
   }
 
-  private isOwned({ processQueue }: OrderedQueue): boolean {
+  private isOwned({ processQueue }: OrderedQueue | DeliveryRun): boolean {
     return !processQueue.dropped && this.parts.isLocked(processQueue.queue);
   }
 
@@ -269,7 +272,7 @@ export class OrderlyDelivery implements Delivery {
       if (this.listenerTurn.isOver(nowMs)) await this.listenerTurn.next();
       // Keys, and queues under a rate limit, take turns after each call: a busy one would starve the others.
       keepsPlace = !isByKey && share.limiter === undefined && share.taken <= share.concurrency && nowMs <= endMs;
-    } while (keepsPlace && this.dueShare(queue, backlog) === share);
+    } while (keepsPlace && share.isolatedCount === 0 && this.dueShare(queue, backlog) === share);
     backlog.hasPlace = false;
     queue.workingCount -= 1;
     share.taken -= 1;
@@ -277,6 +280,7 @@ export class OrderlyDelivery implements Delivery {
     this.wake(queue, backlog);
     queue.checkIdle();
     this.runs.placeFreed();
+    this.guard?.placeFreed();
   }
 
   private async deliver(queue: OrderedQueue, backlog: OrderedBacklog, share: DeliveryShare): Promise<void> {
@@ -284,7 +288,7 @@ export class OrderlyDelivery implements Delivery {
     queue.noteCall(run.messages);
     backlog.wait.reset();
     backlog.inCall = run.messages;
-    const verdicts = await callListener(this.parts, run, (given) => given);
+    const verdicts = await (this.guard?.covers(run) === true ? this.guard.call(run) : callListener(this.parts, run, (given) => given));
     this.runs.end(run);
     if (this.hungCalls.size > 0) {
       this.hungCalls.get(run)?.passed();
@@ -308,6 +312,7 @@ export class OrderlyDelivery implements Delivery {
       while (!processQueue.dropped && !this.isOwned(queue)) await new Promise<void>((resolve) => this.doubts.push(resolve));
       if (processQueue.dropped) return;
       const verdict = verdicts[at];
+      if (verdict === SKIPPED) break;
       if (verdict === undefined) {
         // A consumed message behind a failed one is delivered again, too: otherwise the order would change.
         if (pauseMs === undefined) done.push(cached);

@@ -14,6 +14,10 @@ export interface CachedMessage {
   localFailures: number;
   /** Whether the message is consumed or handed back to the broker. */
   done: boolean;
+  /** Whether a process that had the message has died or frozen. */
+  readonly isInterrupted?: boolean;
+  /** Of a popped message. The deadline is monotonic. */
+  readonly lease?: { readonly deadlineMs: number };
 }
 
 // A class, because V8 may allocate object literals in the old generation, where an entry would keep its pull until a full garbage collection.
@@ -25,6 +29,10 @@ class CacheEntry implements CachedMessage {
     readonly message: MessageExt,
     readonly bounds: QueueBounds,
   ) {}
+
+  get isInterrupted(): boolean {
+    return this.bounds.interrupted === true;
+  }
 }
 
 /** A queue as the delivery sees it, whether its messages are pulled or popped. */

@@ -1,5 +1,6 @@
 import { isOperationFailed, messageOf } from '../../../../base/index.js';
 import {
+  DefaultReason,
   FIRST_RETRY_LEVEL,
   formatHost,
   isDlqTopic,
@@ -87,6 +88,8 @@ export class Redelivery {
 
   /** @returns whether a broker has confirmed that it stored the message: only then may the offset pass it */
   async handBack(failed: FailedMessage): Promise<boolean> {
+    if (failed.reason === undefined && (await this.endsWithoutReason(failed)))
+      return this.handBack({ ...failed, reason: DefaultReason.FAILED });
     // With CONSUMER_SEND_MSG_BACK the broker makes the dead letter of the message as it is stored. A reason needs the whole message to be sent.
     if (failed.reason !== undefined && (failed.delayLevel ?? 0) < 0) return this.giveUp(failed);
     const delay = retryDelay(failed, this.parts.levelsMs);
@@ -101,7 +104,7 @@ export class Redelivery {
    */
   async giveUp(failed: FailedMessage): Promise<boolean> {
     try {
-      await this.sendToRetryTopic(failed, this.retryForm(failed, -1), 'any');
+      await this.sendToRetryTopic({ ...failed, reason: failed.reason ?? DefaultReason.FAILED }, this.retryForm(failed, -1), 'any');
       return true;
     } catch (error) {
       const fields = { ...about(failed), error: messageOf(error) };
@@ -133,6 +136,12 @@ export class Redelivery {
       () => true,
       () => false,
     );
+  }
+
+  /** Whether the message becomes a dead letter at a broker that adds no reason. */
+  private async endsWithoutReason(failed: FailedMessage): Promise<boolean> {
+    if (!this.parts.calls.ignoresReasons(this.addressOf(failed))) return false;
+    return (failed.delayLevel ?? 0) < 0 || failuresOf(failed) >= (await this.limitOf(failed));
   }
 
   private async handBackAtLevel(failed: FailedMessage, level: number): Promise<boolean> {

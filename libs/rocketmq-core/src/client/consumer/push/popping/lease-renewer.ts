@@ -18,6 +18,7 @@ export interface LeaseRenewerParts extends PopRetryParts {
   readonly isOpen: () => boolean;
   /** A message has left this consumer. @param share set when its listener has handled it */
   readonly left: (share?: DeliveryShare) => void;
+  readonly callTimeoutMs: number;
   readonly clock: Clock;
 }
 
@@ -31,6 +32,7 @@ const RENEW_AT = 2 / 3;
  * Invariants:
  * - A message is acknowledged only after its listener has consumed it, or a broker has stored its copy.
  * - A lease counts as lost one check before its deadline, so that the signal of its call fires before another member gets the message.
+ *   When the event loop was blocked it is too late for that, and the broker is asked whether the lease still holds.
  * - An ordered queue that loses one lease loses all: a later message must not be delivered before it.
  */
 export class LeaseRenewer {
@@ -39,6 +41,10 @@ export class LeaseRenewer {
   private readonly failedAcks: { readonly queue: LeasedQueue; readonly lease: Lease }[] = [];
   private readonly checking: Loop;
   private readonly checkPeriodMs: number;
+  /** Both monotonic: the last check, and until when overdue leases wait for the broker's answer. */
+  private checkedMs = Infinity;
+  private graceUntilMs = -Infinity;
+  private hasLateCalls = false;
 
   constructor(private readonly parts: LeaseRenewerParts) {
     const { settings, clock, logger } = parts;
@@ -50,7 +56,22 @@ export class LeaseRenewer {
     return this.byQueue.values();
   }
 
+  /** Whether late acknowledgements and renewals have yet to reach the brokers. A POP before them would get their messages again. */
+  get isCatchingUp(): boolean {
+    return this.hasLateCalls || this.wasBlocked;
+  }
+
+  private get wasBlocked(): boolean {
+    return this.parts.clock.monotonic() - this.checkedMs > 2 * this.checkPeriodMs;
+  }
+
+  isLeased(queue: MessageQueue): boolean {
+    const first = this.byQueue.get(queue)?.first;
+    return first === undefined || !this.isOver(first.lease);
+  }
+
   start(): void {
+    this.checkedMs = this.parts.clock.monotonic();
     this.checking.start();
   }
 
@@ -114,7 +135,7 @@ export class LeaseRenewer {
         if (!isHandedBack) this.ack(owner, lease);
         left(share);
       },
-      blocks: ({ lease }) => settings.orderly && this.isOver(lease),
+      blocks: ({ lease }) => settings.orderly && !lease.outlivesDeadline && this.isOver(lease),
     });
     this.byQueue.set(queue, created);
     return created;
@@ -123,7 +144,8 @@ export class LeaseRenewer {
   private hold(queue: LeasedQueue, lease: Lease): LeasedMessage {
     const { message, earlierCount: localFailures } = lease;
     const share = this.parts.delivery.shares.of(message, queue.queue);
-    const leased = { message, bounds: undefined, localFailures, done: false, lease, share, isHandedBack: false };
+    const isInterrupted = lease.outlivesDeadline && localFailures > 0;
+    const leased = { message, isInterrupted, bounds: undefined, localFailures, done: false, lease, share, isHandedBack: false };
     queue.add(leased);
     return leased;
   }
@@ -145,14 +167,34 @@ export class LeaseRenewer {
   }
 
   private check(): void {
+    const { clock, callTimeoutMs, leaseCalls, left } = this.parts;
+    const { wasBlocked } = this;
+    const blockedMs = clock.monotonic() - this.checkedMs;
+    this.checkedMs = clock.monotonic();
+    if (wasBlocked) this.graceUntilMs = this.checkedMs + callTimeoutMs;
     this.repeatAcks();
     if (!this.parts.isOpen()) this.releaseWaiting();
     for (const queue of this.queues) this.checkQueue(queue);
+    if (!wasBlocked) return;
+    this.warnAboutBlock(blockedMs);
+    this.hasLateCalls = true;
+    void leaseCalls.settled().then(() => {
+      this.hasLateCalls = false;
+      left();
+    });
+  }
+
+  private warnAboutBlock(blockedMs: number): void {
+    const { group, invisibleTimeMs } = this.parts.settings;
+    if (blockedMs < invisibleTimeMs * RENEW_AT) return;
+    const text = 'the event loop was blocked, so invisible times may have run out and messages may come twice';
+    this.parts.logger.log('warn', text, { group, blockedMs: Math.round(blockedMs), invisibleTimeMs });
   }
 
   private checkQueue(queue: LeasedQueue): void {
     const { settings, clock } = this.parts;
-    for (const leased of queue.messages) if (queue.dropped || this.isOver(leased.lease)) this.lose(queue, leased);
+    const isLost = (lease: Lease) => this.isOver(lease) && !(lease.outlivesDeadline && this.checkedMs < this.graceUntilMs);
+    for (const leased of queue.messages) if (queue.dropped || isLost(leased.lease)) this.lose(queue, leased);
     const renewBeforeMs = clock.monotonic() + settings.invisibleTimeMs * RENEW_AT;
     const due = queue.messages.filter(
       ({ lease, isHandedBack }) => lease.deadlineMs <= renewBeforeMs && lease.changing === undefined && !isHandedBack,
@@ -164,11 +206,14 @@ export class LeaseRenewer {
   }
 
   private renew(queue: LeasedQueue, leased: LeasedMessage): void {
-    const { leaseCalls, settings } = this.parts;
-    leaseCalls.change(leased.lease, settings.invisibleTimeMs).catch((error: unknown) => {
-      if (isLeaseGone(error)) this.lose(queue, leased);
-      else this.report('the invisible time of a message was not extended', leased.lease, error);
-    });
+    const { leaseCalls, settings, delivery } = this.parts;
+    leaseCalls.renew(leased.lease, settings.invisibleTimeMs).then(
+      () => (leased === queue.first ? delivery.confirmed?.() : undefined),
+      (error: unknown) => {
+        if (isLeaseGone(error)) this.lose(queue, leased);
+        else this.report('the invisible time of a message was not extended', leased.lease, error);
+      },
+    );
   }
 
   private lose(queue: LeasedQueue, leased: LeasedMessage): void {

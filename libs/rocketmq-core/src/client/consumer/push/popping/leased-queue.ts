@@ -47,9 +47,13 @@ export class LeasedQueue implements DeliveryQueue {
     return [...this.held.values()];
   }
 
+  get first(): LeasedMessage | undefined {
+    return this.held.values().next().value;
+  }
+
   /** Looks at the deadline itself: after a listener has blocked the process, the next call would begin before any timer fires. */
   get dropped(): boolean {
-    const [first] = this.held.values();
+    const { first } = this;
     // For good: the delivery may have ignored a result, so a renewal that arrives late must not bring the queue back.
     return (this.isDropped ||= first !== undefined && this.owner.blocks(first));
   }

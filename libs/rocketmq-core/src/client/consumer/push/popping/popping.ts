@@ -51,7 +51,7 @@ export class Popping {
     const { settings, delivery, clock } = parts;
     this.leaseCalls = new LeaseCalls({ ...parts, group: settings.group });
     const maxReconsumeTimes = settings.maxReconsumeTimes ?? (settings.orderly ? RECONSUME_TIMES : undefined);
-    this.sourceParts = { ...parts, leaseCalls: this.leaseCalls, settings: { ...settings, maxReconsumeTimes } };
+    this.sourceParts = { ...parts, holder: 'push', leaseCalls: this.leaseCalls, settings: { ...settings, maxReconsumeTimes } };
     this.handled = new Map(delivery.shares.all.map((share) => [share, new RecentSums(AHEAD, clock.monotonic())]));
     const left = (share?: DeliveryShare) => {
       if (share !== undefined) this.handled.get(share)?.add(clock.monotonic(), 1);
@@ -101,6 +101,11 @@ export class Popping {
   lag(topic: string): Promise<number> {
     const { settings, table } = this.parts;
     return sharedLag(table.subscribeQueues(topic), settings.group, this.parts);
+  }
+
+  /** Whether the next message of an ordered queue is certainly still hidden from the other members. */
+  isLeased(queue: MessageQueue): boolean {
+    return this.renewer.isLeased(queue);
   }
 
   /** The listeners may have room. */
@@ -162,7 +167,8 @@ export class Popping {
     const { settings, delivery, clock, isOpen } = this.parts;
     const waitingCount = sum(delivery.shares.all, (share) => delivery.waitingFor(share));
     const bytes = sum(this.queues, (queue) => (queue.topic === topic ? queue.bytes : 0));
-    if (!isOpen() || waitingCount >= settings.pullThresholdForQueue || bytes >= settings.pullThresholdSizeForQueue * MIB) return 0;
+    if (!isOpen() || this.renewer.isCatchingUp) return 0;
+    if (waitingCount >= settings.pullThresholdForQueue || bytes >= settings.pullThresholdSizeForQueue * MIB) return 0;
     if (bytes > 0 && sum(this.queues, (queue) => queue.bytes) >= (settings.pullThresholdSizeForTopic ?? CACHE_MIB) * MIB) return 0;
     const room = sum(shares, (share) => {
       const free = (share.concurrency - share.taken) * share.batchSizeMax;

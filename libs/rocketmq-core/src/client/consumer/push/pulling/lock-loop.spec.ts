@@ -7,6 +7,8 @@ import { LockLoop } from './lock-loop.js';
 
 const queue = (queueId: number, brokerName = 'b'): MessageQueue => ({ topic: 'T', brokerName, queueId });
 
+const OVERTAKEN = 9;
+
 function create() {
   const clock = new FakeClock();
   const lost: number[] = [];
@@ -38,6 +40,8 @@ function create() {
     },
     periodMs: 20_000,
     lifeMs: 30_000,
+    isOvertaken: ({ queueId }) => Promise.resolve(queueId === OVERTAKEN),
+    regained: () => undefined,
     lost: ({ queueId }) => void lost.push(queueId),
     clock,
     logger: silentLogger,
@@ -143,6 +147,14 @@ describe('LockLoop', () => {
     // A suspended process: time has passed, and no timer has run.
     jest.spyOn(clock, 'monotonic').mockReturnValue(30_000);
     expect(loop.isLocked(queue(0))).toBe(false);
+  });
+
+  it('keeps a lock that it had no chance to renew, unless another consumer has or has had the queue', async () => {
+    const { clock, loop, refused, lost } = create();
+    for (const queueId of [0, 1, OVERTAKEN]) await loop.lock(queue(queueId));
+    refused.add(1);
+    await clock.advance(30_000);
+    expect([loop.isLocked(queue(0)), lost]).toEqual([true, [1, OVERTAKEN]]);
   });
 
   it('does not take back by a late answer what was unlocked meanwhile', async () => {

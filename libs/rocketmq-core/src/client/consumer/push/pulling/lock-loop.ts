@@ -18,6 +18,10 @@ export interface LockLoopParts {
   readonly lifeMs: number;
   /** Another consumer may have the queue now. Called once for each lost lock. */
   readonly lost: (queue: MessageQueue) => void;
+  /** Whether another consumer has committed more of the queue than this one. */
+  readonly isOvertaken: (queue: MessageQueue) => Promise<boolean>;
+  /** A lock that was in doubt holds again. */
+  readonly regained: (queue: MessageQueue) => void;
   readonly clock: Clock;
   readonly logger: Logger;
 }
@@ -30,6 +34,8 @@ interface Lock {
   /** When the last granted request was sent, monotonic. The life of the lock at the broker began later, when the request arrived. */
   confirmedMs: number;
   expiry: Timer;
+  /** Whether the broker has left a renewal unanswered since then. */
+  isUnanswered?: boolean;
 }
 
 /** As Java: RebalanceImpl.lock and unlock, ConsumeMessageOrderlyService.start. */
@@ -45,6 +51,9 @@ const HANDOVER_MS = 3000;
  *
  * Invariant: while `isLocked` is true, no broker has given the queue to another consumer, provided that `lifeMs` is shorter than the life of a lock
  * at the broker. A lost lock stays lost: the consumer has to take the queue again, from the offset that is committed then.
+ *
+ * A lock that expires although no renewal has failed is only in doubt: the event loop was blocked. It holds again if the broker grants it and
+ * no other consumer has moved the offset meanwhile.
  */
 export class LockLoop {
   private readonly locks = new QueueMap<Lock>();
@@ -58,6 +67,7 @@ export class LockLoop {
   private readonly failures = new Map<string, unknown>();
   /** Queues whose unlock has reached no master. The next master may have inherited their locks. */
   private readonly unreleased = new QueueMap<MessageQueue>();
+  private readonly verifying = new Set<Promise<void>>();
   private unwatch: (() => void) | undefined;
   private stopped = false;
 
@@ -121,7 +131,7 @@ export class LockLoop {
   private async unlockAt(brokerName: string, queues: readonly MessageQueue[]): Promise<void> {
     const { group, clientId, calls, table, logger } = this.parts;
     // A renewal that reached the broker after the unlock would lock the queues again.
-    await this.renewing.get(brokerName);
+    await Promise.all([this.renewing.get(brokerName), ...this.verifying]);
     const address = table.masterAddress(brokerName);
     if (address === undefined) return;
     try {
@@ -148,20 +158,41 @@ export class LockLoop {
     const startedMs = clock.monotonic();
     const before = queues.map((queue) => this.locks.get(queue));
     const granted = await this.request(brokerName, queues);
-    if (granted === undefined) return false;
     for (const lock of before) {
       // The lock was released, or lost and taken again, during the request.
       if (lock === undefined || this.locks.get(lock.queue) !== lock) continue;
-      const isGranted = granted.has(queueKey(lock.queue));
-      if (!isGranted || !this.isLive(lock)) {
-        this.lose(lock.queue, isGranted ? 'it was not renewed in time' : 'the broker gave it to another consumer');
-        continue;
-      }
-      lock.confirmedMs = startedMs;
-      lock.expiry.cancel();
-      lock.expiry = this.expiryOf(lock.queue, startedMs);
+      if (granted?.has(queueKey(lock.queue)) === false) this.lose(lock.queue, 'the broker gave it to another consumer');
+      else if (!this.isLive(lock)) continue;
+      else if (granted === undefined) lock.isUnanswered = true;
+      else this.extend(lock, startedMs);
     }
-    return true;
+    return granted !== undefined;
+  }
+
+  private extend(lock: Lock, confirmedMs: number): void {
+    lock.confirmedMs = confirmedMs;
+    lock.isUnanswered = false;
+    lock.expiry.cancel();
+    lock.expiry = this.expiryOf(lock.queue, confirmedMs);
+  }
+
+  private expire(queue: MessageQueue): void {
+    const lock = this.locks.get(queue);
+    if (lock === undefined || lock.isUnanswered === true || this.stopped) return this.lose(queue, 'it was not renewed in time');
+    const verified = this.verify(lock).finally(() => this.verifying.delete(verified));
+    this.verifying.add(verified);
+  }
+
+  private async verify(lock: Lock): Promise<void> {
+    const { clock, isOvertaken, regained } = this.parts;
+    const { queue } = lock;
+    const startedMs = clock.monotonic();
+    const granted = await this.request(queue.brokerName, [queue]);
+    const holds = granted?.has(queueKey(queue)) === true && !(await isOvertaken(queue).catch(() => true));
+    if (this.locks.get(queue) !== lock) return;
+    if (!holds) return this.lose(queue, 'it was not renewed in time');
+    this.extend(lock, startedMs);
+    regained(queue);
   }
 
   /** @returns the keys of the queues that the broker has locked for this consumer; undefined when it did not answer */
@@ -187,7 +218,7 @@ export class LockLoop {
   private expiryOf(queue: MessageQueue, confirmedMs: number): Timer {
     const { clock, lifeMs } = this.parts;
     const leftMs = lifeMs - (clock.monotonic() - confirmedMs);
-    return clock.after(leftMs, () => this.lose(queue, 'it was not renewed in time'));
+    return clock.after(leftMs, () => this.expire(queue));
   }
 
   private lose(queue: MessageQueue, reason: string): void {

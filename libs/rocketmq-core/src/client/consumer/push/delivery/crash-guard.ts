@@ -1,0 +1,144 @@
+import { messageOf } from '../../../../base/index.js';
+import { TrackCall } from '../../../../protocol/index.js';
+import { SerialQueue } from '../../../../runtime/index.js';
+import type { BrokerCalls } from '../../../instance/calls.js';
+import { needMaster } from '../../../instance/find-master.js';
+import type { RouteFinder } from '../../../instance/route-finder.js';
+import type { RouteTable } from '../../../instance/route-table.js';
+import { messageIdOf } from '../../../received-message.js';
+import type { DeliveryParts } from './delivery.js';
+import { DeliveryRun } from './delivery-run.js';
+import { callListener } from './listener-call.js';
+import type { CachedMessage } from './process-queue.js';
+import type { Verdict, Verdicts } from './verdicts.js';
+
+export interface CallTracking {
+  readonly settings: { readonly maxReconsumeTimes: number | undefined };
+  readonly calls: Pick<BrokerCalls, 'ask'>;
+  readonly table: Pick<RouteTable, 'masterAddress'>;
+  readonly routes: Pick<RouteFinder, 'refresh'>;
+  readonly callTimeoutMs: number;
+  /** Shared by the consumers of a client, so that a crash is not blamed on the suspect of another group. */
+  readonly isolatedCalls: SerialQueue;
+  /** Saves the progress of the consumer. */
+  readonly commit: () => Promise<void>;
+}
+
+/** The verdict for a message that the listener did not get. It goes back to its backlog, and has used no attempt. */
+export const SKIPPED: Verdict = { retry: true };
+
+/** Counted crashes that a message survives: without `maxReconsumeTimes`, and at least. The first two happen beside other messages. */
+const CRASHES_DEFAULT = 4;
+const CRASHES_MIN = 2;
+
+/** Holds a promise while an aborted call still runs. */
+interface Invocation {
+  readonly verdicts: Verdicts | Promise<Verdicts>;
+}
+
+const isInterrupted = (cached: CachedMessage) => cached.isInterrupted === true;
+
+/**
+ * Finds a message that kills its process. Calls for messages that a vanished member had are reported to the broker, which counts those that never
+ * end. A message with two such calls runs alone, and only a crash during a call alone can make it a dead letter.
+ */
+export class CrashGuard {
+  private readonly suspects = new SerialQueue();
+  private readonly waiters: (() => void)[] = [];
+
+  /** @param mayCall whether a call that has waited may still begin */
+  constructor(
+    private readonly parts: DeliveryParts,
+    private readonly tracking: CallTracking,
+    private readonly mayCall: (run: DeliveryRun) => boolean,
+  ) {}
+
+  covers({ messages }: DeliveryRun): boolean {
+    return messages.some(isInterrupted);
+  }
+
+  /** Takes the place of `callListener`. Never rejects. */
+  async call(run: DeliveryRun): Promise<Verdicts> {
+    run.startedMs = Infinity;
+    const { needsIsolation } = await this.report('begin', run, run.messages);
+    const { verdicts } = await (needsIsolation ? this.isolate(run) : this.invoke(run, run.messages));
+    const given = await verdicts;
+    return needsIsolation ? run.messages.map((_, at) => (at === 0 ? given?.[0] : SKIPPED)) : given;
+  }
+
+  placeFreed(): void {
+    if (this.waiters.length > 0) for (const resolve of this.waiters.splice(0)) resolve();
+  }
+
+  private isolate(run: DeliveryRun): Promise<Invocation> {
+    const { all } = this.parts.shares;
+    for (const share of all) share.isolatedCount += 1;
+    this.placeFreed();
+    return this.suspects.run(async () => {
+      await this.othersEnded(run);
+      const invocation = await this.tracking.isolatedCalls.run(() => this.invokeFirst(run));
+      for (const share of all) share.isolatedCount -= 1;
+      return invocation;
+    });
+  }
+
+  private async othersEnded({ share }: DeliveryRun): Promise<void> {
+    const { all } = this.parts.shares;
+    while (all.reduce((sum, { taken }) => sum + taken, 0) > share.isolatedCount)
+      await new Promise<void>((resolve) => this.waiters.push(resolve));
+  }
+
+  private async invokeFirst(run: DeliveryRun): Promise<Invocation> {
+    const { group, logger } = this.parts;
+    const [first] = run.messages;
+    if (first === undefined || !this.isWanted(run)) return { verdicts: [SKIPPED] };
+    await this.tracking.commit();
+    const { crashCount } = await this.report('begin-alone', run, [first]);
+    const about = { group, messageId: messageIdOf(first.message), crashCount };
+    if (crashCount <= Math.max(CRASHES_MIN, this.tracking.settings.maxReconsumeTimes ?? CRASHES_DEFAULT)) {
+      logger.log('warn', 'a message runs alone, because processes died or froze while handling it', about);
+      return this.invoke(run, [first]);
+    }
+    logger.log('error', 'a message that kills its process becomes a dead letter', about);
+    const reason = `the process died or froze ${crashCount} times while handling this message, also when it ran alone`;
+    return { verdicts: [{ retry: true, delayLevel: -1, reason }] };
+  }
+
+  /** Resolves when the call has ended or its signal has fired: a shutdown or a timeout is not a crash. */
+  private async invoke(run: DeliveryRun, messages: readonly CachedMessage[]): Promise<Invocation> {
+    const { clock } = this.parts;
+    let verdicts: Invocation['verdicts'] = messages.map(() => SKIPPED);
+    if (this.isWanted(run)) {
+      const call = new DeliveryRun(run.processQueue, messages, run.share, (run.startedMs = clock.monotonic()));
+      const aborted = new Promise<void>((resolve) =>
+        run.signal.addEventListener('abort', () => resolve(call.abort(run.signal.reason as Error))),
+      );
+      verdicts = callListener(this.parts, call, (given) => given);
+      await Promise.race([verdicts, aborted]);
+      if (!run.aborted) run.startedMs = Infinity;
+    }
+    // A call that outlasts its lease stays counted. Otherwise members that it freezes could pass the message around for ever.
+    const inTime = messages.filter(({ lease }) => lease === undefined || lease.deadlineMs > clock.monotonic());
+    if (inTime.length > 0) await this.report('end', run, inTime);
+    return { verdicts };
+  }
+
+  private isWanted(run: DeliveryRun): boolean {
+    return !run.aborted && !run.processQueue.dropped && this.mayCall(run);
+  }
+
+  /** Without an answer the message is delivered as any other. */
+  private async report(step: 'begin' | 'begin-alone' | 'end', { processQueue }: DeliveryRun, cached: readonly CachedMessage[]) {
+    const { group, logger } = this.parts;
+    const { calls, callTimeoutMs: timeoutMs } = this.tracking;
+    const messages = cached.map(({ message }) => `${message.physicalOffset}:${message.queueOffset}`).join();
+    try {
+      const address = await needMaster(processQueue.queue, this.tracking);
+      const { header } = await calls.ask(address, TrackCall, { consumerGroup: group, messages, step }, { timeoutMs });
+      return { crashCount: header.crashCount ?? 0, needsIsolation: header.needsIsolation === true };
+    } catch (error) {
+      logger.log('debug', 'a listener call was not reported', { group, step, error: messageOf(error) });
+      return { crashCount: 0, needsIsolation: false };
+    }
+  }
+}

@@ -1,0 +1,133 @@
+import type { PushConsumerOptions, ReceivedMessage } from '../../src/client/index.js';
+import { sleep, SystemClock } from '../../src/runtime/index.js';
+import { eventually } from '../../testing/eventually.js';
+import { Cluster, Inbox } from './cluster.js';
+import { FreezingClock } from './freezing-clock.js';
+import { numbered, receiveAll, SharingScene, textOf } from './message-sharing.suite.js';
+
+const wait = (ms: number) => sleep(new SystemClock(), ms);
+const never = () => new Promise<undefined>(() => undefined);
+const times = {
+  invisibleTimeMs: 1000,
+  lockIntervalMs: 200,
+  lockMaxLiveTimeMs: 400,
+  rebalanceIntervalMs: 200,
+  persistConsumerOffsetIntervalMs: 200,
+};
+const modes = (['queue', 'message'] as const).flatMap((loadBalancing) =>
+  (
+    [{}, { consumeMessageBatchMaxSize: 4 }, { orderly: true, consumeMessageBatchMaxSize: 4 }, { orderly: true, orderBy: 'key' }] as const
+  ).map((mode) => ({ loadBalancing, ...mode })),
+);
+let cluster: Cluster;
+let scene: SharingScene;
+let sceneCount = 0;
+
+beforeAll(async () => void (cluster = await Cluster.start(['broker-a'], { rebalanceLockMaxLiveTime: 1000 })));
+afterAll(() => cluster.stop());
+beforeEach(async () => void (scene = await new SharingScene({ namesrvAddr: cluster.namesrvAddr }, `calls${sceneCount++}`).start(1)));
+afterEach(() => scene.stop());
+
+const consumed = () => eventually(async () => (await scene.admin.groups.lag(scene.name, scene.name)) === 0);
+const letters = async (count: number) => (await scene.deadLetters(count)).map(({ message, reason }) => `${textOf(message)}: ${reason}`);
+
+/** Starts a member whose listener can kill it: its connections close before it can send anything more. */
+async function mortal(
+  options: Partial<PushConsumerOptions>,
+  listener: (texts: string[], die: () => Promise<void>, signal: AbortSignal) => Promise<void>,
+) {
+  const client = await scene.client();
+  const die = async () => void (await Promise.all([client['remoting'].close(0), client.shutdown(0)]));
+  await client
+    .pushConsumer({
+      group: scene.name,
+      subscriptions: new Map([[scene.name, '*']]),
+      ...times,
+      maxReconsumeTimes: 0,
+      ...options,
+      onBatch: (messages, { signal }) => listener(messages.map(textOf), die, signal),
+    })
+    .start();
+}
+
+describe.each(modes)('%j', (mode) => {
+  it('makes a dead letter of a message that kills its process, and of no other', async () => {
+    for (const text of ['m0', 'bad', 'm1', 'm2']) await scene.send([text], { shardingKey: text });
+    const done = new Set<string>();
+    let deaths = 0;
+    const supervise = (): Promise<void> =>
+      mortal(mode, async (texts, die, signal) => {
+        await wait(texts.includes('bad') ? 20 : 100);
+        if (texts.includes('bad')) {
+          deaths += 1;
+          await die().then(supervise);
+        } else if (!signal.aborted) for (const text of texts) done.add(text);
+      });
+    await supervise();
+    await consumed();
+    expect(await letters(1)).toEqual([expect.stringMatching(/^bad: the process died/)]);
+    expect([[...done].sort(), deaths]).toEqual([numbered(3), 4]);
+  });
+
+  it('condemns no message whose calls are cut off by shutdowns, even after a crash', async () => {
+    await scene.send(['long']);
+    const calls = new Inbox<true>();
+    await mortal(mode, (_, die) => die().then(() => calls.add(true)));
+    await calls.until(1);
+    const onBatch = () => {
+      calls.add(true);
+      return never();
+    };
+    for (let count = 2; count <= 5; count += 1) {
+      const member = await scene.member({ ...times, ...mode, maxReconsumeTimes: 0, onBatch });
+      await calls.until(count);
+      await member.shutdown(0);
+    }
+    expect(await letters(0)).toEqual([]);
+  });
+
+  it.each([0, 300])('accepts a call that ends %i ms after a long block of the event loop', async (restMs) => {
+    await scene.send(numbered(2));
+    const clock = new FreezingClock();
+    const calls: string[] = [];
+    const onBatch = async (messages: readonly ReceivedMessage[], { signal }: { signal: AbortSignal }) => {
+      if (calls.length === 0) {
+        clock.freeze();
+        await wait(1500);
+        clock.nextTurn(() => clock.thaw());
+        if (restMs > 0) await wait(restMs);
+      }
+      calls.push(...messages.map((message) => (signal.aborted ? 'aborted' : textOf(message))));
+    };
+    await scene.member({ ...times, ...mode, concurrency: 1, maxReconsumeTimes: 0, onBatch }, { clock });
+    await consumed();
+    expect([calls, await letters(0)]).toEqual([numbered(2), []]);
+  });
+});
+
+describe('a simple consumer', () => {
+  it('may acknowledge late while no other member has had the message', async () => {
+    await scene.send(['late']);
+    const consumer = await scene.simple({ invisibleTimeMs: 1000 });
+    const [message] = await receiveAll(consumer, 1);
+    await wait(1500);
+    await consumer.ack(message!);
+    expect(await consumer.receive({ timeoutMs: 500 })).toEqual([]);
+  });
+
+  it('gets the last attempt of an expired message alone', async () => {
+    await scene.send(['bad', 'good']);
+    const consumer = await scene.simple({ invisibleTimeMs: 1000, maxReconsumeTimes: 1 });
+    await receiveAll(consumer, 2);
+    expect((await consumer.receive()).map(textOf)).toEqual(['bad']);
+    for (const message of await consumer.receive()) await consumer.ack(message);
+    expect(await consumer.receive({ timeoutMs: 1500 })).toEqual([]);
+    expect(await letters(1)).toEqual([expect.stringMatching(/^bad: the invisible time/)]);
+  });
+});
+
+it.each([false, true])('gives a dead letter a reason when its listener gives none (ordered: %s)', async (orderly) => {
+  await scene.send(['bad']);
+  await scene.member({ loadBalancing: 'queue', orderly, maxReconsumeTimes: 0, onMessage: () => ({ retry: true }) });
+  expect(await letters(1)).toEqual([expect.stringContaining('gave no reason')]);
+});
