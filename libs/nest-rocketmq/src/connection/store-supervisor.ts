@@ -9,12 +9,16 @@ const WATCH_INTERVAL_MS = 1000;
 /** Also the time before the first purge. After a long stop, brokers thus ask about old transactions before their log rows are deleted. */
 const PURGE_INTERVAL_MS = 5 * 60_000;
 
+interface Wait {
+  readonly problem: string;
+}
+
 type Task = Pick<Loop, 'start' | 'stop'>;
 
 /** Looks after the stores of one connection: checks them at startup, purges them, runs their relays, and reports their problems to log and health. */
 export class StoreSupervisor {
   /** One entry for each call of a listener that waits for its store. */
-  readonly waits = new Set<{ readonly problem: string }>();
+  private readonly waits = new Set<Wait>();
   private readonly stores = new Set<SupervisedStore>();
   /** The stores that were down at startup and have not passed their check since, each with the problem. */
   private readonly unchecked = new Map<SupervisedStore, string>();
@@ -103,8 +107,18 @@ export class StoreSupervisor {
     }));
   }
 
+  /** Shows a waiting call in log and health until `withdraw`. */
+  report(wait: Wait): void {
+    this.waits.add(wait);
+    if (!this.logged.includes(wait.problem)) this.logProblems();
+  }
+
+  withdraw(wait: Wait): void {
+    if (this.waits.delete(wait) && this.waits.size === 0) this.logProblems();
+  }
+
   /** Logs the problems that are new since the last call. */
-  logProblems(): void {
+  private logProblems(): void {
     const { problems, logged } = this;
     for (const problem of problems) if (!logged.includes(problem)) this.logger.log('warn', problem);
     this.logged = problems;

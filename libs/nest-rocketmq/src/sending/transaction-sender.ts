@@ -116,20 +116,27 @@ export class TransactionSender implements OnModuleInit, OnApplicationBootstrap {
         'transactions use the default producer group. Brokers may ask any process of a group about a transaction, so set `producer.group` for each service',
       );
     }
-    const all = this.table().all;
-    const log = this.log?.hasGroup === true ? this.log : undefined;
-    const topics = [...all.flatMap(({ topic }) => topic ?? []), ...((await log?.recentTopics()) ?? [])];
-    const listeners = Object.fromEntries(all.filter(hasCheck).map((listener) => [listener.name, this.adapterOf(listener)]));
+    const { topics, listeners } = await this.checkers();
     const producer = client.transactionProducer({
       ...settings,
       topics: [PROBE_TOPIC, ...new Set(topics)],
       ...transactions,
       // Not the group of the template's producer: brokers send a check to any member of the group, and a plain producer cannot answer.
       group: transactions?.group ?? `${settings?.group ?? PRODUCER_GROUP}-transactions`,
-      listeners: log === undefined ? listeners : { ...listeners, [LOG_LISTENER]: log },
+      listeners,
     });
     await producer.start();
     return producer;
+  }
+
+  /** The listeners that answer checks, and the topics whose brokers may ask. */
+  private async checkers(): Promise<{ topics: string[]; listeners: Record<string, TransactionListener> }> {
+    const { all } = this.table();
+    const { log } = this;
+    const topics = all.flatMap(({ topic }) => topic ?? []);
+    const listeners = Object.fromEntries(all.filter(hasCheck).map((listener) => [listener.name, this.adapterOf(listener)]));
+    if (log?.hasGroup !== true) return { topics, listeners };
+    return { topics: [...topics, ...(await log.recentTopics())], listeners: { ...listeners, [LOG_LISTENER]: log } };
   }
 
   private adapterOf({ instance, codec = this.connection.codec }: NamedTransactionListener): TransactionListener<TransactionCall> {

@@ -65,6 +65,10 @@ function create(options: Partial<ProducerOptions> = {}, send: (payload: Payload)
 const message: OutgoingMessage = { topic: 'T', body: 'x' };
 
 describe('Producer', () => {
+  it('refuses a chosen message id that could end its property', async () => {
+    await expect(create().producer.send(message, { messageId: `${'A'.repeat(32)}\u0002` })).rejects.toMatchObject({ field: 'messageId' });
+  });
+
   it('joins once, and again after a join that failed', async () => {
     const { producer, events, refuse } = create();
     refuse(new OperationFailed('closed', 'not yet'));
