@@ -49,9 +49,8 @@ function poolOf(driver: unknown): Pick<DatabaseAdapter<never>, 'pool' | 'poolSiz
 
 const ignore = () => undefined;
 
-function ensureListener(emitter: unknown, event: string, listener: (...values: never[]) => void): void {
-  const untyped = listener;
-  if (emitter instanceof EventEmitter && !emitter.listeners(event).includes(untyped)) emitter.on(event, untyped);
+function ensureListener(emitter: unknown, event: string, listener: Parameters<EventEmitter['on']>[1]): void {
+  if (emitter instanceof EventEmitter && !emitter.listeners(event).includes(listener)) emitter.on(event, listener);
 }
 
 /** `pg` emits `error` for a lost idle connection, which ends the process unless it is handled. The pool replaces the connection. */
