@@ -1,4 +1,4 @@
-// Checks the documents against the tree: every path in ARCHITECTURE.md exists, every byte layout has its page, every relative link leads to an
+// Checks the documents against the tree: the paths and log lines that they quote exist, every byte layout has its page, every relative link leads to an
 // existing page and heading, the index names every page, and both languages of the README correspond. Prints each violation; exit code 1 when there is one.
 import { existsSync, readFileSync, readdirSync } from 'node:fs';
 import { dirname, join, relative, sep } from 'node:path';
@@ -24,6 +24,13 @@ for (const [, path] of map.matchAll(/`((?:libs|apps|docs|tools|scripts|bench)\/[
 const formats = existsSync('docs/formats') ? readdirSync('docs/formats').map((name) => text(join('docs/formats', name))) : [];
 for (const path of sources.filter((path) => /(-layout|\/record|\/frame)\.ts$/.test(path))) {
   if (!formats.some((page) => page.includes(path.split('/').slice(-2).join('/')))) violations.push(`no page of docs/formats names ${path}`);
+}
+
+const sourceText = sources.map(text).join('\n');
+for (const [firstCell] of text('docs/troubleshooting.md').matchAll(/^\| `[^|]+/gm)) {
+  for (const [, line] of firstCell.matchAll(/`([^`]+)`/g)) {
+    if (!sourceText.includes(line)) violations.push(`docs/troubleshooting.md quotes the log line "${line}", which no source has`);
+  }
 }
 
 /** Where links to a heading lead, as GitHub makes them. */
