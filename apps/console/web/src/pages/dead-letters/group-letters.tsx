@@ -93,7 +93,7 @@ function useLetterColumns(group: string, state: LetterState | undefined): (rows:
   };
   return (rows) => [
     stored,
-    // Java consumers give no reasons.
+    // Java consumers at Apache's brokers leave no reasons.
     rows.some((row) => row.reason) ? { title: t.filter.reason, value: (row) => row.reason ?? t.letters.noReason } : body,
     state === 'pending'
       ? number(t.messages.failures, (row) => row.reconsumeTimes, 85)
