@@ -1,10 +1,13 @@
 // What Apache's Java SDK costs our broker, beside Apache's proxy and broker in one JVM, and what an unused gateway adds to a start.
-// Usage: npm run bench:grpc -- [--messages 20000] [--warm-up 100000] [--rounds 3] [--starts 9] [--only ours] [--save]
+// Usage: npm run bench:grpc -- [--messages 20000] [--warm-up 100000] [--rounds 3] [--starts 9] [--only ours] [--other <built clone>] [--save]
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { parseArgs } from 'node:util';
 import { ClientInstance } from 'rocketmq-core/client';
+import { RemotingClient, SystemClock } from 'rocketmq-core/gateway';
+import { HeartBeat, SendMessageV2 } from 'rocketmq-core/protocol';
 import { eventually } from 'rocketmq-core/testing';
 import { choosePorts, classPath, startProxy, startServer, usual, writeConf } from './contestants.mjs';
 import { cpuSecondsWithoutCompilers, freePorts, launch, residentMib, warmUp } from './processes.mjs';
@@ -13,7 +16,7 @@ import { save } from './results.mjs';
 
 const texts = { messages: '20000', 'warm-up': '100000', rounds: '3', starts: '9', only: 'apache,ours', broker: usual.broker };
 const flags = Object.fromEntries(Object.entries(texts).map(([name, text]) => [name, { type: 'string', default: text }]));
-const options = { ...usual, ...parseArgs({ options: { ...flags, save: { type: 'boolean' } } }).values };
+const options = { ...usual, ...parseArgs({ options: { ...flags, other: { type: 'string' }, save: { type: 'boolean' } } }).values };
 const home = mkdtempSync(join(tmpdir(), 'bench-grpc-'));
 process.on('exit', () => rmSync(home, { recursive: true, force: true, maxRetries: 5 }));
 
@@ -31,7 +34,11 @@ async function start(name) {
   const [namesrvAddr, grpcServerPort] = [`127.0.0.1:${ports.namesrv}`, (await freePorts(8)) + 6];
   // A cold JVM would refuse sends that wait for 200 ms.
   const settings = { grpcServerPort, waitTimeMillsInSendQueue: 10_000, osPageCacheBusyTimeOutMills: 10_000 };
-  const place = { folder, confFiles: writeConf({ folder, ports, flush: 'ASYNC_FLUSH', settings }) };
+  const place = {
+    folder,
+    cwd: name === 'other' ? options.other : undefined,
+    confFiles: writeConf({ folder, ports, flush: 'ASYNC_FLUSH', settings }),
+  };
   await printed(startServer(name, 'namesrv', place, options), /ready|success/);
   const server = name === 'apache' ? startProxy(place, namesrvAddr, grpcServerPort) : startServer(name, 'broker', place, options);
   await printed(server, /ready|proxy startup successfully/);
@@ -43,40 +50,76 @@ async function start(name) {
     () => true,
   );
   await topics.createOrUpdate({ topic: 'bench' });
-  await eventually('the topic', () => topics.route('bench'), Boolean);
+  await topics.createOrUpdate({ topic: 'bystander' });
+  await eventually('the topics', () => topics.route('bystander'), Boolean);
   await client.shutdown();
-  return { name, server, endpoint: `127.0.0.1:${grpcServerPort}`, rounds: [] };
+  return { name, server, address: `127.0.0.1:${ports.broker}`, endpoint: `127.0.0.1:${grpcServerPort}`, rounds: [] };
 }
 
 /** Leaves out Java's compilers, which would finish in a longer run. */
-async function round(load, { server: { pid }, endpoint }, count) {
+async function round(load, { server: { pid }, endpoint }, count, openCalls = 64) {
   const cpu = () => cpuSecondsWithoutCompilers([pid]);
   const [cpuBefore, began] = [cpu(), performance.now()];
-  load.child.stdin.write(`${endpoint} ${count}\n`);
+  load.child.stdin.write(`${endpoint} ${count} ${openCalls}\n`);
   await printed(load, /^done/m);
   return { cpu: ((cpu() - cpuBefore) * 1e6) / count, rate: (count * 1000) / (performance.now() - began), ...residentMib([pid]) };
 }
 
+/** How long the requests of a remoting client take during `work`. They start on a schedule, so a stall counts for each one that it delays. */
+async function bystander({ address }, work) {
+  const remoting = new RemotingClient({ clock: new SystemClock(), logger: { log: () => undefined } });
+  const place = { producerGroup: 'bystander', topic: 'bystander', queueId: 0, defaultTopic: 'TBW102', defaultTopicQueueNums: 1 };
+  async function timed(command, header, text) {
+    const began = performance.now();
+    const { code, remark } = await remoting.invoke(address, command, header, { body: Buffer.from(text), timeoutMs: 60_000 });
+    if (code !== 0) throw new Error(`${command.name} was refused: ${remark}`);
+    return performance.now() - began;
+  }
+  const ask = () =>
+    Promise.all([
+      timed(SendMessageV2, { ...place, sysFlag: 0, flag: 0, bornTimestamp: Date.now() }, 'body'),
+      timed(HeartBeat, {}, '{"clientID":"bystander"}'),
+    ]);
+  await ask();
+  const [asked, done] = [[], work().then(() => true)];
+  while (!(await Promise.race([done, sleep(10, false)]))) asked.push(ask());
+  const times = await Promise.all(asked);
+  await remoting.close(0);
+  const p99 = (at) => times.map((pair) => pair[at]).sort((a, b) => a - b)[Math.floor(times.length * 0.99)];
+  return { sendMs: p99(0), heartbeatMs: p99(1) };
+}
+
 async function underLoad() {
   const contestants = [];
-  for (const name of options.only.split(',')) contestants.push(await start(name));
+  for (const name of [...(options.other ? ['other'] : []), ...options.only.split(',')]) contestants.push(await start(name));
   const source = join(import.meta.dirname, 'grpc/SdkLoad.java');
   const load = launch('the SDK', 'java', ['-XX:+UseSerialGC', `-Duser.home=${home}`, '-cp', classPath('client-java', '5.2.2'), source]);
   for (const contestant of contestants) await warmUp([contestant.server.pid], () => round(load, contestant, options['warm-up']));
-  for (let at = 0; at < options.rounds; at++) for (const one of contestants) one.rounds.push(await round(load, one, options.messages));
+  for (let at = 0; at < options.rounds; at++) {
+    for (const one of at % 2 === 0 ? contestants : contestants.toReversed()) {
+      const figures = await round(load, one, options.messages);
+      const single = await round(load, one, Math.ceil(options.messages / 4), 1);
+      const waits = await bystander(one, () => round(load, one, Math.ceil(options.messages / 2), 1024));
+      one.rounds.push({ ...figures, ...waits, singleCpu: single.cpu });
+    }
+  }
   await Promise.all([load, ...contestants.map(({ server }) => server)].map((program) => program.kill()));
-  const row = (title, key, goal = '') => {
+  const row = (title, key) => {
     const samples = contestants.map(({ rounds }) => rounds.map((figures) => figures[key]));
-    const cells = samples.map((values) => ranged(values, whole));
-    return [title, ...cells, (median(samples.at(-1)) / median(samples[0])).toFixed(2), goal];
+    const ratios = samples.slice(0, -1).map((values) => median(values.map((value, at) => samples.at(-1)[at] / value)).toFixed(2));
+    return [title, ...samples.map((values) => ranged(values, whole)), ...ratios];
   };
   const rows = [
-    row('server CPU, µs a message', 'cpu', '≤ 0.5'),
+    row('server CPU, µs a message', 'cpu'),
+    row('the same with one open call', 'singleCpu'),
     row('messages a second', 'rate'),
-    row('resident MiB', 'all', '≤ 0.2'),
+    row('resident MiB', 'all'),
     row('the same without mapped files', 'anonymous'),
+    row('beside 1,024 open calls: remoting send, p99 ms', 'sendMs'),
+    row('beside 1,024 open calls: heartbeat, p99 ms', 'heartbeatMs'),
   ];
-  return table(['Median (range)', ...contestants.map(({ name }) => (name === 'apache' ? 'Apache 5.5.0' : name)), 'ratio', 'goal'], rows);
+  const titles = contestants.map(({ name }) => ({ apache: 'Apache 5.5.0', other: 'other build' })[name] ?? name);
+  return table(['Median (range)', ...titles, ...titles.slice(0, -1).map((title) => `ratio to ${title}`)], rows);
 }
 
 async function oneStart(grpcServerPort) {

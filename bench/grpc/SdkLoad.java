@@ -11,11 +11,10 @@ import org.apache.rocketmq.client.apis.consumer.FilterExpression;
 import org.apache.rocketmq.client.apis.consumer.SimpleConsumer;
 import org.apache.rocketmq.client.apis.producer.Producer;
 
-/** For each line "endpoint count" of its input, sends, receives and acknowledges that many messages of 1 KiB with Apache's SDK, and prints "done". */
+/** For each line "endpoint count openCalls" of its input, sends, receives and acknowledges that many messages of 1 KiB with Apache's SDK, and prints "done". */
 public final class SdkLoad {
-    private static final int OPEN_CALLS = 64;
     private static final int PORTION = 2000;
-    private static final Semaphore places = new Semaphore(OPEN_CALLS);
+    private static final Semaphore places = new Semaphore(0);
 
     private final ClientServiceProvider sdk = ClientServiceProvider.loadService();
     private final Producer producer;
@@ -29,7 +28,7 @@ public final class SdkLoad {
                 if (!loads.containsKey(endpoint)) {
                     loads.put(endpoint, new SdkLoad(endpoint));
                 }
-                loads.get(endpoint).run(input.nextInt());
+                loads.get(endpoint).run(input.nextInt(), input.nextInt());
             }
         } catch (Exception e) {
             fail(e);
@@ -44,7 +43,8 @@ public final class SdkLoad {
     }
 
     /** In portions, so that a long warm-up mixes the calls as a round does. */
-    private void run(int count) throws Exception {
+    private void run(int count, int openCalls) throws Exception {
+        places.release(openCalls);
         for (int first = 0; first < count; first += PORTION) {
             int size = Math.min(PORTION, count - first);
             for (int at = first; at < first + size; at++) {
@@ -59,8 +59,7 @@ public final class SdkLoad {
                 }
             }
         }
-        places.acquire(OPEN_CALLS);
-        places.release(OPEN_CALLS);
+        places.acquire(openCalls);
         System.out.println("done");
     }
 

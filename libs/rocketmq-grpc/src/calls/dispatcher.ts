@@ -14,6 +14,7 @@ import type { CallParts, Method } from './method.js';
 import { ReceiveMessage } from './receive.js';
 import { routeMethods } from './routes.js';
 import { sendMethods } from './sending.js';
+import { Turns } from './turns.js';
 
 const SERVICE_NAME = 'apache.rocketmq.v2.MessagingService';
 const SERVICE = `/${SERVICE_NAME}/`;
@@ -31,12 +32,14 @@ export class Dispatcher {
   private readonly parts: CallParts;
   private readonly refusals: RefusalLog;
   private readonly health: Health;
+  private readonly turns: Turns;
   private readonly streams = new Set<Call>();
   private isStopped = false;
 
   constructor(parts: Omit<CallParts, 'noteRefusal'>) {
     this.parts = { ...parts, noteRefusal: (call, status) => this.noteRefusal(call, status) };
     this.refusals = new RefusalLog(parts.clock, parts.logger);
+    this.turns = new Turns(parts.clock);
     this.health = new Health(SERVICE_NAME, parts.codec);
   }
 
@@ -51,8 +54,10 @@ export class Dispatcher {
     try {
       const identity = authenticate(call, this.parts.cluster.host);
       if (method === undefined) refuse(Code.NOT_IMPLEMENTED, 'lite topics are not supported');
-      if (method.request === 'TelemetryCommand') await this.serveStream(method, call);
-      else await this.serveRequest(method, await call.readOne(this.limitOf(method)), call, identity);
+      if (method.request === 'TelemetryCommand') return await this.serveStream(method, call);
+      const bytes = await call.readOne(this.limitOf(method));
+      await this.turns.take();
+      await this.serveRequest(method, bytes, call, identity);
     } catch (error) {
       this.refuse(call, error, GrpcStatus.OK);
     }

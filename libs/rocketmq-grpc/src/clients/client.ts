@@ -1,6 +1,7 @@
 import { deferred, waitAtMost } from 'rocketmq-core/gateway';
 import { BrokerLink, type ClientIdentity, type LinkParts } from '../cluster/broker-link.js';
 import type { Call, Channel } from '../server/call.js';
+import { Roster } from '../server/roster.js';
 import type { Codec } from '../wire/codec.js';
 import { Leases } from './leases.js';
 import { Membership } from './membership.js';
@@ -37,7 +38,7 @@ export class Client {
   private readonly channels = new Set<Channel>();
   private heardAtMs = 0;
   private connectedAtMs = 0;
-  private readonly running = new Set<Call>();
+  private readonly running = new Roster<Call>();
   private readonly idle = deferred<void>();
 
   constructor(
@@ -60,11 +61,11 @@ export class Client {
   async run(call: Call, work: () => Promise<void>): Promise<void> {
     this.channels.add(call.channel);
     this.heardAtMs = this.connectedAtMs = this.parts.clock.monotonic();
-    this.running.add(call);
+    const place = this.running.add(call);
     try {
       await work();
     } finally {
-      this.running.delete(call);
+      this.running.remove(place);
       if (this.running.size === 0 && this.link.isClosing) this.idle.resolve();
     }
   }
@@ -72,7 +73,7 @@ export class Client {
   /** Starts the work that is due. @returns false when the client is gone */
   review(nowMs: number): boolean {
     for (const channel of this.channels) if (channel.isClosed) this.channels.delete(channel);
-    if (this.channels.size > 0 || this.telemetry.isOpen || [...this.running].some(({ isOver }) => !isOver)) this.connectedAtMs = nowMs;
+    if (this.channels.size > 0 || this.telemetry.isOpen || this.running.items().some(({ isOver }) => !isOver)) this.connectedAtMs = nowMs;
     const isSilent = nowMs - this.heardAtMs >= SILENT_MS;
     if (nowMs - this.connectedAtMs >= DISCONNECTED_MS || (isSilent && !this.telemetry.isOpen)) return false;
     void (isSilent ? this.leases.handBackRenewed(false) : this.leases.renewDue(nowMs));

@@ -115,6 +115,7 @@ export class Leases {
 
   /** @param given as the client has it @returns the newest receipt; with the number of its attempt if it was being renewed */
   async stopRenewing(given: Receipt): Promise<{ readonly receipt: Receipt; readonly attempt?: number }> {
+    if (this.renewed.size === 0) return { receipt: given };
     const key = keyOf(given);
     const lease = this.renewed.get(key);
     if (lease === undefined) return { receipt: given };

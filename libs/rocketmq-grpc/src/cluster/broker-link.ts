@@ -14,6 +14,7 @@ import {
   type TlsClient,
 } from 'rocketmq-core/gateway';
 import { type Command, type HeaderOf, type HostAddress, type LanguageName, ResponseCode, SendMessageV2 } from 'rocketmq-core/protocol';
+import { Roster } from '../server/roster.js';
 import { type Cluster, RECENT_MS } from './cluster.js';
 import type { TopicRoute } from './topic-route.js';
 
@@ -90,7 +91,7 @@ export class BrokerLink {
   readonly remoting: RemotingClient;
   /** Set when the client has left or the gateway stops. Requests are then neither repeated nor held. */
   isClosing = false;
-  private readonly running = new Set<{ topic: string; brokerName: string; address: string; sinceMs: number }>();
+  private readonly running = new Roster<{ topic: string; brokerName: string; address: string; sinceMs: number }>();
 
   /** @param routes answer the requests of brokers */
   constructor(
@@ -135,7 +136,7 @@ export class BrokerLink {
 
   /** A frozen or cut-off master closes no connection. Closing it here sends its requests to the next master. */
   leaveReplacedMasters(nowMs: number): void {
-    for (const { topic, brokerName, address, sinceMs } of this.running) {
+    for (const { topic, brokerName, address, sinceMs } of this.running.items()) {
       if (nowMs - sinceMs < SLOW_MS) continue;
       const leave = ({ masters }: TopicRoute) => {
         if ((masters.get(brokerName) ?? address) !== address) this.remoting.disconnect(address, 'the set has another master');
@@ -160,14 +161,14 @@ export class BrokerLink {
     const running = { topic: route.topic, brokerName, address, sinceMs: this.parts.clock.monotonic() };
     let code: number | undefined;
     // The broker of this process cannot freeze alone. Watching its held requests would cost a route lookup each second.
-    if (onLate === undefined || address !== cluster.host.address) this.running.add(running);
+    const place = onLate === undefined || address !== cluster.host.address ? this.running.add(running) : undefined;
     try {
       const asked = this.remoting.invoke(address, command, header, { body, ext, timeoutMs: onLate ? timeoutMs + LATE_MS_MAX : timeoutMs });
       const answer = await (onLate ? this.inTime(asked, timeoutMs, onLate) : asked);
       code = answer.code;
       return answer;
     } finally {
-      this.running.delete(running);
+      if (place !== undefined) this.running.remove(place);
       if (!this.isClosing) cluster.noteOutcome(address, code === undefined || isUnavailable(command, code));
       // The topic or the queue may be gone. The client's next attempt then finds the new route.
       if (code === ResponseCode.TOPIC_NOT_EXIST || code === ResponseCode.INVALID_PARAMETER) await cluster.route(route.topic, 0);

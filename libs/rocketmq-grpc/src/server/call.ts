@@ -18,7 +18,9 @@ const SHORT_SIZE = KIB;
 const TIMEOUT_MS_MAX = 120_000;
 const HEADERS = { 'content-type': 'application/grpc' };
 const HEADERS_WITH_ENCODINGS = { ...HEADERS, 'grpc-accept-encoding': 'identity' };
-const RESPONSE_OPTIONS = { waitForTrailers: true };
+/** Node copies the options and sets `endStream`. Adding a field to such a copy costs a new hidden class each time. */
+const RESPONSE_OPTIONS = { waitForTrailers: true, endStream: false, sendDate: false };
+const SUCCESS = { 'grpc-status': String(GrpcStatus.OK) };
 const unitsMs: Readonly<Record<string, number>> = { H: 3_600_000, M: 60_000, S: 1000, m: 1, u: 1e-3, n: 1e-6 };
 
 /** The connection of a call. */
@@ -127,10 +129,13 @@ export class Call {
       return false;
     }
     const { stream } = this;
-    const trailers = {
-      'grpc-status': status,
-      'grpc-message': message === '' ? undefined : encodeURIComponent(Buffer.from(message).toString()),
-    };
+    const trailers =
+      status === GrpcStatus.OK
+        ? SUCCESS
+        : {
+            'grpc-status': status,
+            'grpc-message': encodeURIComponent(Buffer.from(message).toString()),
+          };
     this.isEnded = true;
     if (this.deadlineMs === Infinity) this.deadlineMs = this.clock.monotonic() + TIMEOUT_MS_MAX;
     this.beginWrite(size);
@@ -161,6 +166,8 @@ export class Call {
 
   /** Gives all memory back, when the stream has closed and the work for it has ended. */
   release(): void {
+    // Node's table of streams keeps a closed one until a full collection (see `Roster`), and its listeners would keep the whole call.
+    this.stream.removeAllListeners();
     this.releaseInput?.();
     for (const release of this.unsent) release();
   }

@@ -5,6 +5,7 @@ import { formatHost, type HostAddress } from 'rocketmq-core/protocol';
 import { GrpcStatus } from '../wire/status.js';
 import type { Allowances } from './allowances.js';
 import { Call, type Channel, OVERHEAD_SIZE, WINDOW_SIZE } from './call.js';
+import { Roster } from './roster.js';
 
 const STREAMS_MAX = 2048;
 const HEADERS_SIZE_MAX = 16 * KIB;
@@ -30,7 +31,7 @@ export class Connection implements Channel {
   readonly allowances: Allowances;
   private session: ServerHttp2Session | undefined;
   /** A cancelled call stays here until its work has ended. */
-  private readonly calls = new Set<Call>();
+  private readonly calls = new Roster<Call>();
   private readonly waitingForRoom = new Set<() => boolean>();
   private isLoggedIn: boolean;
   private readonly openedAtMs: number;
@@ -85,7 +86,7 @@ export class Connection implements Channel {
     const { loginTimeout, serverChannelMaxIdleTimeSeconds } = this.traits.config;
     if (this.calls.size > 0) this.usedAtMs = nowMs;
     this.resets = Math.max(0, this.resets - RESETS_PER_SECOND);
-    for (const call of this.calls) if (call.leftMs() < 0) call.cancel();
+    for (const call of this.calls.items()) if (call.leftMs() < 0) call.cancel();
     this.offerRoom();
     if (!this.isLoggedIn && nowMs - this.openedAtMs >= loginTimeout) this.close('no call was accepted in time');
     else if (nowMs - this.usedAtMs >= serverChannelMaxIdleTimeSeconds * 1000) this.close('idle');
@@ -135,14 +136,14 @@ export class Connection implements Channel {
     const call = new Call(stream, headers, this, this.traits.clock);
     const release = this.allowances.calls.take(OVERHEAD_SIZE);
     this.usedAtMs = this.traits.clock.monotonic();
-    this.calls.add(call);
+    const place = this.calls.add(call);
     void call.closed.then((isAnswered) => {
       if (!isAnswered && ++this.resets >= RESETS_MAX) this.close('the client cancels too many calls', 'warn');
     });
     void this.serve(call, stream).then(() => {
       release();
       call.release();
-      this.calls.delete(call);
+      this.calls.remove(place);
       this.offerRoom();
     });
   }
