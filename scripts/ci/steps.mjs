@@ -17,7 +17,7 @@ const built = (command) => `${npm('build')} && ${command}`;
  */
 export const ciSteps = {
   start: { command: 'node scripts/check-start.mjs', inputs: [...programs, 'README.md', 'tools'] },
-  fetch: { command: 'node tools/apache/fetch.mjs', inputs: ['tools/apache'], isBackground: true },
+  fetch: { command: 'node tools/apache/fetch.mjs && node tools/published-clients.mjs', inputs: ['tools'], isBackground: true },
   build: { command: npm('build'), inputs: programs },
   test: { command: 'TEST_SIZE=quick npm test', inputs: everything },
   check: { command: npm('check'), inputs: everything, isBackground: true },
@@ -39,6 +39,7 @@ export const ciSteps = {
   deploy: { command: built(npm('test:deploy')), inputs: code },
   browser: { command: built(npm('test:browser')), inputs: code },
   interop: { command: npm('test:interop'), inputs: code },
+  clients: { command: npm('test:clients'), inputs: ['libs', 'apps', 'tools', 'docs/other-languages.md'] },
   packages: { command: built('node scripts/check-packages.mjs'), inputs: ['.', ':!bench', ':!released', ':!libs/rocketmq-core/test/*.ts'] },
   sample: { command: 'node scripts/check-sample.mjs', inputs: code },
   // One processor is left for the end of the background steps.
@@ -54,6 +55,7 @@ export const longSteps = {
   searches: { command: npm('jest:searches') },
   faults: { command: `${npm('test:faults')} && node scripts/check-failover-times.mjs --long` },
   interop: { command: npm('test:interop') },
+  clients: { command: npm('test:clients') },
   // The same scenes with Apache's default times instead of short ones.
   scenarios: { command: `TEST_SIZE=ci TEST_DEFAULTS=1 ${npm('jest -- --selectProjects interop --runInBand scenarios')}` },
   packages: { command: built('node scripts/check-packages.mjs') },

@@ -19,6 +19,7 @@ const artifacts = [
   'proxy-5.5.0',
   // The SDK for gRPC.
   'client-java-5.2.2',
+  'client-java-5.0.4',
   // The last release before Apache, and the first at Apache.
   'client-3.2.6',
   'client-4.0.0-incubating',

@@ -2,36 +2,31 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { apacheClassPath } from '../../../rocketmq-core/test/kit/java-artifacts.js';
 import { temporaryFolder } from '../../../rocketmq-core/testing/temporary-folder.js';
-import { buildServers, Program, quickJvm, startServer } from '../kit/programs.js';
+import { Program, quickJvm, startDev } from '../kit/programs.js';
 import { RawClient } from '../kit/raw-client.js';
 
 describe('docs/grpc.md with rocketmq dev', () => {
   const page = readFileSync(join(import.meta.dirname, '../../../../docs/grpc.md'), 'utf8');
   const home = temporaryFolder('manual');
-  let dev: Awaited<ReturnType<typeof startServer>>;
+  let dev: Awaited<ReturnType<typeof startDev>>;
 
   beforeAll(async () => {
-    buildServers();
-    const ports = ['namesrv', 'broker', 'grpc', 'console', 'management'].map((name) => `--${name}Port=0`);
-    dev = await startServer(['apps/console/dist/cli/main.js', 'dev', '--json', `--dataDir=${home.folder}`, ...ports]);
+    dev = await startDev(home.folder);
   });
   afterAll(async () => {
     await dev.program.kill();
     home.remove();
   });
 
-  const example = (language: string) =>
-    (page.split(`\`\`\`${language}\n`)[1]?.split('```')[0] ?? '').replace('127.0.0.1:8081', dev.grpcEndpoint);
-
   it('sends and receives a first message in Java', async () => {
     const file = join(home.folder, 'First.java');
-    writeFileSync(file, example('java'));
+    writeFileSync(file, dev.example(page, 'java'));
     const program = new Program('java', [...quickJvm(home.folder), '-cp', apacheClassPath('client-java', '5.2.2'), file]);
     expect([await program.exited, program.lines]).toEqual([0, expect.arrayContaining(['{"id":"java"}'])]);
   });
 
   it('sends and receives a first message in Node', async () => {
-    const program = new Program(process.execPath, ['--input-type=module', '--eval', example('js')], { HOME: home.folder });
+    const program = new Program(process.execPath, ['--input-type=module', '--eval', dev.example(page, 'js')], { HOME: home.folder });
     expect([await program.exited, program.lines]).toEqual([0, expect.arrayContaining(['{"id":"node"}'])]);
   });
 

@@ -52,7 +52,7 @@ export const buildServers = (): void =>
   void execFileSync(process.execPath, ['scripts/prepare.mjs', 'servers'], { cwd: repository, stdio: 'pipe' });
 
 /** Starts a built program, and waits for the line of JSON with its addresses. */
-export async function startServer(args: readonly string[]) {
+async function startServer(args: readonly string[]) {
   const program = new Program(process.execPath, args);
   const ready = () => program.lines.find((line) => line.includes('"grpcEndpoint"'));
   await program.until(() => ready() !== undefined);
@@ -62,4 +62,14 @@ export async function startServer(args: readonly string[]) {
 export function startBrokerProgram(settings: Readonly<Record<string, string | number | boolean | undefined>>) {
   const all = { ...smallStore, listenPort: 0, grpcServerPort: 0, managementPort: 0, logFormat: 'json', ...settings };
   return startServer(['apps/broker/dist/main.js', ...Object.entries(all).map(([key, value]) => `--${key}=${value}`)]);
+}
+
+/** `rocketmq dev` on free ports. `example` gives the first block of a language on a page, with the port of this gateway. */
+export async function startDev(dataDir: string) {
+  buildServers();
+  const ports = ['namesrv', 'broker', 'grpc', 'console', 'management'].map((name) => `--${name}Port=0`);
+  const dev = await startServer(['apps/console/dist/cli/main.js', 'dev', '--json', `--dataDir=${dataDir}`, ...ports]);
+  const example = (page: string, language: string) =>
+    (page.split(`\`\`\`${language}\n`)[1]?.split('```')[0] ?? '').replace('127.0.0.1:8081', dev.grpcEndpoint);
+  return { ...dev, example };
 }

@@ -1,0 +1,67 @@
+// A scene that fails here too shows a fault of the client.
+import { join } from 'node:path';
+import { RemotingClient, requestSigning, SystemClock } from 'rocketmq-core/gateway';
+import { PollingInfo } from 'rocketmq-core/protocol';
+import { freeListenPort } from 'rocketmq-core/testing';
+import { startJavaBroker, startJavaProxy } from '../../../rocketmq-core/test/kit/java-cluster.js';
+import { userProviders } from '../../../rocketmq-core/test/kit/java-secured-cluster.js';
+import { root } from '../kit/bed.js';
+import { playScenes } from './scenes.js';
+import { brokerSettings, gatewaySettings, type StartServers } from './stage.js';
+
+const version = '5.5.0';
+/** Apache records the end of a transaction late. A check that comes before that delivers the message twice. */
+const laterChecks = { transactionOpBatchInterval: 500, transactionTimeOut: 8000, transactionCheckInterval: 8000 };
+/** A proxy that refreshes a user while the broker is down takes it for deleted, and then forgets the settings of its clients. */
+const lastingUsers = {
+  userCacheRefreshSeconds: 3600,
+  userCacheExpiredSeconds: 3600,
+  aclCacheRefreshSeconds: 3600,
+  aclCacheExpiredSeconds: 3600,
+};
+
+const startServers: StartServers = async (nameServers, storeFolder) => {
+  const [port, grpcServerPort] = [await freeListenPort(), await freeListenPort()];
+  const conf = {
+    ...brokerSettings,
+    ...laterChecks,
+    ...userProviders,
+    authConfigPath: join(storeFolder, 'config'),
+    mappedFileSizeCommitLog: 2 ** 24,
+  };
+  const start = () => startJavaBroker({ version, nameServers, storeFolder, port, conf });
+  let broker = await start();
+  const proxy = await startJavaProxy({
+    version,
+    nameServers,
+    jvm: ['-Dtls.server.mode=permissive'],
+    conf: {
+      ...gatewaySettings,
+      ...lastingUsers,
+      grpcServerPort,
+      authenticationEnabled: true,
+      authorizationEnabled: true,
+      authenticationMetadataProvider: 'org.apache.rocketmq.proxy.auth.ProxyAuthenticationMetadataProvider',
+      authorizationMetadataProvider: 'org.apache.rocketmq.proxy.auth.ProxyAuthorizationMetadataProvider',
+      enableAclRpcHookForClusterMode: true,
+      innerClientAuthenticationCredentials: brokerSettings.innerClientAuthenticationCredentials,
+    },
+  });
+  const remoting = new RemotingClient({ clock: new SystemClock(), logger: { log: () => undefined }, hooks: [requestSigning(() => root)] });
+  return {
+    brokerAddress: broker.address,
+    grpcEndpoint: `127.0.0.1:${grpcServerPort}`,
+    // Each has one POP waiting at the broker.
+    async countSdkMembers(group) {
+      const queues = { consumerGroup: group, topic: group, queueId: -1 };
+      return (await remoting.invoke(broker.address, PollingInfo, queues, { timeoutMs: 10_000 })).header.pollingNum;
+    },
+    async restartBroker() {
+      await broker.stop();
+      broker = await start();
+    },
+    stop: () => Promise.all([remoting.close(0), proxy.kill(), broker.kill()]),
+  };
+};
+
+describe('published clients at Apache’s broker and proxy', () => playScenes(startServers));

@@ -1,0 +1,1 @@
+export function buildGo(source: string, program: string): string;
