@@ -30,6 +30,12 @@ groups:
         annotations:
           summary: The disk of {{ $labels.instance }} takes no messages.
           action: Make room on the disk, or replace it if the broker's log reports write errors.
+      - alert: RocketMQStoreSuspect
+        expr: max_over_time(rocketmq_storage_suspect[5m]) > 0
+        labels: { severity: critical }
+        annotations:
+          summary: The store of {{ $labels.instance }} is damaged, or its disk fails or hangs.
+          action: Read the reason in its log or at /readyz, and check the disk. A set with failover replaces the damaged files by itself.
       - alert: RocketMQCertificateExpiring
         expr: rocketmq_tls_certificate_expiry_timestamp_seconds - time() < 14 * 86400
         for: 10m
@@ -97,12 +103,19 @@ groups:
         annotations:
           summary: The slave {{ $labels.instance }} lacks topics, groups, users or offsets of its master, or has other settings.
           action: Read the reason in its log. Give all replicas the same settings and innerClientAuthenticationCredentials.
+      - alert: RocketMQClockWrong
+        expr: rocketmq_replication_clock_skew_seconds != 0
+        for: 1m
+        labels: { severity: warning }
+        annotations:
+          summary: The clock of {{ $labels.instance }} differs from those of its set by {{ $value }} s.
+          action: Correct the time synchronisation of that machine. Meanwhile its broker uses the time of the set.
       - alert: RocketMQLogMovedAside
         expr: rocketmq_replication_aside_folders > 0
         labels: { severity: warning }
         annotations:
-          summary: '{{ $labels.instance }} has moved messages out of its log that its master does not have.'
-          action: Check in its log whether they had only expired, save what you need from commitlog/aside-*, and delete the folder.
+          summary: '{{ $labels.instance }} has moved a damaged log aside, or messages that its master does not have.'
+          action: Read the reason in its log, save what you need from commitlog/aside-*, and delete the folder.
 
   - name: rocketmq-consumers
     rules:

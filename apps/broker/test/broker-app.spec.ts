@@ -131,6 +131,7 @@ describe('rocketmq-broker', () => {
       ...apacheMetrics,
       ['rocketmq_storage_commit_log_disk_ratio', ofStore],
       ['rocketmq_storage_writable', ofStore],
+      ['rocketmq_storage_suspect', ofStore],
     ]);
     const shown = [...text.matchAll(/^# TYPE (\S+) (\S+)$/gm)].map(([, name = '', type]) => ({ name, type }));
     expect(shown.length).toBeGreaterThan(12);

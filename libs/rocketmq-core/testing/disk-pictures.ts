@@ -59,3 +59,6 @@ export function flipBit(files: FileSystem, path: string, position: number): void
   const byte = files.readFileSync(path)?.[position] ?? 0;
   writeAt(files, path, position, Buffer.from([byte ^ 1]));
 }
+
+/** The text of a table as an operator prepares it for an edit. */
+export const withoutChecksum = (text: string): string => text.replace(/^,"checksum":.*\n/m, '');

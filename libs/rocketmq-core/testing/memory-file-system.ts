@@ -30,6 +30,8 @@ export class MemoryFileSystem implements FileSystem {
   fault: ((operation: DiskOperation) => string | undefined) | undefined;
   /** Called before an existing file or folder is opened. An error code such as `EMFILE` makes this fail. */
   openFault: ((path: string) => string | undefined) | undefined;
+  /** Called before each read of an open file. An error code such as `EIO` makes it fail. */
+  readFault: ((path: string) => string | undefined) | undefined;
   /** Each background operation waits for this first. Default: a turn of the event loop. */
   latency = (): Promise<void> => new Promise((resolve) => setImmediate(resolve));
   space = { total: 1024 ** 4, free: 1024 ** 4 };
@@ -349,13 +351,13 @@ class MemoryFileHandle implements FileHandle {
 
   readSync(target: Uint8Array, targetOffset: number, length: number, position: number): number {
     this.usable();
-    return this.inode.current.readInto(target.subarray(targetOffset, targetOffset + length), position);
+    return this.readInto(target.subarray(targetOffset, targetOffset + length), position);
   }
 
   async read(target: Uint8Array, targetOffset: number, length: number, position: number): Promise<number> {
     await this.files.latency();
     this.files.alive();
-    return this.inode.current.readInto(target.subarray(targetOffset, targetOffset + length), position);
+    return this.readInto(target.subarray(targetOffset, targetOffset + length), position);
   }
 
   datasync(): Promise<void> {
@@ -391,6 +393,12 @@ class MemoryFileHandle implements FileHandle {
   closeSync(): void {
     this.closed = true;
     if (this.inode.lockedBy === this) this.inode.lockedBy = undefined;
+  }
+
+  private readInto(target: Uint8Array, position: number): number {
+    const code = this.files.readFault?.(this.path);
+    if (code !== undefined) throw failed('read', this.path, code);
+    return this.inode.current.readInto(target, position);
   }
 
   private usable(): void {

@@ -16,6 +16,8 @@ interface BrokerFigures {
   readonly startedAt?: number;
   /** Used share of the commit log's disk, 0 to 1. */
   readonly diskRatio?: number;
+  /** Why the store is suspect. */
+  readonly storeProblem?: string;
   readonly commitLogBytes?: number;
   readonly inRate: number;
   readonly outRate: number;

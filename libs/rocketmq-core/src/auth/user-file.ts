@@ -20,7 +20,7 @@ export class UserFile implements UserSource {
     private readonly logger: Logger,
   ) {
     this.path = `${storeRoot}/config/auth.json`;
-    this.file = new JsonFile({ files, path: this.path, parse: readUsers, isSecret: true });
+    this.file = new JsonFile({ files, path: this.path, parse: readUsers, isSecret: true, addsChecksum: true });
   }
 
   /** @throws Corruption */

@@ -126,9 +126,11 @@ export class Broker {
     await Promise.all([registration.stop(deadlineMs), heldPops.close()]);
   }
 
-  /** Whether clients can find the broker: it is up, and registered with a name server if it has any. */
+  /** Whether the broker is up, its store is not suspect, and it is registered with a name server if it has any. */
   readiness(): BrokerHealth {
     const health = this.health();
+    const reason = this.parts.suspicion.problem;
+    if (health.status === 'up' && reason !== undefined) return { status: 'down', reason };
     if (health.status === 'down' || this.parts.nameServers === undefined || this.parts.registration.registered) return health;
     return { status: 'down', reason: 'no name server has accepted the registration' };
   }

@@ -4,6 +4,5 @@ export { HaFollower, type FollowerStatus, type HaFollowerOptions } from './ha-fo
 export { haPortProblem } from './ha-guard.js';
 export { HaMaster, type HaMasterOptions } from './ha-master.js';
 export type { HaConfig } from './ha-options.js';
-export { ASIDE_PREFIX } from './log-alignment.js';
 export type { TableGate } from './master-link.js';
 export type { SlaveState } from './slave-link.js';

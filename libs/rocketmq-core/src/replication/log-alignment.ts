@@ -1,10 +1,8 @@
 import { KIB, OperationFailed, ProtocolViolation } from '../base/index.js';
+import { ASIDE_PREFIX } from '../store/index.js';
 import type { EpochFile } from './epoch-file.js';
 import { commonEnd, type LogHistory } from './epochs.js';
 import type { HaOptions } from './ha-options.js';
-
-/** Begins the name of a folder with records that were moved out of the log. */
-export const ASIDE_PREFIX = 'aside-';
 
 export interface AlignmentOptions extends HaOptions {
   /** Selects the auto-switch wire. */
@@ -52,6 +50,7 @@ export class LogAlignment {
     const range = { from: common, to: end };
     if (common >= store.confirmOffset) {
       logger.log('info', 'uncommitted records are cut off the log', range);
+      await store.keepCrashedTail(common);
       await store.reopen({ kind: 'cut', end: common });
     } else {
       const asideName = this.newAsideName();

@@ -17,15 +17,19 @@ import { ReputLoop } from './dispatch/reput-loop.js';
 import { MessageIndex } from './index-file/message-index.js';
 import { storePaths, type StorePaths } from './paths.js';
 import type { ArrivalListener, OwedMessages } from './ports.js';
+import { DamageReport } from './reading/damage-report.js';
 import { MessageReader } from './reading/message-reader.js';
+import { ScrubLoop } from './reading/scrub-loop.js';
 import { DiskWatchLoop } from './retention/disk-watch-loop.js';
 import { RetentionLoop } from './retention/retention-loop.js';
+import { ASIDE_PREFIX, copyAside, UNCONFIRMED_SUFFIX } from './segments/aside.js';
 import { StoreHealth } from './store-health.js';
 import { takeStoreLock } from './store-lock.js';
 import { StoreStats } from './store-stats.js';
 import { ConfirmGate, type StoreReplication } from './replica/confirm-gate.js';
 import { changeLog, type PendingChange } from './replica/log-change.js';
 import { QueueStarts } from './replica/queue-starts.js';
+import { StoreSuspicion } from './suspicion.js';
 
 export interface MessageStoreOptions {
   readonly config: StoreConfig;
@@ -39,6 +43,8 @@ export interface MessageStoreOptions {
   readonly replication?: StoreReplication | undefined;
   /** Called when appends continue after `writeBlockedSinceMs` had a value. */
   readonly onWriteUnblocked?: () => void;
+  /** Learns of damaged records. Default: one that only logs. @internal */
+  readonly suspicion?: StoreSuspicion;
   /** Memory in bytes. Default: what this process may use. */
   readonly memoryTotal?: number;
 }
@@ -68,6 +74,9 @@ export class StoreParts {
   readonly logFlush: Loop;
   readonly disk: DiskWatchLoop;
   readonly retention: RetentionLoop;
+  readonly scrub: ScrubLoop;
+  /** The end of the log as a crash has left it; 0 after a clean shutdown. The confirm offset of these records may be too low. */
+  crashEnd = 0;
   private lock: FileHandle | undefined;
   private closing: Promise<void> | undefined;
 
@@ -89,7 +98,9 @@ export class StoreParts {
     const onUnblocked = options.onWriteUnblocked ?? (() => undefined);
     const gate = (this.gate = this.makeGate());
     this.appends = new AppendQueue({ config, clock, health, log, queues, reput, gate, stats, delays, onUnblocked });
-    this.reader = this.makeReader();
+    const { suspicion = new StoreSuspicion(config, clock, logger) } = options;
+    this.reader = this.makeReader(suspicion);
+    this.scrub = new ScrubLoop({ config, log, queues, delays, suspicion, files, clock, logger, reader: this.reader });
     const checkpoint = (this.checkpoint = new CheckpointFile(files, paths.checkpoint));
     this.queueFlush = new QueueFlushLoop({
       config,
@@ -152,11 +163,13 @@ export class StoreParts {
     return this.options.config.flushDiskType === 'SYNC_FLUSH' ? this.log.flushed : this.log.written;
   }
 
-  private makeReader(): MessageReader {
-    const { config, clock, logger, memoryTotal = memoryLimit() } = this.options;
-    const { log, queues, stats, beginningReads } = this;
+  private makeReader(suspicion: StoreSuspicion): MessageReader {
+    const { config, clock, logger, replication, memoryTotal = memoryLimit() } = this.options;
+    const { log, queues, stats, health, beginningReads } = this;
+    const stopsReaders = () => replication !== undefined && !config.skipDamagedMessages;
+    const damage = new DamageReport({ log, health, suspicion, logger, stopsReaders });
     const oldReads = this.background.queue();
-    return new MessageReader({ config, log, queues, stats, clock, logger, oldReads, beginningReads, memoryTotal });
+    return new MessageReader({ config, log, queues, stats, clock, damage, oldReads, beginningReads, memoryTotal });
   }
 
   private makeIndex(): MessageIndex {
@@ -194,12 +207,35 @@ export class StoreParts {
     const parts = { log, queues, deletions, builders, index, checkpoint, logger, delays };
     const holdsUnconfirmed = replication?.role === 'elected-slave';
     const isUrgent = holdsUnconfirmed || replication?.role === 'elected-master';
-    return new Recovery({ ...parts, checkCrc: config.checkCRCOnRecover, cleanStop, holdsUnconfirmed, isUrgent }).run();
+    const refusesGaps = isUrgent && !config.skipDamagedMessages;
+    const keepAside = (from: number, to: number) => this.keepAside(from, to, paths.root);
+    return new Recovery({
+      ...parts,
+      checkCrc: config.checkCRCOnRecover,
+      cleanStop,
+      holdsUnconfirmed,
+      isUrgent,
+      refusesGaps,
+      keepAside,
+    }).run();
+  }
+
+  /** Copies records that are about to be cut off the log into a new folder in `parent`. Never rejects: a full disk must not prevent the cut. */
+  async keepAside(from: number, to: number, parent = this.paths.commitLog): Promise<void> {
+    const { files, clock, logger } = this.options;
+    const folder = `${parent}/${ASIDE_PREFIX}${clock.now()}${UNCONFIRMED_SUFFIX}`;
+    try {
+      await copyAside(files, this.log.segments, { from, to }, folder);
+      logger.log('warn', 'records from before a crash are cut off the log, and kept in a folder', { from, to, folder });
+    } catch (error) {
+      logger.log('error', 'records that are cut off the log cannot be kept', { from, to, error: messageOf(error) });
+    }
   }
 
   private async recover(cleanStop: boolean, change: PendingChange | undefined): Promise<void> {
     const { config } = this.options;
     const { end, last, unconfirmed } = await this.recoverFiles(cleanStop, change);
+    if (!cleanStop) this.crashEnd = end;
     this.log.startAt(end);
     this.appends.startAt(end);
     this.reput.startAt(unconfirmed[0]?.physicalOffset ?? end, last);
@@ -217,6 +253,7 @@ export class StoreParts {
     if (config.flushDiskType === 'ASYNC_FLUSH') this.logFlush.start();
     this.disk.start();
     this.retention.start();
+    this.scrub.start();
   }
 
   // When a clean shutdown has left a store that this start refuses, the next start must refuse it too. If it were treated as a crash, the
@@ -254,14 +291,14 @@ export class StoreParts {
   private async shutDown(): Promise<void> {
     if (this.lock === undefined) return;
     // Before anything is awaited: a read for retention would wait for the reopening that waits for this close.
-    const retentionStopped = this.retention.stop();
+    const readersStopped = Promise.all([this.retention.stop(), this.scrub.stop()]);
     await this.appends.drain();
     this.gate?.close('the store is closed');
     await this.deletions.drained();
     const wasRunning = this.health.isRunning;
     this.health.closed();
     await this.disk.stop();
-    await retentionStopped;
+    await readersStopped;
     await this.logFlush.stop();
     await this.queueFlush.stop();
     await this.reput.stop();

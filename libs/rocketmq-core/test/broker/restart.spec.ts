@@ -20,6 +20,7 @@ import {
   UpdateAndGetGroupForbidden,
   UpdateConsumerOffset,
 } from '../../src/protocol/index.js';
+import { withoutChecksum } from '../../testing/disk-pictures.js';
 import { FakeClock, freeListenPort, MemoryFileSystem, SeededRandom } from '../../testing/index.js';
 import { BrokerFixture, subscriptionTo, TestClient } from './broker-fixture.js';
 
@@ -128,11 +129,21 @@ describe('a restart', () => {
     await fixture.start();
     await fixture.client().call(UpdateAndCreateTopic, topicHeader('Made'));
     await fixture.stop();
-    const text = textOf('topics.json');
+    const text = withoutChecksum(textOf('topics.json'));
     writeFileSync(configFile('topics.json'), text.replace(/("Made":\{\s*"attributes":\{)/, '$1"lite.future":"yes"'));
     await fixture.start();
     await fixture.client().call(UpdateAndCreateTopic, topicHeader('Other'));
     expect(textOf('topics.json')).toContain('"lite.future":"yes"');
+  });
+
+  it('uses the backup of a table with a wrong checksum, and keeps the damaged file', async () => {
+    await fixture.start();
+    for (const topic of ['First', 'Second']) await fixture.client().call(UpdateAndCreateTopic, topicHeader(topic));
+    await fixture.stop();
+    writeFileSync(configFile('topics.json'), textOf('topics.json').replace('"First"', '"Firsu"'));
+    await fixture.start();
+    expect((await fixture.client().call(GetTopicConfig, { topic: 'First' })).code).toBe(ResponseCode.SUCCESS);
+    expect(textOf('topics.json.damaged')).toContain('Firsu');
   });
 
   it('uses the backup of a file that a crash has emptied', async () => {
@@ -164,7 +175,7 @@ describe('a restart', () => {
     await fixture.start();
     await fixture.client().call(UpdateAndCreateTopic, topicHeader('Honest'));
     await fixture.stop();
-    writeFileSync(configFile('topics.json'), textOf('topics.json').replaceAll('"Honest"', '"../../Honest"'));
+    writeFileSync(configFile('topics.json'), withoutChecksum(textOf('topics.json')).replaceAll('"Honest"', '"../../Honest"'));
     await fixture.start();
     const answer = await fixture.client().call(GetTopicConfig, { topic: '../../Honest' });
     expect(answer.code).toBe(ResponseCode.TOPIC_NOT_EXIST);

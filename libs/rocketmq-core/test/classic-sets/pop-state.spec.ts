@@ -3,6 +3,7 @@ import { join } from 'node:path';
 import * as protocol from '../../src/protocol/index.js';
 import { NodeFileSystem } from '../../src/runtime/index.js';
 import { printStoreFile } from '../../src/store/index.js';
+import { withoutChecksum } from '../../testing/disk-pictures.js';
 import { PLAIN_POP, poppedIn, type Popped, type PopHeader } from '../../testing/popped.js';
 import { itFinds } from '../broker/pop-faults.js';
 import { ClassicSet, settled, type Member } from './classic-set.js';
@@ -83,7 +84,7 @@ describe('messages in flight at a single broker', () => {
     const master = await set.add('ASYNC_MASTER');
     const restartWith = async (edit: (text: string) => string) => {
       await master.stop();
-      writeFileSync(offsetFile(master), edit(readFileSync(offsetFile(master), 'utf8')));
+      writeFileSync(offsetFile(master), edit(withoutChecksum(readFileSync(offsetFile(master), 'utf8'))));
       await master.runAs('ASYNC_MASTER');
       return bodiesOf(await pop(master));
     };
@@ -312,7 +313,7 @@ describe('messages that were in flight at Apache', () => {
     await send(master, 'open');
     await master.commit('T', 1);
     await master.stop();
-    const text = readFileSync(offsetFile(master), 'utf8');
+    const text = withoutChecksum(readFileSync(offsetFile(master), 'utf8'));
     writeFileSync(offsetFile(master), text.replace('"T@G"', `"${REVIVE}@${protocol.REVIVE_GROUP}":{0:0},"T@G"`));
     await record(await master.runAs('ASYNC_MASTER'), 'ck', { n: 1 });
     expect(bodiesOf(await pop(master, { pollTime: 9000 }))).toEqual(['open']);

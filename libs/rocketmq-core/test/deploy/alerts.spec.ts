@@ -46,6 +46,8 @@ const cases: Readonly<Record<string, Cases>> = {
   RocketMQServerDown: lasting('up{job="shop/mq-rocketmq"}', 1, 0, { 'up{job="postgres"}': '0x30' }),
   RocketMQClusterDown: lasting('up{job="rocketmq", instance="a"}', 1, 0, { 'up{job="rocketmq", instance="b"}': '0x30' }),
   RocketMQDiskFilling: lasting('rocketmq_storage_commit_log_disk_ratio', 0.79, 0.81),
+  RocketMQStoreSuspect: { fires: [{ rocketmq_storage_suspect: '0x28 1 0' }], silent: [{ rocketmq_storage_suspect: '1x10 0x19' }] },
+  RocketMQClockWrong: lasting('rocketmq_replication_clock_skew_seconds', 0, 3600),
   RocketMQStoreNotWritable: lasting('rocketmq_storage_writable', 1, 0),
   RocketMQCertificateExpiring: lasting('rocketmq_tls_certificate_expiry_timestamp_seconds', 15 * DAY, 13 * DAY),
   RocketMQDelayedMessagesLate: lasting('rocketmq_timer_dequeue_latency_milliseconds{instance="a"}', 1000, 61_000, {

@@ -145,7 +145,7 @@ describe('a slave that joins', () => {
     expect(await old.findings()).toEqual([]);
   });
 
-  it('keeps the segments of a committed tail aside, and none of an uncommitted one', async () => {
+  it('keeps the segments of a committed tail aside, and the records of a tail that was uncommitted at a crash', async () => {
     const committed = await failOver('committed');
     const folder = '/store/commitlog';
     const read = (path: string) => committed.old.files.readFileSync(path)?.toString('latin1') ?? '';
@@ -158,7 +158,10 @@ describe('a slave that joins', () => {
     await bed.run();
     const aside = committed.old.files.listSync(folder).find((name) => name.startsWith('aside-'));
     const kept = committed.old.segmentsAside.map((name) => read(`${folder}/${aside}/${name}`));
-    expect([withTail.length > 1, kept.slice(0, withTail.length), uncommitted.old.segmentsAside]).toEqual([true, withTail, []]);
+    expect([withTail.length > 1, kept.slice(0, withTail.length)]).toEqual([true, withTail]);
+    const { files, segmentsAside } = uncommitted.old;
+    const cut = files.readFileSync(`${folder}/${files.listSync(folder).find((name) => name.endsWith('-unconfirmed'))}/${segmentsAside[0]}`);
+    expect(cut?.toString('latin1').match(/tail|both/g)).toEqual(withTail.join('').match(/tail/g));
   });
 
   it('does not write the unused part of a segment that it keeps aside', async () => {

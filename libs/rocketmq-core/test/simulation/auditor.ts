@@ -102,6 +102,7 @@ export class Auditor {
   }
 
   private holds(machine: Machine, message: Sighting): boolean {
+    if (machine.isDamaged) return true;
     const { physicalOffset, body } = message;
     const { bytes, position } = machine.segmentAt(physicalOffset);
     const record = inspectRecord(bytes, position, { physicalOffset, checkCrc: true });

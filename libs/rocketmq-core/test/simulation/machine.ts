@@ -45,6 +45,8 @@ export class Machine {
   restoredMs = -Infinity;
   diskLatencyMaxMs = 2;
   diskFault: MemoryFileSystem['fault'];
+  /** While set, the machine may lack messages, fail, and give up its store. */
+  isDamaged = false;
   private hadDiskFault = false;
   private boots = 0;
   private snapshot = new MemoryFileSystem();
@@ -116,9 +118,10 @@ export class Machine {
   }
 
   /** Reads the log from the disk, without asking the broker. */
-  segmentAt(physicalOffset: number): { readonly bytes: Buffer; readonly position: number } {
+  segmentAt(physicalOffset: number): { readonly bytes: Buffer; readonly path: string; readonly position: number } {
     const position = physicalOffset % SEGMENT_SIZE;
-    return { bytes: this.files.readFileSync(`/store/commitlog/${segmentName(physicalOffset - position)}`) ?? Buffer.alloc(0), position };
+    const path = `/store/commitlog/${segmentName(physicalOffset - position)}`;
+    return { bytes: this.files.readFileSync(path) ?? Buffer.alloc(0), path, position };
   }
 
   get logStart(): number {
@@ -144,7 +147,7 @@ export class Machine {
   private exit(failure?: string): void {
     const { logger, network, onFailure } = this.options;
     logger.log('info', 'the process exits', { failure });
-    if (failure !== undefined && !this.hadDiskFault) onFailure(`${this.host} fails: ${failure}`);
+    if (failure !== undefined && !this.hadDiskFault && !this.isDamaged) onFailure(`${this.host} fails: ${failure}`);
     this.kill();
     const { files } = this;
     network.scheduler.after(RESTART_DELAY_MS, () => this.files === files && this.start());
@@ -195,6 +198,8 @@ export class Machine {
       maxIndexNum: 128,
       messageDelayLevel: '1s',
       timerWheelEnable: false,
+      storeSuspectHoldTime: 2000,
+      scrubInterval: 10_000,
       ...this.options.config,
     };
   }

@@ -20,9 +20,11 @@ import { QueueStarts, type QueueStart } from '../../src/store/replica/queue-star
 import { OwedGuard } from '../../src/store/retention/owed-guard.js';
 import { RetentionLoop } from '../../src/store/retention/retention-loop.js';
 import { StoreParts } from '../../src/store/store-parts.js';
+import { ailmentOf } from './ailments.js';
 import { patch } from './patch.js';
+import { ailmentNeededBy, plantedHealthFaults } from './planted-health-faults.js';
 import { plantedPopFaults } from './planted-pop-faults.js';
-import type { Profile } from './workload.js';
+import { profileOf } from './simulation.js';
 
 const plantedLockFaults = {
   'a new master knows no queue locks': () => {
@@ -161,12 +163,15 @@ export const plantedFaults = {
   'retention deletes a timer message that waits': () => patch(OwedGuard, () => ({ holds: () => Promise.resolve(false) })),
   ...plantedLockFaults,
   ...plantedPopFaults,
+  ...plantedHealthFaults,
 } satisfies Record<string, () => () => void>;
 
 export type PlantedFault = keyof typeof plantedFaults;
 
 /** A search for a fault leaves out the seeds whose clients cannot meet it. */
-export function profileNeededBy(fault: PlantedFault): Profile | undefined {
-  if (fault in plantedLockFaults) return 'ordering';
-  return fault in plantedPopFaults ? 'popping' : undefined;
+export function canFind(seed: number, fault: PlantedFault): boolean {
+  const profile = profileOf(seed);
+  if (fault in plantedHealthFaults) return profile === 'ailing' && ailmentOf(seed) === ailmentNeededBy[fault];
+  if (fault in plantedLockFaults) return profile === 'ordering';
+  return fault in plantedPopFaults ? profile === 'popping' : profile !== 'ailing';
 }

@@ -5,6 +5,7 @@ import { MemoryNetwork } from '../../testing/memory-network.js';
 import { Scheduler } from '../../testing/scheduler.js';
 import { SeededRandom } from '../../testing/seeded-random.js';
 import { Aging } from './aging.js';
+import { ail, ailmentOf } from './ailments.js';
 import { Auditor } from './auditor.js';
 import { faultNames, faults, losses, lossNames, pick, type FaultName, type Scene } from './faults.js';
 import { CONTROLLER_PORT, Machine } from './machine.js';
@@ -46,6 +47,7 @@ export function profileOf(seed: number): Profile {
   if (seed % 16 === 6) return seed % 48 === 38 ? 'owing' : 'aging';
   if (seed % 16 === 11 || seed % 16 === 15) return 'ordering';
   if (seed % 16 === 8 || seed % 16 === 13) return 'popping';
+  if (seed % 16 === 9) return 'ailing';
   return usualProfiles[seed % usualProfiles.length] ?? 'plain';
 }
 
@@ -58,6 +60,8 @@ function minInSyncReplicasOf(seed: number): number {
 
 const inSyncSlaves = (health: BrokerHealth) =>
   health.status === 'up' ? health.replication?.slaves?.filter(({ isInSync }) => isInSync).length : undefined;
+
+const reportsDamage = (message: string) => /^(the damaged store|a message cannot be delivered|a table is damaged)/.test(message);
 
 const areEqual = ([first, ...others]: readonly Buffer[]) => others.every((other) => first?.equals(other));
 
@@ -78,7 +82,7 @@ export class Simulation {
 
   /** @param trace gets the faults and the logs of all machines */
   constructor(
-    seed: number,
+    private readonly seed: number,
     private readonly trace?: (line: string) => void,
   ) {
     const random = (this.random = new SeededRandom(seed));
@@ -126,14 +130,16 @@ export class Simulation {
 
   private async age(): Promise<void> {
     const { machines, network, random, operator, auditor, workload } = this;
-    if (workload.quiet === undefined) return;
     const steps = {
       advance: this.advance.bind(this),
       waitFor: this.waitFor.bind(this),
       awaitFullSet: this.awaitFullSet.bind(this),
+      awaitSend: this.awaitSend.bind(this),
       note: this.note.bind(this),
     };
-    await new Aging({ machines, network, random, operator, auditor, workload, ...steps }, workload.quiet).run();
+    const stage = { machines, network, random, operator, auditor, workload, ...steps };
+    if (workload.quiet !== undefined) await new Aging(stage, workload.quiet).run();
+    if (profileOf(this.seed) === 'ailing') await ail(stage, ailmentOf(this.seed));
   }
 
   private async disturb(): Promise<void> {
@@ -265,6 +271,8 @@ export class Simulation {
         this.logCount += 1;
         if (message === 'a commit log file is deleted') this.auditor.expire(host, Number(fields?.minOffset));
         if (message === 'the sync state set has changed') this.auditor.checkMembers();
+        if (reportsDamage(message) && !this.machines.some((one) => one.host === host && one.isDamaged))
+          this.auditor.fail(`false alarm at ${host}: ${message} ${JSON.stringify(fields)}`);
         if (message.startsWith('a topic was restored')) this.workload.isTopicRestored = true;
         if (message === 'message keys cannot be written to the index') this.workload.failedIndexes.add(host);
         if (level === 'info' && this.openFaults > 0) this.scheduler.after(this.random.below(5), () => this.workload.sendToMasters());

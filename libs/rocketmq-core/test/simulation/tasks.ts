@@ -1,6 +1,6 @@
 import type { FaultName } from './faults.js';
-import { plantedFaults, profileNeededBy, type PlantedFault } from './planted-faults.js';
-import { profileOf, Simulation, type RunResult } from './simulation.js';
+import { canFind, plantedFaults, type PlantedFault } from './planted-faults.js';
+import { Simulation, type RunResult } from './simulation.js';
 
 const repeatLine = (seed: number) => `SEED=${seed} npm run jest -- --selectProjects suites -t 'keeps its promises' -- simulation.spec`;
 const FAILURES_MAX = 10;
@@ -26,11 +26,11 @@ async function run(seed: number, trace?: (line: string) => void): Promise<RunRes
  */
 async function find(fault: PlantedFault, known: number | undefined, seedsMax: number) {
   const restore = plantedFaults[fault]();
-  const profile = profileNeededBy(fault);
   let seed = known ?? 1;
   let { violation } = await run(seed);
-  for (let next = 1; violation === undefined && next <= seedsMax; next += 1) {
-    if (profile !== undefined && profileOf(next) !== profile) continue;
+  for (let next = 1, tried = 0; violation === undefined && tried < seedsMax; next += 1) {
+    if (!canFind(next, fault)) continue;
+    tried += 1;
     seed = next;
     ({ violation } = await run(seed));
   }

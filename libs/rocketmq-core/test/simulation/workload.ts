@@ -35,6 +35,8 @@ export const profiles = {
   ordering: orderingConfig,
   aging: agingConfig,
   owing: agingConfig,
+  // Without this checksum, a changed bit outside the body cannot always be noticed.
+  ailing: { ...deferringConfig, enabledAppendPropCRC: true, flushConsumerOffsetInterval: 1000 },
 } as const;
 
 export type Profile = keyof typeof profiles;
@@ -66,7 +68,7 @@ export class Workload {
   ) {
     this.sender = new Sender(network, auditor, 'm');
     const ages = profile === 'aging' || profile === 'owing';
-    this.deferred = profile === 'deferring' || ages ? new DeferredLoad(network, machines, auditor) : undefined;
+    this.deferred = profile === 'deferring' || profile === 'ailing' || ages ? new DeferredLoad(network, machines, auditor) : undefined;
     this.recreated = profile === 'recreating' ? new RecreatedLoad(network, machines, auditor, this) : undefined;
     this.orderly = profile === 'ordering' ? new OrderlyLoad(network, machines, auditor) : undefined;
     this.quiet = ages ? new QuietLoad(network, machines, auditor, this) : undefined;
@@ -96,6 +98,11 @@ export class Workload {
     const hasSent = sender.count > 0 || this.auditor.awaited.size > 0;
     if (hasSent && machine.running !== undefined) void this.readOn(machine, pick(random, this.queues));
     if (this.profile === 'expiring' && random.below(20) === 0) void sender.call(machine, DeleteExpiredCommitlog, {});
+  }
+
+  /** Makes the consumers start over, so that they meet old records. */
+  rewind(): void {
+    this.positions.clear();
   }
 
   sendToMasters(): void {

@@ -127,10 +127,12 @@ export class BrokerMonitor {
   private async rowOf(node: BrokerNode): Promise<BrokerRow> {
     try {
       const reported = await this.cluster.figures(node.address, LIMITS);
+      const storeProblem = reported.all.get('storeSuspect') ?? '';
       const figures = {
         version: reported.version,
         startedAt: reported.bootTimestamp,
         diskRatio: reported.diskUsedRatio,
+        ...(storeProblem !== '' && { storeProblem }),
         commitLogBytes: reported.commitLogBytes,
         inRate: rounded(reported.putPerSecond),
         outRate: rounded(reported.getPerSecond),

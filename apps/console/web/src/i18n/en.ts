@@ -126,6 +126,7 @@ export const en = {
     master: 'Master',
     slave: 'Slave',
     replaced: 'Replaced',
+    suspect: 'Suspect',
     uptime: 'Uptime',
     disk: 'Disk',
     greatestLag: 'Greatest lag',

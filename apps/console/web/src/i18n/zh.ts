@@ -127,6 +127,7 @@ export const zh: typeof en = {
     master: '主节点',
     slave: '从节点',
     replaced: '已被接替',
+    suspect: '存储异常',
     uptime: '运行时长',
     disk: '磁盘',
     greatestLag: '堆积最多的消费组',

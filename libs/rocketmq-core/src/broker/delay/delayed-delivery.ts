@@ -245,5 +245,6 @@ export class DelayedDelivery implements SystemReader {
     await this.timer?.stop();
     await this.levelSaving.stop();
     await this.countSaving.stop();
+    await this.levelSaver.repair();
   }
 }

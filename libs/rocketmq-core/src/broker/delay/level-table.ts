@@ -64,7 +64,7 @@ export function parseLevels(text: string | Buffer | undefined): LevelSnapshot {
 
 /** config/delayOffset.json. */
 export function levelFile(files: FileSystem, storeRoot: string): JsonFile<LevelSnapshot> {
-  return new JsonFile({ files, path: `${storeRoot}/config/delayOffset.json`, parse: parseLevels });
+  return new JsonFile({ files, path: `${storeRoot}/config/delayOffset.json`, parse: parseLevels, addsChecksum: true });
 }
 
 export function levelFileText({ dataVersion, offsets: offsetTable }: LevelSnapshot, pretty = true): string {

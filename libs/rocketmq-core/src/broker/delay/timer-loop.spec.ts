@@ -27,6 +27,15 @@ describe('the timer', () => {
     expect(await bed.delivered()).toEqual(['a']);
   });
 
+  it('lets new messages wait after it has taken over from a master whose clock was ahead', async () => {
+    await bed.loop.follow({ readTimeMs: NOW + 8 * 3_600_000, queueOffset: 0 });
+    await bed.send('a', { TIMER_DELAY_SEC: '3' });
+    await bed.clock.advance(2900);
+    expect(await bed.delivered()).toEqual([]);
+    await bed.clock.advance(1200);
+    expect(await bed.delivered()).toEqual(['a']);
+  });
+
   it('delivers on the tick for whole seconds', async () => {
     await bed.send('a', { TIMER_DELAY_SEC: '3' });
     await bed.clock.advance(3060);

@@ -36,6 +36,7 @@ export interface TimerLoopOptions {
 
 /** A message is written at most this long after the end of its tick, unless the timer's queue waits for the disk or a slave. */
 const PERIOD_MS = 50;
+const CLOCK_STEP_MS = 5000;
 
 /** Runs the timer: adds new messages to the wheel, delivers those whose tick has ended, and flushes the files. */
 export class TimerLoop {
@@ -51,6 +52,8 @@ export class TimerLoop {
   private pending: { readonly tickMs: number; readonly queueEnd: number } | undefined;
   private readonly flushes = new SerialQueue();
   private isRewindUnsaved = false;
+  /** Wall-clock time minus monotonic time in the last run. */
+  private originMs = Infinity;
   private stopped = false;
   private startedMs = 0;
 
@@ -170,6 +173,7 @@ export class TimerLoop {
 
   private async run(): Promise<void> {
     this.followClock();
+    if (this.isRewindUnsaved) await this.fitPosition();
     this.followQueue();
     const isStopped = () => this.stopped;
     // Writes units that an earlier run could not write.
@@ -195,13 +199,21 @@ export class TimerLoop {
     this.followQueue();
   }
 
-  // When the wall clock is set back, its ticks repeat. They are empty, because delivery clears a tick.
+  // When the wall clock is set back, or an earlier master's was ahead, ticks repeat. They are empty, because delivery clears a tick.
   private followClock(): void {
+    const { clock, logger } = this.options;
     const tick = this.presentTick();
-    if (tick < this.writeTimeMs) {
-      this.options.logger.log('warn', 'the wall clock was set back', { byMs: this.writeTimeMs - tick });
-      this.dequeue.readTimeMs = Math.min(this.dequeue.readTimeMs, tick);
+    const originMs = clock.now() - clock.monotonic();
+    const aheadMs = Math.round(originMs - this.originMs);
+    if (tick < this.writeTimeMs) logger.log('warn', 'the wall clock was set back', { byMs: this.writeTimeMs - tick });
+    else if (aheadMs > CLOCK_STEP_MS)
+      logger.log('warn', 'the wall clock was set forward: delayed messages come earlier', { byMs: aheadMs });
+    if (tick < this.dequeue.readTimeMs) {
+      this.dequeue.readTimeMs = tick;
+      // A recovery would take the ticks before the saved time for delivered.
+      this.isRewindUnsaved = true;
     }
+    this.originMs = originMs;
     this.writeTimeMs = tick;
   }
 

@@ -32,7 +32,7 @@ export class QueueReader {
     private readonly logger: Logger,
   ) {}
 
-  /** Logs and skips damaged records. @throws OperationFailed `io` */
+  /** Only a single broker skips damaged records. @throws OperationFailed `io` */
   async read({ topic, queueId, queueOffset, maxMessages, maxBytes = READ_SIZE_MAX }: QueueReadRequest): Promise<QueueRead> {
     const outcome = await this.store.get({ topic, queueId, queueOffset, maxMessages, maxBytes, isInternal: true });
     const { nextBeginOffset: nextOffset, minOffset, maxOffset } = outcome;

@@ -35,6 +35,24 @@ export class BootFile {
     return this.saved !== undefined && this.saved !== this.bootId;
   }
 
+  /** Whether the reason for `mayHaveLostBytes` is damage. */
+  get isMarkedIncomplete(): boolean {
+    return this.saved === '';
+  }
+
+  /** Damaged files are about to be given up. An empty file matches no boot, and needs no room on the disk. */
+  markIncomplete(): void {
+    this.saved = '';
+    const handle = this.files.openSync(this.path, 'create');
+    try {
+      handle.truncateSync(0);
+      handle.datasyncSync();
+    } finally {
+      handle.closeSync();
+    }
+    this.files.syncFolderSync(this.root);
+  }
+
   /** The log is complete, as long as the machine runs. */
   async markVolatile(): Promise<void> {
     if (this.saved === this.bootId) return;

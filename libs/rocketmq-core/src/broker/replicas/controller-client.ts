@@ -8,8 +8,11 @@ import {
   ControllerGetMetadataInfo,
   ControllerGetNextBrokerId,
   ControllerGetReplicaInfo,
+  ControllerGetSyncStateData,
   ControllerRegisterBroker,
+  decodeBrokerReplicasInfo,
   decodeSyncStateSet,
+  encodeBrokerNameList,
   encodeSyncStateSet,
   ResponseCode,
   type Command,
@@ -25,6 +28,13 @@ export interface SetView {
   readonly master: { readonly brokerId: number; readonly address: string } | undefined;
   readonly masterEpoch: number;
   readonly set: SyncStateSet;
+}
+
+export interface SetMember {
+  readonly brokerId: number;
+  readonly address: string;
+  readonly isInSync: boolean;
+  readonly isMaster: boolean;
 }
 
 export interface Heartbeat {
@@ -100,6 +110,24 @@ export class ControllerClient {
     const { masterBrokerId: brokerId, masterAddress: address = '', masterEpoch = 0 } = answer.header;
     const master = brokerId === undefined || address === '' ? undefined : { brokerId, address };
     return { master, masterEpoch, set: decodeSyncStateSet(answer.body) };
+  }
+
+  /** The registered replicas, the in-sync ones first. */
+  async members(): Promise<SetMember[]> {
+    const { brokerName } = this.names;
+    const answer = await this.call(ControllerGetSyncStateData, {}, encodeBrokerNameList([brokerName]));
+    if (answer.code !== ResponseCode.SUCCESS) throw refusal(ControllerGetSyncStateData, answer);
+    const {
+      masterBrokerId,
+      inSyncReplicas = [],
+      notInSyncReplicas = [],
+    } = decodeBrokerReplicasInfo(answer.body).replicasInfoTable.get(brokerName) ?? {};
+    return [...inSyncReplicas, ...notInSyncReplicas].map(({ brokerId, brokerAddress: address }, i) => ({
+      brokerId,
+      address,
+      isInSync: i < inSyncReplicas.length,
+      isMaster: brokerId === masterBrokerId,
+    }));
   }
 
   /** Makes the next request look for the leader. */

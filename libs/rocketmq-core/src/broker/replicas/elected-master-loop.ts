@@ -35,7 +35,7 @@ export class ElectedMasterLoop implements MasterLink {
     this.loggedMembers = tracker.members;
     const { masterEpoch } = view;
     const isComplete = !inherited.isSuccessor || locks.areCompleteFor(masterEpoch, clock.monotonic());
-    this.lockCopies = new LockCopy(parts, { masterEpoch, isComplete, inSync: () => tracker.members });
+    this.lockCopies = new LockCopy(parts, { masterEpoch, isComplete, inSync: () => tracker.members, isCutOff: () => tracker.isCutOff });
     const onReport = ({ brokerId, isLearner, ackOffset, reportCount }: SlaveState) => {
       // The name server on the machine of a returning slave has usually restarted too, and has no routes.
       if (reportCount === 1) parts.retryRegistration();
@@ -43,7 +43,15 @@ export class ElectedMasterLoop implements MasterLink {
       if (!isLearner) tracker.reported(brokerId, ackOffset);
       this.advance();
     };
-    const onDisconnect = ({ brokerId }: SlaveState) => {
+    const lastEnds = new Map<number, number>();
+    let verifiedFrom = -1;
+    const onDisconnect = ({ brokerId, ackOffset, sentOffset }: SlaveState) => {
+      // A slave leaves when it gets a damaged record, and the wire cannot carry its reason.
+      if (ackOffset < sentOffset && lastEnds.get(brokerId) === ackOffset && verifiedFrom !== ackOffset) {
+        verifiedFrom = ackOffset;
+        store.verifySoon(ackOffset, sentOffset);
+      }
+      lastEnds.set(brokerId, ackOffset);
       tracker.disconnected(brokerId);
       this.lockCopies.disconnected(brokerId);
       this.advance();
@@ -91,6 +99,10 @@ export class ElectedMasterLoop implements MasterLink {
     return this.state === 'leading' && this.tracker.isDispensable;
   }
 
+  canHandOverTo(brokerId: number): boolean {
+    return this.state === 'leading' && this.tracker.canSucceed(brokerId);
+  }
+
   /** Refuses further appends. Resolves when the in-sync slaves have the earlier ones and the offsets of the groups, or cannot get them. */
   async endLog(): Promise<void> {
     const { store } = this.parts;
@@ -123,6 +135,7 @@ export class ElectedMasterLoop implements MasterLink {
   /** Makes up for a lost answer to a proposal. */
   learn({ masterEpoch, master, set }: SetView): void {
     if (masterEpoch !== this.election.view.masterEpoch || master === undefined) return;
+    this.lockCopies.confirmed();
     this.tracker.learn(set);
     this.advance();
   }

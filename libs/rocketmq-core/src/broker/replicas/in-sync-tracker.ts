@@ -67,6 +67,11 @@ export class InSyncTracker {
     return this.members.filter((id) => this.keepsUp(id)).length > this.options.settings.minInSyncReplicas;
   }
 
+  /** Whether a slave is a member that has shown, on its present connection, that it has all confirmed records. */
+  canSucceed(brokerId: number): boolean {
+    return this.members.includes(brokerId) && this.keepsUp(brokerId) && (this.slaves.get(brokerId)?.end ?? -1) >= this.confirmed;
+  }
+
   /** Whether the controller may elect another replica, although none keeps up. It lasts until one does, or the controller has agreed to their removal. */
   get isCutOff(): boolean {
     if (this.members.length === 1) return this.options.isSuccessor === true && !this.acceptsWrites;

@@ -26,6 +26,8 @@ const FIRST_RETRY_MS = 50;
 const SILENCE_MS = ASSURANCE_LIFE_MS + 5000;
 /** A replica also closes its port while it becomes the master. The old master learns of that within this time. */
 const DEPARTURE_MS = 3000;
+/** A renewal every 20 s, this time, and the 30 s for which a holder trusts its lock must fit into the 60 s that the last copy lives. */
+const ISOLATION_MS = 8000;
 /** An assurance is a copy without queues. Apache's slaves answer it and do nothing. */
 const NO_OWNER = { group: 'TOOLS_CONSUMER', clientId: '' };
 
@@ -35,6 +37,7 @@ export interface LockCopyOptions {
   readonly isComplete: boolean;
   /** The ids of the in-sync replicas. */
   readonly inSync: () => readonly number[];
+  readonly isCutOff: () => boolean;
 }
 
 interface Slave {
@@ -46,6 +49,8 @@ interface Slave {
   /** When the last assurance was sent, or else when the slave connected. */
   assuredMs: number;
   disconnectedMs?: number;
+  /** When it last accepted this broker as its master. */
+  answeredMs?: number;
   nextAssurance?: Timer;
 }
 
@@ -69,6 +74,7 @@ export class LockCopy implements LockCopies {
   private readonly stopping = new AbortController();
   private readonly problems: ProblemLog;
   private readonly completeFromMs: number;
+  private confirmedMs: number;
 
   constructor(
     private readonly parts: MasterLinkParts,
@@ -78,11 +84,26 @@ export class LockCopy implements LockCopies {
     // Each open request listens to the signal, and there is one for each holder.
     setMaxListeners(0, this.stopping.signal);
     this.problems = new ProblemLog(logger, 'queue locks are not copied to a slave');
+    this.confirmedMs = clock.monotonic();
     this.completeFromMs = clock.monotonic() + (options.isComplete ? 0 : config.rebalanceLockMaxLiveTime / 2);
   }
 
   get waitMs(): number {
     return Math.max(0, this.completeFromMs - this.parts.clock.monotonic());
+  }
+
+  /** Only an in-sync slave can be elected. So while all of them follow, this master needs no controller to know that it leads. */
+  get mayBeReplaced(): boolean {
+    const sinceMs = this.parts.clock.monotonic() - ISOLATION_MS;
+    if (this.confirmedMs > sinceMs) return false;
+    const members = this.options.inSync();
+    const following = members.filter((id) => (this.slaves.get(id)?.answeredMs ?? -Infinity) > sinceMs);
+    return following.length < members.length - 1 || this.options.isCutOff();
+  }
+
+  /** The controllers have just named this broker as the master. */
+  confirmed(): void {
+    this.confirmedMs = this.parts.clock.monotonic();
   }
 
   /** Idempotent while the slave stays connected. */
@@ -185,7 +206,9 @@ export class LockCopy implements LockCopies {
       );
       const refusal = (await Promise.all(calls)).find(({ code }) => code !== ResponseCode.SUCCESS);
       if (refusal === undefined) {
-        if (calls.length > 0) this.problems.note(undefined);
+        if (calls.length === 0) return 'copied';
+        slave.answeredMs = this.parts.clock.monotonic();
+        this.problems.note(undefined);
         return 'copied';
       }
       this.failed(slave, innerRefusal(refusal));

@@ -65,14 +65,14 @@ export class MembershipLoop {
     const { member } = this;
     const { host, boot } = this.options;
     if (member === undefined) return this.lastError ?? 'the broker has not joined its set yet';
-    if (boot.mayHaveLostBytes) return LOST_BYTES;
+    if (boot.mayHaveLostBytes) return incompletenessOf(boot);
     if (member.view.master === undefined) return vacancyOf(member.view);
     return host.master === undefined ? this.slaveProblem(member) : host.master.refusal;
   }
 
   start(): void {
     const { boot, logger } = this.options;
-    if (boot.mayHaveLostBytes) logger.log('warn', 'this broker does not stand for election', { reason: LOST_BYTES });
+    if (boot.mayHaveLostBytes) logger.log('warn', 'this broker does not stand for election', { reason: incompletenessOf(boot) });
     this.rounds.start();
     this.heartbeats.start();
   }
@@ -235,6 +235,7 @@ const vacancyOf = ({ set: { syncStateSet } }: SetView): string =>
     ? 'the set has no master'
     : `the set has no master: it waits for in-sync replica ${syncStateSet.join(' or ')} with the whole log, or else for all replicas`;
 
-const LOST_BYTES =
-  'the machine went down before the log was synced, so the broker waits for a master to refill it. If the set has none, ' +
+const incompletenessOf = ({ isMarkedIncomplete }: BootFile): string =>
+  (isMarkedIncomplete ? 'files of the store were damaged' : 'the machine went down before the log was synced') +
+  ', so the broker waits for a master to refill it. If the set has none, ' +
   "start all replicas, and the longest log is elected. If one is gone, or the controllers are older or Apache's, choose by mqadmin electMaster";

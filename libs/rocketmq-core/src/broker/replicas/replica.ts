@@ -1,5 +1,5 @@
 import { innerSigning, type Login } from '../../auth/index.js';
-import { messageOf, OperationFailed } from '../../base/index.js';
+import { messageOf, OperationFailed, type Corruption } from '../../base/index.js';
 import { createSystemNetwork, outgoingTls, RemotingClient } from '../../remoting/index.js';
 import { EpochFile } from '../../replication/index.js';
 import {
@@ -13,7 +13,7 @@ import {
   SystemClock,
   waitAtMost,
 } from '../../runtime/index.js';
-import { storePaths } from '../../store/index.js';
+import { storePaths, StoreSuspicion, watchedFiles } from '../../store/index.js';
 import { Broker, type BrokerHealth, type BrokerOptions } from '../broker.js';
 import { brokerConfigOf } from '../config/broker-config.js';
 import type { Metric } from '../stats/metrics.js';
@@ -21,9 +21,12 @@ import { BootFile, systemBootId } from './boot-file.js';
 import { ControllerClient } from './controller-client.js';
 import { controllerModeProblem } from './controller-mode-problem.js';
 import type { ElectedMasterLoop } from './elected-master-loop.js';
+import { HealthLoop } from './health-loop.js';
 import { IdentityFile } from './identity-file.js';
 import { MembershipLoop } from './membership-loop.js';
 import { RoleHost } from './role-host.js';
+import { SetClock } from './set-clock.js';
+import { StoreAside } from './store-aside.js';
 
 export interface ReplicaOptions extends Omit<BrokerOptions, 'assignment'> {
   /** Changes whenever unsynced writes may have been lost. Default: the boot of this machine. */
@@ -43,11 +46,13 @@ export function createBroker(options: ReplicaOptions = {}): Broker | Replica {
 /** A broker in controller mode: master or slave of its set, as the controllers decide. */
 export class Replica {
   private readonly clients: readonly [requests: RemotingClient, heartbeats: RemotingClient];
-  private readonly epochs: EpochFile;
   private readonly identity: IdentityFile;
   private readonly boot: BootFile;
   private readonly host: RoleHost;
   private readonly membership: MembershipLoop;
+  private readonly suspicion: StoreSuspicion;
+  private readonly aside: StoreAside;
+  private readonly healthLoop: HealthLoop;
   private readonly clock: Clock;
   private readonly logger: Logger;
   private readonly failureListeners: ((reason: string) => void)[] = [];
@@ -58,7 +63,8 @@ export class Replica {
 
   /** @throws OperationFailed `refused` for invalid settings */
   constructor(options: ReplicaOptions) {
-    const { clock = new SystemClock(), files = new NodeFileSystem(), logger = silentLogger, network = createSystemNetwork() } = options;
+    const { files = new NodeFileSystem(), logger = silentLogger, network = createSystemNetwork() } = options;
+    const clock = new SetClock(options.clock ?? new SystemClock(), logger);
     const config = brokerConfigOf({ ...options.config, enableControllerMode: true });
     const problem = controllerModeProblem(config);
     if (problem !== undefined) throw new OperationFailed('refused', problem);
@@ -66,12 +72,22 @@ export class Replica {
     const newClient = () => new RemotingClient({ clock, logger, network, hooks: innerSigning(config), tls: outgoingTls(config, files) });
     const [client, heartbeatClient] = (this.clients = [newClient(), newClient()] as const);
     const controller = new ControllerClient({ client, heartbeatClient, clock, settings: config });
-    const epochs = (this.epochs = new EpochFile(files, `${root}/epochFileCheckpoint`));
+    const suspicion = (this.suspicion = new StoreSuspicion(config, clock, logger));
+    const aside = (this.aside = new StoreAside(files, storePaths(config)));
+    const epochs = new EpochFile(watchedFiles({ files, suspicion, config, clock, logger }), `${root}/epochFileCheckpoint`);
     const identity = (this.identity = new IdentityFile(files, `${root}/brokerIdentity`, config));
     const boot = (this.boot = new BootFile(files, root, options.bootId ?? systemBootId(files, clock)));
     const onFailure = (reason: string) => this.fail(reason);
     const broker = { ...options, config, clock, files, logger, network };
-    const host = (this.host = new RoleHost({ broker, epochs, controller, onFailure, onNotice: () => this.membership.noticed() }));
+    const rescue = (damage: Corruption) => this.healthLoop.rescue(damage);
+    const onNotice = () => this.membership.noticed();
+    const host = (this.host = new RoleHost({ broker, epochs, controller, suspicion, rescue, onFailure, onNotice }));
+    this.healthLoop = new HealthLoop({ config, host, controller, client, suspicion, aside, boot, epochs, files, clock, logger });
+    // Slaves would copy the outdated table, so this replica must get the present one from a master before it leads.
+    suspicion.onOutdatedTable = (damage) => {
+      if (host.role === 'master') throw damage;
+      boot.markIncomplete();
+    };
     this.membership = new MembershipLoop({ config, controller, host, identity, boot, epochs, clock, logger, onFailure });
     this.clock = clock;
     this.logger = logger;
@@ -103,7 +119,7 @@ export class Replica {
   readiness(): BrokerHealth {
     const health = this.health();
     if (health.status === 'down') return health;
-    const reason = this.membership.problem;
+    const reason = this.suspicion.problem ?? this.membership.problem;
     return reason === undefined ? this.host.broker.readiness() : { status: 'down', reason };
   }
 
@@ -138,12 +154,16 @@ export class Replica {
   }
 
   private async run(): Promise<void> {
-    this.epochs.load();
-    await this.host.start(this.identity.load());
+    if (this.aside.isInterrupted) await this.aside.resume();
+    await this.host.start(this.identity.load()).catch(async (error: unknown) => {
+      await this.leave();
+      throw error;
+    });
     // Only the process that has locked the store may remove this file at its stop.
     this.boot.load();
     this.isRunning = true;
     this.membership.start();
+    this.healthLoop.start();
   }
 
   private async shutDown(deadlineMs: number, handsOver: boolean): Promise<void> {
@@ -182,7 +202,7 @@ export class Replica {
   }
 
   private async leave(): Promise<void> {
-    await Promise.all([this.membership.stop(), ...this.clients.map((client) => client.close(0))]);
+    await Promise.all([this.membership.stop(), this.healthLoop.stop(), ...this.clients.map((client) => client.close(0))]);
   }
 
   private fail(reason: string): void {

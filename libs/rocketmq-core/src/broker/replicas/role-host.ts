@@ -1,9 +1,9 @@
-import { assert, messageOf } from '../../base/index.js';
+import { assert, Corruption, isCorruption, messageOf } from '../../base/index.js';
 import { MASTER_ID, type EpochEntryCache } from '../../protocol/index.js';
 import { endpointOf } from '../../remoting/index.js';
 import type { EpochFile } from '../../replication/index.js';
-import { SerialQueue, type Clock, type Logger } from '../../runtime/index.js';
-import type { MessageStore } from '../../store/index.js';
+import { SerialQueue, sleep, type Logger } from '../../runtime/index.js';
+import { storePaths, type MessageStore, type StoreSuspicion } from '../../store/index.js';
 import { Broker, type BrokerOptions } from '../broker.js';
 import { InheritedLocks } from '../clients/inherited-locks.js';
 import type { BrokerConfig } from '../config/broker-config.js';
@@ -12,6 +12,7 @@ import type { ControllerClient, SetView } from './controller-client.js';
 import { ElectedMasterLoop } from './elected-master-loop.js';
 import { ElectedSlave } from './elected-slave.js';
 import { longestStall } from './longest-stall.js';
+import type { SetClock } from './set-clock.js';
 
 /** What a replica has to be. A slave has no view as long as no controller has answered. */
 export type Duty =
@@ -20,9 +21,12 @@ export type Duty =
   | { readonly role: 'master'; readonly brokerId: number; readonly view: SetView };
 
 export interface RoleHostOptions {
-  readonly broker: BrokerOptions & { readonly config: BrokerConfig; readonly clock: Clock; readonly logger: Logger };
+  readonly broker: BrokerOptions & { readonly config: BrokerConfig; readonly clock: SetClock; readonly logger: Logger };
   readonly epochs: EpochFile;
   readonly controller: ControllerClient;
+  readonly suspicion: StoreSuspicion;
+  /** Called when the store does not open. @returns whether it was emptied */
+  readonly rescue: (damage: Corruption) => Promise<boolean>;
   /** Called for NOTIFY_BROKER_ROLE_CHANGED. */
   readonly onNotice: () => void;
   readonly onFailure: (reason: string) => void;
@@ -32,6 +36,10 @@ export interface RoleHostOptions {
 const CHANGE_DEADLINE_MS = 200;
 /** A broker without an id neither registers nor follows, so peers never see this one. */
 const STANDBY_ID = 1;
+
+/** Long enough for the controllers to save what the heartbeats say. */
+const DECLINE_MS = 2500;
+const DECLINE_PERIOD_MS = 250;
 
 const epochOf = ({ view }: Duty): number => view?.masterEpoch ?? 0;
 
@@ -43,13 +51,13 @@ export class RoleHost {
   /** The link of the present broker, by its role. */
   master: ElectedMasterLoop | undefined;
   slave: ElectedSlave | undefined;
-  /** The store that was opened last. */
+  /** The store that was opened last. Undefined while it is closed for damage, so that the replica sends no heartbeats. */
   store: MessageStore | undefined;
+  isEnding = false;
   private duty: Duty = { role: 'standby' };
   private wanted = this.duty;
   private config: BrokerConfig;
   private boundAddress: string | undefined;
-  private isEnding = false;
   private isColdStart = true;
   private readonly bootTimestamp: number;
   private readonly locks = new InheritedLocks();
@@ -70,6 +78,15 @@ export class RoleHost {
     return this.duty.role;
   }
 
+  get brokerId(): number | undefined {
+    return this.duty.brokerId;
+  }
+
+  /** Whether this replica is the master, or about to become it. */
+  get isElected(): boolean {
+    return this.wanted.role === 'master';
+  }
+
   get address(): string {
     return this.boundAddress ?? this.broker.address;
   }
@@ -81,11 +98,13 @@ export class RoleHost {
 
   /** @param brokerId of an earlier run. With it the broker serves reads before a controller answers */
   async start(brokerId: number | undefined): Promise<void> {
-    if (brokerId !== undefined) {
-      this.duty = this.wanted = { role: 'slave', brokerId };
-      this.broker = this.newBroker();
-    }
-    this.stallMs = await longestStall(this.options.broker.clock, () => this.broker.start());
+    if (brokerId !== undefined) this.duty = this.wanted = { role: 'slave', brokerId };
+    const start = () => {
+      this.options.epochs.load();
+      if (brokerId !== undefined) this.broker = this.newBroker();
+      return this.broker.start();
+    };
+    this.stallMs = await longestStall(this.options.broker.clock, () => this.startOrRescue(start));
     this.boundAddress = this.broker.address;
   }
 
@@ -97,12 +116,22 @@ export class RoleHost {
       this.locks.learn(duty.view.masterEpoch, duty.view.master !== undefined);
       this.master?.learn(duty.view);
     }
-    this.changes
-      .run(() => this.change())
-      .catch((error: unknown) => {
-        this.isEnding = true;
-        this.options.onFailure(`the broker cannot become ${this.role}: ${messageOf(error)}`);
-      });
+    this.enqueue(() => this.change());
+  }
+
+  /** Stops the broker of a slave in the background, runs `work`, and starts the next one. */
+  whileClosed(work: () => Promise<unknown>): void {
+    const { slave } = this;
+    this.enqueue(async () => {
+      if (this.slave === slave && !this.isElected) await this.replaceBroker(work);
+    });
+  }
+
+  private enqueue(change: () => Promise<void>): void {
+    this.changes.run(change).catch((error: unknown) => {
+      this.isEnding = true;
+      this.options.onFailure(`the broker cannot become ${this.role}: ${messageOf(error)}`);
+    });
   }
 
   /** Resolves with the broker once no change is under way. */
@@ -136,17 +165,49 @@ export class RoleHost {
     this.stallMs = this.role === 'master' ? stallMs : Math.max(this.stallMs, stallMs);
   }
 
-  private async replaceBroker(): Promise<void> {
+  private async replaceBroker(whileClosed?: () => Promise<unknown>): Promise<void> {
     // First, so that waiting sends are refused while their connections are open.
     await this.master?.stop();
     await this.broker.stop(CHANGE_DEADLINE_MS);
+    if (whileClosed !== undefined) {
+      this.store = this.slave = undefined;
+      await whileClosed();
+    }
     if (this.isEnding) return;
     this.master = this.slave = undefined;
     this.adopt();
     this.former = this.broker;
     this.broker = this.newBroker();
-    await this.broker.start();
+    await this.startOrRescue(() => this.broker.start());
     this.former = undefined;
+  }
+
+  private async startOrRescue(start: () => Promise<void>): Promise<void> {
+    const { duty, store: before } = this;
+    try {
+      await start();
+    } catch (error) {
+      if (!isCorruption(error) || duty.role === 'standby') throw error;
+      this.store = this.master = this.slave = undefined;
+      if (duty.role === 'master' && before !== undefined) await this.decline(duty, before.confirmOffset);
+      if (!(await this.options.rescue(error)) || this.isEnding) throw error;
+      this.adopt();
+      this.broker = this.newBroker();
+      await this.broker.start();
+    }
+  }
+
+  /**
+   * The winner of an election has made itself the only in-sync replica, and then cannot open its store. It reports that it has shown nothing
+   * beyond the confirmed log, which lets the controllers elect one of the former members (`withLoneEnd`).
+   */
+  private async decline({ brokerId, view }: Duty & { role: 'master' }, confirmOffset: number): Promise<void> {
+    const log = { epoch: view.masterEpoch, maxOffset: confirmOffset, confirmOffset, loneSetEpoch: view.set.syncStateSetEpoch };
+    const heartbeatTimeoutMills = this.config.controllerHeartBeatTimeoutMills;
+    for (let waitedMs = 0; waitedMs < DECLINE_MS && !this.isEnding; waitedMs += DECLINE_PERIOD_MS) {
+      this.options.controller.heartbeat({ brokerId, brokerAddr: this.address, ...log, heartbeatTimeoutMills });
+      await sleep(this.options.broker.clock, DECLINE_PERIOD_MS);
+    }
   }
 
   private adopt(): void {
@@ -185,11 +246,16 @@ export class RoleHost {
       isColdStart: this.isColdStart,
       boundPort: this.boundAddress === undefined ? undefined : endpointOf(this.boundAddress).port,
       inherited: locks,
+      suspicion: this.options.suspicion,
+      clockSkewMs: () => this.options.broker.clock.skewMs,
       get isStandby() {
         return isStandby();
       },
       masterLink: (parts) => {
         assert(duty.role === 'master', 'only a master has a link to slaves');
+        // Recovery takes a damaged record near the end for a torn write, and cuts the log there.
+        if (parts.store.maxPhysicalOffset < (this.store?.maxPhysicalOffset ?? 0))
+          throw new Corruption(storePaths(parts.config).commitLog, parts.store.maxPhysicalOffset, 'the log was longer at the election');
         return (this.master = new ElectedMasterLoop(this.opened(parts), { ...duty, epochs, controller, locks }));
       },
       slaveLink: (parts, tableGate) =>

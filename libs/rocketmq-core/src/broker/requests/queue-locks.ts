@@ -9,6 +9,7 @@ import {
 } from '../../protocol/index.js';
 import type { Reply } from '../../remoting/index.js';
 import { isMaster } from '../config/broker-config.js';
+import type { LockCopies } from '../roles/assignment.js';
 import { decodeRequestBody } from './request-body.js';
 import { serve, type RequestParts, type Requests } from './serve.js';
 import { anyBroker, unavailable } from './served-by.js';
@@ -29,8 +30,14 @@ function takeCopy(copy: LockBatchRequestBody, { assignment, clock, locks }: Pick
   if (mqSet.length === 0 && masterEpoch !== undefined) assignment?.inherited?.assured(masterEpoch, clock.monotonic());
 }
 
-const unknownHolders = (waitMs: number): Reply =>
-  unavailable(`this master has not inherited all queue locks, and grants none for ${Math.ceil(waitMs / 1000)} s, until they have run out`);
+/** A master grants and renews nothing while a queue may have a holder that it does not know. */
+function doubtOf({ waitMs, mayBeReplaced }: LockCopies): Reply | undefined {
+  if (waitMs > 0)
+    return unavailable(
+      `this master has not inherited all queue locks, and grants none for ${Math.ceil(waitMs / 1000)} s, until they have run out`,
+    );
+  return mayBeReplaced === true ? unavailable('this master is cut off from its controllers and slaves, and grants no locks') : undefined;
+}
 
 /** The locks of orderly consumers. A master copies them to its slaves with `onlyThisBroker`. */
 export const queueLockRequests = {
@@ -39,9 +46,8 @@ export const queueLockRequests = {
     const request = decodeRequestBody(decodeLockBatchRequestBody, body);
     const { consumerGroup: group, clientId, mqSet, onlyThisBroker } = request;
     const copies = onlyThisBroker ? undefined : role.lockCopies;
-    const refusal = refusalOf(request, { assignment, config });
+    const refusal = refusalOf(request, { assignment, config }) ?? (copies && doubtOf(copies));
     if (refusal !== undefined) return refusal;
-    if (copies !== undefined && copies.waitMs > 0) return unknownHolders(copies.waitMs);
     const owner = { group, clientId };
     if (assignment !== undefined && !isMaster(config)) takeCopy(request, { assignment, clock, locks });
     const granted = locks.lock(owner, mqSet, clock.monotonic());

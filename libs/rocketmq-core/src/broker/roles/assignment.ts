@@ -2,7 +2,7 @@ import type { EpochEntryCache, HARuntimeInfo, MessageQueue, NotifyBrokerRoleChan
 import type { NameServers, Network, RemotingClient } from '../../remoting/index.js';
 import type { TableGate } from '../../replication/index.js';
 import type { Clock, FileSystem, Logger } from '../../runtime/index.js';
-import type { MessageStore } from '../../store/index.js';
+import type { MessageStore, StoreSuspicion } from '../../store/index.js';
 import type { InheritedLocks } from '../clients/inherited-locks.js';
 import type { LockOwner, QueueLockTable } from '../clients/queue-lock-table.js';
 import type { BrokerConfig } from '../config/broker-config.js';
@@ -31,6 +31,8 @@ export interface MasterLinkParts extends LinkParts {
 export interface LockCopies {
   /** For how long consumers may still trust locks that this master does not know. */
   readonly waitMs: number;
+  /** Whether another master may have been elected without this one knowing. @internal */
+  readonly mayBeReplaced?: boolean;
   /** @returns those of the locked queues whose locks would survive a change of master */
   locked(owner: LockOwner, queues: readonly MessageQueue[]): Promise<MessageQueue[]>;
   unlocked(owner: LockOwner, queues: readonly MessageQueue[]): void;
@@ -78,6 +80,10 @@ export interface RoleAssignment {
   readonly boundPort?: number | undefined;
   /** The queue locks that the previous role knew. */
   readonly inherited?: InheritedLocks;
+  /** Outlives the role. @internal */
+  readonly suspicion?: StoreSuspicion;
+  /** How far the clock of the machine is ahead of the one that the broker was given. @internal */
+  readonly clockSkewMs?: () => number;
   masterLink(parts: MasterLinkParts): MasterLink;
   slaveLink(parts: LinkParts, tableGate: TableGate): SlaveLink;
   /** The answer to GET_BROKER_EPOCH_CACHE. */

@@ -66,6 +66,8 @@ export interface MetricsSource {
   readonly diskUsed: number;
   /** Whether the disk takes messages, or on a slave the bytes of its master. */
   readonly isWritable: boolean;
+  readonly isSuspect: boolean;
+  readonly clockSkewMs: number;
   /** Folders with records that were moved out of the log. */
   readonly asideCount: number;
   /** Milliseconds since the epoch; undefined without a certificate. */
@@ -151,6 +153,7 @@ function popMetrics({ pop }: MetricsSource): (readonly [name: string, type: Metr
 function replicationMetrics({
   replication,
   asideCount,
+  clockSkewMs,
 }: MetricsSource): (readonly [name: string, help: string, drafts: readonly Draft[]])[] {
   if (replication === undefined) return [];
   const { role, brokerId, maxOffset, confirmOffset, lagBytes, slaves = [], master } = replication;
@@ -161,7 +164,8 @@ function replicationMetrics({
     ['max_offset', 'End of the commit log.', only(maxOffset)],
     ['confirm_offset', 'End of the confirmed part of the commit log.', only(confirmOffset)],
     ['lag_bytes', 'Bytes that this slave, or the slowest connected slave of this master, lacks.', only(lagBytes)],
-    ['aside_folders', 'Folders in the commit log with messages that the master does not have.', only(asideCount)],
+    ['clock_skew_seconds', 'How far the clock of this machine is ahead of its set; 0 within 5 s.', only(clockSkewMs / 1000)],
+    ['aside_folders', 'Folders in the commit log with damaged segments or messages that the master lacks.', only(asideCount)],
     [
       'table_copy_failing',
       'Whether this slave follows the log, but cannot copy a table or has other settings.',
@@ -189,6 +193,7 @@ function storageMetrics(source: MetricsSource): (readonly [name: string, help: s
     ['storage_size_bytes', 'Bytes in use on the file system of the store.', diskUsed],
     ['storage_commit_log_disk_ratio', 'Share of the disk of the commit log that is in use, from 0 to 1.', figures.diskRatio.commitLog],
     ['storage_writable', 'Whether the disk takes messages.', Number(isWritable)],
+    ['storage_suspect', 'Whether the store has damage, or its disk fails or hangs.', Number(source.isSuspect)],
     ['storage_flush_behind_bytes', 'Bytes not flushed to the disk.', maxPhysicalOffset - flushedPhysicalOffset],
     ['storage_dispatch_behind_bytes', 'Bytes that no consumer can see yet.', dispatchBehindBytes],
     ['storage_message_reserve_time_milliseconds', 'Age of the oldest message.', reserveMs],

@@ -1,6 +1,6 @@
 import { VERSION, versionName } from '../../protocol/index.js';
 import type { LaneFigures } from '../../remoting/index.js';
-import type { StoreFigures } from '../../store/index.js';
+import type { StoreFigures, StoreSuspicion } from '../../store/index.js';
 import type { BrokerRates, RateWindow } from './sample-loop.js';
 import type { StatsTable } from './stats-table.js';
 
@@ -19,6 +19,8 @@ export interface RuntimeInfoSource {
   /** Milliseconds since the epoch. */
   readonly bootTimestamp: number;
   readonly nowMs: number;
+  readonly clockSkewMs: number;
+  readonly suspicion: Pick<StoreSuspicion, 'reason' | 'damage'>;
   readonly active: boolean;
   readonly startAcceptSendRequestTimeStamp: number;
   readonly commitLogPath: string;
@@ -130,5 +132,9 @@ export function runtimeInfo(source: RuntimeInfoSource): Map<string, string> {
     ['startAcceptSendRequestTimeStamp', String(source.startAcceptSendRequestTimeStamp)],
     ['commitLogDirCapacity', `Total : ${sizeText(total)}, Free : ${sizeText(free)}.`],
     ...source.delayRows,
+    // Not in Java. The other replicas and the console read these.
+    ['storeSuspect', source.suspicion.reason ?? ''],
+    ['storeDamaged', String(source.suspicion.damage !== undefined)],
+    ['machineTimestamp', String(source.nowMs + source.clockSkewMs)],
   ]);
 }

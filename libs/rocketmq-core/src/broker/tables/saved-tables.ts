@@ -119,9 +119,11 @@ export class SavedTables {
 
   /** Resolves when every change is saved, or its save has failed. */
   async stop(): Promise<void> {
-    await Promise.allSettled([this.topicSaver, this.groupSaver, this.offsetSaver, this.modeSaver].map((saver) => saver.settled()));
+    const savers = [this.topicSaver, this.groupSaver, this.offsetSaver, this.modeSaver];
+    await Promise.allSettled(savers.map((saver) => saver.settled()));
     await this.folding.stop();
     await this.fold();
+    for (const saver of savers) await saver.repair();
   }
 
   private async fold(): Promise<void> {

@@ -25,6 +25,7 @@ export const topicFile = (files: FileSystem, storeRoot: string, table: TopicTabl
   new JournaledFile({
     files,
     path: `${storeRoot}/config/topics.json`,
+    addsChecksum: true,
     parse(text) {
       const { dataVersion, topicConfigTable: topics } = TopicConfigSerializeWrapper.decode(text);
       return { dataVersion, topics };
@@ -53,6 +54,7 @@ export const groupFile = (files: FileSystem, storeRoot: string, table: GroupTabl
   new JournaledFile({
     files,
     path: `${storeRoot}/config/subscriptionGroup.json`,
+    addsChecksum: true,
     parse(text) {
       const { dataVersion, subscriptionGroupTable: groups, forbiddenTable: forbidden } = SubscriptionGroupWrapper.decode(text);
       return { dataVersion, groups, forbidden };
@@ -82,6 +84,7 @@ export const modeFile = (files: FileSystem, storeRoot: string): JsonFile<Message
   new JsonFile({
     files,
     path: `${storeRoot}/config/messageRequestMode.json`,
+    addsChecksum: true,
     parse: (text) => MessageRequestModeSerializeWrapper.decode(text),
   });
 
@@ -109,7 +112,7 @@ export function parseOffsets(text: string | Buffer | undefined): OffsetSnapshot 
 
 /** consumerOffset.json. */
 export const offsetFile = (files: FileSystem, storeRoot: string): JsonFile<OffsetSnapshot> =>
-  new JsonFile({ files, path: `${storeRoot}/config/consumerOffset.json`, parse: parseOffsets });
+  new JsonFile({ files, path: `${storeRoot}/config/consumerOffset.json`, addsChecksum: true, parse: parseOffsets });
 
 /** Offsets that are committed while the text is written may be in it. */
 export function offsetText(snapshot: OffsetSnapshot): Iterable<Buffer> {

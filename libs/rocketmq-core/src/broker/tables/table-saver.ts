@@ -9,7 +9,7 @@ export interface TableSaverOptions {
   readonly text: () => FileText;
   /** Resolves when the data that the text refers to is durable: a saved offset must never be ahead of the messages on disk. */
   readonly beforeSave?: () => Promise<void>;
-  readonly file: { save(text: FileText, beforeReplace?: () => Promise<void>): Promise<void> };
+  readonly file: { save(text: FileText, beforeReplace?: () => Promise<void>): Promise<void>; checkForDamage?(): boolean };
   readonly logger: Logger;
 }
 
@@ -64,6 +64,14 @@ export class TableSaver {
   /** Saves after a change, and also when the last save failed. @throws OperationFailed `io` */
   saveIf(hasChanged: boolean): Promise<void> {
     return hasChanged || this.failed ? this.save() : Promise.resolve();
+  }
+
+  /** Replaces a damaged file while the table is still in memory. A change of role loads the file again. @throws OperationFailed `io` */
+  async repair(): Promise<void> {
+    const { file, logger, name } = this.options;
+    if (file.checkForDamage?.() !== true) return;
+    logger.log('error', `${name} has changed on the disk and is written again`, {});
+    await this.save();
   }
 
   /** Saves without waiting. A failure is logged, and the next save includes the change. */

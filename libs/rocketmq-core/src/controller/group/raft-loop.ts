@@ -2,7 +2,7 @@ import { deferred, type Deferred, messageOf, RequestRejected } from '../../base/
 import { ResponseCode } from '../../protocol/index.js';
 import { type Clock, type Logger, Loop, SerialQueue } from '../../runtime/index.js';
 import type { DurableState } from '../raft/durable-state.js';
-import type { Message, Register } from '../raft/register.js';
+import { ELECTION_TICKS, type Message, type Register } from '../raft/register.js';
 
 export interface RaftLoopParts<T> {
   readonly register: Register<T>;
@@ -13,6 +13,8 @@ export interface RaftLoopParts<T> {
 }
 
 const TICK_MS = 150;
+/** A node sends nothing while it saves, so after this time the others elect a new leader. */
+const SAVE_OVERDUE_MS = 2 * ELECTION_TICKS * TICK_MS;
 
 /** Gives a register its time, disk and network. Steps run one at a time, and nothing of a step shows before its state is durable. */
 export class RaftLoop<T> {
@@ -122,6 +124,8 @@ export class RaftLoop<T> {
   }
 
   private async save(state: DurableState<T>): Promise<boolean> {
+    // No tick runs either, so the quorum check cannot end the lead of a node whose disk hangs.
+    const overdue = this.parts.clock.after(SAVE_OVERDUE_MS, () => this.resign(), 'timeout');
     try {
       await this.parts.save(state);
       this.saved = state;
@@ -131,6 +135,8 @@ export class RaftLoop<T> {
       if (this.diskError === undefined) this.parts.logger.log('error', 'the controller cannot save its state', { error: messageOf(error) });
       this.diskError = messageOf(error);
       return false;
+    } finally {
+      overdue.cancel();
     }
   }
 

@@ -10,7 +10,8 @@ import type { Heartbeat, Liveness, LogEnd } from './heartbeat-table.js';
 export function elect(set: ReplicaSet, liveness: Liveness): ReplicaSet {
   if (hasMaster(set, liveness)) return set;
   const candidates = candidatesOf(set, liveness);
-  const priorityOf = (id: number) => liveness.alive.get(id)?.electionPriority ?? INT32_MAX;
+  // Among equal logs, a replica without heartbeats comes last: its tables may be outdated.
+  const priorityOf = (id: number) => liveness.alive.get(id)?.electionPriority ?? INT32_MAX + 1;
   const [best] = [...liveness.logs]
     .filter(([id]) => candidates.includes(id))
     .sort(([idA, a], [idB, b]) => b.epoch - a.epoch || b.maxOffset - a.maxOffset || priorityOf(idA) - priorityOf(idB) || idA - idB);

@@ -154,7 +154,9 @@ export function writeRecord(target: Words, at: number, content: RecordOf<Propert
   assert(propertiesSize <= PROPERTIES_SIZE_MAX && end <= bytes.length, 'the record is invalid or does not fit the buffer');
   view.setInt16(propertiesAt - 2, propertiesSize);
   view.setInt32(at + RecordPosition.size, end - at);
-  if (place.appendPropertyCrc === true) writePropertyCrc(bytes, at, end);
+  // The copy of a message may end with the checksum of its original, which readers would take for damage.
+  if (place.appendPropertyCrc === true || (propertiesSize >= PROPERTY_CRC_SIZE && propertyCrcBefore(bytes, end) !== undefined))
+    writePropertyCrc(bytes, at, end);
   return end - at;
 }
 
@@ -213,6 +215,15 @@ function writeText(target: Buffer, at: number, text: string): number {
   // `write` does not report a text that it truncates at the end of the buffer.
   if (target.length - end < 4) assert(end - at === Buffer.byteLength(text), 'the record does not fit the buffer');
   return end;
+}
+
+/** @returns the value of `__CRC32#` in the record that ends here; undefined when that is not its last property */
+export function propertyCrcBefore(buffer: Buffer, end: number): number | undefined {
+  // Most records have no such property, and one byte shows it without making a string.
+  if (buffer[end - PROPERTY_CRC_SIZE] !== PropertyName.CRC32.charCodeAt(0)) return undefined;
+  const item = buffer.toString('latin1', end - PROPERTY_CRC_SIZE, end);
+  if (!item.startsWith(`${PropertyName.CRC32}\u0001`) || !item.endsWith('\u0002')) return undefined;
+  return Number([...item.slice(-11, -1)].reverse().join(''));
 }
 
 /** Writes the decimal digits in reverse order. As Java: MessageDecoder.createCrc32. */

@@ -1,6 +1,7 @@
 import { createHash } from 'node:crypto';
 import { Corruption, crc32 } from '../../base/index.js';
 import { SerialQueue } from '../serial-queue.js';
+import { withChecksum } from './json-checksum.js';
 import { JsonFile, piecesOf, type FileText, type JsonFileOptions } from './json-file.js';
 
 export interface JournaledFileOptions<T> extends Omit<JsonFileOptions<T>, 'isSecret'> {
@@ -43,7 +44,7 @@ export class JournaledFile<T> {
       this.size = text.length;
       return value;
     };
-    this.file = new JsonFile({ ...options, parse });
+    this.file = new JsonFile({ ...options, parse, addsChecksum: false });
   }
 
   /** @throws Corruption when neither the file nor its backup can be read, or a line of the journal before the last one */
@@ -67,6 +68,13 @@ export class JournaledFile<T> {
     return this.saves.run(() => (this.end === undefined || this.size <= wholeSizeMax ? this.replace(text) : this.append(this.end)));
   }
 
+  /** As `JsonFile.checkForDamage`. After damage, the next save writes the whole file. */
+  checkForDamage(): boolean {
+    const isDamaged = this.file.checkForDamage();
+    if (isDamaged) this.end = undefined;
+    return isDamaged;
+  }
+
   /** Saves the whole file when there is a journal. @throws OperationFailed `io` */
   fold(text: FileText): Promise<void> {
     return this.saves.run(() => (this.behind ? this.replace(text) : undefined));
@@ -78,8 +86,10 @@ export class JournaledFile<T> {
     this.options.changes();
     const hash = createHash('sha1');
     let size = 0;
+    // The digest covers the checksum too, because earlier releases compute it from the whole file.
+    const pieces = this.options.addsChecksum === true ? withChecksum(piecesOf(text)) : piecesOf(text);
     const read = function* () {
-      for (const piece of piecesOf(text)) {
+      for (const piece of pieces) {
         hash.update(piece);
         size += piece.length;
         yield piece;

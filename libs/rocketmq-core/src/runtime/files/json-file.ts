@@ -1,6 +1,7 @@
 import { Corruption, messageOf } from '../../base/index.js';
 import { SerialQueue } from '../serial-queue.js';
 import type { FileSystem } from './file-system.js';
+import { checksumState, withChecksum } from './json-checksum.js';
 
 export interface JsonFileOptions<T> {
   readonly files: FileSystem;
@@ -9,6 +10,8 @@ export interface JsonFileOptions<T> {
   readonly parse: (text: string) => T;
   /** For a file with secrets: only its owner may read it, and a damaged one is an error although there is a backup, which lacks the last change. */
   readonly isSecret?: boolean;
+  /** Whether `save` adds a checksum to the text, which must be a JSON object. `load` verifies one whenever it is there. */
+  readonly addsChecksum?: boolean;
 }
 
 const OWNER_ONLY = 0o600;
@@ -51,10 +54,21 @@ export class JsonFile<T> {
     if (current.kind === 'bad' && this.options.isSecret === true)
       throw new Corruption(this.path, 0, `not readable (${current.reason}). ${this.backup} has the state before the last change`);
     const backup = this.read(this.backup);
-    if (backup.kind === 'good') return backup.value;
+    if (backup.kind === 'good') {
+      if (current.kind === 'bad') this.files.onDamagedFile?.(this.path, current.reason);
+      return backup.value;
+    }
     if (current.kind === 'missing' && backup.kind === 'missing') return undefined;
     const reason = [current, backup].map((one) => (one.kind === 'bad' ? one.reason : 'missing'));
     throw new Corruption(this.path, 0, `not readable (${reason[0]}), nor is its backup (${reason[1]})`);
+  }
+
+  /** Checks whether the disk has changed the file since it was loaded or saved. If so, the next save leaves the backup alone. */
+  checkForDamage(): boolean {
+    const bytes = this.files.readFileSync(this.path);
+    const isDamaged = bytes !== undefined && checksumState(bytes) !== 'right' && this.read(this.path).kind === 'bad';
+    if (isDamaged) this.currentIsGood = false;
+    return isDamaged;
   }
 
   /**
@@ -70,7 +84,7 @@ export class JsonFile<T> {
     const folder = this.files.folderOf(this.path);
     const draft = `${this.path}.tmp`;
     await this.makeFolder(folder);
-    await this.writeDraft(draft, piecesOf(text));
+    await this.writeDraft(draft, this.options.addsChecksum === true ? withChecksum(piecesOf(text)) : piecesOf(text));
     await beforeReplace?.();
     this.currentIsGood ??= this.read(this.path).kind === 'good';
     if (this.currentIsGood && this.files.existsSync(this.path)) this.files.renameSync(this.path, this.backup);
@@ -111,6 +125,8 @@ export class JsonFile<T> {
     const bytes = this.files.readFileSync(path);
     if (bytes === undefined) return { kind: 'missing' };
     if (bytes.length === 0) return { kind: 'bad', reason: 'empty' };
+    if (checksumState(bytes) === 'wrong')
+      return { kind: 'bad', reason: 'wrong checksum; after an edit by hand, delete the line "checksum"' };
     try {
       return { kind: 'good', value: this.options.parse(bytes.toString('utf8')) };
     } catch (error) {

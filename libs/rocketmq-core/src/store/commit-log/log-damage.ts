@@ -13,6 +13,8 @@ export interface LogDamageOptions {
   readonly checkpoint: Checkpoint;
   readonly logger: Logger;
   readonly cleanStop: boolean;
+  /** Saves a range of the log that is about to be erased. */
+  readonly keepAside: (from: number, to: number) => Promise<void>;
 }
 
 /** Distinguishes the end of the log from damage in its middle. Runs after all records before the end have their queue entries. */
@@ -26,7 +28,10 @@ export class LogDamage {
     const checkpointed = checkpoint.logicsPhysicalOffset;
     if (checkpointed > 0 && result.end <= checkpointed) this.checkAgainstCheckpoint(result, later);
     else if (cleanStop) this.checkAfterCleanStop(result, last, Math.max(this.lastKnown(), later?.last ?? -1));
-    else if (later !== undefined) this.logLoss(result, later);
+    else if (later !== undefined) {
+      this.logLoss(result, later);
+      await this.options.keepAside(result.end, later.last + (this.recordAt(later.last)?.size ?? 0));
+    }
   }
 
   // A power failure leaves a log with a missing tail. But if the checkpoint contains a later record, the disk has lost or changed data that

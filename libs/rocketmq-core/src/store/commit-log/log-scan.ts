@@ -11,6 +11,8 @@ export interface ScanOptions {
   readonly isTorn: (record: InspectedRecord) => boolean;
   /** @returns false to stop the scan */
   readonly onRecord: (record: InspectedRecord) => boolean;
+  /** Bytes per read. Default: 4 MiB. */
+  readonly portionSize?: number;
   /** Called after each portion that was read. */
   readonly onPortion: () => void;
 }
@@ -90,7 +92,7 @@ class SegmentScan {
     this.options.onPortion();
     if (this.at + needed > this.size - (needed === BLANK_SIZE_MIN ? 0 : BLANK_SIZE_MIN))
       return `a record of ${needed} bytes does not fit into its segment`;
-    const length = Math.min(Math.max(PORTION, needed), this.size - this.at);
+    const length = Math.min(Math.max(this.options.portionSize ?? PORTION, needed), this.size - this.at);
     const bytes = Buffer.allocUnsafe(length);
     const read = await this.options.segments.read(bytes, length, this.segment.baseOffset + this.at);
     this.bytes = bytes.subarray(0, read);

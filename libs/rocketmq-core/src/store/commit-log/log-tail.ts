@@ -12,6 +12,11 @@ export class LogTail {
   private start = 0;
   private end = 0;
 
+  /** Infinity while the ring is empty. */
+  get firstOffset(): number {
+    return this.start < this.end ? this.start : Infinity;
+  }
+
   /** Adds bytes that the operating system has. Bytes that do not follow the previous ones replace them. */
   append(bytes: Buffer, physicalOffset: number): void {
     if (this.ring.length === 0) this.ring = Buffer.allocUnsafeSlow(SIZE);

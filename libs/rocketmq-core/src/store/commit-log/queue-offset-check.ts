@@ -15,6 +15,8 @@ export interface QueueOffsetCheckOptions {
   readonly isWholeLog: boolean;
   /** Records from this physical offset on wait for a master's confirmation and have no entries yet. */
   readonly unconfirmedFrom: number;
+  /** Whether a confirmed record must not be left out either. */
+  readonly refusesGaps: boolean;
 }
 
 type Claim = Pick<InspectedRecord, 'topic' | 'queueId' | 'queueOffset' | 'physicalOffset'>;
@@ -123,7 +125,7 @@ export class QueueOffsetCheck {
     const { rejectedCount } = claims;
     claims.rejectedCount = 0;
     if (gap === rejectedCount) return 'continues';
-    if (this.nextClaim(record) !== record.queueOffset + 1) return 'implausible';
+    if (this.options.refusesGaps || this.nextClaim(record) !== record.queueOffset + 1) return 'implausible';
     this.note('error', 'earlier records of a queue are missing or name another queue', record);
     return 'continues';
   }
@@ -206,7 +208,7 @@ export class QueueOffsetCheck {
   }
 
   private reject(claim: Claim): false {
-    if (this.isUnconfirmed(claim)) {
+    if (this.options.refusesGaps || this.isUnconfirmed(claim)) {
       const { file, offset, topic, queueId, queueOffset } = this.fieldsOf(claim);
       throw new Corruption(file, offset, `the record is damaged: it cannot be message ${queueOffset} of queue ${queueId} of ${topic}`);
     }

@@ -12,7 +12,7 @@ import type { MessageIndex } from '../index-file/message-index.js';
 import type { Segment } from '../segments/segment-list.js';
 import { QueueOffsetCheck } from './queue-offset-check.js';
 import type { CommitLog } from './commit-log.js';
-import { LogDamage } from './log-damage.js';
+import { LogDamage, type LogDamageOptions } from './log-damage.js';
 import { scanLog, type ScanResult } from './log-scan.js';
 
 export interface RecoveryOptions {
@@ -32,6 +32,9 @@ export interface RecoveryOptions {
   readonly holdsUnconfirmed: boolean;
   /** Whether a fail-over waits for this start. It then skips a long checkpointed part of the log after a clean shutdown too. */
   readonly isUrgent: boolean;
+  /** Whether to fail instead of leaving a damaged record out of its queue, because other replicas have it intact. */
+  readonly refusesGaps: boolean;
+  readonly keepAside: LogDamageOptions['keepAside'];
 }
 
 export interface Recovered {
@@ -186,7 +189,7 @@ export class Recovery {
   }
 
   private async findEnd(): Promise<number> {
-    const { log, queues, logger, cleanStop } = this.options;
+    const { log, queues, logger, cleanStop, keepAside } = this.options;
     const first = log.segments.first;
     if (first === undefined) return this.endOfEmptyLog();
     let result = await this.scan(this.rebuilding ? first : this.startFor(first));
@@ -197,7 +200,7 @@ export class Recovery {
       result = await this.scan(first);
     }
     logger.log('info', 'commit log recovered', { from: this.start?.baseOffset, end: result.end, reason: result.reason });
-    await new LogDamage({ log, queues, checkpoint: this.checkpoint, logger, cleanStop }).check(result, this.last);
+    await new LogDamage({ log, queues, checkpoint: this.checkpoint, logger, cleanStop, keepAside }).check(result, this.last);
     return result.end;
   }
 
@@ -252,10 +255,17 @@ export class Recovery {
   }
 
   private async scan(start: Segment): Promise<ScanResult> {
-    const { log, queues, logger, checkCrc } = this.options;
+    const { log, queues, logger, checkCrc, refusesGaps } = this.options;
     this.start = start;
     this.unconfirmed.length = 0;
-    const offsetCheck = new QueueOffsetCheck({ log, queues, logger, isWholeLog: this.rebuilding, unconfirmedFrom: this.unconfirmedFrom });
+    const offsetCheck = new QueueOffsetCheck({
+      log,
+      queues,
+      logger,
+      refusesGaps,
+      isWholeLog: this.rebuilding,
+      unconfirmedFrom: this.unconfirmedFrom,
+    });
     const result = await scanLog(start, {
       position: this.positionIn(start),
       segments: log.segments,
@@ -366,6 +376,8 @@ export class Recovery {
   private logMissing(queue: ConsumeQueue, queueOffset: number): void {
     const { log, logger } = this.options;
     const place = log.segments.placeOf(queue.at(queueOffset)?.physicalOffset ?? -1);
+    if (this.options.refusesGaps)
+      throw new Corruption(place.file, place.offset, `message ${queueOffset} of ${queue.segments.folder} is missing`);
     logger.log('error', 'messages of a queue are missing in the commit log', { ...place, queue: queue.segments.folder, queueOffset });
   }
 

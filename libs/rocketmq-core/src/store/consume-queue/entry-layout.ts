@@ -40,6 +40,12 @@ export const entryPhysicalOffset = (bytes: Buffer, at: number): number => readIn
 export const entryMessageSize = (bytes: Buffer, at: number): number => readInt32(bytes, at + 8);
 export const entryTagsCode = (bytes: Buffer, at: number): bigint => bytes.readBigInt64BE(at + 12);
 
+/** With enableConsumeQueueExt, Apache stores an address near Long.MIN_VALUE in place of the code. Such an entry fits any tags. */
+export function hasTagsCode(bytes: Buffer, at: number, tagsCode: number): boolean {
+  const stored = readInt64(bytes, at + 12);
+  return stored === tagsCode || stored < -(2 ** 62);
+}
+
 /** Whether an entry was written here. After the last entry a file contains zeros. As Java: ConsumeQueue.recover. */
 export const isEntry = (bytes: Buffer, at: number): boolean => entryPhysicalOffset(bytes, at) >= 0 && entryMessageSize(bytes, at) > 0;
 export const isBlankEntry = (bytes: Buffer, at: number): boolean =>

@@ -7,7 +7,7 @@ export type DeletionEnds = ReadonlyMap<string, number>;
 export const deletionPath = (storeRoot: string): string => `${storeRoot}/deletedTopics.json`;
 
 export const deletionFile = (files: FileSystem, storeRoot: string): JsonFile<DeletionEnds> =>
-  new JsonFile({ files, path: deletionPath(storeRoot), parse: readDeletions });
+  new JsonFile({ files, path: deletionPath(storeRoot), parse: readDeletions, addsChecksum: true });
 
 export function printDeletions(ends: DeletionEnds): string {
   return JSON.stringify({ deletedBefore: Object.fromEntries(ends) }, undefined, '\t');

@@ -1,4 +1,11 @@
-import { BLANK_ENTRY_SIZE, ENTRY_SIZE, entryMessageSize, entryPhysicalOffset, entryTagsCode } from '../consume-queue/entry-layout.js';
+import {
+  BLANK_ENTRY_SIZE,
+  ENTRY_SIZE,
+  entryMessageSize,
+  entryPhysicalOffset,
+  entryTagsCode,
+  EXPIRED_ENTRY,
+} from '../consume-queue/entry-layout.js';
 import type { GetStatus } from '../outcomes.js';
 
 /** Position of a record in the log. */
@@ -19,6 +26,8 @@ export interface SelectionRules {
   readonly readable: { readonly from: number; readonly to: number };
   readonly segmentSize: number;
   readonly matches: ((tagsCode: bigint) => boolean) | undefined;
+  /** Whether the entries begin at or after the first stored message of the queue. An entry that points before the log is then damaged, not expired. */
+  readonly isUnexpired?: boolean;
 }
 
 export interface Selection {
@@ -80,10 +89,11 @@ export function selectEntries(entries: Buffer, rules: SelectionRules, already = 
  * @returns undefined for a readable record; else the physical offset up to which nothing can be read, because whole segments expire. As in
  *   Java. 0 for a blank entry and -Infinity for a corrupt one: they say nothing about the next entry
  */
-function unreadableUpTo({ physicalOffset, size }: Extent, { readable, segmentSize }: SelectionRules): number | undefined {
+function unreadableUpTo({ physicalOffset, size }: Extent, { readable, segmentSize, isUnexpired }: SelectionRules): number | undefined {
   if (physicalOffset === 0 && size === BLANK_ENTRY_SIZE) return 0;
   if (size <= 0 || physicalOffset < 0 || physicalOffset + size > readable.to) return -Infinity;
   if (physicalOffset >= readable.from) return undefined;
+  if (isUnexpired === true && size !== EXPIRED_ENTRY.size) return -Infinity;
   return physicalOffset - (physicalOffset % segmentSize) + segmentSize;
 }
 

@@ -97,7 +97,7 @@ async function restart({ start, asideName }: { start: number; asideName?: string
     confirmPhyOffset: 0,
     logicsPhysicalOffset: 0,
   });
-  for (const folder of [paths.consumeQueue, paths.index]) empty(files, folder);
+  for (const folder of [paths.consumeQueue, paths.index]) emptyFolder(files, folder);
   const aside = asideName === undefined ? undefined : asideFolder(asideName, store);
   const old = segments.segments;
   segments.close();
@@ -112,7 +112,8 @@ async function restart({ start, asideName }: { start: number; asideName?: string
   segments.create(start);
 }
 
-function empty(files: FileSystem, folder: string): void {
+/** The folder itself stays, because it may be a mount point. */
+export function emptyFolder(files: FileSystem, folder: string): void {
   if (!files.existsSync(folder)) return;
   for (const name of files.listSync(folder).reverse()) {
     const path = `${folder}/${name}`;

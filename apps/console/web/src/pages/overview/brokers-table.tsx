@@ -21,6 +21,13 @@ export const isUp = ({ failure }: BrokerRow) => failure === undefined || failure
 
 function State(broker: BrokerRow) {
   const { t } = useI18n();
+  const problem = broker.figures?.storeProblem;
+  if (problem !== undefined)
+    return (
+      <span title={problem}>
+        <Badge tone="bad">{t.overview.suspect}</Badge>
+      </span>
+    );
   if (isUp(broker)) return <Badge tone="good">{t.overview.up}</Badge>;
   return broker.failure?.code === 'broker-unreachable' ? <Badge tone="bad">{t.overview.down}</Badge> : <Badge>{t.common.unknown}</Badge>;
 }
