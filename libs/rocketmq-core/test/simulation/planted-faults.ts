@@ -153,7 +153,7 @@ export const plantedFaults = {
     return () => restores.forEach((restore) => restore());
   },
   'a consumer keeps its offset in a deleted topic': () =>
-    patch(GroupPositions, () => ({ hasMissedDeletion: () => false, isMadeAgain: () => false })),
+    patch(GroupPositions, () => ({ hasMissedDeletion: () => false, isRecreated: () => false })),
   'retention deletes unconfirmed records': () =>
     patch(RetentionLoop, () => ({
       mayDropFirst() {
