@@ -16,9 +16,14 @@ const text = (path) => (existsSync(path) ? readFileSync(path, 'utf8') : '');
 const files = filesUnder('.').map((path) => relative('.', path));
 const sources = files.filter((path) => /^(libs|apps)\/[^/]+\/src\/.*\.ts$/.test(path) && !path.endsWith('.spec.ts'));
 
-const map = text('ARCHITECTURE.md');
-for (const [, path] of map.matchAll(/`((?:libs|apps|docs|tools|scripts|bench)\/[\w./-]+)`/g)) {
-  if (!existsSync(path)) violations.push(`ARCHITECTURE.md names ${path}, which does not exist`);
+// These pages name a file from the root of the repository, or from the source folder of the core.
+const roots = ['.', 'libs/rocketmq-core/src'];
+const folders = new Set(['libs', 'apps', 'docs', 'tools', 'scripts', 'bench', ...readdirSync(roots[1])]);
+for (const page of ['ARCHITECTURE.md', ...filesUnder('docs/internals')]) {
+  for (const [, path, folder] of text(page).matchAll(/`(([\w-]+)\/[\w./-]+)`/g)) {
+    const isPath = folders.has(folder) || path.endsWith('.ts');
+    if (isPath && !roots.some((root) => existsSync(join(root, path)))) violations.push(`${page} names ${path}, which does not exist`);
+  }
 }
 
 const formats = existsSync('docs/formats') ? readdirSync('docs/formats').map((name) => text(join('docs/formats', name))) : [];
