@@ -1,3 +1,4 @@
+import { subscriptionVersion } from '../src/protocol/command.js';
 import * as protocol from '../src/protocol/index.js';
 import {
   allCommands,
@@ -31,6 +32,7 @@ const values = new Map<Kind<never>, fc.Arbitrary<unknown>>([
   [int as Kind<never>, fc.integer()],
   [offset as Kind<never>, safe],
   [limit as Kind<never>, safe],
+  [subscriptionVersion as Kind<never>, safe],
 ]);
 
 type Values = Readonly<Record<string, unknown>>;
