@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs';
 
 // The root repeats the dependencies of its packages for installs from git. scripts/check-manifests.mjs compares them.
 const repeated = Object.keys(JSON.parse(readFileSync('package.json', 'utf8')).dependencies).filter(
-  (name) => !/rocketmq|prom-client|^yaml$/.test(name),
+  (name) => !/rocketmq|prom-client|selfsigned|^yaml$/.test(name),
 );
 
 export default {
@@ -26,7 +26,7 @@ export default {
         'tools/**/*.d.mts',
       ],
       ignoreDependencies: [...repeated, '@nestjs/cli', 'publint', '@arethetypeswrong/cli', 'typedoc-plugin-markdown'],
-      ignoreBinaries: ['java', 'javac', 'mkfifo', 'mvn', 'openssl', 'redis-server'],
+      ignoreBinaries: ['java', 'javac', 'mkfifo', 'mvn', 'openssl', 'redis-server', 'wineserver'],
     },
     'scripts/build': {
       entry: ['{as-dependency,declarations,modules}.mjs', 'nest-plugin.cjs'],

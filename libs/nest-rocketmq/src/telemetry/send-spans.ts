@@ -57,7 +57,7 @@ function describeResult(span: TracingSpan, kind: SendKind, result: unknown): voi
     if (messageId !== undefined) span.setAttribute(Messaging.MESSAGE_ID, messageId);
     if (queue !== undefined) span.setAttribute(Messaging.PARTITION, partitionOf(queue));
     const broker = storeHostOf(offsetMessageId);
-    if (broker !== undefined) for (const [name, value] of Object.entries(serverAttributes(broker))) span.setAttribute(name, value);
+    if (broker !== undefined) span.setAttributes?.(serverAttributes(broker));
   }
   const { correlationId } = result as Partial<ReplyMessage>;
   if (kind === 'request' && correlationId !== undefined) span.setAttribute(Messaging.CONVERSATION_ID, correlationId);

@@ -3,7 +3,8 @@ type AttributeValue = string | number | string[];
 /** The part of an OpenTelemetry span that is used here. */
 export interface TracingSpan {
   setStatus(status: { readonly code: number; readonly message?: string }): unknown;
-  setAttribute(name: string, value: string | number): unknown;
+  setAttribute(name: string, value: string): unknown;
+  setAttributes?(attributes: Record<string, AttributeValue>): unknown;
   recordException(error: Error): void;
   end(): void;
 }

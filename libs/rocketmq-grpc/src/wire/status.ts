@@ -19,7 +19,7 @@ export const GrpcStatus = {
 } as const;
 
 /** Refuses a call, or one entry of it. */
-export class Refusal extends Error {
+class Refusal extends Error {
   override readonly name = 'Refusal';
 
   constructor(

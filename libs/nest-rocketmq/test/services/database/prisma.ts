@@ -7,7 +7,7 @@ import { promisify } from 'node:util';
 import type { DatabaseDialect } from '../../../src/index.js';
 import { nodeRequire } from './node-require.js';
 
-export interface PrismaQueries {
+interface PrismaQueries {
   $queryRawUnsafe(text: string, ...values: unknown[]): Promise<unknown>;
 }
 

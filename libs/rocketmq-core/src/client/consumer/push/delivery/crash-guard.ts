@@ -1,28 +1,13 @@
 import { messageOf } from '../../../../base/index.js';
 import { TrackCall } from '../../../../protocol/index.js';
 import { SerialQueue } from '../../../../runtime/index.js';
-import type { BrokerCalls } from '../../../instance/calls.js';
 import { needMaster } from '../../../instance/find-master.js';
-import type { RouteFinder } from '../../../instance/route-finder.js';
-import type { RouteTable } from '../../../instance/route-table.js';
 import { messageIdOf } from '../../../received-message.js';
-import type { DeliveryParts } from './delivery.js';
+import type { CallTracking, DeliveryParts } from './delivery.js';
 import { DeliveryRun } from './delivery-run.js';
 import { callListener } from './listener-call.js';
 import type { CachedMessage } from './process-queue.js';
 import type { Verdict, Verdicts } from './verdicts.js';
-
-export interface CallTracking {
-  readonly settings: { readonly maxReconsumeTimes: number | undefined };
-  readonly calls: Pick<BrokerCalls, 'ask'>;
-  readonly table: Pick<RouteTable, 'masterAddress'>;
-  readonly routes: Pick<RouteFinder, 'refresh'>;
-  readonly callTimeoutMs: number;
-  /** Shared by the consumers of a client, so that a crash is not blamed on the suspect of another group. */
-  readonly isolatedCalls: SerialQueue;
-  /** Saves the progress of the consumer. */
-  readonly commit: () => Promise<void>;
-}
 
 /** The verdict for a message that the listener did not get. It goes back to its backlog, and has used no attempt. */
 export const SKIPPED: Verdict = { retry: true };

@@ -1,7 +1,9 @@
-import type { Clock, Logger } from '../../../../runtime/index.js';
+import type { Clock, Logger, SerialQueue } from '../../../../runtime/index.js';
+import type { BrokerCalls } from '../../../instance/calls.js';
+import type { RouteFinder } from '../../../instance/route-finder.js';
+import type { RouteTable } from '../../../instance/route-table.js';
 import type { BatchListener } from '../../../message-types.js';
 import type { ConsumeFigures } from './consume-figures.js';
-import type { CallTracking } from './crash-guard.js';
 import type { DeliveryShare, DeliveryShares } from './delivery-shares.js';
 import type { CachedMessage, DeliveryQueue } from './process-queue.js';
 
@@ -31,6 +33,19 @@ export interface Delivery {
   drop(processQueue: DeliveryQueue): void;
   /** Begins no further call. Resolves when the running calls have ended, or after `deadlineMs`, when their signals have fired. */
   stop(deadlineMs: number): Promise<void>;
+}
+
+/** What CrashGuard needs to report calls to the broker. */
+export interface CallTracking {
+  readonly settings: { readonly maxReconsumeTimes: number | undefined };
+  readonly calls: Pick<BrokerCalls, 'ask'>;
+  readonly table: Pick<RouteTable, 'masterAddress'>;
+  readonly routes: Pick<RouteFinder, 'refresh'>;
+  readonly callTimeoutMs: number;
+  /** Shared by the consumers of a client, so that a crash is not blamed on the suspect of another group. */
+  readonly isolatedCalls: SerialQueue;
+  /** Saves the progress of the consumer. */
+  readonly commit: () => Promise<void>;
 }
 
 /** What every kind of delivery needs. */

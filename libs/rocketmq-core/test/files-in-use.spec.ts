@@ -4,7 +4,7 @@ import fs from 'node:fs';
 
 const renameSync = jest.fn();
 jest.unstable_mockModule('node:fs', () => ({ ...fs, renameSync }));
-const filesOn = async (platform: string) => new (await import('./node-file-system.js')).NodeFileSystem(platform);
+const filesOn = async (platform: string) => new (await import('../src/runtime/files/node-file-system.js')).NodeFileSystem(platform);
 
 const failWith = (code: string) => () => {
   throw Object.assign(new Error(code), { code });
