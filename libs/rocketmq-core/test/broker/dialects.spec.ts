@@ -78,6 +78,15 @@ describe.each(['TAG', 'SQL92'])('a new filter of the type %s', (type) => {
     }
   });
 
+  it('holds for its member after an old one has raised its version', async () => {
+    const [old, current] = [await clientOf(`${type}-raised`), await clientOf(`${type}-raised`)];
+    await current.subscribe(type, 'B', NOW_MS);
+    await old.subscribe(type, 'A', NOW_MS + 1n);
+    await old.ask(RequestCode.UNREGISTER_CLIENT, {});
+    for (const tag of 'CB') await current.send(tag);
+    expect((await current.pull(NOW_MS)).match(/for ./g)).toEqual(['for B']);
+  });
+
   it.each(['rolling', 'stopped'])('replaces that of a former member whose clock was ahead: %s', async (deployment) => {
     const [old, current] = [await clientOf(type + deployment), await clientOf(type + deployment)];
     await old.subscribe(type, 'A', 2n ** 63n - 1n);

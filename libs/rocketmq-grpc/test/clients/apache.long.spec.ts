@@ -51,6 +51,7 @@ const startServers: StartServers = async (nameServers, storeFolder) => {
   return {
     brokerAddress: broker.address,
     grpcEndpoint: `127.0.0.1:${grpcServerPort}`,
+    keepsFormerFilter: true,
     // Each has one POP waiting at the broker.
     async countSdkMembers(group) {
       const queues = { consumerGroup: group, topic: group, queueId: -1 };

@@ -55,6 +55,7 @@ function redeployment(mode: 'TAG' | 'SQL', before: string, after: string): Scene
     await old.leave();
     await old.kill();
     await stage.untilMembers(client, topic, 1);
+    if (client.isRemoting === true && stage.servers.keepsFormerFilter === true) await stage.untilFilter(topic, after);
     await stage.send(`${topic}:C`, 'NORMAL', 'unwanted');
     await stage.send(`${topic}:B`, 'NORMAL', ...ten);
     // The first message may come again when its queue moves.

@@ -21,6 +21,8 @@ export interface Servers {
   readonly grpcEndpoint: string;
   /** For a broker that does not list the clients of its gateway. */
   readonly countSdkMembers?: (group: string) => Promise<number | undefined>;
+  /** Apache filters each pull by the subscription with the highest version, which may be that of a member that has just left. */
+  readonly keepsFormerFilter?: boolean;
   restartBroker(): Promise<void>;
   stop(): Promise<unknown>;
 }
@@ -125,6 +127,11 @@ export class Stage {
     const listed = async () => (await this.operator.admin().groups.connections(group, brokerAddress))?.connectionSet.length;
     const members = isRemoting === true || countSdkMembers === undefined ? listed : () => countSdkMembers(group);
     await eventually(`${count} members of ${group}`, members, (found) => found === count, { pauseMs: 250 });
+  }
+
+  async untilFilter(group: string, expression: string): Promise<void> {
+    const connections = () => this.operator.admin().groups.connections(group, this.servers.brokerAddress);
+    await eventually(`the filter of ${group}`, connections, (found) => found?.subscriptionTable.get(group)?.subString === expression);
   }
 
   /** Sends from Nest what `Driver.send` sends, but without a priority: our producer has none. */

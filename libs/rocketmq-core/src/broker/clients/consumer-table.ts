@@ -17,7 +17,7 @@ type GroupTraits = Pick<ConsumerData, 'consumeType' | 'messageModel' | 'consumeF
 export interface ConsumerGroup extends GroupTraits {
   readonly name: string;
   readonly members: ReadonlyMap<number, Member>;
-  readonly parties: Pick<SubscriptionParties, 'size' | 'all'>;
+  readonly parties: Pick<SubscriptionParties, 'size' | 'all' | 'subscriptionOf'>;
   /** By topic. */
   readonly subscriptions: ReadonlyMap<string, Subscription>;
 }

@@ -62,6 +62,10 @@ export class SubscriptionParties {
     return [...this.parties.values()].some(({ expressions }) => expressions.get(data.topic) === expression);
   }
 
+  subscriptionOf(peerId: number, topic: string): SubscriptionData | undefined {
+    return this.partyOf.get(peerId)?.data.find((data) => data.topic === topic);
+  }
+
   remove(peerId: number): void {
     const party = this.partyOf.get(peerId);
     if (party === undefined) return;

@@ -50,3 +50,11 @@ export const withoutForeignRetries = (retryTopic: string, { matches, matchesProp
   matches,
   matchesProperties: (text) => !isPopRetryOfOtherGroup(retryTopic, (name) => propertyOf(text, name)) && matchesProperties?.(text) !== false,
 });
+
+/** For two filters by tags, or two by SQL. */
+export const eitherFilter = (a: MessageFilter, b: MessageFilter): MessageFilter => ({
+  matches: either(a.matches, b.matches),
+  matchesProperties: either(a.matchesProperties, b.matchesProperties),
+});
+
+const either = <T>(a?: (value: T) => boolean, b?: (value: T) => boolean) => a && b && ((value: T) => a(value) || b(value));

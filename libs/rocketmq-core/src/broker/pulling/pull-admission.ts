@@ -19,6 +19,7 @@ import type { SqlCompilation, SqlFilterTable } from '../../filter/index.js';
 import { isTagExpression, subscriptionOf } from '../filtering/tag-filter.js';
 import type { FilterTable } from '../filtering/filter-table.js';
 import {
+  eitherFilter,
   type MessageFilter,
   retryFilter,
   sqlFilter,
@@ -97,7 +98,7 @@ export function pullAdmission(options: PullAdmissionOptions): (request: Request<
     if (queue.kind === 'refused') return queue;
     const { group, topic, queueId } = queue;
     const inHeader = ((header.sysFlag ?? 0) & PullFlag.SUBSCRIPTION) !== 0;
-    const wanted = inHeader ? fromHeader(options, header, topic.topicName) : fromHeartbeat(options, header, group);
+    const wanted = inHeader ? fromHeader(options, header, topic.topicName) : fromHeartbeat(options, request, group);
     if (wanted.kind === 'refused') return wanted;
     const rejected = settings.rejectPullConsumerEnable ? rejectUnregisteredConsumer(options, request, group.groupName) : undefined;
     const { topicName } = topic;
@@ -153,7 +154,11 @@ function compiled(expressions: Pick<SqlFilterTable, 'compile'>, { expressionType
   return expressions.compile(subString);
 }
 
-function fromHeartbeat(options: PullAdmissionOptions, header: PullHeader, group: SubscriptionGroupConfig): Found | RefusedPull {
+function fromHeartbeat(
+  options: PullAdmissionOptions,
+  { header, peer }: Request<typeof PullMessage>,
+  group: SubscriptionGroupConfig,
+): Found | RefusedPull {
   const { consumers, groups } = options;
   const topic = need(header, 'topic');
   const online = consumers.find(group.groupName);
@@ -169,8 +174,30 @@ function fromHeartbeat(options: PullAdmissionOptions, header: PullHeader, group:
   if (subscription.data.subVersion < (header.subVersion ?? 0)) {
     return refused(ResponseCode.SUBSCRIPTION_NOT_LATEST, "the consumer's subscription not latest");
   }
-  if (isTagExpression(subscription.data.expressionType)) return found({ matches: subscription.filter, matchesProperties: undefined });
-  return fromRegistry(options, header, subscription.data);
+  const { data, filter: matches } = subscription;
+  const ofGroup = isTagExpression(data.expressionType)
+    ? found({ matches, matchesProperties: undefined })
+    : fromRegistry(options, header, data);
+  return withOwnFilter(options, ofGroup, data, online.parties.subscriptionOf(peer.id, topic));
+}
+
+/**
+ * The clients for Java and Go raise the version of their subscription at each rebalance. During a deployment the group's filter may therefore be that
+ * of an old member, which must not hide messages from a new one.
+ */
+function withOwnFilter(
+  { expressions, settings }: PullAdmissionOptions,
+  ofGroup: Found | RefusedPull,
+  newest: SubscriptionData,
+  own = newest,
+): Found | RefusedPull {
+  if (ofGroup.kind === 'refused' || own.subString === newest.subString) return ofGroup;
+  const isTag = isTagExpression(own.expressionType);
+  if (!isTag && !settings.enablePropertyFilter) return unsupportedExpression(own.expressionType);
+  const compilation = isTag ? undefined : compiled(expressions, own);
+  if (compilation?.kind === 'refused') return unreadable;
+  const filter = compilation === undefined ? tagFilter(own) : sqlFilter(compilation.filter);
+  return found(isTag === isTagExpression(newest.expressionType) ? eitherFilter(filter, ofGroup.filter) : filter);
 }
 
 function fromRegistry(
