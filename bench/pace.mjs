@@ -2,13 +2,14 @@
 // Usage: node bench/pace.mjs [--seconds 2] [--rounds 3] [--save <name>]
 import 'reflect-metadata';
 import { NestFactory } from '@nestjs/core';
-import { RocketMQConnection, RocketMQListenerRegistry, RocketMQModule, RocketMQTemplate } from 'nest-rocketmq';
+import { RocketMQListenerRegistry, RocketMQModule, RocketMQTemplate } from 'nest-rocketmq';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { parseArgs } from 'node:util';
 import { choosePorts, contestants, requireBuilds } from './contestants.mjs';
+import { createTopic } from './nest-topic.mjs';
 import { cpuSeconds } from './processes.mjs';
 import { hardware, median, ranged, table, whole } from './report.mjs';
 import { save } from './results.mjs';
@@ -38,17 +39,6 @@ const goals = [
   { name: 'rate limit', least: 0.95, most: 1.05 },
   { name: 'rate limit in `message` mode', least: 0.95, most: 1.05 },
 ];
-
-async function createTopic(app) {
-  const { topics } = (await app.get(RocketMQConnection).start()).admin();
-  for (const endMs = performance.now() + START_MS; ; await sleep(100)) {
-    try {
-      return await topics.createOrUpdate({ topic: TOPIC, readQueueNums: QUEUES, writeQueueNums: QUEUES });
-    } catch (error) {
-      if (performance.now() > endMs) throw error;
-    }
-  }
-}
 
 /** Stores more than the fastest listener can take in one turn. */
 async function fill(template) {
@@ -82,7 +72,7 @@ async function turn(registry, group, options, pids) {
 async function measure({ nameServer: namesrvAddr, pids }) {
   const app = await NestFactory.createApplicationContext(RocketMQModule.forRoot({ namesrvAddr }), { logger: ['error'] });
   try {
-    await createTopic(app);
+    await createTopic(app, TOPIC, QUEUES);
     await fill(app.get(RocketMQTemplate));
     const results = Array.from({ length: rounds + 1 }, () => ({}));
     for (const [round, result] of results.entries())

@@ -88,6 +88,8 @@ export const sizes = {
   javaTableRounds: row(300, 300, 5000),
   storeHandovers: row(2, 2, 4),
   outboxRelayKills: row(4, 4, 20),
+  ledgerTransfers: row(400, 400, 10_000),
+  ledgerRounds: row(1, 1, 4),
 } as const;
 
 /** The seed of this run: 1 at the size `quick`, otherwise derived from the commit. `TEST_SEED` sets it. */

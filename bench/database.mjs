@@ -1,0 +1,179 @@
+// An idempotent listener beside the same transaction written by hand, and the outbox relay with a small and a large backlog. Needs PostgreSQL and MariaDB.
+// Usage: node bench/database.mjs [--messages 3000] [--rows 1000000] [--rounds 3] [--save <name>]
+import 'reflect-metadata';
+import { NestFactory } from '@nestjs/core';
+import { transformFileSync } from '@swc/core';
+import { createPool } from 'mysql2/promise';
+import * as nest from 'nest-rocketmq';
+import { createHash } from 'node:crypto';
+import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { dirname, join } from 'node:path';
+import { pathToFileURL } from 'node:url';
+import { parseArgs } from 'node:util';
+import pg from 'pg';
+import { choosePorts, contestants, requireBuilds } from './contestants.mjs';
+import { createTopic } from './nest-topic.mjs';
+import { hardware, median, ranged, table, whole } from './report.mjs';
+import { save } from './results.mjs';
+
+const text = (value) => ({ type: 'string', default: value });
+const { values } = parseArgs({ options: { messages: text('3000'), rows: text('1000000'), rounds: text('3'), save: { type: 'string' } } });
+const [messages, manyRows, rounds] = [values.messages, values.rows, values.rounds].map(Number);
+const [FEW_ROWS, KEYS, QUEUES] = [10_000, 1000, 4];
+const relayed = Math.min(messages, FEW_ROWS);
+if (!(manyRows >= (rounds + 1) * (relayed + KEYS))) throw new Error('--rows must last for all rounds');
+const folder = mkdtempSync(join(tmpdir(), 'bench-database-'));
+
+/** The database servers of the tests, which the build leaves out. */
+function loadKit(name) {
+  writeFileSync(join(folder, 'package.json'), '{"type":"module"}');
+  for (const file of ['testing/free-ports', 'test/kit/tethered', 'test/kit/database-process', `test/kit/${name}`]) {
+    const { code } = transformFileSync(`libs/rocketmq-core/${file}.ts`, {
+      swcrc: false,
+      jsc: { parser: { syntax: 'typescript' }, target: 'es2023' },
+    });
+    mkdirSync(dirname(join(folder, file)), { recursive: true });
+    writeFileSync(join(folder, `${file}.js`), code);
+  }
+  return import(pathToFileURL(join(folder, `test/kit/${name}.js`)).href);
+}
+
+const databases = {
+  PostgreSQL: {
+    start: async () => (await loadKit('postgres')).Postgres.start(),
+    open: (url) => new pg.Pool({ connectionString: url }),
+    adapt: nest.pgAdapter,
+    connect: (pool) => pool.connect(),
+    async claim(client, group, key) {
+      const insert = `INSERT INTO rocketmq_idempotency VALUES ($1, $2, now() + interval '1 day') ON CONFLICT DO NOTHING`;
+      return (await client.query(insert, [group, key])).rowCount === 1;
+    },
+    fill: (outbox, rows) => `INSERT INTO ${outbox} (id, topic, ordering_key, attributes, body)
+      SELECT gen_random_uuid(), 'relayed', n % ${KEYS}, '{}', repeat('1', 100)::bytea FROM generate_series(1, ${rows}) AS n`,
+  },
+  MariaDB: {
+    start: async () => (await loadKit('mysql')).MySql.start(),
+    open: createPool,
+    adapt: nest.mysql2Adapter,
+    connect: (pool) => pool.getConnection(),
+    async claim(client, group, key) {
+      const insert = `INSERT IGNORE INTO rocketmq_idempotency VALUES (?, '', UTC_TIMESTAMP(3) + INTERVAL 1 DAY)`;
+      return (await client.query(insert, [createHash('sha256').update(`${group} ${key}`).digest()]))[0].affectedRows === 1;
+    },
+    fill: (outbox, rows) => `INSERT INTO ${outbox} (id, topic, ordering_key, ordering_hash, attributes, body, added_at)
+      SELECT uuid(), 'relayed', seq % ${KEYS}, unhex(sha2(seq % ${KEYS}, 256)), '{}', repeat('1', 100), UTC_TIMESTAMP() FROM seq_1_to_${rows}`,
+  },
+};
+
+function application(connection, database) {
+  const imports = [nest.RocketMQModule.forRoot(connection), nest.RocketMQDatabaseModule.forRoot(database)];
+  return NestFactory.createApplicationContext({ module: class App {}, imports }, { logger: ['error'] });
+}
+
+/** `rate` resolves with the ticks in a second, from the first tick to the last. */
+function meter(total) {
+  let [count, startMs, done] = [0, 0, undefined];
+  const rate = new Promise((resolve) => (done = resolve));
+  const tick = () => {
+    count += 1;
+    if (count === 1) startMs = performance.now();
+    if (count === total) done((1000 * (total - 1)) / (performance.now() - startMs));
+  };
+  return { rate, tick };
+}
+
+/** Measures both sides in each round, in changing order. The first round warms up. */
+async function inPairs(measure) {
+  const pairs = Array.from({ length: rounds + 1 }, () => ({}));
+  for (const [round, pair] of pairs.entries())
+    for (const side of round % 2 === 0 ? ['base', 'subject'] : ['subject', 'base']) pair[side] = await measure(side, round);
+  return pairs.slice(1);
+}
+
+async function charge(client, id) {
+  await client.query(`UPDATE accounts SET balance = balance - 1 WHERE id = ${id % KEYS}`);
+  await client.query(`INSERT INTO charges VALUES (${id})`);
+}
+
+async function listeners({ database, pool, adapter, namesrvAddr }) {
+  await pool.query('CREATE TABLE accounts (id int PRIMARY KEY, balance int)');
+  await pool.query('CREATE TABLE charges (id int)');
+  await pool.query(`INSERT INTO accounts VALUES ${Array.from({ length: KEYS }, (_, id) => `(${id}, 0)`).join()}`);
+  let running;
+  const ended = ({ fate }) => fate === 'consumed' && running.tick();
+  const app = await application({ namesrvAddr, observers: [{ ended }] }, { adapter, createTables: true, relay: false });
+  const [registry, transactions, topic] = [app.get(nest.RocketMQListenerRegistry), app.get(nest.RocketMQDatabase), adapter.dialect];
+  for (const name of [topic, 'relayed']) await createTopic(app, name, QUEUES);
+  await app.get(nest.RocketMQTemplate).sendBatch(topic, [...Array(messages).keys()], { timeoutMs: 30_000 });
+  const byHand = async (id, context) => {
+    const client = await database.connect(pool);
+    await client.query('BEGIN');
+    if (await database.claim(client, context.getGroup(), context.getMessage().messageId)) await charge(client, id);
+    await client.query('COMMIT');
+    client.release();
+  };
+  const sides = { base: { handler: byHand }, subject: { idempotent: {}, handler: (id) => charge(transactions.current(), id) } };
+  return inPairs(async (side, round) => {
+    const group = `${topic}-${side}-${round}`;
+    running = meter(messages);
+    await registry.register({ id: group, topic, group, consumeFrom: 'first', ...sides[side] });
+    return running.rate.finally(() => registry.unregister(group));
+  }).finally(() => app.close());
+}
+
+function relays({ database, pool, adapter, namesrvAddr }) {
+  return inPairs(async (side, round) => {
+    const tables = { outbox: side === 'base' ? `few_${round}` : 'many' };
+    if (side === 'base' || round === 0) {
+      for (const statement of nest.databaseSchema(adapter.dialect, tables)) await pool.query(statement);
+      await pool.query(database.fill(tables.outbox, side === 'base' ? FEW_ROWS : manyRows));
+    }
+    const { rate, tick } = meter(relayed);
+    const app = await application({ namesrvAddr, observers: [{ sent: ({ errors }) => errors[0] ?? tick() }] }, { adapter, tables });
+    return rate.finally(() => app.close());
+  });
+}
+
+async function measure(name, namesrvAddr) {
+  const database = databases[name];
+  const server = await database.start();
+  const pool = database.open(server.url);
+  const parts = { database, pool, namesrvAddr, adapter: database.adapt(pool) };
+  try {
+    return [
+      { title: `${name}: idempotent listener to one written by hand`, goal: 0.9, pairs: await listeners(parts) },
+      { title: `${name}: relay with ${whole(manyRows)} rows to ${whole(FEW_ROWS)}`, goal: 1, pairs: await relays(parts) },
+    ];
+  } finally {
+    await pool.end();
+    await server.stop();
+  }
+}
+
+const ratiosOf = (pairs) => pairs.map(({ subject, base }) => subject / base);
+
+function report(results) {
+  const rateOf = (pairs, side) => whole(median(pairs.map((pair) => pair[side])));
+  const rows = results.map(({ title, pairs }) => [title, rateOf(pairs, 'subject'), rateOf(pairs, 'base'), ranged(ratiosOf(pairs))]);
+  return [
+    '# Idempotent listener and outbox relay\n',
+    `${hardware()}. Two writes for each message, default pool and concurrency, commits without fsync; ${rounds} rounds.\n`,
+    ...table(['Comparison', 'Messages/s', 'Baseline', 'Ratio'], rows),
+  ].join('\n');
+}
+
+requireBuilds(['embedded']);
+const store = join(folder, 'broker');
+mkdirSync(store);
+const broker = contestants.embedded.start({ nodeArgs: [] }, { folder: store, flush: 'ASYNC_FLUSH', ports: await choosePorts() });
+try {
+  const results = [];
+  for (const name of Object.keys(databases)) results.push(...(await measure(name, broker.nameServer)));
+  console.log(`${report(results)}\n`);
+  for (const { title, goal, pairs } of results) console.log(`${median(ratiosOf(pairs)) >= goal ? '✓' : '✗'} ${title}: ${goal} or more`);
+  if (values.save !== undefined) await save(values.save, report(results));
+} finally {
+  await Promise.all(broker.processes.map((one) => one.kill()));
+  rmSync(folder, { recursive: true, force: true });
+}
