@@ -45,7 +45,13 @@ export class Deployment {
   constructor(
     private readonly mode: Mode,
     private readonly group: string,
-    private readonly parts: { readonly producer: Producer; readonly launch: Launch; readonly random: Random; readonly leaseMs: number },
+    private readonly parts: {
+      readonly producer: Producer;
+      readonly launch: Launch;
+      readonly random: Random;
+      readonly leaseMs: number;
+      readonly patienceMs: number;
+    },
   ) {}
 
   async deploy(version: Version): Promise<Member> {
@@ -79,7 +85,7 @@ export class Deployment {
     const missing = () => this.sent.flatMap((one, id) => (this.isOwed(one) ? [{ id, ...one }] : []));
     const isOver = (left: readonly unknown[]) => left.length === 0 || this.violations.length > 0;
     await eventually(`no message of ${this.group} is lost`, () => Promise.resolve(missing()), isOver, {
-      timeoutMs: 7 * this.parts.leaseMs,
+      timeoutMs: this.parts.patienceMs,
     });
     if (this.violations.length > 0) throw new Error(`${this.group}: ${this.violations.join('; ')}`);
   }

@@ -42,7 +42,13 @@ async function runDeployments(mode: Mode, seed: number, steps: number): Promise<
     await producer.start();
     for (const topic of [...topicsOf(GROUP), dlqTopic(GROUP)])
       await client.admin().topics.createOrUpdate({ topic, readQueueNums: 3, writeQueueNums: 3 }, 'all');
-    const deployment = new Deployment(mode, GROUP, { producer, random, leaseMs: LEASE_MS, launch: inProcess(cluster, random) });
+    const deployment = new Deployment(mode, GROUP, {
+      producer,
+      random,
+      leaseMs: LEASE_MS,
+      patienceMs: 4 * LEASE_MS,
+      launch: inProcess(cluster, random),
+    });
     await deployment.watchDeadLetters(client);
     for (let step = 0; step < steps; step += 1) {
       await change(deployment, random);

@@ -61,7 +61,7 @@ describe.each([...servers.filter(({ isOurs }) => isOurs), apache('5.5.0')])('a r
     const producer = client.producer({ group: 'shop', sendMsgTimeoutMs: 20_000 });
     await producer.start();
     await Promise.all([...topicsOf(mode), dlqTopic(mode)].map((topic) => createTopic(cluster.nameServers, topic)));
-    const deployment = new Deployment(mode, mode, { producer, launch, leaseMs: 16_000, random: new SeededRandom(1) });
+    const deployment = new Deployment(mode, mode, { producer, launch, leaseMs: 16_000, patienceMs: 120_000, random: new SeededRandom(1) });
     await deployment.watchDeadLetters(client);
     const old = await deployment.deploy('addedTopic');
     const next = await deployment.deploy('addedTag');
