@@ -1,4 +1,5 @@
 import type { ClientInstance, Producer } from '../../src/client/index.js';
+import { DEAD_LETTER_REASON } from '../../src/client/reserved-names.js';
 import { eventually } from '../../testing/eventually.js';
 import { Cluster, Inbox } from '../client/cluster.js';
 
@@ -65,4 +66,26 @@ it('names a member with other subscriptions until it leaves, also in a namespace
   await eventually(() => consumer.conflictingMember === other.clientId);
   await other.shutdown();
   await eventually(() => consumer.conflictingMember === undefined);
+});
+
+it('makes a dead letter of a forwarded message that kills each member that takes it', async () => {
+  for (const topic of ['jobs', '%DLQ%workers'])
+    await client.admin().topics.createOrUpdate({ topic, readQueueNums: 1, writeQueueNums: 1 }, 'all');
+  const reasons = new Inbox<string | undefined>();
+  await client
+    .pushConsumer({
+      group: 'audit',
+      subscriptions: new Map([['%DLQ%workers', '*']]),
+      onMessage: ({ properties }) => reasons.add(properties.get(DEAD_LETTER_REASON)),
+    })
+    .start();
+  // The first member has the only queue.
+  for (const instanceName of 'abcdef') {
+    const member = await cluster.client({ instanceName });
+    const subscriptions = new Map([['jobs', instanceName === 'a' ? 'old' : 'new']]);
+    const onMessage = () => member['remoting'].close(0).then(() => void member.shutdown(0));
+    await member.pushConsumer({ group: 'workers', subscriptions, maxReconsumeTimes: 2, onMessage }).start();
+  }
+  await producer.send({ topic: 'jobs', tags: 'new', body: 'x' });
+  expect(await reasons.until(1)).toEqual([expect.stringContaining('the process died')]);
 });

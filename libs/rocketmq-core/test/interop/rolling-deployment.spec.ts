@@ -5,14 +5,19 @@ import { ClientInstance } from '../../src/client/index.js';
 import { dlqTopic } from '../../src/protocol/index.js';
 import { SeededRandom } from '../../testing/seeded-random.js';
 import { Deployment, type Launch, topicsOf } from '../deployments/deployment.js';
-import { type Call, type Mode, modes } from '../deployments/member.js';
+import type { Call, Mode } from '../deployments/member.js';
 import { MortalProcess } from '../faults/mortal-process.js';
 import { isLong } from '../kit/sizes.js';
 import { testFolder } from '../kit/test-folder.js';
 import { apache, type Cluster, servers } from './clusters.js';
 import { createTopic } from './our-clients.js';
 
-const played = isLong ? (Object.keys(modes) as Mode[]) : (['queue', 'ordered', 'message'] as const);
+/** The modes of a round play side by side, with three processes each. */
+const rounds: { played: Mode[] }[] = [
+  { played: ['queue', 'ordered', 'message'] },
+  { played: ['simple', 'message-ordered', 'sql', 'message-sql'] },
+  { played: ['batches', 'ordered-by-key', 'message-ordered-by-key'] },
+];
 const folder = testFolder('deployment', ['test/deployments']);
 
 describe.each([...servers.filter(({ isOurs }) => isOurs), apache('5.5.0')])('a rolling deployment at $title', (server) => {
@@ -77,8 +82,12 @@ describe.each([...servers.filter(({ isOurs }) => isOurs), apache('5.5.0')])('a r
     await deployment.settle();
   }
 
-  it('loses no message while processes with other listeners come, freeze and die', async () => {
-    const results = await Promise.allSettled(played.map(play));
-    expect(results.filter(({ status }) => status === 'rejected')).toEqual([]);
-  }, 600_000);
+  it.each(isLong ? rounds : rounds.slice(0, 1))(
+    'loses no message while processes with other listeners come, freeze and die: $played',
+    async ({ played }) => {
+      const results = await Promise.allSettled(played.map(play));
+      expect(results.filter(({ status }) => status === 'rejected')).toEqual([]);
+    },
+    600_000,
+  );
 });

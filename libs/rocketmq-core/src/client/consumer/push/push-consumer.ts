@@ -1,17 +1,9 @@
-import {
-  type ConsumeMessageDirectlyResult,
-  type ConsumerRunningInfo,
-  MASTER_ID,
-  type MessageExt,
-  type MessageQueue,
-} from '../../../protocol/index.js';
+import type { ConsumeMessageDirectlyResult, ConsumerRunningInfo, MessageExt, MessageQueue } from '../../../protocol/index.js';
 import { type Clock, detached, detaching, type Logger, Loop, type Random, type SerialQueue } from '../../../runtime/index.js';
 import type { PushConsumerSettings } from '../../config/consumer-options.js';
 import { checkedRateLimit, type RateLimit } from '../../config/listener-shares.js';
 import { ranged } from '../../config/ranges.js';
-import { DoublingBarrier } from '../../doubling/doubling-barrier.js';
 import type { DoublingPlan } from '../../doubling/doubling-plan.js';
-import { unknownBroker } from '../../errors.js';
 import type { BrokerCalls } from '../../instance/calls.js';
 import type { ConsumerMembership } from '../../instance/membership.js';
 import type { RouteFinder } from '../../instance/route-finder.js';
@@ -19,22 +11,16 @@ import type { RouteTable } from '../../instance/route-table.js';
 import type { Namespace } from '../../namespace/namespace.js';
 import { RebalanceLoop } from '../../rebalance/rebalance-loop.js';
 import type { RetryChoice } from '../../message-types.js';
-import { CacheBudget } from '../cache-budget.js';
 import { ConsumerLifecycle, SHUTDOWN_MS } from '../consumer-lifecycle.js';
 import type { ConsumerState, ForwardStep, GroupConsumer } from '../group-consumer.js';
 import { groupMembers } from '../group-members.js';
 import { unknownGroup } from '../../problems/obstacles.js';
 import type { ReceiveProblem } from '../../problems/problem-table.js';
-import { PullFilter } from '../members/pull-filter.js';
-import { queueLimits } from '../pull-limits.js';
-import { QueueContinuity } from '../queue-continuity.js';
 import { routeObstacle } from '../route-check.js';
 import type { ShutdownTime } from '../shutdown-time.js';
-import { DEFAULT_START_AGE_MS, startPosition } from '../start-position.js';
 import { type Subscription, SubscriptionTable } from '../subscription-table.js';
 import { ForwardedMessages } from './forwarding/forwarded-messages.js';
-import { Forwarder } from './forwarding/forwarder.js';
-import { Assignment, type QueueFigures } from './pulling/assignment.js';
+import type { Assignment, QueueFigures } from './pulling/assignment.js';
 import { ConsumeFigures } from './delivery/consume-figures.js';
 import { type Consumption, consumptionOf } from './consumption.js';
 import type { DeliveryShare } from './delivery/delivery-shares.js';
@@ -42,10 +28,10 @@ import { deliverDirectly } from './delivery/direct-delivery.js';
 import { nextDelivery, type NextDelivery } from './delivery/next-delivery.js';
 import { ownLag } from './own-lag.js';
 import { Popping } from './popping/popping.js';
-import { type CachedMessage, ProcessQueue } from './delivery/process-queue.js';
+import { ProcessQueue } from './delivery/process-queue.js';
 import type { GroupOffsets } from '../../offsets/group-offsets.js';
-import { PullLoop } from './pulling/pull-loop.js';
 import type { Redelivery } from './delivery/redelivery.js';
+import { Pulling } from './pulling/pulling.js';
 import { runningInfo } from './running-info.js';
 
 export interface PushConsumerParts {
@@ -86,15 +72,13 @@ export class PushConsumer implements GroupConsumer {
   private readonly lifecycle: ConsumerLifecycle;
   private readonly subscriptions: SubscriptionTable;
   private readonly consumeFigures: ConsumeFigures;
-  private readonly doublingBarrier: DoublingBarrier | undefined;
-  private readonly budget: CacheBudget;
   private readonly consumption: Consumption;
   private readonly forwarded: ForwardedMessages;
+  private readonly pulling: Pulling;
   private readonly assignment: Assignment;
   private readonly popping: Popping | undefined;
   private readonly rebalancing: RebalanceLoop;
   private readonly committing: Loop;
-  private announcing = false;
   private isPaused = false;
   private readonly rebalanceListeners = new Set<(moving: boolean) => void>();
 
@@ -107,14 +91,16 @@ export class PushConsumer implements GroupConsumer {
       this.rebalancing.kick();
     });
     this.consumeFigures = new ConsumeFigures(clock);
-    this.doublingBarrier = settings.followQueueDoubling ? this.createDoublingBarrier() : undefined;
     this.subscriptions = new SubscriptionTable(this.isBroadcasting ? undefined : group, settings.subscriptions, clock.now());
-    this.budget = new CacheBudget(clock, settings.pullThresholdSizeForTopic);
     this.consumption = this.createConsumption();
     settings.shares.forEach(({ rateLimit }, number) => this.limitRate(this.shareOf(number), rateLimit));
-    const accepts = (message: MessageExt, broker: string) => this.state === 'running' && this.lifecycle.peers.at(broker).isOwn(message);
-    this.forwarded = new ForwardedMessages(this.consumption.delivery, accepts, clock);
-    this.assignment = this.createAssignment();
+    this.forwarded = new ForwardedMessages(this.consumption.delivery, {
+      peers: this.lifecycle.peers,
+      isOpen: () => this.state === 'running',
+      clock,
+    });
+    this.pulling = this.createPulling();
+    this.assignment = this.pulling.assignment;
     this.popping = settings.loadBalancing === 'message' ? this.createPopping() : undefined;
     this.rebalancing = new RebalanceLoop({
       group,
@@ -229,7 +215,7 @@ export class PushConsumer implements GroupConsumer {
         this.popping?.start();
         this.committing.start();
         this.rebalancing.start();
-        this.doublingBarrier?.start();
+        this.pulling.start();
       },
     });
   }
@@ -360,8 +346,7 @@ export class PushConsumer implements GroupConsumer {
     // Cached messages whose delivery has not begun are left to the next owner of their queue.
     this.consumption.delivery.windDown(time.leftMs);
     this.popping?.stop();
-    const changes = [this.rebalancing.stop(), this.assignment.stopPulling()];
-    if (this.doublingBarrier !== undefined) changes.push(this.doublingBarrier.stop());
+    const changes = [this.rebalancing.stop(), this.pulling.stop()];
     await time.waitFor('the last change of queues', Promise.all(changes));
     await this.consumption.delivery.stop(time.leftMs);
     this.forwarded.drop();
@@ -396,13 +381,6 @@ export class PushConsumer implements GroupConsumer {
     return this.parts.settings.messageModel === 'BROADCASTING';
   }
 
-  /** Registers the group again at a broker that has forgotten it. All queues of the broker notice this at once; one heartbeat is enough. */
-  private announceAgain(): void {
-    if (this.announcing) return;
-    this.announcing = true;
-    void this.parts.membership.announce().finally(() => (this.announcing = false));
-  }
-
   private createConsumption(): Consumption {
     const { redelivery } = this.parts;
     return consumptionOf({
@@ -423,93 +401,25 @@ export class PushConsumer implements GroupConsumer {
     });
   }
 
+  private createPulling(): Pulling {
+    const { lifecycle, consumption, subscriptions, forwarded, consumeFigures: figures } = this;
+    return new Pulling({
+      ...this.parts,
+      lifecycle,
+      consumption,
+      subscriptions,
+      forwarded,
+      figures,
+      isPaused: () => this.state === 'paused',
+      requestRebalance: () => this.rebalancing.kick(),
+    });
+  }
+
   private createPopping(): Popping {
     const { subscribed, consumeFigures: figures } = this;
     const { problems, peers } = this.lifecycle;
     const isOpen = () => this.state === 'running';
     return new Popping({ ...this.parts, subscribed, delivery: this.consumption.delivery, isOpen, figures, problems, peers });
-  }
-
-  private createDoublingBarrier(): DoublingBarrier {
-    const { doublingPlan, calls, table, callTimeoutMs: timeoutMs, clock, logger } = this.parts;
-    const { group } = this;
-    return new DoublingBarrier({
-      group,
-      plan: doublingPlan,
-      consumed: async (queue) => {
-        const broker = table.readAddress(queue.brokerName, MASTER_ID);
-        if (broker === undefined) throw unknownBroker(queue.brokerName);
-        return calls.consumerOffset(broker.address, { group, queue }, { timeoutMs });
-      },
-      released: () => this.assignment.resumed(),
-      problems: this.lifecycle.problems,
-      clock,
-      logger,
-    });
-  }
-
-  private createAssignment(): Assignment {
-    const { settings, calls, table, clock, logger, callTimeoutMs } = this.parts;
-    const { consumeFromWhere, consumeTimestamp = clock.now() - DEFAULT_START_AGE_MS } = settings;
-    const { offsets } = this.consumption;
-    const isWanted = () => this.state !== 'stopped';
-    const position = { group: this.group, consumeFromWhere, consumeTimestamp, offsets, isWanted, calls, table, timeoutMs: callTimeoutMs };
-    return new Assignment({
-      group: this.group,
-      offsets,
-      delivery: this.consumption.delivery,
-      ownership: this.consumption.locked?.ownership,
-      startPosition: (queue) => startPosition(queue, position),
-      pulling: (processQueue, startOffset, offsetMoved) => this.createPullLoop(processQueue, startOffset, offsetMoved),
-      requestRebalance: () => this.rebalancing.kick(),
-      logger,
-    });
-  }
-
-  private createPullLoop(processQueue: ProcessQueue, startOffset: number, offsetMoved: (nextOffset: number) => void): PullLoop {
-    const { table, routes, clock, logger, settings } = this.parts;
-    const { committable, offsets } = this.consumption;
-    const { queue } = processQueue;
-    this.doublingBarrier?.add(queue);
-    // Only this process knows where a broadcasting consumer began.
-    if (this.isBroadcasting) offsets.advance(queue, startOffset);
-    this.forwarded.drop(queue);
-    const peers = this.lifecycle.peers.at(queue.brokerName);
-    const forwarder = new Forwarder(processQueue, {
-      ...this.parts,
-      group: this.group,
-      isOrderly: settings.orderly,
-      peers,
-      submit: (messages) => this.consumption.delivery.submit(processQueue, messages),
-      progress: () => this.assignment.progress(processQueue),
-      attempts: this.lifecycle.problems.track(queue.topic),
-    });
-    const parts = {
-      group: this.group,
-      processQueue,
-      forwarder,
-      filter: new PullFilter(peers, clock),
-      subscription: () => this.subscriptions.of(processQueue.queue.topic),
-      limits: settings,
-      account: this.budget.open(processQueue),
-      continuity: new QueueContinuity(queue, this.parts),
-      cacheLimits: () => queueLimits(settings, this.assignment.size),
-      paused: () => this.state === 'paused' || this.doublingBarrier?.isBlocked(queue) === true,
-      calls: this.consumeFigures.measuredPulls(this.parts.calls, queue),
-      table,
-      routes,
-      offsets: { read: committable, advance: offsets.advance.bind(offsets), acceptsPull: offsets.acceptsPull?.bind(offsets) },
-      deliver: (messages: readonly CachedMessage[]) => {
-        this.consumeFigures.pulled(queue.topic, messages.length);
-        forwarder.deliver(messages);
-      },
-      offsetMoved,
-      unregistered: () => this.announceAgain(),
-      attempts: this.lifecycle.problems.track(queue.topic),
-      clock,
-      logger,
-    };
-    return new PullLoop(parts, startOffset);
   }
 
   private async queuesChanged(topic: string): Promise<void> {

@@ -3,6 +3,7 @@ import type { Clock, Timer } from '../../../../runtime/index.js';
 import { within } from '../../../instance/deadline.js';
 import { queueKey } from '../../../message-queues.js';
 import type { ForwardStep } from '../../group-consumer.js';
+import type { GroupPeers } from '../../members/group-peers.js';
 import type { Delivery } from '../delivery/delivery.js';
 import type { CachedMessage, DeliveryQueue } from '../delivery/process-queue.js';
 
@@ -39,11 +40,9 @@ export class ForwardedMessages {
   private readonly open = new Map<string, Forwarded>();
   private readonly queues = new WeakSet<MessageQueue>();
 
-  /** @param accepts whether this member runs and subscribes to the message */
   constructor(
     private readonly delivery: Pick<Delivery, 'submit' | 'withdraw' | 'drop'>,
-    private readonly accepts: (message: MessageExt, brokerName: string) => boolean,
-    private readonly clock: Clock,
+    private readonly parts: { readonly peers: Pick<GroupPeers, 'at'>; readonly isOpen: () => boolean; readonly clock: Clock },
   ) {}
 
   /** Whether this very object stands for the queue of a forwarded message. The sender has its lock and its offset. */
@@ -52,7 +51,7 @@ export class ForwardedMessages {
   }
 
   async serve(message: MessageExt, brokerName: string, step: ForwardStep): Promise<ConsumeMessageDirectlyResult> {
-    const { clock } = this;
+    const { clock } = this.parts;
     const key = `${brokerName} ${message.physicalOffset}`;
     const forwarded = this.open.get(key) ?? (step === 'deliver' ? this.begin(key, message, brokerName) : undefined);
     if (forwarded === undefined) return result('CR_LATER', 'that it is paused, stopping, or does not subscribe to the message');
@@ -77,10 +76,13 @@ export class ForwardedMessages {
   }
 
   private begin(key: string, message: MessageExt, brokerName: string): Forwarded | undefined {
-    if (!this.accepts(message, brokerName)) return undefined;
+    const peers = this.parts.peers.at(brokerName);
+    if (!this.parts.isOpen() || !peers.isOwn(message)) return undefined;
+    // The broker does not know which members had the message before. Each call is reported, so that one that kills its process is found.
+    const isInterrupted = peers.survey.isBrokerAware;
     const forwarded = new Forwarded(
       { topic: message.topic, brokerName, queueId: message.queueId },
-      { message, bounds: undefined, localFailures: 0, done: false },
+      { message, bounds: undefined, localFailures: 0, done: false, isInterrupted },
     );
     this.open.set(key, forwarded);
     this.queues.add(forwarded.queue);
