@@ -57,6 +57,18 @@ async function awaitRepair(scene: Case, isRepaired: () => boolean): Promise<void
   await scene.waitFor('the damage is repaired', isRepaired);
 }
 
+/** Few random flips hit a body that consumers read before the scrub or a start does. A new master reads old records from its files. */
+async function flipBodyAtNewMaster(scene: Case): Promise<void> {
+  const { victim, auditor, workload, waitFor } = scene;
+  const { physicalOffset = 0, body = '' } = auditor.acknowledged.find((message) => auditor.isInPlace(message)) ?? {};
+  elect(scene);
+  await waitFor('the machine leads', () => victim.isLeading);
+  const { bytes, path, position } = victim.segmentAt(physicalOffset);
+  const isRepaired = flip(scene, path, bytes.indexOf(`${body} `, position));
+  workload.rewind();
+  await waitFor('the damage is repaired', isRepaired);
+}
+
 async function awaitSuccessor({ machines, master, waitFor, awaitSend }: Case): Promise<void> {
   await waitFor('another machine leads', () => machines.some((one) => one !== master && one.isLeading));
   await awaitSend('sends go on without the sick disk');
@@ -66,6 +78,7 @@ async function awaitSuccessor({ machines, master, waitFor, awaitSend }: Case): P
 const ailments = {
   async 'a bit flips in the log'(scene) {
     const { victim, random, auditor } = scene;
+    if (!victim.isLeading && random.below(2) === 0) return flipBodyAtNewMaster(scene);
     const { bytes, path, position } = victim.segmentAt(pick(random, auditor.acknowledged).physicalOffset);
     await awaitRepair(scene, flip(scene, path, position + random.below(bytes.readInt32BE(position) - PROPERTY_CRC_SIZE)));
   },
