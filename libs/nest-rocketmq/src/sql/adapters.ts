@@ -53,8 +53,16 @@ function ensureListener(emitter: unknown, event: string, listener: Parameters<Ev
   if (emitter instanceof EventEmitter && !emitter.listeners(event).includes(listener)) emitter.on(event, listener);
 }
 
-/** `pg` emits `error` for a lost idle connection, which ends the process unless it is handled. The pool replaces the connection. */
-const surviveIdleErrors = (pool: unknown) => ensureListener(pool, 'error', ignore);
+const ignoreErrors = (emitter: unknown) => ensureListener(emitter, 'error', ignore);
+
+/**
+ * `pg` emits `error` for a lost connection, which ends the process unless it is handled: on the pool while the client is idle, and on the client from
+ * the moment it is acquired, which is before the code that awaits it can listen. Its next statement fails, and the pool replaces it.
+ */
+function surviveLostConnections(pool: unknown): void {
+  ignoreErrors(pool);
+  ensureListener(pool, 'acquire', ignoreErrors);
+}
 
 /** drizzle handles no `error` event of a `pg` client, and never releases one whose BEGIN failed, so each outage would shrink the pool. */
 function releaseLostClient(this: { release: (error: Error) => void }, error: Error): void {
@@ -93,7 +101,7 @@ async function transact<Connection extends { query(text: string): Promise<unknow
 
 /** For a `Pool` of `pg`. The transaction is a client of the pool. */
 export function pgAdapter<Client extends PgClient>(pool: PgPool<Client>): DatabaseAdapter<Client> {
-  surviveIdleErrors(pool);
+  surviveLostConnections(pool);
   return {
     dialect: 'postgres',
     ...poolOf(pool),
@@ -140,7 +148,7 @@ export function drizzleAdapter<Tx, Sql>(
   const dialect = kind.startsWith('MySql') ? 'mysql' : 'postgres';
   const { pool = db, poolSize } = poolOf(db.$client);
   if (dialect === 'postgres') {
-    surviveIdleErrors(db.$client);
+    surviveLostConnections(db.$client);
     ensureListener(db.$client, 'acquire', watchClient);
   }
   return {
@@ -162,6 +170,9 @@ interface TypeOrmOptions {
   readonly extra?: DriverPool['options'] & DriverPool['config'];
 }
 
+/** For each transaction, because TypeORM creates a new pool of `pg` whenever the DataSource is initialized. */
+const watchTypeOrmPool = (dataSource: object) => surviveLostConnections((dataSource as { driver?: { master?: unknown } }).driver?.master);
+
 /** For a TypeORM `DataSource` of the type `postgres`, `mysql` or `mariadb`. The transaction is an `EntityManager`. */
 export function typeOrmAdapter<Manager extends TypeOrmManager>(dataSource: TypeOrmDataSource<Manager>): DatabaseAdapter<Manager> {
   const { type = 'postgres', poolSize, extra } = (dataSource as { options?: TypeOrmOptions }).options ?? {};
@@ -170,7 +181,10 @@ export function typeOrmAdapter<Manager extends TypeOrmManager>(dataSource: TypeO
     dialect: (type === 'mariadb' ? 'mysql' : type) as DatabaseDialect,
     pool: dataSource,
     poolSize: poolOf({ options: extra, config: extra }).poolSize ?? poolSize,
-    transaction: (work) => dataSource.transaction(work),
+    transaction: (work) => {
+      watchTypeOrmPool(dataSource);
+      return dataSource.transaction(work);
+    },
     query: (manager, text, values) => manager.query(text, values),
   };
 }
@@ -230,8 +244,10 @@ export function typeOrmTransactionalAdapter<
   };
   return {
     ...typeOrmAdapter(dataSource),
-    transaction: (work) =>
-      runInTransaction(() => work(current() ?? unregistered()), { propagation: 'REQUIRES_NEW', connectionName } as never),
+    transaction: (work) => {
+      watchTypeOrmPool(dataSource);
+      return runInTransaction(() => work(current() ?? unregistered()), { propagation: 'REQUIRES_NEW', connectionName } as never);
+    },
     current,
   };
 }
