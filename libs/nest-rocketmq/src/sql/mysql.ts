@@ -115,11 +115,24 @@ const dueRows = (table: string) => `SELECT position AS handle, id, topic, orderi
 const POSITION = 'CAST(? AS SIGNED)';
 const OUTBOX_COLUMNS = 'id, topic, ordering_key, ordering_hash, attributes, body, added_at';
 
+/**
+ * With snapshot isolation, the default from 11.6.2 on, MariaDB refuses to lock a row that is newer than the snapshot, and rolls the transaction back.
+ * @returns the prefix that exempts one statement, or nothing for a server without the setting
+ */
+async function snapshotExemption(query: Query): Promise<string> {
+  const hasSetting = rowsOf(await query(`SHOW VARIABLES LIKE 'innodb_snapshot_isolation'`)).length > 0;
+  return hasSetting ? 'SET STATEMENT innodb_snapshot_isolation = OFF FOR ' : '';
+}
+
 function outbox(table: string): OutboxSql {
   // GET_LOCK belongs to the session. Only a row gives a lock that ends with the transaction.
   const locks = `${table}_locks`;
-  const lock = (query: Query, id: Buffer) =>
-    query(`INSERT INTO ${locks} (id, expires_at) VALUES (?, ${NOW} + INTERVAL 1 DAY) ON DUPLICATE KEY UPDATE id = id`, [id]);
+  const upsert = `INSERT INTO ${locks} (id, expires_at) VALUES (?, ${NOW} + INTERVAL 1 DAY) ON DUPLICATE KEY UPDATE id = id`;
+  let exemption: string | undefined;
+  const lock = async (query: Query, id: Buffer) => {
+    exemption ??= await snapshotExemption(query);
+    await query(exemption + upsert, [id]);
+  };
   const keyColumns = (key: string | null) => (key === null ? [null, null] : [Buffer.from(key), hashOf(key)]);
   return {
     schema: [outboxTable(table), expiringTable(locks, 'id binary(32) PRIMARY KEY')],

@@ -142,6 +142,25 @@ export function relayRaces(world: World): void {
     expect(await world.published()).toEqual(commits);
   });
 
+  it('adds to a key that another transaction has used first since the snapshot', async () => {
+    const { database, outbox } = await world.start({ relay: false });
+    const add = (tx: unknown) => outbox.add(tx, world.topic, 1, { shardingKey: world.topic });
+    const open = await held((hold) =>
+      database.transaction(async (tx) => {
+        const query = (text: string) => world.library.adapter.query(tx, text, []);
+        // The default from MariaDB 11.6.2 on. Other databases see only a comment.
+        await query('/*M! SET innodb_snapshot_isolation = ON */');
+        await query('SELECT * FROM effects');
+        await hold();
+        await add(tx);
+        await query('/*M! SET innodb_snapshot_isolation = DEFAULT */');
+      }),
+    );
+    await database.transaction(add);
+    await open.end();
+    expect(await world.count('rocketmq_outbox')).toBe(2);
+  });
+
   it('has one effect for a message that the relay sends twice', async () => {
     const { adapter } = world.library;
     const faults = [new Error('Connection terminated')];
