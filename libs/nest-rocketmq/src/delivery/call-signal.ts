@@ -9,6 +9,8 @@ interface CallSignalParts {
   readonly clock: Clock;
 }
 
+type Task = () => Promise<unknown>;
+
 /** The AbortSignal of a call with `handlerTimeoutMs`: it fires at the timeout, and with the signal of the consumer. */
 export class CallSignal {
   private readonly timeout = new AbortController();
@@ -24,9 +26,10 @@ export class CallSignal {
   /**
    * Runs the handler, and fires the signal at the timeout.
    * @param waits whether the call lasts until the handler has ended, because a later message must not overtake it
+   * @param around calls the handler, for example in a transaction. Its own waits do not count towards the timeout
    * @throws HandlerTimeoutError at the timeout, or with `waits` when the late handler has ended
    */
-  async run<T>(task: () => Promise<T>, waits: boolean): Promise<T> {
+  run(task: Task, waits: boolean, around: (timed: Task) => Promise<unknown>): Promise<unknown> {
     const { timeoutMs, name, clock } = this.parts;
     const { timeout: ownTime } = this;
     const error = new HandlerTimeoutError(name, timeoutMs);
@@ -38,19 +41,18 @@ export class CallSignal {
       ownTime.abort(error);
       expire();
     };
-    const timer = clock.after(timeoutMs, timeOut, 'timeout');
-    try {
-      const running = task();
-      if (waits) {
-        const value = await running;
+    const running = around(async () => {
+      const timer = clock.after(timeoutMs, timeOut, 'timeout');
+      try {
+        const value = await task();
         // A handler that obeys the signal returns without finishing its work. Counting that as consumed would lose the message.
-        return ownTime.signal.aborted ? await expired : value;
+        if (waits) ownTime.signal.throwIfAborted();
+        return value;
+      } finally {
+        timer.cancel();
       }
-      // The handler continues, and its result is ignored.
-      running.catch(() => undefined);
-      return await Promise.race([running, expired]);
-    } finally {
-      timer.cancel();
-    }
+    });
+    // Without `waits`, a late handler continues, and its result is ignored.
+    return waits ? running : Promise.race([running, expired]);
   }
 }

@@ -1,5 +1,6 @@
 import { eventually } from 'rocketmq-core/testing';
 import { StoreConfigurationError, type DatabaseDialect } from '../../../src/index.js';
+import { abortedCalls } from './aborts.suite.js';
 import { idempotencyContract, MANY, sendingContract, startupContract } from './adapter.suite.js';
 import { checkRaces, keyRaces, relayRaces } from './dialect.suite.js';
 import { driver, libraries } from './libraries.js';
@@ -53,7 +54,7 @@ export function describeServer(dialect: DatabaseDialect, start: () => Promise<Da
 
   describe('races and faults', () => {
     const world = new World(dialect, () => driver(dialect, server.url));
-    for (const races of [checkRaces, keyRaces, relayRaces]) races(world);
+    for (const races of [checkRaces, keyRaces, relayRaces, abortedCalls]) races(world);
     outages(world, () => server);
   });
 }

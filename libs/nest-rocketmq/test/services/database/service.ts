@@ -9,6 +9,7 @@ import {
   RocketMQOutbox,
   RocketMQTemplate,
   type RocketMQConnectionOptions,
+  type RocketMQContext,
   type RocketMQDatabaseOptions,
   type RuntimeListener,
 } from '../../../src/index.js';
@@ -78,7 +79,11 @@ export class Service {
   }
 
   /** Adds an idempotent listener with the default concurrency. */
-  async listen(topic: string, handler: (value: number) => unknown, more: Partial<RuntimeListener<number>> = {}): Promise<void> {
+  async listen(
+    topic: string,
+    handler: (value: number, context: RocketMQContext) => unknown,
+    more: Partial<RuntimeListener<number>> = {},
+  ): Promise<void> {
     const { group = topic } = more as { group?: string };
     await this.app
       .get(RocketMQListenerRegistry)
