@@ -15,19 +15,22 @@ const hashOf = (...parts: string[]) => createHash('sha256').update(JSON.stringif
 const hasInserted = (result: unknown) => (result as { affectedRows?: unknown } | undefined)?.affectedRows === 1;
 
 /** Finds rows by their primary key alone. For `IN (…)` InnoDB may scan the table, and then waits for every open insert. */
-function rowsByKey(table: string, column: string, values: readonly unknown[], value = '?'): string {
+function rowsByKey(table: string, column: string, values: readonly unknown[], value: string): string {
   const wanted = values.map(() => `SELECT ${value} AS wanted`).join(' UNION ALL ');
   return `(${wanted}) AS list STRAIGHT_JOIN ${table} AS target FORCE INDEX (PRIMARY) ON target.${column} = list.wanted`;
 }
 
+/** In a prepared statement, as Prisma sends it, MySQL 8 takes a selected parameter for text, which a hash is not. */
+const BINARY_ID = 'UNHEX(?)';
+
 /** A DELETE over a range would lock its gaps and block new keys, so the ids come from a plain read. */
 const purgeOf = (table: string) => async (query: Query, limit: number) => {
-  const idsIn = (result: unknown) => rowsOf<{ id: Uint8Array }>(result).map(({ id }) => Buffer.from(id));
+  const idsIn = (result: unknown) => rowsOf<{ id: Uint8Array }>(result).map(({ id }) => Buffer.from(id).toString('hex'));
   const expired = idsIn(await query(`SELECT id FROM ${table} WHERE expires_at <= ${NOW} LIMIT ${limit}`));
   if (expired.length === 0) return 0;
-  const lock = `SELECT id FROM ${rowsByKey(table, 'id', expired)} WHERE expires_at <= ${NOW} FOR UPDATE SKIP LOCKED`;
+  const lock = `SELECT id FROM ${rowsByKey(table, 'id', expired, BINARY_ID)} WHERE expires_at <= ${NOW} FOR UPDATE SKIP LOCKED`;
   const locked = idsIn(await query(lock, expired));
-  if (locked.length > 0) await query(`DELETE target FROM ${rowsByKey(table, 'id', locked)}`, locked);
+  if (locked.length > 0) await query(`DELETE target FROM ${rowsByKey(table, 'id', locked, BINARY_ID)}`, locked);
   return locked.length;
 };
 
