@@ -1,6 +1,7 @@
 import 'reflect-metadata';
 import { Injectable, type OnModuleInit } from '@nestjs/common';
 import { Payload } from '@nestjs/microservices';
+import { eventually } from 'rocketmq-core/testing';
 import {
   ListenerConfigurationError,
   MemoryIdempotencyStore,
@@ -42,7 +43,7 @@ describe('a listener that is registered at run time', () => {
   let cluster: Cluster;
   beforeAll(async () => {
     cluster = await Cluster.start();
-    for (const topic of ['declared', 'alone', 'joining', 'early', 'letters-of', 'once', 'steps', 'paced'])
+    for (const topic of ['declared', 'alone', 'joining', 'early', 'letters-of', 'once', 'steps', 'paced', 'overtaken'])
       await cluster.createTopic(topic, 1);
   });
   afterAll(() => cluster.stop());
@@ -62,6 +63,23 @@ describe('a listener that is registered at run time', () => {
     expect(await seen.atLeast(3)).toEqual(['1 paced 1', '2 paced 1', '3 paced 1']);
     expect(registry.get('paced')?.rateLimit).toBeUndefined();
     await app.close();
+  });
+
+  it('finishes the messages that other keys have overtaken when the application closes', async () => {
+    const app = await cluster.application([]);
+    const { status } = app.get(RocketMQConnection);
+    const calls = new Arrivals<string>();
+    const handler = async (text: string) => {
+      calls.add(text);
+      if (text === 'a1') await eventually(() => status.state === 'draining');
+    };
+    for (const text of ['a1', 'a2', 'b1', 'a3']) await app.get(RocketMQTemplate).send('overtaken', text, { shardingKey: text.charAt(0) });
+    await app
+      .get(RocketMQListenerRegistry)
+      .register({ id: 'overtaken', topic: 'overtaken', group: 'overtaken', orderly: true, orderBy: 'key', handler });
+    await calls.atLeast(2);
+    await app.close();
+    expect(await calls.atLeast(2)).toEqual(['a1', 'b1', 'a2']);
   });
 
   it('consumes until it is taken away, and another one goes on where it ended', async () => {

@@ -142,9 +142,9 @@ export class ConsumerOrchestrator {
 
   private async end(): Promise<void> {
     this.phase = 'drained';
-    // Immediately, because `runExclusively` waits for a running change, which may take as long as a handler.
-    for (const runner of this.groups) runner.pause();
     this.connection.beginEnd();
+    // Immediately, because `runExclusively` waits for a running change, which may take as long as a handler.
+    for (const runner of this.groups) runner.beginDrain();
     this.connection.status.become('draining');
     await this.startup.stop();
     await this.runExclusively(() => Promise.all(this.groups.map((runner) => runner.drain())));
