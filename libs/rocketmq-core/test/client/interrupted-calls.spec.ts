@@ -1,4 +1,4 @@
-import type { PushConsumerOptions, ReceivedMessage } from '../../src/client/index.js';
+import type { ClientInstance, PushConsumerOptions, ReceivedMessage } from '../../src/client/index.js';
 import { sleep, SystemClock } from '../../src/runtime/index.js';
 import { eventually } from '../../testing/eventually.js';
 import { Cluster, Inbox } from './cluster.js';
@@ -31,13 +31,16 @@ afterEach(() => scene.stop());
 const consumed = () => eventually(async () => (await scene.admin.groups.lag(scene.name, scene.name)) === 0);
 const letters = async (count: number) => (await scene.deadLetters(count)).map(({ message, reason }) => `${textOf(message)}: ${reason}`);
 
-/** Starts a member whose listener can kill it: its connections close before it can send anything more. */
+/** The connections close before the client can send anything more. */
+const kill = async (client: ClientInstance) => void (await Promise.all([client['remoting'].close(0), client.shutdown(0)]));
+
+/** Starts a member whose listener can kill it. */
 async function mortal(
   options: Partial<PushConsumerOptions>,
   listener: (texts: string[], die: () => Promise<void>, signal: AbortSignal) => Promise<void>,
 ) {
   const client = await scene.client();
-  const die = async () => void (await Promise.all([client['remoting'].close(0), client.shutdown(0)]));
+  const die = () => kill(client);
   await client
     .pushConsumer({
       group: scene.name,
@@ -103,6 +106,30 @@ describe.each(modes)('%j', (mode) => {
     await consumed();
     expect([calls, await letters(0)]).toEqual([numbered(2), []]);
   });
+});
+
+it('does not blame a slow message for the crashes that another group of its process causes', async () => {
+  await scene.send(['slow'], { tags: 'slow' });
+  await scene.send(numbered(2), { tags: 'bad' });
+  const supervise = async (): Promise<void> => {
+    const client = await scene.client();
+    const start = (group: string, tag: string, onMessage: () => Promise<void>) =>
+      client
+        .pushConsumer({ group, subscriptions: new Map([[scene.name, tag]]), ...times, concurrency: 1, maxReconsumeTimes: 0, onMessage })
+        .start();
+    const crash = async (): Promise<void> => {
+      await Promise.all([started, wait(100)]);
+      await kill(client).then(supervise);
+    };
+    const started = Promise.all([start(`${scene.name}-bad`, 'bad', crash), start(scene.name, 'slow', () => wait(400))]);
+    await started;
+  };
+  await supervise();
+  await eventually(async () => (await scene.admin.groups.lag(`${scene.name}-bad`, scene.name)) === 0);
+  await consumed();
+  expect(await letters(0)).toEqual([]);
+  const killers = await (await scene.client()).deadLetters().peek(`${scene.name}-bad`);
+  expect(killers.letters.map(({ message }) => textOf(message))).toEqual(numbered(2));
 });
 
 describe('a simple consumer', () => {

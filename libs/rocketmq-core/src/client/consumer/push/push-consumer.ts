@@ -1,5 +1,5 @@
 import type { ConsumeMessageDirectlyResult, ConsumerRunningInfo, MessageExt, MessageQueue } from '../../../protocol/index.js';
-import { type Clock, detached, detaching, type Logger, Loop, type Random, type SerialQueue } from '../../../runtime/index.js';
+import { type Clock, detached, detaching, type Logger, Loop, type Random } from '../../../runtime/index.js';
 import type { PushConsumerSettings } from '../../config/consumer-options.js';
 import { checkedRateLimit, type RateLimit } from '../../config/listener-shares.js';
 import { ranged } from '../../config/ranges.js';
@@ -24,6 +24,7 @@ import type { Assignment, QueueFigures } from './pulling/assignment.js';
 import { ConsumeFigures } from './delivery/consume-figures.js';
 import { type Consumption, consumptionOf } from './consumption.js';
 import type { DeliveryShare } from './delivery/delivery-shares.js';
+import type { IsolatedCalls } from './delivery/isolated-calls.js';
 import { deliverDirectly } from './delivery/direct-delivery.js';
 import { nextDelivery, type NextDelivery } from './delivery/next-delivery.js';
 import { ownLag } from './own-lag.js';
@@ -44,7 +45,7 @@ export interface PushConsumerParts {
   readonly routes: RouteFinder;
   readonly membership: ConsumerMembership;
   readonly redelivery: Redelivery;
-  readonly isolatedCalls: SerialQueue;
+  readonly isolatedCalls: IsolatedCalls;
   readonly namespace: Namespace | undefined;
   readonly callTimeoutMs: number;
   readonly nameServers: () => readonly string[];

@@ -30,6 +30,8 @@ const isInterrupted = (cached: CachedMessage) => cached.isInterrupted === true;
 export class CrashGuard {
   private readonly suspects = new SerialQueue();
   private readonly waiters: (() => void)[] = [];
+  /** The commit after the last isolated call. Without it, each crash by a later message would repeat that call or its dead letter. */
+  private saved: Promise<void> | undefined = Promise.resolve();
 
   /** @param mayCall whether a call that has waited may still begin */
   constructor(
@@ -45,23 +47,39 @@ export class CrashGuard {
   /** Takes the place of `callListener`. Never rejects. */
   async call(run: DeliveryRun): Promise<Verdicts> {
     run.startedMs = Infinity;
-    const { needsIsolation } = await this.report('begin', run, run.messages);
-    const { verdicts } = await (needsIsolation ? this.isolate(run) : this.invoke(run, run.messages));
+    const { isolatedCalls } = this.tracking;
+    await (this.saved ??= this.tracking.commit());
+    // Back to the backlog, because calls that have waited here would all begin at once, above their rate limit.
+    if (isolatedCalls.lastAttempt !== undefined) return isolatedCalls.lastAttempt.then(() => run.messages.map(() => SKIPPED));
+    const outcome = await isolatedCalls.share(this.invokeShared(run));
+    if ('verdicts' in outcome) return outcome.verdicts;
+    const { verdicts } = await this.isolate(run, outcome.crashCount >= this.crashesMax);
     const given = await verdicts;
-    return needsIsolation ? run.messages.map((_, at) => (at === 0 ? given?.[0] : SKIPPED)) : given;
+    this.saved = undefined;
+    return run.messages.map((_, at) => (at === 0 ? given?.[0] : SKIPPED));
   }
 
   placeFreed(): void {
     if (this.waiters.length > 0) for (const resolve of this.waiters.splice(0)) resolve();
   }
 
-  private isolate(run: DeliveryRun): Promise<Invocation> {
+  private get crashesMax(): number {
+    return Math.max(CRASHES_MIN, this.tracking.settings.maxReconsumeTimes ?? CRASHES_DEFAULT);
+  }
+
+  /** Makes no call for messages that need isolation. */
+  private async invokeShared(run: DeliveryRun): Promise<Invocation | { readonly crashCount: number }> {
+    const { needsIsolation, crashCount } = await this.report('begin', run, run.messages);
+    return needsIsolation ? { crashCount } : this.invoke(run, run.messages);
+  }
+
+  private isolate(run: DeliveryRun, isLastAttempt: boolean): Promise<Invocation> {
     const { all } = this.parts.shares;
     for (const share of all) share.isolatedCount += 1;
     this.placeFreed();
     return this.suspects.run(async () => {
       await this.othersEnded(run);
-      const invocation = await this.tracking.isolatedCalls.run(() => this.invokeFirst(run));
+      const invocation = await this.tracking.isolatedCalls.run(() => this.invokeFirst(run), isLastAttempt);
       for (const share of all) share.isolatedCount -= 1;
       return invocation;
     });
@@ -80,7 +98,7 @@ export class CrashGuard {
     await this.tracking.commit();
     const { crashCount } = await this.report('begin-alone', run, [first]);
     const about = { group, messageId: messageIdOf(first.message), crashCount };
-    if (crashCount <= Math.max(CRASHES_MIN, this.tracking.settings.maxReconsumeTimes ?? CRASHES_DEFAULT)) {
+    if (crashCount <= this.crashesMax) {
       logger.log('warn', 'a message runs alone, because processes died or froze while handling it', about);
       return this.invoke(run, [first]);
     }

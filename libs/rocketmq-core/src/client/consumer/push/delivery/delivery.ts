@@ -1,10 +1,11 @@
-import type { Clock, Logger, SerialQueue } from '../../../../runtime/index.js';
+import type { Clock, Logger } from '../../../../runtime/index.js';
 import type { BrokerCalls } from '../../../instance/calls.js';
 import type { RouteFinder } from '../../../instance/route-finder.js';
 import type { RouteTable } from '../../../instance/route-table.js';
 import type { BatchListener } from '../../../message-types.js';
 import type { ConsumeFigures } from './consume-figures.js';
 import type { DeliveryShare, DeliveryShares } from './delivery-shares.js';
+import type { IsolatedCalls } from './isolated-calls.js';
 import type { CachedMessage, DeliveryQueue } from './process-queue.js';
 
 /** Calls the listener with cached messages: concurrently or in order. */
@@ -43,7 +44,7 @@ export interface CallTracking {
   readonly routes: Pick<RouteFinder, 'refresh'>;
   readonly callTimeoutMs: number;
   /** Shared by the consumers of a client, so that a crash is not blamed on the suspect of another group. */
-  readonly isolatedCalls: SerialQueue;
+  readonly isolatedCalls: IsolatedCalls;
   /** Saves the progress of the consumer. */
   readonly commit: () => Promise<void>;
 }
