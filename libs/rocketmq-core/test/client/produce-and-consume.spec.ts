@@ -235,10 +235,12 @@ describe('producer and push consumer', () => {
 
   it('consumes nothing while paused', async () => {
     const { inbox, consumer } = await consume();
-    await producer.send({ topic: 'T', body: '1' });
+    await producer.send({ topic: 'T', body: '1' }, { shardingKey: 'k' });
     await inbox.until(1);
+    // After this turn the next pull of the queue is on its way, so the second message arrives during the pause.
+    await new Promise((resolve) => setImmediate(resolve));
     consumer.pause();
-    await producer.send({ topic: 'T', body: '2' });
+    await producer.send({ topic: 'T', body: '2' }, { shardingKey: 'k' });
     await eventually(() => consumer.figures().some(({ heldCount }) => heldCount === 1));
     expect([inbox.items.length, consumer.state]).toEqual([1, 'paused']);
     consumer.resume();
