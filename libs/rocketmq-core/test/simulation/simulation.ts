@@ -269,16 +269,20 @@ export class Simulation {
       log: (level, message, fields) => {
         if (level === 'debug') return;
         this.logCount += 1;
-        if (message === 'a commit log file is deleted') this.auditor.expire(host, Number(fields?.minOffset));
-        if (message === 'the sync state set has changed') this.auditor.checkMembers();
-        if (reportsDamage(message) && !this.machines.some((one) => one.host === host && one.isDamaged))
-          this.auditor.fail(`false alarm at ${host}: ${message} ${JSON.stringify(fields)}`);
-        if (message.startsWith('a topic was restored')) this.workload.isTopicRestored = true;
-        if (message === 'message keys cannot be written to the index') this.workload.failedIndexes.add(host);
+        this.auditLog(host, message, fields);
         if (level === 'info' && this.openFaults > 0) this.scheduler.after(this.random.below(5), () => this.workload.sendToMasters());
         if (this.trace !== undefined) this.note(`${host} ${level} ${message} ${JSON.stringify(fields ?? {})}`);
       },
     };
+  }
+
+  private auditLog(host: string, message: string, fields: Parameters<Logger['log']>[2]): void {
+    if (message === 'a commit log file is deleted') this.auditor.expire(host, Number(fields?.minOffset));
+    if (message === 'the sync state set has changed') this.auditor.checkMembers();
+    if (reportsDamage(message) && !this.machines.some((one) => one.host === host && one.isDamaged))
+      this.auditor.fail(`false alarm at ${host}: ${message} ${JSON.stringify(fields)}`);
+    if (message.startsWith('a topic was restored')) this.workload.isTopicRestored = true;
+    if (message === 'message keys cannot be written to the index') this.workload.failedIndexes.add(host);
   }
 
   private note(line: string): void {

@@ -129,7 +129,7 @@ export class PopAttempt {
 
   private handOut(): Popped | undefined {
     const { selection, parts } = this;
-    const { invisibleMs, holder } = this.terms;
+    const { invisibleMs } = this.terms;
     const nowMs = parts.clock.now();
     const popTime = this.popTimeAt(nowMs);
     const terms = { popTime, untilMs: nowMs + invisibleMs, isOrdered: selection.isOrdered === true };
@@ -140,23 +140,24 @@ export class PopAttempt {
       const deliveries = this.leaseQueue(read, this.reads[at + 1], terms);
       const leases = deliveries.map(({ lease }) => lease);
       if (leases[0] === undefined) continue;
-      read.row.attemptId = terms.isOrdered ? selection.attemptId : undefined;
-      for (const lease of leases) lease.holder = holder;
-      parts.leases.watch(leases, invisibleMs);
-      const { retryFlag, queueId } = read.source;
-      const counts = terms.isOrdered || (holder !== undefined && read.leases !== undefined) ? leases.map(({ count }) => count) : undefined;
-      queues.push({
-        retryFlag,
-        queueId,
-        startOffset: leases[0].queueOffset,
-        queueOffsets: leases.map(({ queueOffset }) => queueOffset),
-        counts,
-      });
+      queues.push(this.recordHandOut(read, leases, leases[0].queueOffset, terms));
       for (const { record } of deliveries) records.push(record);
       this.messageCount = records.length;
       if (deliveries.some((delivery) => this.goesAlone(delivery, read.source))) break;
     }
     return records.length === 0 ? undefined : { popTime, queues, records: bytesOf(records), release: this.records.release };
+  }
+
+  /** Assigns the leases to this request and watches their deadline. @returns the queue's entry in the answer */
+  private recordHandOut(read: QueueRead, leases: readonly Lease[], startOffset: number, terms: LeaseTerms): PoppedQueue {
+    const { selection, parts } = this;
+    const { invisibleMs, holder } = this.terms;
+    read.row.attemptId = terms.isOrdered ? selection.attemptId : undefined;
+    for (const lease of leases) lease.holder = holder;
+    parts.leases.watch(leases, invisibleMs);
+    const { retryFlag, queueId } = read.source;
+    const counts = terms.isOrdered || (holder !== undefined && read.leases !== undefined) ? leases.map(({ count }) => count) : undefined;
+    return { retryFlag, queueId, startOffset, queueOffsets: leases.map(({ queueOffset }) => queueOffset), counts };
   }
 
   /** A new delivery needs a later popTime than the handles of the one before, also within the same millisecond. */

@@ -43,11 +43,11 @@ export class QueueContinuity {
   }
 
   /** @returns a move to offset 0 instead of the outcome when the queue has restarted @throws OperationFailed */
-  async checked(outcome: PullOutcome, { address, queueOffset, minOffset }: AnsweredPull): Promise<PullOutcome> {
+  async checked(outcome: PullOutcome, pull: AnsweredPull): Promise<PullOutcome> {
     if (outcome.kind === 'refused') return outcome;
     const { knownTime = -1 } = this;
-    const mayHaveRestarted = this.wasInterrupted && queueOffset > 0 && minOffset === 0;
-    if (mayHaveRestarted && knownTime >= 0 && (await this.earliestTime(address)) > knownTime) {
+    const { address } = pull;
+    if (this.mayHaveRestarted(pull) && knownTime >= 0 && (await this.earliestTime(address)) > knownTime) {
       this.knownTime = undefined;
       return { kind: 'moved', nextOffset: 0 };
     }
@@ -57,6 +57,10 @@ export class QueueContinuity {
     else if (outcome.nextOffset > 0) this.knownTime ??= await this.earliestTime(address);
     this.answeredMs = this.parts.clock.monotonic();
     return outcome;
+  }
+
+  private mayHaveRestarted({ queueOffset, minOffset }: AnsweredPull): boolean {
+    return this.wasInterrupted && queueOffset > 0 && minOffset === 0;
   }
 
   /** @returns -1 for an empty queue, and where the request is refused, as by Apache's proxy */

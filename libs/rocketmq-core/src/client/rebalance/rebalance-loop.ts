@@ -118,16 +118,13 @@ export class RebalanceLoop {
   }
 
   private async takeShare(topic: string): Promise<Omit<AppliedShare, 'changed'>> {
-    const { group, clientId, strategy, members, logger, apply, changed, checkRoute } = this.parts;
+    const { group, members, logger, apply, changed, checkRoute } = this.parts;
     const queues = await this.queuesOf(topic);
     // When a topic disappears, this consumer keeps its queues. As Java: rebalanceByTopic.
     if (queues.length === 0) return { complete: this.quickRounds === 0, failure: await checkRoute(topic) };
     const clientIds = await members?.(topic);
     if (clientIds?.length === 0) return { complete: false, failure: unlistedMember() };
-    const mine =
-      clientIds === undefined
-        ? queues
-        : allocate(strategy, { group, clientId, queues, clientIds: this.parts.readers?.(topic, clientIds) ?? clientIds });
+    const mine = clientIds === undefined ? queues : this.allocated(topic, queues, clientIds);
     this.noteShare(topic, mine);
     const result = await apply(topic, mine);
     if (result.changed && !this.stopped) {
@@ -136,6 +133,11 @@ export class RebalanceLoop {
     }
     if (!result.complete) return { complete: false, failure: result.failure ?? occupiedQueue(topic) };
     return { complete: true, failure: this.shareObstacle(topic, mine, clientIds) ?? (await checkRoute(topic)) };
+  }
+
+  private allocated(topic: string, queues: readonly MessageQueue[], clientIds: readonly string[]): readonly MessageQueue[] {
+    const { group, clientId, strategy } = this.parts;
+    return allocate(strategy, { group, clientId, queues, clientIds: this.parts.readers?.(topic, clientIds) ?? clientIds });
   }
 
   /** Among several members an empty share is normal. */

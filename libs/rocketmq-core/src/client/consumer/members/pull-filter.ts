@@ -47,9 +47,7 @@ export class PullFilter {
       this.postUntilMs = this.clock.monotonic() + POSTING_MS;
       return undefined;
     }
-    if (peers.filterFor(own).expression !== subscription.expression) return undefined;
-    if (outcome.kind === 'nothing' || (subscription === own && !isRetry)) return outcome;
-    return { ...outcome, messages: outcome.messages.filter((message) => this.isWanted(message)) };
+    return this.wantedPart(outcome, choice);
   }
 
   /** For a consumer that cannot forward: ends the outcome before the first message of another member. */
@@ -58,6 +56,13 @@ export class PullFilter {
     const at = outcome.messages.findIndex((message) => this.peers.takersOf(message).length > 0);
     const foreign = outcome.messages[at];
     return foreign === undefined ? outcome : { ...outcome, messages: outcome.messages.slice(0, at), nextOffset: foreign.queueOffset };
+  }
+
+  /** @returns undefined when the filter of the group has changed since the pull */
+  private wantedPart(outcome: PullOutcome, { own, subscription }: FilterChoice): PullOutcome | undefined {
+    if (this.peers.filterFor(own).expression !== subscription.expression) return undefined;
+    if (outcome.kind !== 'found' || (subscription === own && !isRetryTopic(own.topic))) return outcome;
+    return { ...outcome, messages: outcome.messages.filter((message) => this.isWanted(message)) };
   }
 
   private isWanted(message: MessageExt): boolean {

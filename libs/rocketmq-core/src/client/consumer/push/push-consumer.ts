@@ -1,14 +1,7 @@
 import type { ConsumeMessageDirectlyResult, ConsumerRunningInfo, MessageExt, MessageQueue } from '../../../protocol/index.js';
-import { type Clock, detached, detaching, type Logger, Loop, type Random } from '../../../runtime/index.js';
-import type { PushConsumerSettings } from '../../config/consumer-options.js';
+import { detached, detaching, Loop } from '../../../runtime/index.js';
 import { checkedRateLimit, type RateLimit } from '../../config/listener-shares.js';
 import { ranged } from '../../config/ranges.js';
-import type { DoublingPlan } from '../../doubling/doubling-plan.js';
-import type { BrokerCalls } from '../../instance/calls.js';
-import type { ConsumerMembership } from '../../instance/membership.js';
-import type { RouteFinder } from '../../instance/route-finder.js';
-import type { RouteTable } from '../../instance/route-table.js';
-import type { Namespace } from '../../namespace/namespace.js';
 import { RebalanceLoop } from '../../rebalance/rebalance-loop.js';
 import type { RetryChoice } from '../../message-types.js';
 import { ConsumerLifecycle, SHUTDOWN_MS } from '../consumer-lifecycle.js';
@@ -24,36 +17,14 @@ import type { Assignment, QueueFigures } from './pulling/assignment.js';
 import { ConsumeFigures } from './delivery/consume-figures.js';
 import { type Consumption, consumptionOf } from './consumption.js';
 import type { DeliveryShare } from './delivery/delivery-shares.js';
-import type { IsolatedCalls } from './delivery/isolated-calls.js';
 import { deliverDirectly } from './delivery/direct-delivery.js';
 import { nextDelivery, type NextDelivery } from './delivery/next-delivery.js';
 import { ownLag } from './own-lag.js';
 import { Popping } from './popping/popping.js';
 import { ProcessQueue } from './delivery/process-queue.js';
-import type { GroupOffsets } from '../../offsets/group-offsets.js';
-import type { Redelivery } from './delivery/redelivery.js';
 import { Pulling } from './pulling/pulling.js';
+import type { PushConsumerParts } from './push-consumer-parts.js';
 import { runningInfo } from './running-info.js';
-
-export interface PushConsumerParts {
-  readonly settings: PushConsumerSettings;
-  readonly clientId: string;
-  /** The offsets of a broadcasting consumer, on this host. */
-  readonly localOffsets: () => GroupOffsets;
-  readonly calls: BrokerCalls;
-  readonly table: RouteTable;
-  readonly routes: RouteFinder;
-  readonly membership: ConsumerMembership;
-  readonly redelivery: Redelivery;
-  readonly isolatedCalls: IsolatedCalls;
-  readonly namespace: Namespace | undefined;
-  readonly callTimeoutMs: number;
-  readonly nameServers: () => readonly string[];
-  readonly doublingPlan: (topic: string) => Promise<DoublingPlan | undefined>;
-  readonly clock: Clock;
-  readonly random: Random;
-  readonly logger: Logger;
-}
 
 /** The listener calls of one share of a consumer. */
 export interface ShareFigures {

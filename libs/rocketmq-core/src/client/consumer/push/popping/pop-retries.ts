@@ -38,12 +38,14 @@ export async function retryPopped(leased: LeasedMessage, failed: FailedMessage, 
       const about = { group: settings.group, messageId: messageIdOf(failed.message), error: messageOf(error) };
       logger.log(levelOfRepeated(error), 'the time of a retry was not set', about);
       // A time beyond the broker's timer is refused. The retry topic of the group then has the longest delay level for it.
-      if (!isCallRefused(error) || isLeaseGone(error) || error.retriable) return;
+      if (!isTimeRefused(error)) return;
     }
   }
   if (lacksOrigin && next.kind === 'retry') return;
   leased.isHandedBack = !(await (lacksOrigin ? redelivery.giveUp(failed) : redelivery.handBack(failed)));
 }
+
+const isTimeRefused = (error: unknown): boolean => isCallRefused(error) && !isLeaseGone(error) && !error.retriable;
 
 /** Apache applies the filter of each POP to the retries too, so a deployment could make them vanish. The retry topic of the group has no filter. */
 const isFilteredAgain = ({ queue, message }: FailedMessage, { peers, subscribed }: PopRetryParts): boolean =>

@@ -1,0 +1,14 @@
+import type { Logger } from '../../runtime/index.js';
+import type { Contradiction } from './subscription-parties.js';
+
+export function logContradiction(logger: Logger, group: string, members: Contradiction): void {
+  logger.log(
+    'error',
+    'consumers of one group subscribe differently: this should last only as long as a deployment, and Apache clients can miss messages meanwhile',
+    {
+      group,
+      clients: members.map(({ clientId }) => clientId),
+      subscriptions: members.map(({ subscriptions }) => subscriptions),
+    },
+  );
+}

@@ -1,0 +1,31 @@
+import type { Clock, Logger, Random } from '../../../runtime/index.js';
+import type { PushConsumerSettings } from '../../config/consumer-options.js';
+import type { DoublingPlan } from '../../doubling/doubling-plan.js';
+import type { BrokerCalls } from '../../instance/calls.js';
+import type { ConsumerMembership } from '../../instance/membership.js';
+import type { RouteFinder } from '../../instance/route-finder.js';
+import type { RouteTable } from '../../instance/route-table.js';
+import type { Namespace } from '../../namespace/namespace.js';
+import type { IsolatedCalls } from './delivery/isolated-calls.js';
+import type { GroupOffsets } from '../../offsets/group-offsets.js';
+import type { Redelivery } from './delivery/redelivery.js';
+
+export interface PushConsumerParts {
+  readonly settings: PushConsumerSettings;
+  readonly clientId: string;
+  /** The offsets of a broadcasting consumer, on this host. */
+  readonly localOffsets: () => GroupOffsets;
+  readonly calls: BrokerCalls;
+  readonly table: RouteTable;
+  readonly routes: RouteFinder;
+  readonly membership: ConsumerMembership;
+  readonly redelivery: Redelivery;
+  readonly isolatedCalls: IsolatedCalls;
+  readonly namespace: Namespace | undefined;
+  readonly callTimeoutMs: number;
+  readonly nameServers: () => readonly string[];
+  readonly doublingPlan: (topic: string) => Promise<DoublingPlan | undefined>;
+  readonly clock: Clock;
+  readonly random: Random;
+  readonly logger: Logger;
+}
