@@ -14,11 +14,11 @@ interface WatchOptions {
 /** With ASYNC_FLUSH no sender waits for a sync, and one sync may have to write gigabytes. */
 const OVERDUE_MS = { SYNC_FLUSH: 5000, ASYNC_FLUSH: 30_000 };
 
-/** A lack of descriptors, and the use of a file that was closed or removed meanwhile, say nothing about the disk. */
+/** A lack of descriptors, a wrong path, and the use of a file that was closed or removed meanwhile, say nothing about the disk. */
 function isDiskError(error: unknown): boolean {
   if (!isOperationFailed(error) || error.retriable) return false;
   const code = (error.cause as NodeJS.ErrnoException | undefined)?.code;
-  return code !== undefined && code !== 'EBADF' && code !== 'ENOENT';
+  return code !== undefined && !['EBADF', 'ENOENT', 'ENOTDIR'].includes(code);
 }
 
 /** The disk of a broker. It reports failed reads and writes, overdue syncs and damaged tables, so that no part has to do so itself. */
