@@ -1,3 +1,4 @@
+import { setMaxListeners } from 'node:events';
 import { createRequire } from 'node:module';
 import type { Readable } from 'node:stream';
 import { Argument, Command, CommanderError, Option } from 'commander';
@@ -28,6 +29,8 @@ type Flags = ConnectionFlags & Readonly<Record<string, unknown>>;
 
 /** Runs `rocketmq`. @returns the exit code */
 export async function runCli(args: readonly string[], { stdin, stdout, stderr, env, signal }: CliProcess): Promise<number> {
+  // Each request in flight listens to the signal, and Node warns of a leak above ten listeners.
+  setMaxListeners(Infinity, signal);
   let exitCode: number = ExitCode.done;
   const program = createProgram(stdout, stderr, async (command, flags) => {
     const output = new Output(stdout, stderr, flags.json === true);

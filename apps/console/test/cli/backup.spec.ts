@@ -1,3 +1,4 @@
+import { getEventListeners, getMaxListeners, setMaxListeners } from 'node:events';
 import { existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -71,6 +72,24 @@ describe('backup and restore', () => {
     expect(await restored.admin.metadata.export()).toEqual(await old.admin.metadata.export());
     expect(await restored.rows('queryMsgByKey -t shop -k b')).toHaveLength(1);
     expect(await old.run('restore --from ~/backup --to ~/new')).toEqual(refusal(1, 'not an empty folder'));
+  });
+
+  it('export many topics within the listener limit of its signal, above which Node warns', async () => {
+    const cluster = await startCluster('many');
+    await fill(cluster.client, 'shop');
+    for (let at = 0; at < 12; at += 1) await cluster.rows(`updateTopic -c DefaultCluster -t topic-${at}`);
+    const { signal } = new AbortController();
+    // The default differs between versions of Node.
+    setMaxListeners(10, signal);
+    const add = signal.addEventListener.bind(signal);
+    let peak = 0;
+    signal.addEventListener = (...args: Parameters<typeof add>) => {
+      add(...args);
+      peak = Math.max(peak, getEventListeners(signal, 'abort').length);
+    };
+    expect(await cluster.run('export --to ~/many.json', { signal })).toMatchObject({ code: 0 });
+    expect(peak).toBeLessThanOrEqual(getMaxListeners(signal));
+    expect(getEventListeners(signal, 'abort')).toEqual([]);
   });
 
   it('refuse a user who is not a super user, whatever the policies allow', async () => {
