@@ -1,4 +1,5 @@
 import 'reflect-metadata';
+import { once } from 'node:events';
 import {
   Controller,
   Injectable,
@@ -15,8 +16,9 @@ import {
 } from '@nestjs/common';
 import { NestFactory } from '@nestjs/core';
 import { Payload } from '@nestjs/microservices';
-import { Reject, RocketMQListener, RocketMQServer, RocketMQTemplate } from '../src/index.js';
+import { MessageSignal, Reject, RocketMQListener, RocketMQServer, RocketMQTemplate } from '../src/index.js';
 import { RocketMQTesting, RocketMQTestingModule } from '../testing/index.js';
+import { signal } from './listening.js';
 
 interface Line {
   readonly level: string;
@@ -197,4 +199,31 @@ it('warns at the start of a handlerTimeoutMs that is not positive', async () => 
     expect.stringContaining('Timed.zero is 0'),
     expect.stringContaining('Timed.unset is NaN'),
   ]);
+});
+
+it('does not announce a dead letter for a call that the shutdown aborted', async () => {
+  const running = signal();
+  @Injectable()
+  class Slow {
+    @RocketMQListener({ topic: 'slow', group: 'slow', consumeFrom: 'first', maxReconsumeTimes: 0 })
+    async take(@MessageSignal() aborting: AbortSignal) {
+      running.fire();
+      await once(aborting, 'abort');
+      aborting.throwIfAborted();
+    }
+  }
+  const errors: string[] = [];
+  const logger: LoggerService = { log: () => undefined, warn: () => undefined, error: (text) => void errors.push(String(text)) };
+  const testing = await RocketMQTesting.start({ topics: ['slow'] });
+  try {
+    @Module({ imports: [RocketMQTestingModule.forRoot({ testing, options: { drainTimeoutMs: 1 } })], providers: [Slow] })
+    class App {}
+    const app = await NestFactory.createApplicationContext(App, { logger, abortOnError: false });
+    await app.get(RocketMQTemplate).send('slow', 1);
+    await running.fired;
+    await app.close();
+    expect(errors).toEqual([expect.stringContaining('the message may come again instead of being given up')]);
+  } finally {
+    await testing.stop();
+  }
 });
