@@ -1,4 +1,4 @@
-/** The database did not provide a connection in time. Nothing was written. */
+/** The database is down, or did not provide a connection in time. Nothing was written. */
 export class DatabaseUnavailableError extends Error {
   override readonly name = 'DatabaseUnavailableError';
 }
@@ -49,4 +49,10 @@ export function isOutage(thrown: unknown): boolean {
   const { name, code, message = '' } = rootCause(thrown);
   if (name === 'DatabaseUnavailableError') return true;
   return OUTAGE_CODES.some((codes) => codes.test(String(code))) || OUTAGE_TEXTS.some((texts) => texts.test(message));
+}
+
+/** The error for a caller whose work has not begun: an outage has the same type with every driver. */
+export function errorBeforeWork(cause: unknown): unknown {
+  if (cause instanceof DatabaseUnavailableError || !isOutage(cause)) return cause;
+  return new DatabaseUnavailableError(`the database is unavailable: ${causeText(cause)}`, { cause });
 }

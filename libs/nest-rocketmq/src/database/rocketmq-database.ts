@@ -1,3 +1,4 @@
+import { errorBeforeWork } from '../outage.js';
 import type { RocketMQTemplate, TransactionalMessage } from '../sending/rocketmq.template.js';
 import { LOG_LISTENER, type TransactionMessage } from '../sending/transaction-listener.js';
 import type { TransactionRunner } from '../sql/transaction-runner.js';
@@ -13,7 +14,7 @@ export abstract class RocketMQDatabase<Tx> {
 
   /**
    * Runs the work in the current transaction, or else in a new one that commits when the work resolves.
-   * @throws the error of the work or of the database; DatabaseUnavailableError
+   * @throws the error of the work or of the database; DatabaseUnavailableError before the work has run
    */
   abstract transaction<T>(work: (transaction: Tx) => PromiseLike<T>): Promise<T>;
 
@@ -48,7 +49,16 @@ export class AdaptedDatabase<Tx> extends RocketMQDatabase<Tx> {
 
   async transaction<T>(work: (transaction: Tx) => PromiseLike<T>): Promise<T> {
     const { current } = this.runner;
-    return current === undefined ? this.runner.run(async (transaction) => work(transaction)) : work(current);
+    if (current !== undefined) return work(current);
+    const progress = { hasBegun: false };
+    try {
+      return await this.runner.run(async (transaction) => {
+        progress.hasBegun = true;
+        return work(transaction);
+      });
+    } catch (error) {
+      throw progress.hasBegun ? error : errorBeforeWork(error);
+    }
   }
 
   async sendInTransaction<T, In>(

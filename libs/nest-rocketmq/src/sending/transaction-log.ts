@@ -1,6 +1,6 @@
 import type { TransactionState } from 'rocketmq-core/client';
 import { TransactionFailedError } from '../errors.js';
-import { causeText } from '../outage.js';
+import { causeText, errorBeforeWork } from '../outage.js';
 import { rowsOf, type Query } from '../sql/database-adapter.js';
 import type { Claim, LogSql } from '../sql/dialect.js';
 import { Table } from '../sql/table.js';
@@ -52,8 +52,9 @@ export class TransactionLog<Tx> extends Table<Tx, LogSql> {
       if (!hasRun) throw new TransactionFailedError('rollback', 'a check of the broker rolled the transaction back before it could begin');
       return { state: 'commit' };
     } catch (error) {
+      if (!progress.hasBegun) return { state: 'rollback', failure: { error: errorBeforeWork(error) } };
       // An error does not prove a rollback: the answer to COMMIT may be lost, or the work may have committed by itself.
-      const state = progress.hasBegun ? await this.settle(transaction, 0).catch(() => 'unknown' as const) : 'rollback';
+      const state = await this.settle(transaction, 0).catch(() => 'unknown' as const);
       if (!progress.hasEnded || state === 'rollback') return { state, failure: { error } };
       if (state === 'commit') return { state };
       const text = `the database did not confirm the commit, and the message will be delivered only if it took place: ${causeText(error)}`;

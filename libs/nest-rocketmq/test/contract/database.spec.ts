@@ -28,8 +28,8 @@ describe('RocketMQDatabaseModule', () => {
   function start(...providers: Provider[]) {
     const adapter: DatabaseAdapter<string> = {
       dialect: 'postgres',
-      transaction: (work) => work('transaction'),
-      query: () => (failure === undefined ? Promise.resolve([]) : Promise.reject(failure)),
+      transaction: (work) => (failure === undefined ? work('transaction') : Promise.reject(failure)),
+      query: () => Promise.resolve([]),
     };
     @Module({
       imports: [RocketMQTestingModule.forRoot({ testing }), RocketMQDatabaseModule.forRootAsync({ useFactory: () => ({ adapter }) })],
@@ -52,7 +52,20 @@ describe('RocketMQDatabaseModule', () => {
     const sending = app
       .get(Billing)
       .database.sendInTransaction({ destination: 'orders', payload: 1 }, () => Promise.reject(new Error('the work ran')));
-    await expect(sending).rejects.toBe(failure);
+    await expect(sending).rejects.toMatchObject({ name: 'DatabaseUnavailableError', cause: failure });
+    await app.close();
+  });
+
+  it('reports an outage before a transaction as DatabaseUnavailableError, and leaves other errors as they are', async () => {
+    failure = undefined;
+    const app = await start();
+    const refused = Object.assign(new Error(''), { code: 'ECONNREFUSED' });
+    const run = () => app.get(Billing).database.transaction(() => Promise.reject(refused));
+    await expect(run()).rejects.toBe(refused);
+    failure = refused;
+    await expect(run()).rejects.toMatchObject({ name: 'DatabaseUnavailableError', cause: refused });
+    failure = new Error('wrong password');
+    await expect(run()).rejects.toBe(failure);
     await app.close();
   });
 });
