@@ -44,7 +44,6 @@ const topics = [
     'correlated',
     'order-placed',
     'order-paid',
-    'order-signed',
   ],
   ...['configured-a', 'configured-b', 'configured-c', 'roles', 'gate', 'background', 'status', 'counted', 'traced'],
   ...['redis', 'sql', 'outbox'],

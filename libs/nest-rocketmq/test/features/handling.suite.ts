@@ -34,7 +34,6 @@ import {
 } from '../../src/index.js';
 import { OrderPaidListener } from '../generated/order-paid.listener.js';
 import { OrderPlacedListener } from '../generated/order-placed.listener.js';
-import { OrderSignedTransactionListener } from '../generated/order-signed.transaction-listener.js';
 import { Arrivals, signal } from '../listening.js';
 import { dead, received, type FeatureWorld } from './feature-world.js';
 
@@ -215,7 +214,7 @@ export function handlingFeatures(world: () => FeatureWorld): void {
     const lines = new Arrivals<string>();
     const log = (line: string) => /^[0-9A-F]{32}: /.test(line) && lines.add(line);
     Logger.overrideLogger({ log, error: () => undefined, warn: () => undefined });
-    const app = await world().serving([OrderPaidListener], [OrderPlacedListener, OrderSignedTransactionListener]);
+    const app = await world().serving([OrderPaidListener], [OrderPlacedListener]);
     const template = app.get(RocketMQTemplate);
     // Like Java's consumers they start at the end of their queues, and an Apache broker may skip messages that arrive during their start.
     for (const topic of ['order-placed', 'order-paid']) {
@@ -228,8 +227,6 @@ export function handlingFeatures(world: () => FeatureWorld): void {
         (found) => found,
       );
     }
-    const { transactionState } = await template.sendInTransaction({ destination: 'order-signed', payload: { id: 3 } });
-    expect(transactionState).toBe('commit');
     await app.close();
     Logger.overrideLogger(['fatal']);
   });

@@ -1,6 +1,6 @@
 // The embedded database has one connection. The tests that do not depend on a dialect run here too.
 import 'reflect-metadata';
-import { PGlite } from '@electric-sql/pglite';
+import { PGlite, type Transaction } from '@electric-sql/pglite';
 import { Injectable } from '@nestjs/common';
 import * as api from '@opentelemetry/api';
 import { sql } from 'drizzle-orm';
@@ -11,10 +11,12 @@ import {
   ListenerConflictError,
   RocketMQDatabase,
   TransactionListener,
+  type DatabaseAdapter,
   type LoggedTransactionListener,
   type TransactionMessage,
 } from '../../../src/index.js';
 import { RocketMQMetricsModule } from '../../../src/metrics/index.js';
+import { OrderSignedTransactionListener } from '../../generated/order-signed.transaction-listener.js';
 import { Telemetry } from '../../telemetry.js';
 import { idempotencyContract, sendingContract, startupContract } from './adapter.suite.js';
 import type { Library } from './libraries.js';
@@ -54,6 +56,23 @@ describe('the database contract on PGlite', () => {
     for (const value of [3, 4]) await world.testing.waitFor(world.topic, ({ payload }) => payload === value);
     expect((await world.published()).sort()).toEqual([3, 4]);
     expect(await service.effects()).toEqual([3, 4]);
+  });
+
+  it('runs the transaction listener that `nest g` has made, on the adapter of the manual', async () => {
+    const db = await PGlite.create();
+    await db.exec('CREATE TABLE events (payload text)');
+    const adapter: DatabaseAdapter<Transaction> = {
+      dialect: 'postgres',
+      poolSize: 1,
+      transaction: (work) => db.transaction(work),
+      query: (transaction, text, values) => transaction.query(text, values),
+    };
+    const { template, app } = await world.start({ adapter, createTables: true, providers: [OrderSignedTransactionListener] });
+    const { transactionState } = await template.sendInTransaction({ destination: 'order-signed', payload: { id: 3 } });
+    expect(transactionState).toBe('commit');
+    expect((await db.query('SELECT * FROM events')).rows).toEqual([{ payload: '{"id":3}' }]);
+    await app.close();
+    await db.close();
   });
 
   it('joins an open transaction, refuses a transactional send in it, and has none afterwards', async () => {
