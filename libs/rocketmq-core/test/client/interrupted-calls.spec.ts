@@ -132,6 +132,32 @@ it('does not blame a slow message for the crashes that another group of its proc
   expect(killers.letters.map(({ message }) => textOf(message))).toEqual(numbered(2));
 });
 
+describe('a process that ends four times, late in a long call,', () => {
+  const stopSignals = ['SIGTERM', 'SIGINT'];
+  const onSignal = () => undefined;
+  afterEach(() => stopSignals.forEach((signal) => process.off(signal, onSignal)));
+
+  it.each([
+    ['may have been restarted if it has no signal handlers', [], 0],
+    ['has crashed if it has signal handlers', stopSignals, 1],
+  ])('%s', async (_, handled, letterCount) => {
+    for (const signal of handled) process.on(signal, onSignal);
+    await scene.send(['long']);
+    const deaths = new Inbox<true>();
+    for (let count = 1; count <= 4; count += 1) {
+      await mortal({ loadBalancing: 'queue' }, (_texts, die) =>
+        wait(3500)
+          .then(die)
+          .then(() => deaths.add(true)),
+      );
+      await deaths.until(count);
+    }
+    await mortal({ loadBalancing: 'queue' }, () => Promise.resolve());
+    await consumed();
+    expect(await letters(letterCount)).toHaveLength(letterCount);
+  });
+});
+
 describe('a simple consumer', () => {
   it('may acknowledge late while no other member has had the message', async () => {
     await scene.send(['late']);

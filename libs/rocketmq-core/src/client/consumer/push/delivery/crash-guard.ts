@@ -15,6 +15,10 @@ export const SKIPPED: Verdict = { retry: true };
 /** Counted crashes that a message survives: without `maxReconsumeTimes`, and at least. The first two happen beside other messages. */
 const CRASHES_DEFAULT = 4;
 const CRASHES_MIN = 2;
+/** Without signal handlers a restart looks like a crash. In such a process only a death this early in a call is blamed on its message. */
+const BLAME_MS = 3000;
+
+const handlesStopSignals = () => process.listenerCount('SIGTERM') > 0 && process.listenerCount('SIGINT') > 0;
 
 /** Holds a promise while an aborted call still runs. */
 interface Invocation {
@@ -117,13 +121,20 @@ export class CrashGuard {
         run.signal.addEventListener('abort', () => resolve(call.abort(run.signal.reason as Error))),
       );
       verdicts = callListener(this.parts, call, (given) => given);
+      const blame = handlesStopSignals() ? undefined : clock.after(BLAME_MS, () => void this.clearCount(run, messages));
       await Promise.race([verdicts, aborted]);
+      blame?.cancel();
       if (!run.aborted) run.startedMs = Infinity;
     }
+    await this.clearCount(run, messages);
+    return { verdicts };
+  }
+
+  private async clearCount(run: DeliveryRun, messages: readonly CachedMessage[]): Promise<void> {
+    const { clock } = this.parts;
     // A call that outlasts its lease stays counted. Otherwise members that it freezes could pass the message around for ever.
     const inTime = messages.filter(({ lease }) => lease === undefined || lease.deadlineMs > clock.monotonic());
     if (inTime.length > 0) await this.report('end', run, inTime);
-    return { verdicts };
   }
 
   private isWanted(run: DeliveryRun): boolean {
