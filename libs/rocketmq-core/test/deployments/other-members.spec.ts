@@ -1,5 +1,6 @@
 import type { ClientInstance, Producer } from '../../src/client/index.js';
 import { DEAD_LETTER_REASON } from '../../src/client/reserved-names.js';
+import { sleep, SystemClock } from '../../src/runtime/index.js';
 import { eventually } from '../../testing/eventually.js';
 import { Cluster, Inbox } from '../client/cluster.js';
 
@@ -8,7 +9,7 @@ let client: ClientInstance;
 let producer: Producer;
 
 beforeAll(async () => {
-  cluster = await Cluster.start();
+  cluster = await Cluster.start(['broker-a'], { rebalanceLockMaxLiveTime: 3000 });
   client = await cluster.client();
   producer = client.producer({ group: 'shop' });
   await producer.start();
@@ -88,4 +89,45 @@ it('makes a dead letter of a forwarded message that kills each member that takes
   }
   await producer.send({ topic: 'jobs', tags: 'new', body: 'x' });
   expect(await reasons.until(1)).toEqual([expect.stringContaining('the process died')]);
+});
+
+describe.each(['queue', 'message'] as const)('the only subscriber of a tag crashes (%s)', (loadBalancing) => {
+  async function crash(topic: string) {
+    await client.admin().topics.createOrUpdate({ topic, readQueueNums: 1, writeQueueNums: 1 }, 'all');
+    const bodies = new Inbox<string>();
+    const start = async (tags: string) => {
+      const member = await cluster.client();
+      const subscriptions = new Map([[topic, tags]]);
+      const consumer = member.pushConsumer({
+        group: topic,
+        loadBalancing,
+        subscriptions,
+        onMessage: ({ body }) => bodies.add(body.toString()),
+      });
+      await consumer.start();
+      return { member, consumer };
+    };
+    const { consumer } = await start('old');
+    const { member } = await start('old || new');
+    await eventually(() => consumer.conflictingMember !== undefined);
+    await member['remoting'].close(0);
+    await member.shutdown(0);
+    await eventually(() => consumer.conflictingMember === undefined);
+    for (const tags of ['new', 'old']) await producer.send({ topic, tags, body: tags });
+    return { bodies, start };
+  }
+
+  it('keeps its messages until it has restarted', async () => {
+    const { bodies, start } = await crash(`restarted-${loadBalancing}`);
+    await sleep(new SystemClock(), 1000);
+    await start('old || new');
+    await eventually(async () => (await bodies.until(2)).includes('new'));
+  });
+
+  it('goes on when it does not return', async () => {
+    const topic = `gone-${loadBalancing}`;
+    const { bodies } = await crash(topic);
+    expect(await bodies.until(1)).toEqual(['old']);
+    await eventually(async () => (await client.admin().groups.lag(topic, topic)) === 0);
+  });
 });

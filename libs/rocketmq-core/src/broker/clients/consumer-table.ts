@@ -2,7 +2,7 @@ import type { ConsumerData, SubscriptionData } from '../../protocol/index.js';
 import type { Peer } from '../../remoting/index.js';
 import type { Member, Membership } from './producer-table.js';
 import { filterOf, type TagFilter } from '../filtering/tag-filter.js';
-import { SubscriptionParties, type Contradiction } from './subscription-parties.js';
+import { SubscriptionParties, type Contradiction, type Release } from './subscription-parties.js';
 
 interface Subscription {
   readonly data: SubscriptionData;
@@ -43,6 +43,8 @@ export interface ConsumerRegistration {
 export class ConsumerTable {
   /** Called when a member of a clustering group vanishes without unregistering. */
   onMemberLost: ((group: ConsumerGroup) => void) | undefined;
+  /** Called when no other member has the subscriptions of that member. They count until they are released. */
+  onPartyLost: ((groupName: string, release: Release) => void) | undefined;
   private readonly groups = new Map<string, Group>();
   /** The groups of each connection. Without it, a connection that closes would cost a look at every group. */
   private readonly groupsOfPeer = new Map<number, Set<Group>>();
@@ -101,7 +103,11 @@ export class ConsumerTable {
   /** Removes a member that has vanished. @returns whether the peer was a member */
   evict(groupName: string, peer: Peer): boolean {
     const group = this.groups.get(groupName);
-    if (group?.messageModel === 'CLUSTERING') this.onMemberLost?.(group);
+    if (group?.messageModel === 'CLUSTERING') {
+      this.onMemberLost?.(group);
+      const release = group.parties.vacate(peer.id);
+      if (release !== undefined) this.onPartyLost?.(groupName, release);
+    }
     return this.unregister(groupName, peer);
   }
 

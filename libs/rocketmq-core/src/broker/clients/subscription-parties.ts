@@ -12,6 +12,9 @@ interface Subscriber {
 /** Two members of a group that subscribe differently. */
 export type Contradiction = readonly [Subscriber, Subscriber];
 
+/** Drops the subscriptions of a vanished member. @returns false when a member with them has joined meanwhile */
+export type Release = () => boolean;
+
 interface Party {
   readonly data: readonly SubscriptionData[];
   readonly subscriptions: string;
@@ -31,13 +34,15 @@ function expressionOf({ subString, expressionType, tagsSet }: SubscriptionData):
 export class SubscriptionParties {
   private readonly parties = new Map<string, Party>();
   private readonly partyOf = new Map<number, Party>();
+  /** Parties whose last member has vanished. They have no members, and count until they are released or a member returns. */
+  private readonly vacant = new Map<string, Party>();
 
   get size(): number {
-    return this.parties.size;
+    return this.parties.size + this.vacant.size;
   }
 
   get all(): Pick<Party, 'data' | 'members'>[] {
-    return [...this.parties.values()];
+    return [...this.parties.values(), ...this.vacant.values()];
   }
 
   /**
@@ -53,6 +58,7 @@ export class SubscriptionParties {
     party.members.set(peer.id, clientId);
     this.partyOf.set(peer.id, party);
     this.parties.set(party.subscriptions, party);
+    this.vacant.delete(party.subscriptions);
     return this.parties.size === 1 || party.reported ? undefined : this.contradictionOf(party, clientId, party === before);
   }
 
@@ -72,6 +78,16 @@ export class SubscriptionParties {
     this.partyOf.delete(peerId);
     party.members.delete(peerId);
     if (party.members.size === 0) this.parties.delete(party.subscriptions);
+  }
+
+  /** Removes a member. If it was the last of its party, and there are other parties, its subscriptions stay. */
+  vacate(peerId: number): Release | undefined {
+    const party = this.partyOf.get(peerId);
+    this.remove(peerId);
+    if (party === undefined || party.members.size > 0 || this.parties.size === 0) return undefined;
+    const { subscriptions } = party;
+    this.vacant.set(subscriptions, party);
+    return () => this.vacant.get(subscriptions) === party && this.vacant.delete(subscriptions);
   }
 
   private partyFor(subscriptions: readonly SubscriptionData[]): Party {

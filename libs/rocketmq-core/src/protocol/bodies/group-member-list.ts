@@ -5,7 +5,7 @@ import { SubscriptionData } from './heartbeat.js';
 /** An extension of GET_CONSUMER_LIST_BY_GROUP, which asks for `parties` in the answer. Apache ignores it. */
 export const WITH_SUBSCRIPTIONS = 'withSubscriptions';
 
-/** Members with the same subscriptions. */
+/** Members with the same subscriptions. There are none while the broker waits for the last one to restart. */
 const Party = defineBody('Party', { clientIds: always(list(string), []), subscriptionDataSet: always(list(SubscriptionData.kind), []) });
 
 export const GroupMemberList = defineBody('GroupMemberList', {

@@ -4,7 +4,7 @@ import { type Clock, Loop, type Timer } from '../../../runtime/index.js';
 import type { RouteTable } from '../../instance/route-table.js';
 import type { Subscription } from '../subscription-table.js';
 import type { MemberSubscriptions } from './member-subscriptions.js';
-import { MemberSurvey, type SurveyParts } from './member-survey.js';
+import { isVanished, MemberSurvey, type SurveyParts } from './member-survey.js';
 
 export interface BrokerPeersParts extends SurveyParts {
   readonly own: () => MemberSubscriptions;
@@ -79,17 +79,18 @@ export class BrokerPeers {
     return this.parts.own().selects(message);
   }
 
-  /** The members to leave a message to. Empty when this member selects it, or no member does. */
+  /** The members to leave a message to. Empty when this member selects it, or no member does. Connected members are preferred. */
   takersOf(message: MessageExt): string[] {
     if (this.differing.size === 0 || this.isOwn(message)) return [];
-    return [...this.differing].flatMap(([clientId, other]) => (other.selects(message) ? [clientId] : []));
+    const takers = [...this.differing].flatMap(([clientId, other]) => (other.selects(message) ? [clientId] : []));
+    return takers.every(isVanished) ? takers : takers.filter((id) => !isVanished(id));
   }
 
   /** Whether the member lacks messages of the topic, while another one subscribes to those of all members. */
   isSuperseded(topic: string, clientId = this.parts.clientId): boolean {
     if (this.differing.size === 0) return false;
     const own = this.parts.own();
-    const all = [own, ...new Set(this.differing.values())];
+    const all = [own, ...new Set([...this.differing].flatMap(([id, other]) => (isVanished(id) ? [] : [other])))];
     const coversAll = (one: MemberSubscriptions) => all.every((other) => one.covers(other, topic));
     return !coversAll(this.differing.get(clientId) ?? own) && all.some(coversAll);
   }

@@ -4,6 +4,7 @@ import type { RouteTable } from '../../instance/route-table.js';
 import type { Subscription } from '../subscription-table.js';
 import { BrokerPeers, type BrokerPeersParts } from './broker-peers.js';
 import { MemberSubscriptions } from './member-subscriptions.js';
+import { isVanished } from './member-survey.js';
 
 export interface GroupPeersParts extends Omit<BrokerPeersParts, 'own'> {
   /** The subscriptions whose progress the group shares: none for broadcasting consumers and assigned queues. */
@@ -24,7 +25,7 @@ export class GroupPeers {
   get conflict(): readonly [clientId: string, MemberSubscriptions] | undefined {
     for (const { survey } of this.brokers.values())
       for (const [clientId, other = survey.newestAtProxy] of survey.members)
-        if (other !== undefined && other.text !== this.own.text) return [clientId, other];
+        if (other !== undefined && other.text !== this.own.text && !isVanished(clientId)) return [clientId, other];
     return undefined;
   }
 

@@ -5,6 +5,11 @@ import type { BrokerCalls } from '../../instance/calls.js';
 import type { ConsumerMembership } from '../../instance/membership.js';
 import { MemberSubscriptions } from './member-subscriptions.js';
 
+const VANISHED = 'vanished member with ';
+
+/** Whether the id stands in for a crashed member whose subscriptions the broker still keeps. */
+export const isVanished = (clientId: string): boolean => clientId.startsWith(VANISHED);
+
 export interface SurveyParts {
   readonly group: string;
   readonly clientId: string;
@@ -43,7 +48,8 @@ export class MemberSurvey {
       this.members = new Map(
         parties.flatMap(({ clientIds, subscriptionDataSet }) => {
           const subscriptions = new MemberSubscriptions(subscriptionDataSet);
-          return clientIds.filter((id) => id !== clientId).map((id) => [id, subscriptions] as const);
+          const ids = clientIds.length > 0 ? clientIds : [VANISHED + subscriptions.text];
+          return ids.filter((id) => id !== clientId).map((id) => [id, subscriptions] as const);
         }),
       );
       return true;

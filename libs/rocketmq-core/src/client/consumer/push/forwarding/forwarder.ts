@@ -17,6 +17,7 @@ import type { Attempts } from '../../../problems/problem-table.js';
 import { FORWARD_FIELD, type ForwardStep } from '../../group-consumer.js';
 import { isOfInnerBatch } from '../../inner-batch.js';
 import type { BrokerPeers } from '../../members/broker-peers.js';
+import { isVanished } from '../../members/member-survey.js';
 import type { CachedMessage, ProcessQueue } from '../delivery/process-queue.js';
 import type { Redelivery } from '../delivery/redelivery.js';
 import { LISTENER_WAIT_MS } from '../pulling/queue-ownership.js';
@@ -157,6 +158,7 @@ export class Forwarder {
     const { brokerName, topic } = this.processQueue.queue;
     const address = table.readAddress(brokerName, MASTER_ID)?.address;
     if (address === undefined) throw unknownBroker(brokerName);
+    if (isVanished(clientId)) throw new Error('its last subscriber has disconnected, and may be restarting');
     if (isOfInnerBatch(message)) throw new Error('a message of a batch record cannot be forwarded');
     const header = { consumerGroup, clientId, topic, brokerName, msgId: offsetMessageId(message.storeHost, message.physicalOffset) };
     const { body } = await calls.ask(address, ConsumeMessageDirectly, header, {
