@@ -63,7 +63,7 @@ describe.each(servers)('dead letters on $title', (server) => {
     expect(shown.sort()).toEqual([
       ['last', 'T', 'closed'],
       ['loud', 'T', 'closed'],
-      ['quiet', 'T', undefined],
+      ['quiet', 'T', 'the consumer rejected the message or used up its retries, and gave no reason'],
     ]);
     expect(await letters.redrive('plain', { limit: 1 })).toMatchObject({ redriven: 1, ended: 'limit' });
     expect(await letters.redrive('plain')).toEqual({ seen: 2, redriven: 2, left: 0, unroutable: 0, ended: 'all' });

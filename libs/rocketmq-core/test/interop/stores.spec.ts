@@ -141,8 +141,9 @@ describe.each(versions)('a store shared with Apache %s', (version) => {
     for (const [at, topic] of topics.entries()) {
       const common = { name: 'p', topic, tags: 'A,B', properties: { colour: 'grün' } };
       const batches = [
-        await driver.send({ ...common, prefix: `${prefix}-${topic}-async`, mode: 'async', count: 150, size: 1500 + at }),
+        // A single send fetches the route first: concurrent first sends of Java's producer can fail with "No route info".
         await driver.send({ ...common, prefix: `${prefix}-${topic}-big`, mode: 'sync', count: 3, size: 60_000 }),
+        await driver.send({ ...common, prefix: `${prefix}-${topic}-async`, mode: 'async', count: 150, size: 1500 + at }),
         await driver.send({ ...common, prefix: `${prefix}-${topic}-sync`, mode: 'selector', queueId: 1, count: 150 }),
       ];
       for (const { failures, results } of batches) {
