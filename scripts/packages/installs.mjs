@@ -41,7 +41,9 @@ export async function install(application, command, env) {
     const before = locked();
     await run('npm', ['ci', '--dry-run'], { cwd: application, env });
     await run('npm', ['install'], { cwd: application, env });
-    assert.deepEqual(locked(), before);
+    // It may remove some: npm prunes an optional peer of the tools that `nest new` lists.
+    const added = locked().filter((path) => !before.includes(path));
+    assert.deepEqual(added, []);
   }
   const nestOfPackage = (path) => createRequire(realpathSync(join(path, 'package.json'))).resolve('@nestjs/core');
   assert.equal(
