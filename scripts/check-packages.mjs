@@ -120,11 +120,11 @@ async function installFromGit() {
   return lines.join('\n');
 }
 
-/** Checks that a service that only uses the client loads no server. */
+/** Checks that a service that only uses the client loads no server. Consumers share the layer `filter`, to evaluate each other's SQL92. */
 async function checkClient(path) {
   for (const entry of ['rocketmq-core/client', 'nest-rocketmq']) {
     const server = (await filesOf(path, entry)).find((url) =>
-      /\/rocketmq-core\/dist\/src\/(broker|filter|namesrv|service|store)\/|rocketmq-grpc|protobufjs/.test(url),
+      /\/rocketmq-core\/dist\/src\/(broker|namesrv|service|store)\/|rocketmq-grpc|protobufjs/.test(url),
     );
     if (server !== undefined) throw new Error(`the import of ${entry} loads ${server}`);
   }

@@ -1,4 +1,4 @@
-import { isObservable, lastValueFrom, type Observable } from 'rxjs';
+import { EmptyError, isObservable, lastValueFrom, type Observable } from 'rxjs';
 import { DecodeError, HandlerTimeoutError } from '../errors.js';
 import type { DeliveryEnd } from '../listener/outcome-table.js';
 import { Ack, isOutcome, outcomeIn, type Outcome } from '../listener/outcome.js';
@@ -15,21 +15,32 @@ export async function runToEnd(call: () => unknown): Promise<unknown> {
 
 const NO_VALUE = Symbol('no value');
 
+type FilteredCall = Pick<RocketMQContext, 'caught' | 'filterResult'>;
+
+/** On a provider, later releases of Nest 12 await the stream of a filter themselves, and fail if it has no value. */
+const isEmptyFilterStream = async (error: unknown, { caught, filterResult }: FilteredCall): Promise<boolean> =>
+  error instanceof EmptyError && error !== caught?.error && isObservable(await filterResult);
+
 /**
  * Awaits the end of a call through Nest's pipeline. Nest takes whatever an exception filter returns for the result of the call, even the empty promise
  * of an `async` filter that only logs. Here a filter ends a failure only with an outcome, a stream that completes, or the reply to a request.
  * @returns the last value
  * @throws the error that reached the filters, when none of them ended it
  */
-export async function pipelineEnd(called: unknown, context: Pick<RocketMQContext, 'caught'>, isRequest: () => boolean): Promise<unknown> {
-  const result = await called;
-  let value = result;
+export async function pipelineEnd(called: unknown, context: FilteredCall, isRequest: () => boolean): Promise<unknown> {
+  let value: unknown;
+  try {
+    value = await called;
+  } catch (error) {
+    if (await isEmptyFilterStream(error, context)) return undefined;
+    throw error;
+  }
   // On a controller, the stream that an `async` filter returns arrives as a value of the outer stream.
   while (isObservable(value)) value = await lastValueFrom(value, { defaultValue: NO_VALUE });
   if (value === NO_VALUE) return undefined;
   if (context.caught === undefined || [value].flat().some(isOutcome)) return value;
   if (value instanceof Error) throw value;
-  if (value !== undefined && (isObservable(result) || isRequest())) return value;
+  if (value !== undefined && (isObservable(await context.filterResult) || isRequest())) return value;
   throw context.caught.error;
 }
 

@@ -134,6 +134,7 @@ const accidents = filterWith({
   'async error': (error) => Promise.resolve(error),
   'async failing stream': (error) => Promise.resolve(throwError(() => error)),
   'an HTTP body': () => ({ statusCode: 500 }),
+  'async HTTP body': () => Promise.resolve({ statusCode: 500 }),
 });
 
 describe.each(['provider', 'controller'] as const)('a listener on a %s', (host) => {
