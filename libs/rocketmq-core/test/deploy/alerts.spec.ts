@@ -46,9 +46,8 @@ const cases: Readonly<Record<string, Cases>> = {
   RocketMQServerDown: lasting('up{job="shop/mq-rocketmq"}', 1, 0, { 'up{job="postgres"}': '0x30' }),
   RocketMQClusterDown: lasting('up{job="rocketmq", instance="a"}', 1, 0, { 'up{job="rocketmq", instance="b"}': '0x30' }),
   RocketMQDiskFilling: lasting('rocketmq_storage_commit_log_disk_ratio', 0.79, 0.81),
-  RocketMQStoreSuspect: { fires: [{ rocketmq_storage_suspect: '0x28 1 0' }], silent: [{ rocketmq_storage_suspect: '1x10 0x19' }] },
-  RocketMQClockWrong: lasting('rocketmq_replication_clock_skew_seconds', 0, 3600),
   RocketMQStoreNotWritable: lasting('rocketmq_storage_writable', 1, 0),
+  RocketMQStoreSuspect: { fires: [{ rocketmq_storage_suspect: '0x28 1 0' }], silent: [{ rocketmq_storage_suspect: '1x10 0x19' }] },
   RocketMQCertificateExpiring: lasting('rocketmq_tls_certificate_expiry_timestamp_seconds', 15 * DAY, 13 * DAY),
   RocketMQDelayedMessagesLate: lasting('rocketmq_timer_dequeue_latency_milliseconds{instance="a"}', 1000, 61_000, {
     'rocketmq_timer_dequeue_latency_milliseconds{instance="b"}': '90000x30',
@@ -61,6 +60,7 @@ const cases: Readonly<Record<string, Cases>> = {
   RocketMQFrequentElections: { fires: [{ [epoch]: '1+1x10 11x19' }], silent: [{ [epoch]: '50x30' }, { [epoch]: '1+1x9 10x20' }] },
   RocketMQSlaveDisconnected: lasting('rocketmq_replication_master_connected', 1, 0),
   RocketMQTablesNotCopied: lasting('rocketmq_replication_table_copy_failing', 0, 1),
+  RocketMQClockWrong: lasting('rocketmq_replication_clock_skew_seconds', 0, 3600),
   RocketMQLogMovedAside: {
     fires: [{ rocketmq_replication_aside_folders: '0x29 1' }],
     silent: [{ rocketmq_replication_aside_folders: '1x29 0' }],
