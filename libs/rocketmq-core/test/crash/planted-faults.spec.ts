@@ -15,7 +15,8 @@ describe('the search for lost messages of a store', () => {
     ['an answer that comes before the sync has ended', /lost|holes/],
     ['a flushed position that moves although the sync has failed', /lost|holes|a later one existed/],
     ['a file of a queue that is skipped', /has no message|no entry|follows the end/],
-    ['a tail that is not erased', /came back|twice|out of order|never sent|the message/],
+    // Old records behind the end can also make the store refuse to open after a clean stop, which counts as lost.
+    ['a tail that is not erased', /came back|lost|twice|out of order|never sent|the message/],
   ] as const)('finds %s', async (name, expected) => {
     const { complaint, crashes, tookMs } = await apart.run('canary', { name });
     report(`${name}: found after ${crashes} crashes in ${tookMs} ms`);
