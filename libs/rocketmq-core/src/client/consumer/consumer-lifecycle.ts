@@ -9,7 +9,7 @@ import { ProblemTable } from '../problems/problem-table.js';
 import { checkFilters, type FilterCheckParts } from './filter-check.js';
 import type { ConsumerState, GroupConsumer } from './group-consumer.js';
 import { GroupPeers } from './members/group-peers.js';
-import { outlastHeldPops } from './members/pop-filter.js';
+import { outlastHeldPops } from './pop/pop-filter.js';
 import { ShutdownTime } from './shutdown-time.js';
 import type { Subscription } from './subscription-table.js';
 

@@ -16,7 +16,7 @@ import type { RouteTable } from '../../instance/route-table.js';
 import { RemoteOffsets } from '../../offsets/remote-offsets.js';
 import { limitedQueue, type Obstacle } from '../../problems/obstacles.js';
 import type { GroupPeers } from '../members/group-peers.js';
-import { type PopChoice, PopFilter } from '../members/pop-filter.js';
+import { type PopChoice, PopFilter } from './pop-filter.js';
 import { DEFAULT_START_AGE_MS, startPosition } from '../start-position.js';
 import type { Subscription } from '../subscription-table.js';
 import type { Lease, LeaseCalls, LeaseCallsParts } from './lease-calls.js';

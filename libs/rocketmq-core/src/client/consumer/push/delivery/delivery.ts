@@ -8,6 +8,9 @@ import type { DeliveryShare, DeliveryShares } from './delivery-shares.js';
 import type { IsolatedCalls } from './isolated-calls.js';
 import type { CachedMessage, DeliveryQueue } from './process-queue.js';
 
+/** How long a queue that changes its owner waits for a running call. As Java: RebalancePushImpl.tryRemoveOrderMessageQueue, UNLOCK_DELAY_TIME_MILLS. */
+export const LISTENER_WAIT_MS = 20_000;
+
 /** Calls the listener with cached messages: concurrently or in order. */
 export interface Delivery {
   /** Listener calls that have not ended. */

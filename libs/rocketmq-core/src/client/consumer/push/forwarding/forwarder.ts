@@ -20,7 +20,7 @@ import type { BrokerPeers } from '../../members/broker-peers.js';
 import { isVanished } from '../../members/member-survey.js';
 import type { CachedMessage, ProcessQueue } from '../delivery/process-queue.js';
 import type { Redelivery } from '../delivery/redelivery.js';
-import { LISTENER_WAIT_MS } from '../pulling/queue-ownership.js';
+import { LISTENER_WAIT_MS } from '../delivery/delivery.js';
 import { PENDING } from './forwarded-messages.js';
 
 interface ForwarderParts {

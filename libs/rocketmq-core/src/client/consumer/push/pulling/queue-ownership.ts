@@ -4,9 +4,7 @@ import { occupiedQueue } from '../../../problems/obstacles.js';
 import type { LockLoop } from './lock-loop.js';
 import type { OrderlyDelivery } from '../delivery/orderly-delivery.js';
 import type { ProcessQueue } from '../delivery/process-queue.js';
-
-/** As Java: RebalancePushImpl.tryRemoveOrderMessageQueue, UNLOCK_DELAY_TIME_MILLS. */
-export const LISTENER_WAIT_MS = 20_000;
+import { LISTENER_WAIT_MS } from '../delivery/delivery.js';
 
 /** Keeps a queue locked for this consumer from before its offset is read until after its last commit. */
 export class QueueOwnership {

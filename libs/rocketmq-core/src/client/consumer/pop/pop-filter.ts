@@ -2,9 +2,9 @@ import { type MessageQueue, PropertyName } from '../../../protocol/index.js';
 import { type Clock, sleep } from '../../../runtime/index.js';
 import { within } from '../../instance/deadline.js';
 import { propertyIn } from '../../received-message.js';
-import type { Lease, LeaseCalls } from '../pop/lease-calls.js';
+import type { Lease, LeaseCalls } from './lease-calls.js';
 import { matches, type Subscription } from '../subscription-table.js';
-import type { BrokerPeers } from './broker-peers.js';
+import type { BrokerPeers } from '../members/broker-peers.js';
 
 interface PopFilterParts {
   readonly settings: { readonly orderly: boolean };
