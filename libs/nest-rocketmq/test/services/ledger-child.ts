@@ -1,4 +1,5 @@
 // One process of the ledger, with the default pool and concurrency. Arguments: URL of the database, name servers, and 0 or 1 for its half of the transfers.
+/* eslint-disable no-restricted-properties, no-restricted-syntax -- a program, not a library: it awaits its start and ends its own process */
 import 'reflect-metadata';
 import { Injectable, Module } from '@nestjs/common';
 import { NestFactory } from '@nestjs/core';
