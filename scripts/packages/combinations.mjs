@@ -32,7 +32,7 @@ export const furtherCombinations = [
   { nest: '^12', form: 'commonjs', runner: 'jest', compiled: '@nestjs' },
 ];
 
-/** npm then adds a @nestjs/microservices whose root does not load. */
+/** npm then adds a @nestjs/microservices that is too new for the core. */
 const mismatched = { skipsFirstStep: true, hasMismatch: true };
 
 /** Existing applications. `way` names a command of docs/install.md. With `terminus` the health indicator is checked too. */
@@ -50,7 +50,7 @@ export const furtherApplications = [
   { nest: '11.1.18', platform: 'fastify', node: '20.19', manager: 'npm@10', way: 'git', ...mismatched },
   { nest: '10.4.15', platform: 'express', node: '20.19', manager: 'pnpm@9', way: 'pnpm' },
   { nest: '11.1.18', platform: 'express', node: '22.12', manager: '@yarnpkg/cli-dist@4', way: 'yarn' },
-  { nest: '12.0.1', platform: 'express', node: '24', manager: 'npm@11', way: 'folders', skipsFirstStep: true, terminus: '12.0.0' },
+  { nest: '12.0.1', platform: 'express', node: '24', manager: 'npm@11', way: 'folders', terminus: '12.0.0', ...mismatched },
 ];
 
 /** Terminus 11 requires Nest 11; Terminus 12 accepts Nest 11 and 12. */

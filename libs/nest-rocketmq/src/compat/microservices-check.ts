@@ -6,7 +6,7 @@ interface InstalledNest {
 
 /**
  * Checks that the installed @nestjs/microservices fits @nestjs/core.
- * @returns a warning when only the parts that this package uses can be loaded
+ * @returns a warning when only the parts that this package uses are sure to work
  * @throws Error when it is missing or has another major version
  */
 export function checkMicroservices({ core, microservices, loadMicroservices }: InstalledNest): string | undefined {
@@ -17,8 +17,10 @@ export function checkMicroservices({ core, microservices, loadMicroservices }: I
   const mismatch = `@nestjs/microservices ${microservices} does not fit @nestjs/core ${core}`;
   if (Number.parseInt(microservices) !== Number.parseInt(core)) throw new Error(`${mismatch}. ${remedy}`);
   const isNewer = microservices.localeCompare(core, 'en', { numeric: true }) > 0;
-  if (!isNewer || !lacksImports(loadMicroservices)) return undefined;
-  return `${mismatch}. Sending and listeners on providers work, but connectMicroservice and your own imports of it fail. ${remedy}`;
+  // A later minor release may load, and then call a method that the core lacks: 12.6 does so beside 12.0.
+  const isSameMinor = microservices.split('.')[1] === core.split('.')[1];
+  if (!isNewer || (isSameMinor && !lacksImports(loadMicroservices))) return undefined;
+  return `${mismatch}. Sending and listeners on providers work, but connectMicroservice and your own imports of it can fail. ${remedy}`;
 }
 
 function lacksImports(load: () => unknown): boolean {
