@@ -32,6 +32,8 @@ function count({ code, output }) {
 const STAMPS = '.cache/green';
 const total = { passed: 0, failed: 0 };
 const rows = new Map();
+/** `nice` takes one program, while a step is a line for the shell. */
+const atLowestPriority = (command) => `nice -n 19 sh -c '${command.replaceAll("'", "'\\''")}'`;
 const minutesOf = (seconds) => (seconds / 60).toFixed(1);
 
 /** Undefined for a step of the long set, and outside a repository. */
@@ -43,7 +45,7 @@ async function runStep([name, step]) {
   if (stamp !== undefined) rmSync(file, { force: true });
   const title = `\n=== ${name}: ${step.command}`;
   if (!step.isBackground) console.log(title);
-  const ended = await (step.isBackground ? run(`nice -n 19 ${step.command}`) : run(step.command, (text) => process.stdout.write(text)));
+  const ended = await (step.isBackground ? run(atLowestPriority(step.command)) : run(step.command, (text) => process.stdout.write(text)));
   if (step.isBackground) console.log(`${title}\n${ended.output}`);
   console.log(`=== ${name} took ${minutesOf(ended.seconds)} min`);
   const { passed, failed } = count(ended);

@@ -25,14 +25,18 @@ describe('ci --changed', () => {
   afterEach(() => rmSync(clone, { recursive: true }));
 
   /** @returns the scripts that ran, and the exit code */
-  function changed() {
+  function changed(steps = ['check', 'planted', 'services']) {
     const options = { cwd: clone, env: { ...process.env, PATH: `${join(clone, 'bin')}:${process.env.PATH}` } };
     return new Promise((done) => {
-      execFile(process.execPath, [script, '--changed', 'check', 'planted', 'services'], options, (error, output) =>
+      execFile(process.execPath, [script, '--changed', ...steps], options, (error, output) =>
         done([...(output.match(/(?<=^ran ).*/gm) ?? []).sort(), error?.code ?? 0]),
       );
     });
   }
+
+  itWith('git')('runs a background step that sets variables and has several commands', async () => {
+    expect(await changed(['disks'])).toEqual(['jest:store', 'jest:store', 0]);
+  });
 
   itWith('git')('runs the steps that read a changed file, and those that have failed', async () => {
     const all = ['check', 'test:planted', 'test:services'];
