@@ -69,7 +69,7 @@ export function* positionsOf({ offsets }: OffsetSnapshot): Iterable<readonly [po
  * change. As Java: ConsumerOffsetManager.
  */
 export class OffsetTable {
-  /** A row commits its own floor. Any other change of the offset drops the row, with its leases. */
+  /** A row commits its own floor. Any other change of the offset drops the row, with its leases; but see `leasesAfterReset`. */
   readonly popRows: PopTable;
   private offsets = new Map<string, Map<number, number>>();
   /** How far messages were delivered, committed or not. Memory only. */
@@ -134,6 +134,9 @@ export class OffsetTable {
    * that does not know of the reset yet. As Java: ConsumerOffsetManager.assignResetOffset.
    */
   reset(position: QueuePosition, queueOffset: number): void {
+    const leases = this.popRows.find(position)?.leasesAfterReset(queueOffset) ?? [];
+    // A queue with messages in flight is popped, so no pull waits for the reset.
+    if (leases.length > 0) return void this.popRows.put(position, { cursor: queueOffset, leases });
     put(this.resets, keyOf(position.topic, position.group), [position.queueId, queueOffset]);
     if (queueOffset < this.query(position)) this.noteRewind();
     this.commit(position, queueOffset);
