@@ -22,9 +22,9 @@ afterEach(() => scene.stop());
 const sendKey = (key: string, count: number) => scene.send(numbered(count, key), { shardingKey: key });
 const callsOf = (key: string) => calls.items.filter((text) => text.startsWith(key));
 
-describe.each(['queue', 'message'] as const)('with loadBalancing %s', (loadBalancing) => {
-  const byKey = { loadBalancing, orderly: true, orderBy: 'key' } as const;
+const byKey = { loadBalancing: 'queue', orderly: true, orderBy: 'key' } as const;
 
+describe('order by key', () => {
   it('runs the keys of one queue in parallel, and hands the queue over without duplicates', async () => {
     const keys = ['a', 'b', 'c'];
     for (const key of keys) await sendKey(key, 5);
@@ -48,7 +48,18 @@ describe.each(['queue', 'message'] as const)('with loadBalancing %s', (loadBalan
     expect([...seen].join()).not.toMatch(/aa|bb|cc/);
   });
 
-  it.each([[{}], [{ orderly: true }], [byKey], [{ consumeMessageBatchMaxSize: 4 }]])(
+  it('lets many pulls of other keys pass a failing key', async () => {
+    await sendKey('a', 2);
+    await sendKey('b', 100);
+    const onMessage = (message: ReceivedMessage) =>
+      textOf(message) === 'a0' && calls.items.length < 100 ? { retry: true } : calls.add(textOf(message));
+    await scene.member({ ...byKey, pullThresholdForQueue: 10, onMessage });
+    expect(await calls.until(102)).toEqual([...numbered(100, 'b'), 'a0', 'a1']);
+  });
+});
+
+describe.each(['queue', 'message'] as const)('with loadBalancing %s', (loadBalancing) => {
+  it.each([{}, { orderly: true }, { consumeMessageBatchMaxSize: 4 }, ...(loadBalancing === 'queue' ? [byKey] : [])])(
     'keeps to a rate limit at no cost of attempts: %j',
     async (options) => {
       await sendKey('a', 31);
@@ -93,6 +104,7 @@ describe.each(['queue', 'message'] as const)('with loadBalancing %s', (loadBalan
 
 it.each([
   [{ orderBy: 'key' }, 'orderBy'],
+  [{ ...byKey, loadBalancing: 'message' }, 'orderBy'],
   [{ rateLimit: 5 as never }, 'rateLimit'],
   [{ rateLimit: { messages: 0, perMs: 1 } }, 'rateLimit.messages'],
 ] as const)('refuses %j', async (options, field) => {

@@ -34,7 +34,8 @@ export interface PushConsumerOptions extends ListenerShare, OrderOptions, Broadc
   readonly shares?: ListenerShares;
   /**
    * What the members of the group share. `queue` (default): each queue belongs to one member. `message`: the broker gives each message to a member that
-   * has room for it, so a group may have more members than queues. Not with broadcasting, `allocateMessageQueueStrategy` or `followQueueDoubling`.
+   * has room for it, so a group may have more members than queues. Not with broadcasting, `orderBy: 'key'`,
+   * `allocateMessageQueueStrategy` or `followQueueDoubling`.
    */
   readonly loadBalancing?: LoadBalancing;
   /** Where a new group starts; default `CONSUME_FROM_LAST_OFFSET`. */
@@ -134,6 +135,8 @@ function sharingMessages(settings: PushConsumerSettings, options: PushConsumerOp
   if (settings.messageModel === 'BROADCASTING') throw refusal('messageModel', 'broadcasting');
   if (options.allocateMessageQueueStrategy !== undefined) throw refusal('allocateMessageQueueStrategy');
   if (settings.followQueueDoubling) throw refusal('followQueueDoubling');
+  // An ordered POP hands out no more of a queue until all its messages are acknowledged, so one failing key would hold up the others.
+  if (settings.orderBy === 'key') throw refusal('orderBy', "orderBy 'key'");
   checkPoppedTopics(settings.subscriptions.keys());
   // An ordered queue hands out nothing more until its messages are acknowledged, so a batch would wait in vain.
   return settings.orderly ? { ...settings, shares: settings.shares.map((share) => ({ ...share, batchWaitMs: 0 })) } : settings;

@@ -9,6 +9,7 @@ import type { Namespace } from '../../namespace/namespace.js';
 import type { IsolatedCalls } from './delivery/isolated-calls.js';
 import type { GroupOffsets } from '../../offsets/group-offsets.js';
 import type { Redelivery } from './delivery/redelivery.js';
+import type { StopSignals } from './delivery/stop-signals.js';
 
 export interface PushConsumerParts {
   readonly settings: PushConsumerSettings;
@@ -21,6 +22,7 @@ export interface PushConsumerParts {
   readonly membership: ConsumerMembership;
   readonly redelivery: Redelivery;
   readonly isolatedCalls: IsolatedCalls;
+  readonly stopSignals: StopSignals;
   readonly namespace: Namespace | undefined;
   readonly callTimeoutMs: number;
   readonly nameServers: () => readonly string[];

@@ -1,3 +1,4 @@
+import { isOperationFailed } from '../../../../base/index.js';
 import type { DeliveryShare } from './delivery-shares.js';
 import type { CachedMessage, DeliveryQueue } from './process-queue.js';
 
@@ -26,6 +27,11 @@ export class DeliveryRun {
 
   get aborted(): boolean {
     return this.abortReason !== undefined;
+  }
+
+  /** Whether the consumer has taken the messages away, as at a shutdown. Unlike after a timeout, a failure of the call then uses no attempt. */
+  get isRevoked(): boolean {
+    return isOperationFailed(this.abortReason) && this.abortReason.reason === 'aborted';
   }
 
   abort(reason: Error): void {

@@ -34,6 +34,8 @@ export interface OrderlyDeliveryParts extends DeliveryParts {
   readonly consumeContinuouslyMs: number;
   /** Whether this consumer is sure to have the queue. After a false, either `confirmed` or `drop` follows. */
   readonly isLocked: (queue: MessageQueue) => boolean;
+  /** A message has failed, and waits in this process for its retry. */
+  readonly retrying?: (cached: CachedMessage, queue: MessageQueue) => void;
   /** Gives up a message that has failed too often. Does not throw. @returns false when it is not stored elsewhere: the queue then has to wait */
   readonly giveUp: (cached: CachedMessage, queue: MessageQueue, reason: string | undefined) => Promise<boolean>;
 }
@@ -295,24 +297,19 @@ export class OrderlyDelivery implements Delivery {
       this.hungCalls.delete(run);
     }
     if (verdicts === undefined) this.complete(queue, backlog, run.messages);
-    else await this.settleEach(queue, backlog, run.messages, verdicts);
+    else await this.settleEach(queue, backlog, run, verdicts);
     backlog.inCall = [];
   }
 
-  private async settleEach(
-    queue: OrderedQueue,
-    backlog: OrderedBacklog,
-    messages: readonly CachedMessage[],
-    verdicts: readonly Verdict[],
-  ): Promise<void> {
+  private async settleEach(queue: OrderedQueue, backlog: OrderedBacklog, run: DeliveryRun, verdicts: readonly Verdict[]): Promise<void> {
     const { processQueue } = queue;
     const done: CachedMessage[] = [];
     let pauseMs: number | undefined;
-    for (const [at, cached] of messages.entries()) {
+    for (const [at, cached] of run.messages.entries()) {
       while (!processQueue.dropped && !this.isOwned(queue)) await new Promise<void>((resolve) => this.doubts.push(resolve));
       if (processQueue.dropped) return;
       const verdict = verdicts[at];
-      if (verdict === SKIPPED) break;
+      if (verdict === SKIPPED || (verdict !== undefined && run.isRevoked)) break;
       if (verdict === undefined) {
         // A consumed message behind a failed one is delivered again, too: otherwise the order would change.
         if (pauseMs === undefined) done.push(cached);
@@ -320,6 +317,7 @@ export class OrderlyDelivery implements Delivery {
         done.push(cached);
       } else {
         cached.localFailures += 1;
+        this.parts.retrying?.(cached, processQueue.queue);
         pauseMs ??= suspendTime(cached.localFailures, verdict, this.parts.suspendMs);
       }
     }

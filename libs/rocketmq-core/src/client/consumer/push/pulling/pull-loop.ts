@@ -174,7 +174,7 @@ export class PullLoop {
     const answer = await parts.calls.pull(broker.address, header, { timeoutMs: PULL_TIMEOUT_MS, signal: this.ending.signal });
     const pull = { address: broker.address, queueOffset: nextOffset, minOffset: answer.header.minOffset };
     const pulled = await parts.continuity.checked(pullOutcome(answer, subscription, nextOffset), pull);
-    const outcome = await parts.filter.review(pulled, nextOffset, choice);
+    const outcome = await parts.filter.review(pulled, nextOffset, choice, answer.header.retryOffsets);
     parts.account.answered(pulled);
     if (this.isStopped() || parts.processQueue.dropped) return 'ended';
     if (pulled.kind !== 'refused') parts.attempts.passed();
