@@ -26,6 +26,7 @@ export const sizes = {
   indexCrashSeeds: count(12, 12, 600),
   rechainPoliciesOneIn: oneIn(4, 4, 1),
   timerStopCutsOneIn: oneIn(19, 6, 1),
+  timerBitsOneIn: oneIn(97, 19, 1),
   recoveryCutsOneIn: oneIn(13, 2, 1),
   slaveCrashesOneIn: oneIn(5, 2, 1),
   /** Of ten queues each. */

@@ -2,6 +2,7 @@ import { UpdateConsumerOffset } from '../../src/protocol/index.js';
 import { PROPERTY_CRC_SIZE } from '../../src/protocol/message/record.js';
 import { ENTRY_SIZE } from '../../src/store/consume-queue/entry-layout.js';
 import { segmentName } from '../../src/store/index.js';
+import { UNIT_SIZE } from '../../src/store/timer/log-layout.js';
 import { writeAt } from '../../testing/disk-pictures.js';
 import type { AgingStage } from './aging.js';
 import { faults, pick } from './faults.js';
@@ -116,6 +117,19 @@ const ailments = {
     await scene.awaitFullSet();
     victim.restart();
     await advance(4000);
+  },
+  async 'a bit flips in the timer'(scene) {
+    const { victim, master, random, workload, advance } = scene;
+    workload.deferred?.sendLongDelays(master);
+    workload.defers = false;
+    await advance(3000);
+    const path = `/store/timerlog/${victim.files.listSync('/store/timerlog').toSorted().at(-1)}`;
+    const end = victim.files.readFileSync(path)?.findLastIndex((byte) => byte !== 0) ?? 0;
+    flip(scene, path, Math.max(0, end - random.below(6 * UNIT_SIZE)));
+    // The newest units are read from memory.
+    if (victim.isLeading) victim.restart();
+    else elect(scene);
+    await advance(10_000);
   },
   async 'a segment cannot be read'(scene) {
     const { victim } = scene;

@@ -1,5 +1,5 @@
 import type { Logger } from '../../runtime/index.js';
-import { outMsOf, UnitMagic, type TimerUnit } from './log-layout.js';
+import { countOf, outMsOf, type TimerUnit } from './log-layout.js';
 import type { TimerCheckpoint } from './timer-checkpoint-file.js';
 import type { TimerLog } from './timer-log.js';
 import type { TimerWheel } from './timer-wheel.js';
@@ -131,7 +131,7 @@ class Replay {
     const { wheel } = this.options;
     const slot = wheel.slotAt(outMs);
     if (slot !== undefined && slot.lastPosition >= position) return;
-    wheel.chain(outMs, position, (unit.magic & UnitMagic.DELETE) === 0 ? 1 : -1);
+    wheel.chain(outMs, position, countOf(unit));
   }
 
   /** @returns the queue offset after the last message in the timer */
