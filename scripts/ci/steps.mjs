@@ -30,7 +30,10 @@ export const ciSteps = {
     inputs: core,
     isBackground: true,
   },
-  faults: { command: `${npm('test:faults')} && node scripts/check-failover-times.mjs`, inputs: core },
+  faults: {
+    command: `${npm('test:faults')} && node scripts/check-failover-times.mjs`,
+    inputs: [...core, 'apps/console/src/cli', 'apps/console/test/faults'],
+  },
   cluster: { command: built('node scripts/check-cluster.mjs failover'), inputs: servers },
   systems: { command: built('node scripts/check-systems.mjs windows alpine node24'), inputs: programs },
   services: { command: npm('test:services'), inputs: code },

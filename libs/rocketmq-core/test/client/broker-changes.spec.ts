@@ -71,6 +71,14 @@ describe('drain', () => {
     await procedures.drain('broker-b', leaving);
   });
 
+  it('does not wait for a group that was deleted with its topics', async () => {
+    for (const topic of ['%RETRY%gone', '%DLQ%gone']) await create(topic, 'all');
+    await send('%DLQ%gone', B, ['1']);
+    await admin.groups.delete('gone', { deleteTopics: true });
+    expect((await admin.topics.list()).join()).not.toContain('gone');
+    await admin.procedures.drain('broker-b', quick);
+  });
+
   it('waits for a transaction that the broker has given up', async () => {
     await cluster.startBroker({ brokerName: 'broker-c', transactionTimeOut: 10, transactionCheckInterval: 20, transactionCheckMax: 1 });
     await create('orders', { brokerName: 'broker-c' });
