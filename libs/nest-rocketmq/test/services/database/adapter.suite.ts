@@ -1,6 +1,7 @@
 // What every adapter must do in every dialect.
 import { eventually } from 'rocketmq-core/testing';
 import { rawCodec, StoreConfigurationError } from '../../../src/index.js';
+import { signal } from '../../listening.js';
 import { numbers } from './service.js';
 import type { World } from './world.js';
 
@@ -115,6 +116,29 @@ export function sendingContract(world: World): void {
     await world.testing.waitFor(world.topic, ({ payload }) => payload === 2);
     expect((await world.published()).filter((value) => value !== 4)).toEqual([1, 2]);
     expect(await service.health()).toEqual({ status: 'up', outbox: { waiting: 0, failed: 1, oldestAgeMs: 0 } });
+  });
+}
+
+export function lockingContract(world: World): void {
+  it.each([
+    ['one new key', ['a', 'a', 'a', 'a', 'a']],
+    ['neighbouring new keys', ['a', 'b', 'c', 'd', 'e']],
+  ])('commits all transactions that wait for %s when the holder rolls back', async (_name, keys) => {
+    if (world.dialect === 'mysql') await world.execute('TRUNCATE rocketmq_outbox_locks');
+    const { database, outbox } = await world.start({ relay: false });
+    const add = (tx: unknown, shardingKey: string) => outbox.add(tx, world.topic, 1, { shardingKey });
+    const locked = signal();
+    const waiters = Promise.all(keys.map((key) => locked.fired.then(() => database.transaction((tx) => add(tx, key)))));
+    const holder = database.transaction(async (tx) => {
+      for (const key of keys) await add(tx, key);
+      locked.fire();
+      await eventually(async () => (await world.waitingForKeys()) === keys.length);
+      // The holder must not queue behind its own waiters.
+      await add(tx, 'a');
+      throw new Error('out of stock');
+    });
+    await Promise.all([expect(holder).rejects.toThrow('out of stock'), waiters]);
+    expect(await world.count('rocketmq_outbox')).toBe(keys.length);
   });
 }
 

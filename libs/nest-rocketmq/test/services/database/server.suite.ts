@@ -1,7 +1,7 @@
 import { eventually } from 'rocketmq-core/testing';
 import { StoreConfigurationError, type DatabaseDialect } from '../../../src/index.js';
 import { abortedCalls } from './aborts.suite.js';
-import { idempotencyContract, MANY, sendingContract, startupContract } from './adapter.suite.js';
+import { idempotencyContract, lockingContract, MANY, sendingContract, startupContract } from './adapter.suite.js';
 import { checkRaces, keyRaces, relayRaces } from './dialect.suite.js';
 import { driver, libraries } from './libraries.js';
 import { numbers, Service } from './service.js';
@@ -49,7 +49,7 @@ export function describeServer(dialect: DatabaseDialect, start: () => Promise<Da
 
   describe.each(Object.entries(libraries))('with %s', (_name, open) => {
     const world = new World(dialect, () => open(dialect, server.url));
-    for (const contract of [idempotencyContract, sendingContract, startupContract]) contract(world);
+    for (const contract of [idempotencyContract, sendingContract, lockingContract, startupContract]) contract(world);
   });
 
   describe('races and faults', () => {
