@@ -2,13 +2,22 @@
 // neither the character set nor the `sql_mode` of a connection can change it. Times are UTC.
 import { createHash, randomUUID } from 'node:crypto';
 import { rowsOf, type Query } from './database-adapter.js';
-import { RELAY_IDLE_SECONDS, type Decision, type Dialect, type DueRow, type KeySql, type LogSql, type OutboxSql } from './dialect.js';
+import {
+  DURATION_MAX_MS,
+  RELAY_IDLE_SECONDS,
+  type Decision,
+  type Dialect,
+  type DueRow,
+  type KeySql,
+  type LogSql,
+  type OutboxSql,
+} from './dialect.js';
 import { MySqlLocks } from './mysql-locks.js';
 
 const NOW = 'UTC_TIMESTAMP(3)';
 const IN_MICROS = `${NOW} + INTERVAL ? MICROSECOND`;
-/** At most 285 years: beyond the year 9999 the sum is NULL, which INSERT IGNORE would store as a time in the past. */
-const micros = (ms: number) => Math.min(Math.round(ms * 1000), Number.MAX_SAFE_INTEGER);
+/** Beyond the year 9999 the sum is NULL, which INSERT IGNORE would store as a time in the past. */
+const micros = (ms: number) => Math.round(Math.min(ms, DURATION_MAX_MS) * 1000);
 
 const hashOf = (...parts: string[]) => createHash('sha256').update(JSON.stringify(parts)).digest();
 

@@ -82,6 +82,18 @@ export function sendingContract(world: World): void {
     expect(service.warnings).toEqual([]);
   });
 
+  it('sends nothing from the outbox when the transaction fails while `add` still writes', async () => {
+    const { database, outbox } = await world.start({ relay: false });
+    const writes: Promise<unknown>[] = [];
+    const placing = database.transaction((tx) => {
+      writes.push(outbox.add(tx, world.topic, 1, { shardingKey: 'key' }), Promise.reject(new Error('out of stock')));
+      return Promise.all(writes);
+    });
+    await expect(placing).rejects.toThrow('out of stock');
+    await Promise.allSettled(writes);
+    expect(await world.count('rocketmq_outbox')).toBe(0);
+  });
+
   it('relays bytes and text unchanged from a transaction that the application has opened', async () => {
     const service = await world.start();
     const [body, text] = [Buffer.from(numbers(256)), `订单😀'"\\?$1`];
