@@ -1,6 +1,9 @@
 // What every adapter must do in every dialect.
 import { eventually } from 'rocketmq-core/testing';
 import { rawCodec, StoreConfigurationError } from '../../../src/index.js';
+import { KeyTable } from '../../../src/idempotency/key-table.js';
+import { TransactionLog } from '../../../src/sending/transaction-log.js';
+import { TransactionRunner } from '../../../src/sql/transaction-runner.js';
 import { signal } from '../../listening.js';
 import { numbers } from './service.js';
 import type { World } from './world.js';
@@ -50,14 +53,15 @@ export function idempotencyContract(world: World): void {
       for (const payload of values)
         await service.database.sendInTransaction({ destination: world.topic, payload }, () => Promise.resolve());
     };
-    const tables = ['rocketmq_idempotency', 'rocketmq_transactions'];
+    const tables = ['rocketmq_idempotency', 'rocketmq_transactions'] as const;
     await send(1, 2);
     await eventually(async () => (await service.effects()).length === 2);
     await world.execute(...tables.map((table) => `UPDATE ${table} SET expires_at = '2000-01-01'`));
     await send(1);
     await eventually(async () => (await service.effects()).length === 3);
-    await world.testing.advance(5 * 60_000);
-    await eventually(async () => (await world.count('rocketmq_transactions')) < 3);
+    const runner = new TransactionRunner(world.library.adapter);
+    await new KeyTable(runner, tables[0]).purge();
+    await new TransactionLog(runner, tables[1], 0).purge();
     for (const table of tables) expect(await world.count(table)).toBe(1);
   });
 }

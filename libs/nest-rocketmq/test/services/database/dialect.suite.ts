@@ -125,6 +125,19 @@ export function keyRaces(world: World): void {
     expect(await service.effects()).toEqual([1, 2]);
   });
 
+  it('purges every table without a job of the application', async () => {
+    const { database, outbox } = await world.start({ relay: false });
+    await table().run(entry('k'), nothing);
+    await database.sendInTransaction({ destination: world.topic, payload: 1 }, (tx) =>
+      outbox.add(tx, world.topic, 2, { shardingKey: 'k' }),
+    );
+    const tables = ['rocketmq_idempotency', 'rocketmq_transactions', ...(world.dialect === 'mysql' ? ['rocketmq_outbox_locks'] : [])];
+    await world.execute(...tables.map((name) => `UPDATE ${name} SET expires_at = '2000-01-01'`));
+    await world.testing.advance(5 * 60_000);
+    for (const name of tables) await eventually(async () => (await world.count(name)) === 0);
+    expect(await world.count('rocketmq_outbox')).toBe(1);
+  });
+
   it('purges more than one batch, past a key that a handler holds', async () => {
     const runner = new TransactionRunner(world.library.adapter);
     await runner.maintain(async (query) => {
