@@ -35,6 +35,10 @@ async function deliveries(stopped: TimerBed): Promise<string[][]> {
   return [early, all];
 }
 
+function flip({ disk }: TimerBed, path: string, bit: number): void {
+  writeAt(disk, path, bit >> 3, Buffer.from([(disk.readFileSync(path)?.[bit >> 3] ?? 0) ^ (1 << (bit & 7))]));
+}
+
 const expected = [['first'], ['first', 'a', 'b', 'new', 'c', 'rolled']];
 
 describe('a timer with damaged files delivers each message once, and none early', () => {
@@ -47,10 +51,9 @@ describe('a timer with damaged files delivers each message once, and none early'
       const wrong: string[] = [];
       for (const bit of sampleOf([...Array(size * 8).keys()], sizes.timerBitsOneIn)) {
         const bed = await stoppedTimer();
-        const position = from + (bit >> 3);
-        writeAt(bed.disk, path, position, Buffer.from([(bed.disk.readFileSync(path)?.[position] ?? 0) ^ (1 << (bit & 7))]));
+        flip(bed, path, from * 8 + bit);
         const found = await deliveries(bed);
-        if (!isDeepStrictEqual(found, expected)) wrong.push(`bit ${bit & 7} of byte ${position}: ${JSON.stringify(found)}`);
+        if (!isDeepStrictEqual(found, expected)) wrong.push(`bit ${bit}: ${JSON.stringify(found)}`);
       }
       expect(wrong).toEqual([]);
     },
@@ -79,4 +82,14 @@ describe('a timer with damaged files delivers each message once, and none early'
     expect(await master.delivered()).toEqual(['first', 'rolled']);
     await master.close();
   });
+});
+
+it('loses no message that became due during a stop when a bit of the checkpoint has flipped', async () => {
+  for (const bit of sampleOf([...Array(48 * 8).keys()], sizes.timerBitsOneIn)) {
+    const stopped = await stoppedTimer();
+    flip(stopped, '/store/config/timercheck', bit);
+    stopped.clock.skip(10_000);
+    const [, all] = await deliveries(stopped);
+    expect([bit, new Set(all)]).toEqual([bit, new Set(expected[1])]);
+  }
 });

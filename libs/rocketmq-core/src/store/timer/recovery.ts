@@ -41,9 +41,10 @@ const LAST_UNITS = 1024;
  * This store continues from the checkpoint, because overdue messages leave no unit.
  */
 export function recoverTimer(options: TimerRecoveryOptions): TimerStart {
-  const { log, wheel, checkpoint, hadCheckpoint, logger } = options;
+  const { log, wheel, hadCheckpoint, logger } = options;
+  const checkpoint = plausible(options.checkpoint, wheel);
   const { readTimeMs, logFlushedPosition } = checkpoint;
-  const replay = new Replay(options);
+  const replay = new Replay({ ...options, checkpoint });
   const visit = (unit: TimerUnit, position: number) => replay.take(unit, position);
   const end = log.scan(startOf(options), visit);
   log.startAt(end, logFlushedPosition);
@@ -59,8 +60,20 @@ export function recoverTimer(options: TimerRecoveryOptions): TimerStart {
     oldestMs: readTimeMs > 0 ? readTimeMs : oldestOf(wheel),
     queueOffset,
     isWaiting: (physicalOffset) => replay.recent.has(physicalOffset),
-    deliveredBelow: checkpoint.queueOffset,
+    deliveredBelow: options.checkpoint.queueOffset,
     waitingBelow: replay.newest === undefined ? 0 : (options.queueOffsetOf(replay.newest) ?? -1) + 1,
+  };
+}
+
+/** The checkpoint has no checksum, but a second value bounds both of its claims. A claim that is too low can only repeat messages. */
+function plausible(checkpoint: TimerCheckpoint, wheel: TimerWheel): TimerCheckpoint {
+  const { readTimeMs, queueOffset, masterQueueOffset, dataVersion } = checkpoint;
+  // 4.x and the first 5.0 do not write when they have saved the file.
+  const savedMs = dataVersion.timestamp || Infinity;
+  return {
+    ...checkpoint,
+    readTimeMs: wheel.tickOf(Math.min(readTimeMs, savedMs)) * wheel.precisionMs,
+    queueOffset: Math.min(queueOffset, masterQueueOffset),
   };
 }
 
