@@ -27,6 +27,8 @@ const OTHER_FILES = [
   'config/delayOffset.json',
   'config/replicaRole.json',
   'config/timermetrics',
+  'config/timercheck',
+  'timerwheel',
 ];
 
 /** @returns whether the file has the original byte again */
@@ -107,11 +109,14 @@ const ailments = {
     await waitFor('all machines have the right offset', isSaved);
   },
   async 'a bit flips in another file'(scene) {
-    const { victim, random, advance } = scene;
+    const { victim, random, advance, workload } = scene;
+    const index = `index/${victim.files.listSync('/store/index')[0]}`;
     const path = pick(
       random,
-      OTHER_FILES.map((name) => `/store/${name}`).filter((one) => victim.files.existsSync(one)),
+      [...OTHER_FILES, index].map((name) => `/store/${name}`).filter((one) => victim.files.existsSync(one)),
     );
+    // The index may then lack keys, but must cost no message.
+    if (path.endsWith(index)) workload.failedIndexes.add(victim.host);
     flip(scene, path, random.below((victim.files.readFileSync(path)?.findLastIndex((byte) => byte !== 0) ?? 0) + 1));
     await expose(scene);
     await scene.awaitFullSet();
@@ -142,10 +147,12 @@ const ailments = {
     scene.workload.rewind();
     await scene.waitFor('the store is moved aside', isAside);
   },
-  async 'a segment disappears'({ victim, waitFor }) {
+  async 'a segment disappears'({ victim, random, waitFor }) {
     const { path } = victim.segmentAt(0);
     victim.isDamaged = true;
+    if (random.below(2) === 0) victim.kill();
     victim.files.removeSync(path);
+    victim.start();
     await waitFor('the segment is back', () => victim.files.existsSync(path));
   },
   async 'the disk of the master refuses writes'(scene) {
