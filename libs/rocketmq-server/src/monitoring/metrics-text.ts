@@ -2,7 +2,7 @@ import { setImmediate as nextTurn } from 'node:timers/promises';
 import { Counter, Gauge, Registry } from 'prom-client';
 import type { Metric } from 'rocketmq-core/broker';
 
-const SAMPLES_PER_TURN = 500;
+const SAMPLES_PER_TURN = 200;
 
 /** Prints metrics in the text format of Prometheus, in slices: one turn for the samples of thousands of groups would block a broker for a second. */
 export async function metricsText(metrics: readonly Metric[]): Promise<Buffer> {

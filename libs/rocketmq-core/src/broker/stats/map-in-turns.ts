@@ -1,6 +1,6 @@
 import type { Clock } from '../../runtime/index.js';
 
-const ITEMS_PER_TURN = 500;
+const ITEMS_PER_TURN = 100;
 
 /** As `map`, but lets the broker serve requests in between. */
 export async function mapInTurns<T, R>(clock: Pick<Clock, 'nextTurn'>, items: Iterable<T>, map: (item: T) => R | Promise<R>): Promise<R[]> {
