@@ -130,8 +130,4 @@ it('a cluster grows to three brokers and shrinks to one without losing a message
   await eventually(() => orderly.bodies.length >= load.rounds);
   const byKey = (numbers: number[]) => numbers.sort((a, b) => (a % KEYS) - (b % KEYS));
   expect(byKey(orderly.bodies.map(Number))).toEqual(byKey([...Array(load.rounds).keys()]));
-  console.log(
-    load.rounds,
-    failing.map((f) => f.bodies.length - load.sent.length),
-  );
 }, 900_000);

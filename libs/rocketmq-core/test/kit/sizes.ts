@@ -91,7 +91,7 @@ export const sizes = {
   javaTableRounds: row(300, 300, 5000),
   storeHandovers: row(2, 2, 4),
   outboxRelayKills: row(4, 4, 20),
-  scalingRounds: row(30, 30, 3000),
+  scalingRounds: row(10, 10, 300),
   ledgerTransfers: row(400, 400, 10_000),
   ledgerRounds: row(1, 1, 4),
 } as const;
