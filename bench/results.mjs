@@ -15,6 +15,7 @@ const headings = new Map([
   ['servers and clients', 'Servers and clients'],
   ['nest', 'Nest applications'],
   ['pace', 'Pace of listeners'],
+  ['backlog', 'Memory of a backlog'],
   ['database', 'Idempotency and outbox'],
   ['cost', 'CPU time of the broker'],
   ['pop', 'POP'],

@@ -75,6 +75,29 @@ describe.each(['queue', 'message'] as const)('with loadBalancing %s', (loadBalan
     },
   );
 
+  it('runs fewer calls at once when their decompressed bodies are large', async () => {
+    await scene.send(numbered(6, 'x'.repeat(300_000)));
+    const counts = new Inbox<number>();
+    let running = 0;
+    const onMessage = async () => {
+      counts.add((running += 1));
+      await sleep(clock, 50);
+      running -= 1;
+    };
+    await scene.member({ loadBalancing, pullThresholdSizeForTopic: 1, onMessage });
+    expect(Math.max(...(await counts.until(6)))).toBe(2);
+  });
+
+  it('fills more places than one answer has messages', async () => {
+    await sendKey('a', 130);
+    const onMessage = async (message: ReceivedMessage) => {
+      calls.add(textOf(message));
+      await calls.until(130);
+    };
+    await scene.member({ loadBalancing, concurrency: 200, onMessage });
+    expect(new Set(await calls.until(130)).size).toBe(130);
+  });
+
   it('continues at once when the rate limit is removed', async () => {
     await sendKey('a', 3);
     const member = await scene.member({

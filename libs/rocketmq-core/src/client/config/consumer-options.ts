@@ -60,7 +60,10 @@ export interface PushConsumerOptions extends ListenerShare, OrderOptions, Broadc
   readonly pullThresholdSizeForQueue?: number;
   /** Pulling pauses when all queues of this consumer together have more cached messages, 1 to 6553500; default: no limit. */
   readonly pullThresholdForTopic?: number;
-  /** Pulling pauses when all queues of this consumer together have larger cached messages, MiB, 1 to 102400; default 48. */
+  /**
+   * Pulling pauses when all queues of this consumer together have larger cached messages, MiB, 1 to 102400. By default the push consumers of a client
+   * share 32. A listener gets no further call while the bodies in its running calls take half of this size.
+   */
   readonly pullThresholdSizeForTopic?: number;
   /** Pulling pauses when the first and the last cached offset of one queue are further apart, 1 to 65535; default 2000. */
   readonly consumeConcurrentlyMaxSpan?: number;

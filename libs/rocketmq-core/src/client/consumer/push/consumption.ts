@@ -10,6 +10,7 @@ import type { BatchListener } from '../../message-types.js';
 import type { GroupOffsets } from '../../offsets/group-offsets.js';
 import { RemoteOffsets } from '../../offsets/remote-offsets.js';
 import { messageIdOf, plainBody } from '../../received-message.js';
+import { runningBytesMax } from '../cache-budget.js';
 import type { GroupPeers } from '../members/group-peers.js';
 import { reportCall } from './delivery/call-report.js';
 import { ConcurrentDelivery } from './delivery/concurrent-delivery.js';
@@ -134,7 +135,8 @@ function orderlyDelivery(
   });
 }
 
-const sharesOf = ({ settings: { shares, shareOf } }: ConsumptionParts) => new DeliveryShares(shares, shareOf);
+const sharesOf = ({ settings: { shares, shareOf, pullThresholdSizeForTopic } }: ConsumptionParts) =>
+  new DeliveryShares(shares, shareOf, runningBytesMax(pullThresholdSizeForTopic));
 
 // As Java: ConsumeMessageConcurrentlyService drops failed messages in broadcasting mode. They are not stored anywhere else, so the offset may pass
 // them.

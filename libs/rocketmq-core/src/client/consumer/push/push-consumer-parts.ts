@@ -6,6 +6,7 @@ import type { ConsumerMembership } from '../../instance/membership.js';
 import type { RouteFinder } from '../../instance/route-finder.js';
 import type { RouteTable } from '../../instance/route-table.js';
 import type { Namespace } from '../../namespace/namespace.js';
+import type { CacheAccount } from '../cache-budget.js';
 import type { IsolatedCalls } from './delivery/isolated-calls.js';
 import type { GroupOffsets } from '../../offsets/group-offsets.js';
 import type { Redelivery } from './delivery/redelivery.js';
@@ -23,6 +24,8 @@ export interface PushConsumerParts {
   readonly redelivery: Redelivery;
   readonly isolatedCalls: IsolatedCalls;
   readonly stopSignals: StopSignals;
+  /** The queues of the client that share the default cache budget. */
+  readonly cacheAccounts: Set<CacheAccount>;
   readonly namespace: Namespace | undefined;
   readonly callTimeoutMs: number;
   readonly nameServers: () => readonly string[];

@@ -117,6 +117,7 @@ export class CrashGuard {
         run.signal.addEventListener('abort', () => resolve(call.abort(run.signal.reason as Error))),
       );
       verdicts = callListener(this.parts, call, (given) => given);
+      run.bodyBytes = call.bodyBytes;
       await Promise.race([verdicts, aborted]);
       if (!run.aborted) run.startedMs = Infinity;
     }
@@ -133,6 +134,6 @@ export class CrashGuard {
   }
 
   private isWanted(run: DeliveryRun): boolean {
-    return !run.aborted && !run.processQueue.dropped && this.mayCall(run);
+    return !run.aborted && !run.processQueue.dropped && run.share.hasMemory && this.mayCall(run);
   }
 }

@@ -6,6 +6,8 @@ import type { CachedMessage, DeliveryQueue } from './process-queue.js';
 export class DeliveryRun {
   /** Index among the running calls; -1 when the call does not run. */
   index = -1;
+  /** Its part of `runningBytes` of the share. */
+  bodyBytes = 0;
   private controller: AbortController | undefined;
   private abortReason: Error | undefined;
 

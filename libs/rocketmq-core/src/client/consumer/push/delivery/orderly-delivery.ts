@@ -6,7 +6,7 @@ import { queueKey, queueText } from '../../../message-queues.js';
 import { hungCall } from '../../../problems/obstacles.js';
 import type { Attempts, ProblemTable } from '../../../problems/problem-table.js';
 import { shardingKeyOf } from '../../../producer/queue-choice.js';
-import { failuresOf, messageIdOf, originalTopic } from '../../../received-message.js';
+import { failuresOf, messageIdOf, originalTopic, propertyIn } from '../../../received-message.js';
 import { BatchWait } from './batch-wait.js';
 import { CrashGuard, SKIPPED } from './crash-guard.js';
 import type { Delivery, DeliveryParts } from './delivery.js';
@@ -39,6 +39,9 @@ export interface OrderlyDeliveryParts extends DeliveryParts {
   /** Gives up a message that has failed too often. Does not throw. @returns false when it is not stored elsewhere: the queue then has to wait */
   readonly giveUp: (cached: CachedMessage, queue: MessageQueue, reason: string | undefined) => Promise<boolean>;
 }
+
+/** Does not parse all properties, which would stay in memory while the message waits. */
+const keyOf = ({ message }: CachedMessage) => shardingKeyOf({ get: (name) => propertyIn(message, name) }) ?? '';
 
 function hasCallFor(queue: MessageQueue, candidates: Iterable<OrderedQueue>): boolean {
   for (const { processQueue, workingCount } of candidates)
@@ -115,7 +118,7 @@ export class OrderlyDelivery implements Delivery {
     const queue = this.queues.get(processQueue) ?? new OrderedQueue(processQueue, this.parts.clock);
     this.queues.set(processQueue, queue);
     if (!this.parts.isByKey) this.add(queue, '', messages);
-    else for (const cached of messages) this.add(queue, shardingKeyOf(cached.message.properties) ?? '', [cached]);
+    else for (const cached of messages) this.add(queue, keyOf(cached), [cached]);
     this.pump();
   }
 
@@ -274,7 +277,7 @@ export class OrderlyDelivery implements Delivery {
       if (this.listenerTurn.isOver(nowMs)) await this.listenerTurn.next();
       // Keys, and queues under a rate limit, take turns after each call: a busy one would starve the others.
       keepsPlace = !isByKey && share.limiter === undefined && share.taken <= share.concurrency && nowMs <= endMs;
-    } while (keepsPlace && share.isolatedCount === 0 && this.dueShare(queue, backlog) === share);
+    } while (keepsPlace && share.hasMemory && share.isolatedCount === 0 && this.dueShare(queue, backlog) === share);
     backlog.hasPlace = false;
     queue.workingCount -= 1;
     share.taken -= 1;
