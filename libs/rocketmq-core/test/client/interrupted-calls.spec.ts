@@ -28,7 +28,14 @@ afterAll(() => cluster.stop());
 beforeEach(async () => void (scene = await new SharingScene({ namesrvAddr: cluster.namesrvAddr }, `calls${sceneCount++}`).start(1)));
 afterEach(() => scene.stop());
 
-const consumed = () => eventually(async () => (await scene.admin.groups.lag(scene.name, scene.name)) === 0);
+/** Polls rarely, because the fake time advances quickly only while no request is open. */
+const consumed = (group = scene.name) =>
+  eventually(
+    'no lag',
+    () => scene.admin.groups.lag(group, scene.name),
+    (lag) => lag === 0,
+    { pauseMs: 500 },
+  );
 const letters = async (count: number) => (await scene.deadLetters(count)).map(({ message, reason }) => `${textOf(message)}: ${reason}`);
 
 /** The connections close before the client can send anything more. */
@@ -140,7 +147,7 @@ it('does not blame a slow message for the crashes that another group of its proc
     await started;
   };
   await supervise();
-  await eventually(async () => (await scene.admin.groups.lag(`${scene.name}-bad`, scene.name)) === 0);
+  await consumed(`${scene.name}-bad`);
   await consumed();
   expect(await letters(0)).toEqual([]);
   const killers = await (await scene.client()).deadLetters().peek(`${scene.name}-bad`);
@@ -152,6 +159,7 @@ it('finds a message that kills its process late in a long call, and leaves no si
   await scene.send(['slow']);
   const supervise = (): Promise<void> => mortal({ loadBalancing: 'queue' }, (_, die) => wait(3100).then(die).then(supervise));
   await supervise();
+  await consumed();
   expect(await letters(1)).toEqual([expect.stringMatching(/^slow: the process died/)]);
   expect(process.listenerCount('SIGTERM')).toBe(listenerCount);
 });

@@ -29,7 +29,7 @@ const WHEN_FAILED_MS = 1000;
 const WHEN_EMPTY_MS = 10;
 
 /** POPs at once during a backlog. With a single one, the round trip would limit the rate. */
-const PARALLEL_MAX = 4;
+const PARALLEL_MAX = 8;
 
 /** Pops one topic at one broker, whenever the listeners have room. */
 export class PopLoop {

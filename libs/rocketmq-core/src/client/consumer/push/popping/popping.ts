@@ -176,7 +176,10 @@ export class Popping {
       const free = share.hasPlace ? (share.concurrency - share.taken) * share.batchSizeMax : 0;
       const ahead = this.handled.get(share)?.read(clock.monotonic()).sum ?? 0;
       const allowed = share.limiter?.expectedWithin(AHEAD.bucketMs * AHEAD.bucketCount, share.batchSizeMax) ?? Infinity;
-      return Math.max(0, Math.min(free + ahead, allowed) - delivery.waitingFor(share));
+      const waiting = delivery.waitingFor(share);
+      const wanted = Math.min(free + ahead, allowed) - waiting;
+      // While the listener has enough to do, one larger POP later is cheaper than several small ones.
+      return wanted >= Math.min(waiting, POP_COUNT_MAX) ? wanted : 0;
     });
     return Math.min(room, settings.pullThresholdForQueue);
   }
