@@ -111,6 +111,8 @@ export class PullLoop {
   /** Messages were consumed. Pulls again when the cache is at most half full. */
   progress(): void {
     this.parts.forwarder.proceed();
+    // Filtered messages at the end of the queue would otherwise count as lag until the held pull returns.
+    if (!this.parts.processQueue.dropped) this.advance(this.nextOffset);
     if (this.pause?.until !== 'room') return;
     this.parts.attempts.passed();
     if (this.exceededLimit(0.5) === undefined) this.pause.end();
@@ -196,7 +198,7 @@ export class PullLoop {
       case 'found':
         return this.found(outcome);
       case 'nothing':
-        this.advance(outcome);
+        this.advance(outcome.nextOffset);
         return undefined;
       case 'moved':
         this.parts.logger.log('warn', 'the broker does not have the pull offset, it named another one', {
@@ -213,14 +215,14 @@ export class PullLoop {
   private found(outcome: PullOutcome & { kind: 'found' }): Pause {
     const { processQueue, deliver, limits } = this.parts;
     const messages = processQueue.put(outcome.messages, outcome.bounds);
-    this.advance(outcome);
+    this.advance(outcome.nextOffset);
     if (messages.length === 0) return undefined;
     deliver(messages);
     const { pullIntervalMs } = limits;
     return pullIntervalMs > 0 ? { ms: pullIntervalMs } : undefined;
   }
 
-  private advance({ nextOffset }: { readonly nextOffset: number }): void {
+  private advance(nextOffset: number): void {
     const { processQueue, offsets } = this.parts;
     this.nextOffset = nextOffset;
     // With an empty cache the group has passed everything up to here, also messages with other tags. As Java: correctTagsOffset.
