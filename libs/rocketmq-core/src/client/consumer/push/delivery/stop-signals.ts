@@ -31,13 +31,14 @@ export class StopSignals {
     };
   }
 
-  private readonly received = (signal: NodeJS.Signals): void => {
+  /** @param signal undefined when the application has emitted the event itself */
+  private readonly received = (signal?: NodeJS.Signals): void => {
     for (const observer of this.observers) observer();
     this.observers.clear();
     this.flush();
     this.stopIfUnused();
     // eslint-disable-next-line no-restricted-properties -- without this listener the signal would already have ended the process
-    if (process.listenerCount(signal) === 0) process.kill(process.pid, signal);
+    if (signal !== undefined && process.listenerCount(signal) === 0) process.kill(process.pid, signal);
   };
 
   private stopIfUnused(): void {
