@@ -61,11 +61,7 @@ for (const path of pages.filter((path) => path.startsWith(`docs${sep}`))) {
   if (!isNamed) violations.push(`${index} does not name ${path}`);
 }
 
-violations.push(
-  ...translationViolations(new Map(pages.map((path) => [path.replaceAll(sep, '/'), text(path)]))).filter((line) =>
-    line.startsWith('README'),
-  ),
-);
+violations.push(...translationViolations(new Map(pages.map((path) => [path.replaceAll(sep, '/'), text(path)]))));
 
 for (const violation of violations) console.error(violation);
 if (violations.length > 0) process.exitCode = 1;
