@@ -3,11 +3,11 @@
 brokerClusterName: {{ .Values.clusterName | quote }}
 brokerName: {{ .Values.brokerName | quote }}
 brokerIP1: $(POD_NAME).{{ include "rocketmq.domain" . }}
-bindAddress: {{ include "rocketmq.bindAddress" . | quote }}
+bindAddress: 0.0.0.0
 listenPort: 10911
 haListenPort: 10912
 grpcServerPort: {{ .Values.grpc.enabled | ternary 8081 -1 }}
-managementAddress: {{ include "rocketmq.bindAddress" . | quote }}
+managementAddress: 0.0.0.0
 managementPort: 10915
 managementHttps: {{ .Values.tls.enabled }}
 storePathRootDir: /data/store

@@ -23,7 +23,7 @@ spec:
           # It has no credentials: viewers log in as users of the cluster.
           args:
             - console
-            - {{ include "rocketmq.bindAddress" . | print "--host=" | quote }}
+            - --host=0.0.0.0
             - --namesrvAddr={{ include "rocketmq.namesrvAddr" . }}
             - {{ append $console.allowedHosts (include "rocketmq.serviceHosts" (list . "-console")) | join "," | print "--allowedHosts=" | quote }}
             {{- if $console.readOnly }}

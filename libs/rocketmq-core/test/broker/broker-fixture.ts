@@ -11,7 +11,6 @@ import {
   type Command,
   type ConsumerData,
   type HeaderOf,
-  type LanguageName,
   type HeartbeatData,
   type SubscriptionData,
 } from '../../src/protocol/index.js';
@@ -30,9 +29,8 @@ export class TestClient {
     private readonly address: () => string,
     readonly clientId: string,
     routes: readonly Route[] = [],
-    language: LanguageName = 'NODE_JS',
   ) {
-    this.client = new RemotingClient({ clock: new SystemClock(), logger: silentLogger, routes, identity: { language } });
+    this.client = new RemotingClient({ clock: new SystemClock(), logger: silentLogger, routes });
   }
 
   call<C extends Command>(command: C, header: HeaderOf<C['request']>, options: Partial<CallOptions> = {}): Promise<Answer<C>> {
@@ -138,8 +136,8 @@ export class BrokerFixture {
     return this.current;
   }
 
-  client(clientId = 'client', routes: readonly Route[] = [], language?: LanguageName): TestClient {
-    const client = new TestClient(() => this.broker.address, clientId, routes, language);
+  client(clientId = 'client', routes: readonly Route[] = []): TestClient {
+    const client = new TestClient(() => this.broker.address, clientId, routes);
     this.clients.push(client);
     return client;
   }

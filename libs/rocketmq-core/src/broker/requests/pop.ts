@@ -85,7 +85,7 @@ async function popMessage(
     startAt: (header.initMode ?? INIT_MODE_FIRST) === INIT_MODE_FIRST ? 'first' : 'last',
     maxReconsumeTimes: header.maxReconsumeTimes,
     holder: header.holder === 'push' || header.holder === 'simple' ? header.holder : undefined,
-    isApacheClient: isApacheClient(request),
+    rewinds: header.order === true && isApacheClient(request),
   };
   const { found, restCount: restNum, isFull } = await pop.pop(selectionOf(request), terms, waitingOf(request));
   const reviveQid = reviveQidOf(header.order);

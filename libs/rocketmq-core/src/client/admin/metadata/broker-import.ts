@@ -33,11 +33,6 @@ function attributeChanges(wanted: Attributes, current: Attributes = new Map()): 
   return changes;
 }
 
-/** The lists of mqadmin write an attribute as `+name`. */
-function withPlainAttributes<T extends { readonly attributes: Attributes }>(row: T): T {
-  return { ...row, attributes: new Map([...row.attributes].map(([name, value]) => [name.replace(/^\+/, ''), value])) };
-}
-
 const policyLines = ({ policies = [] }: AclInfo): string[] =>
   policies.flatMap(({ policyType, entries = [] }) =>
     entries.map(({ resource, decision, actions = [], sourceIps = [] }) =>
@@ -83,7 +78,7 @@ export class BrokerImport {
     const { brokerName, address } = this.broker;
     return this.run.apply(brokerName, {
       table: 'topics',
-      rows: topics.map(withPlainAttributes),
+      rows: topics,
       existing: async () => (await new TopicAdmin(call).configs(address, options)).values(),
       nameOf: ({ topicName }) => topicName,
       isSame: isDeepStrictEqual,
@@ -101,7 +96,7 @@ export class BrokerImport {
     const admin = new GroupAdmin(call, new TopicAdmin(call));
     await run.apply(target.brokerName, {
       table: 'groups',
-      rows: groups.map(withPlainAttributes),
+      rows: groups,
       existing: async () => (await reader.groups()).groups,
       nameOf: ({ groupName }) => groupName,
       isSame: (group, current) => isDeepStrictEqual({ ...group, subscriptionDataSet: undefined }, current),

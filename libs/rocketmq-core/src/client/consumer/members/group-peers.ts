@@ -16,7 +16,6 @@ export interface GroupPeersParts extends Omit<BrokerPeersParts, 'own'> {
 export class GroupPeers {
   private readonly brokers = new Map<string, BrokerPeers>();
   private own = new MemberSubscriptions([]);
-  private ownKey = '';
   private logged: string | undefined;
   private isRunning = false;
 
@@ -43,9 +42,7 @@ export class GroupPeers {
   refresh(): void {
     const shared = this.parts.shared();
     if (!this.isRunning || shared.length === 0) return;
-    const ownKey = JSON.stringify(shared.map(({ topic, type, expression }) => [topic, type, expression]));
-    if (ownKey !== this.ownKey) this.own = new MemberSubscriptions(shared.map(subscriptionData));
-    this.ownKey = ownKey;
+    this.own = new MemberSubscriptions(shared.map(subscriptionData));
     for (const { topic } of shared) for (const { brokerName } of this.parts.table.subscribeQueues(topic)) this.at(brokerName);
     for (const peers of this.brokers.values()) peers.refresh();
   }

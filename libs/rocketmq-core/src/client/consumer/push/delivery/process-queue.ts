@@ -54,7 +54,6 @@ export class ProcessQueue implements DeliveryQueue {
   private readonly window = new Deque<CachedMessage>();
   /** The highest offset that was ever put, also of messages that are done. */
   private highestOffset: number | undefined;
-  private highestDoneOffset = -1;
   private cachedCount = 0;
   private cachedBytes = 0;
   private isDropped = false;
@@ -89,7 +88,7 @@ export class ProcessQueue implements DeliveryQueue {
 
   /** Whether messages after the first one are done before it. */
   get isOvertaken(): boolean {
-    return this.highestDoneOffset > (this.firstOffset ?? Infinity);
+    return this.window.length > this.cachedCount;
   }
 
   /** Whether this consumer has lost the queue: its messages are discarded and its offset no longer moves. */
@@ -121,7 +120,6 @@ export class ProcessQueue implements DeliveryQueue {
     for (const cached of messages) {
       if (cached.done) continue;
       cached.done = true;
-      this.highestDoneOffset = Math.max(this.highestDoneOffset, cached.message.queueOffset);
       this.cachedCount -= 1;
       this.cachedBytes -= cached.message.bodySize;
     }
