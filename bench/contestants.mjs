@@ -91,7 +91,7 @@ export function apacheProcess(folder, kind, mainClass, args, jvm) {
 const mainClasses = { namesrv: 'org.apache.rocketmq.namesrv.NamesrvStartup', broker: 'org.apache.rocketmq.broker.BrokerStartup' };
 
 /** Starts the `namesrv` or the `broker` of the contestant `apache` or `ours`. */
-export function startServer(name, kind, { folder, confFiles, cwd = root }, options) {
+export function startServer(name, kind, { folder, confFiles, cwd = root, node }, options) {
   if (name === 'apache') {
     const jvm = kind === 'broker' ? options.javaBroker : options.javaNamesrv;
     return apacheProcess(folder, kind, mainClasses[kind], ['-c', confFiles[kind]], jvm.split(' '));
@@ -99,7 +99,7 @@ export function startServer(name, kind, { folder, confFiles, cwd = root }, optio
   // Another build runs with its own options of Node.
   const line = cwd === root ? options[kind] : `${commandOf(kind, cwd)} -c <conf>`;
   const [command, ...args] = line.split(' ').map((word) => (word === '<conf>' ? confFiles[kind] : word));
-  return launch(`our ${kind}`, command, args, { cwd });
+  return launch(`our ${kind}`, node ?? command, args, { cwd });
 }
 
 /** Apache's broker with its gRPC proxy in one JVM. LOCAL mode is the cheapest: the proxy calls the broker without remoting. */

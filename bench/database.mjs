@@ -5,7 +5,8 @@ import { NestFactory } from '@nestjs/core';
 import { transformFileSync } from '@swc/core';
 import { createPool } from 'mysql2/promise';
 import * as nest from 'nest-rocketmq';
-import { createHash } from 'node:crypto';
+import assert from 'node:assert/strict';
+import { createHash, randomUUID } from 'node:crypto';
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
@@ -39,6 +40,12 @@ function loadKit(name) {
   return import(pathToFileURL(join(folder, `test/kit/${name}.js`)).href);
 }
 
+const hashOf = (group, key) => createHash('sha256').update(`${group} ${key}`).digest();
+const insertIgnore = async (client, row) =>
+  (await client.query('INSERT IGNORE INTO rocketmq_idempotency VALUES (?, ?, UTC_TIMESTAMP(3) + INTERVAL 1 DAY)', row))[0].affectedRows ===
+  1;
+
+/** `claim` only inserts the key. `claimChecked` does what `@Idempotent` does, and returns the check that the transaction still holds the key. */
 const databases = {
   PostgreSQL: {
     start: async () => (await loadKit('postgres')).Postgres.start(),
@@ -49,6 +56,13 @@ const databases = {
       const insert = `INSERT INTO rocketmq_idempotency VALUES ($1, $2, now() + interval '1 day') ON CONFLICT DO NOTHING`;
       return (await client.query(insert, [group, key])).rowCount === 1;
     },
+    async claimChecked(client, group, key) {
+      const insert = `INSERT INTO rocketmq_idempotency AS stored VALUES ($1, $2, now() + interval '1 day')
+        ON CONFLICT (consumer_group, message_key) DO UPDATE SET expires_at = excluded.expires_at WHERE stored.expires_at <= now() RETURNING expires_at::text`;
+      const [row] = (await client.query(insert, [group, key])).rows;
+      const select = 'SELECT 1 FROM rocketmq_idempotency WHERE consumer_group = $1 AND message_key = $2 AND expires_at = $3';
+      return row && (async () => (await client.query(select, [group, key, row.expires_at])).rowCount === 1);
+    },
     fill: (outbox, rows) => `INSERT INTO ${outbox} (id, topic, ordering_key, attributes, body)
       SELECT gen_random_uuid(), 'relayed', n % ${KEYS}, '{}', repeat('1', 100)::bytea FROM generate_series(1, ${rows}) AS n`,
   },
@@ -57,9 +71,11 @@ const databases = {
     open: createPool,
     adapt: nest.mysql2Adapter,
     connect: (pool) => pool.getConnection(),
-    async claim(client, group, key) {
-      const insert = `INSERT IGNORE INTO rocketmq_idempotency VALUES (?, '', UTC_TIMESTAMP(3) + INTERVAL 1 DAY)`;
-      return (await client.query(insert, [createHash('sha256').update(`${group} ${key}`).digest()]))[0].affectedRows === 1;
+    claim: (client, group, key) => insertIgnore(client, [hashOf(group, key), '']),
+    async claimChecked(client, group, key) {
+      const row = [hashOf(group, key), randomUUID()];
+      const select = 'SELECT 1 FROM rocketmq_idempotency WHERE id = ? AND owner = ?';
+      return (await insertIgnore(client, row)) && (async () => (await client.query(select, row))[0].length === 1);
     },
     fill: (outbox, rows) => `INSERT INTO ${outbox} (id, topic, ordering_key, ordering_hash, attributes, body, added_at)
       SELECT uuid(), 'relayed', seq % ${KEYS}, unhex(sha2(seq % ${KEYS}, 256)), '{}', repeat('1', 100), UTC_TIMESTAMP() FROM seq_1_to_${rows}`,
@@ -83,11 +99,11 @@ function meter(total) {
   return { rate, tick };
 }
 
-/** Measures both sides in each round, in changing order. The first round warms up. */
-async function inPairs(measure) {
+/** Measures all sides in each round, in changing order. The first round warms up. */
+async function inRounds(sides, measure) {
   const pairs = Array.from({ length: rounds + 1 }, () => ({}));
   for (const [round, pair] of pairs.entries())
-    for (const side of round % 2 === 0 ? ['base', 'subject'] : ['subject', 'base']) pair[side] = await measure(side, round);
+    for (const side of round % 2 === 0 ? sides : sides.toReversed()) pair[side] = await measure(side, round);
   return pairs.slice(1);
 }
 
@@ -106,15 +122,21 @@ async function listeners({ database, pool, adapter, namesrvAddr }) {
   const [registry, transactions, topic] = [app.get(nest.RocketMQListenerRegistry), app.get(nest.RocketMQDatabase), adapter.dialect];
   for (const name of [topic, 'relayed']) await createTopic(app, name, QUEUES);
   await app.get(nest.RocketMQTemplate).sendBatch(topic, [...Array(messages).keys()], { timeoutMs: 30_000 });
-  const byHand = async (id, context) => {
+  const byHand = (claim) => async (id, context) => {
     const client = await database.connect(pool);
     await client.query('BEGIN');
-    if (await database.claim(client, context.getGroup(), context.getMessage().messageId)) await charge(client, id);
+    const claimed = await claim(client, context.getGroup(), context.getMessage().messageId);
+    if (claimed) await charge(client, id);
+    if (typeof claimed === 'function') assert(await claimed());
     await client.query('COMMIT');
     client.release();
   };
-  const sides = { base: { handler: byHand }, subject: { idempotent: {}, handler: (id) => charge(transactions.current(), id) } };
-  return inPairs(async (side, round) => {
+  const sides = {
+    base: { handler: byHand(database.claimChecked) },
+    subject: { idempotent: {}, handler: (id) => charge(transactions.current(), id) },
+    unchecked: { handler: byHand(database.claim) },
+  };
+  return inRounds(Object.keys(sides), async (side, round) => {
     const group = `${topic}-${side}-${round}`;
     running = meter(messages);
     await registry.register({ id: group, topic, group, consumeFrom: 'first', ...sides[side] });
@@ -123,7 +145,7 @@ async function listeners({ database, pool, adapter, namesrvAddr }) {
 }
 
 function relays({ database, pool, adapter, namesrvAddr }) {
-  return inPairs(async (side, round) => {
+  return inRounds(['base', 'subject'], async (side, round) => {
     const tables = { outbox: side === 'base' ? `few_${round}` : 'many' };
     if (side === 'base' || round === 0) {
       for (const statement of nest.databaseSchema(adapter.dialect, tables)) await pool.query(statement);
@@ -141,8 +163,14 @@ async function measure(name, namesrvAddr) {
   const pool = database.open(server.url);
   const parts = { database, pool, namesrvAddr, adapter: database.adapt(pool) };
   try {
+    const rates = await listeners(parts);
     return [
-      { title: `${name}: idempotent listener to one written by hand`, goal: 0.9, pairs: await listeners(parts) },
+      { title: `${name}: idempotent listener to the same statements by hand`, goal: 0.9, pairs: rates },
+      {
+        title: `${name}: the same, by hand without the check before COMMIT`,
+        goal: 0.9,
+        pairs: rates.map(({ subject, unchecked }) => ({ subject, base: unchecked })),
+      },
       { title: `${name}: relay with ${whole(manyRows)} rows to ${whole(FEW_ROWS)}`, goal: 1, pairs: await relays(parts) },
     ];
   } finally {

@@ -5,8 +5,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { parseArgs } from 'node:util';
-import { Worker } from 'node:worker_threads';
 import { choosePorts, contestants, requireBuilds, usual } from './contestants.mjs';
+import { inParallel, PARALLEL, startBystander } from './growth/clients.mjs';
 import { Wire } from './growth/wire.mjs';
 import { residentMib } from './processes.mjs';
 import { hardware, inRounds, table, whole } from './report.mjs';
@@ -20,17 +20,8 @@ const { values: flags } = parseArgs({
   },
 });
 const counts = flags.counts.split(',').map(Number);
-const PARALLEL = 64;
 
 requireBuilds(['ours']);
-
-async function inParallel(count, run) {
-  let next = 0;
-  const worker = async () => {
-    while (next < count) await run(next++);
-  };
-  await Promise.all(Array.from({ length: PARALLEL }, worker));
-}
 
 async function untilOpen(port) {
   for (;;) {
@@ -38,21 +29,6 @@ async function untilOpen(port) {
     if (wire !== undefined) return wire;
     await sleep(50);
   }
-}
-
-/** Another client, in its own thread, which asks every few milliseconds and keeps the longest wait. */
-async function startBystander(port) {
-  const worker = new Worker(new URL('./growth/bystander.mjs', import.meta.url), { workerData: { port } });
-  const answer = () => new Promise((resolve) => worker.once('message', resolve));
-  await answer();
-  return {
-    /** The longest wait in ms since the last call. */
-    longestMs: () => {
-      worker.postMessage('longest');
-      return answer();
-    },
-    stop: () => worker.terminate(),
-  };
 }
 
 /** The clients of one step: they connect, join, and leave together. */

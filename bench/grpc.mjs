@@ -1,8 +1,10 @@
 // What Apache's Java SDK costs our broker, beside Apache's proxy and broker in one JVM, and what an unused gateway adds to a start.
-// Usage: npm run bench:grpc -- [--messages 20000] [--warm-up 100000] [--rounds 3] [--starts 9] [--only ours] [--other <built clone>] [--save]
+// Usage: npm run bench:grpc -- [--messages 20000] [--warm-up 100000] [--rounds 3] [--starts 9] [--only ours] [--other <built clone>]
+//   [--node <binary of a second Node>] [--save]
+import { execFileSync } from 'node:child_process';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { join, resolve as resolvePath } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { parseArgs } from 'node:util';
 import { ClientInstance } from 'rocketmq-core/client';
@@ -16,7 +18,8 @@ import { save } from './results.mjs';
 
 const texts = { messages: '20000', 'warm-up': '100000', rounds: '3', starts: '9', only: 'apache,ours', broker: usual.broker };
 const flags = Object.fromEntries(Object.entries(texts).map(([name, text]) => [name, { type: 'string', default: text }]));
-const options = { ...usual, ...parseArgs({ options: { ...flags, other: { type: 'string' }, save: { type: 'boolean' } } }).values };
+const optional = { other: { type: 'string' }, node: { type: 'string' }, save: { type: 'boolean' } };
+const options = { ...usual, ...parseArgs({ options: { ...flags, ...optional } }).values };
 const home = mkdtempSync(join(tmpdir(), 'bench-grpc-'));
 process.on('exit', () => rmSync(home, { recursive: true, force: true, maxRetries: 5 }));
 
@@ -29,13 +32,14 @@ function printed({ child, exited, title, output }, pattern) {
   });
 }
 
-async function start(name) {
-  const [folder, ports] = [join(home, name), await choosePorts()];
+async function start(name, node) {
+  const [folder, ports] = [mkdtempSync(join(home, name)), await choosePorts()];
   const [namesrvAddr, grpcServerPort] = [`127.0.0.1:${ports.namesrv}`, (await freePorts(8)) + 6];
   // A cold JVM would refuse sends that wait for 200 ms.
   const settings = { grpcServerPort, waitTimeMillsInSendQueue: 10_000, osPageCacheBusyTimeOutMills: 10_000 };
   const place = {
     folder,
+    node,
     cwd: name === 'other' ? options.other : undefined,
     confFiles: writeConf({ folder, ports, flush: 'ASYNC_FLUSH', settings }),
   };
@@ -91,7 +95,9 @@ async function bystander({ address }, work) {
 
 async function underLoad() {
   const contestants = [];
-  for (const name of [...(options.other ? ['other'] : []), ...options.only.split(',')]) contestants.push(await start(name));
+  const names = [...(options.other ? ['other'] : []), ...options.only.split(',')];
+  for (const name of names) contestants.push(await start(name));
+  if (options.node) for (const name of names) if (name !== 'apache') contestants.push(await start(name, resolvePath(options.node)));
   const source = join(import.meta.dirname, 'grpc/SdkLoad.java');
   const load = launch('the SDK', 'java', ['-XX:+UseSerialGC', `-Duser.home=${home}`, '-cp', classPath('client-java', '5.2.2'), source]);
   for (const contestant of contestants) await warmUp([contestant.server.pid], () => round(load, contestant, options['warm-up']));
@@ -104,6 +110,13 @@ async function underLoad() {
     }
   }
   await Promise.all([load, ...contestants.map(({ server }) => server)].map((program) => program.kill()));
+  const first = tableOf(contestants.slice(0, names.length));
+  if (!options.node) return first;
+  const version = execFileSync(options.node, ['--version'], { encoding: 'utf8' }).trim();
+  return [...first, `\nOn Node ${version}:\n`, ...tableOf(names.map((name) => contestants.findLast((one) => one.name === name)))];
+}
+
+function tableOf(contestants) {
   const row = (title, key) => {
     const samples = contestants.map(({ rounds }) => rounds.map((figures) => figures[key]));
     const ratios = samples.slice(0, -1).map((values) => median(values.map((value, at) => samples.at(-1)[at] / value)).toFixed(2));

@@ -1,18 +1,51 @@
-// Keeps the report of a measurement in results.md: one section for each name, the newest only.
+// Keeps the newest report of each measurement in results.md, and makes the summary and the chart from them.
+// Usage: node bench/results.mjs      makes summary and chart again, for example after a merge
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { format, resolveConfig } from 'prettier';
+import { chartOf } from './results/chart.mjs';
+import { summaryOf, summaryTable } from './results/summary.mjs';
+import { withoutWorkingNotes } from './results/tables.mjs';
 
-const path = join(import.meta.dirname, 'results.md');
+const SUMMARY = /(?<=<!-- summary -->)[^]*(?=<!-- end of summary -->)/;
+
+/** The sections by the names that `--save` takes. Any other name is its own heading. */
+const headings = new Map([
+  ['servers', 'Servers and clients'],
+  ['servers and clients', 'Servers and clients'],
+  ['nest', 'Nest applications'],
+  ['pace', 'Pace of listeners'],
+  ['backlog', 'Memory of a backlog'],
+  ['database', 'Idempotency and outbox'],
+  ['cost', 'CPU time of the broker'],
+  ['pop', 'POP'],
+  ['semantics', 'Transactions, filters and order'],
+  ['security', 'Signatures and TLS'],
+  ['replication', 'Replication'],
+  ['growth', 'Growth'],
+  ['console', 'Console'],
+  ['weight', 'Size of the client'],
+  ['store', 'Store'],
+]);
+
+async function rewrite(folder, newSections) {
+  const path = join(folder, 'results.md');
+  const [intro, ...saved] = readFileSync(path, 'utf8').split(/^## /m);
+  const sections = new Map([...saved.map((text) => /(.*)([^]*)/.exec(text).slice(1)), ...newSections]);
+  const summary = summaryOf(sections);
+  const parts = [
+    intro.replace(SUMMARY, `\n\n${summaryTable(summary)}\n\n`),
+    ...[...sections].map(([heading, text]) => `## ${heading}\n${text}`),
+  ];
+  writeFileSync(path, await format(parts.join('\n\n'), { ...(await resolveConfig(path)), parser: 'markdown' }));
+  if (SUMMARY.test(intro)) writeFileSync(join(folder, 'results.svg'), chartOf(summary));
+}
 
 /** `report` is Markdown that begins with a heading of the first level. */
-export async function save(name, report) {
-  const [intro, ...sections] = readFileSync(path, 'utf8').split(/^(?=## )/m);
-  const date = new Date().toISOString().slice(0, 10);
-  const body = report.slice(report.indexOf('\n')).replace(/^## /gm, '### ');
-  const section = `## ${name}, ${date}\n${body}\n\n`;
-  const at = sections.findIndex((one) => one.startsWith(`## ${name}, `));
-  if (at === -1) sections.push(section);
-  else sections[at] = section;
-  writeFileSync(path, await format(intro + sections.join(''), { ...(await resolveConfig(path)), parser: 'markdown' }));
+export async function save(name, report, folder = import.meta.dirname) {
+  const { version } = JSON.parse(readFileSync(join(import.meta.dirname, '../package.json'), 'utf8'));
+  const body = withoutWorkingNotes(report.slice(report.indexOf('\n'))).replaceAll(/^## /gm, '### ');
+  await rewrite(folder, [[headings.get(name) ?? name, `Version ${version}, ${new Date().toISOString().slice(0, 10)}. ${body.trim()}`]]);
 }
+
+if (process.argv[1] === import.meta.filename) await rewrite(import.meta.dirname, []);

@@ -65,6 +65,6 @@ Java broker \`${javaBroker}\`, name server \`${javaNamesrv}\`. Failed or missing
 
 ${table(['', ...columns(titleOf, () => 'ratio'), 'goal'], rows).join('\n')}
 
-${table(['CPU µs of our client for a message', 'servers', 'ours', 'other', 'ratio', 'goal'], clientRows).join('\n')}
+${table(['CPU µs of our client for a message', 'servers', 'ours', 'baseline', 'ratio', 'goal'], clientRows).join('\n')}
 `;
 }

@@ -149,7 +149,7 @@ try {
   rmSync(data, { recursive: true, force: true });
 }
 
-const judged = (ratio, goal) => `${ratio.toFixed(2)}${goal === undefined ? '' : ` (≥ ${goal}: ${ratio >= goal ? 'met' : 'missed'})`}`;
+const judged = (ratio, goal) => `${ratio.toFixed(2)}${goal === undefined ? '' : ` (goal ≥ ${goal}: ${ratio >= goal ? 'met' : 'missed'})`}`;
 const titles = { apache: `Java → ${contestants.apache.title}`, ours: 'Java → ours', ourClient: 'ours → ours' };
 const rows = Object.entries(titles).flatMap(([name, title]) =>
   (results[name] ?? []).map(({ rate, share, serverCpu, clientCpu }, at) => [

@@ -80,4 +80,4 @@ for (const part of parts) {
 }
 const report = storeReport(sections, `${hardware()}${small ? ', small form' : ''}; medians of ${flags.rounds} rounds, for appends of 5`);
 console.log(report);
-if (flags.save) await save('store', report);
+if (flags.save) await save('store', report, join(root, 'bench/store'));

@@ -85,7 +85,7 @@ async function serverReport() {
     return [title, ...[0, 1].map((side) => whole(median(pairs.map((pair) => pair[side][at])))), ranged(ratios)];
   });
   const method = `Name server and broker as two processes, without the gRPC port. Median of ${PAIRS} pairs.`;
-  return [method, '', ...table(['', 'this build', 'other build', 'ratio'], rows)];
+  return [method, '', ...table(['', 'this build', 'other build', 'ratio to the other build'], rows)];
 }
 
 try {

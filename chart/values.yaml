@@ -10,6 +10,10 @@ image:
 clusterName: DefaultCluster
 brokerName: broker-a
 clusterDomain: cluster.local
+# '::' in a cluster with only IPv6.
+bindAddress: 0.0.0.0
+# Leaves user and group to the platform, as OpenShift demands. Otherwise both are 10001.
+platformAssignsUser: false
 
 auth:
   # A Secret with the keys admin-password, cluster-secret and, during a rotation, alternate-cluster-secret. It replaces the three values below.
@@ -24,6 +28,8 @@ tls:
   enabled: true
   # A Secret with tls.crt, tls.key and ca.crt, as cert-manager writes it. Empty: the chart generates one.
   existingSecret: ''
+  # More host names, such as that of a load balancer. They count only when the certificate is generated, at the installation.
+  extraHosts: []
 
 broker:
   # Settings of docs/settings.md by their names, such as flushDiskType: SYNC_FLUSH.
@@ -42,6 +48,8 @@ broker:
   antiAffinity: required
   # A restarted pod has a new address, and the DNS of a cluster may give out the old one for 30 s.
   readyDelaySeconds: 35
+  # With `OnDelete`, an upgrade changes a pod only when you delete it.
+  updateStrategy: RollingUpdate
   priorityClassName: ''
   podAnnotations: {}
   nodeSelector: {}
@@ -50,6 +58,8 @@ broker:
 grpc:
   enabled: true
   serviceType: ClusterIP
+  # `None` for a load balancer that refuses ClientIP. It then has to keep each client at one pod itself.
+  sessionAffinity: ClientIP
   serviceAnnotations: {}
 
 console:
@@ -68,6 +78,10 @@ backup:
   existingClaim: ''
   # In the format of cron. Empty: only on demand.
   schedule: ''
+  # Of the schedule, such as Asia/Shanghai. Empty: that of the cluster, usually UTC.
+  timeZone: ''
+  # A backup that takes longer fails.
+  deadlineSeconds: 43200
   # A folder of that claim. Pods with an empty volume restore it before they start.
   restoreFrom: ''
   resources:

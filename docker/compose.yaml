@@ -16,6 +16,7 @@ services:
     build: ..
     image: rocketmq-nest
     command: namesrv
+    restart: unless-stopped
     environment:
       <<: *access
       # The name server does not know the users of the broker: key-value settings, routes and brokers are readable without a login.
@@ -26,6 +27,7 @@ services:
   broker:
     image: rocketmq-nest
     command: broker -n namesrv:9876
+    restart: unless-stopped
     depends_on: [namesrv]
     environment:
       <<: *access

@@ -1,8 +1,7 @@
 // Installed from git, the root package holds the others as folders, whose dependencies npm does not see when it plans the install. So the root repeats them. This checks
 // that it repeats exactly those, and that all packages have one version.
 import assert from 'node:assert/strict';
-import { projects } from './build/tree.mjs';
-import { manifest } from './packages/projects.mjs';
+import { manifest, projects } from './build/tree.mjs';
 
 const root = manifest('.');
 const folders = Object.values(root.dependencies).flatMap((spec) => /^file:(.*)/.exec(spec)?.[1] ?? []);

@@ -9,6 +9,7 @@
 import { copyFileSync, existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join, resolve } from 'node:path';
+import { manifest } from './build/tree.mjs';
 import { runApplication } from './packages/applications.mjs';
 import {
   applications,
@@ -22,7 +23,7 @@ import { runConsole } from './packages/console.mjs';
 import { filesOf } from './packages/imports.mjs';
 import { install, newApplication, ways } from './packages/installs.mjs';
 import { runJavaClient } from './packages/java-client.mjs';
-import { compile, manifest, nestOf, project, run, runContract, withoutSlowStart } from './packages/projects.mjs';
+import { compile, nestOf, project, run, runContract, withoutSlowStart } from './packages/projects.mjs';
 import { environmentWith } from './packages/toolchain.mjs';
 import { runTutorial } from './packages/tutorial.mjs';
 

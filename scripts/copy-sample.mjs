@@ -1,8 +1,9 @@
 // Copies the order service into a project that stands alone, with the packages of this clone as tarballs.
 // Usage: npm run copy-sample -- <new folder>
 import { execFileSync } from 'node:child_process';
-import { cpSync, existsSync, mkdirSync, readdirSync, readFileSync, renameSync, statSync, writeFileSync } from 'node:fs';
+import { cpSync, existsSync, mkdirSync, readdirSync, renameSync, statSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
+import { manifest } from './build/tree.mjs';
 
 const SAMPLE = 'apps/sample-order';
 const LIBRARIES = ['rocketmq-core', 'nest-rocketmq', 'rocketmq-grpc'];
@@ -23,7 +24,6 @@ const TOOLS = [
   'typescript',
 ];
 
-const manifestOf = (folder) => JSON.parse(readFileSync(join(folder, 'package.json'), 'utf8'));
 const sorted = (entries) => Object.fromEntries(entries.sort(([a], [b]) => a.localeCompare(b, 'en')));
 
 function refuse(reason) {
@@ -51,7 +51,7 @@ for (const part of ['src', 'test', 'migrations']) cpSync(join(SAMPLE, part), joi
 renameSync(join(target, 'src/standalone.ts'), join(target, 'src/main.ts'));
 cpSync(join(SAMPLE, 'standalone'), target, { recursive: true });
 
-const [root, sample, copy] = ['.', SAMPLE, target].map(manifestOf);
+const [root, sample, copy] = ['.', SAMPLE, target].map(manifest);
 const tarballOf = (name) => `${name}-${root.version}.tgz`;
 for (const tarball of LIBRARIES.map(tarballOf)) cpSync(join(packed, tarball), join(target, 'vendor', tarball));
 const dependencies = sorted([

@@ -1,6 +1,6 @@
 // Publishing a name is a promise, so it takes an entry in a committed list: the declarations of the newest release, or `released/next.json`.
-import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { manifest } from './build/tree.mjs';
 
 const PACKAGES = ['libs/rocketmq-core', 'libs/nest-rocketmq', 'libs/rocketmq-grpc', 'libs/rocketmq-server', 'apps/console'];
 /** Only the packages of this project use these entry points. */
@@ -9,7 +9,7 @@ const PRIVATE = ['./internal', './launch', './gateway'];
 /** The entry points of a checkout, each with the name that a program imports, its built declarations and its source. */
 export function publicEntries(root) {
   return PACKAGES.flatMap((folder) => {
-    const { name, exports } = JSON.parse(readFileSync(join(root, folder, 'package.json'), 'utf8'));
+    const { name, exports } = manifest(join(root, folder));
     return Object.entries(exports)
       .filter(([path, target]) => !PRIVATE.includes(path) && target.import?.types !== undefined)
       .map(([path, target]) => {

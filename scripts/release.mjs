@@ -5,8 +5,7 @@ import { createHash } from 'node:crypto';
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { parseArgs } from 'node:util';
-import { projects } from './build/tree.mjs';
-import { manifest } from './packages/projects.mjs';
+import { manifest, projects } from './build/tree.mjs';
 
 /** Through a shell, because npm is a batch file on Windows. */
 const run = (command) => execSync(command, { stdio: ['ignore', 'ignore', 'inherit'] });

@@ -1,7 +1,8 @@
 // Checks the documents against the tree: the paths and log lines that they quote exist, every byte layout has its page, every relative link leads to an
-// existing page and heading, the index names every page, and both languages of the README correspond. Prints each violation; exit code 1 when there is one.
+// existing page and heading, the index names every page, and the Chinese pages match the English ones. Prints each violation; exit code 1 when there is one.
 import { existsSync, readFileSync, readdirSync } from 'node:fs';
 import { dirname, join, relative, sep } from 'node:path';
+import { anchorsOf, translationViolations } from './translations.mjs';
 
 const violations = [];
 const skipped = new Set(['node_modules', 'dist', '.git', '.cache', 'data', 'coverage', 'golden']);
@@ -38,15 +39,6 @@ for (const [firstCell] of text('docs/troubleshooting.md').matchAll(/^\| `[^|]+/g
   }
 }
 
-/** Where links to a heading lead, as GitHub makes them. */
-const anchorsOf = (page) =>
-  [...page.matchAll(/^#+ (.*)$/gm)].map(([, heading]) =>
-    heading
-      .toLowerCase()
-      .replaceAll(/[^\p{L}\p{N}\s_-]/gu, '')
-      .replaceAll(' ', '-'),
-  );
-
 const relativeLinksOf = (path) => [...text(path).matchAll(/\]\((?!https?:|mailto:)([^)#\s]*)(?:#([^)]*))?\)/g)];
 
 // The generated pages of docs/api link to anchors inside tables.
@@ -61,33 +53,15 @@ for (const path of pages) {
   }
 }
 
-const index = join('docs', 'README.md');
-const indexed = new Set([index, ...relativeLinksOf(index).map(([, target]) => join('docs', target))]);
-for (const path of pages.filter((path) => path.startsWith(`docs${sep}`) && !indexed.has(path)))
-  violations.push(`${index} does not name ${path}`);
-
-/** The parts of a README that a translation leaves as they are. Their order counts, except within a sentence. */
-function untranslatedParts(path) {
-  const fenced = /^```[^]*?^```$/gm;
-  const prose = text(path).replaceAll(fenced, '');
-  const withoutComments = (block) => block.replaceAll(/ +(?:#|\/\/) .*$/gm, '');
-  return {
-    'code blocks': text(path).match(fenced)?.map(withoutComments),
-    'headings and list items': prose.match(/^(?:#+|-) /gm),
-    // Each language links to the other one.
-    links: prose.match(/(?<=\]\()(?!README)[^)]+|(?<=<)https?:[^>]+/g),
-    'names in backticks': prose.match(/`[^`]+`/g)?.sort(),
-    numbers: prose.match(/\d+(?:\.\d+)*/g)?.sort(),
-  };
+const chinese = join('docs', 'zh-CN');
+for (const path of pages.filter((path) => path.startsWith(`docs${sep}`))) {
+  const folder = path.startsWith(chinese) ? chinese : 'docs';
+  const index = join(folder, 'README.md');
+  const isNamed = path === index || relativeLinksOf(index).some(([, target]) => join(folder, target) === path);
+  if (!isNamed) violations.push(`${index} does not name ${path}`);
 }
 
-const [english, chinese] = ['README.md', 'README.zh-CN.md'].map(untranslatedParts);
-for (const kind of Object.keys(english)) {
-  const [parts, others] = [english[kind] ?? [], chinese[kind] ?? []];
-  const at = (parts.length > others.length ? parts : others).findIndex((_, place) => parts[place] !== others[place]);
-  if (at >= 0)
-    violations.push(`the ${kind} of README.md and README.zh-CN.md differ: ${parts[at] ?? 'nothing'} against ${others[at] ?? 'nothing'}`);
-}
+violations.push(...translationViolations(new Map(pages.map((path) => [path.replaceAll(sep, '/'), text(path)]))));
 
 for (const violation of violations) console.error(violation);
 if (violations.length > 0) process.exitCode = 1;

@@ -12,12 +12,12 @@ const PLACE = resolve('libs/nest-rocketmq/examples');
 const ENTRY_POINTS = ['nest-rocketmq', 'rocketmq-core/client', '@nestjs/common', '@nestjs/core', '@nestjs/microservices'];
 const NAMES = resolve('tools/example-names.d.ts');
 
-/** Pages that people write: in the root, beside each package, and below docs/, where docs/api is generated. */
+/** Pages that people write: in the root, beside each package, and below docs/, where docs/api is generated. Translations repeat the English code. */
 function writtenPages() {
   const packages = ['libs', 'apps'].flatMap((folder) => readdirSync(folder).map((name) => join(folder, name)));
   const beside = ['.', ...packages].flatMap((folder) => readdirSync(folder).map((name) => join(folder, name)));
   const below = readdirSync('docs', { recursive: true }).map((name) => join('docs', name));
-  return [...beside, ...below].filter((path) => path.endsWith('.md') && !path.startsWith(join('docs', 'api')));
+  return [...beside, ...below].filter((path) => path.endsWith('.md') && !path.includes('zh-CN') && !path.startsWith(join('docs', 'api')));
 }
 
 const pages = process.argv.length > 2 ? process.argv.slice(2) : writtenPages();

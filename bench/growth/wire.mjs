@@ -65,7 +65,7 @@ export class Wire {
     return answer;
   }
 
-  async #done(command, header, body) {
+  async done(command, header, body) {
     const { code, remark } = await this.ask(command, header, body);
     if (code !== 0) throw new Error(`${command.name}: ${code} ${remark}`);
   }
@@ -80,7 +80,7 @@ export class Wire {
       topicFilterType: 'SINGLE_TAG',
       order: false,
     };
-    return this.#done(UpdateAndCreateTopic, header);
+    return this.done(UpdateAndCreateTopic, header);
   }
 
   createGroup(groupName) {
@@ -100,7 +100,7 @@ export class Wire {
       consumeTimeoutMinute: 15,
       attributes: new Map(),
     };
-    return this.#done(UpdateAndCreateSubscriptiongroup, {}, encodeSubscriptionGroupConfig(config));
+    return this.done(UpdateAndCreateSubscriptiongroup, {}, encodeSubscriptionGroupConfig(config));
   }
 
   join(clientID, groupName) {
@@ -122,7 +122,7 @@ export class Wire {
       unitMode: false,
     };
     const heartbeat = { clientID, consumerDataSet: [consumer], producerDataSet: [], heartbeatFingerprint: 0, withoutSub: false };
-    return this.#done(HeartBeat, {}, encodeHeartbeatData(heartbeat));
+    return this.done(HeartBeat, {}, encodeHeartbeatData(heartbeat));
   }
 
   close() {

@@ -42,6 +42,6 @@ export function report(results, { names, modes, senders, size, seconds, rounds, 
       names.flatMap((name) => modes.map((mode) => row(name, mode))),
     ),
     '',
-    ...table(['Ours', `Sends/s to Apache, ≥ ${rateRatioMin}`], modes.slice(1).map(goals)),
+    ...table(['Ours', `Sends/s to Apache (goal ≥ ${rateRatioMin})`], modes.slice(1).map(goals)),
   ].join('\n');
 }

@@ -16,6 +16,16 @@ groups:
         annotations:
           summary: No server of {{ $labels.job }} answers.
           action: Start all replicas at once, because a single one does not become ready.
+      # Pods that are pending or deleted are no targets, so they have no `up` at all.
+      - alert: RocketMQClusterMissing
+        expr: >-
+          (max by (job) (max_over_time(up{job=~".*rocketmq.*"}[1d])) unless on (job) up{job=~".*rocketmq.*"})
+          or on () absent(up{job=~".*rocketmq.*"})
+        for: 3m
+        labels: { severity: critical }
+        annotations:
+          summary: Prometheus finds no server of {{ or $labels.job "RocketMQ" }}.
+          action: Check that the pods exist and are scheduled, and that the scrape selects them. For a removed cluster, silence this for a day.
       - alert: RocketMQDiskFilling
         expr: rocketmq_storage_commit_log_disk_ratio > 0.8
         for: 10m

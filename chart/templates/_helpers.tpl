@@ -69,9 +69,11 @@ enableServiceLinks: false
 imagePullSecrets: {{ toJson .Values.image.pullSecrets }}
 securityContext:
   runAsNonRoot: true
+  {{- if not .Values.platformAssignsUser }}
   runAsUser: 10001
   runAsGroup: 10001
   fsGroup: 10001
+  {{- end }}
   fsGroupChangePolicy: OnRootMismatch
   seccompProfile: { type: RuntimeDefault }
 {{- end }}
@@ -83,4 +85,30 @@ securityContext:
   allowPrivilegeEscalation: false
   readOnlyRootFilesystem: true
   capabilities: { drop: [ALL] }
+{{- end }}
+
+{{/* `--reuse-values` from an earlier chart lacks newer values, so the templates repeat their defaults. */}}
+{{- define "rocketmq.bindAddress" -}}
+{{ .Values.bindAddress | default "0.0.0.0" }}
+{{- end }}
+
+{{/*
+Kubernetes restarts the pods from the last to the first, and with `Parallel` waits only for those that it has passed. So it would take a second
+replica down while an earlier one is not ready. `lookup` finds nothing at an installation and in `helm template`.
+*/}}
+{{- define "rocketmq.checkMajority" -}}
+{{- $unready := "" -}}
+{{- range $index := until 3 -}}
+{{- $name := printf "%s-%d" (include "rocketmq.name" $) $index -}}
+{{- $pod := lookup "v1" "Pod" $.Release.Namespace $name -}}
+{{- $isReady := false -}}
+{{- range dig "status" "conditions" list $pod -}}
+{{- if and (eq .type "Ready") (eq .status "True") (not $pod.metadata.deletionTimestamp) }}{{ $isReady = true }}{{ end -}}
+{{- end -}}
+{{- if not $isReady -}}
+{{- $unready = $name -}}
+{{- else if $unready -}}
+{{- fail (printf "%[1]s is not ready, so a restart of %[2]s would stop the set. Wait for it. To repair it by this upgrade, set broker.updateStrategy=OnDelete and then delete %[1]s" $unready $name) -}}
+{{- end -}}
+{{- end -}}
 {{- end }}

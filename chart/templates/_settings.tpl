@@ -3,11 +3,11 @@
 brokerClusterName: {{ .Values.clusterName | quote }}
 brokerName: {{ .Values.brokerName | quote }}
 brokerIP1: $(POD_NAME).{{ include "rocketmq.domain" . }}
-bindAddress: 0.0.0.0
+bindAddress: {{ include "rocketmq.bindAddress" . | quote }}
 listenPort: 10911
 haListenPort: 10912
 grpcServerPort: {{ .Values.grpc.enabled | ternary 8081 -1 }}
-managementAddress: 0.0.0.0
+managementAddress: {{ include "rocketmq.bindAddress" . | quote }}
 managementPort: 10915
 managementHttps: {{ .Values.tls.enabled }}
 storePathRootDir: /data/store

@@ -10,11 +10,16 @@ metadata:
 spec:
   # Without a schedule it is only the template for `kubectl create job --from`.
   schedule: {{ $backup.schedule | default "@yearly" | quote }}
+  {{- with $backup.timeZone }}
+  timeZone: {{ quote . }}
+  {{- end }}
   suspend: {{ empty $backup.schedule }}
   concurrencyPolicy: Forbid
   jobTemplate:
     spec:
       backoffLimit: 3
+      # A Job that hangs would hold up all later ones.
+      activeDeadlineSeconds: {{ $backup.deadlineSeconds | default 43200 | int }}
       template:
         metadata:
           labels:

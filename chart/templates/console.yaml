@@ -23,7 +23,7 @@ spec:
           # It has no credentials: viewers log in as users of the cluster.
           args:
             - console
-            - --host=0.0.0.0
+            - {{ include "rocketmq.bindAddress" . | print "--host=" | quote }}
             - --namesrvAddr={{ include "rocketmq.namesrvAddr" . }}
             - {{ append $console.allowedHosts (include "rocketmq.serviceHosts" (list . "-console")) | join "," | print "--allowedHosts=" | quote }}
             {{- if $console.readOnly }}

@@ -22,6 +22,9 @@ kind: Secret
 type: kubernetes.io/tls
 metadata:
   {{- include "rocketmq.metadata" (list . "-tls" "broker") | nindent 2 }}
+  annotations:
+    # After a change to an existingSecret, the pods that have not restarted yet still mount this one.
+    helm.sh/resource-policy: keep
 data:
   {{- with (lookup "v1" "Secret" .Release.Namespace (include "rocketmq.tlsSecret" .)).data }}
   {{- toYaml . | nindent 2 }}
@@ -29,7 +32,7 @@ data:
   {{- $name := include "rocketmq.name" . }}
   {{- $hosts := printf "*.%s,%s" (include "rocketmq.domain" .) (include "rocketmq.serviceHosts" (list . "-grpc")) | splitList "," | compact }}
   {{- $authority := genCA (printf "%s-ca" $name) 3650 }}
-  {{- $certificate := genSignedCert $name nil $hosts 3650 $authority }}
+  {{- $certificate := genSignedCert $name nil (concat $hosts (.Values.tls.extraHosts | default list)) 3650 $authority }}
   ca.crt: {{ b64enc $authority.Cert }}
   tls.crt: {{ b64enc $certificate.Cert }}
   tls.key: {{ b64enc $certificate.Key }}

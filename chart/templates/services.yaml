@@ -23,7 +23,7 @@ metadata:
 spec:
   type: {{ .Values.grpc.serviceType }}
   # One gateway renews the messages of a client, which may open several connections.
-  sessionAffinity: ClientIP
+  sessionAffinity: {{ .Values.grpc.sessionAffinity | default "ClientIP" }}
   selector:
     {{- include "rocketmq.selector" (list . "broker") | nindent 4 }}
   ports:

@@ -2,6 +2,8 @@
 {{- $selector := include "rocketmq.selector" (list . "broker") | fromYaml | toJson -}}
 {{- $users := include "rocketmq.usersSecret" . -}}
 {{- $scheme := .Values.tls.enabled | ternary "HTTPS" "HTTP" -}}
+{{- $strategy := $broker.updateStrategy | default "RollingUpdate" -}}
+{{- if and .Release.IsUpgrade (eq $strategy "RollingUpdate") }}{{ include "rocketmq.checkMajority" . }}{{ end -}}
 apiVersion: apps/v1
 kind: StatefulSet
 metadata:
@@ -12,6 +14,14 @@ spec:
   serviceName: {{ include "rocketmq.name" . }}
   # No replica becomes ready alone. Updates still take one pod at a time.
   podManagementPolicy: Parallel
+  updateStrategy:
+    type: {{ $strategy }}
+    {{- if eq $strategy "RollingUpdate" }}
+    rollingUpdate: { partition: 0 }
+    {{- else }}
+    # Removes the default that the API server has filled in.
+    rollingUpdate: null
+    {{- end }}
   selector:
     matchLabels: {{ $selector }}
   template:

@@ -7,6 +7,8 @@ export const namesIn = (folder) => (existsSync(folder) ? readdirSync(folder) : [
 /** The folders of the libraries and applications. */
 export const projects = () => Object.values(JSON.parse(readFileSync('nest-cli.json', 'utf8')).projects).map(({ root }) => root);
 
+export const manifest = (path) => JSON.parse(readFileSync(join(path, 'package.json'), 'utf8'));
+
 export const isSource = (file) => /\.c?ts$/.test(file) && !/\.(spec|d)\.c?ts$/.test(file);
 
 export function filesUnder(folder) {

@@ -30,7 +30,10 @@ export const ciSteps = {
     inputs: core,
     isBackground: true,
   },
-  faults: { command: `${npm('test:faults')} && node scripts/check-failover-times.mjs`, inputs: core },
+  faults: {
+    command: `${npm('test:faults')} && node scripts/check-failover-times.mjs`,
+    inputs: [...core, 'apps/console/src/cli', 'apps/console/test/faults'],
+  },
   cluster: { command: built('node scripts/check-cluster.mjs failover'), inputs: servers },
   systems: { command: built('node scripts/check-systems.mjs windows alpine node24'), inputs: programs },
   services: { command: npm('test:services'), inputs: code },
@@ -42,8 +45,7 @@ export const ciSteps = {
   clients: { command: npm('test:clients'), inputs: ['libs', 'apps', 'tools', 'docs/other-languages.md'] },
   packages: { command: built('node scripts/check-packages.mjs'), inputs: ['.', ':!bench', ':!released', ':!libs/rocketmq-core/test/*.ts'] },
   sample: { command: 'node scripts/check-sample.mjs', inputs: code },
-  // One processor is left for the end of the background steps.
-  searches: { command: npm('jest:searches -- --runInBand'), inputs: [...core, 'libs/nest-rocketmq'] },
+  searches: { command: npm('jest:searches -- --maxWorkers=2'), inputs: [...core, 'libs/nest-rocketmq'] },
   outage: {
     command: built('node bench/failover.mjs --only ours --runs 1 --slow-runs 0 --margin 2'),
     inputs: [...servers, 'bench', 'tools'],
@@ -53,6 +55,7 @@ export const ciSteps = {
 
 export const longSteps = {
   searches: { command: npm('jest:searches') },
+  planted: { command: npm('test:planted') },
   faults: { command: `${npm('test:faults')} && node scripts/check-failover-times.mjs --long` },
   interop: { command: npm('test:interop') },
   clients: { command: npm('test:clients') },

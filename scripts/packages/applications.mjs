@@ -2,8 +2,9 @@
 import assert from 'node:assert/strict';
 import { cpSync, mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { manifest } from '../build/tree.mjs';
 import { firstStep, install, pnpmSettings, ways } from './installs.mjs';
-import { emptyProject, manifest, run, withoutSlowStart } from './projects.mjs';
+import { emptyProject, run, withoutSlowStart } from './projects.mjs';
 
 /** What `nest new` gave at the time of each major version. */
 const templates = {

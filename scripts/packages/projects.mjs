@@ -2,15 +2,15 @@
 import assert from 'node:assert/strict';
 import { execFile, spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { copyFileSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { copyFileSync, mkdirSync, readdirSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { promisify } from 'node:util';
+import { manifest } from '../build/tree.mjs';
 
 const started = promisify(execFile);
 /** Ends a program that hangs. The longest one installs from git, which takes minutes on a busy machine. */
 const TIMEOUT_MS = 900_000;
 
-export const manifest = (path) => JSON.parse(readFileSync(join(path, 'package.json'), 'utf8'));
 const { devDependencies } = manifest('.');
 
 /** @returns the output of the command @throws Error with both outputs when it fails or takes too long */

@@ -40,6 +40,12 @@ describe('rocketmq-broker', () => {
     return { status: response.status, body: await response.json() };
   };
 
+  it.each(['--enable-proxy', '-pc rmq-proxy.json'])('answers %s with the setting of its own gateway', async (line) => {
+    const { process, end } = start([...flags(), ...line.split(' ')]);
+    expect(await end).not.toBe(0);
+    expect(process.stderr).toContain('--grpcServerPort');
+  });
+
   it('starts without TLS options of Java whose files are missing, unless they demand TLS', async () => {
     const JAVA_OPT = `-Xmx1g -Dtls.server.certPath=${folder}/mq.pem -Dtls.server.keyPath=${folder}/mq.key`;
     const enforcing = start(flags(), undefined, { JAVA_OPT, JAVA_OPT_EXT: '-Dtls.server.mode=enforcing' });

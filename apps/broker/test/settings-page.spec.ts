@@ -37,6 +37,9 @@ function rangeOf(setting: Setting): string {
   return max === Number.MAX_SAFE_INTEGER ? `${min} or more` : `${min} to ${max}`;
 }
 
+/** The values that the introduction of the page implies. */
+const USUAL_VALUES = ['text', 'true or false', '1 or more'];
+
 function valuesOf(setting: Setting): string {
   if (typeof setting.fallback === 'number') return rangeOf(setting);
   return setting.accepts.startsWith('{') ? `\`${setting.accepts}\`` : setting.accepts.replace(/^one of |,$/g, '');
@@ -47,16 +50,19 @@ function defaultOf(setting: Setting): string {
   const text = setting.print(setting.fallback);
   if (text === '') return 'empty';
   const mebibytes = Number(text) / 2 ** 20;
-  const inMebibytes = unit === 'bytes' && Number.isInteger(mebibytes) ? ` (${mebibytes} MiB)` : '';
+  const inMebibytes = unit === 'bytes' && mebibytes > 0 && Number.isInteger(mebibytes) ? ` (${mebibytes} MiB)` : '';
   const followsMemory = Object.getOwnPropertyDescriptor(setting, 'fallback')?.get !== undefined;
   return `\`${text}\` ${unit}`.trim() + inMebibytes + (followsMemory ? ', less on a small machine' : '');
 }
 
-const meaningOf = ({ doc, changeable }: Setting) => doc.replaceAll('*', '\\*') + (changeable === true ? ' **Live.**' : '');
+function meaningOf(setting: Setting): string {
+  const values = USUAL_VALUES.includes(valuesOf(setting)) ? '' : ` (${valuesOf(setting)})`;
+  return setting.doc.replaceAll('*', '\\*') + values + (setting.changeable === true ? ' **Live.**' : '');
+}
 
 /** @param ofNamesrv the row of the name server, for a setting of both servers */
 function rowOf(key: string, setting: Setting, ofNamesrv = setting): string {
-  const cells = [defaultOf, valuesOf, meaningOf].map((cell) =>
+  const cells = [defaultOf, meaningOf].map((cell) =>
     cell(setting) === cell(ofNamesrv) ? cell(setting) : `Broker: ${cell(setting)}<br>Name server: ${cell(ofNamesrv)}`,
   );
   return `| \`${key}\` | ${cells.join(' | ')} |`;
@@ -70,7 +76,7 @@ it('docs/settings.md lists every setting of both programs once, as their tables 
     if (server !== 'the name server') listed.broker.push(...keys);
     if (server !== 'the broker') listed.namesrv.push(...keys);
     const rows = keys.map((key) => rowOf(key, table[key] as Setting, server === 'both servers' ? namesrv[key] : undefined));
-    return [begin, '', '| Setting | Default | Values | Meaning |', '| - | - | - | - |', ...rows, '', end].join('\n');
+    return [begin, '', '| Setting | Default | Meaning |', '| - | - | - |', ...rows, '', end].join('\n');
   });
   expect(listed.broker.sort()).toEqual(Object.keys(broker).sort());
   expect(listed.namesrv.sort()).toEqual(Object.keys(namesrv).sort());

@@ -214,15 +214,24 @@ it('does not announce a dead letter for a call that the shutdown aborted', async
   }
   const errors: string[] = [];
   const logger: LoggerService = { log: () => undefined, warn: () => undefined, error: (text) => void errors.push(String(text)) };
+  const fates: string[] = [];
   const testing = await RocketMQTesting.start({ topics: ['slow'] });
   try {
-    @Module({ imports: [RocketMQTestingModule.forRoot({ testing, options: { drainTimeoutMs: 1 } })], providers: [Slow] })
+    @Module({
+      imports: [
+        RocketMQTestingModule.forRoot({
+          testing,
+          options: { drainTimeoutMs: 1, observers: [{ ended: ({ fate }) => void fates.push(fate) }] },
+        }),
+      ],
+      providers: [Slow],
+    })
     class App {}
     const app = await NestFactory.createApplicationContext(App, { logger, abortOnError: false });
     await app.get(RocketMQTemplate).send('slow', 1);
     await running.fired;
     await app.close();
-    expect(errors).toEqual([expect.stringContaining('the message may come again instead of being given up')]);
+    expect({ errors, fates }).toEqual({ errors: [], fates: ['retry'] });
   } finally {
     await testing.stop();
   }

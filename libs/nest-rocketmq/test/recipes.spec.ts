@@ -24,15 +24,19 @@ import { AppModule as SpringModule, InvoiceListener, Orders } from './recipes/fr
 import { OrdersController, start } from './recipes/hybrid-app.js';
 import { reportFailures } from './recipes/sentry.js';
 import { Bridge, clusters } from './recipes/several-clusters.js';
-import { rejectsWhatIsNothing, sendsReceiptsAfterAMinute } from './recipes/tests.js';
 
 const pages = join(import.meta.dirname, '../../../docs/nest');
 const code = join(import.meta.dirname, 'recipes');
-const block = /<!-- code: ([\w-]+\.ts) -->\n(?:\n```ts\n[\s\S]*?\n```\n)?/g;
+const block = /<!-- code: ([\w.-]+\.ts) -->\n(?:\n```ts\n[\s\S]*?\n```\n)?/g;
 
 describe('the recipes', () => {
   beforeAll(() => {
     Logger.overrideLogger(['fatal']);
+  });
+
+  // Every client reads this variable, and the files of a worker share their environment.
+  afterEach(() => {
+    delete process.env.NAMESRV_ADDR;
   });
 
   // The code of the recipe pages is compiled, checked and run here.
@@ -69,7 +73,7 @@ describe('the recipes', () => {
 
   it('run: events of @nestjs/cqrs', async () => {
     const testing = await RocketMQTesting.start({ topics: ['order-events'] });
-    process.env.NAMESRV = testing.namesrvAddr;
+    process.env.NAMESRV_ADDR = testing.namesrvAddr;
     const handled: object[] = [];
     const attempts: string[] = [];
     class Order extends AggregateRoot {}
@@ -122,11 +126,6 @@ describe('the recipes', () => {
     await Promise.all([main.stop(), archive.stop()]);
   });
 
-  it('run: tests', async () => {
-    expect(await rejectsWhatIsNothing()).toBe(true);
-    expect(await sendsReceiptsAfterAMinute()).toEqual({ before: 0, receipt: { id: 'p1' }, dead: 1 });
-  });
-
   it('run: from the Kafka transport', async () => {
     const testing = await RocketMQTesting.start({ topics: ['payments', 'fees'] });
     const app = await NestFactory.create(paymentsModule(testing.namesrvAddr), { logger: ['fatal'], abortOnError: false });
@@ -158,7 +157,7 @@ describe('the recipes', () => {
 
   it('run: from golevelup', async () => {
     const testing = await RocketMQTesting.start({ topics: ['mail', 'mail-count'] });
-    process.env.NAMESRV = testing.namesrvAddr;
+    process.env.NAMESRV_ADDR = testing.namesrvAddr;
     const app = await NestFactory.createApplicationContext(MailModule, { logger: ['fatal'], abortOnError: false });
     const mails = app.get(Mails);
     expect(await mails.greet({ to: 'ada@example.org' })).toBeGreaterThanOrEqual(0);
@@ -200,7 +199,7 @@ describe('the recipes', () => {
 
   it('run: from rocketmq-spring', async () => {
     const testing = await RocketMQTesting.start({ topics: ['order-paid', 'order-steps'] });
-    process.env.NAMESRV = testing.namesrvAddr;
+    process.env.NAMESRV_ADDR = testing.namesrvAddr;
     const app = await NestFactory.createApplicationContext(SpringModule, { logger: ['fatal'], abortOnError: false });
     const { invoiced } = app.get(InvoiceListener);
     const tags = async () => (await testing.published('order-paid')).map(({ tag }) => tag).sort();

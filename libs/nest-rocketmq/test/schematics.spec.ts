@@ -113,7 +113,9 @@ export class AppModule {}
   it('leave out what is not wanted, and refuse an invalid name', () => {
     const tree = project({ 'src/app.module.ts': '@Module({})' });
     listener({ name: 'a', spec: false, skipImport: true })(tree);
-    listener({ name: 'b', specFileSuffix: 'test' })(project({}));
+    const other = project({});
+    listener({ name: 'b', specFileSuffix: 'test' })(other);
+    expect([...other.files.keys()]).toContain('/src/b/b.listener.test.ts');
     expect([...tree.files]).toEqual([
       ['/src/app.module.ts', '@Module({})'],
       ['/src/a/a.listener.ts', expect.stringContaining('class AListener') as unknown],

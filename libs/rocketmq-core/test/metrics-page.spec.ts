@@ -26,16 +26,17 @@ function busyBroker(replication: Partial<MetricsSource['replication']>): Metrics
     timer: { counts, distribution: [[5, 1]] },
     pop: { heldCount: 0, retryCount: 0, limitedCount: 0 },
     transactions: { ...counts, ends: { commit: byTopic, rollback: byTopic } },
+    clock: { now: () => 1 },
     logStartMs: 1,
     isSystem: () => false,
   } as unknown as MetricsSource;
 }
 
-function allMetrics(): Metric[] {
+async function allMetrics(): Promise<Metric[]> {
   const set = { cluster: 'C', brokerName: 'B', masterId: 1, masterEpoch: 1, inSync: [1], alive: [1] };
   const all = [
-    ...brokerMetrics(busyBroker({ role: 'master' })),
-    ...brokerMetrics(busyBroker({ role: 'slave', master: { address: '', isConnected: true, problem: undefined } })),
+    ...(await brokerMetrics(busyBroker({ role: 'master' }))),
+    ...(await brokerMetrics(busyBroker({ role: 'slave', master: { address: '', isConnected: true, problem: undefined } }))),
     ...controllerMetrics({ id: 'n0', role: 'leader', leaderId: 'n0', term: 1, problem: undefined, elections: 1, sets: [set] }),
   ];
   return [...new Map(all.map((metric) => [metric.name, metric])).values()];
@@ -57,7 +58,7 @@ function rowOf(metric: Metric): string {
 }
 
 it('docs/metrics.md lists every metric of broker and controller', async () => {
-  const metrics = allMetrics();
+  const metrics = await allMetrics();
   const made = readFileSync(page, 'utf8').replace(TABLE, (_, begin: string, table: string, end: string) => {
     const rows = metrics.filter((metric) => tableOf(metric) === table).map(rowOf);
     return [begin, '', '| Metric | Type | Labels | Meaning |', '| - | - | - | - |', ...rows, '', end].join('\n');

@@ -152,16 +152,31 @@ describe('receiving by gRPC', () => {
     expect(await bed.admin.groups.lag(name)).toBe(0);
   });
 
-  it('lets no new message pass an ordered one that becomes a dead letter', async () => {
+  it('makes a dead letter of each ordered message that has had its attempts', async () => {
     await bed.admin.groups.createOrUpdate({ groupName: 'spent', consumeMessageOrderly: true, retryMaxTimes: 0 });
     for (const body of 'abc') await client.send('spent', body, { messageGroup: 'g' });
     for (const one of await client.take(2, 'spent', 'spent', { batchSize: 2 })) await client.change('spent', 'spent', handleOf(one), 0);
-    expect(bodiesOf(await client.take(2, 'spent', 'spent'))).toEqual(['b', 'c']);
+    expect(bodiesOf(await client.take(1, 'spent', 'spent'))).toEqual(['c']);
+    await eventually(async () => (await bed.remoting.deadLetters().list(['spent']))[0]?.messages === 2);
   });
 
-  it('warns once that the namespace of a client has no effect', async () => {
-    for (const name of 'ab') await client.call('QueryRoute', { topic: { name, resourceNamespace: 'staging' } });
-    expect(bed.logged.filter((line) => line.includes('"namespace":"staging"'))).toHaveLength(1);
+  it.each([
+    ['ordered', 2],
+    ['unordered', 1],
+  ])('delivers a suspended %s message as attempt %d', async (name, attempt) => {
+    await bed.admin.groups.createOrUpdate({ groupName: name, consumeMessageOrderly: name === 'ordered' });
+    const { holder, handle: receiptHandle } = await holding(name);
+    await holder.call('ChangeInvisibleDuration', { ...names(name, name), receiptHandle, invisibleDuration: seconds(0), suspend: true });
+    expect(attemptsOf(await client.take(1, name, name))).toEqual([attempt]);
+  });
+
+  it.each([
+    ['resource', { resourceNamespace: 'resource' }, {}],
+    ['header', {}, { 'x-mq-namespace': 'header' }],
+  ])('warns once that the namespace in a %s has no effect', async (namespace, resource, headers) => {
+    const sdk = bed.client(undefined, headers);
+    for (const name of 'ab') await sdk.call('QueryRoute', { topic: { name, ...resource } });
+    expect(bed.logged.filter((line) => line.includes(`"namespace":"${namespace}"`))).toHaveLength(1);
   });
 
   it('hands back a message that was popped for a cancelled call', async () => {

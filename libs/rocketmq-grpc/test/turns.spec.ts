@@ -5,11 +5,11 @@ it('begins a burst of calls in order, 64 in each turn of the event loop', async 
   const turns = new Turns({ nextTurn: (callback) => scheduled.push(callback) });
   const calls = [...Array(150).keys()];
   const begun: number[] = [];
-  for (const call of calls) void Promise.resolve(turns.take()).then(() => begun.push(call));
-  for (const count of [64, 128, 150]) {
+  for (const call of calls) void turns.take().then(() => begun.push(call));
+  for (const count of [0, 64, 128, 150]) {
     await Promise.resolve();
     expect(begun).toEqual(calls.slice(0, count));
     scheduled.shift()?.();
   }
-  expect([turns.take(), scheduled]).toEqual([undefined, []]);
+  expect(scheduled).toEqual([]);
 });

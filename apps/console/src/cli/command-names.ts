@@ -16,6 +16,16 @@ const onlyInMqadmin = `
   .split(/\s+/);
 
 const LOCAL_CLUSTER = 'To start a whole local RocketMQ, run: rocketmq dev';
+const serverAdvice = (name: string) => `this server is a separate package and command: rocketmq-${name}. ${LOCAL_CLUSTER}`;
+
+/** Our commands for the usual purpose of some commands of mqadmin. */
+const alternatives: Readonly<Record<string, string>> = {
+  addBroker: 'broker add',
+  removeBroker: 'broker remove',
+  exportMetadata: 'export',
+  updateTopicList: 'import',
+  updateSubGroupList: 'import',
+};
 
 /**
  * Rewrites short forms, and what mqadmin accepts and Commander does not: command names in any case, and the two-letter option `-bn`.
@@ -40,7 +50,10 @@ const takesValue = (command: Command | undefined, word = '') =>
 function expanded(args: readonly string[], program: Command): string[] {
   const [first = '', second = ''] = args.map((word) => word.toLowerCase());
   const short = shortNames.find(({ name }) => name === first || name === `${first} ${second}`);
-  if (short === undefined) throw new UsageError(`${first} needs one of: ${secondWordsOf(first).join(', ')}`);
+  if (short === undefined) {
+    const advice = first === 'broker' ? `. If you want to start one, ${serverAdvice(first)}` : '';
+    throw new UsageError(`${first} needs one of: ${secondWordsOf(first).join(', ')}${advice}`);
+  }
   const command = program.commands.find((one) => one.name() === short.command);
   const rest = args.slice(short.name.split(' ').length);
   const isGiven = (name: string) =>
@@ -60,9 +73,10 @@ function canonicalName(word: string, names: readonly string[]): string {
   const isMeant = (name: string) => name.toLowerCase() === word.toLowerCase();
   const name = names.find(isMeant);
   if (name !== undefined) return name;
+  const alternative = alternatives[onlyInMqadmin.find(isMeant) ?? ''];
+  if (alternative !== undefined) throw new UsageError(`${word} is not supported: use rocketmq ${alternative}, or Apache's mqadmin`);
   if (onlyInMqadmin.some(isMeant)) throw new UsageError(`${word} is not supported: use Apache's mqadmin for it`);
-  if (word === 'broker' || word === 'namesrv')
-    throw new UsageError(`this server is a separate package and command: rocketmq-${word}. ${LOCAL_CLUSTER}`);
+  if (word === 'namesrv') throw new UsageError(serverAdvice(word));
   if (['start', 'up', 'run', 'serve', 'server'].some(isMeant)) throw new UsageError(`unknown command ${word}. ${LOCAL_CLUSTER}`);
   const nearest = nearestName(word, [...names, ...firstWords()]);
   throw new UsageError(`unknown command ${word}: ${nearest === undefined ? 'rocketmq help lists all' : `did you mean ${nearest}?`}`);

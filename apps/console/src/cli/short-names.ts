@@ -9,6 +9,8 @@ interface ShortName {
 
 export const shortNames: readonly ShortName[] = [
   { name: 'brokers', command: 'clusterList' },
+  { name: 'broker add', command: 'joinBroker', operands: ['brokerName'] },
+  { name: 'broker remove', command: 'retireBroker', operands: ['brokerName'] },
   { name: 'topics', command: 'topicList' },
   { name: 'topic list', command: 'topicList' },
   { name: 'topic create', command: 'updateTopic', operands: ['topic'], flags: ['--onlyNew'] },

@@ -105,7 +105,7 @@ describe('backup and restore', () => {
     ['restore --from ~/export.json --to ~/unused', 1, 'not the folder of a complete backup'],
     ['export --to ~/export.json', 2, 'must name a new file'],
     ['import --from ~/unused', 2, 'no such file'],
-    ['import --from ~/old/config/topics.json', 2, 'not an export'],
+    ['import --from ~/backup/backup.json', 2, 'not an export'],
   ])('refuse %s', async (line, code, text) => {
     expect(await old.run(line)).toEqual(refusal(code, text));
     expect(existsSync(join(root, 'unused'))).toBe(false);
@@ -149,18 +149,35 @@ describe('import', () => {
   });
 
   it('goes on after refused rows, and neither hides messages nor locks the administrator out', async () => {
-    const topics = [{ topicName: 'a b' }, { topicName: 'shop', readQueueNums: 1 }];
+    const topics = [
+      { topicName: 'compacted', attributes: { 'cleanup.policy': 'COMPACTION' } },
+      { topicName: 'shop', readQueueNums: 1 },
+    ];
     const users = [{ username: 'admin', password: 'another' }, { username: 'no-password' }];
     writeFileSync(join(root, 'edited.json'), JSON.stringify({ format: 1, brokers: [{ topics, users }] }));
     const { code, stdout } = await old.run('import --from ~/edited.json --overwrite --json');
     expect([code, JSON.parse(stdout)]).toMatchObject([1, ['topics', 'users'].map((table) => ({ table, failed: 1, kept: 1 }))]);
   });
 
+  it('sends no row of a file with mistakes', async () => {
+    writeFileSync(join(root, 'typos.json'), JSON.stringify([{ topicName: 'valid' }, { topicName: 'a b', prem: 6 }]));
+    for (const flag of ['', ' --dryRun']) expect(await old.run(`import --from ~/typos.json${flag}`)).toEqual(refusal(2, '2 mistakes'));
+    expect(await old.admin.topics.route('valid')).toBeUndefined();
+  });
+
+  it('reads the tables of a store, without the topics of its broker and cluster', async () => {
+    const other = await startCluster('tables', { brokerName: 'broker-b', brokerClusterName: 'Other' });
+    for (const table of ['topics', 'subscriptionGroup', 'messageRequestMode', 'auth'])
+      await other.rows(`import --from ~/old/config/${table}.json`);
+    const [source] = (await old.admin.metadata.export()).brokers;
+    expect((await other.admin.metadata.export()).brokers).toEqual([{ ...source, brokerName: 'broker-b', offsets: [] }]);
+  });
+
   it('names the place of a mistake without quoting the file', async () => {
     writeFileSync(join(root, 'cut.json'), exported().replace('"secret-of-admin"', 'secret-of-admin'));
     expect(await old.run('import --from ~/cut.json')).toMatchObject({
       code: 2,
-      stderr: expect.stringMatching(/character \d+ is not valid\n$/),
+      stderr: expect.stringMatching(/line \d+, column \d+: this is not valid JSON\n$/),
     });
   });
 

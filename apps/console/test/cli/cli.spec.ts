@@ -54,6 +54,13 @@ afterAll(async () => {
 });
 
 describe('the command line', () => {
+  it('names the remedy for dead letters that are closed for reading', async () => {
+    await rows('updateTopic -c east -t %DLQ%closed -r 1 -w 1 -p 2');
+    await rows('send %DLQ%closed letter');
+    await eventually(async () => (await run('dlq show closed')).stderr.includes('updateTopicPerm -t %DLQ%closed -p 6'));
+    await rows('topic delete %DLQ%closed -c east');
+  });
+
   it('takes commands in any case, and connection options before them', async () => {
     const env = { NAMESRV_ADDR: `127.0.0.1:${await freeListenPort()}` };
     expect(await run(`-n ${nameServer.address} TOPICclusterLIST -t orders`, { env })).toEqual({
@@ -68,6 +75,9 @@ describe('the command line', () => {
   it.each([
     ['topicLst', 2, 'did you mean topicList?'],
     ['exportmetrics', 2, "use Apache's mqadmin"],
+    ['exportMetadata', 2, 'rocketmq export'],
+    ['broker add c', 3, 'no broker c'],
+    ['broker remove a', 2, 'no broker besides a'],
     ['broker', 2, 'rocketmq-broker'],
     ['namesrv', 2, 'run: rocketmq dev'],
     ['start', 2, 'run: rocketmq dev'],

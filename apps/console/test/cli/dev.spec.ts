@@ -1,6 +1,6 @@
 import { once } from 'node:events';
 import { existsSync } from 'node:fs';
-import { mkdtemp, readdir, rm, stat, writeFile } from 'node:fs/promises';
+import { mkdir, mkdtemp, readdir, rm, stat, writeFile } from 'node:fs/promises';
 import { type AddressInfo, createServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -70,6 +70,11 @@ async function occupy(port = 0): Promise<number> {
 }
 
 describe('rocketmq dev', () => {
+  it('warns that it does not use a store that was restored into its folder', async () => {
+    await mkdir(join(folder, 'commitlog'));
+    expect((await start('--dataDir', folder)).process.stderr).toContain('rocketmq-broker --storePathRootDir');
+  });
+
   it('prints its addresses and its folder, and nothing else until Ctrl-C', async () => {
     const { process, stop } = launch(['--dataDir', folder]);
     await process.printed('Data');

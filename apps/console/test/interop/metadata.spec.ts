@@ -5,6 +5,7 @@ import { jest } from '@jest/globals';
 import { ClientInstance } from 'rocketmq-core/client';
 import { apache, type ClusterKind, servers } from '../../../../libs/rocketmq-core/test/interop/clusters.js';
 import { userProviders } from '../../../../libs/rocketmq-core/test/kit/java-secured-cluster.js';
+import { JavaTools } from '../../../../libs/rocketmq-core/test/kit/java-tools.js';
 import { credentials, fill, login, secured } from '../cli/metadata-fill.js';
 import { jsonRows } from '../cli/terminal.js';
 
@@ -27,7 +28,25 @@ async function start(kind: ClusterKind) {
   await fill(client, name);
   const rocketmq = (line: string) => jsonRows(`${line} -n ${cluster.nameServers}`, { env: login });
   await rocketmq(`export --to ${join(root, name)}`);
-  return { name, rocketmq, admin: client.admin() };
+  return { name, rocketmq, cluster, admin: client.admin() };
+}
+
+type Side = Awaited<ReturnType<typeof start>>;
+
+/** Both sides have the same topics and groups, so every row must be read as unchanged. */
+async function importFilesOfMqadmin({ cluster }: Side, target: Side): Promise<void> {
+  const tools = await JavaTools.start('5.5.0', cluster.nameServers, credentials);
+  ends.push(() => tools.stop());
+  const files = {
+    metadata: ['-c', 'DefaultCluster'],
+    topic: ['-b', cluster.brokerAddress, '-t'],
+    subscriptionGroup: ['-b', cluster.brokerAddress, '-g'],
+  };
+  for (const [file, options] of Object.entries(files)) {
+    await tools.run('exportMetadata', '-f', root, ...options);
+    const rows = await target.rocketmq(`import --from ${join(root, file)}.json`);
+    expect(rows[0]).toMatchObject({ created: 0, kept: 0, unchanged: 2 });
+  }
 }
 
 afterEach(async () => {
@@ -53,4 +72,6 @@ it('export and import move all tables to Apache and from it', async () => {
     expect(await admin.offsets.consumerOffset(name, queue)).toBe(2);
     if (name === 'apache') await expect(rocketmq(`backup --to ${join(root, 'backup')}`)).rejects.toThrow('gives no backups');
   }
+  const [ours, theirs] = sides;
+  if (ours !== undefined && theirs !== undefined) await importFilesOfMqadmin(theirs, ours);
 });

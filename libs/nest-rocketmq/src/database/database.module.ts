@@ -70,7 +70,12 @@ const providersOf = (name: string): Provider[] => [
   },
   { provide: keyTableToken(name), inject: [Tables], useFactory: ({ keys }: Tables) => keys },
   { provide: transactionLogToken(name), inject: [Tables], useFactory: ({ connection, log }: Tables) => new LoggedSends(connection, log) },
-  { provide: RocketMQOutbox, inject: [Tables], useFactory: ({ connection, outbox }: Tables) => new RocketMQOutbox(connection, outbox) },
+  {
+    provide: RocketMQOutbox,
+    inject: [Tables],
+    useFactory: ({ connection, outbox, runner }: Tables) =>
+      new RocketMQOutbox(connection, outbox, (transaction, write) => runner.keepOpen(transaction, write)),
+  },
   {
     provide: RocketMQDatabase,
     inject: [Tables, templateToken(name)],

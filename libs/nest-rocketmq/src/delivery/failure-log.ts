@@ -22,8 +22,6 @@ export interface DeliveryFailure {
   /** Given by a handler that rejects a message without an error. */
   readonly reason?: string | undefined;
   readonly next: Consequence;
-  /** Whether the consumer is giving up the message, as at a shutdown, so that the result of the call may come too late to count. */
-  readonly isAborted?: boolean;
 }
 
 const CAUSES_MAX = 5;
@@ -46,10 +44,9 @@ function durationText(ms: number): string {
   return `${Math.round((10 * ms) / unitMs) / 10} ${unit}`;
 }
 
-function consequenceText(next: Consequence, isAborted = false): string {
+function consequenceText(next: Consequence): string {
   if (next.kind === 'retry') return `comes again${next.afterMs === undefined ? '' : ` in ${durationText(next.afterMs)}`}`;
-  if (next.kind === 'dead letter')
-    return isAborted ? 'may come again instead of being given up, because its call was aborted' : 'is a dead letter';
+  if (next.kind === 'dead letter') return 'is a dead letter';
   return next.kind === 'dropped' ? 'is dropped, because its group is broadcasting' : 'counts as consumed';
 }
 
@@ -57,12 +54,12 @@ function consequenceText(next: Consequence, isAborted = false): string {
 export class FailureLog {
   constructor(private readonly log: LimitedLog) {}
 
-  write({ message, group, listener, end, error, reason, next, isAborted }: DeliveryFailure): void {
+  write({ message, group, listener, end, error, reason, next }: DeliveryFailure): void {
     const { topic, messageId, keys, tags: tag } = message;
     const attempt = attemptOf(message);
     const why = error === undefined ? reason : errorText(error);
     const isLost = next.kind === 'dead letter' || next.kind === 'dropped';
-    const fate = consequenceText(next, isAborted);
+    const fate = consequenceText(next);
     this.log.write({
       context: listener,
       level: isLost ? 'error' : 'warn',

@@ -96,7 +96,7 @@ export class EmbeddedRocketMQ implements OnApplicationShutdown {
 
   private get replicaSet(): EmbeddedReplicaSet {
     if ('stopMaster' in this.broker) return this.broker;
-    throw new InvalidInput('replicas', 'a single broker has no fail-over: start with replicas: 3');
+    throw new InvalidInput('replicas', 'a single broker has no failover: start with replicas: 3');
   }
 }
 

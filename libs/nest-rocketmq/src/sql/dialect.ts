@@ -72,5 +72,8 @@ export interface Dialect {
   outbox(table: string): OutboxSql;
 }
 
+/** 250 years. A longer time, such as Infinity, would overflow a timestamp. */
+export const DURATION_MAX_MS = 250 * 365 * 86_400_000;
+
 /** The database closes the connection of a relay that is silent for this long, so that a frozen process or a lost host gives up the lock. */
 export const RELAY_IDLE_SECONDS = 60;

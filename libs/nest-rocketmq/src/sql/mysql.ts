@@ -2,12 +2,22 @@
 // neither the character set nor the `sql_mode` of a connection can change it. Times are UTC.
 import { createHash, randomUUID } from 'node:crypto';
 import { rowsOf, type Query } from './database-adapter.js';
-import { RELAY_IDLE_SECONDS, type Decision, type Dialect, type DueRow, type KeySql, type LogSql, type OutboxSql } from './dialect.js';
+import {
+  DURATION_MAX_MS,
+  RELAY_IDLE_SECONDS,
+  type Decision,
+  type Dialect,
+  type DueRow,
+  type KeySql,
+  type LogSql,
+  type OutboxSql,
+} from './dialect.js';
+import { MySqlLocks } from './mysql-locks.js';
 
 const NOW = 'UTC_TIMESTAMP(3)';
 const IN_MICROS = `${NOW} + INTERVAL ? MICROSECOND`;
-/** At most 285 years: beyond the year 9999 the sum is NULL, which INSERT IGNORE would store as a time in the past. */
-const micros = (ms: number) => Math.min(Math.round(ms * 1000), Number.MAX_SAFE_INTEGER);
+/** Beyond the year 9999 the sum is NULL, which INSERT IGNORE would store as a time in the past. */
+const micros = (ms: number) => Math.round(Math.min(ms, DURATION_MAX_MS) * 1000);
 
 const hashOf = (...parts: string[]) => createHash('sha256').update(JSON.stringify(parts)).digest();
 
@@ -118,24 +128,9 @@ const dueRows = (table: string) => `SELECT position AS handle, id, topic, orderi
 const POSITION = 'CAST(? AS SIGNED)';
 const OUTBOX_COLUMNS = 'id, topic, ordering_key, ordering_hash, attributes, body, added_at';
 
-/**
- * With snapshot isolation, the default from 11.6.2 on, MariaDB refuses to lock a row that is newer than the snapshot, and rolls the transaction back.
- * @returns the prefix that exempts one statement, or nothing for a server without the setting
- */
-async function snapshotExemption(query: Query): Promise<string> {
-  const hasSetting = rowsOf(await query(`SHOW VARIABLES LIKE 'innodb_snapshot_isolation'`)).length > 0;
-  return hasSetting ? 'SET STATEMENT innodb_snapshot_isolation = OFF FOR ' : '';
-}
-
 function outbox(table: string): OutboxSql {
-  // GET_LOCK belongs to the session. Only a row gives a lock that ends with the transaction.
   const locks = `${table}_locks`;
-  const upsert = `INSERT INTO ${locks} (id, expires_at) VALUES (?, ${NOW} + INTERVAL 1 DAY) ON DUPLICATE KEY UPDATE id = id`;
-  let exemption: string | undefined;
-  const lock = async (query: Query, id: Buffer) => {
-    exemption ??= await snapshotExemption(query);
-    await query(exemption + upsert, [id]);
-  };
+  const locking = new MySqlLocks(locks);
   const keyColumns = (key: string | null) => (key === null ? [null, null] : [Buffer.from(key), hashOf(key)]);
   return {
     schema: [outboxTable(table), expiringTable(locks, 'id binary(32) PRIMARY KEY')],
@@ -143,7 +138,7 @@ function outbox(table: string): OutboxSql {
     purge: purgeOf(locks),
     backlog: `SELECT count(*) AS total, count(failed_at) AS failed,
       TIMESTAMPDIFF(MICROSECOND, min(IF(failed_at IS NULL, added_at, NULL)), ${NOW}) DIV 1000 AS age_ms FROM ${table}`,
-    lockKey: (query, key) => lock(query, hashOf(key)),
+    lockKey: (query, key) => locking.lockKey(query, key),
     insert: (query, rows) =>
       query(
         `INSERT INTO ${table} (${OUTBOX_COLUMNS}) VALUES ${rows.map(() => `(?, ?, ?, ?, ?, ?, ${NOW})`).join(', ')}`,
@@ -153,7 +148,7 @@ function outbox(table: string): OutboxSql {
       await query(`SET @rocketmq_wait_timeout = @@SESSION.wait_timeout, SESSION wait_timeout = ${RELAY_IDLE_SECONDS}`);
       try {
         // Relays take turns. The snapshot begins with the first read after the lock, so it lacks the rows that the previous relay has sent.
-        await lock(query, hashOf());
+        await locking.lockRelay(query);
         return await work();
       } finally {
         await query('SET SESSION wait_timeout = @rocketmq_wait_timeout');

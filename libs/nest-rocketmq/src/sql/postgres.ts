@@ -2,9 +2,19 @@
 // `void`, because Prisma needs both.
 import { createHash } from 'node:crypto';
 import { rowsOf, type Query } from './database-adapter.js';
-import { RELAY_IDLE_SECONDS, type Decision, type Dialect, type DueRow, type KeySql, type LogSql, type OutboxSql } from './dialect.js';
+import {
+  DURATION_MAX_MS,
+  RELAY_IDLE_SECONDS,
+  type Decision,
+  type Dialect,
+  type DueRow,
+  type KeySql,
+  type LogSql,
+  type OutboxSql,
+} from './dialect.js';
 
-const inMs = (parameter: string) => `clock_timestamp() + ${parameter}::double precision * interval '1 millisecond'`;
+const inMs = (parameter: string) =>
+  `clock_timestamp() + least(${parameter}::double precision, ${DURATION_MAX_MS}) * interval '1 millisecond'`;
 const createIndex = (table: string, name: string) => `CREATE INDEX IF NOT EXISTS ${table.replace('.', '_')}_${name} ON ${table}`;
 
 const purgeOf = (table: string) => async (query: Query, limit: number) => {

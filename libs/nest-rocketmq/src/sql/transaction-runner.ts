@@ -11,6 +11,11 @@ interface RunnerOptions {
   readonly connectionTimeoutMs?: number | undefined;
 }
 
+interface Scope<Tx> {
+  transaction: Tx | undefined;
+  readonly writes: Set<Promise<unknown>>;
+}
+
 export const CONNECTION_TIMEOUT_MS = 30_000;
 /** A longer wait for a connection is reported. */
 const SLOW_WAIT_MS = 5000;
@@ -19,7 +24,7 @@ const CLAIM_ATTEMPTS = 5;
 /** Opens transactions through an adapter. Limits how many are open, and how long each waits for its connection. */
 export class TransactionRunner<Tx> {
   readonly dialect: Dialect;
-  private readonly scope = new AsyncLocalStorage<{ transaction: Tx | undefined }>();
+  private readonly scope = new AsyncLocalStorage<Scope<Tx>>();
   private readonly slots: TransactionSlots;
   private readonly unlimited = new TransactionSlots(Infinity);
   /** The oldest comes first. */
@@ -53,14 +58,26 @@ export class TransactionRunner<Tx> {
   /** Runs application code in a new transaction, which becomes `current`. @throws DatabaseUnavailableError */
   run<T>(work: (transaction: Tx) => Promise<T>): Promise<T> {
     return this.open(this.slots, async (transaction) => {
-      const scope: { transaction: Tx | undefined } = { transaction };
+      const scope: Scope<Tx> = { transaction, writes: new Set() };
       try {
         return await this.scope.run(scope, work, transaction);
       } finally {
         // A task that outlives the work must not use the connection, which returns to the pool.
         scope.transaction = undefined;
+        if (scope.writes.size > 0) await Promise.allSettled(scope.writes);
       }
     });
+  }
+
+  /**
+   * Delays the end of a transaction of `run` until the write has settled. The work may fail sooner, as `Promise.all` does, and a statement that follows
+   * the ROLLBACK would commit by itself.
+   */
+  keepOpen<T>(transaction: Tx, write: Promise<T>): Promise<T> {
+    const scope = this.scope.getStore();
+    if (scope === undefined || scope.transaction !== transaction) return write;
+    scope.writes.add(write);
+    return write.finally(() => scope.writes.delete(write));
   }
 
   /** Runs the statements of a background task. It takes no slot: it needs no second connection, and busy listeners must not starve it. */

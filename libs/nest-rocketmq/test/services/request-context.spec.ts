@@ -19,7 +19,7 @@ async function startRecipe(namesrvAddr: string): Promise<string> {
   const folder = await mkdtemp(join(tmpdir(), 'request-context-'));
   ends.push(() => rm(folder, { recursive: true }));
   const [program = ''] = await compileNest(folder, ['test/services/request-context-child', 'test/recipes/request-context']);
-  const child = fork(program, { env: { ...process.env, NAMESRV: namesrvAddr }, execArgv: [] });
+  const child = fork(program, { env: { ...process.env, NAMESRV_ADDR: namesrvAddr }, execArgv: [] });
   const exited = once(child, 'exit');
   ends.push(() => child.kill() && exited);
   return String((await Promise.race([once(child, 'message'), exited]))[0]);

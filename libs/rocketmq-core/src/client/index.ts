@@ -66,7 +66,9 @@ export type { OffsetAdmin } from './admin/offsets.js';
 export type { OrderConfAdmin } from './admin/order-conf.js';
 export type { ControllerGroup, ReplicaSetName, ReplicationAdmin } from './admin/replication.js';
 export type { OpenTransaction, TransactionAdmin } from './admin/transactions.js';
-export type { DrainOptions } from './admin/procedures/drain.js';
+export type { BrokerChange, BrokerChangeOptions } from './admin/procedures/brokers/carry-over.js';
+export type { DrainOptions } from './admin/procedures/brokers/remaining-messages.js';
+export type { BrokerRemoval, RemoveBrokerOptions } from './admin/procedures/brokers/remove-broker.js';
 export type { Procedures } from './admin/procedures/procedures.js';
 export type { ShrinkOptions } from './admin/procedures/shrink.js';
 export type { ProcedureOptions } from './admin/procedures/waiting.js';
@@ -102,13 +104,7 @@ export {
 } from './dead-letters/dead-letter.js';
 export type { DeadLetterCount } from './dead-letters/dead-letter-counts.js';
 export type { DeadLetterPage, DeadLetterReason, DeadLetterReasons, DeadLetters, PeekOptions } from './dead-letters/dead-letters.js';
-export {
-  type DeadLetterSelection,
-  progressGroupOf,
-  type RedriveFate,
-  type RedriveOptions,
-  type RedriveResult,
-} from './dead-letters/redrive-options.js';
+export { type DeadLetterSelection, type RedriveFate, type RedriveOptions, type RedriveResult } from './dead-letters/redrive-options.js';
 export type { DeadLetterBrowseOptions } from './dead-letters/letter-reading.js';
 export type { RedriveTarget } from './dead-letters/redriven-payload.js';
 export {
@@ -166,3 +162,4 @@ export { createReply, expectsReply } from './producer/reply-properties.js';
 export type { ConsumeEnd, MessageKind, TraceRecord } from './trace/trace-record.js';
 export type { AdmissionLimits } from './producer/send-queue.js';
 export type { LastFailure } from './last-failure.js';
+export { progressGroupOf } from './reserved-names.js';

@@ -1,4 +1,5 @@
 // Names under which clients keep data in messages and on name servers.
+import { REDRIVE_SUFFIX } from '../protocol/index.js';
 
 export { DEAD_LETTER_REASON } from '../protocol/index.js';
 
@@ -18,3 +19,6 @@ export const DOUBLING_NAMESPACE = 'NEST_QUEUE_DOUBLING';
 export const TOOLS_GROUP = 'TOOLS_CONSUMER';
 /** As Java: MixAll.CLIENT_INNER_PRODUCER_GROUP. */
 export const INNER_PRODUCER_GROUP = 'CLIENT_INNER_PRODUCER';
+
+/** The group under which the states of the dead letters of a group are stored. */
+export const progressGroupOf = (group: string): string => group + REDRIVE_SUFFIX;

@@ -14,8 +14,14 @@ export class FrameSplitter {
   /** Size of the whole frame in `partial`; 0 until its prefix has arrived. */
   private wanted = 0;
 
-  /** @param limits may be replaced between two chunks */
-  constructor(public limits: FrameLimits = defaultFrameLimits) {}
+  /**
+   * @param limits may be replaced between two chunks
+   * @param eagerSizeMax for a trusted peer. Growing a frame leaves as much garbage as the frame has bytes
+   */
+  constructor(
+    public limits: FrameLimits = defaultFrameLimits,
+    private readonly eagerSizeMax = EAGER_SIZE_MAX,
+  ) {}
 
   /** Bytes of the incomplete frame. */
   get bufferedSize(): number {
@@ -69,7 +75,7 @@ export class FrameSplitter {
 
   private reserve(partial: Buffer, needed: number): Buffer {
     if (needed <= partial.length) return partial;
-    const size = this.wanted <= EAGER_SIZE_MAX ? this.wanted : Math.min(this.wanted, Math.max(EAGER_SIZE_MAX, needed * 2));
+    const size = this.wanted <= this.eagerSizeMax ? this.wanted : Math.min(this.wanted, Math.max(EAGER_SIZE_MAX, needed * 2));
     const grown = Buffer.allocUnsafe(size);
     partial.copy(grown, 0, 0, this.filled);
     return grown;

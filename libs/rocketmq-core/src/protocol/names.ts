@@ -112,6 +112,8 @@ const RETRY_TOPIC_LENGTH_MAX = 255;
 /** Longest name of a new group, which leaves room for the prefix of its retry topic. Apache releases before 5.4 allow longer names. */
 const NEW_GROUP_LENGTH_MAX = 120;
 const GROUP_LENGTH_MAX = 255;
+/** Clients append it to a group for the states of its dead letters, so it does not count towards the length of a new name. */
+export const REDRIVE_SUFFIX = '_redrive';
 
 const POP_RETRY_TOPIC_V2 = /^%RETRY%[%|\w-]+\+[%|\w-]+$/;
 
@@ -134,7 +136,8 @@ export function topicProblem(topic: string): string | undefined {
 export const groupProblem = (group: string): string | undefined => nameProblem('group', group, GROUP_LENGTH_MAX);
 
 /** @returns why a new group cannot have the name, or undefined */
-export const newGroupProblem = (group: string): string | undefined => nameProblem('group', group, NEW_GROUP_LENGTH_MAX);
+export const newGroupProblem = (group: string): string | undefined =>
+  nameProblem('group', group, NEW_GROUP_LENGTH_MAX + (group.endsWith(REDRIVE_SUFFIX) ? REDRIVE_SUFFIX.length : 0));
 
 /** An extra field in the answer to GET_CONSUMER_CONNECTION_LIST, which Apache does not send: a reset reaches all members of this broadcasting group. */
 export const RESETS_ALL_MEMBERS = 'resetsAllMembers';

@@ -21,6 +21,7 @@ import { DamageReport } from './reading/damage-report.js';
 import { MessageReader } from './reading/message-reader.js';
 import { ScrubLoop } from './reading/scrub-loop.js';
 import { DiskWatchLoop } from './retention/disk-watch-loop.js';
+import { LogStartMark } from './retention/log-start-mark.js';
 import { RetentionLoop } from './retention/retention-loop.js';
 import { ASIDE_PREFIX, copyAside, UNCONFIRMED_SUFFIX } from './segments/aside.js';
 import { StoreHealth } from './store-health.js';
@@ -75,6 +76,9 @@ export class StoreParts {
   readonly disk: DiskWatchLoop;
   readonly retention: RetentionLoop;
   readonly scrub: ScrubLoop;
+  /** Only with failover, where another replica can replace a lost segment. */
+  private readonly startMark: LogStartMark | undefined;
+  private readonly suspicion: StoreSuspicion;
   /** The end of the log as a crash has left it; 0 after a clean shutdown. The confirm offset of these records may be too low. */
   crashEnd = 0;
   private lock: FileHandle | undefined;
@@ -98,7 +102,8 @@ export class StoreParts {
     const onUnblocked = options.onWriteUnblocked ?? (() => undefined);
     const gate = (this.gate = this.makeGate());
     this.appends = new AppendQueue({ config, clock, health, log, queues, reput, gate, stats, delays, onUnblocked });
-    const { suspicion = new StoreSuspicion(config, clock, logger) } = options;
+    const suspicion = (this.suspicion = options.suspicion ?? new StoreSuspicion(config, clock, logger));
+    this.startMark = this.hasFailover ? new LogStartMark({ config, files, clock, log, root: paths.root }) : undefined;
     this.reader = this.makeReader(suspicion);
     this.scrub = new ScrubLoop({ config, log, queues, delays, suspicion, files, clock, logger, reader: this.reader });
     const checkpoint = (this.checkpoint = new CheckpointFile(files, paths.checkpoint));
@@ -127,10 +132,16 @@ export class StoreParts {
       queues,
       index,
       disk,
+      startMark: this.startMark,
       owed: options.owed,
       background: background.queue(),
       checkpoint: () => checkpoint.values,
     });
+  }
+
+  private get hasFailover(): boolean {
+    const role = this.options.replication?.role;
+    return role === 'elected-master' || role === 'elected-slave';
   }
 
   private makeLog(): CommitLog {
@@ -202,11 +213,12 @@ export class StoreParts {
     this.writeAbort();
     checkpoint.load();
     files.syncFolderSync(paths.root);
+    if (change?.kind === 'restart') this.startMark?.remove();
     if (change !== undefined) await changeLog(change, { files, paths, segments: log.segments, checkpoint });
     deletions.load();
     const parts = { log, queues, deletions, builders, index, checkpoint, logger, delays };
     const holdsUnconfirmed = replication?.role === 'elected-slave';
-    const isUrgent = holdsUnconfirmed || replication?.role === 'elected-master';
+    const isUrgent = this.hasFailover;
     const refusesGaps = isUrgent && !config.skipDamagedMessages;
     const keepAside = (from: number, to: number) => this.keepAside(from, to, paths.root);
     return new Recovery({
@@ -251,9 +263,16 @@ export class StoreParts {
     if (isAwaited || change !== undefined) await this.queueFlush.flushAll();
     this.queueFlush.start(!cleanStop && !isAwaited);
     if (config.flushDiskType === 'ASYNC_FLUSH') this.logFlush.start();
+    this.checkLogStart();
     this.disk.start();
     this.retention.start();
     this.scrub.start();
+  }
+
+  private checkLogStart(): void {
+    const { startMark, log, paths } = this;
+    if (startMark?.isPassed !== true) startMark?.set();
+    else this.suspicion.noteDamage(`${paths.commitLog}: the segments before ${log.minOffset} are missing`, log.minOffset);
   }
 
   // When a clean shutdown has left a store that this start refuses, the next start must refuse it too. If it were treated as a crash, the

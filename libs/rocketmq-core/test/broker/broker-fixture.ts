@@ -11,6 +11,7 @@ import {
   type Command,
   type ConsumerData,
   type HeaderOf,
+  type LanguageName,
   type HeartbeatData,
   type SubscriptionData,
 } from '../../src/protocol/index.js';
@@ -29,8 +30,9 @@ export class TestClient {
     private readonly address: () => string,
     readonly clientId: string,
     routes: readonly Route[] = [],
+    language: LanguageName = 'NODE_JS',
   ) {
-    this.client = new RemotingClient({ clock: new SystemClock(), logger: silentLogger, routes });
+    this.client = new RemotingClient({ clock: new SystemClock(), logger: silentLogger, routes, identity: { language } });
   }
 
   call<C extends Command>(command: C, header: HeaderOf<C['request']>, options: Partial<CallOptions> = {}): Promise<Answer<C>> {
@@ -136,8 +138,8 @@ export class BrokerFixture {
     return this.current;
   }
 
-  client(clientId = 'client', routes: readonly Route[] = []): TestClient {
-    const client = new TestClient(() => this.broker.address, clientId, routes);
+  client(clientId = 'client', routes: readonly Route[] = [], language?: LanguageName): TestClient {
+    const client = new TestClient(() => this.broker.address, clientId, routes, language);
     this.clients.push(client);
     return client;
   }

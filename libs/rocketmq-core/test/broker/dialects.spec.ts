@@ -98,6 +98,19 @@ describe.each(['TAG', 'SQL92'])('a new filter of the type %s', (type) => {
   });
 });
 
+it('filters by SQL that the pull of a Go client calls a tag, also before its next heartbeat', async () => {
+  const [old, current, reconnected] = await Promise.all([clientOf('poll', 'GO'), clientOf('poll', 'GO'), clientOf('poll', 'GO')]);
+  await old.subscribe('SQL92', 'A', NOW_MS);
+  await current.subscribe('SQL92', 'B', NOW_MS + 1n);
+  for (const tag of 'ABC') await current.send(tag);
+  const header = { queueOffset: 0, maxMsgNums: 32, sysFlag: 4, expressionType: 'TAG' };
+  const poll = async ({ ask }: typeof old, subscription: string) =>
+    (await ask(RequestCode.PULL_MESSAGE, { ...header, subscription })).match(/for ./g);
+  expect(await poll(old, "TAGS = 'A'")).toEqual(['for A']);
+  expect(await poll(reconnected, "TAGS = 'B'")).toEqual(['for B']);
+  expect(await poll(current, 'C')).toEqual(['for C']);
+});
+
 it('sends a reset to each member in the form that it reads', async () => {
   const [operator, ...members] = await Promise.all([clientOf('reset'), clientOf('reset', 'CPP'), clientOf('reset', 'GO')]);
   await operator.send('A');

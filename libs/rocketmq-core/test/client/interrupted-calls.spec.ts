@@ -14,11 +14,11 @@ const times = {
   rebalanceIntervalMs: 200,
   persistConsumerOffsetIntervalMs: 200,
 };
-const modes = (['queue', 'message'] as const).flatMap((loadBalancing) =>
-  (
-    [{}, { consumeMessageBatchMaxSize: 4 }, { orderly: true, consumeMessageBatchMaxSize: 4 }, { orderly: true, orderBy: 'key' }] as const
-  ).map((mode) => ({ loadBalancing, ...mode })),
-);
+const inBothModes = [{}, { consumeMessageBatchMaxSize: 4 }, { orderly: true, consumeMessageBatchMaxSize: 4 }];
+const modes: Partial<PushConsumerOptions>[] = [
+  ...(['queue', 'message'] as const).flatMap((loadBalancing) => inBothModes.map((mode) => ({ loadBalancing, ...mode }))),
+  { loadBalancing: 'queue', orderly: true, orderBy: 'key' },
+];
 let cluster: Cluster;
 let scene: SharingScene;
 let sceneCount = 0;
@@ -28,7 +28,14 @@ afterAll(() => cluster.stop());
 beforeEach(async () => void (scene = await new SharingScene({ namesrvAddr: cluster.namesrvAddr }, `calls${sceneCount++}`).start(1)));
 afterEach(() => scene.stop());
 
-const consumed = () => eventually(async () => (await scene.admin.groups.lag(scene.name, scene.name)) === 0);
+/** Polls rarely, because the fake time advances quickly only while no request is open. */
+const consumed = (group = scene.name) =>
+  eventually(
+    'no lag',
+    () => scene.admin.groups.lag(group, scene.name),
+    (lag) => lag === 0,
+    { pauseMs: 500 },
+  );
 const letters = async (count: number) => (await scene.deadLetters(count)).map(({ message, reason }) => `${textOf(message)}: ${reason}`);
 
 /** The connections close before the client can send anything more. */
@@ -89,6 +96,21 @@ describe.each(modes)('%j', (mode) => {
     expect(await letters(0)).toEqual([]);
   });
 
+  it('does not count the failure of a call that a shutdown has aborted', async () => {
+    await scene.send(['long']);
+    const calls = new Inbox<true>();
+    const onBatch = (_: unknown, { signal }: { signal: AbortSignal }) => {
+      calls.add(true);
+      return new Promise<undefined>((_resolve, reject) => signal.addEventListener('abort', () => reject(new Error('aborted'))));
+    };
+    for (const count of [1, 2]) {
+      const member = await scene.member({ ...times, ...mode, maxReconsumeTimes: 0, onBatch });
+      await calls.until(count);
+      await member.shutdown(0);
+    }
+    expect(await letters(0)).toEqual([]);
+  });
+
   it.each([0, 300])('accepts a call that ends %i ms after a long block of the event loop', async (restMs) => {
     await scene.send(numbered(2));
     const clock = new FreezingClock();
@@ -125,37 +147,21 @@ it('does not blame a slow message for the crashes that another group of its proc
     await started;
   };
   await supervise();
-  await eventually(async () => (await scene.admin.groups.lag(`${scene.name}-bad`, scene.name)) === 0);
+  await consumed(`${scene.name}-bad`);
   await consumed();
   expect(await letters(0)).toEqual([]);
   const killers = await (await scene.client()).deadLetters().peek(`${scene.name}-bad`);
   expect(killers.letters.map(({ message }) => textOf(message))).toEqual(numbered(2));
 });
 
-describe('a process that ends four times, late in a long call,', () => {
-  const stopSignals = ['SIGTERM', 'SIGINT'];
-  const onSignal = () => undefined;
-  afterEach(() => stopSignals.forEach((signal) => process.off(signal, onSignal)));
-
-  it.each([
-    ['may have been restarted if it has no signal handlers', [], 0],
-    ['has crashed if it has signal handlers', stopSignals, 1],
-  ])('%s', async (_, handled, letterCount) => {
-    for (const signal of handled) process.on(signal, onSignal);
-    await scene.send(['long']);
-    const deaths = new Inbox<true>();
-    for (let count = 1; count <= 4; count += 1) {
-      await mortal({ loadBalancing: 'queue' }, (_texts, die) =>
-        wait(3500)
-          .then(die)
-          .then(() => deaths.add(true)),
-      );
-      await deaths.until(count);
-    }
-    await mortal({ loadBalancing: 'queue' }, () => Promise.resolve());
-    await consumed();
-    expect(await letters(letterCount)).toHaveLength(letterCount);
-  });
+it('finds a message that kills its process late in a long call, and leaves no signal listener behind', async () => {
+  const listenerCount = process.listenerCount('SIGTERM');
+  await scene.send(['slow']);
+  const supervise = (): Promise<void> => mortal({ loadBalancing: 'queue' }, (_, die) => wait(3100).then(die).then(supervise));
+  await supervise();
+  await consumed();
+  expect(await letters(1)).toEqual([expect.stringMatching(/^slow: the process died/)]);
+  expect(process.listenerCount('SIGTERM')).toBe(listenerCount);
 });
 
 describe('a simple consumer', () => {

@@ -197,7 +197,7 @@ async function resendsDeadLetters(scene: SharingScene): Promise<void> {
   await receiveResent(await scene.simple(options));
 }
 
-const letsKeysPass = (loadBalancing: 'queue' | 'message') => async (scene: SharingScene) => {
+async function letsKeysPass(scene: SharingScene): Promise<void> {
   // Both keys have the same hash code, and so the same queue.
   await scene.send(numbered(2, 'a'), { shardingKey: 'Aa' });
   await scene.send(numbered(3, 'b'), { shardingKey: 'BB' });
@@ -205,11 +205,11 @@ const letsKeysPass = (loadBalancing: 'queue' | 'message') => async (scene: Shari
   const done = new Inbox<string>();
   const onMessage = (message: ReceivedMessage) =>
     textOf(message) === 'a0' && done.items.length < 3 ? { retry: true } : done.add(textOf(message));
-  await scene.member({ ...lasting, loadBalancing, orderly: true, orderBy: 'key', onMessage });
+  await scene.member({ loadBalancing: 'queue', orderly: true, orderBy: 'key', onMessage });
   await done.until(5);
   await scene.send(['b3'], { shardingKey: 'BB' });
   expect(await done.until(6)).toEqual(['b0', 'b1', 'b2', 'a0', 'a1', 'b3']);
-};
+}
 
 /** What holds on every broker that serves POP. Each scene has a topic and a group of its own, so all may run at once. */
 export const sharingScenes: readonly { readonly title: string; readonly play: (client: ClientOptions) => Promise<void> }[] = (
@@ -221,8 +221,7 @@ export const sharingScenes: readonly { readonly title: string; readonly play: (c
     ['a shutdown hands waiting messages back without counting an attempt', handsBackAtShutdown, undefined],
     ['resent dead letters reach a group that only pops', resendsDeadLetters, undefined],
     ['resent dead letters reach a group that only pops in a namespace', resendsDeadLetters, 'tenant'],
-    ['other keys of a popped queue pass one that fails', letsKeysPass('message'), undefined],
-    ['other keys of a locked queue pass one that fails', letsKeysPass('queue'), undefined],
+    ['other keys of a locked queue pass one that fails', letsKeysPass, undefined],
   ] as const
 ).map(([title, play, namespace], at) => ({
   title,

@@ -22,9 +22,9 @@ afterEach(() => scene.stop());
 const sendKey = (key: string, count: number) => scene.send(numbered(count, key), { shardingKey: key });
 const callsOf = (key: string) => calls.items.filter((text) => text.startsWith(key));
 
-describe.each(['queue', 'message'] as const)('with loadBalancing %s', (loadBalancing) => {
-  const byKey = { loadBalancing, orderly: true, orderBy: 'key' } as const;
+const byKey = { loadBalancing: 'queue', orderly: true, orderBy: 'key' } as const;
 
+describe('order by key', () => {
   it('runs the keys of one queue in parallel, and hands the queue over without duplicates', async () => {
     const keys = ['a', 'b', 'c'];
     for (const key of keys) await sendKey(key, 5);
@@ -48,7 +48,18 @@ describe.each(['queue', 'message'] as const)('with loadBalancing %s', (loadBalan
     expect([...seen].join()).not.toMatch(/aa|bb|cc/);
   });
 
-  it.each([[{}], [{ orderly: true }], [byKey], [{ consumeMessageBatchMaxSize: 4 }]])(
+  it('lets many pulls of other keys pass a failing key', async () => {
+    await sendKey('a', 2);
+    await sendKey('b', 100);
+    const onMessage = (message: ReceivedMessage) =>
+      textOf(message) === 'a0' && calls.items.length < 100 ? { retry: true } : calls.add(textOf(message));
+    await scene.member({ ...byKey, pullThresholdForQueue: 10, onMessage });
+    expect(await calls.until(102)).toEqual([...numbered(100, 'b'), 'a0', 'a1']);
+  });
+});
+
+describe.each(['queue', 'message'] as const)('with loadBalancing %s', (loadBalancing) => {
+  it.each([{}, { orderly: true }, { consumeMessageBatchMaxSize: 4 }, ...(loadBalancing === 'queue' ? [byKey] : [])])(
     'keeps to a rate limit at no cost of attempts: %j',
     async (options) => {
       await sendKey('a', 31);
@@ -63,6 +74,29 @@ describe.each(['queue', 'message'] as const)('with loadBalancing %s', (loadBalan
       expect(all[30]! - all[0]!).toBeLessThan(3150);
     },
   );
+
+  it('runs fewer calls at once when their decompressed bodies are large', async () => {
+    await scene.send(numbered(6, 'x'.repeat(300_000)));
+    const counts = new Inbox<number>();
+    let running = 0;
+    const onMessage = async () => {
+      counts.add((running += 1));
+      await sleep(clock, 50);
+      running -= 1;
+    };
+    await scene.member({ loadBalancing, pullThresholdSizeForTopic: 1, onMessage });
+    expect(Math.max(...(await counts.until(6)))).toBe(2);
+  });
+
+  it('fills more places than one answer has messages', async () => {
+    await sendKey('a', 130);
+    const onMessage = async (message: ReceivedMessage) => {
+      calls.add(textOf(message));
+      await calls.until(130);
+    };
+    await scene.member({ loadBalancing, concurrency: 200, onMessage });
+    expect(new Set(await calls.until(130)).size).toBe(130);
+  });
 
   it('continues at once when the rate limit is removed', async () => {
     await sendKey('a', 3);
@@ -93,6 +127,7 @@ describe.each(['queue', 'message'] as const)('with loadBalancing %s', (loadBalan
 
 it.each([
   [{ orderBy: 'key' }, 'orderBy'],
+  [{ ...byKey, loadBalancing: 'message' }, 'orderBy'],
   [{ rateLimit: 5 as never }, 'rateLimit'],
   [{ rateLimit: { messages: 0, perMs: 1 } }, 'rateLimit.messages'],
 ] as const)('refuses %j', async (options, field) => {

@@ -45,6 +45,17 @@ const deadLetters = 'rocketmq_send_to_dlq_messages_total{is_system="false"}';
 const cases: Readonly<Record<string, Cases>> = {
   RocketMQServerDown: lasting('up{job="shop/mq-rocketmq"}', 1, 0, { 'up{job="postgres"}': '0x30' }),
   RocketMQClusterDown: lasting('up{job="rocketmq", instance="a"}', 1, 0, { 'up{job="rocketmq", instance="b"}': '0x30' }),
+  RocketMQClusterMissing: {
+    fires: [
+      { 'up{job="rocketmq"}': '1x20 stale' },
+      { 'up{job="a-rocketmq"}': '1x20 stale', 'up{job="b-rocketmq"}': '1x30' },
+      { 'up{job="postgres"}': '1x30' },
+    ],
+    silent: [
+      { 'up{job="rocketmq"}': '1x28 stale' },
+      { 'up{job="rocketmq", instance="a"}': '1x20 stale', 'up{job="rocketmq", instance="b"}': '0x30' },
+    ],
+  },
   RocketMQDiskFilling: lasting('rocketmq_storage_commit_log_disk_ratio', 0.79, 0.81),
   RocketMQStoreNotWritable: lasting('rocketmq_storage_writable', 1, 0),
   RocketMQStoreSuspect: { fires: [{ rocketmq_storage_suspect: '0x28 1 0' }], silent: [{ rocketmq_storage_suspect: '1x10 0x19' }] },

@@ -1,7 +1,9 @@
-import { readFileSync } from 'node:fs';
+import { X509Certificate } from 'node:crypto';
+import { cpSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { parse } from 'yaml';
 import { releasedPath, releasesSince } from '../../../../tools/capture-release/releases.mjs';
+import { temporaryFolder } from '../../testing/temporary-folder.js';
 import { run } from '../root/system.js';
 import { image, repository } from './containers.js';
 import { chart, Manifests, portOf } from './manifests.js';
@@ -14,7 +16,29 @@ interface Service {
 const withoutTls = { 'tls.enabled': false, 'broker.config.haAllowedAddresses': '10.244.0.0/16' };
 const envOf = (manifests: Manifests) => manifests.podsOf(manifests.get('StatefulSet'))[0]?.env;
 
+/** Renders an upgrade. Without an API server, a copy of the chart looks the pods up in its values. */
+function upgradeWith(readiness: readonly string[], ...flags: string[]): Promise<string> {
+  const { folder, remove } = temporaryFolder('chart');
+  cpSync(chart, folder, { recursive: true });
+  const helpers = join(folder, 'templates/_helpers.tpl');
+  writeFileSync(helpers, readFileSync(helpers, 'utf8').replace('lookup "v1" "Pod" $.Release.Namespace', 'get $.Values.global'));
+  const pods = readiness.map((status, at) => {
+    const pod = status === 'missing' ? {} : { metadata: {}, status: { conditions: [{ type: 'Ready', status }] } };
+    return `--set-json=global.mq-rocketmq-${at}=${JSON.stringify(pod)}`;
+  });
+  const common = ['--is-upgrade', '--kube-version=1.28.0', '--set=tls.existingSecret=tls'];
+  return run('helm', ['template', 'mq', folder, ...common, ...pods, ...flags]).finally(remove);
+}
+
 describe('the chart', () => {
+  it('refuses only an upgrade that would restart a ready pod before an unready one', async () => {
+    await expect(upgradeWith(['False', 'True', 'True'])).rejects.toThrow('mq-rocketmq-0 is not ready');
+    await expect(upgradeWith(['True', 'missing', 'True'])).rejects.toThrow('mq-rocketmq-1 is not ready');
+    expect(await upgradeWith(['False', 'True', 'True'], '--set=broker.updateStrategy=OnDelete')).toContain('type: OnDelete');
+    for (const pods of ['True True True', 'True True False', 'False False False'])
+      expect(await upgradeWith(pods.split(' '))).toContain('type: RollingUpdate');
+  });
+
   it('passes helm lint, and has the version of the packages', async () => {
     expect(await run('helm', ['lint', '--strict', '--kube-version=1.28.0', chart])).toContain('0 chart(s) failed');
     const { version } = JSON.parse(readFileSync(join(repository, 'package.json'), 'utf8')) as { version: string };
@@ -97,6 +121,22 @@ describe('the chart', () => {
     const text = JSON.stringify(manifests.all);
     expect(text.match(/"count":"10000000","flag":"true"/g)).toHaveLength(7);
     expect(text).not.toContain(':2024');
+  });
+
+  it('adapts to IPv6, an assigned user, a load balancer and a time zone', async () => {
+    const manifests = await Manifests.render({
+      bindAddress: '::',
+      platformAssignsUser: true,
+      'tls.extraHosts': ['mq.example.com'],
+      'grpc.sessionAffinity': 'None',
+      backup: { existingClaim: 'backups', timeZone: 'Asia/Shanghai' },
+    });
+    expect(JSON.stringify(manifests.all)).not.toMatch(/0\.0\.0\.0|:10001|ClientIP/);
+    expect(new X509Certificate(manifests.secret({ name: 'mq-rocketmq-tls', key: 'tls.crt' })).checkHost('mq.example.com')).toBeDefined();
+    expect(manifests.get('CronJob').spec).toMatchObject({
+      timeZone: 'Asia/Shanghai',
+      jobTemplate: { spec: { activeDeadlineSeconds: 43_200 } },
+    });
   });
 
   it.each(['1mq', 'mq.prod'])('refuses the release name %s, which no Service can have', (name) =>

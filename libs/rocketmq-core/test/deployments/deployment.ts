@@ -105,10 +105,10 @@ export class Deployment {
     if (reason === undefined || this.sent[id]?.isOrphan !== true) this.violations.push(`${id} is a dead letter: ${reason ?? 'no reason'}`);
   }
 
-  /** A retry outlives its subscribers. That needs a retry topic which is still read: not with order, and not in a topic that no member pops. */
+  /** A retry outlives its subscribers. That needs a topic which is still read. */
   private isOwed({ ends, isOrphan, topic }: Sent): boolean {
     if (ends.has('handled') || ends.has('dead') || (this.mode === 'simple' && ends.has('unroutable'))) return false;
-    return !isOrphan || (ends.has('failed') && !this.isOrdered && topic === topicsOf(this.group)[0]);
+    return !isOrphan || (ends.has('failed') && topic === topicsOf(this.group)[0]);
   }
 
   private get isOrdered(): boolean {

@@ -13,7 +13,6 @@ export const modes = {
   message: popping,
   'message-sql': popping,
   'message-ordered': { ...popping, ...ordered },
-  'message-ordered-by-key': { ...popping, ...ordered, orderBy: 'key' },
   'message-rate-limited': { ...popping, rateLimit: { messages: 5, perMs: 100 } },
   simple: {},
 } as const;

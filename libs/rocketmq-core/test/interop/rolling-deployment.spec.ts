@@ -16,7 +16,7 @@ import { createTopic } from './our-clients.js';
 const rounds: { played: Mode[] }[] = [
   { played: ['queue', 'ordered', 'message'] },
   { played: ['simple', 'message-ordered', 'sql', 'message-sql'] },
-  { played: ['batches', 'ordered-by-key', 'message-ordered-by-key'] },
+  { played: ['batches', 'ordered-by-key'] },
 ];
 const folder = testFolder('deployment', ['test/deployments']);
 

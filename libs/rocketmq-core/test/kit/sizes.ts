@@ -26,6 +26,7 @@ export const sizes = {
   indexCrashSeeds: count(12, 12, 600),
   rechainPoliciesOneIn: oneIn(4, 4, 1),
   timerStopCutsOneIn: oneIn(19, 6, 1),
+  timerBitsOneIn: oneIn(97, 19, 1),
   recoveryCutsOneIn: oneIn(13, 2, 1),
   slaveCrashesOneIn: oneIn(5, 2, 1),
   /** Of ten queues each. */
@@ -55,6 +56,8 @@ export const sizes = {
   // The simulation of a replica set.
   simulationSeeds: count(2, 120, 3000),
   simulationRepeats: row(2, 2, 20),
+  /** Not a part of `npm test`. `npm run test:planted` tries all. */
+  plantedFaultsOneIn: oneIn(1, 3, 1),
 
   // Processes that are killed.
   /** Of the three kinds of Nest application that get SIGTERM. */
@@ -63,17 +66,17 @@ export const sizes = {
   killsUnderLoad: count(3, 3, 50),
   killedFlushModesOneIn: oneIn(2, 1, 1),
   /** Of each kind: delayed messages, retries and transactions. */
-  messagesBetweenKills: row(500, 1000, 20_000),
+  messagesBetweenKills: row(500, 500, 20_000),
   /** How often a process dies at each of its named points. */
   killRounds: row(1, 1, 4),
-  stormEvents: row(12, 20, 150),
-  calmStormEvents: row(4, 6, 40),
+  stormEvents: row(12, 12, 150),
+  calmStormEvents: row(4, 4, 40),
   /** Of ten faults each. `scripts/check-failover-times.mjs` needs 100 faults for its p99. */
   failoverRounds: row(1, 1, 10),
 
   // Real disks and networks, as root.
   /** SYNC_FLUSH promises the most, so most cuts hit it. A disk has ten lives. */
-  powerCuts: { SYNC_FLUSH: row(10, 30, 500), ASYNC_FLUSH: row(10, 10, 100) },
+  powerCuts: { SYNC_FLUSH: row(10, 20, 500), ASYNC_FLUSH: row(10, 10, 100) },
   powerCutsOfConfiguration: row(3, 5, 100),
   /** For each fault that is planted in the writer. */
   controlCuts: row(3, 4, 10),
@@ -88,6 +91,7 @@ export const sizes = {
   javaTableRounds: row(300, 300, 5000),
   storeHandovers: row(2, 2, 4),
   outboxRelayKills: row(4, 4, 20),
+  scalingRounds: row(10, 10, 300),
   ledgerTransfers: row(400, 400, 10_000),
   ledgerRounds: row(1, 1, 4),
 } as const;

@@ -2,6 +2,7 @@ import { UpdateConsumerOffset } from '../../src/protocol/index.js';
 import { PROPERTY_CRC_SIZE } from '../../src/protocol/message/record.js';
 import { ENTRY_SIZE } from '../../src/store/consume-queue/entry-layout.js';
 import { segmentName } from '../../src/store/index.js';
+import { UNIT_SIZE } from '../../src/store/timer/log-layout.js';
 import { writeAt } from '../../testing/disk-pictures.js';
 import type { AgingStage } from './aging.js';
 import { faults, pick } from './faults.js';
@@ -26,6 +27,8 @@ const OTHER_FILES = [
   'config/delayOffset.json',
   'config/replicaRole.json',
   'config/timermetrics',
+  'config/timercheck',
+  'timerwheel',
 ];
 
 /** @returns whether the file has the original byte again */
@@ -106,16 +109,32 @@ const ailments = {
     await waitFor('all machines have the right offset', isSaved);
   },
   async 'a bit flips in another file'(scene) {
-    const { victim, random, advance } = scene;
+    const { victim, random, advance, workload } = scene;
+    const index = `index/${victim.files.listSync('/store/index')[0]}`;
     const path = pick(
       random,
-      OTHER_FILES.map((name) => `/store/${name}`).filter((one) => victim.files.existsSync(one)),
+      [...OTHER_FILES, index].map((name) => `/store/${name}`).filter((one) => victim.files.existsSync(one)),
     );
+    // The index may then lack keys, but must cost no message.
+    if (path.endsWith(index)) workload.failedIndexes.add(victim.host);
     flip(scene, path, random.below((victim.files.readFileSync(path)?.findLastIndex((byte) => byte !== 0) ?? 0) + 1));
     await expose(scene);
     await scene.awaitFullSet();
     victim.restart();
     await advance(4000);
+  },
+  async 'a bit flips in the timer'(scene) {
+    const { victim, master, random, workload, advance } = scene;
+    workload.deferred?.sendLongDelays(master);
+    workload.defers = false;
+    await advance(3000);
+    const path = `/store/timerlog/${victim.files.listSync('/store/timerlog').toSorted().at(-1)}`;
+    const end = victim.files.readFileSync(path)?.findLastIndex((byte) => byte !== 0) ?? 0;
+    flip(scene, path, Math.max(0, end - random.below(6 * UNIT_SIZE)));
+    // The newest units are read from memory.
+    if (victim.isLeading) victim.restart();
+    else elect(scene);
+    await advance(10_000);
   },
   async 'a segment cannot be read'(scene) {
     const { victim } = scene;
@@ -128,10 +147,12 @@ const ailments = {
     scene.workload.rewind();
     await scene.waitFor('the store is moved aside', isAside);
   },
-  async 'a segment disappears'({ victim, waitFor }) {
+  async 'a segment disappears'({ victim, random, waitFor }) {
     const { path } = victim.segmentAt(0);
     victim.isDamaged = true;
+    if (random.below(2) === 0) victim.kill();
     victim.files.removeSync(path);
+    victim.start();
     await waitFor('the segment is back', () => victim.files.existsSync(path));
   },
   async 'the disk of the master refuses writes'(scene) {

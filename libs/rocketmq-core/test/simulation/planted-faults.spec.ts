@@ -1,7 +1,7 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { Apart, report } from '../kit/apart.js';
-import { SEARCH_TIMEOUT_MS } from '../kit/sizes.js';
+import { sampleOf, SEARCH_TIMEOUT_MS, sizes } from '../kit/sizes.js';
 import { plantedFaults, type PlantedFault } from './planted-faults.js';
 import type { Findings, PlantedSeeds, tasks } from './tasks.js';
 
@@ -14,14 +14,14 @@ beforeAll(() => apart.prepare());
 afterAll(() => apart.dispose());
 
 describe('the simulation', () => {
-  const planted = Object.keys(plantedFaults) as PlantedFault[];
+  const planted = sampleOf(Object.keys(plantedFaults) as PlantedFault[], sizes.plantedFaultsOneIn);
   const known = JSON.parse(readFileSync(seedsFile, 'utf8')) as PlantedSeeds;
   let findings: Findings;
 
   beforeAll(async () => {
-    findings = await apart.run('find', { known, seedsMax: SEEDS_MAX });
+    findings = await apart.run('find', { planted, known, seedsMax: SEEDS_MAX });
     const found = Object.fromEntries(planted.map((fault) => [fault, findings[fault]?.seed]));
-    if (process.env.UPDATE_SEEDS === '1') writeFileSync(seedsFile, `${JSON.stringify(found, undefined, 2)}\n`);
+    if (process.env.UPDATE_SEEDS === '1') writeFileSync(seedsFile, `${JSON.stringify({ ...known, ...found }, undefined, 2)}\n`);
     else if (planted.some((fault) => found[fault] !== known[fault])) report('To keep the new seeds: UPDATE_SEEDS=1 npm run test:planted');
   }, SEARCH_TIMEOUT_MS);
 

@@ -25,6 +25,7 @@ import { patch } from './patch.js';
 import { ailmentNeededBy, plantedHealthFaults } from './planted-health-faults.js';
 import { plantedPopFaults } from './planted-pop-faults.js';
 import { profileOf } from './simulation.js';
+import type { Profile } from './workload.js';
 
 const plantedLockFaults = {
   'a new master knows no queue locks': () => {
@@ -168,10 +169,25 @@ export const plantedFaults = {
 
 export type PlantedFault = keyof typeof plantedFaults;
 
+/** The faults that only some clients meet, besides those of locks, POP and health. */
+const profilesNeededBy: Partial<Record<PlantedFault, readonly Profile[]>> = {
+  'a slave leaves waiting messages out of its timer': ['deferring'],
+  'a new master skips the open transactions': ['deferring'],
+  'the timer passes a tick before the messages that roll into it': ['deferring', 'aging'],
+  'a slave keeps the offsets of a deleted topic': ['recreating'],
+  'a master answers a change without its slaves': ['changing'],
+  'a new replica lacks the ends of expired queues': ['aging'],
+  'the timer skips to the end of a queue that has started again': ['aging'],
+  'a consumer keeps its offset in a deleted topic': ['aging'],
+  'retention deletes unconfirmed records': ['expiring'],
+  'retention deletes a timer message that waits': ['owing'],
+};
+
 /** A search for a fault leaves out the seeds whose clients cannot meet it. */
 export function canFind(seed: number, fault: PlantedFault): boolean {
   const profile = profileOf(seed);
   if (fault in plantedHealthFaults) return profile === 'ailing' && ailmentOf(seed) === ailmentNeededBy[fault];
   if (fault in plantedLockFaults) return profile === 'ordering';
-  return fault in plantedPopFaults ? profile === 'popping' : profile !== 'ailing';
+  if (fault in plantedPopFaults) return profile === 'popping';
+  return profilesNeededBy[fault]?.includes(profile) ?? profile !== 'ailing';
 }

@@ -61,6 +61,15 @@ describe('a set', () => {
     expect(await scheduler.until(Promise.all(machines.map(read)))).toEqual([0, 0, 0]);
   });
 
+  it('refills a replica whose oldest segment was deleted while it was down', async () => {
+    const { scheduler, machines, whole, read } = await startSet();
+    const { path } = machines[1].segmentAt(0);
+    machines[1].kill();
+    machines[1].files.removeSync(path);
+    await whole(() => isRefilled(machines[1]));
+    expect(await scheduler.until(read(machines[1]))).toBe(0);
+  });
+
   it('renews no queue lock at a master that is cut off', async () => {
     const { scheduler, network, random, sender, machines } = await startSet();
     const [victim, ...others] = machines;

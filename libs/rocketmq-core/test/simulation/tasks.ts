@@ -2,7 +2,7 @@ import type { FaultName } from './faults.js';
 import { canFind, plantedFaults, type PlantedFault } from './planted-faults.js';
 import { Simulation, type RunResult } from './simulation.js';
 
-const repeatLine = (seed: number) => `SEED=${seed} npm run jest -- --selectProjects suites -t 'keeps its promises' -- simulation.spec`;
+const repeatLine = (seed: number) => `SEED=${seed} npm run jest -- --selectProjects searches -t 'keeps its promises' -- simulation.spec`;
 const FAILURES_MAX = 10;
 const STACK_FRAMES = 20;
 const PROGRESS_SEEDS = 500;
@@ -64,9 +64,9 @@ export const tasks = {
   },
 
   /** Plants one fault after the other. They share a process, because its first seeds run unoptimized and cost several times as much. */
-  async find({ known, seedsMax }: { known: PlantedSeeds; seedsMax: number }): Promise<Findings> {
+  async find({ planted, known, seedsMax }: { planted: PlantedFault[]; known: PlantedSeeds; seedsMax: number }): Promise<Findings> {
     const findings: Findings = {};
-    for (const fault of Object.keys(plantedFaults) as PlantedFault[]) findings[fault] = await find(fault, known[fault], seedsMax);
+    for (const fault of planted) findings[fault] = await find(fault, known[fault], seedsMax);
     return findings;
   },
 };

@@ -53,8 +53,8 @@ export class Workload {
   readonly failedIndexes = new Set<string>();
   readonly quiet: QuietLoad | undefined;
   readonly orderly: OrderlyLoad | undefined;
+  readonly deferred: DeferredLoad | undefined;
   private readonly sender: Sender;
-  private readonly deferred: DeferredLoad | undefined;
   private readonly recreated: RecreatedLoad | undefined;
   private readonly popped: PopLoad | undefined;
   private readonly queues: readonly Queue[];

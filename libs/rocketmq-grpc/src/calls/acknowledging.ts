@@ -1,3 +1,4 @@
+import { ORDERED_REVIVE_QUEUE } from 'rocketmq-core/protocol';
 import { pauseAfter } from '../clients/retry-policy.js';
 import type { Cluster } from '../cluster/cluster.js';
 import { type Receipt, receiptHandleOf, receiptOf } from '../messages/handles.js';
@@ -55,9 +56,10 @@ export const acknowledgeMethods = {
 
   ChangeInvisibleDuration: unary('ChangeInvisibleDuration', toConsume, async (request, caller, { cluster }) => {
     const { call, client } = caller;
-    const suspend = request.suspend === true;
     let invisibleTime = invisibleTimeOf(request.invisibleDuration, 0);
     const { receipt, attempt } = await take(request, request.receiptHandle, caller);
+    // As Java: ChangeInvisibleTimeProcessor ignores `suspend` in an ordered queue.
+    const suspend = request.suspend === true && receipt.handle.reviveQid !== ORDERED_REVIVE_QUEUE;
     // Node's push consumer takes the seconds of its retry policy for milliseconds, and would use up all attempts within a minute.
     if (attempt !== undefined && !suspend && client.identity.language === 'NODE_JS') {
       const group = await cluster.group(receipt.group, await cluster.route(receipt.topic));

@@ -1,14 +1,13 @@
 import { isIP } from 'node:net';
 import { endpointOf, type Logger } from 'rocketmq-core/gateway';
 import { isReadable, isWriteable, MASTER_ID, type QueueData, queuesOf } from 'rocketmq-core/protocol';
-import type { Client } from '../clients/client.js';
 import type { ClientIdentity } from '../cluster/broker-link.js';
 import type { Call } from '../server/call.js';
 import { AddressScheme, Code, MessageType, Permission } from '../wire/enums.js';
 import { groupOf, NAME_LENGTH_MAX, topicOf } from '../wire/names.js';
 import type { Decoded } from '../wire/schema.js';
 import { OK, refuse } from '../wire/status.js';
-import { onTopic, toConsume, unary } from './method.js';
+import { type Caller, onTopic, toConsume, unary } from './method.js';
 
 /** Each queue of a route repeats them. */
 const ADDRESSES_MAX = 32;
@@ -50,12 +49,14 @@ function permissionOf({ perm, readQueueNums, writeQueueNums }: QueueData, queueI
   return mayWrite ? Permission.WRITE : Permission.NONE;
 }
 
-function warnAboutNamespace(topic: Decoded<'Resource'> | null, client: Client, logger: Logger): void {
-  if (!topic?.resourceNamespace || client.hasWarnedAboutNamespace) return;
+/** Node's SDK names the namespace of a route only in a header. */
+function warnAboutNamespace(topic: Decoded<'Resource'> | null, { call, client }: Caller, logger: Logger): void {
+  const namespace = call.header('x-mq-namespace').slice(0, NAME_LENGTH_MAX) || topic?.resourceNamespace;
+  if (!namespace || client.hasWarnedAboutNamespace) return;
   client.hasWarnedAboutNamespace = true;
   logger.log('warn', 'the namespace of a gRPC client has no effect: name its topics and groups "<namespace>%<name>" instead', {
     clientId: client.identity.clientId,
-    namespace: topic.resourceNamespace,
+    namespace,
   });
 }
 
@@ -76,7 +77,7 @@ export const routeMethods = {
     async (request, { call, client }, { cluster, logger }) => {
       const endpoints = endpointsOf(request.endpoints, call);
       const route = await cluster.route(topicOf(request.topic), 0);
-      warnAboutNamespace(request.topic, client, logger);
+      warnAboutNamespace(request.topic, { call, client }, logger);
       const acceptMessageTypes = acceptedTypes(await cluster.typeOf(route), client.identity);
       const messageQueues = route.brokers.flatMap((row) =>
         idsBelow(Math.max(row.readQueueNums, row.writeQueueNums)).map((id) => ({

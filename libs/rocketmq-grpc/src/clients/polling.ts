@@ -106,7 +106,7 @@ export class Polling {
         invisibleTime: wanted.invisibleMs,
         initMode: START_AT_END,
       };
-      const ext = wanted.isOrdered ? new Map([[FROM_GRPC_CLIENT, 'true']]) : undefined;
+      const ext = new Map([[FROM_GRPC_CLIENT, 'true']]);
       return { brokerName, header, ext, timeoutMs: heldMs + ANSWER_MS, onLate };
     });
     return poppedIn(answer, wanted, brokerName);

@@ -1,5 +1,5 @@
 import protobuf from 'protobufjs/light.js';
-import { KIB, messageOf } from 'rocketmq-core/gateway';
+import { messageOf } from 'rocketmq-core/gateway';
 import { type Decoded, type Encodable, type Field, type MessageName, schema } from './schema.js';
 import { GrpcRefusal, GrpcStatus } from './status.js';
 
@@ -7,7 +7,6 @@ import { GrpcRefusal, GrpcStatus } from './status.js';
 export const PREFIX_SIZE = 5;
 /** Two bytes can stand for an object, so the size of a message does not limit the memory and time of decoding it. */
 const FIELDS_MAX = 65_536;
-const SPARE_WRITER_SIZE_MAX = 256 * KIB;
 
 class CountingReader extends protobuf.BufferReader {
   private fieldCount = 0;
@@ -35,8 +34,6 @@ function typeOf(fields: Readonly<Record<string, Field>>): protobuf.IType {
 /** Turns the messages of the schema into bytes and back. */
 export class Codec {
   private readonly types: Readonly<Record<MessageName, protobuf.Type>>;
-  /** A new writer begins with 128 bytes, and grows by copying. */
-  private spareWriter: protobuf.Writer | undefined;
 
   constructor() {
     const nested = Object.fromEntries(Object.entries(schema).map(([name, fields]) => [name, typeOf(fields)]));
@@ -54,12 +51,9 @@ export class Codec {
 
   /** @returns the messages in one buffer, each behind its prefix */
   encode<N extends MessageName>(name: N, messages: readonly Encodable<N>[]): Buffer {
-    const writer = this.spareWriter ?? protobuf.Writer.create();
-    // An error would leave it in the middle of a message.
-    this.spareWriter = undefined;
+    const writer = protobuf.Writer.create();
     const ends = messages.map((message) => this.types[name].encode(message, writer.bool(false).fixed32(0)).len);
     const bytes = writer.finish() as Buffer;
-    if (bytes.length <= SPARE_WRITER_SIZE_MAX) this.spareWriter = writer.reset();
     let start = 0;
     for (const end of ends) {
       bytes.writeUInt32BE(end - start - PREFIX_SIZE, start + 1);

@@ -12,13 +12,15 @@ import { brokerSettings, gatewaySettings, type StartServers } from './stage.js';
 const version = '5.5.0';
 /** Apache records the end of a transaction late. A check that comes before that delivers the message twice. */
 const laterChecks = { transactionOpBatchInterval: 500, transactionTimeOut: 8000, transactionCheckInterval: 8000 };
-/** A proxy that refreshes a user while the broker is down takes it for deleted, and then forgets the settings of its clients. */
-const lastingUsers = {
-  userCacheRefreshSeconds: 3600,
-  userCacheExpiredSeconds: 3600,
-  aclCacheRefreshSeconds: 3600,
-  aclCacheExpiredSeconds: 3600,
-};
+/**
+ * A proxy that refreshes a cache while the broker is down takes the entry for deleted. Without a user it forgets the settings of its clients, without
+ * a topic it refuses sends, and without a group it allows no attempt, so that every message becomes a dead letter.
+ */
+const lastingCaches = Object.fromEntries(
+  ['user', 'acl', 'topicConfig', 'subscriptionGroupConfig'].flatMap((cache) =>
+    ['Refresh', 'Expired'].map((time) => [`${cache}Cache${time}Seconds`, 3600] as const),
+  ),
+);
 
 const startServers: StartServers = async (nameServers, storeFolder) => {
   const [port, grpcServerPort] = [await freeListenPort(), await freeListenPort()];
@@ -37,7 +39,7 @@ const startServers: StartServers = async (nameServers, storeFolder) => {
     jvm: ['-Dtls.server.mode=permissive'],
     conf: {
       ...gatewaySettings,
-      ...lastingUsers,
+      ...lastingCaches,
       grpcServerPort,
       authenticationEnabled: true,
       authorizationEnabled: true,

@@ -1,3 +1,4 @@
+import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { Broker } from 'rocketmq-core/broker';
 import { messageOf } from 'rocketmq-core/internal';
@@ -95,6 +96,8 @@ export class DevCluster {
 
   private async startBroker(namesrvAddr: string): Promise<BrokerHost> {
     const { host: bindAddress, advertisedHost: brokerIP1 = '', allowAnonymous = false, brokerPort: listenPort, dataDir } = this.options;
+    if (existsSync(join(dataDir, 'commitlog')))
+      this.logger.log('warn', 'the store in this folder is not used: open it with rocketmq-broker --storePathRootDir', { dataDir });
     const addresses = { namesrvAddr, bindAddress, allowAnonymous, brokerIP1, listenPort };
     const broker = new Broker({
       config: { ...devBrokerSettings, ...addresses, storePathRootDir: join(dataDir, 'store') },

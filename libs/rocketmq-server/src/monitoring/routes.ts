@@ -24,7 +24,7 @@ export interface MonitoredServer {
 interface Answer {
   readonly status: number;
   readonly headers: Readonly<Record<string, string>>;
-  readonly body: string;
+  readonly body: string | Buffer;
 }
 
 const JSON_TYPE = { 'Content-Type': 'application/json; charset=utf-8' };

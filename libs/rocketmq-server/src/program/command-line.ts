@@ -8,6 +8,13 @@ interface PackageInfo {
   readonly description: string;
 }
 
+const NO_PROXY =
+  'error: the gRPC gateway is built into the broker. Leave out --enable-proxy and -pc, and set its port with --grpcServerPort';
+
+/** Apache's `-pc` names the JSON file of its proxy. With any other file it means `-p -c`. */
+const startsProxy = (argv: readonly string[]) =>
+  argv.some((word, at) => /^--(enable-proxy|proxyConfigPath)\b/.test(word) || (word === '-pc' && argv[at + 1]?.endsWith('.json') === true));
+
 /**
  * Reads the command line, which has a flag for each setting and the short flags of Apache's start scripts.
  * @param manifest package.json of the program, with its name, version and description
@@ -30,6 +37,7 @@ export function readCommandLine(table: SettingTable, { argv, stdout, stderr }: P
     );
   }
   try {
+    if (startsProxy(argv)) command.error(NO_PROXY);
     command.parse([...argv], { from: 'user' });
   } catch (error) {
     if (error instanceof CommanderError) return { kind: error.exitCode === 0 ? 'answered' : 'refused' };

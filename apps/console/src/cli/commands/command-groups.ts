@@ -10,6 +10,7 @@ import { scanCommands } from './message-scans.js';
 import { metadataCommands } from './metadata.js';
 import { offsetCommands } from './offsets.js';
 import { replicationCommands } from './replication.js';
+import { scalingCommands } from './scaling.js';
 import { sendMessage } from './send.js';
 import { tail } from './tail.js';
 import { topicChangeCommands } from './topic-changes.js';
@@ -17,7 +18,7 @@ import { topicCommands } from './topics.js';
 
 /** By their heading in the help. Names, letters and defaults are those of rocketmq-tools 5.5.0. */
 export const commandGroups: Readonly<Record<string, readonly CommandDefinition[]>> = {
-  Cluster: clusterCommands,
+  Cluster: [...clusterCommands, ...scalingCommands],
   Topics: [...topicCommands, ...topicChangeCommands],
   'Consumer groups': [...groupCommands, ...offsetCommands],
   Clients: clientCommands,

@@ -47,18 +47,26 @@ async function writeExport(path: string, metadata: MetadataExport): Promise<void
   }
 }
 
-async function readExport(path: string): Promise<MetadataExport> {
+async function readExport(path: string, { admin, output }: Session): Promise<MetadataExport> {
   try {
     if ((await stat(path)).size > FILE_SIZE_MAX) throw new UsageError(TOO_LARGE);
-    return MetadataExport.decode(decodeText(await readFile(path)));
+    return admin.metadata.parse(decodeText(await readFile(path)));
   } catch (error) {
-    // The rest of such a message quotes the file, perhaps a password.
-    const place = /^JSON at character \d+|^field \w+/.exec(messageOf(error))?.[0];
-    throw new UsageError(`${path} cannot be imported: ${place === undefined ? messageOf(error) : `${place} is not valid`}`);
+    const mistakes = messageOf(error).split('\n');
+    if (mistakes.length === 1) throw new UsageError(`${path} cannot be imported: ${messageOf(error)}`);
+    for (const mistake of mistakes) output.note(mistake);
+    throw new UsageError(`${path} cannot be imported: it has ${mistakes.length} mistakes`);
   }
 }
 
-function countOutcomes(items: readonly ImportedItem[]) {
+/** Notes the rows that need attention. @returns the number of each outcome by table */
+export function reportOutcomes(items: readonly ImportedItem[], session: Session): object[] {
+  for (const { brokerName, table, name: row, outcome, reason } of items) {
+    const subject = `${brokerName} ${table} ${row}`.trim();
+    if (outcome === 'failed') session.fail(reason, subject);
+    else if (reason !== undefined) session.output.note(`${subject}: ${outcome}: ${reason}`);
+    else if (outcome === 'changed') session.output.note(`${subject}: ${outcome}`);
+  }
   const counts = new Map<string, Record<ImportedItem['outcome'], number>>();
   for (const { table, outcome } of items) {
     const row = counts.get(table) ?? { created: 0, changed: 0, unchanged: 0, kept: 0, adjusted: 0, failed: 0 };
@@ -88,23 +96,18 @@ const importCommand = defineCommand({
   name: 'import',
   summary: 'Create topics, groups, offsets and users from a file',
   options: {
-    from: required('', file, 'a file of rocketmq export'),
+    from: required('', file, 'a file of rocketmq export, of mqadmin exportMetadata, or a table of a store'),
     ...scopeOptions,
     dryRun: flag('', 'show what would happen, and change nothing'),
     overwrite: flag('', 'also change what exists with other values'),
     forceOffsets: flag('', 'take offsets also for queues with other messages, which groups then skip'),
   },
   async run({ from, dryRun, overwrite, forceOffsets, ...scope }, session) {
-    const metadata = await readExport(from);
+    const metadata = await readExport(from, session);
     const items = await session.admin.metadata.import(metadata, { ...(await scopeOf(scope, session)), dryRun, overwrite, forceOffsets });
-    for (const { brokerName, table, name: row, outcome, reason } of items) {
-      const subject = `${brokerName} ${table} ${row}`.trim();
-      if (outcome === 'failed') session.fail(reason, subject);
-      else if (reason !== undefined) session.output.note(`${subject}: ${outcome}: ${reason}`);
-      else if (outcome === 'changed') session.output.note(`${subject}: ${outcome}`);
-    }
+    const counts = reportOutcomes(items, session);
     if (dryRun === true) session.output.note('this was a dry run: nothing was changed');
-    return countOutcomes(items);
+    return counts;
   },
 });
 

@@ -55,9 +55,7 @@ export class Session {
 
   /** Reports a failure, once for each text. The command may continue, but its exit code is not 0. */
   fail(error: unknown, subject?: string): void {
-    const needsLogin = isNoPermission(error) && this.options.credentials === undefined;
-    const hint = needsLogin ? ' (to log in, set ROCKETMQ_ACCESS_KEY and ROCKETMQ_SECRET_KEY)' : '';
-    const text = `${subject === undefined ? '' : `${subject}: `}${messageOf(error)}${hint}`;
+    const text = `${subject === undefined ? '' : `${subject}: `}${messageOf(error)}${this.hintFor(error)}`;
     if (!this.failures.has(text) && !this.signal.aborted) this.output.note(text);
     this.failures.add(text);
   }
@@ -99,5 +97,13 @@ export class Session {
   async close(): Promise<void> {
     this.output.endProgress();
     await Promise.all(this.clients.map((client) => client.shutdown(this.signal.aborted ? 0 : SHUTDOWN_MS)));
+  }
+
+  /** Brokers use one response code for access control and for a closed topic. */
+  private hintFor(error: unknown): string {
+    if (!isNoPermission(error)) return '';
+    const closed = /the topic\[(.+?)\] \w+ message is forbidden/.exec(messageOf(error))?.[1];
+    if (closed !== undefined) return ` (to open the topic, run: rocketmq updateTopicPerm -t ${closed} -p 6)`;
+    return this.options.credentials === undefined ? ' (to log in, set ROCKETMQ_ACCESS_KEY and ROCKETMQ_SECRET_KEY)' : '';
   }
 }

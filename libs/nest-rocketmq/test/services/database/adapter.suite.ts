@@ -1,6 +1,10 @@
 // What every adapter must do in every dialect.
 import { eventually } from 'rocketmq-core/testing';
 import { rawCodec, StoreConfigurationError } from '../../../src/index.js';
+import { KeyTable } from '../../../src/idempotency/key-table.js';
+import { TransactionLog } from '../../../src/sending/transaction-log.js';
+import { TransactionRunner } from '../../../src/sql/transaction-runner.js';
+import { signal } from '../../listening.js';
 import { numbers } from './service.js';
 import type { World } from './world.js';
 
@@ -49,14 +53,15 @@ export function idempotencyContract(world: World): void {
       for (const payload of values)
         await service.database.sendInTransaction({ destination: world.topic, payload }, () => Promise.resolve());
     };
-    const tables = ['rocketmq_idempotency', 'rocketmq_transactions'];
+    const tables = ['rocketmq_idempotency', 'rocketmq_transactions'] as const;
     await send(1, 2);
     await eventually(async () => (await service.effects()).length === 2);
     await world.execute(...tables.map((table) => `UPDATE ${table} SET expires_at = '2000-01-01'`));
     await send(1);
     await eventually(async () => (await service.effects()).length === 3);
-    await world.testing.advance(5 * 60_000);
-    await eventually(async () => (await world.count('rocketmq_transactions')) < 3);
+    const runner = new TransactionRunner(world.library.adapter);
+    await new KeyTable(runner, tables[0]).purge();
+    await new TransactionLog(runner, tables[1], 0).purge();
     for (const table of tables) expect(await world.count(table)).toBe(1);
   });
 }
@@ -79,6 +84,18 @@ export function sendingContract(world: World): void {
     expect((await world.published()).sort((a, b) => a - b)).toEqual(odd);
     expect(await service.effects()).toEqual(odd);
     expect(service.warnings).toEqual([]);
+  });
+
+  it('sends nothing from the outbox when the transaction fails while `add` still writes', async () => {
+    const { database, outbox } = await world.start({ relay: false });
+    const writes: Promise<unknown>[] = [];
+    const placing = database.transaction((tx) => {
+      writes.push(outbox.add(tx, world.topic, 1, { shardingKey: 'key' }), Promise.reject(new Error('out of stock')));
+      return Promise.all(writes);
+    });
+    await expect(placing).rejects.toThrow('out of stock');
+    await Promise.allSettled(writes);
+    expect(await world.count('rocketmq_outbox')).toBe(0);
   });
 
   it('relays bytes and text unchanged from a transaction that the application has opened', async () => {
@@ -115,6 +132,29 @@ export function sendingContract(world: World): void {
     await world.testing.waitFor(world.topic, ({ payload }) => payload === 2);
     expect((await world.published()).filter((value) => value !== 4)).toEqual([1, 2]);
     expect(await service.health()).toEqual({ status: 'up', outbox: { waiting: 0, failed: 1, oldestAgeMs: 0 } });
+  });
+}
+
+export function lockingContract(world: World): void {
+  it.each([
+    ['one new key', ['a', 'a', 'a', 'a', 'a']],
+    ['neighbouring new keys', ['a', 'b', 'c', 'd', 'e']],
+  ])('commits all transactions that wait for %s when the holder rolls back', async (_name, keys) => {
+    if (world.dialect === 'mysql') await world.execute('TRUNCATE rocketmq_outbox_locks');
+    const { database, outbox } = await world.start({ relay: false });
+    const add = (tx: unknown, shardingKey: string) => outbox.add(tx, world.topic, 1, { shardingKey });
+    const locked = signal();
+    const waiters = Promise.all(keys.map((key) => locked.fired.then(() => database.transaction((tx) => add(tx, key)))));
+    const holder = database.transaction(async (tx) => {
+      for (const key of keys) await add(tx, key);
+      locked.fire();
+      await eventually(async () => (await world.waitingForKeys()) === keys.length);
+      // The holder must not queue behind its own waiters.
+      await add(tx, 'a');
+      throw new Error('out of stock');
+    });
+    await Promise.all([expect(holder).rejects.toThrow('out of stock'), waiters]);
+    expect(await world.count('rocketmq_outbox')).toBe(keys.length);
   });
 }
 

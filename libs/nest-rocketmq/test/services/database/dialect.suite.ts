@@ -1,6 +1,6 @@
 // Races and faults, which depend on the locks of a database rather than on the library.
 import { eventually } from 'rocketmq-core/testing';
-import { DatabaseUnavailableError, type DatabaseAdapter } from '../../../src/index.js';
+import { DatabaseUnavailableError, Reject, RocketMQDeadLetters, type DatabaseAdapter } from '../../../src/index.js';
 import { KeyTable } from '../../../src/idempotency/key-table.js';
 import { TransactionLog } from '../../../src/sending/transaction-log.js';
 import { TransactionRunner } from '../../../src/sql/transaction-runner.js';
@@ -104,6 +104,38 @@ export function keyRaces(world: World): void {
     const ending = async () => void (await runner.queryIn(runner.current)('ROLLBACK'));
     await expect(table(runner).run(entry('k'), ending)).rejects.toThrow('rolled back');
     expect(await table().run(entry('k'), nothing)).toBe('ran');
+  });
+
+  it('keeps a key forever with a ttlMs of Infinity', async () => {
+    for (const result of ['ran', 'done']) expect(await table().run(entry('k', Infinity), nothing)).toBe(result);
+  });
+
+  it('skips a message that comes again after three days, because another group resends its dead letter to the topic', async () => {
+    const service = await world.start();
+    const refusals = [Reject('no address')];
+    await service.listen(world.topic, () => service.write(1));
+    await service.listen(world.topic, () => refusals.pop() ?? service.write(2), { group: 'shipping' });
+    await service.database.sendInTransaction({ destination: world.topic, payload: 0 }, nothing);
+    await eventually(() => refusals.length === 0);
+    await world.testing.drain();
+    await world.execute(`UPDATE rocketmq_idempotency SET expires_at = expires_at - INTERVAL '3' DAY`);
+    await table().purge();
+    await service.app.get(RocketMQDeadLetters).redrive('shipping', { to: 'topic' });
+    await world.testing.drain();
+    expect(await service.effects()).toEqual([1, 2]);
+  });
+
+  it('purges every table without a job of the application', async () => {
+    const { database, outbox } = await world.start({ relay: false });
+    await table().run(entry('k'), nothing);
+    await database.sendInTransaction({ destination: world.topic, payload: 1 }, (tx) =>
+      outbox.add(tx, world.topic, 2, { shardingKey: 'k' }),
+    );
+    const tables = ['rocketmq_idempotency', 'rocketmq_transactions', ...(world.dialect === 'mysql' ? ['rocketmq_outbox_locks'] : [])];
+    await world.execute(...tables.map((name) => `UPDATE ${name} SET expires_at = '2000-01-01'`));
+    await world.testing.advance(5 * 60_000);
+    for (const name of tables) await eventually(async () => (await world.count(name)) === 0);
+    expect(await world.count('rocketmq_outbox')).toBe(1);
   });
 
   it('purges more than one batch, past a key that a handler holds', async () => {

@@ -1,9 +1,10 @@
 import { eventually } from 'rocketmq-core/testing';
 import { StoreConfigurationError, type DatabaseDialect } from '../../../src/index.js';
+import { rowsOf } from '../../../src/sql/database-adapter.js';
 import { abortedCalls } from './aborts.suite.js';
-import { idempotencyContract, MANY, sendingContract, startupContract } from './adapter.suite.js';
+import { idempotencyContract, lockingContract, MANY, sendingContract, startupContract } from './adapter.suite.js';
 import { checkRaces, keyRaces, relayRaces } from './dialect.suite.js';
-import { driver, libraries } from './libraries.js';
+import { driver, libraries, type OpenLibrary } from './libraries.js';
 import { numbers, Service } from './service.js';
 import { World, type DatabaseServer } from './world.js';
 
@@ -12,6 +13,29 @@ function outages(world: World, server: () => DatabaseServer): void {
     const stranger = driver(world.dialect, server().url.replace(/\/\/\w+@/, '//stranger:wrong@'));
     await expect(world.start({ adapter: stranger.adapter })).rejects.toThrow(StoreConfigurationError);
     await stranger.close();
+  });
+
+  it('works after the server has closed the idle connections, with every library', async () => {
+    const [limit, ownId, sessions] =
+      world.dialect === 'mysql'
+        ? ['SET wait_timeout = 2', 'connection_id()', 'information_schema.processlist WHERE id']
+        : [`SET idle_session_timeout = '2s'`, 'pg_backend_pid()', 'pg_stat_activity WHERE pid'];
+    const idleThenSend = async (open: OpenLibrary, at: number) => {
+      const library = await open(world.dialect, server().url);
+      const service = await Service.start(world.testing, library, { relay: false });
+      const limitSession = async (tx: unknown) => {
+        const [session] = rowsOf<{ id: unknown }>(await library.adapter.query(tx, `SELECT ${ownId} AS id`, []));
+        await library.adapter.query(tx, limit, []);
+        return String(session?.id);
+      };
+      const ids = await Promise.all(numbers(3).map(() => service.database.transaction(limitSession)));
+      await eventually(async () => (await world.count(`${sessions} IN (${ids.join()})`)) === 0);
+      await service.database.sendInTransaction({ destination: world.topic, payload: at }, () => service.write(at));
+      await service.app.close();
+      await library.close();
+    };
+    const { length } = await Promise.all(Object.values(libraries).map(idleThenSend));
+    expect(await world.count('effects')).toBe(length);
   });
 
   it('starts while the database is down, names the wait, and uses up no attempt of a message, with every library', async () => {
@@ -49,7 +73,7 @@ export function describeServer(dialect: DatabaseDialect, start: () => Promise<Da
 
   describe.each(Object.entries(libraries))('with %s', (_name, open) => {
     const world = new World(dialect, () => open(dialect, server.url));
-    for (const contract of [idempotencyContract, sendingContract, startupContract]) contract(world);
+    for (const contract of [idempotencyContract, sendingContract, lockingContract, startupContract]) contract(world);
   });
 
   describe('races and faults', () => {

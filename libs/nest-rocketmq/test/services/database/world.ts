@@ -67,6 +67,13 @@ export class World {
     return this.count(`${statements} LIKE 'INSERT%${table}%'`);
   }
 
+  /** How many sessions wait for a key of the outbox. */
+  waitingForKeys(): Promise<number> {
+    return this.dialect === 'mysql'
+      ? this.count(`information_schema.processlist WHERE info LIKE '%INTO rocketmq_outbox_locks%' AND id <> connection_id()`)
+      : this.count(`pg_locks WHERE locktype = 'advisory' AND NOT granted`);
+  }
+
   /** The payloads of `topic`, in the order of each queue. */
   async published<T = number>(): Promise<T[]> {
     return (await this.testing.published<T>(this.topic)).map(({ payload }) => payload);

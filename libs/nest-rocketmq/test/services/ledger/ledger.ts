@@ -22,7 +22,8 @@ interface LedgerParts {
 
 /** Long enough for several rounds of checks. */
 const STALL_SECONDS = 3;
-const POLL_MS = 20;
+/** Each look counts all rows, and must leave the processors to the transfers. */
+const pollMsFor = (transfers: number) => 20 + transfers / 40;
 
 export class Ledger {
   private readonly library: Library;
@@ -137,8 +138,9 @@ export class Ledger {
   private async until(what: string, holds: () => boolean | Promise<boolean>): Promise<void> {
     const look = async () => ((await holds()) ? 'done' : `${await this.count('transfers')} debits, ${await this.count('credits')} credits`);
     try {
-      const patience = { timeoutMs: this.parts.patienceMs };
-      for (let seen = ''; seen !== 'done'; await setTimeout(POLL_MS)) seen = await eventually(what, look, (now) => now !== seen, patience);
+      const patience = { timeoutMs: this.parts.patienceMs, pauseMs: pollMsFor(this.total) };
+      for (let seen = ''; seen !== 'done'; await setTimeout(patience.pauseMs))
+        seen = await eventually(what, look, (now) => now !== seen, patience);
     } catch (cause) {
       throw new Error(`the ledger is stuck: ${String(cause)}\n${this.processes.map(({ log }) => log).join('\n')}`, { cause });
     }

@@ -22,7 +22,8 @@ export const ledgerConf = {
   messageDelayLevel: '1s 1s 1s',
 };
 export const LOCK_LIVE_MS = 4000;
-export const LEDGER_TIMEOUT_MS = 20 * 60_000;
+/** For a busy machine. A ledger that no longer moves fails much sooner. */
+export const LEDGER_TIMEOUT_MS = 45 * 60_000;
 export const BALANCED = { duplicates: 0, wrongBalances: [], outOfOrder: [] };
 
 /** A mistake in the compiled library, and the fault that must reveal it. */

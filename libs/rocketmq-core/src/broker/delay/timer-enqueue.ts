@@ -1,6 +1,6 @@
 import { TIMER_TOPIC, type MessageExt } from '../../protocol/index.js';
 import type { Logger } from '../../runtime/index.js';
-import type { MessageStore, TimerFiles, TimerProgress, TimerStart } from '../../store/index.js';
+import type { MessageStore, TimerEntry, TimerFiles, TimerProgress, TimerStart } from '../../store/index.js';
 import type { QueueReader } from '../readers/queue-reader.js';
 import type { Delivery } from './delivery.js';
 import { positionInQueue } from '../offsets/position-in-queue.js';
@@ -99,8 +99,7 @@ export class TimerEnqueue {
   /** Slave: adds the messages that wait in the wheel of the master. The log has the result of the others. */
   async follow(master: TimerProgress): Promise<void> {
     const { reader, files } = this.options;
-    const isRollExpected = (message: MessageExt) =>
-      outMsOfMessage(message) >= master.readTimeMs && this.filedTickOf(message) < master.readTimeMs;
+    const isRollExpected = (message: MessageExt) => this.isRollExpected(message, master.readTimeMs);
     let unrolled: ReadonlySet<number> | undefined;
     while (this.queueOffset < master.queueOffset && this.behind > 0) {
       const maxMessages = Math.min(BATCH_MESSAGES, master.queueOffset - this.queueOffset);
@@ -120,6 +119,34 @@ export class TimerEnqueue {
       files.commit();
       await this.options.nextTurn();
     }
+  }
+
+  /**
+   * Fills the wheel again from the queue, of which it is only an index.
+   * @param readTimeMs all ticks before this time are delivered
+   * @param delivered physical offsets of the messages that the next tick has delivered so far
+   * @throws OperationFailed `io`
+   */
+  async rebuild(readTimeMs: number, delivered: ReadonlySet<number>): Promise<void> {
+    const { files, store } = this.options;
+    const waiting: TimerEntry[] = [];
+    let readEnd = store.minQueueOffset(TIMER_TOPIC, 0);
+    const unrolled = await new ExpectedRolls(this.options, readTimeMs).withoutCopy(readEnd, (message) => {
+      if (message.queueOffset >= this.queueOffset) return false;
+      readEnd = message.queueOffset + 1;
+      if (delivered.has(message.physicalOffset)) return false;
+      if (this.filedTickOf(message) >= readTimeMs) waiting.push(entryOf(message, this.entryTickOf(message, readTimeMs, readTimeMs)));
+      return this.isRollExpected(message, readTimeMs);
+    });
+    files.replaceAll([...unrolled, ...waiting]);
+    // A slave cannot read its unconfirmed messages yet.
+    this.queueOffset = Math.min(this.queueOffset, readEnd);
+    this.start &&= { ...this.start, isWaiting: () => false };
+    files.commit();
+  }
+
+  private isRollExpected(message: MessageExt, readTimeMs: number): boolean {
+    return outMsOfMessage(message) >= readTimeMs && this.filedTickOf(message) < readTimeMs;
   }
 
   private filedTickOf(message: MessageExt): number {

@@ -64,7 +64,8 @@ export class TimerLoop {
     // Both need their own: it stores which messages are delivered after one that the store refused.
     const newDelivery = () => new Delivery(options.writer, options.stats, logger);
     this.enqueue = new TimerEnqueue({ ...options, delivery: newDelivery(), now, nextTurn });
-    this.dequeue = new TimerDequeue({ ...options, delivery: newDelivery(), now, nextTurn });
+    const rebuild = this.enqueue.rebuild.bind(this.enqueue);
+    this.dequeue = new TimerDequeue({ ...options, delivery: newDelivery(), now, nextTurn, rebuild });
     this.loop = new Loop({ name: 'timer', clock, logger, periodMs: PERIOD_MS, run: () => this.run() });
     this.flushing = new Loop({ name: 'saving of the timer', clock, logger, periodMs: options.flushIntervalMs, run: () => this.flush() });
   }

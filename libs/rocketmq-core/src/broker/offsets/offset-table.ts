@@ -9,6 +9,7 @@ import {
 } from '../../protocol/index.js';
 import { rowWithin } from './copy-marks.js';
 import type { PopRow } from './pop-row.js';
+import { OrderedRetries } from './ordered-retries.js';
 import { PopTable } from './pop-table.js';
 import { keyOf, type QueuePosition } from './queue-position.js';
 import { replaceAllRows } from './replace-rows.js';
@@ -69,8 +70,9 @@ export function* positionsOf({ offsets }: OffsetSnapshot): Iterable<readonly [po
  * change. As Java: ConsumerOffsetManager.
  */
 export class OffsetTable {
-  /** A row commits its own floor. Any other change of the offset drops the row, with its leases. */
+  /** A row commits its own floor. Any other change of the offset drops the row, with its leases; but see `leasesAfterReset`. */
   readonly popRows: PopTable;
+  readonly orderedRetries = new OrderedRetries((position) => this.query(position));
   private offsets = new Map<string, Map<number, number>>();
   /** How far messages were delivered, committed or not. Memory only. */
   private readonly pulled = new Map<string, Map<number, number>>();
@@ -134,6 +136,9 @@ export class OffsetTable {
    * that does not know of the reset yet. As Java: ConsumerOffsetManager.assignResetOffset.
    */
   reset(position: QueuePosition, queueOffset: number): void {
+    const leases = this.popRows.find(position)?.leasesAfterReset(queueOffset) ?? [];
+    // A queue with messages in flight is popped, so no pull waits for the reset.
+    if (leases.length > 0) return void this.popRows.put(position, { cursor: queueOffset, leases });
     put(this.resets, keyOf(position.topic, position.group), [position.queueId, queueOffset]);
     if (queueOffset < this.query(position)) this.noteRewind();
     this.commit(position, queueOffset);
@@ -293,6 +298,7 @@ export class OffsetTable {
 
   private removeWhere(matches: (pair: { topic: string; group: string }) => boolean): () => void {
     this.popRows.dropWhere(matches);
+    this.orderedRetries.dropWhere(matches);
     const removed: (() => void)[] = [];
     for (const table of [this.offsets, this.pulled, this.interrupted, this.resets]) {
       for (const [key, queues] of table) {

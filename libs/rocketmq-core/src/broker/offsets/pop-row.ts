@@ -7,6 +7,7 @@ export interface LeaseTerms {
   readonly popTime: number;
   readonly untilMs: number;
   readonly isOrdered: boolean;
+  readonly isApacheClient?: boolean | undefined;
 }
 
 /**
@@ -31,6 +32,7 @@ export class Lease implements SavedLease {
   untilMs: number;
   count = 0;
   isOrdered: boolean;
+  isApacheClient: boolean | undefined;
   isSuspended = false;
   /** Set until that consumer asks for a retry. Not saved: after a restart an expired message is copied, as for other consumers. */
   holder: Holder | undefined;
@@ -43,16 +45,22 @@ export class Lease implements SavedLease {
   constructor(
     readonly row: PopRow,
     readonly queueOffset: number,
-    { popTime, untilMs, isOrdered }: LeaseTerms,
+    { popTime, untilMs, isOrdered, isApacheClient }: LeaseTerms,
   ) {
     this.sinceMs = this.newestMs = popTime;
     this.untilMs = untilMs;
     this.isOrdered = isOrdered;
+    this.isApacheClient = isApacheClient;
   }
 
   /** Whether the message stays in its queue when its invisible time ends. */
   get staysInPlace(): boolean {
     return this.isOrdered || this.isSuspended || this.holder !== undefined;
+  }
+
+  /** Whether the message is acknowledged, but comes again if an earlier one of its batch does. */
+  get isRepeatable(): boolean {
+    return this.state === 'ended' && this.isOrdered && this.isApacheClient === true;
   }
 
   /** `count` as the next delivery in place will have it. */
@@ -146,6 +154,7 @@ export class PopRow {
     if (lease.state === 'due') lease.sinceMs = terms.popTime;
     lease.count = lease.nextCount;
     lease.isOrdered = terms.isOrdered;
+    lease.isApacheClient = terms.isApacheClient;
     lease.isCopyRefused = false;
     this.renew(lease, terms, false);
   }
@@ -182,7 +191,7 @@ export class PopRow {
     this.first = 0;
     const [head] = this.list;
     if (head?.isOrdered !== true) return;
-    const acknowledged = this.list.filter(({ state, isOrdered }) => state === 'ended' && isOrdered);
+    const acknowledged = this.list.filter(({ isRepeatable }) => isRepeatable);
     for (const lease of acknowledged) Object.assign(lease, { state: 'due', untilMs: 0, isSuspended: head.isSuspended });
     this.leaseCount += acknowledged.length;
     this.dueLeaseCount += acknowledged.length;
@@ -223,23 +232,35 @@ export class PopRow {
 
   /** A copy, which later changes leave alone. A lease that is being copied is saved as one whose time has ended. */
   saved(): SavedRow {
-    const leases = Array.from(this.leases(), ({ queueOffset, sinceMs, untilMs, count, isOrdered, isSuspended }) => {
-      return { queueOffset, sinceMs, untilMs, count, isOrdered, isSuspended };
+    const kept = this.list.filter(({ state, isRepeatable }, at) => state !== 'ended' || (isRepeatable && at > this.first));
+    const leases = kept.map(({ queueOffset, sinceMs, untilMs, count, isOrdered, isSuspended, isApacheClient, isRepeatable }) => {
+      return { queueOffset, sinceMs, untilMs, count, isOrdered, isSuspended, isApacheClient, isAcknowledged: isRepeatable || undefined };
     });
     return { cursor: this.next, leases, attemptId: this.attemptId, copies: this.copies };
   }
 
+  /**
+   * The leases that outlive a reset to this offset. Apache retries every unordered message that was in flight, also one that the reset skips.
+   * They must not stay in place, where they would keep the floor below the reset until a consumer comes.
+   */
+  leasesAfterReset(cursor: number): SavedLease[] {
+    return this.saved()
+      .leases.filter(({ queueOffset, isApacheClient, isOrdered }) => queueOffset < cursor && isApacheClient === true && !isOrdered)
+      .map((lease) => ({ ...lease, isSuspended: false }));
+  }
+
   /** Fills a new row. @param nowMs handles up to this time count, because renewals since the save are not known */
   restore({ cursor, leases, attemptId, copies }: SavedRow, nowMs: number): void {
-    this.list = leases.map(({ queueOffset, sinceMs, untilMs, count, isOrdered, isSuspended }) => {
-      const lease = new Lease(this, queueOffset, { popTime: sinceMs, untilMs, isOrdered });
+    this.list = leases.map(({ queueOffset, sinceMs, untilMs, count, isOrdered, isSuspended, isApacheClient, isAcknowledged }) => {
+      const lease = new Lease(this, queueOffset, { popTime: sinceMs, untilMs, isOrdered, isApacheClient });
+      if (isAcknowledged === true) lease.state = 'ended';
       return Object.assign(lease, { newestMs: Math.max(sinceMs, nowMs), count, isSuspended });
     });
-    this.leaseCount = leases.length;
+    this.leaseCount = [...this.leases()].length;
     this.next = cursor;
     this.attemptId = attemptId;
     this.copies = copies;
-    this.onChange(this, leases.length);
+    this.onChange(this, this.leaseCount);
   }
 
   private setState(lease: Lease, state: LeaseState): void {

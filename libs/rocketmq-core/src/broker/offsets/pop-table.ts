@@ -9,9 +9,10 @@ export interface RowWatcher {
 }
 
 function isSaved(row: PopRow, { cursor, attemptId, leases }: SavedRow): boolean {
-  if (row.cursor !== cursor || row.attemptId !== attemptId || row.size !== leases.length) return false;
+  const open = leases.filter(({ isAcknowledged }) => isAcknowledged !== true);
+  if (row.cursor !== cursor || row.attemptId !== attemptId || row.size !== open.length) return false;
   return [...row.leases()].every(({ queueOffset, sinceMs, untilMs, count, isSuspended }, at) => {
-    const saved = leases[at];
+    const saved = open[at];
     const hasSameTimes = sinceMs === saved?.sinceMs && untilMs === saved.untilMs;
     return hasSameTimes && queueOffset === saved.queueOffset && count === saved.count && isSuspended === saved.isSuspended;
   });

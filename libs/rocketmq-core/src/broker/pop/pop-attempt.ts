@@ -77,6 +77,10 @@ export class PopAttempt {
     return popped;
   }
 
+  private get hasApacheOrder(): boolean {
+    return this.selection.isOrdered === true && this.terms.isApacheClient === true;
+  }
+
   /** Messages that have been handed out before come first. */
   private async readAll(sources: readonly Source[]): Promise<void> {
     const { selection, records, parts } = this;
@@ -86,7 +90,7 @@ export class PopAttempt {
       const { row } = source;
       if (records.isFull) return;
       if (row === undefined || isBlocked(row, selection)) continue;
-      if (rankOf(source) === DUE && this.terms.rewinds === true) await this.readRewound(source, row);
+      if (rankOf(source) === DUE && this.hasApacheOrder) await this.readRewound(source, row);
       else if (rankOf(source) !== NEW) await this.readLeased(source, row);
       else if (row.cursor < parts.store.maxQueueOffset(source.topic, source.queueId)) await this.readNew(source, row);
     }
@@ -129,10 +133,10 @@ export class PopAttempt {
 
   private handOut(): Popped | undefined {
     const { selection, parts } = this;
-    const { invisibleMs } = this.terms;
+    const { invisibleMs, isApacheClient } = this.terms;
     const nowMs = parts.clock.now();
     const popTime = this.popTimeAt(nowMs);
-    const terms = { popTime, untilMs: nowMs + invisibleMs, isOrdered: selection.isOrdered === true };
+    const terms = { popTime, untilMs: nowMs + invisibleMs, isOrdered: selection.isOrdered === true, isApacheClient };
     const queues: PoppedQueue[] = [];
     const records: FoundRecord[] = [];
     for (const [at, read] of this.reads.entries()) {
@@ -224,6 +228,7 @@ export class PopAttempt {
   }
 
   private withoutDeadLetters(deliveries: Delivery[], source: Source): Delivery[] {
+    if (this.hasApacheOrder) return deliveries;
     const isSpent = (delivery: Delivery) => this.failuresOf(delivery, source) > this.retriesMax && !delivery.lease.isCopyRefused;
     // In an ordered queue only the first message can have failed by itself, and the others wait until it is put away.
     const isOrdered = this.selection.isOrdered === true;

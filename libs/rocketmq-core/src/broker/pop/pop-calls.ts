@@ -38,10 +38,10 @@ export interface PopTerms {
   /** Default: `retryMaxTimes` of the group. */
   readonly maxReconsumeTimes?: number | undefined;
   /**
-   * With order: a queue is delivered again as by Apache, which reads on from the first open message, through acknowledged ones and into new ones.
-   * Otherwise only the open messages come.
+   * Selects Apache's behaviour. An ordered queue is read again from its first open message, through acknowledged ones and into new ones, and its
+   * dead letters are left to the client or proxy. Unordered messages stay in flight during a reset.
    */
-  readonly rewinds?: boolean;
+  readonly isApacheClient?: boolean;
 }
 
 export interface Records {

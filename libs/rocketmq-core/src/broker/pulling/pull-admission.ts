@@ -98,7 +98,7 @@ export function pullAdmission(options: PullAdmissionOptions): (request: Request<
     if (queue.kind === 'refused') return queue;
     const { group, topic, queueId } = queue;
     const inHeader = ((header.sysFlag ?? 0) & PullFlag.SUBSCRIPTION) !== 0;
-    const wanted = inHeader ? fromHeader(options, header, topic.topicName) : fromHeartbeat(options, request, group);
+    const wanted = inHeader ? fromHeader(options, request, topic.topicName) : fromHeartbeat(options, request, group);
     if (wanted.kind === 'refused') return wanted;
     const rejected = settings.rejectPullConsumerEnable ? rejectUnregisteredConsumer(options, request, group.groupName) : undefined;
     const { topicName } = topic;
@@ -135,9 +135,27 @@ function unsupportedExpression(type: string): RefusedPull {
 
 const unreadable = refused(ResponseCode.SUBSCRIPTION_PARSE_FAILED, "parse the consumer's subscription failed");
 
-function fromHeader(options: PullAdmissionOptions, header: PullHeader, topic: string): Found | RefusedPull {
+/**
+ * The pulls of rocketmq-client-go call every expression TAG, and SQL that is read as a tag skips all messages. Its heartbeats have the right type.
+ * The saved filter covers the time between a restart and the next heartbeat.
+ */
+function expressionTypeOf(
+  { consumers, filters }: PullAdmissionOptions,
+  { header, peer, frame }: Request<typeof PullMessage>,
+  topic: string,
+): string | undefined {
+  if (frame.language !== 'GO' || !isTagExpression(header.expressionType)) return header.expressionType;
+  const group = need(header, 'consumerGroup');
+  const own = consumers.find(group)?.parties.subscriptionOf(peer.id, topic);
+  const { subscription = '' } = header;
+  if (own?.subString === subscription) return own.expressionType;
+  return filters.find(topic, group)?.expression === subscription ? 'SQL92' : header.expressionType;
+}
+
+function fromHeader(options: PullAdmissionOptions, request: Request<typeof PullMessage>, topic: string): Found | RefusedPull {
+  const { header } = request;
   const { consumers, monotonic, settings, filters, expressions } = options;
-  const data = subscriptionOf(topic, header.subscription ?? '', header.expressionType);
+  const data = subscriptionOf(topic, header.subscription ?? '', expressionTypeOf(options, request, topic));
   if (data === undefined) return unreadable;
   const isTag = isTagExpression(data.expressionType);
   // Apache delivers every message to a pull whose expression it cannot compile, because it checks the result only in an assertion.

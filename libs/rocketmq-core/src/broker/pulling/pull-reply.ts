@@ -33,16 +33,19 @@ const remarks: Readonly<Record<GetStatus, string>> = {
   'offset-too-small': 'OFFSET_TOO_SMALL',
 };
 
+interface PullHints {
+  readonly suggestWhichBrokerId: number;
+  readonly deletedBefore?: number | undefined;
+  readonly interrupted?: true | undefined;
+  readonly retryOffsets?: string | undefined;
+}
+
 /** Turns the outcome of a read into one of the four answers to a pull. As Java: PullMessageProcessor.composeResponseHeader. */
 export function pullReply(
   outcome: GetOutcome,
   queueOffset: number,
   { topic, group }: { readonly topic: TopicConfig; readonly group: SubscriptionGroupConfig },
-  {
-    suggestWhichBrokerId,
-    deletedBefore,
-    interrupted,
-  }: { readonly suggestWhichBrokerId: number; readonly deletedBefore?: number | undefined; readonly interrupted?: true | undefined },
+  { suggestWhichBrokerId, deletedBefore, interrupted, retryOffsets }: PullHints,
 ): Reply<typeof PullMessage> {
   const header = {
     suggestWhichBrokerId,
@@ -53,6 +56,7 @@ export function pullReply(
     groupSysFlag: group.groupSysFlag,
     deletedBefore,
     interrupted,
+    retryOffsets,
   };
   const body = outcome.status === 'found' ? outcome.records : undefined;
   return { code: codes[outcome.status](queueOffset), remark: remarks[outcome.status], header, body, release: outcome.release };

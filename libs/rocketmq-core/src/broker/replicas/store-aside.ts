@@ -3,7 +3,7 @@ import { ASIDE_PREFIX, emptyFolder, makeDurableFolders, parseSegmentName, takeSt
 import { replaceFile } from './replace-file.js';
 
 // Named one by one, because these folders may also hold settings, certificates and the state of a controller. The id and the users stay.
-const IN_ROOT = /^(checkpoint|abort|timerwheel|epochFileCheckpoint|deletedTopics\.json)(\.|$)/;
+const IN_ROOT = /^(checkpoint|abort|logstart|timerwheel|epochFileCheckpoint|deletedTopics\.json)(\.|$)/;
 const IN_CONFIG =
   /^((topics|subscriptionGroup|consumerOffset|consumerFilter|delayOffset|messageRequestMode|replicaRole)\.json|timercheck|timermetrics|transactionMetrics)(\.|$)/;
 

@@ -85,7 +85,7 @@ async function popMessage(
     startAt: (header.initMode ?? INIT_MODE_FIRST) === INIT_MODE_FIRST ? 'first' : 'last',
     maxReconsumeTimes: header.maxReconsumeTimes,
     holder: header.holder === 'push' || header.holder === 'simple' ? header.holder : undefined,
-    rewinds: header.order === true && isApacheClient(request),
+    isApacheClient: isApacheClient(request),
   };
   const { found, restCount: restNum, isFull } = await pop.pop(selectionOf(request), terms, waitingOf(request));
   const reviveQid = reviveQidOf(header.order);

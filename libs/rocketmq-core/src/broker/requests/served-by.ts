@@ -31,7 +31,7 @@ export const userChange: ServedBy = { ...anyBroker, change: () => ({ tables: ['u
 /** Slaves take it too: consumers read from a slave while the master is away. */
 export const offsetChange: ServedBy = { ...anyBroker, change: () => ({ tables: ['offsets'] }) };
 
-const UNCONFIRMED = 'the master has made the change, but its slaves have not confirmed it: repeat the request, or a fail-over may undo it';
+const UNCONFIRMED = 'the master has made the change, but its slaves have not confirmed it: repeat the request, or a failover may undo it';
 
 export const unavailable = (remark: string): Reply => ({ code: ResponseCode.SERVICE_NOT_AVAILABLE, remark });
 
@@ -49,7 +49,7 @@ export function masterHandler(
   if (change === undefined) return handler;
   const changeAndConfirm = async (request: Request<Command>): Promise<Reply> => {
     const { changeRefusal } = role;
-    if (changeRefusal !== undefined) return unavailable(`nothing was changed, because a fail-over would undo it: ${changeRefusal}`);
+    if (changeRefusal !== undefined) return unavailable(`nothing was changed, because a failover would undo it: ${changeRefusal}`);
     const reply = await handler(request);
     assert('code' in reply, 'a change is answered by a reply or its promise');
     const doubt = reply.code === ResponseCode.SUCCESS ? await role.confirmChange?.(change(request)) : undefined;

@@ -7,7 +7,7 @@ import { anyBroker } from './served-by.js';
 const MESSAGE_IDS = /^\d{1,19}:\d{1,19}(?:,\d{1,19}:\d{1,19}){0,1023}$/;
 
 export const trackCallRequests = {
-  TrackCall: serve(TrackCall, 'ack', anyBroker, ({ header }, { groups, openCalls }) => {
+  TrackCall: serve(TrackCall, 'ack', anyBroker, ({ header }, { groups, openCalls, offsets, store }) => {
     const group = need(header, 'consumerGroup');
     const messages = need(header, 'messages');
     const step = need(header, 'step');
@@ -17,8 +17,14 @@ export const trackCallRequests = {
     const ids = messages.split(',');
     if (step === 'begin' || step === 'begin-alone')
       return { code: ResponseCode.SUCCESS, header: openCalls.begin(group, ids, step === 'begin-alone') };
-    if (step !== 'end') throw new RequestRejected(ResponseCode.INVALID_PARAMETER, 'step must be begin, begin-alone or end');
-    openCalls.end(group, ids);
+    if (step === 'end') openCalls.end(group, ids);
+    else if (step === 'retry') {
+      const position = { group, topic: need(header, 'topic'), queueId: need(header, 'queueId') };
+      const queueOffsets = ids.map((id) => Number(id.split(':')[1]));
+      if (Math.max(...queueOffsets) >= store.maxQueueOffset(position.topic, position.queueId))
+        throw new RequestRejected(ResponseCode.INVALID_PARAMETER, 'the queue does not have these messages');
+      offsets.orderedRetries.add(position, queueOffsets);
+    } else throw new RequestRejected(ResponseCode.INVALID_PARAMETER, 'step must be begin, begin-alone, end or retry');
     return { code: ResponseCode.SUCCESS, header: { crashCount: 0, needsIsolation: false } };
   }),
-} satisfies Requests<'groups' | 'openCalls'>;
+} satisfies Requests<'groups' | 'openCalls' | 'offsets' | 'store'>;

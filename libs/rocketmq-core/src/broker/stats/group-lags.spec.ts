@@ -16,7 +16,12 @@ describe('GroupLags', () => {
   const open = async () => {
     store = makeStore(files, { mappedFileSizeCommitLog: 64 * 1024 });
     await store.open();
-    lags = new GroupLags(offsets, store, { find: () => ({ readQueueNums: QUEUES }) as TopicConfig });
+    lags = new GroupLags(
+      offsets,
+      store,
+      { find: () => ({ readQueueNums: QUEUES }) as TopicConfig },
+      { monotonic: () => 0, nextTurn: setImmediate },
+    );
   };
   afterEach(() => store.close());
 
@@ -39,6 +44,20 @@ describe('GroupLags', () => {
     expect(files.runningMost).toBe(1);
     // For each queue one read of the entry and one of the record's head.
     expect(files.begun).toHaveLength(2 * QUEUES);
+  });
+
+  it('spreads slow reads over several computations, and repeats them only for a new topic', async () => {
+    await open();
+    const table = new OffsetTable(() => 0);
+    for (const offset of [0, 1, 2]) table.commit({ group: `G${offset}`, topic: 'T', queueId: 0 }, offset);
+    let reads = 0;
+    let row = { readQueueNums: 1 } as TopicConfig;
+    const disk = { minQueueOffset: () => 0, maxQueueOffset: () => 9, storeTimeAt: () => Promise.resolve(++reads) };
+    const slow = new GroupLags(table, disk, { find: () => row }, { monotonic: () => reads * 1000, nextTurn: setImmediate });
+    const unread = async () => (await slow.collect()).flatMap(({ group, lacksTimes }) => (lacksTimes ? group : []));
+    expect([await unread(), await unread(), await unread(), reads]).toEqual([['G2'], [], [], 3]);
+    row = { ...row };
+    expect(await unread()).toEqual(['G1']);
   });
 
   it('counts a queue without an offset, and nothing that retention has removed', async () => {

@@ -1,6 +1,9 @@
+import type { TopicConfig } from '../../protocol/index.js';
+import type { Clock } from '../../runtime/index.js';
 import type { MessageStore } from '../../store/index.js';
 import type { OffsetTable, QueuePosition } from '../offsets/offset-table.js';
 import type { TopicTable } from '../tables/topic-table.js';
+import { mapInTurns } from './map-in-turns.js';
 
 /** How far a group is behind in a topic. */
 export interface GroupLag {
@@ -15,7 +18,15 @@ export interface GroupLag {
   readonly ready: number;
   /** When the oldest of them was stored; undefined without one. */
   readonly oldestReadyMs: number | undefined;
+  /** The two times are not known, because the computation had no time left to read them. */
+  readonly lacksTimes?: true;
 }
+
+/** Store times by `queueId:queueOffset`. The key is the row of the topic, because a topic that is created again has another row. */
+type StoreTimes = Map<TopicConfig | undefined, Map<string, number>>;
+
+/** How long one computation reads store times. Prometheus gives a scrape up after 10 s. */
+const READING_MAX_MS = 1000;
 
 /**
  * The messages beyond a group's offset that are not part of its lag: a group that pops has acknowledged them, or retention has removed them.
@@ -31,16 +42,23 @@ export function doneCountOf(
   return Math.max(0, passed - Math.max(0, offsets.query(position)) - (row?.size ?? 0));
 }
 
-const earlier = (a: number | undefined, storedMs: number): number | undefined => (storedMs > 0 ? Math.min(a ?? Infinity, storedMs) : a);
+const earlier = (a: number | undefined, storedMs = -1): number | undefined => (storedMs > 0 ? Math.min(a ?? Infinity, storedMs) : a);
 
 /** Computes the lag of all groups. */
 export class GroupLags {
   private collecting: Promise<readonly GroupLag[]> | undefined;
+  /** What the running and the previous computation have used. A group that stands still needs no further read. */
+  private times: StoreTimes = new Map();
+  private previousTimes: StoreTimes = new Map();
+  private readsUntilMs = 0;
+  /** Where the previous computation ran out of time. The next one begins there, so that every group gets its turn. */
+  private firstIndex = 0;
 
   constructor(
     private readonly offsets: Pick<OffsetTable, 'pairs' | 'query' | 'queryPulled' | 'popRows'>,
     private readonly store: Pick<MessageStore, 'minQueueOffset' | 'maxQueueOffset' | 'storeTimeAt'>,
     private readonly topics: Pick<TopicTable, 'find'>,
+    private readonly clock: Pick<Clock, 'monotonic' | 'nextTurn'>,
   ) {}
 
   /** Calls during a computation share its result, so that frequent scrapes do not add reads to a slow disk. @throws OperationFailed `io` */
@@ -50,15 +68,33 @@ export class GroupLags {
 
   // One read at a time: when thousands of queues lag, each may need the disk, which their consumers need too.
   private async collectAll(): Promise<readonly GroupLag[]> {
-    const lags: GroupLag[] = [];
-    for (const { topic, group } of this.offsets.pairs()) lags.push(await this.lagOf(topic, group));
+    this.previousTimes = this.times;
+    this.times = new Map();
+    this.readsUntilMs = this.clock.monotonic() + READING_MAX_MS;
+    const pairs = this.offsets.pairs();
+    const inTurn = [...pairs.slice(this.firstIndex), ...pairs.slice(0, this.firstIndex)];
+    const lags = await mapInTurns(this.clock, inTurn, ({ topic, group }) => this.lagOf(topic, group));
+    const firstUnread = lags.findIndex(({ lacksTimes }) => lacksTimes);
+    if (firstUnread > 0) this.firstIndex = (this.firstIndex + firstUnread) % pairs.length;
     return lags;
+  }
+
+  /** @returns undefined when the time for reads is over */
+  private async storeTimeAt({ topic, queueId }: QueuePosition, queueOffset: number): Promise<number | undefined> {
+    const [row, key] = [this.topics.find(topic), `${queueId}:${queueOffset}`];
+    const times = this.times.get(row) ?? new Map<string, number>();
+    const known = times.get(key) ?? this.previousTimes.get(row)?.get(key);
+    if (known === undefined && this.clock.monotonic() > this.readsUntilMs) return undefined;
+    const storedMs = known ?? (await this.store.storeTimeAt(topic, queueId, queueOffset));
+    if (storedMs > 0) this.times.set(row, times.set(key, storedMs));
+    return storedMs;
   }
 
   private async lagOf(topic: string, group: string): Promise<GroupLag> {
     const { offsets, store } = this;
     let messages = 0;
     let ready = 0;
+    let lacksTimes = false;
     let oldestMs: number | undefined;
     let oldestReadyMs: number | undefined;
     const { readQueueNums = 0 } = this.topics.find(topic) ?? {};
@@ -73,11 +109,12 @@ export class GroupLags {
       const behind = Math.max(0, maxOffset - committed - doneCountOf(position, offsets, store));
       messages += behind;
       ready += waiting + (offsets.popRows.find(position)?.dueCount ?? 0);
-      const storedMs = behind > 0 ? await store.storeTimeAt(topic, queueId, offset) : -1;
+      const storedMs = behind > 0 ? await this.storeTimeAt(position, offset) : -1;
+      const readyMs = waiting === 0 ? -1 : pulled === offset ? storedMs : await this.storeTimeAt(position, pulled);
+      lacksTimes ||= storedMs === undefined || readyMs === undefined;
       oldestMs = earlier(oldestMs, storedMs);
-      if (waiting > 0)
-        oldestReadyMs = earlier(oldestReadyMs, pulled === offset ? storedMs : await store.storeTimeAt(topic, queueId, pulled));
+      oldestReadyMs = earlier(oldestReadyMs, readyMs);
     }
-    return { topic, group, messages, oldestMs, inflight: messages - ready, ready, oldestReadyMs };
+    return { topic, group, messages, oldestMs, inflight: messages - ready, ready, oldestReadyMs, ...(lacksTimes && { lacksTimes }) };
   }
 }

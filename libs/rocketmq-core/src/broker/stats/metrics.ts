@@ -1,10 +1,12 @@
 import { isDlqTopic, isRetryTopic, isSystemGroup, versionName } from '../../protocol/index.js';
 import type { LaneFigures } from '../../remoting/index.js';
+import type { Clock } from '../../runtime/index.js';
 import type { StoreFigures } from '../../store/index.js';
 import type { ConsumerTable } from '../clients/consumer-table.js';
 import type { Member, ProducerTable } from '../clients/producer-table.js';
 import type { TopicCountTable } from '../tables/topic-count-table.js';
 import type { GroupLag } from './group-lags.js';
+import { mapInTurns } from './map-in-turns.js';
 import type { ReplicationStatus } from './replication-status.js';
 import type { StatsTable } from './stats-table.js';
 
@@ -60,8 +62,7 @@ export interface MetricsSource {
     /** Transactions that ended since the start, by topic. */
     readonly ends: Readonly<Record<'commit' | 'rollback', ReadonlyMap<string, number>>>;
   };
-  /** Milliseconds since the epoch. */
-  readonly nowMs: number;
+  readonly clock: Pick<Clock, 'now' | 'nextTurn'>;
   /** Bytes in use on the file system of the store. */
   readonly diskUsed: number;
   /** Whether the disk takes messages, or on a slave the bytes of its master. */
@@ -84,16 +85,30 @@ type Draft = readonly [labels: Labels, value: number];
  * Names, units and labels as the Prometheus exporter of Apache 5.5.0 shows them. Totals restart with the process. The lag includes groups without
  * members, which Java omits. As Java: BrokerMetricsManager, DefaultStoreMetricsManager.
  */
-export function brokerMetrics(source: MetricsSource): Metric[] {
-  const common: Labels = { cluster: source.cluster, node_type: 'broker', node_id: source.brokerName };
-  const metric = (name: string, type: Metric['type'], help: string, drafts: readonly Draft[]): Metric => ({
+export async function brokerMetrics(source: MetricsSource): Promise<Metric[]> {
+  const common = Object.entries({ cluster: source.cluster, node_type: 'broker', node_id: source.brokerName });
+  const lags = await mapInTurns(source.clock, source.lags, (lag) => [lagLabels(lag, source), lag] as const);
+  const shared = new Map<Labels, MetricSample['labels']>();
+  const sampleOf = ([own, value]: Draft): MetricSample => {
+    const labels = shared.get(own) ?? new Map([...common, ...Object.entries(own)]);
+    shared.set(own, labels);
+    return { labels, value };
+  };
+  return mapInTurns(source.clock, metricDrafts(source, lagDrafts(lags, source)), async ({ drafts, ...metric }) => ({
+    ...metric,
+    samples: await mapInTurns(source.clock, drafts, sampleOf),
+  }));
+}
+
+/** Drafts that grow with topics and groups are generators, so that they are computed over several turns. */
+function metricDrafts(source: MetricsSource, lags: LagDrafts) {
+  const metric = (name: string, type: Metric['type'], help: string, drafts: Iterable<Draft>) => ({
     name: `rocketmq_${name}`,
     help,
     type,
-    samples: drafts.map(([labels, value]) => ({ labels: new Map(Object.entries({ ...common, ...labels })), value })),
+    drafts,
   });
   const gauge = (name: string, help: string, value: number) => metric(name, 'gauge', help, [[{}, value]]);
-  const lags = lagDrafts(source);
   const unknown = unknownDrafts(source);
   return [
     gauge('broker_permission', 'Permission bits of the broker: 4 read, 2 write.', source.brokerPermission),
@@ -186,9 +201,9 @@ function certificateMetrics({ certificateEndMs }: MetricsSource): (readonly [nam
 const STORAGE: Labels = { storage_type: 'local', storage_medium: 'disk' };
 
 function storageMetrics(source: MetricsSource): (readonly [name: string, help: string, value: number])[] {
-  const { figures, logStartMs, nowMs, diskUsed, isWritable } = source;
+  const { figures, logStartMs, clock, diskUsed, isWritable } = source;
   const { maxPhysicalOffset, flushedPhysicalOffset, dispatchBehindBytes } = figures;
-  const reserveMs = logStartMs > 0 ? Math.max(0, nowMs - logStartMs) : -1;
+  const reserveMs = logStartMs > 0 ? Math.max(0, clock.now() - logStartMs) : -1;
   return [
     ['storage_size_bytes', 'Bytes in use on the file system of the store.', diskUsed],
     ['storage_commit_log_disk_ratio', 'Share of the disk of the commit log that is in use, from 0 to 1.', figures.diskRatio.commitLog],
@@ -249,10 +264,9 @@ function laneDrafts(lanes: readonly LaneFigures[]): Draft[] {
 
 const isRedelivery = (topic: string) => isRetryTopic(topic) || isDlqTopic(topic);
 
-function inDrafts({ stats, isSystem }: MetricsSource, figure: 'messages' | 'bytes'): Draft[] {
-  return [...stats.putFlows()]
-    .filter(({ topic }) => !isRedelivery(topic))
-    .map((flow) => [{ topic: flow.topic, message_type: flow.type, is_system: String(isSystem(flow.topic)) }, flow[figure]]);
+function* inDrafts({ stats, isSystem }: MetricsSource, figure: 'messages' | 'bytes'): Iterable<Draft> {
+  for (const { topic, type, [figure]: value } of [...stats.putFlows()])
+    if (!isRedelivery(topic)) yield [{ topic, message_type: type, is_system: String(isSystem(topic)) }, value];
 }
 
 function unknownDrafts({ stats, isSystem }: MetricsSource): Draft[] {
@@ -266,11 +280,9 @@ function openDrafts({ transactions }: MetricsSource): Draft[] {
   return byTopic([...transactions.snapshot().counts].map(([topic, { count }]) => [topic, count] as const));
 }
 
-function outDrafts({ stats, isSystem }: MetricsSource, figure: 'messages' | 'bytes'): Draft[] {
-  return [...stats.getFlows()].map((flow) => {
-    const { topic, group } = flow;
-    return [{ topic, consumer_group: group, is_system: String(isSystem(topic) || isSystemGroup(group)) }, flow[figure]];
-  });
+function* outDrafts({ stats, isSystem }: MetricsSource, figure: 'messages' | 'bytes'): Iterable<Draft> {
+  for (const { topic, group, [figure]: value } of [...stats.getFlows()])
+    yield [{ topic, consumer_group: group, is_system: String(isSystem(topic) || isSystemGroup(group)) }, value];
 }
 
 function deadLetterDrafts({ stats, isSystem }: MetricsSource): Draft[] {
@@ -317,18 +329,28 @@ function consumerDrafts({ consumers }: MetricsSource): Draft[] {
   return counted(rows);
 }
 
-type LagFigure = 'messages' | 'latency' | 'inflight' | 'ready' | 'queueing';
+type LagDrafts = Readonly<Record<'messages' | 'latency' | 'inflight' | 'ready' | 'queueing', Iterable<Draft>>>;
 
-function lagDrafts({ lags, isSystem, nowMs }: MetricsSource): Readonly<Record<LagFigure, readonly Draft[]>> {
-  const drafts: Record<LagFigure, Draft[]> = { messages: [], latency: [], inflight: [], ready: [], queueing: [] };
-  for (const { topic, group, messages, oldestMs = nowMs, inflight, ready, oldestReadyMs = nowMs } of lags) {
-    const is_system = String(isSystem(topic) || isSystemGroup(group));
-    const labels = { topic, consumer_group: group, is_retry: String(isRetryTopic(topic)), is_system };
-    drafts.messages.push([labels, messages]);
-    drafts.latency.push([labels, Math.max(0, nowMs - oldestMs)]);
-    drafts.inflight.push([labels, inflight]);
-    drafts.ready.push([labels, ready]);
-    drafts.queueing.push([labels, Math.max(0, nowMs - oldestReadyMs)]);
+function lagLabels({ topic, group }: GroupLag, { isSystem }: MetricsSource): Labels {
+  return {
+    topic,
+    consumer_group: group,
+    is_retry: String(isRetryTopic(topic)),
+    is_system: String(isSystem(topic) || isSystemGroup(group)),
+  };
+}
+
+function lagDrafts(lags: readonly (readonly [Labels, GroupLag])[], { clock }: MetricsSource): LagDrafts {
+  const nowMs = clock.now();
+  function* drafts(rows: typeof lags, valueOf: (lag: GroupLag) => number): Iterable<Draft> {
+    for (const [labels, lag] of rows) yield [labels, valueOf(lag)];
   }
-  return drafts;
+  const timed = lags.filter(([, lag]) => lag.lacksTimes !== true);
+  return {
+    messages: drafts(lags, ({ messages }) => messages),
+    latency: drafts(timed, ({ oldestMs = nowMs }) => Math.max(0, nowMs - oldestMs)),
+    inflight: drafts(lags, ({ inflight }) => inflight),
+    ready: drafts(lags, ({ ready }) => ready),
+    queueing: drafts(timed, ({ oldestReadyMs = nowMs }) => Math.max(0, nowMs - oldestReadyMs)),
+  };
 }

@@ -1,5 +1,8 @@
 import { RequestRejected } from '../../base/index.js';
 import {
+  alterAttributes,
+  groupAttributes,
+  ConfigLimit,
   groupProblem,
   isSystemGroup,
   newGroupProblem,
@@ -11,7 +14,6 @@ import {
   type GroupChanges,
   type SubscriptionGroupConfig,
 } from '../../protocol/index.js';
-import { alterAttributes, groupAttributes } from './attributes.js';
 import { RecentChanges } from './recent-changes.js';
 import { replaceAllRows, replaceRows, rowsOf } from '../offsets/replace-rows.js';
 
@@ -193,9 +195,6 @@ export class GroupTable {
   }
 }
 
-/** An administrator cannot ask for more retry queues than this: each one costs files. */
-const RETRY_QUEUES_MAX = 1024;
-
 /**
  * The configuration of a group after a change by an administrator.
  * @param wanted its attribute keys have a sign: `+key` sets, `-key` removes
@@ -206,8 +205,8 @@ export function changedGroup(wanted: SubscriptionGroupConfig, groups: GroupTable
   // The rules for new names are stricter: a group of an older release keeps its name.
   const problem = current === undefined ? newGroupProblem(wanted.groupName) : groupProblem(wanted.groupName);
   if (problem !== undefined) throw new RequestRejected(ResponseCode.INVALID_PARAMETER, problem);
-  if (wanted.retryQueueNums < 0 || wanted.retryQueueNums > RETRY_QUEUES_MAX) {
-    throw new RequestRejected(ResponseCode.INVALID_PARAMETER, `a group has from 0 to ${RETRY_QUEUES_MAX} retry queues`);
+  if (wanted.retryQueueNums < 0 || wanted.retryQueueNums > ConfigLimit.RETRY_QUEUES) {
+    throw new RequestRejected(ResponseCode.INVALID_PARAMETER, `a group has from 0 to ${ConfigLimit.RETRY_QUEUES} retry queues`);
   }
   return { ...wanted, attributes: alterAttributes(groupAttributes, current?.attributes, wanted.attributes) };
 }

@@ -1,6 +1,6 @@
 import { Loop, type Clock, type FileSystem, type Logger } from '../../runtime/index.js';
 import type { BrokerConfig } from '../config/broker-config.js';
-import { groupAttributes, ignoredAttributes, topicAttributes, type AttributeTable } from './attributes.js';
+import { groupAttributes, ignoredAttributes, topicAttributes, type AttributeTable } from '../../protocol/index.js';
 import { GroupTable } from './group-table.js';
 import { OffsetTable, type OffsetSnapshot } from '../offsets/offset-table.js';
 import { RequestModeTable } from './request-mode-table.js';

@@ -1,5 +1,8 @@
 import { RequestRejected } from '../../base/index.js';
 import {
+  alterAttributes,
+  topicAttributes,
+  ConfigLimit,
   AUTO_CREATE_TOPIC,
   isInherited,
   nextDataVersion,
@@ -10,7 +13,6 @@ import {
   type TopicChanges,
   type TopicConfig,
 } from '../../protocol/index.js';
-import { alterAttributes, topicAttributes } from './attributes.js';
 import { RecentChanges } from './recent-changes.js';
 import { replaceAllRows, replaceRows, rowsOf } from '../offsets/replace-rows.js';
 import type { SystemTopic } from './system-topics.js';
@@ -212,10 +214,6 @@ export interface TopicChangeOptions {
   readonly config: { readonly validateSystemTopicWhenUpdateTopic: boolean; readonly enableMixedMessageType: boolean };
 }
 
-/** A higher number is a mistake: each queue costs files and memory on every broker. */
-const QUEUES_MAX = 65_535;
-const PERM_MAX = 15;
-
 function refuse(reason: string): never {
   throw new RequestRejected(ResponseCode.INVALID_PARAMETER, reason);
 }
@@ -233,8 +231,8 @@ export function changedTopic(change: TopicChange, { topics, isSystem, config: se
     refuse(`The topic[${change.topicName}] is conflict with system topic.`);
   }
   const queues = [change.readQueueNums, change.writeQueueNums];
-  if (queues.some((count) => count < 0 || count > QUEUES_MAX)) refuse(`a topic has from 0 to ${QUEUES_MAX} queues`);
-  if (change.perm < 0 || change.perm > PERM_MAX) refuse(`perm ${change.perm} is not valid`);
+  if (queues.some((count) => count < 0 || count > ConfigLimit.QUEUES)) refuse(`a topic has from 0 to ${ConfigLimit.QUEUES} queues`);
+  if (change.perm < 0 || change.perm > ConfigLimit.PERM) refuse(`perm ${change.perm} is not valid`);
   if (!settings.enableMixedMessageType && alterations.get('+message.type') === 'MIXED') refuse('MIXED message type is not supported.');
   const current = topics.find(change.topicName);
   const config: TopicConfig = { ...rest, attributes: alterAttributes(topicAttributes, current?.attributes, alterations) };

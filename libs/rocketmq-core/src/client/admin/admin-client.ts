@@ -13,6 +13,7 @@ import { MessageAdmin } from './messages.js';
 import { MetadataAdmin } from './metadata/metadata.js';
 import { OffsetAdmin } from './offsets.js';
 import { OrderConfAdmin } from './order-conf.js';
+import { brokerTools, type WholeBrokerParts } from './procedures/brokers/broker-tools.js';
 import { Procedures } from './procedures/procedures.js';
 import { ReplicationAdmin } from './replication.js';
 import { StoreReader } from './store-reader.js';
@@ -42,7 +43,7 @@ export class AdminClient {
   readonly traces: TraceAdmin;
   readonly procedures: Procedures;
 
-  constructor(parts: AdminParts) {
+  constructor(parts: AdminParts & WholeBrokerParts) {
     const call = new AdminCall(parts);
     this.topics = new TopicAdmin(call);
     const store = new StoreReader(call, this.topics);
@@ -63,6 +64,6 @@ export class AdminClient {
     this.backups = new BackupAdmin(call);
     this.metadata = new MetadataAdmin(call);
     this.traces = new TraceAdmin(store, this.topics, parts.traceTopic);
-    this.procedures = new Procedures({ ...this, clock: parts.clock });
+    this.procedures = new Procedures({ ...this, clock: parts.clock }, () => brokerTools(parts, this));
   }
 }

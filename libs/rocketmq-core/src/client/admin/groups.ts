@@ -8,6 +8,7 @@ import {
   DeleteSubscriptiongroup,
   DeleteTopicInBroker,
   encodeDataVersion,
+  dlqTopic,
   encodeSetMessageRequestModeRequestBody,
   encodeSubscriptionGroupConfig,
   type ConsumerConnection,
@@ -34,6 +35,7 @@ import {
 } from '../../protocol/index.js';
 import { ranged } from '../config/ranges.js';
 import { InvalidInput, isCallRefused, isNoPermission } from '../errors.js';
+import { progressGroupOf } from '../reserved-names.js';
 import type { AdminCall, AdminCallLimits, AdminTarget } from './admin-call.js';
 import { unlessCallRefused, unlessRefusedWith } from './cluster-result.js';
 import { everyPage } from './pages.js';
@@ -80,19 +82,22 @@ export class GroupAdmin {
 
   /**
    * Deletes a group.
-   * @param options `cleanOffset` also deletes its offsets, and the POP retry topics that the user may delete
+   * @param options `cleanOffset` also deletes its offsets, and the POP retry topics that the user may delete. `deleteTopics` does that too,
+   * and deletes its retries and dead letters
    * @throws CallRefused, OperationFailed
    */
   async delete(
     group: string,
-    options: { readonly cleanOffset?: boolean; readonly target?: AdminTarget } & AdminCallLimits = {},
+    options: { readonly cleanOffset?: boolean; readonly deleteTopics?: boolean; readonly target?: AdminTarget } & AdminCallLimits = {},
   ): Promise<void> {
-    const { cleanOffset = false, target = 'all', ...limits } = options;
+    const { deleteTopics = false, cleanOffset = deleteTopics, target = 'all', ...limits } = options;
     for (const address of await this.call.masters(target, limits)) {
       // Only the offsets name these topics. Without them, a new group of this name would get all old retries again.
       const retryTopics = cleanOffset ? await this.popRetryTopicsAt(address, group, limits).catch(unlessCallRefused) : [];
       await this.call.broker(address, DeleteSubscriptiongroup, { groupName: group, cleanOffset, removeOffset: cleanOffset }, limits);
       for (const topic of retryTopics ?? []) await this.deleteTopicAt(address, topic, limits).catch(unlessCallRefused);
+      for (const topic of deleteTopics ? [retryTopic(group), dlqTopic(group), retryTopic(progressGroupOf(group))] : [])
+        if ((await this.topics.config(topic, address, limits)) !== undefined) await this.deleteTopicAt(address, topic, limits);
     }
   }
 

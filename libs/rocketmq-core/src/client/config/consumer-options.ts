@@ -34,7 +34,8 @@ export interface PushConsumerOptions extends ListenerShare, OrderOptions, Broadc
   readonly shares?: ListenerShares;
   /**
    * What the members of the group share. `queue` (default): each queue belongs to one member. `message`: the broker gives each message to a member that
-   * has room for it, so a group may have more members than queues. Not with broadcasting, `allocateMessageQueueStrategy` or `followQueueDoubling`.
+   * has room for it, so a group may have more members than queues. Not with broadcasting, `orderBy: 'key'`,
+   * `allocateMessageQueueStrategy` or `followQueueDoubling`.
    */
   readonly loadBalancing?: LoadBalancing;
   /** Where a new group starts; default `CONSUME_FROM_LAST_OFFSET`. */
@@ -59,7 +60,10 @@ export interface PushConsumerOptions extends ListenerShare, OrderOptions, Broadc
   readonly pullThresholdSizeForQueue?: number;
   /** Pulling pauses when all queues of this consumer together have more cached messages, 1 to 6553500; default: no limit. */
   readonly pullThresholdForTopic?: number;
-  /** Pulling pauses when all queues of this consumer together have larger cached messages, MiB, 1 to 102400; default 48. */
+  /**
+   * Pulling pauses when all queues of this consumer together have larger cached messages, MiB, 1 to 102400. By default the push consumers of a client
+   * share 32. A listener gets no further call while the bodies in its running calls take half of this size.
+   */
   readonly pullThresholdSizeForTopic?: number;
   /** Pulling pauses when the first and the last cached offset of one queue are further apart, 1 to 65535; default 2000. */
   readonly consumeConcurrentlyMaxSpan?: number;
@@ -134,6 +138,8 @@ function sharingMessages(settings: PushConsumerSettings, options: PushConsumerOp
   if (settings.messageModel === 'BROADCASTING') throw refusal('messageModel', 'broadcasting');
   if (options.allocateMessageQueueStrategy !== undefined) throw refusal('allocateMessageQueueStrategy');
   if (settings.followQueueDoubling) throw refusal('followQueueDoubling');
+  // An ordered POP hands out no more of a queue until all its messages are acknowledged, so one failing key would hold up the others.
+  if (settings.orderBy === 'key') throw refusal('orderBy', "orderBy 'key'");
   checkPoppedTopics(settings.subscriptions.keys());
   // An ordered queue hands out nothing more until its messages are acknowledged, so a batch would wait in vain.
   return settings.orderly ? { ...settings, shares: settings.shares.map((share) => ({ ...share, batchWaitMs: 0 })) } : settings;

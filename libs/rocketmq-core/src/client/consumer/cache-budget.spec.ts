@@ -8,7 +8,7 @@ const clock = { monotonic: () => 0 };
 function fill(budget: CacheBudget, queueCount: number, bodySize: number): number {
   const queues = Array.from({ length: queueCount }, () => ({ count: 0, bytes: 0, span: 0 })).map((cache) => ({
     cache,
-    account: budget.open(cache),
+    account: budget.open(cache, 'a'),
   }));
   const messages = [{ bodySize, storeSize: bodySize + 200 } as MessageExt];
   const admitted = () => queues.filter(({ account }) => account.reserve());
@@ -37,4 +37,19 @@ it('leaves room for other queues beside those of a listener that stands still', 
   const budget = new CacheBudget(clock);
   fill(budget, 32, 175_000);
   expect(fill(budget, 1, 1000)).toBeGreaterThan(0);
+});
+
+it('leaves a small part to a consumer whose neighbour has filled the shared budget', () => {
+  const first = new CacheBudget(clock);
+  fill(first, 64, 4 * MIB);
+  expect(fill(new CacheBudget(clock, CACHE_MIB, first.accounts), 64, 4 * MIB)).toBe(8);
+});
+
+it('asks a slow broker for no more, but lets other brokers pass it', () => {
+  let nowMs = 0;
+  const budget = new CacheBudget({ monotonic: () => nowMs }, 4);
+  const [first, second, other] = ['slow', 'slow', 'other'].map((name) => budget.open({ count: 0, bytes: 0, span: 0 }, name));
+  expect([first!.reserve(), other!.reserve()]).toEqual([true, false]);
+  nowMs = 5000;
+  expect([second!.reserve(), other!.reserve()]).toEqual([false, true]);
 });

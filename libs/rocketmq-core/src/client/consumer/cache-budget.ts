@@ -3,33 +3,42 @@ import type { Clock } from '../../runtime/index.js';
 import type { PullOutcome } from './pull.js';
 import type { CacheUsage } from './pull-limits.js';
 
-/** Default for the cached messages of one consumer. */
-export const CACHE_MIB = 48;
+/** Default for the cached messages of one consumer, and of the push consumers of a client together. */
+export const CACHE_MIB = 32;
+/** What a consumer may cache whatever the others hold, so that a stuck group cannot stop the rest. */
+const GUARANTEED_BYTES = 6 * MIB;
 /** Queues with cached messages share this part of the budget. The rest is for empty ones, so that a slow listener does not stop the others. */
 const PREFETCH_PART = 3 / 4;
 /** Estimated size of the objects of a cached message. */
 const OBJECT_BYTES = 400;
 /** The first answer may have a message of the brokers' default `maxMessageSize`. */
 const FIRST_ANSWER_BYTES = 4 * MIB;
-/** A reservation expires, so that a broker that does not answer cannot block the queues of other brokers. */
-const RESERVATION_MS = 1000;
+/** A reservation expires. The queues of other brokers ignore it sooner, so that a broker that does not answer cannot block them. */
+const RESERVATION_MS = 15_000;
+const FOREIGN_RESERVATION_MS = 1000;
+
+/** A listener gets no further call while its running calls have bodies of this size. */
+export const runningBytesMax = (cacheMib = CACHE_MIB): number => (cacheMib / 2) * MIB;
 
 /** Limits the memory of all queues of a consumer together, including the answers that are on their way. */
 export class CacheBudget {
-  readonly accounts = new Set<CacheAccount>();
-  readonly bytesMax: number;
   /** Whether an empty queue has found no room since the last pull. */
   isContended = false;
 
+  /** @param accounts those of all consumers that share the budget */
   constructor(
     readonly clock: Pick<Clock, 'monotonic'>,
-    sizeMib = CACHE_MIB,
-  ) {
-    this.bytesMax = sizeMib * MIB;
+    private readonly sizeMib = CACHE_MIB,
+    readonly accounts = new Set<CacheAccount>(),
+  ) {}
+
+  bytesMax(othersBytes: number): number {
+    const bytes = this.sizeMib * MIB;
+    return Math.max(bytes - othersBytes, Math.min(bytes, GUARANTEED_BYTES));
   }
 
-  open(cache: CacheUsage): CacheAccount {
-    const account = new CacheAccount(this, cache);
+  open(cache: CacheUsage, brokerName: string): CacheAccount {
+    const account = new CacheAccount(this, cache, brokerName);
     this.accounts.add(account);
     return account;
   }
@@ -38,7 +47,7 @@ export class CacheBudget {
 /** One queue's use of the budget. */
 export class CacheAccount {
   private expectedBytes = FIRST_ANSWER_BYTES;
-  private reservedUntilMs = -Infinity;
+  private reservedAtMs = -Infinity;
   /** Memory of a message besides its body. */
   private overheadBytes = OBJECT_BYTES;
   private hasWaited = false;
@@ -46,23 +55,30 @@ export class CacheAccount {
   constructor(
     private readonly budget: CacheBudget,
     private readonly cache: CacheUsage,
+    private readonly brokerName: string,
   ) {}
 
   /** Reserves room for one answer. @returns false when the queue has to wait */
   reserve(): boolean {
-    const { budget } = this;
+    const { budget, brokerName } = this;
     const nowMs = budget.clock.monotonic();
-    this.reservedUntilMs = -Infinity;
+    this.reservedAtMs = -Infinity;
     let usedBytes = 0;
-    for (const account of budget.accounts) usedBytes += account.bytesAt(nowMs);
+    let othersBytes = 0;
+    for (const account of budget.accounts) {
+      if (account.budget === budget) usedBytes += account.bytesAt(nowMs, brokerName);
+      else othersBytes += account.bytesAt(nowMs, brokerName);
+    }
+    const bytesMax = budget.bytesMax(othersBytes);
     // A queue may have as much as is still free: one busy queue gets half, and many get equal parts.
-    const hasRoom = this.cache.count > 0 ? this.bytesAt(nowMs) < budget.bytesMax * PREFETCH_PART - usedBytes : this.takeTurn(usedBytes);
-    if (hasRoom) this.reservedUntilMs = nowMs + RESERVATION_MS;
+    const hasRoom =
+      this.cache.count > 0 ? this.bytesAt(nowMs, brokerName) < bytesMax * PREFETCH_PART - usedBytes : this.takeTurn(usedBytes >= bytesMax);
+    if (hasRoom) this.reservedAtMs = nowMs;
     return hasRoom;
   }
 
   answered(outcome: PullOutcome): void {
-    this.reservedUntilMs = -Infinity;
+    this.reservedAtMs = -Infinity;
     this.expectedBytes = 0;
     if (outcome.kind !== 'found') return;
     const { messages, nextOffset, bounds } = outcome;
@@ -77,14 +93,15 @@ export class CacheAccount {
   }
 
   /** A queue that has just freed room waits once, or it would take that room again until its backlog has ended. */
-  private takeTurn(usedBytes: number): boolean {
+  private takeTurn(isFull: boolean): boolean {
     const { budget } = this;
-    this.hasWaited = usedBytes >= budget.bytesMax || (budget.isContended && !this.hasWaited);
+    this.hasWaited = isFull || (budget.isContended && !this.hasWaited);
     budget.isContended = this.hasWaited;
     return !this.hasWaited;
   }
 
-  private bytesAt(nowMs: number): number {
-    return this.cache.bytes + this.cache.count * this.overheadBytes + (nowMs < this.reservedUntilMs ? this.expectedBytes : 0);
+  private bytesAt(nowMs: number, askingBroker: string): number {
+    const isReserved = nowMs - this.reservedAtMs < (askingBroker === this.brokerName ? RESERVATION_MS : FOREIGN_RESERVATION_MS);
+    return this.cache.bytes + this.cache.count * this.overheadBytes + (isReserved ? this.expectedBytes : 0);
   }
 }

@@ -29,6 +29,8 @@ export class QueueContinuity {
   /** Monotonic. Undefined from the start of a pull until it has succeeded. */
   private answeredMs: number | undefined;
   private wasInterrupted = false;
+  /** While the reader is behind: a lower bound of the broker's time at the last answer, and the monotonic time of that answer. */
+  private contact: { readonly brokerTime: number; readonly atMs: number } | undefined;
 
   constructor(
     private readonly queue: MessageQueue,
@@ -47,8 +49,8 @@ export class QueueContinuity {
     if (outcome.kind === 'refused') return outcome;
     const { knownTime = -1 } = this;
     const { address } = pull;
-    if (this.mayHaveRestarted(pull) && knownTime >= 0 && (await this.earliestTime(address)) > knownTime) {
-      this.knownTime = undefined;
+    if (this.mayHaveRestarted(outcome, pull) && knownTime >= 0 && (await this.earliestTime(address)) > knownTime) {
+      this.knownTime = this.contact = undefined;
       return { kind: 'moved', nextOffset: 0 };
     }
     const last = outcome.kind === 'found' ? outcome.messages.at(-1) : undefined;
@@ -56,11 +58,22 @@ export class QueueContinuity {
     else if (outcome.kind === 'moved') this.knownTime = undefined;
     else if (outcome.nextOffset > 0) this.knownTime ??= await this.earliestTime(address);
     this.answeredMs = this.parts.clock.monotonic();
+    this.noteContact(outcome, this.answeredMs);
     return outcome;
   }
 
-  private mayHaveRestarted({ queueOffset, minOffset }: AnsweredPull): boolean {
-    return this.wasInterrupted && queueOffset > 0 && minOffset === 0;
+  private noteContact(outcome: PullOutcome, atMs: number): void {
+    const { contact, knownTime = -1 } = this;
+    const isBehind = outcome.kind === 'found' && outcome.nextOffset < outcome.bounds.maxOffset;
+    const advancedTime = contact === undefined ? -1 : contact.brokerTime + atMs - contact.atMs;
+    this.contact = isBehind ? { brokerTime: Math.max(knownTime, advancedTime), atMs } : undefined;
+  }
+
+  /** A message that was stored before the last answer proves that the queue is the same. Pauses for flow control therefore cost no request. */
+  private mayHaveRestarted(outcome: PullOutcome, { queueOffset, minOffset }: AnsweredPull): boolean {
+    if (!this.wasInterrupted || queueOffset === 0 || minOffset !== 0) return false;
+    const first = outcome.kind === 'found' ? outcome.messages[0] : undefined;
+    return first === undefined || first.storeTimestamp > (this.contact?.brokerTime ?? -1);
   }
 
   /** @returns -1 for an empty queue, and where the request is refused, as by Apache's proxy */

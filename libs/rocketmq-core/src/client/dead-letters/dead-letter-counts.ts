@@ -6,7 +6,7 @@ import type { QueueRange } from '../admin/store-reader.js';
 import { isCallRefused } from '../errors.js';
 import { readStates } from './letter-reading.js';
 import { lengthOf, LetterStates } from './letter-states.js';
-import { progressGroupOf } from './redrive-options.js';
+import { progressGroupOf } from '../reserved-names.js';
 import type { StateLogParts } from './state-log.js';
 
 /** The number of dead letters of one group. */

@@ -1,4 +1,5 @@
 import { InvalidInput } from '../errors.js';
+import { progressGroupOf } from '../reserved-names.js';
 import { ranged } from '../config/ranges.js';
 import { type MessageCriteria, messageTest } from '../reading/message-criteria.js';
 import type { DeadLetter, DeadLetterPlace } from './dead-letter.js';
@@ -71,8 +72,6 @@ export interface RedriveSettings extends Omit<RedriveOptions, 'limit' | 'to' | '
   readonly limit: number;
   readonly progressGroup: string;
 }
-
-export const progressGroupOf = (group: string): string => `${group}_redrive`;
 
 /** @throws InvalidInput */
 export function redriveSettings(group: string, options: RedriveOptions): RedriveSettings {

@@ -8,7 +8,7 @@ import { RECONSUME_TIMES } from '../consumer/push/delivery/next-delivery.js';
 import { queueHeader } from '../instance/calls.js';
 import type { Sender } from '../producer/sender.js';
 import { LetterStates, type Mark } from './letter-states.js';
-import { progressGroupOf } from './redrive-options.js';
+import { progressGroupOf } from '../reserved-names.js';
 
 export interface StateLogParts {
   readonly call: AdminCall;

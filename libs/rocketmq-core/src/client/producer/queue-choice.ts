@@ -43,7 +43,7 @@ export class QueueCursor {
 export const QUEUE_KEY = 'queueKey';
 
 /** The sharding key with which a message was sent. */
-export const shardingKeyOf = (properties: ReadonlyMap<string, string>): string | undefined =>
+export const shardingKeyOf = (properties: Pick<ReadonlyMap<string, string>, 'get'>): string | undefined =>
   properties.get(PropertyName.SHARDING_KEY) ?? properties.get(QUEUE_KEY);
 
 /** The queue of a sharding key. It stays the same as long as the list of queues does. As Java: SelectMessageQueueByHash. */

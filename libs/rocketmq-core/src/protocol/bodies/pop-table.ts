@@ -13,6 +13,10 @@ export interface SavedLease {
   readonly isOrdered: boolean;
   /** The message was handed back, or could not be copied: it comes again in place, and the delivery does not count. */
   readonly isSuspended: boolean;
+  /** The message was delivered to one of Apache's clients. */
+  readonly isApacheClient?: boolean | undefined;
+  /** Such a client has acknowledged this ordered message. It is repeated if an earlier one fails. Never set in the first lease. */
+  readonly isAcknowledged?: boolean | undefined;
 }
 
 /** Stands for some retries and dead letters that were made of the messages of a queue. */
@@ -51,6 +55,8 @@ const ORDERED = 1;
 const SUSPENDED = 2;
 /** The times are those of the lease before. The messages of one answer share them. */
 const SAME_TIMES = 4;
+const APACHE_CLIENT = 8;
+const ACKNOWLEDGED = 16;
 const DIGIT = 128;
 
 /** The lowest unfinished offset, which is the committed offset of the group. */
@@ -128,10 +134,13 @@ export function encodePopTable({ logEnd, entries }: PopTableContent): Buffer {
   return out.bytes;
 }
 
+const flagsOf = ({ isOrdered, isSuspended, isApacheClient = false, isAcknowledged = false }: SavedLease): number =>
+  (isOrdered ? ORDERED : 0) | (isSuspended ? SUSPENDED : 0) | (isApacheClient ? APACHE_CLIENT : 0) | (isAcknowledged ? ACKNOWLEDGED : 0);
+
 function writeLease(out: Writer, lease: SavedLease, previous: SavedLease | undefined): void {
   const hasSameTimes = lease.sinceMs === previous?.sinceMs && lease.untilMs === previous.untilMs;
   out.number(lease.queueOffset - (previous?.queueOffset ?? -1) - 1);
-  out.number((lease.isOrdered ? ORDERED : 0) | (lease.isSuspended ? SUSPENDED : 0) | (hasSameTimes ? SAME_TIMES : 0));
+  out.number(flagsOf(lease) | (hasSameTimes ? SAME_TIMES : 0));
   out.number(lease.count);
   if (hasSameTimes) return;
   out.number(lease.sinceMs);
@@ -167,5 +176,7 @@ function readLease(source: Reader, previous: SavedLease | undefined): SavedLease
   const shared = (flags & SAME_TIMES) === 0 ? undefined : previous;
   const sinceMs = shared?.sinceMs ?? source.number();
   const untilMs = shared?.untilMs ?? source.number();
-  return { queueOffset, sinceMs, untilMs, count, isOrdered: (flags & ORDERED) !== 0, isSuspended: (flags & SUSPENDED) !== 0 };
+  const has = (flag: number) => (flags & flag) !== 0;
+  const [isApacheClient, isAcknowledged] = [has(APACHE_CLIENT) || undefined, has(ACKNOWLEDGED) || undefined];
+  return { queueOffset, sinceMs, untilMs, count, isOrdered: has(ORDERED), isSuspended: has(SUSPENDED), isApacheClient, isAcknowledged };
 }

@@ -328,11 +328,19 @@ export const WhoConsumeTheMessage = defineCommand({
  * An extension: a push consumer reports a listener call for messages whose earlier consumer has vanished. `step` is `begin`, `begin-alone` or `end`.
  * `messages` are ids of the form `<physicalOffset>:<queueOffset>`, joined by commas. `crashCount` is the most calls for one of them that never
  * ended. With `needsIsolation` the call must not begin beside others.
+ *
+ * The step `retry`, with `topic` and `queueId`, reports ordered messages that have failed and wait in their consumer. Pulls then list them as `retryOffsets`.
  */
 export const TrackCall = defineCommand({
   code: RequestCode.TRACK_CALL,
   name: 'TRACK_CALL',
   actions: 'Sub',
-  request: { consumerGroup: required(group), messages: required(string), step: required(string) },
+  request: {
+    consumerGroup: required(group),
+    messages: required(string),
+    step: required(string),
+    topic: optional(topic),
+    queueId: optional(int),
+  },
   response: { crashCount: required(int), needsIsolation: required(boolean) },
 });

@@ -24,6 +24,12 @@ export function readJson(source: string | Buffer, limits: Partial<JsonLimits> = 
   return new JsonReader(typeof source === 'string' ? source : source.toString('utf8'), all).document();
 }
 
+/** Called for each key of an object, before it joins `entries`. `at` is the index of its end in the text. */
+type KeyListener = (entries: JsonObject['entries'], key: JsonKey, at: number) => void;
+
+/** As `readJson`, for a caller that reports places in the text and limits its size. */
+export const readJsonWithKeys = (text: string, onKey: KeyListener): JsonValue => new JsonReader(text, jsonLimits, onKey).document();
+
 const TAB = 0x09;
 const NEWLINE = 0x0a;
 const RETURN = 0x0d;
@@ -80,6 +86,7 @@ class JsonReader {
   constructor(
     private readonly text: string,
     private readonly limits: JsonLimits,
+    private readonly onKey?: KeyListener,
   ) {
     if (text.charCodeAt(0) === BYTE_ORDER_MARK) this.at = 1;
   }
@@ -122,6 +129,7 @@ class JsonReader {
     this.enter();
     while (this.peek() !== CLOSE_OBJECT) {
       const key = this.key();
+      this.onKey?.(entries, key, this.at);
       if (this.peek() !== COLON) throw this.unexpected();
       this.at += 1;
       entries.set(key, this.value());

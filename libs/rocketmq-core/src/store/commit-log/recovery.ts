@@ -76,6 +76,11 @@ export class Recovery {
   /** Records from this physical offset on may be missing in a damaged queue. */
   private damagedFrom = Infinity;
   private readonly damaged = new Set<ConsumeQueue>();
+  /** The entry of each queue that was last compared with its record. Most queues are checked twice at the same one. */
+  private readonly verified = new Map<
+    ConsumeQueue,
+    { readonly queueOffset: number; readonly physicalOffset: number; readonly size: number }
+  >();
   /** Records from this physical offset on may be missing in the index. */
   private indexFrom = Infinity;
 
@@ -384,10 +389,15 @@ export class Recovery {
   private pointsToItsRecord(queue: ConsumeQueue, queueOffset: number, end: number): boolean {
     const entry = queue.at(queueOffset);
     if (entry === undefined || entry.physicalOffset < this.options.log.minOffset) return true;
+    const known = this.verified.get(queue);
+    if (known?.queueOffset === queueOffset && known.physicalOffset === entry.physicalOffset && known.size === entry.size)
+      return entry.physicalOffset + entry.size <= end;
     try {
       const record = this.options.log.recordAt(entry.physicalOffset, end);
       if (record?.size !== entry.size) return false;
-      return record.queueOffset === queueOffset && record.queueId === queue.queueId && record.topic === queue.topic;
+      const isItsRecord = record.queueOffset === queueOffset && record.queueId === queue.queueId && record.topic === queue.topic;
+      if (isItsRecord) this.verified.set(queue, { queueOffset, physicalOffset: entry.physicalOffset, size: entry.size });
+      return isItsRecord;
     } catch (error) {
       // An unreadable record does not prove that its entry is wrong.
       if (isOperationFailed(error) && !error.retriable) return true;

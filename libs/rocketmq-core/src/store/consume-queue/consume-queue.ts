@@ -1,4 +1,4 @@
-import { assert, isOperationFailed } from '../../base/index.js';
+import { assert, isOperationFailed, PAGE_SIZE } from '../../base/index.js';
 import type { BackgroundQueue } from '../background-limit.js';
 import type { Segment, SegmentList } from '../segments/segment-list.js';
 import {
@@ -253,6 +253,8 @@ export class ConsumeQueue {
   }
 
   private rawEntries(queueOffset: number, count: number): Buffer {
+    const known = this.segments.peek(count * ENTRY_SIZE, queueOffset * ENTRY_SIZE);
+    if (known !== undefined) return known;
     const bytes = Buffer.alloc(count * ENTRY_SIZE);
     this.segments.readSync(bytes, bytes.length, queueOffset * ENTRY_SIZE);
     return bytes;
@@ -319,10 +321,14 @@ export class ConsumeQueue {
     if (first === undefined) return;
     this.trustedPhysicalOffset = trustedPhysicalOffset;
     this.minOffset = first.baseOffset / ENTRY_SIZE;
+    this.segments.preload(PAGE_SIZE, [first.baseOffset]);
     this.endAt(this.findEnd());
-    this.minOffset = this.firstMessageWhere(() => true);
+    if (this.at(this.minOffset) === undefined) this.minOffset = this.firstMessageWhere(() => true);
     this.nextOffset = this.maxOffset;
     this.physicalEnd = this.lastPhysicalEnd();
+    // The later steps of recovery ask for these. With more queues than handles, each step would open every file again.
+    this.segments.isUsedBehind(this.maxOffset * ENTRY_SIZE);
+    this.segments.preload(ENTRY_SIZE, [this.minOffset * ENTRY_SIZE, (this.maxOffset - 1) * ENTRY_SIZE]);
   }
 
   /** Whether recovery can skip this message, because its entry was in the last checkpoint. */
@@ -332,6 +338,7 @@ export class ConsumeQueue {
 
   /** Called at the end of recovery: entries from here on are written by this process. */
   opened(): void {
+    this.segments.unload();
     this.readAhead = undefined;
     this.openOffset = this.maxOffset;
     this.nextOffset = this.maxOffset;
@@ -388,6 +395,7 @@ export class ConsumeQueue {
 
   /** @returns the offset of the first entry from `from` on that is invalid, or whose record does not follow the previous one */
   private scan(from: number, count: number): number {
+    if (!isEntry(this.rawEntries(from, 1), 0)) return from;
     let physicalEnd = this.physicalEndBefore(from);
     for (let done = 0; done < count;) {
       const chunk = Buffer.allocUnsafe(Math.min(count - done, done === 0 ? PAGE_ENTRIES : CHUNK_ENTRIES) * ENTRY_SIZE);

@@ -105,6 +105,20 @@ function isFull(next: Extent, count: number, sizeTotal: number, rules: Selection
   return size > limits.size || count >= limits.count;
 }
 
+/** Selects the tag codes that a filter refuses, but would accept with one other bit. A code is a hash of 32 bits, stored in 64. */
+export function nearMisses(matches: (tagsCode: bigint) => boolean): (tagsCode: bigint) => boolean {
+  const known = new Map<bigint, boolean>();
+  const isNear = (code: bigint) => {
+    if (BigInt.asIntN(32, code) !== code) return true;
+    for (let bit = 0n; bit < 31n; bit += 1n) if (matches(code ^ (1n << bit))) return true;
+    return false;
+  };
+  return (code) => {
+    if (!known.has(code)) known.set(code, !matches(code) && isNear(code));
+    return known.get(code) === true;
+  };
+}
+
 /** One read that covers several records. */
 export interface Span {
   readonly from: number;

@@ -80,5 +80,7 @@ export const isRoll = ({ magic }: Pick<TimerUnit, 'magic'>): boolean => (magic &
 /** As in Java, a rolled delete is only written again. */
 export const isDelete = ({ magic }: Pick<TimerUnit, 'magic'>): boolean =>
   (magic & UnitMagic.DELETE) !== 0 && (magic & UnitMagic.ROLL) === 0;
+/** What a unit adds to the count of its slot. */
+export const countOf = ({ magic }: Pick<TimerUnit, 'magic'>): 1 | -1 => ((magic & UnitMagic.DELETE) === 0 ? 1 : -1);
 /** Time when the message is due, not rounded to the precision of the timer. */
 export const outMsOf = ({ writeTimeMs, delayMs }: TimerUnit): number => writeTimeMs + delayMs;

@@ -1,5 +1,5 @@
 import type { Logger } from '../../runtime/index.js';
-import { outMsOf, UnitMagic, type TimerUnit } from './log-layout.js';
+import { countOf, outMsOf, type TimerUnit } from './log-layout.js';
 import type { TimerCheckpoint } from './timer-checkpoint-file.js';
 import type { TimerLog } from './timer-log.js';
 import type { TimerWheel } from './timer-wheel.js';
@@ -41,9 +41,10 @@ const LAST_UNITS = 1024;
  * This store continues from the checkpoint, because overdue messages leave no unit.
  */
 export function recoverTimer(options: TimerRecoveryOptions): TimerStart {
-  const { log, wheel, checkpoint, hadCheckpoint, logger } = options;
+  const { log, wheel, hadCheckpoint, logger } = options;
+  const checkpoint = plausible(options.checkpoint, wheel);
   const { readTimeMs, logFlushedPosition } = checkpoint;
-  const replay = new Replay(options);
+  const replay = new Replay({ ...options, checkpoint });
   const visit = (unit: TimerUnit, position: number) => replay.take(unit, position);
   const end = log.scan(startOf(options), visit);
   log.startAt(end, logFlushedPosition);
@@ -59,8 +60,20 @@ export function recoverTimer(options: TimerRecoveryOptions): TimerStart {
     oldestMs: readTimeMs > 0 ? readTimeMs : oldestOf(wheel),
     queueOffset,
     isWaiting: (physicalOffset) => replay.recent.has(physicalOffset),
-    deliveredBelow: checkpoint.queueOffset,
+    deliveredBelow: options.checkpoint.queueOffset,
     waitingBelow: replay.newest === undefined ? 0 : (options.queueOffsetOf(replay.newest) ?? -1) + 1,
+  };
+}
+
+/** The checkpoint has no checksum, but a second value bounds both of its claims. A claim that is too low can only repeat messages. */
+function plausible(checkpoint: TimerCheckpoint, wheel: TimerWheel): TimerCheckpoint {
+  const { readTimeMs, queueOffset, masterQueueOffset, dataVersion } = checkpoint;
+  // 4.x and the first 5.0 do not write when they have saved the file.
+  const savedMs = dataVersion.timestamp || Infinity;
+  return {
+    ...checkpoint,
+    readTimeMs: wheel.tickOf(Math.min(readTimeMs, savedMs)) * wheel.precisionMs,
+    queueOffset: Math.min(queueOffset, masterQueueOffset),
   };
 }
 
@@ -131,7 +144,7 @@ class Replay {
     const { wheel } = this.options;
     const slot = wheel.slotAt(outMs);
     if (slot !== undefined && slot.lastPosition >= position) return;
-    wheel.chain(outMs, position, (unit.magic & UnitMagic.DELETE) === 0 ? 1 : -1);
+    wheel.chain(outMs, position, countOf(unit));
   }
 
   /** @returns the queue offset after the last message in the timer */

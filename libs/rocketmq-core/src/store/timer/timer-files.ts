@@ -3,7 +3,7 @@ import type { FileSystem, Logger } from '../../runtime/index.js';
 import { nextDataVersion } from '../../protocol/index.js';
 import { HandleCache } from '../segments/handle-cache.js';
 import { SegmentList } from '../segments/segment-list.js';
-import { isDelete, outMsOf, UNIT_SIZE, UnitMagic, type TimerUnit } from './log-layout.js';
+import { countOf, outMsOf, UNIT_SIZE, UnitMagic, type TimerUnit } from './log-layout.js';
 import { recoverTimer, type TimerStart } from './recovery.js';
 import { TimerCheckpointFile, type TimerCheckpoint } from './timer-checkpoint-file.js';
 import { TimerLog } from './timer-log.js';
@@ -130,7 +130,7 @@ export class TimerFiles {
       const outMs = outMsOf(unit);
       if (this.wheel.tickOf(outMs) === tick) return;
       const filedMs = Math.floor(outMs / tick);
-      const isDamaged = Math.floor(outMs / filedMs) !== tick;
+      const isDamaged = Math.floor(outMs / filedMs) !== tick || unit.writeTimeMs % filedMs !== 0;
       if (isDamaged || outMs < this.checkpoint.values.readTimeMs) continue;
       // Otherwise the stop would save a checkpoint.
       this.close();
@@ -184,13 +184,22 @@ export class TimerFiles {
     const magic = UnitMagic.DEFAULT | (rolledOutMs === undefined ? 0 : UnitMagic.ROLL) | (isDelete ? UnitMagic.DELETE : 0);
     const prevPosition = this.wheel.slotAt(outMs)?.lastPosition ?? -1;
     const unit = { prevPosition, magic, writeTimeMs, delayMs: outMs - writeTimeMs, physicalOffset, size, topicHash };
-    this.wheel.chain(outMs, this.log.append(unit), isDelete ? -1 : 1);
+    this.wheel.chain(outMs, this.log.append(unit), countOf(unit));
   }
 
   /** As `add`, for a message that is older than others in the timer. */
   addAgain(entry: TimerEntry): void {
     this.add(entry);
     this.orderedFrom = this.log.end;
+  }
+
+  /**
+   * Replaces all units, in one step, so that no flush saves a part. After a crash before the next flush the new chains do not fit their old
+   * slots, and the replacement is repeated.
+   */
+  replaceAll(entries: readonly TimerEntry[]): void {
+    this.wheel.clearAll();
+    for (const entry of entries) this.addAgain(entry);
   }
 
   /** The longest time for which the timer needs one record of a message. */
@@ -259,6 +268,16 @@ export class TimerFiles {
   }
 
   /**
+   * Whether a chain has all that its slot promises. After a crash it may go on to units that are older than the slot.
+   * @param units oldest first
+   */
+  isComplete(timeMs: number, units: UnitChain['units']): boolean {
+    const slot = this.wheel.slotAt(timeMs);
+    const first = units.findIndex(({ position }) => position === slot?.firstPosition);
+    return first >= 0 && units.slice(first).reduce((sum, unit) => sum + countOf(unit), 0) === slot?.count;
+  }
+
+  /**
    * @returns the unit; without a promise when it is in memory. Otherwise it is read in the background, together with its neighbours.
    * @throws OperationFailed `io`
    */
@@ -324,7 +343,7 @@ export class TimerFiles {
     const unit = this.log.read(position);
     if (unit === undefined) return;
     const last = this.lastPositionAt(timeMs);
-    this.wheel.chain(timeMs, this.log.append({ ...unit, prevPosition: last < 0 ? before : last }), isDelete(unit) ? -1 : 1);
+    this.wheel.chain(timeMs, this.log.append({ ...unit, prevPosition: last < 0 ? before : last }), countOf(unit));
   }
 
   /**

@@ -177,7 +177,7 @@ export class TimerLog {
 
   /** @param position up to which units are durable @returns start of the file from which on units have to be verified */
   fileBefore(position: number): number {
-    return this.fileOf(position - this.segments.segmentSize);
+    return this.fileOf(Math.min(position, this.segments.capacityEnd) - this.segments.segmentSize);
   }
 
   /** @returns start of the file with the position, or of the first file when the other has expired */

@@ -69,14 +69,19 @@ export class TimerWheel {
   slotAt(timeMs: number): Slot | undefined {
     const tick = this.tickOf(timeMs);
     const slot = this.slotOf(tick % this.slotCount);
-    return slot.tick === tick ? slot : undefined;
+    return this.isSlotOf(slot, tick) ? slot : undefined;
+  }
+
+  /** A slot that names a tick of another index is damaged. It counts for each of its ticks, so that its chain gets checked. */
+  private isSlotOf(slot: Slot, tick: number): boolean {
+    return slot.tick === tick || (slot.tick !== 0 && slot.tick % this.slotCount !== tick % this.slotCount);
   }
 
   /** Makes the unit at `position` the last one of its tick. @param step change of the number of messages */
   chain(timeMs: number, position: number, step: 1 | -1): void {
     const tick = this.tickOf(timeMs);
     const before = this.slotOf(tick % this.slotCount);
-    const slot = before.tick === tick ? before : undefined;
+    const slot = this.isSlotOf(before, tick) ? before : undefined;
     const count = (slot?.count ?? 0) + step;
     this.put(before, { tick, firstPosition: slot?.firstPosition ?? position, lastPosition: position, count });
   }
@@ -86,6 +91,11 @@ export class TimerWheel {
     const index = this.tickOf(timeMs) % this.slotCount;
     this.waiting -= this.slotOf(index).count;
     this.changed.set(index, NO_SLOT);
+  }
+
+  clearAll(): void {
+    for (const { index } of [...this.slots()]) this.changed.set(index, NO_SLOT);
+    this.waiting = 0;
   }
 
   private put(before: Slot, slot: Slot): void {
@@ -127,8 +137,8 @@ export class TimerWheel {
     for (let tick = from; tick < until;) {
       const index = tick % this.slotCount;
       const slots = this.slotsFrom(index, Math.min(READ_SLOTS, until - tick, this.slotCount - index));
-      const found = slots.find((slot, i) => slot.tick === tick + i);
-      if (found !== undefined) return found.tick;
+      const found = slots.findIndex((slot, i) => this.isSlotOf(slot, tick + i));
+      if (found >= 0) return tick + found;
       tick += slots.length;
     }
     return undefined;
@@ -141,7 +151,7 @@ export class TimerWheel {
   }
 
   /** All slots with messages. */
-  *slots(): Generator<Slot> {
+  *slots(): Generator<Slot & { readonly index: number }> {
     const zeros = Buffer.alloc(Math.min(READ_SLOTS, this.slotCount) * SLOT_SIZE);
     for (let start = 0; start < this.slotCount; start += READ_SLOTS) {
       const count = Math.min(READ_SLOTS, this.slotCount - start);
@@ -152,7 +162,7 @@ export class TimerWheel {
         // Of more than a million slots nearly all are empty. For these, only the tick is read.
         if (known === undefined && isEmptySlot(bytes, i * SLOT_SIZE)) continue;
         const slot = known ?? readSlot(bytes, i * SLOT_SIZE);
-        if (slot.tick > 0) yield slot;
+        if (slot.tick > 0) yield { ...slot, index: start + i };
       }
     }
   }

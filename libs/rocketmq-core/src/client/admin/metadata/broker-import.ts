@@ -33,6 +33,11 @@ function attributeChanges(wanted: Attributes, current: Attributes = new Map()): 
   return changes;
 }
 
+/** The lists of mqadmin write an attribute as `+name`. */
+function withPlainAttributes<T extends { readonly attributes: Attributes }>(row: T): T {
+  return { ...row, attributes: new Map([...row.attributes].map(([name, value]) => [name.replace(/^\+/, ''), value])) };
+}
+
 const policyLines = ({ policies = [] }: AclInfo): string[] =>
   policies.flatMap(({ policyType, entries = [] }) =>
     entries.map(({ resource, decision, actions = [], sourceIps = [] }) =>
@@ -78,7 +83,7 @@ export class BrokerImport {
     const { brokerName, address } = this.broker;
     return this.run.apply(brokerName, {
       table: 'topics',
-      rows: topics,
+      rows: topics.map(withPlainAttributes),
       existing: async () => (await new TopicAdmin(call).configs(address, options)).values(),
       nameOf: ({ topicName }) => topicName,
       isSame: isDeepStrictEqual,
@@ -96,7 +101,7 @@ export class BrokerImport {
     const admin = new GroupAdmin(call, new TopicAdmin(call));
     await run.apply(target.brokerName, {
       table: 'groups',
-      rows: groups,
+      rows: groups.map(withPlainAttributes),
       existing: async () => (await reader.groups()).groups,
       nameOf: ({ groupName }) => groupName,
       isSame: (group, current) => isDeepStrictEqual({ ...group, subscriptionDataSet: undefined }, current),

@@ -31,6 +31,18 @@ export interface MetadataOptions extends AdminCallLimits {
 
 export const isChosen = (kind: MetadataKind, { only }: MetadataOptions): boolean => only?.includes(kind) ?? true;
 
+export const forbiddenReadsOf = (group: string, topics: ReadonlyMap<string, number> = new Map()): BrokerMetadata['forbiddenReads'] =>
+  [...topics].flatMap(([topic, bits]) => ((bits & READ_FORBIDDEN) === 0 ? [] : [{ group, topic }]));
+
+export function offsetRows({ offsetTable }: ConsumerOffsetSerializeWrapper): ExportedOffset[] {
+  return [...offsetTable].flatMap(([key, queues]) => {
+    const [topic = '', group = '', suffix] = key.split('@');
+    // Apache notes the slowest member of a broadcasting group as `topic@group@broadcast`.
+    if (suffix !== undefined) return [];
+    return [...queues].map(([queueId, offset]) => ({ group, topic, queueId, offset }));
+  });
+}
+
 /** Reads the tables of one broker that no other part of the admin client lists. */
 export class MetadataReader {
   constructor(
@@ -53,9 +65,7 @@ export class MetadataReader {
     return {
       // A broker notes the subscriptions of running consumers there. They are not a setting.
       groups: [...rows.values()].map(({ config }) => ({ ...config, subscriptionDataSet: undefined })),
-      forbiddenReads: [...rows].flatMap(([group, { forbidden = [] }]) =>
-        [...forbidden].flatMap(([topic, bits]) => ((bits & READ_FORBIDDEN) === 0 ? [] : [{ group, topic }])),
-      ),
+      forbiddenReads: [...rows].flatMap(([group, { forbidden }]) => forbiddenReadsOf(group, forbidden)),
     };
   }
 
@@ -69,10 +79,7 @@ export class MetadataReader {
 
   async offsets(): Promise<ExportedOffset[]> {
     const { body } = await this.call.broker(this.broker.address, GetAllConsumerOffset, {}, this.limits);
-    return [...ConsumerOffsetSerializeWrapper.decode(body).offsetTable].flatMap(([key, queues]) => {
-      const [topic = '', group = ''] = key.split('@');
-      return [...queues].map(([queueId, offset]) => ({ group, topic, queueId, offset }));
-    });
+    return offsetRows(ConsumerOffsetSerializeWrapper.decode(body));
   }
 
   /** @returns undefined when the broker does not have the message before the offset, or does not show it */

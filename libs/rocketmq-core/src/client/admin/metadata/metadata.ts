@@ -3,12 +3,14 @@ import { type BrokerMetadata, MASTER_ID, type MetadataExport } from '../../../pr
 import { InvalidInput } from '../../errors.js';
 import { ORDER_NAMESPACE } from '../../reserved-names.js';
 import type { AdminCall, AdminCallLimits } from '../admin-call.js';
-import { mapConcurrently } from '../cluster-result.js';
+import { topicKind } from '../catalog.js';
+import { type BrokerAddress, mapConcurrently } from '../cluster-result.js';
 import { ClusterAdmin } from '../cluster.js';
 import { OrderConfAdmin, parseOrderConf } from '../order-conf.js';
 import { exportBroker, type ExportOptions } from './broker-export.js';
 import { BrokerImport } from './broker-import.js';
 import { type ImportedItem, type ImportOptions, ImportRun } from './import-run.js';
+import { checkExport, parseMetadata } from './metadata-file.js';
 import { isChosen, METADATA_FORMAT } from './metadata-reader.js';
 
 /** Limits an export or import to some brokers. Default: all that the name server knows. */
@@ -29,13 +31,25 @@ export class MetadataAdmin {
     return { format: METADATA_FORMAT, brokers, orderConf: await this.orderConf(topics, options) };
   }
 
-  /** Each exported broker goes to the one with its name. Where both sides have only one, their names may differ. */
+  /**
+   * Reads the text of an export, of a file of `mqadmin`, or of a table in the folder `config` of a store.
+   * @throws InvalidInput with one line for each mistake
+   */
+  parse(text: string): MetadataExport {
+    return parseMetadata(text);
+  }
+
+  /**
+   * Checks all rows before it sends one. Each exported broker goes to the one with its name. Where both sides have only one, their names may differ.
+   * Rows without the name of a broker go to every broker.
+   */
   async import(metadata: MetadataExport, options: ImportOptions & MetadataScope = {}): Promise<readonly ImportedItem[]> {
     checkExport(metadata);
     const masters = await this.masters(options);
     const isSingle = masters.length === 1 && metadata.brokers.length === 1;
     const named = metadata.brokers.filter(({ brokerName }) => brokerName === options.brokerName);
-    const pairs = (named.length > 0 ? named : metadata.brokers).map((source) => {
+    const pairs = (named.length > 0 ? named : metadata.brokers).flatMap((source) => {
+      if (source.brokerName === '') return toEveryBroker(source, masters, options);
       const target = masters.find(({ brokerName }) => isSingle || brokerName === source.brokerName);
       if (target !== undefined) return { source, target };
       const known = masters.map(({ brokerName }) => brokerName).join(', ');
@@ -76,7 +90,8 @@ export class MetadataAdmin {
     return new Map(rows.flatMap(({ topic, text }) => (text === undefined ? [] : [[topic, text]])));
   }
 
-  private async masters(scope: MetadataScope & AdminCallLimits) {
+  /** @internal */
+  async masters(scope: MetadataScope & AdminCallLimits) {
     if (this.call.namespace !== undefined) throw new InvalidInput('namespace', 'an export has all namespaces: use a client without one');
     const sets = [...(await this.call.clusterInfo(scope)).brokerAddrTable.values()].filter(
       ({ cluster, brokerName }) => cluster === (scope.cluster ?? cluster) && brokerName === (scope.brokerName ?? brokerName),
@@ -90,11 +105,9 @@ export class MetadataAdmin {
   }
 }
 
-function checkExport({ format, brokers }: MetadataExport): void {
-  if (format !== METADATA_FORMAT || brokers.length === 0)
-    throw new InvalidInput('metadata', `this is not an export of format ${METADATA_FORMAT} with at least one broker`);
-  // Apache would store such an offset.
-  const invalid = brokers.flatMap(({ offsets }) => offsets).find(({ queueId, offset }) => queueId < 0 || offset < 0);
-  if (invalid !== undefined)
-    throw new InvalidInput('offsets', `${invalid.topic}@${invalid.group} needs a queueId and an offset of 0 or more`);
+function toEveryBroker(rows: BrokerMetadata, masters: readonly (BrokerAddress & { readonly cluster: string })[], options: ImportOptions) {
+  if (masters.length > 1 && rows.offsets.length > 0 && isChosen('offsets', options))
+    throw new InvalidInput('brokerName', 'offsets belong to one broker, which the file does not name: choose it with brokerName');
+  const source = { ...rows, topics: rows.topics.filter(({ topicName }) => topicKind(topicName, masters) !== 'system') };
+  return masters.map((target) => ({ source, target }));
 }

@@ -1,5 +1,10 @@
+import { addBroker } from './brokers/add-broker.js';
+import type { BrokerTools } from './brokers/broker-tools.js';
+import type { BrokerChange, BrokerChangeOptions } from './brokers/carry-over.js';
+import { drain } from './brokers/drain.js';
+import type { DrainOptions } from './brokers/remaining-messages.js';
+import { type BrokerRemoval, removeBroker, type RemoveBrokerOptions } from './brokers/remove-broker.js';
 import { doubleQueues } from './double-queues.js';
-import { drain, type DrainOptions } from './drain.js';
 import { shrink, type ShrinkOptions } from './shrink.js';
 import type { ProcedureParts } from './procedure-parts.js';
 import type { ProcedureOptions } from './waiting.js';
@@ -9,7 +14,10 @@ import type { ProcedureOptions } from './waiting.js';
  * InvalidInput, CallRefused and OperationFailed. After an error or an abort it can be called again.
  */
 export class Procedures {
-  constructor(private readonly parts: ProcedureParts) {}
+  constructor(
+    private readonly parts: ProcedureParts,
+    private readonly tools: () => BrokerTools,
+  ) {}
 
   /**
    * Removes queues from a topic without losing messages. Keys move to other queues: the order of a key holds only among messages that are sent later.
@@ -24,7 +32,17 @@ export class Procedures {
   }
 
   /** Empties a broker, so that it can be stopped. */
-  drain(brokerName: string, options: DrainOptions = {}): Promise<void> {
-    return drain(this.parts, brokerName, options);
+  async drain(brokerName: string, options: DrainOptions = {}): Promise<void> {
+    return drain(this.tools(), brokerName, options);
+  }
+
+  /** Gives a running broker or replica set the users, groups and topics of its cluster. Also reopens one that was drained or removed. */
+  async addBroker(brokerName: string, options: BrokerChangeOptions = {}): Promise<BrokerChange> {
+    return addBroker(this.tools(), brokerName, options);
+  }
+
+  /** Drains a broker or replica set for good. Another one gets its dead letters, and the topics, groups and users that would be lost. */
+  async removeBroker(brokerName: string, options: RemoveBrokerOptions = {}): Promise<BrokerRemoval> {
+    return removeBroker(this.tools(), brokerName, options);
   }
 }

@@ -20,7 +20,7 @@ const POLL_MS = 1000;
 
 /** The waiting times of a procedure. */
 export class ProcedureWait {
-  private readonly settleMs: number;
+  readonly settleMs: number;
   private readonly pollMs: number;
 
   constructor(

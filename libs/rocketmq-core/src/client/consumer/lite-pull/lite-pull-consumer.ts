@@ -408,7 +408,7 @@ export class LitePullConsumer implements AsyncIterable<ReceivedMessage>, GroupCo
       settings,
       subscription: (topic) => this.subscriptions.of(topic),
       filter: new PullFilter(this.lifecycle.peers.at(assigned.queue.brokerName), clock),
-      account: this.budget.open(assigned),
+      account: this.budget.open(assigned, assigned.queue.brokerName),
       continuity: new QueueContinuity(assigned.queue, this.parts),
       waitingInAll: () => this.queues.waitingCount,
       startOffset: () => startPosition(assigned.queue, position),

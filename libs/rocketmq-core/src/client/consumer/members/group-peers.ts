@@ -16,6 +16,7 @@ export interface GroupPeersParts extends Omit<BrokerPeersParts, 'own'> {
 export class GroupPeers {
   private readonly brokers = new Map<string, BrokerPeers>();
   private own = new MemberSubscriptions([]);
+  private ownKey = '';
   private logged: string | undefined;
   private isRunning = false;
 
@@ -42,7 +43,9 @@ export class GroupPeers {
   refresh(): void {
     const shared = this.parts.shared();
     if (!this.isRunning || shared.length === 0) return;
-    this.own = new MemberSubscriptions(shared.map(subscriptionData));
+    const ownKey = JSON.stringify(shared.map(({ topic, type, expression }) => [topic, type, expression]));
+    if (ownKey !== this.ownKey) this.own = new MemberSubscriptions(shared.map(subscriptionData));
+    this.ownKey = ownKey;
     for (const { topic } of shared) for (const { brokerName } of this.parts.table.subscribeQueues(topic)) this.at(brokerName);
     for (const peers of this.brokers.values()) peers.refresh();
   }

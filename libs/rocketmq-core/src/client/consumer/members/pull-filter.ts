@@ -1,7 +1,7 @@
 import { isPopRetryOfOtherGroup, isRetryTopic, type MessageExt } from '../../../protocol/index.js';
 import type { Clock } from '../../../runtime/index.js';
 import type { PullOutcome } from '../pull.js';
-import type { Subscription } from '../subscription-table.js';
+import { subscribe, type Subscription } from '../subscription-table.js';
 import type { BrokerPeers } from './broker-peers.js';
 
 /** The filter of one pull. */
@@ -19,6 +19,8 @@ const POSTING_MS = 30_000;
 /** Keeps the pulls of a queue from skipping a message that a member of the group subscribes to. */
 export class PullFilter {
   private postUntilMs = -Infinity;
+  /** The filter of the pull that fetches ordered retries which the filter of the group has left out. */
+  private unfiltered: Subscription | undefined;
 
   constructor(
     private readonly peers: BrokerPeers,
@@ -30,11 +32,15 @@ export class PullFilter {
     const { peers, clock } = this;
     if (peers.differing.size > 0) this.postUntilMs = clock.monotonic() + POSTING_MS;
     else if (isFailing) this.postUntilMs = -Infinity;
+    if (this.unfiltered !== undefined) return { own, subscription: this.unfiltered, isPosted: true };
     return { own, subscription: peers.filterFor(own), isPosted: clock.monotonic() < this.postUntilMs };
   }
 
-  /** @returns the outcome without the messages that no member takes; undefined when the pull has to be repeated with another filter */
-  async review(outcome: PullOutcome, queueOffset: number, choice: FilterChoice): Promise<PullOutcome | undefined> {
+  /**
+   * @param retryOffsets from the header of the answer
+   * @returns the outcome without the messages that no member takes; undefined when the pull has to be repeated with another filter
+   */
+  async review(outcome: PullOutcome, queueOffset: number, choice: FilterChoice, retryOffsets?: string): Promise<PullOutcome | undefined> {
     if (outcome.kind !== 'found' && outcome.kind !== 'nothing') return outcome;
     const { peers } = this;
     const { own, subscription, isPosted } = choice;
@@ -47,7 +53,7 @@ export class PullFilter {
       this.postUntilMs = this.clock.monotonic() + POSTING_MS;
       return undefined;
     }
-    return this.wantedPart(outcome, choice);
+    return this.wantedPart(outcome, choice, new Set(retryOffsets?.split(',').map(Number)));
   }
 
   /** For a consumer that cannot forward: ends the outcome before the first message of another member. */
@@ -58,11 +64,18 @@ export class PullFilter {
     return foreign === undefined ? outcome : { ...outcome, messages: outcome.messages.slice(0, at), nextOffset: foreign.queueOffset };
   }
 
-  /** @returns undefined when the filter of the group has changed since the pull */
-  private wantedPart(outcome: PullOutcome, { own, subscription }: FilterChoice): PullOutcome | undefined {
-    if (this.peers.filterFor(own).expression !== subscription.expression) return undefined;
+  /** @returns undefined when the filter of the group has changed since the pull, or has left out one of the retries */
+  private wantedPart(outcome: PullOutcome, { own, subscription }: FilterChoice, retries: ReadonlySet<number>): PullOutcome | undefined {
+    const messages = outcome.kind === 'found' ? outcome.messages : [];
+    const isRetried = ({ queueOffset }: MessageExt) => retries.has(queueOffset);
+    if (subscription === this.unfiltered) this.unfiltered = undefined;
+    else if (this.peers.filterFor(own).expression !== subscription.expression) return undefined;
+    else if (messages.filter(isRetried).length < retries.size) {
+      this.unfiltered = subscribe(own.topic, '*', own.version);
+      return undefined;
+    }
     if (outcome.kind !== 'found' || (subscription === own && !isRetryTopic(own.topic))) return outcome;
-    return { ...outcome, messages: outcome.messages.filter((message) => this.isWanted(message)) };
+    return { ...outcome, messages: messages.filter((message) => isRetried(message) || this.isWanted(message)) };
   }
 
   private isWanted(message: MessageExt): boolean {

@@ -107,9 +107,12 @@ export class LeaseCalls {
     return changed;
   }
 
-  /** Gives a message that no handler has seen to the other members. When that fails, they get it at its deadline. */
-  release(lease: Lease): void {
-    this.change(lease, 0, true).catch((error: unknown) => {
+  /**
+   * Gives a message to the other members. When that fails, they get it at its deadline.
+   * @param hasFailed whether the delivery counts, so that the next member knows the message as a retry
+   */
+  release(lease: Lease, hasFailed = false): void {
+    this.change(lease, 0, !hasFailed).catch((error: unknown) => {
       const { group, logger } = this.parts;
       logger.log('debug', 'a message was not handed back', { group, messageId: messageIdOf(lease.message), error: messageOf(error) });
     });

@@ -64,7 +64,7 @@ export async function prepareAll(sources: readonly PopSource[]): Promise<void> {
   for (const result of results) if (result.status === 'rejected' && lacksPop(result.reason)) throw result.reason;
 }
 
-/** Pops the messages of one topic at one broker, from all of its queues. One POP at a time. */
+/** Pops the messages of one topic at one broker, from all of its queues. An ordered consumer sends one POP at a time. */
 export class PopSource {
   /** What held messages back at the last answer, although the POP succeeded. */
   obstacle: Obstacle | undefined;

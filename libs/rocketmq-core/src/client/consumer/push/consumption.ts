@@ -10,6 +10,9 @@ import type { BatchListener } from '../../message-types.js';
 import type { GroupOffsets } from '../../offsets/group-offsets.js';
 import { RemoteOffsets } from '../../offsets/remote-offsets.js';
 import { messageIdOf, plainBody } from '../../received-message.js';
+import { runningBytesMax } from '../cache-budget.js';
+import type { GroupPeers } from '../members/group-peers.js';
+import { reportCall } from './delivery/call-report.js';
 import { ConcurrentDelivery } from './delivery/concurrent-delivery.js';
 import type { ConsumeFigures } from './delivery/consume-figures.js';
 import type { CallTracking, Delivery } from './delivery/delivery.js';
@@ -38,6 +41,7 @@ export interface ConsumptionParts {
   /** Whether this consumer still has popped or forwarded messages, which need no lock. Undefined for a pulled queue. */
   readonly isLeased: (queue: MessageQueue) => boolean | undefined;
   readonly tracking: CallTracking;
+  readonly peers: Pick<GroupPeers, 'at'>;
   /** The lock of a queue is lost. */
   readonly lost: (queue: MessageQueue) => void;
   readonly clock: Clock;
@@ -85,7 +89,12 @@ function orderly(parts: ConsumptionParts): Consumption {
   const isLocked = (queue: MessageQueue) => locks.isLocked(queue);
   const offsets = new RemoteOffsets({ ...parts, group, mayCommit: isLocked });
   const mayDeliver = (queue: MessageQueue) => parts.isLeased(queue) ?? isLocked(queue);
-  const delivery = orderlyDelivery(parts, mayDeliver, (failed) => parts.redelivery.giveUp(failed));
+  // The next owner of the queue may have another filter, and would skip the message. A popped one comes again whatever the filter is.
+  const retrying: OrderlyDeliveryParts['retrying'] = (cached, queue) => {
+    if (cached.lease === undefined && parts.peers.at(queue.brokerName).survey.isBrokerAware)
+      void reportCall('retry', queue, [cached], parts.tracking);
+  };
+  const delivery = orderlyDelivery({ ...parts, retrying }, mayDeliver, (failed) => parts.redelivery.giveUp(failed));
   const ownership = new QueueOwnership(locks, delivery);
   return { delivery, offsets, locked: { locks, ownership }, committable: (queue) => (isLocked(queue) ? offsets.read(queue) : undefined) };
 }
@@ -107,7 +116,7 @@ function concurrentDelivery(parts: ConsumptionParts, redelivery: Pick<Redelivery
 }
 
 function orderlyDelivery(
-  parts: ConsumptionParts,
+  parts: ConsumptionParts & Pick<OrderlyDeliveryParts, 'retrying'>,
   isLocked: OrderlyDeliveryParts['isLocked'],
   giveUp: (failed: FailedMessage) => Promise<boolean>,
 ): OrderlyDelivery {
@@ -126,7 +135,8 @@ function orderlyDelivery(
   });
 }
 
-const sharesOf = ({ settings: { shares, shareOf } }: ConsumptionParts) => new DeliveryShares(shares, shareOf);
+const sharesOf = ({ settings: { shares, shareOf, pullThresholdSizeForTopic } }: ConsumptionParts) =>
+  new DeliveryShares(shares, shareOf, runningBytesMax(pullThresholdSizeForTopic));
 
 // As Java: ConsumeMessageConcurrentlyService drops failed messages in broadcasting mode. They are not stored anywhere else, so the offset may pass
 // them.

@@ -6,11 +6,26 @@ import type { ConsumerMembership } from '../../instance/membership.js';
 import type { RouteFinder } from '../../instance/route-finder.js';
 import type { RouteTable } from '../../instance/route-table.js';
 import type { Namespace } from '../../namespace/namespace.js';
-import type { IsolatedCalls } from './delivery/isolated-calls.js';
+import type { CacheAccount } from '../cache-budget.js';
+import { IsolatedCalls } from './delivery/isolated-calls.js';
 import type { GroupOffsets } from '../../offsets/group-offsets.js';
 import type { Redelivery } from './delivery/redelivery.js';
+import { StopSignals } from './delivery/stop-signals.js';
 
-export interface PushConsumerParts {
+/** The state that the push consumers of a client share. */
+export interface SharedParts {
+  readonly isolatedCalls: IsolatedCalls;
+  readonly stopSignals: StopSignals;
+  /** The queues under the default cache budget. */
+  readonly cacheAccounts: Set<CacheAccount>;
+}
+
+/** @param flush writes the client's pending requests to its sockets */
+export function createSharedParts(flush: () => void, clock: Clock): SharedParts {
+  return { isolatedCalls: new IsolatedCalls(), stopSignals: new StopSignals(flush, clock), cacheAccounts: new Set() };
+}
+
+export interface PushConsumerParts extends SharedParts {
   readonly settings: PushConsumerSettings;
   readonly clientId: string;
   /** The offsets of a broadcasting consumer, on this host. */
@@ -20,7 +35,6 @@ export interface PushConsumerParts {
   readonly routes: RouteFinder;
   readonly membership: ConsumerMembership;
   readonly redelivery: Redelivery;
-  readonly isolatedCalls: IsolatedCalls;
   readonly namespace: Namespace | undefined;
   readonly callTimeoutMs: number;
   readonly nameServers: () => readonly string[];

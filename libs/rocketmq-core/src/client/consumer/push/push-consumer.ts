@@ -359,6 +359,7 @@ export class PushConsumer implements GroupConsumer {
       ...this.parts,
       listener: detaching(this.parts.settings.listener),
       problems: this.lifecycle.problems,
+      peers: this.lifecycle.peers,
       figures: this.consumeFigures,
       redelivery: {
         handBack: (failed) =>

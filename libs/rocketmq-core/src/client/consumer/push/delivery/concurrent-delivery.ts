@@ -170,7 +170,7 @@ export class ConcurrentDelivery implements Delivery {
     const left: CachedMessage[] = [];
     const settleOne = async (cached: CachedMessage, at: number) => {
       const verdict = verdicts[at];
-      if (verdict === SKIPPED) return;
+      if (verdict === SKIPPED || (verdict !== undefined && run.isRevoked)) return;
       const confirmed = verdict === undefined || (await this.handBack(processQueue, cached, verdict));
       (confirmed ? done : left).push(cached);
     };

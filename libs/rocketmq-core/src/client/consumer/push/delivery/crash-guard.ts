@@ -1,8 +1,6 @@
-import { messageOf } from '../../../../base/index.js';
-import { TrackCall } from '../../../../protocol/index.js';
 import { SerialQueue } from '../../../../runtime/index.js';
-import { needMaster } from '../../../instance/find-master.js';
 import { messageIdOf } from '../../../received-message.js';
+import { reportCall } from './call-report.js';
 import type { CallTracking, DeliveryParts } from './delivery.js';
 import { DeliveryRun } from './delivery-run.js';
 import { callListener } from './listener-call.js';
@@ -15,10 +13,6 @@ export const SKIPPED: Verdict = { retry: true };
 /** Counted crashes that a message survives: without `maxReconsumeTimes`, and at least. The first two happen beside other messages. */
 const CRASHES_DEFAULT = 4;
 const CRASHES_MIN = 2;
-/** Without signal handlers a restart looks like a crash. In such a process only a death this early in a call is blamed on its message. */
-const BLAME_MS = 3000;
-
-const handlesStopSignals = () => process.listenerCount('SIGTERM') > 0 && process.listenerCount('SIGINT') > 0;
 
 /** Holds a promise while an aborted call still runs. */
 interface Invocation {
@@ -73,8 +67,8 @@ export class CrashGuard {
 
   /** Makes no call for messages that need isolation. */
   private async invokeShared(run: DeliveryRun): Promise<Invocation | { readonly crashCount: number }> {
-    const { needsIsolation, crashCount } = await this.report('begin', run, run.messages);
-    return needsIsolation ? { crashCount } : this.invoke(run, run.messages);
+    const { needsIsolation, crashCount } = await reportCall('begin', run.processQueue.queue, run.messages, this.tracking);
+    return needsIsolation ? { crashCount } : this.invoke(run, run.messages, crashCount);
   }
 
   private isolate(run: DeliveryRun, isLastAttempt: boolean): Promise<Invocation> {
@@ -100,20 +94,22 @@ export class CrashGuard {
     const [first] = run.messages;
     if (first === undefined || !this.isWanted(run)) return { verdicts: [SKIPPED] };
     await this.tracking.commit();
-    const { crashCount } = await this.report('begin-alone', run, [first]);
+    const { crashCount } = await reportCall('begin-alone', run.processQueue.queue, [first], this.tracking);
     const about = { group, messageId: messageIdOf(first.message), crashCount };
     if (crashCount <= this.crashesMax) {
       logger.log('warn', 'a message runs alone, because processes died or froze while handling it', about);
-      return this.invoke(run, [first]);
+      return this.invoke(run, [first], crashCount);
     }
     logger.log('error', 'a message that kills its process becomes a dead letter', about);
     const reason = `the process died or froze ${crashCount} times while handling this message, also when it ran alone`;
     return { verdicts: [{ retry: true, delayLevel: -1, reason }] };
   }
 
-  /** Resolves when the call has ended or its signal has fired: a shutdown or a timeout is not a crash. */
-  private async invoke(run: DeliveryRun, messages: readonly CachedMessage[]): Promise<Invocation> {
+  /** Resolves when the call has ended or was aborted. A shutdown, a timeout or a stop signal is not a crash. */
+  private async invoke(run: DeliveryRun, messages: readonly CachedMessage[], crashCount: number): Promise<Invocation> {
     const { clock } = this.parts;
+    // A single counted call has no consequence, so most processes never get a signal listener.
+    const stopObserving = crashCount > 0 ? this.tracking.stopSignals.observe(() => void this.clearCount(run, messages)) : undefined;
     let verdicts: Invocation['verdicts'] = messages.map(() => SKIPPED);
     if (this.isWanted(run)) {
       const call = new DeliveryRun(run.processQueue, messages, run.share, (run.startedMs = clock.monotonic()));
@@ -121,12 +117,12 @@ export class CrashGuard {
         run.signal.addEventListener('abort', () => resolve(call.abort(run.signal.reason as Error))),
       );
       verdicts = callListener(this.parts, call, (given) => given);
-      const blame = handlesStopSignals() ? undefined : clock.after(BLAME_MS, () => void this.clearCount(run, messages));
+      run.bodyBytes = call.bodyBytes;
       await Promise.race([verdicts, aborted]);
-      blame?.cancel();
       if (!run.aborted) run.startedMs = Infinity;
     }
     await this.clearCount(run, messages);
+    stopObserving?.();
     return { verdicts };
   }
 
@@ -134,25 +130,10 @@ export class CrashGuard {
     const { clock } = this.parts;
     // A call that outlasts its lease stays counted. Otherwise members that it freezes could pass the message around for ever.
     const inTime = messages.filter(({ lease }) => lease === undefined || lease.deadlineMs > clock.monotonic());
-    if (inTime.length > 0) await this.report('end', run, inTime);
+    if (inTime.length > 0) await reportCall('end', run.processQueue.queue, inTime, this.tracking);
   }
 
   private isWanted(run: DeliveryRun): boolean {
-    return !run.aborted && !run.processQueue.dropped && this.mayCall(run);
-  }
-
-  /** Without an answer the message is delivered as any other. */
-  private async report(step: 'begin' | 'begin-alone' | 'end', { processQueue }: DeliveryRun, cached: readonly CachedMessage[]) {
-    const { group, logger } = this.parts;
-    const { calls, callTimeoutMs: timeoutMs } = this.tracking;
-    const messages = cached.map(({ message }) => `${message.physicalOffset}:${message.queueOffset}`).join();
-    try {
-      const address = await needMaster(processQueue.queue, this.tracking);
-      const { header } = await calls.ask(address, TrackCall, { consumerGroup: group, messages, step }, { timeoutMs });
-      return { crashCount: header.crashCount ?? 0, needsIsolation: header.needsIsolation === true };
-    } catch (error) {
-      logger.log('debug', 'a listener call was not reported', { group, step, error: messageOf(error) });
-      return { crashCount: 0, needsIsolation: false };
-    }
+    return !run.aborted && !run.processQueue.dropped && run.share.hasMemory && this.mayCall(run);
   }
 }

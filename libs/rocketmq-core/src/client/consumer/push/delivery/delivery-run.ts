@@ -1,3 +1,4 @@
+import { isOperationFailed } from '../../../../base/index.js';
 import type { DeliveryShare } from './delivery-shares.js';
 import type { CachedMessage, DeliveryQueue } from './process-queue.js';
 
@@ -5,6 +6,8 @@ import type { CachedMessage, DeliveryQueue } from './process-queue.js';
 export class DeliveryRun {
   /** Index among the running calls; -1 when the call does not run. */
   index = -1;
+  /** Its part of `runningBytes` of the share. */
+  bodyBytes = 0;
   private controller: AbortController | undefined;
   private abortReason: Error | undefined;
 
@@ -26,6 +29,11 @@ export class DeliveryRun {
 
   get aborted(): boolean {
     return this.abortReason !== undefined;
+  }
+
+  /** Whether the consumer has taken the messages away, as at a shutdown. Unlike after a timeout, a failure of the call then uses no attempt. */
+  get isRevoked(): boolean {
+    return isOperationFailed(this.abortReason) && this.abortReason.reason === 'aborted';
   }
 
   abort(reason: Error): void {

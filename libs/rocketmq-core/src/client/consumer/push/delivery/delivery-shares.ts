@@ -12,6 +12,8 @@ export class DeliveryShare {
   taken = 0;
   /** Calls that have not ended. */
   running = 0;
+  /** Size of their bodies, decompressed. */
+  runningBytes = 0;
   /** Calls that run alone or wait to do so, of all shares. No other call begins meanwhile. */
   isolatedCount = 0;
   /** Messages in one call. */
@@ -20,7 +22,10 @@ export class DeliveryShare {
   readonly hungAfterMs: number;
   limiter: RateLimiter | undefined;
 
-  constructor({ concurrency, batchSizeMax, batchWaitMs, hungAfterMs = Infinity }: ShareSettings) {
+  constructor(
+    { concurrency, batchSizeMax, batchWaitMs, hungAfterMs = Infinity }: ShareSettings,
+    private readonly runningBytesMax = Infinity,
+  ) {
     this.hungAfterMs = hungAfterMs;
     this.concurrency = concurrency;
     this.batchSizeMax = batchSizeMax;
@@ -44,7 +49,12 @@ export class DeliveryShare {
   }
 
   get hasPlace(): boolean {
-    return this.taken < this.concurrency;
+    return this.taken < this.concurrency && this.hasMemory;
+  }
+
+  /** The cache budget counts bodies as they are stored. In a call they are decompressed and parsed, which can take far more memory. */
+  get hasMemory(): boolean {
+    return this.runningBytes < this.runningBytesMax;
   }
 }
 
@@ -53,8 +63,8 @@ export class DeliveryShares {
   readonly all: readonly DeliveryShare[];
   private readonly numberOf: ListenerShares['of'] | undefined;
 
-  constructor(settings: readonly ShareSettings[], numberOf?: ListenerShares['of']) {
-    this.all = settings.map((one) => new DeliveryShare(one));
+  constructor(settings: readonly ShareSettings[], numberOf?: ListenerShares['of'], runningBytesMax?: number) {
+    this.all = settings.map((one) => new DeliveryShare(one, runningBytesMax));
     this.numberOf = settings.length > 1 ? numberOf : undefined;
   }
 

@@ -7,6 +7,7 @@ import type { ConsumeFigures } from './consume-figures.js';
 import type { DeliveryShare, DeliveryShares } from './delivery-shares.js';
 import type { IsolatedCalls } from './isolated-calls.js';
 import type { CachedMessage, DeliveryQueue } from './process-queue.js';
+import type { StopSignals } from './stop-signals.js';
 
 /** How long a queue that changes its owner waits for a running call. As Java: RebalancePushImpl.tryRemoveOrderMessageQueue, UNLOCK_DELAY_TIME_MILLS. */
 export const LISTENER_WAIT_MS = 20_000;
@@ -39,15 +40,17 @@ export interface Delivery {
   stop(deadlineMs: number): Promise<void>;
 }
 
-/** What CrashGuard needs to report calls to the broker. */
+/** What a consumer needs to report calls to the broker. */
 export interface CallTracking {
-  readonly settings: { readonly maxReconsumeTimes: number | undefined };
+  readonly settings: { readonly group: string; readonly maxReconsumeTimes: number | undefined };
   readonly calls: Pick<BrokerCalls, 'ask'>;
   readonly table: Pick<RouteTable, 'masterAddress'>;
   readonly routes: Pick<RouteFinder, 'refresh'>;
   readonly callTimeoutMs: number;
   /** Shared by the consumers of a client, so that a crash is not blamed on the suspect of another group. */
   readonly isolatedCalls: IsolatedCalls;
+  readonly stopSignals: StopSignals;
+  readonly logger: Logger;
   /** Saves the progress of the consumer. */
   readonly commit: () => Promise<void>;
 }

@@ -112,12 +112,15 @@ function read(run: DeliveryRun, { logger }: ListenerCallParts): ReadMessages {
   let unreadable: Set<CachedMessage> | undefined;
   for (const cached of run.messages) {
     try {
-      received.push(receivedMessage(cached, queue));
+      const message = receivedMessage(cached, queue);
+      received.push(message);
+      run.bodyBytes += message.body.length;
     } catch (error) {
       (unreadable ??= new Set()).add(cached);
       const messageId = messageIdOf(cached.message);
       logger.log('error', 'a message cannot be read', { messageId, queue: queueText(queue), error: messageOf(error) });
     }
   }
+  run.share.runningBytes += run.bodyBytes;
   return { run, received, unreadable };
 }

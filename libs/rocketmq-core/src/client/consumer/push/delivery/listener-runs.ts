@@ -73,6 +73,7 @@ export class ListenerRuns {
     }
     run.index = -1;
     run.share.running -= 1;
+    run.share.runningBytes -= run.bodyBytes;
     return true;
   }
 

@@ -6,7 +6,7 @@ import { queueKey, queueText } from '../../../message-queues.js';
 import { hungCall } from '../../../problems/obstacles.js';
 import type { Attempts, ProblemTable } from '../../../problems/problem-table.js';
 import { shardingKeyOf } from '../../../producer/queue-choice.js';
-import { failuresOf, messageIdOf, originalTopic } from '../../../received-message.js';
+import { failuresOf, messageIdOf, originalTopic, propertyIn } from '../../../received-message.js';
 import { BatchWait } from './batch-wait.js';
 import { CrashGuard, SKIPPED } from './crash-guard.js';
 import type { Delivery, DeliveryParts } from './delivery.js';
@@ -34,9 +34,14 @@ export interface OrderlyDeliveryParts extends DeliveryParts {
   readonly consumeContinuouslyMs: number;
   /** Whether this consumer is sure to have the queue. After a false, either `confirmed` or `drop` follows. */
   readonly isLocked: (queue: MessageQueue) => boolean;
+  /** A message has failed, and waits in this process for its retry. */
+  readonly retrying?: (cached: CachedMessage, queue: MessageQueue) => void;
   /** Gives up a message that has failed too often. Does not throw. @returns false when it is not stored elsewhere: the queue then has to wait */
   readonly giveUp: (cached: CachedMessage, queue: MessageQueue, reason: string | undefined) => Promise<boolean>;
 }
+
+/** Does not parse all properties, which would stay in memory while the message waits. */
+const keyOf = ({ message }: CachedMessage) => shardingKeyOf({ get: (name) => propertyIn(message, name) }) ?? '';
 
 function hasCallFor(queue: MessageQueue, candidates: Iterable<OrderedQueue>): boolean {
   for (const { processQueue, workingCount } of candidates)
@@ -113,7 +118,7 @@ export class OrderlyDelivery implements Delivery {
     const queue = this.queues.get(processQueue) ?? new OrderedQueue(processQueue, this.parts.clock);
     this.queues.set(processQueue, queue);
     if (!this.parts.isByKey) this.add(queue, '', messages);
-    else for (const cached of messages) this.add(queue, shardingKeyOf(cached.message.properties) ?? '', [cached]);
+    else for (const cached of messages) this.add(queue, keyOf(cached), [cached]);
     this.pump();
   }
 
@@ -272,7 +277,7 @@ export class OrderlyDelivery implements Delivery {
       if (this.listenerTurn.isOver(nowMs)) await this.listenerTurn.next();
       // Keys, and queues under a rate limit, take turns after each call: a busy one would starve the others.
       keepsPlace = !isByKey && share.limiter === undefined && share.taken <= share.concurrency && nowMs <= endMs;
-    } while (keepsPlace && share.isolatedCount === 0 && this.dueShare(queue, backlog) === share);
+    } while (keepsPlace && share.hasMemory && share.isolatedCount === 0 && this.dueShare(queue, backlog) === share);
     backlog.hasPlace = false;
     queue.workingCount -= 1;
     share.taken -= 1;
@@ -295,24 +300,19 @@ export class OrderlyDelivery implements Delivery {
       this.hungCalls.delete(run);
     }
     if (verdicts === undefined) this.complete(queue, backlog, run.messages);
-    else await this.settleEach(queue, backlog, run.messages, verdicts);
+    else await this.settleEach(queue, backlog, run, verdicts);
     backlog.inCall = [];
   }
 
-  private async settleEach(
-    queue: OrderedQueue,
-    backlog: OrderedBacklog,
-    messages: readonly CachedMessage[],
-    verdicts: readonly Verdict[],
-  ): Promise<void> {
+  private async settleEach(queue: OrderedQueue, backlog: OrderedBacklog, run: DeliveryRun, verdicts: readonly Verdict[]): Promise<void> {
     const { processQueue } = queue;
     const done: CachedMessage[] = [];
     let pauseMs: number | undefined;
-    for (const [at, cached] of messages.entries()) {
+    for (const [at, cached] of run.messages.entries()) {
       while (!processQueue.dropped && !this.isOwned(queue)) await new Promise<void>((resolve) => this.doubts.push(resolve));
       if (processQueue.dropped) return;
       const verdict = verdicts[at];
-      if (verdict === SKIPPED) break;
+      if (verdict === SKIPPED || (verdict !== undefined && run.isRevoked)) break;
       if (verdict === undefined) {
         // A consumed message behind a failed one is delivered again, too: otherwise the order would change.
         if (pauseMs === undefined) done.push(cached);
@@ -320,6 +320,7 @@ export class OrderlyDelivery implements Delivery {
         done.push(cached);
       } else {
         cached.localFailures += 1;
+        this.parts.retrying?.(cached, processQueue.queue);
         pauseMs ??= suspendTime(cached.localFailures, verdict, this.parts.suspendMs);
       }
     }

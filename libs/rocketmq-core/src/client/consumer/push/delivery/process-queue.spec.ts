@@ -21,6 +21,29 @@ describe('ProcessQueue', () => {
     expect(queue.commitOffset).toBe(8);
   });
 
+  it('releases finished messages between unfinished ones, and keeps the offsets', () => {
+    const queue = create();
+    const all = queue.put(messagesAt(...Array(1000).keys()), bounds);
+    const slow = [all[0]!, all[500]!, all[999]!];
+    for (const cached of all) if (!slow.includes(cached)) queue.complete([cached]);
+    expect(queue['window'].length).toBeLessThan(50);
+    expect([queue.count, queue.bytes, queue.span]).toEqual([3, 30, 999]);
+    for (const cached of slow) {
+      expect(queue.commitOffset).toBe(cached.message.queueOffset);
+      queue.complete([cached]);
+    }
+    expect(queue.commitOffset).toBe(1000);
+  });
+
+  it('stays overtaken after it has released the finished messages, until the slow one ends', () => {
+    const queue = create();
+    const all = queue.put(messagesAt(...Array(100).keys()), bounds);
+    queue.complete(all.slice(1, -1));
+    expect(queue.isOvertaken).toBe(true);
+    queue.complete(all.slice(0, 1));
+    expect(queue.isOvertaken).toBe(false);
+  });
+
   it('steps over gaps that filtered messages leave', () => {
     const queue = create();
     const [a] = queue.put(messagesAt(5, 9), bounds);

@@ -54,6 +54,7 @@ export class ProcessQueue implements DeliveryQueue {
   private readonly window = new Deque<CachedMessage>();
   /** The highest offset that was ever put, also of messages that are done. */
   private highestOffset: number | undefined;
+  private highestDoneOffset = -1;
   private cachedCount = 0;
   private cachedBytes = 0;
   private isDropped = false;
@@ -88,7 +89,7 @@ export class ProcessQueue implements DeliveryQueue {
 
   /** Whether messages after the first one are done before it. */
   get isOvertaken(): boolean {
-    return this.window.length > this.cachedCount;
+    return this.highestDoneOffset > (this.firstOffset ?? Infinity);
   }
 
   /** Whether this consumer has lost the queue: its messages are discarded and its offset no longer moves. */
@@ -120,6 +121,7 @@ export class ProcessQueue implements DeliveryQueue {
     for (const cached of messages) {
       if (cached.done) continue;
       cached.done = true;
+      this.highestDoneOffset = Math.max(this.highestDoneOffset, cached.message.queueOffset);
       this.cachedCount -= 1;
       this.cachedBytes -= cached.message.bodySize;
     }

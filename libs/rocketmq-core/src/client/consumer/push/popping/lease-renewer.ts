@@ -245,7 +245,8 @@ export class LeaseRenewer {
   private handBack(queue: LeasedQueue, leased: LeasedMessage): void {
     queue.remove(leased);
     // On Apache a change after the deadline would deliver the message once more.
-    if (!leased.isHandedBack && !this.isOver(leased.lease)) this.parts.leaseCalls.release(leased.lease);
+    if (!leased.isHandedBack && !this.isOver(leased.lease))
+      this.parts.leaseCalls.release(leased.lease, leased.localFailures > leased.lease.earlierCount);
     leased.isHandedBack = true;
   }
 

@@ -10,6 +10,9 @@ export interface PopLoopParts {
   readonly group: string;
   /** How many messages the listeners can take now. */
   readonly room: () => number;
+  /** The most messages in one POP. */
+  readonly countMax: number;
+  readonly isOrdered: boolean;
   /** Gets every answer, also one that arrives after the loop was stopped. */
   readonly accept: (leases: readonly Lease[]) => void;
   readonly table: Pick<RouteTable, 'isReplicated'>;
@@ -25,9 +28,14 @@ const WHEN_FAILED_MS = 1000;
 /** A broker that stops answers at once instead of holding the request. */
 const WHEN_EMPTY_MS = 10;
 
+/** POPs at once during a backlog. With a single one, the round trip would limit the rate. */
+const PARALLEL_MAX = 8;
+
 /** Pops one topic at one broker, whenever the listeners have room. */
 export class PopLoop {
   private readonly ending = new AbortController();
+  /** Whether the last answer was full. */
+  private hasBacklog = false;
   private endWait: (() => void) | undefined;
 
   constructor(
@@ -62,20 +70,29 @@ export class PopLoop {
         await new Promise<void>((resolve) => (this.endWait = resolve));
         continue;
       }
-      const pauseMs = await this.pop(count).catch((error: unknown) => this.failed(error));
+      const pauseMs = await this.popAll(count);
       if (pauseMs > 0) await sleep(clock, pauseMs, signal).catch(() => undefined);
     }
   }
 
   /** @returns the pause before the next POP, ms */
-  private async pop(count: number): Promise<number> {
+  private async popAll(room: number): Promise<number> {
+    const { countMax, isOrdered } = this.parts;
+    const parallel = this.hasBacklog && !isOrdered ? Math.min(PARALLEL_MAX, Math.floor(room / countMax)) : 1;
+    const pop = (waitMs: number) => this.pop(Math.min(room, countMax), waitMs).catch((error: unknown) => this.failed(error));
+    this.hasBacklog = false;
+    return parallel > 1 ? Math.min(...(await Promise.all(Array.from({ length: parallel }, () => pop(0))))) : pop(Infinity);
+  }
+
+  private async pop(count: number, waitMs: number): Promise<number> {
     const { attempts, limits, accept } = this.parts;
     // After a failure the broker answers at once, so that the end of the problem shows without a new message.
-    const leases = await this.source.pop(count, attempts.isFailing ? 0 : Infinity);
+    const leases = await this.source.pop(count, attempts.isFailing ? 0 : waitMs);
     attempts.passed();
     const { obstacle } = this.source;
     if (obstacle === undefined || this.ending.signal.aborted) limits.passed();
     else limits.failed(obstacle);
+    this.hasBacklog = leases.length === count;
     if (leases.length === 0) return WHEN_EMPTY_MS;
     accept(leases);
     return 0;

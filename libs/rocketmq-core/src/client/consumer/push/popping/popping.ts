@@ -149,6 +149,8 @@ export class Popping {
     const loop = new PopLoop(source, {
       ...this.parts,
       group: settings.group,
+      countMax: Math.min(settings.pullBatchSize, POP_COUNT_MAX),
+      isOrdered: settings.orderly,
       room: () => this.room(topic, shares),
       accept: (leases) => {
         figures.pulled(topic, leases.length);
@@ -171,12 +173,15 @@ export class Popping {
     if (waitingCount >= settings.pullThresholdForQueue || bytes >= settings.pullThresholdSizeForQueue * MIB) return 0;
     if (bytes > 0 && sum(this.queues, (queue) => queue.bytes) >= (settings.pullThresholdSizeForTopic ?? CACHE_MIB) * MIB) return 0;
     const room = sum(shares, (share) => {
-      const free = (share.concurrency - share.taken) * share.batchSizeMax;
+      const free = share.hasPlace ? (share.concurrency - share.taken) * share.batchSizeMax : 0;
       const ahead = this.handled.get(share)?.read(clock.monotonic()).sum ?? 0;
       const allowed = share.limiter?.expectedWithin(AHEAD.bucketMs * AHEAD.bucketCount, share.batchSizeMax) ?? Infinity;
-      return Math.max(0, Math.min(free + ahead, allowed) - delivery.waitingFor(share));
+      const waiting = delivery.waitingFor(share);
+      const wanted = Math.min(free + ahead, allowed) - waiting;
+      // While the listener has enough to do, one larger POP later is cheaper than several small ones.
+      return wanted >= Math.min(waiting, POP_COUNT_MAX) ? wanted : 0;
     });
-    return Math.min(room, settings.pullBatchSize, POP_COUNT_MAX);
+    return Math.min(room, settings.pullThresholdForQueue);
   }
 }
 

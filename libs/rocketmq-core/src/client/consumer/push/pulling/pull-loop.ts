@@ -111,6 +111,8 @@ export class PullLoop {
   /** Messages were consumed. Pulls again when the cache is at most half full. */
   progress(): void {
     this.parts.forwarder.proceed();
+    // Filtered messages at the end of the queue would otherwise count as lag until the held pull returns.
+    if (!this.parts.processQueue.dropped) this.advance(this.nextOffset);
     if (this.pause?.until !== 'room') return;
     this.parts.attempts.passed();
     if (this.exceededLimit(0.5) === undefined) this.pause.end();
@@ -174,7 +176,7 @@ export class PullLoop {
     const answer = await parts.calls.pull(broker.address, header, { timeoutMs: PULL_TIMEOUT_MS, signal: this.ending.signal });
     const pull = { address: broker.address, queueOffset: nextOffset, minOffset: answer.header.minOffset };
     const pulled = await parts.continuity.checked(pullOutcome(answer, subscription, nextOffset), pull);
-    const outcome = await parts.filter.review(pulled, nextOffset, choice);
+    const outcome = await parts.filter.review(pulled, nextOffset, choice, answer.header.retryOffsets);
     parts.account.answered(pulled);
     if (this.isStopped() || parts.processQueue.dropped) return 'ended';
     if (pulled.kind !== 'refused') parts.attempts.passed();
@@ -196,7 +198,7 @@ export class PullLoop {
       case 'found':
         return this.found(outcome);
       case 'nothing':
-        this.advance(outcome);
+        this.advance(outcome.nextOffset);
         return undefined;
       case 'moved':
         this.parts.logger.log('warn', 'the broker does not have the pull offset, it named another one', {
@@ -213,14 +215,14 @@ export class PullLoop {
   private found(outcome: PullOutcome & { kind: 'found' }): Pause {
     const { processQueue, deliver, limits } = this.parts;
     const messages = processQueue.put(outcome.messages, outcome.bounds);
-    this.advance(outcome);
+    this.advance(outcome.nextOffset);
     if (messages.length === 0) return undefined;
     deliver(messages);
     const { pullIntervalMs } = limits;
     return pullIntervalMs > 0 ? { ms: pullIntervalMs } : undefined;
   }
 
-  private advance({ nextOffset }: { readonly nextOffset: number }): void {
+  private advance(nextOffset: number): void {
     const { processQueue, offsets } = this.parts;
     this.nextOffset = nextOffset;
     // With an empty cache the group has passed everything up to here, also messages with other tags. As Java: correctTagsOffset.

@@ -8,7 +8,7 @@ import type { BrokerCalls } from '../../../instance/calls.js';
 import type { ConsumerMembership } from '../../../instance/membership.js';
 import type { RouteFinder } from '../../../instance/route-finder.js';
 import type { RouteTable } from '../../../instance/route-table.js';
-import { CacheBudget } from '../../cache-budget.js';
+import { type CacheAccount, CacheBudget } from '../../cache-budget.js';
 import type { ConsumerLifecycle } from '../../consumer-lifecycle.js';
 import { PullFilter } from '../../members/pull-filter.js';
 import { queueLimits } from '../../pull-limits.js';
@@ -31,6 +31,7 @@ interface PullingParts {
   readonly subscriptions: SubscriptionTable;
   readonly forwarded: Pick<ForwardedMessages, 'drop'>;
   readonly figures: ConsumeFigures;
+  readonly cacheAccounts: Set<CacheAccount>;
   readonly isPaused: () => boolean;
   readonly requestRebalance: () => void;
   readonly doublingPlan: (topic: string) => Promise<DoublingPlan | undefined>;
@@ -54,7 +55,8 @@ export class Pulling {
   constructor(private readonly parts: PullingParts) {
     const { settings, clock } = parts;
     this.doublingBarrier = settings.followQueueDoubling ? this.createDoublingBarrier() : undefined;
-    this.budget = new CacheBudget(clock, settings.pullThresholdSizeForTopic);
+    const sizeMib = settings.pullThresholdSizeForTopic;
+    this.budget = new CacheBudget(clock, sizeMib, sizeMib === undefined ? parts.cacheAccounts : undefined);
     this.assignment = this.createAssignment();
   }
 
@@ -144,7 +146,7 @@ export class Pulling {
       filter: new PullFilter(peers, clock),
       subscription: () => this.parts.subscriptions.of(processQueue.queue.topic),
       limits: settings,
-      account: this.budget.open(processQueue),
+      account: this.budget.open(processQueue, queue.brokerName),
       continuity: new QueueContinuity(queue, this.parts),
       cacheLimits: () => queueLimits(settings, this.assignment.size),
       paused: () => this.parts.isPaused() || this.doublingBarrier?.isBlocked(queue) === true,

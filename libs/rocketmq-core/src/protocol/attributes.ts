@@ -1,5 +1,5 @@
-import { RequestRejected } from '../../base/index.js';
-import { ResponseCode } from '../../protocol/index.js';
+import { RequestRejected } from '../base/index.js';
+import { ResponseCode } from './response-codes.js';
 
 interface Attribute {
   /** Whether it may be set after the topic or group was created. */
@@ -108,3 +108,6 @@ function checkValue(key: string, value: string, { accepts, missingFeature }: Att
 export function ignoredAttributes(known: AttributeTable, attributes: ReadonlyMap<string, string>): string[] {
   return [...attributes].flatMap(([key, value]) => (known.get(key)?.missingFeature?.(value) === undefined ? [] : [`${key}=${value}`]));
 }
+
+/** Limits of the other settings of topics and groups. More queues are a mistake: each costs files and memory on every broker. */
+export const ConfigLimit = { QUEUES: 65_535, PERM: 15, RETRY_QUEUES: 1024 } as const;

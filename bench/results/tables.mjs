@@ -1,0 +1,33 @@
+// Reads the Markdown tables of a report, and removes the parts that only help while tuning.
+
+const TABLE = /^\|.*(?:\n\|.*)*/gm;
+const cellsOf = (line) =>
+  line
+    .split('|')
+    .slice(1, -1)
+    .map((cell) => cell.trim());
+const rowsOf = (table) => table.split('\n').map(cellsOf);
+
+const isWorkingNote = (title) => /^(goal|details)$|other build/i.test(title);
+
+/** Removes the goals with their marks, the details of the store, and the rows and columns of "the other build". */
+export function withoutWorkingNotes(report) {
+  const unmarked = report.replaceAll(/ [✓✗]| \(goal [^)]*\)/g, '');
+  return unmarked.replaceAll(TABLE, (table) => {
+    const [head, ...rest] = rowsOf(table);
+    const rows = [head, ...rest.filter(([title]) => !isWorkingNote(title))];
+    return rows.map((row) => `| ${row.filter((_, at) => !isWorkingNote(head[at])).join(' | ')} |`).join('\n');
+  });
+}
+
+/**
+ * @param row the first cells of the row
+ * @returns the number that begins the cell, as it is printed, or undefined if no table has that cell
+ */
+export function figureIn(report, row, column) {
+  for (const [head, ...rows] of (report.match(TABLE) ?? []).map(rowsOf)) {
+    const cell = rows.find((cells) => row.every((title, at) => cells[at] === title))?.[head.indexOf(column)];
+    if (cell !== undefined) return /^[\d,.]+/.exec(cell)?.[0];
+  }
+  return undefined;
+}

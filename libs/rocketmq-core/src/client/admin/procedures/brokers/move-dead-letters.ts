@@ -1,0 +1,86 @@
+import {
+  AUTO_CREATE_TOPIC,
+  DLQ_PREFIX,
+  isDlqTopic,
+  type MessageExt,
+  printProperties,
+  PropertyName,
+  SendMessage,
+} from '../../../../protocol/index.js';
+import { COMPRESSION_FLAGS, deliveryProperties } from '../../../consumer/push/delivery/redelivery.js';
+import { INNER_PRODUCER_GROUP } from '../../../reserved-names.js';
+import type { AdminCallLimits } from '../../admin-call.js';
+import type { BrokerAddress } from '../../cluster-result.js';
+import type { QueueRange } from '../../store-reader.js';
+import type { BrokerTools } from './broker-tools.js';
+import type { BrokerChangeOptions } from './carry-over.js';
+import { lengthOf, pendingLetters } from './remaining-messages.js';
+
+/** Property of a copy: the place and the store time of the original. */
+const MOVED_LETTER = 'movedLetter';
+/** Letters that are dismissed together. */
+const BATCH_SIZE = 256;
+
+/** Copies the pending dead letters of a broker to another one, and dismisses the originals. @returns their number */
+export async function moveDeadLetters(
+  tools: BrokerTools,
+  source: BrokerAddress,
+  target: BrokerAddress,
+  options: BrokerChangeOptions,
+): Promise<number> {
+  const { topics, store } = tools;
+  let count = 0;
+  for (const [topic, config] of await topics.configs(source.address, options)) {
+    const pending = isDlqTopic(topic) ? await pendingLetters(tools, await store.ranges(source.address, topic, options), options) : [];
+    if (pending.length === 0) continue;
+    if ((await topics.config(topic, target.address, options)) === undefined) await topics.put(config, target.address, options);
+    const group = topic.slice(DLQ_PREFIX.length);
+    const advance = options.progress?.(`dead letters of ${group}`, lengthOf(pending));
+    for (const batch of pending.flatMap(batchesOf)) {
+      const places = [];
+      for await (const letter of store.read(batch, options)) {
+        await copyOnce(tools, letter, { source, target }, options);
+        places.push({ ...batch.queue, queueOffset: letter.queueOffset });
+        advance?.();
+      }
+      count += await tools.letters.dismiss(group, { places });
+    }
+  }
+  return count;
+}
+
+function batchesOf(range: QueueRange): QueueRange[] {
+  const batches = [];
+  for (let { from } = range; from < range.to; from += BATCH_SIZE)
+    batches.push({ ...range, from, to: Math.min(range.to, from + BATCH_SIZE) });
+  return batches;
+}
+
+/** The index of the target shows whether an interrupted run has made the copy. */
+async function copyOnce(
+  { call, store }: BrokerTools,
+  letter: MessageExt,
+  { source, target }: Record<'source' | 'target', BrokerAddress>,
+  limits: AdminCallLimits,
+): Promise<void> {
+  const { topic, flag, bornTimestamp, reconsumeTimes, body } = letter;
+  const origin = [source.brokerName, letter.queueId, letter.queueOffset, letter.storeTimestamp].join(':');
+  const id = letter.properties.get(PropertyName.UNIQ_KEY);
+  const copies = id === undefined ? [] : await store.withId(target.address, topic, id, limits);
+  if (copies.some((copy) => copy.properties.get(MOVED_LETTER) === origin)) return;
+  const properties = new Map(letter.properties).set(MOVED_LETTER, origin);
+  for (const name of deliveryProperties) properties.delete(name);
+  const header = {
+    producerGroup: INNER_PRODUCER_GROUP,
+    topic,
+    defaultTopic: AUTO_CREATE_TOPIC,
+    defaultTopicQueueNums: 1,
+    queueId: 0,
+    sysFlag: letter.sysFlag & COMPRESSION_FLAGS,
+    flag,
+    bornTimestamp,
+    reconsumeTimes,
+    properties: printProperties(properties),
+  };
+  await call.broker(target.address, SendMessage, header, { ...limits, body });
+}

@@ -1,0 +1,129 @@
+import {
+  isDlqTopic,
+  DLQ_PREFIX,
+  TIMER_TOPIC,
+  TRANS_CHECK_MAX_TIME_TOPIC,
+  TRANS_HALF_TOPIC,
+  TRANSACTION_GROUP,
+} from '../../../../protocol/index.js';
+import type { AdminCallLimits } from '../../admin-call.js';
+import { topicKind } from '../../catalog.js';
+import { type BrokerAddress, mapConcurrently } from '../../cluster-result.js';
+import { OffsetAdmin } from '../../offsets.js';
+import { backlogOf } from '../../queue-lags.js';
+import { groupedBy, sumOf } from '../../rows.js';
+import type { QueueRange } from '../../store-reader.js';
+import type { ProcedureOptions } from '../waiting.js';
+import type { BrokerTools } from './broker-tools.js';
+import { TopicReaders } from './topic-readers.js';
+
+export interface DrainOptions extends ProcedureOptions {
+  /** Groups to ignore, for example because they no longer have consumers. */
+  readonly leaveOut?: readonly string[];
+  /** Whether messages in the timer may stay on the broker. They are delivered after its restart. Default false. */
+  readonly leaveTimers?: boolean;
+  /** Whether open and given-up transactions may stay on the broker. It checks the open ones after its restart. Default false. */
+  readonly leaveTransactions?: boolean;
+  /** Whether pending dead letters may stay on the broker. Default false. */
+  readonly leaveDeadLetters?: boolean;
+  /** Whether the messages of topics without a group may stay on the broker. Default false. */
+  readonly leaveUnread?: boolean;
+}
+
+interface Count {
+  /** One description for each kind of message, group or topic. */
+  readonly remaining: readonly string[];
+  /** Changes with every new message. */
+  readonly ends: string;
+}
+
+const LEVEL_PREFIX = 'scheduleMessageOffset_';
+
+export const lengthOf = (ranges: readonly Pick<QueueRange, 'from' | 'to'>[]): number => sumOf(ranges, ({ from, to }) => to - from);
+const counted = (count: number, what: string) => (count > 0 ? [`${count} ${what}`] : []);
+
+/** The messages that would be lost with the broker, except for those that the options leave behind. */
+export async function remainingMessages(tools: BrokerTools, broker: BrokerAddress, options: DrainOptions): Promise<Count> {
+  const counts = [
+    ...(options.leaveTransactions === true ? [] : [await transactions(tools, broker, options)]),
+    await delayed(tools, broker, options),
+    await inTopics(tools, broker, options),
+  ];
+  return { remaining: counts.flatMap(({ remaining }) => remaining), ends: counts.map(({ ends }) => ends).join() };
+}
+
+/** The stored parts of the queues of a dead-letter topic whose letters are neither resent nor dismissed. */
+export async function pendingLetters(tools: BrokerTools, queues: readonly QueueRange[], limits: AdminCallLimits): Promise<QueueRange[]> {
+  const pendingIn = async (queue: QueueRange) =>
+    (await tools.letters.pendingIn(tools, queue, limits)).map((span) => ({ ...queue, ...span }));
+  return (await mapConcurrently(queues, pendingIn)).flat();
+}
+
+/** Half messages count as open until the check of the broker has passed them, which runs every `transactionCheckInterval`. */
+async function transactions(
+  { call, topics, store }: BrokerTools,
+  { brokerName, address }: BrokerAddress,
+  limits: AdminCallLimits,
+): Promise<Count> {
+  const offsets = new OffsetAdmin(call, topics, store);
+  const queue = { topic: TRANS_HALF_TOPIC, brokerName, queueId: 0 };
+  const passed = (await offsets.consumerOffset(TRANSACTION_GROUP, queue, limits)) ?? (await offsets.min(queue, limits));
+  const end = await offsets.max(queue, limits);
+  const givenUp = lengthOf(await store.ranges(address, TRANS_CHECK_MAX_TIME_TOPIC, limits));
+  return { remaining: [...counted(end - passed, 'open transactions'), ...counted(givenUp, 'given-up transactions')], ends: String(end) };
+}
+
+/** Each level reports `delivered,end`. The timer reports the messages that it has not read yet, and those that it contains. */
+async function delayed({ cluster, store }: BrokerTools, { address }: BrokerAddress, options: DrainOptions): Promise<Count> {
+  const info = await cluster.runtimeInfo(address, options);
+  const levels = [...info].flatMap(([name, value]) => (name.startsWith(LEVEL_PREFIX) ? [value.split(',').map(Number)] : []));
+  const inLevels = sumOf(levels, ([delivered = 0, end = 0]) => Math.max(0, end - delivered));
+  const inTimer = options.leaveTimers === true ? 0 : Number(info.get('timerOffsetBehind') ?? 0) + Number(info.get('timerCongestNum') ?? 0);
+  const [timerQueue] = await store.ranges(address, TIMER_TOPIC, options);
+  return {
+    remaining: [...counted(inLevels, 'delayed messages'), ...counted(inTimer, 'messages in the timer')],
+    ends: [sumOf(levels, ([, end = 0]) => end), timerQueue?.to].join(),
+  };
+}
+
+/** Starts from the stored messages, because a group that has never run at this broker has no offsets there. */
+async function inTopics(tools: BrokerTools, { address }: BrokerAddress, options: DrainOptions): Promise<Count> {
+  const { leaveOut = [], leaveUnread = false, leaveDeadLetters = false } = options;
+  const sets = [...(await tools.cluster.info(options)).brokerAddrTable.values()];
+  const names = [...(await tools.topics.configs(address, options)).keys()].filter((topic) => topicKind(topic, sets) !== 'system');
+  const queues = (await mapConcurrently(names, (topic) => tools.store.ranges(address, topic, options))).flat();
+  const filled = groupedBy(
+    queues.filter(({ from, to }) => to > from),
+    ({ queue }) => queue.topic,
+  );
+  const readers = await TopicReaders.read(tools, options);
+  const rows = await mapConcurrently(filled, async ([topic, ranges]) => {
+    const { groups, isBroadcast } = await readers.at(address, topic);
+    const lags = [];
+    for (const group of groups) if (!leaveOut.includes(group)) lags.push({ group, lag: await lagIn(tools, group, ranges, options) });
+    if (isDlqTopic(topic)) {
+      const group = topic.slice(DLQ_PREFIX.length);
+      const letters = leaveDeadLetters || leaveOut.includes(group) ? [] : await pendingLetters(tools, ranges, options);
+      return { lags, others: counted(lengthOf(letters), `dead letters of ${group}`) };
+    }
+    const isUnread = topicKind(topic) === 'normal' && groups.length === 0 && !isBroadcast;
+    return { lags, others: isUnread && !leaveUnread ? [`${lengthOf(ranges)} messages in ${topic} that no group reads`] : [] };
+  });
+  const behind = groupedBy(
+    rows.flatMap(({ lags }) => lags).filter(({ lag }) => lag > 0),
+    ({ group }) => group,
+  ).map(([group, lags]) => `${group}, ${sumOf(lags, ({ lag }) => lag)} messages behind`);
+  return { remaining: [...behind, ...rows.flatMap(({ others }) => others)], ends: String(sumOf(queues, ({ to }) => to)) };
+}
+
+/** Apache's lag includes messages that have expired, so the stored ones limit it. */
+async function lagIn(
+  { groups }: BrokerTools,
+  group: string,
+  ranges: readonly [QueueRange, ...QueueRange[]],
+  limits: AdminCallLimits,
+): Promise<number> {
+  const stored = new Map(ranges.map(({ queue, from, to }) => [queue.queueId, to - from]));
+  const rows = await groups.progressAt(ranges[0].address, group, ranges[0].queue.topic, limits);
+  return sumOf(rows, ({ queue, offsets }) => Math.min(backlogOf(offsets).lag, stored.get(queue.queueId) ?? 0));
+}
