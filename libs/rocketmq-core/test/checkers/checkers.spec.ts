@@ -20,6 +20,16 @@ describe('the checkers', () => {
     expect([one.findings(), one.missing, one.duplicates, [...one.arrivedKeys()]]).toEqual([nothingFound, 0, 0, ['a', 'c']]);
   });
 
+  it('match an arrival with a send that is reported after it', () => {
+    const one = new History();
+    for (const key of ['a', 'b']) {
+      one.arrived(key, body('a'));
+      one.sent(key, body(key));
+      one.settled(key, 'acknowledged');
+    }
+    expect([one.findings(), one.missing]).toEqual([{ ...nothingFound, damaged: ['b'] }, 0]);
+  });
+
   it('find what is lost', () => {
     expect(history().findings()).toEqual({ ...nothingFound, lost: ['a'] });
   });

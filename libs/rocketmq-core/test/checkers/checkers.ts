@@ -28,7 +28,8 @@ const digestOf = (body: Buffer): string => createHash('sha1').update(body).diges
 /** Records all sent messages, the results of the sends and the received messages of a run, across all killed processes. */
 export class History {
   private readonly messages = new Map<string, Message>();
-  private readonly unexpected = new Set<string>();
+  /** Bodies by key. Producer and consumer report through separate pipes, so an arrival can be read before its send. */
+  private readonly unexpected = new Map<string, Buffer[]>();
   private readonly damaged = new Set<string>();
   private readonly fates: Record<Fate, number> = { acknowledged: 0, failed: 0, unknown: 0 };
   private missingCount = 0;
@@ -38,6 +39,8 @@ export class History {
     if (this.messages.has(key)) throw new Error(`${key} is sent twice by the test`);
     this.messages.set(key, { digest: digestOf(body), fate: 'unknown', arrivals: 0 });
     this.fates.unknown += 1;
+    for (const early of this.unexpected.get(key) ?? []) this.arrived(key, early);
+    this.unexpected.delete(key);
   }
 
   /** Records the end of a send. A recalled message is settled again. */
@@ -53,7 +56,7 @@ export class History {
   arrived(key: string, body: Buffer): void {
     const message = this.messages.get(key);
     if (message === undefined) {
-      this.unexpected.add(key);
+      this.unexpected.set(key, [...(this.unexpected.get(key) ?? []), body]);
       return;
     }
     if (message.arrivals === 0 && message.fate === 'acknowledged') this.missingCount -= 1;
@@ -96,7 +99,7 @@ export class History {
     const named = (keys: Iterable<string>) => [...keys].slice(0, NAMED_MAX);
     return {
       lost: named(withFate('acknowledged', false)),
-      unexpected: named(this.unexpected),
+      unexpected: named(this.unexpected.keys()),
       undead: named(withFate('failed', true)),
       damaged: named(this.damaged),
     };
