@@ -24,8 +24,9 @@ async function stoppedTimer(): Promise<TimerBed> {
 }
 
 /** @returns what is delivered just before the third tick ends, and after the last */
-async function deliveries(stopped: TimerBed): Promise<string[][]> {
+async function deliveries(stopped: TimerBed, damage?: (running: TimerBed) => void): Promise<string[][]> {
   const bed = await new TimerBed(stopped, settings).open();
+  damage?.(bed);
   await bed.send('new', { TIMER_DELIVER_MS: String(NOW + 3000) });
   await bed.clock.advance(1800);
   const early = await bed.delivered();
@@ -68,6 +69,27 @@ describe('a timer with damaged files delivers each message once, and none early'
     const bed = await stoppedTimer();
     writeAt(bed.disk, LOG, position, bytes);
     expect(await deliveries(bed)).toEqual(expected);
+  });
+
+  describe.each([2, 3, 4])('when the slot of second %i is erased', (second) => {
+    const erase = ({ disk }: TimerBed) => writeAt(disk, WHEEL, slotOfSecond(second), Buffer.alloc(SLOT_SIZE));
+
+    it('during a stop', async () => {
+      const bed = await stoppedTimer();
+      erase(bed);
+      expect(await deliveries(bed)).toEqual(expected);
+    });
+
+    it('while it runs', async () => {
+      expect(await deliveries(await stoppedTimer(), erase)).toEqual(expected);
+    });
+
+    it('before a restart', async () => {
+      const bed = await new TimerBed(await stoppedTimer(), settings).open();
+      erase(bed);
+      await bed.close();
+      expect(await deliveries(bed)).toEqual(expected);
+    });
   });
 
   it('when a slave passes the damaged unit of a message that its master has not rolled', async () => {

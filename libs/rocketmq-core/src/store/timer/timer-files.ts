@@ -108,12 +108,14 @@ export class TimerFiles {
     const { log, wheel, checkpoint } = this;
     if (!checkpoint.exists && !wheel.exists) return undefined;
     log.segments.load(true);
-    const hadWheel = this.checkWheel();
+    const isWheelUsable = this.checkWheel();
     const hadCheckpoint = checkpoint.exists;
     this.make();
     const { logger } = this.options;
     const start = wheel.whileInMemory(() => {
       this.checkPrecision();
+      // Erased slots look empty. A crash between the writes of wheel and checkpoint looks the same, and repeats the last ticks.
+      const hadWheel = isWheelUsable && wheel.usedSlots >= (checkpoint.usedSlots ?? 0);
       return recoverTimer({ log, wheel, checkpoint: checkpoint.values, hadWheel, hadCheckpoint, logger, queueOffsetOf, physicalEnd });
     });
     this.orderedFrom = log.end;
@@ -355,11 +357,12 @@ export class TimerFiles {
     if (!this.isOpen || (!this.wheel.hasChanges && this.flushed?.queueOffset === progress.queueOffset && this.isRecent(progress))) return;
     this.log.commit();
     const next = this.checkpointOf(progress, nowMs);
+    const { usedSlots } = this.wheel;
     this.wheel.takeChanges();
     await flushMessages();
     await this.log.sync();
     await this.wheel.write();
-    await this.checkpoint.store(next);
+    await this.checkpoint.store(next, usedSlots);
     if (this.marks.length > 0) await this.removeMarks();
     this.flushed = progress;
   }

@@ -15,6 +15,8 @@ export interface TimerWheelOptions {
 
 const READ_SLOTS = 8192;
 const NO_SLOT: Slot = { tick: 0, firstPosition: 0, lastPosition: 0, count: 0 };
+/** Stands for a used slot that is empty in the file. No chain fits it, so its tick causes a rebuild. */
+const ERASED_SLOT: Slot = { tick: -1, firstPosition: -1, lastPosition: -1, count: 0 };
 
 /**
  * Contains, for each tick, the chain of its messages in the timer log. Changes stay in memory until `takeChanges`: if they were written
@@ -28,6 +30,8 @@ export class TimerWheel {
   /** Taken by `takeChanges`, and not in the file yet. */
   private writing = new Map<number, Slot>();
   private waiting = 0;
+  /** Indexes of the slots that are not empty. */
+  private readonly used = new Set<number>();
   /** The whole file, only while `whileInMemory` runs. */
   private image: Buffer | undefined;
 
@@ -91,16 +95,23 @@ export class TimerWheel {
     const index = this.tickOf(timeMs) % this.slotCount;
     this.waiting -= this.slotOf(index).count;
     this.changed.set(index, NO_SLOT);
+    this.used.delete(index);
   }
 
   clearAll(): void {
     for (const { index } of [...this.slots()]) this.changed.set(index, NO_SLOT);
+    this.used.clear();
     this.waiting = 0;
   }
 
   private put(before: Slot, slot: Slot): void {
     this.waiting += slot.count - before.count;
     this.changed.set(slot.tick % this.slotCount, slot);
+    this.used.add(slot.tick % this.slotCount);
+  }
+
+  get usedSlots(): number {
+    return this.used.size;
   }
 
   /** Waiting messages in all ticks, less those that are cancelled. As Java: TimerWheel.getAllNum. */
@@ -117,7 +128,10 @@ export class TimerWheel {
     this.image = image.subarray(0, this.handle?.readSync(image, 0, image.length, 0));
     try {
       this.waiting = 0;
-      for (const { count } of this.slots()) this.waiting += count;
+      for (const { count, index } of this.slots()) {
+        this.waiting += count;
+        this.used.add(index);
+      }
       return work();
     } finally {
       this.image = undefined;
@@ -169,7 +183,10 @@ export class TimerWheel {
 
   private slotsFrom(index: number, count: number): Slot[] {
     const bytes = this.bytesOf(index, count);
-    return Array.from({ length: count }, (_, i) => this.known(index + i) ?? readSlot(bytes, i * SLOT_SIZE));
+    return Array.from({ length: count }, (_, i) => {
+      const slot = this.known(index + i) ?? readSlot(bytes, i * SLOT_SIZE);
+      return slot.tick === 0 && this.used.has(index + i) ? ERASED_SLOT : slot;
+    });
   }
 
   private bytesOf(index: number, count: number): Buffer {
