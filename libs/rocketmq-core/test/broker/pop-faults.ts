@@ -2,7 +2,7 @@ import { LeaseKeeper } from '../../src/broker/pop/lease-keeper.js';
 import { PopSources, type PopSourcesOptions } from '../../src/broker/pop/pop-sources.js';
 import { GroupPositions } from '../../src/broker/pulling/group-positions.js';
 import { PopRowCopy } from '../../src/broker/roles/sync/pop-row-copy.js';
-import { PopRow } from '../../src/broker/offsets/pop-row.js';
+import { PopQueueState } from '../../src/broker/offsets/pop-queue-state.js';
 import { PopTable } from '../../src/broker/offsets/pop-table.js';
 import { patch } from '../simulation/patch.js';
 
@@ -12,13 +12,13 @@ import { patch } from '../simulation/patch.js';
  */
 const faults = {
   'an acknowledgement counts whatever its popTime': () =>
-    patch(PopRow, (original) => ({
+    patch(PopQueueState, (original) => ({
       find(queueOffset: number) {
         return original.find.call(this, queueOffset, this['leaseAt'](queueOffset)?.sinceMs ?? 0);
       },
     })),
   'only the newest handle counts': () =>
-    patch(PopRow, (original) => ({
+    patch(PopQueueState, (original) => ({
       find(queueOffset: number, popTime: number) {
         const lease = original.find.call(this, queueOffset, popTime);
         return lease?.newestMs === popTime ? lease : undefined;
@@ -26,7 +26,7 @@ const faults = {
     })),
   'leases have no limit': () => patch(LeaseKeeper, () => ({ roomOf: () => Infinity })),
   'rows are saved without their leases': () =>
-    patch(PopRow, () => ({
+    patch(PopQueueState, () => ({
       saved() {
         return { cursor: this.floor, leases: [] };
       },

@@ -1,9 +1,9 @@
-import { CopyLoop } from '../../src/broker/pop/copy-loop.js';
+import { RedeliveryLoop } from '../../src/broker/pop/redelivery-loop.js';
 import { LeaseKeeper } from '../../src/broker/pop/lease-keeper.js';
 import { PopAttempt } from '../../src/broker/pop/pop-attempt.js';
 import { PopSources } from '../../src/broker/pop/pop-sources.js';
 import { OffsetTable } from '../../src/broker/offsets/offset-table.js';
-import { PopRow, type Lease } from '../../src/broker/offsets/pop-row.js';
+import { PopQueueState, type Lease } from '../../src/broker/offsets/pop-queue-state.js';
 import type { QueuePosition } from '../../src/broker/offsets/queue-position.js';
 import { isRetryTopic } from '../../src/protocol/index.js';
 import { patch } from './patch.js';
@@ -12,12 +12,12 @@ import { patch } from './patch.js';
 export const plantedPopFaults = {
   'a group that pops commits its cursor': () =>
     patch(OffsetTable, () => ({
-      commitFloor({ key, position, cursor }: PopRow) {
+      commitFloor({ key, position, cursor }: PopQueueState) {
         this['set'](key, position.queueId, cursor);
       },
     })),
   'a lease ends before its copy is confirmed': () =>
-    patch(CopyLoop, (original) => ({
+    patch(RedeliveryLoop, (original) => ({
       add(lease: Lease) {
         original.add.call(this, lease);
         if (lease.state === 'copying') lease.row.end(lease);
@@ -32,7 +32,7 @@ export const plantedPopFaults = {
       },
     })),
   'an ordered queue delivers while it has leases': () =>
-    patch(PopRow, () => ({
+    patch(PopQueueState, () => ({
       get hasTakenLeases() {
         return false;
       },

@@ -8,7 +8,7 @@ import {
   type PopTableContent,
 } from '../../protocol/index.js';
 import { rowWithin } from './copy-marks.js';
-import type { PopRow } from './pop-row.js';
+import type { PopQueueState } from './pop-queue-state.js';
 import { OrderedRetries } from './ordered-retries.js';
 import { PopTable } from './pop-table.js';
 import { keyOf, type QueuePosition } from './queue-position.js';
@@ -118,7 +118,7 @@ export class OffsetTable {
     this.set(keyOf(position.topic, position.group), position.queueId, queueOffset);
   }
 
-  private commitFloor({ key, position, floor }: PopRow): void {
+  private commitFloor({ key, position, floor }: PopQueueState): void {
     this.set(key, position.queueId, floor);
   }
 

@@ -1,14 +1,14 @@
 import type { PopTableEntry, SavedRow } from '../../protocol/index.js';
-import { PopRow } from './pop-row.js';
+import { PopQueueState } from './pop-queue-state.js';
 import { keyOf, type QueuePosition } from './queue-position.js';
 
 /** The part of a master that serves POP. Without one, as on a slave, no lease expires. */
 export interface RowWatcher {
-  restored(row: PopRow): void;
-  dropped(row: PopRow): void;
+  restored(row: PopQueueState): void;
+  dropped(row: PopQueueState): void;
 }
 
-function isSaved(row: PopRow, { cursor, attemptId, leases }: SavedRow): boolean {
+function isSaved(row: PopQueueState, { cursor, attemptId, leases }: SavedRow): boolean {
   const open = leases.filter(({ isAcknowledged }) => isAcknowledged !== true);
   if (row.cursor !== cursor || row.attemptId !== attemptId || row.size !== open.length) return false;
   return [...row.leases()].every(({ queueOffset, sinceMs, untilMs, count, isSuspended }, at) => {
@@ -22,13 +22,13 @@ function isSaved(row: PopRow, { cursor, attemptId, leases }: SavedRow): boolean 
 export class PopTable {
   watcher: RowWatcher | undefined;
   /** `topic@group` -> queue id -> row. */
-  private readonly rows = new Map<string, Map<number, PopRow>>();
+  private readonly rows = new Map<string, Map<number, PopQueueState>>();
   private leases = 0;
 
   /** @param onChange called after each change of a row */
   constructor(
     private readonly now: () => number,
-    private readonly onChange: (row: PopRow) => void,
+    private readonly onChange: (row: PopQueueState) => void,
   ) {}
 
   /** Of all rows together. */
@@ -36,23 +36,23 @@ export class PopTable {
     return this.leases;
   }
 
-  find({ group, topic, queueId }: QueuePosition): PopRow | undefined {
+  find({ group, topic, queueId }: QueuePosition): PopQueueState | undefined {
     return this.ofTopic(group, topic)?.get(queueId);
   }
 
-  ofTopic(group: string, topic: string): ReadonlyMap<number, PopRow> | undefined {
+  ofTopic(group: string, topic: string): ReadonlyMap<number, PopQueueState> | undefined {
     return this.rows.size === 0 ? undefined : this.rows.get(keyOf(topic, group));
   }
 
-  *all(): Generator<PopRow> {
+  *all(): Generator<PopQueueState> {
     for (const queues of this.rows.values()) yield* queues.values();
   }
 
   /** Replaces the row of a queue, and so commits the floor of the new one. */
-  put(position: QueuePosition, saved: SavedRow): PopRow {
+  put(position: QueuePosition, saved: SavedRow): PopQueueState {
     this.drop(position);
-    const row = new PopRow(position, saved.cursor, this.changed);
-    this.rows.set(row.key, (this.rows.get(row.key) ?? new Map<number, PopRow>()).set(position.queueId, row));
+    const row = new PopQueueState(position, saved.cursor, this.changed);
+    this.rows.set(row.key, (this.rows.get(row.key) ?? new Map<number, PopQueueState>()).set(position.queueId, row));
     row.restore(saved, this.now());
     this.watcher?.restored(row);
     return row;
@@ -101,7 +101,7 @@ export class PopTable {
     for (const { position } of [...this.all()]) if (matches(position)) this.drop(position);
   }
 
-  private readonly changed = (row: PopRow, addedLeases: number): void => {
+  private readonly changed = (row: PopQueueState, addedLeases: number): void => {
     if (row.isDropped) return;
     this.leases += addedLeases;
     this.onChange(row);

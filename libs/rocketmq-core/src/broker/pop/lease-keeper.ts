@@ -3,15 +3,15 @@ import { ResponseCode, popRetryTopics } from '../../protocol/index.js';
 import type { MessageStore } from '../../store/index.js';
 import type { BrokerConfig } from '../config/broker-config.js';
 import type { OffsetTable } from '../offsets/offset-table.js';
-import type { Lease, PopRow } from '../offsets/pop-row.js';
+import type { Lease, PopQueueState } from '../offsets/pop-queue-state.js';
 import type { RowWatcher } from '../offsets/pop-table.js';
 import type { QueuePosition } from '../offsets/queue-position.js';
 import type { TopicTable } from '../tables/topic-table.js';
-import { CopyLoop, type CopyLoopOptions, type CopyOutcome } from './copy-loop.js';
+import { RedeliveryLoop, type RedeliveryLoopOptions, type CopyOutcome } from './redelivery-loop.js';
 import { Deadlines } from './deadlines.js';
 import type { Receipt } from './pop-calls.js';
 
-export interface LeaseKeeperOptions extends CopyLoopOptions {
+export interface LeaseKeeperOptions extends RedeliveryLoopOptions {
   readonly config: Pick<BrokerConfig, 'popInflightMessageThreshold' | 'popInflightMessageTotalMax'>;
   readonly store: Pick<MessageStore, 'flush' | 'minQueueOffset' | 'maxQueueOffset'>;
   readonly topics: Pick<TopicTable, 'find'>;
@@ -31,13 +31,13 @@ export class LeaseKeeper implements RowWatcher {
   /** How often a row has reached its limit. */
   limitedCount = 0;
   private readonly deadlines: Deadlines<Lease>;
-  private readonly copying: CopyLoop;
-  private readonly loggedLimits = new WeakSet<PopRow>();
+  private readonly copying: RedeliveryLoop;
+  private readonly loggedLimits = new WeakSet<PopQueueState>();
   private isRefusalLogged = false;
 
   constructor(private readonly options: LeaseKeeperOptions) {
     this.deadlines = new Deadlines(options.clock, (lease) => this.expire(lease));
-    this.copying = new CopyLoop(options, (lease, outcome) => this.copyEnded(lease, outcome));
+    this.copying = new RedeliveryLoop(options, (lease, outcome) => this.copyEnded(lease, outcome));
   }
 
   start(): void {
@@ -53,19 +53,19 @@ export class LeaseKeeper implements RowWatcher {
     this.options.offsets.popRows.watcher = undefined;
   }
 
-  restored(row: PopRow): void {
+  restored(row: PopQueueState): void {
     const { clock } = this.options;
     const shiftMs = clock.monotonic() - clock.now();
     for (const lease of row.leases()) this.deadlines.set(lease, lease.untilMs + shiftMs);
   }
 
-  dropped(row: PopRow): void {
+  dropped(row: PopQueueState): void {
     for (const lease of row.leases()) this.deadlines.cancel(lease);
     this.options.wake(row.position);
   }
 
   /** How many new leases a row with waiting messages may have. */
-  roomOf(row: PopRow, isRetry: boolean): number {
+  roomOf(row: PopQueueState, isRetry: boolean): number {
     const { logger } = this.options;
     const { limit, setting } = this.limitOf(isRetry);
     if (row.size < limit) return limit - row.size;

@@ -1,4 +1,4 @@
-import type { Lease } from '../offsets/pop-row.js';
+import type { Lease } from '../offsets/pop-queue-state.js';
 
 /** Leases of one row whose offsets follow each other without a gap, so that one read fetches their messages. */
 export type LeaseRun = readonly [Lease, ...Lease[]];

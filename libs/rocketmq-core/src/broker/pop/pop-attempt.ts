@@ -2,7 +2,7 @@ import type { PoppedQueue } from '../../protocol/index.js';
 import type { Clock } from '../../runtime/index.js';
 import type { MessageStore } from '../../store/index.js';
 import type { BrokerConfig } from '../config/broker-config.js';
-import type { Lease, LeaseTerms, PopRow } from '../offsets/pop-row.js';
+import type { Lease, LeaseTerms, PopQueueState } from '../offsets/pop-queue-state.js';
 import type { LeaseKeeper } from './lease-keeper.js';
 import { runsOf } from './lease-runs.js';
 import type { Popped, PopTerms, Selection } from './pop-calls.js';
@@ -17,7 +17,7 @@ export interface PopAttemptParts {
 }
 
 /** What was read from one queue: new messages up to `cursor`, or messages that have a lease. */
-type QueueRead = { readonly source: Source; readonly row: PopRow; readonly found: readonly FoundRecord[] } & (
+type QueueRead = { readonly source: Source; readonly row: PopQueueState; readonly found: readonly FoundRecord[] } & (
   { readonly cursor: number; readonly leases?: undefined } | { readonly leases: readonly Lease[] }
 );
 
@@ -32,11 +32,11 @@ const OFFSET_SPAN_MAX = 1024;
 const [REPEATED, DUE, NEW] = [0, 1, 2];
 
 /** Whether the request repeats the attempt that has the messages of an ordered queue. */
-export const isRepeated = (row: PopRow, { isOrdered, attemptId }: Selection): boolean =>
+export const isRepeated = (row: PopQueueState, { isOrdered, attemptId }: Selection): boolean =>
   isOrdered === true && attemptId !== undefined && attemptId === row.attemptId && row.hasTakenLeases;
 
 /** Whether an ordered request has to wait for the leases of a queue. The end of one then wakes it. */
-export function isBlocked(row: PopRow, selection: Selection): boolean {
+export function isBlocked(row: PopQueueState, selection: Selection): boolean {
   if (selection.isOrdered !== true || !row.hasTakenLeases || isRepeated(row, selection)) return false;
   return (row.isStalled = true);
 }
@@ -96,20 +96,20 @@ export class PopAttempt {
     }
   }
 
-  private async readNew(source: Source, row: PopRow): Promise<void> {
+  private async readNew(source: Source, row: PopQueueState): Promise<void> {
     const room = this.parts.leases.roomOf(row, source.retryFlag !== 0);
     if (room === 0) return;
     const { found, nextOffset } = await this.records.read(source, row.cursor, room, source.filter);
     if (nextOffset > row.cursor) this.reads.push({ source, row, found, cursor: nextOffset });
   }
 
-  private async readRewound(source: Source, row: PopRow): Promise<void> {
+  private async readRewound(source: Source, row: PopQueueState): Promise<void> {
     row.rewind();
     await this.readLeased(source, row);
     if (!this.records.isFull && source.retryFlag === 0) await this.readNew(source, row);
   }
 
-  private async readLeased(source: Source, row: PopRow): Promise<void> {
+  private async readLeased(source: Source, row: PopQueueState): Promise<void> {
     const wanted: Lease[] = [];
     for (const lease of row.leases()) {
       if (!this.mayTake(lease)) continue;

@@ -1,6 +1,6 @@
 // What the callers of `PopService` give and get: plain values, which no wire format shapes.
 import type { PoppedQueue } from '../../protocol/index.js';
-import type { Holder } from '../offsets/pop-row.js';
+import type { Holder } from '../offsets/pop-queue-state.js';
 import type { QueuePosition } from '../offsets/queue-position.js';
 
 /** The connection of a consumer. */

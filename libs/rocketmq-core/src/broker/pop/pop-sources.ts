@@ -6,7 +6,7 @@ import type { BrokerConfig } from '../config/broker-config.js';
 import type { MessageFilter } from '../filtering/message-filter.js';
 import type { GroupTable } from '../tables/group-table.js';
 import type { OffsetTable } from '../offsets/offset-table.js';
-import type { PopRow } from '../offsets/pop-row.js';
+import type { PopQueueState } from '../offsets/pop-queue-state.js';
 import { positionInQueue } from '../offsets/position-in-queue.js';
 import type { QueuePosition } from '../offsets/queue-position.js';
 import type { TopicTable } from '../tables/topic-table.js';
@@ -20,7 +20,7 @@ export interface Source extends QueuePosition {
   readonly retryFlag: RetryFlag;
   readonly filter: MessageFilter;
   /** Undefined before the first POP, and after a reset. */
-  readonly row: PopRow | undefined;
+  readonly row: PopQueueState | undefined;
 }
 
 export interface PopSourcesOptions extends MemberFilterOptions {

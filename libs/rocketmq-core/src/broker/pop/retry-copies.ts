@@ -18,7 +18,7 @@ import type { RedeliveryTopics } from '../sending/redelivery-topics.js';
 import type { StatsTable } from '../stats/stats-table.js';
 import type { GroupTable } from '../tables/group-table.js';
 import type { OffsetTable } from '../offsets/offset-table.js';
-import type { CopyKind } from '../offsets/pop-row.js';
+import type { CopyKind } from '../offsets/pop-queue-state.js';
 import type { QueuePosition } from '../offsets/queue-position.js';
 import type { TopicTable } from '../tables/topic-table.js';
 

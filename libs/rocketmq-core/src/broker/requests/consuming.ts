@@ -29,7 +29,7 @@ import {
   topicOfPopRetry,
 } from '../../protocol/index.js';
 import { offsetBody, type QueuePosition } from '../offsets/offset-table.js';
-import type { PopRow } from '../offsets/pop-row.js';
+import type { PopQueueState } from '../offsets/pop-queue-state.js';
 import { doneCountOf } from '../stats/group-lags.js';
 import { queueCountOf } from '../tables/topic-table.js';
 import { invokeBrokerToResetOffset } from './reset-offset.js';
@@ -327,7 +327,7 @@ async function queueProgress(
   return { brokerOffset, consumerOffset, ...done, pullOffset: 0, lastTimestamp: Math.max(0, lastTimestamp) };
 }
 
-function leasesOf(row: PopRow | undefined): Pick<OffsetWrapper, 'leaseCount' | 'leases'> {
+function leasesOf(row: PopQueueState | undefined): Pick<OffsetWrapper, 'leaseCount' | 'leases'> {
   const leases = [];
   for (const { queueOffset, untilMs } of row?.leases() ?? []) {
     if (leases.length === LISTED_LEASES_MAX) break;

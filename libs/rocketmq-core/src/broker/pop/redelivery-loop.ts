@@ -4,7 +4,7 @@ import { Loop, type Clock, type Logger } from '../../runtime/index.js';
 import type { MessageStore } from '../../store/index.js';
 import { isAccepted } from '../sending/append-reply.js';
 import type { QueueRead, QueueReader } from '../readers/queue-reader.js';
-import type { Lease, PopRow } from '../offsets/pop-row.js';
+import type { Lease, PopQueueState } from '../offsets/pop-queue-state.js';
 import type { UnsavedTopics } from '../tables/unsaved-topics.js';
 import { runsOf, type LeaseRun } from './lease-runs.js';
 import type { RetryCopies } from './retry-copies.js';
@@ -17,7 +17,7 @@ import type { RetryCopies } from './retry-copies.js';
  */
 export type CopyOutcome = 'copied' | 'gone' | 'refused' | 'unread';
 
-export interface CopyLoopOptions {
+export interface RedeliveryLoopOptions {
   readonly store: Pick<MessageStore, 'flush'>;
   readonly reader: Pick<QueueReader, 'read'>;
   readonly copies: Pick<RetryCopies, 'targetOf' | 'append'>;
@@ -45,15 +45,15 @@ interface Batch {
 }
 
 /** Copies the messages of leases that have expired or were given up. */
-export class CopyLoop {
-  private readonly waiting = new Map<PopRow, Lease[]>();
+export class RedeliveryLoop {
+  private readonly waiting = new Map<PopQueueState, Lease[]>();
   private readonly loop: Loop;
   private flushed: Promise<unknown> = Promise.resolve();
   private isStopped = false;
 
   /** @param onOutcome called once for each added lease, unless its row is dropped or the broker stops */
   constructor(
-    private readonly options: CopyLoopOptions,
+    private readonly options: RedeliveryLoopOptions,
     private readonly onOutcome: (lease: Lease, outcome: CopyOutcome) => void,
   ) {
     const { clock, logger } = options;

@@ -43,7 +43,7 @@ export class Lease implements SavedLease {
   heapIndex = -1;
 
   constructor(
-    readonly row: PopRow,
+    readonly row: PopQueueState,
     readonly queueOffset: number,
     { popTime, untilMs, isOrdered, isApacheClient }: LeaseTerms,
   ) {
@@ -80,7 +80,7 @@ const ENDED_SLACK = 32;
  * Invariant: each message below the floor is acknowledged, filtered out, or safely copied. Safety rests on that alone; the cursor and the
  * leases only prevent duplicates.
  */
-export class PopRow {
+export class PopQueueState {
   readonly key: string;
   attemptId: string | undefined;
   /** The table no longer has this row. Work that began before must not change it. */
@@ -99,7 +99,7 @@ export class PopRow {
   constructor(
     readonly position: QueuePosition,
     private next: number,
-    private readonly onChange: (row: PopRow, addedLeases: number) => void,
+    private readonly onChange: (row: PopQueueState, addedLeases: number) => void,
   ) {
     this.key = keyOf(position.topic, position.group);
   }

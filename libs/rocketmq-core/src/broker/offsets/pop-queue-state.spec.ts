@@ -1,5 +1,5 @@
 import { OffsetTable } from './offset-table.js';
-import type { Lease } from './pop-row.js';
+import type { Lease } from './pop-queue-state.js';
 
 const position = { group: 'g', topic: 't', queueId: 0 };
 const terms = (popTime: number, isOrdered = false) => ({ popTime, untilMs: popTime + 1000, isOrdered });
