@@ -1,4 +1,4 @@
-// Runs the steps with their output, then prints the minutes and counts of each and, as the last line, the totals.
+// Runs the steps with their output, then prints the failed tests, the minutes and counts of each and, as the last line, the totals.
 // Usage: node scripts/ci.mjs [step ...]                what continuous integration runs
 //        node scripts/ci.mjs --changed [step ...]      only the steps whose inputs differ from those of their last green run here
 //        node scripts/ci.mjs --long [step ...]         the long set
@@ -32,6 +32,7 @@ function count({ code, output }) {
 const STAMPS = '.cache/green';
 const total = { passed: 0, failed: 0 };
 const rows = new Map();
+const failures = new Set();
 /** `nice` takes one program, while a step is a line for the shell. */
 const atLowestPriority = (command) => `nice -n 19 sh -c '${command.replaceAll("'", "'\\''")}'`;
 const minutesOf = (seconds) => (seconds / 60).toFixed(1);
@@ -51,6 +52,7 @@ async function runStep([name, step]) {
   const { passed, failed } = count(ended);
   total.passed += passed;
   total.failed += failed;
+  for (const [line] of ended.output.matchAll(/^( {2}● (?!Console$)|To repeat: ).*/gm)) failures.add(`${name}: ${line.trim()}`);
   const figures = `${minutesOf(ended.seconds).padStart(5)} min  ${passed} passed, ${failed} failed`;
   rows.set(name, step.isBackground ? `${figures}, in the background` : figures);
   // A file that was edited during the run may not have been tested.
@@ -69,6 +71,7 @@ for (const entry of steps) {
   else await runStep(entry);
 }
 await Promise.all(background);
+for (const line of failures) console.log(line);
 console.log(`\n${steps.map(([name]) => `${name.padEnd(10)} ${rows.get(name)}`).join('\n')}`);
 console.log(`${'all'.padEnd(10)} ${minutesOf((performance.now() - began) / 1000).padStart(5)} min\n`);
 console.log(`${total.passed} passed, ${total.failed} failed`);
