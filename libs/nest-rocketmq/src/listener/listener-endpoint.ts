@@ -15,6 +15,8 @@ export interface ListenerEndpoint {
   readonly settings: ListenerSettings;
   /** Whether it is idempotent by a `key` function without a `scope`. */
   readonly hasUnscopedKeys?: boolean;
+  /** Set by its group. With a rate limit, the current call counts from when the returned function is called. */
+  postponeCall?: () => (() => void) | undefined;
   /**
    * Runs before the first message.
    * @param all the listeners of the connection

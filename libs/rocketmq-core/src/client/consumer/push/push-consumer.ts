@@ -233,6 +233,14 @@ export class PushConsumer implements GroupConsumer {
     this.changeShares(shareNumber, (share) => this.limitRate(share, limit));
   }
 
+  /**
+   * For a call that waits before its work begins. The rate limit, if any, counts it from the call of the returned function, which must follow.
+   * @internal
+   */
+  postponeCall(shareNumber: number): (() => void) | undefined {
+    return this.shareOf(shareNumber).limiter?.postpone();
+  }
+
   /** Shares the queues among the members now. The client calls it when members or queues have changed. */
   rebalance(): void {
     this.lifecycle.peers.refresh();

@@ -9,6 +9,9 @@ const CATCH_UP_MS = 100;
 export class RateLimiter {
   /** When each message of the window leaves it. Times are monotonic. */
   private readonly window = new Deque<number>();
+  /** The same for postponed messages, counted from when their work began. */
+  private readonly lateWindow = new Deque<number>();
+  private postponedCount = 0;
   private readonly intervalMs: number;
   private nextMs: number;
   private timer: Timer | undefined;
@@ -29,7 +32,7 @@ export class RateLimiter {
     const nowMs = clock.monotonic();
     while ((window.first ?? Infinity) <= nowMs) window.removeFirst();
     const room = this.limit.messages - window.length;
-    const openMs = room > 0 ? this.nextMs : Math.max(this.nextMs, window.first ?? 0);
+    const openMs = Math.max(this.nextMs, room > 0 ? 0 : (window.first ?? 0), this.lateOpenMs(nowMs));
     if (openMs <= nowMs) return room;
     this.timer ??= clock.after(Math.ceil(openMs - nowMs), () => {
       this.timer = undefined;
@@ -49,7 +52,26 @@ export class RateLimiter {
     this.nextMs = Math.max(this.nextMs, nowMs - Math.min(CATCH_UP_MS, perMs / 10)) + count * this.intervalMs;
   }
 
+  /** Keeps counting a taken message until one window after the first call of the returned function. */
+  postpone(): () => void {
+    let hasBegun = false;
+    this.postponedCount += 1;
+    return () => {
+      if (hasBegun) return;
+      hasBegun = true;
+      this.postponedCount -= 1;
+      this.lateWindow.push(this.clock.monotonic() + this.limit.perMs);
+    };
+  }
+
   stop(): void {
     this.timer?.cancel();
+  }
+
+  /** The earliest time at which the postponed messages can leave room for another one. */
+  private lateOpenMs(nowMs: number): number {
+    const { lateWindow, limit } = this;
+    while ((lateWindow.first ?? Infinity) <= nowMs) lateWindow.removeFirst();
+    return this.postponedCount + lateWindow.length < limit.messages ? nowMs : (lateWindow.first ?? nowMs + limit.perMs);
   }
 }
