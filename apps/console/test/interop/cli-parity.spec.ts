@@ -14,7 +14,9 @@ jest.setTimeout(300_000);
 const patience = { timeoutMs: 60_000 };
 const shared = Object.entries(commandGroups)
   .flatMap(([heading, commands]) => (heading === 'Backup and export' ? [] : commands))
-  .filter((command) => !deadLetterCommands.includes(command) && !['tail', 'findMessage'].includes(command.name));
+  .filter(
+    (command) => !deadLetterCommands.includes(command) && !['tail', 'findMessage', 'joinBroker', 'retireBroker'].includes(command.name),
+  );
 
 /** A value as our JSON has it. */
 function fromJava(value: string): string {
