@@ -2,7 +2,7 @@ import { isCorruption, messageOf } from '../base/index.js';
 import { parseDelayLevels } from '../protocol/index.js';
 import { memoryLimit, type Clock, type FileHandle, type FileSystem, type Logger, type Loop } from '../runtime/index.js';
 import { BackgroundLimit } from './background-limit.js';
-import { isQueueRebuildUnfinished, CheckpointFile, isOffsetUnknown } from './checkpoint/checkpoint-file.js';
+import { isQueueRebuildUnfinished, CheckpointFile, isOffsetUnknown, countStampOf, type EntryCount } from './checkpoint/checkpoint-file.js';
 import { AppendQueue } from './commit-log/append-queue.js';
 import { CommitLog } from './commit-log/commit-log.js';
 import { logFlushLoop } from './flushing/log-flush-loop.js';
@@ -119,6 +119,7 @@ export class StoreParts {
       index,
       checkpoint,
       lastDispatched: () => reput.last,
+      countEntries: () => this.countEntries(),
       confirmOffset: () => gate?.confirmOffset,
     });
     this.logFlush = logFlushLoop({ config, clock, logger, health, log });
@@ -142,6 +143,13 @@ export class StoreParts {
   private get hasFailover(): boolean {
     const role = this.options.replication?.role;
     return role === 'elected-master' || role === 'elected-slave';
+  }
+
+  private countEntries(): EntryCount | undefined {
+    const { last, isRefused } = this.reput;
+    // While the disk refuses entries, some queues are ahead of `last`.
+    if (!this.hasFailover || last === undefined || isRefused) return undefined;
+    return { stamp: countStampOf(Math.max(1, last.physicalOffset), this.deletions.ends), count: this.queues.entriesBefore(Infinity) };
   }
 
   private makeLog(): CommitLog {

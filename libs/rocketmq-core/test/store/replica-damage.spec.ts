@@ -2,7 +2,7 @@ import { javaHashCode } from '../../src/protocol/index.js';
 import { silentLogger } from '../../src/runtime/index.js';
 import { ENTRY_SIZE } from '../../src/store/consume-queue/entry-layout.js';
 import { segmentName, StoreSuspicion, type MessageStore } from '../../src/store/index.js';
-import { flipBit } from '../../testing/disk-pictures.js';
+import { flipBit, writeAt } from '../../testing/disk-pictures.js';
 import { FakeClock } from '../../testing/fake-clock.js';
 import { MemoryFileSystem } from '../../testing/memory-file-system.js';
 import { makeStore, messageDraft } from '../../testing/store-fixtures.js';
@@ -48,6 +48,45 @@ describe('the store of a replica', () => {
     await open();
     await expect(readB()).rejects.toThrow('the tags do not match the queue entry');
     expect(suspicion.damage).toBeDefined();
+  });
+
+  describe.each(['stop', 'crash'])('with a queue whose messages are in old segments, after a %s', (end) => {
+    const folder = '/store/consumequeue/TopicTest/0';
+    const path = `${folder}/${segmentName(0)}`;
+
+    async function restart(): Promise<void> {
+      if (end === 'crash') files.openSync('/store/abort', 'create').closeSync();
+      await open();
+    }
+
+    beforeEach(async () => {
+      store = makeStore(files, { mappedFileSizeCommitLog: 4096 }, { clock });
+      await store.open();
+      for (let i = 0; i < 6; i += 1) await store.append(messageDraft({ topic: 'Other', body: Buffer.alloc(1500) }));
+      await store.close();
+      await open();
+      await store.close();
+    });
+
+    it.each([
+      ['file is gone', () => files.removeSync(path)],
+      ['end is erased', () => writeAt(files, path, 2 * ENTRY_SIZE, Buffer.alloc(3 * ENTRY_SIZE))],
+    ])('rebuilds it when its %s', async (_, damage) => {
+      damage();
+      await restart();
+      expect(await readB()).toMatchObject({ messageCount: 2, nextBeginOffset: 5 });
+    });
+
+    it.each([[[]], [['TopicTest']]])('reads no old segment when the topics %j were deleted since the checkpoint', async (topics) => {
+      const checkpoint = Buffer.from(files.readFileSync('/store/checkpoint') ?? []);
+      await open();
+      await store.deleteTopics(topics);
+      await store.close();
+      writeAt(files, '/store/checkpoint', 0, checkpoint);
+      // A rebuild would fail here.
+      flipBit(files, `/store/commitlog/${segmentName(0)}`, 500);
+      await expect(restart()).resolves.toBeUndefined();
+    });
   });
 
   it.each([

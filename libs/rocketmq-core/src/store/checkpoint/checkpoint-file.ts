@@ -3,7 +3,7 @@
 //     0                8                 16               24                   32                40                     48    4096
 //     | physicMsgTime  | logicsMsgTime   | indexMsgTime   | masterFlushed      | confirmPhyOffset| logicsPhysicalOffset | zeros |
 //
-// Big-endian. 4.x writes the first three, 5.3.3 the first five.
+// Big-endian. 4.x writes the first three, 5.3.3 the first five. A replica with failover adds the two fields of `EntryCount`.
 import { readInt64, SAFE_MAX, writeInt64 } from '../../base/index.js';
 import type { FileHandle, FileSystem } from '../../runtime/index.js';
 
@@ -19,6 +19,21 @@ export interface Checkpoint {
   readonly logicsPhysicalOffset: number;
 }
 
+/** Tells a queue that has lost its end, or all its files, from one that never had those messages. */
+export interface EntryCount {
+  /** See `countStampOf`. */
+  readonly stamp: number;
+  /** Sum of the ends of all queues at `logicsPhysicalOffset`. */
+  readonly count: number;
+}
+
+/** Changes when a count becomes outdated: a topic is deleted, or the checkpoint is moved by a cut or by a broker that does not count. */
+export const countStampOf = (logicsPhysicalOffset: number, deletionEnds: ReadonlyMap<string, number>): number =>
+  [...deletionEnds.values()].reduce((sum, end) => (sum + end) % 2 ** 52, logicsPhysicalOffset);
+
+const STAMP_AT = 48;
+const COUNT_AT = 56;
+const EXTENDED_SIZE = 64;
 export const CHECKPOINT_SIZE = 4096;
 const NAMES = [
   'physicMsgTimestamp',
@@ -63,6 +78,8 @@ export function decodeCheckpoint(bytes: Buffer): Checkpoint {
  * which maps the whole page.
  */
 export class CheckpointFile {
+  /** As `load` found it. */
+  entries: EntryCount = { stamp: 0, count: 0 };
   private current = UNKNOWN;
   private handle: FileHandle | undefined;
 
@@ -79,9 +96,10 @@ export class CheckpointFile {
   load(): void {
     const handle = this.files.openSync(this.path, 'create');
     this.handle = handle;
-    const bytes = Buffer.alloc(NAMES.length * 8);
+    const bytes = Buffer.alloc(EXTENDED_SIZE);
     handle.readSync(bytes, 0, bytes.length, 0);
     this.current = decodeCheckpoint(bytes);
+    this.entries = { stamp: readInt64(bytes, STAMP_AT), count: readInt64(bytes, COUNT_AT) };
     if (handle.sizeSync() < CHECKPOINT_SIZE) handle.truncateSync(CHECKPOINT_SIZE);
   }
 
@@ -95,10 +113,14 @@ export class CheckpointFile {
    * @returns a function that makes the file durable. If it fails, the content on the disk is unknown
    * @throws OperationFailed `io`; the returned function too
    */
-  write(changes: Partial<Checkpoint>): () => Promise<void> {
+  write(changes: Partial<Checkpoint>, entries?: EntryCount): () => Promise<void> {
     const next = { ...this.current, ...changes };
-    const bytes = Buffer.alloc(NAMES.length * 8);
+    const bytes = Buffer.alloc(entries === undefined ? STAMP_AT : EXTENDED_SIZE);
     NAMES.forEach((name, i) => writeInt64(bytes, next[name], i * 8));
+    if (entries !== undefined) {
+      writeInt64(bytes, entries.stamp, STAMP_AT);
+      writeInt64(bytes, entries.count, COUNT_AT);
+    }
     this.handle?.writeSync(bytes, 0);
     return async () => {
       await this.handle?.datasync();

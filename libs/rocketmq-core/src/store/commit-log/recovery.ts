@@ -1,7 +1,7 @@
 import { Corruption, isOperationFailed, messageOf } from '../../base/index.js';
 import { PropertyReader, type InspectedRecord } from '../../protocol/index.js';
 import type { Logger } from '../../runtime/index.js';
-import { isQueueRebuildUnfinished, type Checkpoint, type CheckpointFile } from '../checkpoint/checkpoint-file.js';
+import { countStampOf, isQueueRebuildUnfinished, type Checkpoint, type CheckpointFile } from '../checkpoint/checkpoint-file.js';
 import type { ConsumeQueue } from '../consume-queue/consume-queue.js';
 import { ENTRY_SIZE } from '../consume-queue/entry-layout.js';
 import type { QueueTable } from '../consume-queue/queue-table.js';
@@ -22,7 +22,7 @@ export interface RecoveryOptions {
   readonly builders: readonly Builder[];
   /** Also one of `builders`; undefined when the index is disabled. */
   readonly index: MessageIndex | undefined;
-  readonly checkpoint: Pick<CheckpointFile, 'values' | 'store'>;
+  readonly checkpoint: Pick<CheckpointFile, 'values' | 'entries' | 'store'>;
   readonly logger: Logger;
   readonly delays: readonly number[];
   readonly checkCrc: boolean;
@@ -114,7 +114,7 @@ export class Recovery {
     await this.options.deletions.complete();
     for (const queue of queues.queues()) this.checkQueueEnd(queue);
     // Without entries the queues were removed in order to be rebuilt.
-    this.rebuilding = !areWhole || this.wasRebuildInterrupted || queues.physicalEnd() < 0;
+    this.rebuilding = !areWhole || this.wasRebuildInterrupted || queues.physicalEnd() < 0 || this.hasLostEntries();
     if (this.rebuilding || this.damaged.size > 0) await this.invalidate('logicsMsgTimestamp');
     await this.loadIndex();
     if (this.options.holdsUnconfirmed) this.unconfirmedFrom = this.knownConfirmOffset();
@@ -124,6 +124,17 @@ export class Recovery {
     for (const queue of queues.queues()) this.settleQueue(queue, end);
     const { lastRestored: last, unconfirmed } = this;
     return { end, last: last && { physicalOffset: last.physicalOffset, storeTimestamp: last.storeTimestamp }, unconfirmed };
+  }
+
+  // A queue whose end is erased looks intact, and would give the offsets of its lost messages to new ones.
+  private hasLostEntries(): boolean {
+    const { checkpoint, queues, deletions, logger, refusesGaps } = this.options;
+    const { logicsPhysicalOffset } = this.checkpoint;
+    const { stamp, count } = checkpoint.entries;
+    if (!refusesGaps || logicsPhysicalOffset === 0 || stamp !== countStampOf(logicsPhysicalOffset, deletions.ends)) return false;
+    const missing = count - queues.entriesBefore(logicsPhysicalOffset + 1);
+    if (missing > 0) logger.log('warn', 'consume queue entries are missing and are rebuilt from the start of the log', { missing });
+    return missing > 0;
   }
 
   // Only confirmed records reach the queues, so every trace of a dispatch counts.

@@ -192,6 +192,13 @@ export class QueueTable {
     return end;
   }
 
+  /** The entries that all queues have had for the records before a physical offset, including the expired ones. */
+  entriesBefore(physicalOffset: number): number {
+    let count = 0;
+    for (const queue of this.queues()) count += queue.physicalEnd <= physicalOffset ? queue.maxOffset : queue.firstFrom(physicalOffset);
+    return count;
+  }
+
   /** Afterwards `find` returns no queue, and queues that a caller still holds have no files, so no read can open files of a closed store. */
   close(): void {
     for (const queue of this.queues()) queue.segments.close();

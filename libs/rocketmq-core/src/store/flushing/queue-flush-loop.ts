@@ -1,7 +1,7 @@
 import { messageOf, PAGE_SIZE } from '../../base/index.js';
 import { Loop, SerialQueue, type Clock, type FileSystem, type Logger } from '../../runtime/index.js';
 import type { BackgroundQueue } from '../background-limit.js';
-import type { CheckpointFile } from '../checkpoint/checkpoint-file.js';
+import type { CheckpointFile, EntryCount } from '../checkpoint/checkpoint-file.js';
 import type { CommitLog } from '../commit-log/commit-log.js';
 import type { StoreConfig } from '../config/store-config.js';
 import type { StoreHealth } from '../store-health.js';
@@ -23,6 +23,8 @@ export interface QueueFlushOptions {
   readonly checkpoint: CheckpointFile;
   /** The last record whose entry all queues have. */
   readonly lastDispatched: () => { readonly physicalOffset: number; readonly storeTimestamp: number } | undefined;
+  /** The entries up to that record; undefined when they are not counted. */
+  readonly countEntries: () => EntryCount | undefined;
   /** Undefined without replication. */
   readonly confirmOffset: () => number | undefined;
 }
@@ -97,12 +99,13 @@ export class QueueFlushLoop {
   flushAll(background: Background = unlimited): Promise<boolean> {
     return this.runs.run(async () => {
       const last = this.options.lastDispatched();
+      const entries = this.options.countEntries();
       this.thoroughMs = this.options.clock.monotonic();
       await this.options.log.flush();
       const isWritten = await this.drainQueues();
       await this.flushQueues(0, background);
       const isIndexed = await background.run(async () => (await this.options.index?.flush()) === true);
-      if (last !== undefined && isWritten) await this.failStoreOnError(background.run(this.writeCheckpoint(last, isIndexed)));
+      if (last !== undefined && isWritten) await this.failStoreOnError(background.run(this.writeCheckpoint(last, isIndexed, entries)));
       return isWritten;
     });
   }
@@ -134,19 +137,21 @@ export class QueueFlushLoop {
   private writeCheckpoint(
     { physicalOffset, storeTimestamp }: { physicalOffset: number; storeTimestamp: number },
     isIndexed: boolean,
+    entries: EntryCount | undefined,
   ): () => Promise<void> {
     const { checkpoint, confirmOffset, log } = this.options;
     // The index counts as durable when its time is not older than that of the queues. Messages can share a millisecond, and the clock can
     // be put back, so after a failed flush of the index the time must be strictly older.
     const indexMsgTimestamp = isIndexed ? storeTimestamp : Math.min(checkpoint.values.indexMsgTimestamp, storeTimestamp - 1);
-    return checkpoint.write({
+    const values = {
       indexMsgTimestamp,
       confirmPhyOffset: Math.min(confirmOffset() ?? checkpoint.values.confirmPhyOffset, log.flushed),
       physicMsgTimestamp: storeTimestamp,
       logicsMsgTimestamp: storeTimestamp,
       // 0 means unknown. No second record starts at offset 1, so 1 stands for the first one.
       logicsPhysicalOffset: Math.max(1, physicalOffset),
-    });
+    };
+    return checkpoint.write(values, entries);
   }
 
   private async flushQueues(sizeLeast: number, background: Background): Promise<void> {
