@@ -113,8 +113,7 @@ export class Recovery {
     queues.dropBroken();
     await this.options.deletions.complete();
     for (const queue of queues.queues()) this.checkQueueEnd(queue);
-    // Without entries the queues were removed in order to be rebuilt.
-    this.rebuilding = !areWhole || this.wasRebuildInterrupted || queues.physicalEnd() < 0 || this.hasLostEntries();
+    this.rebuilding = !areWhole || this.wasRebuildInterrupted || this.hasLostEntries();
     if (this.rebuilding || this.damaged.size > 0) await this.invalidate('logicsMsgTimestamp');
     await this.loadIndex();
     if (this.options.holdsUnconfirmed) this.unconfirmedFrom = this.knownConfirmOffset();
@@ -129,6 +128,8 @@ export class Recovery {
   // A queue whose end is erased looks intact, and would give the offsets of its lost messages to new ones.
   private hasLostEntries(): boolean {
     const { checkpoint, queues, deletions, logger, refusesGaps } = this.options;
+    // Without entries the queues were removed in order to be rebuilt.
+    if (queues.physicalEnd() < 0) return true;
     const { logicsPhysicalOffset } = this.checkpoint;
     const { stamp, count } = checkpoint.entries;
     if (!refusesGaps || logicsPhysicalOffset === 0 || stamp !== countStampOf(logicsPhysicalOffset, deletions.ends)) return false;
