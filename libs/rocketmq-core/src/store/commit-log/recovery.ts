@@ -398,12 +398,15 @@ export class Recovery {
     logger.log('error', 'messages of a queue are missing in the commit log', { ...place, queue: queue.segments.folder, queueOffset });
   }
 
+  private isVerified(queue: ConsumeQueue, queueOffset: number, entry: { physicalOffset: number; size: number }): boolean {
+    const known = this.verified.get(queue);
+    return known?.queueOffset === queueOffset && known.physicalOffset === entry.physicalOffset && known.size === entry.size;
+  }
+
   private pointsToItsRecord(queue: ConsumeQueue, queueOffset: number, end: number): boolean {
     const entry = queue.at(queueOffset);
     if (entry === undefined || entry.physicalOffset < this.options.log.minOffset) return true;
-    const known = this.verified.get(queue);
-    if (known?.queueOffset === queueOffset && known.physicalOffset === entry.physicalOffset && known.size === entry.size)
-      return entry.physicalOffset + entry.size <= end;
+    if (this.isVerified(queue, queueOffset, entry)) return entry.physicalOffset + entry.size <= end;
     try {
       const record = this.options.log.recordAt(entry.physicalOffset, end);
       if (record?.size !== entry.size) return false;
