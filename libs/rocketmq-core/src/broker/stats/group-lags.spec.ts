@@ -1,11 +1,13 @@
 import { SlowReadFileSystem } from '../../../testing/slow-read-file-system.js';
 import { makeStore, messageDraft } from '../../../testing/store-fixtures.js';
 import type { TopicConfig } from '../../protocol/index.js';
+import { SystemClock } from '../../runtime/index.js';
 import type { MessageStore } from '../../store/index.js';
 import { OffsetTable } from '../offsets/offset-table.js';
 import { doneCountOf, GroupLags } from './group-lags.js';
 
 const QUEUES = 40;
+const nextTurn = (callback: () => void) => new SystemClock().nextTurn(callback);
 
 describe('GroupLags', () => {
   const files = new SlowReadFileSystem();
@@ -16,12 +18,7 @@ describe('GroupLags', () => {
   const open = async () => {
     store = makeStore(files, { mappedFileSizeCommitLog: 64 * 1024 });
     await store.open();
-    lags = new GroupLags(
-      offsets,
-      store,
-      { find: () => ({ readQueueNums: QUEUES }) as TopicConfig },
-      { monotonic: () => 0, nextTurn: setImmediate },
-    );
+    lags = new GroupLags(offsets, store, { find: () => ({ readQueueNums: QUEUES }) as TopicConfig }, { monotonic: () => 0, nextTurn });
   };
   afterEach(() => store.close());
 
@@ -53,7 +50,7 @@ describe('GroupLags', () => {
     let reads = 0;
     let row = { readQueueNums: 1 } as TopicConfig;
     const disk = { minQueueOffset: () => 0, maxQueueOffset: () => 9, storeTimeAt: () => Promise.resolve(++reads) };
-    const slow = new GroupLags(table, disk, { find: () => row }, { monotonic: () => reads * 1000, nextTurn: setImmediate });
+    const slow = new GroupLags(table, disk, { find: () => row }, { monotonic: () => reads * 1000, nextTurn });
     const unread = async () => (await slow.collect()).flatMap(({ group, lacksTimes }) => (lacksTimes ? group : []));
     expect([await unread(), await unread(), await unread(), reads]).toEqual([['G2'], [], [], 3]);
     row = { ...row };

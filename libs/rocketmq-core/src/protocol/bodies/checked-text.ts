@@ -97,27 +97,24 @@ export class CheckedText {
   }
 
   private object(kind: ObjectKind<BodyFields>, json: JsonObject, place: Place): unknown {
-    const rules = this.rules.get(kind);
+    const rules = this.rules.get(kind) ?? {};
     const names = Object.keys(kind.fields);
     const row: Record<string, unknown> = { ...kind.read(new JsonObject(), '') };
     const unread = new Set<string>();
     for (const [key, item] of json.entries) {
       const [given, at] = [keyText(key), this.placeIn(json, key, place)];
-      const name = names.includes(given)
-        ? given
-        : (names.find((one) => foldedName(one) === foldedName(given) && !json.entries.has(one)) ?? '');
+      const name = fieldMeantBy(given, names, json);
       const field = kind.fields[name];
       if (field !== undefined) {
         const value = this.value(field.kind as Kind, item, at);
         if (value !== undefined) row[name] = value;
         else if (item !== null) unread.add(name);
-      } else if (rules?.ignored?.includes(given) !== true) {
-        const meant = nearestName(given, names, given.length / 2);
-        this.fault(at, `this field is not known${meant === undefined ? '' : `: did you mean ${meant}?`}`);
+      } else if (rules.ignored?.includes(given) !== true) {
+        this.fault(at, unknownField(given, names));
       }
     }
-    for (const [name, problem] of Object.entries(rules?.faultsOf?.(row, place.key) ?? {}))
-      if (problem !== undefined && !unread.has(name)) this.fault(this.placeIn(json, name, place), problem);
+    const faults = Object.entries(rules.faultsOf?.(row, place.key) ?? {}).filter(([name]) => !unread.has(name));
+    for (const [name, problem] of faults) if (problem !== undefined) this.fault(this.placeIn(json, name, place), problem);
     return row;
   }
 
@@ -138,6 +135,16 @@ export class CheckedText {
     for (; this.scanned < index; this.scanned++) if (this.text[this.scanned] === '\n') this.line += 1;
     return this.line;
   }
+}
+
+/** Another spelling counts unless the object also has the exact one. @returns an empty name when no field fits */
+function fieldMeantBy(given: string, names: readonly string[], { entries }: JsonObject): string {
+  return names.includes(given) ? given : (names.find((name) => foldedName(name) === foldedName(given) && !entries.has(name)) ?? '');
+}
+
+function unknownField(given: string, names: readonly string[]): string {
+  const meant = nearestName(given, names, given.length / 2);
+  return `this field is not known${meant === undefined ? '' : `: did you mean ${meant}?`}`;
 }
 
 function scalarOf(kind: Kind, json: JsonValue): unknown {

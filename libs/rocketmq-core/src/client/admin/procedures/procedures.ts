@@ -1,3 +1,4 @@
+import { OperationFailed } from '../../../base/index.js';
 import { addBroker } from './brokers/add-broker.js';
 import type { BrokerTools } from './brokers/broker-tools.js';
 import type { BrokerChange, BrokerChangeOptions } from './brokers/carry-over.js';
@@ -16,7 +17,7 @@ import type { ProcedureOptions } from './waiting.js';
 export class Procedures {
   constructor(
     private readonly parts: ProcedureParts,
-    private readonly tools: () => BrokerTools,
+    private readonly createTools?: () => BrokerTools | undefined,
   ) {}
 
   /**
@@ -44,5 +45,11 @@ export class Procedures {
   /** Drains a broker or replica set for good. Another one gets its dead letters, and the topics, groups and users that would be lost. */
   async removeBroker(brokerName: string, options: RemoveBrokerOptions = {}): Promise<BrokerRemoval> {
     return removeBroker(this.tools(), brokerName, options);
+  }
+
+  private tools(): BrokerTools {
+    const tools = this.createTools?.();
+    if (tools !== undefined) return tools;
+    throw new OperationFailed('refused', 'this admin client cannot read dead letters: create it with ClientInstance.admin');
   }
 }

@@ -53,7 +53,7 @@ export class PullFilter {
       this.postUntilMs = this.clock.monotonic() + POSTING_MS;
       return undefined;
     }
-    return this.wantedPart(outcome, choice, new Set(retryOffsets?.split(',').map(Number)));
+    return this.wantedPart(outcome, choice, retryOffsets);
   }
 
   /** For a consumer that cannot forward: ends the outcome before the first message of another member. */
@@ -65,7 +65,8 @@ export class PullFilter {
   }
 
   /** @returns undefined when the filter of the group has changed since the pull, or has left out one of the retries */
-  private wantedPart(outcome: PullOutcome, { own, subscription }: FilterChoice, retries: ReadonlySet<number>): PullOutcome | undefined {
+  private wantedPart(outcome: PullOutcome, { own, subscription }: FilterChoice, retryOffsets?: string): PullOutcome | undefined {
+    const retries = new Set(retryOffsets?.split(',').map(Number));
     const messages = outcome.kind === 'found' ? outcome.messages : [];
     const isRetried = ({ queueOffset }: MessageExt) => retries.has(queueOffset);
     if (subscription === this.unfiltered) this.unfiltered = undefined;

@@ -1,4 +1,3 @@
-import { OperationFailed } from '../../../../base/index.js';
 import { isWriteable, SELF_TEST_TOPIC } from '../../../../protocol/index.js';
 import type { RemotingClient } from '../../../../remoting/index.js';
 import { InvalidInput } from '../../../errors.js';
@@ -49,10 +48,9 @@ export interface Master extends BrokerAddress {
   readonly isOpen: boolean;
 }
 
-export function brokerTools(parts: AdminParts & WholeBrokerParts, admin: BrokerTools['admin']): BrokerTools {
+export function brokerTools(parts: AdminParts & WholeBrokerParts, admin: BrokerTools['admin']): BrokerTools | undefined {
   const { remoting, deadLetters, nameServers, clock } = parts;
-  if (remoting === undefined || deadLetters === undefined)
-    throw new OperationFailed('refused', 'this admin client cannot read dead letters: create it with ClientInstance.admin');
+  if (remoting === undefined || deadLetters === undefined) return undefined;
   const call = new AdminCall({ calls: new BrokerCalls(remoting), nameServers, clock });
   const topics = new TopicAdmin(call);
   const store = new StoreReader(call, topics);

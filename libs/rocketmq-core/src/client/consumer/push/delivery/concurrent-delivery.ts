@@ -1,7 +1,7 @@
 import { messageOf, OperationFailed } from '../../../../base/index.js';
 import type { Timer } from '../../../../runtime/index.js';
 import { messageIdOf } from '../../../received-message.js';
-import { CrashGuard, SKIPPED } from './crash-guard.js';
+import { CrashGuard, isUntouched, SKIPPED } from './crash-guard.js';
 import type { Delivery, DeliveryParts } from './delivery.js';
 import type { DeliveryRun } from './delivery-run.js';
 import type { DeliveryShare, DeliveryShares } from './delivery-shares.js';
@@ -170,7 +170,7 @@ export class ConcurrentDelivery implements Delivery {
     const left: CachedMessage[] = [];
     const settleOne = async (cached: CachedMessage, at: number) => {
       const verdict = verdicts[at];
-      if (verdict === SKIPPED || (verdict !== undefined && run.isRevoked)) return;
+      if (isUntouched(verdict, run)) return;
       const confirmed = verdict === undefined || (await this.handBack(processQueue, cached, verdict));
       (confirmed ? done : left).push(cached);
     };

@@ -10,6 +10,9 @@ import type { Verdict, Verdicts } from './verdicts.js';
 /** The verdict for a message that the listener did not get. It goes back to its backlog, and has used no attempt. */
 export const SKIPPED: Verdict = { retry: true };
 
+/** Whether a message stays as it was before the call, without using an attempt. */
+export const isUntouched = (verdict: Verdict, run: DeliveryRun): boolean => verdict === SKIPPED || (verdict !== undefined && run.isRevoked);
+
 /** Counted crashes that a message survives: without `maxReconsumeTimes`, and at least. The first two happen beside other messages. */
 const CRASHES_DEFAULT = 4;
 const CRASHES_MIN = 2;

@@ -8,7 +8,7 @@ import type { Attempts, ProblemTable } from '../../../problems/problem-table.js'
 import { shardingKeyOf } from '../../../producer/queue-choice.js';
 import { failuresOf, messageIdOf, originalTopic, propertyIn } from '../../../received-message.js';
 import { BatchWait } from './batch-wait.js';
-import { CrashGuard, SKIPPED } from './crash-guard.js';
+import { CrashGuard, isUntouched } from './crash-guard.js';
 import type { Delivery, DeliveryParts } from './delivery.js';
 import type { DeliveryRun } from './delivery-run.js';
 import type { DeliveryShare, DeliveryShares } from './delivery-shares.js';
@@ -312,21 +312,25 @@ export class OrderlyDelivery implements Delivery {
       while (!processQueue.dropped && !this.isOwned(queue)) await new Promise<void>((resolve) => this.doubts.push(resolve));
       if (processQueue.dropped) return;
       const verdict = verdicts[at];
-      if (verdict === SKIPPED || (verdict !== undefined && run.isRevoked)) break;
+      if (isUntouched(verdict, run)) break;
       if (verdict === undefined) {
         // A consumed message behind a failed one is delivered again, too: otherwise the order would change.
         if (pauseMs === undefined) done.push(cached);
       } else if (await this.tryGiveUp(cached, verdict, processQueue.queue)) {
         done.push(cached);
       } else {
-        cached.localFailures += 1;
-        this.parts.retrying?.(cached, processQueue.queue);
+        this.countFailure(cached, processQueue.queue);
         pauseMs ??= suspendTime(cached.localFailures, verdict, this.parts.suspendMs);
       }
     }
     this.complete(queue, backlog, done);
     if (pauseMs !== undefined) backlog.pause(this.parts.clock, pauseMs, () => this.wake(queue, backlog));
     if (queue.isClosing) backlog.cancelTimers();
+  }
+
+  private countFailure(cached: CachedMessage, queue: MessageQueue): void {
+    cached.localFailures += 1;
+    this.parts.retrying?.(cached, queue);
   }
 
   private endDoubts(): void {

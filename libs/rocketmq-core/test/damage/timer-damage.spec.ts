@@ -1,9 +1,9 @@
 import { isDeepStrictEqual } from 'node:util';
-import { writeAt } from '../../../testing/disk-pictures.js';
-import { NOW, TimerBed } from '../../../testing/timer-bed.js';
-import { sampleOf, SEARCH_TIMEOUT_MS, sizes } from '../../../test/kit/sizes.js';
-import { UNIT_SIZE } from '../../store/timer/log-layout.js';
-import { SLOT_SIZE } from '../../store/timer/wheel-layout.js';
+import { writeAt } from '../../testing/disk-pictures.js';
+import { NOW, TimerBed } from '../../testing/timer-bed.js';
+import { sampleOf, SEARCH_TIMEOUT_MS, sizes } from '../kit/sizes.js';
+import { UNIT_SIZE } from '../../src/store/timer/log-layout.js';
+import { SLOT_SIZE } from '../../src/store/timer/wheel-layout.js';
 
 const LOG = '/store/timerlog/00000000000000000000';
 const WHEEL = '/store/timerwheel';
