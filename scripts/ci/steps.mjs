@@ -9,6 +9,8 @@ const programs = ['libs', 'apps', 'conf', ':!*.md', ':!*.spec.ts', ':!*/test/*']
 const servers = [...programs, ':!libs/nest-rocketmq', ':!apps/console', ':!apps/sample-order'];
 
 const npm = (script) => `npm run --silent ${script}`;
+/** At the lowest priority a test can wait minutes for a processor. */
+const PATIENT = '--testTimeout=3600000';
 const built = (command) => `${npm('build')} && ${command}`;
 
 /**
@@ -22,10 +24,11 @@ export const ciSteps = {
   test: { command: 'TEST_SIZE=quick npm test', inputs: everything },
   check: { command: npm('check'), inputs: everything, isBackground: true },
   workflows: { command: 'actionlint', inputs: ['.github'] },
-  planted: { command: npm('test:planted'), inputs: core, isBackground: true },
+  planted: { command: npm(`test:planted -- ${PATIENT}`), inputs: core, isBackground: true },
+  simulated: { command: npm(`jest -- --selectProjects searches --runInBand ${PATIENT}`), inputs: core, isBackground: true },
   disks: {
     command: ['macos', 'windows']
-      .map((system) => `TEST_SIZE=quick ROCKETMQ_TEST_DISK=${system} ${npm('jest:store -- --runInBand')}`)
+      .map((system) => `TEST_SIZE=quick ROCKETMQ_TEST_DISK=${system} ${npm(`jest:store -- --runInBand ${PATIENT}`)}`)
       .join(' && '),
     inputs: core,
     isBackground: true,
@@ -45,7 +48,7 @@ export const ciSteps = {
   clients: { command: npm('test:clients'), inputs: ['libs', 'apps', 'tools', 'docs/other-languages.md'] },
   packages: { command: built('node scripts/check-packages.mjs'), inputs: ['.', ':!bench', ':!released', ':!libs/rocketmq-core/test/*.ts'] },
   sample: { command: 'node scripts/check-sample.mjs', inputs: code },
-  searches: { command: npm('jest:searches -- --maxWorkers=2'), inputs: [...core, 'libs/nest-rocketmq'] },
+  searches: { command: npm('jest:searches -- --ignoreProjects searches --maxWorkers=2'), inputs: [...core, 'libs/nest-rocketmq'] },
   outage: {
     command: built('node bench/failover.mjs --only ours --runs 1 --slow-runs 0 --margin 2'),
     inputs: [...servers, 'bench', 'tools'],
