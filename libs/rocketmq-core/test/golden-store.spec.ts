@@ -76,10 +76,10 @@ const open = async (disk: MemoryFileSystem, clock = new FakeClock(STORE_TIME_OF_
   return { store, clock };
 };
 
-function expectFile(disk: MemoryFileSystem, row: FileRow): void {
+function expectFile(disk: MemoryFileSystem, row: FileRow, expected = whole(row)): void {
   const ours = disk.readFileSync(pathOf(row));
   expect([row.name, ours?.length]).toEqual([row.name, row.fileSize]);
-  expect([row.name, ours?.toString('hex')]).toEqual([row.name, whole(row).toString('hex')]);
+  expect([row.name, ours?.toString('hex')]).toEqual([row.name, expected.toString('hex')]);
 }
 
 const INDEX_FOLDER = '/store/index';
@@ -166,8 +166,16 @@ describe('a store of ours that is given the same messages', () => {
     for (const row of [...ofKind('commitlog'), ...ofKind('consumequeue')]) expectFile(disk, row);
     expectIndex(disk);
     forgetIndexTime(disk);
-    for (const row of ofKind('checkpoint')) expectFile(disk, row);
+    for (const row of ofKind('checkpoint')) expectFile(disk, row, withEntryCount(whole(row)));
   });
+
+  /** Our addition, in bytes that Java does not use: the offset of the last record, and the number of queue entries. */
+  function withEntryCount(checkpoint: Buffer): Buffer {
+    const bytes = Buffer.from(checkpoint);
+    bytes.writeBigInt64BE(bytes.readBigInt64BE(40), 496);
+    bytes.writeBigInt64BE(11n, 504);
+    return bytes;
+  }
 
   /** Java stamps it when an index file is full, ours with every checkpoint. */
   function forgetIndexTime(disk: MemoryFileSystem): void {

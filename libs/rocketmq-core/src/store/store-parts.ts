@@ -148,7 +148,7 @@ export class StoreParts {
   private countEntries(): EntryCount | undefined {
     const { last, isRefused } = this.reput;
     // While the disk refuses entries, some queues are ahead of `last`.
-    if (!this.hasFailover || last === undefined || isRefused) return undefined;
+    if (last === undefined || isRefused) return undefined;
     return { stamp: countStampOf(Math.max(1, last.physicalOffset), this.deletions.ends), count: this.queues.entriesBefore(Infinity) };
   }
 

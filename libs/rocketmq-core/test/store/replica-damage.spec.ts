@@ -77,6 +77,17 @@ describe('the store of a replica', () => {
       expect(await readB()).toMatchObject({ messageCount: 2, nextBeginOffset: 5 });
     });
 
+    it('rebuilds it on a single broker too', async () => {
+      const openSingle = () => (store = makeStore(files, { mappedFileSizeCommitLog: 4096 }, { clock })).open();
+      await openSingle();
+      await store.append(messageDraft({ topic: 'Other' }));
+      await store.close();
+      files.removeSync(path);
+      if (end === 'crash') files.openSync('/store/abort', 'create').closeSync();
+      await openSingle();
+      expect(await readB()).toMatchObject({ messageCount: 2, nextBeginOffset: 5 });
+    });
+
     it.each([[[]], [['TopicTest']]])('reads no old segment when the topics %j were deleted since the checkpoint', async (topics) => {
       const checkpoint = Buffer.from(files.readFileSync('/store/checkpoint') ?? []);
       await open();

@@ -64,9 +64,13 @@ describe('a queue that lacks', () => {
 });
 
 describe('queue offsets that were given out twice are found', () => {
+  /** As in a store of Apache or an earlier release. With the count, a start rebuilds the queue instead. */
+  const forgetEntryCount = (files: MemoryFileSystem) => writeAt(files, '/store/checkpoint', 496, Buffer.alloc(16));
+
   it('after a topic had lost its folder', async () => {
     const files = await diskWith(['A', 10], ['B', 60]);
     files.removeFolderSync(`${QUEUES}/A`);
+    forgetEntryCount(files);
     expect(await run(files, ['A', 2])).toEqual([0, 1]);
     expect(findings(files)).toEqual([
       expect.stringMatching(/A\/0\/0+ at 0: no entry 0 for the message at 0: it points to \d+, and 9 more after it$/),
@@ -76,6 +80,7 @@ describe('queue offsets that were given out twice are found', () => {
   it('after a queue had lost its last file', async () => {
     const files = await diskWith(['A', 20], ['B', 60]);
     files.removeSync(`${QUEUES}/A/0/${SECOND}`);
+    forgetEntryCount(files);
     expect(await run(files, ['A', 6])).toEqual([16, 17, 18, 19, 20, 21]);
     expect(findings(files)).toEqual([
       expect.stringMatching(/A\/0\/0+320 at 0: no entry 16 for the message at \d+: it points to \d+, and 3 more after it$/),

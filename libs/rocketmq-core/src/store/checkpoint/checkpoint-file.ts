@@ -3,7 +3,8 @@
 //     0                8                 16               24                   32                40                     48    4096
 //     | physicMsgTime  | logicsMsgTime   | indexMsgTime   | masterFlushed      | confirmPhyOffset| logicsPhysicalOffset | zeros |
 //
-// Big-endian. 4.x writes the first three, 5.3.3 the first five. A replica with failover adds the two fields of `EntryCount`.
+// Big-endian. 4.x writes the first three, 5.3.3 the first five. This broker adds the two fields of `EntryCount` at the end of
+// the first sector, which leaves room for new fields of Apache.
 import { readInt64, SAFE_MAX, writeInt64 } from '../../base/index.js';
 import type { FileHandle, FileSystem } from '../../runtime/index.js';
 
@@ -31,9 +32,9 @@ export interface EntryCount {
 export const countStampOf = (logicsPhysicalOffset: number, deletionEnds: ReadonlyMap<string, number>): number =>
   [...deletionEnds.values()].reduce((sum, end) => (sum + end) % 2 ** 52, logicsPhysicalOffset);
 
-const STAMP_AT = 48;
-const COUNT_AT = 56;
-const EXTENDED_SIZE = 64;
+const STAMP_AT = 496;
+const COUNT_AT = 504;
+const EXTENDED_SIZE = 512;
 export const CHECKPOINT_SIZE = 4096;
 const NAMES = [
   'physicMsgTimestamp',
@@ -115,7 +116,7 @@ export class CheckpointFile {
    */
   write(changes: Partial<Checkpoint>, entries?: EntryCount): () => Promise<void> {
     const next = { ...this.current, ...changes };
-    const bytes = Buffer.alloc(entries === undefined ? STAMP_AT : EXTENDED_SIZE);
+    const bytes = Buffer.alloc(entries === undefined ? NAMES.length * 8 : EXTENDED_SIZE);
     NAMES.forEach((name, i) => writeInt64(bytes, next[name], i * 8));
     if (entries !== undefined) {
       writeInt64(bytes, entries.stamp, STAMP_AT);

@@ -64,9 +64,12 @@ describe('recovery', () => {
     await cleanStore({ files, count: 60, bodySize: 100, topic: 'Other' });
     if (at < 0) writeAt(files, queueFile(320), 19 * 20 - 320, Buffer.alloc(20));
     else writeAt(files, queueFile(320), at - 320, Buffer.from([0xff]));
-    const isFound = at >= 0;
-    expect(await consume()).toEqual(isFound ? numbers(20) : numbers(19));
-    if (isFound) expect(logged).toContain('warn a consume queue is damaged and is completed from the log');
+    expect(await consume()).toEqual(numbers(20));
+    expect(logged).toContain(
+      at < 0
+        ? 'warn consume queue entries are missing and are rebuilt from the start of the log'
+        : 'warn a consume queue is damaged and is completed from the log',
+    );
     expect(await consume('Other')).toEqual(numbers(60));
   });
 

@@ -127,12 +127,12 @@ export class Recovery {
 
   // A queue whose end is erased looks intact, and would give the offsets of its lost messages to new ones.
   private hasLostEntries(): boolean {
-    const { checkpoint, queues, deletions, logger, refusesGaps } = this.options;
+    const { checkpoint, queues, deletions, logger } = this.options;
     // Without entries the queues were removed in order to be rebuilt.
     if (queues.physicalEnd() < 0) return true;
     const { logicsPhysicalOffset } = this.checkpoint;
     const { stamp, count } = checkpoint.entries;
-    if (!refusesGaps || logicsPhysicalOffset === 0 || stamp !== countStampOf(logicsPhysicalOffset, deletions.ends)) return false;
+    if (logicsPhysicalOffset === 0 || stamp !== countStampOf(logicsPhysicalOffset, deletions.ends)) return false;
     const missing = count - queues.entriesBefore(logicsPhysicalOffset + 1);
     if (missing > 0) logger.log('warn', 'consume queue entries are missing and are rebuilt from the start of the log', { missing });
     return missing > 0;
