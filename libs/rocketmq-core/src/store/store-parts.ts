@@ -46,6 +46,8 @@ export interface MessageStoreOptions {
   readonly onWriteUnblocked?: () => void;
   /** Learns of damaged records. Default: one that only logs. @internal */
   readonly suspicion?: StoreSuspicion;
+  /** Whether a slave has ever copied this log. An ASYNC_MASTER has no `replication`, because it waits for none. @internal */
+  readonly hasSlaves?: () => boolean;
   /** Memory in bytes. Default: what this process may use. */
   readonly memoryTotal?: number;
 }
@@ -183,9 +185,9 @@ export class StoreParts {
   }
 
   private makeReader(suspicion: StoreSuspicion): MessageReader {
-    const { config, clock, logger, replication, memoryTotal = memoryLimit() } = this.options;
+    const { config, clock, logger, replication, hasSlaves, memoryTotal = memoryLimit() } = this.options;
     const { log, queues, stats, health, beginningReads } = this;
-    const stopsReaders = () => replication !== undefined && !config.skipDamagedMessages;
+    const stopsReaders = () => (replication !== undefined || hasSlaves?.() === true) && !config.skipDamagedMessages;
     const damage = new DamageReport({ log, health, suspicion, logger, stopsReaders });
     const oldReads = this.background.queue();
     return new MessageReader({ config, log, queues, stats, clock, damage, oldReads, beginningReads, memoryTotal });

@@ -104,7 +104,7 @@ export class MasterRole implements Role {
     return this.link?.runtimeInfo() ?? { ...decodeHARuntimeInfo('{}'), master: true, masterCommitLogMaxOffset };
   }
 
-  private get isInSet(): boolean {
+  get isInSet(): boolean {
     return this.roleFile.role !== undefined || this.parts.config.brokerRole === 'SYNC_MASTER';
   }
 
