@@ -142,6 +142,8 @@ class RequestMaker {
     const ext = new Map<string, string>();
     for (const { wireName } of requestRows) if (this.chance(90)) ext.set(wireName, this.valueOf(wireName));
     if (this.chance(20)) ext.set(this.one(odd), this.one(odd));
+    // A valid POP is rightly held for as long as it asks, even with longPollingEnable=false.
+    if (Number(ext.get('pollTime')) > 20) ext.set('pollTime', '20');
     return ext;
   }
 
