@@ -3,10 +3,10 @@
 //     0                8                 16               24                   32                40                     48    4096
 //     | physicMsgTime  | logicsMsgTime   | indexMsgTime   | masterFlushed      | confirmPhyOffset| logicsPhysicalOffset | zeros |
 //
-// Big-endian. 4.x writes the first three, 5.3.3 the first five. This broker adds the two fields of `EntryCount` at the end of
-// the first sector, which leaves room for new fields of Apache.
+// Big-endian. 4.x writes the first three, 5.3.3 the first five. This broker adds an `EntryCount`.
 import { readInt64, SAFE_MAX, writeInt64 } from '../../base/index.js';
 import type { FileHandle, FileSystem } from '../../runtime/index.js';
+import { readStampedCount, SECTOR_SIZE, withStampedCount, type StampedCount } from './stamped-count.js';
 
 export interface Checkpoint {
   /** Store time of the last durable record, ms. In all fields, 0 means unknown. */
@@ -20,21 +20,16 @@ export interface Checkpoint {
   readonly logicsPhysicalOffset: number;
 }
 
-/** Tells a queue that has lost its end, or all its files, from one that never had those messages. */
-export interface EntryCount {
-  /** See `countStampOf`. */
-  readonly stamp: number;
-  /** Sum of the ends of all queues at `logicsPhysicalOffset`. */
-  readonly count: number;
-}
+/**
+ * The sum of the ends of all queues at `logicsPhysicalOffset`, stamped by `countStampOf`. Tells a queue that has lost its end, or all its
+ * files, from one that never had those messages.
+ */
+export type EntryCount = StampedCount;
 
 /** Changes when a count becomes outdated: a topic is deleted, or the checkpoint is moved by a cut or by a broker that does not count. */
 export const countStampOf = (logicsPhysicalOffset: number, deletionEnds: ReadonlyMap<string, number>): number =>
   [...deletionEnds.values()].reduce((sum, end) => (sum + end) % 2 ** 52, logicsPhysicalOffset);
 
-const STAMP_AT = 496;
-const COUNT_AT = 504;
-const EXTENDED_SIZE = 512;
 export const CHECKPOINT_SIZE = 4096;
 const NAMES = [
   'physicMsgTimestamp',
@@ -97,10 +92,10 @@ export class CheckpointFile {
   load(): void {
     const handle = this.files.openSync(this.path, 'create');
     this.handle = handle;
-    const bytes = Buffer.alloc(EXTENDED_SIZE);
+    const bytes = Buffer.alloc(SECTOR_SIZE);
     handle.readSync(bytes, 0, bytes.length, 0);
     this.current = decodeCheckpoint(bytes);
-    this.entries = { stamp: readInt64(bytes, STAMP_AT), count: readInt64(bytes, COUNT_AT) };
+    this.entries = readStampedCount(bytes);
     if (handle.sizeSync() < CHECKPOINT_SIZE) handle.truncateSync(CHECKPOINT_SIZE);
   }
 
@@ -116,13 +111,9 @@ export class CheckpointFile {
    */
   write(changes: Partial<Checkpoint>, entries?: EntryCount): () => Promise<void> {
     const next = { ...this.current, ...changes };
-    const bytes = Buffer.alloc(entries === undefined ? NAMES.length * 8 : EXTENDED_SIZE);
+    const bytes = Buffer.alloc(NAMES.length * 8);
     NAMES.forEach((name, i) => writeInt64(bytes, next[name], i * 8));
-    if (entries !== undefined) {
-      writeInt64(bytes, entries.stamp, STAMP_AT);
-      writeInt64(bytes, entries.count, COUNT_AT);
-    }
-    this.handle?.writeSync(bytes, 0);
+    this.handle?.writeSync(entries === undefined ? bytes : withStampedCount(bytes, entries), 0);
     return async () => {
       await this.handle?.datasync();
       this.current = next;

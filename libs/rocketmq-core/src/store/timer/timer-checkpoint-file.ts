@@ -3,11 +3,11 @@
 //     0              8                16                24                 32             40          48        56    4096
 //     | readTime     | logFlushed     | queueOffset     | masterQueueOffset| stateVersion | timestamp | counter | zeros |
 //
-// Big-endian. As Java: TimerCheckpoint. 4.x and the first 5.0 write four fields. At the end of the first sector this broker repeats
-// the counter and adds `usedSlots`. Other brokers leave these as they are, so they hold only while both counters agree.
+// Big-endian. As Java: TimerCheckpoint. 4.x and the first 5.0 write four fields. This broker adds `usedSlots`, stamped with the counter.
 import { readInt64, SAFE_MAX, writeInt64 } from '../../base/index.js';
 import { initialDataVersion, type DataVersion } from '../../protocol/index.js';
 import type { FileHandle, FileSystem } from '../../runtime/index.js';
+import { readStampedCount, SECTOR_SIZE, withStampedCount } from '../checkpoint/stamped-count.js';
 
 export interface TimerCheckpoint {
   /** All ticks before this time are delivered, ms; 0 when unknown. */
@@ -22,9 +22,6 @@ export interface TimerCheckpoint {
 
 const FILE_SIZE = 4096;
 const FIELDS_SIZE = 56;
-const COUNTER_AT = 496;
-const USED_SLOTS_AT = 504;
-const EXTENDED_SIZE = 512;
 
 /** Encodes the 56 bytes that slaves request too. */
 export function encodeTimerCheckpoint(checkpoint: TimerCheckpoint): Buffer {
@@ -80,20 +77,17 @@ export class TimerCheckpointFile {
   open(): void {
     this.files.makeFolderSync(this.files.folderOf(this.path));
     this.handle = this.files.openSync(this.path, 'create');
-    const bytes = Buffer.alloc(EXTENDED_SIZE);
-    const read = this.handle.readSync(bytes, 0, EXTENDED_SIZE, 0);
+    const bytes = Buffer.alloc(SECTOR_SIZE);
+    const read = this.handle.readSync(bytes, 0, SECTOR_SIZE, 0);
     this.current = decodeTimerCheckpoint(bytes.subarray(0, read));
-    const { counter } = this.current.dataVersion;
-    this.usedSlots = counter > 0 && readInt64(bytes, COUNTER_AT) === counter ? readInt64(bytes, USED_SLOTS_AT) : undefined;
+    const { stamp, count } = readStampedCount(bytes);
+    this.usedSlots = stamp > 0 && stamp === this.current.dataVersion.counter ? count : undefined;
     if (this.handle.sizeSync() < FILE_SIZE) this.handle.truncateSync(FILE_SIZE);
   }
 
   /** @throws OperationFailed `io` */
   async store(next: TimerCheckpoint, usedSlots: number): Promise<void> {
-    const bytes = Buffer.concat([encodeTimerCheckpoint(next)], EXTENDED_SIZE);
-    writeInt64(bytes, next.dataVersion.counter, COUNTER_AT);
-    writeInt64(bytes, usedSlots, USED_SLOTS_AT);
-    this.handle?.writeSync(bytes, 0);
+    this.handle?.writeSync(withStampedCount(encodeTimerCheckpoint(next), { stamp: next.dataVersion.counter, count: usedSlots }), 0);
     await this.handle?.datasync();
     this.current = next;
   }
