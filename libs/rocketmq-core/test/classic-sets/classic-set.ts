@@ -4,11 +4,20 @@ import { join } from 'node:path';
 import type { ReplicaConfig, ReplicationStatus } from '../../src/broker/index.js';
 import { ClientInstance, type ClientOptions } from '../../src/client/index.js';
 import { NameServer, type NamesrvConfig } from '../../src/namesrv/index.js';
-import { decodeRecords, QueryConsumerOffset, UpdateConsumerOffset } from '../../src/protocol/index.js';
-import { systemNetwork, type Network } from '../../src/remoting/index.js';
+import {
+  CheckTransactionState,
+  decodeRecords,
+  encodeHeartbeatData,
+  EndTransaction,
+  HeartBeat,
+  QueryConsumerOffset,
+  SysFlag,
+  UpdateConsumerOffset,
+} from '../../src/protocol/index.js';
+import { route, systemNetwork, type Network } from '../../src/remoting/index.js';
 import { NodeFileSystem, SystemClock, type Logger } from '../../src/runtime/index.js';
 import { eventually } from '../../testing/eventually.js';
-import { BrokerFixture } from '../broker/broker-fixture.js';
+import { BrokerFixture, heartbeatOf } from '../broker/broker-fixture.js';
 
 /** Repeats assertions until they hold. */
 export async function settled(assertions: () => unknown, timeoutMs = 40_000): Promise<void> {
@@ -75,6 +84,22 @@ export class Member extends BrokerFixture {
   async bodies(topic: string): Promise<string[]> {
     const { body = Buffer.alloc(0) } = await this.caller.pull(topic, 0);
     return decodeRecords(body).map((message) => message.body.toString());
+  }
+
+  /** A producer of the group P that commits every transaction that the broker checks. */
+  async connectProducer() {
+    const verdict = { producerGroup: 'P', msgId: 'id', commitOrRollback: SysFlag.TRANSACTION_COMMIT };
+    const onCheck = route(
+      CheckTransactionState,
+      async ({ header: { tranStateTableOffset = -1, commitLogOffset = -1 } }) => ({
+        code: (await this.caller.call(EndTransaction, { ...verdict, tranStateTableOffset, commitLogOffset })).code,
+      }),
+      'default',
+    );
+    const producer = this.client('producer', [onCheck]);
+    const heartbeat = { ...heartbeatOf('producer', 'G', []), producerDataSet: [{ groupName: 'P' }] };
+    await producer.call(HeartBeat, {}, { body: encodeHeartbeatData(heartbeat) });
+    return producer;
   }
 
   async commit(topic: string, commitOffset: number): Promise<void> {

@@ -2,13 +2,11 @@ import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import * as protocol from '../../src/protocol/index.js';
 import { decodeTimerCheckpoint } from '../../src/store/index.js';
-import { route } from '../../src/remoting/index.js';
 import { PLAIN_POP } from '../../testing/popped.js';
-import { heartbeatOf } from '../broker/broker-fixture.js';
 import { ClassicSet, settled, type Member } from './classic-set.js';
 
 const HOUR_MS = 3_600_000;
-const [PREPARED, COMMIT] = [4, 8];
+const PREPARED = protocol.SysFlag.TRANSACTION_PREPARED;
 const KEPT = 'a commit log file and all later ones are kept';
 const LOST = 'waiting messages are lost';
 
@@ -63,19 +61,6 @@ describe('retention of messages that the broker owes', () => {
   const deletesFirstFile = (member: Member) => expireUntil(member, () => expect(firstOffset(member)).toBeGreaterThan(0));
   const delivers = (member: Member, ...bodies: string[]) => settled(async () => expect((await member.bodies('T')).sort()).toEqual(bodies));
 
-  async function connectProducer(member: Member): Promise<void> {
-    const onCheck = route(
-      protocol.CheckTransactionState,
-      async ({ header: { tranStateTableOffset = -1, commitLogOffset = -1 } }) => {
-        const verdict = { tranStateTableOffset, commitLogOffset, producerGroup: 'P', msgId: 'id', commitOrRollback: COMMIT };
-        return { code: (await member.caller.call(protocol.EndTransaction, verdict)).code };
-      },
-      'default',
-    );
-    const heartbeat = { ...heartbeatOf('producer', 'G', []), producerDataSet: [{ groupName: 'P' }] };
-    await member.client('producer', [onCheck]).call(protocol.HeartBeat, {}, { body: protocol.encodeHeartbeatData(heartbeat) });
-  }
-
   it.each(kinds)('keeps the file of one %s on master and slave, until it is delivered', async (kind, properties, sysFlag) => {
     const slave = await set.addSlave(master);
     await send('a', properties, sysFlag);
@@ -86,7 +71,7 @@ describe('retention of messages that the broker owes', () => {
       expect(firstOffset(member)).toBe(0);
     }
     set.clock.aheadMs = HOUR_MS;
-    await connectProducer(master);
+    await master.connectProducer();
     for (const member of [master, slave]) {
       await delivers(member, 'a');
       await deletesFirstFile(member);
@@ -153,7 +138,7 @@ describe('retention of messages that the broker owes', () => {
     set.clock.aheadMs = 30 * 24 * HOUR_MS;
     await slave.runAs('ASYNC_MASTER');
     await deletesFirstFile(slave);
-    await connectProducer(slave);
+    await slave.connectProducer();
     await delivers(slave, ...kinds.map(([kind]) => kind).sort());
   });
 
@@ -169,7 +154,7 @@ describe('retention of messages that the broker owes', () => {
     await deletesFirstFile(master);
     expect(await master.bodies('T')).toEqual([]);
     set.clock.aheadMs = 365 * 24 * HOUR_MS;
-    await connectProducer(master);
+    await master.connectProducer();
     await delivers(master, 'a');
   });
 

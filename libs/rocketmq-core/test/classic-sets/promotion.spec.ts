@@ -1,9 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import * as protocol from '../../src/protocol/index.js';
-import { route } from '../../src/remoting/index.js';
 import { decodeTimerCheckpoint } from '../../src/store/index.js';
-import { heartbeatOf } from '../broker/broker-fixture.js';
 import { ClassicSet, settled, type Member } from './classic-set.js';
 import { LogRelay } from './log-relay.js';
 
@@ -119,15 +117,7 @@ describe('the store of a slave that becomes the master', () => {
     await promote(slave);
     expect(await slave.offset('T')).toBe(1);
 
-    const onCheck = route(
-      protocol.CheckTransactionState,
-      async ({ header: { tranStateTableOffset = -1, commitLogOffset = -1 } }) => ({
-        code: (await commit(slave, { tranStateTableOffset, commitLogOffset })).code,
-      }),
-      'default',
-    );
-    const heartbeat = { ...heartbeatOf('producer', 'G', []), producerDataSet: [{ groupName: 'P' }] };
-    await slave.client('producer', [onCheck]).call(protocol.HeartBeat, {}, { body: protocol.encodeHeartbeatData(heartbeat) });
+    await slave.connectProducer();
     await holds(slave, ['committed', 'level', 'open', 'timer']);
   });
 

@@ -3,11 +3,10 @@ import { join } from 'node:path';
 import { Broker, checkBackup, restoreBackup, takeBackup, type TakeBackupOptions } from '../../src/broker/index.js';
 import type { AdminClient } from '../../src/client/index.js';
 import * as protocol from '../../src/protocol/index.js';
-import { route } from '../../src/remoting/index.js';
 import { decodeTimerCheckpoint } from '../../src/store/index.js';
 import { FakeClock, MemoryFileSystem, SeededRandom } from '../../testing/index.js';
 import { storeFindings } from '../../testing/store-findings.js';
-import { BrokerFixture, heartbeatOf } from '../broker/broker-fixture.js';
+import { BrokerFixture } from '../broker/broker-fixture.js';
 import { PopClient } from '../broker/pop-client.js';
 import { ClassicSet, settled, type Member } from '../classic-sets/classic-set.js';
 import { LogRelay } from '../classic-sets/log-relay.js';
@@ -146,13 +145,7 @@ describe('a backup', () => {
     await backUp(master);
     await restore();
     await holds(['committed']);
-    const onCheck = route(
-      protocol.CheckTransactionState,
-      async ({ header }) => ({ code: (await end(header.tranStateTableOffset, header.commitLogOffset)).code }),
-      'default',
-    );
-    const heartbeat = { ...heartbeatOf('producer', 'G', []), producerDataSet: [{ groupName: 'P' }] };
-    await master.client('producer', [onCheck]).call(protocol.HeartBeat, {}, { body: protocol.encodeHeartbeatData(heartbeat) });
+    await master.connectProducer();
     set.clock.aheadMs = HOUR_MS;
     await holds(['committed', 'open']);
   });

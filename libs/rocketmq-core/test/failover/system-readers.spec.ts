@@ -3,12 +3,11 @@ import { cpSync, existsSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { restoreBackup, takeBackup } from '../../src/broker/index.js';
 import * as protocol from '../../src/protocol/index.js';
-import { route } from '../../src/remoting/index.js';
-import { BrokerFixture, heartbeatOf } from '../broker/broker-fixture.js';
+import { BrokerFixture } from '../broker/broker-fixture.js';
 import { ClassicSet, settled, type Member } from '../classic-sets/classic-set.js';
 
 const HOUR_MS = 3_600_000;
-const { TRANSACTION_PREPARED, TRANSACTION_COMMIT } = protocol.SysFlag;
+const { TRANSACTION_PREPARED } = protocol.SysFlag;
 
 let set: ClassicSet;
 let master: Member;
@@ -34,21 +33,6 @@ async function popAsApache(body: string): Promise<void> {
   await send('rmq_sys_REVIVE_LOG_C', JSON.stringify(checkpoint), { TAGS: 'ck', TIMER_DELAY_SEC: '3599' });
 }
 
-async function connectProducer() {
-  const onCheck = route(
-    protocol.CheckTransactionState,
-    async ({ header: { tranStateTableOffset = -1, commitLogOffset = -1 } }) => {
-      const verdict = { tranStateTableOffset, commitLogOffset, producerGroup: 'P', msgId: 'id', commitOrRollback: TRANSACTION_COMMIT };
-      return { code: (await master.caller.call(protocol.EndTransaction, verdict)).code };
-    },
-    'default',
-  );
-  const producer = master.client('producer', [onCheck]);
-  const heartbeat = { ...heartbeatOf('producer', 'G', []), producerDataSet: [{ groupName: 'P' }] };
-  await producer.call(protocol.HeartBeat, {}, { body: protocol.encodeHeartbeatData(heartbeat) });
-  return producer;
-}
-
 /** `defer` stores a message that the reader delivers to the topic an hour later. */
 const readers: [name: string, topic: string, defer: (body: string) => Promise<unknown>][] = [
   ['delay levels', 'T', (body) => send('T', body, { DELAY: '1' })],
@@ -61,7 +45,7 @@ describe.each(readers)('the reader of %s delivers', (_, topic, defer) => {
   async function expectInAnHour(body: string): Promise<void> {
     expect(await master.bodies(topic)).not.toContain(body);
     set.clock.aheadMs += HOUR_MS + 60_000;
-    const producer = await connectProducer();
+    const producer = await master.connectProducer();
     await settled(async () => expect(await master.bodies(topic)).toContain(body));
     await producer.close();
   }
