@@ -1,7 +1,7 @@
 import type { Command } from 'commander';
 import { nearestName } from 'rocketmq-core/client';
 import { UsageError } from './definition/errors.js';
-import { firstWords, secondWordsOf, shortNames } from './short-names.js';
+import { firstWords, secondWordsOf, shortNames, shortNamesHelp } from './short-names.js';
 
 /** The other commands in MQAdminStartup.initCommand of Apache 5.5.0. */
 const onlyInMqadmin = `
@@ -41,6 +41,14 @@ export function withCanonicalNames(args: readonly string[], program: Command): s
   if (name === 'help') rest = withCanonicalNames(rest, program);
   if (name === 'electMaster' || name === 'cleanBrokerMetadata') rest = rest.map((option) => (option === '-bn' ? '--brokerName' : option));
   return [...args.slice(0, index), name, ...rest];
+}
+
+/** The answer to `dlq --help` and `help dlq`, whose word begins several short forms and is no command. Undefined for other arguments. */
+export function helpOfFirstWord(args: readonly string[], program: Command): string | undefined {
+  const words = args.filter((_, at) => !takesValue(program, args[at - 1])).map((word) => word.toLowerCase());
+  const [first = '', ...more] = words.filter((word) => word !== 'help' && !word.startsWith('-'));
+  const asksForHelp = words.some((word) => ['help', '--help', '-h'].includes(word));
+  return asksForHelp && more.length === 0 && secondWordsOf(first).length > 0 ? shortNamesHelp(`${first} `) : undefined;
 }
 
 const takesValue = (command: Command | undefined, word = '') =>

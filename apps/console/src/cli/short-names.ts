@@ -36,12 +36,13 @@ export const firstWords = (): string[] => [...new Set(shortNames.map(({ name }) 
 export const secondWordsOf = (first: string): string[] =>
   shortNames.flatMap(({ name }) => (name.startsWith(`${first} `) ? name.slice(first.length + 1) : []));
 
-export function shortNamesHelp(): string {
+/** @param prefix limits the list to the names that begin with it */
+export function shortNamesHelp(prefix = ''): string {
+  const listed = shortNames.filter(({ name }) => name.startsWith(prefix));
   const usageOf = ({ name, operands = [] }: ShortName) => [name, ...operands.map((operand) => `<${operand}>`)].join(' ');
-  const width = Math.max(...shortNames.map((short) => usageOf(short).length));
+  const width = Math.max(...listed.map((short) => usageOf(short).length));
   return [
-    '',
     'Short forms, with the options of the command beside them:',
-    ...shortNames.map((short) => `  ${usageOf(short).padEnd(width)}  ${[short.command, ...(short.flags ?? [])].join(' ')}`),
+    ...listed.map((short) => `  ${usageOf(short).padEnd(width)}  ${[short.command, ...(short.flags ?? [])].join(' ')}`),
   ].join('\n');
 }
