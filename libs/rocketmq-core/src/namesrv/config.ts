@@ -10,7 +10,7 @@ export const namesrvSettings = {
     '127.0.0.1',
     'IP address to listen at. One that other machines can reach needs authenticationEnabled=true or allowAnonymous=true. Java: 0.0.0.0.',
   ),
-  allowAnonymous: bool(false, 'Whether an address that others can reach may be bound although nobody has to log in. Not in Java.'),
+  allowAnonymous: bool(false, 'Allows listening beyond loopback without authentication. Not in Java.'),
   ...accessSettings,
   loginFrameSizeMax: {
     ...accessSettings.loginFrameSizeMax,
@@ -32,7 +32,7 @@ export const namesrvSettings = {
     changeable: true,
   }),
   supportActingMaster: bool(false, 'Whether the slave with the smallest id stands in for a missing master.', { changeable: true }),
-  notifyMinBrokerIdChanged: bool(false, 'Whether the brokers of a set are told which of them has the smallest id.', { changeable: true }),
+  notifyMinBrokerIdChanged: bool(false, 'Notifies the brokers of a set when its smallest broker id changes.', { changeable: true }),
   enableAllTopicList: bool(true, 'Whether clients may list all topics.', { changeable: true }),
   enableTopicList: bool(true, 'Whether the lists of topics by cluster and unit are answered.', { changeable: true }),
   deleteTopicWithBrokerRegistration: bool(false, 'Whether topics that a registration does not name are dropped.', { changeable: true }),
