@@ -230,16 +230,21 @@ describe.each(versions)('a store shared with Apache %s', (version) => {
 
   it('fits after Apache has deleted topics, of which one is used again', async () => {
     const apache = await open('Apache', 'stop');
-    const common = { name: 'p', mode: 'sync', count: 30, size: 100 } as const;
+    const common = { name: 'p', mode: 'selector', queueId: 1, count: 30, size: 100 } as const;
     for (const topic of ['again', 'gone']) {
       expect((await driver.send({ ...common, topic, prefix: 'before' })).failures).toEqual([]);
       await tools.run('deleteTopic', '-c', 'DefaultCluster', '-t', topic);
     }
     await tools.run('updateTopic', '-c', 'DefaultCluster', '-t', 'again');
-    expect((await driver.send({ ...common, topic: 'again', prefix: 'after' })).failures).toEqual([]);
+    // Fewer than before, so the deleted records would continue the new queue.
+    const { failures, results } = await driver.send({ ...common, topic: 'again', prefix: 'after', count: 10 });
+    expect(failures).toEqual([]);
     await close(apache);
     expect(existsSync(join(store, 'consumequeue/gone'))).toBe(false);
     expect(storeFindings(store)).toEqual([]);
+    await open('ours', 'stop');
+    await driver.routed('again');
+    expect(keysIn(await driver.pull({ topic: 'again' }))).toEqual(results.map(({ keys }) => keys).sort());
   }, 240_000);
 
   it('is refused by each side while the other has it open', async () => {

@@ -36,9 +36,9 @@ describe('a place that a record claims', () => {
     }
     return places;
   };
-  /** Opens the store after a crash. @returns the bodies that can be consumed, each with its queue offset */
-  const recovered = async () => {
-    markKilled(files);
+  /** Opens the store. @returns the bodies that can be consumed, each with its queue offset */
+  const recovered = async (isKilled = true) => {
+    if (isKilled) markKilled(files);
     const store = await open();
     const found: string[] = [];
     for (let next = store.minQueueOffset(TOPIC, 0); next < store.maxQueueOffset(TOPIC, 0);) {
@@ -50,11 +50,14 @@ describe('a place that a record claims', () => {
     await store.close();
     return found;
   };
+  const dropCheckpoint = async (store: MessageStore) => {
+    await store.close();
+    writeAt(files, '/store/checkpoint', 0, Buffer.alloc(48));
+  };
   /** Closes the store, and leaves the disk as after a crash before any queue entry was written. */
   const dropQueues = async (store: MessageStore) => {
-    await store.close();
+    await dropCheckpoint(store);
     files.removeFolderSync('/store/consumequeue');
-    writeAt(files, '/store/checkpoint', 0, Buffer.alloc(48));
   };
   /** @returns the physical offsets of the messages a to e */
   const fiveWithoutQueues = async () => {
@@ -151,6 +154,43 @@ describe('a place that a record claims', () => {
     for (const [index, queueOffset] of [first, first + 1, first + 2, 0, 1].entries()) claim(places[index]!, queueOffset);
     expect(await recovered()).toEqual(['d 0', 'e 1']);
     expect(errors()).toEqual([]);
+  });
+
+  it('may begin again at 0 when Apache was killed before it wrote the new queue', async () => {
+    const store = await open();
+    await store.append(messageDraft({ topic: 'Other' }));
+    const places = await send(store, ['a', 'b', 'c', 'd', 'e']);
+    await dropCheckpoint(store);
+    files.removeFolderSync(`/store/consumequeue/${TOPIC}`);
+    claim(places[3]!, 0);
+    claim(places[4]!, 1);
+    expect(await recovered()).toEqual(['d 0', 'e 1']);
+    expect(errors()).toEqual([]);
+  });
+
+  describe.each([
+    ['a shutdown', false],
+    ['a crash', true],
+  ])('before the entries of its queue, after %s', (_, isKilled) => {
+    it.each([0, 3])('does not extend the queue when message %i claims the next free offset', async (index) => {
+      const store = await open();
+      const places = await send(store, ['a', 'b', 'c', 'd', 'e']);
+      await dropCheckpoint(store);
+      claim(places[index]!, 5);
+      expect(await recovered(isKilled)).toEqual(allBut(index));
+      expect(errors()).toContain(lineAbout(LEFT_OUT, places[index], { queueOffset: 5 }));
+    });
+
+    it.each([1, 2, 5])('stays deleted when Apache has deleted the topic with %i messages and used it again', async (count) => {
+      const store = await open();
+      await send(store, Array<string>(count).fill('deleted'));
+      await store.deleteTopics([TOPIC]);
+      await send(store, ['d', 'e']);
+      await dropCheckpoint(store);
+      files.removeSync('/store/deletedTopics.json');
+      expect(await recovered(isKilled)).toEqual(['d 0', 'e 1']);
+      expect(errors()).toEqual([]);
+    });
   });
 
   describe('on a replica that waits for the confirmation of the record', () => {

@@ -11,7 +11,7 @@ export interface QueueOffsetCheckOptions {
   readonly log: CommitLog;
   readonly queues: QueueTable;
   readonly logger: Logger;
-  /** Whether the log is read from its start. Only then can a queue start again at 0, because its topic was deleted and created again. */
+  /** Whether the log is read from its start. */
   readonly isWholeLog: boolean;
   /** Records from this physical offset on wait for a master's confirmation and have no entries yet. */
   readonly unconfirmedFrom: number;
@@ -29,6 +29,8 @@ interface Claims {
   rejectedCount: number;
   /** The record with which the queue begins after offset 0, until the next one agrees with it. */
   alone?: Claim | undefined;
+  /** Records before this physical offset belong to a deleted topic of the same name. */
+  deletedBefore?: number;
 }
 
 /** A record `begins` its queue when the entries so far have to go. */
@@ -48,6 +50,16 @@ export class QueueOffsetCheck {
   private readonly claims = new Map<ConsumeQueue, Claims>();
 
   constructor(private readonly options: QueueOffsetCheckOptions) {}
+
+  /** Whether the record precedes message 0 of its queue. That is the only trace when Apache deletes a topic which is then created again. */
+  isDeleted(record: InspectedRecord, queue: ConsumeQueue): boolean {
+    const claims = this.claimsOf(queue);
+    if (claims.deletedBefore === undefined) {
+      claims.deletedBefore = this.laterMessageAt(0, record, queue) ?? 0;
+      if (claims.deletedBefore > 0) this.note('warn', 'records before the first message of their queue count as deleted', record);
+    }
+    return record.physicalOffset < claims.deletedBefore;
+  }
 
   /** Whether entries are missing between the end of the queue and the record. */
   leavesGap({ queueOffset }: InspectedRecord, queue: ConsumeQueue): boolean {
@@ -97,6 +109,8 @@ export class QueueOffsetCheck {
     const { queueOffset } = record;
     // A record that is in no queue has offset 0, so its flags or its offset are damaged.
     if (!isQueued(record.sysFlag) || queueOffset > QUEUE_OFFSET_MAX) return 'implausible';
+    // The entries of a queue are in the order of the log.
+    if (queueOffset >= queue.nextOffset && this.laterMessageAt(queue.nextOffset - 1, record, queue) !== undefined) return 'implausible';
     const expected = this.expectedIn(queue);
     if (queueOffset === expected) return 'continues';
     // The searches below have to see the entries that this scan has added.
@@ -109,7 +123,7 @@ export class QueueOffsetCheck {
     if (this.isUnconfirmed(record))
       return isTaken || record.queueOffset >= queue.nextOffset ? this.blameFirst(record, claims) : 'continues';
     if (!isTaken) return 'continues';
-    return this.beginsAgain(record) || this.outvotesFirst(record, queue) ? 'begins' : 'implausible';
+    return this.beginsAgain(record, queue) || this.outvotesFirst(record, queue) ? 'begins' : 'implausible';
   }
 
   private verdictOfGap(record: InspectedRecord, queue: ConsumeQueue, claims: Claims): Verdict {
@@ -130,8 +144,13 @@ export class QueueOffsetCheck {
     return 'continues';
   }
 
-  private beginsAgain(record: InspectedRecord): boolean {
-    if (record.queueOffset > 0 || !this.options.isWholeLog || (this.nextClaim(record) ?? 1) !== 1) return false;
+  /** Whether the topic was deleted and created again. Outside a rebuild this takes a second record, and never drops a checkpointed entry. */
+  private beginsAgain(record: InspectedRecord, queue: ConsumeQueue): boolean {
+    if (record.queueOffset > 0) return false;
+    const next = this.nextClaim(record);
+    const isCheckpointed = queue.holds(queue.minOffset, queue.at(queue.minOffset)?.physicalOffset ?? -1);
+    const isBeginning = this.options.isWholeLog ? (next ?? 1) === 1 : next === 1 && !isCheckpointed;
+    if (!isBeginning) return false;
     this.note('warn', 'a queue starts again at 0', record);
     return true;
   }
@@ -179,8 +198,19 @@ export class QueueOffsetCheck {
   private isTaken(claim: Claim, queue: ConsumeQueue): boolean {
     const queueOffset = Math.max(claim.queueOffset, queue.minOffset);
     const there = queue.at(queueOffset);
-    if (there === undefined || there.physicalOffset >= claim.physicalOffset) return false;
-    const record = this.recordAt(there.physicalOffset);
+    return there !== undefined && there.physicalOffset < claim.physicalOffset && this.isMessage(there.physicalOffset, queue, queueOffset);
+  }
+
+  /** @returns the physical offset of the queue's message at `queueOffset`, if it follows the claim in the log */
+  private laterMessageAt(queueOffset: number, claim: Claim, queue: ConsumeQueue): number | undefined {
+    if (queue.physicalEnd <= claim.physicalOffset) return undefined;
+    const physicalOffset = queue.at(queueOffset)?.physicalOffset ?? -1;
+    return physicalOffset > claim.physicalOffset && this.isMessage(physicalOffset, queue, queueOffset) ? physicalOffset : undefined;
+  }
+
+  /** Whether a record confirms the entry that points to it. */
+  private isMessage(physicalOffset: number, queue: ConsumeQueue, queueOffset: number): boolean {
+    const record = this.recordAt(physicalOffset);
     return record?.queueOffset === queueOffset && isOf(record, queue);
   }
 
