@@ -86,14 +86,16 @@ export class Member extends BrokerFixture {
     return decodeRecords(body).map((message) => message.body.toString());
   }
 
+  /** Ends a transaction of the group P, given the offsets of its half message. */
+  endTransaction(tranStateTableOffset = -1, commitLogOffset = -1, commitOrRollback: number = SysFlag.TRANSACTION_COMMIT) {
+    return this.caller.call(EndTransaction, { producerGroup: 'P', msgId: 'id', tranStateTableOffset, commitLogOffset, commitOrRollback });
+  }
+
   /** A producer of the group P that commits every transaction that the broker checks. */
   async connectProducer() {
-    const verdict = { producerGroup: 'P', msgId: 'id', commitOrRollback: SysFlag.TRANSACTION_COMMIT };
     const onCheck = route(
       CheckTransactionState,
-      async ({ header: { tranStateTableOffset = -1, commitLogOffset = -1 } }) => ({
-        code: (await this.caller.call(EndTransaction, { ...verdict, tranStateTableOffset, commitLogOffset })).code,
-      }),
+      async ({ header }) => ({ code: (await this.endTransaction(header.tranStateTableOffset, header.commitLogOffset)).code }),
       'default',
     );
     const producer = this.client('producer', [onCheck]);

@@ -6,7 +6,7 @@ import { ClassicSet, settled, type Member } from './classic-set.js';
 import { LogRelay } from './log-relay.js';
 
 const HOUR_MS = 3_600_000;
-const [PREPARED, COMMIT] = [4, 8];
+const PREPARED = 4;
 
 describe('the store of a slave that becomes the master', () => {
   let set: ClassicSet;
@@ -92,24 +92,20 @@ describe('the store of a slave that becomes the master', () => {
 
   it('delivers and checks again what the master completed beyond its log, and no group skips a message', async () => {
     const prepare = async (body: string) => (await send(body, { TRAN_MSG: 'true', PGROUP: 'P' }, PREPARED)).header;
-    const commit = ({ caller }: Member, place: { tranStateTableOffset: number; commitLogOffset: number }) =>
-      caller.call(protocol.EndTransaction, { ...place, producerGroup: 'P', msgId: 'id', commitOrRollback: COMMIT });
-    const placeOf = ({ queueOffset = -1, msgId = '' }) => ({
-      tranStateTableOffset: queueOffset,
-      commitLogOffset: protocol.parseOffsetMessageId(msgId)?.physicalOffset ?? -1,
-    });
+    const commit = ({ queueOffset = -1, msgId = '' }) =>
+      master.endTransaction(queueOffset, protocol.parseOffsetMessageId(msgId)?.physicalOffset);
     const halves = { consumerGroup: protocol.TRANSACTION_GROUP, topic: protocol.TRANS_HALF_TOPIC, queueId: 0 };
     const checkedUpTo = ({ caller }: Member, offset: number) =>
       settled(async () => expect((await caller.call(protocol.QueryConsumerOffset, halves)).header.offset).toBe(offset));
 
-    await commit(master, placeOf(await prepare('committed')));
+    await commit(await prepare('committed'));
     const open = await prepare('open');
     await send('level', { DELAY: '1' });
     await sendTimed('timer', 1);
     const slave = await set.addSlave(master, { haMasterAddress: await relay.to(master) });
     await checkedUpTo(slave, 1);
     relay.stall();
-    await commit(master, placeOf(open));
+    await commit(open);
     await passTo(2, master);
     await holds(master, ['committed', 'level', 'open', 'timer']);
     await checkedUpTo(master, 2);

@@ -130,17 +130,9 @@ describe('a backup', () => {
   });
 
   it('asks producers only about the transactions that were open', async () => {
-    const end = (tranStateTableOffset = -1, commitLogOffset = -1, commitOrRollback = COMMIT) =>
-      master.caller.call(protocol.EndTransaction, {
-        tranStateTableOffset,
-        commitLogOffset,
-        commitOrRollback,
-        producerGroup: 'P',
-        msgId: 'id',
-      });
     for (const [body, outcome] of Object.entries({ committed: COMMIT, 'rolled back': ROLLBACK, open: undefined })) {
       const { queueOffset, msgId = '' } = (await send(body, { TRAN_MSG: 'true', PGROUP: 'P' }, PREPARED)).header;
-      if (outcome !== undefined) await end(queueOffset, protocol.parseOffsetMessageId(msgId)?.physicalOffset, outcome);
+      if (outcome !== undefined) await master.endTransaction(queueOffset, protocol.parseOffsetMessageId(msgId)?.physicalOffset, outcome);
     }
     await backUp(master);
     await restore();

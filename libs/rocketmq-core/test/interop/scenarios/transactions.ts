@@ -33,7 +33,7 @@ export const transactionScenarios: readonly Scenario[] = [
   {
     name: 'asks about open transactions until they are decided',
     pairs: everyPair,
-    async run({ from, to, topic: create, named }) {
+    async run({ from, to, topic: create, named, target }) {
       const topic = await create('tx-open');
       const consuming = await to.consume({ group: named('tx-open-group'), topic });
       const plan = { group: named('tx-open-producers'), topic, prefix: 'open', count: 3 };
@@ -45,9 +45,10 @@ export const transactionScenarios: readonly Scenario[] = [
       const askedUntilDecided = (key: string) =>
         Number(consuming.seen.find((one) => one.key === key)?.properties.TRANSACTION_CHECK_TIMES ?? 0);
       for (const key of open) expect(askedUntilDecided(key)).toBeGreaterThanOrEqual(3);
-      // A check may come before the end of the third transaction; later ones find it decided. After transactionTimeOut the broker refuses the end,
-      // and checks decide.
-      expect(times('open-1')).toBeLessThan(3 + askedUntilDecided('open-1'));
+      // open-1 had ended when open-2 was sent, but a check may have overtaken that end. Apache then keeps asking about the copy that it made.
+      const { checked } = transacting;
+      const secondRound = checked.indexOf('open-2', checked.indexOf('open-2') + 1);
+      expect(target === 'ours' ? checked.lastIndexOf('open-1') : checked.indexOf('open-1')).toBeLessThan(secondRound);
     },
   },
   {

@@ -3,6 +3,7 @@ package shop;
 import java.util.Map;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.apache.rocketmq.client.consumer.DefaultMQPushConsumer;
 import org.apache.rocketmq.common.message.MessageExt;
 import org.apache.rocketmq.spring.annotation.RocketMQMessageListener;
@@ -94,6 +95,8 @@ public class Shop {
 
     @RocketMQTransactionListener
     static class Payments implements RocketMQLocalTransactionListener {
+        private final AtomicBoolean isCommitted = new AtomicBoolean();
+
         @Override
         public RocketMQLocalTransactionState executeLocalTransaction(Message message, Object decision) {
             return RocketMQLocalTransactionState.valueOf((String) decision);
@@ -101,7 +104,9 @@ public class Shop {
 
         @Override
         public RocketMQLocalTransactionState checkLocalTransaction(Message message) {
-            return RocketMQLocalTransactionState.COMMIT;
+            // A check may overtake the end of a transaction, and Apache delivers a message once for each commit.
+            boolean isOpen = new String((byte[]) message.getPayload()).endsWith("UNKNOWN") && !isCommitted.getAndSet(true);
+            return isOpen ? RocketMQLocalTransactionState.COMMIT : RocketMQLocalTransactionState.UNKNOWN;
         }
     }
 
