@@ -1,4 +1,4 @@
-import type { Command } from 'commander';
+import { type Command, CommanderError } from 'commander';
 import { nearestName } from 'rocketmq-core/client';
 import { UsageError } from './definition/errors.js';
 import { firstWords, secondWordsOf, shortNames, shortNamesHelp } from './short-names.js';
@@ -30,35 +30,32 @@ const alternatives: Readonly<Record<string, string>> = {
 /**
  * Rewrites short forms, and what mqadmin accepts and Commander does not: command names in any case, and the two-letter option `-bn`.
  * @throws UsageError for an unknown command
+ * @throws CommanderError with exit code 0, as Commander does, after it has answered `dlq --help` or `help dlq`
  */
-export function withCanonicalNames(args: readonly string[], program: Command): string[] {
+export function withCanonicalNames(args: readonly string[], program: Command, isHelp = false): string[] {
   const index = args.findIndex((word, at) => !word.startsWith('-') && !takesValue(program, args[at - 1]));
   const word = args[index];
   if (word === undefined) return [...args];
-  if (firstWords().includes(word.toLowerCase())) return [...args.slice(0, index), ...expanded(args.slice(index), program)];
+  if (firstWords().includes(word.toLowerCase())) return [...args.slice(0, index), ...expanded(args.slice(index), program, isHelp)];
   const name = canonicalName(word, ['help', ...program.commands.map((command) => command.name())]);
   let rest = args.slice(index + 1);
-  if (name === 'help') rest = withCanonicalNames(rest, program);
+  if (name === 'help') rest = withCanonicalNames(rest, program, true);
   if (name === 'electMaster' || name === 'cleanBrokerMetadata') rest = rest.map((option) => (option === '-bn' ? '--brokerName' : option));
   return [...args.slice(0, index), name, ...rest];
-}
-
-/** The answer to `dlq --help` and `help dlq`, whose word begins several short forms and is no command. Undefined for other arguments. */
-export function helpOfFirstWord(args: readonly string[], program: Command): string | undefined {
-  const words = args.filter((_, at) => !takesValue(program, args[at - 1])).map((word) => word.toLowerCase());
-  const [first = '', ...more] = words.filter((word) => word !== 'help' && !word.startsWith('-'));
-  const asksForHelp = words.some((word) => ['help', '--help', '-h'].includes(word));
-  return asksForHelp && more.length === 0 && secondWordsOf(first).length > 0 ? shortNamesHelp(`${first} `) : undefined;
 }
 
 const takesValue = (command: Command | undefined, word = '') =>
   command?.options.some(({ required, short, long }) => required && (word === short || word === long)) === true;
 
 /** `send orders -k 7 hello` becomes `sendMessage --topic=orders -k 7 --body=hello`. After `--`, an operand may begin with a hyphen. */
-function expanded(args: readonly string[], program: Command): string[] {
+function expanded(args: readonly string[], program: Command, isHelp: boolean): string[] {
   const [first = '', second = ''] = args.map((word) => word.toLowerCase());
   const short = shortNames.find(({ name }) => name === first || name === `${first} ${second}`);
   if (short === undefined) {
+    if (isHelp || args.some((word) => ['help', '--help', '-h'].includes(word))) {
+      program.configureOutput().writeOut?.(`${shortNamesHelp(`${first} `)}\n`);
+      throw new CommanderError(0, 'commander.helpDisplayed', first);
+    }
     const advice = first === 'broker' ? `. If you want to start one, ${serverAdvice(first)}` : '';
     throw new UsageError(`${first} needs one of: ${secondWordsOf(first).join(', ')}${advice}`);
   }

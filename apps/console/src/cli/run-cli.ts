@@ -3,7 +3,7 @@ import { createRequire } from 'node:module';
 import type { Readable } from 'node:stream';
 import { Argument, Command, CommanderError, Option } from 'commander';
 import { clientOptionsOf, type ConnectionFlags, connectionOptions } from '../connection/connection-options.js';
-import { helpOfFirstWord, withCanonicalNames } from './command-names.js';
+import { withCanonicalNames } from './command-names.js';
 import { commandGroups } from './commands/command-groups.js';
 import { completionScripts } from './completion.js';
 import type { CommandDefinition } from './definition/command.js';
@@ -37,9 +37,7 @@ export async function runCli(args: readonly string[], { stdin, stdout, stderr, e
     exitCode = await execute(command, flags, new Session(clientOptionsOf(flags, env), output, stdin, signal));
   });
   try {
-    const help = helpOfFirstWord(args, program);
-    if (help !== undefined) stdout.write(`${help}\n`);
-    else await program.parseAsync(args.length === 0 ? ['--help'] : withCanonicalNames(args, program), { from: 'user' });
+    await program.parseAsync(args.length === 0 ? ['--help'] : withCanonicalNames(args, program), { from: 'user' });
     return exitCode;
   } catch (error) {
     if (error instanceof CommanderError) return error.exitCode === 0 ? ExitCode.done : ExitCode.usage;
@@ -53,7 +51,7 @@ function createProgram(stdout: Sink, stderr: Sink, run: (command: CommandDefinit
   const program = new Command('rocketmq')
     .description('Runs a local RocketMQ (rocketmq dev), and manages a cluster with the commands and options of mqadmin.')
     .version(version)
-    .addHelpText('after', `\n${shortNamesHelp()}`)
+    .addHelpText('after', () => `\n${shortNamesHelp()}`)
     .enablePositionalOptions()
     .exitOverride()
     .configureHelp({ subcommandTerm: (command) => command.name(), minWidthToWrap: 24 })
