@@ -2,6 +2,7 @@ import type { ClientIdentity } from '../cluster/broker-link.js';
 import type { Channel } from '../server/call.js';
 import { Code } from '../wire/enums.js';
 import { refuse } from '../wire/status.js';
+import { BulkRequests } from './bulk-requests.js';
 import { Client, type ClientParts } from './client.js';
 
 /** An SDK has a connection for each client, but an HTTP/2 proxy joins many. */
@@ -12,6 +13,7 @@ const keyOf = ({ user = '', clientId }: ClientIdentity): string => `${user}\n${c
 
 /** The clients of a gateway. */
 export class ClientTable {
+  private readonly bulk = new BulkRequests();
   private readonly clients = new Map<string, { readonly client: Client; readonly origin: Channel }>();
   private readonly counts = new WeakMap<Channel, number>();
   private readonly closing = new Map<Client, Promise<void>>();
@@ -32,7 +34,7 @@ export class ClientTable {
     if (this.clients.size + this.closing.size >= this.clientsMax)
       refuse(Code.TOO_MANY_REQUESTS, `the gateway has ${this.clientsMax} clients (grpcClientsMax)`);
     if (count >= CLIENTS_PER_CHANNEL_MAX) refuse(Code.TOO_MANY_REQUESTS, `the connection has ${CLIENTS_PER_CHANNEL_MAX} clients`);
-    const client = new Client(identity, this.parts);
+    const client = new Client(identity, this.parts, this.bulk);
     this.counts.set(origin, count + 1);
     this.clients.set(key, { client, origin });
     return client;

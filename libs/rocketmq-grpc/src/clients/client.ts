@@ -3,6 +3,7 @@ import { BrokerLink, type ClientIdentity, type LinkParts } from '../cluster/brok
 import type { Call, Channel } from '../server/call.js';
 import { Roster } from '../server/roster.js';
 import type { Codec } from '../wire/codec.js';
+import type { BulkRequests } from './bulk-requests.js';
 import { Leases } from './leases.js';
 import { Membership } from './membership.js';
 import { Polling } from './polling.js';
@@ -44,6 +45,7 @@ export class Client {
   constructor(
     readonly identity: ClientIdentity,
     private readonly parts: ClientParts,
+    bulk: BulkRequests,
   ) {
     const { codec, clock } = parts;
     this.telemetry = new Telemetry(codec, clock, () => this.channels.clear());
@@ -53,7 +55,7 @@ export class Client {
       parts,
     );
     this.membership = new Membership(identity.clientId, this.link, parts);
-    this.leases = new Leases(this.link, clock);
+    this.leases = new Leases(this.link, clock, bulk);
     this.polling = new Polling(this.link, this.leases, parts);
   }
 

@@ -11,12 +11,12 @@ import {
 import { type BrokerLink, oneAttempt, type Patience } from '../cluster/broker-link.js';
 import type { Receipt } from '../messages/handles.js';
 import { succeeded } from '../wire/status.js';
+import type { BulkRequests } from './bulk-requests.js';
 
 /** The invisible time of a push consumer's message, and of each renewal. Apache's grows to an hour, for which a dead proxy then hides the message. */
 export const RENEWAL_MS = 60_000;
 /** As Java: ProxyConfig.renewMaxTimeMillis. */
 const RENEWING_MS_MAX = 3 * 3_600_000;
-const REQUESTS_AT_ONCE = 256;
 /** The acknowledgements that are kept for a repetition. A broker saves them every 5 s, and a fail-over takes some more. */
 const RECENT_ACKS = { countMax: 4096, ageMsMax: 20_000 };
 const PATIENTLY: Patience = { leftMs: () => Infinity, isOver: false };
@@ -31,19 +31,15 @@ interface Renewed {
   readonly attempt: number;
   readonly untilMs: number;
   dueAtMs: number;
-  renewing?: Promise<void>;
+  renewing: Promise<void> | undefined;
 }
 
-/** Two groups or topics can have equal handles. */
-const keyOf = ({ group, topic, handle }: Receipt): string => `${group} ${topic} ${encodePopHandle(handle)}`;
+/** Two groups or topics can have equal handles. `join` gives a flat string, while V8 keeps a concatenation as a far larger tree of its parts. */
+const keyOf = ({ group, topic, handle }: Receipt): string => [group, topic, encodePopHandle(handle)].join(' ');
 
 function headerOf({ group, topic, handle }: Receipt) {
   const { retryFlag, queueId, queueOffset: offset } = handle;
   return { consumerGroup: group, topic: storedPopTopic(group, topic, retryFlag), queueId, offset, extraInfo: encodePopHandle(handle) };
-}
-
-async function inPortions<T>(items: readonly T[], work: (item: T) => Promise<unknown>): Promise<void> {
-  for (let at = 0; at < items.length; at += REQUESTS_AT_ONCE) await Promise.allSettled(items.slice(at, at + REQUESTS_AT_ONCE).map(work));
 }
 
 /** The messages that one client has in flight. The SDKs leave it to the gateway to keep those of a push consumer invisible. */
@@ -56,6 +52,7 @@ export class Leases {
   constructor(
     private readonly link: BrokerLink,
     private readonly clock: Clock,
+    private readonly bulk: BulkRequests,
   ) {
     link.remoting.onClose(() => this.repeatRecentAcks());
   }
@@ -93,7 +90,7 @@ export class Leases {
 
   /** Lets other consumers have the messages at once. Where that fails, they get them at the end of the invisible time. */
   handBack(receipts: readonly Receipt[], suspend = true): Promise<void> {
-    return inPortions(receipts, async (given) =>
+    return this.bulk.run(receipts, async (given) =>
       this.change((await this.stopRenewing(given)).receipt, { invisibleTime: 0, suspend }, IN_BACKGROUND),
     );
   }
@@ -102,7 +99,7 @@ export class Leases {
   handBackRenewed(suspend: boolean): Promise<void> {
     const all = [...this.renewed.values()];
     this.renewed.clear();
-    return inPortions(all, async (lease) => {
+    return this.bulk.run(all, async (lease) => {
       await lease.renewing;
       await this.change(lease.receipt, { invisibleTime: 0, suspend }, IN_BACKGROUND);
     });
@@ -110,7 +107,13 @@ export class Leases {
 
   startRenewing(receipt: Receipt, attempt: number): void {
     const nowMs = this.clock.monotonic();
-    this.renewed.set(keyOf(receipt), { receipt, attempt, untilMs: nowMs + RENEWING_MS_MAX, dueAtMs: nowMs + RENEWAL_MS / 2 });
+    this.renewed.set(keyOf(receipt), {
+      receipt,
+      attempt,
+      untilMs: nowMs + RENEWING_MS_MAX,
+      dueAtMs: nowMs + RENEWAL_MS / 2,
+      renewing: undefined,
+    });
   }
 
   /** @param given as the client has it @returns the newest receipt; with the number of its attempt if it was being renewed */
@@ -137,7 +140,7 @@ export class Leases {
       else if (nowMs >= dueAtMs) due.push(key);
     }
     this.isRenewing = true;
-    await inPortions(due, async (key) => {
+    await this.bulk.run(due, async (key) => {
       const lease = this.renewed.get(key);
       if (lease !== undefined) await (lease.renewing = this.renew(key, lease).catch(() => undefined));
     });
@@ -146,13 +149,14 @@ export class Leases {
 
   /** A lost master takes its last acknowledgements along, and their leases would block ordered queues at the next one. A stale handle has no effect. */
   private repeatRecentAcks(): void {
-    if (!this.link.isClosing) void inPortions(this.recentAcks.splice(0), ({ receipt }) => this.ack(receipt, PATIENTLY));
+    if (!this.link.isClosing) void this.bulk.run(this.recentAcks.splice(0), ({ receipt }) => this.ack(receipt, PATIENTLY));
   }
 
   private async renew(key: string, lease: Renewed): Promise<void> {
     const receipt = await this.change(lease.receipt, { invisibleTime: RENEWAL_MS }, IN_BACKGROUND);
     if (receipt === undefined) return void this.renewed.delete(key);
     lease.receipt = receipt;
+    lease.renewing = undefined;
     lease.dueAtMs = this.clock.monotonic() + RENEWAL_MS / 2;
   }
 }

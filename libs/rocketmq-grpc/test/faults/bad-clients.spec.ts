@@ -112,7 +112,8 @@ describe('a broker with the limits of a machine of 512 MiB, beside an honest gRP
       connectionOutputSizeMax: 16 * MIB,
       serverOutputSizeMax: 64 * MIB,
     };
-    broker = await startBrokerProgram({ ...limits, storePathRootDir: home.folder, namesrvAddr: '' });
+    // Node takes half of such a machine for its heap.
+    broker = await startBrokerProgram({ ...limits, storePathRootDir: home.folder, namesrvAddr: '' }, ['--max-old-space-size=256']);
     honest = new RawClient(broker.grpcEndpoint);
   });
   afterEach(() => Promise.all(clients.splice(0).map((client) => client.close())));
@@ -186,7 +187,20 @@ describe('a broker with the limits of a machine of 512 MiB, beside an honest gRP
   it('survives push consumers that never acknowledge', () =>
     survives(async () => {
       const producer = newClient();
-      await Promise.all(times(20, () => producer.call('SendMessage', { messages: times(100, () => message('many')) })));
-      await Promise.all(times(10 * factor, (at) => newClient().take(2000, `greedy-${at}`, 'many', { autoRenew: true })));
+      const count = 2100;
+      await Promise.all(times(count / 100, () => producer.call('SendMessage', { messages: times(100, () => message('many')) })));
+      const hoard = async (at: number) => {
+        const client = newClient();
+        for (let taken = 0; taken < count;) {
+          const { code, messages } = await client.receive(`greedy-${at}`, 'many', { autoRenew: true });
+          if (code !== 'OK') return code;
+          taken += messages.length;
+        }
+        return 'OK';
+      };
+      const refusals = new Set((await Promise.all(times(10 * factor, hoard))).filter((code) => code !== 'OK'));
+      // The long run asks for more than the 200,000 messages that a broker leaves unacknowledged.
+      expect([...refusals]).toEqual(isLong ? ['MESSAGE_NOT_FOUND'] : []);
+      expect(broker.program.lines.some((line) => line.includes('popInflightMessageTotalMax'))).toBe(isLong);
     }));
 });

@@ -59,9 +59,12 @@ async function startServer(args: readonly string[]) {
   return { program, ...(JSON.parse(ready() ?? '') as { grpcEndpoint: string; address: string; namesrvAddr: string; management: string }) };
 }
 
-export function startBrokerProgram(settings: Readonly<Record<string, string | number | boolean | undefined>>) {
+export function startBrokerProgram(
+  settings: Readonly<Record<string, string | number | boolean | undefined>>,
+  nodeFlags: readonly string[] = [],
+) {
   const all = { ...smallStore, listenPort: 0, grpcServerPort: 0, managementPort: 0, logFormat: 'json', ...settings };
-  return startServer(['apps/broker/dist/main.js', ...Object.entries(all).map(([key, value]) => `--${key}=${value}`)]);
+  return startServer([...nodeFlags, 'apps/broker/dist/main.js', ...Object.entries(all).map(([key, value]) => `--${key}=${value}`)]);
 }
 
 /** `rocketmq dev` on free ports. `example` gives the first block of a language on a page, with the port of this gateway. */
