@@ -51,14 +51,7 @@ const takesValue = (command: Command | undefined, word = '') =>
 function expanded(args: readonly string[], program: Command, isHelp: boolean): string[] {
   const [first = '', second = ''] = args.map((word) => word.toLowerCase());
   const short = shortNames.find(({ name }) => name === first || name === `${first} ${second}`);
-  if (short === undefined) {
-    if (isHelp || args.some((word) => ['help', '--help', '-h'].includes(word))) {
-      program.configureOutput().writeOut?.(`${shortNamesHelp(`${first} `)}\n`);
-      throw new CommanderError(0, 'commander.helpDisplayed', first);
-    }
-    const advice = first === 'broker' ? `. If you want to start one, ${serverAdvice(first)}` : '';
-    throw new UsageError(`${first} needs one of: ${secondWordsOf(first).join(', ')}${advice}`);
-  }
+  if (short === undefined) listSecondWords(first, program, isHelp || args.some((word) => ['help', '--help', '-h'].includes(word)));
   const command = program.commands.find((one) => one.name() === short.command);
   const rest = args.slice(short.name.split(' ').length);
   const isGiven = (name: string) =>
@@ -72,6 +65,15 @@ function expanded(args: readonly string[], program: Command, isHelp: boolean): s
     else words.push(/^-./.test(word) ? word : asOperand(word));
   }
   return words;
+}
+
+function listSecondWords(first: string, program: Command, isHelp: boolean): never {
+  if (isHelp) {
+    program.configureOutput().writeOut?.(`${shortNamesHelp(`${first} `)}\n`);
+    throw new CommanderError(0, 'commander.helpDisplayed', first);
+  }
+  const advice = first === 'broker' ? `. If you want to start one, ${serverAdvice(first)}` : '';
+  throw new UsageError(`${first} needs one of: ${secondWordsOf(first).join(', ')}${advice}`);
 }
 
 function canonicalName(word: string, names: readonly string[]): string {

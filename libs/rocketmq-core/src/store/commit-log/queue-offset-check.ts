@@ -52,7 +52,8 @@ export class QueueOffsetCheck {
   constructor(private readonly options: QueueOffsetCheckOptions) {}
 
   /** Whether the record precedes message 0 of its queue. That is the only trace when Apache deletes a topic which is then created again. */
-  isDeleted(record: InspectedRecord, queue: ConsumeQueue): boolean {
+  isDeleted(record: InspectedRecord, queue: ConsumeQueue | undefined): boolean {
+    if (queue === undefined) return false;
     const claims = this.claimsOf(queue);
     if (claims.deletedBefore === undefined) {
       claims.deletedBefore = this.laterMessageAt(0, record, queue) ?? 0;
@@ -62,8 +63,8 @@ export class QueueOffsetCheck {
   }
 
   /** Whether entries are missing between the end of the queue and the record. */
-  leavesGap({ queueOffset }: InspectedRecord, queue: ConsumeQueue): boolean {
-    return queueOffset > queue.nextOffset && queueOffset > this.expectedIn(queue);
+  leavesGap({ queueOffset }: InspectedRecord, queue: ConsumeQueue | undefined): boolean {
+    return queue !== undefined && queueOffset > queue.nextOffset && queueOffset > this.expectedIn(queue);
   }
 
   // Runs for every record that recovery dispatches. Nearly all of them directly follow the previous record of their queue.

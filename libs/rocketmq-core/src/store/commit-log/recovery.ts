@@ -321,11 +321,11 @@ export class Recovery {
     const isOfQueue = this.claimsPlace(record);
     const queue = isOfQueue ? this.options.queues.find(record.topic, record.queueId) : undefined;
     const isInPlace = !isOfQueue || (!isUnconfirmed && queue?.holds(queueOffset, physicalOffset) === true);
-    if (!isInPlace && queue !== undefined) {
+    if (!isInPlace) {
       if (offsetCheck.isDeleted(record, queue)) return true;
       if (!this.rebuilding && offsetCheck.leavesGap(record, queue)) return false;
+      if (!offsetCheck.accept(record, queue)) return true;
     }
-    if (!isInPlace && !offsetCheck.accept(record, queue)) return true;
     if (isUnconfirmed) this.hold(record);
     else this.dispatch(record, isInPlace);
     return true;
