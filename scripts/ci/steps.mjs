@@ -56,10 +56,14 @@ export const ciSteps = {
   },
 };
 
+/** Its broker renews 200,000 messages twice a minute. That takes more of a processor than the other faults leave. */
+const BAD_CLIENTS = 'grpc/test/faults/bad-clients';
+
 export const longSteps = {
   searches: { command: npm('jest:searches') },
   planted: { command: npm('test:planted') },
-  faults: { command: `${npm('test:faults')} && node scripts/check-failover-times.mjs --long` },
+  faults: { command: `${npm(`test:faults -- --testPathIgnorePatterns ${BAD_CLIENTS}`)} && node scripts/check-failover-times.mjs --long` },
+  gateway: { command: npm(`jest -- ${BAD_CLIENTS}`) },
   interop: { command: npm('test:interop') },
   clients: { command: npm('test:clients') },
   // The same scenes with Apache's default times instead of short ones.
