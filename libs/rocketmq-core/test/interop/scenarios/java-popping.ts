@@ -4,6 +4,7 @@ import type { Pair, Scenario } from './frame.js';
 import { lagOf } from './lag.js';
 import type { Seen } from './party.js';
 import { Popper } from './popper.js';
+import { patienceMs } from './short-settings.js';
 import { keysOfSend, untilKeys } from './watched-list.js';
 
 const onlyJava: readonly Pair[] = [{ from: 'java', to: 'java' }];
@@ -46,7 +47,8 @@ export const javaPoppingScenarios: readonly Scenario[] = [
           { pauseMs: 200 },
         );
       }
-      await untilKeys(consuming, keysOfSend('m', count));
+      // A message that is popped during the switch stays invisible for a minute, and Apache takes more than another to pass it to the pull.
+      await untilKeys(consuming, keysOfSend('m', count), 2.5 * patienceMs);
       await lagOf(world, group, topic, 0);
     },
   },

@@ -46,9 +46,10 @@ export const keysOfSend = (prefix: string, count: number, first = 0): string[] =
   Array.from({ length: count }, (_, at) => `${prefix}-${first + at}`);
 
 /** Waits for all of the keys and ignores other messages. */
-export function untilKeys(consuming: Consuming, keys: readonly string[]): Promise<void> {
-  return consuming.until(`${keys.length} messages`, () => {
+export function untilKeys(consuming: Consuming, keys: readonly string[], timeoutMs?: number): Promise<void> {
+  const areSeen = () => {
     const seen = keysOf(consuming);
     return keys.every((key) => seen.has(key));
-  });
+  };
+  return consuming.until(`${keys.length} messages`, areSeen, timeoutMs);
 }
