@@ -27,12 +27,14 @@ const alternatives: Readonly<Record<string, string>> = {
   updateSubGroupList: 'import',
 };
 
+const isHelpWord = (word: string) => ['help', '--help', '-h'].includes(word);
+
 /**
  * Rewrites short forms, and what mqadmin accepts and Commander does not: command names in any case, and the two-letter option `-bn`.
  * @throws UsageError for an unknown command
  * @throws CommanderError with exit code 0, as Commander does, after it has answered `dlq --help` or `help dlq`
  */
-export function withCanonicalNames(args: readonly string[], program: Command, isHelp = false): string[] {
+export function withCanonicalNames(args: readonly string[], program: Command, isHelp = args.some(isHelpWord)): string[] {
   const index = args.findIndex((word, at) => !word.startsWith('-') && !takesValue(program, args[at - 1]));
   const word = args[index];
   if (word === undefined) return [...args];
@@ -51,7 +53,7 @@ const takesValue = (command: Command | undefined, word = '') =>
 function expanded(args: readonly string[], program: Command, isHelp: boolean): string[] {
   const [first = '', second = ''] = args.map((word) => word.toLowerCase());
   const short = shortNames.find(({ name }) => name === first || name === `${first} ${second}`);
-  if (short === undefined) listSecondWords(first, program, isHelp || args.some((word) => ['help', '--help', '-h'].includes(word)));
+  if (short === undefined) listSecondWords(first, program, isHelp);
   const command = program.commands.find((one) => one.name() === short.command);
   const rest = args.slice(short.name.split(' ').length);
   const isGiven = (name: string) =>

@@ -27,7 +27,7 @@ it.each(shortNames)('$name stands for $command', async ({ name, command, operand
   for (const text of [`rocketmq ${command} `, ...operands.map((operand) => `--${operand} <`)]) expect(stdout).toContain(text);
 });
 
-it.each(['dlq --help', 'DLQ -h', 'help dlq'])('%s lists the short forms that begin with that word', async (line) => {
+it.each(['dlq --help', 'DLQ -h', 'help dlq', '--help dlq'])('%s lists the short forms that begin with that word', async (line) => {
   const { code, stdout } = await run(line);
   expect(code).toBe(0);
   expect(stdout.match(/(?<=^ {2})\w+ \w+/gm)).toEqual(['dlq list', 'dlq show', 'dlq resend', 'dlq dismiss', 'dlq restore']);
