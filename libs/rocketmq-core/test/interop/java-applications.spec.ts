@@ -77,7 +77,12 @@ describe.each(servers)('$title with Java applications', (server) => {
       version: starterVersion,
       mainClass: 'shop.Shop',
       classes: [compiledClasses('shop', starter, starterVersion)],
-      args: [`--rocketmq.name-server=${cluster.nameServers}`, '--rocketmq.producer.group=shop', '--spring.main.banner-mode=off'],
+      args: [
+        `--rocketmq.name-server=${cluster.nameServers}`,
+        '--rocketmq.producer.group=shop',
+        '--spring.main.banner-mode=off',
+        `--shop.commits-all=${server.isOurs}`,
+      ],
       nameServers: cluster.nameServers,
     });
     const expected = [

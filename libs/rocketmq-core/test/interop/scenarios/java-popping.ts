@@ -48,7 +48,7 @@ export const javaPoppingScenarios: readonly Scenario[] = [
         );
       }
       // A message that is popped during the switch stays invisible for a minute, and Apache takes more than another to pass it to the pull.
-      await untilKeys(consuming, keysOfSend('m', count), 2.5 * patienceMs);
+      await untilKeys(consuming, keysOfSend('m', count), world.target === 'apache' ? 2.5 * patienceMs : undefined);
       await lagOf(world, group, topic, 0);
     },
   },

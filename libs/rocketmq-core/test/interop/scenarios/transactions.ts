@@ -45,6 +45,8 @@ export const transactionScenarios: readonly Scenario[] = [
       const askedUntilDecided = (key: string) =>
         Number(consuming.seen.find((one) => one.key === key)?.properties.TRANSACTION_CHECK_TIMES ?? 0);
       for (const key of open) expect(askedUntilDecided(key)).toBeGreaterThanOrEqual(3);
+      // Checks commit at the third answer, so it was the producer that committed open-1.
+      expect(askedUntilDecided('open-1')).toBeLessThan(3);
       // open-1 had ended when open-2 was sent, but a check may have overtaken that end. Apache then keeps asking about the copy that it made.
       const { checked } = transacting;
       const secondRound = checked.indexOf('open-2', checked.indexOf('open-2') + 1);

@@ -28,6 +28,8 @@ public class Shop {
     private static final long LIMIT_SECONDS = 120;
     /** Two orders, two payments and an answer. */
     private static final CountDownLatch EXPECTED = new CountDownLatch(5);
+    /** From then on every check commits, so a rollback that the broker has ignored shows as a payment. */
+    private static volatile boolean commitsAll;
 
     public static void main(String[] args) throws Exception {
         // A retry topic that was missing at the start gets its queues with the next rebalance, by default after 20 s.
@@ -40,6 +42,7 @@ public class Shop {
             Message<String> message = MessageBuilder.withPayload("paid after " + decision).build();
             System.out.println("transaction " + template.sendMessageInTransaction("shop-payments", message, decision).getLocalTransactionState());
         }
+        commitsAll = context.getEnvironment().getRequiredProperty("shop.commits-all", Boolean.class);
         // The only form that works in client 5.3.2: the others end when the request is stored, before its answer is there.
         template.sendAndReceive("shop-questions", "price of tea", new Answer(), "tea", TimeUnit.SECONDS.toMillis(LIMIT_SECONDS));
         boolean isComplete = EXPECTED.await(LIMIT_SECONDS, TimeUnit.SECONDS);
@@ -106,7 +109,7 @@ public class Shop {
         public RocketMQLocalTransactionState checkLocalTransaction(Message message) {
             // A check may overtake the end of a transaction, and Apache delivers a message once for each commit.
             boolean isOpen = new String((byte[]) message.getPayload()).endsWith("UNKNOWN") && !isCommitted.getAndSet(true);
-            return isOpen ? RocketMQLocalTransactionState.COMMIT : RocketMQLocalTransactionState.UNKNOWN;
+            return isOpen || commitsAll ? RocketMQLocalTransactionState.COMMIT : RocketMQLocalTransactionState.UNKNOWN;
         }
     }
 
