@@ -36,13 +36,13 @@ export class PgBouncer {
     const env = { ...process.env, PATH: `${process.env.PATH}:/usr/sbin` };
     const pooler = spawn(...tethered('pgbouncer', [settings], user), { stdio: ['ignore', 'ignore', 'pipe'], cwd: folder, env });
     await new Promise<void>((resolve, reject) => {
+      let lastOutput = '';
       pooler.stderr.on('data', (text: Buffer) => {
+        lastOutput = text.toString();
         if (text.includes('process up')) resolve();
       });
       pooler.once('error', reject);
-      pooler.once('exit', (code) =>
-        reject(new Error(`PgBouncer ended with ${code}; is it installed (Debian: apt-get install pgbouncer)?`)),
-      );
+      pooler.once('close', (code) => reject(new Error(`PgBouncer (Debian: apt-get install pgbouncer) ended with ${code}: ${lastOutput}`)));
     });
     return new PgBouncer(`postgres://postgres@127.0.0.1:${port}/postgres`, pooler, folder);
   }
