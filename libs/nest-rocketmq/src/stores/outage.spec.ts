@@ -12,6 +12,13 @@ const ofPrisma7 = (originalCode: string, originalMessage: string) =>
     meta: { driverAdapterError: error(originalMessage, { cause: { originalCode, originalMessage, kind: 'postgres' } }) },
   });
 
+/** @param cause the message of the error that has prevented the connection */
+const ofMariadbPool = (cause?: string) => {
+  const originalMessage = 'pool failed to retrieve a connection from pool';
+  const driverAdapterError = error(originalMessage, { cause: { originalCode: '45028', originalMessage, kind: 'mysql', cause } });
+  return error(`Database error. Code: \`45028\`. Message: \`${originalMessage}\``, { code: 'P2039', meta: { driverAdapterError } });
+};
+
 describe('isOutage', () => {
   it.each([
     ['a refused connection', error('', { code: 'ECONNREFUSED', errno: -111 })],
@@ -24,6 +31,13 @@ describe('isOutage', () => {
     ['a read-only MySQL, through Prisma 7', ofPrisma7('1290', 'running with the --read-only option')],
     ['a standby, through Prisma 6', error(`${CALL}Raw query failed.`, { code: 'P2010', meta: { code: '25006', message: 'ERROR' } })],
     ['the exhausted pool of Prisma', error('Transaction API error: Unable to start a transaction in the given time.', { code: 'P2028' })],
+    ['an exhausted pool of mariadb', ofMariadbPool()],
+    ['a stopped server behind a pool of mariadb', ofMariadbPool('connect ECONNREFUSED 127.0.0.1:3306')],
+    ['an unknown host behind a pool of mariadb', ofMariadbPool('getaddrinfo EAI_AGAIN mysql')],
+    ['a full server behind a pool of mariadb', ofMariadbPool('(conn:-1, no: 1040, SQLState: HY000) Too many connections')],
+    ['a silent server behind a pool of mariadb', ofMariadbPool('(conn:-1, no: 45012, SQLState: 08S01) Connection timeout')],
+    ['a lost connection of mariadb, through Prisma 7', ofPrisma7('45009', 'socket has unexpectedly been closed')],
+    ['a pool timeout of mariadb without Prisma', error('pool timeout', { code: 'ER_GET_CONNECTION_TIMEOUT', errno: 45028 })],
     ['a full Redis 7', error("OOM command not allowed when used memory > 'maxmemory'. script: 6b1b, on @user_script:4.")],
     [
       'a full Redis 6',
@@ -37,6 +51,8 @@ describe('isOutage', () => {
     ['a missing table, through Prisma 7', ofPrisma7('42P01', 'relation "timeout" does not exist')],
     ['an error of Prisma that quotes source code', error(`${QUOTED_SOURCE}The table does not exist.`, { code: 'P2021' })],
     ['a wrong password', error('password authentication failed for user "client error"', { code: '28P01' })],
+    ['a wrong password behind a pool of mariadb', ofMariadbPool("(conn:8, no: 1045, SQLState: 28000) Access denied for user 'timeout'")],
+    ['a missing key behind a pool of mariadb', ofMariadbPool('(conn:8, no: 45044, SQLState: 08S01) RSA public key is not available')],
     ['a missing permission in Redis', error("NOPERM this user has no permissions to run the 'eval' command")],
     ['a value that is no error', undefined],
   ])('does not take %s for one', (_title, thrown) => expect(isOutage(thrown)).toBe(false));
@@ -47,6 +63,7 @@ describe('causeText', () => {
     [ofPrisma7('42P01', 'relation "keys" does not exist'), 'relation "keys" does not exist'],
     [error(`${QUOTED_SOURCE}The table does not exist.`), 'The table does not exist.'],
     [error('', { code: 'ECONNREFUSED' }), 'ECONNREFUSED'],
+    [ofMariadbPool('connect ECONNREFUSED 127.0.0.1:3306'), 'connect ECONNREFUSED 127.0.0.1:3306'],
     ['text', 'text'],
   ])("returns the driver's own reason (%#)", (thrown, text) => expect(causeText(thrown)).toBe(text));
 });

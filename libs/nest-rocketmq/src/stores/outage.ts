@@ -11,6 +11,8 @@ const OUTAGE_CODES = [
   // MySQL and MariaDB: a full disk, too many connections, a shutdown, a lost or killed connection, a read-only server, and timeouts.
   /^(1021|1114|1040|1203|1226|1053|1152|115[89]|116[01]|1927|4031|1290|1792|1836|1205|1969|3024|200[236]|2013)$/,
   /^PROTOCOL_CONNECTION_LOST$/,
+  // The `mariadb` connector, which Prisma 7 uses for MySQL too: a closed or lost connection, and timeouts of the socket and the pool.
+  /^450(01|09|12|13|19|26|28|42)$/,
   // Prisma, and the kinds of error that its driver adapters report.
   /^P(1001|1002|1008|1017|2024|2037)$/,
   /^(DatabaseNotReachable|ConnectionClosed|SocketTimeout|TooManyConnections)$/,
@@ -21,6 +23,11 @@ const OUTAGE_CODES = [
  * failures as 08P01 or XX000, and Prisma's own codes, such as P2028, have the same form.
  */
 const SERVER_CODE = /^(?!08P01|XX000|P[1-9])([0-9][0-9A-Z]{4}|P0\d{3}|[134]\d{3})$/;
+
+/** The pool of the `mariadb` connector reports this number whenever it has no connection in time, even if the reason is a wrong password. */
+const MARIADB_POOL_TIMEOUT = '45028';
+/** The code within the message of a connection failure, such as `(conn:8, no: 1045, SQLState: 28000) …` or `connect ECONNREFUSED …`. */
+const QUOTED_CODE = /(?<=, no: )\d+|(?<=^\w+ )E[A-Z_]+\b/;
 
 /** Drivers, poolers and Redis report many failures without a code. */
 const OUTAGE_TEXTS = [
@@ -44,7 +51,9 @@ interface DriverError {
   readonly cause?: DriverError | null;
   /** Prisma's details: from a driver adapter, or from the query engine. */
   readonly meta?: {
-    readonly driverAdapterError?: { readonly cause?: Readonly<Partial<Record<'kind' | 'originalCode' | 'originalMessage', string>>> };
+    readonly driverAdapterError?: {
+      readonly cause?: Readonly<Partial<Record<'kind' | 'originalCode' | 'originalMessage' | 'cause', string>>>;
+    };
     readonly code?: unknown;
     readonly message?: string;
   };
@@ -66,6 +75,9 @@ const PRISMA_CALL = /^\s*Invalid `[^\n]*` invocation(:| in\n[^\n]*)\n([ →]*(\d
 function failureOf(thrown: unknown): { readonly codes: readonly string[]; readonly message: string } {
   const { code, errno, errorCode, message, meta } = rootCause(thrown);
   const adapted = meta?.driverAdapterError?.cause;
+  // Prisma keeps only the message of the error that has prevented the connection.
+  if (adapted?.originalCode === MARIADB_POOL_TIMEOUT && adapted.cause)
+    return { codes: QUOTED_CODE.exec(adapted.cause) ?? [], message: adapted.cause };
   const codes = [code, errno, errorCode, meta?.code, adapted?.originalCode, adapted?.kind];
   return {
     codes: codes.flatMap((one) => (typeof one === 'string' || typeof one === 'number' ? String(one) : [])),

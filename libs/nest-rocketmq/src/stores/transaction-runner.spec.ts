@@ -51,6 +51,23 @@ describe('TransactionRunner', () => {
     expect(await outcome).toBe(expected);
   });
 
+  it.each([
+    [0, 5],
+    [10_000, 3],
+  ])('asks a pool that fails after %s ms for a connection %s times', async (afterMs, expected) => {
+    const clock = new FakeClock();
+    let requests = 0;
+    const transaction = async () => {
+      requests += 1;
+      await new Promise<void>((resolve) => clock.after(afterMs, resolve));
+      throw new Error('timeout exceeded when trying to connect');
+    };
+    const outcome = new TransactionRunner({ ...adapterOn({}, 10), transaction }, {}, clock).run(() => Promise.resolve()).catch(String);
+    await clock.advance(0);
+    await clock.advance(60_000);
+    expect([await outcome, requests]).toEqual([expect.stringContaining('DatabaseUnavailableError'), expected]);
+  });
+
   it('reports a long wait, ends it at the limit, and gives the slot to the next caller', async () => {
     const clock = new FakeClock();
     const runner = new TransactionRunner(adapterOn({}, 10), { transactionsMax: 1 }, clock);

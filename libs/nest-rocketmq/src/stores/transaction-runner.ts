@@ -221,6 +221,7 @@ export class TransactionRunner<Tx> {
     const settings = this.settingsOf(isSuspended ? { ...options, signal: undefined } : options);
     const progress = { hasStarted: false, hasConnected: false };
     const start = () => (progress.hasStarted = true);
+    const deadlineMs = this.clock.monotonic() + this.owner.waitMaxMs;
     for (let attempt = 1; ; attempt += 1) {
       settings.signal?.throwIfAborted();
       try {
@@ -231,7 +232,9 @@ export class TransactionRunner<Tx> {
       } catch (error) {
         if (progress.hasStarted || error instanceof DatabaseUnavailableError) throw error;
         // The pool may hand out a dead connection. And in InnoDB, two claims that wait for a transaction deadlock when it rolls back.
-        if (attempt === BEGIN_ATTEMPTS || !(progress.hasConnected || isOutage(error))) throw errorBeforeWork(error);
+        // The deadline is for a pool with a timeout of its own, which would otherwise be multiplied by the number of attempts.
+        const canRepeat = progress.hasConnected || (isOutage(error) && this.clock.monotonic() < deadlineMs);
+        if (attempt === BEGIN_ATTEMPTS || !canRepeat) throw errorBeforeWork(error);
       }
     }
   }

@@ -205,7 +205,7 @@ const typeOrmTransactional: OpenLibrary = async (dialect, url) => {
   });
 };
 
-const prisma: OpenLibrary = async (dialect, url) => {
+export const prisma: OpenLibrary = async (dialect, url) => {
   const client = await prismaClient(dialect, url);
   const extended = client.$extends({ query: { $allOperations: ({ args, query }) => query(args) } });
   return typed({

@@ -1,12 +1,13 @@
 import { eventually } from 'rocketmq-core/testing';
-import { StoreConfigurationError, type DatabaseDialect } from '../../../src/index.js';
+import { DatabaseUnavailableError, StoreConfigurationError, type DatabaseDialect } from '../../../src/index.js';
 import { rowsOf } from '../../../src/stores/database-adapter.js';
+import { causeText, isOutage } from '../../../src/stores/outage.js';
 import { abortedCalls } from './aborts.suite.js';
 import { idempotencyContract, lockingContract, MANY, sendingContract, startupContract } from './adapter.suite.js';
 import { checkRaces, keyRaces, relayRaces } from './dialect.suite.js';
-import { driver, libraries, type OpenLibrary } from './libraries.js';
+import { driver, libraries, prisma, type OpenLibrary } from './libraries.js';
 import { delayContract, orderContract, outboxFailures, outboxLimits, sharedOutbox } from './outbox.suite.js';
-import { numbers, Service } from './service.js';
+import { execute, numbers, Service } from './service.js';
 import { tableChecks } from './tables.suite.js';
 import { World, type DatabaseServer } from './world.js';
 
@@ -65,6 +66,31 @@ function outages(world: World, server: () => DatabaseServer): void {
   });
 }
 
+/** The `mariadb` connector behind Prisma keeps trying to connect, and reports every failure as a timeout of its pool. */
+function poolTimeouts(world: World, server: () => DatabaseServer): void {
+  it('uses up no attempt of a message while the database is down for longer than the pool of Prisma waits', async () => {
+    const library = await prisma('mysql', `${server().url}?acquireTimeout=3000&connectTimeout=3000`);
+    const service = await Service.start(world.testing, library, { relay: false, connectionTimeoutMs: 5000 });
+    await server().restart(async () => {
+      await expect(service.database.transaction(() => service.write(-1))).rejects.toThrow(DatabaseUnavailableError);
+      await service.template.sendBatch(world.topic, MANY);
+      await service.listen(world.topic, (value) => service.write(value), { maxReconsumeTimes: 0 });
+      await eventually(() => service.warnings.some((text) => text.includes('is waiting for its idempotency store')));
+    });
+    await world.testing.drain({ timeoutMs: 120_000 });
+    expect(await service.effects()).toEqual(MANY);
+    await service.app.close();
+    await library.close();
+  });
+
+  it('does not take an unknown user behind the pool of Prisma for an outage', async () => {
+    const stranger = await prisma('mysql', `${server().url.replace(/\/\/\w+@/, '//stranger:wrong@')}?connectTimeout=10000`);
+    const error = await execute(stranger, 'SELECT 1').catch((thrown: unknown) => thrown);
+    expect([isOutage(error), causeText(error)]).toEqual([false, expect.stringContaining('Access denied')]);
+    await stranger.close();
+  });
+}
+
 /** The whole contract on one real server. */
 export function describeServer(dialect: DatabaseDialect, start: () => Promise<DatabaseServer>): void {
   let server: DatabaseServer;
@@ -83,6 +109,7 @@ export function describeServer(dialect: DatabaseDialect, start: () => Promise<Da
     const world = new World(dialect, () => driver(dialect, server.url));
     for (const races of [checkRaces, keyRaces, relayRaces, abortedCalls, outboxLimits, outboxFailures, sharedOutbox]) races(world);
     outages(world, () => server);
+    if (dialect === 'mysql') poolTimeouts(world, () => server);
     tableChecks(world, () => server.url);
   });
 }
