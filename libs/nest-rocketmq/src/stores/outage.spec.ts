@@ -12,7 +12,7 @@ const ofPrisma7 = (originalCode: string, originalMessage: string) =>
     meta: { driverAdapterError: error(originalMessage, { cause: { originalCode, originalMessage, kind: 'postgres' } }) },
   });
 
-/** @param cause the message of the error that has prevented the connection */
+/** @param cause the message of the error that prevented the connection */
 const ofMariadbPool = (cause?: string) => {
   const originalMessage = 'pool failed to retrieve a connection from pool';
   const driverAdapterError = error(originalMessage, { cause: { originalCode: '45028', originalMessage, kind: 'mysql', cause } });
@@ -36,6 +36,15 @@ describe('isOutage', () => {
     ['an unknown host behind a pool of mariadb', ofMariadbPool('getaddrinfo EAI_AGAIN mysql')],
     ['a full server behind a pool of mariadb', ofMariadbPool('(conn:-1, no: 1040, SQLState: HY000) Too many connections')],
     ['a silent server behind a pool of mariadb', ofMariadbPool('(conn:-1, no: 45012, SQLState: 08S01) Connection timeout')],
+    ['an offline server behind a pool of mariadb', ofMariadbPool('(conn:8, no: 3032, SQLState: HY000) The server is in offline mode')],
+    [
+      'a connection that a pool of mariadb loses during the TLS handshake',
+      ofMariadbPool('Client network socket disconnected before secure TLS connection was established'),
+    ],
+    [
+      'a connection that a pool of mariadb loses during its initial SQL',
+      ofMariadbPool('(conn:8, no: 45030, SQLState: 08S01) Error executing initial sql command: (conn:8, no: 45009, SQLState: 08S01)'),
+    ],
     ['a lost connection of mariadb, through Prisma 7', ofPrisma7('45009', 'socket has unexpectedly been closed')],
     ['a pool timeout of mariadb without Prisma', error('pool timeout', { code: 'ER_GET_CONNECTION_TIMEOUT', errno: 45028 })],
     ['a full Redis 7', error("OOM command not allowed when used memory > 'maxmemory'. script: 6b1b, on @user_script:4.")],

@@ -5,11 +5,11 @@ export class DatabaseUnavailableError extends Error {
 
 const OUTAGE_CODES = [
   // Sockets and DNS. ENOENT is the missing Unix socket of a stopped server.
-  /^(ECONN\w+|ETIMEDOUT|EPIPE|EHOST\w+|ENET\w+|ENOTFOUND|EAI_AGAIN|ENOENT)$/,
+  /^(ECONN\w+|ETIMEDOUT|EPIPE|EHOST\w+|ENET\w+|ENOTFOUND|EAI_AGAIN|EADDRNOTAVAIL|ENOENT)$/,
   // PostgreSQL: connection exceptions, insufficient resources, operator intervention, a standby during a failover, and timeouts of locks and sessions.
   /^(080..|53...|57...|25006|25P0[34]|55P03)$/,
-  // MySQL and MariaDB: a full disk, too many connections, a shutdown, a lost or killed connection, a read-only server, and timeouts.
-  /^(1021|1114|1040|1203|1226|1053|1152|115[89]|116[01]|1927|4031|1290|1792|1836|1205|1969|3024|200[236]|2013)$/,
+  // MySQL and MariaDB: a full disk, too many connections, a shutdown, a lost or killed connection, a read-only or offline server, and timeouts.
+  /^(1021|1114|1040|1203|1226|1053|1152|115[89]|116[01]|1927|4031|1290|1792|1836|3032|1205|1969|3024|200[236]|2013)$/,
   /^PROTOCOL_CONNECTION_LOST$/,
   // The `mariadb` connector, which Prisma 7 uses for MySQL too: a closed or lost connection, and timeouts of the socket and the pool.
   /^450(01|09|12|13|19|26|28|42)$/,
@@ -24,14 +24,14 @@ const OUTAGE_CODES = [
  */
 const SERVER_CODE = /^(?!08P01|XX000|P[1-9])([0-9][0-9A-Z]{4}|P0\d{3}|[134]\d{3})$/;
 
-/** The pool of the `mariadb` connector reports this number whenever it has no connection in time, even if the reason is a wrong password. */
+/** The pool of the `mariadb` connector reports this number whenever it cannot provide a connection in time, even if the reason is a wrong password. */
 const MARIADB_POOL_TIMEOUT = '45028';
-/** The code within the message of a connection failure, such as `(conn:8, no: 1045, SQLState: 28000) …` or `connect ECONNREFUSED …`. */
-const QUOTED_CODE = /(?<=, no: )\d+|(?<=^\w+ )E[A-Z_]+\b/;
+/** The codes in the message of a connection failure, such as `(conn:8, no: 1045, SQLState: 28000) …` or `connect ECONNREFUSED …`. */
+const QUOTED_CODES = /(?<=, no: )\d+|(?<=^\w+ )E[A-Z_]+\b/g;
 
 /** Drivers, poolers and Redis report many failures without a code. */
 const OUTAGE_TEXTS = [
-  /\b(connection|socket|client)\b.*\b(terminated|closed|lost|ended|offline|error|not established)\b/i,
+  /\b(connection|socket|client)\b.*\b(terminated|disconnected|closed|lost|ended|offline|error|not established)\b/i,
   /\b(timeout|timed out|not connected|starting up|shutting down|ECONNREFUSED)\b/i,
   /can't reach|unable to start a transaction|no connections available|queue limit reached/i,
   /server conn crashed|server login has been failing|query_wait_timeout|no more connections allowed/,
@@ -75,9 +75,9 @@ const PRISMA_CALL = /^\s*Invalid `[^\n]*` invocation(:| in\n[^\n]*)\n([ →]*(\d
 function failureOf(thrown: unknown): { readonly codes: readonly string[]; readonly message: string } {
   const { code, errno, errorCode, message, meta } = rootCause(thrown);
   const adapted = meta?.driverAdapterError?.cause;
-  // Prisma keeps only the message of the error that has prevented the connection.
+  // Prisma keeps only the message of the error that prevented the connection.
   if (adapted?.originalCode === MARIADB_POOL_TIMEOUT && adapted.cause)
-    return { codes: QUOTED_CODE.exec(adapted.cause) ?? [], message: adapted.cause };
+    return { codes: adapted.cause.match(QUOTED_CODES) ?? [], message: adapted.cause };
   const codes = [code, errno, errorCode, meta?.code, adapted?.originalCode, adapted?.kind];
   return {
     codes: codes.flatMap((one) => (typeof one === 'string' || typeof one === 'number' ? String(one) : [])),

@@ -52,20 +52,25 @@ describe('TransactionRunner', () => {
   });
 
   it.each([
-    [0, 5],
-    [10_000, 3],
-  ])('asks a pool that fails after %s ms for a connection %s times', async (afterMs, expected) => {
+    [5, 0, 0],
+    [3, 10_000, 0],
+    [4, 10_000, 1],
+  ])('makes %s requests to a pool that fails after %s ms and has %s dead connections', async (expected, afterMs, dead) => {
     const clock = new FakeClock();
     let requests = 0;
-    const transaction = async () => {
+    const transaction: DatabaseAdapter<string>['transaction'] = async (work) => {
       requests += 1;
+      if (requests <= dead) return work('transaction');
       await new Promise<void>((resolve) => clock.after(afterMs, resolve));
       throw new Error('timeout exceeded when trying to connect');
     };
-    const outcome = new TransactionRunner({ ...adapterOn({}, 10), transaction }, {}, clock).run(() => Promise.resolve()).catch(String);
+    const runner = new TransactionRunner({ ...adapterOn({}, 10), transaction }, {}, clock);
+    const claim = () => Promise.reject(new Error('Connection terminated unexpectedly'));
+    const outcome = runner.runOnce(claim, () => Promise.resolve());
     await clock.advance(0);
     await clock.advance(60_000);
-    expect([await outcome, requests]).toEqual([expect.stringContaining('DatabaseUnavailableError'), expected]);
+    expect(await outcome).toMatchObject({ error: { name: 'DatabaseUnavailableError' } });
+    expect(requests).toBe(expected);
   });
 
   it('reports a long wait, ends it at the limit, and gives the slot to the next caller', async () => {

@@ -219,21 +219,22 @@ export class TransactionRunner<Tx> {
     // Transactions that wait for a second slot while they hold one would wait for each other.
     const isSuspended = this.owner.scope.getStore()?.isSuspended === true;
     const settings = this.settingsOf(isSuspended ? { ...options, signal: undefined } : options);
-    const progress = { hasStarted: false, hasConnected: false };
+    const progress = { hasStarted: false };
     const start = () => (progress.hasStarted = true);
     const deadlineMs = this.clock.monotonic() + this.owner.waitMaxMs;
     for (let attempt = 1; ; attempt += 1) {
       settings.signal?.throwIfAborted();
+      let hasConnected = false as boolean;
       try {
         return await this.open(isSuspended ? this.unlimited : this.slots, settings, (transaction) => {
-          progress.hasConnected = true;
+          hasConnected = true;
           return work(transaction, start);
         });
       } catch (error) {
         if (progress.hasStarted || error instanceof DatabaseUnavailableError) throw error;
         // The pool may hand out a dead connection. And in InnoDB, two claims that wait for a transaction deadlock when it rolls back.
-        // The deadline is for a pool with a timeout of its own, which would otherwise be multiplied by the number of attempts.
-        const canRepeat = progress.hasConnected || (isOutage(error) && this.clock.monotonic() < deadlineMs);
+        // Without the deadline, a pool's own timeout would be multiplied by the number of attempts.
+        const canRepeat = hasConnected || (isOutage(error) && this.clock.monotonic() < deadlineMs);
         if (attempt === BEGIN_ATTEMPTS || !canRepeat) throw errorBeforeWork(error);
       }
     }

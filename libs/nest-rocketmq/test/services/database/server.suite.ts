@@ -5,7 +5,7 @@ import { causeText, isOutage } from '../../../src/stores/outage.js';
 import { abortedCalls } from './aborts.suite.js';
 import { idempotencyContract, lockingContract, MANY, sendingContract, startupContract } from './adapter.suite.js';
 import { checkRaces, keyRaces, relayRaces } from './dialect.suite.js';
-import { driver, libraries, prisma, type OpenLibrary } from './libraries.js';
+import { driver, libraries, prisma, type Library, type OpenLibrary } from './libraries.js';
 import { delayContract, orderContract, outboxFailures, outboxLimits, sharedOutbox } from './outbox.suite.js';
 import { execute, numbers, Service } from './service.js';
 import { tableChecks } from './tables.suite.js';
@@ -68,9 +68,18 @@ function outages(world: World, server: () => DatabaseServer): void {
 
 /** The `mariadb` connector behind Prisma keeps trying to connect, and reports every failure as a timeout of its pool. */
 function poolTimeouts(world: World, server: () => DatabaseServer): void {
-  it('uses up no attempt of a message while the database is down for longer than the pool of Prisma waits', async () => {
-    const library = await prisma('mysql', `${server().url}?acquireTimeout=3000&connectTimeout=3000`);
+  let library: Library;
+  let app: Service['app'] | undefined;
+  afterEach(async () => {
+    await app?.close();
+    app = undefined;
+    await library.close();
+  });
+
+  it('uses up no attempt of a message while the database is down for longer than the pool waits', async () => {
+    library = await prisma('mysql', `${server().url}?acquireTimeout=3000&connectTimeout=3000`);
     const service = await Service.start(world.testing, library, { relay: false, connectionTimeoutMs: 5000 });
+    app = service.app;
     await server().restart(async () => {
       await expect(service.database.transaction(() => service.write(-1))).rejects.toThrow(DatabaseUnavailableError);
       await service.template.sendBatch(world.topic, MANY);
@@ -79,15 +88,12 @@ function poolTimeouts(world: World, server: () => DatabaseServer): void {
     });
     await world.testing.drain({ timeoutMs: 120_000 });
     expect(await service.effects()).toEqual(MANY);
-    await service.app.close();
-    await library.close();
   });
 
-  it('does not take an unknown user behind the pool of Prisma for an outage', async () => {
-    const stranger = await prisma('mysql', `${server().url.replace(/\/\/\w+@/, '//stranger:wrong@')}?connectTimeout=10000`);
-    const error = await execute(stranger, 'SELECT 1').catch((thrown: unknown) => thrown);
+  it('does not take a wrong password for an outage', async () => {
+    library = await prisma('mysql', `${server().url.replace('@', ':wrong@')}?connectTimeout=10000&allowPublicKeyRetrieval=true`);
+    const error = await execute(library, 'SELECT 1').catch((thrown: unknown) => thrown);
     expect([isOutage(error), causeText(error)]).toEqual([false, expect.stringContaining('Access denied')]);
-    await stranger.close();
   });
 }
 
@@ -109,7 +115,7 @@ export function describeServer(dialect: DatabaseDialect, start: () => Promise<Da
     const world = new World(dialect, () => driver(dialect, server.url));
     for (const races of [checkRaces, keyRaces, relayRaces, abortedCalls, outboxLimits, outboxFailures, sharedOutbox]) races(world);
     outages(world, () => server);
-    if (dialect === 'mysql') poolTimeouts(world, () => server);
+    if (dialect === 'mysql') describe('behind the pool of Prisma', () => poolTimeouts(world, () => server));
     tableChecks(world, () => server.url);
   });
 }
