@@ -47,7 +47,8 @@ async function installByName({ manager, node }, registry, folder) {
   const [command] = manager.split('@');
   const path = emptyProject(join(folder, command), { dependencies: nestOf('11.1.18') });
   const env = { ...(await environmentWith({ manager, node })), npm_config_registry: registry, YARN_REGISTRY: registry };
-  await run(command, ['add', 'nest-rocketmq'], { cwd: path, env });
+  // Two processes of Yarn 1 corrupt a cache that they share, and another check may be running Yarn.
+  await run(command, ['add', 'nest-rocketmq'], { cwd: path, env: { ...env, YARN_CACHE_FOLDER: join(folder, 'yarn-cache') } });
   return `${command} add nest-rocketmq: ${await runFull(path, env)}`;
 }
 
