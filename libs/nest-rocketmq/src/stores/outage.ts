@@ -71,18 +71,30 @@ function rootCause(thrown: unknown): DriverError {
 /** Prisma begins its message with the call that failed, which may be several numbered lines of the application's source code. */
 const PRISMA_CALL = /^\s*Invalid `[^\n]*` invocation(:| in\n[^\n]*)\n([ →]*(\d+( [^\n]*)?)?\n)*/;
 
-/** What the driver itself has reported. */
-function failureOf(thrown: unknown): { readonly codes: readonly string[]; readonly message: string } {
-  const { code, errno, errorCode, message, meta } = rootCause(thrown);
+interface Failure {
+  readonly codes: readonly string[];
+  readonly message: string;
+}
+
+/** The failure that prevented a pool of the `mariadb` connector from connecting. Prisma keeps only its message. */
+function failureBehindPool({ meta }: DriverError): Failure | undefined {
+  const { originalCode, cause } = meta?.driverAdapterError?.cause ?? {};
+  return originalCode === MARIADB_POOL_TIMEOUT && cause ? { codes: cause.match(QUOTED_CODES) ?? [], message: cause } : undefined;
+}
+
+function ownFailure({ code, errno, errorCode, message, meta }: DriverError): Failure {
   const adapted = meta?.driverAdapterError?.cause;
-  // Prisma keeps only the message of the error that prevented the connection.
-  if (adapted?.originalCode === MARIADB_POOL_TIMEOUT && adapted.cause)
-    return { codes: adapted.cause.match(QUOTED_CODES) ?? [], message: adapted.cause };
   const codes = [code, errno, errorCode, meta?.code, adapted?.originalCode, adapted?.kind];
   return {
     codes: codes.flatMap((one) => (typeof one === 'string' || typeof one === 'number' ? String(one) : [])),
     message: (adapted?.originalMessage ?? meta?.message ?? message ?? '').replace(PRISMA_CALL, '').trim(),
   };
+}
+
+/** What the driver itself has reported. */
+function failureOf(thrown: unknown): Failure {
+  const error = rootCause(thrown);
+  return failureBehindPool(error) ?? ownFailure(error);
 }
 
 /** The driver's reason for a failure. Node reports a refused connection to `localhost` with a code and an empty message. */

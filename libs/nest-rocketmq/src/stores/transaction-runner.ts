@@ -233,11 +233,14 @@ export class TransactionRunner<Tx> {
       } catch (error) {
         if (progress.hasStarted || error instanceof DatabaseUnavailableError) throw error;
         // The pool may hand out a dead connection. And in InnoDB, two claims that wait for a transaction deadlock when it rolls back.
-        // Without the deadline, a pool's own timeout would be multiplied by the number of attempts.
-        const canRepeat = hasConnected || (isOutage(error) && this.clock.monotonic() < deadlineMs);
-        if (attempt === BEGIN_ATTEMPTS || !canRepeat) throw errorBeforeWork(error);
+        if (attempt === BEGIN_ATTEMPTS || !(hasConnected || this.canReconnect(error, deadlineMs))) throw errorBeforeWork(error);
       }
     }
+  }
+
+  /** Without the deadline, a pool's own timeout would be multiplied by the number of attempts. */
+  private canReconnect(error: unknown, deadlineMs: number): boolean {
+    return isOutage(error) && this.clock.monotonic() < deadlineMs;
   }
 
   /** Work whose transaction has failed must not commit in another one. */
