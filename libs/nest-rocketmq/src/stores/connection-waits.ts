@@ -1,5 +1,5 @@
 import type { Clock } from 'rocketmq-core/client';
-import { DatabaseUnavailableError } from './outage.js';
+import { causeText, DatabaseUnavailableError } from './outage.js';
 import type { TransactionSlots } from './transaction-slots.js';
 
 /** The wait of one transaction, first for its slot and then for its connection. */
@@ -12,10 +12,17 @@ interface ConnectionWait {
   leave(): void;
 }
 
+/** A wait that continues after the pool has failed to connect. With a new limit for each request, the pool's own timeouts would add up. */
+export interface ConnectionRetry {
+  readonly sinceMs: number;
+  readonly error: unknown;
+}
+
 interface Waiter {
   readonly sinceMs: number;
   readonly slots: TransactionSlots;
   readonly admit: () => void;
+  readonly retry: ConnectionRetry | undefined;
 }
 
 /** A longer wait is reported. */
@@ -23,10 +30,10 @@ const SLOW_WAIT_MS = 5000;
 
 const lacksSlot = ({ slots, admit }: Waiter) => slots.isWaiting(admit);
 
-const causeOf = (waiter: Waiter) =>
-  lacksSlot(waiter)
-    ? `the limit of ${waiter.slots.limit} open transactions (transactionsMax) has been reached`
-    : 'the pool is exhausted, or the database is not responding';
+function causeOf(waiter: Waiter): string {
+  if (lacksSlot(waiter)) return `the limit of ${waiter.slots.limit} open transactions (transactionsMax) has been reached`;
+  return waiter.retry === undefined ? 'the pool is exhausted, or the database is not responding' : causeText(waiter.retry.error);
+}
 
 /** Limits how long transactions wait for a connection, and reports the slow waits. */
 export class ConnectionWaits {
@@ -48,10 +55,11 @@ export class ConnectionWaits {
     return waiter && `transactions have been waiting more than ${SLOW_WAIT_MS} ms for a database connection: ${causeOf(waiter)}`;
   }
 
-  begin(slots: TransactionSlots, isListener: boolean, onTimeout: (error: Error) => void): ConnectionWait {
+  begin(slots: TransactionSlots, isListener: boolean, onTimeout: (error: Error) => void, retry?: ConnectionRetry): ConnectionWait {
     let admit = (): void => undefined;
     const admitted = new Promise<void>((resolve) => (admit = resolve));
-    const waiter = { sinceMs: this.clock.monotonic(), slots, admit };
+    const nowMs = this.clock.monotonic();
+    const waiter = { sinceMs: retry?.sinceMs ?? nowMs, slots, admit, retry };
     let timeout: Error | undefined;
     let hasLeft = false;
     const stopWaiting = () => {
@@ -65,8 +73,9 @@ export class ConnectionWaits {
       if (lacksSlot(waiter)) slots.cancel(admit);
       else slots.release();
     };
-    const timer = this.clock.after(this.timeoutMs, () => {
-      timeout = new DatabaseUnavailableError(`timed out after ${this.timeoutMs} ms waiting for a database connection: ${causeOf(waiter)}`);
+    const timer = this.clock.after(Math.max(0, this.timeoutMs - (nowMs - waiter.sinceMs)), () => {
+      const text = `timed out after ${this.timeoutMs} ms waiting for a database connection: ${causeOf(waiter)}`;
+      timeout = new DatabaseUnavailableError(text, retry && { cause: retry.error });
       leave();
       onTimeout(timeout);
     });

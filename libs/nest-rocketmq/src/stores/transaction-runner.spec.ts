@@ -1,3 +1,4 @@
+import { sleep } from 'rocketmq-core/client';
 import { FakeClock } from 'rocketmq-core/testing';
 import type { DatabaseAdapter } from './database-adapter.js';
 import { TransactionRunner } from './transaction-runner.js';
@@ -41,7 +42,7 @@ describe('TransactionRunner', () => {
     const clock = new FakeClock();
     const transaction: DatabaseAdapter<string>['transaction'] = async (work) => {
       const result = await work('transaction');
-      await new Promise<void>((resolve) => clock.after(1000 + lateMs, resolve));
+      await sleep(clock, 1000 + lateMs);
       return result;
     };
     const runner = new TransactionRunner({ ...adapterOn({}, 10), transaction }, {}, clock);
@@ -61,7 +62,7 @@ describe('TransactionRunner', () => {
     const transaction: DatabaseAdapter<string>['transaction'] = async (work) => {
       requests += 1;
       if (requests <= dead) return work('transaction');
-      await new Promise<void>((resolve) => clock.after(afterMs, resolve));
+      await sleep(clock, afterMs);
       throw new Error('timeout exceeded when trying to connect');
     };
     const runner = new TransactionRunner({ ...adapterOn({}, 10), transaction }, {}, clock);
@@ -71,6 +72,40 @@ describe('TransactionRunner', () => {
     await clock.advance(60_000);
     expect(await outcome).toMatchObject({ error: { name: 'DatabaseUnavailableError' } });
     expect(requests).toBe(expected);
+  });
+
+  it('applies one limit to all requests for a connection, and reports the reason of the driver', async () => {
+    const clock = new FakeClock();
+    const cause = new Error('connect ECONNREFUSED 127.0.0.1:3306');
+    const transaction = () => sleep(clock, 29_000).then(() => Promise.reject(cause));
+    const runner = new TransactionRunner({ ...adapterOn({}, 10), transaction }, {}, clock);
+    const errors: unknown[] = [];
+    void runner.run(() => Promise.resolve()).catch((error: unknown) => errors.push(error));
+    await clock.advance(0);
+    await clock.advance(29_999);
+    expect([errors, runner.waits.problem]).toEqual([[], expect.stringContaining(cause.message)]);
+    await clock.advance(1);
+    expect(errors.map(String)).toEqual([
+      `DatabaseUnavailableError: timed out after 30000 ms waiting for a database connection: ${cause.message}`,
+    ]);
+    expect(errors[0]).toHaveProperty('cause', cause);
+  });
+
+  it('does not count the wait for a locked key toward the wait for the next connection', async () => {
+    const clock = new FakeClock();
+    const transaction: DatabaseAdapter<string>['transaction'] = (work) => sleep(clock, 10_000).then(() => work('transaction'));
+    const runner = new TransactionRunner({ ...adapterOn({}, 10), transaction }, {}, clock);
+    let claims = 0;
+    const claim = async () => {
+      claims += 1;
+      if (claims > 1) return {};
+      await sleep(clock, 25_000);
+      throw new Error('Deadlock found when trying to get lock');
+    };
+    const outcome = runner.runOnce(claim, () => Promise.resolve());
+    await clock.advance(0);
+    await clock.advance(60_000);
+    expect(await outcome).toBe('ran');
   });
 
   it('reports a long wait, ends it at the limit, and gives the slot to the next caller', async () => {

@@ -1,6 +1,6 @@
 import { InvalidInput, SystemClock, type Clock } from 'rocketmq-core/client';
 import { TransactionEndedError } from '../errors.js';
-import { ConnectionWaits } from './connection-waits.js';
+import { ConnectionWaits, type ConnectionRetry } from './connection-waits.js';
 import type { DatabaseAdapter, Query, DatabaseTransactionOptions } from './database-adapter.js';
 import type { Claim, CommitSteps, Dialect } from './dialect.js';
 import { DatabaseUnavailableError, errorBeforeWork, isOutage } from './outage.js';
@@ -48,6 +48,10 @@ const ignore = () => undefined;
 
 /** Another transaction has held a claim for the whole time that this one may wait. */
 class ClaimBusyError extends DatabaseUnavailableError {}
+
+/** The pool may hand out a dead connection. And in InnoDB, two claims that wait for a transaction deadlock when it rolls back. */
+const isRetryable = (error: unknown, hasConnected: boolean) =>
+  !(error instanceof DatabaseUnavailableError) && (hasConnected || isOutage(error));
 
 /** Decides whether a statement of the application's ordinary client belongs to the transaction of the calling code. */
 function transactionToJoin<Tx>(frame: Frame<ManagedTransaction<Tx>> | undefined): ManagedTransaction<Tx> | undefined {
@@ -219,28 +223,25 @@ export class TransactionRunner<Tx> {
     // Transactions that wait for a second slot while they hold one would wait for each other.
     const isSuspended = this.owner.scope.getStore()?.isSuspended === true;
     const settings = this.settingsOf(isSuspended ? { ...options, signal: undefined } : options);
-    const progress = { hasStarted: false };
-    const start = () => (progress.hasStarted = true);
-    const deadlineMs = this.clock.monotonic() + this.owner.waitMaxMs;
+    const slots = isSuspended ? this.unlimited : this.slots;
+    let retry: ConnectionRetry | undefined;
     for (let attempt = 1; ; attempt += 1) {
       settings.signal?.throwIfAborted();
+      const sinceMs = retry === undefined ? this.clock.monotonic() : retry.sinceMs;
       let hasConnected = false as boolean;
+      let hasStarted = false as boolean;
+      const onConnected: Work<Tx, T> = (transaction) => {
+        hasConnected = true;
+        return work(transaction, () => (hasStarted = true));
+      };
       try {
-        return await this.open(isSuspended ? this.unlimited : this.slots, settings, (transaction) => {
-          hasConnected = true;
-          return work(transaction, start);
-        });
+        return await this.open(slots, settings, onConnected, retry);
       } catch (error) {
-        if (progress.hasStarted || error instanceof DatabaseUnavailableError) throw error;
-        // The pool may hand out a dead connection. And in InnoDB, two claims that wait for a transaction deadlock when it rolls back.
-        if (attempt === BEGIN_ATTEMPTS || !(hasConnected || this.canReconnect(error, deadlineMs))) throw errorBeforeWork(error);
+        if (hasStarted) throw error;
+        if (attempt === BEGIN_ATTEMPTS || !isRetryable(error, hasConnected)) throw errorBeforeWork(error);
+        retry = hasConnected ? undefined : { sinceMs, error };
       }
     }
-  }
-
-  /** Without the deadline, a pool's own timeout would be multiplied by the number of attempts. */
-  private canReconnect(error: unknown, deadlineMs: number): boolean {
-    return isOutage(error) && this.clock.monotonic() < deadlineMs;
   }
 
   /** Work whose transaction has failed must not commit in another one. */
@@ -264,14 +265,14 @@ export class TransactionRunner<Tx> {
     };
   }
 
-  private open<T>(slots: TransactionSlots, settings: Settings, work: Work<Tx, T>): Promise<T> {
+  private open<T>(slots: TransactionSlots, settings: Settings, work: Work<Tx, T>, retry?: ConnectionRetry): Promise<T> {
     const { signal, isolationLevel, timeoutMs, timeoutError, isApplication } = settings;
     return new Promise((resolve, rejectWith) => {
       // The error of the work is passed on, whatever its type.
       const reject: (error: unknown) => void = rejectWith;
       let transaction: ManagedTransaction<Tx> | undefined;
       const abort = () => transaction?.abort(signal?.reason);
-      const wait = this.waits.begin(slots, settings.isListener === true, reject);
+      const wait = this.waits.begin(slots, settings.isListener === true, reject, retry);
       const onAbandoned = (error: unknown) => {
         if (transaction?.isGuarded === true) wait.leave();
         reject(error);
