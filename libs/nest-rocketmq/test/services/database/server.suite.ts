@@ -68,18 +68,17 @@ function outages(world: World, server: () => DatabaseServer): void {
 
 /** The `mariadb` connector behind Prisma keeps trying to connect, and reports every failure as a timeout of its pool. */
 function poolTimeouts(world: World, server: () => DatabaseServer): void {
-  let library: Library;
-  let app: Service['app'] | undefined;
-  afterEach(async () => {
-    await app?.close();
-    app = undefined;
-    await library.close();
-  });
+  const opened: Library[] = [];
+  const open = async (url: string) => {
+    const library = await prisma('mysql', url);
+    opened.push(library);
+    return library;
+  };
+  afterAll(() => Promise.all(opened.map((library) => library.close())));
 
   it('uses up no attempt of a message while the database is down for longer than the pool waits', async () => {
-    library = await prisma('mysql', `${server().url}?acquireTimeout=3000&connectTimeout=3000`);
-    const service = await Service.start(world.testing, library, { relay: false, connectionTimeoutMs: 5000 });
-    app = service.app;
+    const library = await open(`${server().url}?acquireTimeout=3000&connectTimeout=3000`);
+    const service = await world.start({ relay: false, connectionTimeoutMs: 5000 }, library);
     await server().restart(async () => {
       await expect(service.database.transaction(() => service.write(-1))).rejects.toThrow(DatabaseUnavailableError);
       await service.template.sendBatch(world.topic, MANY);
@@ -91,7 +90,7 @@ function poolTimeouts(world: World, server: () => DatabaseServer): void {
   });
 
   it('does not take a wrong password for an outage', async () => {
-    library = await prisma('mysql', `${server().url.replace('@', ':wrong@')}?connectTimeout=10000&allowPublicKeyRetrieval=true`);
+    const library = await open(`${server().url.replace('@', ':wrong@')}?connectTimeout=10000&allowPublicKeyRetrieval=true`);
     const error = await execute(library, 'SELECT 1').catch((thrown: unknown) => thrown);
     expect([isOutage(error), causeText(error)]).toEqual([false, expect.stringContaining('Access denied')]);
   });

@@ -48,8 +48,8 @@ export class World {
     return `next-${this.tests}`;
   }
 
-  async start(options: ServiceOptions = {}): Promise<Service> {
-    const service = await Service.start(this.testing, this.library, options);
+  async start(options: ServiceOptions = {}, library = this.library): Promise<Service> {
+    const service = await Service.start(this.testing, library, options);
     this.services.push(service);
     return service;
   }
