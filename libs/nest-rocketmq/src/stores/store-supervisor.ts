@@ -11,6 +11,9 @@ const PURGE_INTERVAL_MS = 5 * 60_000;
 
 type Task = Pick<Loop, 'start' | 'stop'> & { readonly problem?: string | undefined };
 
+const problemOf = ({ name }: SupervisedStore, cause: unknown) =>
+  `${name} is ${isOutage(cause) ? 'unavailable' : 'not working'}: ${causeText(cause)}`;
+
 /** Looks after the stores of one connection: checks them at startup, purges them, runs their relays, and reports their problems to log and health. */
 export class StoreSupervisor {
   private readonly stores = new Set<SupervisedStore>();
@@ -79,11 +82,11 @@ export class StoreSupervisor {
   /** A store that is merely down passes, and is checked again until it answers. @throws StoreConfigurationError */
   async check(store: SupervisedStore): Promise<void> {
     try {
-      await within(this.clock, ANSWER_TIMEOUT_MS, store.check(), DatabaseUnavailableError);
+      await within(this.clock, ANSWER_TIMEOUT_MS, this.runCheck(store), DatabaseUnavailableError);
       this.unchecked.delete(store);
     } catch (cause) {
-      if (!isOutage(cause)) throw new StoreConfigurationError(`${store.name} is not working: ${causeText(cause)}`, { cause });
-      this.unchecked.set(store, `${store.name} is unavailable: ${causeText(cause)}`);
+      if (!isOutage(cause)) throw new StoreConfigurationError(problemOf(store, cause), { cause });
+      if (!this.unchecked.has(store)) this.unchecked.set(store, problemOf(store, cause));
     }
     this.logProblems();
   }
@@ -104,6 +107,16 @@ export class StoreSupervisor {
     }));
   }
 
+  /** Records the reason for a failure even if it arrives after the timeout. The pool of `mariadb` takes 10 seconds to report a wrong password. */
+  private async runCheck(store: SupervisedStore): Promise<void> {
+    try {
+      await store.check();
+    } catch (cause) {
+      if (this.unchecked.has(store)) this.unchecked.set(store, problemOf(store, cause));
+      throw cause;
+    }
+  }
+
   /** Logs the problems that are new since the last call. */
   private logProblems(): void {
     const { problems, logged } = this;
@@ -116,8 +129,7 @@ export class StoreSupervisor {
   }
 
   private async watch(): Promise<void> {
-    for (const store of this.unchecked.keys())
-      await this.check(store).catch((error: unknown) => this.unchecked.set(store, (error as StoreConfigurationError).message));
+    for (const store of this.unchecked.keys()) await this.check(store).catch(() => undefined);
     this.logProblems();
   }
 
