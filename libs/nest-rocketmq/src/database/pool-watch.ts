@@ -32,8 +32,9 @@ export class PoolWatch {
     const names = isPoolSlow ? this.runningListeners() : [];
     if (problem === undefined || names.length === 0) return problem;
     return (
-      `${problem}. Calls to ${names.join(', ')} are running, and may each hold one connection while waiting for a second one. Make each call use a ` +
-      'single connection with @Idempotent() and joinTransactions: true, or keep the concurrency of these listeners below the pool size'
+      `${problem}. Calls to ${names.join(', ')} are running. If the database is available, each call may be holding one connection while waiting for ` +
+      'a second one. In that case, make each call use a single connection with @Idempotent() and joinTransactions: true, or keep the concurrency of ' +
+      'these listeners below the pool size'
     );
   }
 
