@@ -1,5 +1,5 @@
 import type { Clock } from 'rocketmq-core/client';
-import { causeText, DatabaseUnavailableError } from './outage.js';
+import { causeText, DatabaseUnavailableError, isOutage } from './outage.js';
 import type { TransactionSlots } from './transaction-slots.js';
 
 /** The wait of one transaction, first for its slot and then for its connection. */
@@ -12,32 +12,25 @@ interface ConnectionWait {
   leave(): void;
 }
 
-/** A wait that continues after the pool has failed to connect. With a new limit for each request, the pool's own timeouts would add up. */
-export interface ConnectionRetry {
-  readonly sinceMs: number;
-  readonly error: unknown;
-}
-
 interface Waiter {
   readonly sinceMs: number;
   readonly slots: TransactionSlots;
   readonly admit: () => void;
-  readonly retry: ConnectionRetry | undefined;
+  readonly isListener: boolean;
+  readonly fail: (error: Error) => void;
 }
 
 /** A longer wait is reported. */
 const SLOW_WAIT_MS = 5000;
+const NO_CONNECTION = 'the pool is exhausted, or the database is not responding';
 
 const lacksSlot = ({ slots, admit }: Waiter) => slots.isWaiting(admit);
-
-function causeOf(waiter: Waiter): string {
-  if (lacksSlot(waiter)) return `the limit of ${waiter.slots.limit} open transactions (transactionsMax) has been reached`;
-  return waiter.retry === undefined ? 'the pool is exhausted, or the database is not responding' : causeText(waiter.retry.error);
-}
 
 /** Limits how long transactions wait for a connection, and reports the slow waits. */
 export class ConnectionWaits {
   private readonly waiters = new Set<Waiter>();
+  /** The pool's latest failure since it last provided a connection. It also explains the waits that have not reached the pool. */
+  private outage: { readonly cause: unknown } | undefined;
 
   constructor(
     private readonly clock: Clock,
@@ -52,15 +45,21 @@ export class ConnectionWaits {
   get problem(): string | undefined {
     const slow = this.slow();
     const waiter = slow.find((one) => !lacksSlot(one)) ?? slow[0];
-    return waiter && `transactions have been waiting more than ${SLOW_WAIT_MS} ms for a database connection: ${causeOf(waiter)}`;
+    return waiter && `transactions have been waiting more than ${SLOW_WAIT_MS} ms for a database connection: ${this.causeOf(waiter)}`;
   }
 
-  begin(slots: TransactionSlots, isListener: boolean, onTimeout: (error: Error) => void, retry?: ConnectionRetry): ConnectionWait {
+  /** @param sinceMs when the transaction first asked for this connection. With a new limit for each request, the pool's own timeouts would add up */
+  begin(slots: TransactionSlots, isListener: boolean, onFailure: (error: Error) => void, sinceMs?: number): ConnectionWait {
     let admit = (): void => undefined;
     const admitted = new Promise<void>((resolve) => (admit = resolve));
     const nowMs = this.clock.monotonic();
-    const waiter = { sinceMs: retry?.sinceMs ?? nowMs, slots, admit, retry };
-    let timeout: Error | undefined;
+    let failure: Error | undefined;
+    const fail = (error: Error) => {
+      failure = error;
+      leave();
+      onFailure(error);
+    };
+    const waiter = { sinceMs: sinceMs ?? nowMs, slots, admit, isListener, fail };
     let hasLeft = false;
     const stopWaiting = () => {
       timer.cancel();
@@ -74,18 +73,33 @@ export class ConnectionWaits {
       else slots.release();
     };
     const timer = this.clock.after(Math.max(0, this.timeoutMs - (nowMs - waiter.sinceMs)), () => {
-      const text = `timed out after ${this.timeoutMs} ms waiting for a database connection: ${causeOf(waiter)}`;
-      timeout = new DatabaseUnavailableError(text, retry && { cause: retry.error });
-      leave();
-      onTimeout(timeout);
+      const text = `timed out after ${this.timeoutMs} ms waiting for a database connection: ${this.causeOf(waiter)}`;
+      fail(new DatabaseUnavailableError(text, this.outage));
     });
     const end = () => {
+      this.outage = undefined;
       stopWaiting();
-      if (timeout !== undefined) throw timeout;
+      if (failure !== undefined) throw failure;
     };
     this.waiters.add(waiter);
     slots.take(admit, isListener);
     return { admitted, end, leave };
+  }
+
+  /** @param cause the error of a request that has not received a connection */
+  recordFailure(cause: unknown): void {
+    if (!(cause instanceof DatabaseUnavailableError) && isOutage(cause)) this.outage = { cause };
+  }
+
+  abortListeners(): void {
+    const error = new DatabaseUnavailableError('the application shut down while the listener was waiting for a database connection');
+    // The newest first, so that a released slot does not admit another listener to the pool.
+    for (const waiter of [...this.waiters].reverse()) if (waiter.isListener) waiter.fail(error);
+  }
+
+  private causeOf(waiter: Waiter): string {
+    if (this.outage !== undefined) return `${NO_CONNECTION} (${causeText(this.outage.cause)})`;
+    return lacksSlot(waiter) ? `the limit of ${waiter.slots.limit} open transactions (transactionsMax) has been reached` : NO_CONNECTION;
   }
 
   private slow(): Waiter[] {

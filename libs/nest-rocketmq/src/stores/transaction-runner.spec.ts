@@ -86,9 +86,62 @@ describe('TransactionRunner', () => {
     expect([errors, runner.waits.problem]).toEqual([[], expect.stringContaining(cause.message)]);
     await clock.advance(1);
     expect(errors.map(String)).toEqual([
-      `DatabaseUnavailableError: timed out after 30000 ms waiting for a database connection: ${cause.message}`,
+      `DatabaseUnavailableError: timed out after 30000 ms waiting for a database connection: the pool is exhausted, or the database is not responding (${cause.message})`,
     ]);
     expect(errors[0]).toHaveProperty('cause', cause);
+  });
+
+  it('reports an outage to callers that wait for a slot, until the pool connects again', async () => {
+    const clock = new FakeClock();
+    let isDown = true;
+    const transaction: DatabaseAdapter<string>['transaction'] = (work) =>
+      isDown ? sleep(clock, 20_000).then(() => Promise.reject(new Error('connect ECONNREFUSED'))) : work('transaction');
+    const runner = new TransactionRunner({ ...adapterOn({}, 10), transaction }, { transactionsMax: 1 }, clock);
+    const run = () => runner.run(() => sleep(clock, 40_000)).catch(String);
+    const duringOutage = Promise.all([run(), run(), run()]);
+    await clock.advance(0);
+    await clock.advance(60_000);
+    expect(await duringOutage).toEqual(Array(3).fill(expect.stringContaining('ECONNREFUSED')));
+    isDown = false;
+    const afterOutage = Promise.all([run(), run()]);
+    await clock.advance(0);
+    await clock.advance(60_000);
+    expect(await afterOutage).toEqual([undefined, expect.stringContaining('transactionsMax')]);
+  });
+
+  it.each([
+    ['fails', 'DatabaseUnavailableError'],
+    ['connects', 'committed'],
+  ])('makes no further request and starts no listener when the pool %s after the shutdown', async (end, ofOtherCaller) => {
+    const clock = new FakeClock();
+    let [requests, calls] = [0, 0];
+    const transaction: DatabaseAdapter<string>['transaction'] = async (work) => {
+      requests += 1;
+      await sleep(clock, 1000);
+      if (end === 'fails') throw new Error('Unable to start a transaction in the given time');
+      return work('transaction');
+    };
+    const runner = new TransactionRunner({ ...adapterOn({}, 10), transaction }, { transactionsMax: 2 }, clock);
+    const outcomes = [
+      runner.run(() => Promise.resolve('committed')),
+      ...[1, 2, 3].map(() => runner.run(() => Promise.resolve((calls += 1)), { isListener: true })),
+    ].map((outcome) => outcome.catch((error: unknown) => (error as Error).name));
+    await clock.advance(0);
+    await runner.abortListeners();
+    await clock.advance(60_000);
+    expect(await Promise.all(outcomes)).toEqual([ofOtherCaller, ...Array<string>(3).fill('DatabaseUnavailableError')]);
+    expect({ requests, calls }).toEqual({ requests: 2, calls: 0 });
+  });
+
+  it('still replaces a dead connection for a transaction that begins in a later shutdown hook', async () => {
+    const clock = new FakeClock();
+    let requests = 0;
+    const transaction: DatabaseAdapter<string>['transaction'] = (work) =>
+      (requests += 1) === 1 ? Promise.reject(new Error('Connection terminated unexpectedly')) : work('transaction');
+    const runner = new TransactionRunner({ ...adapterOn({}, 10), transaction }, {}, clock);
+    await runner.abortListeners();
+    await clock.advance(1);
+    expect(await runner.run(() => Promise.resolve('committed'))).toBe('committed');
   });
 
   it('does not count the wait for a locked key toward the wait for the next connection', async () => {

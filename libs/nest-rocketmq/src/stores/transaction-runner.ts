@@ -1,6 +1,6 @@
 import { InvalidInput, SystemClock, type Clock } from 'rocketmq-core/client';
 import { TransactionEndedError } from '../errors.js';
-import { ConnectionWaits, type ConnectionRetry } from './connection-waits.js';
+import { ConnectionWaits } from './connection-waits.js';
 import type { DatabaseAdapter, Query, DatabaseTransactionOptions } from './database-adapter.js';
 import type { Claim, CommitSteps, Dialect } from './dialect.js';
 import { DatabaseUnavailableError, errorBeforeWork, isOutage } from './outage.js';
@@ -49,10 +49,6 @@ const ignore = () => undefined;
 /** Another transaction has held a claim for the whole time that this one may wait. */
 class ClaimBusyError extends DatabaseUnavailableError {}
 
-/** The pool may hand out a dead connection. And in InnoDB, two claims that wait for a transaction deadlock when it rolls back. */
-const isRetryable = (error: unknown, hasConnected: boolean) =>
-  !(error instanceof DatabaseUnavailableError) && (hasConnected || isOutage(error));
-
 /** Decides whether a statement of the application's ordinary client belongs to the transaction of the calling code. */
 function transactionToJoin<Tx>(frame: Frame<ManagedTransaction<Tx>> | undefined): ManagedTransaction<Tx> | undefined {
   const transaction = frame?.transaction;
@@ -72,6 +68,7 @@ export class TransactionRunner<Tx> {
   private readonly slots: TransactionSlots;
   private readonly ofListeners = new Set<ManagedTransaction<Tx>>();
   private readonly unlimited = new TransactionSlots(Infinity);
+  private shutdownAtMs = -Infinity;
 
   /** @param clock not that of the connection, which tests move ahead while the database keeps real time */
   constructor(
@@ -179,6 +176,8 @@ export class TransactionRunner<Tx> {
 
   /** Rolls back the transactions of listener calls that have outlasted the drain. Their messages are redelivered, and a pool cannot close before. */
   async abortListeners(): Promise<void> {
+    this.shutdownAtMs = this.clock.monotonic();
+    this.waits.abortListeners();
     const abort = (transaction: ManagedTransaction<Tx>) =>
       new Promise((resolve) => {
         transaction.onEnd(resolve);
@@ -224,10 +223,9 @@ export class TransactionRunner<Tx> {
     const isSuspended = this.owner.scope.getStore()?.isSuspended === true;
     const settings = this.settingsOf(isSuspended ? { ...options, signal: undefined } : options);
     const slots = isSuspended ? this.unlimited : this.slots;
-    let retry: ConnectionRetry | undefined;
+    let sinceMs = this.clock.monotonic();
     for (let attempt = 1; ; attempt += 1) {
       settings.signal?.throwIfAborted();
-      const sinceMs = retry === undefined ? this.clock.monotonic() : retry.sinceMs;
       let hasConnected = false as boolean;
       let hasStarted = false as boolean;
       const onConnected: Work<Tx, T> = (transaction) => {
@@ -235,13 +233,20 @@ export class TransactionRunner<Tx> {
         return work(transaction, () => (hasStarted = true));
       };
       try {
-        return await this.open(slots, settings, onConnected, retry);
+        return await this.open(slots, settings, onConnected, sinceMs);
       } catch (error) {
         if (hasStarted) throw error;
-        if (attempt === BEGIN_ATTEMPTS || !isRetryable(error, hasConnected)) throw errorBeforeWork(error);
-        retry = hasConnected ? undefined : { sinceMs, error };
+        if (attempt === BEGIN_ATTEMPTS || !this.isRetryable(error, hasConnected, sinceMs)) throw errorBeforeWork(error);
+        if (hasConnected) sinceMs = this.clock.monotonic();
       }
     }
+  }
+
+  private isRetryable(error: unknown, hasConnected: boolean, sinceMs: number): boolean {
+    // Prisma rejects pending requests when it disconnects. A retry would reopen its pool, which then keeps the process alive.
+    if (sinceMs <= this.shutdownAtMs || error instanceof DatabaseUnavailableError) return false;
+    // The pool may hand out a dead connection. And in InnoDB, two claims that wait for a transaction deadlock when it rolls back.
+    return hasConnected || isOutage(error);
   }
 
   /** Work whose transaction has failed must not commit in another one. */
@@ -265,14 +270,14 @@ export class TransactionRunner<Tx> {
     };
   }
 
-  private open<T>(slots: TransactionSlots, settings: Settings, work: Work<Tx, T>, retry?: ConnectionRetry): Promise<T> {
+  private open<T>(slots: TransactionSlots, settings: Settings, work: Work<Tx, T>, sinceMs?: number): Promise<T> {
     const { signal, isolationLevel, timeoutMs, timeoutError, isApplication } = settings;
     return new Promise((resolve, rejectWith) => {
       // The error of the work is passed on, whatever its type.
       const reject: (error: unknown) => void = rejectWith;
       let transaction: ManagedTransaction<Tx> | undefined;
       const abort = () => transaction?.abort(signal?.reason);
-      const wait = this.waits.begin(slots, settings.isListener === true, reject, retry);
+      const wait = this.waits.begin(slots, settings.isListener === true, reject, sinceMs);
       const onAbandoned = (error: unknown) => {
         if (transaction?.isGuarded === true) wait.leave();
         reject(error);
@@ -297,6 +302,7 @@ export class TransactionRunner<Tx> {
       };
       const end = (failure?: { readonly error: unknown }) => {
         signal?.removeEventListener('abort', abort);
+        if (transaction === undefined && signal?.aborted !== true) this.waits.recordFailure(failure?.error);
         wait.leave();
         return transaction?.close(failure) ?? failure?.error;
       };
