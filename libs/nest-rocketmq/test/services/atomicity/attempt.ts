@@ -19,8 +19,8 @@ export interface AttemptParts {
 interface Place {
   /** Runs a statement in the innermost transaction. */
   readonly run: Run;
-  /** Collects the effects that the code has seen succeed. */
-  readonly effects: string[];
+  /** Records an effect that the code has seen succeed. */
+  readonly record: (id: string) => void;
   readonly isInSavepoint: boolean;
 }
 
@@ -33,7 +33,8 @@ export class Attempt {
   readonly stuck = signal();
   /** Lets a stuck attempt go on. */
   readonly released = signal();
-  private readonly effectLists: string[][] = [];
+  /** The rows and messages that must exist if this attempt has committed. */
+  readonly effects: string[] = [];
   private readonly tasks: Promise<unknown>[] = [];
   private count = 0;
   private hasWaited = false;
@@ -46,17 +47,11 @@ export class Attempt {
     private readonly faults: { readonly areOn: boolean; readonly canWait: boolean; readonly row: number },
   ) {}
 
-  /** The rows and messages that must exist if this attempt has committed. */
-  get effects(): string[] {
-    return this.effectLists.flat().sort();
-  }
-
   async run(steps: readonly Step[]): Promise<void> {
     const { service, library } = this.parts;
-    const effects: string[] = [];
-    this.effectLists.push(effects);
+    const record = (id: string) => this.effects.push(id);
     this.transaction = service.database.current();
-    const place = { run: (text: string) => library.write(this.transaction, text), effects, isInSavepoint: false };
+    const place = { run: (text: string) => library.write(this.transaction, text), record, isInSavepoint: false };
     await this.track(this.dooming('the method threw', this.sequence(steps, place)));
     // The timeout of the listener has ended with its method.
     this.released.fire();
@@ -114,18 +109,18 @@ export class Attempt {
     return `${this.name}/${kind}${(this.count += 1)}`;
   }
 
-  private async write(way: number, { run, effects }: Place): Promise<void> {
+  private async write(way: number, { run, record }: Place): Promise<void> {
     const { library, joins } = this.parts;
     const ways = [(id: string) => run(insert(id)), ...(joins ? library.ordinary.inserts : [])];
     const id = this.nextId('row');
     await ways[way % ways.length]?.(id);
-    effects.push(id);
+    record(id);
   }
 
-  private async send({ effects }: Place): Promise<void> {
+  private async send({ record }: Place): Promise<void> {
     const id = this.nextId('message');
     await this.parts.service.outbox.add(this.transaction, this.parts.topic, id, { shardingKey: this.name });
-    effects.push(id);
+    record(id);
   }
 
   private join(way: number, steps: readonly Step[], place: Place): Promise<unknown> {
@@ -134,10 +129,14 @@ export class Attempt {
     const ways = [own, ...(joins ? library.ordinary.transactions : [])];
     const begin = ways[way % ways.length] ?? own;
     return begin((run) => {
-      const before = this.effects.length;
-      return this.sequence(steps, { ...place, run }).catch((error: unknown) => {
+      let hasEffects = false;
+      const record = (id: string) => {
+        hasEffects = true;
+        place.record(id);
+      };
+      return this.sequence(steps, { ...place, run, record }).catch((error: unknown) => {
         // A transaction whose only statement was refused has nothing to undo.
-        if (this.effects.length > before || error instanceof PlannedError) this.doom ??= 'a joined transaction failed';
+        if (hasEffects || error instanceof PlannedError) this.doom ??= 'a joined transaction failed';
         throw error;
       });
     });
@@ -147,8 +146,8 @@ export class Attempt {
     const { savepoint } = this.parts.library.ordinary;
     if (savepoint === undefined || place.isInSavepoint) return this.sequence(steps, place);
     const effects: string[] = [];
-    await savepoint(this.transaction, (run) => this.sequence(steps, { run, effects, isInSavepoint: true })).then(
-      () => this.effectLists.push(effects),
+    await savepoint(this.transaction, (run) => this.sequence(steps, { run, record: (id) => effects.push(id), isInSavepoint: true })).then(
+      () => effects.forEach(place.record),
       (error: unknown) => (this.faults.areOn ? undefined : Promise.reject(error as Error)),
     );
   }
