@@ -25,7 +25,7 @@ export class Savepoints {
 
   /** @param replaces true in MySQL, which deletes an earlier savepoint of the same name, where PostgreSQL only hides it */
   set(name: string, issuer: Issuer, replaces: boolean): void {
-    const earlier = replaces ? this.open.findIndex((savepoint) => savepoint.name === name) : -1;
+    const earlier = replaces ? this.indexOf(name) : -1;
     if (earlier !== -1) this.open.splice(earlier, 1);
     this.open.push({ ...issuer, name, isShared: false });
   }
@@ -36,7 +36,7 @@ export class Savepoints {
 
   /** @returns false when the rollback would undo the work of other code */
   rollBackTo(name: string, issuer: Issuer): boolean {
-    const at = this.open.findLastIndex((savepoint) => savepoint.name === name);
+    const at = this.indexOf(name);
     // A savepoint is unknown when it was set in a list of statements, or when parallel code has confused the library's count.
     if (at === -1) return this.open.length === 0;
     if (this.open[at]?.isShared === true || !this.ownsFrom(at, issuer)) return false;
@@ -45,11 +45,18 @@ export class Savepoints {
   }
 
   /** @returns false when the statement must be left out, because it would destroy a savepoint of other code */
-  release(name: string, issuer: Issuer): boolean {
-    const at = this.open.findLastIndex((savepoint) => savepoint.name === name);
-    if (at === -1 || !this.ownsFrom(at, issuer)) return false;
-    this.open.length = at;
-    return true;
+  mayRelease(name: string, issuer: Issuer): boolean {
+    const at = this.indexOf(name);
+    return at !== -1 && this.ownsFrom(at, issuer);
+  }
+
+  /** Must wait for the server's confirmation: PostgreSQL refuses a release after a failed statement, and a rollback to the savepoint then follows. */
+  release(name: string): void {
+    this.open.length = this.indexOf(name);
+  }
+
+  private indexOf(name: string): number {
+    return this.open.findLastIndex((savepoint) => savepoint.name === name);
   }
 
   private ownsFrom(at: number, issuer: Issuer): boolean {

@@ -254,12 +254,13 @@ export class StatementGate {
 
   private async forward<T>(statement: Statement, issuer: Issuer, send: Send<T>): Promise<T | undefined> {
     const { kind } = statement;
-    if (kind === 'release' && !this.savepoints.release(savepointOf(statement), issuer)) return undefined;
+    if (kind === 'release' && !this.savepoints.mayRelease(savepointOf(statement), issuer)) return undefined;
     this.assertAllowed(statement, issuer);
     // A procedure that fails may have written before.
     if (kind === 'procedure') this.recordWrite(issuer);
     const result = await this.send(this.watched(kind, send));
     if (kind === 'savepoint') this.savepoints.set(savepointOf(statement), issuer, this.parts.server.dialect === 'mysql');
+    if (kind === 'release') this.savepoints.release(savepointOf(statement));
     return result;
   }
 
