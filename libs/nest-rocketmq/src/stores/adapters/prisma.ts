@@ -4,6 +4,7 @@ import { rowsOf, type DatabaseAdapter, type DatabaseDialect } from '../database-
 import { OWN_STATEMENT, type FindTransaction, type GuardedTransaction, type Participant, type Protected } from '../transaction/guard.js';
 import { isolationLevelIn, type IsolationLevel } from '../transaction/statement.js';
 import { hasMethods, override } from './pools.js';
+import { runNested } from './prisma-savepoint.js';
 
 /** `itx` is an interactive transaction, and `batch` the array form of `$transaction`. */
 interface Handle {
@@ -104,29 +105,15 @@ function interceptRequests(root: Client, open: OpenTransactions, find: FindTrans
   });
 }
 
-/** Prisma sets the savepoint of a nested transaction inside its engine. The gate only learns of it, to notice writes of parallel code. */
-function nest(transaction: GuardedTransaction, work: () => Promise<unknown>): Promise<unknown> {
-  const report = (text: string) => transaction.root.run(`${text} prisma`, () => Promise.resolve());
-  return transaction.nest(async () => {
-    await report('SAVEPOINT');
-    try {
-      return await work();
-    } catch (error) {
-      await report('ROLLBACK TO');
-      throw error;
-    } finally {
-      await report('RELEASE').catch(() => undefined);
-    }
-  });
-}
-
-function interceptTransactions(root: Client, open: OpenTransactions, find: FindTransaction): void {
+function interceptTransactions(root: Client, dialect: DatabaseDialect, open: OpenTransactions, find: FindTransaction): void {
   const begin = root._transactionWithCallback;
   override(root, '_transactionWithCallback', async function (call) {
     const alone = () => begin.call(this, call);
     const outer = await handleOf(this);
     const own = open.get(outer?.id);
-    if (outer !== undefined) return own === undefined ? alone() : nest(own, alone);
+    if (own !== undefined)
+      return own.nest(() => runNested(own.root, dialect, (callback) => begin.call(this, { ...call, callback }), call.callback));
+    if (outer !== undefined) return alone();
     const transaction = find();
     // The callback gets the ordinary client, whose operations join too.
     return transaction?.route(() => transaction.join(() => call.callback(this), levelOf(call)), alone) ?? alone();
@@ -187,7 +174,7 @@ export function prismaAdapter<Tx extends { $queryRawUnsafe(text: string, ...valu
     const open: OpenTransactions = new Map();
     Reflect.defineProperty(root, OPEN, { value: open, configurable: true });
     interceptRequests(root, open, find);
-    interceptTransactions(root, open, find);
+    interceptTransactions(root, dialect, open, find);
     interceptBatches(root, find);
   };
   return {

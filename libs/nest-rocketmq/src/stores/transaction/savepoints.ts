@@ -9,7 +9,9 @@ export interface Issuer {
 
 interface Savepoint extends Issuer {
   readonly name: string;
-  /** Whether other code has written since the savepoint was set. */
+  /** Whether a nested transaction began with it, as opposed to a savepoint that the application has set by hand. */
+  readonly beginsFrame: boolean;
+  /** Whether other code has run a statement since the savepoint was set. */
   isShared: boolean;
 }
 
@@ -22,24 +24,40 @@ const isOwner = (savepoint: Savepoint, { frame, joined }: Issuer) =>
  */
 export class Savepoints {
   private readonly open: Savepoint[] = [];
+  private readonly nested = new Map<Frame | undefined, 'begun' | 'rolled back'>();
 
   /** @param replaces true in MySQL, which deletes an earlier savepoint of the same name, where PostgreSQL only hides it */
   set(name: string, issuer: Issuer, replaces: boolean): void {
     const earlier = replaces ? this.indexOf(name) : -1;
     if (earlier !== -1) this.open.splice(earlier, 1);
-    this.open.push({ ...issuer, name, isShared: false });
+    const beginsFrame = issuer.frame?.isSavepoint === true && !this.nested.has(issuer.frame);
+    if (beginsFrame) this.nested.set(issuer.frame, 'begun');
+    this.open.push({ ...issuer, name, beginsFrame, isShared: false });
   }
 
-  recordWrite(issuer: Issuer): void {
+  /** Whether the code belongs to a nested transaction that has been rolled back, as the other branches of a failed `Promise.all` do. */
+  isRolledBack({ frame }: Issuer): boolean {
+    for (let at = frame; at !== undefined; at = at.parent) if (this.nested.get(at) === 'rolled back') return true;
+    return false;
+  }
+
+  /** A SELECT counts too, because it may take a lock or call a function that writes. */
+  recordStatement(issuer: Issuer): void {
     for (const savepoint of this.open) savepoint.isShared ||= !isOwner(savepoint, issuer);
   }
 
   /** @returns false when the rollback would undo the work of other code */
   rollBackTo(name: string, issuer: Issuer): boolean {
     const at = this.indexOf(name);
+    const savepoint = this.open[at];
     // A savepoint is unknown when it was set in a list of statements, or when parallel code has confused the library's count.
-    if (at === -1) return this.open.length === 0;
-    if (this.open[at]?.isShared === true || !this.ownsFrom(at, issuer)) return false;
+    if (savepoint === undefined) return this.open.length === 0;
+    if (savepoint.isShared || !this.ownsFrom(at, issuer)) return false;
+    if (savepoint.beginsFrame) {
+      // TypeORM names savepoints by their depth, so a nested transaction that outlives its parent asks for the parent's savepoint.
+      if (savepoint.frame !== issuer.frame) return false;
+      this.nested.set(savepoint.frame, 'rolled back');
+    }
     this.open.length = at + 1;
     return true;
   }
@@ -59,7 +77,8 @@ export class Savepoints {
     return this.open.findLastIndex((savepoint) => savepoint.name === name);
   }
 
+  /** TypeORM and drizzle leave the savepoint of a failed nested transaction behind, and no code needs it any longer. */
   private ownsFrom(at: number, issuer: Issuer): boolean {
-    return this.open.slice(at).every((savepoint) => isOwner(savepoint, issuer));
+    return this.open.slice(at).every((savepoint, above) => isOwner(savepoint, issuer) || (above > 0 && this.isRolledBack(savepoint)));
   }
 }

@@ -1,4 +1,5 @@
 import { errorMonitor, EventEmitter } from 'node:events';
+import { TransactionEndedError } from '../../errors.js';
 import { OWN_STATEMENT, type Participant } from './guard.js';
 import type { JoinedTransaction } from './lock-turns.js';
 import { Savepoints, type Issuer } from './savepoints.js';
@@ -52,10 +53,13 @@ type Send<T> = () => PromiseLike<T>;
 
 const JOINED_ROLLBACK =
   'the application issued a rollback, either directly or in an inner transaction that had joined this one. To keep the outer transaction from failing, commit the inner transaction, or run it in database.outside()';
+const NESTED_ROLLBACK =
+  'the nested transaction has already been rolled back. Await this operation inside the nested transaction, or start it after that transaction has ended';
 const ignore = () => undefined;
 const CONTROL: readonly StatementKind[] = ['begin', 'commit', 'rollback', 'characteristics'];
 /** Libraries send these while they handle an error, which a refusal would replace with another. */
 const UNDOING: readonly StatementKind[] = ['rollback', 'rollback to'];
+const ACCESSING: readonly StatementKind[] = ['read', 'write', 'procedure'];
 
 /**
  * Every statement of a transaction passes through its gate, one at a time. No statement therefore waits inside the driver while its predecessor ends
@@ -187,9 +191,10 @@ export class StatementGate {
     if (CONTROL.includes(kind) && !(member.isRoot && kind === 'characteristics' && head.includes('TRANSACTION')))
       return this.control(member, statement).then(ignore);
     const issuer = this.issuerOf(member);
+    if (ACCESSING.includes(kind) && this.savepoints.isRolledBack(issuer)) return this.refuseLate(member);
     const failed = (error: unknown) => this.failed(member, statement, error);
     const succeeded = (result: T) => {
-      if (kind === 'write') this.recordWrite(issuer);
+      this.record(kind, issuer);
       return result;
     };
     member.hasCommitted = false;
@@ -197,6 +202,11 @@ export class StatementGate {
     return kind === 'read' || kind === 'write'
       ? this.send(send).then(succeeded, failed)
       : this.forward(statement, issuer, send).catch(failed);
+  }
+
+  private refuseLate({ joined }: Member): Promise<never> {
+    if (joined !== undefined) joined.hasFailedStatement = true;
+    return Promise.reject(new TransactionEndedError(NESTED_ROLLBACK));
   }
 
   private async failed(member: Member, statement: Statement, error: unknown): Promise<never> {
@@ -257,16 +267,16 @@ export class StatementGate {
     if (kind === 'release' && !this.savepoints.mayRelease(savepointOf(statement), issuer)) return undefined;
     this.assertAllowed(statement, issuer);
     // A procedure that fails may have written before.
-    if (kind === 'procedure') this.recordWrite(issuer);
+    if (kind === 'procedure') this.record(kind, issuer);
     const result = await this.send(this.watched(kind, send));
     if (kind === 'savepoint') this.savepoints.set(savepointOf(statement), issuer, this.parts.server.dialect === 'mysql');
     if (kind === 'release') this.savepoints.release(savepointOf(statement));
     return result;
   }
 
-  private recordWrite(issuer: Issuer): void {
-    this.writes += 1;
-    this.savepoints.recordWrite(issuer);
+  private record(kind: StatementKind, issuer: Issuer): void {
+    if (kind !== 'read') this.writes += 1;
+    this.savepoints.recordStatement(issuer);
   }
 
   private assertAllowed(statement: Statement, issuer: Issuer): void {
@@ -277,7 +287,7 @@ export class StatementGate {
     };
     if (kind === 'rollback to' && !this.savepoints.rollBackTo(savepointOf(statement), issuer))
       refuse(
-        'a rollback to a savepoint would have undone the writes of code that ran in parallel. Await nested transactions one at a time',
+        'a rollback to a savepoint could have undone the writes of code that ran in parallel. Await nested transactions one at a time',
       );
     if (kind === 'script')
       refuse('a multi-statement query tried to begin or end a transaction. Send each statement separately, or use database.outside()');

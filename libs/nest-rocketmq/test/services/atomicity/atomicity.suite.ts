@@ -3,14 +3,15 @@ import type { DatabaseDialect } from '../../../src/index.js';
 import { driver, libraries, typeOrm, type Library } from '../database/libraries.js';
 import { execute, numbers } from '../database/service.js';
 import { World, type DatabaseServer } from '../database/world.js';
-import { ambientDetails, joiningContract, mysqlStatements, refusedReleases, timeLimits, typeOrmDetails } from './joining.suite.js';
+import { ambientDetails, joiningContract, mysqlStatements, timeLimits, typeOrmDetails } from './joining.suite.js';
+import { nestingContract } from './nesting.suite.js';
 import { Search } from './search.js';
 
 export const PROGRAMS = 32;
 /** These join through their own `@Transactional()`, so they also keep the guarantee without the option. */
 const AMBIENT = ['nestjsCls', 'typeOrmTransactional'];
-/** The transaction objects of these libraries set a savepoint in their `transaction` method. */
-const NESTING = ['drizzle', 'typeOrm'];
+/** The transaction objects of these libraries open nested transactions. */
+const NESTING = ['drizzle', 'typeOrm', 'prisma'];
 
 /** Starts the server of a `describe` block, and a pool for the sessions that cause faults. */
 export function useServer(dialect: DatabaseDialect, start: () => Promise<DatabaseServer>) {
@@ -45,7 +46,7 @@ export function describeAtomicity(dialect: DatabaseDialect, start: () => Promise
 
     joiningContract(world, () => running.rival);
     if (AMBIENT.includes(name)) ambientDetails(world, () => running.rival, name);
-    if (dialect === 'postgres' && NESTING.includes(name)) refusedReleases(world, () => running.rival);
+    if (NESTING.includes(name)) nestingContract(world, () => running.rival, dialect);
   });
 
   describe('in detail', () => {

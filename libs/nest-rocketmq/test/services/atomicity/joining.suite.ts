@@ -303,43 +303,6 @@ export function timeLimits(world: World, rival: () => Library): void {
   });
 }
 
-/** PostgreSQL refuses to release a savepoint after a failed statement, and the library then rolls back to that savepoint. */
-export function refusedReleases(world: World, rival: () => Library): void {
-  interface Nesting {
-    transaction(work: (nested: Nesting) => Promise<unknown>): Promise<unknown>;
-  }
-
-  describe('a savepoint that the server refuses to release', () => {
-    const { start, written, write } = helpers(world, rival);
-    const ignoreFailure = async (tx: Nesting) => world.library.write(tx, 'SELECT 1 / 0').then(undefined, String);
-
-    it('fails the transaction instead of undoing a parallel write', async () => {
-      const { database } = await start();
-      const [begun, inserted] = [signal(), signal()];
-      const nested = async (tx: Nesting) => {
-        begun.fire();
-        await inserted.fired;
-        await ignoreFailure(tx);
-      };
-      const parallel = () => begun.fired.then(() => write('a')).then(() => inserted.fire());
-      const work = (tx: unknown) => Promise.allSettled([(tx as Nesting).transaction(nested), parallel()]);
-      await expect(database.transaction(work)).rejects.toThrow('code that ran in parallel');
-      expect(await written()).toEqual([]);
-    });
-
-    it('undoes only its own writes when it is inside another savepoint', async () => {
-      const { database } = await start();
-      const outer = async (tx: Nesting) => {
-        await write('a');
-        await expect(tx.transaction((inner) => write('b').then(() => ignoreFailure(inner)))).rejects.toThrow();
-        await write('c');
-      };
-      await database.transaction((tx) => (tx as Nesting).transaction(outer));
-      expect(await written()).toEqual(['a', 'c']);
-    });
-  });
-}
-
 export function mysqlStatements(world: World, rival: () => Library): void {
   describe('MySQL', () => {
     const { start, written, write, source, whileInserted } = helpers(world, rival);
