@@ -68,6 +68,9 @@ function trackNesting(runner: QueryRunner, transaction: GuardedTransaction): voi
     if (runner.isTransactionActive) return transaction.nest(run, levelIn(args));
     return Promise.resolve(transaction.route(() => transaction.join(run, levelIn(args)), run));
   };
+  const broadcast = runner.broadcaster.broadcast.bind(runner.broadcaster);
+  runner.broadcaster.broadcast = (event, ...args) =>
+    event === 'AfterTransactionRollback' ? transaction.runRollbackHook(() => broadcast(event, ...args)) : broadcast(event, ...args);
 }
 
 async function protect<Manager>(

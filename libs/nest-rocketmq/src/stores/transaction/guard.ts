@@ -42,6 +42,8 @@ export interface GuardedTransaction {
   join<T>(work: () => PromiseLike<T>, isolationLevel?: IsolationLevel): Promise<T>;
   /** Runs work that sets a savepoint, and that may therefore fail without failing the transaction. */
   nest<T>(work: () => PromiseLike<T>, isolationLevel?: IsolationLevel): Promise<T>;
+  /** Runs a library's rollback hook. After the rollback of a nested transaction, the hook belongs to the transaction around it. */
+  runRollbackHook<T>(hook: () => T): T;
   /** Runs work that has asked not to join. */
   outside<T>(work: () => T): T;
   /** Calls the listener outside the transaction, once the database has ended it. */

@@ -220,6 +220,12 @@ export class ManagedTransaction<Tx> implements GuardedTransaction {
     return this.keepOpen(scope.run({ ...parent, parent, isSavepoint: true }, run));
   }
 
+  runRollbackHook<T>(hook: () => T): T {
+    const { scope } = this.owner;
+    const frame = scope.getStore();
+    return frame?.parent !== undefined && this.gate.savepoints.isRolledBack(frame) ? scope.run(frame.parent, hook) : hook();
+  }
+
   outside<T>(work: () => T): T {
     return this.owner.scope.run({ isSuspended: true }, work);
   }

@@ -36,13 +36,17 @@ export class Savepoints {
   }
 
   /** Whether the code belongs to a nested transaction that has been rolled back, as the other branches of a failed `Promise.all` do. */
-  isRolledBack({ frame }: Issuer): boolean {
+  isRolledBack(frame: Frame | undefined): boolean {
     for (let at = frame; at !== undefined; at = at.parent) if (this.nested.get(at) === 'rolled back') return true;
     return false;
   }
 
-  /** A SELECT counts too, because it may take a lock or call a function that writes. */
-  recordStatement(issuer: Issuer): void {
+  /** A SELECT may take a lock or call a function that writes. Only its frame counts, because code often reads through the pool between its writes. */
+  recordRead({ frame }: Issuer): void {
+    for (const savepoint of this.open) savepoint.isShared ||= !isWithin(frame, savepoint.frame);
+  }
+
+  recordWrite(issuer: Issuer): void {
     for (const savepoint of this.open) savepoint.isShared ||= !isOwner(savepoint, issuer);
   }
 
@@ -79,6 +83,6 @@ export class Savepoints {
 
   /** TypeORM and drizzle leave the savepoint of a failed nested transaction behind, and no code needs it any longer. */
   private ownsFrom(at: number, issuer: Issuer): boolean {
-    return this.open.slice(at).every((savepoint, above) => isOwner(savepoint, issuer) || (above > 0 && this.isRolledBack(savepoint)));
+    return this.open.slice(at).every((savepoint, above) => isOwner(savepoint, issuer) || (above > 0 && this.isRolledBack(savepoint.frame)));
   }
 }

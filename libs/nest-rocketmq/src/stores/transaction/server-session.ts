@@ -9,6 +9,9 @@ const ISOLATION_SETTING = {
   mysql: `SHOW VARIABLES WHERE Variable_name IN ('transaction_isolation', 'tx_isolation')`,
 };
 
+/** ER_CANT_CHANGE_TX_CHARACTERISTICS, as Prisma quotes it. */
+const TRANSACTION_IN_PROGRESS = 'Code: `1568`';
+
 const succeeds = (statement: PromiseLike<unknown>) =>
   statement.then(
     () => true,
@@ -28,6 +31,15 @@ export class ServerSession {
   async isInTransaction(): Promise<boolean> {
     if (this.dialect === 'postgres') return succeeds(this.ask('SELECT 1'));
     return (await this.setMark()) && this.releaseMark();
+  }
+
+  /** Prisma prepares every statement, and MySQL 8 cannot prepare a SAVEPOINT. A refused SET TRANSACTION then shows that the transaction is open. */
+  async hasSurvivedError(): Promise<boolean> {
+    if (await this.setMark()) return this.releaseMark();
+    return this.ask('SET TRANSACTION READ WRITE').then(
+      () => false,
+      (error: unknown) => String(error).includes(TRANSACTION_IN_PROGRESS),
+    );
   }
 
   /** Runs a statement that may end the transaction out of the client's sight. */

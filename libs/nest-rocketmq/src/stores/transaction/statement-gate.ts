@@ -70,7 +70,7 @@ export class StatementGate {
   needsCheck = false;
   /** How many statements may have changed data. */
   writes = 0;
-  private readonly savepoints = new Savepoints();
+  readonly savepoints = new Savepoints();
   private queued = 0;
   private readonly streams = new Set<unknown>();
   private tail: Promise<unknown> = Promise.resolve();
@@ -191,10 +191,11 @@ export class StatementGate {
     if (CONTROL.includes(kind) && !(member.isRoot && kind === 'characteristics' && head.includes('TRANSACTION')))
       return this.control(member, statement).then(ignore);
     const issuer = this.issuerOf(member);
-    if (ACCESSING.includes(kind) && this.savepoints.isRolledBack(issuer)) return this.refuseLate(member);
+    if (ACCESSING.includes(kind) && this.savepoints.isRolledBack(issuer.frame)) return this.refuseLate(member);
     const failed = (error: unknown) => this.failed(member, statement, error);
     const succeeded = (result: T) => {
-      this.record(kind, issuer);
+      if (kind === 'write') this.recordWrite(issuer);
+      else this.savepoints.recordRead(issuer);
       return result;
     };
     member.hasCommitted = false;
@@ -267,16 +268,16 @@ export class StatementGate {
     if (kind === 'release' && !this.savepoints.mayRelease(savepointOf(statement), issuer)) return undefined;
     this.assertAllowed(statement, issuer);
     // A procedure that fails may have written before.
-    if (kind === 'procedure') this.record(kind, issuer);
+    if (kind === 'procedure') this.recordWrite(issuer);
     const result = await this.send(this.watched(kind, send));
     if (kind === 'savepoint') this.savepoints.set(savepointOf(statement), issuer, this.parts.server.dialect === 'mysql');
     if (kind === 'release') this.savepoints.release(savepointOf(statement));
     return result;
   }
 
-  private record(kind: StatementKind, issuer: Issuer): void {
-    if (kind !== 'read') this.writes += 1;
-    this.savepoints.recordStatement(issuer);
+  private recordWrite(issuer: Issuer): void {
+    this.writes += 1;
+    this.savepoints.recordWrite(issuer);
   }
 
   private assertAllowed(statement: Statement, issuer: Issuer): void {
@@ -326,7 +327,7 @@ export class StatementGate {
     if (server.dialect === 'postgres') {
       this.needsCheck = true;
       state.firstError ??= error;
-    } else if (aftermath === 'ended' || (aftermath === 'uncertain' && !(await this.send(() => server.isInTransaction()).catch(ignore))))
+    } else if (aftermath === 'ended' || (aftermath === 'uncertain' && !(await this.send(() => server.hasSurvivedError()).catch(ignore))))
       state.fail(error);
   }
 }

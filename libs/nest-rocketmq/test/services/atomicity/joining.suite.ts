@@ -216,6 +216,26 @@ export function typeOrmDetails(world: World, rival: () => Library): void {
       expect(await written()).toEqual([]);
     });
 
+    it('lets a query runner roll back to its savepoint after a read through the pool', async () => {
+      const { database } = await start();
+      await database.transaction(async () => {
+        const runner = source().createQueryRunner();
+        for (const text of ['BEGIN', insert('a'), 'SAVEPOINT optional', insert('b')]) await runner.query(text);
+        await source().getRepository(Write).find();
+        for (const text of ['ROLLBACK TO SAVEPOINT optional', 'COMMIT']) await runner.query(text);
+        await runner.release();
+      });
+      expect(await written()).toEqual(['a']);
+    });
+
+    it('keeps what a subscriber writes after the rollback of a nested transaction', async () => {
+      const { database } = await start();
+      const work = (manager: EntityManager) => manager.transaction(() => write('a').then(() => Promise.reject(refusal))).catch(String);
+      source().subscribers.push({ afterTransactionRollback: ({ manager }) => manager.insert(Write, { id: 'audit' }) });
+      await database.transaction((tx) => work(tx as EntityManager)).finally(() => source().subscribers.pop());
+      expect(await written()).toEqual(['audit']);
+    });
+
     it('does not report success when the work leaves a nested transaction open', async () => {
       const { database } = await start();
       const work = (manager: EntityManager) => write('a').then(() => manager.queryRunner?.startTransaction());
