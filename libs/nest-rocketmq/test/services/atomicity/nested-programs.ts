@@ -47,7 +47,7 @@ export class NestedRun {
   }
 }
 
-export function sql(text: string): Code {
+function sql(text: string): Code {
   return async ({ run, levels }) => run.library.write(levels[0]?.transaction, text);
 }
 
