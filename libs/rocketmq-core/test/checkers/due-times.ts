@@ -14,13 +14,13 @@ export class DueTimes {
     this.delivered.set(key, Math.min(storedMs, this.delivered.get(key) ?? Infinity));
   }
 
-  /** Messages that were delivered before their due time, or without a delay. */
-  early(): string[] {
+  /** Messages that were delivered before their due time, or without a delay. Only the first `limit` are named. */
+  early(limit = NAMED_MAX): string[] {
     const named: string[] = [];
     for (const [key, storedMs] of this.delivered) {
       const dueMs = this.due.get(key);
       const isRight = dueMs !== undefined && storedMs >= dueMs;
-      if (!isRight && named.length < NAMED_MAX) named.push(key);
+      if (!isRight && named.length < limit) named.push(key);
     }
     return named;
   }

@@ -1,15 +1,14 @@
-// A broker to kill. Argument: JSON with the folder of the compiled core, settings, the point to die at, and whether to deliver delayed messages
-// early. Prints `ready <address>`.
+// A broker to kill. Argument: JSON with the folder of the compiled core, settings, the point to die at, and how many milliseconds
+// the timer runs ahead. Prints `ready <address>`.
 import { arm, endWithParent, loader, tell } from './deadly.mjs';
 
-const { folder, settings, deadly, isHasty } = JSON.parse(process.argv[2]);
+const { folder, settings, deadly, hasteMs = 0 } = JSON.parse(process.argv[2]);
 endWithParent();
 const load = loader(folder);
 const { Broker } = await load('broker/index.js');
 const { MessageStore } = await load('store/index.js');
 const { NodeFileSystem } = await load('runtime/index.js');
 const { LevelDelivery } = await load('broker/delay/level-delivery.js');
-const { TimerDequeue } = await load('broker/delay/timer-dequeue.js');
 const { TimerLoop } = await load('broker/delay/timer-loop.js');
 const { TimerCheckpointFile } = await load('store/timer/timer-checkpoint-file.js');
 const { TimerFiles } = await load('store/timer/timer-files.js');
@@ -90,12 +89,12 @@ arm(
   deadly,
 );
 
-if (isHasty) {
+if (hasteMs > 0) {
   LevelDelivery.prototype.isDue = () => true;
-  TimerDequeue.prototype.takeRecall = () => [];
+  // A message then leaves the timer at once, so its recall is confirmed but has no effect.
   const { presentTick } = TimerLoop.prototype;
   TimerLoop.prototype.presentTick = function () {
-    return presentTick.call(this) + 1000;
+    return presentTick.call(this) + hasteMs;
   };
 }
 

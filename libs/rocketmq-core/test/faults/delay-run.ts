@@ -46,6 +46,8 @@ const QUEUES = 4;
 const LEVELS = 18;
 const LEVEL_DELAY_MS = 1000;
 const PRECISION_MS = 200;
+/** How far the timer of a hasty broker runs ahead. It is so far that a slow machine cannot make the last messages punctual. */
+const HASTE_MS = 3_600_000;
 /** The producer recalls the messages whose number modulo `RECALLED_OF` is at least `RECALLED_FROM`. */
 const RECALLED_OF = 8;
 const RECALLED_FROM = 6;
@@ -78,6 +80,7 @@ export class DelayRun {
   /** The last message of each queue. */
   private readonly last: string[] = [];
   private readonly stopFile: string;
+  private readonly hasteMs: number;
   private isSendingOver = false;
   /** Acknowledged messages without a recall. A recalled one may leave the count of the history after the run has stopped the senders. */
   private staying = 0;
@@ -87,6 +90,7 @@ export class DelayRun {
     const { brokerPoints, producerPoints, consumerPoints } = options;
     this.lives = new MortalLives(brokerPoints.length + producerPoints.length + consumerPoints.length);
     this.stopFile = join(options.folder, 'stop');
+    this.hasteMs = options.isHasty === true ? HASTE_MS : 0;
     this.watchdog = new Watchdog({ limitMs: options.limitMs, progress: () => this.figures });
   }
 
@@ -150,7 +154,7 @@ export class DelayRun {
   }
 
   private broker(port: number, deadly: DeadlyPoint | undefined): MortalProcess {
-    const { compiled: folder, isHasty } = this.options;
+    const { compiled: folder } = this.options;
     const settings = {
       listenPort: port,
       brokerIP1: '127.0.0.1',
@@ -168,14 +172,15 @@ export class DelayRun {
       mappedFileSizeConsumeQueue: 20 * 1000,
       mappedFileSizeTimerLog: 52 * 1000,
     };
-    return new MortalProcess('broker-child.mjs', { folder, settings, deadly, isHasty });
+    return new MortalProcess('broker-child.mjs', { folder, settings, deadly, hasteMs: this.hasteMs });
   }
 
   private producer(deadly: DeadlyPoint | undefined): MortalProcess {
     const { compiled: folder, messageCount } = this.options;
     const { sentCount: first } = this.history;
     const count = messageCount - this.staying;
-    const plan = { folder, topic: TOPIC, brokerName: BROKER, queues: QUEUES, first, count, stopFile: this.stopFile, deadly };
+    const { stopFile, hasteMs } = this;
+    const plan = { folder, topic: TOPIC, brokerName: BROKER, queues: QUEUES, first, count, stopFile, deadly, hasteMs };
     return new MortalProcess('delaying-producer-child.mjs', { ...plan, namesrvAddr: this.nameServer.address }, (line) => this.note(line));
   }
 

@@ -7,7 +7,7 @@ import { setTimeout as pause } from 'node:timers/promises';
 import { arm, endWithParent, loader, tell } from './deadly.mjs';
 import { bodyOf } from './numbered-body.mjs';
 
-const { folder, namesrvAddr, topic, brokerName, queues, first, count, stopFile, deadly } = JSON.parse(process.argv[2]);
+const { folder, namesrvAddr, topic, brokerName, queues, first, count, stopFile, deadly, hasteMs } = JSON.parse(process.argv[2]);
 endWithParent();
 const load = loader(folder);
 const { ClientInstance, isCallRefused, isSendFailed, ResponseCode } = await load('client/index.js');
@@ -18,7 +18,8 @@ const SPARE_PAUSE_MS = 50;
 const LEVELS = 18;
 /** The longest delay, after which no other message waits. */
 const DELAY_MAX_MS = 3000;
-const LAST_DELAY_MS = DELAY_MAX_MS + 1000;
+/** The last messages must also wait at a broker whose timer runs `hasteMs` ahead. */
+const LAST_DELAY_MS = DELAY_MAX_MS + 1000 + hasteMs;
 
 const call = (method, when) => ({ prototype: BrokerCalls.prototype, methods: [method], matches: () => true, when });
 arm(

@@ -71,7 +71,8 @@ describe('kill -9 while messages wait for their time', () => {
     const run = new DelayRun({ ...options, forgetsOne: true, isHasty: true });
     await run.run(1);
     const { history, times, recalled, forgotten, faults } = run;
-    const early = times.early().map((key) => (LEVEL_KINDS.includes(Number(key) % KINDS) ? 'by level' : 'by time'));
+    // Messages with a level do not wait for the timer's next run, so they can fill a shortened list on their own.
+    const early = times.early(Infinity).map((key) => (LEVEL_KINDS.includes(Number(key) % KINDS) ? 'by level' : 'by time'));
     expect({ faults, ...history.findings() }).toEqual({
       faults: [],
       ...nothingFound,
