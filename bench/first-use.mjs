@@ -88,6 +88,11 @@ const measurements = [
   ['git', 'Install from a git URL, s', rounds, (checkout) => withClone(checkout, gitSeconds)],
 ].filter(([part]) => flags.parts.split(',').includes(part));
 
+const sections = [
+  { name: 'first use', parts: ['load', 'git'], method: 'The package is loaded after Nest. The install begins with an empty npm cache.' },
+  { name: 'first start', parts: ['start'], method: 'Each round has a fresh clone and an empty npm cache, and includes the shutdown.' },
+];
+
 async function rowsOf([, title, count, measure]) {
   const pairs = [];
   while (pairs.length < count) {
@@ -103,14 +108,17 @@ async function rowsOf([, title, count, measure]) {
 }
 
 try {
-  const rows = [];
-  for (const measurement of measurements) rows.push(...(await rowsOf(measurement)));
   const other = (await run('git', ['rev-parse', '--short=8', 'HEAD'], { cwd: flags.against })).trim();
-  const method = `The package is loaded after Nest. The installs begin with an empty npm cache, and \`npm start\` includes its shutdown.`;
   const head = ['', 'rounds', 'this build', other, 'ratio'];
-  const report = ['# first use', '', hardware(), '', method, '', ...table(head, rows)].join('\n');
-  console.log(report);
-  if (flags.save) await save('first use', report);
+  for (const { name, parts, method } of sections) {
+    const rows = [];
+    for (const measurement of measurements.filter(([part]) => parts.includes(part))) rows.push(...(await rowsOf(measurement)));
+    if (rows.length === 0) continue;
+    const command = `\`node bench/first-use.mjs --parts ${parts.join()}\``;
+    const report = [`# ${name}`, '', `${command} on ${hardware()}`, '', method, '', ...table(head, rows)].join('\n');
+    console.log(report);
+    if (flags.save) await save(name, report);
+  }
 } finally {
   await rm(scratch, { recursive: true, force: true });
 }

@@ -27,6 +27,7 @@ const headings = new Map([
   ['console', 'Console'],
   ['weight', 'Size of the client'],
   ['first use', 'First use'],
+  ['first start', 'First start'],
   ['store', 'Store'],
 ]);
 

@@ -29,6 +29,10 @@ function npmStart(settings) {
   const child = spawn('npm', ['start'], { cwd: clone, env, stdio: ['ignore', 'pipe', 'pipe'], detached: true });
   const run = { child, output: '' };
   for (const stream of [child.stdout, child.stderr]) stream.on('data', (text) => (run.output += text));
+  run.printed = async (pattern) => {
+    const signal = AbortSignal.timeout(patience.onFreshClone * 1000);
+    while (!pattern.test(run.output)) await once(child.stderr, 'data', { signal });
+  };
   return run;
 }
 
@@ -46,7 +50,7 @@ async function start(patienceSeconds, settings = ports) {
       // The output may arrive after the HTTP answer.
       for (let waits = 0; waits < 100 && !run.output.includes(order); waits += 1) await sleep(100);
       if (!run.output.includes(order)) throw new Error(`npm start does not print the curl line of the README:\n${run.output}`);
-      return { child, answer, output: run.output, bound: await bound(defaultPorts), seconds: (performance.now() - began) / 1000 };
+      return Object.assign(run, { answer, bound: await bound(defaultPorts), seconds: (performance.now() - began) / 1000 });
     } catch (error) {
       if (error.status === undefined) throw error;
       await sleep(100);
@@ -79,8 +83,11 @@ async function findOrderInConsole({ output, answer }) {
 }
 
 async function checkFirstStart(run) {
+  const notice = await (await fetch(`http://127.0.0.1:${ports.HTTP_PORT}/console/`)).text();
+  if (!notice.includes('still being built')) throw new Error(`the console does not say that it is still being built:\n${notice}`);
+  await run.printed(/^building the page of the console took|failed: /m);
   const steps = run.output.match(/^.* took \d+ s$/gm) ?? [];
-  if (steps.length !== 3 || run.output.includes('Mapped {')) throw new Error(`npm start prints other than its three steps:\n${run.output}`);
+  if (steps.length !== 4 || run.output.includes('Mapped {')) throw new Error(`npm start prints other than its four steps:\n${run.output}`);
   console.log(steps.join('\n'));
   const tools = ['jest', 'eslint', 'typescript'].filter((name) => existsSync(join(clone, 'node_modules', name)));
   if (tools.length > 0) throw new Error(`npm start has installed ${tools.join(', ')}`);

@@ -2,6 +2,7 @@
 // line for each step on stderr.
 // Usage: node scripts/prepare.mjs servers      what the servers and the command line run
 //        node scripts/prepare.mjs pages        the same, and the page of the console
+//        node scripts/prepare.mjs page         only that page
 //        node scripts/prepare.mjs install      the tools of contributors
 //        node scripts/prepare.mjs build        everything, with declarations and CommonJS
 //        node scripts/prepare.mjs site         the tools of contributors, and those of the documentation site
@@ -10,11 +11,11 @@ import { createHash } from 'node:crypto';
 import { once } from 'node:events';
 import { existsSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { installCommand, installEnvironment } from './build/install.mjs';
+import { installEnvironment, planInstall, withTarballAddresses } from './build/install.mjs';
 import { lock } from './build/lock.mjs';
+import { PAGE, PAGE_ASSETS, publishPage } from './build/page.mjs';
 import { filesUnder, namesIn, projects } from './build/tree.mjs';
 
-const PAGE = 'apps/console/web';
 const settingsIn = (folder) => namesIn(folder).flatMap((name) => (/^tsconfig.*\.json$/.test(name) ? [join(folder, name)] : []));
 const sources = () => [
   ...['.', ...projects()].flatMap(settingsIn),
@@ -32,9 +33,10 @@ const modules = {
 const page = {
   name: 'page',
   title: 'building the page of the console',
-  command: `npm run --silent build --prefix ${PAGE}`,
+  command: `npm run --silent build --prefix ${PAGE} -- --outDir ../../../.cache/page`,
+  finish: () => publishPage('.cache/page'),
   inputs: () => [...filesUnder(PAGE), ...filesUnder('apps/console/src/api')],
-  outputs: () => ['apps/console/dist/web'],
+  outputs: () => [PAGE_ASSETS],
 };
 const declarations = {
   name: 'declarations',
@@ -54,11 +56,12 @@ const siteTools = {
 
 /** The steps of a chain run one after the other, the chains side by side. */
 const goals = {
-  servers: { withTools: false, chains: [[modules]] },
-  pages: { withTools: false, chains: [[modules], [page]] },
-  install: { withTools: true, chains: [] },
-  build: { withTools: true, chains: [[modules, declarations], [page]] },
-  site: { withTools: true, chains: [[siteTools]] },
+  servers: { scope: 'servers', chains: [[modules]] },
+  page: { scope: 'page', chains: [[page]] },
+  pages: { scope: 'page', chains: [[modules], [page]] },
+  install: { scope: 'tools', chains: [] },
+  build: { scope: 'tools', chains: [[modules, declarations], [page]] },
+  site: { scope: 'tools', chains: [[siteTools]] },
 };
 
 async function run(title, command, env) {
@@ -85,16 +88,41 @@ async function build(chain) {
     // A step that is interrupted must not look done.
     rmSync(file, { force: true });
     await run(step.title, step.command);
+    step.finish?.();
     writeFileSync(file, stamp);
   }
 }
 
-async function prepare({ withTools, chains }) {
+async function install(scope) {
+  const plan = planInstall(scope);
+  if (plan === undefined) return;
+  const title = { servers: 'installing packages', page: 'installing packages for the console', tools: 'installing packages and tools' }[
+    scope
+  ];
+  const attempt = (env) => {
+    for (const folder of plan.leftovers) rmSync(folder, { recursive: true, force: true });
+    return run(title, plan.command, env);
+  };
+  try {
+    await attempt(withTarballAddresses(installEnvironment()));
+  } catch {
+    console.error('the registry may keep its tarballs at other addresses, so npm will now ask it for them');
+    await attempt(installEnvironment());
+  }
+}
+
+/** `start.mjs` forks this script. However the shop ends, neither npm nor the build may outlive it. */
+function endWithParent() {
+  const end = () => process.kill(process.platform === 'win32' ? process.pid : -process.pid, 'SIGKILL');
+  if (!process.connected) end();
+  process.once('disconnect', end).channel.unref();
+}
+
+async function prepare({ scope, chains }) {
   // Two programs that start together would prepare the same folders.
   const lockFile = '.cache/prepare.lock';
   await lock(lockFile, (pid) => console.error(`waiting for process ${pid}, which installs or builds here (${lockFile}.${pid})`));
-  const install = installCommand(withTools);
-  if (install !== undefined) await run(withTools ? 'installing packages and tools' : 'installing packages', install, installEnvironment());
+  await install(scope);
   // The lock is kept until every chain has ended.
   const failure = (await Promise.allSettled(chains.map(build))).find(({ status }) => status === 'rejected');
   if (failure !== undefined) throw failure.reason;
@@ -109,6 +137,7 @@ function checkNode() {
 
 try {
   checkNode();
+  if (process.send !== undefined) endWithParent();
   if (!Object.hasOwn(goals, process.argv[2])) throw new Error(`usage: node scripts/prepare.mjs ${Object.keys(goals).join(' | ')}`);
   await prepare(goals[process.argv[2]]);
 } catch (error) {

@@ -1,20 +1,34 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { mkdirSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { delimiter, dirname, join, resolve } from 'node:path';
+import { itOnPosix } from '../libs/rocketmq-core/test/kit/conditions.js';
 
 const script = resolve('scripts/prepare.mjs');
-const packages = { 'node_modules/runs': { version: '1' }, 'node_modules/lints': { version: '1', dev: true } };
+const packages = {
+  'libs/one': { dependencies: { runs: '1' } },
+  'apps/console/web': { dependencies: { '@page/draws': '1' } },
+  'node_modules/runs': { version: '1', integrity: 'a' },
+  'node_modules/@page/draws': { version: '1', integrity: 'b' },
+  'node_modules/lints': { name: 'aliased', version: '1', integrity: 'c', dev: true },
+};
+const registries = { registry: 'https://all.example/npm/', '@page:registry': 'https://page.example' };
 const record = (paths) => JSON.stringify({ packages: Object.fromEntries(paths.map((path) => [path, packages[path]])) });
-/** Replaces npm, and prints what it was asked for. An installation does not end while the file `gate` exists. */
+/** Replaces npm, and prints what it was asked for. An install waits while the file `gate` exists, and finds no tarballs with the file `other-layout`. */
 const npm = `const fs = require('node:fs');
 const size = process.argv.includes('--omit=dev') ? 'small' : 'all';
-console.log('npm', process.argv[2], size);
-(function install() {
+function install() {
   if (fs.existsSync('gate')) setTimeout(install, 10);
   else fs.cpSync(size + '.json', 'node_modules/.package-lock.json');
-})();`;
+}
+if (process.argv[2] === 'config') console.log('${JSON.stringify(registries)}');
+else fs.promises.readFile('package-lock.json', 'utf8').then((lock) => {
+  console.log('npm', process.argv[2], size);
+  for (const { resolved } of Object.values(JSON.parse(lock).packages)) console.log(resolved);
+  if (lock.includes('resolved') && fs.existsSync('other-layout')) process.exitCode = 1;
+  else install();
+});`;
 const files = {
   'bin/npm': `#!/usr/bin/env node\n${npm}`,
   'bin/npm.cmd': '@node "%~dp0npm" %*',
@@ -47,9 +61,9 @@ describe('prepare', () => {
     rmSync(clone, { recursive: true });
   });
 
-  function start(goal, flags = []) {
+  function start(goal, flags = [], options = {}) {
     const env = { ...process.env, PATH: `${join(clone, 'bin')}${delimiter}${process.env.PATH}` };
-    const child = spawn(process.execPath, [...flags, script, goal], { cwd: clone, env, stdio: ['ignore', 'ignore', 'pipe'] });
+    const child = spawn(process.execPath, [...flags, script, goal], { cwd: clone, env, stdio: ['ignore', 'ignore', 'pipe'], ...options });
     children.push(child);
     const run = { child, output: '', closed: once(child, 'close'), said: once(child.stderr, 'data') };
     child.stderr.on('data', (text) => (run.output += text));
@@ -69,6 +83,39 @@ describe('prepare', () => {
     expect(await prepare('servers')).toEqual([0]);
     write('package-lock.json', JSON.stringify({ packages: { ...packages, 'node_modules/runs': { version: '2' } } }));
     expect(await prepare('servers')).toEqual(['npm install all', 'compiled', 0]);
+  });
+
+  it("derives the addresses of the tarballs from the user's registries, and leaves the lock file unchanged", async () => {
+    const run = start('install');
+    await run.closed;
+    expect(run.output.match(/^https:.*/gm)).toEqual([
+      'https://all.example/npm/runs/-/runs-1.tgz',
+      'https://page.example/@page/draws/-/draws-1.tgz',
+      'https://all.example/npm/aliased/-/aliased-1.tgz',
+    ]);
+    expect(readFileSync(join(clone, 'package-lock.json'), 'utf8')).toBe(files['package-lock.json']);
+  });
+
+  it('installs without those addresses when the registry keeps its tarballs elsewhere', async () => {
+    write('other-layout', '');
+    expect(await prepare('install')).toEqual(['npm ci all', 'npm ci all', 0]);
+  });
+
+  it('removes a package that an interrupted install has left incomplete, and keeps the others', async () => {
+    write('node_modules/.package-lock.json', files['small.json']);
+    for (const name of ['runs', 'lints']) write(`node_modules/${name}/package.json`, '{}');
+    await prepare('install');
+    expect(['runs', 'lints'].filter((name) => existsSync(join(clone, 'node_modules', name)))).toEqual(['runs']);
+  });
+
+  itOnPosix('ends a running install when the shop that has started it is gone', async () => {
+    write('gate', '');
+    const run = start('page', [], { detached: true, stdio: ['ignore', 'ignore', 'pipe', 'ipc'] });
+    while (!run.output.includes('npm ci')) await once(run.child.stderr, 'data');
+    run.child.disconnect();
+    // npm has inherited the pipe, so it closes only when npm has ended too.
+    const [[, signal]] = await Promise.all([once(run.child, 'exit'), once(run.child.stderr, 'close')]);
+    expect(signal).toBe('SIGKILL');
   });
 
   it('installs everything again when the packages are those of another system', async () => {

@@ -17,9 +17,9 @@ async function compress(file: string): Promise<void> {
 /** The server sends these files as they are, so a host application spends no time on compression. */
 const precompress: Plugin = {
   name: 'precompress',
-  async writeBundle(_options, bundle) {
+  async writeBundle({ dir = outDir }, bundle) {
     const names = Object.keys(bundle).filter((name) => /\.(js|css)$/.test(name));
-    await Promise.all(names.map((name) => compress(join(outDir, name))));
+    await Promise.all(names.map((name) => compress(join(dir, name))));
   },
 };
 

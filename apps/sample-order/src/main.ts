@@ -40,7 +40,7 @@ async function main(): Promise<void> {
   console.log(startMessage(settings, await app.getUrl(), embedded));
 }
 
-main().catch((error: unknown) => {
+await main().catch((error: unknown) => {
   // Nest has already logged the address.
   if (isListenError(error))
     console.error('Stop the program that is using this port, or set HTTP_PORT, NAMESRV_PORT, BROKER_PORT or GRPC_PORT.');

@@ -1,0 +1,15 @@
+// Runs the sample shop, and builds the console's page once the shop is listening. The page needs more than half of all installed files, and the
+// first order needs none of them.
+import { fork } from 'node:child_process';
+import { announceBuild, announceFailure } from './build/page.mjs';
+
+announceBuild();
+await import('../apps/sample-order/dist/main.js');
+
+// The build has its own process group, which it ends when this process is gone.
+const options = { execArgv: [], detached: process.platform !== 'win32', stdio: ['ignore', 2, 2, 'ipc'] };
+const build = fork('scripts/prepare.mjs', ['page'], options).on('exit', (code) => {
+  if (code !== 0) announceFailure();
+});
+build.unref();
+build.channel.unref();
