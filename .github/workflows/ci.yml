@@ -1,3 +1,4 @@
+# A release requires this workflow to pass. Systems on which the checks have never run belong in advisory.yml.
 name: CI
 
 on:
@@ -14,9 +15,8 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        os: [ubuntu-latest, macos-latest, windows-latest]
-        node: [20, 22, 24]
-    runs-on: ${{ matrix.os }}
+        node: [20, 22, 24, 26]
+    runs-on: ubuntu-latest
     timeout-minutes: 30
     steps:
       - uses: actions/checkout@v5
@@ -35,7 +35,7 @@ jobs:
       matrix:
         steps:
           - start test extended workflows
-          - check planted simulated disks searches
+          - check planted simulated disks
           - faults cluster systems
           - services sample site
           - root deploy browser

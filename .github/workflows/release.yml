@@ -23,7 +23,7 @@ jobs:
           persist-credentials: false
       - uses: actions/setup-node@v5
         with:
-          node-version: 22
+          node-version: 24
       - uses: azure/setup-helm@v4
       - run: npm run docs:api
       - run: node scripts/release.mjs --tag "$GITHUB_REF_NAME"
@@ -33,18 +33,22 @@ jobs:
           GH_TOKEN: ${{ github.token }}
 
   # Runs only where the repository has the variable NPM_REGISTRY. It publishes the very files that the release has.
+  # npm first tries trusted publishing, which needs `id-token` and the npm of Node 24, and uses NPM_TOKEN only if that fails.
   publish:
     needs: release
     if: vars.NPM_REGISTRY != ''
     runs-on: ubuntu-latest
     timeout-minutes: 10
+    permissions:
+      contents: read
+      id-token: write
     steps:
       - uses: actions/checkout@v5
         with:
           persist-credentials: false
       - uses: actions/setup-node@v5
         with:
-          node-version: 22
+          node-version: 24
           registry-url: ${{ vars.NPM_REGISTRY }}
       - run: gh release download "$GITHUB_REF_NAME" --dir artifacts/release
         env:
