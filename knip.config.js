@@ -15,6 +15,7 @@ export default {
       entry: [
         'scripts/*.{mjs,cjs}',
         'scripts/systems/{scene.mjs,*.cjs}',
+        'scripts/mutations/{main.mjs,jest.config.mjs,*.cjs}',
         'tools/*.mjs',
         'tools/*/*.mjs',
         'tools/site/{.vitepress/config,.vitepress/theme/index,test/*}.mjs',
@@ -32,7 +33,7 @@ export default {
       ignoreBinaries: ['java', 'javac', 'mkfifo', 'mvn', 'openssl', 'redis-server', 'wineserver'],
     },
     'scripts/build': {
-      entry: ['{as-dependency,declarations,modules}.mjs', 'nest-plugin.cjs'],
+      entry: ['{as-dependency,declarations,modules,tarball-addresses}.mjs', 'nest-plugin.cjs'],
     },
     'apps/console/web': {},
     'libs/rocketmq-core': {

@@ -1,15 +1,17 @@
 // Runs the steps with their output, then prints the failed tests, the minutes and counts of each and, as the last line, the totals.
-// Usage: node scripts/ci.mjs [step ...]                what continuous integration runs
-//        node scripts/ci.mjs --changed [step ...]      only the steps whose inputs differ from those of their last green run here
-//        node scripts/ci.mjs --long [step ...]         the long set
+// Usage: node scripts/ci.mjs [option ...] [step ...]
+//        --long             runs the long set instead of continuous integration
+//        --changed          omits the steps that have passed here with the same inputs, and so resumes an interrupted run
+//        --since <commit>   also omits the steps whose inputs are the same as in that commit
+//        --list             prints the steps that would run
 import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { parseArgs } from 'node:util';
-import { run } from './ci/run.mjs';
+import { runTimed } from './ci/run.mjs';
 import { ciSteps, longSteps, tooling } from './ci/steps.mjs';
-import { digestOf } from './ci/work-tree.mjs';
+import { differsFrom, digestOf, isCommit } from './ci/work-tree.mjs';
 
 const { values: flags, positionals: wanted } = parseArgs({
-  options: { long: { type: 'boolean' }, changed: { type: 'boolean' } },
+  options: { long: { type: 'boolean' }, changed: { type: 'boolean' }, since: { type: 'string' }, list: { type: 'boolean' } },
   allowPositionals: true,
 });
 const table = flags.long ? longSteps : ciSteps;
@@ -18,7 +20,12 @@ if (unknown.length > 0) {
   console.error(`there is no ${unknown.join(', ')}; there are ${Object.keys(table).join(', ')}`);
   process.exit(64);
 }
-Object.assign(process.env, flags.long ? { TEST_LONG: '1' } : { TEST_SIZE: 'ci' });
+if (flags.since !== undefined && !isCommit(flags.since)) {
+  console.error(`--since needs a commit of this repository, but it was given "${flags.since}"`);
+  process.exit(64);
+}
+const isResuming = flags.changed || flags.since !== undefined;
+Object.assign(process.env, flags.long ? { TEST_LONG: '1', TEST_SIZE: 'long' } : { TEST_SIZE: 'ci' });
 
 // Jest closes each run with "Tests: 1 failed, 2 passed, 3 total"; a step without that line counts as one test.
 function count({ code, output }) {
@@ -29,39 +36,55 @@ function count({ code, output }) {
   return { passed: sumOf('passed'), failed: code !== 0 && failed === 0 ? 1 : failed };
 }
 
-const STAMPS = '.cache/green';
-const total = { passed: 0, failed: 0 };
+/** The result of each step's last run, with its wall and CPU time. */
+const RESULTS = `.cache/steps/${flags.long ? 'long' : 'ci'}`;
+const total = { passed: 0, failed: 0, cpuSeconds: 0 };
 const rows = new Map();
 const failures = new Set();
 /** `nice` takes one program, while a step is a line for the shell. */
 const atLowestPriority = (command) => `nice -n 19 sh -c '${command.replaceAll("'", "'\\''")}'`;
-const minutesOf = (seconds) => (seconds / 60).toFixed(1);
+const minutesOf = (seconds) => (seconds / 60).toFixed(1).padStart(5);
+const timesOf = ({ seconds, cpuSeconds }) => `${minutesOf(seconds)} min ${minutesOf(cpuSeconds)} CPU min`;
+const resultFileOf = (name) => `${RESULTS}/${name}.json`;
 
-/** Undefined for a step of the long set, and outside a repository. */
-const stampOf = ({ inputs }) => (inputs && existsSync('.git') ? `${process.version} ${digestOf(tooling)} ${digestOf(inputs)}` : undefined);
+/** Undefined outside a repository. */
+const stampOf = ({ command, inputs }) =>
+  existsSync('.git') ? `${process.version} ${command} ${digestOf([tooling, ...inputs])}` : undefined;
 
-async function runStep([name, step]) {
-  const [file, stamp] = [`${STAMPS}/${name}`, stampOf(step)];
-  if (flags.changed && existsSync(file) && readFileSync(file, 'utf8') === stamp) return void rows.set(name, 'unchanged');
-  if (stamp !== undefined) rmSync(file, { force: true });
-  const title = `\n=== ${name}: ${step.command}`;
-  if (!step.isBackground) console.log(title);
-  const ended = await (step.isBackground ? run(atLowestPriority(step.command)) : run(step.command, (text) => process.stdout.write(text)));
-  if (step.isBackground) console.log(`${title}\n${ended.output}`);
-  console.log(`=== ${name} took ${minutesOf(ended.seconds)} min`);
-  const { passed, failed } = count(ended);
-  total.passed += passed;
-  total.failed += failed;
-  for (const [line] of ended.output.matchAll(/^( {2}● (?!Console$)|To repeat: ).*/gm)) failures.add(`${name}: ${line.trim()}`);
-  const figures = `${minutesOf(ended.seconds).padStart(5)} min  ${passed} passed, ${failed} failed`;
-  rows.set(name, step.isBackground ? `${figures}, in the background` : figures);
-  // A file that was edited during the run may not have been tested.
-  if (failed > 0 || stamp === undefined || stamp !== stampOf(step)) return;
-  mkdirSync(STAMPS, { recursive: true });
-  writeFileSync(file, stamp);
+function reasonToOmit(name, step) {
+  if (flags.since !== undefined && !differsFrom(flags.since, [tooling, ...step.inputs])) return 'not affected';
+  if (!isResuming || !existsSync(resultFileOf(name))) return undefined;
+  const { stamp } = JSON.parse(readFileSync(resultFileOf(name), 'utf8'));
+  return stamp !== undefined && stamp === stampOf(step) ? 'unchanged since it passed' : undefined;
 }
 
-const steps = Object.entries(table).filter(([name]) => wanted.length === 0 || wanted.includes(name));
+async function runStep([name, step]) {
+  const [file, stamp] = [resultFileOf(name), stampOf(step)];
+  rmSync(file, { force: true });
+  const title = `\n=== ${name}: ${step.command}`;
+  if (!step.isBackground) console.log(title);
+  const ended = await (step.isBackground
+    ? runTimed(atLowestPriority(step.command), `${file}.times`)
+    : runTimed(step.command, `${file}.times`, (text) => process.stdout.write(text)));
+  if (step.isBackground) console.log(`${title}\n${ended.output}`);
+  console.log(`=== ${name} took ${timesOf(ended)}`);
+  const result = { ...count(ended), seconds: ended.seconds, cpuSeconds: ended.cpuSeconds };
+  for (const key of Object.keys(total)) total[key] += result[key];
+  for (const [line] of ended.output.matchAll(/^( {2}● (?!Console$)|To repeat: ).*/gm)) failures.add(`${name}: ${line.trim()}`);
+  rows.set(name, `${timesOf(ended)}  ${result.passed} passed, ${result.failed} failed${step.isBackground ? ', in the background' : ''}`);
+  // A file that was edited during the run may not have been tested.
+  const isGreen = result.failed === 0 && stamp === stampOf(step);
+  writeFileSync(file, JSON.stringify({ ...result, stamp: isGreen ? stamp : undefined }));
+}
+
+const selected = Object.entries(table).filter(([name]) => wanted.length === 0 || wanted.includes(name));
+for (const [name, step] of selected) rows.set(name, reasonToOmit(name, step));
+const steps = selected.filter(([name]) => rows.get(name) === undefined);
+if (flags.list) {
+  for (const [name] of steps) console.log(name);
+  process.exit(0);
+}
+mkdirSync(RESULTS, { recursive: true });
 const began = performance.now();
 const background = [];
 for (const entry of steps) {
@@ -72,7 +95,7 @@ for (const entry of steps) {
 }
 await Promise.all(background);
 for (const line of failures) console.log(line);
-console.log(`\n${steps.map(([name]) => `${name.padEnd(10)} ${rows.get(name)}`).join('\n')}`);
-console.log(`${'all'.padEnd(10)} ${minutesOf((performance.now() - began) / 1000).padStart(5)} min\n`);
+rows.set('all', timesOf({ ...total, seconds: (performance.now() - began) / 1000 }));
+console.log(`\n${[...rows].map(([name, row]) => `${name.padEnd(14)} ${row}`).join('\n')}\n`);
 console.log(`${total.passed} passed, ${total.failed} failed`);
-process.exitCode = total.failed === 0 && (total.passed > 0 || flags.changed) ? 0 : 1;
+process.exitCode = total.failed === 0 && (total.passed > 0 || isResuming) ? 0 : 1;

@@ -18,7 +18,7 @@ const LONGEST = [
 ];
 
 function rankOf({ path }) {
-  const rank = LONGEST.indexOf(basename(path, '.spec.ts'));
+  const rank = LONGEST.indexOf(basename(path).replace(/(\.long)?\.spec\.ts$/, ''));
   return rank === -1 ? LONGEST.length : rank;
 }
 

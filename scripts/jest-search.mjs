@@ -1,19 +1,17 @@
 // The size and the seed of a run of Jest, which `libs/rocketmq-core/test/kit/sizes.ts` turns into the volume of each search.
-// As a reporter, this module prints the command that repeats a failed file.
-import { spawnSync } from 'node:child_process';
-import { createHash } from 'node:crypto';
-import { readFileSync } from 'node:fs';
-import { join, relative } from 'node:path';
+// As a reporter, this module prints the seed of a long run, and the command that repeats a failed file.
+import { randomInt } from 'node:crypto';
+import { relative } from 'node:path';
 
 const SIZES = ['quick', 'ci', 'long'];
 /** Searches add counts to the seed, and generators take 32 bits. */
 const SEED_LIMIT = 1_000_000_000;
 
 /** @returns `TEST_SIZE` and `TEST_SEED` for the tests: those of `env`, or else the defaults */
-export function searchEnvironment(env, root) {
+export function searchEnvironment(env) {
   const size = env.TEST_LONG === '1' ? 'long' : env.TEST_SIZE || 'quick';
   if (!SIZES.includes(size)) throw new RangeError(`TEST_SIZE is "${size}"; the sizes are ${SIZES.join(', ')}`);
-  const seed = env.TEST_SEED || String(size === 'quick' ? 1 : seedOfCommit(root));
+  const seed = env.TEST_SEED || String(size === 'long' ? randomInt(SEED_LIMIT) : 1);
   if (!/^\d+$/.test(seed) || Number(seed) >= SEED_LIMIT) {
     throw new RangeError(`TEST_SEED is "${seed}"; a seed is a whole number from 0 to ${SEED_LIMIT - 1}`);
   }
@@ -21,16 +19,13 @@ export function searchEnvironment(env, root) {
   return { TEST_SIZE: size, TEST_SEED: seed };
 }
 
-/** Without git or without a repository, as in an unpacked archive, the changelog stands for the commit. */
-function seedOfCommit(root) {
-  const git = spawnSync('git', ['rev-parse', 'HEAD'], { cwd: root });
-  const identity = git.status === 0 ? git.stdout : readFileSync(join(root, 'CHANGELOG.md'));
-  return createHash('sha256').update(identity).digest().readUInt32BE() % SEED_LIMIT;
-}
-
 export default class RepeatReporter {
   constructor({ rootDir }) {
     this.rootDir = rootDir;
+  }
+
+  onRunStart() {
+    if (process.env.TEST_SIZE === 'long') process.stderr.write(`This run uses TEST_SEED=${process.env.TEST_SEED}.\n`);
   }
 
   onRunComplete(_contexts, { testResults }) {

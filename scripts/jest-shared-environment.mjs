@@ -37,7 +37,11 @@ export default class SharedEnvironment extends Environment {
     super.handleTestEvent(event);
     // Not earlier: jest-circus must load with the real timers, because it limits the real time of a test.
     if (event.name === 'setup') this.#time.start();
-    if (event.name === 'test_start') this.#waitedBeforeTestMs = this.#time.waitedMs;
+    if (event.name === 'test_start') {
+      this.#waitedBeforeTestMs = this.#time.waitedMs;
+      // A search calls this after each seed, so that the limit applies to one seed, however many fit into its budget.
+      this.global.checkWaitedTime = () => this.#judge(event.test);
+    }
     if (event.name === 'test_done') this.#judge(event.test);
     if (event.name === 'run_finish') {
       this.isReusable = this.#mayShare && !this.#hasFailed && state.unhandledErrors.length === 0 && this.#time.isInstalled;
@@ -56,6 +60,7 @@ export default class SharedEnvironment extends Environment {
 
   #judge({ errors }) {
     const waitedMs = this.#time.waitedMs - this.#waitedBeforeTestMs;
+    this.#waitedBeforeTestMs = this.#time.waitedMs;
     if (waitedMs > WAIT_MAX_MS) errors.push(new Error(`the test waited ${waitedMs} ms for timers; the limit is ${WAIT_MAX_MS} ms`));
     this.#hasFailed ||= errors.length > 0;
   }

@@ -1,4 +1,5 @@
 import { spawn } from 'node:child_process';
+import { readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { StringDecoder } from 'node:string_decoder';
 
 /** Runs a shell command without colours. @returns its exit code (null after a signal), both outputs as one text, and the seconds it took */
@@ -17,4 +18,13 @@ export function run(command, onText = () => undefined) {
     }
     child.on('close', (code) => resolve({ code, output, seconds: (performance.now() - began) / 1000 }));
   });
+}
+
+/** Runs a command in a POSIX shell, and adds `cpuSeconds` to its result. That is the time of all the processes whose end was awaited. */
+export async function runTimed(command, timesFile, onText) {
+  writeFileSync(timesFile, '');
+  const result = await run(`${command}\ncode=$?; times >${timesFile}; exit $code`, onText);
+  const times = [...readFileSync(timesFile, 'utf8').matchAll(/(\d+)m\s*([\d.]+)/g)];
+  rmSync(timesFile);
+  return { ...result, cpuSeconds: times.reduce((sum, [, minutes, seconds]) => sum + 60 * minutes + Number(seconds), 0) };
 }

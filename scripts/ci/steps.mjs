@@ -1,84 +1,149 @@
 // The steps of continuous integration and of the long set.
 
-// What a step reads, as pathspecs of git. Every step also depends on `tooling`.
-export const tooling = [':(glob)*.json', 'jest.config.mjs', '.npmrc', 'scripts'];
-const everything = ['.'];
-const code = ['.', ':!*.md', ':!docs', ':!bench'];
-const core = ['libs/rocketmq-core', 'released', 'tools', ':!*.md'];
-const programs = ['libs', 'apps', 'conf', ':!*.md', ':!*.spec.ts', ':!*/test/*'];
-const servers = [...programs, ':!libs/nest-rocketmq', ':!apps/console', ':!apps/sample-order'];
+// The inputs of a step are the files that it reads, as pathspecs of git. An exclusion applies only within its own list.
+/** Every step depends on these. */
+export const tooling = [
+  ':(glob)*.json',
+  'jest.config.mjs',
+  '.npmrc',
+  'scripts/build',
+  'scripts/ci*',
+  'scripts/jest-*',
+  'scripts/prepare.mjs',
+  ':!*.spec.mjs',
+];
+const sourcesOf = (...folders) => [...folders, ':!*.md', ':!*.spec.ts', ':!*/test/*'];
+const core = sourcesOf('libs/rocketmq-core');
+const libraries = sourcesOf('libs');
+const servers = [core, sourcesOf('libs/rocketmq-grpc', 'libs/rocketmq-server', 'apps/broker', 'apps/namesrv', 'conf')];
+const programs = sourcesOf('libs', 'apps', 'conf');
+/** The specs in the named folders below `test`, and everything that a spec of these packages may import or read. */
+const testsOf = (packages, ...folders) => [
+  ...packages.flatMap((name) => folders.map((folder) => `${name}/test/${folder}/*`)),
+  [...packages.map((name) => `${name}/test/*`), 'tools', 'released', ':!tools/site', ':!*.spec.ts', ':!*.md'],
+];
+const coreTests = (...folders) => [core, ...testsOf(['libs/rocketmq-core'], ...folders)];
+const programTests = (...folders) => [programs, ...testsOf(['*'], ...folders)];
+const databaseTests = [libraries, 'README.md', 'docs/nest', ...testsOf(['libs/*'], 'services')];
+
+const inputs = {
+  start: [programs, 'README.md', 'scripts', 'tools/browser.mjs'],
+  everything: ['.'],
+  code: [['libs', 'apps', 'tools', 'released', 'scripts', ':!*.md']],
+  planted: coreTests('simulation', 'listeners', 'crash', 'deployments'),
+  disks: [...coreTests('store'), 'libs/rocketmq-core/src'],
+  faults: [
+    ...servers,
+    sourcesOf('apps/console/src'),
+    ...testsOf(['*-core', '*-grpc', 'apps/*'], 'faults', 'failover'),
+    'scripts/check-failover-times.mjs',
+  ],
+  cluster: [...servers, 'scripts/*cluster.mjs'],
+  systems: [programs, 'scripts/*systems*', 'scripts/start.mjs'],
+  deploy: [...programTests('deploy'), 'chart', 'docker', 'Dockerfile', 'docs/deploy.md'],
+  site: ['*.md', 'docs', 'tools/site', ':(glob)tools/*.mjs', libraries, sourcesOf('apps/console/src'), 'bench/results.svg'],
+  interop: [...programTests('interop'), 'docs/grpc.md'],
+  clients: [...programTests('clients'), 'docs/other-languages.md'],
+  packages: [programs, '*/test/contract/*', '*.md', 'chart', 'scripts', ':(glob)tools/*.mjs'],
+  sample: [programs, 'apps/sample-order', 'scripts'],
+  outage: [...servers, 'tools/apache', ['bench', ':!*.md', ':!*.svg']],
+};
 
 const npm = (script) => `npm run --silent ${script}`;
+const jest = (args) => npm(`jest -- ${args}`);
+const built = (command) => `${npm('build')} && ${command}`;
+const atSize = (size, command) => `TEST_LONG= TEST_SIZE=${size} ${command}`;
 /** At the lowest priority a test can wait minutes for a processor. */
 const PATIENT = '--testTimeout=3600000';
-const built = (command) => `${npm('build')} && ${command}`;
+const storeOn = (system) => atSize('quick', `ROCKETMQ_TEST_DISK=${system} ${npm(`jest:store -- --runInBand ${PATIENT}`)}`);
 
 /**
  * In the order in which they start. Steps with `isBackground` need only processor time and have no deadline inside, so they run
  * at the lowest priority and use what the others leave while they wait. A step with `isAlone` waits for their end.
  */
 export const ciSteps = {
-  start: { command: 'node scripts/check-start.mjs', inputs: [...programs, 'README.md', 'tools'] },
+  start: { command: 'node scripts/check-start.mjs', inputs: inputs.start },
   fetch: { command: 'node tools/apache/fetch.mjs && node tools/published-clients.mjs', inputs: ['tools'], isBackground: true },
-  build: { command: npm('build'), inputs: programs },
-  test: { command: 'TEST_SIZE=quick npm test', inputs: everything },
-  extended: { command: npm('jest -- --selectProjects extended'), inputs: code },
-  check: { command: npm('check'), inputs: everything, isBackground: true },
+  build: { command: npm('build'), inputs: [programs] },
+  test: { command: atSize('quick', 'npm test'), inputs: inputs.everything },
+  extended: { command: atSize('quick', jest('--selectProjects extended')), inputs: inputs.everything },
+  check: { command: npm('check'), inputs: inputs.everything, isBackground: true },
   workflows: { command: 'actionlint', inputs: ['.github'] },
-  planted: { command: npm(`test:planted -- ${PATIENT}`), inputs: core, isBackground: true },
-  simulated: { command: npm(`jest -- --selectProjects searches --runInBand ${PATIENT}`), inputs: core, isBackground: true },
-  disks: {
-    command: ['macos', 'windows']
-      .map((system) => `TEST_SIZE=quick ROCKETMQ_TEST_DISK=${system} ${npm(`jest:store -- --runInBand ${PATIENT}`)}`)
-      .join(' && '),
-    inputs: core,
+  planted: { command: npm(`test:planted -- ${PATIENT}`), inputs: inputs.planted, isBackground: true },
+  simulated: {
+    command: jest(`--selectProjects searches --runInBand ${PATIENT}`),
+    inputs: coreTests('simulation', 'listeners', 'crash', 'damage'),
     isBackground: true,
   },
-  faults: {
-    command: `${npm('test:faults')} && node scripts/check-failover-times.mjs`,
-    inputs: [...core, 'apps/console/src/cli', 'apps/console/test/faults', 'apps/broker', 'libs/rocketmq-server', 'libs/rocketmq-grpc'],
-  },
-  cluster: { command: built('node scripts/check-cluster.mjs failover'), inputs: servers },
-  systems: { command: built('node scripts/check-systems.mjs windows alpine node24'), inputs: programs },
-  services: { command: npm('test:services'), inputs: code },
-  root: { command: npm('test:root'), inputs: core },
+  disks: { command: storeOn('windows'), inputs: inputs.disks, isBackground: true },
+  faults: { command: `${npm('test:faults')} && node scripts/check-failover-times.mjs`, inputs: inputs.faults },
+  cluster: { command: built('node scripts/check-cluster.mjs failover'), inputs: inputs.cluster },
+  systems: { command: built('node scripts/check-systems.mjs windows node24'), inputs: inputs.systems },
+  services: { command: npm('test:services'), inputs: databaseTests },
+  root: { command: npm('test:root'), inputs: coreTests('root') },
   // Not a part of `root`: its mount namespaces would keep the disks of those tests mounted through their power cuts.
-  deploy: { command: built(npm('test:deploy')), inputs: code },
-  browser: { command: built(npm('test:browser')), inputs: code },
-  site: { command: npm('test:site'), inputs: ['*.md', 'docs', 'tools', 'libs', 'apps/console', 'bench/results.svg'] },
-  interop: { command: npm('test:interop'), inputs: code },
-  clients: { command: npm('test:clients'), inputs: ['libs', 'apps', 'tools', 'docs/other-languages.md'] },
-  packages: { command: built('node scripts/check-packages.mjs'), inputs: ['.', ':!bench', ':!released', ':!libs/rocketmq-core/test/*.ts'] },
-  sample: { command: 'node scripts/check-sample.mjs', inputs: code },
-  searches: { command: npm('jest:searches -- --ignoreProjects searches --maxWorkers=2'), inputs: [...core, 'libs/nest-rocketmq'] },
-  outage: {
-    command: built('node bench/failover.mjs --only ours --runs 1 --slow-runs 0 --margin 2'),
-    inputs: [...servers, 'bench', 'tools'],
-    isAlone: true,
-  },
+  deploy: { command: built(npm('test:deploy')), inputs: inputs.deploy },
+  browser: { command: built(npm('test:browser')), inputs: programTests('browser') },
+  site: { command: npm('test:site'), inputs: inputs.site },
+  interop: { command: npm('test:interop'), inputs: inputs.interop },
+  clients: { command: npm('test:clients'), inputs: inputs.clients },
+  packages: { command: built('node scripts/check-packages.mjs'), inputs: inputs.packages },
+  sample: { command: 'node scripts/check-sample.mjs', inputs: inputs.sample },
+  outage: { command: built('node bench/failover.mjs --only ours --runs 1 --slow-runs 0 --margin 2'), inputs: inputs.outage, isAlone: true },
 };
 
 /** Its broker renews 200,000 messages twice a minute. That takes more of a processor than the other faults leave. */
 const BAD_CLIENTS = 'grpc/test/faults/bad-clients';
 
+const searchIn = (...folders) => ({
+  command: jest(`--selectProjects searches --testPathPatterns ${folders.map((folder) => `/test/${folder}/`).join(' ')}`),
+  inputs: coreTests(...folders),
+});
+
+function stepsOnNode(major) {
+  const step = (size, command, read) => ({
+    command: atSize(size, `node scripts/with-node.mjs ${major} ${command}`),
+    inputs: [...read, 'scripts/with-node.mjs', 'scripts/systems'],
+  });
+  return {
+    [`node${major}`]: step('quick', 'npm test', inputs.code),
+    [`node${major}-services`]: step('ci', npm('test:services'), databaseTests),
+  };
+}
+
+/** These run one after the other. A step with the command of CI is larger here, because `TEST_LONG` is set. */
 export const longSteps = {
-  searches: { command: npm('jest:searches') },
-  planted: { command: npm('test:planted') },
-  faults: { command: `${npm(`test:faults -- --testPathIgnorePatterns ${BAD_CLIENTS}`)} && node scripts/check-failover-times.mjs --long` },
-  gateway: { command: npm(`jest -- ${BAD_CLIENTS}`) },
-  // In every listener mode.
-  scenes: { command: npm('jest -- crash-search outage-pause') },
-  interop: { command: npm('test:interop') },
-  clients: { command: npm('test:clients') },
+  mutations: { command: 'node scripts/mutations/main.mjs', inputs: inputs.code },
+  ...stepsOnNode(24),
+  ...stepsOnNode(26),
+  specs: { command: jest('--selectProjects unit suites extended'), inputs: inputs.code },
+  simulation: searchIn('simulation'),
+  listeners: searchIn('listeners'),
+  store: searchIn('crash', 'damage'),
+  planted: { command: npm('test:planted'), inputs: inputs.planted },
+  disks: { command: storeOn('macos'), inputs: inputs.disks },
+  faults: {
+    command: `${npm(`test:faults -- --testPathIgnorePatterns ${BAD_CLIENTS}`)} && node scripts/check-failover-times.mjs --long`,
+    inputs: inputs.faults,
+  },
+  gateway: { command: jest(BAD_CLIENTS), inputs: [...servers, ...testsOf(['*-core', '*-grpc'], 'faults')] },
+  interop: ciSteps.interop,
+  clients: ciSteps.clients,
   // The same scenes with Apache's default times instead of short ones.
-  scenarios: { command: `TEST_SIZE=ci TEST_DEFAULTS=1 ${npm('jest -- --selectProjects interop --runInBand scenarios')}` },
-  packages: { command: built('node scripts/check-packages.mjs') },
-  cluster: { command: built('node scripts/check-cluster.mjs') },
-  systems: { command: built('node scripts/check-systems.mjs windows-start') },
-  services: { command: npm('test:services') },
-  browser: { command: built(npm('test:browser')) },
-  root: { command: npm('test:root') },
-  outage: { command: built('node bench/failover.mjs --only ours --runs 20 --slow-runs 1') },
+  scenarios: {
+    command: `TEST_DEFAULTS=1 ${jest('--selectProjects interop --runInBand scenarios')}`,
+    inputs: coreTests('interop/scenarios'),
+  },
+  packages: ciSteps.packages,
+  sample: ciSteps.sample,
+  cluster: { command: built('node scripts/check-cluster.mjs'), inputs: inputs.cluster },
+  systems: { command: built('node scripts/check-systems.mjs windows-start alpine'), inputs: inputs.systems },
+  services: ciSteps.services,
+  root: ciSteps.root,
+  deploy: ciSteps.deploy,
+  browser: ciSteps.browser,
+  site: ciSteps.site,
+  outage: { command: built('node bench/failover.mjs --only ours --runs 20 --slow-runs 1'), inputs: inputs.outage },
   // `npm run build` does not use the Nest CLI, whose project file must work too.
-  nest: { command: 'node scripts/check-nest-cli.mjs' },
+  nest: { command: 'node scripts/check-nest-cli.mjs', inputs: [programs, 'scripts/check-nest-cli.mjs'] },
 };

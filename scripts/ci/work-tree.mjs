@@ -1,27 +1,34 @@
 // The files of the work tree as git sees them: committed or not, but without the ignored ones.
-import { execFileSync } from 'node:child_process';
+import { execFileSync, spawnSync } from 'node:child_process';
 import { createHash } from 'node:crypto';
 import { cpSync, existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 
-function filesOf(pathspecs, root) {
-  const listed = execFileSync('git', ['ls-files', '-z', '--cached', '--others', '--exclude-standard', '--', ...pathspecs], { cwd: root });
-  return String(listed)
-    .split('\0')
-    .filter((path) => path !== '' && existsSync(join(root, path)))
-    .sort();
+/** @param inputs pathspecs, and lists of pathspecs. An exclusion applies only within its own list */
+function listed(command, inputs) {
+  const outputs = inputs.map((input) => execFileSync('git', [...command, '-z', '--', ...[input].flat()]));
+  return [...new Set(outputs.join('').match(/[^\0]+/g))].sort();
 }
 
-/** @returns a text that changes with the name or the content of any file that the pathspecs select */
-export function digestOf(pathspecs, root = '.') {
+const UNTRACKED = ['ls-files', '--others', '--exclude-standard'];
+const filesOf = (inputs) => listed([...UNTRACKED, '--cached'], inputs).filter(existsSync);
+
+/** @returns a text that changes with the name or the content of any file that the inputs select */
+export function digestOf(inputs) {
   const hash = createHash('sha256');
-  for (const path of filesOf(pathspecs, root)) hash.update(`\0${path}\0`).update(readFileSync(join(root, path)));
+  for (const path of filesOf(inputs)) hash.update(`\0${path}\0`).update(readFileSync(path));
   return hash.digest('hex');
 }
 
+export const isCommit = (name) => spawnSync('git', ['rev-parse', '--verify', '--end-of-options', `${name}^{commit}`]).status === 0;
+
+/** Whether one of the inputs has been added, changed or deleted since the commit. */
+export const differsFrom = (commit, inputs) =>
+  [['diff', '--name-only', commit], UNTRACKED].some((command) => listed(command, inputs).length > 0);
+
 /** Makes a repository whose only commit has the work tree, so that a check of a fresh clone sees changes before they are committed. */
 export function commitCopy(target) {
-  for (const path of filesOf(['.'], '.')) cpSync(path, join(target, path));
+  for (const path of filesOf(['.'])) cpSync(path, join(target, path));
   const settings = ['user.name=check', 'user.email=check@example.com', 'commit.gpgsign=false'].flatMap((one) => ['-c', one]);
   for (const command of ['init', 'add --all', 'commit --no-verify --message=copy'])
     execFileSync('git', [...settings, ...command.split(' ')], { cwd: target, stdio: 'pipe' });

@@ -2,6 +2,7 @@ import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { readdirSync } from 'node:fs';
 import { createInterface } from 'node:readline';
+import { ifLong, itInLongSet } from '../../../libs/rocketmq-core/test/kit/sizes.js';
 import { launchBrowser } from '../../browser.mjs';
 
 const PUBLISHED = 'https://team.example/rocketmq/';
@@ -102,7 +103,7 @@ it('reaches every page from the home page, and has the target of every link, anc
   expect(routes.filter((route) => !visited.includes(home + route))).toEqual([]);
 });
 
-it('fits every page on a phone', async () => {
+itInLongSet('fits every page on a phone', async () => {
   const files = readdirSync('artifacts/site', { recursive: true }).filter((file) => file.endsWith('.md'));
   const page = await open(await newPage({ viewport: PHONE }), 'docs/');
   // All pages have the same style sheet, so it is enough to exchange the content, which is much faster than a navigation.
@@ -167,7 +168,7 @@ describe('navigation', () => {
   });
 });
 
-it.each(['docs/concepts.html', 'zh-CN/docs/concepts.html', 'ARCHITECTURE.html'])('draws the diagram of %s', async (route) => {
+it.each(['docs/concepts.html', ...ifLong('zh-CN/docs/concepts.html', 'ARCHITECTURE.html')])('draws the diagram of %s', async (route) => {
   const page = await open(await newPage({ viewport: PHONE }), route);
   await page.locator('.diagram svg .node').first().waitFor();
   expect(await overflowOf(page)).toBe(0);
@@ -241,19 +242,18 @@ it('lists the Markdown of the manual in llms.txt, and has the pages to which tha
   for (const route of linked) await textOf(route);
 });
 
-describe.each([
-  ['desktop', DESKTOP],
-  ['phone', PHONE],
-])('screenshots on a %s', (device, viewport) => {
+describe.each([['phone', PHONE], ...ifLong(['desktop', DESKTOP])])('screenshots on a %s', (device, viewport) => {
   it.each([
     { name: 'home', route: '' },
-    { name: 'home-zh', route: 'zh-CN/' },
     { name: 'guide', route: 'docs/nest/idempotency.html' },
-    { name: 'tables', route: 'docs/settings.html#broker' },
-    { name: 'api', route: 'api/nest-rocketmq/classes/RocketMQTemplate.html' },
-    { name: 'untranslated', route: 'zh-CN/docs/replication.html' },
-    { name: 'search', route: 'docs/', query: 'pauseOn' },
-    { name: 'search-zh', route: 'zh-CN/docs/', query: '重发死信' },
+    ...ifLong(
+      { name: 'home-zh', route: 'zh-CN/' },
+      { name: 'tables', route: 'docs/settings.html#broker' },
+      { name: 'api', route: 'api/nest-rocketmq/classes/RocketMQTemplate.html' },
+      { name: 'untranslated', route: 'zh-CN/docs/replication.html' },
+      { name: 'search', route: 'docs/', query: 'pauseOn' },
+      { name: 'search-zh', route: 'zh-CN/docs/', query: '重发死信' },
+    ),
   ])('$name fits the width', async ({ name, route, query }) => {
     const page = await open(await newPage({ viewport }), route);
     if (query !== undefined) await search(page, query);

@@ -14,6 +14,7 @@ import { launchBrowser } from '../../../../tools/browser.mjs';
 import { createConsole, startConsole } from '../../src/index.js';
 import { numbered, Traffic } from './traffic.js';
 import { expectSoon, Viewer, webRoot } from './viewer.js';
+import { itInLongSet } from '../../../../libs/rocketmq-core/test/kit/sizes.js';
 
 jest.setTimeout(240_000);
 
@@ -113,7 +114,7 @@ describe('the page of the console', () => {
     await viewer.sees('Read-only');
   });
 
-  it('follows a dark, Chinese browser on a narrow screen, and remembers other choices', async () => {
+  itInLongSet('follows a dark, Chinese browser on a narrow screen, and remembers other choices', async () => {
     await start({}, { locale: 'zh-CN', colorScheme: 'dark', viewport: { width: 375, height: 760 } });
     for (const [view, , text] of views) {
       await viewer.open(view);
@@ -177,7 +178,7 @@ describe('the page of the console', () => {
     ]);
   });
 
-  it('works with the keyboard alone', async () => {
+  itInLongSet('works with the keyboard alone', async () => {
     await start({}, { reducedMotion: 'no-preference' });
     const { page, dialog } = viewer;
     const enter = async (role: 'link' | 'button' | 'textbox', name: string | RegExp, text = '') => {
@@ -226,7 +227,7 @@ describe('the page of the console', () => {
     expect(await row.isVisible()).toBe(true);
   });
 
-  it('scrolls, sorts and searches 10,000 topics with at most 50 rows in the document', async () => {
+  itInLongSet('scrolls, sorts and searches 10,000 topics with at most 50 rows in the document', async () => {
     const namesrvAddr = await startNameServer();
     await startBroker(namesrvAddr, numbered('tenant', 10_000));
     await start({ namesrvAddr });
@@ -270,7 +271,7 @@ describe('the page of the console', () => {
     await viewer.dialog.getByText('entry-1', { exact: true }).waitFor();
   });
 
-  it('does not report a set as down when only a replica is', async () => {
+  itInLongSet('does not report a set as down when only a replica is', async () => {
     const namesrvAddr = await startNameServer();
     const master = await startBroker(namesrvAddr);
     const slave = await startBroker(namesrvAddr, [], { brokerId: 1, brokerRole: 'SLAVE' });
@@ -286,7 +287,7 @@ describe('the page of the console', () => {
     await viewer.screenshot('fail-over');
   });
 
-  it('says what to do while a part of the cluster is missing, and recovers without a reload', async () => {
+  itInLongSet('says what to do while a part of the cluster is missing, and recovers without a reload', async () => {
     const port = await freeListenPort();
     const namesrvAddr = `127.0.0.1:${port}`;
     const running = await start({ namesrvAddr });

@@ -3,8 +3,8 @@ import 'reflect-metadata';
 import { Controller, Inject, Injectable, Logger, Module, type ModuleMetadata, Scope, type Type } from '@nestjs/common';
 import { NestFactory } from '@nestjs/core';
 import { Payload } from '@nestjs/microservices';
-import { Idempotent, MessageAttempt, RocketMQListener, RocketMQTemplate } from 'nest-rocketmq';
-import { rehearse, RocketMQTesting, RocketMQTestingModule } from 'nest-rocketmq/testing';
+import { MessageAttempt, RocketMQListener, RocketMQTemplate } from 'nest-rocketmq';
+import { RocketMQTesting, RocketMQTestingModule } from 'nest-rocketmq/testing';
 
 async function start(testing: RocketMQTesting | undefined, ...providers: Type[]) {
   @Module({ imports: [RocketMQTestingModule.forRoot(testing === undefined ? { topics: ['orders'] } : { testing })], providers })
@@ -53,40 +53,6 @@ describe('the testing module', () => {
     await testing.drain();
     expect(seen).toEqual(['1 1', '1 2']);
     await app.close();
-  });
-});
-
-describe('a rehearsal', () => {
-  it('reports the listener that counts a message twice, and not the idempotent one', async () => {
-    @Injectable()
-    class Counters {
-      readonly counts = { plain: 0, once: 0 };
-
-      @RocketMQListener({ topic: 'orders', group: 'plain' })
-      plain() {
-        this.counts.plain += 1;
-      }
-
-      @Idempotent()
-      @RocketMQListener({ topic: 'orders', group: 'once' })
-      once() {
-        this.counts.once += 1;
-      }
-    }
-    const rehearsal = rehearse({
-      broker: { topics: ['orders'] },
-      app: (testing) => {
-        @Module({ imports: [RocketMQTestingModule.forRoot({ testing, standInDatabase: true })], providers: [Counters] })
-        class App {}
-        return NestFactory.createApplicationContext(App, { logger: false, abortOnError: false });
-      },
-      act: (app) => app.get(RocketMQTemplate).send('orders', 1),
-      observe: (app) => app.get(Counters).counts,
-      skip: ({ fault }) => fault !== 'redelivered',
-    });
-    await expect(rehearsal).rejects.toThrow(
-      /^1 of 2 runs with an injected fault gave a different result.*only: 'Counters.plain#1:redelivered'$/s,
-    );
   });
 });
 

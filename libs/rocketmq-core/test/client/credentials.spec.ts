@@ -4,6 +4,7 @@ import { ClientInstance, isNoPermission } from '../../src/client/index.js';
 import { commandByCode, ResponseCode, SIGNATURE, signatureOf } from '../../src/protocol/index.js';
 import { eventually } from '../../testing/eventually.js';
 import { ScriptedBroker } from './scripted-broker.js';
+import { itInLongSet } from '../kit/sizes.js';
 
 describe('a client with credentials', () => {
   let broker: ScriptedBroker;
@@ -91,7 +92,7 @@ describe('a client with credentials', () => {
     expect(received.every(({ isSigned }) => isSigned)).toBe(true);
   });
 
-  it('shows neither keys nor signatures when it is printed, also while it waits for an answer', async () => {
+  itInLongSet('shows neither keys nor signatures when it is printed, also while it waits for an answer', async () => {
     const consumer = client.pushConsumer({ group: 'C', subscriptions: new Map([['T', '*']]), onMessage: () => undefined });
     await consumer.start();
     await eventually(() => received.some(({ name }) => name === 'PULL_MESSAGE'));

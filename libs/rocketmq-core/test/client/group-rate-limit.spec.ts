@@ -4,6 +4,7 @@ import { SystemClock } from '../../src/runtime/index.js';
 import { eventually } from '../../testing/eventually.js';
 import { Cluster, Inbox } from './cluster.js';
 import { numbered, SharingScene } from './message-sharing.suite.js';
+import { ifLong } from '../kit/sizes.js';
 
 const clock = new SystemClock();
 const rateLimit = { messages: 10, perMs: 1000, scope: 'group' } as const;
@@ -36,7 +37,7 @@ async function measure(count: number) {
   return { rate: (1000 * (count - 1)) / (all.at(-1)! - all[0]!), peak: Math.max(...inWindow) };
 }
 
-describe.each(['queue', 'message'] as const)('a rate limit for a group with loadBalancing %s', (loadBalancing) => {
+describe.each(['queue', ...ifLong('message')] as const)('a rate limit for a group with loadBalancing %s', (loadBalancing) => {
   it.each([
     [3, { consumeMessageBatchMaxSize: 8 }],
     [5, { orderly: true }],

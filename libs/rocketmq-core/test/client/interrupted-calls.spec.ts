@@ -4,6 +4,7 @@ import { eventually } from '../../testing/eventually.js';
 import { Cluster, Inbox } from './cluster.js';
 import { FreezingClock } from './freezing-clock.js';
 import { numbered, receiveAll, SharingScene, textOf } from './message-sharing.suite.js';
+import { ifLong } from '../kit/sizes.js';
 
 const wait = (ms: number) => sleep(new SystemClock(), ms);
 const never = () => new Promise<undefined>(() => undefined);
@@ -14,7 +15,7 @@ const times = {
   rebalanceIntervalMs: 200,
   persistConsumerOffsetIntervalMs: 200,
 };
-const inBothModes = [{}, { consumeMessageBatchMaxSize: 4 }, { orderly: true, consumeMessageBatchMaxSize: 4 }];
+const inBothModes = [{}, ...ifLong({ consumeMessageBatchMaxSize: 4 }, { orderly: true, consumeMessageBatchMaxSize: 4 })];
 const modes: Partial<PushConsumerOptions>[] = [
   ...(['queue', 'message'] as const).flatMap((loadBalancing) => inBothModes.map((mode) => ({ loadBalancing, ...mode }))),
   { loadBalancing: 'queue', orderly: true, orderBy: 'key' },

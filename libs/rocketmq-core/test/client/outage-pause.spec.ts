@@ -1,5 +1,5 @@
 import type { PushConsumerOptions } from '../../src/client/index.js';
-import { isLong } from '../kit/sizes.js';
+import { ifLong, isLong } from '../kit/sizes.js';
 import { SimulatedCluster } from './simulated-cluster.js';
 
 const MINUTE_MS = 60_000;
@@ -80,7 +80,7 @@ describe('an outage', () => {
     expectOrder(mode);
   });
 
-  it.each([orderly, byKey])('uses no attempt with %j while messages that do not need the dependency succeed', async (mode) => {
+  it.each([byKey, ...ifLong(orderly)])('uses no attempt with %j while messages that do not need the dependency succeed', async (mode) => {
     const { scheduler, world, join, handles } = await scene(600);
     world.ignored = Array.from({ length: 599 }, (_, at) => at + 1);
     await join({ ...mode, rateLimit: { messages: 1, perMs: 1000 } });

@@ -2,15 +2,14 @@ import { FakeClock } from '../../testing/fake-clock.js';
 import { crashPolicies, MemoryFileSystem, type CrashPolicy } from '../../testing/memory-file-system.js';
 import { SeededRandom } from '../../testing/seeded-random.js';
 import type { MessageExt } from '../../src/protocol/index.js';
-import { isLong, sampleOf, SEARCH_TIMEOUT_MS, seedsOf, sizes } from '../kit/sizes.js';
+import { seedsOf } from '../kit/seeds.js';
+import { isLong, sampleOf, SEARCH_TIMEOUT_MS, searches, sizes } from '../kit/sizes.js';
 import { flushes } from './crash-runs.js';
 import { DelayBed, delayScript, type Delayed } from './delay-script.js';
 
 /** The message that is sent after the crash. */
 const AFTER = 'after';
 const LIVES = 5;
-/** 49 rolls a message twice. In 293 and 1818 the timer is flushed after a crash before it has read its queue again, and then crashes again. */
-const KNOWN_SEEDS = [49, 293, 1818];
 
 function newDisk(): MemoryFileSystem {
   const disk = new MemoryFileSystem();
@@ -141,7 +140,7 @@ describe('messages that wait when the machine stops', () => {
   it(
     'are delivered, each once, after several crashes at random operations',
     async () => {
-      for (const seed of [...KNOWN_SEEDS, ...seedsOf(sizes.delayCrashSeeds)]) await liveThrough(seed);
+      for (const seed of seedsOf(searches.delayCrashes)) await liveThrough(seed);
     },
     SEARCH_TIMEOUT_MS,
   );

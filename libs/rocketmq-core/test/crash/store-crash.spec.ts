@@ -1,5 +1,5 @@
 import { Apart, report } from '../kit/apart.js';
-import { SEARCH_TIMEOUT_MS, seed, sizes } from '../kit/sizes.js';
+import { SEARCH_TIMEOUT_MS, searches, seed } from '../kit/sizes.js';
 import { flushes } from './crash-runs.js';
 import { steps } from './store-script.js';
 import type { tasks } from './tasks.js';
@@ -13,7 +13,7 @@ describe('a power cut at every operation', () => {
     'loses nothing acknowledged and invents nothing (%s)',
     async (flush) => {
       const { scriptSteps: lengthMax, longestScriptsOneIn: oneIn } = sizes;
-      const { scripts, crashes, disks } = await apart.run('cutScripts', { flush, lengthMax, oneIn, seed });
+      const { scripts, crashes, disks } = await apart.run('cutScripts', { flush, lengthMax, oneIn, seed, longer: searches.longerScripts });
       report(`${flush}: ${scripts} scripts of up to ${lengthMax} steps, ${crashes} crashes, ${disks} different disks`);
       expect(scripts).toBeGreaterThanOrEqual(steps.length ** (lengthMax - 1) + Math.floor(steps.length ** lengthMax / oneIn));
       expect(crashes).toBeGreaterThan(scripts * 40);

@@ -1,5 +1,5 @@
 import { Apart, report } from '../kit/apart.js';
-import { isLong, SEARCH_TIMEOUT_MS, seed, sizes } from '../kit/sizes.js';
+import { isLong, SEARCH_TIMEOUT_MS, searches, seed, sizes } from '../kit/sizes.js';
 import { flushes } from './crash-runs.js';
 import type { tasks } from './tasks.js';
 
@@ -24,10 +24,11 @@ describe('every operation failing in turn', () => {
   it(
     'loses nothing acknowledged of 2 000 messages, counts nothing that was refused, and stops for good after a sync that failed',
     async () => {
-      const { runs, due, messages, operations } = await apart.run('failInLongScript', { count: sizes.faultsInLongScript, seed });
-      report(`${runs} runs of ${messages} messages in ${operations} operations, ${due} of them with a fault (seed ${seed})`);
+      const plan = { count: sizes.faultsInLongScript, search: searches.diskFaults };
+      const { seeds, runs, due, messages, operations } = await apart.run('failInLongScript', plan);
+      report(`${runs} runs of ${messages} messages in ${operations} operations, ${due} of them with a fault`);
       expect(messages).toBeGreaterThanOrEqual(2000);
-      expect(runs).toBe(sizes.faultsInLongScript);
+      expect(runs / seeds).toBe(sizes.faultsInLongScript);
       expect(due).toBe(runs);
     },
     SEARCH_TIMEOUT_MS,
@@ -38,11 +39,8 @@ describe('several lives', () => {
   it(
     'keeps every promise through kills and power cuts in any order',
     async () => {
-      // Half of the crashes come from the same seeds for every commit.
-      const firsts = seed === 1 ? [1] : [1, seed];
-      const shares = await Promise.all(firsts.map((first) => apart.run('live', { crashesMin: CRASHES_MIN / firsts.length, first })));
-      const crashes = shares.reduce((sum, share) => sum + share.crashes, 0);
-      report(`${crashes} crashes, ${shares.map(({ seeds }) => seeds).join(' + ')} seeds`);
+      const { crashes, seeds } = await apart.run('live', { crashesMin: CRASHES_MIN, plan: searches.lives });
+      report(`${crashes} crashes, ${seeds} seeds`);
       expect(crashes).toBeGreaterThanOrEqual(CRASHES_MIN);
     },
     SEARCH_TIMEOUT_MS,

@@ -1,11 +1,12 @@
 import { messageOf } from '../../src/base/index.js';
 import type { DiskOperation } from '../../testing/memory-file-system.js';
 import { SeededRandom } from '../../testing/seeded-random.js';
+import { type SeedPlan, seedsOf } from '../kit/seeds.js';
 import { canaries } from './canaries.js';
 import { cutEverywhere, failEverywhere, flushes, liveThrough, scriptsUpTo, severalAtATime } from './crash-runs.js';
 import { KnownDisks } from './known-disks.js';
 import { failInLongScript, operationsOf, someFaults } from './long-script.js';
-import type { Flush, Step } from './store-script.js';
+import { type Flush, type Step, steps } from './store-script.js';
 
 type Progress = (line: string) => void;
 
@@ -32,8 +33,12 @@ export const tasks = {
   /**
    * Runs every script up to a length, with a power cut at every operation.
    * @param oneIn the share of the longest scripts that runs. The seed chooses them, and other ones for each flush mode
+   * @param longer each of its seeds adds a script with one more step
    */
-  async cutScripts({ flush, lengthMax, oneIn, seed }: Sample & { flush: Flush; lengthMax: number }, progress: Progress) {
+  async cutScripts(
+    { flush, lengthMax, oneIn, seed, longer }: Sample & { flush: Flush; lengthMax: number; longer: SeedPlan },
+    progress: Progress,
+  ) {
     const shift = seed + flushes.indexOf(flush);
     // Scripts are numbered by their steps, so a fixed stride could always choose the same last step.
     const isChosen = (number: number) => (number + new SeededRandom(Math.floor(number / oneIn)).below(oneIn) + shift) % oneIn === 0;
@@ -47,16 +52,22 @@ export const tasks = {
         progress(`${flush}: ${number + 1} of ${scripts.length} scripts, ${rate.of(crashes)}, ${known.size} disks`);
       }
     }
+    for (const own of seedsOf(longer)) {
+      const random = new SeededRandom(own);
+      const script = Array.from({ length: lengthMax + 1 }, () => steps[random.below(steps.length)] as Step);
+      crashes += await cutEverywhere(script, known);
+    }
     return { scripts: scripts.length, crashes, disks: known.size };
   },
 
-  /** Runs with the seeds from `first` on, until the number of crashes is reached. */
-  async live({ crashesMin, first }: { crashesMin: number; first: number }, progress: Progress) {
+  /** Runs with the seeds from 1 on until the number of crashes is reached, and then with those of the plan. */
+  async live({ crashesMin, plan }: { crashesMin: number; plan: SeedPlan }, progress: Progress) {
     const rate = new Rate();
     let crashes = 0;
     let lived = 0;
     function* seeds() {
-      for (let seed = first; crashes < crashesMin; seed += 1) yield seed;
+      for (let seed = 1; crashes < crashesMin; seed += 1) yield seed;
+      yield* seedsOf(plan);
     }
     await severalAtATime(seeds(), async (seed) => {
       const more = await liveThrough(seed).catch((error: unknown) => {
@@ -64,7 +75,7 @@ export const tasks = {
       });
       crashes += more;
       lived += 1;
-      if (lived % (10 * RUNS_PER_LINE) === 0) progress(`${rate.of(crashes)}, seeds from ${first} to ${seed}`);
+      if (lived % (10 * RUNS_PER_LINE) === 0) progress(rate.of(crashes));
     });
     return { crashes, seeds: lived };
   },
@@ -85,17 +96,18 @@ export const tasks = {
     return counts;
   },
 
-  /** Runs a script of 2 000 messages once for each of `count` faults. */
-  async failInLongScript({ count, seed }: { count: number; seed: number }, progress: Progress) {
+  /** Runs a script of 2 000 messages once for each of `count` faults of each seed. */
+  async failInLongScript({ count, search }: { count: number; search: SeedPlan }) {
     const { messages, operations } = await operationsOf('SYNC_FLUSH');
-    let runs = 0;
-    let due = 0;
-    for (const plan of await someFaults(count, new SeededRandom(seed))) {
-      runs += 1;
-      if (await failInLongScript(plan)) due += 1;
-      if (runs % RUNS_PER_LINE === 0) progress(`${runs} faults, now ${plan.flush} operation ${plan.position}`);
+    let [seeds, runs, due] = [0, 0, 0];
+    for (const seed of seedsOf(search)) {
+      seeds += 1;
+      for (const plan of await someFaults(count, new SeededRandom(seed))) {
+        runs += 1;
+        if (await failInLongScript(plan)) due += 1;
+      }
     }
-    return { runs, due, messages, operations };
+    return { seeds, runs, due, messages, operations };
   },
 
   /** @returns the problem found, undefined when there is none, and the number of crashes and time it took */

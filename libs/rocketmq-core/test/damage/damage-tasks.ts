@@ -4,6 +4,7 @@ import { silentLogger } from '../../src/runtime/index.js';
 import { writeAt } from '../../testing/disk-pictures.js';
 import { MemoryFileSystem } from '../../testing/memory-file-system.js';
 import { SeededRandom } from '../../testing/seeded-random.js';
+import { type SeedPlan, seedsOf } from '../kit/seeds.js';
 import { DamageBed, type Stored } from './damage-bed.js';
 import { damageOne, flipInLog, kinds, pick, type FileKind } from './damages.js';
 import { judge, type Outcome } from './judge.js';
@@ -79,7 +80,7 @@ type Counts = Partial<Record<FileKind, Partial<Record<Outcome, number>>>>;
 /** Tasks that the spec runs in a separate process. */
 export const tasks = {
   /** Damages copies of a store, one for each seed, and one for each kind of file that the seeds have missed. */
-  async damage({ seeds }: { seeds: readonly number[] }, progress: (line: string) => void) {
+  async damage(plan: SeedPlan, progress: (line: string) => void) {
     const all = await templates();
     const counts: Counts = {};
     let done = 0;
@@ -99,17 +100,17 @@ export const tasks = {
       done += 1;
       if (done % LINE_EVERY === 0) progress(`${done} damages, seed ${seed}`);
     };
-    for (const seed of seeds) await damageWith(seed);
-    for (const kind of Object.keys(kinds) as FileKind[]) if (counts[kind] === undefined) await damageWith(seeds.length, kind);
+    for (const seed of seedsOf(plan)) await damageWith(seed);
+    for (const kind of Object.keys(kinds) as FileKind[]) if (counts[kind] === undefined) await damageWith(plan.fixed.length, kind);
     return counts;
   },
 
   /** Flips one bit in a field of a record for each seed. The first and last records of a queue have the fewest neighbours to compare with. */
-  async flipFields({ seeds }: { seeds: readonly number[] }) {
+  async flipFields(plan: SeedPlan) {
     const all = await Promise.all([...endings.map((ending) => templateOf(false, ending)), withoutQueues(false), withoutQueues(true)]);
     const beds = all.map((template) => ({ template, queues: recordsByQueue(template.disk) }));
     const counts: Record<string, number> = {};
-    for (const seed of seeds) {
+    for (const seed of seedsOf(plan)) {
       const random = new SeededRandom(seed);
       const { template, queues } = pick(beds, random);
       const queue = pick(queues, random);

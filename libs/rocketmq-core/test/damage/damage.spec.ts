@@ -1,12 +1,6 @@
 import { Apart, report } from '../kit/apart.js';
-import { sampleOf, SEARCH_TIMEOUT_MS, seedsOf, sizes } from '../kit/sizes.js';
+import { sampleOf, SEARCH_TIMEOUT_MS, searches, sizes } from '../kit/sizes.js';
 import type { tasks } from './damage-tasks.js';
-
-/** Seeds that have found a fault. 759182 raises the queue offset of the only half message by 2^50. */
-const KNOWN_SEEDS = [759_182];
-
-/** The same for flipped fields. 20162635 gives a record inside a queue the next free offset. */
-const KNOWN_FLIP_SEEDS = [20_162_635];
 
 /** Those of the queue id, and of the queue offset behind the flag. */
 const PLACE_BITS = [...Array(32).keys(), ...Array.from({ length: 64 }, (_, i) => 64 + i)];
@@ -19,9 +13,9 @@ describe('a store of which the disk has changed something', () => {
   it(
     'is repaired, or refused with file and offset, or says what it cannot deliver; no wrong byte is delivered',
     async () => {
-      const counts = await apart.run('damage', { seeds: [...KNOWN_SEEDS, ...seedsOf(sizes.damages)] });
+      const counts = await apart.run('damage', searches.damages);
       const lines = Object.entries(counts).map(([kind, outcomes]) => `${kind}: ${JSON.stringify(outcomes)}`);
-      report(`${sizes.damages} damages\n  ${lines.sort().join('\n  ')}`);
+      report(`damages\n  ${lines.sort().join('\n  ')}`);
       expect(Object.keys(counts).sort()).toEqual(
         ['abort', 'backup', 'checkpoint', 'commit log', 'consume queue', 'index', 'settings', 'system queue', 'timer'].sort(),
       );
@@ -32,7 +26,7 @@ describe('a store of which the disk has changed something', () => {
   it(
     'loses no message silently when one bit changes in a field that no checksum covers',
     async () => {
-      const counts = await apart.run('flipFields', { seeds: [...KNOWN_FLIP_SEEDS, ...seedsOf(sizes.flippedFields)] });
+      const counts = await apart.run('flipFields', searches.flippedFields);
       report(`flipped: ${JSON.stringify(counts)}`);
       expect(Object.keys(counts).sort()).toEqual(['queue id', 'queue offset', 'store time', 'system flags', 'topic']);
     },

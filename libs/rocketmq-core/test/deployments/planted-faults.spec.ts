@@ -4,7 +4,7 @@ import { BrokerPeers } from '../../src/client/consumer/members/broker-peers.js';
 import { GroupPeers } from '../../src/client/consumer/members/group-peers.js';
 import { Forwarder } from '../../src/client/consumer/push/forwarding/forwarder.js';
 import { isRetryTopic } from '../../src/protocol/index.js';
-import { SEARCH_TIMEOUT_MS } from '../kit/sizes.js';
+import { sampleOf, SEARCH_TIMEOUT_MS, sizes } from '../kit/sizes.js';
 import { patch } from '../simulation/patch.js';
 import type { Mode } from './member.js';
 import { failuresOf } from './random-deployments.js';
@@ -53,7 +53,7 @@ const faults: [string, Mode, RegExp, () => () => void][] = [
   ['a POP filters retries', 'message', /is lost/, withOwnFilter((retryFlag) => retryFlag !== 0)],
 ];
 
-it.each(faults)(
+it.each(sampleOf(faults, sizes.plantedFaultsOneIn))(
   'the search of deployments finds that %s',
   async (_, mode, finding, plant) => {
     const undo = plant();

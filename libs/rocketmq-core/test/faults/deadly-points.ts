@@ -1,4 +1,5 @@
 import type { SeededRandom } from '../../testing/index.js';
+import { sampleOf, sizes } from '../kit/sizes.js';
 import type { DeadlyPoint } from './mortal-process.js';
 
 /** Names of the operations of a process. It dies before and after each. */
@@ -14,14 +15,14 @@ export interface Deeds {
 const OFTEN = 100;
 const SELDOM = 4;
 
-/** Returns every point `rounds` times in random order, each with a random number of passes before the kill. */
+/** Returns each point of the sample `rounds` times in random order, each with a random number of passes before the kill. */
 export function deadlyPoints({ often = [], seldom = [], points = [] }: Deeds, rounds: number, random: SeededRandom): DeadlyPoint[] {
   const around = (deeds: readonly string[]) => deeds.flatMap((deed) => [`before ${deed}`, `after ${deed}`]);
   const once = () => [
     ...[...around(often), ...points].map((point) => ({ point, count: 1 + random.below(OFTEN) })),
     ...around(seldom).map((point) => ({ point, count: 1 + random.below(SELDOM) })),
   ];
-  return shuffled(Array.from({ length: rounds }, once).flat(), random);
+  return shuffled(Array.from({ length: rounds }, () => sampleOf(once(), sizes.deadlyPointsOneIn)).flat(), random);
 }
 
 function shuffled<T>(list: readonly T[], random: SeededRandom): T[] {

@@ -1,7 +1,7 @@
 import { jest } from '@jest/globals';
 import { QueueLockTable } from '../../src/broker/clients/queue-lock-table.js';
 import { SeededRandom } from '../../testing/index.js';
-import { SEARCH_TIMEOUT_MS, seed, sizes } from '../kit/sizes.js';
+import { ifLong, itInLongSet, SEARCH_TIMEOUT_MS, seed, sizes } from '../kit/sizes.js';
 import { nothingFound } from '../checkers/checkers.js';
 import { LOCK_LIFE_MS, StormRun } from './storm-run.js';
 import { testFolder } from '../kit/test-folder.js';
@@ -43,7 +43,7 @@ describe(`a storm of rebalances, seed ${seed}`, () => {
     SEARCH_TIMEOUT_MS,
   );
 
-  it.each([false, true])(
+  it.each([true, ...ifLong(false)])(
     'repeats at most what is in flight when members join and leave in peace, and nothing when they stay (orderly: %s)',
     async (orderly) => {
       // Apache's default: a member that a busy machine does not let run for a second or two does not lose its locks.
@@ -88,12 +88,12 @@ describe(`a storm of rebalances, seed ${seed}`, () => {
       expect(await handOver(Infinity)).toEqual({ isShared: true, isOrdered: true, missing: 0 });
     });
 
-    it('finds a broker whose locks never expire', async () => {
+    itInLongSet('finds a broker whose locks never expire', async () => {
       jest.spyOn(QueueLockTable.prototype as unknown as { isLive: () => boolean }, 'isLive').mockReturnValue(true);
       expect(await handOver(2 * LOCK_LIFE_MS)).toMatchObject({ isShared: false });
     });
 
-    it('finds a member that trusts locks that have expired', async () => {
+    itInLongSet('finds a member that trusts locks that have expired', async () => {
       expect(await handOver(Infinity, true)).toMatchObject({ isShared: true, isOrdered: false });
     });
   });

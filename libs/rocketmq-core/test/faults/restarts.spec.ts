@@ -1,6 +1,6 @@
 import { Cluster } from '../client/cluster.js';
 import { SharingScene } from '../client/message-sharing.suite.js';
-import { isLong } from '../kit/sizes.js';
+import { ifLong } from '../kit/sizes.js';
 import { testFolder } from '../kit/test-folder.js';
 import { MortalProcess } from './mortal-process.js';
 
@@ -13,9 +13,12 @@ afterAll(() => cluster.stop());
 
 it.each([
   { signal: 'SIGTERM', handler: 'none', loadBalancing: 'queue', end: 'SIGTERM', isSuspect: false },
-  { signal: 'SIGINT', handler: 'none', loadBalancing: isLong ? 'message' : 'queue', end: 'SIGINT', isSuspect: false },
-  { signal: 'SIGTERM', handler: 'immediate', loadBalancing: 'queue', end: '7', isSuspect: false },
-  { signal: 'SIGTERM', handler: 'delayed', loadBalancing: 'queue', end: '8', isSuspect: false },
+  ...ifLong(
+    { signal: 'SIGINT', handler: 'none', loadBalancing: 'message', end: 'SIGINT', isSuspect: false },
+    { signal: 'SIGINT', handler: 'none', loadBalancing: 'queue', end: 'SIGINT', isSuspect: false },
+    { signal: 'SIGTERM', handler: 'immediate', loadBalancing: 'queue', end: '7', isSuspect: false },
+    { signal: 'SIGTERM', handler: 'delayed', loadBalancing: 'queue', end: '8', isSuspect: false },
+  ),
   { signal: 'SIGKILL', handler: 'none', loadBalancing: 'queue', end: 'SIGKILL', isSuspect: true },
 ] as const)(
   'repeated $signal during a call (handler: $handler) ends the process with $end, and makes the message a suspect: $isSuspect',

@@ -8,6 +8,7 @@ import { freeListenPort } from '../../testing/free-ports.js';
 import { startJavaBroker, type JavaConf, type JavaServer } from '../kit/java-cluster.js';
 import { JavaDriver } from '../kit/java-driver.js';
 import { JavaTools } from '../kit/java-tools.js';
+import { itInLongSet } from '../kit/sizes.js';
 import { TestClient } from '../broker/broker-fixture.js';
 import { PopClient } from '../broker/pop-client.js';
 import { ClassicSet, logDigests, settled, type Member } from '../classic-sets/classic-set.js';
@@ -92,7 +93,7 @@ describe('a classic set with Apache', () => {
     await driver.stopConsumer(topic);
   }
 
-  it(
+  itInLongSet(
     'as slave: copies our log and tables, and serves the consumers',
     async () => {
       const master = await set.add('SYNC_MASTER', { brokerName: 'ours-leads', listenPort: await freeListenPort(), slaveTimeout: 20_000 });
@@ -166,7 +167,7 @@ describe('a classic set with Apache', () => {
     TIMEOUT_MS,
   );
 
-  it(
+  itInLongSet(
     'as successor of our slave: continues a queue whose messages that slave never had, and hands its end on',
     async () => {
       const brokerName = 'quiet';

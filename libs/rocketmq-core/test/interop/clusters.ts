@@ -5,7 +5,7 @@ import { Broker, type BrokerConfig } from '../../src/broker/index.js';
 import { NameServer } from '../../src/namesrv/index.js';
 import { freeListenPort } from '../../testing/free-ports.js';
 import { type JavaConf, type JavaServer, startJavaBroker, startJavaNameServer } from '../kit/java-cluster.js';
-import { isLong } from '../kit/sizes.js';
+import { ifLong, isLong } from '../kit/sizes.js';
 
 /** A name server and a broker for the suites, ours or Apache's. */
 export interface Cluster {
@@ -119,13 +119,10 @@ export const apache = (version: string, clientVersion = version): ApacheKind => 
 });
 
 /** The servers for the suites of Java clients and tools. The long sets add Apache's server, which shows that the expectations are right. */
-export const servers: readonly ClusterKind[] = [
-  { title: 'our broker', isOurs: true, start: startOurCluster },
-  ...(isLong ? [apache('5.5.0')] : []),
-];
+export const servers: readonly ClusterKind[] = [{ title: 'our broker', isOurs: true, start: startOurCluster }, ...ifLong(apache('5.5.0'))];
 
 /** The Apache servers for the tests of our client. */
-export const apacheServers: readonly ApacheKind[] = [apache('5.5.0'), apache('5.3.3'), apache('4.9.7', '4.9.8')];
+export const apacheServers: readonly ApacheKind[] = [apache('5.5.0'), ...ifLong(apache('5.3.3'), apache('4.9.7', '4.9.8'))];
 
 /** The Apache clients and tools for the tests of our servers. */
 export const clientVersions = ['5.5.0', '5.3.3', '4.9.8'] as const;

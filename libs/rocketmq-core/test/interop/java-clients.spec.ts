@@ -1,6 +1,7 @@
 import { createHash } from 'node:crypto';
 import type { JavaMessage } from '../kit/java-driver-lines.js';
 import { JavaDriver } from '../kit/java-driver.js';
+import { itInLongSet } from '../kit/sizes.js';
 import { type Cluster, clientVersions, playsEveryScene, servers } from './clusters.js';
 import { javaClientProperties } from './scenarios/short-settings.js';
 
@@ -232,34 +233,38 @@ describe.each(servers)('$title with Java clients', (server) => {
     }, 240_000);
   });
 
-  it('keeps its promises to all of them while the broker is restarted', async () => {
-    const topic = 'restarted';
-    const [one, two, three] = clientVersions.map(driverOf);
-    if (one === undefined || two === undefined || three === undefined) throw new Error('three drivers are needed');
-    const all = [one, two, three];
-    await one.send({ name: 'p', topic, prefix: 'before', count: 4 });
-    await one.routed(topic);
-    // One group of three client versions.
-    for (const [at, driver] of all.entries()) await driver.consumer({ name: `restarted-${at}`, group: 'restarted-group', topic });
-    const sending = all.map((driver, at) => driver.send({ name: 'p', topic, prefix: `restarted-${at}`, count: 300, pauseMs: 10 }));
-    await Promise.race(all.map((driver, at) => driver.until('the first messages', () => driver.received(`restarted-${at}`).length > 20)));
-    await cluster.restartBroker();
-    const sent = await Promise.all(sending);
-    // Once more, so that each sender has met the new broker.
-    for (const [at, driver] of all.entries()) {
-      const { results } = await driver.send({ name: 'p', topic, prefix: `after-${at}`, count: 10 });
-      expect(results).toHaveLength(10);
-    }
-    const acknowledged = sent.flatMap(({ results }) => results.map(({ keys }) => keys));
-    const expected = [...acknowledged, ...all.flatMap((_, at) => numbered(`after-${at}`, 10))];
-    const received = (): Set<string> =>
-      new Set(all.flatMap((driver, at) => driver.received(`restarted-${at}`).map(({ keys }) => keys ?? '')));
-    const isComplete = (): boolean => {
-      const seen = received();
-      return expected.every((key) => seen.has(key));
-    };
-    await Promise.race(all.map((driver) => driver.until('every acknowledged message', isComplete)));
-    expect(acknowledged.length).toBeGreaterThan(0);
-    for (const [at, driver] of all.entries()) await driver.stopConsumer(`restarted-${at}`);
-  }, 240_000);
+  itInLongSet(
+    'keeps its promises to all of them while the broker is restarted',
+    async () => {
+      const topic = 'restarted';
+      const [one, two, three] = clientVersions.map(driverOf);
+      if (one === undefined || two === undefined || three === undefined) throw new Error('three drivers are needed');
+      const all = [one, two, three];
+      await one.send({ name: 'p', topic, prefix: 'before', count: 4 });
+      await one.routed(topic);
+      // One group of three client versions.
+      for (const [at, driver] of all.entries()) await driver.consumer({ name: `restarted-${at}`, group: 'restarted-group', topic });
+      const sending = all.map((driver, at) => driver.send({ name: 'p', topic, prefix: `restarted-${at}`, count: 300, pauseMs: 10 }));
+      await Promise.race(all.map((driver, at) => driver.until('the first messages', () => driver.received(`restarted-${at}`).length > 20)));
+      await cluster.restartBroker();
+      const sent = await Promise.all(sending);
+      // Once more, so that each sender has met the new broker.
+      for (const [at, driver] of all.entries()) {
+        const { results } = await driver.send({ name: 'p', topic, prefix: `after-${at}`, count: 10 });
+        expect(results).toHaveLength(10);
+      }
+      const acknowledged = sent.flatMap(({ results }) => results.map(({ keys }) => keys));
+      const expected = [...acknowledged, ...all.flatMap((_, at) => numbered(`after-${at}`, 10))];
+      const received = (): Set<string> =>
+        new Set(all.flatMap((driver, at) => driver.received(`restarted-${at}`).map(({ keys }) => keys ?? '')));
+      const isComplete = (): boolean => {
+        const seen = received();
+        return expected.every((key) => seen.has(key));
+      };
+      await Promise.race(all.map((driver) => driver.until('every acknowledged message', isComplete)));
+      expect(acknowledged.length).toBeGreaterThan(0);
+      for (const [at, driver] of all.entries()) await driver.stopConsumer(`restarted-${at}`);
+    },
+    240_000,
+  );
 });

@@ -4,7 +4,8 @@ import { eventually } from '../../testing/eventually.js';
 import { sharingScenes } from '../client/message-sharing.suite.js';
 import { startJavaProxy } from '../kit/java-cluster.js';
 import { JavaDriver } from '../kit/java-driver.js';
-import { apacheServers, type Cluster, playsEveryScene } from './clusters.js';
+import { itInLongSet } from '../kit/sizes.js';
+import { apacheServers, type Cluster } from './clusters.js';
 import { createTopic, OurClient } from './our-clients.js';
 
 const md5 = (body: Uint8Array): string => createHash('md5').update(body).digest('hex');
@@ -125,7 +126,6 @@ describe.each(apacheServers)('our client with $title', (server) => {
   }, 240_000);
 
   // A broker of 4.9 lacks the timer and several requests, for which the client has other ways.
-  if (!playsEveryScene(server.clientVersion) && server.clientVersion !== '4.9.8') return;
 
   it('receives the first message of a topic that did not exist when its consumer started', async () => {
     const topic = 'appears';
@@ -173,6 +173,7 @@ describe.each(apacheServers)('our client with $title', (server) => {
     expect(results.filter(({ sent }) => !sent)).toEqual([]);
   }, 240_000);
 
+  // A broker of 4.9 lacks the timer and several requests, for which the client has other ways.
   if (server.clientVersion === '4.9.8') {
     it('moves a stopped group only back without force, and deletes its offsets with it', async () => {
       const { offsets, groups, catalog, topics } = ours.instance.admin();
@@ -319,39 +320,44 @@ describe.each(apacheServers)('our client with $title', (server) => {
       await Promise.all(sharingScenes.map(({ play }) => play({ namesrvAddr: cluster.nameServers })));
     }, 240_000);
 
-    it('sends with a sharding key, and FIFO messages, through a proxy', async () => {
-      const proxy = await startJavaProxy({ version: '5.5.0', nameServers: cluster.nameServers });
-      try {
-        for (const type of ['NORMAL', 'FIFO'])
-          await createTopic(cluster.nameServers, `proxied-${type}`, new Map([['+message.type', type]]));
-        const client = await OurClient.start({ namesrvAddr: proxy.address });
-        const { received } = await client.consumer({ group: 'proxied-group', topic: 'proxied-NORMAL' });
-        for (const [type, fifoShardingKey] of [
-          ['NORMAL', false],
-          ['FIFO', true],
-        ] as const) {
-          const sharding = client.instance.producer({ group: `sharding-${type}`, sendMsgTimeoutMs: 20_000, fifoShardingKey });
-          await sharding.start();
-          const send = () => sharding.send({ topic: `proxied-${type}`, keys: type, body: 'x' }, { shardingKey: 'order 7' });
-          const [first, second] = [await send(), await send()];
-          expect(second).toMatchObject({ status: 'SEND_OK', queue: first.queue, queueOffset: first.queueOffset + 1 });
-          const batch = ['a', 'b'].map((body) => ({ topic: `proxied-${type}`, body }));
-          expect(await sharding.sendBatch(batch, { shardingKey: 'order 7' })).toMatchObject([{ sent: true }, { sent: true }]);
+    itInLongSet(
+      'sends with a sharding key, and FIFO messages, through a proxy',
+      async () => {
+        const proxy = await startJavaProxy({ version: '5.5.0', nameServers: cluster.nameServers });
+        try {
+          for (const type of ['NORMAL', 'FIFO'])
+            await createTopic(cluster.nameServers, `proxied-${type}`, new Map([['+message.type', type]]));
+          const client = await OurClient.start({ namesrvAddr: proxy.address });
+          const { received } = await client.consumer({ group: 'proxied-group', topic: 'proxied-NORMAL' });
+          for (const [type, fifoShardingKey] of [
+            ['NORMAL', false],
+            ['FIFO', true],
+          ] as const) {
+            const sharding = client.instance.producer({ group: `sharding-${type}`, sendMsgTimeoutMs: 20_000, fifoShardingKey });
+            await sharding.start();
+            const send = () => sharding.send({ topic: `proxied-${type}`, keys: type, body: 'x' }, { shardingKey: 'order 7' });
+            const [first, second] = [await send(), await send()];
+            expect(second).toMatchObject({ status: 'SEND_OK', queue: first.queue, queueOffset: first.queueOffset + 1 });
+            const batch = ['a', 'b'].map((body) => ({ topic: `proxied-${type}`, body }));
+            expect(await sharding.sendBatch(batch, { shardingKey: 'order 7' })).toMatchObject([{ sent: true }, { sent: true }]);
+          }
+          await expect(client.instance.admin().offsets.reset('proxied-group', 'proxied-NORMAL')).rejects.toThrow('proxy');
+          const sharing = client.consumer({ group: 'proxied-sharing', topic: 'proxied-NORMAL', loadBalancing: 'message' });
+          await expect(sharing).rejects.toMatchObject(lacksPop);
+          await client.until('both normal messages', () => received.length >= 2);
+          await client.stop();
+        } finally {
+          await proxy.kill();
         }
-        await expect(client.instance.admin().offsets.reset('proxied-group', 'proxied-NORMAL')).rejects.toThrow('proxy');
-        const sharing = client.consumer({ group: 'proxied-sharing', topic: 'proxied-NORMAL', loadBalancing: 'message' });
-        await expect(sharing).rejects.toMatchObject(lacksPop);
-        await client.until('both normal messages', () => received.length >= 2);
-        await client.stop();
-      } finally {
-        await proxy.kill();
-      }
-    }, 240_000);
+      },
+      240_000,
+    );
   }
 
   // An Apache broker takes ten seconds and more to end.
-  if (playsEveryScene(server.clientVersion)) {
-    it('keeps its promises while the broker is restarted', async () => {
+  itInLongSet(
+    'keeps its promises while the broker is restarted',
+    async () => {
       const topic = 'restarted';
       await createTopic(cluster.nameServers, topic);
       const { consumer, received } = await ours.consumer({ group: 'restarted-group', topic });
@@ -379,8 +385,9 @@ describe.each(apacheServers)('our client with $title', (server) => {
       await ours.until('every acknowledged message', () => missing().length === 0).catch(() => undefined);
       expect(missing()).toEqual([]);
       await consumer.shutdown();
-    }, 240_000);
-  }
+    },
+    240_000,
+  );
 });
 
 function fail(): never {

@@ -12,7 +12,7 @@ import { JavaTools } from '../kit/java-tools.js';
 import { storeFindings } from '../../testing/store-findings.js';
 import { BrokerProcess } from '../crash-process/broker-process.js';
 import { compileCore } from '../kit/compiled-core.js';
-import { isLong, sizes } from '../kit/sizes.js';
+import { isLong, itInLongSet, sizes } from '../kit/sizes.js';
 import { ourBroker, ourConf } from './clusters.js';
 
 // Small files, so that a store has several of each.
@@ -228,39 +228,47 @@ describe.each(versions)('a store shared with Apache %s', (version) => {
     240_000,
   );
 
-  it('fits after Apache has deleted topics, of which one is used again', async () => {
-    const apache = await open('Apache', 'stop');
-    const common = { name: 'p', mode: 'selector', queueId: 1, count: 30, size: 100 } as const;
-    for (const topic of ['again', 'gone']) {
-      expect((await driver.send({ ...common, topic, prefix: 'before' })).failures).toEqual([]);
-      await tools.run('deleteTopic', '-c', 'DefaultCluster', '-t', topic);
-    }
-    await tools.run('updateTopic', '-c', 'DefaultCluster', '-t', 'again');
-    // Fewer than before, so the deleted records would continue the new queue.
-    const { failures, results } = await driver.send({ ...common, topic: 'again', prefix: 'after', count: 10 });
-    expect(failures).toEqual([]);
-    await close(apache);
-    expect(existsSync(join(store, 'consumequeue/gone'))).toBe(false);
-    expect(storeFindings(store)).toEqual([]);
-    await open('ours', 'stop');
-    await driver.routed('again');
-    expect(keysIn(await driver.pull({ topic: 'again' }))).toEqual(results.map(({ keys }) => keys).sort());
-  }, 240_000);
+  itInLongSet(
+    'fits after Apache has deleted topics, of which one is used again',
+    async () => {
+      const apache = await open('Apache', 'stop');
+      const common = { name: 'p', mode: 'selector', queueId: 1, count: 30, size: 100 } as const;
+      for (const topic of ['again', 'gone']) {
+        expect((await driver.send({ ...common, topic, prefix: 'before' })).failures).toEqual([]);
+        await tools.run('deleteTopic', '-c', 'DefaultCluster', '-t', topic);
+      }
+      await tools.run('updateTopic', '-c', 'DefaultCluster', '-t', 'again');
+      // Fewer than before, so the deleted records would continue the new queue.
+      const { failures, results } = await driver.send({ ...common, topic: 'again', prefix: 'after', count: 10 });
+      expect(failures).toEqual([]);
+      await close(apache);
+      expect(existsSync(join(store, 'consumequeue/gone'))).toBe(false);
+      expect(storeFindings(store)).toEqual([]);
+      await open('ours', 'stop');
+      await driver.routed('again');
+      expect(keysIn(await driver.pull({ topic: 'again' }))).toEqual(results.map(({ keys }) => keys).sort());
+    },
+    240_000,
+  );
 
-  it('is refused by each side while the other has it open', async () => {
-    const apache = await open('Apache', 'kill');
-    const refused: Broker = ourBroker(store, { ...smallFiles, listenPort: 0, namesrvAddr: '' });
-    await expect(refused.start()).rejects.toMatchObject({
-      name: 'OperationFailed',
-      message: expect.stringMatching(/lock|in use/i) as string,
-    });
-    await close(apache);
+  itInLongSet(
+    'is refused by each side while the other has it open',
+    async () => {
+      const apache = await open('Apache', 'kill');
+      const refused: Broker = ourBroker(store, { ...smallFiles, listenPort: 0, namesrvAddr: '' });
+      await expect(refused.start()).rejects.toMatchObject({
+        name: 'OperationFailed',
+        message: expect.stringMatching(/lock|in use/i) as string,
+      });
+      await close(apache);
 
-    const ours = ourBroker(store, { ...smallFiles, listenPort: 0, namesrvAddr: nameServer.address });
-    await ours.start();
-    await expect(startJavaBroker({ version, nameServers: nameServer.address, storeFolder: store, conf: smallFiles })).rejects.toThrow(
-      /Lock failed,\s*MQ already started/,
-    );
-    await ours.stop(1000);
-  }, 240_000);
+      const ours = ourBroker(store, { ...smallFiles, listenPort: 0, namesrvAddr: nameServer.address });
+      await ours.start();
+      await expect(startJavaBroker({ version, nameServers: nameServer.address, storeFolder: store, conf: smallFiles })).rejects.toThrow(
+        /Lock failed,\s*MQ already started/,
+      );
+      await ours.stop(1000);
+    },
+    240_000,
+  );
 });

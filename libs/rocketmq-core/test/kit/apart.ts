@@ -31,7 +31,7 @@ export class Apart<T extends TaskTable> {
 
   async prepare(): Promise<void> {
     this.folder = await mkdtemp(join(tmpdir(), 'rocketmq-apart-'));
-    await compileCore(this.folder, ['testing', 'test/crash', 'test/damage', 'test/simulation', 'test/listeners']);
+    await compileCore(this.folder, ['testing', 'test/kit', 'test/crash', 'test/damage', 'test/simulation', 'test/listeners']);
   }
 
   /** Kills the tasks that are still running, for example after one of several has failed. */

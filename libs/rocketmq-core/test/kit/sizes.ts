@@ -1,5 +1,6 @@
 // The volume of every search, in three sizes: `quick` for `npm test`, `ci` for each change, `long` for the long set.
 // `scripts/jest-search.mjs` chooses the size and the seed of a run and hands both on in the environment.
+import { range, type SeedPlan } from './seeds.js';
 
 const testSize = (process.env.TEST_SIZE ?? 'quick') as 'quick' | 'ci' | 'long';
 export const isLong = testSize === 'long';
@@ -20,10 +21,7 @@ export const sizes = {
   // Searches within one module.
   /** Share of the runs that each property of fast-check names. */
   propertyPercent: count(20, 20, 500),
-  raftSeeds: count(10, 20, 5000),
-  setKeeperSeeds: count(50, 100, 10_000),
   sqlExpressions: count(2000, 4000, 500_000),
-  indexCrashSeeds: count(12, 12, 600),
   rechainPoliciesOneIn: oneIn(4, 4, 1),
   timerStopCutsOneIn: oneIn(19, 6, 1),
   timerBitsOneIn: oneIn(97, 19, 1),
@@ -35,32 +33,24 @@ export const sizes = {
   // A broker in the test's process.
   damagedFrameRounds: row(1, 2, 20),
   hostileRequests: row(4000, 4000, 20_000),
-  /** For each mode of consumption. */
-  deploymentSeeds: count(1, 2, 100),
   deploymentSteps: row(5, 10, 10),
   lockRounds: row(100, 100, 2000),
 
   // The store on a simulated disk.
   /** Scripts are cut at each disk operation: all shorter ones, and a share of those with this many steps. */
-  scriptSteps: row(1, 3, 4),
-  longestScriptsOneIn: oneIn(1, 20, 3),
-  randomCrashes: count(100, 1500, 100_000),
-  failingOperationsOneIn: oneIn(60, 10, 1),
-  faultsInLongScript: count(2, 24, 1500),
+  scriptSteps: row(1, 2, 3),
+  longestScriptsOneIn: oneIn(1, 2, 1),
+  randomCrashes: count(100, 500, 1500),
+  failingOperationsOneIn: oneIn(60, 20, 1),
+  /** For each seed. */
+  faultsInLongScript: row(2, 8, 24),
   delayCutsOneIn: oneIn(30, 10, 1),
-  delayCrashSeeds: count(2, 10, 2000),
-  damages: count(12, 100, 3000),
-  flippedFields: count(20, 80, 3000),
   misplacedBitsOneIn: oneIn(96, 48, 1),
 
   // The simulation of a replica set.
-  simulationSeeds: count(2, 120, 3000),
   simulationRepeats: row(2, 2, 20),
-  /** Not a part of `npm test`. `npm run test:planted` tries all. */
-  plantedFaultsOneIn: oneIn(1, 3, 1),
-
-  // Listeners, brokers and a producer in simulated time.
-  listenerSeeds: count(2, 12, 3000),
+  /** `npm test` does not run these searches, and `npm run test:planted` tries all their planted faults. */
+  plantedFaultsOneIn: oneIn(1, 6, 1),
 
   // Processes that are killed.
   /** Of the three kinds of Nest application that get SIGTERM. */
@@ -72,6 +62,7 @@ export const sizes = {
   messagesBetweenKills: row(500, 500, 20_000),
   /** How often a process dies at each of its named points. */
   killRounds: row(1, 1, 4),
+  deadlyPointsOneIn: oneIn(3, 3, 1),
   stormEvents: row(12, 12, 150),
   calmStormEvents: row(4, 4, 40),
   /** Of ten faults each. `scripts/check-failover-times.mjs` needs 100 faults for its p99. */
@@ -79,7 +70,7 @@ export const sizes = {
 
   // Real disks and networks, as root.
   /** SYNC_FLUSH promises the most, so most cuts hit it. A disk has ten lives. */
-  powerCuts: { SYNC_FLUSH: row(10, 20, 500), ASYNC_FLUSH: row(10, 10, 100) },
+  powerCuts: { SYNC_FLUSH: row(10, 10, 500), ASYNC_FLUSH: row(10, 10, 100) },
   powerCutsOfConfiguration: row(3, 5, 100),
   /** For each fault that is planted in the writer. */
   controlCuts: row(3, 4, 10),
@@ -95,18 +86,54 @@ export const sizes = {
   storeHandovers: row(2, 2, 4),
   outboxRelayKills: row(4, 4, 20),
   scalingRounds: row(10, 10, 300),
-  /** For each library and dialect, with 32 handlers each. */
-  atomicitySeeds: count(1, 1, 20),
   ledgerTransfers: row(400, 400, 10_000),
   ledgerRounds: row(1, 1, 4),
 } as const;
 
-/** The seed of this run: 1 at the size `quick`, otherwise derived from the commit. `TEST_SEED` sets it. */
+/** The seed of this run: a new one at the size `long`, and otherwise 1. `TEST_SEED` sets it. */
 export const seed = Number(process.env.TEST_SEED ?? 1);
 
-/** Seeds for a search of many short runs. The first half is the same for every commit; the second follows `seed`. */
-export function seedsOf(length: number): number[] {
-  return Array.from({ length }, (_, i) => (i < length / 2 ? 1 : seed) + i);
+/** @param seconds how long each test of the search tries new seeds at the size `long` @param failed the seeds that have found a fault */
+const search = (name: string, fixedCount: number, seconds: number, failed: readonly number[] = []): SeedPlan => ({
+  name,
+  fixed: [...new Set([...failed, ...range(1, fixedCount)])],
+  firstNew: seed,
+  budgetMs: count(0, 0, seconds * 1000),
+});
+
+/** When a new seed finds a fault, add it to the failed seeds of its search. */
+export const searches = {
+  raft: search('Raft', count(10, 20, 20), 20),
+  inSyncSet: search('in-sync set', count(50, 100, 100), 10),
+  indexCrashes: search('index crashes', count(12, 12, 12), 10),
+  /** 49 rolls a message twice. In 293 and 1818 the timer is flushed after a crash before it has read its queue again, and then crashes again. */
+  delayCrashes: search('delay crashes', count(2, 10, 10), 120, [49, 293, 1818]),
+  /** A seed runs every mode of consumption. */
+  deployments: search('deployments', count(1, 2, 2), 120),
+  /** A seed chooses a script that has one step more than `scriptSteps`. */
+  longerScripts: search('longer scripts', 0, 180),
+  /** These follow the fixed `randomCrashes`. */
+  lives: search('store lives', 0, 120),
+  diskFaults: search('disk faults', count(1, 1, 1), 120),
+  /** 759182 raises the queue offset of the only half message by 2^50. */
+  damages: search('damages', count(12, 50, 100), 120, [759_182]),
+  /** 20162635 gives a record inside a queue the next free offset. */
+  flippedFields: search('flipped fields', count(20, 40, 80), 120, [20_162_635]),
+  /** 12064 stops a store while zeros are being written ahead of its log. */
+  simulation: search('simulation', count(2, 20, 120), 600, [12_064]),
+  listeners: search('listeners', count(2, 4, 200), 600, [383, 437, 529, 659, 1315, 2926]),
+  /** For each library and dialect. A seed generates 32 handlers. */
+  atomicity: search('atomicity', count(1, 1, 1), 15),
+  /** For each library and dialect. A seed generates 40 programs. */
+  nesting: search('nested transactions', count(1, 1, 1), 10),
+} as const;
+
+/** The further cases of a matrix. CI runs a representative case, and the long set runs these as well. */
+export const ifLong = <const T>(...cases: T[]): T[] => (isLong ? cases : []);
+
+/** Declares a further test of a kind that another test represents in CI. */
+export function itInLongSet(...test: Parameters<typeof it>): void {
+  if (isLong) it(...test);
 }
 
 /** @returns one case in `n`, evenly spread. Other seeds choose the others */

@@ -1,5 +1,5 @@
 import { Apart, report } from '../kit/apart.js';
-import { SEARCH_TIMEOUT_MS } from '../kit/sizes.js';
+import { sampleOf, SEARCH_TIMEOUT_MS, sizes } from '../kit/sizes.js';
 import type { PlantedFault } from './planted-faults.js';
 import type { tasks } from './tasks.js';
 
@@ -13,7 +13,7 @@ const knownSeeds: Record<PlantedFault, number> = {
   'a forwarded message waits for all keys': 43,
   'a reported call counts for the rate limit before it begins': 27,
 };
-const known = Object.entries(knownSeeds) as [PlantedFault, number][];
+const known = sampleOf(Object.entries(knownSeeds) as [PlantedFault, number][], sizes.plantedFaultsOneIn);
 const SEEDS_MAX = 3000;
 
 const apart = new Apart<typeof tasks>('test/listeners/tasks.js');

@@ -1,4 +1,5 @@
 import { SeededRandom } from '../../testing/seeded-random.js';
+import { type SeedPlan, seedsOf } from '../kit/seeds.js';
 import { planOf } from './plan.js';
 import { type PlantedFault, plantedFaults } from './planted-faults.js';
 import { type RunResult, Scenario } from './scenario.js';
@@ -7,7 +8,6 @@ const repeatLine = (seed: number) =>
   `SEED=${seed} npm run jest -- --selectProjects searches -t 'keep their promises' -- listeners/listeners`;
 const FAILURES_MAX = 10;
 const STACK_FRAMES = 20;
-const PROGRESS_SEEDS = 500;
 
 async function run(seed: number, trace?: (line: string) => void): Promise<RunResult> {
   // Most errors are expected ones, and their stacks are costly.
@@ -36,15 +36,15 @@ async function find(fault: PlantedFault, known: number, seedsMax: number) {
 
 export const tasks = {
   /** A single seed prints its course. */
-  async seeds(seeds: readonly number[], progress: (line: string) => void) {
+  async seeds(search: SeedPlan, progress: (line: string) => void) {
     const failures: string[] = [];
     const covered = new Set<string>();
-    for (const [done, seed] of seeds.entries()) {
+    const isSingle = search.fixed.length === 1 && search.budgetMs === 0;
+    for (const seed of seedsOf(search)) {
       if (failures.length === FAILURES_MAX) break;
-      const { violation, plan } = await run(seed, seeds.length === 1 ? progress : undefined);
+      const { violation, plan } = await run(seed, isSingle ? progress : undefined);
       if (violation !== undefined) failures.push(`${violation}\n${repeatLine(seed)}`);
       for (const name of [plan.old.mode, ...plan.events]) covered.add(name);
-      if ((done + 1) % PROGRESS_SEEDS === 0) progress(`listeners: ${done + 1} of ${seeds.length} seeds`);
     }
     return { failures, covered: [...covered] };
   },

@@ -1,18 +1,11 @@
-import { availableParallelism } from 'node:os';
 import { Apart, report } from '../kit/apart.js';
-import { SEARCH_TIMEOUT_MS, seedsOf, sizes } from '../kit/sizes.js';
+import { chosenOr, range, sharesOf } from '../kit/seeds.js';
+import { SEARCH_TIMEOUT_MS, searches, sizes } from '../kit/sizes.js';
 import { faultNames } from './faults.js';
 import type { tasks } from './tasks.js';
 
-const range = (first: number, length: number) => Array.from({ length }, (_, i) => first + i);
-
-// `SEED` names the first seed and `SEEDS` their number, to repeat one or to share many between machines.
-const { SEED, SEEDS } = process.env;
-const isChosen = SEED !== undefined || SEEDS !== undefined;
-const seeds = isChosen ? range(Number(SEED ?? 1), Number(SEEDS ?? 1)) : seedsOf(sizes.simulationSeeds);
-const TIMEOUT_MS = isChosen ? 48 * 3_600_000 : SEARCH_TIMEOUT_MS;
-/** The first seeds of a process run unoptimized and cost several times as much, so a further process pays only for many. */
-const SEEDS_PER_PROCESS_MIN = 500;
+const plan = chosenOr(searches.simulation);
+const TIMEOUT_MS = plan === searches.simulation ? SEARCH_TIMEOUT_MS : 48 * 3_600_000;
 
 const apart = new Apart<typeof tasks>('test/simulation/tasks.js');
 beforeAll(() => apart.prepare());
@@ -20,15 +13,13 @@ afterAll(() => apart.dispose());
 
 describe('a simulated set of three or five brokers', () => {
   it(
-    `keeps its promises under ${seeds.length} seeds`,
+    'keeps its promises under every seed',
     async () => {
-      const processes = Math.min(availableParallelism(), Math.ceil(seeds.length / SEEDS_PER_PROCESS_MIN));
-      const shares = range(0, processes).map((share) => seeds.filter((_, i) => i % processes === share));
-      const totals = await Promise.all(shares.map((share) => apart.run('seeds', share)));
+      const totals = await Promise.all(sharesOf(plan).map((share) => apart.run('seeds', share)));
       expect(totals.flatMap(({ failures }) => failures)).toEqual([]);
       const sum = (name: 'acknowledged' | 'masters') => totals.reduce((all, total) => all + total[name], 0);
-      report(`simulation: ${seeds.length} seeds, ${sum('acknowledged')} sends acknowledged under ${sum('masters')} masters`);
-      if (seeds.length >= 100) expect(new Set(totals.flatMap(({ faults }) => Object.keys(faults)))).toEqual(new Set(faultNames));
+      report(`simulation: ${sum('acknowledged')} sends acknowledged under ${sum('masters')} masters`);
+      if (plan.fixed.length >= 100) expect(new Set(totals.flatMap(({ faults }) => Object.keys(faults)))).toEqual(new Set(faultNames));
     },
     TIMEOUT_MS,
   );

@@ -1,3 +1,4 @@
+import { type SeedPlan, seedsOf } from '../kit/seeds.js';
 import type { FaultName } from './faults.js';
 import { canFind, plantedFaults, type PlantedFault } from './planted-faults.js';
 import { Simulation, type RunResult } from './simulation.js';
@@ -5,7 +6,6 @@ import { Simulation, type RunResult } from './simulation.js';
 const repeatLine = (seed: number) => `SEED=${seed} npm run jest -- --selectProjects searches -t 'keeps its promises' -- simulation.spec`;
 const FAILURES_MAX = 10;
 const STACK_FRAMES = 20;
-const PROGRESS_SEEDS = 500;
 
 async function run(seed: number, trace?: (line: string) => void): Promise<RunResult> {
   // Most errors are expected ones, such as timeouts, and their stacks are costly. A traced run has stacks.
@@ -43,16 +43,16 @@ export type Findings = Partial<Record<PlantedFault, Awaited<ReturnType<typeof fi
 
 export const tasks = {
   /** A single seed prints its course. */
-  async seeds(seeds: readonly number[], progress: (line: string) => void) {
+  async seeds(search: SeedPlan, progress: (line: string) => void) {
     const total = { failures: [] as string[], acknowledged: 0, masters: 0, faults: {} as Partial<Record<FaultName, number>> };
-    for (const [done, seed] of seeds.entries()) {
+    const isSingle = search.fixed.length === 1 && search.budgetMs === 0;
+    for (const seed of seedsOf(search)) {
       if (total.failures.length === FAILURES_MAX) break;
-      const { violation, acknowledged, masters, faults } = await run(seed, seeds.length === 1 ? progress : undefined);
+      const { violation, acknowledged, masters, faults } = await run(seed, isSingle ? progress : undefined);
       if (violation !== undefined) total.failures.push(`${violation}\n${repeatLine(seed)}`);
       total.acknowledged += acknowledged;
       total.masters += masters;
       for (const name of faults) total.faults[name] = (total.faults[name] ?? 0) + 1;
-      if ((done + 1) % PROGRESS_SEEDS === 0) progress(`simulation: ${done + 1} of ${seeds.length} seeds`);
     }
     return total;
   },

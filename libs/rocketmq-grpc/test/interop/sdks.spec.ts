@@ -13,6 +13,7 @@ import { TestAuthority } from '../../../rocketmq-core/testing/certificates.js';
 import { temporaryFolder } from '../../../rocketmq-core/testing/temporary-folder.js';
 import { root, secured } from '../kit/bed.js';
 import { buildServers, Program, quickJvm, startBrokerProgram } from '../kit/programs.js';
+import { ifLong } from '../../../rocketmq-core/test/kit/sizes.js';
 
 const app = { username: 'app', password: 'secret of app' };
 
@@ -45,7 +46,7 @@ const sdks = {
 
 beforeAll(buildServers);
 
-describe.each(['Java', 'Node'] as const)('Apache’s SDK for %s, with a user and TLS at a replica set', (language) => {
+describe.each(['Node', ...ifLong('Java')] as const)('Apache’s SDK for %s, with a user and TLS at a replica set', (language) => {
   const home = temporaryFolder('sdk');
   const authority = new TestAuthority();
   const controller = {

@@ -1,13 +1,10 @@
-// The embedded database has one connection. The tests that do not depend on a dialect run here too.
+// These tests do not depend on a dialect, so they run on the embedded database. `test/database.spec.ts` runs the adapter contract on it.
 import 'reflect-metadata';
 import { PGlite, type Transaction } from '@electric-sql/pglite';
 import { Injectable } from '@nestjs/common';
 import * as api from '@opentelemetry/api';
-import { sql } from 'drizzle-orm';
-import { drizzle } from 'drizzle-orm/pglite';
 import * as prometheus from 'prom-client';
 import {
-  drizzleAdapter,
   ListenerConflictError,
   RocketMQDatabase,
   TransactionListener,
@@ -17,26 +14,12 @@ import {
 } from '../../../src/index.js';
 import { RocketMQMetricsModule } from '../../../src/metrics/index.js';
 import { Telemetry } from '../../telemetry.js';
-import { idempotencyContract, sendingContract, startupContract } from './adapter.suite.js';
-import type { Library } from './libraries.js';
+import { nothing, pgliteLibrary } from './pglite.js';
 import type { ServiceOptions } from './service.js';
 import { World } from './world.js';
 
-const nothing = () => Promise.resolve();
-
-describe('the database contract on PGlite', () => {
-  const world = new World('postgres', async (): Promise<Library> => {
-    const client = await PGlite.create();
-    const adapter: Library['adapter'] = drizzleAdapter(drizzle(client), sql);
-    return {
-      adapter,
-      write: (tx, text) => adapter.query(tx, text, []),
-      read: nothing,
-      ordinary: { inserts: [], transactions: [], serializable: nothing },
-      close: () => client.close(),
-    };
-  });
-  for (const contract of [idempotencyContract, sendingContract, startupContract]) contract(world);
+describe('RocketMQDatabaseModule on PGlite', () => {
+  const world = new World('postgres', async () => pgliteLibrary(await PGlite.create()));
 
   @TransactionListener({ name: 'placing' })
   @Injectable()

@@ -1,6 +1,7 @@
 import { SeededRandom } from '../../../testing/seeded-random.js';
 import type { SyncStateSet } from '../../protocol/index.js';
-import { seedsOf, sizes } from '../../../test/kit/sizes.js';
+import { seedsOf } from '../../../test/kit/seeds.js';
+import { searches } from '../../../test/kit/sizes.js';
 import { InSyncTracker, type InSyncTrackerOptions } from './in-sync-tracker.js';
 
 const setOf = (syncStateSetEpoch: number, ...syncStateSet: number[]): SyncStateSet => ({ syncStateSet, syncStateSetEpoch });
@@ -222,13 +223,13 @@ describe.each([
   // The same at every size and commit. The search ends at the first seed that finds the planted fault.
   const fixedSeeds = Array.from({ length: 500 }, (_, i) => i + 1);
   const histories =
-    (newKeeper: () => InSyncTracker, seeds = fixedSeeds) =>
+    (newKeeper: () => InSyncTracker, seeds: Iterable<number> = fixedSeeds) =>
     () => {
       for (const seed of seeds) new World(newKeeper(), seed, acceptsUnchanged).run();
     };
 
   it('confirms only what every electable replica has, and goes on when a slave is gone for good', () => {
-    expect(histories(() => new InSyncTracker(options), seedsOf(sizes.setKeeperSeeds))).not.toThrow();
+    expect(histories(() => new InSyncTracker(options), seedsOf(searches.inSyncSet))).not.toThrow();
   });
 
   it('is caught when it forgets a proposal without an answer', () => {

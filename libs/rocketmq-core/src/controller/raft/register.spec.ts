@@ -1,5 +1,6 @@
 import { SeededRandom } from '../../../testing/seeded-random.js';
-import { seedsOf, sizes } from '../../../test/kit/sizes.js';
+import { seedsOf } from '../../../test/kit/seeds.js';
+import { searches } from '../../../test/kit/sizes.js';
 import type { DurableState } from './durable-state.js';
 import { ELECTION_TICKS, type Message, Register } from './register.js';
 
@@ -123,8 +124,9 @@ function settled(): { group: Simulation; leader: string; follower: string } {
 
 describe('Register', () => {
   it.each([3, 5])('of %i nodes loses no committed change, and goes on without any one node', (size) => {
-    let changes = 0;
-    for (const seed of seedsOf(sizes.raftSeeds)) {
+    let [changes, runs] = [0, 0];
+    for (const seed of seedsOf(searches.raft)) {
+      runs += 1;
       const group = new Simulation(size, seed);
       group.storm(1500);
       changes += group.committed.split(',').length - 1;
@@ -139,7 +141,7 @@ describe('Register', () => {
       const values = new Set(group.ids.filter((id) => id !== gone).map((id) => group.node(id).state.value));
       expect([seed, group.committed.endsWith('last'), ...values]).toEqual([seed, true, group.committed]);
     }
-    expect(changes).toBeGreaterThan(sizes.raftSeeds);
+    expect(changes).toBeGreaterThan(runs);
   });
 
   it.each<[string, Planted]>([

@@ -5,7 +5,8 @@ import { SlowReadFileSystem } from '../../../testing/slow-read-file-system.js';
 import { Words } from '../../base/index.js';
 import { PropertyBytes } from '../../protocol/index.js';
 import { silentLogger } from '../../runtime/index.js';
-import { seedsOf, sizes } from '../../../test/kit/sizes.js';
+import { seedsOf } from '../../../test/kit/seeds.js';
+import { searches } from '../../../test/kit/sizes.js';
 import { indexHash } from './index-keys.js';
 import { entryPosition, INDEX_SLOT_SIZE, indexFileSize, writeIndexEntry } from './index-layout.js';
 import { MessageIndex } from './message-index.js';
@@ -69,7 +70,7 @@ async function checkAll(index: MessageIndex, last: number): Promise<void> {
 
 describe('an index file behind a checkpoint', () => {
   it.each(crashPolicies)('leads to all messages after a crash that leaves %s, and another one', async (policy) => {
-    for (const seed of seedsOf(sizes.indexCrashSeeds)) await crashTwice(policy, new SeededRandom(seed));
+    for (const seed of seedsOf(searches.indexCrashes)) await crashTwice(policy, new SeededRandom(seed));
   });
 
   it('leads to all keys of a message whose entries continued in a lost file', async () => {

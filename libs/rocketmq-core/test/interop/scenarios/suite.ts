@@ -1,6 +1,6 @@
 import type { JavaConf } from '../../kit/java-cluster.js';
-import { isLong } from '../../kit/sizes.js';
-import { apacheServers, type ClusterKind, servers } from '../clusters.js';
+import { ifLong, isLong } from '../../kit/sizes.js';
+import { apache, type ClusterKind, servers } from '../clusters.js';
 import { everyPair, type Pair, type Scenario } from './frame.js';
 import { patienceMs } from './short-settings.js';
 import { Stage } from './world.js';
@@ -13,10 +13,7 @@ interface ScenarioSuite {
   readonly conf?: JavaConf;
 }
 
-const targets: readonly ClusterKind[] = [
-  ...servers.filter(({ isOurs }) => isOurs),
-  ...apacheServers.filter(({ title }) => title === 'Apache 5.5.0' || (isLong && title === 'Apache 5.3.3')),
-];
+const targets: readonly ClusterKind[] = [...servers.filter(({ isOurs }) => isOurs), ...ifLong(apache('5.5.0'), apache('5.3.3'))];
 
 const timeoutMs = 3 * patienceMs;
 
@@ -29,16 +26,10 @@ interface Run {
 const titleOf = (feature: string, { name }: Scenario, { from, to }: Pair): string =>
   `${feature}: ${name} (${from === to ? from : `${from} to ${to}`})`;
 
-/**
- * The long set runs every pair. Otherwise the fewest run that put each client into each of its roles: at our broker both clients, and at Apache's
- * only ours, because Java with Java only shows there that the expectations are right.
- */
-function pairsOn(target: ClusterKind, pairs: readonly Pair[]): readonly Pair[] {
-  if (isLong) return pairs;
+/** The long set runs every pair. CI runs the fewest that put each client into each of its roles. */
+function pairsToRun(pairs: readonly Pair[]): readonly Pair[] {
   const mixed = pairs.filter(({ from, to }) => from !== to);
-  if (target.isOurs) return mixed.length === 2 ? mixed : pairs;
-  const ours = pairs.filter(({ from, to }) => from === 'ours' && to === 'ours');
-  return ours.length > 0 ? ours : mixed;
+  return isLong || mixed.length !== 2 ? pairs : mixed;
 }
 
 const runsOf = ({ features }: ScenarioSuite, target: ClusterKind): readonly Run[] =>
@@ -48,7 +39,7 @@ const runsOf = ({ features }: ScenarioSuite, target: ClusterKind): readonly Run[
       .filter((scenario) => scenario.targets?.includes(target.isOurs ? 'ours' : 'apache') ?? true)
       .filter((scenario) => scenario.needsNewest !== true || target.title !== 'Apache 5.3.3')
       .flatMap((scenario) => {
-        const pairs = pairsOn(target, scenario.pairs ?? everyPair);
+        const pairs = pairsToRun(scenario.pairs ?? everyPair);
         return pairs.map((pair) => ({ title: titleOf(feature, scenario, pair), scenario, pair }));
       }),
   );

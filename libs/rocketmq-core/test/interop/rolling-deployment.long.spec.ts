@@ -5,7 +5,6 @@ import { Deployment, topicsOf } from '../deployments/deployment.js';
 import type { Mode } from '../deployments/member.js';
 import { inProcesses } from '../deployments/processes.js';
 import type { MortalProcess } from '../faults/mortal-process.js';
-import { isLong } from '../kit/sizes.js';
 import { testFolder } from '../kit/test-folder.js';
 import { apache, type Cluster, servers } from './clusters.js';
 import { createTopic } from './our-clients.js';
@@ -51,12 +50,12 @@ describe.each([...servers.filter(({ isOurs }) => isOurs), apache('5.5.0')])('a r
     await deployment.remove(old, 'stop');
     await deployment.send(20);
     // The queue locks of a killed process last for a minute.
-    await deployment.remove(rival, mode.startsWith('ordered') && !isLong ? 'stop' : 'kill', { isDuringCalls: true });
+    await deployment.remove(rival, 'kill', { isDuringCalls: true });
     await deployment.send(20);
     await deployment.settle();
   }
 
-  it.each(isLong ? rounds : rounds.slice(0, 1))(
+  it.each(rounds)(
     'loses no message while processes with other listeners come, freeze and die: $played',
     async ({ played }) => {
       const results = await Promise.allSettled(played.map(play));

@@ -2,14 +2,12 @@ import type { DeadLetter, Producer, ReceivedMessage } from '../../src/client/ind
 import { eventually } from '../../testing/eventually.js';
 import { inspectedConf } from '../inspection/inspected.js';
 import { inspectionSuite } from '../inspection/suite.js';
-import { isLong } from '../kit/sizes.js';
 import { apacheServers, type Cluster } from './clusters.js';
 import { createTopic, OurClient } from './our-clients.js';
 
-const servers = apacheServers.slice(0, isLong ? undefined : 1);
 const bodyOf = ({ message }: DeadLetter) => message.body.toString();
 
-describe.each(servers)('dead letters on $title', (server) => {
+describe.each(apacheServers)('dead letters on $title', (server) => {
   let cluster: Cluster;
   let ours: OurClient;
   let producer: Producer;

@@ -11,7 +11,7 @@ import { TestClient } from '../broker/broker-fixture.js';
 import { BrokerProcess } from '../crash-process/broker-process.js';
 import { compileCore } from '../kit/compiled-core.js';
 import { PLAIN_POP, poppedIn, type Popped } from '../../testing/popped.js';
-import { isLong, sizes } from '../kit/sizes.js';
+import { sizes } from '../kit/sizes.js';
 import { ourBroker, ourConf } from './clusters.js';
 
 const conf = {
@@ -35,7 +35,7 @@ interface Running {
   end(): Promise<void>;
 }
 
-const versions = isLong ? ['5.5.0', '5.3.3'] : ['5.5.0'];
+const versions = ['5.5.0', '5.3.3'];
 
 /** What a broker of one kind keeps waiting, one of the other kind delivers, in its time and once. */
 describe.each(versions)('messages that wait in a store shared with Apache %s', (version) => {

@@ -1,6 +1,5 @@
 import { compiledClasses } from '../kit/java-artifacts.js';
 import { type JavaRunResult, javaRun } from '../kit/java-cluster.js';
-import { isLong } from '../kit/sizes.js';
 import { type Cluster, servers } from './clusters.js';
 
 const version = '5.5.0';
@@ -49,7 +48,7 @@ describe.each(servers)('$title with the examples of Apache RocketMQ 5.5.0, unmod
 
   beforeAll(async () => {
     // OnewayProducer has localhost:9876 in its source.
-    cluster = await server.start(isLong ? { nameServerPort: 9876 } : {});
+    cluster = await server.start({ nameServerPort: 9876 });
   }, 240_000);
 
   afterAll(() => cluster.stop(), 240_000);
@@ -78,9 +77,6 @@ describe.each(servers)('$title with the examples of Apache RocketMQ 5.5.0, unmod
       expect(Number(committed)).toBe(Number(pulled) - 1);
     }
   }, 240_000);
-
-  // java-clients.spec.ts sends in these ways on each change.
-  if (!isLong) return;
 
   it('produces synchronously, asynchronously and without answers, and consumes', async () => {
     // One after the other: the asynchronous one gives its answers five seconds.

@@ -6,7 +6,6 @@ import { NameServer } from '../../src/namesrv/index.js';
 import { eventually } from '../../testing/eventually.js';
 import { freeListenPort } from '../../testing/free-ports.js';
 import { startJavaBroker, withoutTimer } from '../kit/java-cluster.js';
-import { isLong } from '../kit/sizes.js';
 import { ourBroker } from './clusters.js';
 
 type Side = 'ours' | 'Apache';
@@ -24,7 +23,7 @@ const curious = {
   flushConsumerOffsetInterval: 200,
 };
 
-const versions = isLong ? ['5.5.0', '5.3.3'] : ['5.5.0'];
+const versions = ['5.5.0', '5.3.3'];
 
 describe.each(versions)('open transactions of a store shared with Apache %s', (version) => {
   let nameServer: NameServer;

@@ -1,10 +1,7 @@
 import { eventually } from '../../testing/eventually.js';
 import { JavaDriver } from '../kit/java-driver.js';
 import { JavaTools } from '../kit/java-tools.js';
-import { type Cluster, clientVersions, playsEveryScene, servers } from './clusters.js';
-
-// The tools of 4.9 read figures under other names.
-const versions = clientVersions.filter((version) => playsEveryScene(version) || version === '4.9.8');
+import { type Cluster, clientVersions, servers } from './clusters.js';
 
 /** Rows of a printed table as cells, without its head. */
 const rows = (printed: string): string[][] =>
@@ -28,7 +25,7 @@ describe.each(servers)('$title with mqadmin', (server) => {
     cluster = await server.start();
     const [started] = await Promise.all([
       JavaDriver.start('5.5.0', cluster.nameServers),
-      ...versions.map(async (version) => tools.set(version, await JavaTools.start(version, cluster.nameServers))),
+      ...clientVersions.map(async (version) => tools.set(version, await JavaTools.start(version, cluster.nameServers))),
     ]);
     driver = started;
     await driver.producer({ name: 'p' });
@@ -39,7 +36,7 @@ describe.each(servers)('$title with mqadmin', (server) => {
     await cluster.stop();
   }, 240_000);
 
-  describe.each(versions)('%s', (version) => {
+  describe.each(clientVersions)('%s', (version) => {
     const named = (what: string): string => `${what}-${version.replaceAll('.', '-')}`;
     // fastjson prints numbers as keys.
     const route = async (topic: string): Promise<unknown> =>

@@ -7,7 +7,6 @@ import { eventually } from '../../testing/eventually.js';
 import { freeListenPort } from '../../testing/free-ports.js';
 import { type JavaServer, startJavaBroker, startJavaNameServer, withoutTimer } from '../kit/java-cluster.js';
 import { JavaDriver } from '../kit/java-driver.js';
-import { isLong } from '../kit/sizes.js';
 import { ourBroker } from './clusters.js';
 import { JavaParty } from './scenarios/java-party.js';
 import { OurParty } from './scenarios/our-party.js';
@@ -111,10 +110,10 @@ async function sendRound(party: Party, topic: string, round: number): Promise<re
   return taken;
 }
 
-// Strict order is a matter of name server and client, so Apache's brokers take part only in the long set.
 describe.each([
   ['our servers', ourNameServer, ourBrokers],
-  ['Apache’s name server', apacheNameServer, isLong ? apacheBrokers : ourBrokers],
+  ['Apache’s name server', apacheNameServer, ourBrokers],
+  ['Apache’s servers', apacheNameServer, apacheBrokers],
 ])('strict order with %s', (_, startNameServer, startBrokers) => {
   const folder = mkdtempSync(join(tmpdir(), 'rocketmq-strict-'));
   let cluster: TwoBrokers;

@@ -8,12 +8,8 @@ import { releasedJson, releasedPath, releases } from '../../../../tools/capture-
 import { ClientInstance } from '../../src/client/index.js';
 import { NameServer } from '../../src/namesrv/index.js';
 import { startJavaBroker } from '../kit/java-cluster.js';
-import { isLong } from '../kit/sizes.js';
 
-// The stores never change, so outside the long set those of the newest release stand for all.
-const stores = releases()
-  .slice(isLong ? 0 : -1)
-  .flatMap((release) => ['stopped', 'killed'].map((end) => ({ release, end })));
+const stores = releases().flatMap((release) => ['stopped', 'killed'].map((end) => ({ release, end })));
 
 describe.each(stores)('a store of $release that was $end', ({ release, end }) => {
   it('has the same messages under Apache 5.5.0', async () => {

@@ -1,0 +1,169 @@
+import { EventEmitter } from 'node:events';
+import { FakeClock } from 'rocketmq-core/testing';
+import { pgAdapter } from '../adapters/pg.js';
+import type { DatabaseDialect } from '../database-adapter.js';
+import { TransactionRunner } from '../transaction-runner.js';
+import { OWN_STATEMENT } from './guard.js';
+
+const SQL_STATES: Record<string, string> = { 'INSERT duplicate': '23000', 'INSERT deadlock': '40001' };
+
+/** Records the statements that reach the server. `test/services/atomicity` checks what real servers do with them. */
+class RecordingClient extends EventEmitter {
+  readonly received: string[] = [];
+  runningMax = 0;
+  private running = 0;
+  private isAborted = false;
+
+  constructor(private readonly dialect: DatabaseDialect) {
+    super();
+  }
+
+  async query(text: string) {
+    if (!text.startsWith(OWN_STATEMENT)) this.received.push(text);
+    this.runningMax = Math.max(this.runningMax, (this.running += 1));
+    await new Promise((resolve) => setImmediate(resolve));
+    this.running -= 1;
+    // After an error, PostgreSQL accepts nothing but a rollback.
+    const sqlState = this.isAborted && !text.startsWith('ROLLBACK') ? '25P02' : SQL_STATES[text];
+    this.isAborted = sqlState !== undefined && this.dialect === 'postgres';
+    if (sqlState !== undefined) throw Object.assign(new Error(`error ${sqlState}`), { sqlState });
+    return { rows: [] };
+  }
+
+  readonly release = () => undefined;
+  readonly end = () => Promise.resolve();
+}
+
+function open(dialect: DatabaseDialect) {
+  const client = new RecordingClient(dialect);
+  const pool = { connect: () => Promise.resolve(client), query: (text: string) => client.query(text) };
+  const runner = new TransactionRunner({ ...pgAdapter(pool), dialect }, { joinTransactions: true }, new FakeClock());
+  return { client, pool, runner };
+}
+
+/** Two callers take a connection from the pool, and submit their statements in turn. Both catch every error, so only the gate prevents a commit. */
+async function play(dialect: DatabaseDialect, script: string) {
+  const { client, pool, runner } = open(dialect);
+  const work = async () => {
+    const [a, b] = [await pool.connect(), await pool.connect()];
+    for (const step of script.split(', ')) await (step.startsWith('a') ? a : b).query(step.slice('a: '.length)).catch(() => undefined);
+    a.release();
+    b.release();
+  };
+  const outcome = await runner.run(work).then(() => 'committed', String);
+  return { received: client.received.join(', '), outcome };
+}
+
+const rows: { title: string; only?: DatabaseDialect; script: string; received: string; outcome: string }[] = [
+  {
+    title: 'withholds the BEGIN and COMMIT of an inner transaction',
+    script: 'a: BEGIN, a: INSERT 1, b: INSERT 2, a: COMMIT',
+    received: 'BEGIN, INSERT 1, INSERT 2, COMMIT',
+    outcome: 'committed',
+  },
+  {
+    title: 'rolls everything back after the ROLLBACK of an inner transaction',
+    script: 'a: BEGIN, a: INSERT 1, a: ROLLBACK, b: INSERT 2',
+    received: 'BEGIN, INSERT 1, ROLLBACK',
+    outcome: 'the application issued a rollback',
+  },
+  {
+    title: 'ignores a ROLLBACK that follows a COMMIT',
+    script: 'a: BEGIN, a: INSERT 1, a: COMMIT, a: ROLLBACK',
+    received: 'BEGIN, INSERT 1, COMMIT',
+    outcome: 'committed',
+  },
+  {
+    title: 'does not commit the writes of an abandoned inner transaction',
+    script: 'a: BEGIN, a: INSERT 1',
+    received: 'BEGIN, INSERT 1, ROLLBACK',
+    outcome: 'released its connection without committing',
+  },
+  {
+    title: 'commits after a failed statement has been rolled back to a savepoint',
+    script: 'a: SAVEPOINT s, a: INSERT duplicate, a: ROLLBACK TO SAVEPOINT s, b: INSERT 2',
+    received: 'BEGIN, SAVEPOINT s, INSERT duplicate, ROLLBACK TO SAVEPOINT s, INSERT 2, COMMIT',
+    outcome: 'committed',
+  },
+  {
+    title: "refuses a rollback to a savepoint that would undo another caller's write",
+    script: 'a: BEGIN, a: SAVEPOINT s, b: INSERT 2, a: ROLLBACK TO SAVEPOINT s, a: COMMIT',
+    received: 'BEGIN, SAVEPOINT s, INSERT 2, ROLLBACK',
+    outcome: 'code that ran in parallel',
+  },
+  {
+    title: 'keeps track of a savepoint whose release the server has refused',
+    only: 'postgres',
+    script: 'a: BEGIN, a: SAVEPOINT s, b: INSERT 2, a: INSERT duplicate, a: RELEASE SAVEPOINT s, a: ROLLBACK TO SAVEPOINT s, a: COMMIT',
+    received: 'BEGIN, SAVEPOINT s, INSERT 2, INSERT duplicate, RELEASE SAVEPOINT s, ROLLBACK',
+    outcome: 'code that ran in parallel',
+  },
+  {
+    title: "withholds a release that would destroy another caller's savepoint",
+    script: 'a: BEGIN, b: BEGIN, a: SAVEPOINT s, b: SAVEPOINT t, a: RELEASE SAVEPOINT s, b: RELEASE SAVEPOINT t, a: COMMIT, b: COMMIT',
+    received: 'BEGIN, SAVEPOINT s, SAVEPOINT t, RELEASE SAVEPOINT t, COMMIT',
+    outcome: 'committed',
+  },
+  {
+    title: 'refuses a COMMIT inside a multi-statement query',
+    script: 'a: INSERT 1; COMMIT',
+    received: 'BEGIN, ROLLBACK',
+    outcome: 'multi-statement query',
+  },
+  {
+    title: 'refuses an inner transaction that needs a stricter isolation level',
+    only: 'postgres',
+    script: 'a: BEGIN ISOLATION LEVEL SERIALIZABLE, a: INSERT 1, a: COMMIT',
+    received: 'BEGIN, ROLLBACK',
+    outcome: 'cannot join one that runs at READ COMMITTED',
+  },
+  {
+    title: 'reports a caught error that has aborted the transaction',
+    only: 'postgres',
+    script: 'a: INSERT 1, b: INSERT duplicate',
+    received: 'BEGIN, INSERT 1, INSERT duplicate, ROLLBACK',
+    outcome: 'ignored a failed statement',
+  },
+  {
+    title: 'commits after a caught error that has affected only its own statement',
+    only: 'mysql',
+    script: 'a: BEGIN, a: INSERT duplicate, a: ROLLBACK, b: INSERT 2',
+    received: 'BEGIN, INSERT duplicate, INSERT 2, COMMIT',
+    outcome: 'committed',
+  },
+  {
+    title: 'sends no further write after a deadlock',
+    only: 'mysql',
+    script: 'a: INSERT deadlock, b: INSERT 2',
+    received: 'BEGIN, INSERT deadlock, ROLLBACK',
+    outcome: 'error 40001',
+  },
+  {
+    title: 'refuses an implicit commit after a write',
+    only: 'mysql',
+    script: 'a: INSERT 1, b: TRUNCATE TABLE t',
+    received: 'BEGIN, INSERT 1, ROLLBACK',
+    outcome: 'implicit commit',
+  },
+];
+
+describe.each(['postgres', 'mysql'] as const)('the statement gate on %s', (dialect) => {
+  it.each(rows.filter(({ only = dialect }) => only === dialect))('$title', async ({ script, received, outcome }) => {
+    const result = await play(dialect, script);
+    expect(result.received).toBe(received);
+    expect(result.outcome).toContain(outcome);
+  });
+
+  it('sends statements one at a time, and commits only after those that were not awaited', async () => {
+    const { client, pool, runner } = open(dialect);
+    await runner.run(() => Promise.race([1, 2, 3].map((value) => pool.query(`INSERT ${value}`))));
+    expect(client).toMatchObject({ received: ['BEGIN', 'INSERT 1', 'INSERT 2', 'INSERT 3', 'COMMIT'], runningMax: 1 });
+  });
+
+  it('refuses a statement on the transaction object after the commit', async () => {
+    const { client, runner } = open(dialect);
+    const transaction = await runner.run((opened) => Promise.resolve(opened));
+    await expect(transaction.query('INSERT 1')).rejects.toThrow('has already committed');
+    expect(client.received).toEqual(['BEGIN', 'COMMIT']);
+  });
+});

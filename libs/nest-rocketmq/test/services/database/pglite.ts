@@ -1,0 +1,18 @@
+import type { PGlite } from '@electric-sql/pglite';
+import { sql } from 'drizzle-orm';
+import { drizzle } from 'drizzle-orm/pglite';
+import { drizzleAdapter } from '../../../src/index.js';
+import type { Library } from './libraries.js';
+
+export const nothing = () => Promise.resolve();
+
+export function pgliteLibrary(client: PGlite): Library {
+  const adapter: Library['adapter'] = drizzleAdapter(drizzle(client), sql);
+  return {
+    adapter,
+    write: (tx, text) => adapter.query(tx, text, []),
+    read: nothing,
+    ordinary: { inserts: [], transactions: [], serializable: nothing },
+    close: () => client.close(),
+  };
+}
