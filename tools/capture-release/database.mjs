@@ -6,6 +6,8 @@ import { startDatabase } from '../start-database.mjs';
 import { coreOf, load } from './programs.mjs';
 
 const CENTURY = 100 * 365 * 86_400_000;
+/** The broker refuses larger bodies for good, and longer delays for the time being. */
+const LIMITS = { maxMessageSize: 1500, timerMaxDelaySec: 1 };
 const TABLES = ['rocketmq_idempotency', 'rocketmq_outbox', 'rocketmq_transactions'];
 
 /** `literal` is an expression for the value of a column as SQL. */
@@ -38,18 +40,33 @@ const DELIVERIES = [
   { group: 'by-long-key', isKeyed: true, payload: 'long'.repeat(300), ttlMs: CENTURY },
 ];
 
-async function fillKeys({ nest, app, admin, eventually }) {
-  const producer = app.get(nest.RocketMQConnection).unwrap().producer({ group: 'deliveries' });
-  await producer.start();
-  for (const { group, messageId, payload, isKeyed, scope, ttlMs } of DELIVERIES) {
-    await admin.topics.createOrUpdate({ topic: group, readQueueNums: 1, writeQueueNums: 1 });
-    await producer.send({ topic: group, body: JSON.stringify(payload) }, { messageId });
-    const idempotent = { ttlMs, scope, key: isKeyed ? (key) => key : undefined };
-    let isHandled = false;
-    const handler = () => void (isHandled = true);
-    await app.get(nest.RocketMQListenerRegistry).register({ id: group, topic: group, group, consumeFrom: 'first', idempotent, handler });
-    await eventually(() => isHandled);
+/** Different messages with one id. The key of the first has its fingerprint, and the key of the second contains its own. */
+const REUSED_IDS = [
+  { group: 'reused-id', hasOwnStore: false },
+  { group: 'reused-id-in-own-store', hasOwnStore: true },
+].map((listener) => ({
+  ...listener,
+  messageId: '0A000001000000000000000000000003',
+  fields: { tags: 'placed', keys: ['order-7', 'ü'], properties: { tenant: 'north' } },
+  payloads: ['first', 'second'],
+}));
+
+async function handle({ nest, app, admin, eventually }, { group, messageId, fields, payloads }, idempotent) {
+  const producer = await app.get(nest.RocketMQConnection).producer();
+  await admin.topics.createOrUpdate({ topic: group, readQueueNums: 1, writeQueueNums: 1 });
+  let handled = 0;
+  const handler = () => void handled++;
+  await app.get(nest.RocketMQListenerRegistry).register({ id: group, topic: group, group, consumeFrom: 'first', idempotent, handler });
+  for (const [at, payload] of payloads.entries()) {
+    await producer.send({ topic: group, body: JSON.stringify(payload), ...fields }, { messageId });
+    await eventually(() => handled > at);
   }
+}
+
+async function fillKeys(scene, ownStore) {
+  for (const { payload, isKeyed, scope, ttlMs, ...delivery } of DELIVERIES)
+    await handle(scene, { ...delivery, payloads: [payload] }, { ttlMs, scope, key: isKeyed ? (key) => key : undefined });
+  for (const delivery of REUSED_IDS) await handle(scene, delivery, { ttlMs: CENTURY, store: delivery.hasOwnStore ? ownStore : undefined });
 }
 
 /** @returns the id of a committed transaction and of one that was rolled back */
@@ -66,22 +83,26 @@ async function fillLog({ nest, app }) {
   return ids;
 }
 
-function add({ nest, app }, topic, name, options) {
+function add({ nest, app }, topic, name, { padding, ...options } = {}) {
   const all = { keys: name, tag: 'placed', properties: { from: 'outbox' }, ...options };
-  return app.get(nest.RocketMQDatabase).transaction((transaction) => app.get(nest.RocketMQOutbox).add(transaction, topic, { name }, all));
+  const outbox = app.get(nest.RocketMQOutbox);
+  return app.get(nest.RocketMQDatabase).transaction((transaction) => outbox.add(transaction, topic, { name, padding }, all));
 }
 
-/** A message that waits for its next attempt and holds up its key, and one that the relay has given up. */
+/** A message that waits for its next attempt and holds up its key, one that the relay has given up, and two that it holds for their delay. */
 async function fillFailures(scene, rows) {
   await scene.admin.topics.createOrUpdate({ topic: 'closed', readQueueNums: 1, writeQueueNums: 1, perm: 4 });
   await add(scene, 'closed', 'failed-once', { shardingKey: 'held' });
-  await add(scene, 'not.a.topic', 'given-up');
-  await scene.eventually(async () => (await rows('SELECT id FROM rocketmq_outbox WHERE last_error IS NOT NULL')).length === 2);
+  await add(scene, 'released', 'given-up', { padding: '-'.repeat(LIMITS.maxMessageSize) });
+  await add(scene, 'released', 'held-until-due', { shardingKey: 'open', delayMs: 30_000 });
+  await add(scene, 'released', 'held-for-long', { shardingKey: 'open', delayMs: CENTURY });
+  const refused = 'SELECT id FROM rocketmq_outbox WHERE last_error IS NOT NULL OR position < 0';
+  await scene.eventually(async () => (await rows(refused)).length === 4);
 }
 
 async function fillWaiting(scene) {
   await add(scene, 'released', 'held-up', { shardingKey: 'held' });
-  await add(scene, 'released', 'waits');
+  await add(scene, 'released', 'waits', { priority: 3 });
   await add(scene, 'released', 'first-of-key', { shardingKey: 'open' });
   await add(scene, 'released', 'second-of-key', { shardingKey: 'open' });
   await add(scene, 'released', 'delay-has-passed', { delayMs: 1 });
@@ -104,24 +125,27 @@ async function recordOf(clone, name, url) {
   const dialect = dialects[name];
   const nest = await load(clone, 'libs/nest-rocketmq/dist/src/index.js');
   const { RocketMQTesting } = await load(clone, 'libs/nest-rocketmq/dist/testing/index.js');
+  const { SqlIdempotencyStore } = await load(clone, 'libs/nest-rocketmq/dist/src/idempotency/sql/index.js');
   const { NestFactory } = await load(clone, 'node_modules/@nestjs/core/index.js');
   const { eventually } = (await coreOf(clone)).testing;
-  const [pool, testing] = [dialect.open(url), await RocketMQTesting.start({ topics: ['decided'] })];
+  const [pool, testing] = [dialect.open(url), await RocketMQTesting.start({ topics: ['decided', 'released'], broker: LIMITS })];
   const rows = (text) => dialect.rows(pool, text);
-  const run = async (relay, work) => {
+  const { namesrvAddr } = testing;
+  const run = async (relay, work, client = {}) => {
     const database = { adapter: nest[dialect.adapter](pool), createTables: true, transactionLogTtlMs: CENTURY, relay };
-    const connection = { namesrvAddr: testing.namesrvAddr, producer: { group: 'shop' } };
+    const connection = { namesrvAddr, client, producer: { group: 'shop' } };
     const imports = [nest.RocketMQModule.forRoot(connection), nest.RocketMQDatabaseModule.forRoot(database)];
     const app = await NestFactory.createApplicationContext({ module: class App {}, imports }, { logger: false, abortOnError: false });
     return work({ nest, app, eventually, admin: app.get(nest.RocketMQConnection).unwrap().admin() }).finally(() => app.close());
   };
   await run({ backoffMs: CENTURY, backoffMaxMs: CENTURY }, (scene) => fillFailures(scene, rows));
   await run(false, fillWaiting);
-  await run(false, fillKeys);
+  await run(false, (scene) => add(scene, 'released', 'for-staging'), { namespace: 'staging' });
+  await run(false, (scene) => fillKeys(scene, new SqlIdempotencyStore({ adapter: nest[dialect.adapter](pool) })));
   const transactions = await run(false, fillLog);
   const statements = [...nest.databaseSchema(name), ...(await insertsOf(dialect, rows)), ...dialect.ending];
   await Promise.all([pool.end(), testing.stop()]);
-  return { statements, deliveries: DELIVERIES, transactions };
+  return { statements, namesrvAddr, deliveries: DELIVERIES, reusedIds: REUSED_IDS, transactions };
 }
 
 /** @returns the text of each file to keep, by its name */

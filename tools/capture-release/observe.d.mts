@@ -9,6 +9,8 @@ export interface StoreRecord {
   readonly writtenAt: number;
   /** Recorded since format 3. */
   readonly format?: number;
+  /** Whether the store has the subscriptions of connected consumers. Stores have them since format 5, but backups do not. */
+  readonly hasMembers?: boolean;
   /** Of a super user, when the store has users. */
   readonly credentials?: Credentials;
   /** What the release itself has read from the image. */

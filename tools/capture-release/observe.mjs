@@ -1,6 +1,7 @@
 // Reads a store through a broker and a client, both from `core`: the modules of a release, or today's.
 import { LOGIN, startClient } from './cluster.mjs';
 import { letterStatesOf, poppedOf } from './format-3.mjs';
+import { firstMemberOf } from './format-5.mjs';
 
 /** Small files, so that the store has several of each kind. A store is opened with the sizes with which it was written. */
 export const STORE_SIZES = {
@@ -48,11 +49,11 @@ export async function openStore(core, storePathRootDir, { clock, credentials, co
   return { instance, namesrvAddr, address: server.address, close };
 }
 
-const lineOf = ({ queue, queueOffset, body, keys, tags, properties }) =>
+export const lineOf = ({ queue, queueOffset, body, keys, tags, properties }) =>
   `queue ${queue.queueId} at ${queueOffset}: ${body.toString()}, keys ${keys.join(' ')}, tags ${tags}, number ${properties.get('number')}`;
 
 /** Messages that consumers have before them, by topic and queue. */
-export async function messagesOf(instance, topics) {
+export async function messagesOf(instance, topics, textOf = lineOf) {
   const consumer = instance.litePullConsumer({ group: 'observer', autoCommit: false });
   await consumer.start();
   const found = {};
@@ -66,7 +67,7 @@ export async function messagesOf(instance, topics) {
     const messages = [];
     const wanted = counts.reduce((sum, count) => sum + count, 0);
     while (messages.length < wanted) messages.push(...(await consumer.poll(1000)));
-    found[topic] = messages.map(lineOf).sort();
+    found[topic] = messages.map(textOf).sort();
   }
   await consumer.shutdown(1000);
   return found;
@@ -141,7 +142,7 @@ const TWO_HOURS = 7_200_000;
 export const TOPICS = ['orders', 'steps', 'batches', 'delayed', 'failing', 'paid', '%DLQ%burying'];
 
 /** Opens a store on the day on which it was written, and two hours later, when all delays have passed. A store with users has `credentials`. */
-export async function observeStore(core, folder, { writtenAt, credentials, format }) {
+export async function observeStore(core, folder, { writtenAt, credentials, format, hasMembers }) {
   const opened = await openStore(core, folder, { clock: clockAt(writtenAt), credentials });
   const found = {};
   try {
@@ -150,6 +151,7 @@ export async function observeStore(core, folder, { writtenAt, credentials, forma
     if (credentials !== undefined) found.access = await accessOf(core, opened);
     if (format >= 3) found.deadLetters = await letterStatesOf(opened.instance);
     if (format >= 4) found.recreated = await messagesOf(opened.instance, ['recreated']);
+    if (hasMembers) found.firstMember = await firstMemberOf(core, opened.instance);
   } finally {
     await opened.close();
   }

@@ -25,11 +25,17 @@ export async function runProgram(clone, name, argv) {
   return { code, text: text.replaceAll(homedir(), '~') };
 }
 
-/** Starts a server. @returns what it logged as `ready`, and what ends it */
-export async function startProgram(clone, name, settings) {
+/**
+ * Starts a server.
+ * @param wrap may put another command in front of the server's
+ * @returns what it logged as `ready`, and what ends it
+ */
+export async function startProgram(clone, name, settings, wrap = (...command) => command) {
   const flags = Object.entries(settings).map(([key, value]) => `--${key}=${value}`);
-  const child = spawn(process.execPath, [join(clone, 'apps', name, 'dist/main.js'), ...flags], { stdio: ['ignore', 'pipe', 'inherit'] });
-  const ended = once(child, 'exit');
+  const command = wrap(process.execPath, [join(clone, 'apps', name, 'dist/main.js'), ...flags]);
+  const child = spawn(...command, { stdio: ['ignore', 'pipe', 'inherit'] });
+  // The child processes of a broker share its output, so this also waits for them.
+  const ended = once(child, 'close');
   // A capture that fails must not leave its servers behind.
   const kill = () => child.kill('SIGKILL');
   process.once('exit', kill);

@@ -16,6 +16,8 @@ export const releases = () =>
     .filter((name) => /^\d/.test(name))
     .sort(compareVersions);
 
+export const isSince = (release, first) => compareVersions(release, first) >= 0;
+
 /** The first release that has a part, and all later ones. A later release that lacks the part then fails its tests instead of skipping them. */
 export function releasesSince(part) {
   const all = releases();

@@ -9,6 +9,12 @@ import { load, runProgram } from './programs.mjs';
 const COMMAND_LINES = [['--version'], ['--help'], ['-p'], ['--noSuchFlag=1'], ['--listenPort=none'], ['-c', '/no/such/file'], ['surplus']];
 const NUMBERS = [0, 1, 2, 7, 10, 50, 100, 1000, 4096, 20_000, 60_000, 1_048_576, 2 ** 31 - 1];
 
+/**
+ * These settings are valid only with a name server and without replication, so they have a set of their own.
+ * The address has no port, because a colon is printed with an escape that a flag does not take.
+ */
+const PROCESS_FLAGS = ['--brokerProcesses=32', '--grpcProcess=true', '--brokerAddDelay=-1', '--namesrvAddr=localhost'];
+
 const loadCore = (clone, path) => load(clone, `libs/rocketmq-core/dist/src/${path}.js`);
 
 /** Values that a setting accepts beside its default: the words and limits that its description names, and common ones. */
@@ -49,6 +55,11 @@ export async function settingsOf(clone) {
     files.set(`${name}.command-line.json`, JSON.stringify({ flags, exitCodes: Object.fromEntries(codes) }));
   }
   rmSync(folder, { recursive: true });
+  const processes = await runProgram(clone, 'broker', ['-p', ...PROCESS_FLAGS]);
+  if (processes.code !== 0) throw new Error(`broker does not take ${PROCESS_FLAGS.join(' ')}`);
+  // The other lines are defaults, and the broker warns about some of them when a file spells them out.
+  const given = processes.text.split('\n').filter((line) => PROCESS_FLAGS.some((flag) => flag.startsWith(`--${line.split('=')[0]}=`)));
+  files.set('broker.others-processes.properties', `${given.join('\n')}\n`);
   files.set('consumers.json', JSON.stringify(consumerDefaults(await loadCore(clone, 'client/index'))));
   const options = (name) => loadCore(clone, `client/config/${name}-options`);
   files.set('producers.json', JSON.stringify(producerDefaults(await options('client'), await options('producer'))));

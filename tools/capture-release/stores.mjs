@@ -8,11 +8,12 @@ import { FIRST_USER, LOGIN, ROOT, startClient } from './cluster.mjs';
 import { changeTables, fillRecreatedTopic, fillStore, fillTables, fillUsers } from './fill.mjs';
 import { packFolder, unpackFolder } from './folder-image.mjs';
 import { fillLeases, fillLetterStates } from './format-3.mjs';
+import { connectMembers } from './format-5.mjs';
 import { observeBackup, observeImport } from './observe-backup.mjs';
 import { observeStore, STORE_SIZES } from './observe.mjs';
 import { coreOf, load, startProgram } from './programs.mjs';
 
-const FORMAT = 4;
+const FORMAT = 5;
 const SHORT_PAUSES = { flushConsumerOffsetInterval: 100, flushDelayOffsetInterval: 100, timerFlushIntervalMs: 100 };
 export const BROKER = { listenPort: 0, managementPort: -1, ...LOGIN, ...FIRST_USER, ...STORE_SIZES, ...SHORT_PAUSES };
 /** By then a broker with these pauses has saved its offsets, and its slaves have copied its tables. */
@@ -55,6 +56,7 @@ export async function storesOf(clone) {
   const core = await coreOf(clone);
   const write = async (folder, signal) => {
     const { nameServer, broker, instance } = await startFilled(clone, core, folder);
+    const members = await connectMembers(core, { namesrvAddr: nameServer.address, credentials: ROOT }, folder);
     await fillTables(instance.admin());
     await sleep(SAVED_AFTER_MS);
     // The broker folds its journals into the tables every 5 s, so the time just after that is the safest for the last changes.
@@ -65,9 +67,9 @@ export async function storesOf(clone) {
     await broker.end(signal);
     if (signal === 'SIGKILL' && journals().length < 2)
       throw new Error('the killed store lacks a journal: capture again on an idle machine');
-    await instance.shutdown(0);
+    for (const client of [instance, ...members]) await client.shutdown(0);
     await nameServer.end();
-    return { format: FORMAT };
+    return { format: FORMAT, hasMembers: true };
   };
   return imagesOf(core, write, observeStore);
 }

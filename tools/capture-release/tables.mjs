@@ -19,19 +19,31 @@ async function poolOf(database) {
   return { query, connect: () => Promise.resolve(client) };
 }
 
-/** Messages that wait, one that waits for its next attempt and holds its key up, and one that was given up. */
+/**
+ * Messages that wait, one that waits for its next attempt and holds its key up, one that was given up, two that are held for their delay, and one for
+ * another cluster. The connections are never started.
+ */
 async function fillOutbox({ RocketMQConnection, RocketMQOutbox }, { PostgresOutboxStore }, pool) {
   const store = new PostgresOutboxStore({ pool });
   await store.createTable();
-  const outbox = new RocketMQOutbox(new RocketMQConnection('default', { namesrvAddr: '127.0.0.1:1' }), store);
-  const add = (name, options) => outbox.add(pool, 'released:placed', { name }, { keys: name, properties: { from: 'outbox' }, ...options });
+  const add = (name, options, namesrvAddr = '127.0.0.1:1') => {
+    const outbox = new RocketMQOutbox(new RocketMQConnection('default', { namesrvAddr }), store);
+    return outbox.add(pool, 'released:placed', { name }, { keys: name, properties: { from: 'outbox' }, ...options });
+  };
   await add('waits');
   await add('first-of-key', { shardingKey: 'open' });
   await add('second-of-key', { shardingKey: 'open' });
   const late = await add('failed-once', { shardingKey: 'held' });
   await add('held-up', { shardingKey: 'held' });
   const given = await add('given-up');
+  await add('for-other-cluster', {}, '127.0.0.1:2');
+  const due = await add('held-until-due', { shardingKey: 'open', delayMs: 1 });
+  const far = await add('held-for-long', { delayMs: CENTURY });
   const lease = await store.lease(() => undefined);
+  // Only the rows of the last batch can be held.
+  await lease.due(100, { destinations: undefined, nowMs: Date.now() });
+  await lease.hold(due, 1);
+  await lease.hold(far, CENTURY);
   await lease.failed({ id: late, error: 'no broker', retryInMs: CENTURY });
   await lease.failed({ id: given, error: 'refused', retryInMs: undefined });
   return store.schema;
@@ -39,12 +51,21 @@ async function fillOutbox({ RocketMQConnection, RocketMQOutbox }, { PostgresOutb
 
 const keyEntry = (key, ttlMs, leaseMs = CENTURY) => ({ group: 'billing', key, ttlMs, leaseMs });
 
-async function fillSqlKeys({ pgTransactions, SqlIdempotencyStore }, pool) {
+/** PostgreSQL stores the long key as its hash when the fingerprint needs a second row. */
+async function fillFingerprints(store) {
+  for (const [key, fingerprint] of Object.entries({ 'by-id': 'fingerprint-of-short', ['long'.repeat(150)]: 'fingerprint-of-long' }))
+    await store.run({ ...keyEntry(key, CENTURY), fingerprint }, () => Promise.resolve());
+}
+
+/** @param changes statements that change the new table before it gets its rows */
+async function sqlKeysOf({ pgTransactions, SqlIdempotencyStore }, pool, changes = []) {
   const store = new SqlIdempotencyStore({ transactions: pgTransactions(pool) });
-  await store.createTable();
+  const schema = [store.createTableSql, ...changes].map((statement) => `${statement};\n`).join('');
+  await pool.query(`DROP TABLE IF EXISTS rocketmq_idempotency; ${schema}`);
   await store.run(keyEntry('done', CENTURY), () => Promise.resolve());
   await store.run(keyEntry('expired', -1), () => Promise.resolve());
-  return `${store.createTableSql};\n`;
+  await fillFingerprints(store);
+  return schema + (await insertsOf(pool, 'rocketmq_idempotency'));
 }
 
 async function insertsOf(pool, table) {
@@ -55,7 +76,7 @@ async function insertsOf(pool, table) {
   return result.rows.map(({ row }) => `INSERT INTO ${table} (${columns.join(', ')}) VALUES (${row});\n`).join('');
 }
 
-/** Keys of a server that ends with this function: one done, one under a lease. */
+/** Keys of a server that ends with this function: one done, one under a lease, and those with a fingerprint. */
 async function redisKeysOf({ RedisIdempotencyStore }) {
   const { Redis } = createRequire(join(import.meta.dirname, '../../libs/nest-rocketmq/package.json'))('ioredis');
   const folder = mkdtempSync(join(tmpdir(), 'redis-'));
@@ -69,6 +90,7 @@ async function redisKeysOf({ RedisIdempotencyStore }) {
   const client = new Redis({ path });
   const store = new RedisIdempotencyStore({ client });
   await store.run(keyEntry('done', CENTURY), () => Promise.resolve());
+  await fillFingerprints(store);
   const keys = {};
   await store.run(keyEntry('leased', CENTURY), async () => {
     for (const key of (await client.keys('*')).sort()) keys[key] = await client.get(key);
@@ -85,11 +107,13 @@ export async function tablesOf(clone) {
   const entry = (path) => load(clone, `libs/nest-rocketmq/dist/src/${path}/index.js`);
   const pool = await poolOf(new PGlite());
   const outbox = await fillOutbox(await entry('.'), await entry('outbox/postgres'), pool);
-  const keys = await fillSqlKeys(await entry('idempotency/sql'), pool);
+  const sql = await entry('idempotency/sql');
   const sequence = `SELECT setval('rocketmq_outbox_position_seq', (SELECT max(position) FROM rocketmq_outbox));\n`;
   return new Map([
     ['outbox.sql', `${outbox}\n${await insertsOf(pool, 'rocketmq_outbox')}${sequence}`],
-    ['idempotency.sql', keys + (await insertsOf(pool, 'rocketmq_idempotency'))],
+    ['idempotency.sql', await sqlKeysOf(sql, pool)],
+    // A table that was created before 0.5.0 lacks the column, so its fingerprints have rows of their own.
+    ['idempotency-old-table.sql', await sqlKeysOf(sql, pool, ['ALTER TABLE rocketmq_idempotency DROP COLUMN fingerprint'])],
     ['redis.json', JSON.stringify(await redisKeysOf(await entry('idempotency/redis')))],
   ]);
 }

@@ -1,11 +1,14 @@
 // The tables of RocketMQDatabaseModule as each release in `released` has written them: today's code continues with every row, without a migration.
 import 'reflect-metadata';
 import { Logger } from '@nestjs/common';
-import type { ReceivedMessage } from 'rocketmq-core/client';
+import { createPool } from 'mysql2/promise';
+import pg from 'pg';
+import type { OutgoingMessage, ReceivedMessage } from 'rocketmq-core/client';
 import { eventually } from 'rocketmq-core/testing';
-import { releasedJson, releasesSince } from '../../../../tools/capture-release/releases.mjs';
+import { isSince, releasedJson, releasesSince } from '../../../../tools/capture-release/releases.mjs';
 import { MySql } from '../../../rocketmq-core/test/kit/mysql.js';
 import { Postgres } from '../../../rocketmq-core/test/kit/postgres.js';
+import { SqlIdempotencyStore } from '../../src/idempotency/sql/index.js';
 import { RocketMQConnection } from '../../src/index.js';
 import { transactionLogToken } from '../../src/rocketmq.tokens.js';
 import type { LoggedSends } from '../../src/transactions/logged-sends.js';
@@ -22,48 +25,99 @@ interface Delivery {
   readonly scope?: string;
 }
 
+/** Different messages that one listener has handled under the same id. */
+interface ReusedId {
+  readonly group: string;
+  readonly messageId: string;
+  readonly fields: Pick<OutgoingMessage, 'tags' | 'keys' | 'properties'>;
+  readonly payloads: readonly string[];
+  readonly hasOwnStore: boolean;
+}
+
+interface Named {
+  readonly name: string;
+}
+
 interface DatabaseRecord {
   readonly statements: readonly string[];
+  /** The destination of the outbox rows. Recorded since format 5. */
+  readonly namesrvAddr?: string;
+  /** Recorded since format 5. */
+  readonly reusedIds?: readonly ReusedId[];
   readonly deliveries: readonly Delivery[];
   readonly transactions: Readonly<Record<'commit' | 'rollback', string>>;
 }
 
 const servers = { postgres: () => Postgres.start(), mysql: () => MySql.start() };
+const running: Partial<Record<keyof typeof servers, Postgres | MySql>> = {};
 const cases = releasesSince('database').flatMap((release) => (['postgres', 'mysql'] as const).map((dialect) => ({ release, dialect })));
+
+/** A server takes seconds to start, so all releases share one for each dialect. @returns the URL of a new database */
+async function createDatabase(dialect: keyof typeof servers, name: string): Promise<string> {
+  const { url } = (running[dialect] ??= await servers[dialect]());
+  const client = dialect === 'mysql' ? createPool(url) : new pg.Pool({ connectionString: url });
+  await (client as { query(text: string): Promise<unknown> }).query(`CREATE DATABASE ${name}`);
+  await client.end();
+  return new URL(name, url).href;
+}
+
+afterAll(() => Promise.all(Object.values(running).map((server) => server.stop())));
 
 describe.each(cases)('the $dialect tables of $release', ({ release, dialect }) => {
   const record = releasedJson<DatabaseRecord>(release, 'database', `${dialect}.json`);
-  let server: Postgres | MySql;
+  const sinceFormat5 = <T>(...items: T[]) => (isSince(release, '0.5.0') ? items : []);
+  // The name server of the capture had another port than that of this test.
+  const relay = { namesrvAliases: record.namesrvAddr ?? '' };
   let library: Library;
   let testing: RocketMQTesting;
   let service: Service;
 
+  const rowsLeft = async () =>
+    (await select<{ body: Buffer }>(library, 'SELECT body FROM rocketmq_outbox ORDER BY position')).map(
+      ({ body }) => (JSON.parse(body.toString()) as Named).name,
+    );
+
   beforeAll(async () => {
     Logger.overrideLogger(false);
-    [server, testing] = await Promise.all([servers[dialect](), RocketMQTesting.start({ topics: ['released'] })]);
-    library = driver(dialect, server.url);
+    testing = await RocketMQTesting.start({ topics: ['released'] });
+    library = driver(dialect, await createDatabase(dialect, `release_${release.replaceAll('.', '_')}`));
     await execute(library, ...record.statements);
-    service = await Service.start(testing, library, { rocketmq: { producer: { group: 'shop' } } });
+    service = await Service.start(testing, library, { relay, rocketmq: { producer: { group: 'shop' } } });
   });
   afterAll(async () => {
     await service.app.close();
     await Promise.all([testing.stop(), library.close()]);
-    await server.stop();
   });
 
-  it('sends the waiting messages in the order of their key, and keeps those that failed or are held up', async () => {
-    const left = async () =>
-      (await select<{ body: Buffer }>(library, 'SELECT body FROM rocketmq_outbox ORDER BY position')).map(
-        ({ body }) => (JSON.parse(body.toString()) as { name: string }).name,
-      );
-    await eventually(async () => (await left()).length <= 3);
-    expect(await left()).toEqual(['failed-once', 'given-up', 'held-up']);
-    const sent = await testing.published<{ name: string }>('released');
+  it('sends the due messages in the order of their key, and keeps those that failed, must wait or have another destination', async () => {
+    const kept = [...sinceFormat5('held-for-long'), 'failed-once', 'given-up', 'held-up', ...sinceFormat5('for-staging')];
+    await eventually(async () => (await rowsLeft()).length <= kept.length);
+    expect(await rowsLeft()).toEqual(kept);
+    const sent = await testing.published<Named>('released');
     const names = sent.map(({ payload }) => payload.name);
-    expect(names.toSorted()).toEqual(['delay-has-passed', 'first-of-key', 'second-of-key', 'waits']);
+    expect(names.toSorted()).toEqual(['delay-has-passed', 'first-of-key', ...sinceFormat5('held-until-due'), 'second-of-key', 'waits']);
     expect(names.filter((name) => name.endsWith('of-key'))).toEqual(['first-of-key', 'second-of-key']);
     for (const message of sent) expect(message).toMatchObject({ tag: 'placed', keys: [message.payload.name] });
+    const sentAs = (name: string) => sent[names.indexOf(name)];
+    // A held row has its sharding key in the attributes.
+    for (const name of sinceFormat5('held-until-due')) expect(sentAs(name)?.properties.get('queueKey')).toBe('open');
+    for (const name of sinceFormat5('waits')) expect(sentAs(name)?.properties.get('_SYS_MSG_PRIORITY_')).toBe('3');
   });
+
+  it('reports the failed message in the health check and in the list', async () => {
+    const outbox = { waiting: 2, failed: 1, ...(isSince(release, '0.5.0') && { held: 1 }) };
+    expect(await service.health()).toMatchObject({ status: 'degraded', outbox });
+    const { messages } = await service.outbox.listFailed();
+    expect(messages).toMatchObject([{ attributes: { keys: ['given-up'] }, error: expect.stringMatching(/topic/) as string }]);
+  });
+
+  for (const name of sinceFormat5('given-up'))
+    it('sends the failed message after a retry, because this broker accepts its size', async () => {
+      const { messages } = await service.outbox.listFailed();
+      expect(await service.outbox.retryFailed(messages.map(({ id }) => id))).toBe(1);
+      await eventually(async () => !(await rowsLeft()).includes(name));
+      expect((await testing.published<Named>('released')).filter(({ payload }) => payload.name === name)).toHaveLength(1);
+    });
 
   it.each(record.deliveries)('skips a copy of the message of $group unless its key has expired', async (delivery) => {
     const { group, payload, messageId, isKeyed, scope, ttlMs } = delivery;
@@ -78,6 +132,22 @@ describe.each(cases)('the $dialect tables of $release', ({ release, dialect }) =
     expect(handled.sort()).toEqual(ttlMs === 1 ? [payload, 'new'] : ['new']);
   });
 
+  for (const { group, messageId, fields, payloads, hasOwnStore } of record.reusedIds ?? [])
+    it(`tells the copies of the messages of ${group} from a new message with their id`, async () => {
+      await testing.createTopic(group, 1);
+      const producer = await service.app.get(RocketMQConnection).producer();
+      for (const payload of [...payloads, 'new'])
+        await producer.send({ topic: group, body: JSON.stringify(payload), ...fields }, { messageId });
+      const handled: unknown[] = [];
+      const idempotent = hasOwnStore ? { store: new SqlIdempotencyStore({ adapter: library.adapter }) } : {};
+      const logged = service.warnings.length;
+      await service.listen(group, (value) => void handled.push(value), { idempotent });
+      await testing.drain();
+      expect(handled).toEqual(['new']);
+      // Another digest of the properties would skip the copies too, but with a warning.
+      expect(service.warnings.slice(logged).filter((text) => text.includes('skipped'))).toEqual([]);
+    });
+
   it.each(['commit', 'rollback'] as const)('answers the check of a transaction that ended with %s', async (state) => {
     // Without its row, a transaction of this age has no answer.
     const half = {
@@ -89,4 +159,12 @@ describe.each(cases)('the $dialect tables of $release', ({ release, dialect }) =
     const log = service.app.get<LoggedSends>(transactionLogToken('default'));
     expect(await log.checkLocalTransaction(half as unknown as ReceivedMessage)).toBe(state);
   });
+
+  for (const name of sinceFormat5('for-staging'))
+    it('sends the message of another namespace through the relay of that namespace', async () => {
+      await testing.createTopic('staging%released');
+      const staging = await Service.start(testing, library, { relay, rocketmq: { client: { namespace: 'staging' } } });
+      await eventually(async () => !(await rowsLeft()).includes(name)).finally(() => staging.app.close());
+      expect(await testing.published('staging%released')).toMatchObject([{ payload: { name } }]);
+    });
 });

@@ -8,7 +8,7 @@ import { Redis } from 'ioredis';
 import { readFileSync } from 'node:fs';
 import pg from 'pg';
 import { DataSource } from 'typeorm';
-import { releasedPath, releases } from '../../../../tools/capture-release/releases.mjs';
+import { isSince, releasedPath, releases } from '../../../../tools/capture-release/releases.mjs';
 import { RedisIdempotencyStore } from '../../src/idempotency/redis/index.js';
 import {
   drizzleTransactions,
@@ -17,7 +17,7 @@ import {
   typeOrmTransactions,
   type SqlTransactions,
 } from '../../src/idempotency/sql/index.js';
-import { RocketMQModule, RocketMQOutboxModule } from '../../src/index.js';
+import { RocketMQModule, RocketMQOutboxModule, type IdempotencyStore } from '../../src/index.js';
 import { PostgresOutboxStore } from '../../src/outbox/postgres/index.js';
 import { Cluster } from '../cluster.js';
 import { Postgres } from '../../../rocketmq-core/test/kit/postgres.js';
@@ -26,69 +26,88 @@ import { RedisServer } from '../../../rocketmq-core/test/kit/redis-server.js';
 const nothing = () => Promise.resolve();
 const entry = (key: string) => ({ group: 'billing', key, ttlMs: 60_000, leaseMs: 60_000 });
 
+const FINGERPRINTS = { 'by-id': 'fingerprint-of-short', ['long'.repeat(150)]: 'fingerprint-of-long' };
+
+let server: Postgres;
+let pool: pg.Pool;
+let dataSource: DataSource;
+let redis: RedisServer;
+let client: Redis;
+
+beforeAll(async () => {
+  Logger.overrideLogger(false);
+  [server, redis] = await Promise.all([Postgres.start(), RedisServer.start()]);
+  pool = new pg.Pool({ connectionString: server.url });
+  dataSource = await new DataSource({ type: 'postgres', url: server.url }).initialize();
+  client = new Redis(redis.port, '127.0.0.1');
+});
+afterAll(async () => {
+  client.disconnect();
+  await Promise.all([pool.end(), dataSource.destroy(), redis.stop()]);
+  await server.stop('SIGTERM');
+});
+
 describe.each(releases())('data of %s', (release) => {
   const textOf = (file: string) => readFileSync(releasedPath(release, 'tables', file), 'utf8');
-  let server: Postgres;
-  let pool: pg.Pool;
+  const sinceFormat5 = <T>(...items: T[]) => (isSince(release, '0.5.0') ? items : []);
 
-  beforeAll(async () => {
-    Logger.overrideLogger(false);
-    server = await Postgres.start();
-    pool = new pg.Pool({ connectionString: server.url });
-  });
-  afterAll(async () => {
-    await pool.end();
-    await server.stop('SIGTERM');
-  });
+  async function expectFingerprints(store: IdempotencyStore): Promise<void> {
+    for (const [key, fingerprint] of sinceFormat5(...Object.entries(FINGERPRINTS))) {
+      const other = { ...entry(key), fingerprint: 'of-another-message' };
+      expect(await store.run(other, nothing)).toBe('done');
+      expect(await store.fingerprintOf?.(other)).toBe(fingerprint);
+    }
+  }
 
-  it('sends what waits in the outbox, and leaves what was given up or is held up', async () => {
-    await pool.query(textOf('outbox.sql'));
+  it('sends what is due in the outbox, and leaves what was given up, must wait or is for another cluster', async () => {
+    await pool.query(`DROP TABLE IF EXISTS rocketmq_outbox; ${textOf('outbox.sql')}`);
     const store = new PostgresOutboxStore({ pool });
     await store.createTable();
     const cluster = await Cluster.start();
     const inbox = await cluster.inbox('released');
-    @Module({ imports: [RocketMQModule.forRoot({ namesrvAddr: cluster.namesrvAddr }), RocketMQOutboxModule.forRoot({ store })] })
+    // The address for which the capture has added its messages.
+    const relay = { namesrvAliases: '127.0.0.1:1' };
+    @Module({ imports: [RocketMQModule.forRoot({ namesrvAddr: cluster.namesrvAddr }), RocketMQOutboxModule.forRoot({ store, relay })] })
     class App {}
     const app = await NestFactory.createApplicationContext(App, { logger: false, abortOnError: false });
-    const messages = await inbox.first(3);
+    const due = ['first-of-key', ...sinceFormat5('held-until-due'), 'second-of-key', 'waits'];
+    const messages = await inbox.first(due.length);
     await app.close();
     await cluster.stop();
     const sent = messages.map(({ body, keys, tags, properties }) => [body.toString(), keys, tags, properties.get('from')]);
-    const expected = ['first-of-key', 'second-of-key', 'waits'].map((name) => [JSON.stringify({ name }), [name], 'placed', 'outbox']);
-    expect(sent.sort()).toEqual(expected);
+    expect(sent.sort()).toEqual(due.map((name) => [JSON.stringify({ name }), [name], 'placed', 'outbox']));
     const { rows } = await pool.query<{ name: string; error: string | null }>(
       `SELECT convert_from(body, 'UTF8')::json->>'name' AS name, last_error AS error FROM rocketmq_outbox ORDER BY position`,
     );
     expect(rows).toEqual([
+      ...sinceFormat5({ name: 'held-for-long', error: null }),
       { name: 'failed-once', error: 'no broker' },
       { name: 'held-up', error: null },
       { name: 'given-up', error: 'refused' },
+      ...sinceFormat5({ name: 'for-other-cluster', error: null }),
     ]);
   });
 
-  it('knows the keys in SQL with every adapter', async () => {
-    const dataSource = await new DataSource({ type: 'postgres', url: server.url }).initialize();
+  it.each(['idempotency.sql', ...sinceFormat5('idempotency-old-table.sql')])('knows the keys of %s with every adapter', async (file) => {
     const adapters = [pgTransactions(pool), drizzleTransactions(drizzle(pool), sql), typeOrmTransactions(dataSource)];
     for (const transactions of adapters as SqlTransactions<unknown>[]) {
       await pool.query('DROP TABLE IF EXISTS rocketmq_idempotency');
-      await pool.query(textOf('idempotency.sql'));
+      await pool.query(textOf(file));
       const store = new SqlIdempotencyStore({ transactions });
       await store.createTable();
       expect(await store.run(entry('done'), nothing)).toBe('done');
       expect(await store.run(entry('expired'), nothing)).toBe('ran');
+      await expectFingerprints(store);
     }
-    await dataSource.destroy();
   });
 
   it('knows the keys in Redis', async () => {
-    const redis = await RedisServer.start();
-    const client = new Redis(redis.port, '127.0.0.1');
+    await client.flushall();
     for (const [key, value] of Object.entries(JSON.parse(textOf('redis.json')) as Record<string, string>))
       await client.set(key, value, 'PX', 60_000);
     const store = new RedisIdempotencyStore({ client });
     expect(await store.run(entry('done'), nothing)).toBe('done');
     expect(await store.run(entry('leased'), nothing)).toEqual({ leaseLeftMs: expect.any(Number) as number });
-    client.disconnect();
-    await redis.stop();
+    await expectFingerprints(store);
   });
 });

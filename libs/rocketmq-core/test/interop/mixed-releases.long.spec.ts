@@ -1,5 +1,6 @@
 import { cp } from 'node:fs/promises';
 import { join } from 'node:path';
+import { isSince, releases } from '../../../../tools/capture-release/releases.mjs';
 import { ClientInstance } from '../../src/client/index.js';
 import { dlqTopic } from '../../src/protocol/index.js';
 import { SeededRandom } from '../../testing/seeded-random.js';
@@ -13,15 +14,24 @@ import { apache, type Cluster, servers } from './clusters.js';
 import { createTopic } from './our-clients.js';
 
 const folder = testFolder('mixed-releases', ['test/deployments']);
-let released: string;
+// The members of earlier releases do not forward.
+const forwarding = releases().filter((release) => isSince(release, '0.4.0'));
+const compiled = new Map<string, string>();
 
 beforeAll(async () => {
-  released = await folder.of('released');
-  await compileRelease('0.4.0', released);
-  await cp(join(folder.compiled, 'test'), join(released, 'test'), { recursive: true });
+  for (const release of forwarding) {
+    const released = await folder.of(release);
+    await compileRelease(release, released);
+    await cp(join(folder.compiled, 'test'), join(released, 'test'), { recursive: true });
+    compiled.set(release, released);
+  }
 });
 
-describe.each([...servers.filter(({ isOurs }) => isOurs), apache('5.5.0')])('members of 0.4.0 and of this version at $title', (server) => {
+const cases = forwarding.flatMap((release) =>
+  [...servers.filter(({ isOurs }) => isOurs), apache('5.5.0')].map((server) => ({ release, server, title: server.title })),
+);
+
+describe.each(cases)('members of $release and of this version at $title', ({ release, server }) => {
   let cluster: Cluster;
   let client: ClientInstance;
   const processes: MortalProcess[] = [];
@@ -43,7 +53,7 @@ describe.each([...servers.filter(({ isOurs }) => isOurs), apache('5.5.0')])('mem
     const producer = client.producer({ group: 'shop', sendMsgTimeoutMs: 20_000 });
     await producer.start();
     await Promise.all([...topicsOf(mode), dlqTopic(mode)].map((topic) => createTopic(cluster.nameServers, topic)));
-    const folders = [released, folder.compiled];
+    const folders = [compiled.get(release), folder.compiled];
     const handled: number[] = [];
     const launch = inProcesses(cluster.nameServers, () => folders.shift() ?? '', processes);
     const deployment = new Deployment(mode, mode, {

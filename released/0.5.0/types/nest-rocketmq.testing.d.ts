@@ -1,6 +1,9 @@
 export {
   BrokerFaults,
   PublishedMessage,
+  RehearsalOptions,
+  RehearsalReport,
+  RehearsalTools,
   RocketMQTesting,
   RocketMQTestingModule,
   RocketMQTestingModuleAsyncOptions,
@@ -8,4 +11,5 @@ export {
   RocketMQTestingOptions,
   VirtualClock,
   WaitOptions,
+  rehearse,
 } from './declarations.js';

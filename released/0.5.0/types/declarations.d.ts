@@ -1,3 +1,4 @@
+import type { AsyncLocalStorage } from 'node:async_hooks';
 import type { BaseRpcContext } from '@nestjs/microservices';
 import type { CanActivate } from '@nestjs/common';
 import type { ClientProxy } from '@nestjs/microservices';
@@ -10,6 +11,7 @@ import type { ExecutionContext } from '@nestjs/common';
 import type { FactoryProvider } from '@nestjs/common';
 import type { HealthIndicatorResult } from '@nestjs/terminus';
 import type { HttpAdapterHost } from '@nestjs/core';
+import type { INestApplicationContext } from '@nestjs/common';
 import type { IncomingMessage } from 'node:http';
 import type { MessageHandler } from '@nestjs/microservices';
 import type { ModuleMetadata } from '@nestjs/common';
@@ -171,6 +173,10 @@ export declare const AclList: Body<
     readonly subject: BodyField<string>;
   }>[]
 >;
+export type Action = 'Pub' | 'Sub' | 'Get';
+export interface AdapterOptions<Tx> extends Omit<SqlIdempotencyOptions<Tx>, 'transactions'> {
+  readonly adapter: DatabaseAdapter<Tx>;
+}
 export declare const AddBroker: CheckedCommand<
   {
     readonly configPath: {
@@ -210,7 +216,7 @@ export declare class AdminCall {
     command: C,
     header: HeaderOf<C['request']>,
     limits?: AdminCallLimits & Pick<CallOptions, 'body' | 'ext'>,
-  ): Promise<Answer_3<C>>;
+  ): Promise<Answer_2<C>>;
   read(
     address: string,
     place: Omit<QueuePlace, 'group'> & {
@@ -218,8 +224,8 @@ export declare class AdminCall {
     },
     limits: AdminCallLimits,
   ): Promise<QueuePage>;
-  nameServer<C extends Command>(command: C, header: HeaderOf<C['request']>, limits?: AdminCallLimits): Promise<Answer_3<C>>;
-  nameServerSuccess<C extends Command>(command: C, header: HeaderOf<C['request']>, limits?: AdminCallLimits): Promise<Answer_3<C>>;
+  nameServer<C extends Command>(command: C, header: HeaderOf<C['request']>, limits?: AdminCallLimits): Promise<Answer_2<C>>;
+  nameServerSuccess<C extends Command>(command: C, header: HeaderOf<C['request']>, limits?: AdminCallLimits): Promise<Answer_2<C>>;
   clusterInfo(limits?: AdminCallLimits): Promise<ClusterInfo>;
   brokers(limits: AdminCallLimits): Promise<readonly BrokerAddress[]>;
   assertBrokers(limits: AdminCallLimits): Promise<void>;
@@ -274,7 +280,7 @@ export interface AdministeredConsumer {
   resetOffsets(offsets: readonly (readonly [MessageQueue, number])[]): void;
   offsetsOf(topic: string): readonly (readonly [MessageQueue, number])[];
   runningInfo(): ConsumerRunningInfo;
-  consumeDirectly(message: MessageExt, brokerName: string, step?: ForwardStep): Promise<ConsumeMessageDirectlyResult>;
+  consumeDirectly(message: MessageExt, brokerName: string, step?: ForwardStep, isPolled?: boolean): Promise<ConsumeMessageDirectlyResult>;
 }
 export interface AdmissionLimits {
   readonly timeoutMs?: number | undefined;
@@ -303,8 +309,7 @@ export declare class AnswerPrinter {
   constructor(language: string);
   print<C extends Command>(command: C, answer: PlainAnswer<C> | BareAnswer): number;
 }
-export type Answer_2<Reply> = Reply | Outcome;
-export interface Answer_3<C extends Command> {
+export interface Answer_2<C extends Command> {
   readonly code: number;
   readonly remark: string | undefined;
   readonly header: Received<C['response']>;
@@ -357,6 +362,7 @@ export type AppendRefusal =
       readonly kind: 'sync-failed';
       readonly reason: string;
     };
+export type Application = Pick<INestApplicationContext, 'get'>;
 export interface ArrivalListener {
   arrived(message: {
     readonly topic: string;
@@ -544,6 +550,7 @@ export declare class BackgroundQueue {
   run<T>(work: () => Promise<T>): Promise<T>;
   startNext(): void;
 }
+export type BacklogRow = Record<'waiting' | 'held' | 'failed' | 'stuck' | 'abandoned' | 'age_ms', unknown>;
 export declare class BackupAdmin {
   protected constructor();
   source(address: string): BackupSource;
@@ -661,9 +668,11 @@ export type BatchItemResult =
       readonly error: Error;
     };
 export type BatchItem_2<P extends Properties = string> = Pick<RecordOf<P>, 'body' | 'properties' | 'flag'>;
-export type BatchLease = Omit<OutboxLease, 'release'>;
+export interface BatchLease extends Omit<OutboxLease, 'release'> {
+  due(limit: number, scope?: OutboxScope): Promise<readonly OutboxMessage[]>;
+  hold?(id: string, forMs: number, error?: string): Promise<void>;
+}
 export type BatchListener = (messages: readonly ReceivedMessage[], context: ConsumeContext) => BatchResult | Promise<BatchResult>;
-export type BatchListenerOptions = TopicListenerOptions & Required<Pick<TopicListenerOptions, 'batch'>>;
 export interface BatchOptions {
   readonly size: number;
   readonly waitMs?: number;
@@ -673,6 +682,7 @@ export interface BatchStore {
   onAppend: (() => void) | undefined;
   withLease<T>(work: (lease: BatchLease) => Promise<T>): Promise<T | undefined>;
 }
+export type Batched<Options> = Options & Required<Pick<TopicListenerOptions, 'batch'>>;
 export declare const BeginBackup: CheckedCommand<
   {
     readonly allowStale: {
@@ -742,7 +752,7 @@ export interface BrokerAddress_2 {
 }
 export declare class BrokerCalls {
   protected constructor();
-  ask<C extends Command>(address: string, command: C, header: HeaderOf<C['request']>, options: CallOptions): Promise<Answer_3<C>>;
+  ask<C extends Command>(address: string, command: C, header: HeaderOf<C['request']>, options: CallOptions): Promise<Answer_2<C>>;
   send(address: string, header: SendHeader, body: Buffer, limits: CallLimits): Promise<SendAnswer>;
   sendReply(address: string, header: SendHeader, body: Buffer, limits: CallLimits): Promise<SendAnswer>;
   sendOneway(address: string, header: SendHeader, body: Buffer, limits: CallLimits): Promise<void>;
@@ -1052,24 +1062,33 @@ export interface BrokerOptions {
   readonly timerWheelSlots?: number;
   readonly intercept?: (route: BrokerRoute) => BrokerRoute;
 }
-export declare class BrokerPeers {
+export declare class BrokerPeers implements GroupView {
   differing: ReadonlyMap<string, MemberSubscriptions>;
-  outdated: Promise<void> | undefined;
+  isAheadOfBroker: boolean;
   readonly survey: MemberSurvey;
+  listing: Listing | undefined;
   protected constructor();
-  refresh(): void;
+  get own(): MemberSubscriptions;
+  get isKnown(): boolean;
+  get isListed(): boolean;
+  get isSurveyed(): boolean;
   get isStopped(): boolean;
+  get isListingRecent(): boolean;
+  get sighted(): MemberSubscriptions[];
+  get pulledTopics(): readonly string[];
+  get mayHaveLocks(): boolean;
+  whenKnown(signal?: AbortSignal): Promise<void> | undefined;
+  whenListed(): Promise<void> | undefined;
+  refresh(): void;
   stop(): void;
+  merge(sighted: readonly MemberSubscriptions[], areAllSurveyed: boolean): boolean;
   filterFor(subscription: Subscription): Subscription;
-  isOwn(message: MessageExt): boolean;
-  takersOf(message: MessageExt): string[];
   isSuperseded(topic: string, clientId?: string): boolean;
 }
 export interface BrokerPeersParts extends SurveyParts {
   readonly own: () => MemberSubscriptions;
-  readonly changed: () => void;
+  readonly surveyed: () => void;
   readonly table: Pick<RouteTable, 'readAddress'>;
-  readonly clock: Clock;
 }
 export interface BrokerRemoval extends BrokerChange {
   readonly to: string;
@@ -1218,6 +1237,7 @@ export interface CacheUsage {
   readonly count: number;
   readonly bytes: number;
   readonly span: number;
+  readonly replayCount?: number;
 }
 export interface CallLimits {
   readonly timeoutMs: number;
@@ -1477,7 +1497,7 @@ export interface CheckedCommand<Q extends Fields = Fields, R extends Fields = Fi
   readonly accessRule: AccessRule;
 }
 export interface Claim {
-  isHeld(query: Query): Promise<boolean>;
+  readonly isHeld: (query: Query) => Promise<boolean>;
 }
 export declare const CleanBrokerData: CheckedCommand<
   {
@@ -1704,6 +1724,10 @@ export declare const ClusterInfo: Body<
   }>
 >;
 export type ClusterInfo = BodyOf<typeof ClusterInfo>;
+export interface ClusterPlan extends PlanContent {
+  toTable(): string;
+  toImportFile(user?: string): string;
+}
 export interface ClusterResult<T> {
   readonly items: readonly T[];
   readonly failures: readonly BrokerFailure[];
@@ -1778,6 +1802,12 @@ export interface CommitLogOptions {
   readonly segmentSize: number;
   readonly zerosAhead?: boolean;
 }
+export type CommitSteps = Map<
+  object,
+  {
+    run(query: Query): Promise<void>;
+  }
+>;
 export interface Common {
   readonly timestamp: number;
   readonly group: string;
@@ -1883,6 +1913,19 @@ export declare class ConnectionStatus {
   trouble(error: unknown): void;
   reaches(reachability: Reachability, reason?: () => string | undefined): void;
   moves(group: string, moving: boolean): void;
+}
+export interface ConnectionWait {
+  readonly admitted: Promise<void>;
+  end(): void;
+  leave(): void;
+}
+export declare class ConnectionWaits {
+  constructor(clock: Clock, timeoutMs: number);
+  get isPoolSlow(): boolean;
+  get problem(): string | undefined;
+  begin(slots: TransactionSlots, isListener: boolean, onFailure: (error: Error) => void, sinceMs?: number): ConnectionWait;
+  recordFailure(cause: unknown): void;
+  abortListeners(): void;
 }
 export interface ConsoleHandler {
   handle(request: IncomingMessage, response: ServerResponse, mount?: Mount): Promise<void>;
@@ -2292,6 +2335,7 @@ export interface ConsumerGroup {
 export interface ConsumerMembership extends Membership {
   announce(): Promise<void>;
   knownAt(address: string): Promise<void>;
+  sessionAt(address: string): number | undefined;
   renewAt(address: string): Promise<boolean>;
   hasLostBroker(): boolean;
 }
@@ -2476,6 +2520,7 @@ export interface ContextParts {
   readonly group: string;
   readonly listener: string;
   readonly connection: string;
+  readonly pattern?: string | undefined;
   readonly signal: () => AbortSignal;
 }
 export declare const ControllerAlterSyncStateSet: CheckedCommand<
@@ -2910,9 +2955,10 @@ export declare const DataVersion: Body<
 export type DataVersion = BodyOf<typeof DataVersion>;
 export interface DatabaseAdapter<Tx> {
   readonly dialect: DatabaseDialect;
-  transaction<T>(work: (transaction: Tx) => Promise<T>): Promise<T>;
+  transaction<T>(work: (transaction: Tx) => Promise<T>, options?: DatabaseTransactionOptions): Promise<T>;
   query(transaction: Tx, text: string, values: unknown[]): PromiseLike<unknown>;
   current?(): Tx | undefined;
+  readonly schema?: string | undefined;
   readonly poolSize?: number | undefined;
   readonly pool?: object | undefined;
 }
@@ -2921,6 +2967,10 @@ export interface DatabaseTables {
   readonly idempotency?: string | undefined;
   readonly outbox?: string | undefined;
   readonly transactions?: string | undefined;
+}
+export interface DatabaseTransactionOptions {
+  readonly isolationLevel?: IsolationLevel | undefined;
+  readonly timeoutMs?: number | undefined;
 }
 export declare class DatabaseUnavailableError extends Error {
   readonly name = 'DatabaseUnavailableError';
@@ -2952,6 +3002,14 @@ export interface DeadLetterListOptions {
   readonly groups?: 'own' | 'all' | readonly string[];
   readonly signal?: AbortSignal;
 }
+export declare function DeadLetterListener<In, Out, Reply>(
+  topic: TopicRef<In, Out, Reply>,
+  options: Batched<Omit<DeadLetterListenerOptions, 'codec'>>,
+): TopicMethodDecorator<Out[], unknown>;
+export declare function DeadLetterListener<In, Out, Reply>(
+  topic: TopicRef<In, Out, Reply>,
+  options: Omit<DeadLetterListenerOptions, 'codec'>,
+): TopicMethodDecorator<Out, unknown>;
 export declare function DeadLetterListener(options: DeadLetterListenerOptions | string): MethodDecorator;
 export interface DeadLetterListenerOptions extends Omit<RocketMQListenerOptions, 'topic' | 'selector'> {
   readonly of?: Setting_2<string>;
@@ -3251,7 +3309,7 @@ export interface DeliveryReport {
   readonly error: Error | undefined;
   readonly durationMs: number;
 }
-export type Destination<In = unknown, Reply = unknown> = string | TopicRef<In, unknown, Reply>;
+export type Destination<In = unknown, Reply = unknown, Type extends TopicType = Undeclared> = string | TopicRef<In, unknown, Reply, Type>;
 export type Destination_2 = Pick<DispatchRequest, 'topic' | 'queueId' | 'physicalOffset'>;
 export interface DevOptions {
   readonly host: string;
@@ -3261,6 +3319,7 @@ export interface DevOptions {
   readonly brokerPort: number;
   readonly grpcPort?: number | undefined;
   readonly managementPort?: number | undefined;
+  readonly hosted?: number | undefined;
   readonly dataDir: string | undefined;
   readonly json?: boolean | undefined;
   readonly verbose?: boolean | undefined;
@@ -3282,6 +3341,9 @@ export interface Dialect {
   keys(table: string): KeySql;
   log(table: string): LogSql;
   outbox(table: string): OutboxSql;
+  readonly connectionId: string;
+  checkServer?(query: Query): Promise<void>;
+  checkTable(query: Query, table: string, rights: readonly Right[]): Promise<void>;
 }
 export interface DiskOperation {
   readonly index: number;
@@ -3337,8 +3399,9 @@ export interface DroppedMessage {
   readonly properties: ReadonlyMap<string, string>;
   readonly body: Buffer | undefined;
 }
-export interface DueRow extends OutboxRow<string | Uint8Array> {
-  readonly handle?: string | number | bigint;
+export interface DueRow extends StoredRow {
+  readonly size: number | bigint;
+  readonly body: Uint8Array | null;
 }
 export declare const ElectMasterResponseBody: Body<
   Fielded<{
@@ -3357,6 +3420,7 @@ export declare class EmbeddedRocketMQ implements OnApplicationShutdown {
   private constructor();
   static start(options: EmbeddedRocketMQOptions): Promise<EmbeddedRocketMQ>;
   get namesrvAddr(): string;
+  get adminAddr(): string;
   get brokerAddr(): string;
   get grpcEndpoint(): string | undefined;
   health(): ReturnType<Broker['health']>;
@@ -3374,6 +3438,7 @@ export interface EmbeddedRocketMQOptions {
   readonly brokerPort?: number;
   readonly grpc?: boolean | Partial<GrpcSettings>;
   readonly replicas?: number;
+  readonly hosted?: boolean;
   readonly namesrv?: Partial<NamesrvConfig>;
   readonly broker?: Partial<SingleBrokerConfig>;
   readonly clock?: BrokerOptions['clock'];
@@ -3575,6 +3640,7 @@ export interface Extent {
   readonly physicalOffset: number;
   readonly size: number;
 }
+export declare const FAILURES: readonly ['fails-before-send', 'fails-after-send', 'fails-at-end'];
 export declare const FIRST_RETRY_LEVEL = 3;
 export declare const FROM_GRPC_CLIENT = 'fromGrpcClient';
 export interface FailedDelivery {
@@ -3583,10 +3649,39 @@ export interface FailedDelivery {
   readonly message: ReceivedMessage;
   readonly attempt: number;
 }
-export interface FailedMessage extends RetryRequest {
+export interface FailedMessage {
   readonly message: MessageExt;
   readonly queue: MessageQueue;
   readonly localFailures: number;
+  readonly reason?: string | undefined;
+  readonly maxReconsumeTimes?: number;
+  readonly avoidsResend?: boolean;
+}
+export interface FailedOutboxMessage {
+  readonly id: string;
+  readonly topic: string;
+  readonly shardingKey: string | undefined;
+  readonly attributes: OutboxAttributes;
+  readonly error: string;
+  readonly failedAt: Date;
+}
+export interface FailedOutboxPage {
+  readonly messages: readonly FailedOutboxMessage[];
+  readonly next: string | undefined;
+}
+export interface FailedRow extends StoredRow {
+  readonly last_error: string | Uint8Array | null;
+  readonly failed_ms: string | number | bigint;
+}
+export interface FailedRows {
+  readonly after: number;
+  readonly limit: number;
+  readonly ids?: readonly string[];
+}
+export interface FailedRun<Won> {
+  readonly error: unknown;
+  readonly stage: 'claim' | 'work' | 'commit';
+  readonly claimed: Won | undefined;
 }
 export declare class FailoverLoop {
   protected constructor();
@@ -3606,6 +3701,13 @@ export interface FailoverLoopParts {
   readonly clock: Clock;
   readonly logger: Logger;
 }
+export type Failure = (typeof FAILURES)[number];
+export type Failure_2 =
+  | Retry_2
+  | {
+      readonly kind: 'dead-letter';
+      readonly reason?: string | undefined;
+    };
 export declare class FakeClock implements Clock {
   constructor(startMs?: number);
   now(): number;
@@ -3709,6 +3811,11 @@ export interface FileSystem {
     readonly free: number;
   };
 }
+export declare class FirstQueues {
+  note(topic: string, queues: readonly MessageQueue[], atMs: number): void;
+  forget(topic: string): void;
+  appearedAfter(queue: MessageQueue): number | undefined;
+}
 export type ForwardStep = 'deliver' | 'cancel';
 export interface Frame extends FrameHeader {
   readonly body: Buffer | undefined;
@@ -3738,6 +3845,13 @@ export declare class FrameSplitter {
   get bufferedSize(): number;
   push(chunk: Buffer, deliver: (frame: Buffer) => void): void;
   split(chunk: Buffer, deliver: Deliver): void;
+}
+export interface Frame_2<Transaction = unknown> {
+  readonly transaction?: Transaction;
+  readonly parent?: Frame_2<Transaction> | undefined;
+  readonly joined?: JoinedTransaction | undefined;
+  readonly isSavepoint?: boolean;
+  readonly isSuspended?: boolean;
 }
 export interface FrequentEntry extends LogEntry {
   readonly kind: string;
@@ -4502,7 +4616,7 @@ export interface GetRequest {
   readonly maxMessages: number;
   readonly maxBytes?: number;
   readonly matches?: (tagsCode: bigint) => boolean;
-  readonly matchesProperties?: (propertyText: string) => boolean;
+  readonly matchesProperties?: PropertyFilter;
   readonly isInternal?: boolean;
 }
 export declare const GetRouteinfoByTopic: CheckedCommand<
@@ -4796,7 +4910,13 @@ export declare const GroupChanges: Body<
 >;
 export type GroupChanges = BodyOf<typeof GroupChanges>;
 export interface GroupConfigs {
-  config(group: string, address: string): Promise<RetrySettings | undefined>;
+  config(
+    group: string,
+    address: string,
+    options: {
+      readonly mayCreate: true;
+    },
+  ): Promise<RetrySettings | undefined>;
 }
 export interface GroupConsumer extends AdministeredConsumer {
   readonly group: string;
@@ -4824,6 +4944,7 @@ export interface GroupLag {
 export declare class GroupLimits {
   constructor(group: string, groups: () => GroupConfigs, clock: Clock);
   at(address: string): Promise<number>;
+  recent(address: string | undefined): number | undefined;
   hasRetries(address: string): Promise<boolean>;
 }
 export declare const GroupList: Body<
@@ -4841,6 +4962,7 @@ export interface GroupMembers
   readonly conflicts: readonly SubscriptionConflict[];
 }
 export interface GroupOffsets {
+  wasConsumedBefore?(topic: string): boolean;
   load(): Promise<void>;
   fetch(queue: MessageQueue, onlyCommitted?: boolean): Promise<number | undefined>;
   read(queue: MessageQueue): number | undefined;
@@ -4870,10 +4992,13 @@ export declare class GroupPeers {
   refresh(): void;
   stop(): void;
   at(brokerName: string): BrokerPeers;
+  isPulled(topic: string): boolean;
+  hasLocksAt(brokerName: string): Promise<boolean>;
   subscribersOf(topic: string, clientIds: readonly string[]): readonly string[];
   widestOf(topic: string, clientIds: readonly string[]): readonly string[];
 }
-export interface GroupPeersParts extends Omit<BrokerPeersParts, 'own'> {
+export interface GroupPeersParts extends Omit<BrokerPeersParts, 'own' | 'surveyed'> {
+  readonly changed: () => void;
   readonly shared: () => readonly Subscription[];
   readonly table: Pick<RouteTable, 'readAddress' | 'subscribeQueues'>;
 }
@@ -4913,6 +5038,7 @@ export declare class GroupRunner {
     readonly running: number;
     readonly concurrency: number | undefined;
   };
+  outageOf(endpoint: ListenerEndpoint): ListenerOutage | undefined;
   get conflictingMember(): string | undefined;
   problemOf({ settings }: ListenerEndpoint): ListenerProblem | undefined;
   ownLag(topic: string): Promise<number>;
@@ -4942,8 +5068,25 @@ export interface GroupSummary {
     readonly config: SubscriptionGroupConfig;
   }[];
 }
+export interface GroupView {
+  readonly own: MemberSubscriptions;
+  readonly differing: ReadonlyMap<string, MemberSubscriptions>;
+  readonly isKnown: boolean;
+}
 export type GrpcSettings = SettingsOf<typeof grpcSettings>;
 export type Guard = CanActivate | Type<CanActivate>;
+export interface GuardedTransaction {
+  readonly root: Participant;
+  readonly hasWritten: boolean;
+  disconnect(): void;
+  joinedView(): unknown;
+  route<T>(joined: () => T, alone: () => T): T | Promise<Awaited<T>>;
+  join<T>(work: () => PromiseLike<T>, isolationLevel?: IsolationLevel): Promise<T>;
+  nest<T>(work: () => PromiseLike<T>, isolationLevel?: IsolationLevel): Promise<T>;
+  runRollbackHook<T>(hook: () => T): T;
+  outside<T>(work: () => T): T;
+  onEnd(listener: (isCommitted: boolean) => unknown): void;
+}
 export declare const HANDOVER_REMARK = 'the master is handing over to another replica';
 export declare const HARuntimeInfo: Body<
   Fielded<{
@@ -5092,6 +5235,12 @@ export declare const HeartbeatData: Body<
   }>
 >;
 export type HeartbeatData = BodyOf<typeof HeartbeatData>;
+export interface Hold {
+  readonly position: number;
+  readonly forMs: number;
+  readonly attributes: string;
+  readonly error: string | undefined;
+}
 export interface HostAddress {
   readonly ip: Buffer;
   readonly port: number;
@@ -5108,13 +5257,16 @@ export interface IdempotencyEntry {
   readonly group: string;
   readonly key: string;
   readonly alias?: string;
+  readonly fingerprint?: string;
   readonly ttlMs: number;
   readonly leaseMs: number;
+  readonly isolationLevel?: IsolationLevel;
 }
 export type IdempotencyResult = 'ran' | 'done' | 'in progress' | LeasedElsewhere;
 export interface IdempotencyStore {
   prepare?(): void | Promise<void>;
   run(entry: IdempotencyEntry, work: () => Promise<void>): Promise<IdempotencyResult>;
+  fingerprintOf?(entry: IdempotencyEntry): Promise<string | undefined>;
 }
 export declare function Idempotent(options?: IdempotentOptions): MethodDecorator;
 export interface IdempotentOptions {
@@ -5124,6 +5276,7 @@ export interface IdempotentOptions {
   readonly outageTimeoutMs?: number;
   readonly ttlMs?: number;
   readonly leaseMs?: number;
+  readonly isolationLevel?: IsolationLevel;
 }
 export interface Identity {
   readonly language: LanguageName;
@@ -5358,7 +5511,14 @@ export declare const InvokeBrokerToResetOffset: CheckedCommand<
 export declare class IsolatedCalls {
   lastAttempt: Promise<unknown> | undefined;
   share<T>(call: Promise<T>): Promise<T>;
-  run<T>(call: () => Promise<T>, isLastAttempt: boolean): Promise<T>;
+  runLast<T>(prepare: () => Promise<void>, call: () => Promise<T>): Promise<T>;
+}
+export type IsolationLevel = 'READ UNCOMMITTED' | 'READ COMMITTED' | 'REPEATABLE READ' | 'SERIALIZABLE';
+export interface JoinedTransaction {
+  readonly parent: JoinedTransaction | undefined;
+  readonly hasCallback: boolean;
+  readonly begunAt: number;
+  lockedAt: number | undefined;
 }
 export type JsonKey = string | number | bigint | JsonObject;
 export interface JsonLimits {
@@ -5406,7 +5566,13 @@ export declare const KVTable: Body<
 >;
 export type KVTable = BodyOf<typeof KVTable>;
 export interface KeyClaim extends Claim {
-  release(query: Query): PromiseLike<unknown>;
+  readonly release: (query: Query) => PromiseLike<unknown>;
+}
+export interface KeyEntry {
+  readonly group: string;
+  readonly key: string;
+  readonly ttlMs: number;
+  readonly fingerprint?: string;
 }
 export interface KeyQuery extends AdminCallLimits, StorePeriod {
   readonly limit?: number | undefined;
@@ -5425,14 +5591,8 @@ export interface KeyQuery_2 {
   readonly endMs: number;
 }
 export interface KeySql extends TableSql {
-  claim(
-    query: Query,
-    entry: {
-      readonly group: string;
-      readonly key: string;
-      readonly ttlMs: number;
-    },
-  ): Promise<KeyClaim | undefined>;
+  claim(query: Query, entries: readonly KeyEntry[]): Promise<(KeyClaim | undefined)[]>;
+  fingerprintOf(query: Query, entry: KeyEntry): Promise<string | undefined>;
 }
 export interface Keys {
   readonly accessKey: string;
@@ -5626,8 +5786,8 @@ export declare class ListenerConflictError extends Error {
 }
 export interface ListenerEndpoint {
   readonly settings: ListenerSettings;
+  readonly patternHandler?: string | undefined;
   readonly hasUnscopedKeys?: boolean;
-  postponeCall?: () => (() => void) | undefined;
   readonly prepare?: (all?: readonly ListenerEndpoint[]) => Promise<void>;
   readonly handleOne: (message: ReceivedMessage, call: EndpointCall, redelivery?: RedeliveryRule) => Promise<ConsumeResult_2>;
   readonly handle: (
@@ -5657,6 +5817,11 @@ export interface ListenerInfo {
   readonly sharedWith: readonly string[];
   readonly conflictingMember?: string | undefined;
   readonly problem?: ListenerProblem | undefined;
+  readonly outage?: ListenerOutage | undefined;
+}
+export interface ListenerOutage {
+  readonly cause: string;
+  readonly since: Date;
 }
 export interface ListenerProblem {
   readonly cause: string;
@@ -5685,6 +5850,11 @@ export interface ListenerSettings extends Resolved<Omit<ListenerConfiguration, '
         readonly sql: string;
       };
   readonly orderly: boolean;
+  readonly origin?: {
+    readonly group: string;
+    readonly topic: string;
+  };
+  readonly topicType?: TopicType | undefined;
 }
 export interface ListenerShare {
   readonly concurrency?: number;
@@ -5696,6 +5866,13 @@ export interface ListenerShare {
 export interface ListenerShares {
   readonly all: readonly ListenerShare[];
   readonly of: (message: MessageAddress) => number;
+}
+export interface Listing {
+  readonly session: number;
+  readonly members: ReadonlyMap<string, MemberSubscriptions | undefined>;
+  readonly pulledTopics: readonly string[];
+  readonly hasOrderedMember?: boolean;
+  readonly gap?: Error | undefined;
 }
 export declare class LitePullConsumer implements AsyncIterable<ReceivedMessage>, GroupConsumer {
   readonly startedAt: number;
@@ -6122,6 +6299,7 @@ export interface LogSql extends TableSql {
     },
   ): Promise<Decision | undefined>;
   stateOf(query: Query, id: string): Promise<Decision | undefined>;
+  recentTopics(query: Query, rows: number): Promise<string[]>;
 }
 export interface Logged {
   readonly id: string;
@@ -6129,6 +6307,7 @@ export interface Logged {
 }
 export interface LoggedCall {
   readonly work: (transaction: LocalTransaction) => unknown;
+  readonly signal: AbortSignal | undefined;
   result?: LoggedResult;
 }
 export interface LoggedResult {
@@ -6194,6 +6373,35 @@ export declare const MASTER_ID = 0;
 export interface MachineRooms {
   brokerRoom(queue: MessageQueue): string;
   consumerRoom(clientId: string): string;
+}
+export declare class ManagedTransaction<Tx> implements GuardedTransaction {
+  client: Tx;
+  readonly owner: TransactionOwner<Tx>;
+  readonly root: Participant;
+  lateClaimError: (() => Error) | undefined;
+  readonly commitSteps: CommitSteps;
+  protected constructor();
+  get isGuarded(): boolean;
+  get hasWritten(): boolean;
+  get hasEnded(): boolean;
+  get status(): Phase;
+  readonly query: Query;
+  run<T>(work: (transaction: this) => PromiseLike<T>): Promise<T>;
+  close(failure?: { readonly error: unknown }): unknown;
+  recordClaim(claim: Partial<Claim>): void;
+  disconnect(): void;
+  fail(cause: unknown): void;
+  abort(error: unknown): void;
+  assertOpen(): void;
+  resume(): void;
+  joinedView(): unknown;
+  route<T>(joined: () => T, alone: () => T): T | Promise<Awaited<T>>;
+  join<T>(work: () => PromiseLike<T>, isolationLevel?: IsolationLevel): Promise<T>;
+  nest<T>(work: () => PromiseLike<T>, isolationLevel?: IsolationLevel): Promise<T>;
+  runRollbackHook<T>(hook: () => T): T;
+  outside<T>(work: () => T): T;
+  keepOpen<T>(write: Promise<T>): Promise<T>;
+  onEnd(listener: (isCommitted: boolean) => unknown): void;
 }
 export interface Management {
   readonly url: string;
@@ -6287,26 +6495,23 @@ export interface MemberSubscription {
 export declare class MemberSubscriptions {
   readonly text: string;
   constructor(subscriptions: readonly SubscriptionData[]);
+  get topics(): string[];
   has(topic: string): boolean;
   selects(message: MessageExt): boolean;
   covers(other: MemberSubscriptions, topic: string): boolean;
   widen({ topic, tags, version }: Subscription): Subscription;
 }
 export declare class MemberSurvey {
-  members: ReadonlyMap<string, MemberSubscriptions | undefined>;
   isBrokerAware: boolean;
   newestAtProxy: MemberSubscriptions | undefined;
   protected constructor();
   run(
     address: string,
-    {
-      isNotified,
-      differ,
-    }: {
+    hints: {
       readonly isNotified: boolean;
       readonly differ: boolean;
     },
-  ): Promise<boolean>;
+  ): Promise<Listing>;
 }
 export interface Membership {
   join(): Promise<void>;
@@ -6361,7 +6566,8 @@ export interface MemoryIdempotencyOptions {
 export declare class MemoryIdempotencyStore implements IdempotencyStore {
   constructor({ entriesMax, clock }?: MemoryIdempotencyOptions);
   get size(): number;
-  run({ group, key, ttlMs }: IdempotencyEntry, work: () => Promise<void>): Promise<IdempotencyResult>;
+  run({ group, key, ttlMs, fingerprint }: IdempotencyEntry, work: () => Promise<void>): Promise<IdempotencyResult>;
+  fingerprintOf({ group, key, ttlMs, fingerprint }: IdempotencyEntry): Promise<string | undefined>;
 }
 export declare class MemoryStream implements ByteStream {
   readonly local: HostAddress;
@@ -6482,6 +6688,8 @@ export interface MessageOptions extends DelayOptions {
   readonly waitStoreMsgOK?: boolean;
   readonly shardingKey?: string;
   readonly selector?: SendOptions['selector'];
+  readonly priority?: number;
+  readonly messageId?: string;
   readonly codec?: Codec;
   readonly timeoutMs?: number;
   readonly signal?: AbortSignal;
@@ -6800,9 +7008,10 @@ export interface MigratedUser {
 }
 export declare class MissingTopicsError extends Error {
   readonly topics: readonly string[];
+  readonly groups: readonly string[];
   readonly name = 'MissingTopicsError';
   readonly [missingTopics] = true;
-  constructor(topics: readonly string[], connection: string);
+  constructor(topics: readonly string[], connection: string, groups?: readonly string[]);
 }
 export interface MonitoredServer {
   health(): Health;
@@ -6863,7 +7072,7 @@ export declare class NameServers {
   start(): Promise<void>;
   startAnyway(): Promise<void>;
   stop(): Promise<void>;
-  invoke<C extends Command>(command: C, header: HeaderOf<C['request']>, options: CallOptions): Promise<Answer_3<C>>;
+  invoke<C extends Command>(command: C, header: HeaderOf<C['request']>, options: CallOptions): Promise<Answer_2<C>>;
 }
 export interface NameServersOptions {
   readonly source: NameServerSource;
@@ -7255,6 +7464,13 @@ export interface OpenTransaction {
   readonly transactionId: string;
   readonly checks: number;
 }
+export interface Opening extends DatabaseTransactionOptions {
+  readonly opener: Frame_2<never>;
+  readonly isApplication: boolean;
+  readonly timeoutMs: number;
+  readonly timeoutError: () => Error;
+  readonly onAbandoned: (error: unknown) => void;
+}
 export declare class OperationFailed extends BrandedError {
   readonly reason: OperationReason;
   readonly name: string;
@@ -7277,6 +7493,24 @@ export type OptionalKeys<F extends Fields> = {
 }[keyof F];
 export type OptionalSetting =
   'onDropped' | 'pullThresholdForTopic' | 'pullThresholdSizeForTopic' | 'consumeTimestamp' | 'maxReconsumeTimes';
+export interface OptionsByType<Options> {
+  normal: [options?: Options & Without<keyof DelayOptions | 'priority'>];
+  fifo: [
+    options: Options & {
+      readonly shardingKey: string;
+    } & Without<keyof DelayOptions | 'priority' | 'selector'>,
+  ];
+  delay: [options: Options & SomeDelay & Without<'priority'>];
+  priority: [
+    options: Options & {
+      readonly priority: number;
+    } & Without<keyof DelayOptions | 'shardingKey' | 'selector'>,
+  ];
+  transaction: [aTransactionTopicNeedsSendInTransaction: never];
+}
+export type OptionsFor<Type extends TopicType, Options = MessageOptions> = 0 extends 1 & Type
+  ? [options?: Options]
+  : OptionsByType<Options>[Type];
 export declare class OrderConfAdmin {
   protected constructor();
   get(topic: string, limits?: AdminCallLimits): Promise<ReadonlyMap<string, number> | undefined>;
@@ -7292,6 +7526,14 @@ export interface OrderOptions {
   readonly lockMaxLiveTimeMs?: number;
   readonly rebalanceIntervalMs?: number;
 }
+export declare function OrderlyListener<In, Out, Reply>(
+  topic: TopicRef<In, Out, Reply>,
+  options: Batched<Omit<TopicListenerOptions, 'broadcasting'>>,
+): TopicMethodDecorator<Out[], unknown>;
+export declare function OrderlyListener<In, Out, Reply>(
+  topic: TopicRef<In, Out, Reply>,
+  options: Omit<TopicListenerOptions, 'broadcasting'>,
+): TopicMethodDecorator<Out, Reply>;
 export declare function OrderlyListener(options: Omit<RocketMQListenerOptions, 'broadcasting'> | string): MethodDecorator;
 export type OutOf<S> = S extends StandardSchema ? SchemaOutput<S> : S extends PayloadType<infer T> ? T : unknown;
 export interface OutboxAttributes {
@@ -7299,8 +7541,11 @@ export interface OutboxAttributes {
   readonly keys?: readonly string[];
   readonly properties?: Readonly<Record<string, string>>;
   readonly flag?: number;
+  readonly priority?: number;
   readonly delayTimeLevel?: number;
   readonly deliverAt?: number;
+  readonly shardingKey?: string;
+  readonly destinations?: readonly string[];
 }
 export interface OutboxFailure {
   readonly id: string;
@@ -7323,7 +7568,7 @@ export interface OutboxMessage {
 }
 export type OutboxOptions = Pick<
   MessageOptions,
-  'keys' | 'tag' | 'properties' | 'flag' | 'shardingKey' | 'codec' | 'delayLevel' | 'delayMs' | 'deliverAt'
+  'keys' | 'tag' | 'properties' | 'flag' | 'shardingKey' | 'codec' | 'delayLevel' | 'delayMs' | 'deliverAt' | 'priority'
 >;
 export declare class OutboxRelay {
   constructor(
@@ -7342,14 +7587,23 @@ export interface OutboxRow<Text = string> {
   readonly attributes: Text;
   readonly body: Uint8Array;
 }
+export interface OutboxScope {
+  readonly destinations: readonly string[] | undefined;
+  readonly nowMs: number;
+}
 export interface OutboxSql extends TableSql {
-  readonly backlog: string;
-  lockKey(query: Query, key: string): PromiseLike<unknown>;
-  insert(query: Query, rows: readonly OutboxRow[]): PromiseLike<unknown>;
+  backlog(query: Query, scope: RowScope): Promise<BacklogRow | undefined>;
+  lockKeys(query: Query, keys: readonly string[]): Promise<void>;
+  insert(query: Query, rows: readonly OutboxRow[], unordered?: Unordered): Promise<void>;
+  moveToEnd(query: Query, keys: readonly string[], marks: readonly string[]): Promise<void>;
   asRelay<T>(query: Query, work: () => Promise<T>): Promise<T | undefined>;
-  due(query: Query, limit: number): Promise<readonly DueRow[]>;
+  due(query: Query, scope: RowScope, limit: number, bodyBytesMax: number): Promise<readonly DueRow[]>;
+  bodies(query: Query, handles: readonly string[]): Promise<readonly Pick<OutboxRow, 'id' | 'body'>[]>;
   delete(query: Query, handles: readonly string[]): PromiseLike<unknown>;
   fail(query: Query, handle: string, error: string, retryInMs: number | undefined): PromiseLike<unknown>;
+  hold(query: Query, handle: string, hold: Hold): PromiseLike<unknown>;
+  failed(query: Query, scope: RowScope, which: FailedRows): Promise<readonly FailedRow[]>;
+  resolve(query: Query, handles: readonly string[], action: 'retry' | 'discard'): Promise<number>;
 }
 export interface OutboxStore<Tx> {
   append(transaction: Tx, messages: readonly OutboxMessage[]): Promise<void>;
@@ -7401,6 +7655,7 @@ export interface OutgoingMessage {
   readonly delaySec?: number | undefined;
   readonly delayMs?: number | undefined;
   readonly deliverAt?: Date | number | undefined;
+  readonly priority?: number | undefined;
   readonly replyTo?: ReplyAddress | undefined;
 }
 export interface OwedMessage {
@@ -7413,8 +7668,15 @@ export declare const PROPERTIES_SIZE_MAX = 32767;
 export interface PacketOptions {
   readonly serializer?: Serializer;
   readonly deserializer?: ProducerDeserializer;
+  readonly nestSemantics?: boolean;
 }
-export type ParsedDestination = Pick<TopicRef, 'topic'> & Partial<Pick<TopicRef, 'tag' | 'codec'>>;
+export type ParsedDestination = Pick<TopicRef, 'topic'> &
+  Partial<Pick<TopicRef<unknown, unknown, unknown, TopicType>, 'tag' | 'codec' | 'type'>>;
+export interface Participant {
+  run<T>(text: string, send: () => PromiseLike<T>): Promise<T | undefined>;
+  stream<T>(send: () => T): T;
+  release(): boolean;
+}
 export type PartlyConsumed = {
   readonly ackIndex: number;
 } & RetryChoice;
@@ -7431,6 +7693,7 @@ export interface Payload {
   readonly batch: boolean;
   readonly reply?: boolean;
   readonly needsTimer?: boolean;
+  readonly shardingKey?: string | undefined;
   readonly bornTimestamp?: number;
   readonly reconsumeTimes: number;
   readonly maxReconsumeTimes?: number | undefined;
@@ -7553,7 +7816,7 @@ export interface Peer {
   readonly closed: boolean;
   readonly isCongested?: boolean;
   onClose(listener: () => void): void;
-  invoke<C extends Command>(command: C, header: HeaderOf<C['request']>, options: CallOptions): Promise<Answer_3<C>>;
+  invoke<C extends Command>(command: C, header: HeaderOf<C['request']>, options: CallOptions): Promise<Answer_2<C>>;
   oneway<C extends Command>(command: C, header: HeaderOf<C['request']>, options?: Pick<CallOptions, 'body' | 'ext'>): boolean;
   close(reason: string): void;
 }
@@ -7604,6 +7867,7 @@ export interface PgQueries {
     rows: unknown[];
   }>;
 }
+export type Phase = 'open' | 'committing' | 'committed' | 'failed';
 export interface Piece {
   readonly physicalOffset: number;
   readonly from: number;
@@ -7638,6 +7902,21 @@ export interface PlainRequest<C extends Command> {
   readonly flag: number;
   readonly bodySize: number;
   readonly added?: (() => AddedFields | undefined) | undefined;
+}
+export interface PlanContent {
+  readonly topics: readonly {
+    readonly topic: string;
+    readonly type: string | undefined;
+    readonly queues: number;
+  }[];
+  readonly groups: readonly {
+    readonly group: string;
+    readonly orderly: boolean;
+  }[];
+  readonly permissions: readonly {
+    readonly resource: string;
+    readonly actions: readonly Action[];
+  }[];
 }
 export interface PolicyEntry {
   readonly resource: string;
@@ -7702,7 +7981,7 @@ export declare const PollingInfo: CheckedCommand<
     };
   }
 >;
-export type PopAnswer = Answer_3<typeof PopMessage>;
+export type PopAnswer = Answer_2<typeof PopMessage>;
 export interface PopHandle {
   readonly startOffset: number;
   readonly popTime: number;
@@ -7913,47 +8192,47 @@ export declare const PopMessage: CheckedCommand<
     };
   },
   {
-    readonly popTime: {
+    popTime: {
       kind: Kind<number>;
       optional: false;
       short: string | undefined;
     };
-    readonly invisibleTime: {
+    invisibleTime: {
       kind: Kind<number>;
       optional: false;
       short: string | undefined;
     };
-    readonly reviveQid: {
+    reviveQid: {
       kind: Kind<number>;
       optional: false;
       short: string | undefined;
     };
-    readonly restNum: {
+    restNum: {
       kind: Kind<number>;
       optional: false;
       short: string | undefined;
     };
-    readonly startOffsetInfo: {
+    startOffsetInfo: {
       kind: Kind<string>;
       optional: true;
       short: string | undefined;
     };
-    readonly msgOffsetInfo: {
+    msgOffsetInfo: {
       kind: Kind<string>;
       optional: true;
       short: string | undefined;
     };
-    readonly orderCountInfo: {
+    orderCountInfo: {
       kind: Kind<string>;
       optional: true;
       short: string | undefined;
     };
-    readonly limitedBy: {
+    limitedBy: {
       kind: Kind<string>;
       optional: true;
       short: string | undefined;
     };
-    readonly keepsExpired: {
+    keepsExpired: {
       kind: Kind<boolean>;
       optional: true;
       short: string | undefined;
@@ -7973,6 +8252,7 @@ export interface PopSourceParts extends Omit<LeaseCallsParts, 'group'> {
   readonly settings: Omit<SimpleConsumerSettings, 'subscriptions'>;
   readonly leaseCalls: Pick<LeaseCalls, 'ack' | 'release'>;
   readonly peers: Pick<GroupPeers, 'at'>;
+  readonly firstQueues: FirstQueues;
   readonly calls: BrokerCalls;
   readonly table: RouteTable;
   readonly random: Random;
@@ -8188,7 +8468,7 @@ export interface Program<T extends SettingTable> {
   readonly readFile: (path: string) => string | Uint8Array;
   readonly problem: (settings: SettingsOf<T>) => string | undefined;
   readonly openLogger: (settings: SettingsOf<T>, door: ProcessDoor) => Promise<Logger>;
-  readonly build: (settings: SettingsOf<T>, logger: Logger, isGiven: (key: keyof T & string) => boolean) => Service;
+  readonly build: (settings: SettingsOf<T>, logger: Logger, isGiven: (key: keyof T & string) => boolean) => Service | Promise<Service>;
   readonly stopTimeoutMs: number;
   readonly clock?: Clock;
 }
@@ -8236,6 +8516,10 @@ export declare class PropertyBytes {
   copyTo(target: Words, at: number): number;
   scan(source: Words, from: number, to: number, isEscaped: boolean): boolean;
   append(suffix: PropertyBytes): void;
+}
+export interface PropertyFilter {
+  (propertyText: string): boolean;
+  readonly inBytes?: (bytes: Buffer, from: number, to: number) => boolean;
 }
 export declare const PropertyName: {
   readonly KEYS: 'KEYS';
@@ -8323,7 +8607,7 @@ export interface PublishedMessage<T = unknown> {
   readonly queueId: number;
   readonly queueOffset: number;
 }
-export type PullAnswer = Answer_3<typeof PullMessage> & {
+export type PullAnswer = Answer_2<typeof PullMessage> & {
   readonly namespace?: Namespace;
 };
 export interface PullCallLimits {
@@ -8549,7 +8833,7 @@ export declare class PushConsumer implements GroupConsumer {
   resetOffsets(offsets: readonly (readonly [MessageQueue, number])[]): void;
   offsetsOf(topic: string): [MessageQueue, number][];
   runningInfo(): ConsumerRunningInfo;
-  consumeDirectly(message: MessageExt, brokerName: string, step?: ForwardStep): Promise<ConsumeMessageDirectlyResult>;
+  consumeDirectly(message: MessageExt, brokerName: string, step?: ForwardStep, isPolled?: boolean): Promise<ConsumeMessageDirectlyResult>;
 }
 export interface PushConsumerOptions extends ListenerShare, OrderOptions, BroadcastOptions, InvisibleTimeOption {
   readonly group: string;
@@ -9392,6 +9676,7 @@ export interface Random {
 export interface RateLimit {
   readonly messages: number;
   readonly perMs: number;
+  readonly scope?: 'process' | 'group' | undefined;
 }
 export declare class RawAppender {
   protected constructor();
@@ -9582,8 +9867,9 @@ export declare const RecordPosition: {
 };
 export declare class Redelivery {
   protected constructor();
-  handBack(failed: FailedMessage): Promise<boolean>;
+  handBack(failed: FailedMessage & Failure_2): Promise<boolean>;
   giveUp(failed: FailedMessage): Promise<boolean>;
+  recentGroupLimit(queues: readonly MessageQueue[]): number | undefined;
   limitOf(failed: FailedMessage): Promise<number>;
 }
 export interface RedeliveryParts {
@@ -9593,7 +9879,7 @@ export interface RedeliveryParts {
   readonly calls: Pick<BrokerCalls, 'sendBack' | 'ignoresReasons'>;
   readonly table: Pick<RouteTable, 'masterAddress'>;
   readonly versions: Pick<ReadonlyMap<string, number>, 'get'>;
-  readonly groupLimits: Pick<GroupLimits, 'at' | 'hasRetries'>;
+  readonly groupLimits: Pick<GroupLimits, 'at' | 'recent' | 'hasRetries'>;
   readonly sender: Pick<Sender, 'send'>;
   readonly logger: Logger;
 }
@@ -9608,7 +9894,8 @@ export interface RedisIdempotencyOptions<Client = RedisClient> {
 }
 export declare class RedisIdempotencyStore implements IdempotencyStore {
   constructor({ client, prefix }: RedisIdempotencyOptions<RedisClient | NodeRedisClient>);
-  run({ group, key, ttlMs, leaseMs }: IdempotencyEntry, work: () => Promise<void>): Promise<IdempotencyResult>;
+  run({ group, key, ttlMs, leaseMs, fingerprint }: IdempotencyEntry, work: () => Promise<void>): Promise<IdempotencyResult>;
+  fingerprintOf({ group, key, ttlMs, fingerprint }: IdempotencyEntry): Promise<string | undefined>;
 }
 export type RedriveFate = 'redriven' | 'left' | 'unroutable';
 export interface RedriveOptions extends DeadLetterSelection {
@@ -9814,6 +10101,26 @@ export declare const RegisterTopicInNamesrv: CheckedCommand<
   },
   {}
 >;
+export type RehearsalFault = Failure | 'redelivered' | 'concurrent' | 'interleaved' | 'overtaken';
+export interface RehearsalOptions<App extends RehearsedApplication> extends Scenario<App> {
+  readonly runsMax?: number;
+  readonly seed?: number;
+  readonly only?: string;
+  readonly skip?: (run: { readonly listener: string; readonly fault: RehearsalFault }) => boolean;
+}
+export interface RehearsalReport {
+  readonly result: unknown;
+  readonly runs: readonly string[];
+  readonly leftOut: readonly {
+    readonly run: string;
+    readonly reason: string;
+  }[];
+}
+export interface RehearsalTools {
+  readonly testing: RocketMQTesting;
+  readonly settle: () => Promise<void>;
+}
+export type RehearsedApplication = Pick<INestApplicationContext, 'get' | 'close'>;
 export declare const Reject: (reason?: string) => Outcome;
 export declare class RejectException extends RpcException implements OutcomeException {
   readonly [exceptionBrand] = true;
@@ -9833,6 +10140,7 @@ export interface RelayOptions {
   readonly batchSize?: number;
   readonly backoffMs?: number;
   readonly backoffMaxMs?: number;
+  readonly namesrvAliases?: string;
 }
 export interface RelayParts {
   readonly store: Pick<OutboxStore<never>, 'lease'>;
@@ -9847,7 +10155,7 @@ export declare class RemotingClient {
   onClose(listener: (address: string, reason: string) => void): void;
   onReplace(listener: (address: string) => void): void;
   isConnected(address: string): boolean;
-  invoke<C extends Command>(address: string, command: C, header: HeaderOf<C['request']>, options: CallOptions): Promise<Answer_3<C>>;
+  invoke<C extends Command>(address: string, command: C, header: HeaderOf<C['request']>, options: CallOptions): Promise<Answer_2<C>>;
   oneway<C extends Command>(
     address: string,
     command: C,
@@ -10265,6 +10573,7 @@ export interface RequestOptions extends SendOptions {
   readonly timeoutMs?: number;
 }
 export interface RequestPlan extends CallLimits {
+  readonly roleOf?: RequestOptions['roleOf'];
   readonly topic: string;
   readonly send: (properties: Properties_2, timeoutMs: number) => Promise<unknown>;
 }
@@ -10478,6 +10787,7 @@ export declare const ResponseCode: {
 export interface RestoreBackupOptions extends BackupOptions {
   readonly storePathRootDir: string;
 }
+export type Result<Reply> = Reply | Outcome;
 export declare const ResumeCheckHalfMessage: CheckedCommand<
   {
     readonly topic: {
@@ -10519,20 +10829,21 @@ export interface RetryOptions {
   readonly delayLevel?: number;
 }
 export interface RetryPolicy {
+  readonly pauseOn?: readonly ErrorClass[] | ((failed: FailedDelivery) => boolean);
+  readonly pauseTimeoutMs?: number;
   readonly decide?: (failed: FailedDelivery) => Outcome | undefined;
   readonly ackOn?: readonly ErrorClass[];
   readonly rejectOn?: readonly ErrorClass[];
   readonly retryOn?: readonly ErrorClass[];
   readonly backoff?: readonly number[] | ((failed: FailedDelivery) => number | undefined);
 }
-export interface RetryRequest {
-  readonly delayLevel?: number | undefined;
-  readonly delayMs?: number | undefined;
-  readonly reason?: string | undefined;
-}
 export interface RetrySettings {
   readonly retryMaxTimes: number;
   readonly retryQueueNums?: number;
+}
+export interface Retry_2 extends RetryChoice {
+  readonly kind: 'retry';
+  readonly reason?: string | undefined;
 }
 export interface ReviveCheckpoint extends Delivered {
   readonly kind: 'checkpoint';
@@ -10548,6 +10859,7 @@ export type ReviveRecord =
   | (Delivered & {
       readonly kind: 'ack';
     });
+export type Right = 'INSERT' | 'UPDATE' | 'DELETE';
 export declare class RocketMQClient extends ClientProxy {
   protected _status$: ReplaySubject<string>;
   constructor(options: RocketMQClientOptions);
@@ -10600,6 +10912,7 @@ export interface RocketMQConnectionOptions {
   readonly transactions?: Partial<Omit<TransactionProducerOptions, 'listeners'>>;
   readonly pull?: Partial<LitePullConsumerOptions>;
   readonly defaultGroup?: string;
+  readonly nestSemantics?: boolean;
   readonly codec?: Codec;
   readonly tracing?: TracingApi;
   readonly metrics?: MetricsApi;
@@ -10614,7 +10927,12 @@ export interface RocketMQConnectionOptions {
   readonly role?: (listener: ListenerSettings) => boolean;
   readonly autoStart?: boolean;
   readonly ensureTopics?: TopicProvisioning;
-  readonly topics?: readonly (string | TopicSettings)[];
+  readonly topics?: readonly (
+    | string
+    | (TopicSettings & {
+        readonly type?: TopicType;
+      })
+  )[];
   readonly drainTimeoutMs?: number;
 }
 export interface RocketMQConsoleAsyncOptions extends ConsoleMountOptions, Pick<FactoryProvider<ConsoleOptions>, 'useFactory' | 'inject'> {}
@@ -10658,7 +10976,8 @@ export declare class RocketMQContext extends BaseRpcContext<[ReceivedMessage, st
 }
 export declare abstract class RocketMQDatabase<Tx> {
   abstract current(): Tx;
-  abstract transaction<T>(work: (transaction: Tx) => PromiseLike<T>): Promise<T>;
+  abstract transaction<T>(work: (transaction: Tx) => PromiseLike<T>, options?: DatabaseTransactionOptions): Promise<T>;
+  outside<T>(work: () => PromiseLike<T>): Promise<T>;
   abstract sendInTransaction<T, In = unknown>(
     message: TransactionalMessage<In>,
     work: (transaction: Tx, message: TransactionMessage<In>) => PromiseLike<T>,
@@ -10667,6 +10986,9 @@ export declare abstract class RocketMQDatabase<Tx> {
 export declare class RocketMQDatabaseModule extends ConfigurableModuleClass_5 {}
 export interface RocketMQDatabaseOptions {
   readonly adapter: DatabaseAdapter<unknown>;
+  readonly joinTransactions?: boolean;
+  readonly isolationLevel?: IsolationLevel;
+  readonly transactionTimeoutMs?: number;
   readonly createTables?: boolean;
   readonly tables?: DatabaseTables;
   readonly relay?: RelayOptions | false;
@@ -10726,7 +11048,14 @@ export declare class RocketMQHandlersModule {
 export interface RocketMQHandlersModuleOptions {
   readonly strategy: RocketMQServer;
 }
-export type RocketMQHealth<Key extends string = string> = HealthIndicatorResult<Key>;
+export type RocketMQHealth<Key extends string = string> = [unknown] extends [HealthIndicatorResult]
+  ? Record<
+      Key,
+      {
+        status: 'up' | 'degraded' | 'down';
+      } & Record<string, any>
+    >
+  : HealthIndicatorResult<Key>;
 export declare class RocketMQHealthIndicator {
   constructor(
     connection: RocketMQConnection,
@@ -10748,6 +11077,14 @@ export interface RocketMQHealthOptions {
   readonly outboxAgeMaxMs?: number;
   readonly timeoutMs?: number;
 }
+export declare function RocketMQListener<In, Out, Reply>(
+  topic: TopicRef<In, Out, Reply>,
+  options: Batched<TopicListenerOptions>,
+): TopicMethodDecorator<Out[], unknown>;
+export declare function RocketMQListener<In, Out, Reply>(
+  topic: TopicRef<In, Out, Reply>,
+  options: TopicListenerOptions,
+): TopicMethodDecorator<Out, Reply>;
 export declare function RocketMQListener(options: RocketMQListenerOptions | string): MethodDecorator;
 export interface RocketMQListenerOptions extends ListenerConfiguration {
   readonly listener?: string;
@@ -10805,18 +11142,21 @@ export declare class RocketMQOutbox<Tx> {
     store: OutboxStore<Tx> | Pick<OutboxStore<Tx>, 'append'>,
     keepOpen?: (_transaction: Tx, write: Promise<readonly string[]>) => Promise<readonly string[]>,
   );
-  add<In = unknown>(
+  add<In = unknown, Type extends TopicType = Undeclared>(
     transaction: Tx,
-    destination: Destination<In>,
+    destination: Destination<In, unknown, Type>,
     payload: PayloadOrRecord<NoInfer<In>>,
-    options?: OutboxOptions,
+    ...options: OptionsFor<Type, OutboxOptions>
   ): Promise<string>;
-  addAll<In = unknown>(
+  addAll<In = unknown, Type extends TopicType = Undeclared>(
     transaction: Tx,
-    destination: Destination<In>,
+    destination: Destination<In, unknown, Type>,
     payloads: readonly PayloadOrRecord<NoInfer<In>>[],
-    options?: OutboxOptions,
+    ...options: OptionsFor<Type, OutboxOptions>
   ): Promise<readonly string[]>;
+  listFailed({ limit, after }?: { readonly limit?: number; readonly after?: string | undefined }): Promise<FailedOutboxPage>;
+  retryFailed(ids: readonly string[]): Promise<number>;
+  discardFailed(ids: readonly string[]): Promise<number>;
 }
 export declare class RocketMQOutboxModule extends ConfigurableModuleClass_4 {}
 export interface RocketMQOutboxModuleExtras {
@@ -10871,29 +11211,37 @@ export declare class RocketMQServer extends Server implements CustomTransportStr
 export type RocketMQStatus = Exclude<ConnectionState, 'created'>;
 export declare class RocketMQTemplate {
   constructor(connection: RocketMQConnection);
-  send<In = unknown>(destination: Destination<In>, payload: PayloadOrRecord<NoInfer<In>>, options?: MessageOptions): Promise<SendResult>;
+  send<In = unknown, Type extends TopicType = Undeclared>(
+    destination: Destination<In, unknown, Type>,
+    payload: PayloadOrRecord<NoInfer<In>>,
+    ...options: OptionsFor<Type>
+  ): Promise<SendResult>;
   sendOrderly<In = unknown>(
-    destination: Destination<In>,
+    destination: Destination<In, unknown, 'normal' | 'fifo'>,
     payload: PayloadOrRecord<NoInfer<In>>,
     shardingKey: string,
     options?: MessageOptions,
   ): Promise<SendResult>;
-  sendOneway<In = unknown>(destination: Destination<In>, payload: PayloadOrRecord<NoInfer<In>>, options?: MessageOptions): Promise<void>;
-  sendBatch<In = unknown>(
-    destination: Destination<In>,
-    payloads: readonly PayloadOrRecord<NoInfer<In>>[],
-    options?: MessageOptions,
-  ): Promise<readonly BatchItemResult[]>;
-  sendAndReceive<In = unknown, Reply = unknown>(
-    destination: Destination<In, Reply>,
+  sendOneway<In = unknown, Type extends TopicType = Undeclared>(
+    destination: Destination<In, unknown, Type>,
     payload: PayloadOrRecord<NoInfer<In>>,
-    options?: MessageOptions,
+    ...options: OptionsFor<Type>
+  ): Promise<void>;
+  sendBatch<In = unknown, Type extends TopicType = Undeclared>(
+    destination: Destination<In, unknown, Type>,
+    payloads: readonly PayloadOrRecord<NoInfer<In>>[],
+    ...given: OptionsFor<Type>
+  ): Promise<readonly BatchItemResult[]>;
+  sendAndReceive<In = unknown, Reply = unknown, Type extends TopicType = Undeclared>(
+    destination: Destination<In, Reply, Type>,
+    payload: PayloadOrRecord<NoInfer<In>>,
+    ...options: OptionsFor<Type>
   ): Promise<Reply>;
   receive<Out = unknown>(source: string | TopicRef<never, Out>, options?: ReceiveOptions): Promise<readonly PulledPayload<Out>[]>;
-  convertAndSend<In = unknown>(
-    destination: Destination<In>,
+  convertAndSend<In = unknown, Type extends TopicType = Undeclared>(
+    destination: Destination<In, unknown, Type>,
     payload: PayloadOrRecord<NoInfer<In>>,
-    options?: MessageOptions,
+    ...options: OptionsFor<Type>
   ): Promise<void>;
   recall(
     destination: string | ParsedDestination,
@@ -10914,9 +11262,10 @@ export declare class RocketMQTemplate {
 export declare class RocketMQTesting implements OnApplicationShutdown {
   readonly faults: BrokerFaults;
   private constructor();
-  static start({ broker, replicas, topics, credentials }?: RocketMQTestingOptions): Promise<RocketMQTesting>;
+  static start({ broker, replicas, hosted, topics, credentials }?: RocketMQTestingOptions): Promise<RocketMQTesting>;
   get namesrvAddr(): string;
   get connectionOptions(): RocketMQConnectionOptions;
+  provision(app: Pick<INestApplicationContext, 'get'>): Promise<void>;
   createTopic(topic: string, queues?: number): Promise<void>;
   published<Out = unknown>(topic: Topic<Out>): Promise<readonly PublishedMessage<Out>[]>;
   waitFor<Out = unknown>(
@@ -10935,23 +11284,34 @@ export declare class RocketMQTesting implements OnApplicationShutdown {
   onApplicationShutdown(): Promise<void>;
 }
 export declare class RocketMQTestingModule {
-  static forRoot({ connection, ...options }?: RocketMQTestingModuleOptions): DynamicModule;
-  static forRootAsync({ connection, imports, inject, useFactory }: RocketMQTestingModuleAsyncOptions): DynamicModule;
+  static forRoot({ connection, standInDatabase, ...options }?: RocketMQTestingModuleOptions): DynamicModule;
+  static forRootAsync({ connection, standInDatabase, imports, inject, useFactory }: RocketMQTestingModuleAsyncOptions): DynamicModule;
 }
 export interface RocketMQTestingModuleAsyncOptions
-  extends Pick<ModuleMetadata, 'imports'>, Pick<RocketMQTestingModuleOptions, 'connection'>, Partial<Pick<FactoryProvider, 'inject'>> {
+  extends
+    Pick<ModuleMetadata, 'imports'>,
+    Pick<RocketMQTestingModuleOptions, 'connection' | 'standInDatabase'>,
+    Partial<Pick<FactoryProvider, 'inject'>> {
   readonly useFactory: (
     ...parts: never[]
-  ) => Omit<RocketMQTestingModuleOptions, 'connection'> | Promise<Omit<RocketMQTestingModuleOptions, 'connection'>>;
+  ) =>
+    | Omit<RocketMQTestingModuleOptions, 'connection' | 'standInDatabase'>
+    | Promise<Omit<RocketMQTestingModuleOptions, 'connection' | 'standInDatabase'>>;
 }
 export interface RocketMQTestingModuleOptions extends RocketMQTestingOptions {
   readonly options?: RocketMQConnectionOptions;
   readonly connection?: string;
+  readonly standInDatabase?:
+    | boolean
+    | {
+        readonly transaction: unknown;
+      };
   readonly testing?: RocketMQTesting;
 }
 export interface RocketMQTestingOptions {
   readonly broker?: EmbeddedRocketMQOptions['broker'];
   readonly replicas?: number;
+  readonly hosted?: boolean;
   readonly topics?: readonly string[];
   readonly credentials?: NonNullable<RocketMQConnectionOptions['client']>['credentials'];
 }
@@ -10990,9 +11350,11 @@ export interface Route {
 export declare class RouteFinder {
   protected constructor();
   get missing(): readonly string[];
+  get consumed(): readonly string[];
   onChange(listener: (topic: string) => void): () => void;
   watch(topics: readonly string[]): () => void;
   refresh(topic: string): Promise<boolean>;
+  findNewBrokers(topic: string): Promise<void>;
   refreshAll(): Promise<void>;
   publishQueues(topic: string, defaults: TopicDefaults | undefined): Promise<readonly MessageQueue[]>;
   createsTopics(): Promise<boolean>;
@@ -11015,12 +11377,26 @@ export declare class RouteTable {
   masterAddress(brokerName: string): string | undefined;
   readAddress(brokerName: string, brokerId: number): BrokerAddress_2 | undefined;
   brokersOf(topic: string): readonly string[];
+  brokerNamesOf(topic: string): readonly string[];
   clustersOf(topic: string): readonly string[];
   get allBrokers(): readonly BrokerAddress_2[];
 }
-export interface RunnerOptions {
+export interface RowScope {
+  readonly destinations: readonly string[] | undefined;
+  readonly heldDueBelow: number;
+}
+export interface RunOptions extends DatabaseTransactionOptions {
+  readonly signal?: AbortSignal | undefined;
+  readonly isListener?: boolean;
+  readonly defersBegin?: boolean;
+}
+export interface RunnerOptions extends Partial<Pick<TransactionOwner<unknown>, 'onBypass' | 'onError'>> {
+  readonly onMissingTransaction?: () => void;
   readonly transactionsMax?: number | undefined;
   readonly connectionTimeoutMs?: number | undefined;
+  readonly transactionTimeoutMs?: number | undefined;
+  readonly isolationLevel?: IsolationLevel | undefined;
+  readonly joinTransactions?: boolean | undefined;
 }
 export interface RunningConsole {
   readonly url: string;
@@ -11092,6 +11468,13 @@ export interface ScannedExtParts {
   readonly marks: Marks;
   readonly texts: HeaderTexts;
   readonly likeness?: Likeness;
+}
+export interface Scenario<App extends RehearsedApplication> {
+  readonly app: (testing: RocketMQTesting) => Promise<App>;
+  readonly act: (app: App, tools: RehearsalTools) => unknown;
+  readonly observe: (app: App, tools: RehearsalTools) => unknown;
+  readonly broker?: RocketMQTestingOptions;
+  readonly timeoutMs?: number;
 }
 export type SchemaInput<S> = S extends StandardSchema<infer Input, unknown> ? Input : never;
 export type SchemaOutput<S> = S extends StandardSchema<unknown, infer Output> ? Output : never;
@@ -11239,7 +11622,7 @@ export interface SegmentListOptions {
   readonly segmentSize: number;
 }
 export type Send<T> = (messages: readonly OutgoingMessage[]) => Promise<T>;
-export type SendAnswer = Answer_3<typeof SendMessageV2>;
+export type SendAnswer = Answer_2<typeof SendMessageV2>;
 export declare class SendAnswerHeader extends WrittenHeader {
   readonly recallHandle: string | undefined;
   readonly queueId: number;
@@ -11710,6 +12093,12 @@ export interface SendPathParts {
   readonly interceptors: readonly SendInterceptor[];
   readonly observers: Observers;
   readonly clock: Clock;
+  readonly faults?: () =>
+    | {
+        beforeSend(): Error | undefined;
+        afterSend(): void;
+      }
+    | undefined;
 }
 export declare class SendQueue {
   constructor(options: { readonly clock: Clock; readonly countMax: number; readonly bytesMax: number });
@@ -12066,7 +12455,7 @@ export interface ServerParts {
   readonly discovery?: DiscoveryService;
 }
 export interface Service {
-  start(): Promise<void>;
+  start(stopping?: AbortSignal): Promise<void>;
   stop(deadlineMs: number): Promise<void>;
   onFailure(listener: (reason: string) => void): void;
 }
@@ -12134,6 +12523,7 @@ export interface ShareSettings {
   readonly batchWaitMs: number;
   readonly rateLimit?: RateLimit | undefined;
   readonly hungAfterMs?: number | undefined;
+  readonly topics?: readonly string[] | undefined;
 }
 export interface SharedParts {
   readonly isolatedCalls: IsolatedCalls;
@@ -12181,7 +12571,7 @@ export interface SimpleConsumerOptions
   readonly orderly?: boolean;
   readonly maxReconsumeTimes?: number;
 }
-export interface SimpleConsumerParts extends Omit<PopSourceParts, 'leaseCalls' | 'peers'> {
+export interface SimpleConsumerParts extends Omit<PopSourceParts, 'firstQueues' | 'leaseCalls' | 'peers'> {
   readonly settings: SimpleConsumerSettings;
   readonly clientId: string;
   readonly routes: RouteFinder;
@@ -12213,6 +12603,9 @@ export interface SlaveLink {
   stop(): Promise<void>;
   runtimeInfo(): HARuntimeInfo;
 }
+export type SomeDelay = {
+  [Key in keyof DelayOptions]-?: Required<Pick<DelayOptions, Key>>;
+}[keyof DelayOptions];
 export interface SpanSettings {
   readonly kind: number;
   readonly attributes: Record<string, AttributeValue>;
@@ -12226,20 +12619,21 @@ export interface SqlIdempotencyOptions<Tx> {
   readonly transactionsMax?: number;
 }
 export declare class SqlIdempotencyStore<Tx> implements IdempotencyStore {
-  constructor(options: SqlIdempotencyOptions<Tx>);
+  constructor(options: AdapterOptions<Tx> | SqlIdempotencyOptions<Tx>);
   get createTableSql(): string;
   prepare(): void;
   createTable(): Promise<void>;
   purge(): Promise<number>;
   transaction(): Tx;
   run(entry: IdempotencyEntry, work: () => Promise<void>): Promise<IdempotencyResult>;
+  fingerprintOf(entry: IdempotencyEntry): Promise<string | undefined>;
 }
 export interface SqlStatement {
   readonly texts: readonly string[];
   readonly values: readonly (string | number)[];
 }
 export interface SqlTransactions<Tx> {
-  runInTransaction<T>(work: (transaction: Tx) => Promise<T>): Promise<T>;
+  runInTransaction<T>(work: (transaction: Tx) => Promise<T>, options?: DatabaseTransactionOptions): Promise<T>;
   execute(transaction: Tx, statement: SqlStatement): Promise<unknown>;
 }
 export type StandardResult<Output> =
@@ -12365,6 +12759,10 @@ export interface Stored {
   readonly transactionId: string | undefined;
   readonly recallHandle?: string | undefined;
   readonly regionId: string;
+}
+export interface StoredRow extends Omit<OutboxRow<string | Uint8Array>, 'body'> {
+  readonly position: string | number | bigint;
+  readonly handle: string | number | bigint;
 }
 export interface StreamListener {
   data(chunk: Buffer): void;
@@ -12550,8 +12948,9 @@ export interface SurveyParts {
   readonly group: string;
   readonly clientId: string;
   readonly calls: Pick<BrokerCalls, 'ask' | 'runningInfo' | 'groupSubscriptions'>;
-  readonly membership: Pick<ConsumerMembership, 'knownAt'>;
+  readonly membership: Pick<ConsumerMembership, 'knownAt' | 'renewAt' | 'sessionAt'>;
   readonly callTimeoutMs: number;
+  readonly clock: Clock;
   readonly logger: Logger;
 }
 export declare const SuspendConsumer: CheckedCommand<{}, {}>;
@@ -12612,6 +13011,14 @@ export interface TableGate extends TopicListener_2 {
   queueEndsCopied(): Promise<void>;
   aligned(): Promise<void>;
   readonly problem: string | undefined;
+}
+export declare class TablePlace {
+  readonly givenName: string;
+  name: string;
+  isOutsideSchema: boolean;
+  hasTwin: boolean;
+  constructor(givenName: string, schema: string | undefined);
+  locate(query: Query): Promise<void>;
 }
 export interface TableSql {
   readonly schema: readonly [table: string, ...more: string[]];
@@ -12907,6 +13314,7 @@ export interface TopicDefaults {
 export interface TopicDefinition {
   readonly topic: string;
   readonly tag?: string;
+  readonly type?: TopicType;
   readonly payload: Shape;
   readonly reply?: Shape;
   readonly codec?: Codec;
@@ -12943,7 +13351,7 @@ export declare const TopicList: Body<
 export type TopicList = BodyOf<typeof TopicList>;
 export declare function TopicListener<In, Out, Reply>(
   topic: TopicRef<In, Out, Reply>,
-  options: BatchListenerOptions,
+  options: Batched<TopicListenerOptions>,
 ): TopicMethodDecorator<Out[], unknown>;
 export declare function TopicListener<In, Out, Reply>(
   topic: TopicRef<In, Out, Reply>,
@@ -12959,7 +13367,7 @@ export interface TopicListener_2 {
 export type TopicMethod<Payload, Reply> = (
   payload: Payload,
   ...more: never[]
-) => Answer_2<Reply> | Promise<Answer_2<Reply>> | Observable<Answer_2<Reply>>;
+) => Result<Reply> | Promise<Result<Reply>> | Observable<Result<Reply>>;
 export type TopicMethodDecorator<Payload, Reply> = <M extends TopicMethod<Payload, Reply>>(
   target: object,
   key: string | symbol,
@@ -13057,10 +13465,11 @@ export declare const TopicQueueMappingSerializeWrapper: Body<
   }>
 >;
 export type TopicQueueMappingSerializeWrapper = BodyOf<typeof TopicQueueMappingSerializeWrapper>;
-export interface TopicRef<In = unknown, Out = In, Reply = unknown> {
+export interface TopicRef<In = unknown, Out = In, Reply = unknown, Type extends TopicType = Undeclared> {
   readonly topic: string;
   readonly tag: string | undefined;
   readonly codec: Codec;
+  readonly type?: Type;
   readonly [brand]: TopicTypes<In, Out, Reply>;
 }
 export declare const TopicRouteData: Body<
@@ -13139,6 +13548,7 @@ export declare const TopicSysFlag: {
   readonly UNIT: 1;
   readonly UNIT_SUB: 2;
 };
+export type TopicType = (typeof topicTypes)[number];
 export interface TopicTypes<In, Out, Reply> {
   readonly send?: (payload: In) => void;
   readonly receive?: Out;
@@ -13152,7 +13562,12 @@ export type Topics<D extends Readonly<Record<string, TopicDefinition>>> = {
       reply: infer R;
     }
       ? OutOf<R>
-      : unknown
+      : unknown,
+    D[K] extends {
+      type: infer T extends TopicType;
+    }
+      ? T
+      : Undeclared
   >;
 };
 export declare class TraceAdmin {
@@ -13232,6 +13647,21 @@ export declare const TrackCall: CheckedCommand<
       optional: true;
       short: string | undefined;
     };
+    readonly crashesMax: {
+      kind: Kind<number>;
+      optional: true;
+      short: string | undefined;
+    };
+    readonly mayWait: {
+      kind: Kind<boolean>;
+      optional: true;
+      short: string | undefined;
+    };
+    readonly outcome: {
+      kind: Kind<string>;
+      optional: true;
+      short: string | undefined;
+    };
   },
   {
     readonly crashCount: {
@@ -13242,6 +13672,41 @@ export declare const TrackCall: CheckedCommand<
     readonly needsIsolation: {
       kind: Kind<boolean>;
       optional: false;
+      short: string | undefined;
+    };
+    readonly isBusy: {
+      kind: Kind<boolean>;
+      optional: true;
+      short: string | undefined;
+    };
+    readonly limits: {
+      kind: Kind<string>;
+      optional: true;
+      short: string | undefined;
+    };
+    readonly quietMs: {
+      kind: Kind<number>;
+      optional: true;
+      short: string | undefined;
+    };
+    readonly lingerMs: {
+      kind: Kind<number>;
+      optional: true;
+      short: string | undefined;
+    };
+    readonly isConvicted: {
+      kind: Kind<boolean>;
+      optional: true;
+      short: string | undefined;
+    };
+    readonly hasDeadLetter: {
+      kind: Kind<boolean>;
+      optional: true;
+      short: string | undefined;
+    };
+    readonly isSearchOver: {
+      kind: Kind<boolean>;
+      optional: true;
       short: string | undefined;
     };
   }
@@ -13265,6 +13730,9 @@ export interface TransactionCall {
   readonly payload: unknown;
   readonly arg: unknown;
   readonly work?: LocalWork | undefined;
+}
+export declare class TransactionEndedError extends Error {
+  readonly name = 'TransactionEndedError';
 }
 export declare class TransactionFailedError extends Error {
   readonly transactionState: 'rollback' | 'unknown';
@@ -13294,7 +13762,7 @@ export declare const TransactionListener_2: <In, Out>(
 export declare class TransactionLog<Tx> extends Table<Tx, LogSql> {
   protected constructor();
   get isInTransaction(): boolean;
-  execute(transaction: Logged, work: () => Promise<void>): Promise<LoggedResult>;
+  execute(transaction: Logged, work: () => Promise<void>, signal?: AbortSignal): Promise<LoggedResult>;
   settle({ id, topic }: Logged, ageMs: number): Promise<TransactionState>;
   recentTopics(): Promise<string[]>;
 }
@@ -13330,6 +13798,15 @@ export type TransactionMetricsSerializeWrapper = BodyOf<typeof TransactionMetric
 export interface TransactionOptions {
   readonly listener?: string;
 }
+export interface TransactionOwner<Tx> {
+  readonly adapter: DatabaseAdapter<Tx>;
+  readonly clock: Clock;
+  readonly scope: TransactionScope<ManagedTransaction<Tx>>;
+  readonly waitMaxMs: number;
+  readonly joins: boolean;
+  onBypass(): void;
+  onError(text: string, error: unknown): void;
+}
 export declare class TransactionProducer extends Producer {
   protected constructor();
   get pendingChecks(): number;
@@ -13356,15 +13833,24 @@ export interface TransactionProducerParts extends ProducerParts {
 export declare class TransactionRunner<Tx> {
   readonly clock: Clock;
   readonly dialect: Dialect;
-  constructor(adapter: DatabaseAdapter<Tx>, options?: RunnerOptions, clock?: Clock);
+  readonly waits: ConnectionWaits;
+  constructor(adapter: DatabaseAdapter<Tx>);
   get current(): Tx | undefined;
-  get problem(): string | undefined;
   queryIn(transaction: Tx): Query;
-  run<T>(work: (transaction: Tx) => Promise<T>): Promise<T>;
+  commitSteps(transaction: Tx): CommitSteps | undefined;
   keepOpen<T>(transaction: Tx, write: Promise<T>): Promise<T>;
-  maintain<T>(work: (query: Query) => PromiseLike<T>): Promise<T>;
-  runOnce<Won extends Claim>(claim: (query: Query) => Promise<Won | undefined>, work: (claimed: Won) => Promise<void>): Promise<boolean>;
+  runOrJoin<T>(work: (transaction: Tx) => PromiseLike<T>, options: RunOptions): Promise<T>;
+  run<T>(work: (transaction: Tx) => PromiseLike<T>, options?: RunOptions): Promise<T>;
+  runOnce<Won extends Partial<Claim>>(
+    claim: (query: Query) => Promise<Won | undefined>,
+    work: (transaction: ManagedTransaction<Tx>) => Promise<unknown>,
+    options?: RunOptions,
+  ): Promise<'ran' | 'done' | 'in progress' | FailedRun<Won>>;
+  maintain<T>(work: (query: Query) => PromiseLike<T>, timeoutMs?: number): Promise<T>;
+  outside<T>(work: () => PromiseLike<T>): Promise<T>;
+  abortListeners(): Promise<void>;
 }
+export type TransactionScope<Transaction = unknown> = AsyncLocalStorage<Frame_2<Transaction>>;
 export interface TransactionSendOptions extends Pick<SendOptions, 'timeoutMs' | 'signal' | 'queue' | 'selector' | 'shardingKey'> {
   readonly listener?: string;
 }
@@ -13388,6 +13874,15 @@ export interface TransactionSettings {
   readonly checkRequestHoldMax: number;
   readonly topics: readonly string[];
 }
+export declare class TransactionSlots {
+  limit: number;
+  constructor(limit: number);
+  get isFull(): boolean;
+  take(admit: () => void, isListener: boolean): void;
+  isWaiting(admit: () => void): boolean;
+  cancel(admit: () => void): void;
+  release(): void;
+}
 export type TransactionState = 'commit' | 'rollback' | 'unknown';
 export interface TransactionTrace extends OfTopic, Labelled {
   readonly type: 'EndTransaction';
@@ -13398,8 +13893,8 @@ export interface TransactionTrace extends OfTopic, Labelled {
   readonly fromCheck: boolean;
 }
 export type TransactionType = 'none' | 'prepared' | 'commit' | 'rollback';
-export interface TransactionalMessage<In = unknown> extends Omit<MessageOptions, keyof DelayOptions> {
-  readonly destination: Destination<In>;
+export interface TransactionalMessage<In = unknown> extends Omit<MessageOptions, keyof DelayOptions | 'priority' | 'messageId'> {
+  readonly destination: Destination<In, unknown, 'transaction'>;
   readonly payload: PayloadOrRecord<In>;
 }
 export declare const TriggerDeleteFiles: CheckedCommand<{}, {}>;
@@ -13424,6 +13919,7 @@ export interface TypeOrmDataSource<Manager extends TypeOrmManager> {
 export interface TypeOrmManager {
   query(text: string, values?: unknown[]): Promise<unknown>;
 }
+export type Undeclared = any;
 export declare class UniqueIdGenerator {
   constructor(source: UniqueIdSource, nowMs: () => number);
   next(): string;
@@ -13472,6 +13968,10 @@ export declare const UnlockBatchRequestBody: Body<
   }>
 >;
 export type UnlockBatchRequestBody = BodyOf<typeof UnlockBatchRequestBody>;
+export interface Unordered {
+  readonly keys: Set<string>;
+  readonly marks: string[];
+}
 export declare const UnregisterBroker: CheckedCommand<
   {
     readonly brokerName: {
@@ -13965,6 +14465,9 @@ export declare const WipeWritePermOfBroker: CheckedCommand<
     };
   }
 >;
+export type Without<Name extends keyof MessageOptions> = {
+  readonly [Key in Name]?: undefined;
+};
 export declare class Words {
   readonly bytes: Buffer;
   readonly view: DataView;
@@ -14046,6 +14549,7 @@ export declare const brokerSettings: {
     readonly secret?: boolean;
     readonly doubt?: (text: string) => string | undefined;
     readonly fallback: string;
+    readonly fallbackWithin?: ((memory: number) => string) | undefined;
     readonly doc: string;
     readonly print: (value: string) => string;
     readonly accepts: 'one folder without a comma, because the log cannot be spread over several,';
@@ -14234,6 +14738,16 @@ export declare function checkBackup(options: BackupOptions): Promise<BackupSumma
 export declare function choiceOption<C extends string>(field: string, value: C | undefined, choices: readonly [C, ...C[]]): C;
 export declare function cloudEventsCodec(options: CloudEventsOptions): Codec;
 export declare const cluster: Kind<string>;
+export declare function clusterPlan(
+  app: Application,
+  {
+    connection,
+    cluster,
+  }?: {
+    readonly connection?: string;
+    readonly cluster?: string;
+  },
+): ClusterPlan;
 export declare const commandByCode: (code: number) => Command | undefined;
 export declare function compareDataVersions(one: DataVersion, other: DataVersion): number;
 export declare function compareQueues(a: MessageQueue, b: MessageQueue): number;
@@ -17229,6 +17743,7 @@ export declare const namesrvSettings: {
     unit?: string;
     secret?: boolean;
     doubt?: (text: string) => string | undefined;
+    fallbackWithin?: ((memory: number) => number) | undefined;
     accepts: string;
     parse(text: string): number | undefined;
     print(value: number): string;
@@ -17271,6 +17786,7 @@ export declare const offsetOptionTypes: readonly ['POLICY', 'OFFSET', 'TAIL_N', 
 export declare function opBody(queueOffsets: readonly number[]): Buffer;
 export declare function opOffsets({ body, properties }: Pick<MessageExt, 'body' | 'properties'>): number[];
 export declare const opSize: (queueOffset: number) => number;
+export declare function openGateway(options: GatewayOptions, logger: Logger): Promise<Gateway | undefined>;
 export declare function openLogger({ logLevel, logFormat }: LogSettings, { stdout }: Pick<ProcessDoor, 'stdout'>): Promise<Logger>;
 export declare function openManagement(module: DynamicModule, options: ManagementOptions): Promise<Management>;
 export declare const optional: <T>(
@@ -17297,6 +17813,7 @@ export declare function parseUniqueId(id: string): UniqueIdParts | undefined;
 export declare function patchPhysicalOffset(record: Buffer, at: number, physicalOffset: number): void;
 export declare function patchQueueOffset(record: Buffer, at: number, queueOffset: number): void;
 export declare function patchStoreTimestamp(record: Buffer, at: number, storeTimestamp: number): void;
+export declare const patternTopic: (pattern: string | number | object) => string;
 export declare const payloadOf: <T>() => PayloadType<T>;
 export declare function pgAdapter<Client extends PgClient>(pool: PgPool<Client>): DatabaseAdapter<Client>;
 export declare function pgTransactions<Client extends PgClient>(pool: PgPool<Client>): SqlTransactions<Client>;
@@ -17358,6 +17875,7 @@ export declare function recordSize(content: RecordOf<Properties>, appendProperty
 export declare function recordSizeBound(content: RecordOf<Properties>, appendPropertyCrc?: boolean): number;
 export declare function recordStoreTimestamp(head: Buffer, at?: number): number;
 export declare const registryToken: (connection?: string) => symbol;
+export declare function rehearse<App extends RehearsedApplication>(options: RehearsalOptions<App>): Promise<RehearsalReport>;
 export declare function removeProperty(text: string, name: string): string;
 export declare const replyTopic: (cluster: string) => string;
 export declare function requestProperties({ correlationId, clientId }: ReplyAddress, timeoutMs: number): Properties_3;
@@ -17429,6 +17947,7 @@ export declare const singleBrokerSettings: {
     readonly secret?: boolean;
     readonly doubt?: (text: string) => string | undefined;
     readonly fallback: string;
+    readonly fallbackWithin?: ((memory: number) => string) | undefined;
     readonly doc: string;
     readonly print: (value: string) => string;
     readonly accepts: 'one folder without a comma, because the log cannot be spread over several,';
@@ -17615,6 +18134,7 @@ export declare const singleBrokerSettings: {
     secret?: boolean;
     doubt?: (text: string) => string | undefined;
     fallback: 'ASYNC_MASTER';
+    fallbackWithin?: ((memory: number) => 'ASYNC_MASTER') | undefined;
     doc: string;
     parse(text: string): 'ASYNC_MASTER' | undefined;
     print(value: 'ASYNC_MASTER'): string;
@@ -17636,6 +18156,7 @@ export declare const storeSettings: {
     readonly secret?: boolean;
     readonly doubt?: (text: string) => string | undefined;
     readonly fallback: string;
+    readonly fallbackWithin?: ((memory: number) => string) | undefined;
     readonly doc: string;
     readonly print: (value: string) => string;
     readonly accepts: 'one folder without a comma, because the log cannot be spread over several,';
@@ -17727,6 +18248,7 @@ export declare function topicKind(
 ): TopicKind;
 export declare function topicOfPopRetry(group: string, storedTopic: string): string | undefined;
 export declare function topicProblem(topic: string): string | undefined;
+export declare const topicTypes: readonly ['normal', 'fifo', 'delay', 'transaction', 'priority'];
 export declare const topics: (separator: string) => Kind<string>;
 export declare function transactionType(sysFlag: number): TransactionType;
 export declare function typeOrmAdapter<Manager extends TypeOrmManager>(dataSource: TypeOrmDataSource<Manager>): DatabaseAdapter<Manager>;

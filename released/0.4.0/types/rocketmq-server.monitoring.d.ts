@@ -1,1 +1,0 @@
-export { BrokerHost, Health, Management, ManagementOptions, MonitoredServer, serveManagement } from './declarations.js';

@@ -1,0 +1,1 @@
+export { BrokerHost, Health, Management, ManagementOptions, MonitoredServer, openGateway, serveManagement } from './declarations.js';
