@@ -12,6 +12,7 @@ import { runCli } from '../src/cli/run-cli.js';
 import { clientOptionsOf } from '../src/connection/connection-options.js';
 import { startConsole } from '../src/index.js';
 import { runConsole } from '../src/program.js';
+import { releasesToReplay } from '../../../libs/rocketmq-core/test/kit/sizes.js';
 
 interface Exchange {
   readonly call: Call;
@@ -33,7 +34,7 @@ async function replay(cluster: ConsoleCluster, { call, answer }: Exchange): Prom
   await testing.eventually(JSON.stringify(call), ask, ({ last }) => last.length === 0);
 }
 
-describe.each(releasesSince('console'))('since %s', (release) => {
+describe.each(releasesToReplay(releasesSince('console')))('since %s', (release) => {
   it('the programs have their commands, options, defaults and variables', async () => {
     const promised = withSharedOptions(releasedJson<object>(release, 'console/command-lines.json'));
     expect(breaksOf(promised, await commandLinesOf(programs))).toEqual([]);

@@ -12,9 +12,11 @@ import * as client from '../src/client/index.js';
 import * as namesrv from '../src/namesrv/index.js';
 import { MetadataExport } from '../src/protocol/index.js';
 import * as testing from '../testing/index.js';
+import { releasesToReplay } from './kit/sizes.js';
 
 const core = { client, broker, namesrv, testing };
-const imagesOf = (part: string) => releasesSince(part).flatMap((release) => ['stopped', 'killed'].map((end) => ({ release, end })));
+const imagesOf = (part: string) =>
+  releasesToReplay(releasesSince(part)).flatMap((release) => ['stopped', 'killed'].map((end) => ({ release, end })));
 let folder: string;
 
 beforeEach(() => {
@@ -38,7 +40,7 @@ describe.each(imagesOf('sets'))('a set of three of $release that was $end', ({ r
   });
 });
 
-describe.each(releasesSince('backups'))('of %s', (release) => {
+describe.each(releasesToReplay(releasesSince('backups')))('of %s', (release) => {
   const record = releasedJson<BackupRecord>(release, 'backups/record.json');
 
   it('a backup is restored with all that its store had', async () => {

@@ -131,6 +131,10 @@ export const searches = {
 /** The further cases of a matrix. CI runs a representative case, and the long set runs these as well. */
 export const ifLong = <const T>(...cases: T[]): T[] => (isLong ? cases : []);
 
+/** CI replays the oldest and the newest of the releases, and the long set replays all of them. */
+export const releasesToReplay = (releases: readonly string[]): string[] =>
+  releases.filter((_, at) => isLong || at === 0 || at === releases.length - 1);
+
 /** Declares a further test of a kind that another test represents in CI. */
 export function itInLongSet(...test: Parameters<typeof it>): void {
   if (isLong) it(...test);
