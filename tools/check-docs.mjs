@@ -1,5 +1,6 @@
-// Checks the documents against the tree: the paths and log lines that they quote exist, every byte layout has its page, every relative link leads to an
-// existing page and heading, the index names every page, and the Chinese pages match the English ones. Prints each violation; exit code 1 when there is one.
+// Checks the documents against the tree: the paths and log lines that they quote exist, every byte layout has its page, the tested versions are
+// those of the lock files, every relative link leads to an existing page and heading, the index names every page, and the Chinese pages match the
+// English ones. Prints each violation; exit code 1 when there is one.
 import { existsSync, readFileSync, readdirSync } from 'node:fs';
 import { dirname, join, relative, sep } from 'node:path';
 import { anchorsOf, translationViolations } from './translations.mjs';
@@ -37,6 +38,13 @@ for (const [firstCell] of text('docs/troubleshooting.md').matchAll(/^\| `[^|]+/g
   for (const [, line] of firstCell.matchAll(/`([^`]+)`/g)) {
     if (!sourceText.includes(line)) violations.push(`docs/troubleshooting.md quotes the log line "${line}", which no source has`);
   }
+}
+
+const lockedVersion = (folder, name) => JSON.parse(text(join(folder, 'package-lock.json'))).packages[`node_modules/${name}`].version;
+for (const [name, folder] of Object.entries({ typeorm: '.', '@prisma/client': 'tools/prisma', 'drizzle-orm': '.' })) {
+  const row = `| \`${name}\` | ${lockedVersion('tools/oldest-libraries', name)} | ${lockedVersion(folder, name)} |`;
+  if (!text('docs/nest/database.md').replaceAll(/ +/g, ' ').includes(row))
+    violations.push(`docs/nest/database.md lacks the tested versions ${row}`);
 }
 
 const relativeLinksOf = (path) => [...text(path).matchAll(/\]\((?!https?:|mailto:)([^)#\s]*)(?:#([^)]*))?\)/g)];

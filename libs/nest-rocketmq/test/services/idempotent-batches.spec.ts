@@ -16,7 +16,8 @@ import { mysql } from '../../src/stores/mysql.js';
 import { TransactionRunner } from '../../src/stores/transaction-runner.js';
 import { batchFailures, batchKeys, batchLeases, batchListener, batchTransactions, type BatchScene } from '../idempotent-batches.suite.js';
 import { signal } from '../listening.js';
-import { driver, libraries } from './database/libraries.js';
+import { driver } from './database/libraries.js';
+import { isWide, librariesOn } from './database/matrix.js';
 import { execute, numbers, type ServiceOptions } from './database/service.js';
 import { World } from './database/world.js';
 
@@ -198,18 +199,18 @@ describe.each(['postgres', 'mysql'] as const)('an idempotent batch listener on %
   });
   afterAll(() => server.stop());
 
-  describe.each(Object.entries(libraries))('with %s', (_name, open) =>
-    withEveryLibrary(new World(dialect, () => open(dialect, server.url))),
-  );
+  for (const [name, open] of librariesOn(dialect, { postgres: ['drizzle'], mysql: [] }))
+    describe(`with ${name}`, () => withEveryLibrary(new World(dialect, () => open(dialect, server.url))));
 
   describe('in detail', () => {
     const world = new World(dialect, () => driver(dialect, server.url));
-    for (const contract of [batchKeys, batchFailures]) contract(() => sceneOf(world));
+    if (isWide || dialect === 'mysql') batchKeys(() => sceneOf(world));
+    if (isWide || dialect === 'postgres') batchFailures(() => sceneOf(world));
     races(world);
   });
 
   if (dialect === 'mysql') {
-    describe.each(Object.entries(mysqlSettings))('with a pool that %s', (_name, settings) =>
+    describe.each(Object.entries(mysqlSettings).slice(0, isWide ? undefined : 1))('with a pool that %s', (_name, settings) =>
       withMysqlSettings(worldWith(() => server.url, settings)),
     );
 
@@ -240,7 +241,7 @@ describe.each(['postgres', 'mysql'] as const)('an idempotent batch listener on %
           write: (value: number) => store.transaction().query(`INSERT INTO effects VALUES (${value})`),
         };
       };
-      for (const contract of [batchKeys, batchTransactions]) contract(open);
+      for (const contract of [batchKeys, ...(isWide ? [batchTransactions] : [])]) contract(open);
     });
 
   if (dialect === 'postgres')
@@ -254,6 +255,6 @@ describe.each(['postgres', 'mysql'] as const)('an idempotent batch listener on %
       afterAll(() => (client.disconnect(), redis.stop()));
       const write = (value: number) => world.execute(`INSERT INTO effects VALUES (${value})`);
       const open = async () => ({ ...(await sceneOf(world)), store: new RedisIdempotencyStore({ client }), write });
-      for (const contract of [batchKeys, batchFailures, batchLeases]) contract(open);
+      for (const contract of [batchLeases, ...(isWide ? [batchKeys, batchFailures] : [])]) contract(open);
     });
 });

@@ -9,7 +9,8 @@ import { pgTransactions, SqlIdempotencyStore } from '../../src/idempotency/sql/i
 import type { IdempotencyStore } from '../../src/index.js';
 import { keyTableToken } from '../../src/rocketmq.tokens.js';
 import { reusedIds, type ReusedIdScene } from '../reused-ids.suite.js';
-import { libraries } from './database/libraries.js';
+import { driver, libraries } from './database/libraries.js';
+import { isWide } from './database/matrix.js';
 import { World } from './database/world.js';
 
 const DAY_MS = 86_400_000;
@@ -25,9 +26,10 @@ describe.each(['postgres', 'mysql'] as const)('a reused id on %s', (dialect) => 
   beforeAll(async () => void (server = await (dialect === 'mysql' ? MySql.start() : Postgres.start())));
   afterAll(() => server.stop());
 
-  describe.each(['driver', 'prisma'])('with %s', (name) => {
-    const world = new World(dialect, () => libraries[name]!(dialect, server.url));
-    reusedIds(() => sceneOf(world));
+  describe.each<keyof typeof libraries>(isWide ? ['driver', 'prisma'] : ['driver'])('with %s', (name) => {
+    const world = new World(dialect, () => libraries[name](dialect, server.url));
+    // On PostgreSQL, CI runs these with `SqlIdempotencyStore` below.
+    if (isWide || dialect === 'mysql') reusedIds(() => sceneOf(world));
 
     it.each(['id', 'long'.repeat(255), 'long'.repeat(300)])('prolongs a key for a later message with its id (%#)', async (key) => {
       const { store } = await sceneOf(world);
@@ -52,7 +54,7 @@ describe.each(['postgres', 'mysql'] as const)('a reused id on %s', (dialect) => 
   if (dialect === 'mysql') return;
 
   describe('with a separate store', () => {
-    const world = new World(dialect, () => libraries.driver!(dialect, server.url));
+    const world = new World(dialect, () => driver(dialect, server.url));
 
     describe('SqlIdempotencyStore on a table of 0.4.0, whose keys sort by the rules of a language', () => {
       let pool: pg.Pool;

@@ -1,17 +1,26 @@
-import { isLong, SEARCH_TIMEOUT_MS, seed, sizes } from '../../../../rocketmq-core/test/kit/sizes.js';
+import { seedsOf } from '../../../../rocketmq-core/test/kit/seeds.js';
+import { SEARCH_TIMEOUT_MS, searches } from '../../../../rocketmq-core/test/kit/sizes.js';
 import type { DatabaseDialect } from '../../../src/index.js';
-import { driver, libraries, typeOrm, type Library } from '../database/libraries.js';
-import { execute, numbers } from '../database/service.js';
+import { driver, libraries, typeOrm, type Library, type OpenLibrary } from '../database/libraries.js';
+import { isWide, librariesOn, type Selection } from '../database/matrix.js';
+import { execute } from '../database/service.js';
+import { lockedVersion, usesOldest } from '../database/versions.js';
 import { World, type DatabaseServer } from '../database/world.js';
-import { ambientDetails, joiningContract, mysqlStatements, timeLimits, typeOrmDetails } from './joining.suite.js';
+import { ambientDetails } from './ambient.suite.js';
+import { joiningContract, mysqlStatements, timeLimits, typeOrmDetails } from './joining.suite.js';
 import { nestingContract } from './nesting.suite.js';
 import { Search } from './search.js';
 
 export const PROGRAMS = 32;
 /** These join through their own `@Transactional()`, so they also keep the guarantee without the option. */
 const AMBIENT = ['nestjsCls', 'typeOrmTransactional'];
-/** The transaction objects of these libraries open nested transactions. */
-const NESTING = ['drizzle', 'typeOrm', 'prisma'];
+/** The transaction objects of these libraries open nested transactions. Those of Prisma do so from version 7 on. */
+const NESTING = ['drizzle', 'typeOrm', ...(usesOldest ? [] : ['prisma'])];
+/** The libraries with which CI runs the single situations. It runs the searches with every library on both dialects. */
+const JOINING_IN_CI: Selection = {
+  postgres: ['driver', 'drizzle', 'typeOrm', 'nestjsCls'],
+  mysql: ['driver', 'prisma', 'typeOrmTransactional'],
+};
 
 /** Starts the server of a `describe` block, and a pool for the sessions that cause faults. */
 export function useServer(dialect: DatabaseDialect, start: () => Promise<DatabaseServer>) {
@@ -32,19 +41,30 @@ export function useServer(dialect: DatabaseDialect, start: () => Promise<Databas
 export function describeAtomicity(dialect: DatabaseDialect, start: () => Promise<DatabaseServer>): void {
   const running = useServer(dialect, start);
 
-  describe.each(Object.entries(libraries))('with %s', (name, open) => {
+  describe.each<[string, OpenLibrary]>(Object.entries(libraries))('with %s', (name, open) => {
     const world = new World(dialect, () => open(dialect, running.server.url));
-    const modes = AMBIENT.includes(name) ? [true, false] : [true];
-    const first = (isLong ? seed : 1) + Object.keys(libraries).indexOf(name) * sizes.atomicitySeeds;
-    const runs = modes.flatMap((joins) => numbers(sizes.atomicitySeeds).map((at) => [first + at, joins] as const));
+    const modes = AMBIENT.includes(name) && (isWide || dialect === 'postgres') ? [true, false] : [true];
+    // Each library gets different handlers from the same seed.
+    const shift = Object.keys(libraries).indexOf(name);
 
-    it.each(runs)(
-      'commits all effects of a generated handler once, or none (seed %s, joinTransactions %s)',
-      async (own, joins) => expect(await new Search(world, running.rival, { seed: own, count: PROGRAMS, joins }).run()).toEqual([]),
+    if (name !== 'driver')
+      it(`loads the ${usesOldest ? 'oldest' : 'newest'} tested version of the library`, () => {
+        const [packageName, version] = world.library.loaded!;
+        expect(version).toBe(lockedVersion(packageName));
+      });
+
+    it.each(modes)(
+      'commits all effects of a generated handler once, or none (joinTransactions %s)',
+      async (joins) => {
+        for (const seed of seedsOf(searches.atomicity)) {
+          expect(await new Search(world, running.rival, { seed: seed + shift, count: PROGRAMS, joins }).run()).toEqual([]);
+          await world.renew();
+        }
+      },
       SEARCH_TIMEOUT_MS,
     );
 
-    joiningContract(world, () => running.rival);
+    if (librariesOn(dialect, JOINING_IN_CI).some(([selected]) => selected === name)) joiningContract(world, () => running.rival);
     if (AMBIENT.includes(name)) ambientDetails(world, () => running.rival, name);
     if (NESTING.includes(name)) nestingContract(world, () => running.rival, dialect);
   });

@@ -6,13 +6,15 @@ import { TransactionEndedError } from '../../../src/index.js';
 import { TransactionRunner } from '../../../src/stores/transaction-runner.js';
 import { signal } from '../../listening.js';
 import { Write, type Library } from '../database/libraries.js';
+import { isWide } from '../database/matrix.js';
 import { execute, numbers, select } from '../database/service.js';
+import { usesOldest } from '../database/versions.js';
 import type { World } from '../database/world.js';
 import { insert, type Begin } from '../database/ordinary-code.js';
 
-const refusal = new Error('out of stock');
+export const refusal = new Error('out of stock');
 
-function helpers(world: World, rival: () => Library) {
+export function helpers(world: World, rival: () => Library) {
   beforeEach(() => execute(rival(), 'DELETE FROM writes'));
   return {
     start: (options: Parameters<World['start']>[0] = {}) => world.start({ joinTransactions: true, relay: false, ...options }),
@@ -64,6 +66,9 @@ export function joiningContract(world: World, rival: () => Library): void {
     it('gets the isolation level that it asks for, or an error that names the option', async () => {
       const { database } = await start();
       const work = () => world.library.ordinary.serializable(async (run) => void (await run(insert('strict'))));
+      // On MySQL, drizzle 0.30 sends invalid SQL for any isolation level, even without the module.
+      if (usesOldest && world.dialect === 'mysql' && world.library.loaded?.[0] === 'drizzle-orm')
+        return expect(work()).rejects.toThrow('`set transaction `');
       const reasons = (error: Error) => `${error.message} ${String(error.cause)}`;
       expect(await database.transaction(work).catch(reasons)).toContain(`Set isolationLevel: 'SERIALIZABLE'`);
       await database.transaction(work, { isolationLevel: 'SERIALIZABLE' });
@@ -275,18 +280,20 @@ export function typeOrmDetails(world: World, rival: () => Library): void {
       expect(await written()).toEqual([]);
     });
 
-    it('names a listener whose calls hold the whole pool and wait for more', async () => {
-      const service = await start({ joinTransactions: false });
-      const over = signal();
-      let calls = 0;
-      const handler = () => source().transaction(() => ((calls += 1), over.fired));
-      await service.template.sendBatch(world.topic, numbers(10));
-      await service.listen(world.topic, handler, { idempotent: undefined });
-      await eventually(() => calls === 10);
-      const named = new RegExp(`Calls to ${world.topic} are running.*keep the concurrency`);
-      await eventually(() => world.testing.advance(1000).then(() => named.test(service.warnings.join())));
-      over.fire();
-    });
+    // This takes ten seconds of real time, and no statement depends on the dialect.
+    if (isWide || world.dialect === 'postgres')
+      it('names a listener whose calls hold the whole pool and wait for more', async () => {
+        const service = await start({ joinTransactions: false });
+        const over = signal();
+        let calls = 0;
+        const handler = () => source().transaction(() => ((calls += 1), over.fired));
+        await service.template.sendBatch(world.topic, numbers(10));
+        await service.listen(world.topic, handler, { idempotent: undefined });
+        await eventually(() => calls === 10);
+        const named = new RegExp(`Calls to ${world.topic} are running.*keep the concurrency`);
+        await eventually(() => world.testing.advance(1000).then(() => named.test(service.warnings.join())));
+        over.fire();
+      });
   });
 }
 
@@ -406,38 +413,6 @@ export function mysqlStatements(world: World, rival: () => Library): void {
           .then(() => source().query('CALL give_up()'))
           .then(() => write('b'));
       await expect(database.transaction(work)).rejects.toThrow('a stored procedure');
-      expect(await written()).toEqual([]);
-    });
-  });
-}
-
-/** Libraries whose `@Transactional()` keeps a context of its own. */
-export function ambientDetails(world: World, rival: () => Library, name: string): void {
-  describe('@Transactional()', () => {
-    const { start, written } = helpers(world, rival);
-    const transactional = (text: string) => world.library.write(undefined, text);
-
-    it('does not draw the writes of the transaction into an audit that runs beside it', async () => {
-      const { database } = await start();
-      const work = async () => {
-        await Promise.all([
-          database.outside(() => transactional(insert('audit'))),
-          transactional(insert('a')).then(() => transactional(insert('b'))),
-        ]);
-        throw refusal;
-      };
-      await expect(database.transaction(work)).rejects.toBe(refusal);
-      expect(await written()).toEqual(['audit']);
-    });
-
-    it('rolls back after a caught failure, or says at startup that it cannot', async () => {
-      const { database, startupWarning } = await start({ joinTransactions: false });
-      if (name === 'typeOrmTransactional') return expect(startupWarning).toContain('does not notify nest-rocketmq');
-      const work = () =>
-        transactional(insert('a'))
-          .then(() => transactional('no statement'))
-          .then(undefined, String);
-      await expect(database.transaction(work)).rejects.toThrow(TransactionEndedError);
       expect(await written()).toEqual([]);
     });
   });

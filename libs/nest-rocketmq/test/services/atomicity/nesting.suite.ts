@@ -1,9 +1,11 @@
 // A commit keeps every write that the code has seen succeed, except for those of the nested transactions that it has seen fail.
-import { isLong, SEARCH_TIMEOUT_MS, seed, sizes } from '../../../../rocketmq-core/test/kit/sizes.js';
+import { seedsOf } from '../../../../rocketmq-core/test/kit/seeds.js';
+import { SEARCH_TIMEOUT_MS, searches } from '../../../../rocketmq-core/test/kit/sizes.js';
 import { signal } from '../../listening.js';
 import type { Library } from '../database/libraries.js';
 import { insert } from '../database/ordinary-code.js';
 import { execute, select, type Service } from '../database/service.js';
+import { usesOldest } from '../database/versions.js';
 import type { World } from '../database/world.js';
 import {
   all,
@@ -20,7 +22,7 @@ import {
   type Code,
 } from './nested-programs.js';
 
-const PROGRAMS = 40 * sizes.atomicitySeeds;
+const PROGRAMS = 40;
 const PUT = {
   postgres: 'CREATE OR REPLACE FUNCTION put(x text) RETURNS int AS $$ INSERT INTO writes VALUES (x) RETURNING 1 $$ LANGUAGE sql',
   mysql: 'CREATE FUNCTION IF NOT EXISTS put(x text) RETURNS int DETERMINISTIC BEGIN INSERT INTO writes VALUES (x); RETURN 1; END',
@@ -91,9 +93,12 @@ export function nestingContract(world: World, rival: () => Library, dialect: key
     if (dialect === 'postgres')
       describe('whose savepoint cannot be released after an ignored error', () => {
         const ignoring = nested(b, caught(nested(c, caught(duplicate))), d);
+        // After a failed release, TypeORM 0.3.20 rolls back one level too many. The whole transaction must then fail.
+        const miscounts = () => usesOldest && world.library.loaded?.[0] === 'typeorm';
+        const failed = { rows: [], error: expect.any(String) as unknown };
 
         it('undoes only its own writes', async () => {
-          expect(await outcomeOf(a, ignoring)).toMatchObject({ rows: ['a', 'b', 'd'] });
+          expect(await outcomeOf(a, ignoring)).toMatchObject(miscounts() ? failed : { rows: ['a', 'b', 'd'] });
         });
 
         it('does not commit the outer transaction', async () => {
@@ -101,20 +106,22 @@ export function nestingContract(world: World, rival: () => Library, dialect: key
         });
 
         it('does not undo a parallel write', async () => {
-          expect(await outcomeOf(beside(a, b, caught(duplicate)))).toMatchObject(refusedAsParallel);
+          expect(await outcomeOf(beside(a, b, caught(duplicate)))).toMatchObject(miscounts() ? failed : refusedAsParallel);
         });
       });
 
     it(
       'keeps exactly the successful writes of generated programs',
       async () => {
-        let commits = 0;
-        for (const { text, code } of nestedPrograms(isLong ? seed : 1, PROGRAMS)) {
-          const { rows, expected, error } = await outcomeOf(a, code, b);
-          expect({ text, error, rows }).toEqual({ text, error, rows: expected });
-          if (error === undefined) commits += 1;
-        }
-        expect(commits).toBeGreaterThan(PROGRAMS / 4);
+        let [commits, runs] = [0, 0];
+        for (const seed of seedsOf(searches.nesting))
+          for (const { text, code } of nestedPrograms(seed, PROGRAMS)) {
+            runs += 1;
+            const { rows, expected, error } = await outcomeOf(a, code, b);
+            expect({ text, error, rows }).toEqual({ text, error, rows: expected });
+            if (error === undefined) commits += 1;
+          }
+        expect(commits).toBeGreaterThan(runs / 4);
       },
       SEARCH_TIMEOUT_MS,
     );

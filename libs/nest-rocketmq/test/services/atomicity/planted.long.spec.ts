@@ -7,7 +7,7 @@ import { HandlerTimeoutError } from '../../../src/index.js';
 import { ManagedTransaction } from '../../../src/stores/transaction/managed-transaction.js';
 import { StatementGate } from '../../../src/stores/transaction/statement-gate.js';
 import { KeyedCall } from '../../../src/idempotency/keyed-call.js';
-import { libraries, type OpenLibrary } from '../database/libraries.js';
+import { libraries } from '../database/libraries.js';
 import { World } from '../database/world.js';
 import { PROGRAMS, useServer } from './atomicity.suite.js';
 import { Search } from './search.js';
@@ -44,8 +44,8 @@ afterEach(() => jest.restoreAllMocks());
 describe.each(['postgres', 'mysql'] as const)('planted faults in %s', (dialect) => {
   const running = useServer(dialect, () => (dialect === 'mysql' ? MySql.start() : Postgres.start()));
 
-  describe.each<readonly [string, string, () => unknown]>(faults[dialect])('%s', (_fault, library, plantFault) => {
-    const world = new World(dialect, () => (libraries[library] as OpenLibrary)(dialect, running.server.url));
+  describe.each<readonly [string, keyof typeof libraries, () => unknown]>(faults[dialect])('%s', (_fault, library, plantFault) => {
+    const world = new World(dialect, () => libraries[library](dialect, running.server.url));
 
     it('is found', async () => {
       plantFault();

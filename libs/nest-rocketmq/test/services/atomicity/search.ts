@@ -213,11 +213,10 @@ export class Search {
     const sessions =
       rival.adapter.dialect === 'mysql' ? 'information_schema.innodb_trx' : `pg_stat_activity WHERE state LIKE 'idle in transaction%'`;
     const open = await select(rival, `SELECT 1 FROM ${sessions}`);
-    const all = signal();
     let count = 0;
     const meet = () => {
-      if ((count += 1) === 10) all.fire();
-      return all.fired;
+      count += 1;
+      return eventually(() => count === 10);
     };
     if (open.length > 0) return [`${open.length} transactions are still open`];
     await Promise.all(numbers(10).map(() => world.library.adapter.transaction(meet)));

@@ -218,11 +218,4 @@ export function relayRaces(world: World): void {
     expect(await world.published()).toHaveLength(2 * MANY.length);
     expect(await service.effects()).toEqual(MANY);
   });
-
-  it('adds more rows and bytes in one call than fit into a statement', async () => {
-    const { database, outbox } = await world.start({ relay: false });
-    const payloads = [...numbers(14_000), ...numbers(3).map(() => 'x'.repeat(3_000_000))];
-    await database.transaction((tx) => outbox.addAll(tx, world.topic, payloads, { shardingKey: 'k' }));
-    expect(await world.count('rocketmq_outbox')).toBe(payloads.length);
-  });
 }

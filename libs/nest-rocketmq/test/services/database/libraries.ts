@@ -2,16 +2,19 @@
 import type * as Transactional from '@nestjs-cls/transactional';
 import type * as ForTypeOrm from '@nestjs-cls/transactional-adapter-typeorm';
 import type * as Core from '@nestjs/core';
-import { sql } from 'drizzle-orm';
-import * as mysqlCore from 'drizzle-orm/mysql-core';
-import { drizzle as drizzleMysql } from 'drizzle-orm/mysql2';
-import { drizzle as drizzlePg } from 'drizzle-orm/node-postgres';
-import * as pgCore from 'drizzle-orm/pg-core';
+import type * as Drizzle from 'drizzle-orm';
+import type * as MySqlCore from 'drizzle-orm/mysql-core';
+import type * as OnMySql from 'drizzle-orm/mysql2';
+import type * as OnPg from 'drizzle-orm/node-postgres';
+import type * as PgCore from 'drizzle-orm/pg-core';
 import { createPool } from 'mysql2/promise';
+import { readFileSync } from 'node:fs';
+import { dirname, join } from 'node:path';
 import type * as Cls from 'nestjs-cls';
 import pg from 'pg';
-import { DataSource, EntitySchema, type EntityManager } from 'typeorm';
-import ambient from 'typeorm-transactional';
+import type * as TypeOrm from 'typeorm';
+import type { EntityManager } from 'typeorm';
+import type * as Ambient from 'typeorm-transactional';
 import {
   drizzleAdapter,
   mysql2Adapter,
@@ -26,6 +29,7 @@ import {
 import { beginSerializable, byHand, insert, type Begin, type OrdinaryCode } from './ordinary-code.js';
 import { nodeRequire } from './node-require.js';
 import { prismaClient } from './prisma.js';
+import { requireFor, usesOldest, type PackageName } from './versions.js';
 
 export interface Library<Tx = unknown> {
   readonly adapter: DatabaseAdapter<Tx>;
@@ -34,6 +38,8 @@ export interface Library<Tx = unknown> {
   /** An ordinary query, which needs another connection of the pool. */
   read(): PromiseLike<unknown>;
   readonly ordinary: OrdinaryCode<Tx>;
+  /** The package behind the adapter, and the version of the copy that was loaded. */
+  readonly loaded?: readonly [name: PackageName, version: string];
   /** Runs the work as an interceptor does that begins a new context of the library. */
   inNewContext?<T>(work: () => T): T;
   close(): Promise<void>;
@@ -92,53 +98,69 @@ export function driver(dialect: DatabaseDialect, url: string): Library {
   });
 }
 
-function drizzleOnMysql(url: string): Library {
-  const db = drizzleMysql(createPool(url));
-  const writes = mysqlCore.mysqlTable('writes', { id: mysqlCore.text() });
+function drizzleOnMysql(load: NodeJS.Require, url: string): Library {
+  const { sql } = load('drizzle-orm') as typeof Drizzle;
+  const mysqlCore = load('drizzle-orm/mysql-core') as typeof MySqlCore;
+  const pool = createPool(url);
+  const db = (load('drizzle-orm/mysql2') as typeof OnMySql).drizzle(pool);
+  const writes = mysqlCore.mysqlTable('writes', { id: mysqlCore.text('id') });
   const prepared = db
     .insert(writes)
     .values({ id: sql.placeholder('id') })
     .prepare();
   return typed({
     adapter: drizzleAdapter(db, sql),
-    write: (tx, text) => tx.execute(text),
-    read: () => db.execute(READ),
+    write: (tx, text) => tx.execute(sql.raw(text)),
+    read: () => db.execute(sql.raw(READ)),
     ordinary: {
       inserts: [(id) => db.insert(writes).values({ id }), (id) => prepared.execute({ id })],
-      transactions: [(work) => db.transaction((tx) => work((text) => tx.execute(text)))],
-      serializable: (work) => db.transaction((tx) => work((text) => tx.execute(text)), { isolationLevel: 'serializable' }),
-      savepoint: (outer, work) => outer.transaction((tx) => work((text) => tx.execute(text))),
+      transactions: [(work) => db.transaction((tx) => work((text) => tx.execute(sql.raw(text))))],
+      serializable: (work) => db.transaction((tx) => work((text) => tx.execute(sql.raw(text))), { isolationLevel: 'serializable' }),
+      savepoint: (outer, work) => outer.transaction((tx) => work((text) => tx.execute(sql.raw(text)))),
     },
-    close: () => db.$client.end(),
+    close: () => pool.end(),
   });
 }
 
-function drizzle(dialect: DatabaseDialect, url: string): Library {
-  if (dialect === 'mysql') return drizzleOnMysql(url);
-  const db = drizzlePg(url);
-  const writes = pgCore.pgTable('writes', { id: pgCore.text() });
+function drizzleOnPostgres(load: NodeJS.Require, url: string): Library {
+  const { sql } = load('drizzle-orm') as typeof Drizzle;
+  const pgCore = load('drizzle-orm/pg-core') as typeof PgCore;
+  // drizzle 0.30 recognizes a pool only if it comes from the copy of `pg` that drizzle itself loads.
+  const pool = new (load('pg') as typeof pg).Pool({ connectionString: url });
+  const db = (load('drizzle-orm/node-postgres') as typeof OnPg).drizzle(pool);
+  const writes = pgCore.pgTable('writes', { id: pgCore.text('id') });
   const prepared = db
     .insert(writes)
     .values({ id: sql.placeholder('id') })
     .prepare('write');
   return typed({
     adapter: drizzleAdapter(db, sql),
-    write: (tx, text) => tx.execute(text),
-    read: () => db.execute(READ),
+    write: (tx, text) => tx.execute(sql.raw(text)),
+    read: () => db.execute(sql.raw(READ)),
     ordinary: {
       inserts: [(id) => db.insert(writes).values({ id }), (id) => prepared.execute({ id })],
-      transactions: [(work) => db.transaction((tx) => work((text) => tx.execute(text)))],
-      serializable: (work) => db.transaction((tx) => work((text) => tx.execute(text)), { isolationLevel: 'serializable' }),
-      savepoint: (outer, work) => outer.transaction((tx) => work((text) => tx.execute(text))),
+      transactions: [(work) => db.transaction((tx) => work((text) => tx.execute(sql.raw(text))))],
+      serializable: (work) => db.transaction((tx) => work((text) => tx.execute(sql.raw(text))), { isolationLevel: 'serializable' }),
+      savepoint: (outer, work) => outer.transaction((tx) => work((text) => tx.execute(sql.raw(text)))),
     },
-    close: () => db.$client.end(),
+    close: () => pool.end(),
   });
 }
 
-export const Write = new EntitySchema<{ id: string }>({ name: 'writes', columns: { id: { type: 'varchar', primary: true } } });
+const drizzle: OpenLibrary = async (dialect, url) => {
+  const load = await requireFor('drizzle-orm');
+  const { npmVersion } = load('drizzle-orm/version') as { npmVersion: string };
+  return { ...(dialect === 'mysql' ? drizzleOnMysql : drizzleOnPostgres)(load, url), loaded: ['drizzle-orm', npmVersion] };
+};
+
+export const Write: TypeOrm.EntityTarget<{ id: string }> = 'writes';
 
 async function typeOrmParts(type: DatabaseDialect, url: string) {
-  const source = await new DataSource({ type, url, entities: [Write] }).initialize();
+  const load = await requireFor('typeorm');
+  const { DataSource, EntitySchema } = load('typeorm') as typeof TypeOrm;
+  const { version } = JSON.parse(readFileSync(join(dirname(load.resolve('typeorm')), 'package.json'), 'utf8')) as { version: string };
+  const entities = [new EntitySchema({ name: 'writes', columns: { id: { type: 'varchar', primary: true } } })];
+  const source = await new DataSource({ type, url, entities }).initialize();
   const repository = source.getRepository(Write);
   const withRunner: Begin = async (work) => {
     const runner = source.createQueryRunner();
@@ -163,7 +185,7 @@ async function typeOrmParts(type: DatabaseDialect, url: string) {
     savepoint: (outer, work) => outer.transaction((manager) => work((text) => manager.query(text))),
     pgClient: (manager) => manager.queryRunner?.connect(),
   };
-  return { source, ordinary, read: () => source.query(READ), close: () => source.destroy() };
+  return { source, ordinary, loaded: ['typeorm', version] as const, read: () => source.query(READ), close: () => source.destroy() };
 }
 
 export const typeOrm: OpenLibrary = async (dialect, url) => {
@@ -194,6 +216,7 @@ const nestjsCls: OpenLibrary = async (dialect, url) => {
 };
 
 const typeOrmTransactional: OpenLibrary = async (dialect, url) => {
+  const ambient = (await requireFor('typeorm'))('typeorm-transactional') as typeof Ambient;
   ambient.initializeTransactionalContext({ storageDriver: ambient.StorageDriver.AUTO });
   const { source, ...parts } = await typeOrmParts(dialect, url);
   ambient.deleteDataSourceByName('default');
@@ -209,7 +232,9 @@ export const prisma: OpenLibrary = async (dialect, url) => {
   const client = await prismaClient(dialect, url);
   const extended = client.$extends({ query: { $allOperations: ({ args, query }) => query(args) } });
   return typed({
-    adapter: prismaAdapter(client, { dialect }),
+    // The adapter knows the default size of the pool only from Prisma 7 on.
+    adapter: prismaAdapter(client, { dialect, ...(usesOldest && { poolSize: 10 }) }),
+    loaded: ['@prisma/client', client._clientVersion],
     write: (tx, text) => tx.$executeRawUnsafe(text),
     read: () => client.$queryRawUnsafe(READ),
     ordinary: {
@@ -225,4 +250,4 @@ export const prisma: OpenLibrary = async (dialect, url) => {
   });
 };
 
-export const libraries: Readonly<Record<string, OpenLibrary>> = { driver, drizzle, typeOrm, nestjsCls, prisma, typeOrmTransactional };
+export const libraries = { driver, drizzle, typeOrm, nestjsCls, prisma, typeOrmTransactional };

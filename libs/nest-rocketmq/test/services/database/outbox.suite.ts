@@ -8,6 +8,7 @@ import { RocketMQTesting } from '../../../testing/index.js';
 import { signal } from '../../listening.js';
 import { held } from './dialect.suite.js';
 import { numbers, Service } from './service.js';
+import { usesOldest } from './versions.js';
 import type { World } from './world.js';
 
 const DAY_MS = 86_400_000;
@@ -71,8 +72,8 @@ export function orderContract(world: World, library: string): void {
     it('sends nothing that a savepoint or a rollback has undone', async () => {
       const { open, put } = await start();
       const undone = async (tx: unknown, work: (inner: unknown) => Promise<unknown>) => {
-        // Prisma prepares every raw statement, and MySQL 8 does not prepare a SAVEPOINT.
-        if (library === 'prisma') {
+        // Prisma prepares every raw statement, and MySQL 8 does not prepare a SAVEPOINT. Prisma 6 has no nested transactions.
+        if (library === 'prisma' && !usesOldest) {
           const nested = tx as { $transaction(run: typeof work): Promise<unknown> };
           return expect(nested.$transaction((inner) => work(inner).then(() => Promise.reject(new Error('undone'))))).rejects.toThrow(
             'undone',
@@ -154,6 +155,30 @@ export function outboxLimits(world: World): void {
     expect(await world.count('rocketmq_outbox')).toBe(0);
   });
 
+  it('causes no conflict between serializable transactions', async () => {
+    const { outbox } = await world.start({ relay: false });
+    const { adapter } = world.library;
+    const isMySql = world.dialect === 'mysql';
+    const serializable = (value: number) =>
+      adapter.transaction(async (tx) => {
+        const level = 'SET TRANSACTION ISOLATION LEVEL SERIALIZABLE';
+        for (const text of isMySql ? ['COMMIT', level, 'BEGIN'] : [level]) await adapter.query(tx, text, []);
+        for (const key of [value % 3, 2 - (value % 3)]) await outbox.add(tx, world.topic, value, { shardingKey: `k${key}-${value % 4}` });
+      });
+    await Promise.all(numbers(100).map(serializable));
+    expect(await world.count('rocketmq_outbox')).toBe(200);
+  });
+}
+
+/** Tens of thousands of rows, or tens of megabytes. */
+export function outboxVolumes(world: World): void {
+  it('adds more rows and bytes in one call than fit into a statement', async () => {
+    const { database, outbox } = await world.start({ relay: false });
+    const payloads = [...numbers(14_000), ...numbers(3).map(() => 'x'.repeat(3_000_000))];
+    await database.transaction((tx) => outbox.addAll(tx, world.topic, payloads, { shardingKey: 'k' }));
+    expect(await world.count('rocketmq_outbox')).toBe(payloads.length);
+  });
+
   it('takes more keys in one transaction than the lock table of PostgreSQL holds, also when it cannot see the COMMIT', async () => {
     const { adapter } = world.library;
     const { database, outbox } = await world.start({ relay: false });
@@ -179,20 +204,6 @@ export function outboxLimits(world: World): void {
         );
     });
     expect(await world.count('rocketmq_outbox')).toBe(30_000);
-  });
-
-  it('causes no conflict between serializable transactions', async () => {
-    const { outbox } = await world.start({ relay: false });
-    const { adapter } = world.library;
-    const isMySql = world.dialect === 'mysql';
-    const serializable = (value: number) =>
-      adapter.transaction(async (tx) => {
-        const level = 'SET TRANSACTION ISOLATION LEVEL SERIALIZABLE';
-        for (const text of isMySql ? ['COMMIT', level, 'BEGIN'] : [level]) await adapter.query(tx, text, []);
-        for (const key of [value % 3, 2 - (value % 3)]) await outbox.add(tx, world.topic, value, { shardingKey: `k${key}-${value % 4}` });
-      });
-    await Promise.all(numbers(100).map(serializable));
-    expect(await world.count('rocketmq_outbox')).toBe(200);
   });
 
   it('limits a batch in bytes, and sends the rest in order', async () => {

@@ -1,13 +1,14 @@
 // The definitions of docs/nest/tables.md describe the same tables as `databaseSchema`, in the eyes of the real tools.
 import { execFile } from 'node:child_process';
-import { createHash } from 'node:crypto';
-import { existsSync, readFileSync } from 'node:fs';
-import { cp, mkdir, mkdtemp, rename, rm, writeFile } from 'node:fs/promises';
-import { join, resolve } from 'node:path';
+import { readFileSync } from 'node:fs';
+import { mkdtemp, rm, writeFile } from 'node:fs/promises';
+import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { MySql } from '../../../../rocketmq-core/test/kit/mysql.js';
 import { Postgres } from '../../../../rocketmq-core/test/kit/postgres.js';
+import { isLong } from '../../../../rocketmq-core/test/kit/sizes.js';
 import { databaseSchema, type DatabaseDialect } from '../../../src/index.js';
+import { installed } from './installed.js';
 import { driver } from './libraries.js';
 import { execute, select } from './service.js';
 
@@ -16,21 +17,9 @@ const page = readFileSync('docs/nest/tables.md', 'utf8');
 const blocksUnder = (heading: string) =>
   [...page.slice(page.indexOf(`### ${heading}\n`)).matchAll(/```\w+\n(.*?)```/gs)].map(([, code = '']) => code);
 
-async function installed(): Promise<string> {
-  const lock = readFileSync('tools/schema-tools/package-lock.json');
-  const folder = resolve(`.cache/schema-tools-${createHash('sha256').update(lock).digest('hex').slice(0, 12)}`);
-  if (existsSync(folder)) return folder;
-  await mkdir('.cache', { recursive: true });
-  const cwd = await mkdtemp(`${folder}-`);
-  await cp('tools/schema-tools', cwd, { recursive: true });
-  await run('npm', ['ci', '--legacy-peer-deps', '--ignore-scripts', '--prefer-offline', '--no-audit', '--no-fund'], { cwd });
-  await rename(cwd, folder).catch(() => rm(cwd, { recursive: true }));
-  return folder;
-}
-
 /** Runs a tool in a project that has these files. @returns its output */
 async function runTool(files: Record<string, string>, tool: string, ...args: string[]): Promise<string> {
-  const tools = await installed();
+  const tools = await installed('schema-tools');
   const cwd = await mkdtemp(join(tools, 'project-'));
   for (const [name, text] of Object.entries(files)) await writeFile(join(cwd, name), text);
   const env = {
@@ -91,7 +80,7 @@ function databasesOn(dialect: DatabaseDialect, start: () => Promise<{ readonly u
   let server: Awaited<ReturnType<typeof start>>;
   let count = 0;
   beforeAll(async () => {
-    [server] = await Promise.all([start(), installed()]);
+    [server] = await Promise.all([start(), installed('schema-tools')]);
   });
   afterAll(() => server.stop());
   async function using<T>(url: string, work: (library: ReturnType<typeof driver>) => PromiseLike<T>): Promise<T> {
@@ -117,14 +106,16 @@ function databasesOn(dialect: DatabaseDialect, start: () => Promise<{ readonly u
 describe('on PostgreSQL', () => {
   const { create, apply, catalogOf } = databasesOn('postgres', () => Postgres.start());
 
-  it('prisma db push leaves the tables as they are, and creates the same ones', async () => {
-    const [existing, empty] = [await create(...databaseSchema('postgres')), await create()];
-    const expected = await catalogOf(existing);
-    const [output] = await Promise.all([prismaPush(existing), prismaPush(empty)]);
-    expect(output).toContain('already in sync');
-    await apply(empty, blocksUnder('Prisma on PostgreSQL')[1] ?? '');
-    for (const url of [existing, empty]) expect(await catalogOf(url)).toEqual(expected);
-  });
+  // Compiling the WebAssembly engine takes most of the time of this file.
+  if (isLong)
+    it('prisma db push leaves the tables as they are, and creates the same ones', async () => {
+      const [existing, empty] = [await create(...databaseSchema('postgres')), await create()];
+      const expected = await catalogOf(existing);
+      const [output] = await Promise.all([prismaPush(existing), prismaPush(empty)]);
+      expect(output).toContain('already in sync');
+      await apply(empty, blocksUnder('Prisma on PostgreSQL')[1] ?? '');
+      for (const url of [existing, empty]) expect(await catalogOf(url)).toEqual(expected);
+    });
 
   it('drizzle-kit push leaves the tables as they are, and creates the same ones', async () => {
     const [existing, empty] = [await create(...databaseSchema('postgres')), await create()];
@@ -135,32 +126,34 @@ describe('on PostgreSQL', () => {
   });
 });
 
-describe('on MySQL', () => {
-  const product = process.env.MYSQL8_HOME === undefined ? 'mariadb' : 'mysql8';
-  const { create, catalogOf } = databasesOn('mysql', () => MySql.start(product));
+if (isLong)
+  describe('on MySQL', () => {
+    const product = process.env.MYSQL8_HOME === undefined ? 'mariadb' : 'mysql8';
+    const { create, catalogOf } = databasesOn('mysql', () => MySql.start(product));
 
-  it('drizzle-kit push leaves the tables as they are, and creates the same ones', async () => {
-    const [existing, empty] = [await create(...databaseSchema('mysql')), await create()];
-    const expected = await catalogOf(existing);
-    const push = (url: string) => drizzlePush('mysql', 'drizzle on MySQL', url);
-    const config = { dialect: 'mysql', schema: 'schema.ts', dbCredentials: { url: existing }, tablesFilter: ['!rocketmq_*'] };
-    const pushFiltered = () => runTool({ 'schema.ts': 'export {};', 'drizzle.config.json': JSON.stringify(config) }, 'drizzle-kit', 'push');
-    const [output] = await Promise.all([product === 'mariadb' ? pushFiltered() : push(existing), push(empty)]);
-    expect(output).toContain('No changes detected');
-    for (const url of [existing, empty]) expect(await catalogOf(url)).toEqual(expected);
-  });
+    it('drizzle-kit push leaves the tables as they are, and creates the same ones', async () => {
+      const [existing, empty] = [await create(...databaseSchema('mysql')), await create()];
+      const expected = await catalogOf(existing);
+      const push = (url: string) => drizzlePush('mysql', 'drizzle on MySQL', url);
+      const config = { dialect: 'mysql', schema: 'schema.ts', dbCredentials: { url: existing }, tablesFilter: ['!rocketmq_*'] };
+      const pushFiltered = () =>
+        runTool({ 'schema.ts': 'export {};', 'drizzle.config.json': JSON.stringify(config) }, 'drizzle-kit', 'push');
+      const [output] = await Promise.all([product === 'mariadb' ? pushFiltered() : push(existing), push(empty)]);
+      expect(output).toContain('No changes detected');
+      for (const url of [existing, empty]) expect(await catalogOf(url)).toEqual(expected);
+    });
 
-  // The WebAssembly engine has no connector for MySQL.
-  it('the models for Prisma are valid, and name the same columns and indexes', async () => {
-    const schema = prismaSchema('mysql', 'mysql://localhost/app', 'Prisma on MySQL');
-    expect(await runTool({ 'schema.prisma': schema }, 'prisma', 'validate')).toContain('is valid');
-    const lines = [...schema.matchAll(/model (\w+) \{(.*?)\}/gs)].flatMap(([, table, body = '']) => [
-      ...[...body.matchAll(/^ +(\w+) +\w+(\?)?(.*)@db\.(\S+)$/gm)].flatMap(([, column, isOptional, more = '', type = '']) => [
-        `${table} ${column} ${type.toLowerCase()} ${isOptional === undefined ? 'NO' : 'YES'}${more.includes('autoincrement') ? ' auto_increment' : ''}`,
-        ...(more.includes('@id') ? [`${table} ${column} index PRIMARY`] : []),
-      ]),
-      ...[...body.matchAll(/@@index\(\[(\w+)\], map: "(\w+)"/g)].map(([, column, name]) => `${table} ${column} index ${name}`),
-    ]);
-    expect(lines.sort()).toEqual(await catalogOf(await create(...databaseSchema('mysql'))));
+    // The WebAssembly engine has no connector for MySQL.
+    it('the models for Prisma are valid, and name the same columns and indexes', async () => {
+      const schema = prismaSchema('mysql', 'mysql://localhost/app', 'Prisma on MySQL');
+      expect(await runTool({ 'schema.prisma': schema }, 'prisma', 'validate')).toContain('is valid');
+      const lines = [...schema.matchAll(/model (\w+) \{(.*?)\}/gs)].flatMap(([, table, body = '']) => [
+        ...[...body.matchAll(/^ +(\w+) +\w+(\?)?(.*)@db\.(\S+)$/gm)].flatMap(([, column, isOptional, more = '', type = '']) => [
+          `${table} ${column} ${type.toLowerCase()} ${isOptional === undefined ? 'NO' : 'YES'}${more.includes('autoincrement') ? ' auto_increment' : ''}`,
+          ...(more.includes('@id') ? [`${table} ${column} index PRIMARY`] : []),
+        ]),
+        ...[...body.matchAll(/@@index\(\[(\w+)\], map: "(\w+)"/g)].map(([, column, name]) => `${table} ${column} index ${name}`),
+      ]);
+      expect(lines.sort()).toEqual(await catalogOf(await create(...databaseSchema('mysql'))));
+    });
   });
-});

@@ -6,10 +6,15 @@ import { abortedCalls } from './aborts.suite.js';
 import { idempotencyContract, lockingContract, MANY, sendingContract, startupContract } from './adapter.suite.js';
 import { checkRaces, keyRaces, relayRaces } from './dialect.suite.js';
 import { driver, libraries, prisma, type Library, type OpenLibrary } from './libraries.js';
-import { delayContract, orderContract, outboxFailures, outboxLimits, sharedOutbox } from './outbox.suite.js';
+import { isWide, librariesOn, type Selection } from './matrix.js';
+import { delayContract, orderContract, outboxFailures, outboxLimits, outboxVolumes, sharedOutbox } from './outbox.suite.js';
 import { execute, numbers, Service } from './service.js';
 import { tableChecks } from './tables.suite.js';
+import { usesOldest } from './versions.js';
 import { World, type DatabaseServer } from './world.js';
+
+/** `test/database.spec.ts` runs most of the contract with drizzle, and `atomicity` runs with every library. */
+const IN_CI: Selection = { postgres: ['prisma'], mysql: ['typeOrm'] };
 
 function outages(world: World, server: () => DatabaseServer): void {
   it('fails the startup for an unknown user', async () => {
@@ -89,10 +94,14 @@ function poolTimeouts(world: World, server: () => DatabaseServer): void {
     expect(await service.effects()).toEqual(MANY);
   });
 
-  it('does not take a wrong password for an outage', async () => {
+  // The driver adapter of Prisma 6 discards the reason for the timeout.
+  it(usesOldest ? 'reports a wrong password as a timeout of the pool' : 'does not take a wrong password for an outage', async () => {
     const library = await open(`${server().url.replace('@', ':wrong@')}?connectTimeout=10000&allowPublicKeyRetrieval=true`);
     const error = await execute(library, 'SELECT 1').catch((thrown: unknown) => thrown);
-    expect([isOutage(error), causeText(error)]).toEqual([false, expect.stringContaining('Access denied')]);
+    expect([isOutage(error), causeText(error)]).toEqual([
+      usesOldest,
+      expect.stringContaining(usesOldest ? 'pool timeout' : 'Access denied'),
+    ]);
   });
 }
 
@@ -104,7 +113,7 @@ export function describeServer(dialect: DatabaseDialect, start: () => Promise<Da
   });
   afterAll(() => server.stop());
 
-  describe.each(Object.entries(libraries))('with %s', (name, open) => {
+  describe.each(librariesOn(dialect, IN_CI))('with %s', (name, open) => {
     const world = new World(dialect, () => open(dialect, server.url));
     for (const contract of [idempotencyContract, sendingContract, lockingContract, delayContract, startupContract]) contract(world);
     orderContract(world, name);
@@ -112,9 +121,16 @@ export function describeServer(dialect: DatabaseDialect, start: () => Promise<Da
 
   describe('races and faults', () => {
     const world = new World(dialect, () => driver(dialect, server.url));
-    for (const races of [checkRaces, keyRaces, relayRaces, abortedCalls, outboxLimits, outboxFailures, sharedOutbox]) races(world);
-    outages(world, () => server);
-    if (dialect === 'mysql') describe('behind the pool of Prisma', () => poolTimeouts(world, () => server));
+    for (const races of [checkRaces, keyRaces, relayRaces, sharedOutbox]) races(world);
+    if (isWide || dialect === 'postgres') outboxLimits(world);
+    if (isWide || dialect === 'mysql') outboxFailures(world);
+    if (isWide) outboxVolumes(world);
+    // These wait for real timeouts, which are longest with MySQL.
+    if (isWide || dialect === 'postgres') {
+      abortedCalls(world);
+      outages(world, () => server);
+    }
+    if (isWide && dialect === 'mysql') describe('behind the pool of Prisma', () => poolTimeouts(world, () => server));
     tableChecks(world, () => server.url);
   });
 }

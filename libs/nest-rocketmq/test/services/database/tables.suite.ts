@@ -1,9 +1,10 @@
 // What startup finds out about the tables.
 import { eventually } from 'rocketmq-core/testing';
-import { DataSource } from 'typeorm';
+import type * as TypeOrm from 'typeorm';
 import { databaseSchema, StoreConfigurationError, typeOrmAdapter } from '../../../src/index.js';
 import { driver } from './libraries.js';
 import type { ServiceOptions } from './service.js';
+import { requireFor } from './versions.js';
 import type { World } from './world.js';
 
 const TABLES = ['rocketmq_idempotency', 'rocketmq_outbox', 'rocketmq_transactions'];
@@ -65,10 +66,11 @@ function mySqlServers(world: World): void {
 }
 
 function schemas(world: World, url: () => string): void {
-  const sources: DataSource[] = [];
+  const sources: TypeOrm.DataSource[] = [];
   afterAll(() => Promise.all(sources.map((source) => source.destroy())));
   async function startIn(schema: string, options: ServiceOptions) {
     await world.execute(`CREATE SCHEMA IF NOT EXISTS "${schema}"`);
+    const { DataSource } = (await requireFor('typeorm'))('typeorm') as typeof TypeOrm;
     const source = await new DataSource({ type: 'postgres', url: url(), schema }).initialize();
     sources.push(source);
     return world.start({ ...options, adapter: typeOrmAdapter(source) });
@@ -110,7 +112,7 @@ function schemas(world: World, url: () => string): void {
     const { database, outbox } = await startIn('moved', {});
     await database.transaction(async (tx) => {
       await outbox.add(tx, world.topic, 2);
-      expect(await (tx as DataSource).query('SELECT topic FROM moved.rocketmq_outbox')).toHaveLength(1);
+      expect(await (tx as TypeOrm.DataSource).query('SELECT topic FROM moved.rocketmq_outbox')).toHaveLength(1);
     });
     await eventually(async () => (await world.published()).length === 2);
   });

@@ -1,12 +1,12 @@
 import { isLong } from '../../../../rocketmq-core/test/kit/sizes.js';
 import { BALANCED, LEDGER_TIMEOUT_MS, runLedger } from './run-ledger.js';
 
-const runs = [
+const longRuns = [
   ['postgres', 'ledger-child'],
   ['mysql', 'ledger-child'],
-  ['mysql', 'ledger-typeorm-child'],
-  ...(isLong ? [['postgres', 'ledger-typeorm-child'] as const] : []),
+  ['postgres', 'ledger-typeorm-child'],
 ] as const;
+const runs = [['mysql', 'ledger-typeorm-child'] as const, ...(isLong ? longRuns : [])];
 
 it.concurrent.each(runs)(
   'books each transfer once and in order under faults, on %s with %s',

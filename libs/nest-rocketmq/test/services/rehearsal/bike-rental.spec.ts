@@ -4,6 +4,7 @@ import { Test } from '@nestjs/testing';
 import { eventually } from 'rocketmq-core/testing';
 import { DataSource } from 'typeorm';
 import { MySql } from '../../../../rocketmq-core/test/kit/mysql.js';
+import { isLong } from '../../../../rocketmq-core/test/kit/sizes.js';
 import { RocketMQDatabaseModule, RocketMQTemplate, typeOrmAdapter } from '../../../src/index.js';
 import { rehearse, RocketMQTestingModule } from '../../../testing/index.js';
 import { Bike, bikeRental, Mail, type Mistake, topics, Voucher, Wallet } from './bike-rental.js';
@@ -64,19 +65,21 @@ const rehearseWith = (mistake: Mistake | undefined, choice: { only: string } | {
   });
 
 describe('a rehearsal of a service with TypeORM repositories on MariaDB', () => {
-  it.each<[Mistake, string]>([
+  const mistakes: [Mistake, string][] = [
     ['checks and then inserts', 'Riders.welcome#1:concurrent'],
     ['counts without @Idempotent', 'Fleet.addMileage#1:redelivered'],
     ['sends past the outbox', 'Riders.sendReceipt#1:fails-at-end'],
     ['lets the last write win', 'Fleet.dock#1:redelivered'],
     ['marks and then sends', 'Fleet.reportDefect#1:fails-before-send'],
     ['reads, adds and saves', 'Riders.topUp#1:interleaved'],
-  ])('finds the listener that %s', async (mistake, only) => {
+  ];
+
+  it.each(isLong ? mistakes : mistakes.slice(0, 1))('finds the listener that %s', async (mistake, only) => {
     await expect(rehearseWith(mistake, { only })).rejects.toThrow(`Repeat this run with only: '${only}'`);
   });
 
   it('passes the service without mistakes', async () => {
-    const { result, runs } = await rehearseWith(undefined, { runsMax: process.env.TEST_SIZE === 'long' ? 100 : 3 });
+    const { result, runs } = await rehearseWith(undefined, { runsMax: isLong ? 100 : 3 });
     expect(runs).not.toEqual([]);
     expect(result).toMatchObject({
       vouchers: 1,

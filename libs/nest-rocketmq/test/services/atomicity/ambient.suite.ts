@@ -1,0 +1,37 @@
+import { TransactionEndedError } from '../../../src/index.js';
+import type { Library } from '../database/libraries.js';
+import { insert } from '../database/ordinary-code.js';
+import type { World } from '../database/world.js';
+import { helpers, refusal } from './joining.suite.js';
+
+/** Libraries whose `@Transactional()` keeps a context of its own. */
+export function ambientDetails(world: World, rival: () => Library, name: string): void {
+  describe('@Transactional()', () => {
+    const { start, written } = helpers(world, rival);
+    const transactional = (text: string) => world.library.write(undefined, text);
+
+    it('does not draw the writes of the transaction into an audit that runs beside it', async () => {
+      const { database } = await start();
+      const work = async () => {
+        await Promise.all([
+          database.outside(() => transactional(insert('audit'))),
+          transactional(insert('a')).then(() => transactional(insert('b'))),
+        ]);
+        throw refusal;
+      };
+      await expect(database.transaction(work)).rejects.toBe(refusal);
+      expect(await written()).toEqual(['audit']);
+    });
+
+    it('rolls back after a caught failure, or says at startup that it cannot', async () => {
+      const { database, startupWarning } = await start({ joinTransactions: false });
+      if (name === 'typeOrmTransactional') return expect(startupWarning).toContain('does not notify nest-rocketmq');
+      const work = () =>
+        transactional(insert('a'))
+          .then(() => transactional('no statement'))
+          .then(undefined, String);
+      await expect(database.transaction(work)).rejects.toThrow(TransactionEndedError);
+      expect(await written()).toEqual([]);
+    });
+  });
+}

@@ -1,0 +1,28 @@
+// Chooses the versions of TypeORM, drizzle and Prisma. With TEST_LIBRARIES=oldest, the tests load them from `tools/oldest-libraries`.
+import { readFileSync } from 'node:fs';
+import { createRequire } from 'node:module';
+import { join, resolve } from 'node:path';
+import { installed } from './installed.js';
+
+const { TEST_LIBRARIES = 'newest' } = process.env;
+if (!['newest', 'oldest'].includes(TEST_LIBRARIES)) throw new RangeError(`TEST_LIBRARIES is "${TEST_LIBRARIES}"; use newest or oldest`);
+export const usesOldest = TEST_LIBRARIES === 'oldest';
+
+export type PackageName = 'typeorm' | 'drizzle-orm' | '@prisma/client';
+
+/** The folder of `tools/` that locks the package, or undefined if the root does. */
+const toolOf = (name: PackageName) => (usesOldest ? 'oldest-libraries' : name === '@prisma/client' ? 'prisma' : undefined);
+
+export async function manifestFor(name: PackageName): Promise<string> {
+  const tool = toolOf(name);
+  return resolve(tool === undefined ? '.' : await installed(tool), 'package.json');
+}
+
+/** A `require` for the package and for those beside it. Loading them on demand also saves seconds in each file that does not use them. */
+export const requireFor = async (name: PackageName) => createRequire(await manifestFor(name));
+
+export function lockedVersion(name: PackageName): string | undefined {
+  const tool = toolOf(name);
+  const text = readFileSync(join(tool === undefined ? '.' : `tools/${tool}`, 'package-lock.json'), 'utf8');
+  return (JSON.parse(text) as { packages: Record<string, { version: string }> }).packages[`node_modules/${name}`]?.version;
+}
