@@ -111,6 +111,9 @@ export function isOutage(thrown: unknown): boolean {
   return !codes.some((code) => SERVER_CODE.test(code)) && OUTAGE_TEXTS.some((texts) => texts.test(message));
 }
 
+/** Whether InnoDB has rolled the transaction back to resolve a deadlock. Prisma may replace the server's code with its own. */
+export const isInnoDbDeadlock = (thrown: unknown): boolean => failureOf(thrown).codes.some((code) => code === '1213' || code === 'P2034');
+
 /** The error for a caller whose work has not begun: an outage has the same type with every driver. */
 export function errorBeforeWork(cause: unknown): unknown {
   if (cause instanceof DatabaseUnavailableError || !isOutage(cause)) return cause;

@@ -1,6 +1,6 @@
 import type { TransactionState } from 'rocketmq-core/client';
 import { TransactionFailedError } from '../errors.js';
-import { causeText } from '../stores/outage.js';
+import { causeText, isInnoDbDeadlock } from '../stores/outage.js';
 import type { Query } from '../stores/database-adapter.js';
 import type { Claim, LogSql } from '../stores/dialect.js';
 import { sqlAt, type TablePlace } from '../stores/table-place.js';
@@ -70,7 +70,22 @@ export class TransactionLog<Tx> extends Table<Tx, LogSql> {
    * Answers a check. Waits for the local transaction if it is open, and prevents it if it has not begun.
    * @throws Error when the row may have been purged
    */
-  settle({ id, topic }: Logged, ageMs: number): Promise<TransactionState> {
+  async settle(transaction: Logged, ageMs: number): Promise<TransactionState> {
+    try {
+      return await this.decide(transaction, ageMs);
+    } catch (error) {
+      // Two inserts that wait for the same row deadlock when it is rolled back. The other one has then inserted the decision.
+      if (isInnoDbDeadlock(error)) return this.decide(transaction, ageMs);
+      throw error;
+    }
+  }
+
+  /** The topics of the latest transactions, whose brokers may have checks for a process that has sent nothing yet. */
+  recentTopics(): Promise<string[]> {
+    return this.runner.maintain((query) => this.sql.recentTopics(query, RECENT_ROWS));
+  }
+
+  private decide({ id, topic }: Logged, ageMs: number): Promise<TransactionState> {
     const { runner, sql, ttlMs } = this;
     return runner.run(async (transaction) => {
       const query = runner.queryIn(transaction);
@@ -82,11 +97,6 @@ export class TransactionLog<Tx> extends Table<Tx, LogSql> {
         );
       return state;
     });
-  }
-
-  /** The topics of the latest transactions, whose brokers may have checks for a process that has sent nothing yet. */
-  recentTopics(): Promise<string[]> {
-    return this.runner.maintain((query) => this.sql.recentTopics(query, RECENT_ROWS));
   }
 
   private async claim(query: Query, { id, topic }: Logged): Promise<Claim | undefined> {

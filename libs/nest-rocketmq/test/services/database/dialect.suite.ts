@@ -57,6 +57,14 @@ export function checkRaces(world: World): void {
     expect(await check).toBe(state);
   });
 
+  it('answers two checks that wait for a transaction which rolls back', async () => {
+    const open = await held((hold) => log().execute(transaction, hold));
+    const checks = Promise.all([log().settle(transaction, 0), log().settle(transaction, 0)]);
+    await eventually(async () => (await world.inserting('rocketmq_transactions')) === 2);
+    const [{ state }, answers] = await Promise.all([open.end(new Error('refused')), checks]);
+    expect([state, ...answers]).toEqual(['rollback', 'rollback', 'rollback']);
+  });
+
   it('does not begin a transaction after its check', async () => {
     expect(await log().settle(transaction, 0)).toBe('rollback');
     const result = await log().execute(transaction, () => Promise.reject(new Error('the work ran')));
