@@ -1,9 +1,12 @@
-// The order of the files of the project `interop`. Without times from an earlier run Jest begins with the largest files, so a fresh clone would
-// end with one worker that waits for Java while the others are idle.
+// The order of the files of the projects `interop` and `services`. Without times from an earlier run Jest begins with the largest files, so a fresh clone would
+// end with one worker that waits for Java or a database while the others are idle.
 import { basename } from 'node:path';
 
 /** The files that take longest, in that order. */
 const LONGEST = [
+  'ledger',
+  'postgres',
+  'mariadb',
   'stores',
   'scenarios',
   'sdks',

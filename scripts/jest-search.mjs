@@ -29,7 +29,9 @@ export default class RepeatReporter {
   }
 
   onRunComplete(_contexts, { testResults }) {
-    const names = ['TEST_SIZE', 'TEST_SEED', 'TEST_FACTOR', 'SEED', 'SEEDS'].filter((name) => process.env[name] !== undefined);
+    const names = ['TEST_SIZE', 'TEST_SEED', 'TEST_FACTOR', 'TEST_LIBRARIES', 'SEED', 'SEEDS'].filter(
+      (name) => process.env[name] !== undefined,
+    );
     const variables = names.map((name) => `${name}=${process.env[name]}`).join(' ');
     for (const { testFilePath, numFailingTests, testExecError } of testResults) {
       if (numFailingTests === 0 && !testExecError) continue;

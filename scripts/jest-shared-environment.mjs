@@ -8,6 +8,8 @@ import { TestTime } from './jest-time.mjs';
 const WAIT_MAX_MS = 15_000;
 /** What jest-circus keeps on the global object for one file. */
 const STATE_OF_FILE = /^(JEST_STATE_SYMBOL|EVENT_HANDLERS|TEST_TIMEOUT_SYMBOL|RETRY_\w+)$/;
+/** For tests with real servers, whose time cannot be moved. */
+const REAL_TIME = { start() {}, stop() {}, waitedMs: 0, isInstalled: true };
 
 let shared;
 
@@ -24,7 +26,7 @@ export default class SharedEnvironment extends Environment {
     super(config, context);
     const { watch, watchAll, collectCoverage } = config.globalConfig;
     this.#mayShare = !watch && !watchAll && !collectCoverage;
-    this.#time = new TestTime(this);
+    this.#time = config.projectConfig.testEnvironmentOptions.realTime ? REAL_TIME : new TestTime(this);
   }
 
   async setup() {

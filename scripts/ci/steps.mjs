@@ -139,6 +139,13 @@ export const longSteps = {
   cluster: { command: built('node scripts/check-cluster.mjs'), inputs: inputs.cluster },
   systems: { command: built('node scripts/check-systems.mjs windows-start alpine'), inputs: inputs.systems },
   services: ciSteps.services,
+  'old-libraries': {
+    command: atSize(
+      'ci',
+      `TEST_LIBRARIES=oldest ${npm('test:services -- --testPathPatterns "/(atomicity|database)/(postgres|mariadb)" /services/idempotent-batches')}`,
+    ),
+    inputs: databaseTests,
+  },
   root: ciSteps.root,
   deploy: ciSteps.deploy,
   browser: ciSteps.browser,
