@@ -39,7 +39,7 @@ const specsByFolder = {
     'round-trip',
     'simulation/sick-set',
   ],
-  'libs/rocketmq-core/test/classic-sets': ['owed-messages', 'pop-state', 'promotion', 'queue-ends', 'roles'],
+  'libs/rocketmq-core/test/classic-sets': ['pop-state', 'promotion', 'queue-ends', 'roles'],
   'libs/rocketmq-core/test/client': [
     'broker-changes',
     'crash-search',
@@ -49,7 +49,6 @@ const specsByFolder = {
     'message-sharing',
     'outage-pause',
     'pace',
-    'procedures',
     'receive-problems',
     'redelivery',
     'stale-offsets',

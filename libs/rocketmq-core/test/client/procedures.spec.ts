@@ -6,6 +6,7 @@ import { silentLogger, SystemClock } from '../../src/runtime/index.js';
 import { movePileUp, type ClientInstance, type ReceivedMessage } from '../../src/client/index.js';
 import { eventually } from '../../testing/eventually.js';
 import { Cluster, Inbox } from './cluster.js';
+import { itInLongSet } from '../kit/sizes.js';
 
 /** Clients that refresh their routes often, so that producers soon have the new one. */
 const quick = { pollNameServerIntervalMs: 100 };
@@ -222,7 +223,7 @@ describe('draining a broker', () => {
     expect(new Set(await inbox.until(sent)).size).toBe(sent);
   });
 
-  it('waits for what waits there itself: timers, open transactions, messages that failed', async () => {
+  itInLongSet('waits for what waits there itself: timers, open transactions, messages that failed', async () => {
     cluster = await Cluster.start(['broker-a'], {
       transactionTimeOut: 100,
       transactionCheckInterval: 50,
