@@ -2,15 +2,16 @@
 // links only their commands, so the others become entry points of this one: `rocketmq-core/client` turns into `nest-rocketmq/core/client`.
 // They lie in plain folders, because the package managers do not agree on `bundleDependencies`.
 // Usage: npm run package [-- <folder>]      the default folder is artifacts/release
-import { execFileSync, execSync } from 'node:child_process';
-import { cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { cpSync, readFileSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { filesUnder, manifest } from './build/tree.mjs';
+import { ALWAYS_PACKED, copyPackage, packCopies, withStaging } from './staging.mjs';
 
 const MAIN = 'libs/nest-rocketmq';
 /** The included packages by their folders in the full one. */
 const INCLUDED = { core: 'libs/rocketmq-core', console: 'apps/console', grpc: 'libs/rocketmq-grpc', server: 'libs/rocketmq-server' };
+/** The folder in the full package and the project of each part. */
+export const PARTS = [['', MAIN], ...Object.entries(INCLUDED)];
 const SPECIFIER = new RegExp(
   String.raw`(?<=\b(?:from |import |import\(|require\(|require\.resolve\()['"])rocketmq-(?=(?:${Object.keys(INCLUDED).join('|')})[/'"])`,
   'g',
@@ -42,52 +43,42 @@ export function fullManifest() {
   );
   // For the module resolution `node10`, which ignores `exports`.
   const types = entries.flatMap(([path, target]) => (target.require === undefined ? [] : [[path, [target.require.types]]]));
+  // The full package contains whatever its parts contain.
+  const files = parts.flatMap(({ folder, files }) => [...ALWAYS_PACKED, ...files].map((pattern) => pattern.replace(/^!?/, `$&${folder}/`)));
   return {
     ...main,
     exports: { ...main.exports, ...Object.fromEntries(entries.map(([path, target]) => [`./${path}`, target])) },
     typesVersions: { '*': { ...main.typesVersions['*'], ...Object.fromEntries(types) } },
     bin: Object.assign({}, ...parts.map(({ folder, bin = {} }) => under(folder, bin))),
-    scripts: undefined,
-    files: undefined,
+    files: [...main.files, ...files],
     dependencies,
     peerDependencies: Object.fromEntries(peers),
     peerDependenciesMeta: Object.fromEntries(peers.filter(([name]) => isOptional(name)).map(([name]) => [name, { optional: true }])),
   };
 }
 
-function copyPackage(project, target, packageJson) {
-  cpSync(join(project, 'dist'), join(target, 'dist'), { recursive: true, filter: (path) => !path.endsWith('.tsbuildinfo') });
-  for (const file of filesUnder(join(target, 'dist')).filter((path) => /\.c?[jt]s$/.test(path))) {
+function rewriteImports(folder) {
+  for (const file of filesUnder(folder).filter((path) => /\.c?[jt]s$/.test(path))) {
     const code = readFileSync(file, 'utf8');
     if (code.includes('rocketmq-')) writeFileSync(file, withFullImports(code));
   }
-  cpSync(join(project, 'README.md'), join(target, 'README.md'));
-  writeFileSync(join(target, 'package.json'), `${JSON.stringify(packageJson, null, 2)}\n`);
-  execFileSync(process.execPath, [resolve('scripts/copy-docs.mjs')], { cwd: target });
 }
 
-/** Builds what is outdated, and writes the tarball into a folder. @returns its path */
-export function packFull(folder) {
-  execFileSync(process.execPath, ['scripts/prepare.mjs', 'build'], { stdio: ['ignore', 2, 2] });
-  mkdirSync(folder, { recursive: true });
-  const staging = mkdtempSync(join(tmpdir(), 'full-package-'));
-  try {
-    const packageJson = fullManifest();
-    copyPackage(MAIN, staging, packageJson);
-    for (const file of ['LICENSE', 'NOTICE', packageJson.schematics]) cpSync(join(MAIN, file), join(staging, file));
-    for (const [part, project] of Object.entries(INCLUDED)) {
+/** Builds what is outdated, and writes the tarball into a folder. @param fields are added to its manifest @returns its path */
+export const packFull = (folder, fields = {}) =>
+  withStaging((staging) => {
+    for (const [part, project] of PARTS) {
       const { name, version, type, sideEffects } = manifest(project);
-      copyPackage(project, join(staging, part), { name, version, type, sideEffects });
+      copyPackage(project, join(staging, part), project === MAIN ? { ...fullManifest(), ...fields } : { name, version, type, sideEffects });
     }
-    // Through a shell, because npm is a batch file on Windows. The name that npm gives the file belongs to the separate package.
-    execSync('npm pack --loglevel=error', { cwd: staging, stdio: ['ignore', 'ignore', 'inherit'] });
+    rewriteImports(staging);
+    packCopies(staging, ['.'], staging);
+    // The name that npm gives the file belongs to the separate package.
+    const { name, version } = manifest(MAIN);
     const tarball = join(folder, fullTarballName());
-    cpSync(join(staging, `${packageJson.name}-${packageJson.version}.tgz`), tarball);
+    cpSync(join(staging, `${name}-${version}.tgz`), tarball);
     return tarball;
-  } finally {
-    rmSync(staging, { recursive: true });
-  }
-}
+  });
 
 if (process.argv[1] === import.meta.filename) {
   const [folder] = process.argv.slice(2);

@@ -1,5 +1,6 @@
 // Publishes the tarballs that release.mjs has written. The name `nest-rocketmq` gets the full package. A version that the registry already has is
-// skipped, so an interrupted run can be repeated. npm takes the token from its own settings.
+// skipped, so an interrupted run can be repeated. npm takes the token from its own settings. With trusted publishing, npm 11.5.1 or later obtains
+// one from the identity of the workflow instead.
 // Usage: node scripts/release-publish.mjs --registry <URL> [--from artifacts/release]
 import { execSync, spawnSync } from 'node:child_process';
 import { createHash } from 'node:crypto';

@@ -1,15 +1,27 @@
 // Makes the files of a release: the full package, a tarball of each package and of the root, the Helm chart, their checksums, and the notes from the changelog.
 // Usage: node scripts/release.mjs [--out artifacts/release] [--tag v1.2.3] [--no-chart]
-import { execSync } from 'node:child_process';
+import { execFileSync } from 'node:child_process';
 import { createHash } from 'node:crypto';
-import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
-import { join, resolve } from 'node:path';
+import { cpSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { parseArgs } from 'node:util';
 import { manifest, projects } from './build/tree.mjs';
 import { fullTarballName, packFull } from './full-package.mjs';
+import { ALWAYS_PACKED, copyPackage, packCopies, withStaging, writeManifest } from './staging.mjs';
 
-/** Through a shell, because npm is a batch file on Windows. */
-const run = (command) => execSync(command, { stdio: ['ignore', 'ignore', 'inherit'] });
+/** npm's trusted publishing requires that a manifest names the repository whose workflow publishes it. Outside GitHub Actions there is none. */
+function repositoryField({ GITHUB_SERVER_URL: server, GITHUB_REPOSITORY: name }) {
+  return server && name ? { repository: { type: 'git', url: `git+${server}/${name}.git` } } : {};
+}
+
+/** The copies are arranged as in the repository, because the package of the root contains the others. */
+const packSeparately = (packages, out, fields) =>
+  withStaging((staging) => {
+    for (const project of packages) copyPackage(project, join(staging, project), { ...manifest(project), ...fields });
+    for (const name of [...ALWAYS_PACKED, 'NOTICE']) cpSync(name, join(staging, name));
+    writeManifest(staging, { ...manifest('.'), ...fields });
+    packCopies(staging, ['.', ...packages], out);
+  });
 
 /** @returns the section of the changelog @throws Error when tag, chart or changelog name another version than the packages */
 function checkedNotes(version, tag) {
@@ -26,12 +38,12 @@ function release({ out, tag, 'no-chart': withoutChart }) {
   const { version } = manifest('.');
   const notes = checkedNotes(version, tag);
   mkdirSync(out, { recursive: true });
-  if (!withoutChart) run(`helm package chart --destination "${resolve(out)}"`);
-  const packages = ['.', ...projects().filter((project) => !manifest(project).private)];
-  // Each package builds what is outdated when it is packed.
-  for (const path of packages) run(`npm pack ./${path} --loglevel=error --pack-destination "${resolve(out)}"`);
-  packFull(out);
-  const names = [...packages.map((path) => manifest(path).name), ...(withoutChart ? [] : ['rocketmq'])];
+  if (!withoutChart) execFileSync('helm', ['package', 'chart', '--destination', out], { stdio: ['ignore', 'ignore', 'inherit'] });
+  const packages = projects().filter((project) => !manifest(project).private);
+  const fields = repositoryField(process.env);
+  packSeparately(packages, out, fields);
+  packFull(out, fields);
+  const names = [...['.', ...packages].map((path) => manifest(path).name), ...(withoutChart ? [] : ['rocketmq'])];
   const files = [fullTarballName(), ...names.map((name) => `${name}-${version}.tgz`)];
   const checksumOf = (file) =>
     createHash('sha256')
