@@ -1,6 +1,6 @@
 // Checks the Dockerfile, its entry point and compose.dev.yaml against the tree, because continuous integration cannot build the image. Copied files exist or are built,
-// scripts and workspaces are in package.json, run-time dependencies are copied, the ports are the defaults, and the packages support the release of
-// Node.
+// scripts and workspaces are in package.json, run-time dependencies are copied, the ports are the defaults, and this image and the sample's use the
+// right release of Node.
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 
@@ -81,11 +81,12 @@ const [namesrvPort, brokerPort] = [portOf(ports.namesrv), portOf(ports.broker)];
 const controllerPort = /CONTROLLER_ADDR: [\w-]+:(\d+)/.exec(read('docker/compose.failover.yaml'))?.[1];
 const wanted = [namesrvPort, controllerPort, brokerPort, brokerPort - 2, brokerPort + 1, grpcPort, consolePort, managementPort].join(' ');
 expect(of('EXPOSE').join(' ') === wanted, `EXPOSE ${of('EXPOSE').join(' ')}: the ports are ${wanted}`);
-for (const image of of('FROM')) {
-  const major = /^node:(\d+)-/.exec(image)?.[1];
-  const { engines } = JSON.parse(read('apps/broker/package.json'));
-  expect(engines.node.includes(`^${major}.`), `FROM ${image}: the broker asks for Node ${engines.node}`);
-}
+// The images use the newest major version of Node that the broker names.
+const { engines } = JSON.parse(read('apps/broker/package.json'));
+const [, newest] = /(\d+)\.\d+\.\d+$/.exec(engines.node);
+for (const file of ['Dockerfile', 'apps/sample-order/standalone/Dockerfile'])
+  for (const [, image] of read(file).matchAll(/^FROM (\S+)/gm))
+    expect(image.startsWith(`node:${newest}-`), `${file} uses ${image} instead of Node ${newest}`);
 
 // `rocketmq dev` has no login, so its compose file publishes ports on loopback only.
 const dev = read('docker/compose.dev.yaml');
