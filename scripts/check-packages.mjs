@@ -1,16 +1,15 @@
-// Checks what users get from `npm install`, not the work tree. Makes a release, checks its packages with publint and attw, and installs the
-// tarballs into separate projects. There it loads every entry by `import`, by `require`, which fails for a graph with a top-level await, and by both
-// in one process. It runs each bin, a small service as an ES module and as CommonJS, a service with a health route for each Terminus, and the
-// contract specs of the Nest layer on the lowest and newest Nest, in both forms, with both test runners. It runs the commands of docs/install.md
-// in existing applications, the tutorial, and Apache's Java client against the installed `rocketmq dev`, and checks the license and the pages that each README names.
-// Usage: node scripts/check-packages.mjs              what continuous integration runs
-//        node scripts/check-packages.mjs <pattern>    only the checks whose names match, such as `console` or `pnpm`
-//        TEST_LONG=1 node scripts/check-packages.mjs  the other combinations of Nest, form and runner, and of Nest and Terminus; more applications; a registry
-import { copyFileSync, cpSync, existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+// Checks what users install, not the work tree. Makes a release, and installs its full package into separate projects: with the commands of the
+// tutorial under npm and pnpm, and with those of docs/install.md in existing applications. There it runs the generators, loads every entry by
+// `import`, by `require`, which fails for a graph with a top-level await, and by both in one process. It also runs a small service as an ES module and
+// as CommonJS, a health route, the contract specs of the Nest layer and Apache's Java client, and checks the license and the pages of each README.
+// Usage: node scripts/check-packages.mjs              what continuous integration runs: one case of each kind
+//        node scripts/check-packages.mjs <pattern>    only the checks whose names match, such as `tutorial` or `pnpm`
+//        TEST_LONG=1 node scripts/check-packages.mjs  the other cases: more versions, forms and package managers, the separate packages, and publishing
+import { copyFileSync, cpSync, existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { dirname, join, resolve } from 'node:path';
+import { dirname, join } from 'node:path';
 import { manifest } from './build/tree.mjs';
-import { fullTarballName, withFullImports } from './full-package.mjs';
+import { fullTarballName, PARTS, withFullImports } from './full-package.mjs';
 import { runApplication } from './packages/applications.mjs';
 import {
   applications,
@@ -22,13 +21,16 @@ import {
 } from './packages/combinations.mjs';
 import { runConsole } from './packages/console.mjs';
 import { runFull } from './packages/full.mjs';
+import { generators, runGenerators } from './packages/generators.mjs';
 import { filesOf } from './packages/imports.mjs';
-import { install, installsFullPackage, newApplication, serversWay, ways } from './packages/installs.mjs';
+import { installsFullPackage, serversWay } from './packages/installs.mjs';
 import { runJavaClient } from './packages/java-client.mjs';
 import { compile, emptyProject, nestOf, project, run, runContract, withoutSlowStart } from './packages/projects.mjs';
 import { runRegistry } from './packages/registry.mjs';
+import { checkRelease, compareWithWorkspaces, makeRelease, tarballName } from './packages/release-files.mjs';
 import { environmentWith } from './packages/toolchain.mjs';
-import { runTutorial } from './packages/tutorial.mjs';
+import { runTrustedPublishing } from './packages/trusted-publishing.mjs';
+import { createApplication, runTutorial } from './packages/tutorial.mjs';
 
 const libraries = ['libs/rocketmq-core', 'libs/nest-rocketmq'];
 /** The servers and their library, which are ES modules only. */
@@ -39,13 +41,12 @@ const consoleWorkspace = 'apps/console';
 const AT_ONCE = 2;
 const folder = mkdtempSync(join(tmpdir(), 'packages-'));
 const release = join(folder, 'release');
-const tarballOf = (workspace) => join(release, `${manifest(workspace).name}-${manifest(workspace).version}.tgz`);
+const tarballOf = (workspace) => join(release, tarballName(workspace));
+const fullTarball = join(release, fullTarballName());
+const hasFullPackage = (path) => existsSync(join(path, 'node_modules/nest-rocketmq/core'));
 
 /** Writes a program into a project, with the imports that fit its packages. */
-function writeProgram(path, name, code) {
-  const isFull = existsSync(join(path, 'node_modules/nest-rocketmq/core'));
-  writeFileSync(join(path, name), isFull ? withFullImports(code) : code);
-}
+const writeProgram = (path, name, code) => writeFileSync(join(path, name), hasFullPackage(path) ? withFullImports(code) : code);
 
 /** Runs tasks in parallel and prints the lines that they return. After a failure it runs the rest, and then throws. */
 async function each(tasks) {
@@ -70,6 +71,13 @@ async function judge(path) {
   await run('npx', ['publint', '--strict', tarballOf(path)]);
   if (!programs.includes(path)) await run('npx', ['attw', '--no-color', '--no-emoji', tarballOf(path)]);
   return `nothing is wrong with ${path}`;
+}
+
+async function judgeFull() {
+  await run('npx', ['publint', '--strict', fullTarball]);
+  const onlyModules = Object.keys(manifest(programs[0]).exports).map((entry) => `server${entry.slice(1)}`);
+  await run('npx', ['attw', fullTarball, '--no-color', '--no-emoji', '--exclude-entrypoints', ...onlyModules]);
+  return 'nothing is wrong with the full package';
 }
 
 async function loadEntries(path) {
@@ -119,23 +127,27 @@ async function checkApplication(application, at) {
   return lines.join('\n');
 }
 
-/** What a new user does: `nest new`, the README's command, and the tutorial. */
-async function followTutorial() {
-  const application = await newApplication(join(folder, 'tutorial'));
-  copyFileSync(join(release, fullTarballName()), join(application, fullTarballName()));
-  const began = performance.now();
-  await install(application, ways.npm, await environmentWith());
-  const lines = [`${ways.npm} took ${((performance.now() - began) / 1000).toFixed(0)} s`, await loadEntries(application)];
-  checkContent(application, 'libs/nest-rocketmq');
-  lines.push(await runTutorial(application), await runJavaClient(application), await runService(application));
+/** Does what a new user does: follows the tutorial, and then runs generators. @returns the application, and lines for the log */
+async function followTutorial(manager, chosenGenerators) {
+  const tools = { manager, env: await environmentWith(manager === 'pnpm' ? { manager: 'pnpm@12' } : {}) };
+  const path = await createApplication(join(folder, manager), fullTarball, tools);
+  return { path, lines: [await runTutorial(path, tools), await runGenerators(path, chosenGenerators, tools)] };
+}
+
+async function checkWithNpm() {
+  const { path, lines } = await followTutorial('npm', generators);
+  for (const [part] of PARTS) checkContent(join(path, 'node_modules/nest-rocketmq', part));
+  for (const check of [loadEntries, checkClient, runJavaClient, runService]) lines.push(await check(path));
   return lines.join('\n');
 }
 
+const checkWithPnpm = async (chosenGenerators) => (await followTutorial('pnpm', chosenGenerators)).lines.join('\n');
+
 /** Checks that a service that only uses the client loads no server. Consumers share the layer `filter`, to evaluate each other's SQL92. */
 async function checkClient(path) {
-  for (const entry of ['rocketmq-core/client', 'nest-rocketmq']) {
+  for (const entry of [hasFullPackage(path) ? 'nest-rocketmq/core/client' : 'rocketmq-core/client', 'nest-rocketmq']) {
     const server = (await filesOf(path, entry)).find((url) =>
-      /\/rocketmq-core\/dist\/src\/(broker|namesrv|service|store)\/|rocketmq-grpc|protobufjs/.test(url),
+      /rocketmq[-/](core\/dist\/src\/(broker|namesrv|service|store)|grpc)\/|protobufjs/.test(url),
     );
     if (server !== undefined) throw new Error(`the import of ${entry} loads ${server}`);
   }
@@ -154,17 +166,17 @@ async function runHealth(path) {
   return `/health is up, degraded and down with Nest ${core} and Terminus ${health}, as an ES module and as CommonJS`;
 }
 
-function checkContent(path, workspace) {
-  const installed = join(path, 'node_modules', manifest(workspace).name);
+/** @param installed the folder of a package, or of a part of the full one */
+function checkContent(installed) {
   for (const name of ['LICENSE', 'NOTICE'])
     if (readFileSync(join(installed, name), 'utf8') !== readFileSync(name, 'utf8'))
-      throw new Error(`${name} of ${workspace} is not that of the repository`);
+      throw new Error(`${name} of ${installed} is not that of the repository`);
   // A registry shows only the README, so relative links would be dead.
   const readme = readFileSync(join(installed, 'README.md'), 'utf8');
   const link = /\]\((?!https?:|#)[^)]*\)/.exec(readme)?.[0];
-  if (link !== undefined) throw new Error(`the README of ${workspace} has the relative link ${link}`);
+  if (link !== undefined) throw new Error(`the README of ${installed} has the relative link ${link}`);
   for (const [, page] of readme.matchAll(/`(docs\/[^`]+)`/g))
-    if (!existsSync(join(installed, page))) throw new Error(`the README of ${workspace} names ${page}, which is not in the package`);
+    if (!existsSync(join(installed, page))) throw new Error(`the README of ${installed} names ${page}, which is not in the package`);
   checkLinks(join(installed, 'docs'));
 }
 
@@ -178,33 +190,19 @@ function checkLinks(folder) {
   }
 }
 
-/** Checks that `nest g` finds the collection of the installed library, and that the generated code compiles. */
-async function checkSchematics(path) {
-  const collection = Object.keys(JSON.parse(readFileSync('libs/nest-rocketmq/schematics/collection.json', 'utf8')).schematics);
-  mkdirSync(join(path, 'src'));
-  writeFileSync(join(path, 'nest-cli.json'), '{ "sourceRoot": "src" }');
-  writeFileSync(join(path, 'src/app.module.ts'), "import { Module } from '@nestjs/common';\n\n@Module({})\nexport class AppModule {}\n");
-  for (const name of collection)
-    await run(process.execPath, [resolve('node_modules/@nestjs/cli/bin/nest.js'), 'g', '-c', 'nest-rocketmq', name, `made-${name}`], {
-      cwd: path,
-    });
-  const made = readFileSync(join(path, 'src/app.module.ts'), 'utf8').match(/from '\.\/made-/g) ?? [];
-  if (made.length !== collection.length) throw new Error(`nest g put ${made.length} of ${collection.length} classes into the module`);
-  await compile(path, ['src/app.module.ts']);
-  return `nest g makes ${collection.join(', ')} with the installed package`;
-}
+const installedIn = (path, workspace) => join(path, 'node_modules', manifest(workspace).name);
 
-async function checkComplete(tarballs) {
-  const path = await project(join(folder, 'with-all'), { dependencies: { ...nestOf(), '@nestjs/terminus': '^12' } }, tarballs);
-  const loaded = await loadEntries(path);
-  for (const workspace of [...libraries, gateway, ...programs]) checkContent(path, workspace);
-  return [loaded, await checkClient(path), await runGateway(path, true), await runHealth(path), await checkSchematics(path)].join('\n');
+async function checkSeparate(workspaces) {
+  const dependencies = { ...nestOf(), '@nestjs/terminus': '^12' };
+  const path = await project(join(folder, 'separate'), { dependencies }, workspaces.map(tarballOf));
+  for (const workspace of workspaces) checkContent(installedIn(path, workspace));
+  return [await loadEntries(path), await checkClient(path), await runGateway(path, true), await runHealth(path)].join('\n');
 }
 
 /** The console needs only the tarball of rocketmq-core beside its own. */
 async function checkConsole() {
   const path = await project(join(folder, 'console'), { dependencies: {} }, [libraries[0], consoleWorkspace].map(tarballOf));
-  checkContent(path, consoleWorkspace);
+  checkContent(installedIn(path, consoleWorkspace));
   return [await runConsole(path), await judge(consoleWorkspace)].join('\n');
 }
 
@@ -217,46 +215,45 @@ async function checkServers() {
   return 'the command of the manual installs the server programs';
 }
 
-async function checkRelease() {
-  await run('npx', ['publint', '--strict', join(release, fullTarballName())]);
-  await run('sha256sum', ['--check', 'SHA256SUMS'], { cwd: release });
-  await run('helm', ['lint', `rocketmq-${manifest('.').version}.tgz`], { cwd: release });
-  await run('npm', ['pack', '--workspaces', '--dry-run', '--ignore-scripts']);
-  return 'the release has its checksums and its chart, and npm packs the workspaces';
-}
+const named = (kind, rows, check) => rows.map((row, at) => [`${kind} ${JSON.stringify(row)}`, () => check(row, at)]);
+const contract = (row, at, vitest) => runContract(join(folder, `contract-${at}`), row, { tarball: fullTarball, vitest });
 
-/** @returns [name, task] of each check */
-async function checks() {
+/** @returns [name, task] of each check, the longest first */
+const ciChecks = () => [
+  ['tutorial npm', checkWithNpm],
+  ...named('application', applications, checkApplication),
+  ['tutorial pnpm', () => checkWithPnpm(generators.slice(0, 1))],
+  ...named('contract', combinations, contract),
+  ['lint', judgeFull],
+  ['servers', checkServers],
+  ['release', () => checkRelease(release)],
+];
+
+async function longChecks() {
   const workspaces = [...libraries, gateway, ...programs];
-  // Only the libraries and their required dependencies.
-  const alone = libraries.map(tarballOf);
   const vitest = await project(join(folder, 'vitest'), { dependencies: { vitest: VITEST } });
-  const contract = (one, at) => runContract(join(folder, `contract-${at}`), one, { tarballs: alone, vitest });
-  const health = async ({ nest, terminus }, at) =>
-    runHealth(await project(join(folder, `health-${at}`), { dependencies: { ...nestOf(nest), '@nestjs/terminus': terminus } }, alone));
-  const named = (kind, rows, check) => rows.map((row, at) => [`${kind} ${JSON.stringify(row)}`, () => check(row, at)]);
-  if (process.env.TEST_LONG)
-    return [
-      ['registry', () => runRegistry(join(folder, 'registry'), release)],
-      ...named('application', furtherApplications, checkApplication),
-      ...named('health', furtherHealthChecks, health),
-      ...named('contract', furtherCombinations, contract),
-    ];
+  const health = async ({ nest, terminus }, at) => {
+    const dependencies = { ...nestOf(nest), '@nestjs/terminus': terminus };
+    return runHealth(await project(join(folder, `health-${at}`), { dependencies }, [fullTarball]));
+  };
   return [
-    ['tutorial', followTutorial],
-    ...named('application', applications, checkApplication),
-    ...named('lint', workspaces, judge),
-    ['release', checkRelease],
-    ['complete', () => checkComplete(workspaces.map(tarballOf))],
+    ['registry', () => runRegistry(join(folder, 'registry'), release)],
+    ...named('application', furtherApplications, checkApplication),
+    ['generators pnpm', () => checkWithPnpm(generators.slice(1))],
+    ['separate', () => checkSeparate(workspaces)],
     ['console', checkConsole],
-    ['servers', checkServers],
-    ...named('contract', combinations, contract),
+    ...named('lint', workspaces, judge),
+    ['workspaces', () => compareWithWorkspaces(release, [...workspaces, consoleWorkspace])],
+    ['trusted publishing', () => runTrustedPublishing(release)],
+    ...named('health', furtherHealthChecks, health),
+    ...named('contract', furtherCombinations, (row, at) => contract(row, at, vitest)),
   ];
 }
 
-const wanted = (await checks()).filter(([name]) => new RegExp(process.argv[2] ?? '').test(name));
+const checks = process.env.TEST_LONG ? await longChecks() : ciChecks();
+const wanted = checks.filter(([name]) => new RegExp(process.argv[2] ?? '').test(name));
 if (wanted.length === 0) throw new Error(`no check matches ${process.argv[2]}`);
-await run(process.execPath, ['scripts/release.mjs', '--out', release]);
+await makeRelease(release);
 await each(wanted.map(([, task]) => task));
 // After a failure the projects stay, for inspection.
 rmSync(folder, { recursive: true, force: true });

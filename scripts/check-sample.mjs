@@ -1,6 +1,6 @@
-// Copies the order service out for each database, as its README says. Each copy must install, pass its linter and its tests, and take an order, both
-// under `npm start` and as its Dockerfile builds it.
-// Usage: node scripts/check-sample.mjs [postgres|mysql]
+// Copies the order service out, as its README says. The copy must install, pass its linter and its tests, and take an order, both under `npm start`
+// and as its Dockerfile builds it.
+// Usage: node scripts/check-sample.mjs [postgres|mysql]      the default is postgres; the long set checks mysql
 import assert from 'node:assert/strict';
 import { cpSync, mkdtempSync, readFileSync, renameSync, statSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -17,6 +17,12 @@ const CONFIRMATION_TIMEOUT_MS = 60_000;
 async function whileRunning(command, options, use) {
   const terminal = new Terminal(command, options);
   await use(terminal).finally(() => terminal.stop());
+}
+
+/** A failure waits for the other tasks, so that their servers are stopped. */
+async function sideBySide(...tasks) {
+  await Promise.allSettled(tasks);
+  await Promise.all(tasks);
 }
 
 /** Places an order, and waits until its message has confirmed it. */
@@ -98,9 +104,10 @@ async function checkCopy(database, cwd) {
     const rocketmq = `${manifest(cwd).scripts.rocketmq} --namesrvPort ${namesrvPort} ${ports}`;
     await npm('pkg', 'set', `scripts.rocketmq=${rocketmq}`);
 
-    await npm('run', 'lint');
-    await npm('test');
-    await checkDevelopment(cwd);
+    await sideBySide(
+      npm('test'),
+      npm('run', 'lint').then(() => checkDevelopment(cwd)),
+    );
     // `npm start` has built the entities, which `npm run migration` would do again.
     const typeorm = ['exec', '--', 'typeorm', 'migration:generate', '--dataSource', 'dist/database/data-source.js', '--check', 'none'];
     assert.match(await npm(...(database === 'mysql' ? typeorm : ['run', 'migration'])), /No schema changes|No changes in database schema/);
@@ -111,14 +118,12 @@ async function checkCopy(database, cwd) {
   console.log(`the copy for ${database} installs, passes its linter and tests, and takes an order in development and in production`);
 }
 
-const databases = process.argv.length > 2 ? process.argv.slice(2) : ['postgres', 'mysql'];
+const [database = 'postgres'] = process.argv.slice(2);
 const folder = mkdtempSync(join(tmpdir(), 'my shop-'));
-const copy = (database, ...flags) => run('npm', ['run', 'copy-sample', '--', join(folder, database), ...flags]);
-await Promise.all(databases.map((database) => copy(database, ...(database === 'postgres' ? [] : ['--database', database]))));
-await assert.rejects(copy(databases[0]), /is not an empty directory/);
+const copy = (name, ...flags) => run('npm', ['run', 'copy-sample', '--', join(folder, name), ...flags]);
+await copy(database, ...(database === 'postgres' ? [] : ['--database', database]));
+await assert.rejects(copy(database), /is not an empty directory/);
 await assert.rejects(copy('other', '--database', 'oracle'), /usage: /);
-// A failure waits for the other copy, so that its servers are stopped.
-const results = await Promise.allSettled(databases.map((database) => checkCopy(database, join(folder, database))));
-const errors = results.flatMap(({ reason }) => reason ?? []);
-if (errors.length > 0) throw new AggregateError(errors, `failed to check the copies in ${folder}`);
+await checkCopy(database, join(folder, database));
+// After a failure the copy stays, for inspection.
 await run('rm', ['-r', folder]);

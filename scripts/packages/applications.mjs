@@ -69,7 +69,7 @@ async function buildAndRun({ nest, isMonorepo, hasMismatch }, shell) {
  * @param application a row of combinations.mjs @returns its folder, and a line for the log
  */
 export async function runApplication(folder, application, { env, release }) {
-  const { nest, node, manager, way, platform, isMonorepo } = application;
+  const { nest, node = process.versions.node, manager = 'npm', way, platform, isMonorepo } = application;
   mkdirSync(folder);
   const dependencies = dependenciesOf(application);
   const path = emptyProject(join(folder, 'application'), { dependencies, type: 'commonjs' });

@@ -1,6 +1,6 @@
 // Installs the packages with the commands of the manual, into applications outside of this clone.
 import assert from 'node:assert/strict';
-import { appendFileSync, mkdirSync, readFileSync, realpathSync, symlinkSync } from 'node:fs';
+import { appendFileSync, readFileSync, realpathSync, symlinkSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { join, resolve } from 'node:path';
 import { manifest } from '../build/tree.mjs';
@@ -33,14 +33,6 @@ export const ways = { npm, pnpm, yarn, git, ...earlierWays };
 export const serversWay = tarballs;
 export const installsFullPackage = (way) => ways[way].includes(fullTarballName());
 
-/** @returns the folder of an application that the Nest CLI has made */
-export async function newApplication(path) {
-  mkdirSync(path);
-  const cli = resolve('node_modules/@nestjs/cli/bin/nest.js');
-  await run(process.execPath, [cli, 'new', 'shop', '--skip-install', '--skip-git', '--package-manager', 'npm'], { cwd: path });
-  return join(path, 'shop');
-}
-
 /** Runs a command of the manual in an application, beside which this clone is `../rocketmq`. */
 export async function install(application, command, env) {
   symlinkSync(resolve('.'), join(application, '../rocketmq'));
@@ -57,7 +49,7 @@ export async function install(application, command, env) {
     const before = locked();
     await run('npm', ['ci', '--dry-run'], { cwd: application, env });
     await run('npm', ['install'], { cwd: application, env });
-    // It may remove some: npm prunes an optional peer of the tools that `nest new` lists.
+    // It may remove some, because npm prunes optional peers.
     const added = locked().filter((path) => !before.includes(path));
     assert.deepEqual(added, []);
   }

@@ -22,6 +22,7 @@ export async function environmentWith({ node, manager } = {}) {
     // Where CI is set, pnpm and yarn refuse to write a lock file.
     CI: 'false',
     NO_COLOR: '1',
+    FORCE_COLOR: undefined,
     npm_config_prefer_offline: 'true',
     npm_config_audit: 'false',
     npm_config_fund: 'false',

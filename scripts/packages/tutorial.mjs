@@ -1,23 +1,49 @@
 // Follows docs/start.md block by block, as a reader does. A `ts` block is the file that its first line names, an `sh` block has commands, and each line
-// of a `text` block has to appear in the output of the shop or of the test. Only the ports, the folder of the data and a time limit differ from the page.
+// of a `text` block has to appear in the output of the shop or of the test. Only the source of the Nest CLI, the ports, the folder of the data and a time
+// limit differ from the page.
 import assert from 'node:assert/strict';
-import { readFileSync, writeFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { copyFileSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { basename, join, resolve } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { ways } from './installs.mjs';
 import { run } from './projects.mjs';
 import { freePort, Terminal, TIMEOUT_MS } from './terminal.mjs';
 
-/** What the caller has done already. */
-const PREPARATION = ['npx @nestjs/cli new shop --package-manager npm', 'cd shop', ways.npm];
+/** Takes the place of the download by `npx` or `pnpm dlx`, which the settings of a machine may forbid. */
+const NEST_CLI = `node "${resolve('node_modules/@nestjs/cli/bin/nest.js')}"`;
+
+const page = readFileSync('docs/start.md', 'utf8');
+const blocks = [...page.matchAll(/^```(\w*)\n([^]*?)^```$/gm)].map(([, language, text]) => ({ language, text }));
+/** The page has such a block for each package manager. */
+const createsApplication = ({ text }) => text.includes(' --package-manager ');
+
+/** With pnpm, the page says to type its name in place of `npm` and `npx`. Unlike npm, pnpm passes flags to a script without `--`. */
+export const typedWith = (manager, command) => (manager === 'npm' ? command : command.replace(/^np[mx]/, manager).replace(' -- ', ' '));
+
+/** Runs the commands of the first step in a new folder. @returns the folder of the application */
+export async function createApplication(folder, tarball, { manager, env }) {
+  mkdirSync(folder);
+  let cwd = folder;
+  const { text } = blocks.find((block) => block.text.includes(` --package-manager ${manager}\n`));
+  for (const command of text.trimEnd().split('\n')) {
+    if (command.startsWith('cd ')) {
+      cwd = join(cwd, command.slice('cd '.length));
+      copyFileSync(tarball, join(cwd, basename(tarball)));
+    } else {
+      await new Terminal(command.replace(/^(npx|pnpm dlx) @nestjs\/cli/, NEST_CLI), { cwd, env, timeoutMs: 3 * TIMEOUT_MS }).succeeds();
+    }
+  }
+  return cwd;
+}
 
 class Reader {
   /** In the order of their start. */
   terminals = [];
   #options;
+  #manager;
 
-  constructor(application) {
-    this.#options = { cwd: application, env: { ...process.env, NO_COLOR: '1', FORCE_COLOR: undefined } };
+  constructor(application, { manager, env }) {
+    this.#options = { cwd: application, env };
+    this.#manager = manager;
   }
 
   async follow(language, text) {
@@ -34,7 +60,6 @@ class Reader {
 
   async #type(command) {
     const { env, cwd } = this.#options;
-    if (PREPARATION.includes(command)) return;
     if (command === 'npx rocketmq dev') {
       const ports = ['namesrv', 'broker', 'console', 'management'].map((name) => `--${name}Port 0`).join(' ');
       this.addresses = JSON.parse(await this.#open(`${command} ${ports} --temporary --json`).shows('"namesrvAddr"'));
@@ -47,19 +72,19 @@ class Reader {
       assert.ok(this.lastSent, `${command} got the answer ${answer}`);
     } else {
       assert.match(command, /^npm test\b/, `the check does not know the command ${command}`);
-      await this.#open(`${command} --hookTimeout ${TIMEOUT_MS}`).succeeds();
+      await this.#open(`${command} -- --hookTimeout ${TIMEOUT_MS}`).succeeds();
     }
   }
 
   #open(command, variables = {}) {
     const { env, cwd } = this.#options;
-    this.terminals.push(new Terminal(command, { cwd, env: { ...env, ...variables } }));
+    this.terminals.push(new Terminal(typedWith(this.#manager, command), { cwd, env: { ...env, ...variables } }));
     return this.terminals.at(-1);
   }
 }
 
 /** Asks for what the page of the console at the tutorial's link shows: the last order, and no other. */
-async function findDeadLetter(page, { addresses, lastSent }) {
+async function findDeadLetter({ addresses, lastSent }) {
   const [, query] = /<http:\/\/127\.0\.0\.1:8082\/#\/(dead-letters\?[^>]+)>/.exec(page);
   const list = async () => (await (await fetch(new URL(`api/${query}`, addresses.console))).json()).messages;
   // The shop logs a dead letter before the broker has it. The time limit of the terminal ends the wait.
@@ -73,14 +98,13 @@ async function findDeadLetter(page, { addresses, lastSent }) {
   assert.ok(page.includes(`\`${reason}\``), `the tutorial does not name the reason of the dead letter: ${reason}`);
 }
 
-/** @param application a folder from `nest new`, with the packages installed @returns a line for the log */
-export async function runTutorial(application) {
-  const page = readFileSync('docs/start.md', 'utf8');
-  const reader = new Reader(application);
+/** Follows the other steps. @param application the result of `createApplication` @returns a line for the log */
+export async function runTutorial(application, tools) {
+  const reader = new Reader(application, tools);
   try {
-    for (const [, language, text] of page.matchAll(/^```(\w*)\n([^]*?)^```$/gm)) await reader.follow(language, text);
-    await findDeadLetter(page, reader);
-    return 'the tutorial works: a send, a retry, a dead letter in the console, and its test';
+    for (const { language, text } of blocks.filter((block) => !createsApplication(block))) await reader.follow(language, text);
+    await findDeadLetter(reader);
+    return `the tutorial works with ${tools.manager}: a send, a retry, a dead letter in the console, and its test`;
   } finally {
     for (const terminal of reader.terminals.toReversed()) await terminal.stop();
   }
