@@ -73,11 +73,20 @@ async function judge(path) {
   return `nothing is wrong with ${path}`;
 }
 
+/** attw takes seconds for each entry point, so continuous integration checks one of each kind. */
+const TYPICAL_ENTRIES = ['.', 'core/client', 'console'];
+const attwOfFull = (...flags) => run('npx', ['attw', fullTarball, '--no-color', '--no-emoji', ...flags]);
+
 async function judgeFull() {
   await run('npx', ['publint', '--strict', fullTarball]);
-  const onlyModules = Object.keys(manifest(programs[0]).exports).map((entry) => `server${entry.slice(1)}`);
-  await run('npx', ['attw', fullTarball, '--no-color', '--no-emoji', '--exclude-entrypoints', ...onlyModules]);
+  await attwOfFull('--entrypoints', ...TYPICAL_ENTRIES);
   return 'nothing is wrong with the full package';
+}
+
+async function judgeFurtherEntries() {
+  const onlyModules = Object.keys(manifest(programs[0]).exports).map((entry) => `server${entry.slice(1)}`);
+  await attwOfFull('--exclude-entrypoints', ...TYPICAL_ENTRIES, ...onlyModules);
+  return 'nothing is wrong with the other entry points of the full package';
 }
 
 async function loadEntries(path) {
@@ -242,6 +251,7 @@ async function longChecks() {
     ['generators pnpm', () => checkWithPnpm(generators.slice(1))],
     ['separate', () => checkSeparate(workspaces)],
     ['console', checkConsole],
+    ['lint full', judgeFurtherEntries],
     ...named('lint', workspaces, judge),
     ['workspaces', () => compareWithWorkspaces(release, [...workspaces, consoleWorkspace])],
     ['trusted publishing', () => runTrustedPublishing(release)],

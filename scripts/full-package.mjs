@@ -68,8 +68,10 @@ function rewriteImports(folder) {
 export const packFull = (folder, fields = {}) =>
   withStaging((staging) => {
     for (const [part, project] of PARTS) {
-      const { name, version, type, sideEffects } = manifest(project);
-      copyPackage(project, join(staging, part), project === MAIN ? { ...fullManifest(), ...fields } : { name, version, type, sideEffects });
+      // The resolution `node10` finds `nest-rocketmq/console` by the `main` and `types` of that folder.
+      const { name, version, type, sideEffects, main, types } = manifest(project);
+      const own = project === MAIN ? { ...fullManifest(), ...fields } : { name, version, type, sideEffects, main, types };
+      copyPackage(project, join(staging, part), own);
     }
     rewriteImports(staging);
     packCopies(staging, ['.'], staging);
