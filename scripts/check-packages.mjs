@@ -73,8 +73,8 @@ async function judge(path) {
   return `nothing is wrong with ${path}`;
 }
 
-/** attw takes seconds for each entry point, so continuous integration checks one of each kind. */
-const TYPICAL_ENTRIES = ['.', 'core/client', 'console'];
+/** attw takes seconds for each entry point, so continuous integration checks the main one and that of one part. */
+const TYPICAL_ENTRIES = ['.', 'console'];
 const attwOfFull = (...flags) => run('npx', ['attw', fullTarball, '--no-color', '--no-emoji', ...flags]);
 
 async function judgeFull() {
@@ -146,7 +146,7 @@ async function followTutorial(manager, chosenGenerators) {
 async function checkWithNpm() {
   const { path, lines } = await followTutorial('npm', generators);
   for (const [part] of PARTS) checkContent(join(path, 'node_modules/nest-rocketmq', part));
-  for (const check of [loadEntries, checkClient, runJavaClient, runService]) lines.push(await check(path));
+  for (const check of [loadEntries, checkClient, runJavaClient]) lines.push(await check(path));
   return lines.join('\n');
 }
 
@@ -243,7 +243,8 @@ async function longChecks() {
   const vitest = await project(join(folder, 'vitest'), { dependencies: { vitest: VITEST } });
   const health = async ({ nest, terminus }, at) => {
     const dependencies = { ...nestOf(nest), '@nestjs/terminus': terminus };
-    return runHealth(await project(join(folder, `health-${at}`), { dependencies }, [fullTarball]));
+    const path = await project(join(folder, `health-${at}`), { dependencies }, [fullTarball]);
+    return [await runHealth(path), await runService(path)].join('\n');
   };
   return [
     ['registry', () => runRegistry(join(folder, 'registry'), release)],

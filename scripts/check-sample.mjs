@@ -1,6 +1,7 @@
 // Copies the order service out, as its README says. The copy must install, pass its linter and its tests, and take an order, both under `npm start`
 // and as its Dockerfile builds it.
-// Usage: node scripts/check-sample.mjs [postgres|mysql]      the default is postgres; the long set checks mysql
+// Usage: node scripts/check-sample.mjs [mysql|postgres]
+// The default is mysql, because those sources are complete only in a copy. The long set checks postgres, whose sources the other steps test in place.
 import assert from 'node:assert/strict';
 import { cpSync, mkdtempSync, readFileSync, renameSync, statSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -118,7 +119,7 @@ async function checkCopy(database, cwd) {
   console.log(`the copy for ${database} installs, passes its linter and tests, and takes an order in development and in production`);
 }
 
-const [database = 'postgres'] = process.argv.slice(2);
+const [database = 'mysql'] = process.argv.slice(2);
 const folder = mkdtempSync(join(tmpdir(), 'my shop-'));
 const copy = (name, ...flags) => run('npm', ['run', 'copy-sample', '--', join(folder, name), ...flags]);
 await copy(database, ...(database === 'postgres' ? [] : ['--database', database]));

@@ -57,7 +57,7 @@ const mismatched = { skipsFirstStep: true, hasMismatch: true };
  * Existing applications. `way` names a command of installs.mjs. With `terminus` the health indicator is checked too. Without `node` and `manager`,
  * they use the Node and the npm of this machine.
  */
-export const applications = [{ nest: '11.0.13', platform: 'express', way: 'npm', terminus: '^11', ...mismatched }];
+export const applications = [{ nest: '11.0.13', platform: 'express', way: 'npm', terminus: '^11' }];
 
 /** For the long run. With the tutorial and the row above they cover each command, each package manager, and each Nest on both platforms. */
 export const furtherApplications = [
@@ -76,7 +76,7 @@ export const furtherApplications = [
   { nest: '12.0.1', platform: 'express', node: '24', manager: 'npm@11', way: 'folders', terminus: '12.0.0', ...mismatched },
 ];
 
-/** Terminus 11 requires Nest 11; Terminus 12 accepts Nest 11 and 12. */
+/** The small service runs in these projects too. Terminus 11 requires Nest 11; Terminus 12 accepts Nest 11 and 12. */
 export const furtherHealthChecks = [
   { nest: '11.0.0', terminus: '11.0.0' },
   { nest: '^11', terminus: '^12' },
