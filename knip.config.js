@@ -30,7 +30,7 @@ export default {
         'tools/**/*.d.mts',
       ],
       ignoreDependencies: [...repeated, ...siteTools, '@nestjs/cli', 'publint', '@arethetypeswrong/cli', 'typedoc-plugin-markdown'],
-      ignoreBinaries: ['java', 'javac', 'mkfifo', 'mvn', 'openssl', 'redis-server', 'wineserver'],
+      ignoreBinaries: ['helm', 'java', 'javac', 'mkfifo', 'mvn', 'openssl', 'redis-server', 'wineserver'],
     },
     'scripts/build': {
       entry: ['{as-dependency,declarations,modules,tarball-addresses}.mjs', 'nest-plugin.cjs'],

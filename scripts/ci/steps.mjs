@@ -135,7 +135,7 @@ export const longSteps = {
     inputs: coreTests('interop/scenarios'),
   },
   packages: ciSteps.packages,
-  sample: ciSteps.sample,
+  sample: { command: 'node scripts/check-sample.mjs postgres', inputs: inputs.sample },
   cluster: { command: built('node scripts/check-cluster.mjs'), inputs: inputs.cluster },
   systems: { command: built('node scripts/check-systems.mjs windows-start alpine'), inputs: inputs.systems },
   services: ciSteps.services,

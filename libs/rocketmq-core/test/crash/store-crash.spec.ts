@@ -1,5 +1,5 @@
 import { Apart, report } from '../kit/apart.js';
-import { SEARCH_TIMEOUT_MS, searches, seed } from '../kit/sizes.js';
+import { SEARCH_TIMEOUT_MS, searches, seed, sizes } from '../kit/sizes.js';
 import { flushes } from './crash-runs.js';
 import { steps } from './store-script.js';
 import type { tasks } from './tasks.js';
