@@ -37,6 +37,7 @@ export async function runTrustedPublishing(release) {
     const registry = `http://127.0.0.1:${server.address().port}/`;
     const env = {
       ...(await environmentWith({ manager: 'npm@11' })),
+      CI: 'true',
       GITHUB_ACTIONS: 'true',
       ACTIONS_ID_TOKEN_REQUEST_URL: `${registry}identity`,
       ACTIONS_ID_TOKEN_REQUEST_TOKEN: 'of-the-job',
