@@ -1,3 +1,4 @@
+import type { PGliteOptions } from '@electric-sql/pglite';
 import { Logger, type OnApplicationShutdown } from '@nestjs/common';
 import type { PgDatabase, PgQueryResultHKT } from 'drizzle-orm/pg-core';
 import { mkdir } from 'node:fs/promises';
@@ -36,12 +37,12 @@ export class Database implements OnApplicationShutdown {
     return new Database(drizzle(pool), () => pool.end());
   }
 
-  static async embedded(folder: string): Promise<Database> {
+  static async embedded(folder: string, options: PGliteOptions = {}): Promise<Database> {
     const { PGlite } = await import('@electric-sql/pglite');
     const { drizzle } = await import('drizzle-orm/pglite');
     const { migrate } = await import('drizzle-orm/pglite/migrator');
     await mkdir(dirname(folder), { recursive: true });
-    const queries = drizzle(await PGlite.create(folder));
+    const queries = drizzle(await PGlite.create(folder, options));
     await migrate(queries, { migrationsFolder });
     return new Database(queries, () => queries.$client.close());
   }

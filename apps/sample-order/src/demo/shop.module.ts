@@ -1,6 +1,5 @@
 import { Module, type DynamicModule } from '@nestjs/common';
 import { ConfigModule } from '@nestjs/config';
-import { DatabaseModule } from '../database/database.module.js';
 import { HealthModule } from '../health/health.module.js';
 import { Carrier } from '../orders/carrier.js';
 import { OrdersModule } from '../orders/orders.module.js';
@@ -9,6 +8,7 @@ import { parseEnvFile } from '../settings.js';
 import { clusterModules } from './cluster-modules.js';
 import { CountingOrdersRepository } from './counting-orders.repository.js';
 import { demoSettings } from './demo-settings.js';
+import { demoDatabase } from './demo-database.js';
 import { DemoModule, hasDemo } from './demo.module.js';
 import { FormerReminderListener } from './former-reminder.listener.js';
 import { FormerTransactionListener } from './former-transaction.listener.js';
@@ -35,7 +35,7 @@ export class ShopModule {
     const pages = hasDemo(process.env) ? [DemoModule] : [];
     return {
       module: ShopModule,
-      imports: [config, DatabaseModule, ...clusterModules(demoSettings()), HealthModule, demoOrders, WeakPointsModule, ...pages],
+      imports: [config, demoDatabase, ...clusterModules(demoSettings()), HealthModule, demoOrders, WeakPointsModule, ...pages],
     };
   }
 }

@@ -1,0 +1,23 @@
+import type { DynamicModule } from '@nestjs/common';
+import { existsSync } from 'node:fs';
+import { join } from 'node:path';
+import { Database } from '../database/database.js';
+import { DatabaseModule } from '../database/database.module.js';
+import { settings, type Settings } from '../settings.js';
+
+/**
+ * PGlite's initdb would take a quarter of the first `npm start`, so a new database is unpacked from an image instead. The image pins an earlier
+ * patch release of PGlite, which the root package.json overrides, because both have the same major version of PostgreSQL.
+ */
+async function open({ DATABASE_URL, DATA_DIR }: Settings): Promise<Database> {
+  if (DATABASE_URL !== undefined) return Database.postgres(DATABASE_URL);
+  const folder = join(DATA_DIR, 'orders');
+  if (existsSync(folder)) return Database.embedded(folder);
+  const { dataDir } = await import('@electric-sql/pglite-prepopulatedfs');
+  return Database.embedded(folder, { loadDataDir: await dataDir() });
+}
+
+export const demoDatabase: DynamicModule = {
+  module: DatabaseModule,
+  providers: [{ provide: Database, inject: [settings.KEY], useFactory: open }],
+};
