@@ -4,7 +4,7 @@
 // exit code other than 0. Without settings the service uses the documented ports, which must be free on this machine.
 import { execFileSync, spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { connect, createServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -148,6 +148,9 @@ async function failToStart(patienceSeconds, setting) {
 }
 
 try {
+  // These files are what Ctrl-C leaves when it interrupts the unpacking of the first database.
+  mkdirSync(join(scratch, 'data/orders'), { recursive: true });
+  for (const file of ['orders.unpacking', 'orders/PG_VERSION']) writeFileSync(join(scratch, 'data', file), '');
   const first = await start(patience.onFreshClone);
   await checkFirstStart(first).finally(() => stop(first, 'SIGTERM'));
   for (const setting of ['HTTP_PORT', 'NAMESRV_PORT']) await failToStart(patience.again, setting);

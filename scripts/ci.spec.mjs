@@ -47,6 +47,10 @@ describe('ci --changed', () => {
     expect(await changed()).toEqual(['check', 0]);
     write('libs/nest-rocketmq/src/index.ts', 'new');
     expect(await changed()).toEqual(['check', 'test:services', 0]);
+    write('libs/rocketmq-core/src/broker/broker.ts', 'new');
+    expect(await changed()).toEqual([...all, 0]);
+    write('libs/rocketmq-core/src/broker/broker.spec.ts', 'new');
+    expect(await changed()).toEqual(['check', 0]);
     write('package-lock.json', '{}');
     write('red', '');
     expect(await changed()).toEqual([...all, 1]);
@@ -75,7 +79,7 @@ describe('ci --changed', () => {
   });
 });
 
-it('has only inputs that select a file, so that a renamed folder cannot drop out of its steps unnoticed', () => {
+it('names only paths that exist as inputs, so that a renamed folder cannot drop out of its steps unnoticed', () => {
   const inputs = [...Object.values(ciSteps), ...Object.values(longSteps)].flatMap((step) => step.inputs.flat());
   const paths = [...new Set([...tooling, ...inputs])].filter((path) => !/[*:]/.test(path));
   expect(paths.filter((path) => !existsSync(path))).toEqual([]);

@@ -6,12 +6,12 @@
 //        node scripts/prepare.mjs install      the tools of contributors
 //        node scripts/prepare.mjs build        everything, with declarations and CommonJS
 //        node scripts/prepare.mjs site         the tools of contributors, and those of the documentation site
-import { spawn } from 'node:child_process';
+import { spawn, spawnSync } from 'node:child_process';
 import { createHash } from 'node:crypto';
 import { once } from 'node:events';
 import { existsSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { installEnvironment, planInstall, withTarballAddresses } from './build/install.mjs';
+import { planInstall, runInstall } from './build/install.mjs';
 import { lock } from './build/lock.mjs';
 import { PAGE, PAGE_ASSETS, publishPage } from './build/page.mjs';
 import { filesUnder, namesIn, projects } from './build/tree.mjs';
@@ -64,10 +64,27 @@ const goals = {
   site: { scope: 'tools', chains: [[siteTools]] },
 };
 
-async function run(title, command, env) {
+/** `start.mjs` forks this script, and the build that it has asked for must not outlive the shop. */
+const isForked = process.send !== undefined;
+const isWindows = process.platform === 'win32';
+/** Stops the running step, and removes what it has left incomplete. */
+let abortStep;
+
+function killTree({ pid }) {
+  if (isWindows) spawnSync('taskkill', ['/pid', String(pid), '/t', '/f']);
+  else process.kill(-pid, 'SIGKILL');
+}
+
+async function run(title, command, env, cleanUp) {
   const began = performance.now();
   console.error(`${title} ...`);
-  const [code] = await once(spawn(command, { env, shell: true, stdio: ['ignore', 2, 2] }), 'close');
+  const child = spawn(command, { env, shell: true, stdio: ['ignore', 2, 2], detached: isForked && !isWindows });
+  abortStep = () => {
+    killTree(child);
+    cleanUp?.();
+  };
+  const [code] = await once(child, 'exit');
+  abortStep = undefined;
   if (code !== 0) throw new Error(`${title} failed: ${command}`);
   console.error(`${title} took ${((performance.now() - began) / 1000).toFixed(0)} s`);
 }
@@ -99,21 +116,20 @@ async function install(scope) {
   const title = { servers: 'installing packages', page: 'installing packages for the console', tools: 'installing packages and tools' }[
     scope
   ];
-  const attempt = (env) => {
-    for (const folder of plan.leftovers) rmSync(folder, { recursive: true, force: true });
-    return run(title, plan.command, env);
+  const removeLeftovers = () => {
+    for (const folder of plan.leftovers) rmSync(folder, { recursive: true, force: true, maxRetries: 3 });
   };
-  try {
-    await attempt(withTarballAddresses(installEnvironment()));
-  } catch {
-    console.error('the registry may keep its tarballs at other addresses, so npm will now ask it for them');
-    await attempt(installEnvironment());
-  }
+  await runInstall((env) => {
+    removeLeftovers();
+    return run(title, plan.command, env, removeLeftovers);
+  });
 }
 
-/** `start.mjs` forks this script. However the shop ends, neither npm nor the build may outlive it. */
 function endWithParent() {
-  const end = () => process.kill(process.platform === 'win32' ? process.pid : -process.pid, 'SIGKILL');
+  const end = () => {
+    abortStep?.();
+    process.exit(1);
+  };
   if (!process.connected) end();
   process.once('disconnect', end).channel.unref();
 }
@@ -137,7 +153,7 @@ function checkNode() {
 
 try {
   checkNode();
-  if (process.send !== undefined) endWithParent();
+  if (isForked) endWithParent();
   if (!Object.hasOwn(goals, process.argv[2])) throw new Error(`usage: node scripts/prepare.mjs ${Object.keys(goals).join(' | ')}`);
   await prepare(goals[process.argv[2]]);
 } catch (error) {

@@ -108,14 +108,26 @@ describe('prepare', () => {
     expect(['runs', 'lints'].filter((name) => existsSync(join(clone, 'node_modules', name)))).toEqual(['runs']);
   });
 
-  itOnPosix('ends a running install when the shop that has started it is gone', async () => {
+  itOnPosix('ends a running install and removes its incomplete packages when the shop that has started it is gone', async () => {
     write('gate', '');
     const run = start('page', [], { detached: true, stdio: ['ignore', 'ignore', 'pipe', 'ipc'] });
     while (!run.output.includes('npm ci')) await once(run.child.stderr, 'data');
+    write('node_modules/@page/draws/package.json', '{}');
     run.child.disconnect();
     // npm has inherited the pipe, so it closes only when npm has ended too.
-    const [[, signal]] = await Promise.all([once(run.child, 'exit'), once(run.child.stderr, 'close')]);
-    expect(signal).toBe('SIGKILL');
+    await Promise.all([once(run.child, 'exit'), once(run.child.stderr, 'close')]);
+    expect(existsSync(join(clone, 'node_modules/@page/draws'))).toBe(false);
+  });
+
+  it('installs again when a killed npm has truncated its record', async () => {
+    write('node_modules/.package-lock.json', '{"packages":');
+    expect(await prepare('install')).toEqual(['npm ci all', 0]);
+  });
+
+  it('restores the link to a workspace that a killed npm has removed', async () => {
+    const withLink = JSON.stringify({ packages: { ...packages, 'node_modules/one': { link: true } } });
+    for (const file of ['package-lock.json', 'node_modules/.package-lock.json']) write(file, withLink);
+    expect(await prepare('install')).toEqual(['npm install all', 0]);
   });
 
   it('installs everything again when the packages are those of another system', async () => {

@@ -6,7 +6,7 @@ import { announceBuild, announceFailure } from './build/page.mjs';
 announceBuild();
 await import('../apps/sample-order/dist/main.js');
 
-// The build has its own process group, which it ends when this process is gone.
+// Ctrl-C does not reach a process in another group. The build notices that this process is gone, and cleans up before it ends.
 const options = { execArgv: [], detached: process.platform !== 'win32', stdio: ['ignore', 2, 2, 'ipc'] };
 const build = fork('scripts/prepare.mjs', ['page'], options).on('exit', (code) => {
   if (code !== 0) announceFailure();

@@ -4,7 +4,7 @@ import { execFileSync } from 'node:child_process';
 import { createHash } from 'node:crypto';
 import { cpSync, existsSync, readdirSync, readFileSync, renameSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
-import { installEnvironment, withTarballAddresses } from '../scripts/build/install.mjs';
+import { runInstall } from '../scripts/build/install.mjs';
 
 /** Generating a client needs neither the native engines, which Prisma would download, nor its check for updates. */
 const OFFLINE = { PRISMA_SCHEMA_ENGINE_BINARY: '/bin/false', PRISMA_QUERY_ENGINE_LIBRARY: '/bin/false', CHECKPOINT_DISABLE: '1' };
@@ -21,7 +21,7 @@ if (!existsSync(target)) {
   rmSync(cwd, { recursive: true, force: true });
   for (const file of files) cpSync(join(source, file), join(cwd, file));
   const flags = ['--legacy-peer-deps', '--ignore-scripts', '--prefer-offline', '--no-audit', '--no-fund'];
-  run('npm', ['ci', ...flags], withTarballAddresses(installEnvironment()));
+  await runInstall((env) => run('npm', ['ci', ...flags], env));
   for (const schema of files.filter((file) => file.endsWith('.prisma')))
     run('node_modules/.bin/prisma', ['generate', `--schema=${schema}`], { ...process.env, ...OFFLINE });
   renameSync(cwd, target);

@@ -5,7 +5,18 @@ import { availableParallelism } from 'node:os';
 import { posix } from 'node:path';
 import { PAGE } from './page.mjs';
 
-const packagesOf = (file) => (existsSync(file) ? JSON.parse(readFileSync(file, 'utf8')).packages : {});
+const packagesOf = (file) => JSON.parse(readFileSync(file, 'utf8')).packages;
+
+/** An npm that was killed may have truncated its record, or removed the link to a workspace in order to create it again. */
+function installedPackages() {
+  try {
+    const entries = Object.entries(packagesOf('node_modules/.package-lock.json'));
+    return Object.fromEntries(entries.filter(([path, { link }]) => !link || existsSync(path)));
+  } catch {
+    return {};
+  }
+}
+
 const fits = (names, name) => names?.some((one) => !one.startsWith('!')) !== true || names.includes(name);
 const isDependency = (path) => path.includes('node_modules/');
 
@@ -25,7 +36,7 @@ function dependenciesOf(workspaces, locked) {
  * @returns undefined when nothing is missing. Otherwise, the command that installs the packages, and the folders to remove before it runs
  */
 export function planInstall(scope) {
-  const [locked, installed] = ['package-lock.json', 'node_modules/.package-lock.json'].map(packagesOf);
+  const [locked, installed] = [packagesOf('package-lock.json'), installedPackages()];
   const entries = Object.values(installed);
   const servers = Object.keys(locked).filter((path) => !isDependency(path) && path !== '' && path !== PAGE);
   const ofServers = dependenciesOf(servers, locked);
@@ -55,17 +66,27 @@ export function planInstall(scope) {
  * The environment of that command. npm unpacks tens of thousands of small files, and its main thread is the bottleneck. On a machine with few
  * cores libuv's four threads would compete with that thread, so there are fewer. The user's own setting takes precedence.
  */
-export const installEnvironment = () => ({
+const installEnvironment = () => ({
   UV_THREADPOOL_SIZE: String(Math.min(4, Math.max(1, availableParallelism() - 1))),
   ...process.env,
 });
 
 /** Adds the variables that make npm load `tarball-addresses.mjs` with the user's own registries. */
-export function withTarballAddresses(env) {
+function withTarballAddresses(env) {
   const settings = Object.entries(JSON.parse(execSync('npm config list --json', { encoding: 'utf8' })));
   return {
     ...env,
     TARBALL_REGISTRIES: JSON.stringify(Object.fromEntries(settings.filter(([name]) => /^(@.+:)?registry$/.test(name)))),
     NODE_OPTIONS: `${env.NODE_OPTIONS ?? ''} --import=${import.meta.resolve('./tarball-addresses.mjs')}`,
   };
+}
+
+/** Runs an install with the derived addresses of the tarballs, and again without them if that fails. @param install gets the environment for npm */
+export async function runInstall(install) {
+  try {
+    await install(withTarballAddresses(installEnvironment()));
+  } catch {
+    console.error('the registry may keep its tarballs at other addresses, so npm will now ask it for them');
+    await install(installEnvironment());
+  }
 }

@@ -24,12 +24,19 @@ const testsOf = (packages, ...folders) => [
 ];
 const coreTests = (...folders) => [core, ...testsOf(['libs/rocketmq-core'], ...folders)];
 const programTests = (...folders) => [programs, ...testsOf(['*'], ...folders)];
-const databaseTests = [libraries, 'README.md', 'docs/nest', ...testsOf(['libs/*'], 'services')];
+const databaseTests = [
+  libraries,
+  'apps/sample-order',
+  sourcesOf('apps/console/src'),
+  'README.md',
+  'docs/nest',
+  ...testsOf(['libs/*'], 'services'),
+];
 
 const inputs = {
   start: [programs, 'README.md', 'scripts', 'tools/browser.mjs'],
   everything: ['.'],
-  code: [['libs', 'apps', 'tools', 'released', 'scripts', ':!*.md']],
+  specs: ['libs', 'apps', 'tools', 'released', 'scripts', 'conf', 'docs', 'README.md'],
   planted: coreTests('simulation', 'listeners', 'crash', 'deployments'),
   disks: [...coreTests('store'), 'libs/rocketmq-core/src'],
   faults: [
@@ -41,11 +48,21 @@ const inputs = {
   cluster: [...servers, 'scripts/*cluster.mjs'],
   systems: [programs, 'scripts/*systems*', 'scripts/start.mjs'],
   deploy: [...programTests('deploy'), 'chart', 'docker', 'Dockerfile', 'docs/deploy.md'],
-  site: ['*.md', 'docs', 'tools/site', ':(glob)tools/*.mjs', libraries, sourcesOf('apps/console/src'), 'bench/results.svg'],
+  site: [
+    '*.md',
+    'docs',
+    'tools/site',
+    ':(glob)tools/*.mjs',
+    libraries,
+    sourcesOf('apps/console/src'),
+    'bench/results.svg',
+    'scripts/public-names.mjs',
+    'libs/rocketmq-core/test/kit',
+  ],
   interop: [...programTests('interop'), 'docs/grpc.md'],
   clients: [...programTests('clients'), 'docs/other-languages.md'],
-  packages: [programs, '*/test/contract/*', '*.md', 'chart', 'scripts', ':(glob)tools/*.mjs'],
-  sample: [programs, 'apps/sample-order', 'scripts'],
+  packages: [programs, '*/test/contract/*', '*.md', 'LICENSE', 'NOTICE', 'chart', 'scripts', ':(glob)tools/*.mjs'],
+  sample: [programs, 'apps/sample-order', 'scripts', ':(glob)tools/*.mjs'],
   outage: [...servers, 'tools/apache', ['bench', ':!*.md', ':!*.svg']],
 };
 
@@ -106,17 +123,17 @@ function stepsOnNode(major) {
     inputs: [...read, 'scripts/with-node.mjs', 'scripts/systems'],
   });
   return {
-    [`node${major}`]: step('quick', 'npm test', inputs.code),
+    [`node${major}`]: step('quick', 'npm test', inputs.specs),
     [`node${major}-services`]: step('ci', npm('test:services'), databaseTests),
   };
 }
 
 /** These run one after the other. A step with the command of CI is larger here, because `TEST_LONG` is set. */
 export const longSteps = {
-  mutations: { command: 'node scripts/mutations/main.mjs', inputs: inputs.code },
+  mutations: { command: 'node scripts/mutations/main.mjs', inputs: inputs.specs },
   ...stepsOnNode(24),
   ...stepsOnNode(26),
-  specs: { command: jest('--selectProjects unit suites extended'), inputs: inputs.code },
+  specs: { command: jest('--selectProjects unit suites extended'), inputs: inputs.specs },
   simulation: searchIn('simulation'),
   listeners: searchIn('listeners'),
   store: searchIn('crash', 'damage'),
@@ -152,5 +169,5 @@ export const longSteps = {
   site: ciSteps.site,
   outage: { command: built('node bench/failover.mjs --only ours --runs 20 --slow-runs 1'), inputs: inputs.outage },
   // `npm run build` does not use the Nest CLI, whose project file must work too.
-  nest: { command: 'node scripts/check-nest-cli.mjs', inputs: [programs, 'scripts/check-nest-cli.mjs'] },
+  nest: { command: 'node scripts/check-nest-cli.mjs', inputs: [programs, 'scripts/check-nest-cli.mjs', 'scripts/packages'] },
 };

@@ -4,10 +4,18 @@ import { createHash } from 'node:crypto';
 import { cpSync, existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 
+const isExclusion = (path) => path.startsWith(':!');
+
 /** @param inputs pathspecs, and lists of pathspecs. An exclusion applies only within its own list */
 function listed(command, inputs) {
-  const outputs = inputs.map((input) => execFileSync('git', [...command, '-z', '--', ...[input].flat()]));
-  return [...new Set(outputs.join('').match(/[^\0]+/g))].sort();
+  const list = (paths) =>
+    paths.length === 0 ? [] : (String(execFileSync('git', [...command, '-z', '--', ...paths])).match(/[^\0]+/g) ?? []);
+  // Git cannot apply the exclusions itself: `ls-files` 2.39 lists nothing when they are combined with a single nested folder.
+  const select = (paths) => {
+    const excluded = new Set(list(paths.filter(isExclusion).map((path) => path.slice(':!'.length))));
+    return list(paths.filter((path) => !isExclusion(path))).filter((path) => !excluded.has(path));
+  };
+  return [...new Set(inputs.flatMap((input) => select([input].flat())))].sort();
 }
 
 const UNTRACKED = ['ls-files', '--others', '--exclude-standard'];

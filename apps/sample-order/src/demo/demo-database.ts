@@ -1,5 +1,5 @@
 import type { DynamicModule } from '@nestjs/common';
-import { existsSync } from 'node:fs';
+import { existsSync, mkdirSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { Database } from '../database/database.js';
 import { DatabaseModule } from '../database/database.module.js';
@@ -12,9 +12,16 @@ import { settings, type Settings } from '../settings.js';
 async function open({ DATABASE_URL, DATA_DIR }: Settings): Promise<Database> {
   if (DATABASE_URL !== undefined) return Database.postgres(DATABASE_URL);
   const folder = join(DATA_DIR, 'orders');
+  // This file exists while the folder is incomplete. No order can have been stored by then.
+  const marker = `${folder}.unpacking`;
+  if (existsSync(marker)) rmSync(folder, { recursive: true, force: true });
   if (existsSync(folder)) return Database.embedded(folder);
+  mkdirSync(DATA_DIR, { recursive: true });
+  writeFileSync(marker, '');
   const { dataDir } = await import('@electric-sql/pglite-prepopulatedfs');
-  return Database.embedded(folder, { loadDataDir: await dataDir() });
+  const database = await Database.embedded(folder, { loadDataDir: await dataDir() });
+  rmSync(marker);
+  return database;
 }
 
 export const demoDatabase: DynamicModule = {

@@ -20,7 +20,7 @@ const conf = { ...access, bindAddress: '127.0.0.1', transactionTimeOut: 500, tra
 
 const asProperties = (values: object) => Object.entries(values).map(([key, value]) => `-D${key}=${String(value)}`);
 
-// Apache's broker meets our client with users in credentials.spec.ts and with TLS in tls.spec.ts; the long set combines both.
+// Apache's broker meets our client with users in credentials.spec.ts and with TLS in tls.long.spec.ts; the long set combines both.
 const clusters = [
   { title: 'our broker with users and TLS', isOurs: true, useTls: true },
   { title: 'Apache’s broker with users and TLS', isOurs: false, useTls: true },
