@@ -16,7 +16,7 @@ const DEMO = [
   'src/pile-up',
   'test/demo.spec.ts',
   'test/demo-settings.spec.ts',
-  'test/pile-up.spec.ts',
+  'test/pile-up.long.spec.ts',
   'test/shop.ts',
   'test/free-port.ts',
   'test/browser',

@@ -54,7 +54,6 @@ const specsByFolder = {
     'stale-offsets',
   ],
   'libs/rocketmq-core/test/deployments': ['deployments', 'failing-key', 'other-members'],
-  'libs/rocketmq-core/test/store': ['store-dump'],
   scripts: ['*'],
 };
 

@@ -9,7 +9,6 @@ import { ClientInstance } from 'rocketmq-core/client';
 import { NameServer } from 'rocketmq-core/namesrv';
 import { eventually, freeListenPort } from 'rocketmq-core/testing';
 import { tethered } from '../../../../libs/rocketmq-core/test/kit/tethered.js';
-import { itInLongSet } from '../../../../libs/rocketmq-core/test/kit/sizes.js';
 
 const repository = resolve(import.meta.dirname, '../../../..');
 const smallStore = { mappedFileSizeCommitLog: 2 ** 24, mappedFileSizeTimerLog: 2 ** 20, maxHashSlotNum: 100, maxIndexNum: 10_000 };
@@ -199,7 +198,7 @@ describe('rocketmq-broker with brokerProcesses', () => {
     expect([command.stderr, uncleanStores()]).toEqual([expect.stringContaining('cannot start: broker-a-2: '), []]);
   });
 
-  itInLongSet('gives up on children that hang, both in a scrape and in a stop', async () => {
+  it('gives up on children that hang, both in a scrape and in a stop', async () => {
     const command = start({ grpcProcess: true });
     const { management, processes } = await command.line('ready');
     for (const { pid } of processes.slice(1)) process.kill(pid, 'SIGSTOP');
@@ -227,7 +226,7 @@ describe('rocketmq-broker with brokerProcesses', () => {
     expect([command.stderr, uncleanStores()]).toEqual(['', []]);
   });
 
-  itInLongSet('causes no warning of Node with more than ten children', async () => {
+  it('causes no warning of Node with more than ten children', async () => {
     const command = start({ brokerProcesses: 11 });
     await command.line('ready');
     expect([await command.signal('SIGTERM'), command.stderr]).toEqual([0, '']);

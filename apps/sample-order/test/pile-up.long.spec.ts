@@ -4,14 +4,13 @@ import { RocketMQConnection } from 'nest-rocketmq';
 import { RocketMQTesting } from 'nest-rocketmq/testing';
 import { runPileUp } from '../src/pile-up/command.js';
 import { Ledger } from '../src/pile-up/ledger.js';
-import { itInLongSet } from '../../../libs/rocketmq-core/test/kit/sizes.js';
 
 const { signal } = new AbortController();
 
 describe('the pile-up command', () => {
   beforeAll(() => void Logger.overrideLogger(['error']));
 
-  itInLongSet('shows that only the move and shared messages let all consumers work on the pile, and loses no message', async () => {
+  it('shows that only the move and shared messages let all consumers work on the pile, and loses no message', async () => {
     const lines: string[] = [];
     await runPileUp(['--messages', '4000'], (line) => lines.push(line), signal);
     expect(lines.join('\n').match(/\d+ queues, \d+ of \d+/g)).toEqual([
