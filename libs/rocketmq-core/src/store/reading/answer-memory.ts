@@ -6,6 +6,12 @@ const kinds = [
 ] as const;
 
 /**
+ * Node allocates smaller buffers as slices of a shared page. The limit does not follow `Buffer.poolSize`, which is eight times as large in
+ * Node 26, because a page that holds only two or three answers puts the same pressure on the collector as separate buffers.
+ */
+const POOLED_SIZE_MIN = 4096;
+
+/**
  * Pool of the buffers that hold the records of an answer until it is sent. Left to the garbage collector, these buffers cost more than the
  * reads: external memory counts as pressure, and V8 answers pressure with full collections.
  *
@@ -19,9 +25,7 @@ export class AnswerMemory {
    *   small ones, and those larger than the largest pooled size
    */
   take(size: number): { readonly bytes: Buffer; readonly release: (() => void) | undefined } {
-    // Node allocates small buffers as slices of a shared page.
-    const isSmall = size < Buffer.poolSize / 2;
-    const kind = isSmall ? undefined : this.kept.find((one) => one.size >= size);
+    const kind = size < POOLED_SIZE_MIN ? undefined : this.kept.find((one) => one.size >= size);
     if (kind === undefined) return { bytes: Buffer.allocUnsafe(size), release: undefined };
     const bytes = kind.free.pop() ?? Buffer.allocUnsafeSlow(kind.size);
     let taken = true;
