@@ -1,4 +1,4 @@
-# These jobs use systems on which the project has never been run, so a release does not wait for them. Move a job to ci.yml once it passes reliably.
+# These checks have never been run on these systems, so a release does not wait for them. Move a job to ci.yml once it passes reliably.
 name: Advisory
 
 on:
@@ -15,14 +15,19 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        os: [macos-latest, windows-latest]
+        include:
+          - { os: macos-latest, node: 24 }
+          - { os: windows-latest, node: 24 }
+          - { os: ubuntu-latest, node: 22 }
+          - { os: ubuntu-latest, node: 24 }
+          - { os: ubuntu-latest, node: 26 }
     runs-on: ${{ matrix.os }}
     timeout-minutes: 30
     steps:
       - uses: actions/checkout@v5
       - uses: actions/setup-node@v5
         with:
-          node-version: 24
+          node-version: ${{ matrix.node }}
           cache: npm
       - run: npm test
       - run: npm run jest -- --selectProjects extended

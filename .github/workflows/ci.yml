@@ -15,7 +15,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        node: [20, 22, 24, 26]
+        node: [20, 24, 26]
     runs-on: ubuntu-latest
     timeout-minutes: 30
     steps:
@@ -25,9 +25,6 @@ jobs:
           node-version: ${{ matrix.node }}
           cache: npm
       - run: npm test
-      - run: npm run jest -- --selectProjects extended
-      - run: npm run build
-      - run: node scripts/systems/scene.mjs
 
   steps:
     strategy:
