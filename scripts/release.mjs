@@ -9,7 +9,7 @@ import { manifest, projects } from './build/tree.mjs';
 import { fullTarballName, packFull } from './full-package.mjs';
 import { ALWAYS_PACKED, copyPackage, packCopies, withStaging, writeManifest } from './staging.mjs';
 
-/** npm's trusted publishing requires that a manifest names the repository whose workflow publishes it. Outside GitHub Actions there is none. */
+/** npm's trusted publishing requires that a manifest names the repository whose workflow publishes it. Outside GitHub Actions, the repository is unknown. */
 function repositoryField({ GITHUB_SERVER_URL: server, GITHUB_REPOSITORY: name }) {
   return server && name ? { repository: { type: 'git', url: `git+${server}/${name}.git` } } : {};
 }

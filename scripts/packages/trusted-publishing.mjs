@@ -1,4 +1,4 @@
-// Publishes a release without a stored token, as a workflow with trusted publishing does. A server on loopback stands in for GitHub, which proves the
+// Publishes a release without a stored token, as a workflow with trusted publishing does. A server on loopback replaces GitHub, which proves the
 // identity of the workflow, and for the registry, which exchanges that proof for a token that is valid for one package.
 import assert from 'node:assert/strict';
 import { once } from 'node:events';

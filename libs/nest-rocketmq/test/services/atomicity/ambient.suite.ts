@@ -4,7 +4,7 @@ import { insert } from '../database/ordinary-code.js';
 import type { World } from '../database/world.js';
 import { helpers, refusal } from './joining.suite.js';
 
-/** Libraries whose `@Transactional()` keeps a context of its own. */
+/** Libraries whose `@Transactional()` keeps its own context. */
 export function ambientDetails(world: World, rival: () => Library, name: string): void {
   describe('@Transactional()', () => {
     const { start, written } = helpers(world, rival);
