@@ -31,7 +31,7 @@ export class KeyTable<Tx> extends Table<Tx, KeySql> implements BatchStore {
   }
 
   run(entry: IdempotencyEntry, work: (transaction?: CallTransaction) => Promise<void>): Promise<IdempotencyResult> {
-    return this.runClaimed((query) => this.claimOne(query, entry), work, { isolationLevel: entry.isolationLevel, defersBegin: true });
+    return this.runClaimed((query) => this.claimOne(query, entry), work, { isolationLevel: entry.isolationLevel });
   }
 
   async claimBatch(entries: readonly IdempotencyEntry[], work: BatchWork, isolationLevel?: IsolationLevel): Promise<void> {
@@ -57,9 +57,9 @@ export class KeyTable<Tx> extends Table<Tx, KeySql> implements BatchStore {
   private async runClaimed(
     claim: (query: Query) => Promise<Partial<KeyClaim> | undefined>,
     work: (transaction: CallTransaction) => Promise<unknown>,
-    { isolationLevel, defersBegin = false }: RunOptions,
+    { isolationLevel }: RunOptions,
   ): Promise<IdempotencyResult> {
-    const result = await this.runner.runOnce(claim, work, { isolationLevel, defersBegin, isListener: true });
+    const result = await this.runner.runOnce(claim, work, { isolationLevel, isListener: true });
     if (typeof result === 'string') return result;
     // After the work, a lost response to COMMIT may hide that the writes are stored, so the keys must stay.
     if (result.stage === 'work') await this.release(result.claimed);

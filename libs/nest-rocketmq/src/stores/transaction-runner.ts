@@ -24,8 +24,6 @@ export interface RunOptions extends DatabaseTransactionOptions {
   /** Rolls the transaction back when it fires. */
   readonly signal?: AbortSignal | undefined;
   readonly isListener?: boolean;
-  /** For `runOnce` with a claim that always sends a statement: the BEGIN may share the round trip of that statement. */
-  readonly defersBegin?: boolean;
 }
 
 /** How far a transaction of `runOnce` came before it failed. */
@@ -148,12 +146,9 @@ export class TransactionRunner<Tx> {
       stage = 'commit';
       return 'ran';
     };
-    const defersBegin = options.defersBegin === true && this.canDeferBegin;
-    return this.begin({ ...options, defersBegin }, claimAndWork).catch((error: unknown) => {
-      if (!(error instanceof ClaimBusyError)) return { error, stage, claimed };
-      // Only the response to a separate BEGIN tells a busy key from an outage, which must not use up an attempt of the message.
-      return defersBegin ? this.runOnce(claim, work, { ...options, defersBegin: false }) : 'in progress';
-    });
+    return this.begin(options, claimAndWork).catch((error: unknown) =>
+      error instanceof ClaimBusyError ? 'in progress' : { error, stage, claimed },
+    );
   }
 
   /**
@@ -189,12 +184,6 @@ export class TransactionRunner<Tx> {
   private trackListener(transaction: ManagedTransaction<Tx>): void {
     this.ofListeners.add(transaction);
     transaction.onEnd(() => this.ofListeners.delete(transaction));
-  }
-
-  /** The round trip matters only while transactions queue for their slots. A late claim must also be noticed before the transaction times out. */
-  private get canDeferBegin(): boolean {
-    const { transactionTimeoutMs = TRANSACTION_TIMEOUT_MS } = this.options;
-    return this.slots.isFull && this.adapter.guard?.deferBegin !== undefined && transactionTimeoutMs > this.owner.waitMaxMs;
   }
 
   private get managed(): ManagedTransaction<Tx> | undefined {
@@ -262,7 +251,6 @@ export class TransactionRunner<Tx> {
     return {
       signal: options.signal,
       isListener: options.isListener === true,
-      defersBegin: options.defersBegin === true,
       isApplication: true,
       isolationLevel,
       timeoutMs,
@@ -306,7 +294,6 @@ export class TransactionRunner<Tx> {
         wait.leave();
         return transaction?.close(failure) ?? failure?.error;
       };
-      if (settings.defersBegin === true) this.adapter.guard?.deferBegin?.(begin);
       wait.admitted
         .then(() => this.owner.scope.run(opener, () => this.adapter.transaction(begin, { isolationLevel, timeoutMs })))
         .then(

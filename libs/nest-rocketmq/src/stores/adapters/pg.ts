@@ -2,7 +2,6 @@ import { EventEmitter } from 'node:events';
 import { InvalidInput } from 'rocketmq-core/client';
 import type { DatabaseAdapter } from '../database-adapter.js';
 import type { FindTransaction, GuardedConnection, Participant } from '../transaction/guard.js';
-import { senderOf } from './pg-begin.js';
 import { hasMethods, ignore, overlay, override, poolOf, textOf, transact } from './pools.js';
 
 /** The part of a `pg` client that is used here. */
@@ -68,8 +67,8 @@ function withCallback(args: unknown[], run: (args: unknown[]) => unknown): unkno
 
 const orEmpty = (result: unknown) => result ?? { rows: [], rowCount: null, fields: [] };
 
-function viewOf(client: PgDriverClient, participant: Participant, send: (args: unknown[]) => Promise<unknown>): PgDriverClient {
-  const run = (args: unknown[]) => participant.run(textOf(args[0]), () => send(args)).then(orEmpty);
+function viewOf(client: PgDriverClient, participant: Participant): PgDriverClient {
+  const run = (args: unknown[]) => participant.run(textOf(args[0]), () => client.query(...args) as Promise<unknown>).then(orEmpty);
   const release = (error?: unknown) => (participant.release() ? client.release(error) : undefined);
   return overlay(client, {
     // Cursors and streams submit themselves.
@@ -92,10 +91,9 @@ async function cancel({ connection, host, port, processID, secretKey }: PgDriver
   await EventEmitter.once(wire, 'end', { signal: AbortSignal.timeout(CANCEL_TIMEOUT_MS) }).finally(() => wire.stream.destroy());
 }
 
-export function pgConnection(client: PgDriverClient, deferredBegin?: string): GuardedConnection {
-  const send = senderOf(client, deferredBegin);
+export function pgConnection(client: PgDriverClient): GuardedConnection {
   return {
-    view: (participant) => viewOf(client, participant, send),
+    view: (participant) => viewOf(client, participant),
     interrupt: () => cancel(client),
     discard: () => {
       // The pool removes a client that is ending. A silent server would never complete that end.
@@ -145,8 +143,6 @@ export const isPgClient = (driver: unknown): boolean => 'connectionParameters' i
 export function pgAdapter<Client extends PgClient>(pool: PgPool<Client>): DatabaseAdapter<Client> {
   if (isPgClient(pool)) throw new InvalidInput('pool', 'pgAdapter requires a pg Pool, but it was given a single Client');
   surviveLostConnections(pool);
-  const deferringWork = new WeakSet<object>();
-  const deferredBegins = new WeakMap<object, string | undefined>();
   return {
     dialect: 'postgres',
     ...poolOf(pool),
@@ -157,16 +153,13 @@ export function pgAdapter<Client extends PgClient>(pool: PgPool<Client>): Databa
       // The pool handles `error` events only of idle clients.
       client.on('error', lose);
       const begin = isolationLevel === undefined ? 'BEGIN' : `BEGIN ISOLATION LEVEL ${isolationLevel}`;
-      // Only a guarded client sends a deferred BEGIN, and `pg-native` is untested.
-      const isDeferred = deferringWork.has(work) && hasMethods(client, 'query', 'end') && 'connection' in client;
-      deferredBegins.set(client, isDeferred ? begin : undefined);
       const release = (hasEnded: boolean) => {
         client.removeListener('error', lose);
         client.release(lost ?? !hasEnded);
       };
       return transact(
         (text) => client.query(text),
-        isDeferred ? [] : [begin],
+        [begin],
         () => work(client),
         release,
       );
@@ -175,10 +168,9 @@ export function pgAdapter<Client extends PgClient>(pool: PgPool<Client>): Databa
     guard: {
       protect: (client, { root }) => {
         if (!hasMethods(client, 'query', 'end')) return undefined;
-        const connection = pgConnection(client as unknown as PgDriverClient, deferredBegins.get(client));
+        const connection = pgConnection(client as unknown as PgDriverClient);
         return { client: connection.view(root) as Client, connection };
       },
-      deferBegin: (work) => void deferringWork.add(work),
       isOrdinaryClient: (client) => Object.is(client, pool),
       intercept: (find) => interceptPgPool(pool, find),
     },

@@ -62,11 +62,6 @@ export interface Protected<Tx> {
 export interface Guard<Tx> {
   /** Routes the statements of a transaction that the library has opened. @returns undefined for an object that is not the library's */
   protect(opened: Tx, transaction: GuardedTransaction): Protected<Tx> | undefined | Promise<Protected<Tx> | undefined>;
-  /**
-   * Lets the adapter send the BEGIN for this work together with its first statement, which must be a claim. The permission is tied to the function,
-   * so an adapter of the application that wraps the work, for example to run SET LOCAL first, gets an ordinary BEGIN.
-   */
-  deferBegin?(work: (opened: Tx) => Promise<unknown>): void;
   /** Makes the application's ordinary client ask `find` before each statement. It is called once for each pool. */
   intercept(find: FindTransaction): void;
   /** Whether the object is the application's ordinary client rather than a transaction. */

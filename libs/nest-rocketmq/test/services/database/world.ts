@@ -67,7 +67,7 @@ export class World {
     const statements =
       this.dialect === 'mysql'
         ? 'information_schema.processlist WHERE upper(info)'
-        : `pg_stat_activity WHERE state = 'active' AND upper(regexp_replace(query, '^BEGIN[^;]*; ', ''))`;
+        : `pg_stat_activity WHERE state = 'active' AND upper(query)`;
     return this.count(`${statements} LIKE 'INSERT%${table.toUpperCase()}%'`);
   }
 
