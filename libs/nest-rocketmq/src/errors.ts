@@ -68,6 +68,14 @@ export function isMissingTopics(error: unknown): error is MissingTopicsError {
   return typeof error === 'object' && error !== null && missingTopics in error;
 }
 
+/**
+ * Code that joined a transaction did something that cannot keep its meaning there. The message names the remedy. The transaction is rolled
+ * back, and this error is the `cause` of the resulting TransactionEndedError.
+ */
+export class JoinRefusedError extends Error {
+  override readonly name = 'JoinRefusedError';
+}
+
 /** Any thrown value as an Error. */
 export function asError(thrown: unknown): Error {
   return thrown instanceof Error

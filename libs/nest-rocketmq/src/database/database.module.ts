@@ -41,7 +41,11 @@ class Tables implements SupervisedStore, OnModuleInit {
     registry: RocketMQListenerRegistry,
     embedded: EmbeddedCluster | undefined,
   ) {
-    this.runner = new TransactionRunner(options.adapter, { ...options, ...transactionReports(options.adapter) });
+    this.runner = new TransactionRunner(options.adapter, {
+      ...options,
+      isRecommended: connection.isRecommended,
+      ...transactionReports(options.adapter),
+    });
     this.pool = new PoolWatch(this.runner, registry, clientLogger(PoolWatch.name, connection.log));
     this.all = new ModuleTables(this.runner, options);
     this.destinations = new Destinations(connection, options.relay, embedded);
@@ -91,7 +95,7 @@ const providersOf = (name: string): Provider[] => [
       options: RocketMQDatabaseOptions,
       registry: RocketMQListenerRegistry,
       embedded?: EmbeddedCluster,
-    ) => new Tables(connection, checkedDatabaseOptions(options), registry, embedded),
+    ) => new Tables(connection, checkedDatabaseOptions(options, connection.isRecommended), registry, embedded),
   },
   { provide: keyTableToken(name), inject: [Tables], useFactory: ({ all }: Tables) => all.keys },
   {

@@ -12,8 +12,8 @@ export interface RocketMQDatabaseOptions {
   readonly adapter: DatabaseAdapter<unknown>;
   /**
    * Whether the application's ordinary repositories, queries and transactions join the open transaction of an idempotent listener, a
-   * transactional send or `database.transaction`. Enabling this is recommended. With the default, false, they commit separately and a
-   * warning is logged.
+   * transactional send or `database.transaction`. If they do not, they commit separately and a warning is logged. Default: true if the
+   * connection has the option `defaults`, and false otherwise.
    */
   readonly joinTransactions?: boolean;
   /** The isolation level of transactions that do not specify one. Default: the default level of the library or the database. */
@@ -47,13 +47,14 @@ function atLeast(field: string, given: unknown, min: number): number | undefined
 }
 
 /** @throws InvalidInput */
-export function checkedDatabaseOptions(options: RocketMQDatabaseOptions) {
+export function checkedDatabaseOptions(options: RocketMQDatabaseOptions, isRecommended: boolean) {
   const adapter = options.adapter as Partial<DatabaseAdapter<unknown>> | undefined;
   if (typeof adapter?.transaction !== 'function' || typeof adapter.query !== 'function' || adapter.dialect === undefined)
     throw new InvalidInput('adapter', 'RocketMQDatabaseModule requires an adapter, such as typeOrmAdapter(dataSource) or pgAdapter(pool)');
+  const joinTransactions = switchOption('joinTransactions', options.joinTransactions, isRecommended);
   const checked = {
-    adapter: options.adapter,
-    joinTransactions: switchOption('joinTransactions', options.joinTransactions, false),
+    adapter: (isRecommended && joinTransactions ? adapter.transparent : undefined) ?? options.adapter,
+    joinTransactions,
     isolationLevel: checkedIsolationLevel(options.isolationLevel),
     transactionTimeoutMs: durationOption('transactionTimeoutMs', options.transactionTimeoutMs, TRANSACTION_TIMEOUT_MS, 1),
     createTables: switchOption('createTables', options.createTables, false),

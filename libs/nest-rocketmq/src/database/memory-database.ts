@@ -1,4 +1,5 @@
 import { AsyncLocalStorage } from 'node:async_hooks';
+import { Logger } from '@nestjs/common';
 import type { Clock, TransactionState } from 'rocketmq-core/client';
 import { TransactionEndedError } from '../errors.js';
 import type { BatchWork } from '../idempotency/batch-store.js';
@@ -7,10 +8,13 @@ import { MemoryIdempotencyStore } from '../idempotency/memory/memory-idempotency
 import type { CallTransaction } from '../listener/rocketmq.context.js';
 import type { OutboxLease, OutboxMessage, OutboxStore } from '../outbox/outbox-store.js';
 import { causeText } from '../stores/outage.js';
+import { runEndHooks, type EndHook } from '../stores/transaction/end-hooks.js';
 import type { LoggedResult } from '../transactions/transaction-log.js';
 
 interface Transaction {
   readonly messages: OutboxMessage[];
+  /** Undefined after the end. */
+  hooks: EndHook[] | undefined;
   failure?: { readonly cause: unknown };
   isCommitted?: boolean;
 }
@@ -64,6 +68,16 @@ export class MemoryDatabase implements IdempotencyStore, OutboxStore<unknown> {
 
   async outside<T>(work: () => PromiseLike<T>): Promise<T> {
     return this.scope.run(undefined, async () => work());
+  }
+
+  afterCommit(work: () => unknown): Promise<void> {
+    return this.afterCompletion((isCommitted) => (isCommitted ? work() : undefined));
+  }
+
+  async afterCompletion(work: EndHook): Promise<void> {
+    const { open } = this;
+    if (open?.hooks === undefined) await this.scope.run(undefined, work, open === undefined);
+    else open.hooks.push(work);
   }
 
   run(entry: IdempotencyEntry, work: (transaction?: CallTransaction) => Promise<void>): Promise<IdempotencyResult> {
@@ -144,7 +158,7 @@ export class MemoryDatabase implements IdempotencyStore, OutboxStore<unknown> {
   }
 
   private async transact<T>(work: (transaction: Transaction) => PromiseLike<T>): Promise<T> {
-    const transaction: Transaction = { messages: [] };
+    const transaction: Transaction = { messages: [], hooks: [] };
     try {
       const result = await this.scope.run(transaction, async () => work(transaction));
       assertOpen(transaction);
@@ -154,6 +168,11 @@ export class MemoryDatabase implements IdempotencyStore, OutboxStore<unknown> {
     } catch (cause) {
       transaction.failure ??= { cause };
       throw cause;
+    } finally {
+      const { hooks = [], isCommitted = false } = transaction;
+      transaction.hooks = undefined;
+      const report = (text: string, error: unknown) => new Logger('RocketMQDatabaseModule').error(`${text}: ${causeText(error)}`);
+      await this.outside(() => runEndHooks(hooks, isCommitted, report));
     }
   }
 

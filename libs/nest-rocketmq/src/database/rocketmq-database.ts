@@ -1,4 +1,4 @@
-import { durationOption } from 'rocketmq-core/client';
+import { durationOption, InvalidInput } from 'rocketmq-core/client';
 import { currentDelivery } from '../listener/delivery-scope.js';
 import type { RocketMQTemplate, TransactionalMessage } from '../sending/rocketmq.template.js';
 import { LOG_LISTENER, type TransactionMessage } from '../transactions/transaction-listener.js';
@@ -17,7 +17,8 @@ export abstract class RocketMQDatabase<Tx> {
 
   /**
    * Runs the function in the current transaction. If there is none, it opens a new transaction that commits when the function resolves. If
-   * the function fails, the whole transaction rolls back, even if the caller catches the error.
+   * the function fails inside another transaction, its own writes, sends and `afterCommit` hooks are undone. Without the option
+   * `defaults`, the whole transaction rolls back, even if the caller catches the error.
    * @throws the error of the function or of the database; TransactionEndedError; DatabaseUnavailableError before the function has run
    */
   abstract transaction<T>(work: (transaction: Tx) => PromiseLike<T>, options?: DatabaseTransactionOptions): Promise<T>;
@@ -28,6 +29,20 @@ export abstract class RocketMQDatabase<Tx> {
    */
   async outside<T>(work: () => PromiseLike<T>): Promise<T> {
     return work();
+  }
+
+  /**
+   * Runs the function after the current transaction has committed, and discards it after a rollback. An error in the function is logged,
+   * and a crash after the commit loses the call, so send a message for anything that must happen. If no transaction is open, the function
+   * runs at once, and the returned promise settles with it.
+   */
+  async afterCommit(work: () => unknown): Promise<void> {
+    await work();
+  }
+
+  /** Like `afterCommit`, but the function also runs after a rollback. Use it to release a lock that protects the transaction's writes. */
+  async afterCompletion(work: (isCommitted: boolean) => unknown): Promise<void> {
+    await work(true);
   }
 
   /**
@@ -42,9 +57,13 @@ export abstract class RocketMQDatabase<Tx> {
   ): Promise<T>;
 }
 
+function assertHook(method: string, work: unknown): void {
+  if (typeof work !== 'function') throw new InvalidInput('work', `${method} requires a function, as in ${method}(() => lock.release())`);
+}
+
 export class AdaptedDatabase<Tx> extends RocketMQDatabase<Tx> {
   constructor(
-    private readonly runner: Pick<TransactionRunner<Tx>, 'current' | 'runOrJoin' | 'outside'>,
+    private readonly runner: Pick<TransactionRunner<Tx>, 'current' | 'runOrJoin' | 'outside' | 'afterCommit' | 'afterCompletion'>,
     private readonly template: RocketMQTemplate,
   ) {
     super();
@@ -72,6 +91,16 @@ export class AdaptedDatabase<Tx> extends RocketMQDatabase<Tx> {
 
   override outside<T>(work: () => PromiseLike<T>): Promise<T> {
     return this.runner.outside(work);
+  }
+
+  override afterCommit(work: () => unknown): Promise<void> {
+    assertHook('afterCommit', work);
+    return this.runner.afterCommit(work);
+  }
+
+  override afterCompletion(work: (isCommitted: boolean) => unknown): Promise<void> {
+    assertHook('afterCompletion', work);
+    return this.runner.afterCompletion(work);
   }
 
   async sendInTransaction<T, In>(

@@ -33,6 +33,11 @@ export interface DatabaseAdapter<Tx> {
   readonly pool?: object | undefined;
   /** @internal Gives access to the statements of the application. */
   readonly guard?: Guard<Tx> | undefined;
+  /**
+   * @internal For a library with ambient transactions: an adapter that opens transactions without that library's knowledge. Its
+   * `@Transactional()` methods then open inner transactions of their own, with the same propagation as they have elsewhere.
+   */
+  readonly transparent?: DatabaseAdapter<Tx> | undefined;
   /** @internal A weakness of this set-up, which is logged at startup. */
   readonly warning?: string | undefined;
 }

@@ -114,6 +114,11 @@ export function isOutage(thrown: unknown): boolean {
 /** Whether InnoDB has rolled the transaction back to resolve a deadlock. Prisma may replace the server's code with its own. */
 export const isInnoDbDeadlock = (thrown: unknown): boolean => failureOf(thrown).codes.some((code) => code === '1213' || code === 'P2034');
 
+const CONFLICT_CODES = ['40001', '40P01', '1213', '1020', 'P2034', 'TransactionWriteConflict'];
+
+/** Whether the transaction was the victim of a deadlock or of a serialization failure, so that it may succeed if it runs again. */
+export const isConflict = (thrown: unknown): boolean => failureOf(thrown).codes.some((code) => CONFLICT_CODES.includes(code));
+
 /** The error for a caller whose work has not begun: an outage has the same type with every driver. */
 export function errorBeforeWork(cause: unknown): unknown {
   if (cause instanceof DatabaseUnavailableError || !isOutage(cause)) return cause;

@@ -6,11 +6,12 @@ import type { Claim, CommitSteps, Dialect } from './dialect.js';
 import { DatabaseUnavailableError, errorBeforeWork, isOutage } from './outage.js';
 import { dialectOf } from './schema.js';
 import { slotsOf, TransactionSlots } from './transaction-slots.js';
+import type { EndHook } from './transaction/end-hooks.js';
 import { ManagedTransaction, type Opening, type TransactionOwner } from './transaction/managed-transaction.js';
 import type { IsolationLevel } from './transaction/statement.js';
 import { scopeOf, type Frame } from './transaction/transaction-scope.js';
 
-interface RunnerOptions extends Partial<Pick<TransactionOwner<unknown>, 'onBypass' | 'onError'>> {
+interface RunnerOptions extends Partial<Pick<TransactionOwner<unknown>, 'isRecommended' | 'onBypass' | 'onError'>> {
   /** Reports a write that should be part of a transaction, but got the ordinary client outside of one. */
   readonly onMissingTransaction?: () => void;
   readonly transactionsMax?: number | undefined;
@@ -80,13 +81,35 @@ export class TransactionRunner<Tx> {
     this.waits = new ConnectionWaits(clock, connectionTimeoutMs);
     this.slots = slotsOf(pool, adapter.poolSize, options.transactionsMax);
     const scope = scopeOf<ManagedTransaction<Tx>>(pool, (created) => adapter.guard?.intercept(() => transactionToJoin(created.getStore())));
-    this.owner = { adapter, clock, scope, waitMaxMs: connectionTimeoutMs, joins, onBypass, onError };
+    this.owner = {
+      adapter,
+      clock,
+      scope,
+      waitMaxMs: connectionTimeoutMs,
+      joins,
+      isRecommended: options.isRecommended === true,
+      onBypass,
+      onError,
+    };
   }
 
   /** The transaction of the calling code. After a failure it is still current, so that late work is refused instead of starting another. */
   get current(): Tx | undefined {
     const transaction = this.managed;
     return this.adapter.current?.() ?? (transaction?.status === 'open' || transaction?.isGuarded ? transaction.client : undefined);
+  }
+
+  /** The transaction that a send of the calling code belongs to. One that the application has opened counts only inside `runOrJoin`. */
+  get currentForSends(): Tx | undefined {
+    return this.managed?.client ?? (this.owner.scope.getStore()?.isAdopted === true ? this.adapter.current?.() : undefined);
+  }
+
+  async afterCommit(work: () => unknown): Promise<void> {
+    await (this.hookOwner('afterCommit')?.afterCommit(work) ?? work());
+  }
+
+  async afterCompletion(work: EndHook): Promise<void> {
+    await (this.hookOwner('afterCompletion')?.afterCompletion(work) ?? work(true));
   }
 
   queryIn(transaction: Tx): Query {
@@ -108,8 +131,10 @@ export class TransactionRunner<Tx> {
   /** Runs application code in the current transaction, or else in a new one. */
   async runOrJoin<T>(work: (transaction: Tx) => PromiseLike<T>, options: RunOptions): Promise<T> {
     const { managed, current } = this;
+    const { scope } = this.owner;
     // The application has opened this transaction itself, with a `@Transactional()` method.
-    if (current !== undefined && current !== managed?.client) return work(current);
+    if (current !== undefined && current !== managed?.client)
+      return managed === undefined ? scope.run({ ...scope.getStore(), isAdopted: true }, async () => work(current)) : work(current);
     const alone = () => this.run(work, options);
     return managed === undefined ? alone() : managed.route(() => managed.join(() => work(managed.client), options.isolationLevel), alone);
   }
@@ -191,6 +216,15 @@ export class TransactionRunner<Tx> {
     return transaction?.owner === this.owner && transaction.status !== 'committed' ? transaction : undefined;
   }
 
+  /** @throws InvalidInput in a transaction that the application has opened, because its end cannot be observed */
+  private hookOwner(method: string): ManagedTransaction<Tx> | undefined {
+    if (this.managed !== undefined || this.adapter.current?.() === undefined) return this.managed;
+    throw new InvalidInput(
+      'work',
+      `${method} cannot observe the end of a transaction that a @Transactional() method has opened. Call that method inside database.transaction()`,
+    );
+  }
+
   private managing(client: Tx): ManagedTransaction<Tx> | undefined {
     const transaction = this.owner.scope.getStore()?.transaction;
     return transaction !== undefined && transaction.client === client ? transaction : undefined;
@@ -243,9 +277,19 @@ export class TransactionRunner<Tx> {
     if (this.managed?.status === 'failed') this.managed.assertOpen();
   }
 
+  /**
+   * At MySQL's default level, all reads of a listener would share the snapshot of the first one, although each saw the latest commit before it
+   * joined. READ COMMITTED has no gap locks, on which other correct code relies, so it applies only where the application has chosen it.
+   */
+  private defaultLevel({ isListener }: RunOptions): IsolationLevel | undefined {
+    const { isRecommended, joins, adapter } = this.owner;
+    const hasSnapshot = adapter.dialect === 'mysql' && (adapter.guard?.isolationLevel ?? 'REPEATABLE READ') === 'REPEATABLE READ';
+    return isRecommended && joins && isListener === true && hasSnapshot ? 'SERIALIZABLE' : undefined;
+  }
+
   private settingsOf(options: RunOptions): Settings {
     const { transactionTimeoutMs = TRANSACTION_TIMEOUT_MS } = this.options;
-    const { timeoutMs = transactionTimeoutMs, isolationLevel = this.options.isolationLevel } = options;
+    const { timeoutMs = transactionTimeoutMs, isolationLevel = this.options.isolationLevel ?? this.defaultLevel(options) } = options;
     const timeoutError = () =>
       new TransactionEndedError(`the transaction did not finish within ${timeoutMs} ms. Raise transactionTimeoutMs if it needs more time`);
     return {
@@ -279,6 +323,7 @@ export class TransactionRunner<Tx> {
         transaction?.close({ error: new Error('the database adapter abandoned this transaction and is retrying it') });
         transaction = new ManagedTransaction(opened, this.owner, {
           isApplication,
+          isListener: settings.isListener,
           isolationLevel,
           timeoutMs,
           timeoutError,
@@ -294,16 +339,19 @@ export class TransactionRunner<Tx> {
         wait.leave();
         return transaction?.close(failure) ?? failure?.error;
       };
+      const afterHooks = (settle: () => void) => void (transaction?.hooksDone?.then(settle) ?? settle());
       wait.admitted
         .then(() => this.owner.scope.run(opener, () => this.adapter.transaction(begin, { isolationLevel, timeoutMs })))
         .then(
           (result) => {
             // An adapter that hides the failure of the work has not committed it.
             const hidden = end();
-            if (hidden === undefined) resolve(result);
-            else reject(hidden);
+            afterHooks(() => (hidden === undefined ? resolve(result) : reject(hidden)));
           },
-          (error: unknown) => reject(end({ error })),
+          (error: unknown) => {
+            const reported = end({ error });
+            afterHooks(() => reject(reported));
+          },
         );
     });
   }

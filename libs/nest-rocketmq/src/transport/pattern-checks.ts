@@ -1,7 +1,6 @@
 // The reasons why a handler with one of Nest's decorators would get no messages, or other messages than its author expects.
 import { inspect } from 'node:util';
 import { asError } from '../errors.js';
-import type { RocketMQConnectionOptions } from '../rocketmq.options.js';
 import { mapPattern } from '../sending/pattern.js';
 import type { NestHandler } from './nest-handlers.js';
 
@@ -36,9 +35,9 @@ export function wildcardWarning(handler: string, pattern: unknown): string | und
 export function otherTransportsWarning(
   handlers: readonly NestHandler[],
   transportId: unknown,
-  { nestSemantics }: RocketMQConnectionOptions,
+  hasNestSemantics: boolean,
 ): string | undefined {
   const names = handlers.filter(({ transport }) => typeof transport === 'number' && transport !== transportId).map(({ name }) => name);
-  if (nestSemantics !== true || names.length === 0) return undefined;
+  if (!hasNestSemantics || names.length === 0) return undefined;
   return `${names.join(', ')} will not consume from RocketMQ, because the decorator specifies another transport: remove the transport argument to consume from RocketMQ`;
 }

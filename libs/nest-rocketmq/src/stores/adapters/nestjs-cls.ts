@@ -34,13 +34,14 @@ function watch<Tx>(host: Host<Tx> & { readonly [WATCH]?: Watch }): Watch {
     const propagation = typeof args[0] === 'string' ? args[0] : 'REQUIRED';
     if (transaction === undefined) return run();
     if (LEAVING.includes(propagation)) return transaction.outside(run);
+    if (propagation === 'NESTED') return transaction.nest(run);
     const options = args.find((arg) => typeof arg === 'object') as { isolationLevel?: unknown } | undefined;
     return JOINING.includes(propagation) ? transaction.join(run, isolationLevelIn(String(options?.isolationLevel))) : run();
   });
   return value;
 }
 
-function guardOf<Tx>(guard: Guard<Tx>, host: Host<Tx>, { open, withTransaction }: Watch): Guard<Tx> {
+function guardOf<Tx>(guard: Guard<Tx>, host: Host<Tx>, { open }: Watch): Guard<Tx> {
   return {
     ...guard,
     protect: async (opened, transaction) => {
@@ -53,7 +54,6 @@ function guardOf<Tx>(guard: Guard<Tx>, host: Host<Tx>, { open, withTransaction }
     },
     // `ClsInterceptor` and `ClsGuard` begin an empty store, in which the host has no transaction.
     resume: (client) => (host.isTransactionActive() ? undefined : host.setTxInstance?.(client)),
-    suspend: (work) => withTransaction('NOT_SUPPORTED', work),
   };
 }
 
@@ -72,13 +72,16 @@ export function nestjsClsAdapter<Tx>(
   const { guard } = adapter;
   const members = host as Host<Tx>;
   const watched = watch(members);
+  const current = () => (host.isTransactionActive() ? host.tx : undefined);
+  const suspend = <T>(work: () => Promise<T>) => watched.withTransaction<T>('NOT_SUPPORTED', work);
   return {
     ...adapter,
     transaction: (work, { isolationLevel } = {}) => {
       const options = isolationLevel && (guard?.optionsFor?.(isolationLevel) ?? { isolationLevel });
       return watched.withTransaction('REQUIRES_NEW', ...(options === undefined ? [] : [options]), () => work(host.tx));
     },
-    current: () => (host.isTransactionActive() ? host.tx : undefined),
-    guard: guard && guardOf(guard, members, watched),
+    current,
+    guard: guard && { ...guardOf(guard, members, watched), suspend },
+    transparent: guard && { ...adapter, current, guard: { ...guard, suspend } },
   };
 }

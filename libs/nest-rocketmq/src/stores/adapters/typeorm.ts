@@ -219,15 +219,15 @@ export function typeOrmTransactionalAdapter<
   // Nested contexts of that package share one store, so only a context from before all of them can leave the transaction.
   const atStartup = AsyncLocalStorage.snapshot();
   const { guard, ...adapter } = typeOrmAdapter<Manager>(dataSource);
+  const transparent: DatabaseAdapter<Manager> = { ...adapter, current, guard: guard && { ...guard, suspend: (work) => atStartup(work) } };
   return {
-    ...adapter,
+    ...transparent,
+    transparent,
     transaction: (work, { isolationLevel } = {}) => {
       watchPool(dataSource);
       const options = { propagation: 'REQUIRES_NEW', connectionName, isolationLevel };
       return runInTransaction(() => work(current() ?? unregistered()), options as never);
     },
-    current,
-    guard: guard && { ...guard, suspend: (work) => atStartup(work) },
     warning:
       'typeorm-transactional does not notify nest-rocketmq when a @Transactional() method fails inside a transaction, so the writes of that method are committed if the caller ' +
       'catches the error. Wrap the call in database.transaction(), so that an error rolls back the whole transaction',

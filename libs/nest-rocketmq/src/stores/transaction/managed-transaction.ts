@@ -5,6 +5,7 @@ import type { DatabaseAdapter, Query, DatabaseTransactionOptions } from '../data
 import type { Claim, CommitSteps } from '../dialect.js';
 import { causeText } from '../outage.js';
 import { within } from '../within.js';
+import { runEndHooks, type EndHook } from './end-hooks.js';
 import type { GuardedConnection, GuardedTransaction, Participant } from './guard.js';
 import { ServerSession } from './server-session.js';
 import { StatementGate } from './statement-gate.js';
@@ -21,6 +22,8 @@ export interface TransactionOwner<Tx> {
   readonly waitMaxMs: number;
   /** Whether the statements of the application's ordinary client join the transaction. */
   readonly joins: boolean;
+  /** Whether the connection has the option `defaults`. */
+  readonly isRecommended: boolean;
   /** Reports a statement of the ordinary client that does not join. */
   onBypass(): void;
   onError(text: string, error: unknown): void;
@@ -31,6 +34,7 @@ export interface Opening extends DatabaseTransactionOptions {
   readonly opener: Frame<never>;
   /** Whether the work is the application's, which may catch the error of a statement. */
   readonly isApplication: boolean;
+  readonly isListener?: boolean | undefined;
   readonly timeoutMs: number;
   readonly timeoutError: () => Error;
   /** Called when the caller must no longer wait for the adapter. */
@@ -56,6 +60,9 @@ export class ManagedTransaction<Tx> implements GuardedTransaction {
   /** Set while the transaction waits for its claim. */
   lateClaimError: (() => Error) | undefined;
   readonly commitSteps: CommitSteps = new Map();
+  /** Resolves when the application's hooks have run. Undefined until the transaction has ended, and if there are no hooks. */
+  hooksDone: Promise<void> | undefined;
+  private hooks: EndHook[] | undefined = [];
   private readonly state = new TransactionState();
   private readonly server: ServerSession;
   private readonly gate: StatementGate;
@@ -78,7 +85,16 @@ export class ManagedTransaction<Tx> implements GuardedTransaction {
     const { isolationLevel = adapter.guard?.isolationLevel, opener, isApplication } = opening;
     this.server = new ServerSession(adapter.dialect, this.query, isolationLevel);
     const [discard, watchStall] = [() => this.discard(), () => this.watchStall()];
-    this.gate = new StatementGate({ state: this.state, server: this.server, scope, opener, isApplication, discard, watchStall });
+    this.gate = new StatementGate({
+      state: this.state,
+      server: this.server,
+      scope,
+      opener,
+      isApplication,
+      isRecommended: owner.isRecommended,
+      discard,
+      watchStall,
+    });
     this.root = this.gate.participant(true);
   }
 
@@ -97,6 +113,11 @@ export class ManagedTransaction<Tx> implements GuardedTransaction {
 
   get status(): Phase {
     return this.state.phase;
+  }
+
+  /** The first reason why the transaction has failed, even if the work has caught or replaced that error. */
+  get failure(): unknown {
+    return this.state.cause;
   }
 
   readonly query: Query = (text, values = []) => {
@@ -138,6 +159,9 @@ export class ManagedTransaction<Tx> implements GuardedTransaction {
       const notify = async () => await listener(state.phase === 'committed');
       owner.scope.run({}, notify).catch((error: unknown) => owner.onError('an after-commit or after-rollback hook failed', error));
     }
+    const { hooks = [] } = this;
+    this.hooks = undefined;
+    if (hooks.length > 0) this.hooksDone = this.runHooks(hooks);
     return (this.thrown ?? failure)?.error ?? (state.hasFailed ? state.refusal() : undefined);
   }
 
@@ -243,6 +267,21 @@ export class ManagedTransaction<Tx> implements GuardedTransaction {
 
   onEnd(listener: (isCommitted: boolean) => unknown): void {
     this.endListeners.push(listener);
+  }
+
+  async afterCommit(work: () => unknown): Promise<void> {
+    await this.afterCompletion((isCommitted) => (isCommitted ? work() : undefined));
+  }
+
+  async afterCompletion(hook: EndHook): Promise<void> {
+    if (this.hooks === undefined) await this.runHooks([hook]);
+    else this.hooks.push(hook);
+  }
+
+  private runHooks(hooks: readonly EndHook[]): Promise<void> {
+    const { owner } = this;
+    const run = () => this.outside(() => runEndHooks(hooks, this.status === 'committed', (text, error) => owner.onError(text, error)));
+    return owner.adapter.guard?.suspend?.(run) ?? run();
   }
 
   /** One timer serves both limits, because nearly all transactions end before the first. */

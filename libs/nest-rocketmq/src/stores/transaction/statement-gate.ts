@@ -1,5 +1,6 @@
 import { errorMonitor, EventEmitter } from 'node:events';
 import { TransactionEndedError } from '../../errors.js';
+import { isConflict } from '../outage.js';
 import { OWN_STATEMENT, type Participant } from './guard.js';
 import type { JoinedTransaction } from './lock-turns.js';
 import { Savepoints, type Issuer } from './savepoints.js';
@@ -21,6 +22,7 @@ interface GateParts {
   readonly state: TransactionState;
   readonly server: ServerSession;
   readonly isApplication: boolean;
+  readonly isRecommended: boolean;
   readonly scope: TransactionScope;
   /** The frame of the library that has opened the transaction, and that sends its real COMMIT or ROLLBACK. */
   readonly opener: Frame;
@@ -322,7 +324,8 @@ export class StatementGate {
     const aftermath = aftermathOf(error);
     if (aftermath === 'unknown') state.isConnectionSuspect = true;
     // After the work has returned, the statement was not awaited, and no caller is left to handle its error.
-    if (aftermath === 'unknown' || kind === 'rollback to' || state.hasReturned) return state.fail(error);
+    if (aftermath === 'unknown' || kind === 'rollback to' || state.hasReturned || (this.parts.isRecommended && isConflict(error)))
+      return state.fail(error);
     // PostgreSQL itself refuses all further statements, until a rollback to a savepoint.
     if (server.dialect === 'postgres') {
       this.needsCheck = true;

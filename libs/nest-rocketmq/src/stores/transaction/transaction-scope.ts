@@ -10,6 +10,8 @@ export interface Frame<Transaction = unknown> {
   readonly isSavepoint?: boolean;
   /** Whether the code has left a transaction that still holds its slot. */
   readonly isSuspended?: boolean;
+  /** Whether `database.transaction` has joined a transaction that the application opened with a `@Transactional()` method. */
+  readonly isAdopted?: boolean;
 }
 
 export type TransactionScope<Transaction = unknown> = AsyncLocalStorage<Frame<Transaction>>;

@@ -21,7 +21,8 @@ export class TransactionState {
   /** The error of a statement that the work may have caught. */
   firstError: unknown;
   phase: Phase = 'open';
-  private cause: unknown;
+  /** Why the transaction has failed. */
+  cause: unknown;
   private holds = 0;
   private wake: (() => void) | undefined;
 
