@@ -40,6 +40,8 @@ export interface DatabaseAdapter<Tx> {
   readonly transparent?: DatabaseAdapter<Tx> | undefined;
   /** @internal A weakness of this set-up, which is logged at startup. */
   readonly warning?: string | undefined;
+  /** @internal Whether the weakness can break a transaction apart, so that the option `defaults` refuses the adapter. */
+  readonly isUnsafe?: boolean | undefined;
 }
 
 /** Runs a statement in one transaction. */

@@ -76,6 +76,7 @@ export class TransactionRunner<Tx> {
     readonly clock: Clock = new SystemClock(),
   ) {
     const { connectionTimeoutMs = CONNECTION_TIMEOUT_MS, joinTransactions: joins = false, onBypass = ignore, onError = ignore } = options;
+    if (adapter.isUnsafe === true && options.isRecommended === true) throw new InvalidInput('db', String(adapter.warning));
     const pool: object = adapter.pool ?? adapter;
     this.dialect = dialectOf(adapter.dialect);
     this.waits = new ConnectionWaits(clock, connectionTimeoutMs);

@@ -1,11 +1,10 @@
-import { InvalidInput } from 'rocketmq-core/client';
 import { splitStatement, type DatabaseAdapter } from '../database-adapter.js';
 import type { FindTransaction, Guard, GuardedConnection, GuardedTransaction, Participant } from '../transaction/guard.js';
 import { isolationLevelIn, type IsolationLevel } from '../transaction/statement.js';
 import { interceptMySqlPool, promiseConnection } from './mysql2.js';
 import { ensureListener, interceptPgPool, isPgClient, pgConnection, surviveLostConnections, type PgDriverClient } from './pg.js';
 import { interceptPglite, pgliteConnection, type PgliteQueries } from './pglite.js';
-import { hasMethods, ignore, override, poolOf } from './pools.js';
+import { hasMethods, ignore, isOtherPool, override, poolOf } from './pools.js';
 
 /** The part of a drizzle database that is used here. */
 export interface DrizzleDatabase<Tx, Sql> {
@@ -40,25 +39,27 @@ const watchClient = (client: unknown) => ensureListener(client, 'error', release
 
 const viewed = (connection: GuardedConnection, root: Participant) => ({ client: connection.view(root), connection });
 
-/** @returns undefined for a driver whose statements cannot be guarded @throws InvalidInput for one that cannot keep a transaction atomic */
-function driverOf(kind: string, pool: object): Driver | undefined {
+const driverIn = (db: { readonly $client?: unknown }) => db.$client ?? (db as DrizzleTransaction).session?.client;
+
+/** Explains why a driver cannot keep a transaction atomic. */
+function defectOf(kind: string, pool: object): string | undefined {
   if (kind.startsWith('PostgresJs'))
-    throw new InvalidInput(
-      'db',
+    return (
       'drizzle on postgres.js is not supported, because after losing a connection that driver runs the rest of the transaction on a new one, ' +
-        'where each statement is autocommitted. Use drizzle-orm/node-postgres with a pg Pool',
+      'where each statement is autocommitted. Use drizzle-orm/node-postgres with a pg Pool'
     );
+  const isSingle = isPgClient(pool) || hasMethods(pool, 'beginTransaction');
+  return isSingle ? 'the drizzle instance uses a single connection, which all transactions would share. Create it with a pool' : undefined;
+}
+
+/** @returns undefined for a driver whose statements cannot be guarded */
+function driverOf(kind: string, pool: object): Driver | undefined {
   if (kind.startsWith('Pglite'))
     return { guard: (client, root) => viewed(pgliteConnection(client as PgliteQueries), root), intercept: interceptPglite };
   if (hasMethods(pool, 'getConnection'))
     return { guard: (client, root) => promiseConnection(pool, client, root), intercept: interceptMySqlPool };
   if ('totalCount' in pool)
     return { guard: (client, root) => viewed(pgConnection(client as PgDriverClient), root), intercept: interceptPgPool };
-  if (isPgClient(pool) || hasMethods(pool, 'beginTransaction'))
-    throw new InvalidInput(
-      'db',
-      'the drizzle instance uses a single connection, which all transactions would share. Create it with a pool',
-    );
   return undefined;
 }
 
@@ -87,7 +88,7 @@ function interceptTransactions(db: DrizzleTransaction, find: FindTransaction): v
   });
 }
 
-function guardOf<Tx>(driver: Driver, pool: object, db: object): Guard<Tx> {
+function guardOf<Tx>(driver: Driver, pool: object, db: object, query: DatabaseAdapter<Tx>['query']): Guard<Tx> {
   return {
     protect: (opened, transaction) => {
       const { session } = opened as DrizzleTransaction;
@@ -102,6 +103,8 @@ function guardOf<Tx>(driver: Driver, pool: object, db: object): Guard<Tx> {
       interceptTransactions(db as DrizzleTransaction, find);
     },
     isOrdinaryClient: (client) => Object.is(client, db),
+    isOtherClient: (instance) => isOtherPool(driverIn(instance) ?? instance, pool),
+    queryOrdinary: (text) => query(db as Tx, text, []),
     optionsFor,
   };
 }
@@ -109,7 +112,6 @@ function guardOf<Tx>(driver: Driver, pool: object, db: object): Guard<Tx> {
 /**
  * For a drizzle database on a pool of `pg` or `mysql2`, or on PGlite.
  * @param sql the tag `sql` of `drizzle-orm`
- * @throws InvalidInput for a single connection, and for postgres.js
  */
 export function drizzleAdapter<Tx, Sql>(
   db: DrizzleDatabase<Tx, Sql>,
@@ -119,23 +121,27 @@ export function drizzleAdapter<Tx, Sql>(
   const { $primary: primary = db } = db as { $primary?: typeof db };
   const kind = String(Reflect.get(primary.constructor, Symbol.for('drizzle:entityKind')));
   const dialect = kind.startsWith('MySql') ? 'mysql' : 'postgres';
-  const { pool = primary, poolSize } = poolOf(primary.$client ?? (primary as unknown as DrizzleTransaction).session?.client);
+  const { pool = primary, poolSize } = poolOf(driverIn(primary));
   const driver = driverOf(kind, pool);
   if (dialect === 'postgres') {
     surviveLostConnections(pool);
     ensureListener(pool, 'acquire', watchClient);
   }
   const transaction = db.transaction.bind(db) as <T>(work: unknown, options?: object) => Promise<T>;
+  const query = async (opened: Tx & { execute(query: Sql): PromiseLike<unknown> }, text: string, given: unknown[]) => {
+    const { texts, values } = splitStatement(dialect, text, given);
+    const result = await opened.execute(sql(texts, ...values));
+    return dialect === 'mysql' ? (result as unknown[])[0] : result;
+  };
+  const defect = driver === undefined ? defectOf(kind, pool) : undefined;
   return {
     dialect,
     pool,
     poolSize: kind.startsWith('Pglite') ? 1 : poolSize,
     transaction: (work, { isolationLevel } = {}) => transaction(work, isolationLevel && optionsFor(isolationLevel)),
-    query: async (opened, text, given) => {
-      const { texts, values } = splitStatement(dialect, text, given);
-      const result = await opened.execute(sql(texts, ...values));
-      return dialect === 'mysql' ? (result as unknown[])[0] : result;
-    },
-    guard: driver && guardOf(driver, pool, primary),
+    query,
+    guard: driver && guardOf(driver, pool, primary, query),
+    warning: defect,
+    isUnsafe: defect !== undefined,
   };
 }
