@@ -1,9 +1,11 @@
 import { ConfigurableModuleBuilder, Module, type DynamicModule, type OnModuleInit, type Provider } from '@nestjs/common';
 import type { RocketMQConnection } from '../connection/rocketmq.connection.js';
+import { inSendScope } from '../connection/send-scope.js';
 import type { RocketMQListenerRegistry } from '../consumers/listener.registry.js';
 import { clientLogger } from '../core-logger.js';
 import { addRelay } from '../outbox/connection-relay.js';
 import { Destinations, type EmbeddedCluster } from '../outbox/destinations.js';
+import { JoinedSends } from '../outbox/joined-sends.js';
 import type { RocketMQOutboxModuleExtras } from '../outbox/outbox.module.js';
 import { RocketMQOutbox } from '../outbox/rocketmq-outbox.js';
 import {
@@ -32,6 +34,7 @@ class Tables implements SupervisedStore, OnModuleInit {
   readonly runner: TransactionRunner<unknown>;
   readonly all: ModuleTables;
   readonly destinations: Destinations;
+  private readonly sends: JoinedSends;
   private isChecked = false;
   private readonly pool: PoolWatch;
 
@@ -44,11 +47,13 @@ class Tables implements SupervisedStore, OnModuleInit {
     this.runner = new TransactionRunner(options.adapter, {
       ...options,
       isRecommended: connection.isRecommended,
+      aroundWork: (work) => inSendScope(this.sends, work),
       ...transactionReports(options.adapter),
     });
     this.pool = new PoolWatch(this.runner, registry, clientLogger(PoolWatch.name, connection.log));
     this.all = new ModuleTables(this.runner, options);
     this.destinations = new Destinations(connection, options.relay, embedded);
+    this.sends = new JoinedSends(connection, this.destinations, this.runner, this.all.outbox);
   }
 
   async onModuleInit(): Promise<void> {
@@ -136,6 +141,7 @@ const { ConfigurableModuleClass } = new ConfigurableModuleBuilder<RocketMQDataba
  * Stores the idempotency keys, the outbox and the transaction log in the application's database, and provides RocketMQDatabase and
  * RocketMQOutbox. For example:
  *
+ * `RocketMQModule.forRoot({ defaults: '0.6' })`, followed by
  * `RocketMQDatabaseModule.forRootAsync({ inject: [DataSource], useFactory: (source) => ({ adapter: typeOrmAdapter(source) }) })`
  */
 @Module({})

@@ -1,23 +1,19 @@
 import { AsyncLocalStorage } from 'node:async_hooks';
 import { Logger } from '@nestjs/common';
 import type { Clock, TransactionState } from 'rocketmq-core/client';
-import { TransactionEndedError } from '../errors.js';
+import type { RocketMQConnection } from '../connection/rocketmq.connection.js';
+import { inSendScope } from '../connection/send-scope.js';
 import type { BatchWork } from '../idempotency/batch-store.js';
 import type { IdempotencyEntry, IdempotencyResult, IdempotencyStore } from '../idempotency/idempotency-store.js';
 import { MemoryIdempotencyStore } from '../idempotency/memory/memory-idempotency-store.js';
 import type { CallTransaction } from '../listener/rocketmq.context.js';
+import { Destinations } from '../outbox/destinations.js';
+import { JoinedSends } from '../outbox/joined-sends.js';
 import type { OutboxLease, OutboxMessage, OutboxStore } from '../outbox/outbox-store.js';
 import { causeText } from '../stores/outage.js';
 import { runEndHooks, type EndHook } from '../stores/transaction/end-hooks.js';
 import type { LoggedResult } from '../transactions/transaction-log.js';
-
-interface Transaction {
-  readonly messages: OutboxMessage[];
-  /** Undefined after the end. */
-  hooks: EndHook[] | undefined;
-  failure?: { readonly cause: unknown };
-  isCommitted?: boolean;
-}
+import { isKept, MemoryTransaction, type Level } from './memory-transaction.js';
 
 interface Row {
   readonly message: OutboxMessage;
@@ -26,28 +22,37 @@ interface Row {
   dueMs: number;
 }
 
-function assertOpen({ failure }: Transaction): void {
-  if (failure !== undefined) throw new TransactionEndedError(`the transaction was rolled back: ${causeText(failure.cause)}`, failure);
-}
-
 /** Stands in for the tables in tests. Its transactions cover the keys, the outbox and the transaction log, but no data of the application. */
 export class MemoryDatabase implements IdempotencyStore, OutboxStore<unknown> {
-  private readonly scope = new AsyncLocalStorage<Transaction | undefined>();
+  private readonly scope = new AsyncLocalStorage<Level | undefined>();
   private readonly keys: MemoryIdempotencyStore;
   private readonly rows = new Map<string, Row>();
   private readonly decisions = new Map<string, Promise<LoggedResult>>();
+  private readonly clock: Clock;
+  private readonly sends: JoinedSends;
   private wakeRelay: (() => void) | undefined;
 
   /** @param client what the application gets as its transaction object */
   constructor(
     private readonly client: unknown,
-    private readonly clock: Clock,
+    private readonly connection: RocketMQConnection,
   ) {
+    const { clock } = connection;
+    this.clock = clock;
+    this.sends = new JoinedSends(connection, new Destinations(connection), this, this);
     this.keys = new MemoryIdempotencyStore({ clock });
   }
 
   get current(): unknown {
     return this.isInTransaction ? this.client : undefined;
+  }
+
+  get currentForSends(): unknown {
+    return this.current;
+  }
+
+  get managed(): MemoryTransaction | undefined {
+    return this.open?.transaction;
   }
 
   get isInTransaction(): boolean {
@@ -57,13 +62,21 @@ export class MemoryDatabase implements IdempotencyStore, OutboxStore<unknown> {
   async runOrJoin<T>(work: (transaction: unknown) => PromiseLike<T>): Promise<T> {
     const { open } = this;
     if (open === undefined) return this.transact(() => work(this.client));
-    assertOpen(open);
-    try {
-      return await work(this.client);
-    } catch (cause) {
-      open.failure ??= { cause };
-      throw cause;
-    }
+    const { transaction } = open;
+    transaction.assertOpen();
+    const inner: Level = { transaction, parent: open };
+    const run = async () => {
+      try {
+        return await work(this.client);
+      } catch (cause) {
+        if (this.connection.isRecommended) inner.isUndone = true;
+        else transaction.fail(cause);
+        throw cause;
+      }
+    };
+    const done = this.scope.run(inner, run);
+    if (this.connection.isRecommended) void transaction.keepOpen(done.catch(() => undefined));
+    return done;
   }
 
   async outside<T>(work: () => PromiseLike<T>): Promise<T> {
@@ -76,8 +89,8 @@ export class MemoryDatabase implements IdempotencyStore, OutboxStore<unknown> {
 
   async afterCompletion(work: EndHook): Promise<void> {
     const { open } = this;
-    if (open?.hooks === undefined) await this.scope.run(undefined, work, open === undefined);
-    else open.hooks.push(work);
+    if (open?.transaction.hooks === undefined) await this.scope.run(undefined, work, open === undefined);
+    else open.transaction.hooks.push((isCommitted) => work(isCommitted && isKept(open)));
   }
 
   run(entry: IdempotencyEntry, work: (transaction?: CallTransaction) => Promise<void>): Promise<IdempotencyResult> {
@@ -109,11 +122,10 @@ export class MemoryDatabase implements IdempotencyStore, OutboxStore<unknown> {
     return Promise.resolve([]);
   }
 
-  async append(_transaction: unknown, messages: readonly OutboxMessage[]): Promise<void> {
+  async append(_transaction: unknown, messages: readonly OutboxMessage[], turn?: number): Promise<void> {
     const { open } = this;
     if (open === undefined) return this.store(messages);
-    assertOpen(open);
-    for (const message of messages) open.messages.push(message);
+    open.transaction.add(open, messages, turn);
   }
 
   lease(onWake: () => void): Promise<OutboxLease> {
@@ -145,34 +157,32 @@ export class MemoryDatabase implements IdempotencyStore, OutboxStore<unknown> {
     });
   }
 
-  private get open(): Transaction | undefined {
-    const transaction = this.scope.getStore();
-    return transaction?.isCommitted === true ? undefined : transaction;
+  private get open(): Level | undefined {
+    const level = this.scope.getStore();
+    return level?.transaction.status === 'committed' ? undefined : level;
   }
 
   private transactCall<T>(work: (transaction: CallTransaction) => Promise<T>): Promise<T> {
     return this.transact((transaction) => {
-      const fail = (cause: unknown) => void (transaction.failure ??= { cause });
+      const fail = (cause: unknown) => transaction.fail(cause);
       return work({ fail, abort: fail, resume: () => undefined, keepsWrites: true });
     });
   }
 
-  private async transact<T>(work: (transaction: Transaction) => PromiseLike<T>): Promise<T> {
-    const transaction: Transaction = { messages: [], hooks: [] };
+  private async transact<T>(work: (transaction: MemoryTransaction) => PromiseLike<T>): Promise<T> {
+    const transaction = new MemoryTransaction();
     try {
-      const result = await this.scope.run(transaction, async () => work(transaction));
-      assertOpen(transaction);
-      transaction.isCommitted = true;
-      await this.store(transaction.messages);
+      const result = await this.scope.run({ transaction }, async () => inSendScope(this.sends, () => work(transaction)));
+      await this.store(await transaction.commit());
       return result;
     } catch (cause) {
-      transaction.failure ??= { cause };
+      transaction.fail(cause);
       throw cause;
     } finally {
-      const { hooks = [], isCommitted = false } = transaction;
+      const { hooks = [], status } = transaction;
       transaction.hooks = undefined;
       const report = (text: string, error: unknown) => new Logger('RocketMQDatabaseModule').error(`${text}: ${causeText(error)}`);
-      await this.outside(() => runEndHooks(hooks, isCommitted, report));
+      await this.outside(() => runEndHooks(hooks, status === 'committed', report));
     }
   }
 

@@ -12,7 +12,7 @@ import { AdaptedDatabase, RocketMQDatabase } from './rocketmq-database.js';
 export function memoryProviders(name: string | undefined, client: unknown): Provider[] {
   const [memory, connection] = [keyTableToken(name), connectionToken(name)];
   return [
-    { provide: memory, inject: [connection], useFactory: ({ clock }: RocketMQConnection) => new MemoryDatabase(client, clock) },
+    { provide: memory, inject: [connection], useFactory: (connected: RocketMQConnection) => new MemoryDatabase(client, connected) },
     {
       provide: transactionLogToken(name),
       inject: [connection, memory],

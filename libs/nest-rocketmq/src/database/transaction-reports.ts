@@ -1,5 +1,5 @@
 import { Logger } from '@nestjs/common';
-import { currentDelivery } from '../listener/delivery-scope.js';
+import { listenerWarnings } from '../listener/listener-warnings.js';
 import type { DatabaseAdapter } from '../stores/database-adapter.js';
 import { causeText } from '../stores/outage.js';
 import { UNGUARDED } from '../stores/transaction/guard.js';
@@ -14,14 +14,9 @@ const NO_TRANSACTION =
 /** Logs the weaknesses of a set-up, and returns the functions that log what happens in its transactions. */
 export function transactionReports(adapter: DatabaseAdapter<unknown>) {
   const logger = new Logger('RocketMQDatabaseModule');
-  const warned = new Set<string>();
   if (adapter.guard === undefined) logger.warn(UNGUARDED);
   if (adapter.warning !== undefined) logger.warn(adapter.warning);
-  const warnOnce = (text: string) => {
-    const line = `${currentDelivery()?.getListener() ?? 'the application'} ${text}`;
-    if (!warned.has(line)) logger.warn(line);
-    warned.add(line);
-  };
+  const warnOnce = listenerWarnings('RocketMQDatabaseModule');
   return {
     onBypass: () => warnOnce(BYPASS),
     onMissingTransaction: () => warnOnce(NO_TRANSACTION),

@@ -19,17 +19,24 @@ export function addRelay(
   options: RelayOptions | false = {},
 ): void {
   if (options === false) return;
-  const sendNow: RelayParts['send'] = async (stored, shardingKey, messageId) => {
+  const progress = { sent: 0, waiting: async () => (await connection.stores.backlog())?.waiting ?? 0 };
+  const sendNow = async (path: 'run' | 'afterOutbox', ...[stored, shardingKey, messageId]: Parameters<RelayParts['send']>) => {
     const message = { ...stored, properties: { ...propertiesOf(stored), [STABLE_ID]: 'true' } };
     const producer = await connection.producer();
-    return connection.sends.run({ kind: 'send', messages: [message], shardingKey }, ([changed = message]) =>
+    await connection.sends[path]({ kind: 'send', messages: [message], shardingKey }, ([changed = message]) =>
       producer.send(changed, { shardingKey, messageId }),
     );
+    progress.sent += 1;
   };
   // Tests move the clock of the connection ahead, while the database keeps real time.
   const realClock = new SystemClock();
-  const send: RelayParts['send'] = (...message) => within(realClock, SEND_TIMEOUT_MS, sendNow(...message));
+  const send: RelayParts['send'] = (...message) => within(realClock, SEND_TIMEOUT_MS, sendNow('run', ...message));
+  const sendJoined: RelayParts['send'] = (...message) => within(realClock, SEND_TIMEOUT_MS, sendNow('afterOutbox', ...message));
   const logger = clientLogger(OutboxRelay.name, connection.log);
   const { scope } = destinations;
-  connection.stores.addTask(new OutboxRelay({ store, options, send, logger, clock: connection.clock, destinations: scope.destinations }));
+  connection.stores.addTask(
+    new OutboxRelay({ store, options, send, sendJoined, logger, clock: connection.clock, destinations: scope.destinations }),
+  );
+  const unwatch = connection.isRecommended ? connection.options.watchRelay?.(progress) : undefined;
+  if (unwatch !== undefined) connection.stores.addTask({ start: () => undefined, stop: () => Promise.resolve(unwatch()) });
 }

@@ -2,6 +2,7 @@
 import { InvalidInput } from 'rocketmq-core/client';
 import type { RocketMQConnection } from '../connection/rocketmq.connection.js';
 import type { OutboxScope } from '../stores/supervised-store.js';
+import { JOINED_PREFIX } from './outbox-store.js';
 import type { RelayOptions } from './relay-loop.js';
 
 /** The part of EmbeddedRocketMQ that is needed here. */
@@ -27,6 +28,8 @@ function aliasesOf(relay: RelayOptions | false | undefined): readonly string[] {
 export class Destinations {
   /** Stored with each message. */
   readonly own: readonly string[];
+  /** Stored instead of `own` with a send that has joined a transaction. */
+  readonly joined: readonly string[];
   private readonly accepted: readonly string[];
 
   /** @throws InvalidInput */
@@ -41,7 +44,13 @@ export class Destinations {
     const nameOf = (address: string) => encodeURI(`${namespace}@${address}`);
     const folders = embedded !== undefined && addresses.includes(embedded.namesrvAddr) ? [embedded.dataFolder] : [];
     this.own = [...addresses.map(normalized), ...folders].map(nameOf);
-    this.accepted = [...this.own, ...aliasesOf(relay).map(normalized).map(nameOf)];
+    this.accepted = [...this.own, ...aliasesOf(relay).map(normalized).map(nameOf)].flatMap((name) => [name, JOINED_PREFIX + name]);
+    this.joined = this.own.map((name) => JOINED_PREFIX + name);
+  }
+
+  /** Whether the relay sends to the cluster and namespace of that connection. */
+  reaches(other: RocketMQConnection): boolean {
+    return other === this.connection || new Destinations(other).own.some((name) => this.accepted.includes(name));
   }
 
   get scope(): OutboxScope {

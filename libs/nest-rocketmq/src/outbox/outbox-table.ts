@@ -16,6 +16,7 @@ const BATCH_MS = (RELAY_IDLE_SECONDS * 1000) / 4;
 /** The outbox on a DatabaseAdapter. Each batch of the relay is one transaction, which needs no session and so works with every ORM and pooler. */
 export class OutboxTable<Tx> extends Table<Tx, OutboxSql> implements BatchStore {
   onAppend: (() => void) | undefined;
+  onCommit: (() => void) | undefined;
   /** False for a user who may not delete, and so cannot move rows. */
   mayReorder = true;
 
@@ -28,10 +29,15 @@ export class OutboxTable<Tx> extends Table<Tx, OutboxSql> implements BatchStore 
 
   readonly [WITH_ROWS]: WithRows = (work) => this.runner.maintain((query) => work(new OutboxRows(this.sql, query)), UPKEEP_TIMEOUT_MS);
 
-  async append(transaction: Tx, messages: readonly OutboxMessage[]): Promise<void> {
+  /** @param turn is given for a send that joins the current transaction */
+  async append(transaction: Tx, messages: readonly OutboxMessage[], turn?: number): Promise<void> {
     const query = this.runner.queryIn(transaction);
-    await appendRows(this.sql, query, messages, () => this.commitStepsOf(transaction, query));
-    this.onAppend?.();
+    const managed = turn === undefined ? undefined : this.runner.managed;
+    await appendRows(this.sql, query, turn === undefined ? messages : messages.map((message) => ({ ...message, turn })), () =>
+      this.commitStepsOf(transaction, query),
+    );
+    if (managed === undefined) this.onAppend?.();
+    else managed.onEnd((isCommitted) => (isCommitted ? this.onCommit?.() : undefined));
   }
 
   async withLease<T>(work: (lease: BatchLease) => Promise<T>): Promise<T | undefined> {
@@ -61,7 +67,8 @@ export class OutboxTable<Tx> extends Table<Tx, OutboxSql> implements BatchStore 
   private async commitStepsOf(transaction: Tx, query: Query): Promise<CommitSteps | undefined> {
     if (!this.mayReorder) return undefined;
     const { runner } = this;
-    const { current } = runner;
+    // Inside a `@Transactional()` method, `runner.current` is the object of the inner transaction.
+    const current = runner.managed?.client === transaction ? transaction : runner.current;
     const steps = current === undefined ? undefined : runner.commitSteps(current);
     if (current === undefined || steps === undefined) return watchCommit(transaction);
     if (current === transaction) return steps;

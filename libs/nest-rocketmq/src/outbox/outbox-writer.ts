@@ -11,14 +11,26 @@ const STATEMENT_BYTES = 1024 * 1024;
 /** The statements for MySQL expect the destinations first. */
 export const attributesJson = ({ destinations, ...others }: OutboxMessage['attributes']) => JSON.stringify({ destinations, ...others });
 
+/** Codecs and interceptors may finish in any order, so a joined send carries the position of its call. */
+type Appended = OutboxMessage & { readonly turn?: number };
+
 class KeyOrder implements Unordered {
   readonly keys = new Set<string>();
   readonly marks: string[] = [];
+  private readonly turns: Record<string, number> = {};
+  private lastTurn = 0;
 
   constructor(private readonly sql: OutboxSql) {}
 
+  add({ id, orderingKey, turn = this.lastTurn }: Appended): void {
+    if (orderingKey === undefined) return;
+    this.keys.add(orderingKey);
+    this.lastTurn = Math.max(this.lastTurn, turn);
+    if (turn > 0) this.turns[id] = turn;
+  }
+
   async run(query: Query): Promise<void> {
-    if (this.marks.length > 0) await this.sql.moveToEnd(query, [...this.keys].sort(), this.marks);
+    if (this.marks.length > 0) await this.sql.moveToEnd(query, [...this.keys].sort(), this.marks, this.turns);
   }
 }
 
@@ -42,7 +54,7 @@ async function insert(sql: OutboxSql, query: Query, messages: readonly OutboxMes
 export async function appendRows(
   sql: OutboxSql,
   query: Query,
-  messages: readonly OutboxMessage[],
+  messages: readonly Appended[],
   commitSteps: () => Promise<CommitSteps | undefined>,
 ): Promise<void> {
   const keys = new Set(messages.flatMap(({ orderingKey }) => orderingKey ?? []));
@@ -54,6 +66,6 @@ export async function appendRows(
   }
   const order = (steps.get(sql) as KeyOrder | undefined) ?? new KeyOrder(sql);
   steps.set(sql, order);
-  for (const key of keys) order.keys.add(key);
+  for (const message of messages) order.add(message);
   await insert(sql, query, messages, order);
 }

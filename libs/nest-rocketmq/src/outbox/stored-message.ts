@@ -1,5 +1,9 @@
 import type { OutgoingMessage } from 'rocketmq-core/client';
+import type { RocketMQConnection } from '../connection/rocketmq.connection.js';
+import { PRODUCER_GROUP } from '../rocketmq.options.js';
+import { newOutboxId, OUTBOX_ID, STABLE_ID } from '../stores/outbox-id.js';
 import { propertiesOf } from '../telemetry/send-attributes.js';
+import { withActiveTrace } from '../telemetry/tracing-api.js';
 import type { OutboxAttributes, OutboxMessage } from './outbox-store.js';
 
 /** The default of a broker's `timerMaxDelaySec`. */
@@ -9,7 +13,7 @@ const BROKER_DELAY_MAX_MS = 3 * 86_400_000;
 const wireText = (value: string | number | bigint | boolean) => Buffer.from(String(value)).toString();
 
 /** Turns a valid message into the fields of its row, which must survive JSON. */
-export function storedMessage(message: OutgoingMessage, givenKey: string | undefined, nowMs: number): Omit<OutboxMessage, 'id'> {
+function storedMessage(message: OutgoingMessage, givenKey: string | undefined, nowMs: number): Omit<OutboxMessage, 'id'> {
   const { topic, body, tags, keys, flag, priority, delayTimeLevel, delayMs } = message;
   // The delay begins now, not when the relay sends the message.
   const dueAt = delayMs === undefined ? message.deliverAt : Math.min(nowMs + delayMs, Number.MAX_SAFE_INTEGER);
@@ -31,4 +35,21 @@ export function storedMessage(message: OutgoingMessage, givenKey: string | undef
   };
   const known = Object.fromEntries(Object.entries(attributes).filter(([, value]) => value !== undefined)) as OutboxAttributes;
   return { topic: wireText(topic), body: Buffer.from(body), orderingKey: isFar ? undefined : key, attributes: known };
+}
+
+/** Returns a function that turns a message into a row. It throws InvalidInput for a message that the connection's relay could not send. */
+export function rowMaker(connection: RocketMQConnection) {
+  const { clock, options } = connection;
+  const check = connection.unwrap().messageCheck({ ...options.producer, group: PRODUCER_GROUP });
+  // A caller without types may pass an id as a number, and `null` for a missing one.
+  return (outgoing: OutgoingMessage, key: string | number | null | undefined, destinations: readonly string[]): OutboxMessage => {
+    const id = newOutboxId(clock.now());
+    const shardingKey = key?.toString();
+    check(outgoing, shardingKey, id);
+    const stored = storedMessage(outgoing, shardingKey, clock.now());
+    const properties = withActiveTrace(options.tracing, stored.attributes.properties);
+    // What the relay adds counts towards the size limit of the properties.
+    check({ ...outgoing, body: '-', properties: { ...properties, [OUTBOX_ID]: id, [STABLE_ID]: 'true' } }, shardingKey, id);
+    return { ...stored, id, attributes: { destinations, ...stored.attributes, ...(properties && { properties }) } };
+  };
 }

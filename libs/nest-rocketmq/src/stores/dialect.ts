@@ -123,7 +123,7 @@ export interface OutboxSql extends TableSql {
   /** @param unordered gets the marks of the rows that have an ordering key */
   insert(query: Query, rows: readonly OutboxRow[], unordered?: Unordered): Promise<void>;
   /** The last step before COMMIT: locks the sorted keys, and moves those of the marked rows that still exist behind all other rows. */
-  moveToEnd(query: Query, keys: readonly string[], marks: readonly string[]): Promise<void>;
+  moveToEnd(query: Query, keys: readonly string[], marks: readonly string[], turnsById: Readonly<Record<string, number>>): Promise<void>;
   /** Runs the work under the lock of the relay, which ends with the transaction. @returns undefined while another relay has the lock */
   asRelay<T>(query: Query, work: () => Promise<T>): Promise<T | undefined>;
   /** At most `limit` held rows, and as many others. */

@@ -66,22 +66,35 @@ function insertedPositions(result: unknown, rows: readonly OutboxRow[]): string[
   return rows.flatMap(({ ordering_key: key }, row) => (key === null ? [] : [position(row)]));
 }
 
+type MarkedRow = Pick<StoredRow, 'id' | 'position'>;
+
 /**
  * The marked rows that no savepoint has undone. These are plain reads, because a lock on a missing row or through the index of the marks would
  * also cover the gaps into which others insert. Under SERIALIZABLE every read locks, so the primary key is used where possible.
  */
-async function markedPositions(query: Query, table: string, [mark, ...inserted]: readonly string[]): Promise<string[]> {
+async function markedRows(query: Query, table: string, [mark, ...inserted]: readonly string[]): Promise<MarkedRow[]> {
   const read = async (rows: string) =>
-    positionsIn(await query(`SELECT position FROM ${rows} WHERE blocked_hash = UNHEX(?) ORDER BY position`, [mark]));
+    messagesIn<MarkedRow>(await query(`SELECT position, id FROM ${rows} WHERE blocked_hash = UNHEX(?) ORDER BY position`, [mark]));
   if (inserted.includes('')) return read(`${table} FORCE INDEX (by_blocked)`);
-  const positions: string[] = [];
+  const found: MarkedRow[] = [];
   while (inserted.length > 0) {
     const wanted = inserted.splice(0, MOVED_ROWS_MAX).map((position) => `SELECT ${position} AS wanted`);
-    positions.push(
+    found.push(
       ...(await read(`(${wanted.join(' UNION ALL ')}) AS list STRAIGHT_JOIN ${table} FORCE INDEX (PRIMARY) ON position = wanted`)),
     );
   }
-  return positions;
+  return found;
+}
+
+/** One statement moves rows in the order of their positions, so a row that has overtaken another needs a new statement. */
+function ascendingParts(rows: readonly MarkedRow[]): string[][] {
+  const parts: string[][] = [];
+  for (const { position } of rows) {
+    const part = parts.at(-1);
+    if (part !== undefined && part.length < MOVED_ROWS_MAX && Number(part.at(-1)) < Number(position)) part.push(String(position));
+    else parts.push([String(position)]);
+  }
+  return parts;
 }
 
 function writing(table: string, locks: MySqlLocks): Pick<OutboxSql, 'lockKeys' | 'insert' | 'moveToEnd'> {
@@ -97,11 +110,10 @@ function writing(table: string, locks: MySqlLocks): Pick<OutboxSql, 'lockKeys' |
       );
       unordered?.marks.push(...insertedPositions(result, rows));
     },
-    async moveToEnd(query, keys, marks) {
+    async moveToEnd(query, keys, marks, turns) {
       await locks.lockKeys(query, keys);
-      const positions = await markedPositions(query, table, marks);
-      while (positions.length > 0) {
-        const part = positions.splice(0, MOVED_ROWS_MAX);
+      const rows = await markedRows(query, table, marks);
+      for (const part of ascendingParts(rows.sort((a, b) => (turns[a.id] ?? 0) - (turns[b.id] ?? 0)))) {
         await query(`INSERT INTO ${table} (${COLUMNS}) SELECT ${COLUMNS} FROM ${at(table, part)} ORDER BY list.wanted`, part);
         await query(`DELETE target FROM ${at(table, part)}`, part);
       }

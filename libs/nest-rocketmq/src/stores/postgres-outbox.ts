@@ -66,7 +66,7 @@ function valuesOf({ id, topic, ordering_key: key, attributes, body }: OutboxRow)
 function writing(table: string): Pick<OutboxSql, 'lockKeys' | 'insert' | 'moveToEnd'> {
   // A savepoint may have removed a row, and another transaction may have reused its place. `now()` is the start of this transaction.
   const move = `WITH moved AS (DELETE FROM ${table} WHERE ctid = ANY(string_to_array($1, ' ')::tid[]) AND added_at = now() RETURNING position, ${COLUMNS})
-    INSERT INTO ${table} (${COLUMNS}) SELECT ${COLUMNS} FROM moved ORDER BY position`;
+    INSERT INTO ${table} (${COLUMNS}) SELECT ${COLUMNS} FROM moved ORDER BY (SELECT $2::text::jsonb) -> id::text NULLS FIRST, position`;
   return {
     async lockKeys(query, keys) {
       const first = keys.slice(0, KEY_LOCKS_MAX);
@@ -78,10 +78,10 @@ function writing(table: string): Pick<OutboxSql, 'lockKeys' | 'insert' | 'moveTo
       const result = await query(insert + returning, rows.flatMap(valuesOf));
       unordered?.marks.push(...rowsOf<{ mark: string | null }>(result).flatMap(({ mark }) => mark ?? []));
     },
-    async moveToEnd(query, keys, marks) {
+    async moveToEnd(query, keys, marks, turns) {
       if (keys.length > KEY_LOCKS_AT_COMMIT_MAX) await query(LOCK_ALL_KEYS, [lockName(table)]);
       else await query(LOCK_FEW_KEYS, [lockName(table), JSON.stringify(keys)]);
-      await query(move, [marks.join(' ')]);
+      await query(move, [marks.join(' '), JSON.stringify(turns)]);
     },
   };
 }

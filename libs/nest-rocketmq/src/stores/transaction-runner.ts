@@ -14,6 +14,8 @@ import { scopeOf, type Frame } from './transaction/transaction-scope.js';
 interface RunnerOptions extends Partial<Pick<TransactionOwner<unknown>, 'isRecommended' | 'onBypass' | 'onError'>> {
   /** Reports a write that should be part of a transaction, but got the ordinary client outside of one. */
   readonly onMissingTransaction?: () => void;
+  /** Wraps the application's work in each transaction, so that its sends can find the transaction. */
+  readonly aroundWork?: <T>(work: () => T) => T;
   readonly transactionsMax?: number | undefined;
   readonly connectionTimeoutMs?: number | undefined;
   readonly transactionTimeoutMs?: number | undefined;
@@ -132,10 +134,9 @@ export class TransactionRunner<Tx> {
   /** Runs application code in the current transaction, or else in a new one. */
   async runOrJoin<T>(work: (transaction: Tx) => PromiseLike<T>, options: RunOptions): Promise<T> {
     const { managed, current } = this;
-    const { scope } = this.owner;
     // The application has opened this transaction itself, with a `@Transactional()` method.
     if (current !== undefined && current !== managed?.client)
-      return managed === undefined ? scope.run({ ...scope.getStore(), isAdopted: true }, async () => work(current)) : work(current);
+      return managed === undefined ? this.adopt(() => work(current)) : work(current);
     const alone = () => this.run(work, options);
     return managed === undefined ? alone() : managed.route(() => managed.join(() => work(managed.client), options.isolationLevel), alone);
   }
@@ -212,7 +213,28 @@ export class TransactionRunner<Tx> {
     transaction.onEnd(() => this.ofListeners.delete(transaction));
   }
 
-  private get managed(): ManagedTransaction<Tx> | undefined {
+  get adoptedSends(): Promise<unknown>[] | undefined {
+    return this.owner.scope.getStore()?.adoptedSends;
+  }
+
+  private async adopt<T>(work: () => PromiseLike<T>): Promise<T> {
+    const { scope } = this.owner;
+    const frame = { ...scope.getStore(), isAdopted: true, adoptedSends: [] as Promise<unknown>[] };
+    try {
+      return await scope.run(frame, async () => this.around(work));
+    } finally {
+      while (frame.adoptedSends.length > 0) await Promise.allSettled(frame.adoptedSends.splice(0));
+      frame.isAdopted = false;
+    }
+  }
+
+  private around<T>(work: () => T): T {
+    const { aroundWork } = this.options;
+    return aroundWork === undefined ? work() : aroundWork(work);
+  }
+
+  /** The transaction of the calling code, if this runner has opened it and it has not committed. */
+  get managed(): ManagedTransaction<Tx> | undefined {
     const transaction = this.owner.scope.getStore()?.transaction;
     return transaction?.owner === this.owner && transaction.status !== 'committed' ? transaction : undefined;
   }
@@ -254,7 +276,7 @@ export class TransactionRunner<Tx> {
       let hasStarted = false as boolean;
       const onConnected: Work<Tx, T> = (transaction) => {
         hasConnected = true;
-        return work(transaction, () => (hasStarted = true));
+        return this.around(() => work(transaction, () => (hasStarted = true)));
       };
       try {
         return await this.open(slots, settings, onConnected, sinceMs);

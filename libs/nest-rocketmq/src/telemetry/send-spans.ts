@@ -51,11 +51,11 @@ function recordFailure(api: TracingApi, span: TracingSpan, failure: Error): void
 
 /** Adds the attributes that the answer of the broker provides. An interceptor may have replaced the result. */
 function describeResult(span: TracingSpan, kind: SendKind, result: unknown): void {
-  if (typeof result !== 'object' || result === null) return;
+  if (Object(result) !== result) return;
   if (kind === 'send' || kind === 'transaction') {
     const { messageId, queue, offsetMessageId = '' } = result as Partial<SendResult>;
     if (messageId !== undefined) span.setAttribute(Messaging.MESSAGE_ID, messageId);
-    if (queue !== undefined) span.setAttribute(Messaging.PARTITION, partitionOf(queue));
+    if (queue !== undefined && queue.queueId >= 0) span.setAttribute(Messaging.PARTITION, partitionOf(queue));
     const broker = storeHostOf(offsetMessageId);
     if (broker !== undefined) span.setAttributes?.(serverAttributes(broker));
   }

@@ -1,3 +1,4 @@
+import { Logger } from '@nestjs/common';
 import {
   InvalidInput,
   type LocalTransaction,
@@ -10,6 +11,7 @@ import {
 import type { RocketMQConnection } from '../connection/rocketmq.connection.js';
 import { currentDelivery } from '../listener/delivery-scope.js';
 import { TransactionFailedError } from '../errors.js';
+import { PRODUCER_GROUP } from '../rocketmq.options.js';
 import { within } from '../stores/within.js';
 import { LOG_LISTENER } from './transaction-listener.js';
 import type { LoggedResult, TransactionLog } from './transaction-log.js';
@@ -29,21 +31,32 @@ const TOPICS_TIMEOUT_MS = 5000;
 
 /** Connects the transaction producer to the transaction log. */
 export class LoggedSends implements TransactionListener<LoggedCall> {
+  private hasWarned = false;
+
   constructor(
     private readonly connection: RocketMQConnection,
     private readonly log: Pick<TransactionLog<unknown>, 'isInTransaction' | 'execute' | 'settle' | 'recentTopics'>,
   ) {}
 
   get hasGroup(): boolean {
+    const { options, isRecommended } = this.connection;
+    return (options.transactions?.group ?? options.producer?.group) !== undefined && !(isRecommended && this.namesDefaultGroup);
+  }
+
+  /** RocketMQTesting does this on behalf of an application that has no group. */
+  private get namesDefaultGroup(): boolean {
     const { producer, transactions } = this.connection.options;
-    return (transactions?.group ?? producer?.group) !== undefined;
+    return transactions?.group === undefined && producer?.group === PRODUCER_GROUP;
   }
 
   assertGroup(): void {
-    if (this.hasGroup) return;
+    if (this.hasGroup && (this.hasWarned || !this.namesDefaultGroup)) return;
     const reason =
       'with the default group, the broker may send a transaction check to another service, which has no record of the transaction';
-    throw new InvalidInput('group', `the transaction log requires producer.group in the RocketMQModule options: ${reason}`);
+    const text = `the transaction log requires producer.group in the RocketMQModule options: ${reason}`;
+    if (!this.hasGroup) throw new InvalidInput('group', text);
+    this.hasWarned = true;
+    new Logger('RocketMQDatabaseModule').warn(`${text}. In a test, pass the application's group to RocketMQTestingModule`);
   }
 
   /** Empty while the database does not answer, which the check of the stores reports. */

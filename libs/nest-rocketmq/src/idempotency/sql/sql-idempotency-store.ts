@@ -1,4 +1,6 @@
 import { Logger } from '@nestjs/common';
+import { inSendScope } from '../../connection/send-scope.js';
+import { listenerWarnings } from '../../listener/listener-warnings.js';
 import type { DatabaseAdapter } from '../../stores/database-adapter.js';
 import { tableName } from '../../stores/schema.js';
 import { TransactionRunner } from '../../stores/transaction-runner.js';
@@ -8,6 +10,10 @@ import type { ClaimBatch } from '../batch-store.js';
 import type { IdempotencyEntry, IdempotencyResult, IdempotencyStore } from '../idempotency-store.js';
 import { KeyTable } from '../key-table.js';
 import { adapterOf, transactionsOf, type SqlTransactions } from './sql-transactions.js';
+
+const DIRECT_SEND =
+  'sent a message in a transaction of SqlIdempotencyStore, which has no outbox. Consumers may receive it before the commit, after a rollback, ' +
+  'or again after a retry. Keep the keys of this listener in RocketMQDatabaseModule, whose transactions sends can join';
 
 export interface SqlIdempotencyOptions<Tx> {
   /** @deprecated Use the option `adapter`. */
@@ -41,7 +47,9 @@ export class SqlIdempotencyStore<Tx> implements IdempotencyStore {
   constructor(options: AdapterOptions<Tx> | SqlIdempotencyOptions<Tx>) {
     this.table = tableName({ idempotency: options.table }, 'idempotency');
     this.transactions = transactionsIn(options);
-    this.runner = new TransactionRunner(adapterOf(this.transactions), options);
+    const warn = listenerWarnings(SqlIdempotencyStore.name);
+    const onSend = (): void => (this.runner.managed?.status === 'open' ? warn(DIRECT_SEND) : undefined);
+    this.runner = new TransactionRunner(adapterOf(this.transactions), { ...options, aroundWork: (work) => inSendScope(onSend, work) });
     this.keys = new KeyTable(this.runner, this.table);
     markSupervised(this, {
       name: `the idempotency store in ${this.table}`,

@@ -12,6 +12,8 @@ export interface Frame<Transaction = unknown> {
   readonly isSuspended?: boolean;
   /** Whether `database.transaction` has joined a transaction that the application opened with a `@Transactional()` method. */
   readonly isAdopted?: boolean;
+  /** The sends that such a call waits for, because its work may not await them. */
+  readonly adoptedSends?: Promise<unknown>[];
 }
 
 export type TransactionScope<Transaction = unknown> = AsyncLocalStorage<Frame<Transaction>>;

@@ -1,0 +1,47 @@
+// A RocketMQClient may have a connection of its own, which knows no database. So a sender finds the open transactions through its async context.
+import { AsyncLocalStorage } from 'node:async_hooks';
+import type { OutgoingMessage, SendOptions, SendResult } from 'rocketmq-core/client';
+import type { RocketMQConnection } from './rocketmq.connection.js';
+
+export interface JoinedMessage {
+  /** The message as the interceptors have left it. */
+  readonly message: OutgoingMessage;
+  readonly options: SendOptions & { readonly messageId?: string };
+}
+
+/** Stores the messages of one call in the transaction, and returns a result for each. */
+export type StoreMessages = (messages: readonly JoinedMessage[]) => Promise<SendResult[]>;
+
+/** Decides what happens to the sends in the transactions of one database. */
+export interface SendScope {
+  /** Whether the calling code is in a transaction that its sends must join. It logs a warning if they bypass one. */
+  takesSends(): boolean;
+  /** Runs a send as part of the transaction. It calls `alone` instead if the transaction commits first. */
+  join<T>(sender: RocketMQConnection, joined: (store: StoreMessages) => Promise<T>, alone: () => Promise<T>): Promise<T>;
+  /** Fails the transaction. @throws JoinRefusedError */
+  refuse(text: string): never;
+}
+
+/** A database without an outbox can only report the sends that bypass its transactions. */
+type Entry = SendScope | (() => void);
+
+const key = Symbol.for('nest-rocketmq.send-scope');
+/** There is one storage for the process, because several copies of this package may be loaded. */
+const shared = globalThis as { [key]?: AsyncLocalStorage<readonly Entry[]> };
+
+export function inSendScope<T>(entry: Entry, work: () => T): T {
+  const storage = (shared[key] ??= new AsyncLocalStorage());
+  const outer = storage.getStore()?.filter((other) => other !== entry) ?? [];
+  return storage.run([entry, ...outer], work);
+}
+
+/** The innermost scope that a send of the calling code must join, if there is one. */
+export function scopeOfSend(): SendScope | undefined {
+  const entries = shared[key]?.getStore();
+  if (entries === undefined) return undefined;
+  for (const entry of entries) {
+    if (typeof entry === 'function') entry();
+    else if (entry.takesSends()) return entry;
+  }
+  return undefined;
+}

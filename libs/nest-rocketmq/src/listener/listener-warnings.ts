@@ -1,0 +1,13 @@
+import { Logger } from '@nestjs/common';
+import { currentDelivery } from './delivery-scope.js';
+
+/** Returns a function that logs each warning once for each listener. The name of the listener becomes the subject of the text. */
+export function listenerWarnings(context: string): (text: string) => void {
+  const logger = new Logger(context);
+  const warned = new Set<string>();
+  return (text) => {
+    const line = `${currentDelivery()?.getListener() ?? 'the application'} ${text}`;
+    if (!warned.has(line)) logger.warn(line);
+    warned.add(line);
+  };
+}

@@ -1,0 +1,127 @@
+import { randomUUID } from 'node:crypto';
+import { InvalidInput, SendFailed, type SendResult } from 'rocketmq-core/client';
+import type { RocketMQConnection } from '../connection/rocketmq.connection.js';
+import type { JoinedMessage, SendScope, StoreMessages } from '../connection/send-scope.js';
+import { JoinRefusedError } from '../errors.js';
+import { listenerWarnings } from '../listener/listener-warnings.js';
+import { messageIdOf } from '../stores/outbox-id.js';
+import type { ManagedTransaction } from '../stores/transaction/managed-transaction.js';
+import type { Destinations } from './destinations.js';
+import type { OutboxMessage } from './outbox-store.js';
+import { rowMaker } from './stored-message.js';
+
+export type SendTransaction = Pick<ManagedTransaction<unknown>, 'status' | 'route' | 'keepOpen' | 'assertOpen' | 'fail'>;
+
+interface Transactions {
+  readonly currentForSends: unknown;
+  /** Undefined in a transaction that the application has opened itself. */
+  readonly managed: SendTransaction | undefined;
+  /** The sends for which `database.transaction` waits in such a transaction. */
+  readonly adoptedSends?: Promise<unknown>[] | undefined;
+}
+
+interface Outbox {
+  /** @param turn the position of the call among all sends, which decides the order of a key within the transaction */
+  append(transaction: unknown, messages: readonly OutboxMessage[], turn: number): Promise<void>;
+}
+
+const BYPASS =
+  'sent a message while its transaction was open, so consumers may receive it before the commit, after a rollback, or again after a retry. ' +
+  "Set defaults: '0.6' in RocketMQModule to send it through the outbox, or wrap the send in database.outside() if it has to leave at once";
+const NO_HANDLE =
+  'read the recallHandle of a message that waits in the outbox, and therefore has none. Send the message in database.afterCommit() if you need to recall it';
+const REMEDY = 'send the message in database.afterCommit(), or in database.outside() if it has to leave at once';
+
+/** Turns the sends inside the transactions of one database into rows of its outbox. */
+export class JoinedSends implements SendScope {
+  private readonly warn = listenerWarnings('RocketMQDatabaseModule');
+  private readonly rowOf: ReturnType<typeof rowMaker>;
+  private turns = 0;
+
+  constructor(
+    private readonly connection: RocketMQConnection,
+    private readonly destinations: Destinations,
+    private readonly transactions: Transactions,
+    private readonly outbox: Outbox,
+  ) {
+    this.rowOf = rowMaker(connection);
+  }
+
+  takesSends(): boolean {
+    const { connection, transactions } = this;
+    if (transactions.currentForSends === undefined) return false;
+    if (!connection.isRecommended && transactions.managed?.status !== 'failed') this.warn(BYPASS);
+    return connection.isRecommended;
+  }
+
+  join<T>(sender: RocketMQConnection, joined: (store: StoreMessages) => Promise<T>, alone: () => Promise<T>): Promise<T> {
+    const { managed, currentForSends } = this.transactions;
+    const turn = (this.turns += 1);
+    const write = async () => {
+      managed?.assertOpen();
+      if (!this.destinations.reaches(sender))
+        this.refuse(
+          `a send on the connection "${sender.name}" cannot join the transaction, because the outbox belongs to another cluster or namespace. ` +
+            `If only the addresses differ, add them to relay.namesrvAliases. Otherwise, ${REMEDY}`,
+        );
+      return joined(async (messages) => {
+        const rows = this.rowsOf(messages);
+        await this.outbox.append(currentForSends, rows, turn);
+        return rows.map((row) => this.resultOf(row));
+      });
+    };
+    if (managed === undefined) {
+      const written = write();
+      this.transactions.adoptedSends?.push(written);
+      return written;
+    }
+    const sent: Promise<T> = Promise.resolve(managed.route(() => managed.keepOpen(write()), alone)).catch((error: unknown) => {
+      // The transaction reports its own failure, so a send that nobody awaits must not end the process as well.
+      if (managed.status === 'failed') sent.catch(() => undefined);
+      throw error;
+    });
+    return sent;
+  }
+
+  refuse(text: string): never {
+    const error = new JoinRefusedError(text);
+    this.transactions.managed?.fail(error);
+    throw error;
+  }
+
+  private rowsOf(messages: readonly JoinedMessage[]): OutboxMessage[] {
+    // A direct batch arrives in one queue, in order. With `fifoShardingKey`, however, a key would change the type of its messages.
+    const needsKey = messages.length > 1 && this.connection.options.producer?.fifoShardingKey !== true;
+    const batchKey = needsKey ? randomUUID() : undefined;
+    return messages.map(({ message, options }) => {
+      this.check(options);
+      const { messageId, shardingKey } = options;
+      const row = this.rowOf(message, shardingKey ?? batchKey, this.destinations.joined);
+      return messageId === undefined ? row : { ...row, attributes: { ...row.attributes, messageId } };
+    });
+  }
+
+  private check({ selector, messageId, signal }: JoinedMessage['options']): void {
+    if (selector !== undefined)
+      this.refuse(
+        `a send with a selector cannot join the transaction, because the outbox cannot store a function. Use shardingKey, or ${REMEDY}`,
+      );
+    if (messageId !== undefined && !/^[0-9A-F]{32,56}$/.test(messageId))
+      throw new InvalidInput('messageId', 'a message id must consist of 32 to 56 uppercase hexadecimal digits');
+    if (signal?.aborted === true)
+      throw new SendFailed('the send was aborted', { reason: 'aborted', outcome: 'failed', attempts: 0, cause: signal.reason });
+  }
+
+  /** No broker has seen the message yet, so the fields that a broker provides are empty or -1. */
+  private resultOf({ id, topic, attributes }: OutboxMessage): SendResult {
+    const result: SendResult = {
+      status: 'SEND_OK',
+      messageId: attributes.messageId ?? messageIdOf(id) ?? id,
+      offsetMessageId: '',
+      queue: { topic, brokerName: '', queueId: -1 },
+      queueOffset: -1,
+      regionId: '',
+    };
+    return attributes.deliverAt === undefined ? result : Object.defineProperty(result, 'recallHandle', { get: () => this.warn(NO_HANDLE) });
+  }
+}

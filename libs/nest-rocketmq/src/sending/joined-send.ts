@@ -1,0 +1,34 @@
+// Codecs and interceptors run here and not in the relay, because they may read the context of the caller.
+import type { BatchItemResult, SendResult } from 'rocketmq-core/client';
+import type { RocketMQConnection } from '../connection/rocketmq.connection.js';
+import type { StoreMessages } from '../connection/send-scope.js';
+import { assertGeneratedId, plainSendOptionsOf } from './message-options.js';
+import { outgoingMessage, type Draft } from './outgoing.js';
+
+export async function storeOne(
+  { codec, sends }: RocketMQConnection,
+  store: StoreMessages,
+  draft: Draft,
+  kind: 'send' | 'oneway' = 'send',
+): Promise<SendResult> {
+  if (kind === 'oneway') assertGeneratedId(draft.options, 'a one-way message');
+  const options = plainSendOptionsOf(draft.options);
+  const encoded = await outgoingMessage(draft, codec);
+  return sends.beforeOutbox({ kind, messages: [encoded], shardingKey: options.shardingKey }, async ([message = encoded]) => {
+    const [result] = await store([{ message, options }]);
+    return result as SendResult;
+  });
+}
+
+export async function storeBatch(
+  { codec, sends }: RocketMQConnection,
+  store: StoreMessages,
+  drafts: readonly Draft[],
+): Promise<readonly BatchItemResult[]> {
+  const options = drafts.map((draft) => plainSendOptionsOf(draft.options));
+  const messages = await Promise.all(drafts.map(async (draft) => outgoingMessage(draft, codec)));
+  return sends.beforeOutbox({ kind: 'batch', messages }, async (changed) => {
+    const results = await store(changed.map((message, at) => ({ message, options: options[at] ?? {} })));
+    return results.map((result): BatchItemResult => ({ sent: true, result }));
+  });
+}

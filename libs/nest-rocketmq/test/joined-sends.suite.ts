@@ -1,0 +1,157 @@
+import type { INestApplicationContext } from '@nestjs/common';
+import { AsyncLocalStorage } from 'node:async_hooks';
+import { lastValueFrom } from 'rxjs';
+import {
+  JoinRefusedError,
+  jsonCodec,
+  RocketMQClient,
+  RocketMQDatabase,
+  RocketMQListenerRegistry,
+  RocketMQRecord,
+  RocketMQTemplate,
+  TransactionEndedError,
+  type Codec,
+  type RocketMQConnectionOptions,
+  type SendInterceptor,
+} from '../src/index.js';
+import type { RocketMQTesting } from '../testing/index.js';
+
+interface Stage {
+  readonly app: INestApplicationContext;
+  readonly testing: RocketMQTesting;
+  readonly topic: string;
+  readonly nextTopic: string;
+  readonly warnings: readonly string[];
+}
+
+const refusal = new Error('out of stock');
+const ordered = { shardingKey: 'account' };
+
+function signal() {
+  let fire: () => void = () => undefined;
+  const fired = new Promise<void>((resolve) => (fire = resolve));
+  return { fire, fired };
+}
+
+const codecAfter = (event: Promise<unknown>): Codec => ({
+  ...jsonCodec,
+  encode: (...args) => event.then(() => jsonCodec.encode(...args)),
+});
+
+/** What sends do inside a transaction, both on a real database and on the stand-in. */
+export function joinedSendsContract(open: (options: RocketMQConnectionOptions) => Promise<Stage>): void {
+  async function start(options: RocketMQConnectionOptions = {}) {
+    const stage = await open({ defaults: '0.6', ...options });
+    const { app, testing, topic } = stage;
+    const messages = () => testing.drain({ timeoutMs: 60_000 }).then(() => testing.published<number>(topic));
+    const published = async () => (await messages()).map(({ payload }) => payload);
+    return {
+      ...stage,
+      messages,
+      published,
+      database: app.get<RocketMQDatabase<unknown>>(RocketMQDatabase),
+      template: app.get(RocketMQTemplate),
+    };
+  }
+
+  it('publishes every kind of send only after a commit, in the order of the calls, even if none is awaited', async () => {
+    const { database, template, testing, topic, published } = await start();
+    const client = new RocketMQClient({ namesrvAddr: testing.namesrvAddr });
+    const sendAll = () => {
+      const last = signal();
+      void template.send(topic, 1, { ...ordered, codec: codecAfter(last.fired) });
+      client.emit(topic, new RocketMQRecord(2, ordered));
+      void template.sendBatch(topic, [3, 4], ordered);
+      void template.sendOneway(topic, 5, ordered);
+      void template.convertAndSend(topic, 6, ordered);
+      template.sendOrderly(topic, 7, ordered.shardingKey).then(last.fire, last.fire);
+    };
+    const failing = async () => {
+      await database.outside(() => template.send(topic, 0, ordered));
+      sendAll();
+      throw refusal;
+    };
+    await expect(database.transaction(failing)).rejects.toBe(refusal);
+    await database.transaction(() => Promise.resolve(sendAll()));
+    expect(await published()).toEqual([0, 1, 2, 3, 4, 5, 6, 7]);
+    await client.close();
+  });
+
+  it('runs interceptors once, in the context of the caller, and keeps a batch in one queue', async () => {
+    const tenant = new AsyncLocalStorage<string>();
+    const intercept: SendInterceptor = ({ messages }, next) =>
+      next(messages.map((message) => ({ ...message, tags: `${message.tags ?? ''}${tenant.getStore()}` })));
+    const { database, template, topic, messages } = await start({ sendInterceptors: [intercept] });
+    await database.transaction(() => tenant.run('a', () => template.sendBatch(topic, [1, 2, 3])));
+    expect((await messages()).map(({ tag, payload }) => `${tag}${payload}`)).toEqual(['a1', 'a2', 'a3']);
+    expect(new Set((await messages()).map(({ queueId }) => queueId)).size).toBe(1);
+  });
+
+  it('keeps ids and delays, and invents no offset or recall handle', async () => {
+    const { database, template, testing, topic, messages, warnings } = await start();
+    const messageId = 'AB'.repeat(20);
+    const [chosen, delayed] = await database.transaction(() =>
+      Promise.all([template.send(topic, 1, { messageId }), template.send(topic, 2, { delayMs: 600_000 })]),
+    );
+    expect(chosen).toMatchObject({ messageId, queueOffset: -1, offsetMessageId: '' });
+    expect(delayed.recallHandle).toBeUndefined();
+    expect(warnings.join()).toContain('read the recallHandle');
+    expect(await messages()).toMatchObject([{ messageId }]);
+    await testing.advance(601_000);
+    await testing.waitFor(topic, (message) => message.messageId === delayed.messageId, { timeoutMs: 60_000 });
+  });
+
+  it('refuses by name what the outbox cannot do', async () => {
+    const { database, template, testing, topic, published } = await start();
+    const stranger = new RocketMQClient({ namesrvAddr: testing.namesrvAddr, client: { namespace: 'other' } });
+    const transactional = () => database.sendInTransaction({ destination: topic, payload: 1 }, () => Promise.resolve());
+    const refused: (() => Promise<unknown>)[] = [
+      () => template.send(topic, 1, { selector: ([queue]) => queue as never }),
+      () => lastValueFrom(stranger.emit(topic, 1)),
+      transactional,
+    ];
+    for (const send of refused) await expect(database.transaction(send)).rejects.toThrow(JoinRefusedError);
+    await expect(database.transaction(() => Promise.resolve(stranger.emit(topic, 1)))).rejects.toThrow('another cluster or namespace');
+    await expect(database.transaction(() => template.send(topic, 1, { signal: AbortSignal.abort() }))).rejects.toThrow('aborted');
+    await expect(database.transaction(() => template.send(topic, 1, { messageId: 'x' }))).rejects.toThrow('hexadecimal');
+    expect(await published()).toEqual([]);
+    await stranger.close();
+  });
+
+  it('sends at once after a commit, and refuses to send after a rollback', async () => {
+    const { database, template, topic, published } = await start();
+    const committed = await database.transaction(() => Promise.resolve(AsyncLocalStorage.snapshot()));
+    let failed = committed;
+    const failing = () => {
+      failed = AsyncLocalStorage.snapshot();
+      return Promise.reject(refusal);
+    };
+    await expect(database.transaction(failing)).rejects.toBe(refusal);
+    await expect(failed(() => template.send(topic, 1))).rejects.toThrow(TransactionEndedError);
+    expect(await committed(() => template.send(topic, 2))).toMatchObject({ queueOffset: 0 });
+    expect(await published()).toEqual([2]);
+  });
+
+  it('joins the sends in the work of a transactional send', async () => {
+    const { database, template, topic, nextTopic, published } = await start({ producer: { group: 'shop' } });
+    const result = await database.sendInTransaction({ destination: nextTopic, payload: 0 }, () => template.send(topic, 1));
+    expect([result.queueOffset, await published()]).toEqual([-1, [1]]);
+  });
+
+  it.each([
+    ['sends nothing for a failed call of an idempotent listener', '0.6', [2], 0],
+    ['sends at once without the option, and warns once for each listener', undefined, [1, 2], 1],
+  ] as const)('%s', async (_title, defaults, expected, warned) => {
+    const { app, template, topic, nextTopic, published, warnings } = await start({ defaults });
+    const handler = async (value: number) => {
+      await template.send(topic, value);
+      if (value === 1) throw refusal;
+    };
+    await app
+      .get(RocketMQListenerRegistry)
+      .register({ id: 'forward', topic: nextTopic, group: nextTopic, consumeFrom: 'first', maxReconsumeTimes: 0, idempotent: {}, handler });
+    await template.sendBatch(nextTopic, [1, 2]);
+    expect((await published()).sort()).toEqual(expected);
+    expect(warnings.filter((text) => text.includes('forward sent a message while'))).toHaveLength(warned);
+  });
+}

@@ -1,0 +1,34 @@
+import { RocketMQConnection } from '../../../src/index.js';
+import { SqlIdempotencyStore } from '../../../src/idempotency/sql/index.js';
+import { Destinations } from '../../../src/outbox/destinations.js';
+import { OutboxTable } from '../../../src/outbox/outbox-table.js';
+import { TransactionRunner } from '../../../src/stores/transaction-runner.js';
+import { joinedSendsContract } from '../../joined-sends.suite.js';
+import type { World } from './world.js';
+
+export function joinedSends(world: World): void {
+  describe('sends in a transaction', () => {
+    joinedSendsContract(async (rocketmq) => {
+      // This relay never polls during a test, so each commit has to wake it.
+      const { app, warnings } = await world.start({ rocketmq, relay: { pollIntervalMs: 86_400_000 } });
+      return { app, warnings, testing: world.testing, topic: world.topic, nextTopic: world.nextTopic };
+    });
+
+    it('hides their rows from a relay that knows only the destinations of release 0.5.0', async () => {
+      const { app, database, template, outbox } = await world.start({ rocketmq: { defaults: '0.6' }, relay: false });
+      await database.transaction((tx) => Promise.all([template.send(world.topic, 1), outbox.add(tx, world.topic, 2)]));
+      const scope = { destinations: new Destinations(app.get(RocketMQConnection)).own, nowMs: 0 };
+      const table = new OutboxTable(new TransactionRunner(world.library.adapter), 'rocketmq_outbox');
+      const due = await table.withLease((lease) => lease.due(10, scope));
+      expect(due?.map(({ body }) => String(body))).toEqual(['2']);
+    });
+
+    it('warns that a SqlIdempotencyStore has no outbox', async () => {
+      const { template, warnings } = await world.start({ rocketmq: { defaults: '0.6' } });
+      const store = new SqlIdempotencyStore({ adapter: world.library.adapter });
+      await store.run(ENTRY, async () => void (await template.send(world.topic, 1)));
+      expect(await world.published()).toEqual([1]);
+      expect(warnings.join()).toContain('which has no outbox');
+    });
+  });
+}
