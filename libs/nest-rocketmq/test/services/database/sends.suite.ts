@@ -26,7 +26,10 @@ export function joinedSends(world: World): void {
     it('warns that a SqlIdempotencyStore has no outbox', async () => {
       const { template, warnings } = await world.start({ rocketmq: { defaults: '0.6' } });
       const store = new SqlIdempotencyStore({ adapter: world.library.adapter });
-      await store.run(ENTRY, async () => void (await template.send(world.topic, 1)));
+      await store.run(
+        { group: 'billing', key: 'a', ttlMs: 60_000, leaseMs: 60_000 },
+        async () => void (await template.send(world.topic, 1)),
+      );
       expect(await world.published()).toEqual([1]);
       expect(warnings.join()).toContain('which has no outbox');
     });

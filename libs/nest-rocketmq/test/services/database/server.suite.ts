@@ -8,6 +8,7 @@ import { checkRaces, keyRaces, relayRaces } from './dialect.suite.js';
 import { driver, libraries, prisma, type Library, type OpenLibrary } from './libraries.js';
 import { isWide, librariesOn, type Selection } from './matrix.js';
 import { delayContract, orderContract, outboxFailures, outboxLimits, outboxVolumes, sharedOutbox } from './outbox.suite.js';
+import { joinedSends } from './sends.suite.js';
 import { execute, numbers, Service } from './service.js';
 import { tableChecks } from './tables.suite.js';
 import { usesOldest } from './versions.js';
@@ -117,6 +118,7 @@ export function describeServer(dialect: DatabaseDialect, start: () => Promise<Da
     const world = new World(dialect, () => open(dialect, server.url));
     for (const contract of [idempotencyContract, sendingContract, lockingContract, delayContract, startupContract]) contract(world);
     orderContract(world, name);
+    joinedSends(world);
   });
 
   describe('races and faults', () => {

@@ -58,7 +58,7 @@ export class Service {
   ): Promise<Service> {
     @Module({
       imports: [
-        RocketMQTestingModule.forRoot({ testing, options: rocketmq }),
+        RocketMQTestingModule.forRoot({ testing, options: { ...rocketmq, producer: { group: 'service', ...rocketmq?.producer } } }),
         RocketMQDatabaseModule.forRoot({ adapter: library.adapter, ...options }),
         ...imports,
         RocketMQHealthModule.register({ outboxAgeMaxMs: 3_600_000, timeoutMs: 3_600_000 }),
