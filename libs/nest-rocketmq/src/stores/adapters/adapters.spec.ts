@@ -5,6 +5,7 @@ import { drizzle } from 'drizzle-orm/node-postgres';
 import { createPool } from 'mysql2/promise';
 import { EventEmitter } from 'node:events';
 import pg from 'pg';
+import { TransactionRunner } from '../transaction-runner.js';
 import { drizzleAdapter } from './drizzle.js';
 import { mysql2Adapter } from './mysql2.js';
 import { pgAdapter } from './pg.js';
@@ -31,14 +32,22 @@ describe('the adapters on a pool of pg', () => {
 });
 
 describe('set-ups that cannot keep a transaction atomic', () => {
-  const onPostgresJs = { constructor: { [Symbol.for('drizzle:entityKind')]: 'PostgresJsDatabase' } };
+  const onPostgresJs = { constructor: { [Symbol.for('drizzle:entityKind')]: 'PostgresJsDatabase' }, transaction: String };
+  const start = (db: unknown, isRecommended: boolean) => new TransactionRunner(drizzleAdapter(db as never, sql), { isRecommended });
 
   it.each([
     ['a single Client', () => pgAdapter(new pg.Client() as never)],
     ['not a single connection', () => mysql2Adapter({} as never)],
-    ['the drizzle instance uses a single connection', () => drizzleAdapter(drizzle(new pg.Client()), sql)],
-    ['postgres.js is not supported', () => drizzleAdapter(onPostgresJs as never, sql)],
+    ['the drizzle instance uses a single connection', () => start(drizzle(new pg.Client()), true)],
+    ['postgres.js is not supported', () => start(onPostgresJs, true)],
   ])('are refused with "%s"', (text, create) => expect(create).toThrow(text));
+
+  it('start with a warning without the option defaults, if release 0.4.0 accepted them', () => {
+    for (const db of [drizzle(new pg.Client()), onPostgresJs]) {
+      expect(() => start(db, false)).not.toThrow();
+      expect(drizzleAdapter(db as never, sql).warning).toMatch(/pool/i);
+    }
+  });
 
   it('include an older Prisma without poolSize, which is reported', () => {
     const warning = (poolSize?: number) =>

@@ -82,7 +82,7 @@ function interceptTransactions(db: DrizzleTransaction, find: FindTransaction): v
     if (transaction === undefined) return alone();
     const level = isolationLevelIn(String((args[0] as { isolationLevel?: string } | undefined)?.isolationLevel));
     return transaction.route(
-      () => transaction.join(() => begin((opened) => work(trackNesting(opened, transaction)), ...args), level),
+      () => transaction.enclose(() => begin((opened) => work(trackNesting(opened, transaction)), ...args), level),
       alone,
     );
   });

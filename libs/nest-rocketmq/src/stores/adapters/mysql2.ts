@@ -41,7 +41,7 @@ function viewOf(connection: MySqlDriverConnection, participant: Participant): My
     (...given: unknown[]) => {
       const text = textOf(given[0]);
       const hasCallback = typeof given.at(-1) === 'function';
-      if (!hasCallback && /^[\s(]*(SELECT|WITH)\b/i.test(text)) return participant.stream(() => connection[name](...given));
+      if (!hasCallback && /^[\s(]*(SELECT|WITH)\b/i.test(text)) return participant.stream(text, () => connection[name](...given));
       const events = new EventEmitter();
       const [args, done] = hasCallback ? [given.slice(0, -1), given.at(-1) as Callback] : [given, emitting(events)];
       const send = () =>

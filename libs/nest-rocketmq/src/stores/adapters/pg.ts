@@ -67,13 +67,17 @@ function withCallback(args: unknown[], run: (args: unknown[]) => unknown): unkno
 
 const orEmpty = (result: unknown) => result ?? { rows: [], rowCount: null, fields: [] };
 
+const valuesOf = ([statement, values]: unknown[]) => values ?? (Object(statement) as { values?: unknown }).values;
+const streamTextOf = (stream: unknown) => textOf((stream as { cursor?: unknown }).cursor ?? stream);
+
 function viewOf(client: PgDriverClient, participant: Participant): PgDriverClient {
-  const run = (args: unknown[]) => participant.run(textOf(args[0]), () => client.query(...args) as Promise<unknown>).then(orEmpty);
+  const run = (args: unknown[]) =>
+    participant.run(textOf(args[0]), () => client.query(...args) as Promise<unknown>, valuesOf(args)).then(orEmpty);
   const release = (error?: unknown) => (participant.release() ? client.release(error) : undefined);
   return overlay(client, {
     // Cursors and streams submit themselves.
     query: (...args: unknown[]) =>
-      hasMethods(args[0], 'submit') ? participant.stream(() => client.query(...args)) : withCallback(args, run),
+      hasMethods(args[0], 'submit') ? participant.stream(streamTextOf(args[0]), () => client.query(...args)) : withCallback(args, run),
     release,
     end: (...args: unknown[]) => withCallback(args, () => Promise.resolve(release(true))),
   });

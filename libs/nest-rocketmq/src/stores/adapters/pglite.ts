@@ -1,5 +1,5 @@
 import type { FindTransaction, GuardedConnection, Participant } from '../transaction/guard.js';
-import { override } from './pools.js';
+import { override, withPlaceholders } from './pools.js';
 
 /** What a PGlite database and its transactions have in common. */
 export interface PgliteQueries {
@@ -16,11 +16,11 @@ const NO_RESULT = { rows: [], fields: [], affectedRows: 0 };
 
 function viewOf(opened: PgliteQueries, participant: Participant): PgliteQueries {
   const query: PgliteQueries['query'] = async (text, ...args) =>
-    (await participant.run(text, () => opened.query(text, ...args))) ?? NO_RESULT;
+    (await participant.run(text, () => opened.query(text, ...args), args[0])) ?? NO_RESULT;
   const guarded: PgliteQueries & { rollback(): Promise<unknown> } = {
     query,
     exec: async (text, ...args) => (await participant.run(text, () => opened.exec(text, ...args))) ?? [NO_RESULT],
-    sql: async (texts, ...args) => (await participant.run(texts.join('$1'), () => opened.sql(texts, ...args))) ?? NO_RESULT,
+    sql: async (texts, ...args) => (await participant.run(withPlaceholders(texts), () => opened.sql(texts, ...args), args)) ?? NO_RESULT,
     rollback: () => query('ROLLBACK'),
   };
   return { ...opened, ...guarded };
@@ -43,6 +43,6 @@ export function interceptPglite(target: object, find: FindTransaction): void {
   override(database, 'transaction', async (work) => {
     const transaction = find();
     const alone = () => begin(work);
-    return transaction?.route(() => transaction.join(() => work(transaction.joinedView())), alone) ?? alone();
+    return transaction?.route(() => transaction.joinOnView(work), alone) ?? alone();
   });
 }

@@ -51,6 +51,9 @@ export function textOf(statement: unknown): string {
   return typeof statement === 'string' ? statement : typeof sql === 'string' ? sql : '';
 }
 
+/** Joins the parts of a template literal. */
+export const withPlaceholders = (texts: readonly string[]): string => texts.reduce((text, part, at) => `${text}$${at}${part}`);
+
 /**
  * Runs a transaction on a connection of a driver.
  * @param release gets false when the transaction may still be open, so that the pool must not reuse the connection

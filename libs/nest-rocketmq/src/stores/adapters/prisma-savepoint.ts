@@ -1,62 +1,52 @@
-// Prisma's engine sends the statements of a savepoint itself, before and after the callback of a nested transaction. It only counts the levels, so
-// one release too many is the real COMMIT. The callback is therefore held open, and each of those statements takes its turn in the gate.
+// Prisma 7 prepares every raw statement, and MySQL 8 cannot prepare a SAVEPOINT, so only Prisma's engine can set one there. The engine merely counts
+// its levels: one release too many is the real COMMIT, and one too few leaves the real transaction open.
 import { randomBytes } from 'node:crypto';
-import type { DatabaseDialect } from '../database-adapter.js';
-import type { Participant } from '../transaction/guard.js';
+import type { Participant, SavepointDriver } from '../transaction/guard.js';
+import { ignore } from './pools.js';
 
-type Begin<Client> = (callback: (client: Client) => Promise<unknown>) => Promise<unknown>;
-
-/** A savepoint that is never ended is rolled back with the outermost transaction. */
-interface EngineSavepoint<Client> {
-  readonly client: Client;
-  readonly release: () => Promise<true>;
-  /** Also releases the savepoint. Rejects after a failed release, because Prisma has then rolled back the level around this one. */
-  readonly rollBack: () => Promise<unknown>;
+export interface Engine {
+  transaction(action: 'start' | 'commit' | 'rollback', headers: object, about: object): Promise<unknown>;
 }
 
-const STILL_RUNNING = 'a nested transaction ended while another one inside it was still running. Await each nested transaction';
-
-function setSavepoint<Client>(begin: Begin<Client>): Promise<EngineSavepoint<Client>> {
-  return new Promise((onSet, onRefused) => {
-    const hold = (client: Client) =>
-      new Promise<void>((succeed, fail) => {
-        const release = async () => {
-          succeed();
-          await ended;
-          return true as const;
-        };
-        const rollBack = () => {
-          const request = new Error('rollback');
-          fail(request);
-          return ended.catch((error: unknown) => {
-            if (error !== request) throw error;
-          });
-        };
-        onSet({ client, release, rollBack });
-      });
-    const ended: Promise<unknown> = begin(hold);
-    ended.catch(onRefused);
-  });
+export function engineSavepoints(engine: Engine, id: unknown): SavepointDriver {
+  const names: string[] = [];
+  let isClosed = false;
+  let tail: Promise<unknown> = Promise.resolve();
+  const inOrder = (work: () => Promise<unknown>) => (tail = tail.catch(ignore).then(work));
+  // The engine leaves a level even if its statement fails.
+  const leave = (action: 'commit' | 'rollback') => (names.pop(), engine.transaction(action, {}, { id }));
+  const leaveUpTo = (action: 'commit' | 'rollback') => (name: string) =>
+    inOrder(async () => {
+      while (names.includes(name)) await leave(action);
+    });
+  return {
+    set: (name) =>
+      inOrder(async () => {
+        // The engine requires both limits, but ignores them for a nested transaction.
+        if (!isClosed) await engine.transaction('start', {}, { newTxId: id, maxWait: 1, timeout: 1 }).then(() => names.push(name));
+      }),
+    release: leaveUpTo('commit'),
+    rollBack: leaveUpTo('rollback'),
+    close: () =>
+      inOrder(async () => {
+        isClosed = true;
+        while (names.length > 0) await leave('commit').catch(ignore);
+      }),
+  };
 }
 
-export async function runNested<Client extends { $queryRawUnsafe(text: string): PromiseLike<unknown> }>(
-  participant: Participant,
-  dialect: DatabaseDialect,
-  begin: Begin<Client>,
-  work: (client: Client) => Promise<unknown>,
-): Promise<unknown> {
-  // Only the gate sees this name, which has to be unique as the engine's names are.
+/** Replaces Prisma's nested transaction, whose statements would bypass the gate. */
+export async function runNested(participant: Participant, savepoints: SavepointDriver, work: () => Promise<unknown>): Promise<unknown> {
   const name = `prisma_${randomBytes(8).toString('hex')}`;
-  const savepoint = (await participant.run(`SAVEPOINT ${name}`, () => setSavepoint(begin))) as EngineSavepoint<Client>;
+  await participant.run(`SAVEPOINT ${name}`, () => savepoints.set(name));
   try {
-    const result = await work(savepoint.client);
-    // PostgreSQL refuses the release after an error that the work has ignored. This statement fails in its place.
-    if (dialect === 'postgres') await savepoint.client.$queryRawUnsafe('SELECT 1');
-    if (await participant.run(`RELEASE ${name}`, savepoint.release)) return result;
-    throw new Error(STILL_RUNNING);
+    const result = await work();
+    await participant.run(`RELEASE ${name}`, () => savepoints.release(name));
+    return result;
   } catch (error) {
-    await participant.run(`ROLLBACK TO ${name}`, savepoint.rollBack);
-    await participant.run(`RELEASE ${name}`, () => Promise.resolve()).catch(() => undefined);
+    await participant.run(`ROLLBACK TO ${name}`, () => savepoints.rollBack(name));
+    // The driver has already released the savepoint.
+    await participant.run(`RELEASE ${name}`, () => Promise.resolve()).catch(ignore);
     throw error;
   }
 }

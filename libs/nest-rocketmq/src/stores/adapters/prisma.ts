@@ -1,21 +1,27 @@
 // Every operation of Prisma passes through `_executeRequest`, after its extensions and middleware, with the transaction as a parameter. Extended
 // clients and transaction clients inherit that method from the original client. A client without these members is not guarded, and startup says so.
+import { TransactionEndedError } from '../../errors.js';
 import { rowsOf, type DatabaseAdapter, type DatabaseDialect } from '../database-adapter.js';
 import { OWN_STATEMENT, type FindTransaction, type GuardedTransaction, type Participant, type Protected } from '../transaction/guard.js';
+import { NESTED_ROLLBACK } from '../transaction/inner-transactions.js';
 import { isolationLevelIn, type IsolationLevel } from '../transaction/statement.js';
-import { hasMethods, override } from './pools.js';
-import { runNested } from './prisma-savepoint.js';
+import { hasMethods, override, withPlaceholders } from './pools.js';
+import { engineSavepoints, runNested, type Engine } from './prisma-savepoint.js';
 
 /** `itx` is an interactive transaction, and `batch` the array form of `$transaction`. */
 interface Handle {
   readonly kind: 'itx' | 'batch';
   readonly id: unknown;
+  /** Set in the copy that an inner transaction uses. */
+  readonly participant?: Participant;
+  isRolledBack?: boolean;
 }
 
 interface Request {
   readonly action: string;
+  readonly model?: string;
   readonly args?: unknown;
-  readonly transaction?: Handle;
+  readonly transaction?: Handle | undefined;
 }
 
 interface Interactive {
@@ -24,13 +30,16 @@ interface Interactive {
 }
 
 interface Batch {
-  readonly promises: readonly PromiseLike<unknown>[];
+  readonly promises: readonly { requestTransaction?(handle: Handle): PromiseLike<unknown> }[];
   readonly options?: Interactive['options'];
 }
 
 interface Client {
   readonly _originalClient?: Client;
   readonly _clientVersion?: string;
+  readonly _engine: Engine;
+  readonly _runtimeDataModel: { readonly models: Record<string, { readonly fields: readonly { name: string; kind: string }[] }> };
+  _createItxClient(handle: Handle, scopeId: string, scopeState: object): Client;
   $queryRawUnsafe(text: string): PromiseLike<unknown>;
   $transaction(work: (client: Client) => PromiseLike<unknown>): Promise<unknown>;
   $executeRawUnsafe(text: string): PromiseLike<unknown>;
@@ -40,10 +49,7 @@ interface Client {
   _transactionWithCallback: (this: Client, call: Interactive) => Promise<unknown>;
 }
 
-interface View {
-  readonly handle: Handle;
-  readonly participant: Participant;
-}
+type View = Handle & { readonly participant: Participant };
 
 /** The guarded transactions of a client by their ids. It is kept on the client, which several adapters may share. */
 type OpenTransactions = Map<unknown, GuardedTransaction>;
@@ -56,67 +62,72 @@ const prismaLevel = (level: IsolationLevel) => level.toLowerCase().replace(/(?:^
 const levelOf = ({ options }: Batch | Interactive) => isolationLevelIn(String(options?.isolationLevel));
 const optionsFor = (level: IsolationLevel) => ({ isolationLevel: prismaLevel(level) });
 
-/** The text of a raw statement. The statements of other operations are not known yet, so one word stands for them. */
-function textOf({ action, args }: Request): string {
-  if (!/^(query|execute)Raw$/.test(action)) return /^(find|count|aggregate|groupBy)/.test(action) ? 'SELECT' : 'UPDATE';
-  const first: unknown = Array.isArray(args) ? args[0] : args;
-  const { sql = first } = Object(first) as { sql?: unknown };
-  return Array.isArray(sql) ? sql.join('?') : typeof sql === 'string' ? sql : '';
+/** The text and values of a raw statement. The statements of other operations are not known yet, so one word stands for them. */
+function statementOf({ action, args }: Request): readonly [text: string, values?: unknown] {
+  if (!/^(query|execute)Raw$/.test(action)) return [/^(find|count|aggregate|groupBy)/.test(action) ? 'SELECT' : 'UPDATE'];
+  const [first, ...given] = Array.isArray(args) ? (args as unknown[]) : [args];
+  if (Array.isArray(first)) return [withPlaceholders(first as string[]), given];
+  const { sql = first, text = sql, values = given } = Object(first) as Record<string, unknown>;
+  return [typeof text === 'string' ? text : '', values];
 }
 
-const NESTED_WRITE = /^(create|update|upsert|delete|connect|disconnect)/;
-
-/** `set` also assigns a column, but only a relation takes records. */
-const isNestedWrite = ([name, value]: [string, unknown]) =>
-  NESTED_WRITE.test(name) || (name === 'set' && [value].flat().some((one) => one?.constructor === Object));
-
-/** Outside a transaction, Prisma opens one for such an operation, so that it cannot fail halfway. */
-function hasNestedWrites({ args }: Request): boolean {
-  const { data, create, update } = Object(args) as Record<string, unknown>;
-  const fields = [data, create, update].flatMap((given): unknown[] => (Array.isArray(given) ? [] : Object.values(Object(given) as object)));
-  return fields.some((field) => field?.constructor === Object && Object.entries(field).some(isNestedWrite));
+/** Outside a transaction, Prisma opens one for a write to a relation, so that it cannot fail halfway. */
+function writesRelation(root: Client, { model = '', args }: Request): boolean {
+  const { data, create, update } = Object(args) as Record<string, Record<string, unknown> | undefined>;
+  const isWritten = (name: string) => [data, create, update].some((given) => !Array.isArray(given) && given?.[name] !== undefined);
+  return root._runtimeDataModel.models[model]?.fields.some(({ name, kind }) => kind === 'object' && isWritten(name)) === true;
 }
 
 function interceptRequests(root: Client, open: OpenTransactions, find: FindTransaction): void {
   const execute = root._executeRequest;
   override(root, '_executeRequest', async function (request) {
-    const { transaction: given } = request;
-    const alone = () => execute.call(this, request);
-    const run = async ({ handle, participant }: View) => {
-      let isSent = false as boolean;
-      const result = await participant.run(textOf(request), () => {
-        isSent = true;
-        return execute.call(this, { ...request, transaction: handle });
-      });
-      return isSent ? result : request.action === 'queryRaw' ? [] : 0;
+    const { transaction: given, action } = request;
+    const run = async (view: View) => {
+      if (view.isRolledBack === true) throw new TransactionEndedError(NESTED_ROLLBACK);
+      const [text, values] = statementOf(request);
+      const sent = await view.participant.run(text, async () => [await execute.call(this, { ...request, transaction: view })], values);
+      return sent === undefined ? (action === 'queryRaw' ? [] : 0) : sent[0];
     };
-    if (given?.kind === 'itx') {
-      const own = open.get(given.id);
-      return own === undefined ? alone() : run({ handle: given, participant: own.root });
-    }
-    const transaction = given === undefined ? find() : undefined;
+    const own = given?.kind === 'itx' ? open.get(given.id) : undefined;
+    if (own !== undefined) return run({ participant: own.root, ...(given as Handle) });
+    // Code that outlives its inner transaction and the real one is treated like any other late work.
+    const isOrdinary = given === undefined || (given.participant !== undefined && given.isRolledBack !== true);
+    const alone = () => execute.call(this, isOrdinary ? { ...request, transaction: undefined } : request);
+    const transaction = isOrdinary ? find() : undefined;
     if (transaction === undefined) return alone();
     const joined = () => {
+      // Prisma splits a large `createMany` into several statements.
+      if (writesRelation(root, request) || (transaction.hasSavepoints && action.startsWith('createMany')))
+        return joinOnView(transaction, run);
       const view = transaction.joinedView() as View;
-      const send = () => run(view).finally(() => view.participant.release());
-      return hasNestedWrites(request) ? transaction.join(send) : send();
+      return run(view).finally(() => view.participant.release());
     };
     return transaction.route(joined, alone);
   });
 }
 
-function interceptTransactions(root: Client, dialect: DatabaseDialect, open: OpenTransactions, find: FindTransaction): void {
+function joinOnView(transaction: GuardedTransaction, work: (view: View) => Promise<unknown>, level?: IsolationLevel): Promise<unknown> {
+  return transaction.joinOnView(async (view) => {
+    try {
+      return await work(view as View);
+    } catch (error) {
+      (view as View).isRolledBack = true;
+      throw error;
+    }
+  }, level);
+}
+
+function interceptTransactions(root: Client, open: OpenTransactions, find: FindTransaction): void {
   const begin = root._transactionWithCallback;
   override(root, '_transactionWithCallback', async function (call) {
     const alone = () => begin.call(this, call);
     const outer = await handleOf(this);
     const own = open.get(outer?.id);
-    if (own !== undefined)
-      return own.nest(() => runNested(own.root, dialect, (callback) => begin.call(this, { ...call, callback }), call.callback));
-    if (outer !== undefined) return alone();
-    const transaction = find();
-    // The callback gets the ordinary client, whose operations join too.
-    return transaction?.route(() => transaction.join(() => call.callback(this), levelOf(call)), alone) ?? alone();
+    if (own !== undefined) return own.nest(() => runNested(outer?.participant ?? own.root, own.savepoints, () => call.callback(this)));
+    const transaction = outer === undefined ? find() : undefined;
+    // Extensions treat a transaction client differently: for example, its reads do not go to a replica.
+    const work = (view: View) => call.callback(this._createItxClient(view, 'joined', { stack: [] }));
+    return transaction?.route(() => joinOnView(transaction, work, levelOf(call)), alone) ?? alone();
   });
 }
 
@@ -125,13 +136,12 @@ function interceptBatches(root: Client, find: FindTransaction): void {
   override(root, '_transactionWithArray', async function (call) {
     const transaction = find();
     const alone = () => begin.call(this, call);
-    // An operation of Prisma starts when it is awaited.
-    const inOrder = async () => {
+    const inOrder = async (view: View) => {
       const results: unknown[] = [];
-      for (const operation of call.promises) results.push(await operation);
+      for (const operation of call.promises) results.push(await (operation.requestTransaction?.(view) ?? operation));
       return results;
     };
-    return transaction?.route(() => transaction.join(inOrder, levelOf(call)), alone) ?? alone();
+    return transaction?.route(() => joinOnView(transaction, inOrder, levelOf(call)), alone) ?? alone();
   });
 }
 
@@ -148,9 +158,11 @@ async function protect(root: Client, dialect: DatabaseDialect, opened: Client, t
   const interrupt = () => root.$transaction(async (other) => open.has(handle.id) && other.$executeRawUnsafe(cancel));
   open.set(handle.id, transaction);
   transaction.onEnd(() => open.delete(handle.id));
+  // A transaction client has `$transaction` in the versions whose engine sets savepoints.
+  const savepoints = dialect === 'mysql' && hasMethods(opened, '$transaction') ? engineSavepoints(root._engine, handle.id) : undefined;
   return {
     client: opened,
-    connection: { view: (participant: Participant): View => ({ handle, participant }), interrupt },
+    connection: { view: (participant: Participant): View => ({ ...handle, participant }), interrupt, savepoints },
   };
 }
 
@@ -174,7 +186,7 @@ export function prismaAdapter<Tx extends { $queryRawUnsafe(text: string, ...valu
     const open: OpenTransactions = new Map();
     Reflect.defineProperty(root, OPEN, { value: open, configurable: true });
     interceptRequests(root, open, find);
-    interceptTransactions(root, dialect, open, find);
+    interceptTransactions(root, open, find);
     interceptBatches(root, find);
   };
   return {
@@ -189,7 +201,14 @@ export function prismaAdapter<Tx extends { $queryRawUnsafe(text: string, ...valu
         ...(isolationLevel && optionsFor(isolationLevel)),
       }),
     query: (transaction, text, values) => transaction.$queryRawUnsafe(text, ...values),
-    guard: hasMethods(root, '_executeRequest', '_transactionWithCallback', '_transactionWithArray', '_createPrismaPromise')
+    guard: hasMethods(
+      root,
+      '_executeRequest',
+      '_transactionWithCallback',
+      '_transactionWithArray',
+      '_createPrismaPromise',
+      '_createItxClient',
+    )
       ? {
           protect: (opened, transaction) =>
             protect(root, dialect, opened as unknown as Client, transaction) as Promise<Protected<Tx> | undefined>,

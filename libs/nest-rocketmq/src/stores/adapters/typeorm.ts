@@ -45,6 +45,7 @@ interface Source {
   readonly manager: Transactions;
   readonly subscribers: readonly unknown[];
   readonly driver?: { readonly master?: unknown };
+  defaultReplicationModeForReads?: () => string;
   createQueryRunner: (mode?: string) => QueryRunner;
   transaction<T>(...args: unknown[]): Promise<T>;
 }
@@ -66,7 +67,7 @@ function trackNesting(runner: QueryRunner, transaction: GuardedTransaction): voi
   runner.manager.transaction = (...args) => {
     const run = () => begin(...args);
     if (runner.isTransactionActive) return transaction.nest(run, levelIn(args));
-    return Promise.resolve(transaction.route(() => transaction.join(run, levelIn(args)), run));
+    return Promise.resolve(transaction.route(() => transaction.enclose(run, levelIn(args)), run));
   };
   const broadcast = runner.broadcaster.broadcast.bind(runner.broadcaster);
   runner.broadcaster.broadcast = (event, ...args) =>
@@ -151,12 +152,17 @@ function join(source: Source, runner: QueryRunner, transaction: GuardedTransacti
 
 function intercept(source: Source, find: FindTransaction): void {
   const create = source.createQueryRunner.bind(source);
+  const readMode = source.defaultReplicationModeForReads?.bind(source);
+  // Only a query builder asks for this mode, directly before it creates its runner. Versions without the method always read from `slave`.
+  let isBuilder = false;
+  if (readMode !== undefined) override(source, 'defaultReplicationModeForReads', () => ((isBuilder = true), readMode()));
   override(source, 'createQueryRunner', (mode) => {
+    const isRead = readMode === undefined ? mode === 'slave' : isBuilder;
+    isBuilder = false;
     const transaction = find();
     if (transaction === undefined) return create(mode);
     const runner = create('master');
-    // TypeORM names a mode only for reads.
-    join(source, runner, transaction, mode !== undefined);
+    join(source, runner, transaction, isRead);
     return runner;
   });
   const { manager } = source;
@@ -164,7 +170,7 @@ function intercept(source: Source, find: FindTransaction): void {
   override(manager, 'transaction', async (...args) => {
     const transaction = find();
     const run = () => begin(...args);
-    return transaction?.route(() => transaction.join(run, levelIn(args)), run) ?? run();
+    return transaction?.route(() => transaction.enclose(run, levelIn(args)), run) ?? run();
   });
 }
 

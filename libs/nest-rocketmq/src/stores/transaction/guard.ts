@@ -7,14 +7,24 @@ export interface Participant {
    * Runs a statement in its turn, unless the transaction has failed or ended.
    * @returns undefined for a statement that was not sent, such as the BEGIN of a joined transaction
    */
-  run<T>(text: string, send: () => PromiseLike<T>): Promise<T | undefined>;
+  run<T>(text: string, send: () => PromiseLike<T>, values?: unknown): Promise<T | undefined>;
   /** Sends a statement at once, because its result is a stream or a cursor. @throws TransactionEndedError */
-  stream<T>(send: () => T): T;
+  stream<T>(text: string, send: () => T): T;
   /**
    * Gives the connection back.
    * @returns true when the caller is the library that opened the transaction, which then has to return the connection to its pool
    */
   release(): boolean;
+}
+
+/** Sends the statements of savepoints, in the turn of the caller. */
+export interface SavepointDriver {
+  set(name: string): Promise<unknown>;
+  release(name: string): Promise<unknown>;
+  /** Also releases the savepoint. */
+  rollBack(name: string): Promise<unknown>;
+  /** Called before the library ends the real transaction. It never rejects. */
+  close?(): Promise<unknown>;
 }
 
 /** The connection of an open transaction. */
@@ -25,11 +35,16 @@ export interface GuardedConnection {
   interrupt?(): PromiseLike<unknown>;
   /** Closes the connection, so that the pool does not reuse it. */
   discard?(): void;
+  /** For a library that cannot send these statements as text. */
+  readonly savepoints?: SavepointDriver | undefined;
 }
 
 /** An open transaction as its guard sees it. */
 export interface GuardedTransaction {
   readonly root: Participant;
+  readonly savepoints: SavepointDriver;
+  /** Whether an inner transaction can roll back alone. */
+  readonly hasSavepoints: boolean;
   /** Whether the work has written, so that only its own connection sees the current data. */
   readonly hasWritten: boolean;
   /** Fails the transaction and discards its connection, because the library is about to take that connection away. */
@@ -38,15 +53,19 @@ export interface GuardedTransaction {
   joinedView(): unknown;
   /** Calls `alone` if the transaction has committed, and `joined` otherwise. During the commit it waits for the result. */
   route<T>(joined: () => T, alone: () => T): T | Promise<Awaited<T>>;
-  /** Runs a joined transaction. The transaction stays open until the work has settled, and fails if the work fails. */
+  /** Runs the work as an inner transaction, to which all of its statements belong. */
   join<T>(work: () => PromiseLike<T>, isolationLevel?: IsolationLevel): Promise<T>;
+  /** Runs the work as an inner transaction, to which the statements on the given view of the connection belong. */
+  joinOnView<T>(work: (view: unknown) => PromiseLike<T>, isolationLevel?: IsolationLevel): Promise<T>;
+  /** Runs a library's transaction method, which takes a view of the connection and sends its own BEGIN there. */
+  enclose<T>(work: () => PromiseLike<T>, isolationLevel?: IsolationLevel): Promise<T>;
   /** Runs work that sets a savepoint, and that may therefore fail without failing the transaction. */
   nest<T>(work: () => PromiseLike<T>, isolationLevel?: IsolationLevel): Promise<T>;
   /** Runs a library's rollback hook. After the rollback of a nested transaction, the hook belongs to the transaction around it. */
   runRollbackHook<T>(hook: () => T): T;
   /** Runs work that has asked not to join. */
   outside<T>(work: () => T): T;
-  /** Calls the listener outside the transaction, once the database has ended it. */
+  /** Calls the listener outside the transaction, once the database has ended it. Work that was rolled back to a savepoint has not committed. */
   onEnd(listener: (isCommitted: boolean) => unknown): void;
 }
 

@@ -6,8 +6,11 @@ import type { Claim, CommitSteps } from '../dialect.js';
 import { causeText } from '../outage.js';
 import { within } from '../within.js';
 import { runEndHooks, type EndHook } from './end-hooks.js';
-import type { GuardedConnection, GuardedTransaction, Participant } from './guard.js';
+import type { GuardedConnection, GuardedTransaction, Participant, Protected, SavepointDriver } from './guard.js';
+import { InnerTransaction, ownerAt, type InnerKind } from './inner-transaction.js';
+import { InnerTransactions } from './inner-transactions.js';
 import { ServerSession } from './server-session.js';
+import { SharedSession } from './shared-session.js';
 import { StatementGate } from './statement-gate.js';
 import { isStrict, type IsolationLevel } from './statement.js';
 import type { Frame, TransactionScope } from './transaction-scope.js';
@@ -57,6 +60,7 @@ const afterMicrotasks = () => new Promise<void>((resolve) => process.nextTick(re
  */
 export class ManagedTransaction<Tx> implements GuardedTransaction {
   readonly root: Participant;
+  readonly hasSavepoints: boolean;
   /** Set while the transaction waits for its claim. */
   lateClaimError: (() => Error) | undefined;
   readonly commitSteps: CommitSteps = new Map();
@@ -65,6 +69,8 @@ export class ManagedTransaction<Tx> implements GuardedTransaction {
   private hooks: EndHook[] | undefined = [];
   private readonly state = new TransactionState();
   private readonly server: ServerSession;
+  private readonly inners: InnerTransactions;
+  private readonly session: SharedSession;
   private readonly gate: StatementGate;
   private readonly endListeners: ((isCommitted: boolean) => unknown)[] = [];
   private connection: GuardedConnection | undefined;
@@ -81,17 +87,26 @@ export class ManagedTransaction<Tx> implements GuardedTransaction {
     readonly owner: TransactionOwner<Tx>,
     private readonly opening: Opening,
   ) {
-    const { adapter, scope } = owner;
-    const { isolationLevel = adapter.guard?.isolationLevel, opener, isApplication } = opening;
-    this.server = new ServerSession(adapter.dialect, this.query, isolationLevel);
+    const { state } = this;
+    const { adapter, scope, clock, waitMaxMs } = owner;
+    const { isolationLevel = adapter.guard?.isolationLevel, opener, isApplication, isListener = false } = opening;
+    const hasSavepoints = (this.hasSavepoints = owner.isRecommended && isApplication && adapter.guard !== undefined);
+    const server = (this.server = new ServerSession(adapter.dialect, this.query, isolationLevel));
+    const inners = (this.inners = new InnerTransactions(state, server, hasSavepoints));
+    const session = (this.session = new SharedSession(state, server, inners));
     const [discard, watchStall] = [() => this.discard(), () => this.watchStall()];
     this.gate = new StatementGate({
-      state: this.state,
-      server: this.server,
+      state,
+      server,
+      inners,
+      session,
       scope,
       opener,
+      clock,
+      waitMaxMs,
       isApplication,
-      isRecommended: owner.isRecommended,
+      isListener,
+      hasSavepoints,
       discard,
       watchStall,
     });
@@ -104,7 +119,11 @@ export class ManagedTransaction<Tx> implements GuardedTransaction {
   }
 
   get hasWritten(): boolean {
-    return this.gate.writes > this.writesOfClaim;
+    return this.inners.writes > this.writesOfClaim;
+  }
+
+  get savepoints(): SavepointDriver {
+    return this.server.savepoints;
   }
 
   get hasEnded(): boolean {
@@ -140,6 +159,7 @@ export class ManagedTransaction<Tx> implements GuardedTransaction {
       await this.prepareRollback(error);
       throw error;
     } finally {
+      if (this.savepoints.close !== undefined) await this.savepoints.close();
       state.hasLeftWork = true;
     }
   }
@@ -168,7 +188,7 @@ export class ManagedTransaction<Tx> implements GuardedTransaction {
   /** @param claim proves that the transaction can still commit. It is asked only when the gate cannot tell */
   recordClaim(claim: Partial<Claim>): void {
     this.claim = claim;
-    this.writesOfClaim = this.gate.writes;
+    this.writesOfClaim = this.inners.writes;
   }
 
   disconnect(): void {
@@ -213,22 +233,30 @@ export class ManagedTransaction<Tx> implements GuardedTransaction {
     return ended.then(() => this.route(joined, alone)) as Promise<Awaited<T>>;
   }
 
-  async join<T>(work: () => PromiseLike<T>, isolationLevel?: IsolationLevel): Promise<T> {
+  join<T>(work: () => PromiseLike<T>, isolationLevel?: IsolationLevel): Promise<T> {
+    return this.enclose(this.isGuarded ? () => this.transact(() => work()) : work, isolationLevel, 'ambient');
+  }
+
+  joinOnView<T>(work: (view: unknown) => PromiseLike<T>, isolationLevel?: IsolationLevel): Promise<T> {
+    return this.enclose(() => this.transact((participant) => work(this.connection?.view(participant))), isolationLevel);
+  }
+
+  async enclose<T>(work: () => PromiseLike<T>, isolationLevel?: IsolationLevel, kind: InnerKind = 'callback'): Promise<T> {
     this.assertOpen();
     const { state, owner } = this;
     const parent = owner.scope.getStore();
-    const [joined, unhold] = [state.turns.begin(parent?.joined, true), state.hold()];
+    const [inner, unhold] = [new InnerTransaction(kind, parent?.inner), state.hold()];
+    inner.isStrict = isStrict(isolationLevel);
     try {
-      if (isolationLevel !== undefined) await this.server.assertIsolation(isolationLevel);
-      if (isStrict(isolationLevel)) await state.turns.take(joined);
-      const result = await owner.scope.run({ ...parent, parent, joined, isSavepoint: false }, async () => work());
+      if (isolationLevel !== undefined) await state.orFail(this.server.assertIsolation(isolationLevel));
+      const result = await owner.scope.run({ ...parent, parent, inner, isSavepoint: false }, async () => work());
       this.assertOpen();
       return result;
     } catch (error) {
-      this.fail(error);
+      // After the work has returned, no caller is left to handle the error.
+      if (!this.hasSavepoints || !this.isGuarded || (state.hasReturned && inner.parent?.isUndone !== true)) this.fail(error);
       throw error;
     } finally {
-      state.turns.end(joined);
       unhold();
     }
   }
@@ -247,7 +275,8 @@ export class ManagedTransaction<Tx> implements GuardedTransaction {
   runRollbackHook<T>(hook: () => T): T {
     const { scope } = this.owner;
     const frame = scope.getStore();
-    return frame?.parent !== undefined && this.gate.savepoints.isRolledBack(frame) ? scope.run(frame.parent, hook) : hook();
+    const hasEnded = this.inners.savepoints.isRolledBack(frame) || (frame?.inner?.kind === 'callback' && frame.inner.isUndone);
+    return frame?.parent !== undefined && hasEnded ? scope.run(frame.parent, hook) : hook();
   }
 
   outside<T>(work: () => T): T {
@@ -266,16 +295,40 @@ export class ManagedTransaction<Tx> implements GuardedTransaction {
   }
 
   onEnd(listener: (isCommitted: boolean) => unknown): void {
-    this.endListeners.push(listener);
+    const frame = this.owner.scope.getStore();
+    const isUndone = () => ownerAt(frame?.inner, false)?.isUndone === true || this.inners.savepoints.isRolledBack(frame);
+    this.endListeners.push((isCommitted) => listener(isCommitted && !isUndone()));
   }
 
+  /** The hook passes through the gate like a write, so that a rollback to a savepoint treats both alike. */
   async afterCommit(work: () => unknown): Promise<void> {
-    await this.afterCompletion((isCommitted) => (isCommitted ? work() : undefined));
+    let isUndone = false;
+    const undo = () => void (isUndone = true);
+    const added = this.afterCompletion((isCommitted) => (isCommitted && !isUndone ? work() : undefined));
+    if (this.state.isOpen) await this.root.run('UPDATE', () => Promise.resolve(this.inners.savepoints.onRollback(undo))).catch(undo);
+    await added;
   }
 
   async afterCompletion(hook: EndHook): Promise<void> {
     if (this.hooks === undefined) await this.runHooks([hook]);
     else this.hooks.push(hook);
+  }
+
+  private async transact<T>(work: (participant: Participant) => PromiseLike<T>): Promise<T> {
+    const participant = this.gate.participant(false);
+    const submit = (text: string) => participant.run(text, () => Promise.resolve());
+    try {
+      await submit('BEGIN');
+      const result = await work(participant);
+      await submit('COMMIT');
+      return result;
+    } catch (error) {
+      if (!this.hasSavepoints) this.fail(error);
+      if (this.state.isOpen) await submit('ROLLBACK');
+      throw error;
+    } finally {
+      participant.release();
+    }
   }
 
   private runHooks(hooks: readonly EndHook[]): Promise<void> {
@@ -300,7 +353,7 @@ export class ManagedTransaction<Tx> implements GuardedTransaction {
     const { state } = this;
     const protecting = this.owner.adapter.guard?.protect(this.client, this);
     const guarded = isPromise(protecting) ? await protecting : protecting;
-    if (guarded !== undefined) ({ client: this.client, connection: this.connection } = guarded);
+    if (guarded !== undefined) this.attach(guarded);
     state.assertOpen();
     const result = await work(this);
     state.hasReturned = true;
@@ -308,7 +361,7 @@ export class ManagedTransaction<Tx> implements GuardedTransaction {
       await afterMicrotasks();
       if (state.isHeld) await this.awaitLateWork();
       state.assertOpen();
-      if (this.isGuarded ? this.gate.needsCheck : this.opening.isApplication) await this.assertCommittable();
+      if (this.isGuarded ? this.gate.executor.needsCheck : this.opening.isApplication) await this.assertCommittable();
       for (const [key, step] of this.commitSteps) {
         this.commitSteps.delete(key);
         await step.run(this.query);
@@ -316,6 +369,12 @@ export class ManagedTransaction<Tx> implements GuardedTransaction {
     } while (state.isHeld);
     state.beginCommit();
     return result;
+  }
+
+  private attach({ client, connection }: Protected<Tx>): void {
+    [this.client, this.connection] = [client, connection];
+    this.session.canDiscard = connection.discard !== undefined;
+    this.server.savepoints = connection.savepoints ?? this.server.savepoints;
   }
 
   private async awaitLateWork(): Promise<void> {
@@ -350,7 +409,8 @@ export class ManagedTransaction<Tx> implements GuardedTransaction {
       return;
     }
     const graceMs = this.isAborted ? 0 : STATEMENT_GRACE_MS;
-    if (gate.busy !== undefined) await within(owner.clock, graceMs, gate.busy).catch(() => (state.isConnectionSuspect = true));
+    const free = gate.whenFree();
+    if (free !== undefined) await within(owner.clock, graceMs, free).catch(() => (state.isConnectionSuspect = true));
     state.isConnectionSuspect ||= gate.hasOpenStream;
     if (state.isConnectionSuspect) await this.interrupt(this.connection);
     // Work that is still running has had no chance to restore its session.

@@ -11,12 +11,18 @@ interface Savepoint extends Issuer {
   readonly name: string;
   /** Whether a nested transaction began with it, as opposed to a savepoint that the application has set by hand. */
   readonly beginsFrame: boolean;
+  /** Whether it stands for the BEGIN of an inner transaction. */
+  readonly isInner: boolean;
+  /** How many rollback listeners were registered before it. */
+  readonly listenersBefore: number;
   /** Whether other code has run a statement since the savepoint was set. */
   isShared: boolean;
 }
 
-const isOwner = (savepoint: Savepoint, { frame, joined }: Issuer) =>
-  isWithin(frame, savepoint.frame) && (savepoint.joined === undefined || savepoint.joined === joined);
+function isOwner(savepoint: Savepoint, { frame, joined }: Issuer): boolean {
+  if (savepoint.joined === undefined) return isWithin(frame, savepoint.frame);
+  return savepoint.joined === joined && (savepoint.isInner || isWithin(frame, savepoint.frame));
+}
 
 /**
  * The open savepoints of a transaction. Code that runs in parallel shares one connection, so a rollback to a savepoint would also undo the statements
@@ -25,6 +31,11 @@ const isOwner = (savepoint: Savepoint, { frame, joined }: Issuer) =>
 export class Savepoints {
   private readonly open: Savepoint[] = [];
   private readonly nested = new Map<Frame | undefined, 'begun' | 'rolled back'>();
+  private readonly listeners: (() => void)[] = [];
+
+  get isEmpty(): boolean {
+    return this.open.length === 0;
+  }
 
   /** @param replaces true in MySQL, which deletes an earlier savepoint of the same name, where PostgreSQL only hides it */
   set(name: string, issuer: Issuer, replaces: boolean): void {
@@ -32,7 +43,32 @@ export class Savepoints {
     if (earlier !== -1) this.open.splice(earlier, 1);
     const beginsFrame = issuer.frame?.isSavepoint === true && !this.nested.has(issuer.frame);
     if (beginsFrame) this.nested.set(issuer.frame, 'begun');
-    this.open.push({ ...issuer, name, beginsFrame, isShared: false });
+    this.open.push({ ...issuer, name, beginsFrame, isInner: false, isShared: false, listenersBefore: this.listeners.length });
+  }
+
+  setInner(name: string, issuer: Issuer): void {
+    this.open.push({ ...issuer, name, beginsFrame: false, isInner: true, isShared: false, listenersBefore: this.listeners.length });
+  }
+
+  /** @returns false when the savepoint must stay on the server, because its release would destroy one that other code needs */
+  commitInner(name: string, issuer: Issuer): boolean {
+    const [at, mayRelease] = [this.indexOf(name), this.mayRelease(name, issuer)];
+    if (at !== -1) this.open.splice(at, mayRelease ? Infinity : 1);
+    return mayRelease;
+  }
+
+  /** @returns false when the rollback would undo the work of other code */
+  rollBackInner(name: string): boolean {
+    const at = this.indexOf(name);
+    const savepoint = this.open[at];
+    if (savepoint === undefined || savepoint.isShared || !this.open.slice(at).every((later) => isOwner(savepoint, later))) return false;
+    this.undo(savepoint, at);
+    return true;
+  }
+
+  /** Calls the listener if what has happened up to now is rolled back to a savepoint. */
+  onRollback(listener: () => void): void {
+    if (!this.isEmpty) this.listeners.push(listener);
   }
 
   /** Whether the code belongs to a nested transaction that has been rolled back, as the other branches of a failed `Promise.all` do. */
@@ -42,8 +78,8 @@ export class Savepoints {
   }
 
   /** A SELECT may take a lock or call a function that writes. Only its frame counts, because code often reads through the pool between its writes. */
-  recordRead({ frame }: Issuer): void {
-    for (const savepoint of this.open) savepoint.isShared ||= !isWithin(frame, savepoint.frame);
+  recordRead(frame: Frame | undefined): void {
+    for (const savepoint of this.open) savepoint.isShared ||= !savepoint.isInner && !isWithin(frame, savepoint.frame);
   }
 
   recordWrite(issuer: Issuer): void {
@@ -62,7 +98,7 @@ export class Savepoints {
       if (savepoint.frame !== issuer.frame) return false;
       this.nested.set(savepoint.frame, 'rolled back');
     }
-    this.open.length = at + 1;
+    this.undo(savepoint, at + 1);
     return true;
   }
 
@@ -75,6 +111,11 @@ export class Savepoints {
   /** Must wait for the server's confirmation: PostgreSQL refuses a release after a failed statement, and a rollback to the savepoint then follows. */
   release(name: string): void {
     this.open.length = this.indexOf(name);
+  }
+
+  private undo({ listenersBefore }: Savepoint, remaining: number): void {
+    this.open.length = remaining;
+    for (const listener of this.listeners.splice(listenersBefore)) listener();
   }
 
   private indexOf(name: string): number {

@@ -1,6 +1,8 @@
 import { InvalidInput } from 'rocketmq-core/client';
+import { JoinRefusedError } from '../../errors.js';
 import { rowsOf, type DatabaseDialect, type Query } from '../database-adapter.js';
-import { OWN_STATEMENT } from './guard.js';
+import { causeText, isConflict } from '../outage.js';
+import { OWN_STATEMENT, type SavepointDriver } from './guard.js';
 import { ISOLATION_LEVELS, isolationLevelIn, type IsolationLevel } from './statement.js';
 
 const ISOLATION_SETTING = {
@@ -12,6 +14,9 @@ const ISOLATION_SETTING = {
 /** ER_CANT_CHANGE_TX_CHARACTERISTICS, as Prisma quotes it. */
 const TRANSACTION_IN_PROGRESS = 'Code: `1568`';
 
+const AFTER_FAILURE =
+  'a statement ran between the failure of another one and its rollback, when PostgreSQL accepts no statement. Roll the failed transaction back first';
+
 const succeeds = (statement: PromiseLike<unknown>) =>
   statement.then(
     () => true,
@@ -20,6 +25,12 @@ const succeeds = (statement: PromiseLike<unknown>) =>
 
 /** Asks the server about the transaction that is open on one connection. */
 export class ServerSession {
+  savepoints: SavepointDriver = {
+    set: async (name) => this.ask(`SAVEPOINT ${name}`),
+    release: async (name) => this.ask(`RELEASE SAVEPOINT ${name}`),
+    rollBack: async (name) => this.ask(`ROLLBACK TO SAVEPOINT ${name}`).then(() => this.savepoints.release(name)),
+  };
+
   /** @param isolationLevel the level that was requested when the transaction began, which MySQL does not report */
   constructor(
     readonly dialect: DatabaseDialect,
@@ -33,6 +44,31 @@ export class ServerSession {
     return (await this.setMark()) && this.releaseMark();
   }
 
+  /** Whether PostgreSQL is waiting for a rollback. Some errors of libraries never reach the server. */
+  async isAborted(): Promise<boolean> {
+    return this.dialect === 'postgres' && !(await this.isInTransaction());
+  }
+
+  /** @returns false for a client that prepares every statement on MySQL 8 @throws JoinRefusedError */
+  async trySavepoint(name: string): Promise<boolean> {
+    try {
+      await this.savepoints.set(name);
+      return true;
+    } catch (error) {
+      if (causeText(error).includes('prepared statement protocol')) return false;
+      throw causeText(error).includes('current transaction is aborted') ? new JoinRefusedError(AFTER_FAILURE) : error;
+    }
+  }
+
+  async readSetting(name: string): Promise<string | null> {
+    return rowsOf<{ value: string | null }>(await this.ask('SELECT current_setting($1, true) AS value', [name]))[0]?.value ?? null;
+  }
+
+  /** The release of a savepoint keeps local settings. They are restored in reverse order, because a role may forbid a change of the others. */
+  async restoreSettings(settings: ReadonlyMap<string, string | null>): Promise<void> {
+    for (const setting of [...settings].reverse()) await this.ask('SELECT set_config($1, $2, true)', setting);
+  }
+
   /** Prisma prepares every statement, and MySQL 8 cannot prepare a SAVEPOINT. A refused SET TRANSACTION then shows that the transaction is open. */
   async hasSurvivedError(): Promise<boolean> {
     if (await this.setMark()) return this.releaseMark();
@@ -43,12 +79,16 @@ export class ServerSession {
   }
 
   /** Runs a statement that may end the transaction out of the client's sight. */
-  async watchForEnd<T>(send: () => PromiseLike<T>, onEnd: () => void): Promise<T> {
+  async watchForEnd<T>(send: () => PromiseLike<T>, onEnd: (cause: unknown) => void): Promise<T> {
     const isMarked = await this.setMark();
     try {
       return await send();
+    } catch (error) {
+      if (isConflict(error)) onEnd(error);
+      throw error;
     } finally {
-      if (isMarked && !(await this.releaseMark())) onEnd();
+      if (isMarked && !(await this.releaseMark()))
+        onEnd(new JoinRefusedError('a stored procedure has committed or rolled back the transaction. Call it in database.outside()'));
     }
   }
 
@@ -64,7 +104,7 @@ export class ServerSession {
   /** Running joined code at a weaker level than it asks for would lose updates without any error. @throws InvalidInput */
   async assertIsolation(wanted: IsolationLevel | undefined): Promise<void> {
     if (wanted === undefined) return;
-    const actual = (this.isolationLevel ??= await this.readIsolation());
+    const actual = await this.isolation();
     if (ISOLATION_LEVELS.indexOf(actual) >= ISOLATION_LEVELS.indexOf(wanted)) return;
     throw new InvalidInput(
       'isolationLevel',
@@ -73,8 +113,9 @@ export class ServerSession {
     );
   }
 
-  private async readIsolation(): Promise<IsolationLevel> {
-    return isolationLevelIn(JSON.stringify(rowsOf(await this.ask(ISOLATION_SETTING[this.dialect])))) ?? 'READ COMMITTED';
+  async isolation(): Promise<IsolationLevel> {
+    return (this.isolationLevel ??=
+      isolationLevelIn(JSON.stringify(rowsOf(await this.ask(ISOLATION_SETTING[this.dialect])))) ?? 'READ COMMITTED');
   }
 
   private setMark(): PromiseLike<boolean> {
@@ -85,7 +126,8 @@ export class ServerSession {
     return succeeds(this.ask('RELEASE SAVEPOINT rocketmq_mark'));
   }
 
-  private ask(text: string): PromiseLike<unknown> {
-    return this.query(OWN_STATEMENT + text);
+  /** Runs a statement in the turn of the caller. */
+  ask(text: string, values?: unknown[]): PromiseLike<unknown> {
+    return this.query(OWN_STATEMENT + text, values);
   }
 }

@@ -1,5 +1,4 @@
 import { EventEmitter } from 'node:events';
-import { FakeClock } from 'rocketmq-core/testing';
 import { pgAdapter } from '../adapters/pg.js';
 import type { DatabaseDialect } from '../database-adapter.js';
 import { TransactionRunner } from '../transaction-runner.js';
@@ -18,15 +17,17 @@ class RecordingClient extends EventEmitter {
     super();
   }
 
-  async query(text: string) {
-    if (!text.startsWith(OWN_STATEMENT)) this.received.push(text);
+  async query(given: string) {
+    const text = given.replace(OWN_STATEMENT, '');
+    if (text === given || /rocketmq_(\d|statement)|set_config|advisory/.test(text))
+      this.received.push(text.replace(/rocketmq_\d+/, 'inner').replace('rocketmq_', ''));
     this.runningMax = Math.max(this.runningMax, (this.running += 1));
     await new Promise((resolve) => setImmediate(resolve));
     this.running -= 1;
     // After an error, PostgreSQL accepts nothing but a rollback.
     const sqlState = this.isAborted && !text.startsWith('ROLLBACK') ? '25P02' : SQL_STATES[text];
     this.isAborted = sqlState !== undefined && this.dialect === 'postgres';
-    if (sqlState !== undefined) throw Object.assign(new Error(`error ${sqlState}`), { sqlState });
+    if (sqlState !== undefined) throw Object.assign(new Error(`error ${sqlState}`), { sqlState, code: sqlState });
     return { rows: [] };
   }
 
@@ -34,16 +35,19 @@ class RecordingClient extends EventEmitter {
   readonly end = () => Promise.resolve();
 }
 
-function open(dialect: DatabaseDialect) {
+function open(dialect: DatabaseDialect, isRecommended = false) {
   const client = new RecordingClient(dialect);
   const pool = { connect: () => Promise.resolve(client), query: (text: string) => client.query(text) };
-  const runner = new TransactionRunner({ ...pgAdapter(pool), dialect }, { joinTransactions: true }, new FakeClock());
+  const runner = new TransactionRunner(
+    { ...pgAdapter(pool), dialect },
+    { joinTransactions: true, isRecommended, connectionTimeoutMs: 1000 },
+  );
   return { client, pool, runner };
 }
 
 /** Two callers take a connection from the pool, and submit their statements in turn. Both catch every error, so only the gate prevents a commit. */
-async function play(dialect: DatabaseDialect, script: string) {
-  const { client, pool, runner } = open(dialect);
+async function play(dialect: DatabaseDialect, script: string, isRecommended = false) {
+  const { client, pool, runner } = open(dialect, isRecommended);
   const work = async () => {
     const [a, b] = [await pool.connect(), await pool.connect()];
     for (const step of script.split(', ')) await (step.startsWith('a') ? a : b).query(step.slice('a: '.length)).catch(() => undefined);
@@ -147,11 +151,123 @@ const rows: { title: string; only?: DatabaseDialect; script: string; received: s
   },
 ];
 
+const recommendedRows: typeof rows = [
+  {
+    title: 'rolls an inner transaction back to its savepoint',
+    script: 'a: BEGIN, a: INSERT 1, b: SELECT 1, a: ROLLBACK, a: ROLLBACK',
+    only: 'mysql',
+    received: 'BEGIN, SAVEPOINT inner, INSERT 1, SELECT 1, ROLLBACK TO SAVEPOINT inner, RELEASE SAVEPOINT inner, COMMIT',
+    outcome: 'committed',
+  },
+  {
+    title: 'sets no savepoint for an inner transaction without statements',
+    script: 'a: BEGIN, a: ROLLBACK, b: BEGIN, b: COMMIT',
+    received: 'BEGIN, COMMIT',
+    outcome: 'committed',
+  },
+  {
+    title: "refuses an inner rollback that would undo another connection's write",
+    script: 'a: BEGIN, a: INSERT 1, b: BEGIN, b: INSERT 2, b: COMMIT, a: ROLLBACK',
+    received: 'BEGIN, SAVEPOINT inner, INSERT 1, SAVEPOINT inner, INSERT 2, RELEASE SAVEPOINT inner, ROLLBACK',
+    outcome: 'does not belong to it',
+  },
+  {
+    title: 'holds back a write to a table in which an inner transaction has locks, and names the deadlock',
+    script: 'a: BEGIN, a: SELECT n FROM "stock" FOR UPDATE, b: UPDATE public.stock SET n = 1, a: COMMIT',
+    received: 'BEGIN, SAVEPOINT inner, SELECT n FROM "stock" FOR UPDATE, ROLLBACK',
+    outcome: 'may have been waiting for that statement',
+  },
+  {
+    title: 'undoes only the failed statement after a caught error',
+    only: 'postgres',
+    script: 'a: INSERT duplicate, b: SELECT n FROM t',
+    received:
+      'BEGIN, SAVEPOINT statement, INSERT duplicate, ROLLBACK TO SAVEPOINT statement, RELEASE SAVEPOINT statement, SELECT n FROM t, COMMIT',
+    outcome: 'committed',
+  },
+  {
+    title: 'treats the COMMIT of an aborted inner transaction as a ROLLBACK',
+    only: 'postgres',
+    script: 'a: BEGIN, a: INSERT duplicate, a: COMMIT',
+    received: 'BEGIN, SAVEPOINT inner, INSERT duplicate, ROLLBACK TO SAVEPOINT inner, RELEASE SAVEPOINT inner, COMMIT',
+    outcome: 'committed',
+  },
+  {
+    title: 'fails the whole transaction after a caught deadlock',
+    script: 'a: BEGIN, a: INSERT deadlock, a: ROLLBACK, b: INSERT 2',
+    received: 'BEGIN, SAVEPOINT inner, INSERT deadlock, ROLLBACK',
+    outcome: 'error 40001',
+  },
+  {
+    title: 'restores a local setting at the inner COMMIT',
+    only: 'postgres',
+    script: 'a: BEGIN, a: SET LOCAL ROLE staff, a: COMMIT',
+    received: 'BEGIN, SAVEPOINT inner, SET LOCAL ROLE staff, SELECT set_config($1, $2, true), RELEASE SAVEPOINT inner, COMMIT',
+    outcome: 'committed',
+  },
+  {
+    title: 'refuses a local setting whose name it cannot know',
+    only: 'postgres',
+    script: 'a: BEGIN, a: SELECT set_config(name,value,true) FROM claims',
+    received: 'BEGIN, SAVEPOINT inner, ROLLBACK',
+    outcome: 'computed name',
+  },
+  {
+    title: "refuses a statement under another connection's session settings",
+    only: 'mysql',
+    script: 'a: SET foreign_key_checks = 0, b: INSERT 1',
+    received: 'BEGIN, SET foreign_key_checks = 0, ROLLBACK',
+    outcome: 'made for another connection',
+  },
+  {
+    title: 'refuses a named lock, but not a text that mentions one',
+    only: 'mysql',
+    script: `a: INSERT 'it\\'s GET_LOCK(1)', a: SELECT GET_LOCK('stock',10)`,
+    received: `BEGIN, INSERT 'it\\'s GET_LOCK(1)', ROLLBACK`,
+    outcome: 'would be released before the commit',
+  },
+  {
+    title: "refuses to return the id of another connection's insert",
+    only: 'mysql',
+    script: 'a: INSERT 1, b: INSERT 2, a: SELECT LAST_INSERT_ID()',
+    received: 'BEGIN, INSERT 1, INSERT 2, ROLLBACK',
+    outcome: 'LAST_INSERT_ID()',
+  },
+];
+
 describe.each(['postgres', 'mysql'] as const)('the statement gate on %s', (dialect) => {
   it.each(rows.filter(({ only = dialect }) => only === dialect))('$title', async ({ script, received, outcome }) => {
     const result = await play(dialect, script);
     expect(result.received).toBe(received);
     expect(result.outcome).toContain(outcome);
+  });
+
+  it.each(recommendedRows.filter(({ only = dialect }) => only === dialect))(
+    'with the option defaults, $title',
+    async ({ script, received, outcome }) => {
+      const result = await play(dialect, script, true);
+      expect(result.received).toBe(received);
+      expect(result.outcome).toContain(outcome);
+    },
+  );
+
+  it('runs hooks in order after the end, and discards the afterCommit hooks of a rolled-back inner transaction', async () => {
+    const { client, runner } = open(dialect, true);
+    const log = (text: string) => () => client.received.push(text);
+    const inner = async () => {
+      await runner.afterCommit(log('discarded'));
+      await runner.afterCompletion(log('unlocked'));
+      throw new Error('sold out');
+    };
+    await runner.run(async () => {
+      await runner.afterCommit(() => Promise.reject(new Error('the cache is down')));
+      await runner.runOrJoin(inner, {}).catch(String);
+      await runner.afterCommit(log('notified'));
+    });
+    expect(client.received.splice(0).slice(-3)).toEqual(['COMMIT', 'unlocked', 'notified']);
+    await expect(runner.run(inner)).rejects.toThrow('sold out');
+    await runner.afterCommit(log('at once'));
+    expect(client.received).toEqual(['BEGIN', 'ROLLBACK', 'unlocked', 'at once']);
   });
 
   it('sends statements one at a time, and commits only after those that were not awaited', async () => {

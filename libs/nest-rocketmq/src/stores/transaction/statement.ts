@@ -63,7 +63,7 @@ const RULES = {
   ],
 } satisfies Record<string, Rules>;
 
-type DialectName = keyof typeof RULES;
+export type DialectName = keyof typeof RULES;
 
 const HEAD_LENGTH = 120;
 const LEADING_COMMENTS = /^(?:[\s(;]|--[^\n]*|#[^\n]*|\/\*[^]*?\*\/)*/;
@@ -106,13 +106,16 @@ function parseOne(dialect: DialectName, text: string): Statement {
   return { kind: rules.find(([pattern]) => pattern.test(head))?.[1] ?? 'write', head };
 }
 
+export const statementsOf = (dialect: DialectName, text: string): Statement[] =>
+  split(dialect, text)
+    .map((part) => parseOne(dialect, part))
+    .filter(({ head }) => head !== '');
+
 export function parseStatement(dialect: DialectName, text: string): Statement {
   const first = parseOne(dialect, text);
   // The bodies of MySQL's routines and of PostgreSQL's BEGIN ATOMIC contain unquoted semicolons.
   if (!text.includes(';') || first.kind === 'committing' || first.kind === 'procedure' || /\bBEGIN\s+ATOMIC\b/i.test(text)) return first;
-  const all = split(dialect, text)
-    .map((part) => parseOne(dialect, part))
-    .filter(({ head }) => head !== '');
+  const all = statementsOf(dialect, text);
   if (all.length <= 1) return first;
   const has = (...kinds: StatementKind[]) => all.some(({ kind }) => kinds.includes(kind));
   if (has('begin', 'commit', 'rollback', 'committing', 'script')) return { ...first, kind: 'script' };
@@ -145,10 +148,30 @@ export const changesSession = ({ kind, head }: Statement): boolean =>
 /** Whether code relies on the database to keep other transactions out: through a locking read, its isolation level, or a setting of its own. */
 export function asksForLock({ kind, head }: Statement, text: string): boolean {
   if (kind === 'begin' || kind === 'characteristics') return isStrict(isolationLevelIn(head));
-  if (/^SET\b|\bSET_CONFIG\b/.test(head)) return true;
-  return (
-    kind === 'read' && /\bFOR\s+((NO\s+)?KEY\s+)?(UPDATE|SHARE)\b|\bLOCK\s+IN\s+SHARE\b|\bGET_LOCK\b|\bpg_advisory_\w*lock/i.test(text)
-  );
+  return /^SET\b|\bSET_CONFIG\b/.test(head) || takesLock({ kind, head }, text);
 }
+
+export const takesLock = ({ kind }: Statement, text: string): boolean =>
+  kind === 'read' &&
+  /\bFOR\s+((NO\s+)?KEY\s+)?(UPDATE|SHARE)\b|\bLOCK\s+IN\s+SHARE\b|\bGET_LOCK\b|\bpg_(try_)?advisory_\w*lock/i.test(text);
+
+/** Whether the statement locks rows that other code can already see. */
+export function locksRows(statement: Statement, text: string): boolean {
+  if (statement.kind === 'read') return takesLock(statement, text);
+  return !statement.head.startsWith('INSERT') || /^INSERT\s+IGNORE\b|\bON\s+(CONFLICT|DUPLICATE)\b/i.test(text);
+}
+
+/** Whether a SELECT exists only to call a function, which may write. */
+export const callsFunction = (text: string): boolean =>
+  (/\bFROM\b/i.test(text) ? /\bFROM\s+[\w."]+\(|\bset_config\b/i : /\w"?\s*\(/).test(text);
+
+export const isPlainRead = (statement: Statement, text: string): boolean =>
+  statement.kind === 'read' && !takesLock(statement, text) && !callsFunction(text);
+
+const TABLES = /\b(?:FROM|JOIN|INTO|TABLE|UPDATE)\s+(?:ONLY\s+)?(?!SET\b)(?:["`]?\w+["`]?\.)?["`]?([^\s"`(),;]+)|(advisory_xact_lock)/gi;
+
+/** The tables that a statement names. All transaction-level advisory locks count as one table. */
+export const tablesOf = (text: string): string[] =>
+  [...text.matchAll(TABLES)].map(([, table, lock]) => String(table ?? lock).toLowerCase());
 
 export const isStrict = (level: IsolationLevel | undefined): boolean => level === 'REPEATABLE READ' || level === 'SERIALIZABLE';

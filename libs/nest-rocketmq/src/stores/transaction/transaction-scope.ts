@@ -1,11 +1,12 @@
 import { AsyncLocalStorage } from 'node:async_hooks';
-import type { JoinedTransaction } from './lock-turns.js';
+import type { InnerTransaction } from './inner-transaction.js';
 
 /** What the calling code runs in. A frame without a transaction marks code that has left all transactions on purpose. */
 export interface Frame<Transaction = unknown> {
   readonly transaction?: Transaction;
   readonly parent?: Frame<Transaction> | undefined;
-  readonly joined?: JoinedTransaction | undefined;
+  /** The inner transaction in whose callback the code runs. */
+  readonly inner?: InnerTransaction | undefined;
   /** Whether the frame is the callback of a savepoint. */
   readonly isSavepoint?: boolean;
   /** Whether the code has left a transaction that still holds its slot. */

@@ -1,6 +1,5 @@
-import { TransactionEndedError } from '../../errors.js';
+import { JoinRefusedError, TransactionEndedError } from '../../errors.js';
 import { causeText } from '../outage.js';
-import { LockTurns } from './lock-turns.js';
 
 /** A transaction only moves forward: from `open` through `committing` to `committed`, or from either of the first two to `failed`. */
 export type Phase = 'open' | 'committing' | 'committed' | 'failed';
@@ -17,7 +16,7 @@ export class TransactionState {
   isConnectionSuspect = false;
   /** The work has changed the session in a way that a rollback does not undo. */
   hasSessionState = false;
-  readonly turns = new LockTurns();
+  onFailure: (() => void) | undefined;
   /** The error of a statement that the work may have caught. */
   firstError: unknown;
   phase: Phase = 'open';
@@ -57,8 +56,22 @@ export class TransactionState {
     if (this.phase === 'failed' || this.phase === 'committed') return;
     this.phase = 'failed';
     this.cause = cause;
-    this.turns.close();
+    this.onFailure?.();
     this.wake?.();
+  }
+
+  /** Fails the transaction because of something that joined code cannot do. @returns the error for that code */
+  refuse(text: string): TransactionEndedError {
+    this.fail(new JoinRefusedError(text));
+    return this.refusal();
+  }
+
+  /** For a step without which the transaction must not continue, even if the application catches the error. */
+  orFail<T>(step: Promise<T>): Promise<T> {
+    return step.catch((error: unknown) => {
+      this.fail(error);
+      throw error;
+    });
   }
 
   /** @throws TransactionEndedError */

@@ -1,0 +1,62 @@
+/**
+ * How the code of an inner transaction is recognized:
+ * - `ambient`: every statement in its callback belongs to it, as with `database.transaction`.
+ * - `callback`: a library runs it on a connection of its own, around a callback.
+ * - `manual`: it has a connection of its own, but no callback that would show which other code runs inside it.
+ */
+export type InnerKind = 'ambient' | 'callback' | 'manual';
+
+/** A transaction that the application has begun inside the real one. */
+export class InnerTransaction {
+  status: 'announced' | 'open' | 'committed' | 'rolled back' = 'announced';
+  /** The logical time of its BEGIN, and that of the statement from which on it holds other statements back. */
+  begunAt = 0;
+  startedAt: number | undefined;
+  savepoint: string | undefined;
+  writesBefore = 0;
+  /** Whether it has asked for an isolation level at which its reads are protected too. */
+  isStrict = false;
+  hasLock = false;
+  hasFailedStatement = false;
+  /** Whether a stream has written before the savepoint could be set. */
+  hasUnprotectedWrite = false;
+  /** Whether something has happened since its start that other code must not see yet. */
+  isDirty = false;
+  /** Whether MySQL had taken the snapshot of the real transaction before its start. */
+  hasOldSnapshot = false;
+  /** How many of its statements are waiting for their turn. */
+  waiting = 0;
+  /** The tables in which it would hold row locks. */
+  readonly tables = new Set<string>();
+  /** The earlier values of its local settings. */
+  readonly settings = new Map<string, string | null>();
+  /** Whether one of those settings can change the result of a statement. */
+  hasSettings = false;
+  unhold: (() => void) | undefined;
+
+  /** @param parent the inner transaction in whose callback this one has begun */
+  constructor(
+    readonly kind: InnerKind,
+    readonly parent: InnerTransaction | undefined,
+  ) {}
+
+  /** Whether it has been rolled back, by itself or as a part of an ambient transaction. */
+  get isUndone(): boolean {
+    return this.status === 'rolled back' || ownerAt(this.parent, false)?.isUndone === true;
+  }
+}
+
+export function isInside(inner: InnerTransaction | undefined, outer: InnerTransaction | undefined): boolean {
+  for (let at = inner; at !== undefined; at = at.parent) if (at === outer) return true;
+  return outer === undefined;
+}
+
+/**
+ * Finds the inner transaction of a statement whose connection has not begun one.
+ * @param isRoot true for the transaction object, which carries the sends and hooks of any callback
+ */
+export function ownerAt(context: InnerTransaction | undefined, isRoot: boolean): InnerTransaction | undefined {
+  for (let at = context; at !== undefined; at = at.parent)
+    if ((at.status === 'open' || at.status === 'rolled back') && (isRoot || at.kind === 'ambient')) return at;
+  return undefined;
+}

@@ -1,0 +1,153 @@
+import { TransactionEndedError } from '../../errors.js';
+import type { Access } from './access.js';
+import { InnerTransaction } from './inner-transaction.js';
+import { holdsBack, holdsBackLock, wantsLock } from './isolation.js';
+import { Savepoints, type Issuer } from './savepoints.js';
+import type { ServerSession } from './server-session.js';
+import { locksRows, tablesOf, takesLock } from './statement.js';
+import type { TransactionState } from './transaction-state.js';
+
+const JOINED_ROLLBACK =
+  'the application issued a rollback, either directly or in an inner transaction that had joined this one. To keep the outer transaction from failing, commit the inner transaction, or run it in database.outside()';
+const SHARED_ROLLBACK =
+  'the rollback of an inner transaction would also have undone a write, send or hook that does not belong to it. Write through the ' +
+  "inner transaction's own manager or connection, move the other work after its end, or open it with database.transaction()";
+const NO_SAVEPOINTS =
+  'an inner transaction was rolled back, but this database client cannot set savepoints. Upgrade Prisma, or let the error fail the whole transaction';
+const STREAM_ROLLBACK =
+  'an inner transaction that began with a writing stream, such as COPY, cannot be rolled back alone. Run another statement before the stream';
+const IGNORED_ERROR = 'the inner transaction was rolled back, because the application ignored a failed statement in it';
+export const NESTED_ROLLBACK =
+  'the nested transaction has already been rolled back. Await this operation inside the nested transaction, or start it after that transaction has ended';
+
+/** Translates the BEGIN, COMMIT and ROLLBACK of the application. The methods that send statements run in the turn of the caller. */
+export class InnerTransactions {
+  readonly savepoints = new Savepoints();
+  /** The inner transactions that have started and not ended. */
+  readonly holders: InnerTransaction[] = [];
+  /** How many statements may have changed data. */
+  writes = 0;
+  private hasSnapshot = false;
+  private time = 0;
+
+  /** @param hasSavepoints false keeps the behaviour of release 0.5.0, in which the rollback of an inner transaction fails the real one */
+  constructor(
+    private readonly state: TransactionState,
+    private readonly server: ServerSession,
+    private readonly hasSavepoints: boolean,
+  ) {}
+
+  /** Sends nothing, because the savepoint has to wait for the turn of the first statement. */
+  begin({ member, frame }: Access): void {
+    if (member.inner !== undefined) return;
+    const announced = frame?.inner;
+    const inner = announced?.status === 'announced' ? announced : new InnerTransaction('manual', announced);
+    inner.status = 'open';
+    inner.begunAt = this.time += 1;
+    inner.writesBefore = this.writes;
+    inner.isStrict ||= member.isStrict === true;
+    inner.unhold = this.state.hold();
+    member.inner = inner;
+  }
+
+  holdBack(access: Access, isIdle: boolean): boolean {
+    const rule = this.hasSavepoints ? holdsBack : holdsBackLock;
+    return this.holders.some((holder) => rule(holder, access, isIdle));
+  }
+
+  issuerOf({ member, frame, own }: Access): Issuer {
+    const joined = this.hasSavepoints ? own : frame?.isSavepoint === true ? undefined : member.inner;
+    return { frame, joined: joined?.kind === 'ambient' ? undefined : joined };
+  }
+
+  /** Starts the inner transaction of a statement that is about to run. @returns undefined when there is nothing to send */
+  start(access: Access): Promise<void> | undefined {
+    const { own } = access;
+    if (own?.status !== 'open' || own.startedAt !== undefined || !(this.hasSavepoints || wantsLock(access))) return undefined;
+    own.startedAt = this.time += 1;
+    own.hasOldSnapshot = this.hasSnapshot;
+    this.holders.push(own);
+    return this.hasSavepoints ? this.setSavepoint(own, this.issuerOf(access)) : undefined;
+  }
+
+  /** Records what a statement that is about to run means for the isolation of the open inner transactions. */
+  observe(access: Access): void {
+    const { own, text, isPlainRead } = access;
+    this.hasSnapshot ||= isPlainRead;
+    for (const holder of this.holders) holder.isDirty ||= !isPlainRead;
+    if (own === undefined) return;
+    own.hasLock ||= takesLock(access, text);
+    if (own.isStrict || locksRows(access, text)) for (const table of tablesOf(text)) own.tables.add(table);
+  }
+
+  recordWrite(access: Access): void {
+    this.writes += 1;
+    this.savepoints.recordWrite(this.issuerOf(access));
+  }
+
+  /** @throws TransactionEndedError */
+  async commit(access: Access): Promise<void> {
+    const { server, savepoints } = this;
+    const { inner } = access.member;
+    if (inner?.isUndone === true) {
+      this.end(access, 'rolled back');
+      throw new TransactionEndedError(NESTED_ROLLBACK);
+    }
+    if (inner?.savepoint === undefined) return this.end(access, 'committed');
+    // PostgreSQL turns the COMMIT of a transaction with a failed statement into a ROLLBACK, without an error.
+    if (inner.hasFailedStatement && (await server.isAborted())) {
+      await this.rollBack(access);
+      if (inner.kind === 'ambient') throw new TransactionEndedError(IGNORED_ERROR);
+      return;
+    }
+    await this.state.orFail(server.restoreSettings(inner.settings));
+    if (savepoints.commitInner(inner.savepoint, this.issuerOf(access))) await this.state.orFail(server.savepoints.release(inner.savepoint));
+    this.end(access, 'committed');
+  }
+
+  /** A refusal fails the real transaction but is not thrown, because the caller is handling another error. */
+  async rollBack(access: Access): Promise<void> {
+    const { inner } = access.member;
+    if (inner?.hasUnprotectedWrite === true) this.state.refuse(STREAM_ROLLBACK);
+    else if (inner?.savepoint === undefined || inner.isUndone) {
+      if (!this.hasNothingToUndo(access)) this.state.refuse(this.hasSavepoints && inner !== undefined ? NO_SAVEPOINTS : JOINED_ROLLBACK);
+    } else if (this.savepoints.rollBackInner(inner.savepoint)) {
+      await this.server.savepoints.rollBack(inner.savepoint).catch((error: unknown) => this.state.fail(error));
+    } else this.state.refuse(SHARED_ROLLBACK);
+    this.end(access, 'rolled back');
+  }
+
+  /** Ends the inner transaction of a connection that is released while that transaction is open. */
+  async abandon(access: Access): Promise<void> {
+    const { inner } = access.member;
+    if (inner === undefined || (this.hasSavepoints && inner.startedAt === undefined) || this.writes === inner.writesBefore)
+      return this.commit(access);
+    this.state.refuse('an inner transaction released its connection without committing. Commit it or roll it back before the release');
+  }
+
+  private async setSavepoint(inner: InnerTransaction, issuer: Issuer): Promise<void> {
+    const name = `rocketmq_${this.time}`;
+    inner.writesBefore = this.writes;
+    if (!(await this.state.orFail(this.server.trySavepoint(name)))) return;
+    inner.savepoint = name;
+    this.savepoints.setInner(name, issuer);
+  }
+
+  private hasNothingToUndo({ member: { inner, isRoot, hasCommitted } }: Access): boolean {
+    if (inner === undefined) return hasCommitted === true || (this.hasSavepoints && !isRoot);
+    const hasWritten = inner.writesBefore !== this.writes;
+    // TypeORM wraps each `save` in a transaction. If its only write was refused, the caller may handle the error.
+    if (!this.hasSavepoints) return inner.hasFailedStatement && !hasWritten;
+    // A failed operation of Prisma may consist of several statements.
+    return inner.isUndone || inner.startedAt === undefined || !(hasWritten || inner.hasFailedStatement);
+  }
+
+  private end({ member }: Access, status: 'committed' | 'rolled back'): void {
+    const { inner } = member;
+    Object.assign(member, { inner: undefined, isStrict: false, hasCommitted: status === 'committed' });
+    if (inner === undefined) return;
+    inner.status = status;
+    inner.unhold?.();
+    if (inner.startedAt !== undefined) this.holders.splice(this.holders.indexOf(inner), 1);
+  }
+}

@@ -1,0 +1,37 @@
+// Inner transactions share one session, which sees its own uncommitted writes and never waits for its own locks. These rules decide which statements
+// an open inner transaction, the holder, keeps waiting in place of the server.
+import type { Access } from './access.js';
+import { isInside, type InnerTransaction } from './inner-transaction.js';
+import { asksForLock, tablesOf } from './statement.js';
+
+const runsInside = (holder: InnerTransaction, { own, frame }: Access) => own === holder || isInside(frame?.inner, holder);
+
+/** False when the holder's own code may have submitted the statement, and be waiting for it. */
+function isParallel(holder: InnerTransaction, { own, frame }: Access): boolean {
+  if (holder.kind !== 'manual' || !isInside(frame?.inner, holder.parent)) return true;
+  return own !== undefined && own.startedAt === undefined && !isInside(holder, own) && own.begunAt < (holder.startedAt ?? 0);
+}
+
+function waitsForEnd(holder: InnerTransaction, access: Access): boolean {
+  return holder.waiting === 0 && isParallel(holder, access);
+}
+
+/** With savepoints, inner transactions run one after the other wherever the program allows it. */
+export function holdsBack(holder: InnerTransaction, access: Access, isIdle: boolean): boolean {
+  const { member, isPlainRead, text } = access;
+  if (runsInside(holder, access)) return false;
+  if (holder.hasSettings && !member.isRoot) return true;
+  const isSingleRead = isPlainRead && member.inner === undefined;
+  if (isSingleRead && !holder.isDirty) return false;
+  if (!isIdle || waitsForEnd(holder, access)) return true;
+  return !isSingleRead && tablesOf(text).some((table) => holder.tables.has(table));
+}
+
+export const wantsLock = (access: Access): boolean => access.own?.isStrict === true || asksForLock(access, access.text);
+
+/** Without savepoints, only an inner transaction that asks for a lock waits, and only for another one that has asked before. */
+export function holdsBackLock(holder: InnerTransaction, access: Access): boolean {
+  const { own } = access;
+  if (own === undefined || own.startedAt !== undefined || runsInside(holder, access) || isInside(holder, own)) return false;
+  return isParallel(holder, access) && wantsLock(access);
+}
