@@ -112,7 +112,7 @@ export class RehearsalRun implements Injector {
 
   afterMethod(context: RocketMQContext): void {
     const attempt = this.attempts.get(context.getMessage());
-    if (attempt !== undefined) attempt.delivery.keepsWrites = context.transaction?.keepsWrites === true;
+    if (attempt !== undefined) attempt.delivery.keepsWrites = context.callState.transaction?.keepsWrites === true;
     const error = takeFailure(attempt, 'fails-at-end');
     if (error !== undefined) throw error;
   }

@@ -26,7 +26,7 @@ export function runtimeEndpoint<T>(listener: RuntimeListener<T>, connection: Roc
   const { handler, idempotent, ...options } = listener;
   const settings = resolveListener({ ...options, name: options.id }, sources);
   const call: MessageHandler = (payload, context) => {
-    context.entered = true;
+    context.callState.entered = true;
     return handler(payload as T, context);
   };
   return new Endpoint({

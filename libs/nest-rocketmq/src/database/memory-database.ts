@@ -6,7 +6,7 @@ import { inSendScope } from '../connection/send-scope.js';
 import type { BatchWork } from '../idempotency/batch-store.js';
 import type { IdempotencyEntry, IdempotencyResult, IdempotencyStore } from '../idempotency/idempotency-store.js';
 import { MemoryIdempotencyStore } from '../idempotency/memory/memory-idempotency-store.js';
-import type { CallTransaction } from '../listener/rocketmq.context.js';
+import type { CallTransaction } from '../listener/call-state.js';
 import { Destinations } from '../outbox/destinations.js';
 import { JoinedSends } from '../outbox/joined-sends.js';
 import type { OutboxLease, OutboxMessage, OutboxStore } from '../outbox/outbox-store.js';

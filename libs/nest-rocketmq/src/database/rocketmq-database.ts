@@ -85,7 +85,7 @@ export class AdaptedDatabase<Tx> extends RocketMQDatabase<Tx> {
     return this.runner.runOrJoin(work, {
       isolationLevel: checkedIsolationLevel(isolationLevel),
       timeoutMs: timeoutMs === undefined ? undefined : durationOption('timeoutMs', timeoutMs, 0, 1),
-      signal: currentDelivery()?.timeout,
+      signal: currentDelivery()?.callState.timeout,
     });
   }
 

@@ -10,7 +10,7 @@ import type { EndpointCall } from '../listener/listener-endpoint.js';
 import { Ack, isOutcome, Retry } from '../listener/outcome.js';
 import type { RocketMQContext } from '../listener/rocketmq.context.js';
 import { batchOutcomes } from '../pipeline/delivery-end.js';
-import { originalError } from '../pipeline/original-error.js';
+import { threw, type HandlerResult } from '../pipeline/handler-result.js';
 import type { CallSignal } from './call-signal.js';
 import type { DeliveryResult } from './delivery-result.js';
 
@@ -23,8 +23,8 @@ export interface BatchParts {
   createContext(messages: readonly ReceivedMessage[], callSignal?: CallSignal): RocketMQContext;
   /** Calls the handler and awaits its end. */
   invoke(payloads: readonly unknown[], context: RocketMQContext): Promise<unknown>;
-  /** Decides and logs what becomes of the messages of the context. @param ended returns or throws as the handler has */
-  decide(context: RocketMQContext, ended: () => unknown): Promise<readonly DeliveryResult[]>;
+  /** Decides and logs what becomes of the messages of the context. */
+  decide(context: RocketMQContext, result: HandlerResult): readonly DeliveryResult[];
   warn(text: string, error: string): void;
 }
 
@@ -62,17 +62,10 @@ const SPLIT = 'a batch failed, so its messages are being retried one at a time';
 /** Makes the store release the keys of a call that has not begun. */
 class Declined extends Error {}
 
-/** A filter or an interceptor has ended the failure of the call, which may have stopped halfway. */
-const hasHiddenFailure = ({ hasMethodFailed, caught }: RocketMQContext) => hasMethodFailed === true || caught !== undefined;
-
 function hasCopy(byKey: ReadonlyMap<string, IdempotencyEntry>, entry: IdempotencyEntry | undefined): boolean {
   const other = entry && byKey.get(entry.key);
   return other !== undefined && other.fingerprint === entry?.fingerprint && other.alias === entry?.alias;
 }
-
-const throwing = (error: unknown) => () => {
-  throw error;
-};
 
 /** One delivery to an idempotent batch listener. It usually is one call, and several when messages have to be kept apart. */
 export class IdempotentBatch {
@@ -136,18 +129,19 @@ export class IdempotentBatch {
 
   private async runPart(items: readonly Item[]): Promise<void> {
     const { keyFailure } = items[0] as Item;
-    if (keyFailure !== undefined) return this.decide(items, this.contextOf(items), throwing(keyFailure.error));
+    if (keyFailure !== undefined) return this.fail(items, this.contextOf(items), keyFailure.error);
     const claim: Claim = { items, callSignal: this.parts.createCallSignal() };
     const invoke = () => this.invoke(claim.call as HandlerCall);
     try {
       const once = (task: () => Promise<unknown>) => this.runInStore(claim, task);
       const skipped = await (claim.callSignal?.run(invoke, this.parts.orderly, once) ?? once(invoke));
-      if (claim.call !== undefined) return await this.afterSuccess(claim.call);
-      if (isOutcome(skipped)) return await this.decide(items, this.contextOf(items), () => skipped);
+      if (claim.call !== undefined) return this.afterSuccess(claim.call);
+      if (isOutcome(skipped)) return this.decide(items, this.contextOf(items), { kind: 'returned', value: skipped, verdict: skipped });
       if (claim.hasAllStates !== true) for (const item of items) item.isAlone = true;
     } catch (error) {
       if (error instanceof Declined) return;
-      await (claim.call === undefined ? this.afterStoreFailure(items, error) : this.afterFailure(claim.call, error));
+      if (claim.call === undefined) this.afterStoreFailure(items, error);
+      else this.afterFailure(claim.call, error);
     }
   }
 
@@ -193,16 +187,17 @@ export class IdempotentBatch {
 
   /** @returns the keys of the messages that the handler has not consumed @throws NotHandled when no key may be stored */
   private releasedAfter({ items, context, keyed }: HandlerCall): IdempotencyEntry[] {
-    if (items.length > 1 && hasHiddenFailure(context)) throw new NotHandled(keyed.returned);
-    const outcomes = batchOutcomes(context.outcome ?? keyed.returned, items.length);
+    if (items.length > 1 && keyed.result.kind === 'recovered') throw new NotHandled(keyed.result.value);
+    const outcomes = batchOutcomes(keyed.result.verdict, items.length);
     const failed = items.filter((_, at) => outcomes[at]?.kind !== 'ack');
     // The handler may have written for the failed messages too, and only a rollback of everything undoes that.
-    if (failed.length === items.length || (failed.length > 0 && context.transaction !== undefined)) throw new NotHandled(keyed.returned);
+    if (failed.length === items.length || (failed.length > 0 && context.callState.transaction !== undefined))
+      throw new NotHandled(keyed.result.value);
     return failed.flatMap(({ entry }) => entry ?? []);
   }
 
-  private async afterSuccess({ items, context, keyed }: HandlerCall): Promise<void> {
-    await this.decide(items, context, () => keyed.returned);
+  private afterSuccess({ items, context, keyed }: HandlerCall): void {
+    this.decide(items, context, keyed.result);
     for (const item of items) if (item.result?.outcome.kind === 'ack') this.markStored(item);
   }
 
@@ -211,41 +206,44 @@ export class IdempotentBatch {
     if (item.entry !== undefined) this.stored.set(item.entry.key, item.entry);
   }
 
-  private async afterStoreFailure(given: readonly Item[], error: unknown): Promise<void> {
+  private afterStoreFailure(given: readonly Item[], error: unknown): void {
     const items = given.filter(({ result }) => result === undefined);
     if (items.length === 0) return;
     const context = this.contextOf(items);
     this.parts.idempotent.noteOutage(context, error);
-    if (given.length === 1 || context.storeOutage !== undefined) return this.decide(items, context, throwing(error));
+    if (given.length === 1 || context.callState.storeOutage !== undefined) return this.fail(items, context, error);
     // The store may have refused one of the keys.
     for (const item of items) item.isAlone = true;
   }
 
-  private async afterFailure(call: HandlerCall, error: unknown): Promise<void> {
+  private afterFailure(call: HandlerCall, error: unknown): void {
     const { items, context, keyed } = call;
-    const hasReturned = error instanceof NotHandled;
+    const result = error instanceof NotHandled ? keyed.result : threw(context.callState, error);
     // Without a transaction, the late call keeps its keys until it ends, so the messages cannot be handled again at once.
-    const holdsKeys = error instanceof HandlerTimeoutError && context.transaction === undefined && !this.parts.orderly;
-    if (items.length === 1 || holdsKeys) return this.decide(items, context, hasReturned ? () => keyed.returned : throwing(error));
-    if (hasReturned && !hasHiddenFailure(context)) return this.afterOutcomes(call);
-    const cause = originalError(context, hasReturned ? undefined : error);
-    if (!this.parts.call.signal.aborted) this.parts.warn(SPLIT, errorText(cause));
-    for (const item of items) item.result = { ...this.putBack(item, true), end: 'threw', error: cause };
+    const holdsKeys = error instanceof HandlerTimeoutError && context.callState.transaction === undefined && !this.parts.orderly;
+    if (items.length === 1 || holdsKeys) return this.decide(items, context, result);
+    if (result.kind === 'returned') return this.afterOutcomes(call);
+    if (!this.parts.call.signal.aborted) this.parts.warn(SPLIT, errorText(result.error));
+    for (const item of items) item.result = { ...this.putBack(item, true), end: 'threw', error: result.error };
   }
 
   /** The handler has refused some messages or all, and no key is stored. */
-  private async afterOutcomes({ items, context, keyed }: HandlerCall): Promise<void> {
-    const returned = context.outcome ?? keyed.returned;
-    if (isOutcome(returned) || context.transaction === undefined) return this.decide(items, this.contextOf(items), () => returned);
+  private afterOutcomes({ items, context, keyed }: HandlerCall): void {
+    const { verdict } = keyed.result;
+    if (isOutcome(verdict) || context.callState.transaction === undefined) return this.decide(items, this.contextOf(items), keyed.result);
     // A refusal in an array may hit a healthy message: after one failed statement, PostgreSQL fails all later ones, and the handler may have sorted
     // the payloads. Nothing has been committed, so each refused message gets a call of its own. In an ordered queue, all of them do.
-    const outcomes = batchOutcomes(returned, items.length);
+    const outcomes = batchOutcomes(verdict, items.length);
     for (const [at, item] of items.entries()) item.result = this.putBack(item, this.parts.orderly || outcomes[at]?.kind !== 'ack');
   }
 
-  private async decide(items: readonly Item[], context: RocketMQContext, ended: () => unknown): Promise<void> {
-    const results = await this.parts.decide(context, ended);
+  private decide(items: readonly Item[], context: RocketMQContext, result: HandlerResult): void {
+    const results = this.parts.decide(context, result);
     for (const [at, item] of items.entries()) item.result = results[at];
+  }
+
+  private fail(items: readonly Item[], context: RocketMQContext, error: unknown): void {
+    this.decide(items, context, threw(context.callState, error));
   }
 
   private putBack({ message }: Item, isSuspect: boolean): DeliveryResult {

@@ -1,7 +1,7 @@
 import { isDeepStrictEqual } from 'node:util';
 import { RpcException } from '../compat/microservices.js';
 import type { ReplyMessage } from 'rocketmq-core/client';
-import type { RocketMQContext } from '../listener/rocketmq.context.js';
+import type { CallState } from '../listener/call-state.js';
 import { STREAM_PROPERTY } from './reply-stream.js';
 
 /** This property marks a reply with an error instead of a result. Clients in other languages see an ordinary reply. */
@@ -64,7 +64,7 @@ export function replyErrorOf(error: Error): ReplyError {
   return INTERNAL_ERROR;
 }
 
-type FailedCall = Pick<RocketMQContext, 'caught' | 'mappedError'>;
+type FailedCall = Pick<CallState, 'caught' | 'mappedError'>;
 
 /** The error after the interceptors. */
 const caughtError = ({ caught }: FailedCall, original: Error): Error => (caught?.error instanceof Error ? caught.error : original);

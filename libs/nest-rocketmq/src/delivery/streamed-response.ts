@@ -1,7 +1,8 @@
 import { randomUUID } from 'node:crypto';
 import { defer, isObservable, tap, type Observable } from 'rxjs';
 import { isOutcome, type Outcome } from '../listener/outcome.js';
-import type { ResponseObserver, RocketMQContext } from '../listener/rocketmq.context.js';
+import type { ResponseObserver } from '../listener/call-state.js';
+import type { RocketMQContext } from '../listener/rocketmq.context.js';
 import { ERROR_PROPERTY, INTERNAL_ERROR, nestErrorOfCall } from './reply-error.js';
 import { EMPTY_PROPERTY, INDEX_PROPERTY, MORE_PROPERTY, STREAM_PROPERTY } from './reply-stream.js';
 
@@ -71,7 +72,7 @@ export class StreamedResponse implements Response {
     this.dropRolledBack();
     const hasSucceeded = outcome.kind === 'ack' && error === undefined;
     if (hasSucceeded) this.complete(value);
-    if (hasSucceeded || this.context.transaction === undefined) this.flush();
+    if (hasSucceeded || this.context.callState.transaction === undefined) this.flush();
     await this.sending;
     if (hasSucceeded && this.failure === undefined) await this.sendNext({});
     // The next delivery can still respond, unless the requester has a part of this response.
@@ -88,14 +89,14 @@ export class StreamedResponse implements Response {
 
   private errorOf({ outcome, error }: Settled): unknown {
     if (outcome.kind === 'retry') return errorBody('the handler failed after sending part of its response');
-    if (error !== undefined) return nestErrorOfCall(this.context, error);
+    if (error !== undefined) return nestErrorOfCall(this.context.callState, error);
     return errorBody((outcome.kind === 'reject' ? outcome.reason : undefined) ?? 'rejected');
   }
 
   /** @throws to unsubscribe from the stream */
   private add(value: unknown): void {
     const { context } = this;
-    context.timeout?.throwIfAborted();
+    context.callState.timeout?.throwIfAborted();
     // A stream whose requester is gone runs to its end, as with Nest's transports, unless the consumer has given up the delivery.
     if (this.failure !== undefined) return context.peekSignal().throwIfAborted();
     if (this.hasEnded || isObservable(value) || isOutcome(value)) return;
@@ -108,7 +109,7 @@ export class StreamedResponse implements Response {
     this.lastValue = value;
     this.pending.push(this.replyOf(value));
     // No value of an idempotent call leaves before its transaction has committed.
-    if (context.transaction === undefined) this.flush();
+    if (context.callState.transaction === undefined) this.flush();
   }
 
   // Runs a microtask later, when a handler with a single result has completed, so that this result needs only one reply.
@@ -121,8 +122,8 @@ export class StreamedResponse implements Response {
 
   /** A filter or an interceptor may end the failure of an idempotent call. The values before the failure then describe writes that were undone. */
   private dropRolledBack(): void {
-    const { transaction, hasMethodFailed, caught } = this.context;
-    if (this.isRolledBack || transaction === undefined || (hasMethodFailed !== true && caught === undefined)) return;
+    const { transaction, hasFailed } = this.context.callState;
+    if (this.isRolledBack || transaction === undefined || !hasFailed) return;
     this.isRolledBack = true;
     this.pending.length = 0;
   }

@@ -1,4 +1,4 @@
-import type { CallTransaction } from '../listener/rocketmq.context.js';
+import type { CallTransaction } from '../listener/call-state.js';
 import type { IsolationLevel } from '../stores/transaction/statement.js';
 import type { IdempotencyEntry, IdempotencyStore } from './idempotency-store.js';
 

@@ -1,4 +1,4 @@
-import type { CallTransaction } from '../listener/rocketmq.context.js';
+import type { CallTransaction } from '../listener/call-state.js';
 import type { Query } from '../stores/database-adapter.js';
 import type { KeyClaim, KeySql } from '../stores/dialect.js';
 import { sqlAt, type TablePlace } from '../stores/table-place.js';

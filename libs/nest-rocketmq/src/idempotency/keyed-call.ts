@@ -1,5 +1,7 @@
 import { isOutcome } from '../listener/outcome.js';
-import type { CallTransaction, RocketMQContext } from '../listener/rocketmq.context.js';
+import type { CallTransaction } from '../listener/call-state.js';
+import type { RocketMQContext } from '../listener/rocketmq.context.js';
+import { returned, type ReturnedResult } from '../pipeline/handler-result.js';
 
 /** The call has ended without handling its message. As an error it makes the store release the key, and roll back its transaction. */
 export class NotHandled extends Error {
@@ -10,7 +12,8 @@ export class NotHandled extends Error {
 
 /** One call of a listener while its store holds the key of the message. */
 export class KeyedCall {
-  returned: unknown;
+  /** Has no value until the handler has returned. */
+  result: ReturnedResult = { kind: 'returned', value: undefined, verdict: undefined };
   hasBegun = false;
   private running: Promise<unknown> | undefined;
 
@@ -24,17 +27,16 @@ export class KeyedCall {
     const { context } = this;
     this.hasBegun = true;
     // The wait for the store may have outlasted the application, or its ownership of the queue.
-    if (context.call?.isAborted !== false) context.peekSignal().throwIfAborted();
+    if (context.callState.call?.isAborted !== false) context.peekSignal().throwIfAborted();
     if (transaction !== undefined) this.bind(transaction);
     this.running = this.handler();
-    this.returned = await this.running;
-    const outcome = context.outcome ?? this.returned;
-    if (isOutcome(outcome) && outcome.kind !== 'ack') throw new NotHandled(outcome);
-    // A filter or an interceptor has ended the failure. It decides what becomes of the message, but the work is still half done.
-    if (context.transaction !== undefined && (context.hasMethodFailed === true || context.caught !== undefined))
-      throw new NotHandled(this.returned);
+    this.result = returned(context.callState, await this.running);
+    const { kind, verdict, value } = this.result;
+    if (isOutcome(verdict) && verdict.kind !== 'ack') throw new NotHandled(verdict);
+    // The filter or the interceptor decides what becomes of the message, but the work is still half done.
+    if (transaction !== undefined && kind === 'recovered') throw new NotHandled(value);
     // A handler that obeys its signal returns without finishing. With the key stored, the next delivery would be skipped.
-    if (context.isSignalRead) context.getSignal().throwIfAborted();
+    if (context.callState.isSignalRead) context.getSignal().throwIfAborted();
   };
 
   /** @returns the result of a call that has not handled its message @throws any other error of the store */
@@ -50,8 +52,8 @@ export class KeyedCall {
   }
 
   private bind(transaction: CallTransaction): void {
-    const { timeout } = this.context;
-    this.context.transaction = transaction;
+    const { timeout } = this.context.callState;
+    this.context.callState.transaction = transaction;
     timeout?.addEventListener('abort', () => transaction.abort(timeout.reason));
   }
 }

@@ -2,19 +2,18 @@ import { EmptyError, isObservable, lastValueFrom, type Observable } from 'rxjs';
 import { DecodeError, HandlerTimeoutError } from '../errors.js';
 import type { DeliveryEnd } from '../listener/outcome-table.js';
 import { Ack, isOutcome, outcomeIn, type Outcome } from '../listener/outcome.js';
-import type { RocketMQContext } from '../listener/rocketmq.context.js';
+import type { CallState } from '../listener/call-state.js';
 
 /** @returns undefined for an empty stream, which is a success */
 export const lastValueOf = (stream: Observable<unknown>): Promise<unknown> => lastValueFrom(stream, { defaultValue: undefined });
 
 /** Lets the response to a request see the values of a stream. */
-export const observed = (stream: Observable<unknown>, { response }: Pick<RocketMQContext, 'response'>): Observable<unknown> =>
-  response?.observe(stream) ?? stream;
+export const observed = (stream: Observable<unknown>, { response }: CallState): Observable<unknown> => response?.observe(stream) ?? stream;
 
 /** The same for what a method returns without Nest's pipeline: a value, a stream, or the promise of either. */
-export function observedResult(result: unknown, context: Pick<RocketMQContext, 'response'>): unknown {
-  if (context.response === undefined) return result;
-  return Promise.resolve(result).then((value) => (isObservable(value) ? observed(value, context) : value));
+export function observedResult(result: unknown, state: CallState): unknown {
+  if (state.response === undefined) return result;
+  return Promise.resolve(result).then((value) => (isObservable(value) ? observed(value, state) : value));
 }
 
 /** Calls a Nest handler and awaits its promise, or subscribes to its stream until it completes. @returns the last value */
@@ -25,10 +24,8 @@ export async function runToEnd(call: () => unknown): Promise<unknown> {
 
 const NO_VALUE = Symbol('no value');
 
-type FilteredCall = Pick<RocketMQContext, 'caught' | 'filterResult' | 'mappedError' | 'response'>;
-
 /** On a provider, later releases of Nest 12 await the stream of a filter themselves, and fail if it has no value. */
-const isEmptyFilterStream = async (error: unknown, { caught, filterResult }: FilteredCall): Promise<boolean> =>
+const isEmptyFilterStream = async (error: unknown, { caught, filterResult }: CallState): Promise<boolean> =>
   error instanceof EmptyError && error !== caught?.error && isObservable(await filterResult);
 
 /**
@@ -37,34 +34,34 @@ const isEmptyFilterStream = async (error: unknown, { caught, filterResult }: Fil
  * @returns the last value
  * @throws the error that reached the filters, when none of them ended it
  */
-export async function pipelineEnd(called: unknown, context: FilteredCall, isRequest: () => boolean): Promise<unknown> {
+export async function pipelineEnd(called: unknown, state: CallState, isRequest: () => boolean): Promise<unknown> {
   let value: unknown;
   try {
     value = await called;
   } catch (error) {
-    if (await isEmptyFilterStream(error, context)) return undefined;
-    if (context.caught !== undefined && error !== context.caught.error) context.mappedError = { error, isEmitted: false };
+    if (await isEmptyFilterStream(error, state)) return undefined;
+    if (state.caught !== undefined && error !== state.caught.error) state.mappedError = { error, isEmitted: false };
     throw error;
   }
   try {
     // On a controller, the stream that an `async` filter returns arrives as a value of the outer stream.
-    while (isObservable(value)) value = await lastValueFrom(observed(value, context), { defaultValue: NO_VALUE });
+    while (isObservable(value)) value = await lastValueFrom(observed(value, state), { defaultValue: NO_VALUE });
   } catch (error) {
-    context.mappedError = { error, isEmitted: true };
+    state.mappedError = { error, isEmitted: true };
     throw error;
   }
   if (value === NO_VALUE) return undefined;
-  return context.caught === undefined ? value : resultAfterFilters(value, context, isRequest);
+  return state.caught === undefined ? value : resultAfterFilters(value, state, isRequest);
 }
 
-async function resultAfterFilters(value: unknown, context: FilteredCall, isRequest: () => boolean): Promise<unknown> {
+async function resultAfterFilters(value: unknown, state: CallState, isRequest: () => boolean): Promise<unknown> {
   if ([value].flat().some(isOutcome)) return value;
   if (value instanceof Error) {
-    context.mappedError = { error: value, isEmitted: false };
+    state.mappedError = { error: value, isEmitted: false };
     throw value;
   }
-  if (value !== undefined && (isObservable(await context.filterResult) || isRequest())) return value;
-  throw context.caught?.error;
+  if (value !== undefined && (isObservable(await state.filterResult) || isRequest())) return value;
+  throw state.caught?.error;
 }
 
 /**
@@ -104,13 +101,13 @@ function isServerError(error: Error): boolean {
 }
 
 /** Which end a failed delivery had. */
-export function failureEnd(context: Pick<RocketMQContext, 'failure' | 'entered'>, error: Error): DeliveryEnd {
+export function failureEnd(state: CallState, error: Error): DeliveryEnd {
   const outcome = outcomeIn(error);
   if (outcome !== undefined) return outcome.kind === 'retry' ? 'threw RetryException' : 'threw RejectException';
   if (error instanceof DecodeError) return 'decode failed';
   if (error instanceof HandlerTimeoutError) return 'timed out';
-  if (context.entered) return 'threw';
+  if (state.entered) return 'threw';
   // The method was not called. Our innermost interceptor records errors of pipes as `failure`, and does not see those of guards.
-  if (context.failure !== undefined) return isServerError(error) ? 'threw' : 'validation failed';
+  if (state.failure !== undefined) return isServerError(error) ? 'threw' : 'validation failed';
   return isDenial(error) ? 'guard denied' : 'threw';
 }

@@ -34,7 +34,7 @@ export function directCall(instance: object, method: (...args: unknown[]) => unk
   if (!params.every(plain)) return undefined;
   const argsOf = params.length === 0 ? asGiven : argsFrom(params);
   return (payload, context) => {
-    context.entered = true;
+    context.callState.entered = true;
     return method.apply(instance, argsOf([payload, context]));
   };
 }

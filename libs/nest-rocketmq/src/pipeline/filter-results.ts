@@ -17,7 +17,7 @@ function record(handler: ExceptionsHandler): ExceptionsHandler {
   handler.invokeCustomFilters = function (exception, host) {
     const result = invokeCustomFilters.call(this, exception, host);
     const context: unknown = host.getArgByIndex(1);
-    if (isRocketMQContext(context)) context.filterResult = result;
+    if (isRocketMQContext(context)) context.callState.filterResult = result;
     return result;
   };
   return Object.defineProperty(handler, recording, { value: true });

@@ -30,7 +30,7 @@ export function silenceUncaughtErrors(): void {
   if (logger === undefined || silenced in logger) return;
   const log = logger.error.bind(logger) as (...args: unknown[]) => void;
   const error = (...args: unknown[]): void => {
-    if (args[0] === undefined || args[0] !== currentDelivery()?.caught?.error) log(...args);
+    if (args[0] === undefined || args[0] !== currentDelivery()?.callState.caught?.error) log(...args);
   };
   Object.assign(logger, { error, [silenced]: true });
 }

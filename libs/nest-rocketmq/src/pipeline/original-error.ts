@@ -1,12 +1,14 @@
+import { inspect } from 'node:util';
 import { Catch, UseFilters, UseInterceptors, type CallHandler, type ExecutionContext, type NestInterceptor } from '@nestjs/common';
 import { tap, throwError, type Observable } from 'rxjs';
+import type { CallState } from '../listener/call-state.js';
 import { isOutcome } from '../listener/outcome.js';
 import { isRocketMQContext, type RocketMQContext } from '../listener/rocketmq.context.js';
 import { currentDelivery } from '../listener/delivery-scope.js';
 
 // Nest replaces every error that is not an RpcException by "Internal server error" before a transport sees it. A retry policy needs the original, so a
 // listener gets an innermost interceptor, which sees errors of the handler and the pipes, and a first filter, which sees those of guards and of outer
-// interceptors. Both write to the RocketMQContext of the delivery.
+// interceptors. Both write to the CallState of the delivery.
 
 /** The metadata keys of `@UseGuards`, `@UseInterceptors`, `@UsePipes` and `@UseFilters`. The root of @nestjs/common does not export them. */
 export const enhancerKeys = {
@@ -18,11 +20,11 @@ export const enhancerKeys = {
 
 /** Rolls back the transaction of an idempotent call when its method fails, before any other enhancer can hide the error. */
 function inTransaction(context: RocketMQContext, next: CallHandler): Observable<unknown> {
-  const { transaction } = context;
+  const { transaction } = context.callState;
   if (transaction === undefined) return next.handle();
   let hasValue = false;
   const fail = (cause: unknown) => {
-    context.hasMethodFailed = true;
+    context.callState.hasMethodFailed = true;
     transaction.fail(cause);
   };
   transaction.resume();
@@ -44,13 +46,13 @@ export class KeepErrorInterceptor implements NestInterceptor {
     return inTransaction(context, next).pipe(
       tap({
         next(value) {
-          if (isOutcome(value) || Array.isArray(value)) context.outcome = value;
+          if (isOutcome(value) || Array.isArray(value)) context.callState.outcome = value;
           // After an interceptor has repeated the method successfully, the delivery must fail with a rollback, or the message would be lost.
-          if (context.hasMethodFailed === true) context.hasMethodFailed = false;
+          if (context.callState.hasMethodFailed === true) context.callState.hasMethodFailed = false;
         },
         error(error: unknown) {
-          context.failure = { error };
-          context.hasMethodFailed = true;
+          context.callState.failure = { error };
+          context.callState.hasMethodFailed = true;
         },
       }),
     );
@@ -61,7 +63,7 @@ export class KeepErrorInterceptor implements NestInterceptor {
 class ErrorRecorder {
   static [Symbol.hasInstance](error: unknown): boolean {
     const delivery = currentDelivery();
-    if (delivery !== undefined) delivery.caught ??= { error };
+    if (delivery !== undefined) delivery.callState.caught ??= { error };
     return false;
   }
 }
@@ -88,7 +90,7 @@ const RecordEntry: MethodDecorator = (_target, propertyKey, descriptor) => {
   if (typeof original !== 'function') return;
   const recording: Method = function (...args) {
     const delivery = currentDelivery();
-    if (delivery !== undefined) delivery.entered = true;
+    if (delivery !== undefined) delivery.callState.entered = true;
     return original.apply(this, args);
   };
   for (const key of Reflect.getMetadataKeys(original) as unknown[]) {
@@ -138,13 +140,21 @@ function moveLast(prototype: object, methodName: string | symbol): void {
   });
 }
 
+function textOf(thrown: unknown): string {
+  try {
+    return JSON.stringify(thrown);
+  } catch {
+    return inspect(thrown);
+  }
+}
+
 /**
  * The error to report for a failed delivery, in this order: the original of the handler or a pipe; the Error that left the pipeline, which a filter may
  * have made from the error of a guard; the original that reached the filters, because Nest's own filters answer with a plain object.
  */
-export function originalError(context: Pick<RocketMQContext, 'failure' | 'caught'>, thrown: unknown): Error {
-  const error = context.failure?.error ?? (thrown instanceof Error ? thrown : (context.caught?.error ?? thrown));
+export function originalError({ failure, caught }: CallState, thrown: unknown): Error {
+  const error = failure?.error ?? (thrown instanceof Error ? thrown : (caught?.error ?? thrown));
   if (error instanceof Error) return error;
-  const message = typeof error === 'object' && error !== null && 'message' in error ? String(error.message) : JSON.stringify(error);
+  const message = typeof error === 'object' && error !== null && 'message' in error ? String(error.message) : textOf(error);
   return new Error(message, { cause: error });
 }

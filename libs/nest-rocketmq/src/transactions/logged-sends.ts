@@ -73,7 +73,7 @@ export class LoggedSends implements TransactionListener<LoggedCall> {
         'transaction',
         'a transactional send cannot join a database transaction that is already open: add the message to the outbox instead',
       );
-    const call: LoggedCall = { work, signal: currentDelivery()?.timeout };
+    const call: LoggedCall = { work, signal: currentDelivery()?.callState.timeout };
     const sent = await produce(call);
     if (call.result === undefined)
       throw new TransactionFailedError('rollback', `the transaction did not begin, because the broker responded with ${sent.status}`);

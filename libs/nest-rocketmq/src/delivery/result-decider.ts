@@ -1,0 +1,139 @@
+import { Logger } from '@nestjs/common';
+import { attemptOf, expectsReply, isOperationFailed, type ConsumeResult, type ReceivedMessage } from 'rocketmq-core/client';
+import type { RocketMQConnection } from '../connection/rocketmq.connection.js';
+import { errorText } from '../errors.js';
+import type { ListenerSettings } from '../listener/listener-options.js';
+import type { DeliveryEnd, Fate } from '../listener/outcome-table.js';
+import { Ack, isOutcome, type Outcome, Retry } from '../listener/outcome.js';
+import { decideFailure, outageIn } from '../listener/retry-policy.js';
+import type { RocketMQContext } from '../listener/rocketmq.context.js';
+import { batchOutcomes, failureEnd } from '../pipeline/delivery-end.js';
+import { threw, type HandlerResult, type ReturnedResult } from '../pipeline/handler-result.js';
+import type { DeliveryResult } from './delivery-result.js';
+import { FailureLog, type Consequence } from './failure-log.js';
+
+const fateOf: Readonly<Record<Outcome['kind'], Fate>> = { ack: 'consumed', retry: 'retry', reject: 'dead letter' };
+const endOf: Readonly<Record<Outcome['kind'], DeliveryEnd>> = {
+  ack: 'returned Ack',
+  retry: 'returned Retry',
+  reject: 'returned Reject',
+};
+
+/** Decides what becomes of the messages of a call that has ended, and logs their failures. */
+export class ResultDecider {
+  private readonly logger: Logger;
+  private readonly failures: FailureLog;
+
+  constructor(
+    private readonly settings: ListenerSettings,
+    private readonly connection: RocketMQConnection,
+  ) {
+    this.logger = new Logger(settings.name);
+    this.failures = new FailureLog(connection.log);
+  }
+
+  repliesTo(message: ReceivedMessage): boolean {
+    return this.settings.batch === undefined && expectsReply(message);
+  }
+
+  ofMessage(context: RocketMQContext, result: HandlerResult): DeliveryResult {
+    const message = context.getMessage();
+    if (result.kind === 'threw') return this.failureResult(context, message, result.error);
+    const { verdict, value } = result;
+    if (isOutcome(verdict)) return { ...this.outcomeResult(verdict, context, message), value };
+    this.logFiltered(context, result);
+    return { outcome: Ack, end: 'returned', fate: 'consumed', value };
+  }
+
+  ofBatch(context: RocketMQContext, result: HandlerResult): readonly DeliveryResult[] {
+    const messages = context.getMessages();
+    if (result.kind === 'threw') return messages.map((message) => this.failureResult(context, message, result.error));
+    try {
+      const outcomes = batchOutcomes(result.verdict, messages.length);
+      if (isOutcome(result.verdict) || outcomes.some(({ kind }) => kind !== 'ack'))
+        return outcomes.map((outcome, at) => this.outcomeResult(outcome, context, messages[at] as ReceivedMessage));
+      this.logFiltered(context, result);
+      return outcomes.map((outcome) => ({ outcome, end: 'returned', fate: 'consumed' }));
+    } catch (error) {
+      return this.ofBatch(context, threw(context.callState, error));
+    }
+  }
+
+  /** On a controller, the value of an `async` filter looks like that of a stream, which consumes the message. The log shows the error in any case. */
+  private logFiltered(context: RocketMQContext, result: ReturnedResult): void {
+    const { callState } = context;
+    if (result.kind !== 'recovered' || callState.caught === undefined || result.value === undefined) return;
+    const { error } = result;
+    for (const message of context.getMessages()) this.failed({ outcome: Ack, end: failureEnd(callState, error), error }, context, message);
+  }
+
+  private outcomeResult(outcome: Outcome, context: RocketMQContext, message: ReceivedMessage): DeliveryResult {
+    const end = endOf[outcome.kind];
+    return outcome.kind === 'ack' ? { outcome, end, fate: 'consumed' } : this.failed({ outcome, end }, context, message);
+  }
+
+  private failureResult(context: RocketMQContext, message: ReceivedMessage, error: Error): DeliveryResult {
+    const { connection, settings } = this;
+    const end = failureEnd(context.callState, error);
+    const policies = [settings.retry, connection.options.retry];
+    const failed = { error, end, message, attempt: attemptOf(message) };
+    const onFault = (fault: unknown) =>
+      this.logger.error('a retry policy threw an error', fault instanceof Error ? fault.stack : String(fault));
+    // The requester gets the error as the reply and decides whether to ask again, unless the handler wants another delivery.
+    const isAnswered = this.repliesTo(message) && end !== 'threw RetryException';
+    const outage = context.callState.storeOutage ?? (isAnswered ? undefined : outageIn(failed, policies, onFault));
+    if (outage === undefined || context.callState.call?.reportOutage?.(message, outage) !== true)
+      return this.failed({ outcome: isAnswered ? Ack : decideFailure(failed, policies, onFault), end, error }, context, message);
+    const next = { kind: 'paused' } as const;
+    this.failures.write({ message, group: settings.group, listener: settings.name, end, error, reason: outage.cause, next });
+    return { outcome: Retry(), end, fate: 'retry', error, isPaused: true, isPostponed: outage === context.callState.storeOutage };
+  }
+
+  /** Logs the failure, and adds what becomes of the message. */
+  private failed(result: Omit<DeliveryResult, 'fate'>, context: RocketMQContext, message: ReceivedMessage): DeliveryResult {
+    const { outcome, end, error } = result;
+    const next = consequenceOf(outcome, context, attemptOf(message));
+    const reason = outcome.kind === 'reject' ? outcome.reason : undefined;
+    if (!isWithdrawn(context, error))
+      this.failures.write({ message, group: context.getGroup(), listener: context.getListener(), end, error, reason, next });
+    return { ...result, fate: next.kind === 'dropped' ? fateOf[outcome.kind] : next.kind };
+  }
+}
+
+/** The consumer ignores the failure of a call that it has aborted, as at a shutdown. A timeout also fires the signal, but counts. */
+function isAbortedByConsumer(signal: AbortSignal): boolean {
+  const cause: unknown = signal.reason;
+  return isOperationFailed(cause) && cause.reason === 'aborted';
+}
+
+/** The consumer took the message back before the method was called, as in a rebalance during the wait for the idempotency store. Nothing has failed. */
+function isWithdrawn(context: RocketMQContext, error: Error | undefined): boolean {
+  if (context.callState.entered) return false;
+  const signal = context.peekSignal();
+  return isAbortedByConsumer(signal) && error === signal.reason;
+}
+
+function consequenceOf(outcome: Outcome, context: RocketMQContext, attempt: number): Exclude<Consequence, { kind: 'paused' }> {
+  if (outcome.kind === 'ack') return { kind: 'consumed' };
+  if (isAbortedByConsumer(context.peekSignal())) return { kind: 'retry', afterMs: undefined };
+  const { redelivery } = context.callState;
+  const request = outcome.kind === 'reject' ? { delayLevel: -1 } : outcome;
+  if (redelivery !== undefined) return redelivery(attempt, request);
+  return outcome.kind === 'reject' ? { kind: 'dead letter' } : { kind: 'retry', afterMs: outcome.delayMs };
+}
+
+export function consumeResult(outcome: Outcome, end: DeliveryEnd, error: Error | undefined): ConsumeResult {
+  if (outcome.kind === 'ack') return undefined;
+  // The dead letter carries its reason, because the log may be gone when an operator reads the message.
+  if (outcome.kind === 'reject') {
+    const reason = outcome.reason ?? (error === undefined ? 'no reason given' : errorText(error));
+    return { deadLetter: true, reason: `${end}: ${reason}` };
+  }
+  const { delayMs, delayLevel } = outcome;
+  return {
+    retry: true,
+    ...(delayMs === undefined ? {} : { delayMs }),
+    ...(delayLevel === undefined ? {} : { delayLevel }),
+    ...(error && { reason: `${end}: ${errorText(error)}` }),
+  };
+}

@@ -1,0 +1,59 @@
+import type { Observable } from 'rxjs';
+import type { EndpointCall, RedeliveryRule } from './listener-endpoint.js';
+import type { Outcome } from './outcome.js';
+import type { OutageReport } from './retry-policy.js';
+
+/** The database transaction of an idempotent call. */
+export interface CallTransaction {
+  /** Makes the transaction roll back when the call ends. */
+  fail(cause: unknown): void;
+  /** Rolls the transaction back now, although the call is still running. */
+  abort(error: unknown): void;
+  /** Makes the transaction current for a library that keeps its own context, which an enhancer may have replaced. */
+  resume(): void;
+  /** True for the stand-in of the tests, whose rollback does not undo the changes of the application. */
+  readonly keepsWrites?: boolean;
+}
+
+/** Sees the values with which a handler responds to a request. */
+export interface ResponseObserver {
+  /** @returns the stream to subscribe to instead */
+  observe(stream: Observable<unknown>): Observable<unknown>;
+}
+
+/** What is recorded about one call of a handler while it runs. Its HandlerResult is derived from this. */
+export class CallState {
+  /** The original error of the handler or a pipe. Nest's filters replace it before a transport sees it. */
+  failure: { readonly error: unknown } | undefined;
+  /** The first error that reached Nest's filters, including those of guards and interceptors. */
+  caught: { readonly error: unknown } | undefined;
+  /** What an exception filter has returned. */
+  filterResult?: unknown;
+  /** What the filters have made of the error. `isEmitted`: it ended a stream, so Nest's transports would send it as it is. */
+  mappedError?: { readonly error: unknown; readonly isEmitted: boolean };
+  /** Set for a request. */
+  response?: ResponseObserver;
+  /** The outcome that the handler returned, before interceptors could replace it. */
+  outcome: Outcome | readonly unknown[] | undefined;
+  /** Whether the handler method was called. */
+  entered = false;
+  /** Tells what becomes of a message when this delivery fails. Undefined without a consumer. */
+  redelivery: RedeliveryRule | undefined;
+  /** Whether the application has asked for the signal, so that it may have stopped its work early. */
+  isSignalRead = false;
+  /** Fires when `handlerTimeoutMs` has passed. */
+  timeout?: AbortSignal | undefined;
+  /** */
+  transaction?: CallTransaction;
+  /** Whether the last call of the method has thrown, or was abandoned by an interceptor while it ran in a transaction. */
+  hasMethodFailed?: boolean;
+  /** The consumer's side of this delivery. */
+  call: EndpointCall | undefined;
+  /** Set when the idempotency store was down before the handler began. */
+  storeOutage?: OutageReport;
+
+  /** Whether the method or an enhancer has failed, even if a filter or an interceptor has ended that failure. */
+  get hasFailed(): boolean {
+    return this.hasMethodFailed === true || this.caught !== undefined;
+  }
+}

@@ -1,0 +1,25 @@
+import type { CallState } from '../listener/call-state.js';
+import { originalError } from './original-error.js';
+
+interface Returned {
+  /** What has left the pipeline, and becomes the reply to a request. */
+  readonly value: unknown;
+  /** What decides about the messages: the outcomes of the method before an interceptor wrapped them, or else the value. */
+  readonly verdict: unknown;
+}
+
+/** A call is `recovered` if a filter or an interceptor has ended its failure. Its work may have stopped halfway. */
+export type ReturnedResult =
+  (Returned & { readonly kind: 'returned' }) | (Returned & { readonly kind: 'recovered'; readonly error: Error });
+
+/** How one call of a handler has ended. */
+export type HandlerResult = ReturnedResult | { readonly kind: 'threw'; readonly error: Error };
+
+export function returned(state: CallState, value: unknown): ReturnedResult {
+  const verdict = state.outcome ?? value;
+  return state.hasFailed
+    ? { kind: 'recovered', value, verdict, error: originalError(state, undefined) }
+    : { kind: 'returned', value, verdict };
+}
+
+export const threw = (state: CallState, thrown: unknown) => ({ kind: 'threw', error: originalError(state, thrown) }) as const;
