@@ -21,6 +21,8 @@ export interface BatchParts {
   readonly orderly: boolean;
   createCallSignal(): CallSignal | undefined;
   createContext(messages: readonly ReceivedMessage[], callSignal?: CallSignal): RocketMQContext;
+  /** @returns the payload or its promise */
+  decode(message: ReceivedMessage): unknown;
   /** Calls the handler and awaits its end. */
   invoke(payloads: readonly unknown[], context: RocketMQContext): Promise<unknown>;
   /** Decides and logs what becomes of the messages of the context. */
@@ -30,11 +32,13 @@ export interface BatchParts {
 
 interface Item {
   readonly message: ReceivedMessage;
-  readonly payload: unknown;
+  payload: unknown;
+  repeats: number;
   /** Tells the rate limit that the work has begun. */
   readonly count: (() => void) | undefined;
   entry?: IdempotencyEntry | undefined;
-  keyFailure?: { readonly error: unknown };
+  /** The key or the payload could not be determined. */
+  inputFailure?: { readonly error: unknown };
   isAlone: boolean;
   result?: DeliveryResult | undefined;
 }
@@ -93,13 +97,13 @@ export class IdempotentBatch {
   private itemOf(message: ReceivedMessage, payload: unknown): Item {
     const { idempotent, call } = this.parts;
     const hasFailedBefore = attemptOf(message) > 1 || call.isSuspect?.(message) === true;
-    const item: Item = { message, payload, count: call.postpone?.(), isAlone: hasFailedBefore || !idempotent.takesBatches };
+    const item: Item = { message, payload, repeats: 0, count: call.postpone?.(), isAlone: hasFailedBefore || !idempotent.takesBatches };
     try {
       item.entry = idempotent.entryOf(payload, this.parts.createContext([message]));
     } catch (error) {
-      item.keyFailure = { error };
+      item.inputFailure = { error };
     }
-    item.isAlone ||= item.keyFailure !== undefined || item.entry?.alias !== undefined;
+    item.isAlone ||= item.inputFailure !== undefined || item.entry?.alias !== undefined;
     return item;
   }
 
@@ -128,8 +132,8 @@ export class IdempotentBatch {
   }
 
   private async runPart(items: readonly Item[]): Promise<void> {
-    const { keyFailure } = items[0] as Item;
-    if (keyFailure !== undefined) return this.fail(items, this.contextOf(items), keyFailure.error);
+    const { inputFailure } = items[0] as Item;
+    if (inputFailure !== undefined) return this.fail(items, this.contextOf(items), inputFailure.error);
     const claim: Claim = { items, callSignal: this.parts.createCallSignal() };
     const invoke = () => this.invoke(claim.call as HandlerCall);
     try {
@@ -139,9 +143,26 @@ export class IdempotentBatch {
       if (isOutcome(skipped)) return this.decide(items, this.contextOf(items), { kind: 'returned', value: skipped, verdict: skipped });
       if (claim.hasAllStates !== true) for (const item of items) item.isAlone = true;
     } catch (error) {
-      if (error instanceof Declined) return;
-      if (claim.call === undefined) this.afterStoreFailure(items, error);
-      else this.afterFailure(claim.call, error);
+      if (!(error instanceof Declined)) await this.afterError(claim, error);
+    }
+  }
+
+  private async afterError({ items, call }: Claim, error: unknown): Promise<void> {
+    const repeats = items.reduce((most, item) => Math.max(most, item.repeats), 0);
+    if (this.parts.idempotent.mayRepeat(call?.context ?? this.contextOf(items), error, repeats))
+      for (const item of items) await this.renew(item);
+    else if (call === undefined) this.afterStoreFailure(items, error);
+    else this.afterFailure(call, error);
+  }
+
+  /** The item stays without a result, so it is part of the next call. The handler may have changed its payload. */
+  private async renew(item: Item): Promise<void> {
+    item.repeats += 1;
+    try {
+      item.payload = await this.parts.decode(item.message);
+    } catch (error) {
+      item.inputFailure = { error };
+      item.isAlone = true;
     }
   }
 

@@ -38,7 +38,7 @@ export class ResultDecider {
 
   ofMessage(context: RocketMQContext, result: HandlerResult): DeliveryResult {
     const message = context.getMessage();
-    if (result.kind === 'threw') return this.failureResult(context, message, result.error);
+    if (result.kind === 'threw') return this.thrownResult(context, message, result.error);
     const { verdict, value } = result;
     if (isOutcome(verdict)) return { ...this.outcomeResult(verdict, context, message), value };
     this.logFiltered(context, result);
@@ -47,7 +47,7 @@ export class ResultDecider {
 
   ofBatch(context: RocketMQContext, result: HandlerResult): readonly DeliveryResult[] {
     const messages = context.getMessages();
-    if (result.kind === 'threw') return messages.map((message) => this.failureResult(context, message, result.error));
+    if (result.kind === 'threw') return messages.map((message) => this.thrownResult(context, message, result.error));
     try {
       const outcomes = batchOutcomes(result.verdict, messages.length);
       if (isOutcome(result.verdict) || outcomes.some(({ kind }) => kind !== 'ack'))
@@ -70,6 +70,14 @@ export class ResultDecider {
   private outcomeResult(outcome: Outcome, context: RocketMQContext, message: ReceivedMessage): DeliveryResult {
     const end = endOf[outcome.kind];
     return outcome.kind === 'ack' ? { outcome, end, fate: 'consumed' } : this.failed({ outcome, end }, context, message);
+  }
+
+  /** A message that has only waited for a transaction slot returns to its backlog. A pause would slow a busy listener down further. */
+  private thrownResult(context: RocketMQContext, message: ReceivedMessage, error: Error): DeliveryResult {
+    const { lacksSlot, call } = context.callState;
+    if (lacksSlot !== true || call?.putBack === undefined) return this.failureResult(context, message, error);
+    call.putBack(message, false);
+    return { outcome: Retry(), end: 'threw', fate: 'retry', error, isPaused: true, isPostponed: true };
   }
 
   private failureResult(context: RocketMQContext, message: ReceivedMessage, error: Error): DeliveryResult {

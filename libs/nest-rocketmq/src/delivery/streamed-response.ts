@@ -66,6 +66,13 @@ export class StreamedResponse implements Response {
     });
   }
 
+  reset(): void {
+    this.pending.length = 0;
+    this.lastValue = undefined;
+    this.failure = undefined;
+    this.isRolledBack = false;
+  }
+
   async end(settled: Settled): Promise<void> {
     const { outcome, error, value } = settled;
     this.hasEnded = true;

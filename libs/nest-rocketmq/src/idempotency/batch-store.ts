@@ -1,5 +1,4 @@
 import type { CallTransaction } from '../listener/call-state.js';
-import type { IsolationLevel } from '../stores/transaction/statement.js';
 import type { IdempotencyEntry, IdempotencyStore } from './idempotency-store.js';
 
 /** `unsettled`: only `run` can decide about the message, for example because another delivery holds its key. */
@@ -14,11 +13,13 @@ export type BatchWork = (
   transaction?: CallTransaction,
 ) => Promise<readonly IdempotencyEntry[]>;
 
+export type ClaimOptions = Pick<IdempotencyEntry, 'isolationLevel' | 'share'>;
+
 /**
  * Holds the keys of several messages for one call. It resolves without calling the work if it has waited too long for a key.
  * @param entries of one listener, with distinct keys and without an alias
  */
-export type ClaimBatch = (entries: readonly IdempotencyEntry[], work: BatchWork, isolationLevel?: IsolationLevel) => Promise<void>;
+export type ClaimBatch = (entries: readonly IdempotencyEntry[], work: BatchWork, options?: ClaimOptions) => Promise<void>;
 
 /** The stores of this package. Those of an application get one message at a time, because their `run` may wait, or open a transaction. */
 export interface BatchStore extends IdempotencyStore {

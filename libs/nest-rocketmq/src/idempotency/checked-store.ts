@@ -1,7 +1,6 @@
 import { sleep } from 'rocketmq-core/client';
 import type { RocketMQConnection } from '../connection/rocketmq.connection.js';
-import type { IsolationLevel } from '../stores/transaction/statement.js';
-import type { BatchStore, BatchWork, KeyState } from './batch-store.js';
+import type { BatchStore, BatchWork, ClaimOptions, KeyState } from './batch-store.js';
 import { contentOf } from './fingerprint.js';
 import type { IdempotencyEntry, IdempotencyResult, IdempotencyStore } from './idempotency-store.js';
 
@@ -38,7 +37,7 @@ export class CheckedStore implements IdempotencyStore {
   }
 
   /** A stored key that does not prove a copy is left to `run`, whose checks need the keys of the batch to be free. */
-  async claimBatch(entries: readonly IdempotencyEntry[], work: BatchWork, isolationLevel: IsolationLevel | undefined): Promise<void> {
+  async claimBatch(entries: readonly IdempotencyEntry[], work: BatchWork, options: ClaimOptions): Promise<void> {
     const isBroadcast = this.listener.broadcasting === true;
     const checkedWork: BatchWork = async (stateOf, transaction) => {
       const checkedStateOf = (entry: IdempotencyEntry): KeyState =>
@@ -47,7 +46,7 @@ export class CheckedStore implements IdempotencyStore {
       if (isBroadcast) for (const entry of entries) if (stateOf(entry) === 'claimed') this.remember(entry);
       return released;
     };
-    await this.store.claimBatch?.(entries, checkedWork, isolationLevel);
+    await this.store.claimBatch?.(entries, checkedWork, options);
   }
 
   // With AsyncLocalStorage each promise calls hooks, so the path of a new message makes only one here.

@@ -3,9 +3,8 @@ import type { Query } from '../stores/database-adapter.js';
 import type { KeyClaim, KeySql } from '../stores/dialect.js';
 import { sqlAt, type TablePlace } from '../stores/table-place.js';
 import { Table } from '../stores/table.js';
-import type { RunOptions, TransactionRunner } from '../stores/transaction-runner.js';
-import type { IsolationLevel } from '../stores/transaction/statement.js';
-import type { BatchStore, BatchWork } from './batch-store.js';
+import type { TransactionRunner } from '../stores/transaction-runner.js';
+import type { BatchStore, BatchWork, ClaimOptions } from './batch-store.js';
 import type { IdempotencyEntry, IdempotencyResult } from './idempotency-store.js';
 
 /** A prepared statement has at most 65,535 parameters, and Prisma allows half as many. */
@@ -31,10 +30,10 @@ export class KeyTable<Tx> extends Table<Tx, KeySql> implements BatchStore {
   }
 
   run(entry: IdempotencyEntry, work: (transaction?: CallTransaction) => Promise<void>): Promise<IdempotencyResult> {
-    return this.runClaimed((query) => this.claimOne(query, entry), work, { isolationLevel: entry.isolationLevel });
+    return this.runClaimed((query) => this.claimOne(query, entry), work, entry);
   }
 
-  async claimBatch(entries: readonly IdempotencyEntry[], work: BatchWork, isolationLevel?: IsolationLevel): Promise<void> {
+  async claimBatch(entries: readonly IdempotencyEntry[], work: BatchWork, options: ClaimOptions = {}): Promise<void> {
     // All batches lock their keys in one order, so that two which overlap cannot deadlock on them.
     const sorted = entries.toSorted((a, b) => (a.key < b.key ? -1 : 1));
     let won = new Set<IdempotencyEntry>();
@@ -45,9 +44,7 @@ export class KeyTable<Tx> extends Table<Tx, KeySql> implements BatchStore {
       won = new Set(sorted.filter((_, at) => claims[at] !== undefined));
       return joined(claims.filter((claim) => claim !== undefined));
     };
-    await this.runClaimed(claimAll, (transaction) => work((entry) => (won.has(entry) ? 'claimed' : 'done'), transaction), {
-      isolationLevel,
-    });
+    await this.runClaimed(claimAll, (transaction) => work((entry) => (won.has(entry) ? 'claimed' : 'done'), transaction), options);
   }
 
   fingerprintOf(entry: IdempotencyEntry): Promise<string | undefined> {
@@ -57,9 +54,9 @@ export class KeyTable<Tx> extends Table<Tx, KeySql> implements BatchStore {
   private async runClaimed(
     claim: (query: Query) => Promise<Partial<KeyClaim> | undefined>,
     work: (transaction: CallTransaction) => Promise<unknown>,
-    { isolationLevel }: RunOptions,
+    { isolationLevel, share }: ClaimOptions,
   ): Promise<IdempotencyResult> {
-    const result = await this.runner.runOnce(claim, work, { isolationLevel, isListener: true });
+    const result = await this.runner.runOnce(claim, work, { isolationLevel, share, isListener: true });
     if (typeof result === 'string') return result;
     // After the work, a lost response to COMMIT may hide that the writes are stored, so the keys must stay.
     if (result.stage === 'work') await this.release(result.claimed);

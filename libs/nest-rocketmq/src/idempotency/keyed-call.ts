@@ -16,6 +16,7 @@ export class KeyedCall {
   result: ReturnedResult = { kind: 'returned', value: undefined, verdict: undefined };
   hasBegun = false;
   private running: Promise<unknown> | undefined;
+  private unbind: (() => void) | undefined;
 
   constructor(
     private readonly context: RocketMQContext,
@@ -39,21 +40,18 @@ export class KeyedCall {
     if (context.callState.isSignalRead) context.getSignal().throwIfAborted();
   };
 
-  /** @returns the result of a call that has not handled its message @throws any other error of the store */
-  async resultAfter(error: unknown): Promise<unknown> {
-    if (error instanceof NotHandled) return error.result;
-    await this.settled();
-    throw error;
-  }
-
   /** A timeout ends the transaction at once, but the next message of an orderly listener must not overtake the late call. */
   async settled(): Promise<void> {
     await this.running?.catch(() => undefined);
+    this.unbind?.();
   }
 
   private bind(transaction: CallTransaction): void {
     const { timeout } = this.context.callState;
     this.context.callState.transaction = transaction;
-    timeout?.addEventListener('abort', () => transaction.abort(timeout.reason));
+    if (timeout === undefined) return;
+    const abort = () => transaction.abort(timeout.reason);
+    timeout.addEventListener('abort', abort);
+    this.unbind = () => timeout.removeEventListener('abort', abort);
   }
 }

@@ -11,6 +11,8 @@ export interface CallTransaction {
   abort(error: unknown): void;
   /** Makes the transaction current for a library that keeps its own context, which an enhancer may have replaced. */
   resume(): void;
+  /** The first reason why the transaction has failed, which may be the error of its COMMIT. */
+  readonly failure?: unknown;
   /** True for the stand-in of the tests, whose rollback does not undo the changes of the application. */
   readonly keepsWrites?: boolean;
 }
@@ -19,6 +21,8 @@ export interface CallTransaction {
 export interface ResponseObserver {
   /** @returns the stream to subscribe to instead */
   observe(stream: Observable<unknown>): Observable<unknown>;
+  /** Forgets the values of a call that was rolled back and will run again. */
+  reset(): void;
 }
 
 /** What is recorded about one call of a handler while it runs. Its HandlerResult is derived from this. */
@@ -51,9 +55,18 @@ export class CallState {
   call: EndpointCall | undefined;
   /** Set when the idempotency store was down before the handler began. */
   storeOutage?: OutageReport;
+  /** Whether that outage is only a wait behind other transactions of this process. */
+  lacksSlot?: boolean;
 
   /** Whether the method or an enhancer has failed, even if a filter or an interceptor has ended that failure. */
   get hasFailed(): boolean {
     return this.hasMethodFailed === true || this.caught !== undefined;
+  }
+
+  /** Returns the state for another call in the same delivery. */
+  renew(): CallState {
+    const { redelivery, call, timeout, response } = this;
+    response?.reset();
+    return Object.assign(new CallState(), { redelivery, call, timeout, response });
   }
 }

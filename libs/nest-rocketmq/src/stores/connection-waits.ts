@@ -1,4 +1,5 @@
 import type { Clock } from 'rocketmq-core/client';
+import type { ListenerShare } from './listener-share.js';
 import { causeText, DatabaseUnavailableError, isOutage } from './outage.js';
 import type { TransactionSlots } from './transaction-slots.js';
 
@@ -10,6 +11,14 @@ interface ConnectionWait {
   end(): void;
   /** Gives the slot back. Idempotent. */
   leave(): void;
+}
+
+/** A call has waited too long behind other transactions of this process. Neither the database nor the message is at fault. */
+export class NoSlotError extends DatabaseUnavailableError {}
+
+interface Caller {
+  readonly isListener?: boolean;
+  readonly share?: ListenerShare | undefined;
 }
 
 interface Waiter {
@@ -49,7 +58,12 @@ export class ConnectionWaits {
   }
 
   /** @param sinceMs when the transaction first asked for this connection. With a new limit for each request, the pool's own timeouts would add up */
-  begin(slots: TransactionSlots, isListener: boolean, onFailure: (error: Error) => void, sinceMs?: number): ConnectionWait {
+  begin(
+    slots: TransactionSlots,
+    { isListener = false, share }: Caller,
+    onFailure: (error: Error) => void,
+    sinceMs?: number,
+  ): ConnectionWait {
     let admit = (): void => undefined;
     const admitted = new Promise<void>((resolve) => (admit = resolve));
     const nowMs = this.clock.monotonic();
@@ -70,11 +84,12 @@ export class ConnectionWaits {
       hasLeft = true;
       stopWaiting();
       if (lacksSlot(waiter)) slots.cancel(admit);
-      else slots.release();
+      else slots.release(share);
     };
     const timer = this.clock.after(Math.max(0, this.timeoutMs - (nowMs - waiter.sinceMs)), () => {
       const text = `timed out after ${this.timeoutMs} ms waiting for a database connection: ${this.causeOf(waiter)}`;
-      fail(new DatabaseUnavailableError(text, this.outage));
+      const isQueued = share !== undefined && lacksSlot(waiter) && this.outage === undefined;
+      fail(isQueued ? new NoSlotError(text) : new DatabaseUnavailableError(text, this.outage));
     });
     const end = () => {
       this.outage = undefined;
@@ -82,7 +97,7 @@ export class ConnectionWaits {
       if (failure !== undefined) throw failure;
     };
     this.waiters.add(waiter);
-    slots.take(admit, isListener);
+    slots.take(admit, isListener, share);
     return { admitted, end, leave };
   }
 
@@ -99,7 +114,9 @@ export class ConnectionWaits {
 
   private causeOf(waiter: Waiter): string {
     if (this.outage !== undefined) return `${NO_CONNECTION} (${causeText(this.outage.cause)})`;
-    return lacksSlot(waiter) ? `the limit of ${waiter.slots.limit} open transactions (transactionsMax) has been reached` : NO_CONNECTION;
+    if (!lacksSlot(waiter)) return NO_CONNECTION;
+    const limit = `the limit of ${waiter.slots.limit} open transactions (transactionsMax)`;
+    return waiter.slots.isFull ? `${limit} has been reached` : `a listener is using its whole share of ${limit}`;
   }
 
   private slow(): Waiter[] {

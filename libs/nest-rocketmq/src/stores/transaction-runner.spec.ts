@@ -1,6 +1,7 @@
 import { sleep } from 'rocketmq-core/client';
 import { FakeClock } from 'rocketmq-core/testing';
 import type { DatabaseAdapter } from './database-adapter.js';
+import { ListenerShare } from './listener-share.js';
 import { TransactionRunner } from './transaction-runner.js';
 
 const adapterOn = (pool: object, poolSize: number | undefined): DatabaseAdapter<string> => ({
@@ -25,6 +26,30 @@ describe('TransactionRunner', () => {
       void new TransactionRunner(adapterOn(pool, size), {}, clock).run(() => new Promise(() => (open += 1)));
     await new TransactionRunner(adapterOn(pool, size), {}, clock).maintain((query) => query('SELECT 1'));
     expect(open).toBe(limit);
+  });
+
+  it.each([
+    [3, [1]],
+    [4, [1, 1]],
+    [10, [5, 1]],
+    [40, [23, 1, 1, 1]],
+  ])('serves a request and another listener on a pool of %s while slow listeners hold %j slots', async (size, held) => {
+    const runner = new TransactionRunner(adapterOn({}, size), { isRecommended: true, joinTransactions: true }, new FakeClock());
+    const shares = held.map(() => new ListenerShare());
+    for (const share of shares)
+      for (let at = 0; at < 50; at += 1) void runner.run(() => new Promise(() => undefined), { isListener: true, share });
+    await runner.run(() => Promise.resolve());
+    await runner.run(() => Promise.resolve(), { isListener: true, share: new ListenerShare() });
+    expect(shares.map(({ open }) => open)).toEqual(held);
+  });
+
+  it.each([1, 2])('lets listeners take turns at the only slot of a pool of %s', async (size) => {
+    const runner = new TransactionRunner(adapterOn({}, size), { isRecommended: true, joinTransactions: true }, new FakeClock());
+    const shares = { a: new ListenerShare(), b: new ListenerShare() };
+    const order: string[] = [];
+    const run = (name: 'a' | 'b') => runner.run(() => Promise.resolve(order.push(name)), { isListener: true, share: shares[name] });
+    await Promise.all((['a', 'a', 'a', 'b', 'b'] as const).map(run));
+    expect(order.join('')).toBe('ababa');
   });
 
   it('lets a request go before the backlog of a listener, without starving that listener', async () => {

@@ -1,9 +1,10 @@
-import { InvalidInput, SystemClock, type Clock } from 'rocketmq-core/client';
+import { InvalidInput, sleep, SystemClock, type Clock } from 'rocketmq-core/client';
 import { TransactionEndedError } from '../errors.js';
 import { ConnectionWaits } from './connection-waits.js';
 import type { DatabaseAdapter, Query, DatabaseTransactionOptions } from './database-adapter.js';
 import type { Claim, CommitSteps, Dialect } from './dialect.js';
-import { DatabaseUnavailableError, errorBeforeWork, isOutage } from './outage.js';
+import type { ListenerShare } from './listener-share.js';
+import { DatabaseUnavailableError, errorBeforeWork, isConflict, isOutage } from './outage.js';
 import { dialectOf } from './schema.js';
 import { slotsOf, TransactionSlots } from './transaction-slots.js';
 import type { EndHook } from './transaction/end-hooks.js';
@@ -27,6 +28,7 @@ export interface RunOptions extends DatabaseTransactionOptions {
   /** Rolls the transaction back when it fires. */
   readonly signal?: AbortSignal | undefined;
   readonly isListener?: boolean;
+  readonly share?: ListenerShare | undefined;
 }
 
 /** How far a transaction of `runOnce` came before it failed. */
@@ -69,6 +71,7 @@ export class TransactionRunner<Tx> {
   private readonly slots: TransactionSlots;
   private readonly ofListeners = new Set<ManagedTransaction<Tx>>();
   private readonly unlimited = new TransactionSlots(Infinity);
+  private readonly pauses = new Set<AbortController>();
   private shutdownAtMs = -Infinity;
 
   /** @param clock not that of the connection, which tests move ahead while the database keeps real time */
@@ -82,7 +85,8 @@ export class TransactionRunner<Tx> {
     const pool: object = adapter.pool ?? adapter;
     this.dialect = dialectOf(adapter.dialect);
     this.waits = new ConnectionWaits(clock, connectionTimeoutMs);
-    this.slots = slotsOf(pool, adapter.poolSize, options.transactionsMax);
+    // Statements that join need no second connection, so a pool of three can serve a request beside a slow listener.
+    this.slots = slotsOf(pool, adapter.poolSize, options.transactionsMax, joins && options.isRecommended === true ? 1 : 2);
     const scope = scopeOf<ManagedTransaction<Tx>>(pool, (created) => adapter.guard?.intercept(() => transactionToJoin(created.getStore())));
     this.owner = {
       adapter,
@@ -200,12 +204,28 @@ export class TransactionRunner<Tx> {
   async abortListeners(): Promise<void> {
     this.shutdownAtMs = this.clock.monotonic();
     this.waits.abortListeners();
+    for (const pause of this.pauses) pause.abort();
     const abort = (transaction: ManagedTransaction<Tx>) =>
       new Promise((resolve) => {
         transaction.onEnd(resolve);
         transaction.abort(new TransactionEndedError('the application shut down before the listener finished'));
       });
     await Promise.all([...this.ofListeners].filter(({ isGuarded }) => isGuarded).map(abort));
+  }
+
+  /** Runs before the slot is released, so that the next call does not run into the same conflict. @returns the pause of a conflict's victim */
+  private adjustShare(
+    { share }: Settings,
+    transaction?: ManagedTransaction<Tx>,
+    failure?: { readonly error: unknown },
+  ): Promise<void> | undefined {
+    if (share === undefined) return undefined;
+    if (failure === undefined) return void share.recordCommit();
+    if (!isConflict(transaction?.failure ?? failure.error) || this.shutdownAtMs !== -Infinity) return undefined;
+    const pause = new AbortController();
+    const end = () => void this.pauses.delete(pause);
+    this.pauses.add(pause);
+    return this.slots.withhold(share, sleep(this.clock, share.recordConflict(this.slots.limit), pause.signal).then(end, end));
   }
 
   private trackListener(transaction: ManagedTransaction<Tx>): void {
@@ -318,6 +338,7 @@ export class TransactionRunner<Tx> {
     return {
       signal: options.signal,
       isListener: options.isListener === true,
+      share: options.share,
       isApplication: true,
       isolationLevel,
       timeoutMs,
@@ -331,8 +352,9 @@ export class TransactionRunner<Tx> {
       // The error of the work is passed on, whatever its type.
       const reject: (error: unknown) => void = rejectWith;
       let transaction: ManagedTransaction<Tx> | undefined;
+      let pause: Promise<void> | undefined;
       const abort = () => transaction?.abort(signal?.reason);
-      const wait = this.waits.begin(slots, settings.isListener === true, reject, sinceMs);
+      const wait = this.waits.begin(slots, settings, reject, sinceMs);
       const onAbandoned = (error: unknown) => {
         if (transaction?.isGuarded === true) wait.leave();
         reject(error);
@@ -359,6 +381,7 @@ export class TransactionRunner<Tx> {
       const end = (failure?: { readonly error: unknown }) => {
         signal?.removeEventListener('abort', abort);
         if (transaction === undefined && signal?.aborted !== true) this.waits.recordFailure(failure?.error);
+        pause = this.adjustShare(settings, transaction, failure);
         wait.leave();
         return transaction?.close(failure) ?? failure?.error;
       };
@@ -373,7 +396,7 @@ export class TransactionRunner<Tx> {
           },
           (error: unknown) => {
             const reported = end({ error });
-            afterHooks(() => reject(reported));
+            afterHooks(() => void (pause?.then(() => reject(reported)) ?? reject(reported)));
           },
         );
     });

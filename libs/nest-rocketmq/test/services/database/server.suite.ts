@@ -4,6 +4,7 @@ import { rowsOf } from '../../../src/stores/database-adapter.js';
 import { causeText, isOutage } from '../../../src/stores/outage.js';
 import { abortedCalls } from './aborts.suite.js';
 import { idempotencyContract, lockingContract, MANY, sendingContract, startupContract } from './adapter.suite.js';
+import { conflicts, slowListeners } from './contention.suite.js';
 import { checkRaces, keyRaces, relayRaces } from './dialect.suite.js';
 import { driver, libraries, prisma, type Library, type OpenLibrary } from './libraries.js';
 import { isWide, librariesOn, type Selection } from './matrix.js';
@@ -133,6 +134,10 @@ export function describeServer(dialect: DatabaseDialect, start: () => Promise<Da
       outages(world, () => server);
     }
     if (isWide && dialect === 'mysql') describe('behind the pool of Prisma', () => poolTimeouts(world, () => server));
+    describe('under contention', () => {
+      conflicts(world, () => driver(dialect, server.url));
+      if (isWide || dialect === 'postgres') slowListeners(world, () => driver(dialect, server.url));
+    });
     tableChecks(world, () => server.url);
   });
 }
