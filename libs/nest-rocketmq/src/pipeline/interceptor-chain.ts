@@ -27,7 +27,7 @@ export function useLightChain(creator: ExternalContextCreator): void {
     context.setType(type);
     const stream = intercepted(interceptors, context, call);
     const [, delivery] = args;
-    return lastValueOf(isRocketMQContext(delivery) ? observed(stream, delivery) : stream);
+    return lastValueOf(isRocketMQContext(delivery) ? observed(stream, delivery.callState) : stream);
   };
 }
 

@@ -192,7 +192,7 @@ export function prismaAdapter<Tx extends { $queryRawUnsafe(text: string, ...valu
   return {
     dialect,
     pool: root,
-    poolSize: size ?? 3,
+    poolSize: size ?? 2,
     warning: size === undefined ? UNKNOWN_POOL : undefined,
     transaction: (work, { isolationLevel, timeoutMs = TIMEOUT_MS } = {}) =>
       client.$transaction(work, {
