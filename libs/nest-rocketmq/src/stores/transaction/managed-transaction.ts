@@ -1,5 +1,5 @@
 import type { Clock, Timer } from 'rocketmq-core/client';
-import { TransactionEndedError } from '../../errors.js';
+import { JoinRefusedError, TransactionEndedError } from '../../errors.js';
 import { isPromise } from '../../is-promise.js';
 import type { DatabaseAdapter, Query, DatabaseTransactionOptions } from '../database-adapter.js';
 import type { Claim, CommitSteps } from '../dialect.js';
@@ -156,6 +156,8 @@ export class ManagedTransaction<Tx> implements GuardedTransaction {
     } catch (error) {
       this.thrown = { error };
       state.fail(error);
+      if (state.cause instanceof JoinRefusedError && causeText(error) !== state.cause.message)
+        owner.onError('a transaction failed with another error, but it could not have committed either', state.cause);
       await this.prepareRollback(error);
       throw error;
     } finally {

@@ -92,7 +92,9 @@ export class TransactionState {
   refusal(): TransactionEndedError {
     const { cause } = this;
     const advice = this.hasLeftWork ? '. If a task has to outlive the transaction, start it in database.outside()' : '';
-    if (this.hasFailed) return new TransactionEndedError(`the transaction was rolled back: ${causeText(cause)}${advice}`, { cause });
+    // TypeORM wraps the error of a statement, and copies only its enumerable properties.
+    if (this.hasFailed)
+      return Object.assign(new TransactionEndedError(`the transaction was rolled back: ${causeText(cause)}${advice}`), { cause });
     return new TransactionEndedError(
       'the transaction has already committed. Await this operation inside the transaction, or run it in a transaction of its own',
     );

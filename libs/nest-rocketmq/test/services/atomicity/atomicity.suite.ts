@@ -7,6 +7,7 @@ import { execute } from '../database/service.js';
 import { lockedVersion, usesOldest } from '../database/versions.js';
 import { World, type DatabaseServer } from '../database/world.js';
 import { ambientDetails } from './ambient.suite.js';
+import { innerTransactionsOfPrisma, innerTransactionsOfTypeOrm } from './inner.suite.js';
 import { joiningContract, mysqlStatements, timeLimits, typeOrmDetails } from './joining.suite.js';
 import { nestingContract } from './nesting.suite.js';
 import { Search } from './search.js';
@@ -65,13 +66,14 @@ export function describeAtomicity(dialect: DatabaseDialect, start: () => Promise
     );
 
     if (librariesOn(dialect, JOINING_IN_CI).some(([selected]) => selected === name)) joiningContract(world, () => running.rival);
+    if (name === 'prisma') innerTransactionsOfPrisma(world, () => running.rival);
     if (AMBIENT.includes(name)) ambientDetails(world, () => running.rival, name);
     if (NESTING.includes(name)) nestingContract(world, () => running.rival, dialect);
   });
 
   describe('in detail', () => {
     const world = new World(dialect, () => typeOrm(dialect, running.server.url));
-    for (const contract of [typeOrmDetails, timeLimits, ...(dialect === 'mysql' ? [mysqlStatements] : [])])
+    for (const contract of [typeOrmDetails, innerTransactionsOfTypeOrm, timeLimits, ...(dialect === 'mysql' ? [mysqlStatements] : [])])
       contract(world, () => running.rival);
   });
 }

@@ -10,15 +10,17 @@ interface PrismaQueries {
 }
 
 interface Operation {
+  readonly __internalParams: { readonly transaction?: { readonly kind: string } };
   readonly args: unknown;
   readonly query: (args: unknown) => unknown;
 }
 
-interface PrismaClient extends PrismaQueries {
+export interface PrismaClient extends PrismaQueries {
+  readonly carts: { update(args: object): Promise<unknown> };
   readonly _clientVersion: string;
   $transaction(operations: Promise<unknown>[]): Promise<unknown>;
   $transaction<T>(work: (transaction: PrismaQueries) => Promise<T>, options?: object): Promise<T>;
-  $extends(extension: { query: { $allOperations(operation: Operation): unknown } }): PrismaQueries;
+  $extends(extension: { query?: { $allOperations(operation: Operation): unknown } }): PrismaQueries;
   $disconnect(): Promise<void>;
 }
 

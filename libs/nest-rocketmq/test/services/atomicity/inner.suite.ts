@@ -1,0 +1,116 @@
+// Features of single libraries and servers that inner transactions must preserve, and that the generated programs do not use.
+import type { DatabaseDialect } from '../../../src/index.js';
+import { rowsOf } from '../../../src/stores/database-adapter.js';
+import { signal } from '../../listening.js';
+import { Write, type Library } from '../database/libraries.js';
+import { insert } from '../database/ordinary-code.js';
+import type { PrismaClient } from '../database/prisma.js';
+import { execute, numbers, select } from '../database/service.js';
+import type { World } from '../database/world.js';
+import { helpers, refusal } from './joining.suite.js';
+
+const RECOMMENDED = { rocketmq: { defaults: '0.6' } } as const;
+
+export function innerTransactionsOfTypeOrm(world: World, rival: () => Library): void {
+  describe('an inner transaction of TypeORM', () => {
+    const { start, written, write, source } = helpers(world, rival);
+    const itOn = (dialect: DatabaseDialect, ...test: Parameters<typeof it>) => void (world.dialect === dialect && it(...test));
+
+    it('keeps a save atomic on a query runner that names its mode', async () => {
+      const { database } = await start(RECOMMENDED);
+      await database.transaction(async () => {
+        const runner = source().createQueryRunner('master');
+        await expect(runner.manager.save(Write, [{ id: 'half' }, { id: 'x'.repeat(200) }], { chunk: 1 })).rejects.toThrow('too long');
+        await runner.release();
+        await write('a');
+      });
+      expect(await written()).toEqual(['a']);
+    });
+
+    it('undoes only the failed ones of many parallel saves', async () => {
+      const { database } = await start(RECOMMENDED);
+      await database.transaction(() => Promise.allSettled(numbers(40).map((at) => write(`${at}`.repeat(at % 2 === 0 ? 1 : 200)))));
+      expect(await written()).toHaveLength(20);
+    });
+
+    it('does not report a commit to subscribers after the transaction around it has been rolled back', async () => {
+      const { database } = await start(RECOMMENDED);
+      const reported = signal<string>();
+      const report = (end: string) => (event: { queryRunner: { data: object } }) =>
+        void ('mail' in event.queryRunner.data && reported.fire(end));
+      source().subscribers.push({ afterTransactionCommit: report('commit'), afterTransactionRollback: report('rollback') });
+      const save = () => source().manager.save(Write, { id: 'a' }, { data: { mail: true } });
+      await database.transaction(() => database.transaction(() => save().then(() => Promise.reject(refusal))).catch(String));
+      expect(await reported.fired.finally(() => source().subscribers.pop())).toBe('rollback');
+    });
+
+    itOn('postgres', 'restores the role, the time zone and the search path', async () => {
+      const { database } = await start(RECOMMENDED);
+      const read = () => source().query<unknown>(`SELECT current_user, current_setting('timezone') AS zone, current_schemas(false)`);
+      const change = `SET LOCAL TIME ZONE 'Asia/Tokyo'; SET LOCAL search_path = nowhere; SET LOCAL ROLE pg_monitor`;
+      const work = () =>
+        source()
+          .transaction((manager) => manager.query(change))
+          .then(read);
+      expect(await database.transaction(work)).toEqual(await read());
+    });
+
+    itOn('postgres', 'holds a session lock until the real commit', async () => {
+      const { database } = await start(RECOMMENDED);
+      const isFree = async () => (await select<{ free: boolean }>(rival(), 'SELECT pg_try_advisory_xact_lock(7) AS free'))[0]?.free;
+      const work = async () => {
+        const runner = source().createQueryRunner();
+        await runner.query('SELECT pg_advisory_lock($1)', [7]);
+        expect(rowsOf(await runner.query('SELECT pg_advisory_unlock($1) AS held', [7]))).toEqual([{ held: true }]);
+        await runner.release();
+        return isFree();
+      };
+      expect([await database.transaction(work), await isFree()]).toEqual([false, true]);
+    });
+
+    itOn('mysql', 'refuses to read from a snapshot that is older than its lock', async () => {
+      const { database } = await start(RECOMMENDED);
+      const work = async () => {
+        await source().manager.count(Write);
+        return source().transaction((manager) => manager.query('SELECT id FROM locks FOR UPDATE').then(() => manager.count(Write)));
+      };
+      await expect(database.transaction(work)).rejects.toThrow(`Set isolationLevel: 'SERIALIZABLE'`);
+      expect(await database.transaction(work, { isolationLevel: 'SERIALIZABLE' })).toBe(0);
+    });
+  });
+}
+
+export function innerTransactionsOfPrisma(world: World, rival: () => Library): void {
+  describe('an inner transaction of Prisma', () => {
+    const { start, written } = helpers(world, rival);
+    // The adapter keeps the original client, which gets its models only when it is extended.
+    const client = () => (world.library.adapter.pool as PrismaClient).$extends({}) as PrismaClient;
+
+    it('keeps a write to a relation atomic when its data is the instance of a class', async () => {
+      await execute(rival(), 'CREATE TABLE carts (id int PRIMARY KEY, total int)', 'CREATE TABLE items (id int PRIMARY KEY, cart int)');
+      await execute(rival(), 'INSERT INTO carts VALUES (1, 100)');
+      class MissingItem {
+        readonly connect = { id: 99 };
+      }
+      const work = async () => {
+        await client()
+          .carts.update({ where: { id: 1 }, data: { total: 1, items: new MissingItem() } })
+          .catch(String);
+        await client().$executeRawUnsafe(insert('a'));
+      };
+      await expect((await start()).database.transaction(work)).rejects.toThrow('was rolled back');
+      await (await start(RECOMMENDED)).database.transaction(work);
+      expect([await world.count('carts WHERE total = 100'), await written()]).toEqual([1, ['a']]);
+    });
+
+    it('is visible to extensions, which keep its reads away from replicas', async () => {
+      const { database } = await start();
+      const seen: unknown[] = [];
+      const extended = client().$extends({
+        query: { $allOperations: ({ args, query, __internalParams }) => (seen.push(__internalParams.transaction?.kind), query(args)) },
+      }) as PrismaClient;
+      await database.transaction(() => extended.$transaction((tx) => tx.$queryRawUnsafe('SELECT 1')));
+      expect(seen).toEqual(['itx']);
+    });
+  });
+}
