@@ -297,9 +297,7 @@ export class ManagedTransaction<Tx> implements GuardedTransaction {
   }
 
   onEnd(listener: (isCommitted: boolean) => unknown): void {
-    const frame = this.owner.scope.getStore();
-    const isUndone = () => ownerAt(frame?.inner, false)?.isUndone === true || this.inners.savepoints.isRolledBack(frame);
-    this.endListeners.push((isCommitted) => listener(isCommitted && !isUndone()));
+    this.endListeners.push(this.forCaller(listener));
   }
 
   /** The hook passes through the gate like a write, so that a rollback to a savepoint treats both alike. */
@@ -313,7 +311,14 @@ export class ManagedTransaction<Tx> implements GuardedTransaction {
 
   async afterCompletion(hook: EndHook): Promise<void> {
     if (this.hooks === undefined) await this.runHooks([hook]);
-    else this.hooks.push(hook);
+    else this.hooks.push(this.forCaller(hook));
+  }
+
+  /** Code whose inner transaction has been rolled back has not committed, whatever becomes of the real transaction. */
+  private forCaller(hook: EndHook): EndHook {
+    const frame = this.owner.scope.getStore();
+    const isUndone = () => ownerAt(frame?.inner, true)?.isUndone === true || this.inners.savepoints.isRolledBack(frame);
+    return (isCommitted) => hook(isCommitted && !isUndone());
   }
 
   private async transact<T>(work: (participant: Participant) => PromiseLike<T>): Promise<T> {
