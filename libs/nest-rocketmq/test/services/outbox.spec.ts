@@ -20,7 +20,7 @@ import { Cluster } from '../cluster.js';
 import { compileNest } from '../shutdown/compiled-nest.js';
 import { PgBouncer } from './pgbouncer.js';
 import { Postgres } from '../../../rocketmq-core/test/kit/postgres.js';
-import { isLong, sizes } from '../../../rocketmq-core/test/kit/sizes.js';
+import { itInLongSet, sizes } from '../../../rocketmq-core/test/kit/sizes.js';
 
 describe('the outbox on PostgreSQL', () => {
   let postgres: Postgres;
@@ -284,45 +284,44 @@ describe('the outbox on PostgreSQL', () => {
   });
 
   // In CI, the ledger kills a relay.
-  if (isLong)
-    it('loses nothing and keeps the order of each key when its relay is killed again and again', async () => {
-      const folder = await mkdtemp(join(tmpdir(), 'outbox-'));
-      await compileNest(folder, []);
-      const store = await tableOf('killed_outbox');
-      const outbox = new RocketMQOutbox(new RocketMQConnection('adds', { namesrvAddr: cluster.namesrvAddr }), store);
-      const inbox = await cluster.inbox('outbox-killed');
-      let child: ChildProcess | undefined;
-      const relay = async () => {
-        const program = join(import.meta.dirname, 'outbox-child.mjs');
-        const args = [program, folder, postgres.url, cluster.namesrvAddr, 'killed_outbox'];
-        child = spawn(process.execPath, args, { stdio: ['ignore', 'pipe', 'inherit'] });
-        if (child.stdout) await once(child.stdout, 'data');
-      };
-      const ids: string[] = [];
-      for (let life = 0; life < sizes.outboxRelayKills; life += 1) {
-        await relay();
-        for (let at = 0; at < 50; at += 1) {
-          const key = `k${at % 5}`;
-          ids.push(
-            await inTransaction((transaction) => outbox.add(transaction, 'outbox-killed', `${key}-${life}-${at}`, { shardingKey: key })),
-          );
-        }
-        await inbox.first(life * 50 + 10);
-        child?.kill('SIGKILL');
-        if (child) await once(child, 'exit');
-      }
+  itInLongSet('loses nothing and keeps the order of each key when its relay is killed again and again', async () => {
+    const folder = await mkdtemp(join(tmpdir(), 'outbox-'));
+    await compileNest(folder, []);
+    const store = await tableOf('killed_outbox');
+    const outbox = new RocketMQOutbox(new RocketMQConnection('adds', { namesrvAddr: cluster.namesrvAddr }), store);
+    const inbox = await cluster.inbox('outbox-killed');
+    let child: ChildProcess | undefined;
+    const relay = async () => {
+      const program = join(import.meta.dirname, 'outbox-child.mjs');
+      const args = [program, folder, postgres.url, cluster.namesrvAddr, 'killed_outbox'];
+      child = spawn(process.execPath, args, { stdio: ['ignore', 'pipe', 'inherit'] });
+      if (child.stdout) await once(child.stdout, 'data');
+    };
+    const ids: string[] = [];
+    for (let life = 0; life < sizes.outboxRelayKills; life += 1) {
       await relay();
-      const seen = () => new Set(inbox.messages.map(idOf));
-      for (let count = ids.length; seen().size < ids.length; count += 1) await inbox.first(count);
-      child?.kill('SIGKILL');
-      expect([...seen()].sort()).toEqual([...ids].sort());
-      const firsts = firstSightings(inbox.messages);
-      for (const key of ['k0', 'k1', 'k2', 'k3', 'k4']) {
-        const order = firsts.filter((message) => message.properties.get('queueKey') === key).map(idOf);
-        expect(order).toEqual(ids.filter((_id, at) => at % 5 === Number(key.slice(1))));
+      for (let at = 0; at < 50; at += 1) {
+        const key = `k${at % 5}`;
+        ids.push(
+          await inTransaction((transaction) => outbox.add(transaction, 'outbox-killed', `${key}-${life}-${at}`, { shardingKey: key })),
+        );
       }
-      await rm(folder, { recursive: true, force: true });
-    });
+      await inbox.first(life * 50 + 10);
+      child?.kill('SIGKILL');
+      if (child) await once(child, 'exit');
+    }
+    await relay();
+    const seen = () => new Set(inbox.messages.map(idOf));
+    for (let count = ids.length; seen().size < ids.length; count += 1) await inbox.first(count);
+    child?.kill('SIGKILL');
+    expect([...seen()].sort()).toEqual([...ids].sort());
+    const firsts = firstSightings(inbox.messages);
+    for (const key of ['k0', 'k1', 'k2', 'k3', 'k4']) {
+      const order = firsts.filter((message) => message.properties.get('queueKey') === key).map(idOf);
+      expect(order).toEqual(ids.filter((_id, at) => at % 5 === Number(key.slice(1))));
+    }
+    await rm(folder, { recursive: true, force: true });
+  });
 });
 
 const idOf = (message: ReceivedMessage) => message.properties.get('NEST_OUTBOX_ID') ?? '';

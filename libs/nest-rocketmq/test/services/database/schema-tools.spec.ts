@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { MySql } from '../../../../rocketmq-core/test/kit/mysql.js';
 import { Postgres } from '../../../../rocketmq-core/test/kit/postgres.js';
-import { isLong } from '../../../../rocketmq-core/test/kit/sizes.js';
+import { ifLong, itInLongSet } from '../../../../rocketmq-core/test/kit/sizes.js';
 import { databaseSchema, type DatabaseDialect } from '../../../src/index.js';
 import { installed } from './installed.js';
 import { driver } from './libraries.js';
@@ -107,15 +107,14 @@ describe('on PostgreSQL', () => {
   const { create, apply, catalogOf } = databasesOn('postgres', () => Postgres.start());
 
   // Compiling the WebAssembly engine takes most of the time of this file.
-  if (isLong)
-    it('prisma db push leaves the tables as they are, and creates the same ones', async () => {
-      const [existing, empty] = [await create(...databaseSchema('postgres')), await create()];
-      const expected = await catalogOf(existing);
-      const [output] = await Promise.all([prismaPush(existing), prismaPush(empty)]);
-      expect(output).toContain('already in sync');
-      await apply(empty, blocksUnder('Prisma on PostgreSQL')[1] ?? '');
-      for (const url of [existing, empty]) expect(await catalogOf(url)).toEqual(expected);
-    });
+  itInLongSet('prisma db push leaves the tables as they are, and creates the same ones', async () => {
+    const [existing, empty] = [await create(...databaseSchema('postgres')), await create()];
+    const expected = await catalogOf(existing);
+    const [output] = await Promise.all([prismaPush(existing), prismaPush(empty)]);
+    expect(output).toContain('already in sync');
+    await apply(empty, blocksUnder('Prisma on PostgreSQL')[1] ?? '');
+    for (const url of [existing, empty]) expect(await catalogOf(url)).toEqual(expected);
+  });
 
   it('drizzle-kit push leaves the tables as they are, and creates the same ones', async () => {
     const [existing, empty] = [await create(...databaseSchema('postgres')), await create()];
@@ -126,9 +125,8 @@ describe('on PostgreSQL', () => {
   });
 });
 
-if (isLong)
+for (const product of ifLong(process.env.MYSQL8_HOME === undefined ? 'mariadb' : 'mysql8'))
   describe('on MySQL', () => {
-    const product = process.env.MYSQL8_HOME === undefined ? 'mariadb' : 'mysql8';
     const { create, catalogOf } = databasesOn('mysql', () => MySql.start(product));
 
     it('drizzle-kit push leaves the tables as they are, and creates the same ones', async () => {

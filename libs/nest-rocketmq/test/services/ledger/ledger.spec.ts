@@ -1,4 +1,4 @@
-import { isLong } from '../../../../rocketmq-core/test/kit/sizes.js';
+import { ifLong } from '../../../../rocketmq-core/test/kit/sizes.js';
 import { BALANCED, LEDGER_TIMEOUT_MS, runLedger } from './run-ledger.js';
 
 const longRuns = [
@@ -6,7 +6,7 @@ const longRuns = [
   ['mysql', 'ledger-child'],
   ['postgres', 'ledger-typeorm-child'],
 ] as const;
-const runs = [['mysql', 'ledger-typeorm-child'] as const, ...(isLong ? longRuns : [])];
+const runs = [['mysql', 'ledger-typeorm-child'] as const, ...ifLong(...longRuns)];
 
 it.concurrent.each(runs)(
   'books each transfer once and in order under faults, on %s with %s',
