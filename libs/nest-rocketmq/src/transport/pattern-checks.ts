@@ -35,9 +35,9 @@ export function wildcardWarning(handler: string, pattern: unknown): string | und
 export function otherTransportsWarning(
   handlers: readonly NestHandler[],
   transportId: unknown,
-  hasNestSemantics: boolean,
+  expectsAllHandlers: boolean,
 ): string | undefined {
   const names = handlers.filter(({ transport }) => typeof transport === 'number' && transport !== transportId).map(({ name }) => name);
-  if (!hasNestSemantics || names.length === 0) return undefined;
+  if (!expectsAllHandlers || names.length === 0) return undefined;
   return `${names.join(', ')} will not consume from RocketMQ, because the decorator specifies another transport: remove the transport argument to consume from RocketMQ`;
 }
