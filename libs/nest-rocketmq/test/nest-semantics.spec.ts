@@ -13,6 +13,7 @@ import {
   Retry,
   RetryException,
   ROCKETMQ_TRANSPORT,
+  RocketMQServer,
   RocketMQContext,
   RocketMQListener,
   RocketMQRecord,
@@ -239,6 +240,27 @@ describe('a handler that cannot receive', () => {
     ]);
   });
 
+  it('fails the start under the option defaults only if it is meant for RocketMQ', async () => {
+    @Controller()
+    class OnNats {
+      @onEvent('user.created', Transport.NATS)
+      created() {}
+      @onEvent('user.deleted')
+      deleted() {}
+    }
+    @Controller()
+    class Deaf {
+      @onEvent('user.created', ROCKETMQ_TRANSPORT)
+      created() {}
+    }
+    const options = { defaults: '0.6', defaultGroup: undefined } as const;
+    await (await apps.created({ controllers: [OnNats] }, options)).init();
+    expect(apps.warnings).toEqual([]);
+    await apps.started({ controllers: [OnNats] }, options);
+    expect(apps.warnings).toEqual([expect.stringMatching(/^OnNats.deleted, .* has no consumer group/)]);
+    await expect(apps.started({ controllers: [Deaf] }, options)).rejects.toThrow('has no consumer group');
+  });
+
   it('is reported when no microservice is connected', async () => {
     @Controller()
     class Forgotten {
@@ -264,4 +286,17 @@ it('plans the topics of patterns inside the namespace, and one group for several
   const { topics, groups } = clusterPlan(await apps.created({ controllers: [Planned] }, options));
   expect(topics.map(({ topic }) => topic)).toEqual([{ cmd: 'find' }, 'user.created'].map((pattern) => `shop%${patternTopic(pattern)}`));
   expect(groups.map(({ group }) => group)).toEqual(['shop%users']);
+});
+
+it('warns once about the earlier behaviour of pattern handlers, also if the microservice starts last', async () => {
+  @Controller()
+  class Users {
+    @onEvent('late-users', ROCKETMQ_TRANSPORT, { group: 'late-users' })
+    created() {}
+  }
+  const app = await apps.created({ controllers: [Users] });
+  app.connectMicroservice({ strategy: app.get(RocketMQServer) });
+  await app.init();
+  await app.startAllMicroservices();
+  expect(apps.warnings).toEqual([expect.stringMatching(/earlier releases. Streams and errors [^.]*. To prevent this/)]);
 });

@@ -3,10 +3,9 @@ import 'reflect-metadata';
 import { Catch, Controller, Injectable, UseFilters, UseInterceptors, type CallHandler } from '@nestjs/common';
 import { Ctx } from '@nestjs/microservices';
 import { createReply, type ReceivedMessage } from 'rocketmq-core/client';
-import { SystemClock } from 'rocketmq-core/internal';
 import { concat, finalize, map, of, range, Subject, throwError } from 'rxjs';
 import { MemoryDatabase } from '../src/database/memory-database.js';
-import { Idempotent, Retry, RetryException, RocketMQContext, RocketMQListener, RocketMQRecord } from '../src/index.js';
+import { Idempotent, Retry, RetryException, RocketMQConnection, RocketMQContext, RocketMQListener, RocketMQRecord } from '../src/index.js';
 import { Arrivals } from './listening.js';
 import { failure, onRequest, PatternApps, seen, SOON } from './pattern-apps.js';
 
@@ -119,7 +118,7 @@ describe('a streamed response', () => {
 
   it.each([Controller, Injectable])('has no values of a transaction that was rolled back: %p', async (kind) => {
     const topic = `transactional-${kind.name}`;
-    const store = new MemoryDatabase({}, new SystemClock());
+    const store = new MemoryDatabase({}, new RocketMQConnection('unused', { namesrvAddr: apps.testing.namesrvAddr }));
     const on = (tag: string) => RocketMQListener({ topic, group: topic, selector: { tag } });
     const failing = concat(
       of(1, 2),

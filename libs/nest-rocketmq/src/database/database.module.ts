@@ -19,14 +19,16 @@ import {
 } from '../rocketmq.tokens.js';
 import { LoggedSends } from '../transactions/logged-sends.js';
 import type { RocketMQTemplate } from '../sending/rocketmq.template.js';
-import { TransactionRunner } from '../stores/transaction-runner.js';
+import { createRunner, logWeaknesses } from '../stores/create-runner.js';
+import { proveJoining } from '../stores/join-proof.js';
+import { risksOfTransactions } from '../stores/risks.js';
+import type { TransactionRunner } from '../stores/transaction-runner.js';
 import type { OutboxState, SupervisedStore } from '../stores/supervised-store.js';
 import { checkedDatabaseOptions, type RocketMQDatabaseOptions } from './database.options.js';
 import { memoryProviders } from './memory-providers.js';
 import { ModuleTables } from './module-tables.js';
 import { PoolWatch } from './pool-watch.js';
 import { AdaptedDatabase, RocketMQDatabase } from './rocketmq-database.js';
-import { transactionReports } from './transaction-reports.js';
 
 /** The tables in the application's database. */
 class Tables implements SupervisedStore, OnModuleInit {
@@ -44,12 +46,13 @@ class Tables implements SupervisedStore, OnModuleInit {
     registry: RocketMQListenerRegistry,
     embedded: EmbeddedCluster | undefined,
   ) {
-    this.runner = new TransactionRunner(options.adapter, {
+    this.runner = createRunner('RocketMQDatabaseModule', options.adapter, {
       ...options,
       isRecommended: connection.isRecommended,
       aroundWork: (work) => inSendScope(this.sends, work),
-      ...transactionReports(options.adapter),
     });
+    logWeaknesses('RocketMQDatabaseModule', this.runner.owner.adapter);
+    connection.stores.addRisks(['sends', ...risksOfTransactions(this.runner.owner)]);
     this.pool = new PoolWatch(this.runner, registry, clientLogger(PoolWatch.name, connection.log));
     this.all = new ModuleTables(this.runner, options);
     this.destinations = new Destinations(connection, options.relay, embedded);
@@ -68,7 +71,7 @@ class Tables implements SupervisedStore, OnModuleInit {
 
   async check(): Promise<void> {
     const { all, connection, options } = this;
-    const warnings = await all.check();
+    const warnings = [...(await all.check()), ...(await proveJoining(this.runner))];
     if (this.isChecked) return;
     this.isChecked = true;
     const { formerOutbox } = all;
@@ -78,6 +81,10 @@ class Tables implements SupervisedStore, OnModuleInit {
 
   purge(signal: AbortSignal): Promise<void> {
     return this.all.purge(signal);
+  }
+
+  joins(): boolean {
+    return this.runner.owner.joins;
   }
 
   problem(): string | undefined {
@@ -100,7 +107,7 @@ const providersOf = (name: string): Provider[] => [
       options: RocketMQDatabaseOptions,
       registry: RocketMQListenerRegistry,
       embedded?: EmbeddedCluster,
-    ) => new Tables(connection, checkedDatabaseOptions(options, connection.isRecommended), registry, embedded),
+    ) => new Tables(connection, checkedDatabaseOptions(options), registry, embedded),
   },
   { provide: keyTableToken(name), inject: [Tables], useFactory: ({ all }: Tables) => all.keys },
   {

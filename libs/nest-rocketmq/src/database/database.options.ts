@@ -3,7 +3,6 @@ import type { RelayOptions } from '../outbox/relay-loop.js';
 import type { DatabaseAdapter } from '../stores/database-adapter.js';
 import type { DatabaseTables } from '../stores/schema.js';
 import { CONNECTION_TIMEOUT_MS, TRANSACTION_TIMEOUT_MS } from '../stores/transaction-runner.js';
-import { SUPPORTED_LIBRARIES } from '../stores/transaction/guard.js';
 import { checkedIsolationLevel, type IsolationLevel } from '../stores/transaction/statement.js';
 import { warnAboutUnknown } from '../unknown-options.js';
 
@@ -27,7 +26,7 @@ export interface RocketMQDatabaseOptions {
   readonly relay?: RelayOptions | false;
   /**
    * The maximum number of transactions that all listeners and sends may have open at once. Default: three quarters of the pool, leaving at
-   * least 2 connections free.
+   * least 2 connections free, or 1 if statements join under the option `defaults`.
    */
   readonly transactionsMax?: number;
   /** How long a transaction waits for its connection, in milliseconds. Default 30 000. */
@@ -47,14 +46,13 @@ function atLeast(field: string, given: unknown, min: number): number | undefined
 }
 
 /** @throws InvalidInput */
-export function checkedDatabaseOptions(options: RocketMQDatabaseOptions, isRecommended: boolean) {
+export function checkedDatabaseOptions(options: RocketMQDatabaseOptions) {
   const adapter = options.adapter as Partial<DatabaseAdapter<unknown>> | undefined;
   if (typeof adapter?.transaction !== 'function' || typeof adapter.query !== 'function' || adapter.dialect === undefined)
     throw new InvalidInput('adapter', 'RocketMQDatabaseModule requires an adapter, such as typeOrmAdapter(dataSource) or pgAdapter(pool)');
-  const joinTransactions = switchOption('joinTransactions', options.joinTransactions, isRecommended);
   const checked = {
-    adapter: (isRecommended && joinTransactions ? adapter.transparent : undefined) ?? options.adapter,
-    joinTransactions,
+    adapter: options.adapter,
+    joinTransactions: options.joinTransactions,
     isolationLevel: checkedIsolationLevel(options.isolationLevel),
     transactionTimeoutMs: durationOption('transactionTimeoutMs', options.transactionTimeoutMs, TRANSACTION_TIMEOUT_MS, 1),
     createTables: switchOption('createTables', options.createTables, false),
@@ -64,11 +62,6 @@ export function checkedDatabaseOptions(options: RocketMQDatabaseOptions, isRecom
     connectionTimeoutMs: durationOption('connectionTimeoutMs', options.connectionTimeoutMs, CONNECTION_TIMEOUT_MS, 1),
     transactionLogTtlMs: atLeast('transactionLogTtlMs', options.transactionLogTtlMs, HOUR_MS) ?? 7 * 24 * HOUR_MS,
   } satisfies Record<keyof RocketMQDatabaseOptions, unknown>;
-  if (checked.joinTransactions && adapter.guard === undefined)
-    throw new InvalidInput(
-      'joinTransactions',
-      `joinTransactions requires a built-in adapter for one of these libraries: ${SUPPORTED_LIBRARIES}`,
-    );
   warnAboutUnknown('RocketMQDatabaseModule', options, Object.keys(checked), {});
   return checked;
 }

@@ -3,6 +3,7 @@ import { currentDelivery } from '../listener/delivery-scope.js';
 import type { RocketMQTemplate, TransactionalMessage } from '../sending/rocketmq.template.js';
 import { LOG_LISTENER, type TransactionMessage } from '../transactions/transaction-listener.js';
 import type { DatabaseTransactionOptions } from '../stores/database-adapter.js';
+import { currentStoreRunner } from '../stores/store-scope.js';
 import { checkedIsolationLevel } from '../stores/transaction/statement.js';
 import type { TransactionRunner } from '../stores/transaction-runner.js';
 
@@ -90,17 +91,20 @@ export class AdaptedDatabase<Tx> extends RocketMQDatabase<Tx> {
   }
 
   override outside<T>(work: () => PromiseLike<T>): Promise<T> {
-    return this.runner.outside(work);
+    const store = currentStoreRunner();
+    const run = () => this.runner.outside(work);
+    // Released programs may call `store.transaction()` here, and their ordinary statements are outside anyway.
+    return store !== undefined && (store.owner.joins || store.owner.isRecommended) ? store.outside(run) : run();
   }
 
   override afterCommit(work: () => unknown): Promise<void> {
     assertHook('afterCommit', work);
-    return this.runner.afterCommit(work);
+    return this.innermost().afterCommit(work);
   }
 
   override afterCompletion(work: (isCommitted: boolean) => unknown): Promise<void> {
     assertHook('afterCompletion', work);
-    return this.runner.afterCompletion(work);
+    return this.innermost().afterCompletion(work);
   }
 
   async sendInTransaction<T, In>(
@@ -113,5 +117,12 @@ export class AdaptedDatabase<Tx> extends RocketMQDatabase<Tx> {
     };
     await this.template.transaction(message, local, { listener: LOG_LISTENER });
     return result as T;
+  }
+
+  /** Hooks belong to the transaction of a SqlIdempotencyStore, unless its listener has opened another one in this database. */
+  private innermost(): Pick<TransactionRunner<Tx>, 'afterCommit' | 'afterCompletion'> {
+    const store = currentStoreRunner();
+    const { current } = this.runner;
+    return store !== undefined && (current === undefined || current === store.current) ? store : this.runner;
   }
 }

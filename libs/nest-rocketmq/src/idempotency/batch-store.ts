@@ -1,4 +1,6 @@
+import type { RocketMQConnection } from '../connection/rocketmq.connection.js';
 import type { CallTransaction } from '../listener/call-state.js';
+import type { Risk } from '../stores/risks.js';
 import type { IdempotencyEntry, IdempotencyStore } from './idempotency-store.js';
 
 /** `unsettled`: only `run` can decide about the message, for example because another delivery holds its key. */
@@ -21,9 +23,17 @@ export type ClaimOptions = Pick<IdempotencyEntry, 'isolationLevel' | 'share'>;
  */
 export type ClaimBatch = (entries: readonly IdempotencyEntry[], work: BatchWork, options?: ClaimOptions) => Promise<void>;
 
+/** The table behind a store in a SQL database. */
+export interface SqlKeys {
+  readonly claimBatch: ClaimBatch;
+  risksOf(options: ClaimOptions): Risk[];
+}
+
 /** The stores of this package. Those of an application get one message at a time, because their `run` may wait, or open a transaction. */
 export interface BatchStore extends IdempotencyStore {
   readonly claimBatch?: ClaimBatch | undefined;
+  /** Makes the store follow the option `defaults` of a listener's connection. */
+  keyTableFor?(connection: RocketMQConnection): SqlKeys;
 }
 
 /** Implements `claimBatch` for a store whose `run` never waits for another call. */

@@ -1,6 +1,7 @@
 import type { CallTransaction } from '../listener/call-state.js';
 import type { Query } from '../stores/database-adapter.js';
 import type { KeyClaim, KeySql } from '../stores/dialect.js';
+import { risksOfListener, type Risk } from '../stores/risks.js';
 import { sqlAt, type TablePlace } from '../stores/table-place.js';
 import { Table } from '../stores/table.js';
 import type { TransactionRunner } from '../stores/transaction-runner.js';
@@ -27,6 +28,14 @@ export class KeyTable<Tx> extends Table<Tx, KeySql> implements BatchStore {
       runner,
       sqlAt(table, (name) => runner.dialect.keys(name)),
     );
+  }
+
+  keyTableFor(): this {
+    return this;
+  }
+
+  risksOf({ isolationLevel = this.runner.options.isolationLevel }: ClaimOptions): Risk[] {
+    return risksOfListener(this.runner.owner, isolationLevel);
   }
 
   run(entry: IdempotencyEntry, work: (transaction?: CallTransaction) => Promise<void>): Promise<IdempotencyResult> {

@@ -1,6 +1,7 @@
 import { Loop, type Clock, type Logger } from 'rocketmq-core/client';
 import { StoreConfigurationError } from '../errors.js';
 import { causeText, DatabaseUnavailableError, isOutage } from './outage.js';
+import type { Risk } from './risks.js';
 import type { OutboxState, SupervisedStore } from './supervised-store.js';
 import { within } from './within.js';
 
@@ -16,6 +17,8 @@ const problemOf = ({ name }: SupervisedStore, cause: unknown) =>
 
 /** Looks after the stores of one connection: checks them at startup, purges them, runs their relays, and reports their problems to log and health. */
 export class StoreSupervisor {
+  /** What can go wrong with these stores unless the connection has the option `defaults`. */
+  readonly risks = new Set<Risk>();
   private readonly stores = new Set<SupervisedStore>();
   /** The stores that were down at startup and have not passed their check since, each with the problem. */
   private readonly unchecked = new Map<SupervisedStore, string>();
@@ -41,6 +44,10 @@ export class StoreSupervisor {
     return [...this.stores].some((store) => 'backlog' in store);
   }
 
+  get hasJoiningStore(): boolean {
+    return [...this.stores].some((store) => store.joins?.() === true);
+  }
+
   get problems(): readonly string[] {
     const slow = [...this.stores].flatMap((store) => store.problem?.() ?? []);
     const failing = this.tasks.flatMap(({ problem }) => problem ?? []);
@@ -53,6 +60,10 @@ export class StoreSupervisor {
     if (this.hasStarted) await this.check(store);
     this.stores.add(store);
     if (this.hasStarted) this.startLoops();
+  }
+
+  addRisks(risks: readonly Risk[]): void {
+    for (const risk of risks) this.risks.add(risk);
   }
 
   /** Runs a task from the successful check of the stores until `stop`. */

@@ -30,6 +30,8 @@ export interface SupervisedStore {
   /** Rejects unless the store works. */
   check(): Promise<unknown>;
   purge?(signal: AbortSignal): Promise<unknown>;
+  /** Whether the application's ordinary statements join the transactions of this store. */
+  joins?(): boolean;
   problem?(): string | undefined;
   backlog?(scope?: OutboxScope): Promise<OutboxState>;
 }

@@ -5,14 +5,16 @@ import type { DatabaseAdapter, Query, DatabaseTransactionOptions } from './datab
 import type { Claim, CommitSteps, Dialect } from './dialect.js';
 import type { ListenerShare } from './listener-share.js';
 import { DatabaseUnavailableError, errorBeforeWork, isConflict, isOutage } from './outage.js';
+import { sharesSnapshot } from './risks.js';
 import { dialectOf } from './schema.js';
 import { slotsOf, TransactionSlots } from './transaction-slots.js';
 import type { EndHook } from './transaction/end-hooks.js';
 import { ManagedTransaction, type Opening, type TransactionOwner } from './transaction/managed-transaction.js';
 import type { IsolationLevel } from './transaction/statement.js';
 import { scopeOf, type Frame } from './transaction/transaction-scope.js';
+import { untraced } from './untraced.js';
 
-interface RunnerOptions extends Partial<Pick<TransactionOwner<unknown>, 'isRecommended' | 'onBypass' | 'onError'>> {
+export interface RunnerOptions extends Partial<Pick<TransactionOwner<unknown>, 'isRecommended' | 'onBypass' | 'onError'>> {
   /** Reports a write that should be part of a transaction, but got the ordinary client outside of one. */
   readonly onMissingTransaction?: () => void;
   /** Wraps the application's work in each transaction, so that its sends can find the transaction. */
@@ -67,7 +69,7 @@ function transactionToJoin<Tx>(frame: Frame<ManagedTransaction<Tx>> | undefined)
 export class TransactionRunner<Tx> {
   readonly dialect: Dialect;
   readonly waits: ConnectionWaits;
-  private readonly owner: TransactionOwner<Tx>;
+  readonly owner: TransactionOwner<Tx>;
   private readonly slots: TransactionSlots;
   private readonly ofListeners = new Set<ManagedTransaction<Tx>>();
   private readonly unlimited = new TransactionSlots(Infinity);
@@ -77,7 +79,7 @@ export class TransactionRunner<Tx> {
   /** @param clock not that of the connection, which tests move ahead while the database keeps real time */
   constructor(
     private readonly adapter: DatabaseAdapter<Tx>,
-    private readonly options: RunnerOptions = {},
+    readonly options: RunnerOptions = {},
     readonly clock: Clock = new SystemClock(),
   ) {
     const { connectionTimeoutMs = CONNECTION_TIMEOUT_MS, joinTransactions: joins = false, onBypass = ignore, onError = ignore } = options;
@@ -188,7 +190,10 @@ export class TransactionRunner<Tx> {
    */
   maintain<T>(work: (query: Query) => PromiseLike<T>, timeoutMs = TRANSACTION_TIMEOUT_MS): Promise<T> {
     const timeoutError = () => new DatabaseUnavailableError(`the database did not complete a transaction within ${timeoutMs} ms`);
-    return this.open(this.unlimited, { isApplication: false, timeoutMs, timeoutError }, ({ query }) => work(query));
+    const run = (query: Query) => work((text, values) => untraced(async () => query(text, values)));
+    return untraced((traced) =>
+      this.open(this.unlimited, { isApplication: false, timeoutMs, timeoutError }, ({ query }) => traced(() => run(query))),
+    );
   }
 
   /** Runs the work as if no transaction were open. @throws InvalidInput when the only connection belongs to the open transaction */
@@ -325,9 +330,7 @@ export class TransactionRunner<Tx> {
    * joined. READ COMMITTED has no gap locks, on which other correct code relies, so it applies only where the application has chosen it.
    */
   private defaultLevel({ isListener }: RunOptions): IsolationLevel | undefined {
-    const { isRecommended, joins, adapter } = this.owner;
-    const hasSnapshot = adapter.dialect === 'mysql' && (adapter.guard?.isolationLevel ?? 'REPEATABLE READ') === 'REPEATABLE READ';
-    return isRecommended && joins && isListener === true && hasSnapshot ? 'SERIALIZABLE' : undefined;
+    return this.owner.isRecommended && isListener === true && sharesSnapshot(this.owner) ? 'SERIALIZABLE' : undefined;
   }
 
   private settingsOf(options: RunOptions): Settings {

@@ -120,3 +120,6 @@ export function slotsOf(
   slots.limit = slots.givenLimit ?? defaultLimit(slots.poolSize, spare);
   return slots;
 }
+
+/** Whether the module or a store opens transactions on this pool. */
+export const hasSlots = (pool: object): boolean => key in pool;

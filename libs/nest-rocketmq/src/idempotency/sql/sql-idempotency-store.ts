@@ -1,12 +1,15 @@
 import { Logger } from '@nestjs/common';
+import type { RocketMQConnection } from '../../connection/rocketmq.connection.js';
 import { inSendScope } from '../../connection/send-scope.js';
 import { listenerWarnings } from '../../listener/listener-warnings.js';
 import type { DatabaseAdapter } from '../../stores/database-adapter.js';
+import { createRunner, logWeaknesses } from '../../stores/create-runner.js';
+import { proveJoining } from '../../stores/join-proof.js';
 import { tableName } from '../../stores/schema.js';
-import { TransactionRunner } from '../../stores/transaction-runner.js';
-import { UNGUARDED } from '../../stores/transaction/guard.js';
+import { inStoreScope } from '../../stores/store-scope.js';
+import type { TransactionRunner } from '../../stores/transaction-runner.js';
 import { markSupervised } from '../../stores/supervised-store.js';
-import type { ClaimBatch } from '../batch-store.js';
+import type { ClaimBatch, SqlKeys } from '../batch-store.js';
 import type { IdempotencyEntry, IdempotencyResult, IdempotencyStore } from '../idempotency-store.js';
 import { KeyTable } from '../key-table.js';
 import { adapterOf, transactionsOf, type SqlTransactions } from './sql-transactions.js';
@@ -22,6 +25,11 @@ export interface SqlIdempotencyOptions<Tx> {
   readonly table?: string;
   /** How many transactions may be open on the pool. Default: three quarters of it; 7 with your own adapter. */
   readonly transactionsMax?: number;
+  /**
+   * Whether the application's ordinary queries in this database join the transaction of a listener. Default: true if the listener's
+   * connection has the option `defaults`, and false otherwise.
+   */
+  readonly joinTransactions?: boolean;
 }
 
 interface AdapterOptions<Tx> extends Omit<SqlIdempotencyOptions<Tx>, 'transactions'> {
@@ -29,31 +37,43 @@ interface AdapterOptions<Tx> extends Omit<SqlIdempotencyOptions<Tx>, 'transactio
   readonly adapter: DatabaseAdapter<Tx>;
 }
 
-/** Returns an empty object for a missing option, which `prepare` reports, and only in a process that runs the listener. */
-function transactionsIn<Tx>({ adapter, transactions }: Partial<AdapterOptions<Tx> & SqlIdempotencyOptions<Tx>>): SqlTransactions<Tx> {
-  return typeof adapter?.transaction === 'function' ? transactionsOf(adapter) : (Object(transactions) as SqlTransactions<Tx>);
+type GivenOptions<Tx> = Partial<AdapterOptions<Tx> & SqlIdempotencyOptions<Tx>>;
+
+const NAME = 'SqlIdempotencyStore';
+
+/** Accepts a missing option, which `prepare` reports, and only in a process that runs the listener. */
+function adapterIn<Tx>({ adapter, transactions }: GivenOptions<Tx>): DatabaseAdapter<Tx> {
+  if (typeof adapter?.transaction !== 'function') return adapterOf(Object(transactions) as SqlTransactions<Tx>);
+  // Unlike the module, the store takes any other type of TypeORM for PostgreSQL.
+  return ['postgres', 'mysql'].includes(adapter.dialect) ? adapter : adapterOf(transactionsOf(adapter));
 }
 
+const hasTransactions = <Tx>({ adapter, transactions }: GivenOptions<Tx>): boolean =>
+  typeof adapter?.transaction === 'function' ||
+  (typeof transactions?.runInTransaction === 'function' && typeof transactions.execute === 'function');
+
 /**
- * Idempotency keys in a second database, beside that of RocketMQDatabaseModule. It inserts the key in the same transaction as the writes of the handler, which
- * uses `transaction()` for them.
+ * Idempotency keys in a second database, beside that of RocketMQDatabaseModule. It inserts the key in the same transaction as the writes of the handler. Unless
+ * ordinary queries join that transaction, the handler uses `transaction()` for them.
  */
 export class SqlIdempotencyStore<Tx> implements IdempotencyStore {
-  private readonly transactions: SqlTransactions<Tx>;
-  private readonly runner: TransactionRunner<Tx>;
-  private readonly keys: KeyTable<Tx>;
+  private readonly givenOptions: GivenOptions<Tx>;
+  private readonly listenerConnections = new Set<RocketMQConnection>();
+  private runner!: TransactionRunner<Tx>;
+  private keys!: KeyTable<Tx>;
   private readonly table: string;
 
   constructor(options: AdapterOptions<Tx> | SqlIdempotencyOptions<Tx>) {
     this.table = tableName({ idempotency: options.table }, 'idempotency');
-    this.transactions = transactionsIn(options);
-    const warn = listenerWarnings(SqlIdempotencyStore.name);
-    const onSend = (): void => (this.runner.managed?.status === 'open' ? warn(DIRECT_SEND) : undefined);
-    this.runner = new TransactionRunner(adapterOf(this.transactions), { ...options, aroundWork: (work) => inSendScope(onSend, work) });
-    this.keys = new KeyTable(this.runner, this.table);
+    this.givenOptions = options;
+    this.buildRunner(false);
     markSupervised(this, {
       name: `the idempotency store in ${this.table}`,
-      check: () => this.keys.check(),
+      check: async () => {
+        await this.keys.check();
+        for (const warning of await proveJoining(this.runner)) new Logger(NAME).warn(warning);
+      },
+      joins: () => this.runner.owner.joins,
       purge: (signal) => this.keys.purge(signal),
       problem: () => this.runner.waits.problem,
     });
@@ -66,13 +86,12 @@ export class SqlIdempotencyStore<Tx> implements IdempotencyStore {
 
   /** @throws Error without transactions, which the guarantee depends on */
   prepare(): void {
-    const transactions: Partial<SqlTransactions<Tx>> = this.transactions;
-    if (typeof transactions.runInTransaction !== 'function' || typeof transactions.execute !== 'function') {
+    if (!hasTransactions(this.givenOptions)) {
       throw new Error(
         'SqlIdempotencyStore requires transaction support: pass an adapter, such as typeOrmAdapter(dataSource) or pgAdapter(pool)',
       );
     }
-    if (adapterOf(this.transactions).guard === undefined) new Logger(SqlIdempotencyStore.name).warn(UNGUARDED);
+    logWeaknesses(NAME, this.runner.owner.adapter);
   }
 
   /** Creates the table if it does not exist. */
@@ -93,7 +112,8 @@ export class SqlIdempotencyStore<Tx> implements IdempotencyStore {
    * @throws Error outside of an idempotent handler of this store
    */
   transaction(): Tx {
-    const transaction = this.runner.current;
+    const { managed } = this.runner;
+    const transaction = managed?.status === 'open' || managed?.isGuarded ? managed.client : undefined;
     if (transaction === undefined)
       throw new Error(
         'there is no active transaction: the transaction is available only inside an @Idempotent handler that uses this store',
@@ -112,5 +132,37 @@ export class SqlIdempotencyStore<Tx> implements IdempotencyStore {
 
   fingerprintOf(entry: IdempotencyEntry): Promise<string | undefined> {
     return this.keys.fingerprintOf(entry);
+  }
+
+  /** @internal A store is created before its connection, and in tests it may outlive several applications. */
+  keyTableFor(connection: RocketMQConnection): SqlKeys {
+    const { isRecommended } = connection;
+    const users = this.listenerConnections;
+    if (users.has(connection)) return this.keys;
+    const wasRecommended = this.runner.owner.isRecommended;
+    if (users.size > 0 && isRecommended !== wasRecommended)
+      throw new Error(
+        'only some of the connections that share this store have the option defaults. Set it for all of them, or give each its own store',
+      );
+    if (users.size === 0 && (isRecommended || wasRecommended)) this.buildRunner(isRecommended);
+    users.add(connection);
+    const stop = async () => {
+      users.delete(connection);
+      if (users.size === 0 && isRecommended) await this.runner.abortListeners();
+    };
+    connection.stores.addTask({ start: () => undefined, stop });
+    return this.keys;
+  }
+
+  private buildRunner(isRecommended: boolean): void {
+    const warn = listenerWarnings(NAME);
+    const onSend = (): void => (runner.managed?.status === 'open' ? warn(DIRECT_SEND) : undefined);
+    const runner: TransactionRunner<Tx> = createRunner(NAME, adapterIn(this.givenOptions), {
+      ...this.givenOptions,
+      isRecommended,
+      aroundWork: (work) => inStoreScope(runner, () => inSendScope(onSend, work)),
+    });
+    this.runner = runner;
+    this.keys = new KeyTable(runner, this.table);
   }
 }

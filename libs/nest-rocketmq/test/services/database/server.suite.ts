@@ -11,6 +11,7 @@ import { isWide, librariesOn, type Selection } from './matrix.js';
 import { delayContract, orderContract, outboxFailures, outboxLimits, outboxVolumes, sharedOutbox } from './outbox.suite.js';
 import { joinedSends } from './sends.suite.js';
 import { execute, numbers, Service } from './service.js';
+import { joinProof, secondDatabase, startupReports } from './set-up.suite.js';
 import { tableChecks } from './tables.suite.js';
 import { usesOldest } from './versions.js';
 import { World, type DatabaseServer } from './world.js';
@@ -119,6 +120,7 @@ export function describeServer(dialect: DatabaseDialect, start: () => Promise<Da
     const world = new World(dialect, () => open(dialect, server.url));
     for (const contract of [idempotencyContract, sendingContract, lockingContract, delayContract, startupContract]) contract(world);
     orderContract(world, name);
+    joinProof(world, async () => open(dialect, server.url));
     joinedSends(world);
   });
 
@@ -138,6 +140,8 @@ export function describeServer(dialect: DatabaseDialect, start: () => Promise<Da
       conflicts(world, () => driver(dialect, server.url));
       if (isWide || dialect === 'postgres') slowListeners(world, () => driver(dialect, server.url));
     });
+    startupReports(world);
+    if (isWide || dialect === 'postgres') secondDatabase(world, () => driver(dialect, server.url));
     tableChecks(world, () => server.url);
   });
 }

@@ -38,17 +38,21 @@ export class Service {
   readonly database: RocketMQDatabase<unknown>;
   readonly outbox: RocketMQOutbox<unknown>;
   readonly template: RocketMQTemplate;
+  /** What startup has logged about the risks of running without the option `defaults`. */
+  readonly riskWarning: string | undefined;
 
   private constructor(
     readonly app: INestApplicationContext,
     private readonly library: Library,
-    readonly warnings: readonly string[],
+    readonly warnings: string[],
     /** What startup has logged about the weakness of an adapter. */
     readonly startupWarning: string | undefined,
   ) {
     this.database = app.get(RocketMQDatabase);
     this.outbox = app.get(RocketMQOutbox);
     this.template = app.get(RocketMQTemplate);
+    const at = warnings.findIndex((text) => text.includes('keeps the behavior of earlier releases'));
+    this.riskWarning = at === -1 ? undefined : warnings.splice(at, 1)[0];
   }
 
   static async start(

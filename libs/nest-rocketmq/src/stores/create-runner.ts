@@ -1,0 +1,45 @@
+import { Logger } from '@nestjs/common';
+import { InvalidInput, switchOption } from 'rocketmq-core/client';
+import { listenerWarnings } from '../listener/listener-warnings.js';
+import type { DatabaseAdapter } from './database-adapter.js';
+import { causeText } from './outage.js';
+import { TransactionRunner, type RunnerOptions } from './transaction-runner.js';
+import { SUPPORTED_LIBRARIES, UNGUARDED } from './transaction/guard.js';
+
+const BYPASS = 'ran a statement on a second connection while its transaction was open, so a rollback will not undo that statement';
+const BYPASS_REMEDY = {
+  RocketMQDatabaseModule: 'wrap the statement in database.outside() if it has to commit separately',
+  SqlIdempotencyStore: 'run the statement on store.transaction()',
+};
+const NO_TRANSACTION =
+  'passed a non-transactional database client to outbox.add, so the message is sent whether or not other writes commit. ' +
+  'Pass your transaction object, or use database.transaction() with joinTransactions: true';
+
+type Owner = keyof typeof BYPASS_REMEDY;
+
+/** Builds the runner of the module or of a store, so that an adapter behaves alike in both. @throws InvalidInput */
+export function createRunner<Tx>(owner: Owner, adapter: DatabaseAdapter<Tx>, options: RunnerOptions): TransactionRunner<Tx> {
+  const { isRecommended = false } = options;
+  const joinTransactions = switchOption('joinTransactions', options.joinTransactions, isRecommended);
+  // The runner refuses an unsafe adapter with a more specific reason.
+  if (joinTransactions && adapter.guard === undefined && !(isRecommended && adapter.isUnsafe === true))
+    throw new InvalidInput(
+      'joinTransactions',
+      `joinTransactions${isRecommended ? ', which the option defaults turns on,' : ''} requires a built-in adapter for one of these libraries: ` +
+        `${SUPPORTED_LIBRARIES}. To keep this adapter, set joinTransactions: false in ${owner}, and write through the transaction object`,
+    );
+  const warnOnce = listenerWarnings(owner);
+  return new TransactionRunner((isRecommended && joinTransactions ? adapter.transparent : undefined) ?? adapter, {
+    ...options,
+    joinTransactions,
+    onBypass: () => warnOnce(`${BYPASS}. Set joinTransactions: true in ${owner}, or ${BYPASS_REMEDY[owner]}`),
+    onMissingTransaction: () => warnOnce(NO_TRANSACTION),
+    onError: (text, error) => new Logger(owner).error(`${text}: ${causeText(error)}`),
+  });
+}
+
+export function logWeaknesses<Tx>(owner: Owner, { guard, warning }: DatabaseAdapter<Tx>): void {
+  const logger = new Logger(owner);
+  if (guard === undefined) logger.warn(UNGUARDED);
+  if (warning !== undefined) logger.warn(warning);
+}

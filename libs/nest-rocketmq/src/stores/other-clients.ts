@@ -1,0 +1,93 @@
+// Providers may be anything, including proxies that throw outside a request. They are examined with `in` and by descriptors, which run no getter.
+import type { ModulesContainer } from '@nestjs/core';
+import { hasSlots } from './transaction-slots.js';
+
+interface Client {
+  readonly pool?: Client;
+  readonly _originalClient?: Client;
+  readonly session?: { readonly client?: Client };
+  readonly client?: { readonly config?: { readonly connection?: unknown; readonly connectionPool?: Client } };
+}
+
+/** `poolOf` returns what an adapter would call the pool, or undefined if that cannot be known. Default: the client itself. */
+type Library = readonly [name: string, members: readonly string[], poolOf?: (client: Client) => object | undefined];
+
+/** The promise API of `mysql2` wraps the pool. */
+const unwrapped = (driver: Client | undefined) => driver?.pool ?? driver;
+
+function poolOfKnex({ client }: Client): object | undefined {
+  return unwrapped(client?.config?.connectionPool) ?? (client?.config?.connection === undefined ? undefined : client);
+}
+
+/** Kysely is missing, because it does not reveal whether it shares a pool. */
+const LIBRARIES: readonly Library[] = [
+  ['Prisma', ['_executeRequest', '$connect'], (client) => client._originalClient ?? client],
+  ['TypeORM', ['createQueryRunner', 'createEntityManager']],
+  ['drizzle', ['session', 'select', '$with'], ({ session }) => unwrapped(session?.client)],
+  ['pg', ['connect', 'query', 'newClient']],
+  ['pg', ['connect', 'query', 'connectionParameters']],
+  ['MySQL', ['query', 'escapeId', 'end'], unwrapped],
+  ['postgres.js', ['unsafe', 'begin', 'listen']],
+  ['Knex', ['queryBuilder', 'raw', 'transactionProvider'], poolOfKnex],
+  ['Sequelize', ['getQueryInterface', 'authenticate']],
+  ['MikroORM', ['em', 'getMetadata', 'isConnected']],
+  ['Mongoose', ['model', 'modelNames', 'startSession']],
+  ['MongoDB', ['db', 'startSession', 'withSession']],
+];
+
+interface Held {
+  readonly name: string;
+  readonly module: string;
+  readonly value: unknown;
+}
+
+function examine<T>(value: unknown, read: (value: object) => T): T | undefined {
+  try {
+    return Object(value) === value ? read(value as object) : undefined;
+  } catch {
+    return undefined;
+  }
+}
+
+function clientOf(value: object) {
+  const library = LIBRARIES.find(([, members]) => members.every((member) => member in value));
+  if (library === undefined) return undefined;
+  const [name, , poolOf] = library;
+  const pool = poolOf === undefined ? value : poolOf(value);
+  return { library: name, otherPool: pool === undefined || hasSlots(pool) ? undefined : pool };
+}
+
+/** The fields of a client are its own parts, and those of an array are data. */
+function fieldsOf({ name, module, value }: Held): Held[] {
+  const read = (holder: object) =>
+    Array.isArray(holder) || ArrayBuffer.isView(holder) || clientOf(holder) !== undefined
+      ? []
+      : Object.entries(Object.getOwnPropertyDescriptors(holder));
+  return (examine(value, read) ?? []).map(([field, descriptor]) => ({
+    name: `${name}.${field}`,
+    module,
+    value: descriptor.value as unknown,
+  }));
+}
+
+/** Names the database clients among the providers and in their fields that neither the module nor a store uses. */
+export function otherClientsWarning(modules: ModulesContainer): string | undefined {
+  const provided = [...modules.values()].flatMap(({ providers, controllers, name: module }) =>
+    [...providers.values(), ...controllers.values()].map((wrapper): Held => ({
+      name: String(wrapper.name),
+      module,
+      value: wrapper.instance,
+    })),
+  );
+  const names = new Map<object, string>();
+  for (const { name, module, value } of [...provided, ...provided.flatMap(fieldsOf)]) {
+    const client = examine(value, clientOf);
+    if (client?.otherPool !== undefined && !names.has(client.otherPool))
+      names.set(client.otherPool, `${name} in ${module} (${client.library})`);
+  }
+  if (names.size === 0) return undefined;
+  return (
+    `these database clients do not join transactions, so a rollback does not undo their writes and a retry repeats them: ${[...names.values()].join(', ')}. ` +
+    'If one of them writes to the same database as the adapter, replace it with the instance that the adapter uses'
+  );
+}

@@ -1,0 +1,36 @@
+import type { TransactionOwner } from './transaction/managed-transaction.js';
+import type { IsolationLevel } from './transaction/statement.js';
+
+/** What the option `defaults` prevents, the most harmful first. */
+const RISKS = {
+  bypass: 'Ordinary queries do not join the open transaction, so a retry repeats their writes.',
+  sends: 'A message that is sent inside a transaction leaves before the commit, and a rollback does not withdraw it.',
+  snapshot: 'On MySQL, all reads of an idempotent listener share one snapshot, so code that takes a lock may still read stale rows.',
+  inner: 'The rollback and the local settings of an inner transaction affect the whole transaction.',
+  locks: 'An advisory lock can be released before the writes that it protects have been committed.',
+  keyless: 'If the key function of @Idempotent returns nothing, the listener runs without a transaction.',
+  conflicts: 'A deadlock or a serialization failure uses up an attempt of the message.',
+  slots: 'One slow idempotent listener can occupy all transaction slots.',
+  patterns: "Streams and errors of @EventPattern and @MessagePattern handlers do not behave as they do with Nest's own transports.",
+};
+
+export type Risk = keyof typeof RISKS;
+
+export const risksOfTransactions = ({ joins }: { readonly joins: boolean }): Risk[] => (joins ? ['inner', 'locks'] : ['bypass']);
+
+/** @param isolationLevel the level that the application has chosen for the listener, if any */
+export function risksOfListener<Tx>(owner: TransactionOwner<Tx>, isolationLevel: IsolationLevel | undefined): Risk[] {
+  const risks: Risk[] = [...risksOfTransactions(owner), 'conflicts', 'slots'];
+  return isolationLevel === undefined && sharesSnapshot(owner) ? [...risks, 'snapshot'] : risks;
+}
+
+/** Whether joined reads share the snapshot of the first one at the library's default level. */
+export const sharesSnapshot = <Tx>({ joins, adapter }: TransactionOwner<Tx>): boolean =>
+  joins && adapter.dialect === 'mysql' && (adapter.guard?.isolationLevel ?? 'REPEATABLE READ') === 'REPEATABLE READ';
+
+/** @returns undefined if there is no risk */
+export function riskWarning(connection: string, risks: readonly Risk[]): string | undefined {
+  const texts = Object.entries(RISKS).flatMap(([risk, text]) => (risks.includes(risk as Risk) ? [text] : []));
+  if (texts.length === 0) return undefined;
+  return `the connection "${connection}" keeps the behavior of earlier releases. ${texts.join(' ')} To prevent this, set defaults: '0.6' in RocketMQModule`;
+}

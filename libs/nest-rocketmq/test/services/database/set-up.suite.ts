@@ -1,0 +1,113 @@
+// What startup finds out about the application's database clients, and how a SqlIdempotencyStore follows its connection.
+import { SqlIdempotencyStore } from '../../../src/idempotency/sql/index.js';
+import { Idempotent, Reject, RocketMQListener } from '../../../src/index.js';
+import type { Guard } from '../../../src/stores/transaction/guard.js';
+import type { Library } from './libraries.js';
+import type { World } from './world.js';
+
+const recommended = { rocketmq: { defaults: '0.6' }, relay: false } as const;
+const provider = (provide: string, useValue: unknown) => ({ provide, useValue });
+
+export function joinProof(world: World, open: () => Promise<Library>): void {
+  describe('the set-up of joining', () => {
+    let second: Library;
+    beforeAll(async () => {
+      second = await open();
+    });
+    afterAll(() => second.close());
+
+    it('names a second client once, unless a store uses it, and runs no getter of a provider', async () => {
+      let reads = 0;
+      const refuse = () => {
+        throw new Error('there is no request');
+      };
+      const providers = [
+        provider('Own', world.library.adapter.pool),
+        provider('Billing', { client: second.adapter.pool, again: second.adapter.pool }),
+        provider('Lazy', Object.defineProperty({}, 'pool', { enumerable: true, get: () => (reads += 1) })),
+        provider('Scoped', { request: new Proxy({}, { has: refuse, get: refuse, ownKeys: refuse }) }),
+      ];
+      const { warnings } = await world.start({ ...recommended, providers });
+      expect([warnings, reads]).toEqual([[expect.stringMatching(/repeats them: Billing.client in App \(\w+\)\. /)], 0]);
+      providers.push(provider('Store', new SqlIdempotencyStore({ adapter: second.adapter })));
+      expect((await world.start({ ...recommended, providers })).warnings).toEqual([]);
+    });
+
+    it.each<[string, Partial<Guard<unknown>>]>([
+      ['does not recognize', { protect: () => undefined }],
+      ['ran on a different connection', { queryOrdinary: async (text) => second.adapter.guard?.queryOrdinary(text) }],
+    ])('reports "%s" as an error under the option defaults, and as a warning without it', async (text, change) => {
+      const intact = world.library.adapter.transparent ?? world.library.adapter;
+      const adapter = { ...intact, guard: { ...(intact.guard as Guard<unknown>), ...change } };
+      await expect(world.start({ ...recommended, adapter })).rejects.toThrow(text);
+      expect((await world.start({ adapter, joinTransactions: true })).warnings).toEqual([expect.stringContaining(text)]);
+    });
+  });
+}
+
+export function startupReports(world: World): void {
+  describe('the set-up of the option defaults', () => {
+    it('requires joinTransactions: false for an adapter of the application', async () => {
+      const adapter = { ...world.library.adapter, guard: undefined };
+      await expect(world.start({ ...recommended, adapter })).rejects.toThrow('set joinTransactions: false in RocketMQDatabaseModule');
+      await world.start({ ...recommended, adapter, joinTransactions: false });
+    });
+
+    it('lists only the risks that apply, in one warning', async () => {
+      class Listener {
+        @Idempotent({ key: () => undefined })
+        @RocketMQListener({ topic: world.topic, group: world.topic })
+        handle(): void {}
+      }
+      const risksWith = async (options: Parameters<World['start']>[0]) => {
+        const { riskWarning, warnings, app } = await world.start(options);
+        expect(warnings).toEqual([]);
+        await app.close();
+        return riskWarning?.match(/do not join|is sent|snapshot|inner|key function|deadlock/g);
+      };
+      const snapshot = world.dialect === 'mysql' ? ['snapshot'] : [];
+      expect(await risksWith({})).toEqual(['do not join', 'is sent']);
+      expect(await risksWith({ joinTransactions: true, providers: [Listener] })).toEqual([
+        'is sent',
+        ...snapshot,
+        'inner',
+        'key function',
+        'deadlock',
+      ]);
+      expect(await risksWith({ ...recommended, providers: [Listener] })).toBeUndefined();
+    });
+  });
+}
+
+export function secondDatabase(world: World, open: () => Library): void {
+  describe('the set-up of a SqlIdempotencyStore', () => {
+    let second: Library;
+    let store: SqlIdempotencyStore<unknown>;
+    beforeAll(() => {
+      second = open();
+      store = new SqlIdempotencyStore({ adapter: second.adapter });
+    });
+    afterAll(() => second.close());
+
+    it.each([
+      ['joins ordinary statements under the option defaults', recommended, [2, 11, 12], 0],
+      ['warns about ordinary statements without the option defaults', {}, [1, 2, 11, 12], 1],
+    ])('%s, and runs the hooks of the database at the end of its own transaction', async (_name, options, effects, warned) => {
+      const service = await world.start(options);
+      const write = async (value: number) => second.adapter.guard?.queryOrdinary(`INSERT INTO effects VALUES (${value})`);
+      const hooks: string[] = [];
+      const handler = async (value: number) => {
+        await write(value);
+        await service.database.outside(() => write(10 + value));
+        await service.database.afterCommit(() => hooks.push(`${value} committed`));
+        await service.database.afterCompletion((isCommitted) => hooks.push(`${value} ${isCommitted}`));
+        return value === 1 ? Reject('declined') : undefined;
+      };
+      await service.listen(world.topic, handler, { idempotent: { store } });
+      await service.template.sendBatch(world.topic, [1, 2]);
+      await world.testing.drain();
+      expect([await service.effects(), hooks.sort()]).toEqual([effects, ['1 false', '2 committed', '2 true']]);
+      expect(service.warnings.filter((text) => text.includes('Set joinTransactions: true in SqlIdempotencyStore'))).toHaveLength(warned);
+    });
+  });
+}
