@@ -4,7 +4,7 @@ import { isolationLevelIn, type IsolationLevel } from '../transaction/statement.
 import { interceptMySqlPool, promiseConnection } from './mysql2.js';
 import { ensureListener, interceptPgPool, isPgClient, pgConnection, surviveLostConnections, type PgDriverClient } from './pg.js';
 import { interceptPglite, pgliteConnection, type PgliteQueries } from './pglite.js';
-import { hasMethods, ignore, isOtherPool, override, poolOf } from './pools.js';
+import { hasMethods, ignore, override, poolOf } from './pools.js';
 
 /** The part of a drizzle database that is used here. */
 export interface DrizzleDatabase<Tx, Sql> {
@@ -103,7 +103,6 @@ function guardOf<Tx>(driver: Driver, pool: object, db: object, query: DatabaseAd
       interceptTransactions(db as DrizzleTransaction, find);
     },
     isOrdinaryClient: (client) => Object.is(client, db),
-    isOtherClient: (instance) => isOtherPool(driverIn(instance) ?? instance, pool),
     queryOrdinary: (text) => query(db as Tx, text, []),
     optionsFor,
   };

@@ -3,7 +3,7 @@ import { EventEmitter } from 'node:events';
 import { InvalidInput } from 'rocketmq-core/client';
 import type { DatabaseAdapter } from '../database-adapter.js';
 import type { FindTransaction, GuardedConnection, Participant } from '../transaction/guard.js';
-import { hasMethods, isOtherPool, overlay, override, poolOf, textOf, transact } from './pools.js';
+import { hasMethods, overlay, override, poolOf, textOf, transact } from './pools.js';
 
 type Callback = (error: unknown, ...results: unknown[]) => void;
 type Method = (...args: unknown[]) => unknown;
@@ -172,7 +172,6 @@ export function mysql2Adapter<
         return guarded && { ...guarded, client: guarded.client as Connection };
       },
       isOrdinaryClient: (client) => Object.is(client, pool),
-      isOtherClient: (instance) => isOtherPool(instance, inner),
       queryOrdinary: async (text) => {
         const connection = await pool.getConnection();
         return sendOwn(connection, text).finally(() => connection.release());

@@ -2,7 +2,7 @@ import { EventEmitter } from 'node:events';
 import { InvalidInput } from 'rocketmq-core/client';
 import type { DatabaseAdapter } from '../database-adapter.js';
 import type { FindTransaction, GuardedConnection, Participant } from '../transaction/guard.js';
-import { hasMethods, ignore, isOtherPool, overlay, override, poolOf, textOf, transact } from './pools.js';
+import { hasMethods, ignore, overlay, override, poolOf, textOf, transact } from './pools.js';
 
 /** The part of a `pg` client that is used here. */
 export interface PgClient {
@@ -176,7 +176,6 @@ export function pgAdapter<Client extends PgClient>(pool: PgPool<Client>): Databa
         return { client: connection.view(root) as Client, connection };
       },
       isOrdinaryClient: (client) => Object.is(client, pool),
-      isOtherClient: (instance) => isOtherPool(instance, pool),
       queryOrdinary: async (text) => {
         const client = await pool.connect();
         return client.query(text).finally(() => client.release());

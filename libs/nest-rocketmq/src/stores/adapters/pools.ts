@@ -22,15 +22,6 @@ export const ignore = () => undefined;
 export const hasMethods = (value: unknown, ...names: string[]): boolean =>
   names.every((name) => typeof Reflect.get(Object(value) as object, name) === 'function');
 
-/** Whether the driver is a pool of `pg` or `mysql2` other than the given one. */
-export function isOtherPool(driver: unknown, own: object): boolean {
-  const { pool } = poolOf(driver);
-  return (
-    pool !== own &&
-    (hasMethods(pool, 'getConnection', 'releaseConnection', 'escapeId') || hasMethods(pool, 'connect', 'query', 'newClient'))
-  );
-}
-
 /** Returns an object that has the given members, and otherwise reads and writes those of the target. */
 export function overlay<Target extends object>(target: Target, members: object): Target {
   const holderOf = (name: string | symbol) => (Object.hasOwn(members, name) ? members : target);

@@ -214,8 +214,6 @@ export function prismaAdapter<Tx extends { $queryRawUnsafe(text: string, ...valu
             protect(root, dialect, opened as unknown as Client, transaction) as Promise<Protected<Tx> | undefined>,
           intercept,
           isOrdinaryClient: (given) => hasMethods(given, '$connect'),
-          isOtherClient: (instance) =>
-            hasMethods(instance, '_executeRequest') && ((instance as Client)._originalClient ?? instance) !== root,
           // The original client has no extension that could send the query to a replica.
           queryOrdinary: (text) => root.$queryRawUnsafe(text),
           optionsFor,

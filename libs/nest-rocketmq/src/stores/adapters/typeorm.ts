@@ -182,7 +182,6 @@ function guardOf<Manager>(source: Source): Guard<Manager> | undefined {
     protect: (manager, transaction) => protect(source, manager, transaction),
     intercept: (find) => intercept(source, find),
     isOrdinaryClient: (manager) => (manager as { queryRunner?: QueryRunner }).queryRunner?.isTransactionActive !== true,
-    isOtherClient: (instance) => instance !== source && hasMethods(instance, 'createQueryRunner', 'createEntityManager'),
     queryOrdinary: (text) => queryAlone(source, text),
     optionsFor,
     isolationLevel: source.options?.isolationLevel,

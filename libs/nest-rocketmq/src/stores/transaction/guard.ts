@@ -85,8 +85,6 @@ export interface Guard<Tx> {
   intercept(find: FindTransaction): void;
   /** Whether the object is the application's ordinary client rather than a transaction. */
   isOrdinaryClient(client: Tx): boolean;
-  /** Whether the object is a client of the same library that has a pool of its own, and therefore does not join. */
-  isOtherClient(instance: object): boolean;
   /** Runs a query as the application's ordinary code does. */
   queryOrdinary(text: string): PromiseLike<unknown>;
   /** The library's options for a transaction with this level. */
