@@ -38,7 +38,9 @@ interface Client {
   readonly _originalClient?: Client;
   readonly _clientVersion?: string;
   readonly _engine: Engine;
-  readonly _runtimeDataModel: { readonly models: Record<string, { readonly fields: readonly { name: string; kind: string }[] }> };
+  readonly _runtimeDataModel: {
+    readonly models: Record<string, { readonly dbName?: string | null; readonly fields: readonly { name: string; kind: string }[] }>;
+  };
   _createItxClient(handle: Handle, scopeId: string, scopeState: object): Client;
   $queryRawUnsafe(text: string): PromiseLike<unknown>;
   $transaction(work: (client: Client) => PromiseLike<unknown>): Promise<unknown>;
@@ -62,9 +64,12 @@ const prismaLevel = (level: IsolationLevel) => level.toLowerCase().replace(/(?:^
 const levelOf = ({ options }: Batch | Interactive) => isolationLevelIn(String(options?.isolationLevel));
 const optionsFor = (level: IsolationLevel) => ({ isolationLevel: prismaLevel(level) });
 
-/** The text and values of a raw statement. The statements of other operations are not known yet, so one word stands for them. */
-function statementOf({ action, args }: Request): readonly [text: string, values?: unknown] {
-  if (!/^(query|execute)Raw$/.test(action)) return [/^(find|count|aggregate|groupBy)/.test(action) ? 'SELECT' : 'UPDATE'];
+const verbOf = (action: string) =>
+  /^(find|count|aggregate|groupBy)/.test(action) ? 'SELECT FROM' : action.startsWith('create') ? 'INSERT INTO' : 'UPDATE';
+
+/** The text and values of a raw statement. The statements of other operations are not known yet, so a verb and a table stand for them. */
+function statementOf(root: Client, { action, args, model = '' }: Request): readonly [text: string, values?: unknown] {
+  if (!/^(query|execute)Raw$/.test(action)) return [`${verbOf(action)} ${root._runtimeDataModel.models[model]?.dbName ?? model}`];
   const [first, ...given] = Array.isArray(args) ? (args as unknown[]) : [args];
   if (Array.isArray(first)) return [withPlaceholders(first as string[]), given];
   const { sql = first, text = sql, values = given } = Object(first) as Record<string, unknown>;
@@ -84,12 +89,12 @@ function interceptRequests(root: Client, open: OpenTransactions, find: FindTrans
     const { transaction: given, action } = request;
     const run = async (view: View) => {
       if (view.isRolledBack === true) throw new TransactionEndedError(NESTED_ROLLBACK);
-      const [text, values] = statementOf(request);
+      const [text, values] = statementOf(root, request);
       const sent = await view.participant.run(text, async () => [await execute.call(this, { ...request, transaction: view })], values);
       return sent === undefined ? (action === 'queryRaw' ? [] : 0) : sent[0];
     };
-    const own = given?.kind === 'itx' ? open.get(given.id) : undefined;
-    if (own !== undefined) return run({ participant: own.root, ...(given as Handle) });
+    const own = open.get(given?.id);
+    if (own !== undefined) return run({ participant: own.root, ...(given as Handle), kind: 'itx' });
     // Code that outlives its inner transaction and the real one is treated like any other late work.
     const isOrdinary = given === undefined || (given.participant !== undefined && given.isRolledBack !== true);
     const alone = () => execute.call(this, isOrdinary ? { ...request, transaction: undefined } : request);
@@ -137,8 +142,10 @@ function interceptBatches(root: Client, find: FindTransaction): void {
     const transaction = find();
     const alone = () => begin.call(this, call);
     const inOrder = async (view: View) => {
+      // Prisma runs an operation only once in an interactive transaction, but again in each batch that contains it.
+      const batch = { ...view, kind: 'batch' as const, lock: Promise.resolve() };
       const results: unknown[] = [];
-      for (const operation of call.promises) results.push(await (operation.requestTransaction?.(view) ?? operation));
+      for (const operation of call.promises) results.push(await (operation.requestTransaction?.(batch) ?? operation));
       return results;
     };
     return transaction?.route(() => joinOnView(transaction, inOrder, levelOf(call)), alone) ?? alone();

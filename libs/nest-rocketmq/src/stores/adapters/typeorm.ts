@@ -226,7 +226,13 @@ export function typeOrmTransactionalAdapter<
   // Nested contexts of that package share one store, so only a context from before all of them can leave the transaction.
   const atStartup = AsyncLocalStorage.snapshot();
   const { guard, ...adapter } = typeOrmAdapter<Manager>(dataSource);
-  const transparent: DatabaseAdapter<Manager> = { ...adapter, current, guard: guard && { ...guard, suspend: (work) => atStartup(work) } };
+  const transparent: DatabaseAdapter<Manager> = {
+    ...adapter,
+    current,
+    guard: guard && { ...guard, suspend: (work) => atStartup(work) },
+    warning:
+      'the hooks of typeorm-transactional, such as runOnTransactionCommit, run before an idempotent listener or database.transaction has committed. Use database.afterCommit() there instead',
+  };
   return {
     ...transparent,
     transparent,

@@ -28,6 +28,10 @@ export class InnerTransaction {
   waiting = 0;
   /** The tables in which it would hold row locks. */
   readonly tables = new Set<string>();
+  /** The tables into which it has inserted rows. */
+  readonly inserted = new Set<string>();
+  /** Whether another connection has run a statement that its locks might have kept waiting. */
+  isOvertaken = false;
   /** The earlier values of its local settings. */
   readonly settings = new Map<string, string | null>();
   /** Whether one of those settings can change the result of a statement. */

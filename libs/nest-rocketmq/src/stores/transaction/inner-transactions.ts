@@ -1,7 +1,7 @@
 import { TransactionEndedError } from '../../errors.js';
 import type { Access } from './access.js';
 import { InnerTransaction } from './inner-transaction.js';
-import { holdsBack, holdsBackLock, wantsLock } from './isolation.js';
+import { holdsBack, holdsBackLock, namesAny, overtakes, wantsLock } from './isolation.js';
 import { Savepoints, type Issuer } from './savepoints.js';
 import type { ServerSession } from './server-session.js';
 import { locksRows, tablesOf, takesLock } from './statement.js';
@@ -16,9 +16,17 @@ const NO_SAVEPOINTS =
   'an inner transaction was rolled back, but this database client cannot set savepoints. Upgrade Prisma, or let the error fail the whole transaction';
 const STREAM_ROLLBACK =
   'an inner transaction that began with a writing stream, such as COPY, cannot be rolled back alone. Run another statement before the stream';
+const OVERTAKEN =
+  'another connection changed or locked a table in which an open inner transaction held locks, and those locks could not make it wait. ' +
+  "Use the inner transaction's own manager or connection for that work, or start it after the transaction's end";
 const IGNORED_ERROR = 'the inner transaction was rolled back, because the application ignored a failed statement in it';
 export const NESTED_ROLLBACK =
   'the nested transaction has already been rolled back. Await this operation inside the nested transaction, or start it after that transaction has ended';
+
+function recordTables({ isStrict, tables, inserted }: InnerTransaction, access: Access): void {
+  const isLocked = isStrict || locksRows(access, access.text);
+  if (isLocked || access.kind === 'write') for (const table of tablesOf(access.text)) (isLocked ? tables : inserted).add(table);
+}
 
 /** Translates the BEGIN, COMMIT and ROLLBACK of the application. The methods that send statements run in the turn of the caller. */
 export class InnerTransactions {
@@ -57,7 +65,7 @@ export class InnerTransactions {
 
   issuerOf({ member, frame, own }: Access): Issuer {
     const joined = this.hasSavepoints ? own : frame?.isSavepoint === true ? undefined : member.inner;
-    return { frame, joined: joined?.kind === 'ambient' ? undefined : joined };
+    return { frame, joined: joined?.kind === 'ambient' ? undefined : joined, isRoot: member.isRoot };
   }
 
   /** Starts the inner transaction of a statement that is about to run. @returns undefined when there is nothing to send */
@@ -70,14 +78,27 @@ export class InnerTransactions {
     return this.hasSavepoints ? this.setSavepoint(own, this.issuerOf(access)) : undefined;
   }
 
-  /** Records what a statement that is about to run means for the isolation of the open inner transactions. */
+  /** Records what a statement that is about to run means for the isolation of the open inner transactions. @throws TransactionEndedError */
   observe(access: Access): void {
-    const { own, text, isPlainRead } = access;
-    this.hasSnapshot ||= isPlainRead;
-    for (const holder of this.holders) holder.isDirty ||= !isPlainRead;
+    const { own, kind, text, isPlainRead, member } = access;
+    const isLocking = takesLock(access, text);
+    this.hasSnapshot ||= kind === 'read' && !isLocking;
+    for (const holder of this.holders) {
+      holder.isDirty ||= !isPlainRead;
+      holder.isOvertaken ||= overtakes(holder, access);
+    }
     if (own === undefined) return;
-    own.hasLock ||= takesLock(access, text);
-    if (own.isStrict || locksRows(access, text)) for (const table of tablesOf(text)) own.tables.add(table);
+    if (!member.isRoot) this.assertNotOvertaken(own, access);
+    own.hasLock ||= isLocking;
+    if (own.kind !== 'ambient') recordTables(own, access);
+  }
+
+  /** A write may have failed on the uncommitted row of another connection. If that row is then rolled back, the error was wrong. */
+  recordFailure(access: Access): void {
+    const { own, kind, text } = access;
+    if (own !== undefined) own.hasFailedStatement = own.isDirty = true;
+    if (kind === 'write' && this.holders.some((holder) => holder !== own && namesAny(holder.inserted, text)))
+      this.savepoints.recordWrite(this.issuerOf(access));
   }
 
   recordWrite(access: Access): void {
@@ -123,6 +144,10 @@ export class InnerTransactions {
     if (inner === undefined || (this.hasSavepoints && inner.startedAt === undefined) || this.writes === inner.writesBefore)
       return this.commit(access);
     this.state.refuse('an inner transaction released its connection without committing. Commit it or roll it back before the release');
+  }
+
+  private assertNotOvertaken({ isOvertaken, hasLock, tables }: InnerTransaction, { kind, text }: Access): void {
+    if (isOvertaken && kind === 'write' && (hasLock || namesAny(tables, text))) throw this.state.refuse(OVERTAKEN);
   }
 
   private async setSavepoint(inner: InnerTransaction, issuer: Issuer): Promise<void> {

@@ -2,7 +2,7 @@
 // an open inner transaction, the holder, keeps waiting in place of the server.
 import type { Access } from './access.js';
 import { isInside, type InnerTransaction } from './inner-transaction.js';
-import { asksForLock, tablesOf } from './statement.js';
+import { asksForLock, callsFunction, locksRows, tablesOf } from './statement.js';
 
 const runsInside = (holder: InnerTransaction, { own, frame }: Access) => own === holder || isInside(frame?.inner, holder);
 
@@ -16,15 +16,36 @@ function waitsForEnd(holder: InnerTransaction, access: Access): boolean {
   return holder.waiting === 0 && isParallel(holder, access);
 }
 
+/** After a failed statement, PostgreSQL would refuse the statements of other connections too. */
+const awaitsRollback = (holder: InnerTransaction, { own }: Access) =>
+  holder.hasFailedStatement && own !== holder && holder.kind !== 'ambient';
+
+export const namesAny = (tables: ReadonlySet<string>, text: string): boolean =>
+  tables.size > 0 && tablesOf(text).some((table) => tables.has(table));
+
+/** A new row conflicts only with the gap that a locking read protects. */
+function needsLockOf(holder: InnerTransaction, access: Access): boolean {
+  const isInsert = access.kind === 'write' && !locksRows(access, access.text);
+  return (!isInsert || holder.hasLock || holder.isStrict) && namesAny(holder.tables, access.text);
+}
+
 /** With savepoints, inner transactions run one after the other wherever the program allows it. */
 export function holdsBack(holder: InnerTransaction, access: Access, isIdle: boolean): boolean {
-  const { member, isPlainRead, text } = access;
-  if (runsInside(holder, access)) return false;
+  const { member, isPlainRead } = access;
+  if (runsInside(holder, access)) return !isIdle && awaitsRollback(holder, access);
   if (holder.hasSettings && !member.isRoot) return true;
   const isSingleRead = isPlainRead && member.inner === undefined;
   if (isSingleRead && !holder.isDirty) return false;
   if (!isIdle || waitsForEnd(holder, access)) return true;
-  return !isSingleRead && tablesOf(text).some((table) => holder.tables.has(table));
+  return !isSingleRead && needsLockOf(holder, access);
+}
+
+/** Whether a statement that was not held back might have had to wait for the holder's locks. A routine can touch any table. */
+export function overtakes(holder: InnerTransaction, access: Access): boolean {
+  const { own, kind, text } = access;
+  if (own === holder || holder.kind === 'ambient') return false;
+  const isRoutine = kind === 'procedure' || (kind === 'read' && callsFunction(text) && !locksRows(access, text));
+  return isRoutine ? holder.hasLock : locksRows(access, text) && namesAny(holder.tables, text);
 }
 
 export const wantsLock = (access: Access): boolean => access.own?.isStrict === true || asksForLock(access, access.text);

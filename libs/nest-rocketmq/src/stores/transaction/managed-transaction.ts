@@ -141,7 +141,7 @@ export class ManagedTransaction<Tx> implements GuardedTransaction {
 
   readonly query: Query = (text, values = []) => {
     if (!this.isGuarded && (this.isAborted || this.state.hasLeftWork)) return Promise.reject(this.state.refusal());
-    return this.owner.adapter.query(this.client, text, values);
+    return this.owner.adapter.query(this.client, this.session.forModule(text), values);
   };
 
   /** The work for the adapter: it commits if this resolves, and rolls back if this rejects. */

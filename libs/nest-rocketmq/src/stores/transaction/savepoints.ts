@@ -5,6 +5,8 @@ export interface Issuer {
   readonly frame: Frame | undefined;
   /** Set while the statement's participant is in a joined transaction. */
   readonly joined: object | undefined;
+  /** Whether the statement is on the transaction object, as sends and hooks are. Those belong to the callback in which they run. */
+  readonly isRoot: boolean;
 }
 
 interface Savepoint extends Issuer {
@@ -19,8 +21,8 @@ interface Savepoint extends Issuer {
   isShared: boolean;
 }
 
-function isOwner(savepoint: Savepoint, { frame, joined }: Issuer): boolean {
-  if (savepoint.joined === undefined) return isWithin(frame, savepoint.frame);
+function isOwner(savepoint: Savepoint, { frame, joined, isRoot }: Issuer): boolean {
+  if (savepoint.joined === undefined || (isRoot && savepoint.beginsFrame)) return isWithin(frame, savepoint.frame);
   return savepoint.joined === joined && (savepoint.isInner || isWithin(frame, savepoint.frame));
 }
 

@@ -3,7 +3,7 @@ import { JoinRefusedError } from '../../errors.js';
 import { rowsOf, type DatabaseDialect, type Query } from '../database-adapter.js';
 import { causeText, isConflict } from '../outage.js';
 import { OWN_STATEMENT, type SavepointDriver } from './guard.js';
-import { ISOLATION_LEVELS, isolationLevelIn, type IsolationLevel } from './statement.js';
+import { ISOLATION_LEVELS, isolationLevelIn, isStrict, type IsolationLevel } from './statement.js';
 
 const ISOLATION_SETTING = {
   postgres: `SELECT current_setting('transaction_isolation') AS level`,
@@ -103,7 +103,8 @@ export class ServerSession {
 
   /** Running joined code at a weaker level than it asks for would lose updates without any error. @throws InvalidInput */
   async assertIsolation(wanted: IsolationLevel | undefined): Promise<void> {
-    if (wanted === undefined) return;
+    // PostgreSQL has no level below READ COMMITTED.
+    if (wanted === undefined || (this.dialect === 'postgres' && !isStrict(wanted))) return;
     const actual = await this.isolation();
     if (ISOLATION_LEVELS.indexOf(actual) >= ISOLATION_LEVELS.indexOf(wanted)) return;
     throw new InvalidInput(

@@ -17,7 +17,10 @@ interface Call {
   readonly key: string;
 }
 
-const FUNCTIONS = { postgres: /\b(set_config|pg_(?:try_)?advisory_\w+)\s*\(/i, mysql: /\b(get_lock|last_insert_id)\s*\(/i };
+const FUNCTIONS = {
+  postgres: /\b(set_config|lastval|currval|pg_(?:try_)?advisory_\w+)\s*\(/i,
+  mysql: /\b(get_lock|last_insert_id|found_rows|row_count)\s*\(/i,
+};
 const LITERALS = { postgres: /\bE'(?:[^'\\]|\\[^])*'|'[^']*'|"[^"]*"/, mysql: /'(?:[^'\\]|\\[^])*'|"(?:[^"\\]|\\[^])*"/ };
 const COMMENTS = /--.*|\/\*[^]*?\*\//;
 

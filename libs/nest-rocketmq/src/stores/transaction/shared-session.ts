@@ -1,8 +1,10 @@
 import type { Access, Member } from './access.js';
+import { OWN_STATEMENT } from './guard.js';
 import type { InnerTransaction } from './inner-transaction.js';
 import type { InnerTransactions } from './inner-transactions.js';
 import type { ServerSession } from './server-session.js';
 import { affectsResults, callsOf, settingsOf, type Setting } from './session-effects.js';
+import { takesLock } from './statement.js';
 import type { TransactionState } from './transaction-state.js';
 
 const REFUSALS = {
@@ -15,13 +17,19 @@ const REFUSALS = {
     'a lock from GET_LOCK would be released before the commit. Lock a row with SELECT … FOR UPDATE instead, or take the lock in ' +
     'database.outside() and release it in database.afterCompletion()',
   advisoryLock: 'a session-level advisory lock could not be held until the commit. Use pg_advisory_xact_lock instead',
-  lastInsertId:
-    "LAST_INSERT_ID() would have returned the id from another connection's insert, or from a send. Read the id directly after the insert",
+  foreignResult:
+    "a function such as LAST_INSERT_ID() or lastval() would have described another connection's statement, or a send. " +
+    'Take the value from the result of the statement itself',
+  temporaryTable:
+    'the ON COMMIT clause of a temporary table has no effect when an inner transaction commits. Drop the table explicitly instead',
   oldSnapshot:
     'an inner transaction took a lock and then read from a snapshot that is older than the lock. ' +
     "Set isolationLevel: 'SERIALIZABLE' in @Idempotent or database.transaction",
 };
 
+/** These settings decide which table a name refers to, and who may write to it. */
+const IDENTITY = ['session_authorization', 'role', 'search_path'];
+const MODULE_STATEMENT = '/* nest-rocketmq table */ ';
 const SESSION_LOCK = /^pg_(try_)?advisory_lock/;
 const SINGLE_UNLOCK = /^\s*SELECT\s+pg_advisory_unlock(_shared)?\s*\([^;]*;?\s*$/i;
 
@@ -36,6 +44,10 @@ export class SharedSession {
   /** The participant whose session-level settings are in effect. */
   private configuredBy: Member | undefined;
   private lastInserter: Member | undefined;
+  private lastSender: Member | undefined;
+  /** The original values of the settings in `IDENTITY` that the application has changed. */
+  private readonly identity = new Map<string, string | null>();
+  private readonly temporaryTables = new Set<string>();
 
   constructor(
     private readonly state: TransactionState,
@@ -67,9 +79,18 @@ export class SharedSession {
     this.assertOwnSettings(access);
     for (const setting of settingsOf(dialect, access, calls)) await this.beforeSetting(setting, access.member, owner);
     for (const { name, key } of calls) await this.beforeCall(name, key, access);
-    if (/^(INSERT|REPLACE)\b/.test(access.head)) (this.lastInserter = access.member).hasInserted = true;
-    const mayBeStale = dialect === 'mysql' && access.isPlainRead && owner?.hasLock === true && owner.hasOldSnapshot;
-    if (mayBeStale && (await this.server.isolation()) === 'REPEATABLE READ') this.refuse('oldSnapshot');
+    this.lastSender = access.member;
+    if (/^(INSERT|REPLACE)\b|\bLAST_INSERT_ID\([^)]/.test(access.head)) (this.lastInserter = access.member).hasInserted = true;
+    if (owner !== undefined) await (dialect === 'mysql' ? this.checkSnapshot(access, owner) : this.checkTemporaryTable(access));
+  }
+
+  /** Marks a statement on the module's own tables, such as the insert for a send. */
+  forModule(text: string): string {
+    return this.identity.size === 0 || text.startsWith(OWN_STATEMENT) ? text : MODULE_STATEMENT + text;
+  }
+
+  send<T>({ text }: Access, send: () => PromiseLike<T>): PromiseLike<T> {
+    return text.startsWith(MODULE_STATEMENT) ? this.withOriginalIdentity(send) : send();
   }
 
   /** What a connection leaves behind at its release would also reach the next user of the pool. */
@@ -78,8 +99,43 @@ export class SharedSession {
     for (const [key, lock] of this.locks) if (lock.member === member) this.locks.delete(key);
   }
 
+  /** After an error, the rollback restores the settings. */
+  private async withOriginalIdentity<T>(send: () => PromiseLike<T>): Promise<T> {
+    const { server, identity } = this;
+    const current = new Map<string, string | null>();
+    for (const name of IDENTITY.toReversed()) if (identity.has(name)) current.set(name, await server.readSetting(name));
+    await server.restoreSettings(identity);
+    const result = await send();
+    await server.restoreSettings(current);
+    return result;
+  }
+
+  private async checkSnapshot(access: Access, { hasLock, hasOldSnapshot }: InnerTransaction): Promise<void> {
+    const mayBeStale = hasLock && hasOldSnapshot && access.kind === 'read' && !takesLock(access, access.text);
+    if (mayBeStale && (await this.server.isolation()) === 'REPEATABLE READ') this.refuse('oldSnapshot');
+  }
+
+  /** A table that outlives its inner transaction does harm only when the same code runs again. */
+  private checkTemporaryTable({ head, text }: Access): undefined {
+    if (!head.startsWith('CREATE') || !/\bON\s+COMMIT\s+(DROP|DELETE)\b/i.test(text)) return;
+    if (this.temporaryTables.has(text)) this.refuse('temporaryTable');
+    this.temporaryTables.add(text);
+  }
+
+  private describesOther(name: string, key: string, member: Member): boolean {
+    if (name === 'found_rows' || name === 'row_count') return this.lastSender !== member;
+    const readsId = name === 'currval' || (key === '' && (name === 'lastval' || name === 'last_insert_id'));
+    return readsId && member.hasInserted === true && this.lastInserter !== member;
+  }
+
+  private async keepIdentity({ name = '' }: Setting): Promise<void> {
+    const { server, identity } = this;
+    if (server.dialect === 'postgres' && IDENTITY.includes(name) && !identity.has(name)) identity.set(name, await server.readSetting(name));
+  }
+
   private async beforeSetting(setting: Setting, member: Member, owner: InnerTransaction | undefined): Promise<void> {
     const { name, isLocal } = setting;
+    await this.keepIdentity(setting);
     if (!isLocal && !member.isRoot && affectsResults(setting)) this.configuredBy = member;
     if (!isLocal || owner === undefined) return;
     if (name === undefined) return this.refuse('computedSetting');
@@ -90,7 +146,7 @@ export class SharedSession {
   private async beforeCall(name: string, key: string, access: Access): Promise<void> {
     const { member } = access;
     if (name === 'get_lock') this.refuse('namedLock');
-    if (name === 'last_insert_id' && key === '' && member.hasInserted === true && this.lastInserter !== member) this.refuse('lastInsertId');
+    if (this.describesOther(name, key, member)) this.refuse('foreignResult');
     if (name.includes('_unlock')) await this.keepUntilCommit(key, access);
     if (!SESSION_LOCK.test(name)) return;
     if (!this.canDiscard) this.refuse('advisoryLock');

@@ -107,7 +107,7 @@ export class StatementExecutor {
     const prepareAndSend = async () => {
       await session.prepare(access, access.own ?? (isListener ? single : undefined));
       state.assertOpen();
-      return send();
+      return session.send(access, send);
     };
     if (single === undefined) return this.sendOne(access, prepareAndSend).catch((error: unknown) => this.failedUnprotected(access, error));
     const result = await this.sendOne(access, prepareAndSend).catch(async (error: unknown) => {
@@ -139,7 +139,7 @@ export class StatementExecutor {
     const { inners, hasSavepoints } = this.parts;
     const { kind, text } = access;
     const failed = async (error: unknown): Promise<never> => {
-      if (access.own !== undefined) access.own.hasFailedStatement = access.own.isDirty = true;
+      inners.recordFailure(access);
       await this.recover(access, error);
       throw error;
     };

@@ -4,7 +4,7 @@ import type { DatabaseDialect } from '../database-adapter.js';
 import { TransactionRunner } from '../transaction-runner.js';
 import { OWN_STATEMENT } from './guard.js';
 
-const SQL_STATES: Record<string, string> = { 'INSERT duplicate': '23000', 'INSERT deadlock': '40001' };
+const SQL_STATES: Record<string, string> = { 'INSERT duplicate': '23000', 'INSERT INTO t again': '23000', 'INSERT deadlock': '40001' };
 
 /** Records the statements that reach the server. `test/services/atomicity` checks what real servers do with them. */
 class RecordingClient extends EventEmitter {
@@ -176,6 +176,42 @@ const recommendedRows: typeof rows = [
     script: 'a: BEGIN, a: SELECT n FROM "stock" FOR UPDATE, b: UPDATE public.stock SET n = 1, a: COMMIT',
     received: 'BEGIN, SAVEPOINT inner, SELECT n FROM "stock" FOR UPDATE, ROLLBACK',
     outcome: 'may have been waiting for that statement',
+  },
+  {
+    title: 'refuses a write after a routine of another connection has passed the lock that protects it',
+    only: 'mysql',
+    script: 'a: BEGIN, a: SELECT n FROM t FOR UPDATE, b: SELECT deposit(id) FROM u, a: UPDATE t SET n = 1',
+    received: 'BEGIN, SAVEPOINT inner, SELECT n FROM t FOR UPDATE, SELECT deposit(id) FROM u, ROLLBACK',
+    outcome: 'could not make it wait',
+  },
+  {
+    title: 'lets another connection insert into a table that an inner transaction has updated',
+    only: 'mysql',
+    script: 'a: BEGIN, a: UPDATE t SET n = 1, b: INSERT INTO t, a: COMMIT',
+    received: 'BEGIN, SAVEPOINT inner, UPDATE t SET n = 1, INSERT INTO t, RELEASE SAVEPOINT inner, COMMIT',
+    outcome: 'committed',
+  },
+  {
+    title: "does not count another connection's harmless query as a write",
+    only: 'mysql',
+    script: 'a: BEGIN, a: INSERT 1, b: WITH c AS (SELECT now()) TABLE c, a: ROLLBACK',
+    received:
+      'BEGIN, SAVEPOINT inner, INSERT 1, WITH c AS (SELECT now()) TABLE c, ROLLBACK TO SAVEPOINT inner, RELEASE SAVEPOINT inner, COMMIT',
+    outcome: 'committed',
+  },
+  {
+    title: "refuses to roll back the row on which another connection's insert may have failed",
+    only: 'mysql',
+    script: 'a: BEGIN, a: INSERT INTO t, b: INSERT INTO t again, a: ROLLBACK',
+    received: 'BEGIN, SAVEPOINT inner, INSERT INTO t, INSERT INTO t again, ROLLBACK',
+    outcome: 'does not belong to it',
+  },
+  {
+    title: 'refuses to reuse a temporary table that an inner COMMIT should have dropped',
+    only: 'postgres',
+    script: 'a: BEGIN, a: CREATE t ON COMMIT DROP, a: COMMIT, a: BEGIN, a: CREATE t ON COMMIT DROP',
+    received: 'BEGIN, SAVEPOINT inner, CREATE t ON COMMIT DROP, RELEASE SAVEPOINT inner, SAVEPOINT inner, ROLLBACK',
+    outcome: 'ON COMMIT clause',
   },
   {
     title: 'undoes only the failed statement after a caught error',

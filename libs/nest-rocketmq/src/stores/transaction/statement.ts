@@ -102,6 +102,7 @@ function split(dialect: DialectName, text: string): string[] {
 function parseOne(dialect: DialectName, text: string): Statement {
   const start = LEADING_COMMENTS.exec(text)?.[0].length ?? 0;
   const head = text.slice(start, start + HEAD_LENGTH).toUpperCase();
+  if (/^WITH\b/.test(head) && !/\b(INSERT|UPDATE|DELETE|MERGE|INTO)\b/i.test(text)) return { kind: 'read', head };
   const rules: Rules = RULES[dialect];
   return { kind: rules.find(([pattern]) => pattern.test(head))?.[1] ?? 'write', head };
 }
@@ -161,9 +162,22 @@ export function locksRows(statement: Statement, text: string): boolean {
   return !statement.head.startsWith('INSERT') || /^INSERT\s+IGNORE\b|\bON\s+(CONFLICT|DUPLICATE)\b/i.test(text);
 }
 
-/** Whether a SELECT exists only to call a function, which may write. */
-export const callsFunction = (text: string): boolean =>
-  (/\bFROM\b/i.test(text) ? /\bFROM\s+[\w."]+\(|\bset_config\b/i : /\w"?\s*\(/).test(text);
+/** Keywords, types and common functions of both dialects that change nothing. */
+const PURE = new RegExp(
+  `^(${[
+    'in|and|or|not|on|as|any|all|exists|values|distinct|over|filter|row|array|cast|convert|match|against|(var)?char|numeric|decimal',
+    'count|sum|min|max|avg|\\w+_agg|group_concat|row_number|(dense_)?rank|coalesce|nullif|if(null)?|greatest|least|abs|round|floor|ceil',
+    'lower|upper|trim|length|concat(_ws)?|substr(ing)?|replace|now|extract|year|month|day|date\\w*|current_\\w+|unnest|generate_series',
+    '(to|jsonb?|st)_\\w+|connection_id|pg_backend_pid',
+  ].join('|')})$`,
+  'i',
+);
+
+/** Whether a statement calls a function that may write. */
+export function callsFunction(text: string): boolean {
+  for (const [, name = ''] of text.matchAll(/'[^']*'|\b(\w+)"?\(/g)) if (name !== '' && !PURE.test(name)) return true;
+  return /\bset_config\s+\(/i.test(text);
+}
 
 export const isPlainRead = (statement: Statement, text: string): boolean =>
   statement.kind === 'read' && !takesLock(statement, text) && !callsFunction(text);

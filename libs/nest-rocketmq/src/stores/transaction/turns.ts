@@ -19,6 +19,9 @@ interface TurnsParts {
 
 /** Any timer fires after the promise callbacks with which a library gets from one of its statements to the next. */
 const IDLE_MS = 1;
+/** A statement that idle code is waiting for has usually arrived last, so the rest of a long line is examined only after a longer pause. */
+const RECENT_MAX = 32;
+const LONG_IDLE_MS = 250;
 
 /** Gives the connection to one statement at a time, in the order of arrival. A statement that is held back lets later ones pass. */
 export class Turns {
@@ -50,7 +53,7 @@ export class Turns {
     const next = this.heldBack.findLast(([head]) => head?.mustWait(false) === false)?.shift() ?? this.nextArrived();
     if (next !== undefined) return this.occupy(next);
     this.timer?.cancel();
-    if (this.heldBack.some((line) => line.length > 0)) this.timer = this.parts.clock.after(IDLE_MS, () => this.advanceWhenIdle());
+    if (this.heldBack.some((line) => line.length > 0)) this.timer = this.parts.clock.after(IDLE_MS, () => this.advanceWhenIdle(RECENT_MAX));
   }
 
   private nextArrived(): Waiter | undefined {
@@ -63,15 +66,17 @@ export class Turns {
     return undefined;
   }
 
-  private advanceWhenIdle(): void {
+  private advanceWhenIdle(countMax: number): void {
     // A statement that nothing holds back goes first, because it may let the open transaction end undisturbed.
     for (const isIdle of [false, true])
       for (const line of this.heldBack.toReversed()) {
-        const at = line.findIndex(({ mustWait }) => !mustWait(isIdle));
-        if (at !== -1) return this.occupy(line.splice(at, 1)[0]);
+        const start = Math.max(0, line.length - countMax);
+        const at = line.slice(start).findIndex(({ mustWait }) => !mustWait(isIdle));
+        if (at !== -1) return this.occupy(line.splice(start + at, 1)[0]);
       }
     const { clock, waitMaxMs, onStall } = this.parts;
-    this.timer = clock.after(waitMaxMs, onStall, 'timeout');
+    const isComplete = this.heldBack.every((line) => line.length <= countMax);
+    this.timer = isComplete ? clock.after(waitMaxMs, onStall, 'timeout') : clock.after(LONG_IDLE_MS, () => this.advanceWhenIdle(Infinity));
   }
 
   private occupy(waiter?: Waiter): void {

@@ -55,6 +55,29 @@ export function innerTransactionsOfTypeOrm(world: World, rival: () => Library): 
       expect(await database.transaction(work)).toEqual(await read());
     });
 
+    itOn('postgres', "stores a send in the module's outbox under another role and search path", async () => {
+      const { database, template } = await start(RECOMMENDED);
+      const work = () =>
+        source().transaction(async (manager) => {
+          await manager.query('SET LOCAL search_path = nowhere; SET LOCAL ROLE pg_monitor');
+          await template.send(world.topic, 1, { shardingKey: 'a' });
+          return manager.query<unknown>('SELECT current_user');
+        });
+      expect(await database.transaction(work)).toEqual([{ current_user: 'pg_monitor' }]);
+      expect(await world.count('rocketmq_outbox')).toBe(1);
+    });
+
+    it('refuses to write after work that it has started has passed its lock', async () => {
+      const { database } = await start(RECOMMENDED);
+      const work = () =>
+        source().transaction(async (manager) => {
+          await manager.query('SELECT count FROM locks FOR UPDATE');
+          await source().query('UPDATE locks SET count = count + 10');
+          await manager.query('UPDATE locks SET count = 1');
+        });
+      await expect(database.transaction(work)).rejects.toMatchObject({ cause: { name: 'JoinRefusedError' } });
+    });
+
     itOn('postgres', 'holds a session lock until the real commit', async () => {
       const { database } = await start(RECOMMENDED);
       const isFree = async () => (await select<{ free: boolean }>(rival(), 'SELECT pg_try_advisory_xact_lock(7) AS free'))[0]?.free;
@@ -101,6 +124,13 @@ export function innerTransactionsOfPrisma(world: World, rival: () => Library): v
       await expect((await start()).database.transaction(work)).rejects.toThrow('was rolled back');
       await (await start(RECOMMENDED)).database.transaction(work);
       expect([await world.count('carts WHERE total = 100'), await written()]).toEqual([1, ['a']]);
+    });
+
+    it('runs an operation again in each batch that contains it', async () => {
+      const { database } = await start(RECOMMENDED);
+      const operation = client().$executeRawUnsafe('INSERT INTO effects VALUES (1)');
+      await database.transaction(() => Promise.all([1, 2].map(() => client().$transaction([operation]))));
+      expect(await world.count('effects')).toBe(2);
     });
 
     it('is visible to extensions, which keep its reads away from replicas', async () => {

@@ -74,7 +74,9 @@ export class Service {
     const warn = (text: unknown) => warnings.push(JSON.stringify(text));
     const logger = { log: () => undefined, warn, error: warn };
     const app = await NestFactory.createApplicationContext(App, { logger, abortOnError: false });
-    const at = warnings.indexOf(JSON.stringify(library.adapter.warning));
+    const at = warnings.findIndex((text) =>
+      [library.adapter, library.adapter.transparent].some((one) => text === JSON.stringify(one?.warning)),
+    );
     return new Service(app, library, warnings, at === -1 ? undefined : warnings.splice(at, 1)[0]);
   }
 
