@@ -77,6 +77,37 @@ export function joinedSendsContract(open: (options: RocketMQConnectionOptions) =
     await client.close();
   });
 
+  it('undoes only the sends and hooks of the inner transaction that fails', async () => {
+    const { database, template, topic, published } = await start();
+    const hooks: number[] = [];
+    const inner = (value: number) =>
+      database.transaction(async () => {
+        await template.send(topic, value, ordered);
+        await database.afterCommit(() => hooks.push(value));
+        if (value === 2) throw refusal;
+      });
+    await database.transaction(async () => {
+      void template.send(topic, 1, ordered);
+      await Promise.allSettled([inner(2), inner(3)]);
+      await template.send(topic, 4, ordered);
+    });
+    expect([await published(), hooks]).toEqual([[1, 3, 4], [3]]);
+  });
+
+  it('lets a send that is not awaited share the fate of its inner transaction', async () => {
+    const { database, template, topic, published } = await start();
+    await database.transaction(async () => {
+      const ended = signal();
+      const inner = (value: number) => {
+        void template.send(topic, value, { ...ordered, codec: codecAfter(ended.fired) });
+        return value === 1 ? Promise.reject(refusal) : Promise.resolve();
+      };
+      for (const value of [1, 2]) await database.transaction(() => inner(value)).catch(() => undefined);
+      ended.fire();
+    });
+    expect(await published()).toEqual([2]);
+  });
+
   it('runs interceptors once, in the context of the caller, and keeps a batch in one queue', async () => {
     const tenant = new AsyncLocalStorage<string>();
     const intercept: SendInterceptor = ({ messages }, next) =>

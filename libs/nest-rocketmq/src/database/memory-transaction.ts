@@ -26,6 +26,7 @@ export class MemoryTransaction implements SendTransaction {
 
   add(level: Level, messages: readonly OutboxMessage[], turn = this.lastTurn): void {
     this.assertOpen();
+    if (!isKept(level)) throw new TransactionEndedError('the nested transaction has already been rolled back');
     this.lastTurn = Math.max(this.lastTurn, turn);
     this.writes.push({ level, messages, turn });
   }

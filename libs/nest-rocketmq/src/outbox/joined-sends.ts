@@ -1,8 +1,8 @@
 import { randomUUID } from 'node:crypto';
-import { InvalidInput, SendFailed, type SendResult } from 'rocketmq-core/client';
+import { InvalidInput, isInvalidInput, SendFailed, type SendResult } from 'rocketmq-core/client';
 import type { RocketMQConnection } from '../connection/rocketmq.connection.js';
 import type { JoinedMessage, SendScope, StoreMessages } from '../connection/send-scope.js';
-import { JoinRefusedError } from '../errors.js';
+import { JoinRefusedError, TransactionEndedError } from '../errors.js';
 import { listenerWarnings } from '../listener/listener-warnings.js';
 import { messageIdOf } from '../stores/outbox-id.js';
 import type { ManagedTransaction } from '../stores/transaction/managed-transaction.js';
@@ -31,6 +31,16 @@ const BYPASS =
 const NO_HANDLE =
   'read the recallHandle of a message that waits in the outbox, and therefore has none. Send the message in database.afterCommit() if you need to recall it';
 const REMEDY = 'send the message in database.afterCommit(), or in database.outside() if it has to leave at once';
+
+/** Some libraries wrap the error of a statement. */
+const isRolledBack = (error: unknown): boolean =>
+  error instanceof TransactionEndedError || (error instanceof Error && error.cause instanceof TransactionEndedError);
+
+/** Delays the commit. A send that is refused because its inner transaction has rolled back does not fail the outer one. */
+async function hold<T>(transaction: SendTransaction, send: Promise<T>): Promise<T> {
+  await transaction.keepOpen(send.catch((error: unknown) => (isRolledBack(error) ? undefined : send)));
+  return send;
+}
 
 /** Turns the sends inside the transactions of one database into rows of its outbox. */
 export class JoinedSends implements SendScope {
@@ -66,7 +76,11 @@ export class JoinedSends implements SendScope {
         );
       return joined(async (messages) => {
         const rows = this.rowsOf(messages);
-        await this.outbox.append(currentForSends, rows, turn);
+        await this.outbox.append(currentForSends, rows, turn).catch((error: unknown) => {
+          // Usually nobody looks at the result of `emit`, and the writes must not commit without their message.
+          if (!isInvalidInput(error) && !isRolledBack(error)) managed?.fail(error);
+          throw error;
+        });
         return rows.map((row) => this.resultOf(row));
       });
     };
@@ -75,9 +89,9 @@ export class JoinedSends implements SendScope {
       this.transactions.adoptedSends?.push(written);
       return written;
     }
-    const sent: Promise<T> = Promise.resolve(managed.route(() => managed.keepOpen(write()), alone)).catch((error: unknown) => {
+    const sent: Promise<T> = Promise.resolve(managed.route(() => hold(managed, write()), alone)).catch((error: unknown) => {
       // The transaction reports its own failure, so a send that nobody awaits must not end the process as well.
-      if (managed.status === 'failed') sent.catch(() => undefined);
+      if (managed.status === 'failed' || isRolledBack(error)) sent.catch(() => undefined);
       throw error;
     });
     return sent;
