@@ -61,6 +61,14 @@ for (const path of pages) {
   }
 }
 
+// Readers copy examples, and one without the option would have the risks of earlier releases. A spread may contain the option.
+const SETUP = /\b(?:RocketMQ(?:Testing)?Module\.forRoot(?:Async)?|RocketMQServer\.standalone)\(\{(?! \.\.\.)/;
+const examplesOf = (path) => text(path).match(path.endsWith('.md') ? /^```ts\n[^]*?^```$/gm : /\/\*\*[^]*?\*\//g) ?? [];
+for (const path of [...pages, ...sources].filter((path) => !/^(released|CHANGELOG)/.test(path))) {
+  if (examplesOf(path).some((example) => SETUP.test(example) && !example.includes("defaults: '0.6'")))
+    violations.push(`${path} has an example that connects without defaults: '0.6'`);
+}
+
 const chinese = join('docs', 'zh-CN');
 for (const path of pages.filter((path) => path.startsWith(`docs${sep}`))) {
   const folder = path.startsWith(chinese) ? chinese : 'docs';

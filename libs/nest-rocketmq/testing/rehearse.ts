@@ -35,7 +35,7 @@ const BODY_LENGTH_MAX = 200;
 
 const NO_NEXT_MESSAGE =
   'this message cannot be handled at the same time as the next one, because the scenario sends the next message only after this one has been handled';
-const ATOMIC = 'Add @Idempotent() with joinTransactions, so that a failure rolls back the writes, and send messages through the outbox';
+const ATOMIC = "Add @Idempotent() and set defaults: '0.6', so that a failure rolls back the writes and the sends";
 const FAULTS: Readonly<Record<RehearsalFault, { readonly event: string; readonly remedy: string }>> = {
   redelivered: {
     event: 'was redelivered after the listener had succeeded',

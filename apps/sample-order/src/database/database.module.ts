@@ -6,8 +6,8 @@ import { settings, type Settings } from '../settings.js';
 import { DatabaseHealth } from './database.health.js';
 import { Database } from './database.js';
 
-const open = ({ DATABASE_URL, DATA_DIR }: Settings) =>
-  DATABASE_URL === undefined ? Database.embedded(join(DATA_DIR, 'orders')) : Database.postgres(DATABASE_URL);
+export const openDatabase = ({ DATABASE_URL, DATA_DIR }: Settings, openFolder = (folder: string) => Database.embedded(folder)) =>
+  DATABASE_URL === undefined ? openFolder(join(DATA_DIR, 'orders')) : Database.postgres(DATABASE_URL);
 
 @Global()
 @Module({
@@ -15,11 +15,10 @@ const open = ({ DATABASE_URL, DATA_DIR }: Settings) =>
     // Idempotency keys, outbox and transaction log are stored beside the orders. A migration creates their tables.
     RocketMQDatabaseModule.forRootAsync({
       inject: [Database],
-      // With joinTransactions, every query runs in the transaction that is open around it.
-      useFactory: ({ queries }: Database) => ({ adapter: drizzleAdapter(queries, sql), joinTransactions: true }),
+      useFactory: ({ queries }: Database) => ({ adapter: drizzleAdapter(queries, sql) }),
     }),
   ],
-  providers: [{ provide: Database, inject: [settings.KEY], useFactory: open }, DatabaseHealth],
+  providers: [{ provide: Database, inject: [settings.KEY], useFactory: openDatabase }, DatabaseHealth],
   exports: [Database, DatabaseHealth],
 })
 export class DatabaseModule {}

@@ -1,22 +1,20 @@
 import type { DynamicModule } from '@nestjs/common';
 import { existsSync, mkdirSync, rmSync, writeFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { dirname } from 'node:path';
 import { Database } from '../database/database.js';
-import { DatabaseModule } from '../database/database.module.js';
+import { DatabaseModule, openDatabase } from '../database/database.module.js';
 import { settings, type Settings } from '../settings.js';
 
 /**
  * PGlite's initdb would take a quarter of the first `npm start`, so a new database is unpacked from an image instead. The image pins an earlier
  * patch release of PGlite, which the root package.json overrides, because both have the same major version of PostgreSQL.
  */
-async function open({ DATABASE_URL, DATA_DIR }: Settings): Promise<Database> {
-  if (DATABASE_URL !== undefined) return Database.postgres(DATABASE_URL);
-  const folder = join(DATA_DIR, 'orders');
+async function openFolder(folder: string): Promise<Database> {
   // This file exists while the folder is incomplete. No order can have been stored by then.
   const marker = `${folder}.unpacking`;
   if (existsSync(marker)) rmSync(folder, { recursive: true, force: true });
   if (existsSync(folder)) return Database.embedded(folder);
-  mkdirSync(DATA_DIR, { recursive: true });
+  mkdirSync(dirname(folder), { recursive: true });
   writeFileSync(marker, '');
   const { dataDir } = await import('@electric-sql/pglite-prepopulatedfs');
   const database = await Database.embedded(folder, { loadDataDir: await dataDir() });
@@ -26,5 +24,5 @@ async function open({ DATABASE_URL, DATA_DIR }: Settings): Promise<Database> {
 
 export const demoDatabase: DynamicModule = {
   module: DatabaseModule,
-  providers: [{ provide: Database, inject: [settings.KEY], useFactory: open }],
+  providers: [{ provide: Database, inject: [settings.KEY], useFactory: (values: Settings) => openDatabase(values, openFolder) }],
 };

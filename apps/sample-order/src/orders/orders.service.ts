@@ -1,5 +1,5 @@
 import { ConflictException, Inject, Injectable, NotFoundException } from '@nestjs/common';
-import { RocketMQDatabase, RocketMQOutbox } from 'nest-rocketmq';
+import { RocketMQDatabase, RocketMQTemplate } from 'nest-rocketmq';
 import { randomUUID } from 'node:crypto';
 import { settings, type Settings } from '../settings.js';
 import { topics, type OrderChanged } from './order-messages.js';
@@ -12,7 +12,7 @@ export class OrdersService {
   constructor(
     private readonly orders: OrdersRepository,
     private readonly database: RocketMQDatabase<unknown>,
-    private readonly outbox: RocketMQOutbox<unknown>,
+    private readonly template: RocketMQTemplate,
     @Inject(settings.KEY) private readonly config: Settings,
   ) {}
 
@@ -41,20 +41,20 @@ export class OrdersService {
    * Stores the payment and its two messages in one database transaction, through the outbox: every paid order is shipped. A second call changes nothing.
    */
   async pay(id: string): Promise<void> {
-    await this.database.transaction(async (transaction) => {
+    await this.database.transaction(async () => {
       if (!(await this.orders.changeStatus(id, ['PLACED', 'CONFIRMED'], 'PAID'))) return;
       await this.publishChange(id, 'paid');
-      await this.outbox.add(transaction, topics.shipment, { orderId: id }, { keys: id });
+      await this.template.send(topics.shipment, { orderId: id }, { keys: id });
     });
     if ((await this.find(id)).status !== 'PAID') throw new ConflictException('the order was cancelled');
   }
 
   /** Joins the transaction of its listener, so the reminder is sent only with the confirmation. */
   async confirm(orderId: string): Promise<void> {
-    await this.database.transaction(async (transaction) => {
+    await this.database.transaction(async () => {
       const isConfirmed = await this.orders.changeStatus(orderId, ['PLACED'], 'CONFIRMED');
       const delayMs = this.config.PAYMENT_TIMEOUT_S * 1000;
-      await this.outbox.add(transaction, topics.paymentDue, { orderId }, { keys: orderId, delayMs });
+      await this.template.send(topics.paymentDue, { orderId }, { keys: orderId, delayMs });
       if (isConfirmed) await this.publishChange(orderId, 'confirmed');
     });
   }
@@ -83,6 +83,6 @@ export class OrdersService {
 
   /** The outbox sends the message when the transaction commits. The sharding key keeps the changes of an order in the order of their commits. */
   private async publishChange(orderId: string, event: OrderChanged['event']): Promise<void> {
-    await this.outbox.add(this.database.current(), topics.changed, { orderId, event }, { keys: orderId, shardingKey: orderId });
+    await this.template.send(topics.changed, { orderId, event }, { keys: orderId, shardingKey: orderId });
   }
 }

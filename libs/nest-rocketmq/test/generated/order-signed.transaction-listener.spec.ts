@@ -14,7 +14,9 @@ describe('OrderSignedTransactionListener', () => {
       abort: () => Promise.resolve('rollback'),
     };
     const module = await Test.createTestingModule({
-      imports: [RocketMQTestingModule.forRoot({ topics: ['order-signed'], options: { producer: { group: 'order-signed' } } })],
+      imports: [
+        RocketMQTestingModule.forRoot({ topics: ['order-signed'], options: { defaults: '0.6', producer: { group: 'order-signed' } } }),
+      ],
       providers: [OrderSignedTransactionListener, { provide: OrderSignedStore, useValue: store }],
     }).compile();
     const app = await module.init();

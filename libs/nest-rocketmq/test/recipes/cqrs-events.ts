@@ -66,7 +66,7 @@ class Shipping {
 @Module({
   imports: [
     CqrsModule.forRoot(),
-    RocketMQModule.forRootAsync({ useFactory: () => ({ namesrvAddr: process.env.NAMESRV_ADDR ?? '127.0.0.1:9876' }) }),
+    RocketMQModule.forRootAsync({ useFactory: () => ({ defaults: '0.6', namesrvAddr: process.env.NAMESRV_ADDR ?? '127.0.0.1:9876' }) }),
   ],
   providers: [EventBridge, Shipping],
 })

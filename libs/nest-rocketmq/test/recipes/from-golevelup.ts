@@ -47,6 +47,7 @@ export class Mails {
     // RabbitMQModule.forRootAsync({ uri, handlers, connectionInitOptions: { wait: false } })
     RocketMQModule.forRootAsync({
       useFactory: () => ({
+        defaults: '0.6',
         namesrvAddr: process.env.NAMESRV_ADDR ?? '127.0.0.1:9876',
         startup: 'background' as const,
         listeners: { digest: { topic: 'mail', selector: { tag: 'digest' }, group: 'mail-digest' } },

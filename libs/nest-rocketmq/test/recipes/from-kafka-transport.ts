@@ -48,8 +48,8 @@ export class Payments {
 export const paymentsModule = (namesrvAddr: string) => {
   @Module({
     imports: [
-      RocketMQModule.forRoot({ namesrvAddr }),
-      ClientsModule.register([{ name: 'PAYMENTS', customClass: RocketMQClient, options: { namesrvAddr } }]),
+      RocketMQModule.forRoot({ defaults: '0.6', namesrvAddr }),
+      ClientsModule.register([{ name: 'PAYMENTS', customClass: RocketMQClient, options: { defaults: '0.6', namesrvAddr } }]),
     ],
     controllers: [PaymentsController],
     providers: [Payments],

@@ -26,7 +26,7 @@ export class OrdersController {
 }
 
 export async function start(namesrvAddr: string, port: number) {
-  @Module({ imports: [RocketMQModule.forRoot({ namesrvAddr })], controllers: [OrdersController] })
+  @Module({ imports: [RocketMQModule.forRoot({ defaults: '0.6', namesrvAddr })], controllers: [OrdersController] })
   class AppModule {}
 
   const app = await NestFactory.create(AppModule);

@@ -20,7 +20,7 @@ describe('Payments', () => {
 
   beforeEach(async () => {
     app = await Test.createTestingModule({
-      imports: [RocketMQTestingModule.forRoot({ topics: ['payments', 'receipts'] })],
+      imports: [RocketMQTestingModule.forRoot({ topics: ['payments', 'receipts'], options: { defaults: '0.6' } })],
       providers: [Payments],
     }).compile();
     app.useLogger(false);

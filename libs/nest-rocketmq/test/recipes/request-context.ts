@@ -83,6 +83,7 @@ class Billing {
     RocketMQModule.forRootAsync({
       inject: [ClsService],
       useFactory: (cls: ClsService) => ({
+        defaults: '0.6',
         namesrvAddr: process.env.NAMESRV_ADDR ?? '127.0.0.1:9876',
         sendInterceptors: [sendContext(cls)],
         observers: [listenerContext(cls)],

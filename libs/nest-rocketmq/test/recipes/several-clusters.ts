@@ -22,8 +22,8 @@ export class Bridge {
 }
 
 export const clusters = (main: string, archive: string) => [
-  RocketMQModule.forRoot({ namesrvAddr: main }),
-  RocketMQModule.forRoot({ connection: 'archive', namesrvAddr: archive, startup: 'background' }),
+  RocketMQModule.forRoot({ defaults: '0.6', namesrvAddr: main }),
+  RocketMQModule.forRoot({ defaults: '0.6', connection: 'archive', namesrvAddr: archive, startup: 'background' }),
 ];
 
 @Module({ imports: clusters('10.0.0.1:9876', '10.0.1.1:9876'), providers: [Bridge] })

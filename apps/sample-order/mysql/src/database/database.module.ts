@@ -18,8 +18,7 @@ import { openDataSource } from './open-data-source.js';
     // Idempotency keys, outbox and transaction log are stored beside the orders. A migration creates their tables.
     RocketMQDatabaseModule.forRootAsync({
       inject: [DataSource],
-      // With joinTransactions, every repository uses the transaction that is open around its call.
-      useFactory: (dataSource: DataSource) => ({ adapter: typeOrmAdapter(dataSource), joinTransactions: true }),
+      useFactory: (dataSource: DataSource) => ({ adapter: typeOrmAdapter(dataSource) }),
     }),
   ],
   providers: [DatabaseHealth],
