@@ -2,7 +2,6 @@ import 'reflect-metadata';
 import { Logger, Module } from '@nestjs/common';
 import { NestFactory } from '@nestjs/core';
 import { AggregateRoot, CommandHandler, EventBus, EventPublisher, EventsHandler } from '@nestjs/cqrs';
-import type { RpcException } from '@nestjs/microservices';
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { freeListenPort } from 'rocketmq-core/testing';
@@ -139,7 +138,7 @@ describe('the recipes', () => {
     expect(paid?.properties.get('source')).toBe('web');
     const client = app.get<RocketMQClient>('PAYMENTS');
     const refused: unknown = await lastValueFrom(client.send('fees', { id: '' })).catch((error: unknown) => error);
-    expect((refused as RpcException).getError()).toMatchObject({ code: 404, message: 'no such payment' });
+    expect(refused).toMatchObject({ code: 404, message: 'no such payment' });
     // The first two attempts fail because the order is incomplete; the third succeeds.
     await lastValueFrom(client.emit('payments', { id: '' }));
     for (const attempt of [0, 1]) {
