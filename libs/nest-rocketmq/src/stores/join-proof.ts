@@ -21,11 +21,13 @@ async function faultInTransaction<Tx>({ managed, owner, dialect }: TransactionRu
 export async function proveJoining<Tx>(runner: TransactionRunner<Tx>): Promise<string[]> {
   const { joins, isRecommended } = runner.owner;
   if (!joins) return [];
-  const test = () => runner.run(() => faultInTransaction(runner), { isListener: true, timeoutMs: UPKEEP_TIMEOUT_MS });
+  // A transaction with a fault may also fail to commit, with an error that says less.
+  let found: string | undefined;
+  const test = () => runner.run(async () => (found = await faultInTransaction(runner)), { isListener: true, timeoutMs: UPKEEP_TIMEOUT_MS });
   // Work in `outside` takes no slot, so busy listeners cannot delay the check.
   const fault = await runner.outside(test).catch((error: unknown) => {
     if (isOutage(error)) throw error;
-    return `a test transaction failed (${causeText(error)})`;
+    return found ?? `a test transaction failed (${causeText(error)})`;
   });
   if (fault === undefined) return [];
   const text =
