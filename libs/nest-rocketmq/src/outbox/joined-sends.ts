@@ -32,9 +32,11 @@ const NO_HANDLE =
   'read the recallHandle of a message that waits in the outbox, and therefore has none. Send the message in database.afterCommit() if you need to recall it';
 const REMEDY = 'send the message in database.afterCommit(), or in database.outside() if it has to leave at once';
 
-/** Some libraries wrap the error of a statement. */
-const isRolledBack = (error: unknown): boolean =>
-  error instanceof TransactionEndedError || (error instanceof Error && error.cause instanceof TransactionEndedError);
+/** Drizzle and TypeORM wrap the error of a statement. */
+function isRolledBack(error: unknown): boolean {
+  const { cause, driverError } = Object(error) as { readonly cause?: unknown; readonly driverError?: unknown };
+  return [error, cause, driverError].some((one) => one instanceof TransactionEndedError);
+}
 
 /** Delays the commit. A send that is refused because its inner transaction has rolled back does not fail the outer one. */
 async function hold<T>(transaction: SendTransaction, send: Promise<T>): Promise<T> {

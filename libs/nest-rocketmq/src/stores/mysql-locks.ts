@@ -29,6 +29,9 @@ const QUEUED_ROWS = `(${FENCE}, ${after(`@rocketmq_queue_seconds := ${QUEUE_SECO
   (${FENCE}, ${after(`RELEASE_LOCK(${QUEUE})`, NOW)})
   ON DUPLICATE KEY UPDATE expires_at = ${after('@rocketmq_queue_seconds := 0', 'expires_at')}`;
 
+/** Whether the statement locks a key of the outbox. Its named lock only orders the waiters, and the row stays locked until the commit. */
+export const isKeyLock = (text: string): boolean => text.includes('@rocketmq_queue_seconds');
+
 interface Server {
   /** The start of the statement, up to its rows. */
   readonly insert: string;

@@ -1,3 +1,4 @@
+import { isKeyLock } from '../mysql-locks.js';
 import type { Access, Member } from './access.js';
 import { OWN_STATEMENT } from './guard.js';
 import type { InnerTransaction } from './inner-transaction.js';
@@ -145,7 +146,7 @@ export class SharedSession {
 
   private async beforeCall(name: string, key: string, access: Access): Promise<void> {
     const { member } = access;
-    if (name === 'get_lock') this.refuse('namedLock');
+    if (name === 'get_lock' && !isKeyLock(access.text)) this.refuse('namedLock');
     if (this.describesOther(name, key, member)) this.refuse('foreignResult');
     if (name.includes('_unlock')) await this.keepUntilCommit(key, access);
     if (!SESSION_LOCK.test(name)) return;
