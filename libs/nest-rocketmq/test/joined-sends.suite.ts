@@ -35,7 +35,7 @@ function signal() {
 
 const codecAfter = (event: Promise<unknown>): Codec => ({
   ...jsonCodec,
-  encode: (...args) => event.then(() => jsonCodec.encode(...args)),
+  encode: (payload) => event.then(() => jsonCodec.encode(payload)),
 });
 
 /** What sends do inside a transaction, both on a real database and on the stand-in. */
