@@ -1,7 +1,6 @@
 // Idempotent listeners, with and without batches, beside the same transaction written by hand, and the outbox relay with a small and a large backlog. Needs PostgreSQL and MariaDB.
 // Usage: node bench/database.mjs [--messages 3000] [--rows 1000000] [--rounds 3] [--save <name>]
 import 'reflect-metadata';
-import { NestFactory } from '@nestjs/core';
 import { createPool } from 'mysql2/promise';
 import * as nest from 'nest-rocketmq';
 import assert from 'node:assert/strict';
@@ -13,6 +12,7 @@ import { parseArgs } from 'node:util';
 import pg from 'pg';
 import { startDatabase } from '../tools/start-database.mjs';
 import { choosePorts, contestants, requireBuilds } from './contestants.mjs';
+import { application, sideBySide } from './database-parts.mjs';
 import { createTopic } from './nest-topic.mjs';
 import { hardware, median, ranged, table, whole } from './report.mjs';
 import { save } from './results.mjs';
@@ -55,11 +55,6 @@ const databases = {
   },
 };
 
-function application(connection, database) {
-  const imports = [nest.RocketMQModule.forRoot(connection), nest.RocketMQDatabaseModule.forRoot(database)];
-  return NestFactory.createApplicationContext({ module: class App {}, imports }, { logger: ['error'] });
-}
-
 /** `rate` resolves with the ticks in a second, from the first `start` to the last tick. Without a `start`, it counts from the first tick. */
 function meter(total) {
   let [count, startMs, done] = [0, undefined, undefined];
@@ -71,14 +66,6 @@ function meter(total) {
     if (count === total) done((1000 * total) / (performance.now() - startMs));
   };
   return { rate, start, tick };
-}
-
-/** Measures all sides in each round, in changing order. The first round warms up. */
-async function inRounds(sides, measure) {
-  const pairs = Array.from({ length: rounds + 1 }, () => ({}));
-  for (const [round, pair] of pairs.entries())
-    for (const side of round % 2 === 0 ? sides : sides.toReversed()) pair[side] = await measure(side, round);
-  return pairs.slice(1);
 }
 
 async function charge(client, id) {
@@ -114,7 +101,7 @@ async function listeners({ database, pool, adapter, namesrvAddr }) {
     single: { idempotent: {}, handler: (id) => (running.start(), charge(transactions.current(), id)) },
     batch: { idempotent: {}, batch: { size: BATCH_SIZE }, handler: chargeAll },
   };
-  const rates = await inRounds(Object.keys(sides), async (side, round) => {
+  const rates = await sideBySide(rounds, Object.keys(sides), async (side, round) => {
     const group = `${topic}-${side}-${round}`;
     running = meter(messages);
     await registry.register({ id: group, topic, group, consumeFrom: 'first', ...sides[side] });
@@ -126,7 +113,7 @@ async function listeners({ database, pool, adapter, namesrvAddr }) {
 }
 
 function relays({ database, pool, adapter, namesrvAddr }) {
-  return inRounds(['base', 'subject'], async (side, round) => {
+  return sideBySide(rounds, ['base', 'subject'], async (side, round) => {
     const tables = { outbox: side === 'base' ? `few_${round}` : 'many' };
     if (side === 'base' || round === 0) {
       for (const statement of nest.databaseSchema(adapter.dialect, tables)) await pool.query(statement);

@@ -18,6 +18,7 @@ const headings = new Map([
   ['pace', 'Pace of listeners'],
   ['backlog', 'Memory of a backlog'],
   ['database', 'Idempotency and outbox'],
+  ['joining', 'Savepoints and isolation levels'],
   ['cost', 'CPU time of the broker'],
   ['pop', 'POP'],
   ['semantics', 'Transactions, filters and order'],
