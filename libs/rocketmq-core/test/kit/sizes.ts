@@ -126,6 +126,8 @@ export const searches = {
   atomicity: search('atomicity', count(1, 1, 1), 15),
   /** For each library and dialect. A seed generates 40 programs. */
   nesting: search('nested transactions', count(1, 1, 1), 10),
+  /** For each library and dialect. A seed generates 10 programs. */
+  differential: search('differential', count(1, 1, 10), 10),
 } as const;
 
 /** The further cases of a matrix. CI runs a representative case, and the long set runs these as well. */

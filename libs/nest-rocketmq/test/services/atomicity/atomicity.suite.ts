@@ -1,5 +1,5 @@
 import { seedsOf } from '../../../../rocketmq-core/test/kit/seeds.js';
-import { SEARCH_TIMEOUT_MS, searches } from '../../../../rocketmq-core/test/kit/sizes.js';
+import { isLong, SEARCH_TIMEOUT_MS, searches } from '../../../../rocketmq-core/test/kit/sizes.js';
 import type { DatabaseDialect } from '../../../src/index.js';
 import { driver, libraries, typeOrm, type Library, type OpenLibrary } from '../database/libraries.js';
 import { isWide, librariesOn, type Selection } from '../database/matrix.js';
@@ -8,11 +8,14 @@ import { lockedVersion, usesOldest } from '../database/versions.js';
 import { World, type DatabaseServer } from '../database/world.js';
 import { ambientDetails } from './ambient.suite.js';
 import { innerTransactionsOfPrisma, innerTransactionsOfTypeOrm } from './inner.suite.js';
+import { differentialContract, refusalShare } from './differential.suite.js';
 import { joiningContract, mysqlStatements, timeLimits, typeOrmDetails } from './joining.suite.js';
+import type { Mode } from './modes.js';
 import { nestingContract } from './nesting.suite.js';
 import { Search } from './search.js';
 
 export const PROGRAMS = 32;
+const JOINING_MODES: readonly Mode[] = ['defaults', 'joinTransactions'];
 /** These join through their own `@Transactional()`, so they also keep the guarantee without the option. */
 const AMBIENT = ['nestjsCls', 'typeOrmTransactional'];
 /** The transaction objects of these libraries open nested transactions. Those of Prisma do so from version 7 on. */
@@ -29,8 +32,13 @@ export function useServer(dialect: DatabaseDialect, start: () => Promise<Databas
   beforeAll(async () => {
     running.server = await start();
     running.rival = driver(dialect, running.server.url);
-    const tables = ['writes (id varchar(100) PRIMARY KEY)', 'locks (id int PRIMARY KEY, count int)', 'ballast (id int)'];
-    await execute(running.rival, ...tables.map((table) => `CREATE TABLE ${table}`));
+    const tables = [
+      'writes (id varchar(100) PRIMARY KEY)',
+      'locks (id int PRIMARY KEY, count int)',
+      'ballast (id int)',
+      'bookings (id serial PRIMARY KEY, room int)',
+    ];
+    await execute(running.rival, ...tables.map((table) => `CREATE TABLE ${table}`), 'CREATE INDEX rooms ON bookings (room)');
   });
   afterAll(async () => {
     await running.rival.close();
@@ -41,12 +49,15 @@ export function useServer(dialect: DatabaseDialect, start: () => Promise<Databas
 
 export function describeAtomicity(dialect: DatabaseDialect, start: () => Promise<DatabaseServer>): void {
   const running = useServer(dialect, start);
+  const refusals: (string | undefined)[] = [];
 
   describe.each<[string, OpenLibrary]>(Object.entries(libraries))('with %s', (name, open) => {
     const world = new World(dialect, () => open(dialect, running.server.url));
-    const modes = AMBIENT.includes(name) && (isWide || dialect === 'postgres') ? [true, false] : [true];
     // Each library gets different handlers from the same seed.
     const shift = Object.keys(libraries).indexOf(name);
+    // CI runs a library with one option on PostgreSQL, and with the other on MariaDB.
+    const joining = JOINING_MODES.filter((_, at) => isLong || (at + shift) % 2 === (dialect === 'postgres' ? 0 : 1));
+    const modes: Mode[] = AMBIENT.includes(name) && (isWide || dialect === 'postgres') ? [...joining, 'no option'] : joining;
 
     if (name !== 'driver')
       it(`loads the ${usesOldest ? 'oldest' : 'newest'} tested version of the library`, () => {
@@ -55,21 +66,24 @@ export function describeAtomicity(dialect: DatabaseDialect, start: () => Promise
       });
 
     it.each(modes)(
-      'commits all effects of a generated handler once, or none (joinTransactions %s)',
-      async (joins) => {
+      'commits all effects of a generated handler once, or none (with %s)',
+      async (mode) => {
         for (const seed of seedsOf(searches.atomicity)) {
-          expect(await new Search(world, running.rival, { seed: seed + shift, count: PROGRAMS, joins }).run()).toEqual([]);
+          expect(await new Search(world, running.rival, { seed: seed + shift, count: PROGRAMS, mode }).run()).toEqual([]);
           await world.renew();
         }
       },
       SEARCH_TIMEOUT_MS,
     );
 
+    differentialContract(world, () => running.rival, shift, refusals);
     if (librariesOn(dialect, JOINING_IN_CI).some(([selected]) => selected === name)) joiningContract(world, () => running.rival);
     if (name === 'prisma') innerTransactionsOfPrisma(world, () => running.rival);
     if (AMBIENT.includes(name)) ambientDetails(world, () => running.rival, name);
-    if (NESTING.includes(name)) nestingContract(world, () => running.rival, dialect);
+    if (NESTING.includes(name)) for (const mode of joining) nestingContract(world, () => running.rival, dialect, mode);
   });
+
+  refusalShare(refusals);
 
   describe('in detail', () => {
     const world = new World(dialect, () => typeOrm(dialect, running.server.url));

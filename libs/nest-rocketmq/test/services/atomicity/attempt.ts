@@ -4,6 +4,7 @@ import { signal } from '../../listening.js';
 import type { Library } from '../database/libraries.js';
 import type { Service } from '../database/service.js';
 import { insert, type Run } from '../database/ordinary-code.js';
+import type { Mode } from './modes.js';
 import type { Fault, Step } from './programs.js';
 
 export interface AttemptParts {
@@ -12,8 +13,8 @@ export interface AttemptParts {
   /** Has a pool of its own, for the other sessions that cause the faults. */
   readonly rival: Library;
   readonly topic: string;
-  /** False leaves out the ways of writing that only `joinTransactions` covers. */
-  readonly joins: boolean;
+  /** Without an option, the attempt leaves out the ways of writing that do not join. */
+  readonly mode: Mode;
 }
 
 interface Place {
@@ -110,8 +111,8 @@ export class Attempt {
   }
 
   private async write(way: number, { run, record }: Place): Promise<void> {
-    const { library, joins } = this.parts;
-    const ways = [(id: string) => run(insert(id)), ...(joins ? library.ordinary.inserts : [])];
+    const { library, mode } = this.parts;
+    const ways = [(id: string) => run(insert(id)), ...(mode !== 'no option' ? library.ordinary.inserts : [])];
     const id = this.nextId('row');
     await ways[way % ways.length]?.(id);
     record(id);
@@ -123,11 +124,16 @@ export class Attempt {
     record(id);
   }
 
-  private join(way: number, steps: readonly Step[], place: Place): Promise<unknown> {
-    const { service, library, joins } = this.parts;
+  private async join(way: number, steps: readonly Step[], place: Place): Promise<unknown> {
+    const { service, library, mode } = this.parts;
     const own = (work: (run: Run) => Promise<void>) => service.database.transaction((tx) => work((text) => library.write(tx, text)));
-    const ways = [own, ...(joins ? library.ordinary.transactions : [])];
+    const ways = [own, ...(mode !== 'no option' ? library.ordinary.transactions : [])];
     const begin = ways[way % ways.length] ?? own;
+    if (mode === 'defaults') {
+      const effects: string[] = [];
+      await begin((run) => this.sequence(steps, { run, record: (id) => effects.push(id), isInSavepoint: true }));
+      return effects.forEach(place.record);
+    }
     return begin((run) => {
       let hasEffects = false;
       const record = (id: string) => {
@@ -235,4 +241,4 @@ export class Attempt {
   }
 }
 
-class PlannedError extends Error {}
+export class PlannedError extends Error {}

@@ -7,6 +7,7 @@ import { insert } from '../database/ordinary-code.js';
 import { execute, select, type Service } from '../database/service.js';
 import { usesOldest } from '../database/versions.js';
 import type { World } from '../database/world.js';
+import { optionsOf, type Mode } from './modes.js';
 import {
   all,
   caught,
@@ -41,10 +42,10 @@ function beside(parallel: Code, before: Code, after: Code): Code {
   return all(caught(nested(before, begun.fire, done.wait, after)), sequence(begun.wait, parallel, done.fire));
 }
 
-export function nestingContract(world: World, rival: () => Library, dialect: keyof typeof PUT): void {
-  describe('a nested transaction', () => {
+export function nestingContract(world: World, rival: () => Library, dialect: keyof typeof PUT, mode: Mode): void {
+  describe(`a nested transaction (with ${mode})`, () => {
     let service: Service;
-    beforeEach(async () => (service = await world.start({ joinTransactions: true, relay: false })));
+    beforeEach(async () => (service = await world.start({ ...optionsOf(mode), relay: false })));
 
     async function outcomeOf(...steps: Code[]) {
       await execute(rival(), 'DELETE FROM writes', insert('taken'));

@@ -31,8 +31,8 @@ export interface Program {
 }
 
 const FAULTS: readonly Fault[] = ['throw', 'throw', 'hang', 'deadlock', 'cut connection', 'blocked', 'driver timeout', 'duplicate'];
-const way = fc.nat(11);
-const one = <Kind extends string>(...kinds: Kind[]) => fc.constantFrom(...kinds);
+export const way = fc.nat(11);
+export const one = <Kind extends string>(...kinds: Kind[]) => fc.constantFrom(...kinds);
 
 /** Work that is not awaited joins only while it keeps sending statements, so it waits for nothing else. */
 function steps(depth: number, isAwaited: boolean): fc.Arbitrary<Step[]> {

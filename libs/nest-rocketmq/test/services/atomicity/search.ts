@@ -16,6 +16,7 @@ import type { Library } from '../database/libraries.js';
 import { execute, numbers, select, type Service } from '../database/service.js';
 import type { World } from '../database/world.js';
 import { Attempt } from './attempt.js';
+import { optionsOf, type Mode } from './modes.js';
 import { ENTRIES, programsOf, type Entry, type Program } from './programs.js';
 
 const TIMEOUT_MS = 60_000;
@@ -52,7 +53,7 @@ export class Search {
   constructor(
     private readonly world: World,
     private readonly rival: Library,
-    private readonly options: { readonly seed: number; readonly count: number; readonly joins: boolean },
+    private readonly options: { readonly seed: number; readonly count: number; readonly mode: Mode },
   ) {
     this.cases = programsOf(options.seed, options.count).map((program) => ({ ...program, attempts: [], stuck: signal(), isDone: false }));
   }
@@ -66,7 +67,7 @@ export class Search {
       if (fate !== 'retry') this.caseAt(Number(context.getMessage().body)).isDone = true;
     };
     const providers = ENTRIES.slice(0, -2).map((entry, at) => this.listener(entry, `entry${at}`));
-    this.service = await world.start({ joinTransactions: this.options.joins, providers, rocketmq: { observers: [{ ended }] } });
+    this.service = await world.start({ ...optionsOf(this.options.mode, { observers: [{ ended }] }), providers });
     const calls = Promise.all(cases.map(({ entry }, at) => this.enter(entry, at)));
     await eventually(async () => {
       // Time moves when every running attempt is stuck, or when the failed ones wait for their next delivery.
@@ -85,7 +86,9 @@ export class Search {
 
   private reset(): Promise<void> {
     const rows = numbers(2 * this.cases.length).map((id) => `(${id}, 0)`);
-    const statements = ['DELETE FROM writes', 'DELETE FROM locks', `INSERT INTO writes VALUES ('taken')`];
+    // At SERIALIZABLE, MySQL locks the gap of a missing row. Each program gets its own gap, so that a stuck attempt blocks no other program.
+    const fences = [...numbers(this.cases.length), 'fence'].map((id) => `('${id}')`);
+    const statements = ['DELETE FROM writes', 'DELETE FROM locks', `INSERT INTO writes VALUES ('taken'), ${fences.join()}`];
     return execute(this.rival, ...statements, `INSERT INTO locks VALUES ${rows.join()}`);
   }
 
@@ -139,7 +142,7 @@ export class Search {
   private newAttempt(at: number): Attempt {
     const { world, rival, service, options } = this;
     const { attempts, entry, stuck } = this.caseAt(at);
-    const parts = { service, library: world.library, rival, topic: world.nextTopic, joins: options.joins };
+    const parts = { service, library: world.library, rival, topic: world.nextTopic, mode: options.mode };
     const faults = { areOn: attempts.length === 0, canWait: entry !== 'sendInTransaction', row: at };
     const attempt = new Attempt(parts, `${at}/${attempts.length}`, faults);
     attempts.push(attempt);

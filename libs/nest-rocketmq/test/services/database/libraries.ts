@@ -26,9 +26,21 @@ import {
   type DatabaseAdapter,
   type DatabaseDialect,
 } from '../../../src/index.js';
-import { beginSerializable, byHand, insert, type Begin, type OrdinaryCode } from './ordinary-code.js';
+import { splitStatement } from '../../../src/stores/database-adapter.js';
+import {
+  beginSerializable,
+  byHand,
+  insert,
+  runOn,
+  savepointByHand,
+  sessionOf,
+  withCallback,
+  type Begin,
+  type OrdinaryCode,
+  type Run,
+} from './ordinary-code.js';
 import { nodeRequire } from './node-require.js';
-import { prismaClient } from './prisma.js';
+import { prismaClient, type PrismaQueries } from './prisma.js';
 import { requireFor, usesOldest, type PackageName } from './versions.js';
 
 export interface Library<Tx = unknown> {
@@ -57,7 +69,7 @@ function mysqlDriver(url: string): Library {
     const connection = await pool.getConnection();
     try {
       await connection.beginTransaction();
-      await work(async (text) => (await connection.prepare(text)).execute([]));
+      await work(async (text, values = []) => (await connection.prepare(text)).execute(values), savepointByHand(runOn(connection)));
       await connection.commit();
     } catch (error) {
       await connection.rollback();
@@ -71,8 +83,12 @@ function mysqlDriver(url: string): Library {
     write: (tx, text) => tx.query(text),
     read: () => pool.query(READ),
     ordinary: {
+      run: runOn(pool),
+      runIn: runOn,
+      session: sessionOf(() => pool.getConnection()),
       inserts: [(id) => pool.query(insert(id)), (id) => pool.execute('INSERT INTO writes VALUES (?)', [id])],
       transactions: [byHand(() => pool.getConnection()), withMethods],
+      isByHand: () => true,
       serializable: byHand(() => pool.getConnection(), beginSerializable.mysql),
     },
     close: () => pool.end(),
@@ -82,21 +98,33 @@ function mysqlDriver(url: string): Library {
 export function driver(dialect: DatabaseDialect, url: string): Library {
   if (dialect === 'mysql') return mysqlDriver(url);
   const pool = new pg.Pool({ connectionString: url });
-  const withCallback = (id: string) =>
+  const insertWithCallback = (id: string) =>
     new Promise((resolve, reject) => pool.query(insert(id), (error: Error | null, result) => (error ? reject(error) : resolve(result))));
   return typed({
     adapter: pgAdapter(pool),
     write: (tx, text) => tx.query(text),
     read: () => pool.query(READ),
     ordinary: {
-      inserts: [(id) => pool.query({ text: 'INSERT INTO writes VALUES ($1)', values: [id] }), withCallback],
+      run: runOn(pool),
+      runIn: runOn,
+      session: sessionOf(() => pool.connect()),
+      inserts: [(id) => pool.query({ text: 'INSERT INTO writes VALUES ($1)', values: [id] }), insertWithCallback],
       transactions: [byHand(() => pool.connect())],
+      isByHand: () => true,
       serializable: byHand(() => pool.connect(), beginSerializable.postgres),
       pgClient: (tx) => tx,
     },
     close: () => pool.end(),
   });
 }
+
+const drizzleRun =
+  (dialect: DatabaseDialect, sql: typeof Drizzle.sql) =>
+  (client: { execute(query: Drizzle.SQL): PromiseLike<unknown> }): Run =>
+  (text, given = []) => {
+    const { texts, values } = splitStatement(dialect, text, given);
+    return client.execute(sql(texts, ...values));
+  };
 
 function drizzleOnMysql(load: NodeJS.Require, url: string): Library {
   const { sql } = load('drizzle-orm') as typeof Drizzle;
@@ -108,13 +136,17 @@ function drizzleOnMysql(load: NodeJS.Require, url: string): Library {
     .insert(writes)
     .values({ id: sql.placeholder('id') })
     .prepare();
+  const runIn = drizzleRun('mysql', sql);
   return typed({
     adapter: drizzleAdapter(db, sql),
     write: (tx, text) => tx.execute(sql.raw(text)),
     read: () => db.execute(sql.raw(READ)),
     ordinary: {
+      run: runIn(db),
+      runIn,
+      session: sessionOf(() => pool.getConnection()),
       inserts: [(id) => db.insert(writes).values({ id }), (id) => prepared.execute({ id })],
-      transactions: [(work) => db.transaction((tx) => work((text) => tx.execute(sql.raw(text))))],
+      transactions: [withCallback(db, runIn)],
       serializable: (work) => db.transaction((tx) => work((text) => tx.execute(sql.raw(text))), { isolationLevel: 'serializable' }),
       savepoint: (outer, work) => outer.transaction((tx) => work((text) => tx.execute(sql.raw(text)))),
     },
@@ -133,13 +165,17 @@ function drizzleOnPostgres(load: NodeJS.Require, url: string): Library {
     .insert(writes)
     .values({ id: sql.placeholder('id') })
     .prepare('write');
+  const runIn = drizzleRun('postgres', sql);
   return typed({
     adapter: drizzleAdapter(db, sql),
     write: (tx, text) => tx.execute(sql.raw(text)),
     read: () => db.execute(sql.raw(READ)),
     ordinary: {
+      run: runIn(db),
+      runIn,
+      session: sessionOf(() => pool.connect()),
       inserts: [(id) => db.insert(writes).values({ id }), (id) => prepared.execute({ id })],
-      transactions: [(work) => db.transaction((tx) => work((text) => tx.execute(sql.raw(text))))],
+      transactions: [withCallback(db, runIn)],
       serializable: (work) => db.transaction((tx) => work((text) => tx.execute(sql.raw(text))), { isolationLevel: 'serializable' }),
       savepoint: (outer, work) => outer.transaction((tx) => work((text) => tx.execute(sql.raw(text)))),
     },
@@ -167,7 +203,7 @@ async function typeOrmParts(type: DatabaseDialect, url: string) {
     await runner.connect();
     await runner.startTransaction();
     try {
-      await work((text) => runner.manager.query(text));
+      await work(runOn(runner.manager), withCallback<EntityManager>(runner.manager, runOn));
       await runner.commitTransaction();
     } finally {
       if (runner.isTransactionActive) await runner.rollbackTransaction();
@@ -175,12 +211,16 @@ async function typeOrmParts(type: DatabaseDialect, url: string) {
     }
   };
   const ordinary: OrdinaryCode<EntityManager> = {
+    run: runOn(source),
+    runIn: runOn,
+    session: sessionOf(() => source.createQueryRunner()),
     inserts: [
       (id) => repository.save({ id }),
       (id) => source.createQueryBuilder().insert().into(Write).values({ id }).execute(),
       (id) => source.query(insert(id)),
     ],
-    transactions: [(work) => source.transaction((manager) => work((text) => manager.query(text))), withRunner],
+    transactions: [withCallback<EntityManager>(source, runOn), withRunner],
+    isByHand: (begin) => begin === withRunner,
     serializable: (work) => source.transaction('SERIALIZABLE', (manager) => work((text) => manager.query(text))),
     savepoint: (outer, work) => outer.transaction((manager) => work((text) => manager.query(text))),
     pgClient: (manager) => manager.queryRunner?.connect(),
@@ -207,8 +247,10 @@ const nestjsCls: OpenLibrary = async (dialect, url) => {
   });
   const app = await NestFactory.createApplicationContext(ClsModule.forRoot({ plugins: [plugin] }), { logger: false, abortOnError: false });
   const host = app.get<Transactional.TransactionHost<ForTypeOrm.TransactionalAdapterTypeOrm>>(TransactionHost);
+  const transactional: Begin = (work) => host.withTransaction(() => work((text, values) => host.tx.query(text, values), transactional));
   return typed({
     ...parts,
+    ordinary: { ...parts.ordinary, transactional },
     adapter: nestjsClsAdapter(typeOrmAdapter<EntityManager>(source), host),
     write: (_, text) => host.withTransaction(() => host.tx.query(text)),
     inNewContext: (work) => app.get(ClsService).run({ ifNested: 'override' }, work),
@@ -221,8 +263,10 @@ const typeOrmTransactional: OpenLibrary = async (dialect, url) => {
   const { source, ...parts } = await typeOrmParts(dialect, url);
   ambient.deleteDataSourceByName('default');
   ambient.addTransactionalDataSource(source);
+  const transactional: Begin = (work) => ambient.runInTransaction(() => work(runOn(source), transactional));
   return typed({
     ...parts,
+    ordinary: { ...parts.ordinary, transactional },
     adapter: typeOrmTransactionalAdapter(source, ambient.runInTransaction),
     write: (_, text) => ambient.runInTransaction(() => source.query(text)),
   });
@@ -231,6 +275,16 @@ const typeOrmTransactional: OpenLibrary = async (dialect, url) => {
 export const prisma: OpenLibrary = async (dialect, url) => {
   const client = await prismaClient(dialect, url);
   const extended = client.$extends({ query: { $allOperations: ({ args, query }) => query(args) } });
+  const runIn =
+    (tx: PrismaQueries): Run =>
+    (text, values = []) =>
+      text.startsWith('SELECT') ? tx.$queryRawUnsafe(text, ...values) : tx.$executeRawUnsafe(text, ...values);
+  // A busy machine exceeds the default limits of a few seconds.
+  const limits = { maxWait: 120_000, timeout: 120_000 };
+  const beginOn =
+    (outer: typeof client, options?: object): Begin =>
+    (work) =>
+      outer.$transaction((tx) => work(runIn(tx), usesOldest ? undefined : beginOn(tx as typeof client)), options);
   return typed({
     // The adapter knows the default size of the pool only from Prisma 7 on.
     adapter: prismaAdapter(client, { dialect, ...(usesOldest && { poolSize: 10 }) }),
@@ -238,12 +292,16 @@ export const prisma: OpenLibrary = async (dialect, url) => {
     write: (tx, text) => tx.$executeRawUnsafe(text),
     read: () => client.$queryRawUnsafe(READ),
     ordinary: {
+      run: runIn(client),
+      runIn,
+      session: beginOn(client, limits),
+      batch: (statements) => client.$transaction(statements.map((statement) => runIn(client)(...statement))),
       inserts: [
         (id) => client.writes.create({ data: { id } }),
         (id) => extended.writes.create({ data: { id } }),
         (id) => client.$transaction([client.writes.create({ data: { id } }), client.$queryRawUnsafe(READ)]),
       ],
-      transactions: [(work) => client.$transaction((tx) => work((text) => tx.$executeRawUnsafe(text)))],
+      transactions: [beginOn(client, limits)],
       serializable: (work) => client.$transaction((tx) => work((text) => tx.$executeRawUnsafe(text)), { isolationLevel: 'Serializable' }),
     },
     close: () => client.$disconnect(),

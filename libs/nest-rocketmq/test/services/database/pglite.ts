@@ -12,7 +12,7 @@ export function pgliteLibrary(client: PGlite): Library {
     adapter,
     write: (tx, text) => adapter.query(tx, text, []),
     read: nothing,
-    ordinary: { inserts: [], transactions: [], serializable: nothing },
+    ordinary: { run: nothing, runIn: () => nothing, session: nothing, inserts: [], transactions: [], serializable: nothing },
     close: () => client.close(),
   };
 }

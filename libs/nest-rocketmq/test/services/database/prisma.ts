@@ -3,9 +3,9 @@ import type { DatabaseDialect } from '../../../src/index.js';
 import { nodeRequire } from './node-require.js';
 import { manifestFor, usesOldest } from './versions.js';
 
-interface PrismaQueries {
+export interface PrismaQueries {
   $queryRawUnsafe(text: string, ...values: unknown[]): Promise<unknown>;
-  $executeRawUnsafe(text: string): Promise<unknown>;
+  $executeRawUnsafe(text: string, ...values: unknown[]): Promise<unknown>;
   readonly writes: { create(args: { data: { id: string } }): Promise<unknown> };
 }
 
@@ -18,7 +18,7 @@ interface Operation {
 export interface PrismaClient extends PrismaQueries {
   readonly carts: { update(args: object): Promise<unknown> };
   readonly _clientVersion: string;
-  $transaction(operations: Promise<unknown>[]): Promise<unknown>;
+  $transaction(operations: PromiseLike<unknown>[]): Promise<unknown[]>;
   $transaction<T>(work: (transaction: PrismaQueries) => Promise<T>, options?: object): Promise<T>;
   $extends(extension: { query?: { $allOperations(operation: Operation): unknown } }): PrismaQueries;
   $disconnect(): Promise<void>;

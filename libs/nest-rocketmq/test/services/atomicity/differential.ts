@@ -1,0 +1,188 @@
+// Runs correct programs with and without `@Idempotent`, alone and concurrently, and compares each call with the plain call that ran alone.
+// Only the tickets depend on timing. The plain program can draw them in any order, but it never repeats or skips a number.
+import { eventually } from 'rocketmq-core/testing';
+import { RocketMQListenerRegistry, type DeliveryReport } from '../../../src/index.js';
+import { signal } from '../../listening.js';
+import type { Library } from '../database/libraries.js';
+import { insert } from '../database/ordinary-code.js';
+import { execute, numbers, select, type Service } from '../database/service.js';
+import type { World } from '../database/world.js';
+import { correctPrograms, isRefusable, LOCKS, requestBeside, textOf, type CorrectStep, type Sample } from './correct-programs.js';
+import { causesOf, CorrectRun, type Shared } from './correct-run.js';
+import { optionsOf, type Mode } from './modes.js';
+
+const ROUNDS = [
+  ['plain', 1],
+  ['idempotent', 1],
+  ['plain', 3],
+  ['idempotent', 3],
+] as const;
+const ROWS_PER_ROUND = LOCKS.length + 1;
+/** No failed delivery returns during the search. */
+const BACKOFF_MS = 7_200_000;
+
+interface Call {
+  readonly steps: readonly CorrectStep[];
+  readonly shared: Shared;
+  /** The victim of a conflict has several. */
+  readonly runs: CorrectRun[];
+  readonly ended: ReturnType<typeof signal<void>>;
+  error?: unknown;
+}
+
+interface Round {
+  readonly listener: 'plain' | 'idempotent';
+  readonly calls: readonly Call[];
+  readonly request: Call;
+}
+
+const refusalOf = ({ error }: Call) =>
+  (causesOf(error) as Error[]).find(({ name }) => ['JoinRefusedError', 'InvalidInput'].includes(name))?.message;
+const failureOf = ({ error }: Call) =>
+  error === undefined ? [] : [`it failed with ${causesOf(error).map(String).join(' < ').replaceAll('\n', ' ')}`];
+const pathsOf = ({ prefix }: CorrectRun, ids: readonly string[]) =>
+  ids.flatMap((id) => (id.startsWith(prefix) ? [id.slice(prefix.length)] : [])).sort();
+
+export class Differential {
+  /** For each program, the message of its refusal, or undefined if it was not refused. */
+  readonly refusals: (string | undefined)[] = [];
+  private readonly calls: Call[] = [];
+  private readonly effects = { rows: [] as string[], messages: [] as string[], hooks: [] as string[] };
+  /** The messages and hooks that did not find their row. */
+  private readonly early: string[] = [];
+  private rounds = 0;
+  /** Fires when the first call of the current round begins. */
+  private begun = signal();
+  private service!: Service;
+
+  constructor(
+    private readonly world: World,
+    private readonly rival: Library,
+    private readonly options: Sample & { readonly mode: Mode },
+  ) {}
+
+  /** @returns the violations */
+  async run(): Promise<string[]> {
+    const { world, rival, effects } = this;
+    await this.start();
+    const cases = correctPrograms(world.dialect, this.options).map((steps) => ({ steps, rounds: [] as Round[] }));
+    for (const { steps, rounds } of cases) for (const [listener, count] of ROUNDS) rounds.push(await this.round(steps, listener, count));
+    await this.service.outboxSent();
+    const { length } = await world.testing.published(world.nextTopic);
+    await eventually(() => effects.messages.length >= length);
+    await this.service.app.close();
+    effects.rows = (await select<{ id: string }>(rival, 'SELECT id FROM writes')).map(({ id }) => id);
+    const held = world.dialect === 'postgres' ? await world.count(`pg_locks WHERE locktype = 'advisory'`) : 0;
+    const violations = cases.flatMap(({ steps, rounds }, at) => {
+      const faults = [...new Set(this.judge(rounds))];
+      return faults.length === 0 ? [] : [`seed ${this.options.seed}, program ${at}: ${faults.join('\n')}\n${textOf(steps)}`];
+    });
+    return held === 0 ? violations : [...violations, `${held} advisory locks are still held`];
+  }
+
+  private async start(): Promise<void> {
+    const { world, rival, options } = this;
+    const counters = numbers(options.count * ROUNDS.length * ROWS_PER_ROUND).map((id) => `(${id}, 0)`);
+    const deletes = ['writes', 'locks', 'bookings'].map((table) => `DELETE FROM ${table}`);
+    // InnoDB may lock the gap before a duplicate key, and the fence keeps the rows of the programs out of that gap.
+    await execute(rival, ...deletes, insert('fence'), insert('taken'), `INSERT INTO locks VALUES ${counters.join()}`);
+    const ended = ({ context, error }: DeliveryReport) => {
+      const call = this.calls[Number(context.getMessage().body)];
+      if (call === undefined) return;
+      call.error = error;
+      call.ended.fire();
+    };
+    this.service = await world.start(optionsOf(options.mode, { observers: [{ ended }] }));
+    const registry = this.service.app.get(RocketMQListenerRegistry);
+    const named = (id: string) => ({ id, group: `${world.topic}-${id}`, consumeFrom: 'first' as const, retry: { backoff: [BACKOFF_MS] } });
+    const listener = (tag: string) => ({ ...named(tag), topic: world.topic, selector: { tag }, handler: (at: number) => this.runCall(at) });
+    await registry.register(listener('plain'));
+    await registry.register({ ...listener('idempotent'), idempotent: {} });
+    await registry.register({ ...named('next'), topic: world.nextTopic, handler: (id: string) => this.receive('messages', id) });
+  }
+
+  private async receive(kind: 'messages' | 'hooks', id: string): Promise<void> {
+    if ((await select(this.rival, `SELECT id FROM writes WHERE id = '${id}'`)).length === 0) this.early.push(id);
+    this.effects[kind].push(id);
+  }
+
+  private runCall(at: number): Promise<void> {
+    const { world, service } = this;
+    const { steps, shared, runs } = this.calls[at] as Call;
+    const parts = { service, library: world.library, topic: world.nextTopic, onHook: (id: string) => this.receive('hooks', id) };
+    const run = new CorrectRun(parts, shared, `${at}/${runs.length}/`);
+    runs.push(run);
+    this.begun.fire();
+    return run.run(steps);
+  }
+
+  private async round(program: readonly CorrectStep[], listener: Round['listener'], count: number): Promise<Round> {
+    const shared = { row: this.rounds++ * ROWS_PER_ROUND, mutex: Promise.resolve() };
+    const callOf = (steps: readonly CorrectStep[]): Call => ({ steps, shared, runs: [], ended: signal() });
+    const calls = numbers(count).map(() => callOf(program));
+    const request = callOf(count === 1 ? [] : requestBeside([...program, ...program]));
+    const first = this.calls.length;
+    this.calls.push(...calls, request);
+    this.begun = signal();
+    const ended = Promise.all(calls.map((call) => call.ended.fired));
+    const requested = Promise.race([this.begun.fired, ended])
+      .then(() => this.runCall(first + count))
+      .catch((error: unknown) => (request.error = error));
+    await this.service.template.sendBatch(
+      `${this.world.topic}:${listener}`,
+      numbers(count).map((at) => first + at),
+    );
+    await Promise.all([ended, requested]);
+    return { listener, calls, request };
+  }
+
+  private judge(rounds: readonly Round[]): string[] {
+    const plain = rounds[0]?.calls[0] as Call;
+    const refusal = rounds.flatMap(({ calls }) => calls.map(refusalOf)).find(Boolean);
+    this.refusals.push(refusal);
+    if (refusal !== undefined && !isRefusable(plain.steps) && !plain.runs.some((run) => run.undoesSendByHand))
+      return [`it was refused unexpectedly: ${refusal}`];
+    // `database.transaction` can refuse code without the decorator too, which leaves nothing to compare with.
+    if (refusalOf(plain) !== undefined) return [];
+    if (plain.error !== undefined) return failureOf(plain).map((fault) => `1 plain: ${fault}`);
+    const expected = this.resultOf(plain.runs[0] as CorrectRun, false);
+    return rounds.flatMap(({ listener, calls, request }) =>
+      [
+        ...calls.flatMap((call) => this.compare(call, expected, listener === 'idempotent')),
+        ...failureOf(request).map((fault) => `a request ran beside it, and ${fault}`),
+        ...this.checkTickets([...calls, request]),
+      ].map((fault) => `${calls.length} ${listener}: ${fault}`),
+    );
+  }
+
+  /** Each send and hook has a row. The decorator must undo them with that row, whereas plain code keeps them. */
+  private resultOf(run: CorrectRun, isIdempotent: boolean): Partial<Record<string, string>> {
+    const rows = pathsOf(run, this.effects.rows);
+    const kept = (ids: string[]) =>
+      pathsOf(run, ids)
+        .filter((path) => isIdempotent || rows.includes(path))
+        .join();
+    return { ...run.observed, rows: rows.join(), messages: kept(this.effects.messages), hooks: kept(this.effects.hooks) };
+  }
+
+  private compare(call: Call, expected: Partial<Record<string, string>>, isIdempotent: boolean): string[] {
+    const committed = call.error === undefined ? call.runs.at(-1) : undefined;
+    const left = call.runs.flatMap((run) => (run === committed ? [] : pathsOf(run, Object.values(this.effects).flat())));
+    const faults = left.length === 0 ? [] : [`a failed run has left ${left.join()}`];
+    if (call.runs.length === 0) faults.push('it never ran');
+    if (committed === undefined) return refusalOf(call) === undefined ? [...faults, ...failureOf(call)] : faults;
+    const result = this.resultOf(committed, isIdempotent);
+    for (const key of Object.keys({ ...expected, ...result }))
+      if (result[key] !== expected[key]) faults.push(`${key}: [${result[key]}] instead of [${expected[key]}]`);
+    const early = isIdempotent ? pathsOf(committed, this.early) : [];
+    return [...faults, ...early.map((path) => `${path} has overtaken its row`)];
+  }
+
+  private checkTickets(calls: readonly Call[]): string[] {
+    const tickets = calls.flatMap(({ runs }) => runs.flatMap((run) => [...run.tickets])).filter(([id]) => this.effects.rows.includes(id));
+    return LOCKS.flatMap((kind) => {
+      const drawn = tickets.flatMap(([, { lock, number }]) => (lock === kind ? [number] : [])).sort((a, b) => a - b);
+      return drawn.every((number, at) => number === at) ? [] : [`the ${kind} lock gave the tickets ${drawn.join()}`];
+    });
+  }
+}
