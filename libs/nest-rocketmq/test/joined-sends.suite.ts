@@ -108,6 +108,30 @@ export function joinedSendsContract(open: (options: RocketMQConnectionOptions) =
     expect(await published()).toEqual([2]);
   });
 
+  it('warns once when a direct send could overtake the outbox', async () => {
+    const { database, template, topic, warnings } = await start();
+    await database.transaction(() => template.send(topic, 1, ordered));
+    for (const value of [2, 3]) await template.send(topic, value, ordered);
+    expect(warnings.filter((text) => text.includes('can overtake'))).toHaveLength(1);
+  });
+
+  it('reports a send that is discarded because its transaction has failed', async () => {
+    const { database, template, topic, warnings } = await start();
+    const [ended, late] = [signal(), [] as Promise<unknown>[]];
+    const work = () => (late.push(ended.fired.then(() => template.send(topic, 1))), Promise.reject(refusal));
+    await database.transaction(work).catch(ended.fire);
+    await expect(late[0]).rejects.toThrow(TransactionEndedError);
+    expect(warnings.join()).toContain('the message was discarded');
+  });
+
+  it('sends the messages of its last transaction before the application closes', async () => {
+    const errors: unknown[] = [];
+    const { app, database, template, topic } = await start({ observers: [{ sent: (report) => void errors.push(...report.errors) }] });
+    await database.transaction(() => template.sendBatch(topic, Array<number>(201).fill(1)));
+    await app.close();
+    expect(errors).toEqual(Array(201).fill(undefined));
+  });
+
   it('runs interceptors once, in the context of the caller, and keeps a batch in one queue', async () => {
     const tenant = new AsyncLocalStorage<string>();
     const intercept: SendInterceptor = ({ messages }, next) =>

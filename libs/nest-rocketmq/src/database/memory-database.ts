@@ -11,6 +11,7 @@ import { Destinations } from '../outbox/destinations.js';
 import { JoinedSends } from '../outbox/joined-sends.js';
 import type { OutboxLease, OutboxMessage, OutboxStore } from '../outbox/outbox-store.js';
 import { causeText } from '../stores/outage.js';
+import { CONNECTION_TIMEOUT_MS } from '../stores/transaction-runner.js';
 import { runEndHooks, type EndHook } from '../stores/transaction/end-hooks.js';
 import type { LoggedResult } from '../transactions/transaction-log.js';
 import { isKept, MemoryTransaction, type Level } from './memory-transaction.js';
@@ -182,7 +183,9 @@ export class MemoryDatabase implements IdempotencyStore, OutboxStore<unknown> {
       const { hooks = [], status } = transaction;
       transaction.hooks = undefined;
       const report = (text: string, error: unknown) => new Logger('RocketMQDatabaseModule').error(`${text}: ${causeText(error)}`);
-      await this.outside(() => runEndHooks(hooks, status === 'committed', report));
+      await this.outside(() =>
+        runEndHooks(hooks, status === 'committed', { clock: this.clock, waitMaxMs: CONNECTION_TIMEOUT_MS, onError: report }),
+      );
     }
   }
 

@@ -30,6 +30,8 @@ const BYPASS =
   "Set defaults: '0.6' in RocketMQModule to send it through the outbox, or wrap the send in database.outside() if it has to leave at once";
 const NO_HANDLE =
   'read the recallHandle of a message that waits in the outbox, and therefore has none. Send the message in database.afterCommit() if you need to recall it';
+const DISCARDED =
+  'sent a message after its transaction had failed, so the message was discarded. To send from an exception filter or a background task, use database.outside()';
 const REMEDY = 'send the message in database.afterCommit(), or in database.outside() if it has to leave at once';
 
 /** Drizzle and TypeORM wrap the error of a statement. */
@@ -69,6 +71,7 @@ export class JoinedSends implements SendScope {
   join<T>(sender: RocketMQConnection, joined: (store: StoreMessages) => Promise<T>, alone: () => Promise<T>): Promise<T> {
     const { managed, currentForSends } = this.transactions;
     const turn = (this.turns += 1);
+    if (managed?.status === 'failed') this.warn(DISCARDED);
     const write = async () => {
       managed?.assertOpen();
       if (!this.destinations.reaches(sender))

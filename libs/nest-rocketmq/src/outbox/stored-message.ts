@@ -14,7 +14,7 @@ const wireText = (value: string | number | bigint | boolean) => Buffer.from(Stri
 
 /** Turns a valid message into the fields of its row, which must survive JSON. */
 function storedMessage(message: OutgoingMessage, givenKey: string | undefined, nowMs: number): Omit<OutboxMessage, 'id'> {
-  const { topic, body, tags, keys, flag, priority, delayTimeLevel, delayMs } = message;
+  const { topic, body, tags, keys, flag, priority, delayTimeLevel, delaySec, delayMs = delaySec && delaySec * 1000 } = message;
   // The delay begins now, not when the relay sends the message.
   const dueAt = delayMs === undefined ? message.deliverAt : Math.min(nowMs + delayMs, Number.MAX_SAFE_INTEGER);
   const deliverAt = dueAt instanceof Date ? dueAt.getTime() : dueAt;

@@ -114,7 +114,8 @@ export function isOutage(thrown: unknown): boolean {
 /** Whether InnoDB has rolled the transaction back to resolve a deadlock. Prisma may replace the server's code with its own. */
 export const isInnoDbDeadlock = (thrown: unknown): boolean => failureOf(thrown).codes.some((code) => code === '1213' || code === 'P2034');
 
-const CONFLICT_CODES = ['40001', '40P01', '1213', '1020', 'P2034', 'TransactionWriteConflict'];
+/** MariaDB reports 1020 for a write to a row that its snapshot does not see, and 1467 for a deadlock on the auto-increment lock. */
+const CONFLICT_CODES = ['40001', '40P01', '1213', '1467', '1020', 'P2034', 'TransactionWriteConflict'];
 
 /** Whether the transaction was the victim of a deadlock or of a serialization failure, so that it may succeed if it runs again. */
 export const isConflict = (thrown: unknown): boolean => failureOf(thrown).codes.some((code) => CONFLICT_CODES.includes(code));

@@ -42,7 +42,7 @@ interface FailedRun<Won> {
 }
 
 type Work<Tx, T> = (transaction: ManagedTransaction<Tx>) => PromiseLike<T>;
-type Settings = Omit<Opening, 'opener' | 'onAbandoned'> & RunOptions;
+type Settings = Omit<Opening, 'opener' | 'onAbandoned' | 'isSuspended'> & RunOptions;
 
 export const CONNECTION_TIMEOUT_MS = 30_000;
 /** Consumers give up on a call after the same time. */
@@ -214,7 +214,7 @@ export class TransactionRunner<Tx> {
       new Promise((resolve) => {
         transaction.onEnd(resolve);
         transaction.abort(new TransactionEndedError('the application shut down before the listener finished'));
-      });
+      }).then(() => transaction.hooksDone);
     await Promise.all([...this.ofListeners].filter(({ isGuarded }) => isGuarded).map(abort));
   }
 
@@ -291,8 +291,8 @@ export class TransactionRunner<Tx> {
   ): Promise<T> {
     this.assertNotFailed();
     // Transactions that wait for a second slot while they hold one would wait for each other.
-    const isSuspended = this.owner.scope.getStore()?.isSuspended === true;
-    const settings = this.settingsOf(isSuspended ? { ...options, signal: undefined } : options);
+    const { isSuspended, isHook } = { ...this.owner.scope.getStore() };
+    const settings = this.settingsOf(isSuspended || isHook ? { ...options, signal: undefined } : options);
     const slots = isSuspended ? this.unlimited : this.slots;
     let sinceMs = this.clock.monotonic();
     for (let attempt = 1; ; attempt += 1) {
@@ -372,6 +372,7 @@ export class TransactionRunner<Tx> {
         transaction = new ManagedTransaction(opened, this.owner, {
           isApplication,
           isListener: settings.isListener,
+          isSuspended: slots === this.unlimited,
           isolationLevel,
           timeoutMs,
           timeoutError,

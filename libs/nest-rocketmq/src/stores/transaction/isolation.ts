@@ -29,11 +29,14 @@ function needsLockOf(holder: InnerTransaction, access: Access): boolean {
   return (!isInsert || holder.hasLock || holder.isStrict) && namesAny(holder.tables, access.text);
 }
 
+/** The local settings of one connection can be suspended for the statement of another, but two sets of them cannot overlap. */
+const needsSessionOf = (holder: InnerTransaction, { text }: Access) => holder.kind === 'ambient' || /^\s*SET\b|\bset_config\b/i.test(text);
+
 /** With savepoints, inner transactions run one after the other wherever the program allows it. */
 export function holdsBack(holder: InnerTransaction, access: Access, isIdle: boolean): boolean {
   const { member, isPlainRead } = access;
   if (runsInside(holder, access)) return !isIdle && awaitsRollback(holder, access);
-  if (holder.hasSettings && !member.isRoot) return true;
+  if (holder.hasSettings && needsSessionOf(holder, access)) return true;
   const isSingleRead = isPlainRead && member.inner === undefined;
   if (isSingleRead && !holder.isDirty) return false;
   if (!isIdle || waitsForEnd(holder, access)) return true;

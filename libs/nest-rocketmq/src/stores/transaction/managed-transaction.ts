@@ -38,6 +38,8 @@ export interface Opening extends DatabaseTransactionOptions {
   /** Whether the work is the application's, which may catch the error of a statement. */
   readonly isApplication: boolean;
   readonly isListener?: boolean | undefined;
+  /** Whether the caller has left another transaction, which keeps its slot while the hooks of this one run. */
+  readonly isSuspended: boolean;
   readonly timeoutMs: number;
   readonly timeoutError: () => Error;
   /** Called when the caller must no longer wait for the adapter. */
@@ -340,7 +342,8 @@ export class ManagedTransaction<Tx> implements GuardedTransaction {
 
   private runHooks(hooks: readonly EndHook[]): Promise<void> {
     const { owner } = this;
-    const run = () => this.outside(() => runEndHooks(hooks, this.status === 'committed', (text, error) => owner.onError(text, error)));
+    const frame = { isHook: true, isSuspended: this.opening.isSuspended };
+    const run = () => owner.scope.run(frame, () => runEndHooks(hooks, this.status === 'committed', owner));
     return owner.adapter.guard?.suspend?.(run) ?? run();
   }
 

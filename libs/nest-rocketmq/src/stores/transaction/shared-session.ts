@@ -5,6 +5,7 @@ import type { InnerTransaction } from './inner-transaction.js';
 import type { InnerTransactions } from './inner-transactions.js';
 import type { ServerSession } from './server-session.js';
 import { affectsResults, callsOf, settingsOf, type Setting } from './session-effects.js';
+import { aftermathOf } from './statement-errors.js';
 import { takesLock } from './statement.js';
 import type { TransactionState } from './transaction-state.js';
 
@@ -63,10 +64,11 @@ export class SharedSession {
     return callsOf(this.server.dialect, access).some(({ name, key }) => name.includes('_lock') && isTaken(key));
   }
 
-  /** @throws TransactionEndedError */
-  assertOwnSettings({ member, own }: Access): void {
-    const isForeign = (holder: InnerTransaction) => holder.hasSettings && holder !== own && holder.kind !== 'ambient';
-    if (!member.isRoot && ((this.configuredBy ?? member) !== member || this.inners.holders.some(isForeign))) this.refuse('foreignSettings');
+  /** @param maySuspend whether the local settings of another connection can be suspended for this statement @throws TransactionEndedError */
+  assertOwnSettings(access: Access, maySuspend: boolean): void {
+    const { member } = access;
+    const isConfigured = !member.isRoot && (this.configuredBy ?? member) !== member;
+    if (isConfigured || (!maySuspend && !member.isRoot && this.foreignSettings(access) !== undefined)) this.refuse('foreignSettings');
   }
 
   /**
@@ -77,8 +79,9 @@ export class SharedSession {
   async prepare(access: Access, owner: InnerTransaction | undefined): Promise<void> {
     const { dialect } = this.server;
     const calls = callsOf(dialect, access);
-    this.assertOwnSettings(access);
-    for (const setting of settingsOf(dialect, access, calls)) await this.beforeSetting(setting, access.member, owner);
+    const settings = settingsOf(dialect, access, calls);
+    this.assertOwnSettings(access, settings.length === 0);
+    for (const setting of settings) await this.beforeSetting(setting, access.member, owner);
     for (const { name, key } of calls) await this.beforeCall(name, key, access);
     this.lastSender = access.member;
     if (/^(INSERT|REPLACE)\b|\bLAST_INSERT_ID\([^)]/.test(access.head)) (this.lastInserter = access.member).hasInserted = true;
@@ -90,8 +93,11 @@ export class SharedSession {
     return this.identity.size === 0 || text.startsWith(OWN_STATEMENT) ? text : MODULE_STATEMENT + text;
   }
 
-  send<T>({ text }: Access, send: () => PromiseLike<T>): PromiseLike<T> {
-    return text.startsWith(MODULE_STATEMENT) ? this.withOriginalIdentity(send) : send();
+  /** Sends a statement with the settings that its own connection would have had. */
+  send<T>(access: Access, send: () => PromiseLike<T>): PromiseLike<T> {
+    const { text, kind } = access;
+    const settings = text.startsWith(MODULE_STATEMENT) ? this.identity : this.foreignSettings(access);
+    return settings === undefined || (kind !== 'read' && kind !== 'write') ? send() : this.withSettings(settings, send);
   }
 
   /** What a connection leaves behind at its release would also reach the next user of the pool. */
@@ -100,14 +106,22 @@ export class SharedSession {
     for (const [key, lock] of this.locks) if (lock.member === member) this.locks.delete(key);
   }
 
-  /** After an error, the rollback restores the settings. */
-  private async withOriginalIdentity<T>(send: () => PromiseLike<T>): Promise<T> {
-    const { server, identity } = this;
+  /** The earlier values of the local settings that another connection's inner transaction has changed. */
+  private foreignSettings({ own }: Access): InnerTransaction['settings'] | undefined {
+    return this.inners.holders.find((holder) => holder.hasSettings && holder !== own && holder.kind !== 'ambient')?.settings;
+  }
+
+  private async withSettings<T>(settings: InnerTransaction['settings'], send: () => PromiseLike<T>): Promise<T> {
+    const { server, state } = this;
     const current = new Map<string, string | null>();
-    for (const name of IDENTITY.toReversed()) if (identity.has(name)) current.set(name, await server.readSetting(name));
-    await server.restoreSettings(identity);
-    const result = await send();
-    await server.restoreSettings(current);
+    for (const name of [...settings.keys()].reverse()) current.set(name, await server.readSetting(name));
+    await state.orFail(server.restoreSettings(settings));
+    const result = await send().then(undefined, async (error: unknown) => {
+      // If the server has aborted the transaction, the rollback that must follow restores the settings.
+      if (aftermathOf(error) !== 'unknown') await server.restoreSettings(current).catch(() => undefined);
+      throw error;
+    });
+    await state.orFail(server.restoreSettings(current));
     return result;
   }
 

@@ -68,7 +68,7 @@ export class StatementExecutor {
     state.assertOpen();
     this.needsCheck = true;
     if (!hasSavepoints) return;
-    session.assertOwnSettings(access);
+    session.assertOwnSettings(access, false);
     if (!/^(INSERT|UPDATE|DELETE)\b|\bFROM\s+STDIN\b/i.test(access.text.trimStart())) return;
     if (access.own !== undefined && access.own.savepoint === undefined) access.own.hasUnprotectedWrite = true;
     inners.recordWrite(access);

@@ -297,6 +297,7 @@ describe.each(['postgres', 'mysql'] as const)('the statement gate on %s', (diale
     };
     await runner.run(async () => {
       await runner.afterCommit(() => Promise.reject(new Error('the cache is down')));
+      await runner.afterCommit(() => new Promise(() => undefined));
       await runner.runOrJoin(inner, {}).catch(String);
       await runner.afterCommit(log('notified'));
     });

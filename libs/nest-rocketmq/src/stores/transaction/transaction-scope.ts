@@ -11,6 +11,8 @@ export interface Frame<Transaction = unknown> {
   readonly isSavepoint?: boolean;
   /** Whether the code has left a transaction that still holds its slot. */
   readonly isSuspended?: boolean;
+  /** Whether the code is a hook, which must be able to open a transaction even after its listener has timed out. */
+  readonly isHook?: boolean;
   /** Whether `database.transaction` has joined a transaction that the application opened with a `@Transactional()` method. */
   readonly isAdopted?: boolean;
   /** The sends that such a call waits for, because its work may not await them. */

@@ -78,6 +78,18 @@ export function innerTransactionsOfTypeOrm(world: World, rival: () => Library): 
       await expect(database.transaction(work)).rejects.toMatchObject({ cause: { name: 'JoinRefusedError' } });
     });
 
+    itOn('postgres', 'hides its local settings from the statements of other connections, even from failing ones', async () => {
+      const { database } = await start(RECOMMENDED);
+      const read = `SELECT current_setting('app.tenant', true) AS tenant`;
+      const work = () =>
+        source().transaction(async (manager) => {
+          await manager.query(`SELECT set_config($1, 'acme', true)`, ['app.tenant']);
+          await expect(source().query('SELECT 1 / 0')).rejects.toThrow('division');
+          return [await source().query<unknown>(read), await manager.query<unknown>(read)].flat();
+        });
+      expect(await database.transaction(work)).toEqual([{ tenant: '' }, { tenant: 'acme' }]);
+    });
+
     itOn('postgres', 'holds a session lock until the real commit', async () => {
       const { database } = await start(RECOMMENDED);
       const isFree = async () => (await select<{ free: boolean }>(rival(), 'SELECT pg_try_advisory_xact_lock(7) AS free'))[0]?.free;

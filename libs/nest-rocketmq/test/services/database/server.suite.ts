@@ -127,8 +127,9 @@ export function describeServer(dialect: DatabaseDialect, start: () => Promise<Da
   describe('races and faults', () => {
     const world = new World(dialect, () => driver(dialect, server.url));
     for (const races of [checkRaces, keyRaces, relayRaces, sharedOutbox]) races(world);
-    if (isWide || dialect === 'postgres') outboxLimits(world);
-    if (isWide || dialect === 'mysql') outboxFailures(world);
+    const runsOn = (inCi: typeof dialect) => isWide || dialect === inCi;
+    if (runsOn('postgres')) outboxLimits(world);
+    if (runsOn('mysql')) outboxFailures(world);
     if (isWide) outboxVolumes(world);
     // These wait for real timeouts, which are longest with MySQL.
     if (isWide || dialect === 'postgres') {

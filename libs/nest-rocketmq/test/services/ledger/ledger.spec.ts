@@ -6,7 +6,7 @@ const longRuns = [
   ['mysql', 'ledger-child'],
   ['postgres', 'ledger-typeorm-child'],
 ] as const;
-const runs = [['mysql', 'ledger-typeorm-child'] as const, ...ifLong(...longRuns)];
+const runs = [['mysql', 'ledger-typeorm-child'] as const, ...ifLong<(typeof longRuns)[number]>(...longRuns)];
 
 it.concurrent.each(runs)(
   'books each transfer once and in order under faults, on %s with %s',
