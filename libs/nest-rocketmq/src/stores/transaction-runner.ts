@@ -47,6 +47,7 @@ type Settings = Omit<Opening, 'opener' | 'onAbandoned' | 'isSuspended'> & RunOpt
 export const CONNECTION_TIMEOUT_MS = 30_000;
 /** Consumers give up on a call after the same time. */
 export const TRANSACTION_TIMEOUT_MS = 15 * 60_000;
+const PROBE_MS = 1000;
 const BEGIN_ATTEMPTS = 5;
 
 const ignore = () => undefined;
@@ -225,12 +226,17 @@ export class TransactionRunner<Tx> {
     failure?: { readonly error: unknown },
   ): Promise<void> | undefined {
     if (share === undefined) return undefined;
+    if (failure === undefined && transaction?.hasClaim === true) share.needsSerializable ??= false;
     if (failure === undefined) return void share.recordCommit();
     if (!isConflict(transaction?.failure ?? failure.error) || this.shutdownAtMs !== -Infinity) return undefined;
+    return this.slots.withhold(share, this.pause(share.recordConflict(this.slots.limit)));
+  }
+
+  private pause(durationMs: number): Promise<void> {
     const pause = new AbortController();
     const end = () => void this.pauses.delete(pause);
     this.pauses.add(pause);
-    return this.slots.withhold(share, sleep(this.clock, share.recordConflict(this.slots.limit), pause.signal).then(end, end));
+    return sleep(this.clock, durationMs, pause.signal).then(end, end);
   }
 
   private trackListener(transaction: ManagedTransaction<Tx>): void {
@@ -327,15 +333,18 @@ export class TransactionRunner<Tx> {
 
   /**
    * At MySQL's default level, all reads of a listener would share the snapshot of the first one, although each saw the latest commit before it
-   * joined. READ COMMITTED has no gap locks, on which other correct code relies, so it applies only where the application has chosen it.
+   * joined. READ COMMITTED has no gap locks, on which other correct code relies, and at SERIALIZABLE every read blocks writers. So a listener
+   * begins at SERIALIZABLE, and moves to READ COMMITTED for as long as its statements allow.
    */
-  private defaultLevel({ isListener }: RunOptions): IsolationLevel | undefined {
-    return this.owner.isRecommended && isListener === true && sharesSnapshot(this.owner) ? 'SERIALIZABLE' : undefined;
+  private defaultLevel({ isListener, share }: RunOptions): Pick<Settings, 'isolationLevel' | 'onStrictCode'> {
+    if (!this.owner.isRecommended || isListener !== true || !sharesSnapshot(this.owner)) return {};
+    if (share !== undefined && share.probe === undefined) void this.slots.probe(share, this.pause(PROBE_MS));
+    return { isolationLevel: 'SERIALIZABLE', onStrictCode: share && (() => (share.needsSerializable = true)) };
   }
 
   private settingsOf(options: RunOptions): Settings {
     const { transactionTimeoutMs = TRANSACTION_TIMEOUT_MS } = this.options;
-    const { timeoutMs = transactionTimeoutMs, isolationLevel = this.options.isolationLevel ?? this.defaultLevel(options) } = options;
+    const { timeoutMs = transactionTimeoutMs, isolationLevel = this.options.isolationLevel } = options;
     const timeoutError = () =>
       new TransactionEndedError(`the transaction did not finish within ${timeoutMs} ms. Raise transactionTimeoutMs if it needs more time`);
     return {
@@ -343,14 +352,15 @@ export class TransactionRunner<Tx> {
       isListener: options.isListener === true,
       share: options.share,
       isApplication: true,
-      isolationLevel,
+      ...(isolationLevel === undefined ? this.defaultLevel(options) : { isolationLevel }),
       timeoutMs,
       timeoutError,
     };
   }
 
   private open<T>(slots: TransactionSlots, settings: Settings, work: Work<Tx, T>, sinceMs?: number): Promise<T> {
-    const { signal, isolationLevel, timeoutMs, timeoutError, isApplication } = settings;
+    const { signal, timeoutMs, onStrictCode, share } = settings;
+    let { isolationLevel } = settings;
     return new Promise((resolve, rejectWith) => {
       // The error of the work is passed on, whatever its type.
       const reject: (error: unknown) => void = rejectWith;
@@ -370,12 +380,9 @@ export class TransactionRunner<Tx> {
         // An adapter may run the work again, for example after a serialization failure.
         transaction?.close({ error: new Error('the database adapter abandoned this transaction and is retrying it') });
         transaction = new ManagedTransaction(opened, this.owner, {
-          isApplication,
-          isListener: settings.isListener,
+          ...settings,
           isSuspended: slots === this.unlimited,
           isolationLevel,
-          timeoutMs,
-          timeoutError,
           opener,
           onAbandoned,
         });
@@ -391,7 +398,10 @@ export class TransactionRunner<Tx> {
       };
       const afterHooks = (settle: () => void) => void (transaction?.hooksDone?.then(settle) ?? settle());
       wait.admitted
-        .then(() => this.owner.scope.run(opener, () => this.adapter.transaction(begin, { isolationLevel, timeoutMs })))
+        .then(() => {
+if (onStrictCode !== undefined && share?.needsSerializable === false) isolationLevel = 'READ COMMITTED';
+return this.owner.scope.run(opener, () => this.adapter.transaction(begin, { isolationLevel, timeoutMs }));
+})
         .then(
           (result) => {
             // An adapter that hides the failure of the work has not committed it.

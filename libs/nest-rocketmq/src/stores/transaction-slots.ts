@@ -55,6 +55,13 @@ export class TransactionSlots {
     this.admitWaiting();
   }
 
+  async probe(share: ListenerShare, pause: Promise<void>): Promise<void> {
+    share.probe = 'running';
+    await pause;
+    share.probe = 'over';
+    this.admitWaiting();
+  }
+
   /** Any call may turn out to be slow, so the last slots are kept for requests, and for listeners that have none. */
   private mayGrow(share: ListenerShare): boolean {
     return !share.isFull && (share.open === 0 || this.openInShares < Math.min(this.limit - 2, Math.ceil(this.limit * 0.75)));

@@ -59,7 +59,7 @@ function driverOf(kind: string, pool: object): Driver | undefined {
   if (hasMethods(pool, 'getConnection'))
     return { guard: (client, root) => promiseConnection(pool, client, root), intercept: interceptMySqlPool };
   if ('totalCount' in pool)
-    return { guard: (client, root) => viewed(pgConnection(client as PgDriverClient), root), intercept: interceptPgPool };
+    return { guard: (client, root) => viewed(pgConnection(client as PgDriverClient, pool), root), intercept: interceptPgPool };
   return undefined;
 }
 

@@ -35,7 +35,7 @@ function emitting(events: EventEmitter): Callback {
   };
 }
 
-function viewOf(connection: MySqlDriverConnection, participant: Participant): MySqlDriverConnection {
+function viewOf(connection: MySqlDriverConnection, participant: Participant, pool: MySqlDriverPool | undefined): MySqlDriverConnection {
   const guarded =
     (name: 'query' | 'execute') =>
     (...given: unknown[]) => {
@@ -44,11 +44,11 @@ function viewOf(connection: MySqlDriverConnection, participant: Participant): My
       if (!hasCallback && /^[\s(]*(SELECT|WITH)\b/i.test(text)) return participant.stream(text, () => connection[name](...given));
       const events = new EventEmitter();
       const [args, done] = hasCallback ? [given.slice(0, -1), given.at(-1) as Callback] : [given, emitting(events)];
-      const send = () =>
+      const sendOn = (target: MySqlDriverConnection | MySqlDriverPool) => () =>
         new Promise<unknown[]>((resolve, reject) => {
-          connection[name](...args, (error: Error | null, ...results: unknown[]) => (error ? reject(error) : resolve(results)));
+          target[name](...args, (error: Error | null, ...results: unknown[]) => (error ? reject(error) : resolve(results)));
         });
-      participant.run(text, send).then((results = NO_RESULT) => done(null, ...results), done);
+      participant.run(text, sendOn(connection), { sendAside: pool && sendOn(pool) }).then((results = NO_RESULT) => done(null, ...results), done);
       return events;
     };
   const execute = guarded('execute');
@@ -76,9 +76,9 @@ function viewOf(connection: MySqlDriverConnection, participant: Participant): My
 }
 
 /** @param query runs a statement on another connection to the same server */
-export function mysqlConnection(connection: MySqlDriverConnection, query: (text: string) => PromiseLike<unknown>): GuardedConnection {
+export function mysqlConnection(connection: MySqlDriverConnection, pool: unknown, query: (text: string) => PromiseLike<unknown>): GuardedConnection {
   return {
-    view: (participant) => viewOf(connection, participant),
+    view: (participant) => viewOf(connection, participant, pool as MySqlDriverPool | undefined),
     interrupt: () => query(`KILL QUERY ${Number(connection.threadId)}`),
     discard: () => {
       connection.destroy();
@@ -95,7 +95,7 @@ export function mysqlConnection(connection: MySqlDriverConnection, query: (text:
 export function promiseConnection(pool: object, given: unknown, root: Participant) {
   const { connection: inner } = Object(given) as { connection?: MySqlDriverConnection };
   if (inner === undefined || !hasMethods(inner, 'promise', 'destroy')) return undefined;
-  const connection = mysqlConnection(inner, (text) => new Promise((resolve) => (pool as MySqlDriverPool).query(text, resolve)));
+  const connection = mysqlConnection(inner, pool, (text) => new Promise((resolve) => (pool as MySqlDriverPool).query(text, resolve)));
   // The same as `promise()`, which looks its class up with `require` each time.
   const { constructor: Wrapper, Promise: Implementation } = given as { constructor: unknown; Promise?: unknown };
   return { client: Reflect.construct(Wrapper as ObjectConstructor, [connection.view(root), Implementation]) as unknown, connection };

@@ -70,9 +70,9 @@ const orEmpty = (result: unknown) => result ?? { rows: [], rowCount: null, field
 const valuesOf = ([statement, values]: unknown[]) => values ?? (Object(statement) as { values?: unknown }).values;
 const streamTextOf = (stream: unknown) => textOf((stream as { cursor?: unknown }).cursor ?? stream);
 
-function viewOf(client: PgDriverClient, participant: Participant): PgDriverClient {
+function viewOf(client: PgDriverClient, participant: Participant, pool: PgDriverPool | undefined): PgDriverClient {
   const run = (args: unknown[]) =>
-    participant.run(textOf(args[0]), () => client.query(...args) as Promise<unknown>, valuesOf(args)).then(orEmpty);
+    participant.run(textOf(args[0]), () => client.query(...args) as Promise<unknown>, { values: valuesOf(args), sendAside: pool && (() => pool.query(...args) as Promise<unknown>) }).then(orEmpty);
   const release = (error?: unknown) => (participant.release() ? client.release(error) : undefined);
   return overlay(client, {
     // Cursors and streams submit themselves.
@@ -95,9 +95,9 @@ async function cancel({ connection, host, port, processID, secretKey }: PgDriver
   await EventEmitter.once(wire, 'end', { signal: AbortSignal.timeout(CANCEL_TIMEOUT_MS) }).finally(() => wire.stream.destroy());
 }
 
-export function pgConnection(client: PgDriverClient): GuardedConnection {
+export function pgConnection(client: PgDriverClient, pool: unknown): GuardedConnection {
   return {
-    view: (participant) => viewOf(client, participant),
+    view: (participant) => viewOf(client, participant, pool as PgDriverPool | undefined),
     interrupt: () => cancel(client),
     discard: () => {
       // The pool removes a client that is ending. A silent server would never complete that end.
@@ -172,7 +172,7 @@ export function pgAdapter<Client extends PgClient>(pool: PgPool<Client>): Databa
     guard: {
       protect: (client, { root }) => {
         if (!hasMethods(client, 'query', 'end')) return undefined;
-        const connection = pgConnection(client as unknown as PgDriverClient);
+        const connection = pgConnection(client as unknown as PgDriverClient, pool);
         return { client: connection.view(root) as Client, connection };
       },
       isOrdinaryClient: (client) => Object.is(client, pool),

@@ -16,11 +16,11 @@ const NO_RESULT = { rows: [], fields: [], affectedRows: 0 };
 
 function viewOf(opened: PgliteQueries, participant: Participant): PgliteQueries {
   const query: PgliteQueries['query'] = async (text, ...args) =>
-    (await participant.run(text, () => opened.query(text, ...args), args[0])) ?? NO_RESULT;
+    (await participant.run(text, () => opened.query(text, ...args), { values: args[0] })) ?? NO_RESULT;
   const guarded: PgliteQueries & { rollback(): Promise<unknown> } = {
     query,
     exec: async (text, ...args) => (await participant.run(text, () => opened.exec(text, ...args))) ?? [NO_RESULT],
-    sql: async (texts, ...args) => (await participant.run(withPlaceholders(texts), () => opened.sql(texts, ...args), args)) ?? NO_RESULT,
+    sql: async (texts, ...args) => (await participant.run(withPlaceholders(texts), () => opened.sql(texts, ...args), { values: args })) ?? NO_RESULT,
     rollback: () => query('ROLLBACK'),
   };
   return { ...opened, ...guarded };

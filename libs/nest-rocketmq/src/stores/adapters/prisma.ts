@@ -4,7 +4,7 @@ import { TransactionEndedError } from '../../errors.js';
 import { rowsOf, type DatabaseAdapter, type DatabaseDialect } from '../database-adapter.js';
 import { OWN_STATEMENT, type FindTransaction, type GuardedTransaction, type Participant, type Protected } from '../transaction/guard.js';
 import { NESTED_ROLLBACK } from '../transaction/inner-transactions.js';
-import { isolationLevelIn, type IsolationLevel } from '../transaction/statement.js';
+import { ANY_TABLE, isolationLevelIn, type IsolationLevel } from '../transaction/statement.js';
 import { hasMethods, override, withPlaceholders } from './pools.js';
 import { engineSavepoints, runNested, type Engine } from './prisma-savepoint.js';
 
@@ -64,12 +64,18 @@ const prismaLevel = (level: IsolationLevel) => level.toLowerCase().replace(/(?:^
 const levelOf = ({ options }: Batch | Interactive) => isolationLevelIn(String(options?.isolationLevel));
 const optionsFor = (level: IsolationLevel) => ({ isolationLevel: prismaLevel(level) });
 
-const verbOf = (action: string) =>
-  /^(find|count|aggregate|groupBy)/.test(action) ? 'SELECT FROM' : action.startsWith('create') ? 'INSERT INTO' : 'UPDATE';
+/** The statements of a model's operation are not known yet, so this outline stands for them. */
+function outlineOf(root: Client, { action, model = '' }: Request): string {
+  const { dbName, fields = [] } = root._runtimeDataModel.models[model] ?? {};
+  const table = dbName ?? model;
+  const hasRelations = fields.some(({ kind }) => kind === 'object');
+  if (/^(find|count|aggregate|groupBy)/.test(action)) return `SELECT FROM ${table}${hasRelations ? ` JOIN ${ANY_TABLE}` : ''}`;
+  return action.startsWith('create') ? `INSERT INTO ${table}` : `UPDATE ${table}${action.includes('Many') ? '' : ' WHERE id = ?'}`;
+}
 
-/** The text and values of a raw statement. The statements of other operations are not known yet, so a verb and a table stand for them. */
-function statementOf(root: Client, { action, args, model = '' }: Request): readonly [text: string, values?: unknown] {
-  if (!/^(query|execute)Raw$/.test(action)) return [`${verbOf(action)} ${root._runtimeDataModel.models[model]?.dbName ?? model}`];
+function statementOf(root: Client, request: Request): readonly [text: string, values?: unknown] {
+  const { action, args } = request;
+  if (!/^(query|execute)Raw$/.test(action)) return [outlineOf(root, request)];
   const [first, ...given] = Array.isArray(args) ? (args as unknown[]) : [args];
   if (Array.isArray(first)) return [withPlaceholders(first as string[]), given];
   const { sql = first, text = sql, values = given } = Object(first) as Record<string, unknown>;
@@ -90,7 +96,8 @@ function interceptRequests(root: Client, open: OpenTransactions, find: FindTrans
     const run = async (view: View) => {
       if (view.isRolledBack === true) throw new TransactionEndedError(NESTED_ROLLBACK);
       const [text, values] = statementOf(root, request);
-      const sent = await view.participant.run(text, async () => [await execute.call(this, { ...request, transaction: view })], values);
+      const sendIn = (transaction: Handle | undefined) => async () => [await execute.call(this, { ...request, transaction })];
+      const sent = await view.participant.run(text, sendIn(view), { values, sendAside: sendIn(undefined) });
       return sent === undefined ? (action === 'queryRaw' ? [] : 0) : sent[0];
     };
     const own = open.get(given?.id);

@@ -44,7 +44,7 @@ interface Source {
   readonly options?: TypeOrmOptions;
   readonly manager: Transactions;
   readonly subscribers: readonly unknown[];
-  readonly driver?: { readonly master?: unknown };
+  readonly driver?: { readonly master?: unknown; readonly pool?: unknown };
   defaultReplicationModeForReads?: () => string;
   createQueryRunner: (mode?: string) => QueryRunner;
   transaction<T>(...args: unknown[]): Promise<T>;
@@ -83,8 +83,8 @@ async function protect<Manager>(
   if (runner === undefined || !hasMethods(runner, 'connect', 'release')) return undefined;
   const driven = await runner.connect();
   const connection = hasMethods(driven, 'beginTransaction')
-    ? mysqlConnection(driven as MySqlDriverConnection, (text) => queryAlone(source, text))
-    : pgConnection(driven as PgDriverClient);
+    ? mysqlConnection(driven as MySqlDriverConnection, source.driver?.pool, (text) => queryAlone(source, text))
+    : pgConnection(driven as PgDriverClient, source.driver?.master);
   const view = Promise.resolve(connection.view(transaction.root));
   const release = runner.release.bind(runner);
   runner.connect = () => view;

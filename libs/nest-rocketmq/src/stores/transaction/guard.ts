@@ -1,13 +1,19 @@
 // What the adapters of this package know about their libraries beyond `DatabaseAdapter`. With it, a ManagedTransaction sees every statement.
 import type { IsolationLevel } from './statement.js';
 
+export interface StatementDetails<T> {
+  readonly values?: unknown;
+  /** Sends the statement on another connection of the pool. */
+  readonly sendAside?: (() => PromiseLike<T>) | undefined;
+}
+
 /** One user of a transaction's connection: the transaction object itself, or a connection that joined code has asked the pool for. */
 export interface Participant {
   /**
    * Runs a statement in its turn, unless the transaction has failed or ended.
    * @returns undefined for a statement that was not sent, such as the BEGIN of a joined transaction
    */
-  run<T>(text: string, send: () => PromiseLike<T>, values?: unknown): Promise<T | undefined>;
+  run<T>(text: string, send: () => PromiseLike<T>, details?: StatementDetails<T>): Promise<T | undefined>;
   /** Sends a statement at once, because its result is a stream or a cursor. @throws TransactionEndedError */
   stream<T>(text: string, send: () => T): T;
   /**
@@ -99,6 +105,9 @@ export interface Guard<Tx> {
 
 /** Begins the statements with which a transaction examines itself. They run while another statement has the turn, so they must not wait for theirs. */
 export const OWN_STATEMENT = '/* nest-rocketmq */ ';
+
+/** Ends the statements on the module's own tables, to which the rules for the application's code do not apply. */
+export const MODULE_STATEMENT = ' /* nest-rocketmq */';
 
 export const SUPPORTED_LIBRARIES = 'TypeORM, Prisma, pg, mysql2, or drizzle with pg, mysql2 or PGlite';
 

@@ -28,8 +28,9 @@ export class InnerTransaction {
   waiting = 0;
   /** The tables in which it would hold row locks. */
   readonly tables = new Set<string>();
-  /** The tables into which it has inserted rows. */
+  /** The tables into which it has inserted rows, and those in which it has changed or deleted rows. */
   readonly inserted = new Set<string>();
+  readonly updated = new Set<string>();
   /** Whether another connection has run a statement that its locks might have kept waiting. */
   isOvertaken = false;
   /** The earlier values of its local settings. */

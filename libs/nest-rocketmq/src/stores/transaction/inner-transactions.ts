@@ -10,8 +10,8 @@ import type { TransactionState } from './transaction-state.js';
 const JOINED_ROLLBACK =
   'the application issued a rollback, either directly or in an inner transaction that had joined this one. To keep the outer transaction from failing, commit the inner transaction, or run it in database.outside()';
 const SHARED_ROLLBACK =
-  'the rollback of an inner transaction would also have undone a write, send or hook that does not belong to it. Write through the ' +
-  "inner transaction's own manager or connection, move the other work after its end, or open it with database.transaction()";
+  'the rollback of an inner transaction would also have undone a write, send or hook that does not belong to it. ' +
+  "If that work must persist, move it after the inner transaction's end. If it may be undone, use a transaction callback and write through its manager";
 const NO_SAVEPOINTS =
   'an inner transaction was rolled back, but this database client cannot set savepoints. Upgrade Prisma, or let the error fail the whole transaction';
 const STREAM_ROLLBACK =

@@ -3,10 +3,10 @@ import { JoinRefusedError, TransactionEndedError } from '../../errors.js';
 import { isPromise } from '../../is-promise.js';
 import type { DatabaseAdapter, Query, DatabaseTransactionOptions } from '../database-adapter.js';
 import type { Claim, CommitSteps } from '../dialect.js';
-import { causeText } from '../outage.js';
+import { causeText, isConflict } from '../outage.js';
 import { within } from '../within.js';
 import { runEndHooks, type EndHook } from './end-hooks.js';
-import type { GuardedConnection, GuardedTransaction, Participant, Protected, SavepointDriver } from './guard.js';
+import { MODULE_STATEMENT, OWN_STATEMENT, type GuardedConnection, type GuardedTransaction, type Participant, type Protected, type SavepointDriver } from './guard.js';
 import { InnerTransaction, ownerAt, type InnerKind } from './inner-transaction.js';
 import { InnerTransactions } from './inner-transactions.js';
 import { ServerSession } from './server-session.js';
@@ -40,6 +40,8 @@ export interface Opening extends DatabaseTransactionOptions {
   readonly isListener?: boolean | undefined;
   /** Whether the caller has left another transaction, which keeps its slot while the hooks of this one run. */
   readonly isSuspended: boolean;
+  /** Set when the module has chosen the isolation level. It is called when the work turns out to need more than READ COMMITTED. */
+  readonly onStrictCode?: (() => void) | undefined;
   readonly timeoutMs: number;
   readonly timeoutError: () => Error;
   /** Called when the caller must no longer wait for the adapter. */
@@ -93,7 +95,7 @@ export class ManagedTransaction<Tx> implements GuardedTransaction {
     const { adapter, scope, clock, waitMaxMs } = owner;
     const { isolationLevel = adapter.guard?.isolationLevel, opener, isApplication, isListener = false } = opening;
     const hasSavepoints = (this.hasSavepoints = owner.isRecommended && isApplication && adapter.guard !== undefined);
-    const server = (this.server = new ServerSession(adapter.dialect, this.query, isolationLevel));
+    const server = (this.server = new ServerSession(adapter.dialect, this.query, isolationLevel, opening.onStrictCode));
     const inners = (this.inners = new InnerTransactions(state, server, hasSavepoints));
     const session = (this.session = new SharedSession(state, server, inners));
     const [discard, watchStall] = [() => this.discard(), () => this.watchStall()];
@@ -128,6 +130,11 @@ export class ManagedTransaction<Tx> implements GuardedTransaction {
     return this.server.savepoints;
   }
 
+  /** False for a duplicate, whose listener was not called. */
+  get hasClaim(): boolean {
+    return this.claim !== undefined;
+  }
+
   get hasEnded(): boolean {
     return this.state.isClosed;
   }
@@ -143,7 +150,7 @@ export class ManagedTransaction<Tx> implements GuardedTransaction {
 
   readonly query: Query = (text, values = []) => {
     if (!this.isGuarded && (this.isAborted || this.state.hasLeftWork)) return Promise.reject(this.state.refusal());
-    return this.owner.adapter.query(this.client, this.session.forModule(text), values);
+    return this.owner.adapter.query(this.client, this.hasSavepoints && !text.startsWith(OWN_STATEMENT) ? text + MODULE_STATEMENT : text, values);
   };
 
   /** The work for the adapter: it commits if this resolves, and rolls back if this rejects. */
@@ -257,8 +264,7 @@ export class ManagedTransaction<Tx> implements GuardedTransaction {
       this.assertOpen();
       return result;
     } catch (error) {
-      // After the work has returned, no caller is left to handle the error.
-      if (!this.hasSavepoints || !this.isGuarded || (state.hasReturned && inner.parent?.isUndone !== true)) this.fail(error);
+      if (!this.hasSavepoints || !this.isGuarded || (this.gate.executor.isUnattended && inner.parent?.isUndone !== true)) this.fail(error);
       throw error;
     } finally {
       unhold();
@@ -269,7 +275,10 @@ export class ManagedTransaction<Tx> implements GuardedTransaction {
     const { scope } = this.owner;
     const parent = scope.getStore();
     const run = async () => {
-      if (isolationLevel !== undefined) await this.server.assertIsolation(isolationLevel);
+      if (isolationLevel !== undefined) await this.server.assertIsolation(isolationLevel).catch((error: unknown) => {
+if (isConflict(error)) this.fail(error);
+throw error;
+});
       return work();
     };
     // The transaction object also works in `outside`, whose other statements must stay outside.
@@ -307,7 +316,7 @@ export class ManagedTransaction<Tx> implements GuardedTransaction {
     let isUndone = false;
     const undo = () => void (isUndone = true);
     const added = this.afterCompletion((isCommitted) => (isCommitted && !isUndone ? work() : undefined));
-    if (this.state.isOpen) await this.root.run('UPDATE', () => Promise.resolve(this.inners.savepoints.onRollback(undo))).catch(undo);
+    if (this.state.isOpen) await this.root.run(`UPDATE${MODULE_STATEMENT}`, () => Promise.resolve(this.inners.savepoints.onRollback(undo))).catch(undo);
     await added;
   }
 

@@ -3,6 +3,7 @@ import { JoinRefusedError } from '../../errors.js';
 import { rowsOf, type DatabaseDialect, type Query } from '../database-adapter.js';
 import { causeText, isConflict } from '../outage.js';
 import { OWN_STATEMENT, type SavepointDriver } from './guard.js';
+import { NeedsSerializableError } from './level-need.js';
 import { ISOLATION_LEVELS, isolationLevelIn, isStrict, type IsolationLevel } from './statement.js';
 
 const ISOLATION_SETTING = {
@@ -36,6 +37,7 @@ export class ServerSession {
     readonly dialect: DatabaseDialect,
     private readonly query: Query,
     private isolationLevel: IsolationLevel | undefined,
+    readonly onStrictCode?: () => void,
   ) {}
 
   /** A savepoint lasts only inside a transaction that can still commit. */
@@ -106,7 +108,9 @@ export class ServerSession {
     // PostgreSQL has no level below READ COMMITTED.
     if (wanted === undefined || (this.dialect === 'postgres' && !isStrict(wanted))) return;
     const actual = await this.isolation();
+    if (isStrict(wanted)) this.onStrictCode?.();
     if (ISOLATION_LEVELS.indexOf(actual) >= ISOLATION_LEVELS.indexOf(wanted)) return;
+    if (this.onStrictCode !== undefined) throw new NeedsSerializableError();
     throw new InvalidInput(
       'isolationLevel',
       `a transaction with the isolation level ${wanted} cannot join one that runs at ${actual}. ` +

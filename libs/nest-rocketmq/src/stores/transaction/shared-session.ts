@@ -1,6 +1,6 @@
 import { isKeyLock } from '../mysql-locks.js';
 import type { Access, Member } from './access.js';
-import { OWN_STATEMENT } from './guard.js';
+import { MODULE_STATEMENT } from './guard.js';
 import type { InnerTransaction } from './inner-transaction.js';
 import type { InnerTransactions } from './inner-transactions.js';
 import type { ServerSession } from './server-session.js';
@@ -31,7 +31,6 @@ const REFUSALS = {
 
 /** These settings decide which table a name refers to, and who may write to it. */
 const IDENTITY = ['session_authorization', 'role', 'search_path'];
-const MODULE_STATEMENT = '/* nest-rocketmq table */ ';
 const SESSION_LOCK = /^pg_(try_)?advisory_lock/;
 const SINGLE_UNLOCK = /^\s*SELECT\s+pg_advisory_unlock(_shared)?\s*\([^;]*;?\s*$/i;
 
@@ -42,6 +41,8 @@ const SINGLE_UNLOCK = /^\s*SELECT\s+pg_advisory_unlock(_shared)?\s*\([^;]*;?\s*$
 export class SharedSession {
   /** Whether the connection can be closed after a failure, which is the only certain way to free its session locks. */
   canDiscard = false;
+  /** Whether the application has changed a setting of the session, which another connection would lack. */
+  isConfigured = false;
   private readonly locks = new Map<string, Access>();
   /** The participant whose session-level settings are in effect. */
   private configuredBy: Member | undefined;
@@ -67,8 +68,8 @@ export class SharedSession {
   /** @param maySuspend whether the local settings of another connection can be suspended for this statement @throws TransactionEndedError */
   assertOwnSettings(access: Access, maySuspend: boolean): void {
     const { member } = access;
-    const isConfigured = !member.isRoot && (this.configuredBy ?? member) !== member;
-    if (isConfigured || (!maySuspend && !member.isRoot && this.foreignSettings(access) !== undefined)) this.refuse('foreignSettings');
+    const isForeign = !member.isRoot && (this.configuredBy ?? member) !== member;
+    if (isForeign || (!maySuspend && !member.isRoot && this.foreignSettings(access) !== undefined)) this.refuse('foreignSettings');
   }
 
   /**
@@ -79,7 +80,8 @@ export class SharedSession {
   async prepare(access: Access, owner: InnerTransaction | undefined): Promise<void> {
     const { dialect } = this.server;
     const calls = callsOf(dialect, access);
-    const settings = settingsOf(dialect, access, calls);
+    const settings = access.text.endsWith(MODULE_STATEMENT) ? [] : settingsOf(dialect, access, calls);
+    this.isConfigured ||= settings.some(({ isLocal }) => !isLocal || owner === undefined);
     this.assertOwnSettings(access, settings.length === 0);
     for (const setting of settings) await this.beforeSetting(setting, access.member, owner);
     for (const { name, key } of calls) await this.beforeCall(name, key, access);
@@ -88,16 +90,11 @@ export class SharedSession {
     if (owner !== undefined) await (dialect === 'mysql' ? this.checkSnapshot(access, owner) : this.checkTemporaryTable(access));
   }
 
-  /** Marks a statement on the module's own tables, such as the insert for a send. */
-  forModule(text: string): string {
-    return this.identity.size === 0 || text.startsWith(OWN_STATEMENT) ? text : MODULE_STATEMENT + text;
-  }
-
   /** Sends a statement with the settings that its own connection would have had. */
   send<T>(access: Access, send: () => PromiseLike<T>): PromiseLike<T> {
     const { text, kind } = access;
-    const settings = text.startsWith(MODULE_STATEMENT) ? this.identity : this.foreignSettings(access);
-    return settings === undefined || (kind !== 'read' && kind !== 'write') ? send() : this.withSettings(settings, send);
+    const settings = text.endsWith(MODULE_STATEMENT) ? this.identity : this.foreignSettings(access);
+    return !settings?.size || (kind !== 'read' && kind !== 'write') ? send() : this.withSettings(settings, send);
   }
 
   /** What a connection leaves behind at its release would also reach the next user of the pool. */

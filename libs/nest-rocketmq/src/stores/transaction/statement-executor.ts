@@ -1,13 +1,17 @@
 import { TransactionEndedError } from '../../errors.js';
 import { causeText, isConflict } from '../outage.js';
 import type { Access } from './access.js';
+import { MODULE_STATEMENT } from './guard.js';
 import { InnerTransaction } from './inner-transaction.js';
 import { NESTED_ROLLBACK, type InnerTransactions } from './inner-transactions.js';
+import { namesAny } from './isolation.js';
+import { LevelNeed } from './level-need.js';
 import type { ServerSession } from './server-session.js';
 import type { SharedSession } from './shared-session.js';
 import { aftermathOf } from './statement-errors.js';
-import { callsFunction, changesSession, isolationLevelIn, savepointOf, type StatementKind } from './statement.js';
+import { callsFunction, changesSession, isolationLevelIn, savepointOf, takesLock, type StatementKind } from './statement.js';
 import type { TransactionState } from './transaction-state.js';
+import { UncommittedRows } from './uncommitted-rows.js';
 
 export interface ExecutorParts {
   readonly state: TransactionState;
@@ -28,6 +32,8 @@ const CONTROL: readonly StatementKind[] = ['begin', 'commit', 'rollback', 'chara
 const UNDOING: readonly StatementKind[] = ['rollback', 'rollback to'];
 const ACCESSING: readonly StatementKind[] = ['read', 'write', 'procedure'];
 const STATEMENT_SAVEPOINT = 'rocketmq_statement';
+const DIRTY_READ =
+  "a query on another connection would have seen the uncommitted changes of an inner transaction. Run it through that transaction's own manager or connection, or before the transaction";
 const ignore = () => undefined;
 
 /** The transaction object may set the characteristics of the real transaction, as far as the server still allows it. */
@@ -38,8 +44,19 @@ const isControl = ({ kind, head, member }: Access) =>
 export class StatementExecutor {
   /** Whether something has happened after which a COMMIT could succeed without committing the work. */
   needsCheck = false;
+  private readonly level = new LevelNeed();
+  private readonly uncommitted = new UncommittedRows();
 
   constructor(private readonly parts: ExecutorParts) {}
+
+  /**
+   * Whether work that fails now was not awaited, and must therefore fail the transaction. A listener's code was written for autocommit, where
+   * such a failure concerns only the code that started the work.
+   */
+  get isUnattended(): boolean {
+    const { state, isListener, hasSavepoints } = this.parts;
+    return state.hasReturned && !(isListener && hasSavepoints);
+  }
 
   reachesServer(access: Access): boolean {
     const { inner } = access.member;
@@ -48,7 +65,7 @@ export class StatementExecutor {
   }
 
   // With AsyncLocalStorage each promise calls hooks, so the path of an ordinary statement avoids `async`, which makes more of them.
-  execute<T>(access: Access, send: Send<T>): PromiseLike<T | undefined> {
+  execute<T>(access: Access, send: Send<T>, sendAside?: Send<T>): PromiseLike<T | undefined> {
     const { state, inners, hasSavepoints } = this.parts;
     if (!state.isOpen) return this.executeAfterEnd(access, send);
     if (isControl(access)) return this.control(access).then(ignore);
@@ -58,7 +75,7 @@ export class StatementExecutor {
     }
     access.member.hasCommitted = false;
     state.hasSessionState ||= changesSession(access);
-    const run = () => (hasSavepoints ? this.isolate(access, send) : this.sendOne(access, send));
+    const run = () => (hasSavepoints ? this.route(access, send, sendAside) : this.sendOne(access, send));
     return inners.start(access)?.then(run) ?? run();
   }
 
@@ -96,6 +113,29 @@ export class StatementExecutor {
     if (access.kind === 'rollback') return inners.rollBack(access);
     await state.orFail(server.assertIsolation(isolationLevelIn(access.head)));
     if (this.startsAtBegin(access)) await inners.start(access);
+  }
+
+  /** Makes sure that a statement of a listener sees the same data as it would have seen without the transaction. */
+  private async route<T>(access: Access, send: Send<T>, sendAside: Send<T> | undefined): Promise<T | undefined> {
+    const { state, server, isListener } = this.parts;
+    const { kind, text, isPlainRead } = access;
+    if (!isListener || !ACCESSING.includes(kind) || text.endsWith(MODULE_STATEMENT)) return this.isolate(access, send);
+    if (server.onStrictCode !== undefined && this.level.exceedsReadCommitted(access)) await state.orFail(server.assertIsolation('SERIALIZABLE'));
+    if (isPlainRead) return this.readAside(access, sendAside) ?? this.isolate(access, send);
+    if (kind !== 'read' || !(takesLock(access, text) || /\bset_config\b/i.test(text))) this.uncommitted.record(access);
+    return this.isolate(access, send);
+  }
+
+  /** @returns undefined for a read that runs in the transaction @throws TransactionEndedError */
+  private readAside<T>(access: Access, sendAside: Send<T> | undefined): PromiseLike<T> | undefined {
+    const { state, inners, session } = this.parts;
+    const { own, member, text } = access;
+    const hasWrittenThere = ({ kind, inserted, updated }: InnerTransaction) => kind !== 'ambient' && (namesAny(inserted, text) || namesAny(updated, text));
+    const holder = member.isRoot ? undefined : inners.holders.find((other) => other !== own && hasWrittenThere(other));
+    if (holder === undefined) return undefined;
+    if (sendAside !== undefined && own === undefined && !session.isConfigured && this.uncommitted.areOnlyOf(holder, access)) return sendAside();
+    if (namesAny(holder.updated, text)) throw state.refuse(DIRTY_READ);
+    return undefined;
   }
 
   /** Gives a statement that would have been autocommitted the same fate: its failure and its local settings affect no other statement. */
@@ -206,11 +246,8 @@ export class StatementExecutor {
     } else if (aftermath === 'ended' || (aftermath === 'uncertain' && !(await server.hasSurvivedError()))) state.fail(error);
   }
 
-  /**
-   * After the work has returned, the statement was not awaited, and no caller is left to handle its error. A deadlock may be due to locks that are
-   * held only because the commit has moved, so code that catches errors must not take it for a result.
-   */
+  /** A deadlock may be due to locks that are held only because the commit has moved, so code that catches errors must not take it for a result. */
   private isFatal(kind: StatementKind, error: unknown): boolean {
-    return kind === 'rollback to' || this.parts.state.hasReturned || (this.parts.hasSavepoints && isConflict(error));
+    return kind === 'rollback to' || this.isUnattended || (this.parts.hasSavepoints && isConflict(error));
   }
 }

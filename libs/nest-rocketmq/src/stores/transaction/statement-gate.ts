@@ -1,7 +1,7 @@
 import { errorMonitor, EventEmitter } from 'node:events';
 import type { Clock } from 'rocketmq-core/client';
 import type { Access, Member } from './access.js';
-import { OWN_STATEMENT, type Participant } from './guard.js';
+import { OWN_STATEMENT, type Participant, type StatementDetails } from './guard.js';
 import { ownerAt } from './inner-transaction.js';
 import { StatementExecutor, type ExecutorParts, type Send } from './statement-executor.js';
 import { isolationLevelIn, isPlainRead, isStrict, parseStatement, type Statement } from './statement.js';
@@ -56,7 +56,7 @@ export class StatementGate {
   participant(isRoot: boolean): Participant {
     const member: Member = { isRoot };
     return {
-      run: (text, send, values) => this.run(member, text, send, values),
+      run: (text, send, details = {}) => this.run(member, text, send, details),
       stream: (text, send) => this.stream(this.accessOf(member, text), send),
       release: () => this.release(member),
     };
@@ -71,12 +71,12 @@ export class StatementGate {
     return this.parts.state.hasLeftWork && this.parts.scope.getStore() === this.parts.opener;
   }
 
-  private run<T>(member: Member, text: string, send: Send<T>, values: unknown): Promise<T | undefined> {
+  private run<T>(member: Member, text: string, send: Send<T>, { values, sendAside }: StatementDetails<T>): Promise<T | undefined> {
     if (text.startsWith(OWN_STATEMENT)) return Promise.resolve(send());
     if (this.isOpener) return this.runForOpener(parseStatement(this.parts.server.dialect, text), send);
     return this.inOrder(member, () => {
       const access = this.announced(this.accessOf(member, text, values));
-      return this.inTurn(access, () => this.executor.execute(access, send));
+      return this.inTurn(access, () => this.executor.execute(access, send, sendAside && (() => this.parts.scope.run({}, sendAside))));
     });
   }
 

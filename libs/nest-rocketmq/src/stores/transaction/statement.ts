@@ -182,6 +182,8 @@ export function callsFunction(text: string): boolean {
 export const isPlainRead = (statement: Statement, text: string): boolean =>
   statement.kind === 'read' && !takesLock(statement, text) && !callsFunction(text);
 
+/** Stands for tables that a statement may use without naming them. */
+export const ANY_TABLE = '*';
 const TABLES = /\b(?:FROM|JOIN|INTO|TABLE|UPDATE)\s+(?:ONLY\s+)?(?!SET\b)(?:["`]?\w+["`]?\.)?["`]?([^\s"`(),;]+)|(advisory_xact_lock)/gi;
 
 /** The tables that a statement names. All transaction-level advisory locks count as one table. */

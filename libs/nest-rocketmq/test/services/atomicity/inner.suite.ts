@@ -1,4 +1,5 @@
 // Features of single libraries and servers that inner transactions must preserve, and that the generated programs do not use.
+import { eventually } from 'rocketmq-core/testing';
 import type { DatabaseDialect } from '../../../src/index.js';
 import { rowsOf } from '../../../src/stores/database-adapter.js';
 import { signal } from '../../listening.js';
@@ -101,6 +102,44 @@ export function innerTransactionsOfTypeOrm(world: World, rival: () => Library): 
         return isFree();
       };
       expect([await database.transaction(work), await isFree()]).toEqual([false, true]);
+    });
+
+    /** Runs each handler for one message of the same listener, and returns how their deliveries ended. */
+    async function deliver(...handlers: (() => Promise<unknown>)[]) {
+      const errors: unknown[] = [];
+      const service = await start({ rocketmq: { defaults: '0.6', observers: [{ ended: ({ error }) => void errors.push(error?.message) }] } });
+      await execute(rival(), 'DELETE FROM locks', 'INSERT INTO locks VALUES (1, 0)');
+      await service.listen(world.topic, (at) => handlers[at]?.(), { maxReconsumeTimes: 0 });
+      for (const at of handlers.keys()) await service.template.send(world.topic, at).then(() => eventually(() => errors.length > at));
+      return errors;
+    }
+
+    it('hides its changes from a read through the pool, or refuses that read after an earlier write to the table', async () => {
+      const seen: unknown[] = [];
+      const work = () =>
+        source().transaction(async (manager) => {
+          await manager.query('UPDATE locks SET count = 5');
+          seen.push(await source().query('SELECT count FROM locks'));
+        });
+      const errors = await deliver(work, () => source().query('UPDATE locks SET count = 1').then(work));
+      expect(seen).toEqual([[{ count: 0 }]]);
+      expect(errors).toEqual([undefined, expect.stringContaining('would have seen the uncommitted changes')]);
+    });
+
+    it('may fail without being awaited, if the listener catches its error', async () => {
+      expect(await deliver(() => write('a').then(() => void write('x'.repeat(200)).catch(String)))).toEqual([undefined]);
+      expect(await written()).toEqual(['a']);
+    });
+
+    itOn('mysql', "makes a listener's reads lock their rows only in the first call, and once the listener has used a lock", async () => {
+      const locked: boolean[] = [];
+      const read = async () => {
+        await write(`row ${locked.length}`).then(() => source().query('SELECT count FROM locks'));
+        locked.push((await select(rival(), 'SELECT id FROM locks FOR UPDATE SKIP LOCKED')).length === 0);
+      };
+      const lock = () => source().transaction((manager) => manager.query('SELECT id FROM writes FOR UPDATE'));
+      expect(await deliver(read, read, lock, read)).toEqual(Array(4).fill(undefined));
+      expect(locked).toEqual([true, false, true]);
     });
 
     itOn('mysql', 'refuses to read from a snapshot that is older than its lock', async () => {
