@@ -149,10 +149,10 @@ async function measureLevels(sides) {
 }
 
 const joining = { database: { joinTransactions: true }, idempotent: {} };
-const repeatable = { ...recommended, database: { isolationLevel: 'REPEATABLE READ' } };
+const serializable = { ...recommended, database: { isolationLevel: 'SERIALIZABLE' } };
 const parts = {
   saves: () => withSides('postgres', { plain: {}, joinTransactions: joining, defaults: recommended }, measureSaves),
-  levels: () => withSides('mysql', { plain: {}, 'REPEATABLE READ': repeatable, SERIALIZABLE: recommended }, measureLevels),
+  levels: () => withSides('mysql', { plain: {}, defaults: recommended, SERIALIZABLE: serializable }, measureLevels),
 };
 
 requireBuilds(['embedded']);

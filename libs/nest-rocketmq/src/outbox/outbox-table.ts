@@ -33,9 +33,12 @@ export class OutboxTable<Tx> extends Table<Tx, OutboxSql> implements BatchStore 
   async append(transaction: Tx, messages: readonly OutboxMessage[], turn?: number): Promise<void> {
     const query = this.runner.queryIn(transaction);
     const managed = turn === undefined ? undefined : this.runner.managed;
-    await appendRows(this.sql, query, turn === undefined ? messages : messages.map((message) => ({ ...message, turn })), () =>
-      this.commitStepsOf(transaction, query),
-    );
+    const write = () =>
+      appendRows(this.sql, query, turn === undefined ? messages : messages.map((message) => ({ ...message, turn })), () =>
+        this.commitStepsOf(transaction, query),
+      );
+    const isOneStatement = messages.length === 1 && this.mayReorder;
+    await (isOneStatement && managed !== undefined ? managed.repeatable(write) : write());
     if (managed === undefined) this.onAppend?.();
     else managed.onEnd((isCommitted) => (isCommitted ? this.onCommit?.() : undefined));
   }

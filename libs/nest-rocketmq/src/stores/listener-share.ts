@@ -25,7 +25,9 @@ export class ListenerShare {
     return this.open + this.pausing >= this.limit;
   }
 
-  recordCommit(): void {
+  /** @param hasRun false for a duplicate, which shows nothing about the listener's code */
+  recordCommit(hasRun: boolean): void {
+    if (hasRun) this.needsSerializable ??= false;
     this.conflictsInRow = 0;
     this.commits += 1;
     if (this.commits % COMMITS_PER_STEP === 0) this.limit += 1;

@@ -4,7 +4,7 @@ import { ConnectionWaits } from './connection-waits.js';
 import type { DatabaseAdapter, Query, DatabaseTransactionOptions } from './database-adapter.js';
 import type { Claim, CommitSteps, Dialect } from './dialect.js';
 import type { ListenerShare } from './listener-share.js';
-import { DatabaseUnavailableError, errorBeforeWork, isConflict, isOutage } from './outage.js';
+import { causeText, DatabaseUnavailableError, errorBeforeWork, isConflict, isOutage } from './outage.js';
 import { sharesSnapshot } from './risks.js';
 import { dialectOf } from './schema.js';
 import { slotsOf, TransactionSlots } from './transaction-slots.js';
@@ -226,8 +226,9 @@ export class TransactionRunner<Tx> {
     failure?: { readonly error: unknown },
   ): Promise<void> | undefined {
     if (share === undefined) return undefined;
-    if (failure === undefined && transaction?.hasClaim === true) share.needsSerializable ??= false;
-    if (failure === undefined) return void share.recordCommit();
+    if (failure === undefined) return void share.recordCommit(transaction?.hasClaim === true);
+    // With statement-based replication, InnoDB refuses all writes at READ COMMITTED.
+    if (causeText(failure.error).includes('BINLOG_FORMAT')) share.needsSerializable = true;
     if (!isConflict(transaction?.failure ?? failure.error) || this.shutdownAtMs !== -Infinity) return undefined;
     return this.slots.withhold(share, this.pause(share.recordConflict(this.slots.limit)));
   }
@@ -399,9 +400,9 @@ export class TransactionRunner<Tx> {
       const afterHooks = (settle: () => void) => void (transaction?.hooksDone?.then(settle) ?? settle());
       wait.admitted
         .then(() => {
-if (onStrictCode !== undefined && share?.needsSerializable === false) isolationLevel = 'READ COMMITTED';
-return this.owner.scope.run(opener, () => this.adapter.transaction(begin, { isolationLevel, timeoutMs }));
-})
+          if (onStrictCode !== undefined && share?.needsSerializable === false) isolationLevel = 'READ COMMITTED';
+          return this.owner.scope.run(opener, () => this.adapter.transaction(begin, { isolationLevel, timeoutMs }));
+        })
         .then(
           (result) => {
             // An adapter that hides the failure of the work has not committed it.

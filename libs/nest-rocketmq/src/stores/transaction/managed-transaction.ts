@@ -6,7 +6,15 @@ import type { Claim, CommitSteps } from '../dialect.js';
 import { causeText, isConflict } from '../outage.js';
 import { within } from '../within.js';
 import { runEndHooks, type EndHook } from './end-hooks.js';
-import { MODULE_STATEMENT, OWN_STATEMENT, type GuardedConnection, type GuardedTransaction, type Participant, type Protected, type SavepointDriver } from './guard.js';
+import {
+  MODULE_STATEMENT,
+  OWN_STATEMENT,
+  type GuardedConnection,
+  type GuardedTransaction,
+  type Participant,
+  type Protected,
+  type SavepointDriver,
+} from './guard.js';
 import { InnerTransaction, ownerAt, type InnerKind } from './inner-transaction.js';
 import { InnerTransactions } from './inner-transactions.js';
 import { ServerSession } from './server-session.js';
@@ -150,7 +158,11 @@ export class ManagedTransaction<Tx> implements GuardedTransaction {
 
   readonly query: Query = (text, values = []) => {
     if (!this.isGuarded && (this.isAborted || this.state.hasLeftWork)) return Promise.reject(this.state.refusal());
-    return this.owner.adapter.query(this.client, this.hasSavepoints && !text.startsWith(OWN_STATEMENT) ? text + MODULE_STATEMENT : text, values);
+    return this.owner.adapter.query(
+      this.client,
+      this.hasSavepoints && !text.startsWith(OWN_STATEMENT) ? text + MODULE_STATEMENT : text,
+      values,
+    );
   };
 
   /** The work for the adapter: it commits if this resolves, and rolls back if this rejects. */
@@ -275,10 +287,11 @@ export class ManagedTransaction<Tx> implements GuardedTransaction {
     const { scope } = this.owner;
     const parent = scope.getStore();
     const run = async () => {
-      if (isolationLevel !== undefined) await this.server.assertIsolation(isolationLevel).catch((error: unknown) => {
-if (isConflict(error)) this.fail(error);
-throw error;
-});
+      if (isolationLevel !== undefined)
+        await this.server.assertIsolation(isolationLevel).catch((error: unknown) => {
+          if (isConflict(error)) this.fail(error);
+          throw error;
+        });
       return work();
     };
     // The transaction object also works in `outside`, whose other statements must stay outside.
@@ -311,12 +324,30 @@ throw error;
     this.endListeners.push(this.forCaller(listener));
   }
 
+  /**
+   * Nothing shows whether a send or hook belongs to a manual transaction or to parallel code. Without joining, it would outlast that
+   * transaction's rollback in either case, so it is written again.
+   * @param write submits one statement
+   */
+  repeatable(write: () => Promise<unknown>): Promise<unknown> {
+    const { scope } = this.owner;
+    const parent = scope.getStore();
+    const failed = (error: unknown) => (this.isUndone(parent) ? undefined : this.fail(error));
+    const redo = () => void run().catch(failed).finally(this.state.hold());
+    const run = (): Promise<unknown> => scope.run({ ...parent, parent, redo }, write);
+    return run();
+  }
+
   /** The hook passes through the gate like a write, so that a rollback to a savepoint treats both alike. */
   async afterCommit(work: () => unknown): Promise<void> {
     let isUndone = false;
     const undo = () => void (isUndone = true);
     const added = this.afterCompletion((isCommitted) => (isCommitted && !isUndone ? work() : undefined));
-    if (this.state.isOpen) await this.root.run(`UPDATE${MODULE_STATEMENT}`, () => Promise.resolve(this.inners.savepoints.onRollback(undo))).catch(undo);
+    const record = () => {
+      isUndone = false;
+      return Promise.resolve(this.inners.savepoints.onRollback(undo));
+    };
+    if (this.state.isOpen) await this.repeatable(() => this.root.run(`UPDATE${MODULE_STATEMENT}`, record)).catch(undo);
     await added;
   }
 
@@ -328,8 +359,11 @@ throw error;
   /** Code whose inner transaction has been rolled back has not committed, whatever becomes of the real transaction. */
   private forCaller(hook: EndHook): EndHook {
     const frame = this.owner.scope.getStore();
-    const isUndone = () => ownerAt(frame?.inner, true)?.isUndone === true || this.inners.savepoints.isRolledBack(frame);
-    return (isCommitted) => hook(isCommitted && !isUndone());
+    return (isCommitted) => hook(isCommitted && !this.isUndone(frame));
+  }
+
+  private isUndone(frame: Frame | undefined): boolean {
+    return ownerAt(frame?.inner, true)?.isUndone === true || this.inners.savepoints.isRolledBack(frame);
   }
 
   private async transact<T>(work: (participant: Participant) => PromiseLike<T>): Promise<T> {

@@ -1,10 +1,11 @@
+import type { InnerTransaction } from './inner-transaction.js';
 import { isWithin, type Frame } from './transaction-scope.js';
 
 /** Identifies the code that issues a statement. */
 export interface Issuer {
   readonly frame: Frame | undefined;
   /** Set while the statement's participant is in a joined transaction. */
-  readonly joined: object | undefined;
+  readonly joined: InnerTransaction | undefined;
   /** Whether the statement is on the transaction object, as sends and hooks are. Those belong to the callback in which they run. */
   readonly isRoot: boolean;
 }
@@ -26,6 +27,8 @@ function isOwner(savepoint: Savepoint, { frame, joined, isRoot }: Issuer): boole
   return savepoint.joined === joined && (savepoint.isInner || isWithin(frame, savepoint.frame));
 }
 
+const isManual = ({ isInner, joined }: Savepoint) => isInner && joined?.kind === 'manual';
+
 /**
  * The open savepoints of a transaction. Code that runs in parallel shares one connection, so a rollback to a savepoint would also undo the statements
  * that other code has sent since, and a release would destroy the savepoints of that code.
@@ -33,7 +36,7 @@ function isOwner(savepoint: Savepoint, { frame, joined, isRoot }: Issuer): boole
 export class Savepoints {
   private readonly open: Savepoint[] = [];
   private readonly nested = new Map<Frame | undefined, 'begun' | 'rolled back'>();
-  private readonly listeners: (() => void)[] = [];
+  private readonly listeners: ((savepoint: Savepoint) => void)[] = [];
 
   get isEmpty(): boolean {
     return this.open.length === 0;
@@ -85,7 +88,9 @@ export class Savepoints {
   }
 
   recordWrite(issuer: Issuer): void {
-    for (const savepoint of this.open) savepoint.isShared ||= !isOwner(savepoint, issuer);
+    const redo = issuer.frame?.redo;
+    for (const savepoint of this.open) savepoint.isShared ||= !isOwner(savepoint, issuer) && !(redo !== undefined && isManual(savepoint));
+    if (redo !== undefined && !this.isEmpty) this.listeners.push((savepoint) => void (isManual(savepoint) && redo()));
   }
 
   /** @returns false when the rollback would undo the work of other code */
@@ -115,9 +120,9 @@ export class Savepoints {
     this.open.length = this.indexOf(name);
   }
 
-  private undo({ listenersBefore }: Savepoint, remaining: number): void {
+  private undo(savepoint: Savepoint, remaining: number): void {
     this.open.length = remaining;
-    for (const listener of this.listeners.splice(listenersBefore)) listener();
+    for (const listener of this.listeners.splice(savepoint.listenersBefore)) listener(savepoint);
   }
 
   private indexOf(name: string): number {

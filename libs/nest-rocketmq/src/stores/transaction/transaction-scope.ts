@@ -13,6 +13,8 @@ export interface Frame<Transaction = unknown> {
   readonly isSuspended?: boolean;
   /** Whether the code is a hook, which must be able to open a transaction even after its listener has timed out. */
   readonly isHook?: boolean;
+  /** Set for the statement of a send or hook, which it submits again. */
+  readonly redo?: () => void;
   /** Whether `database.transaction` has joined a transaction that the application opened with a `@Transactional()` method. */
   readonly isAdopted?: boolean;
   /** The sends that such a call waits for, because its work may not await them. */

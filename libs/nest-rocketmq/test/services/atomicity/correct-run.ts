@@ -46,8 +46,8 @@ export class CorrectRun {
   readonly observed: Record<string, string> = {};
   /** A ticket counts if the row with its id has been committed. */
   readonly tickets = new Map<string, { readonly lock: Lock; readonly number: number }>();
-  /** Nothing shows whether a send or hook belongs to a transaction that was begun by hand, so its rollback may be refused. */
-  undoesSendByHand = false;
+  /** The paths of the failing blocks that were begun by hand and contain a send or hook. As in plain code, those may outlast the rollback. */
+  readonly rollbacksByHand: string[] = [];
   private readonly own: Begin = (work) => this.parts.service.database.transaction((tx) => work(this.code.runIn(tx), this.own));
   private readonly code: OrdinaryCode;
   private readonly isMySql: boolean;
@@ -155,8 +155,7 @@ export class CorrectRun {
     const begin = kind === 'savepoint' ? outer.nested : this.begin(way);
     const isAmbient = outer.isAmbient === true || begin === this.code.transactional;
     const earlier = kind === 'transaction' && outer.isInTransaction === true ? [] : outer.earlier;
-    if (end !== 'commit' && begin !== this.own && this.code.isByHand?.(begin) === true)
-      this.undoesSendByHand ||= /send|hook/.test(textOf(steps));
+    if (end !== 'commit') this.noteRollback(begin, steps, outer);
     await begin?.(async (run, nested) => {
       const place = { path: outer.path, run, nested, earlier, isAmbient, isInTransaction: true };
       for (const statement of SETTINGS[setting](place.path)) await run(...statement);
@@ -166,6 +165,11 @@ export class CorrectRun {
       if (end === 'duplicate' && outer.isAmbient !== true) await run(insert('taken'));
       if (end !== 'commit') throw new PlannedError('sold out');
     });
+  }
+
+  private noteRollback(begin: Begin | undefined, steps: readonly CorrectStep[], { path }: Place): void {
+    if (begin !== this.own && this.code.isByHand?.(begin) === true && /send|hook/.test(textOf(steps)))
+      this.rollbacksByHand.push(`${path}.`);
   }
 
   private async batch(step: Block, place: Place): Promise<void> {

@@ -42,6 +42,7 @@ const failureOf = ({ error }: Call) =>
   error === undefined ? [] : [`it failed with ${causesOf(error).map(String).join(' < ').replaceAll('\n', ' ')}`];
 const pathsOf = ({ prefix }: CorrectRun, ids: readonly string[]) =>
   ids.flatMap((id) => (id.startsWith(prefix) ? [id.slice(prefix.length)] : [])).sort();
+const mayOutlastRow = ({ rollbacksByHand }: CorrectRun, path: string) => rollbacksByHand.some((block) => path.startsWith(block));
 
 export class Differential {
   /** For each program, the message of its refusal, or undefined if it was not refused. */
@@ -54,6 +55,7 @@ export class Differential {
   /** Fires when the first call of the current round begins. */
   private begun = signal();
   private service!: Service;
+  private renewListener!: () => Promise<unknown>;
 
   constructor(
     private readonly world: World,
@@ -66,7 +68,11 @@ export class Differential {
     const { world, rival, effects } = this;
     await this.start();
     const cases = correctPrograms(world.dialect, this.options).map((steps) => ({ steps, rounds: [] as Round[] }));
-    for (const { steps, rounds } of cases) for (const [listener, count] of ROUNDS) rounds.push(await this.round(steps, listener, count));
+    for (const [at, { steps, rounds }] of cases.entries()) {
+      // In MySQL, a listener keeps the strictest level that it has needed. Some programs get a new listener, and some change the level of an old one.
+      if (world.dialect === 'mysql' && at > 0 && at % 2 === 0) await this.renewListener();
+      for (const [listener, count] of ROUNDS) rounds.push(await this.round(steps, listener, count));
+    }
     await this.service.outboxSent();
     const { length } = await world.testing.published(world.nextTopic);
     await eventually(() => effects.messages.length >= length);
@@ -97,7 +103,9 @@ export class Differential {
     const named = (id: string) => ({ id, group: `${world.topic}-${id}`, consumeFrom: 'first' as const, retry: { backoff: [BACKOFF_MS] } });
     const listener = (tag: string) => ({ ...named(tag), topic: world.topic, selector: { tag }, handler: (at: number) => this.runCall(at) });
     await registry.register(listener('plain'));
-    await registry.register({ ...listener('idempotent'), idempotent: {} });
+    const addIdempotent = () => registry.register({ ...listener('idempotent'), idempotent: {} });
+    this.renewListener = () => registry.unregister('idempotent').then(addIdempotent);
+    await addIdempotent();
     await registry.register({ ...named('next'), topic: world.nextTopic, handler: (id: string) => this.receive('messages', id) });
   }
 
@@ -140,7 +148,7 @@ export class Differential {
     const plain = rounds[0]?.calls[0] as Call;
     const refusal = rounds.flatMap(({ calls }) => calls.map(refusalOf)).find(Boolean);
     this.refusals.push(refusal);
-    if (refusal !== undefined && !isRefusable(plain.steps) && !plain.runs.some((run) => run.undoesSendByHand))
+    if (refusal !== undefined && !isRefusable(plain.steps) && !plain.runs.some((run) => run.rollbacksByHand.length > 0))
       return [`it was refused unexpectedly: ${refusal}`];
     // `database.transaction` can refuse code without the decorator too, which leaves nothing to compare with.
     if (refusalOf(plain) !== undefined) return [];
@@ -160,7 +168,7 @@ export class Differential {
     const rows = pathsOf(run, this.effects.rows);
     const kept = (ids: string[]) =>
       pathsOf(run, ids)
-        .filter((path) => isIdempotent || rows.includes(path))
+        .filter((path) => (isIdempotent && !mayOutlastRow(run, path)) || rows.includes(path))
         .join();
     return { ...run.observed, rows: rows.join(), messages: kept(this.effects.messages), hooks: kept(this.effects.hooks) };
   }
@@ -174,7 +182,7 @@ export class Differential {
     const result = this.resultOf(committed, isIdempotent);
     for (const key of Object.keys({ ...expected, ...result }))
       if (result[key] !== expected[key]) faults.push(`${key}: [${result[key]}] instead of [${expected[key]}]`);
-    const early = isIdempotent ? pathsOf(committed, this.early) : [];
+    const early = isIdempotent ? pathsOf(committed, this.early).filter((path) => !mayOutlastRow(committed, path)) : [];
     return [...faults, ...early.map((path) => `${path} has overtaken its row`)];
   }
 

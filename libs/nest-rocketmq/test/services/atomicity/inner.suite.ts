@@ -68,6 +68,27 @@ export function innerTransactionsOfTypeOrm(world: World, rival: () => Library): 
       expect(await world.count('rocketmq_outbox')).toBe(1);
     });
 
+    it("keeps sends and hooks through a query runner's rollback, as code without the module does", async () => {
+      const service = await start({ ...RECOMMENDED, relay: {} });
+      const { database, template } = service;
+      const hooks: number[] = [];
+      const rollBack = async (value: number) => {
+        const runner = source().createQueryRunner();
+        await runner.startTransaction().then(() => runner.query(insert('a')));
+        await template.send(world.topic, value, { shardingKey: 'a' });
+        await database.afterCommit(() => hooks.push(value));
+        await runner.rollbackTransaction().then(() => runner.release());
+      };
+      await database.transaction(async () => {
+        await rollBack(1);
+        await database.transaction(() => rollBack(2).then(() => Promise.reject(refusal))).catch(String);
+        await rollBack(3);
+        await template.send(world.topic, 4, { shardingKey: 'a' });
+      });
+      await service.outboxSent();
+      expect([await written(), await world.published(), hooks]).toEqual([[], [1, 3, 4], [1, 3]]);
+    });
+
     it('refuses to write after work that it has started has passed its lock', async () => {
       const { database } = await start(RECOMMENDED);
       const work = () =>
@@ -107,7 +128,9 @@ export function innerTransactionsOfTypeOrm(world: World, rival: () => Library): 
     /** Runs each handler for one message of the same listener, and returns how their deliveries ended. */
     async function deliver(...handlers: (() => Promise<unknown>)[]) {
       const errors: unknown[] = [];
-      const service = await start({ rocketmq: { defaults: '0.6', observers: [{ ended: ({ error }) => void errors.push(error?.message) }] } });
+      const service = await start({
+        rocketmq: { defaults: '0.6', observers: [{ ended: ({ error }) => void errors.push(error?.message) }] },
+      });
       await execute(rival(), 'DELETE FROM locks', 'INSERT INTO locks VALUES (1, 0)');
       await service.listen(world.topic, (at) => handlers[at]?.(), { maxReconsumeTimes: 0 });
       for (const at of handlers.keys()) await service.template.send(world.topic, at).then(() => eventually(() => errors.length > at));

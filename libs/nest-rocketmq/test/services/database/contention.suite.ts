@@ -34,7 +34,7 @@ export function conflicts(world: World, open: () => Library): void {
     const services = [await world.start(recommended), await world.start(recommended, second)];
     await world.execute('INSERT INTO effects VALUES (0)');
     let calls = 0;
-    const idempotent = world.dialect === 'postgres' ? ({ isolationLevel: 'SERIALIZABLE' } as const) : {};
+    const idempotent = { isolationLevel: 'SERIALIZABLE' } as const;
     for (const [at, service] of services.entries()) {
       const increment = async () => {
         calls += 1;
@@ -65,7 +65,11 @@ export function conflicts(world: World, open: () => Library): void {
       await service.listen(world.topic, handler, { ...oneAttempt, ...options });
       await service.template.send(world.topic, { value: 1 });
       await world.testing.drain();
-      expect([calls, await service.effects(), service.warnings]).toEqual([3, [2], []]);
+      expect([calls, await service.effects(), service.warnings]).toEqual([
+        3,
+        [2],
+        [expect.stringContaining('repeated after a database conflict')],
+      ]);
     },
   );
 
