@@ -7,7 +7,7 @@ import type { TransactionRunner } from '../stores/transaction-runner.js';
 import { watchCommit } from './commit-watch.js';
 import { OutboxRows, WITH_ROWS, type WithRows } from './outbox-rows.js';
 import type { OutboxMessage } from './outbox-store.js';
-import { appendRows } from './outbox-writer.js';
+import { appendRows, fitsOneStatement } from './outbox-writer.js';
 import type { BatchLease, BatchStore } from './relay-loop.js';
 
 /** A slow batch ends early, so that its results are stored before the database closes the silent connection. */
@@ -37,8 +37,8 @@ export class OutboxTable<Tx> extends Table<Tx, OutboxSql> implements BatchStore 
       appendRows(this.sql, query, turn === undefined ? messages : messages.map((message) => ({ ...message, turn })), () =>
         this.commitStepsOf(transaction, query),
       );
-    const isOneStatement = messages.length === 1 && this.mayReorder;
-    await (isOneStatement && managed !== undefined ? managed.repeatable(write) : write());
+    const isRepeatable = managed !== undefined && this.mayReorder && fitsOneStatement(messages);
+    await (isRepeatable ? managed.effects.repeatable(write) : write());
     if (managed === undefined) this.onAppend?.();
     else managed.onEnd((isCommitted) => (isCommitted ? this.onCommit?.() : undefined));
   }

@@ -34,6 +34,12 @@ class KeyOrder implements Unordered {
   }
 }
 
+/** A statement ends with the row that reaches one of its limits. */
+export const fitsOneStatement = (messages: readonly OutboxMessage[]): boolean =>
+  messages.length <= STATEMENT_ROWS &&
+  messages.slice(0, -1).reduce((bytes, { body, attributes }) => bytes + body.length + attributesJson(attributes).length, 0) <
+    STATEMENT_BYTES;
+
 async function insert(sql: OutboxSql, query: Query, messages: readonly OutboxMessage[], order?: KeyOrder): Promise<void> {
   let rows: OutboxRow[] = [];
   let bytes = 0;

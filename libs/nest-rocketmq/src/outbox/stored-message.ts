@@ -12,9 +12,12 @@ const BROKER_DELAY_MAX_MS = 3 * 86_400_000;
 /** The text that a consumer would get. Callers without types pass numbers and bigints, and `jsonb` refuses half of a surrogate pair. */
 const wireText = (value: string | number | bigint | boolean) => Buffer.from(String(value)).toString();
 
+const delayOf = ({ delayMs, delaySec }: OutgoingMessage) => delayMs ?? (delaySec && delaySec * 1000);
+
 /** Turns a valid message into the fields of its row, which must survive JSON. */
 function storedMessage(message: OutgoingMessage, givenKey: string | undefined, nowMs: number): Omit<OutboxMessage, 'id'> {
-  const { topic, body, tags, keys, flag, priority, delayTimeLevel, delaySec, delayMs = delaySec && delaySec * 1000 } = message;
+  const { topic, body, tags, keys, flag, priority, delayTimeLevel } = message;
+  const delayMs = delayOf(message);
   // The delay begins now, not when the relay sends the message.
   const dueAt = delayMs === undefined ? message.deliverAt : Math.min(nowMs + delayMs, Number.MAX_SAFE_INTEGER);
   const deliverAt = dueAt instanceof Date ? dueAt.getTime() : dueAt;

@@ -11,6 +11,9 @@ const BYPASS_REMEDY = {
   RocketMQDatabaseModule: 'wrap the statement in database.outside() if it has to commit separately',
   SqlIdempotencyStore: 'run the statement on store.transaction()',
 };
+const WRITE_SKEW =
+  'wrote to a table and then searched it, so it cannot see what its concurrent calls have written there. If it decides from the result, for example whether ' +
+  "it has handled the last part of an order, set isolationLevel: 'SERIALIZABLE' in @Idempotent. Otherwise, set 'READ COMMITTED' to remove this warning";
 const NO_TRANSACTION =
   'passed a non-transactional database client to outbox.add, so the message is sent whether or not other writes commit. ' +
   'Pass your transaction object, or use database.transaction() with joinTransactions: true';
@@ -32,6 +35,7 @@ export function createRunner<Tx>(owner: Owner, adapter: DatabaseAdapter<Tx>, opt
   return new TransactionRunner((isRecommended && joinTransactions ? adapter.transparent : undefined) ?? adapter, {
     ...options,
     joinTransactions,
+    onWriteSkew: () => warnOnce(WRITE_SKEW),
     onBypass: () => warnOnce(`${BYPASS}. Set joinTransactions: true in ${owner}, or ${BYPASS_REMEDY[owner]}`),
     onMissingTransaction: () => warnOnce(NO_TRANSACTION),
     onError: (text, error) => new Logger(owner).error(`${text}: ${causeText(error)}`),

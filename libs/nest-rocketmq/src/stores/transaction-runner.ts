@@ -14,7 +14,7 @@ import type { IsolationLevel } from './transaction/statement.js';
 import { scopeOf, type Frame } from './transaction/transaction-scope.js';
 import { untraced } from './untraced.js';
 
-export interface RunnerOptions extends Partial<Pick<TransactionOwner<unknown>, 'isRecommended' | 'onBypass' | 'onError'>> {
+export interface RunnerOptions extends Partial<Pick<TransactionOwner<unknown>, 'isRecommended' | 'onBypass' | 'onWriteSkew' | 'onError'>> {
   /** Reports a write that should be part of a transaction, but got the ordinary client outside of one. */
   readonly onMissingTransaction?: () => void;
   /** Wraps the application's work in each transaction, so that its sends can find the transaction. */
@@ -99,6 +99,7 @@ export class TransactionRunner<Tx> {
       joins,
       isRecommended: options.isRecommended === true,
       onBypass,
+      onWriteSkew: options.onWriteSkew,
       onError,
     };
   }
@@ -115,11 +116,11 @@ export class TransactionRunner<Tx> {
   }
 
   async afterCommit(work: () => unknown): Promise<void> {
-    await (this.hookOwner('afterCommit')?.afterCommit(work) ?? work());
+    await (this.hookOwner('afterCommit')?.effects.afterCommit(work) ?? work());
   }
 
   async afterCompletion(work: EndHook): Promise<void> {
-    await (this.hookOwner('afterCompletion')?.afterCompletion(work) ?? work(true));
+    await (this.hookOwner('afterCompletion')?.effects.afterCompletion(work) ?? work(true));
   }
 
   queryIn(transaction: Tx): Query {
@@ -215,7 +216,7 @@ export class TransactionRunner<Tx> {
       new Promise((resolve) => {
         transaction.onEnd(resolve);
         transaction.abort(new TransactionEndedError('the application shut down before the listener finished'));
-      }).then(() => transaction.hooksDone);
+      }).then(() => transaction.effects.hooksDone);
     await Promise.all([...this.ofListeners].filter(({ isGuarded }) => isGuarded).map(abort));
   }
 
@@ -397,7 +398,7 @@ export class TransactionRunner<Tx> {
         wait.leave();
         return transaction?.close(failure) ?? failure?.error;
       };
-      const afterHooks = (settle: () => void) => void (transaction?.hooksDone?.then(settle) ?? settle());
+      const afterHooks = (settle: () => void) => void (transaction?.effects.hooksDone?.then(settle) ?? settle());
       wait.admitted
         .then(() => {
           if (onStrictCode !== undefined && share?.needsSerializable === false) isolationLevel = 'READ COMMITTED';

@@ -68,9 +68,10 @@ const optionsFor = (level: IsolationLevel) => ({ isolationLevel: prismaLevel(lev
 function outlineOf(root: Client, { action, model = '' }: Request): string {
   const { dbName, fields = [] } = root._runtimeDataModel.models[model] ?? {};
   const table = dbName ?? model;
+  const where = /^(findUnique.*|update|upsert|delete)$/.test(action) ? ' WHERE id = ?' : '';
   const hasRelations = fields.some(({ kind }) => kind === 'object');
-  if (/^(find|count|aggregate|groupBy)/.test(action)) return `SELECT FROM ${table}${hasRelations ? ` JOIN ${ANY_TABLE}` : ''}`;
-  return action.startsWith('create') ? `INSERT INTO ${table}` : `UPDATE ${table}${action.includes('Many') ? '' : ' WHERE id = ?'}`;
+  if (/^(find|count|aggregate|groupBy)/.test(action)) return `SELECT FROM ${table}${hasRelations ? ` JOIN ${ANY_TABLE}` : ''}${where}`;
+  return action.startsWith('create') ? `INSERT INTO ${table}` : `UPDATE ${table}${where}`;
 }
 
 function statementOf(root: Client, request: Request): readonly [text: string, values?: unknown] {

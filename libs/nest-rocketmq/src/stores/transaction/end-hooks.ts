@@ -4,7 +4,7 @@ import { within } from '../within.js';
 /** Work that waits for the end of a transaction. */
 export type EndHook = (isCommitted: boolean) => unknown;
 
-interface HookParts {
+export interface HookParts {
   readonly clock: Clock;
   readonly waitMaxMs: number;
   onError(text: string, error: unknown): void;

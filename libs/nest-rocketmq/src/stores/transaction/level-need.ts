@@ -1,4 +1,4 @@
-// Single statements behave at READ COMMITTED as they do when MySQL autocommits them. A transaction, however, may rely on the gap locks or the
+// At READ COMMITTED, single statements see the latest commits, as they do when MySQL autocommits them. A transaction, however, may rely on the gap locks or the
 // snapshot of REPEATABLE READ, and inside a longer transaction only SERIALIZABLE provides both.
 import type { Access } from './access.js';
 import { callsFunction, locksRows, takesLock } from './statement.js';
@@ -13,7 +13,9 @@ export class NeedsSerializableError extends Error {
 }
 
 /** The form in which ORMs address single rows. It locks no gap that the primary key does not protect as well. */
-const BY_ID = /\bWHERE\s+(`?\w+`?\.)?`?id`?\s*(=\s*[\w?'-]+|IN\s*\([^()]*\))\s*$/i;
+const BY_ID = /\bWHERE[\s(]+(["`]?\w+["`]?\.)?["`]?id["`]?\s*(=\s*[\w?$'-]+|IN\s*\([^()]*\))[\s)]*(LIMIT\s+\S+\s*)?$/i;
+
+export const isById = (text: string): boolean => BY_ID.test(text);
 
 /** At REPEATABLE READ, a write also locks what its subquery or join reads, and a routine can contain anything. */
 function locksByItself(access: Access): boolean {
@@ -33,7 +35,7 @@ export class LevelNeed {
     if (own === undefined) return false;
     if (this.haveLockedRange.has(own) || (kind === 'read' && this.haveRead.has(own))) return true;
     if (kind === 'read') this.haveRead.add(own);
-    else if (kind === 'write' && locksRows(access, text) && !BY_ID.test(text)) this.haveLockedRange.add(own);
+    else if (kind === 'write' && locksRows(access, text) && !isById(text)) this.haveLockedRange.add(own);
     return false;
   }
 }

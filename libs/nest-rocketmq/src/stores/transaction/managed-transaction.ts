@@ -5,7 +5,7 @@ import type { DatabaseAdapter, Query, DatabaseTransactionOptions } from '../data
 import type { Claim, CommitSteps } from '../dialect.js';
 import { causeText, isConflict } from '../outage.js';
 import { within } from '../within.js';
-import { runEndHooks, type EndHook } from './end-hooks.js';
+import { DeferredEffects } from './deferred-effects.js';
 import {
   MODULE_STATEMENT,
   OWN_STATEMENT,
@@ -15,7 +15,7 @@ import {
   type Protected,
   type SavepointDriver,
 } from './guard.js';
-import { InnerTransaction, ownerAt, type InnerKind } from './inner-transaction.js';
+import { InnerTransaction, type InnerKind } from './inner-transaction.js';
 import { InnerTransactions } from './inner-transactions.js';
 import { ServerSession } from './server-session.js';
 import { SharedSession } from './shared-session.js';
@@ -37,6 +37,8 @@ export interface TransactionOwner<Tx> {
   readonly isRecommended: boolean;
   /** Reports a statement of the ordinary client that does not join. */
   onBypass(): void;
+  /** Reports a listener whose result may depend on the uncommitted writes of its concurrent calls. */
+  readonly onWriteSkew?: (() => void) | undefined;
   onError(text: string, error: unknown): void;
 }
 
@@ -76,15 +78,12 @@ export class ManagedTransaction<Tx> implements GuardedTransaction {
   /** Set while the transaction waits for its claim. */
   lateClaimError: (() => Error) | undefined;
   readonly commitSteps: CommitSteps = new Map();
-  /** Resolves when the application's hooks have run. Undefined until the transaction has ended, and if there are no hooks. */
-  hooksDone: Promise<void> | undefined;
-  private hooks: EndHook[] | undefined = [];
+  readonly effects: DeferredEffects;
   private readonly state = new TransactionState();
   private readonly server: ServerSession;
   private readonly inners: InnerTransactions;
   private readonly session: SharedSession;
   private readonly gate: StatementGate;
-  private readonly endListeners: ((isCommitted: boolean) => unknown)[] = [];
   private connection: GuardedConnection | undefined;
   private timer: Timer | undefined;
   private rejectWork: (error: unknown) => void = ignore;
@@ -121,8 +120,16 @@ export class ManagedTransaction<Tx> implements GuardedTransaction {
       hasSavepoints,
       discard,
       watchStall,
+      onWriteSkew: opening.isolationLevel === undefined && !isStrict(isolationLevel) ? owner.onWriteSkew : undefined,
     });
     this.root = this.gate.participant(true);
+    this.effects = new DeferredEffects({
+      owner,
+      state,
+      savepoints: inners.savepoints,
+      root: this.root,
+      leave: (work) => this.asHook(work),
+    });
   }
 
   /** False with an adapter that gives no access to the statements of the application. */
@@ -192,19 +199,13 @@ export class ManagedTransaction<Tx> implements GuardedTransaction {
    * @returns the error for the caller, which is that of the work even when the rollback has failed too
    */
   close(failure?: { readonly error: unknown }): unknown {
-    const { state, owner } = this;
+    const { state } = this;
     this.timer?.cancel();
     this.timer = undefined;
     if (failure === undefined) state.confirmCommit();
     state.fail(failure?.error);
     state.isClosed = true;
-    for (const listener of this.endListeners.splice(0)) {
-      const notify = async () => await listener(state.phase === 'committed');
-      owner.scope.run({}, notify).catch((error: unknown) => owner.onError('an after-commit or after-rollback hook failed', error));
-    }
-    const { hooks = [] } = this;
-    this.hooks = undefined;
-    if (hooks.length > 0) this.hooksDone = this.runHooks(hooks);
+    this.effects.run();
     return (this.thrown ?? failure)?.error ?? (state.hasFailed ? state.refusal() : undefined);
   }
 
@@ -321,49 +322,7 @@ export class ManagedTransaction<Tx> implements GuardedTransaction {
   }
 
   onEnd(listener: (isCommitted: boolean) => unknown): void {
-    this.endListeners.push(this.forCaller(listener));
-  }
-
-  /**
-   * Nothing shows whether a send or hook belongs to a manual transaction or to parallel code. Without joining, it would outlast that
-   * transaction's rollback in either case, so it is written again.
-   * @param write submits one statement
-   */
-  repeatable(write: () => Promise<unknown>): Promise<unknown> {
-    const { scope } = this.owner;
-    const parent = scope.getStore();
-    const failed = (error: unknown) => (this.isUndone(parent) ? undefined : this.fail(error));
-    const redo = () => void run().catch(failed).finally(this.state.hold());
-    const run = (): Promise<unknown> => scope.run({ ...parent, parent, redo }, write);
-    return run();
-  }
-
-  /** The hook passes through the gate like a write, so that a rollback to a savepoint treats both alike. */
-  async afterCommit(work: () => unknown): Promise<void> {
-    let isUndone = false;
-    const undo = () => void (isUndone = true);
-    const added = this.afterCompletion((isCommitted) => (isCommitted && !isUndone ? work() : undefined));
-    const record = () => {
-      isUndone = false;
-      return Promise.resolve(this.inners.savepoints.onRollback(undo));
-    };
-    if (this.state.isOpen) await this.repeatable(() => this.root.run(`UPDATE${MODULE_STATEMENT}`, record)).catch(undo);
-    await added;
-  }
-
-  async afterCompletion(hook: EndHook): Promise<void> {
-    if (this.hooks === undefined) await this.runHooks([hook]);
-    else this.hooks.push(this.forCaller(hook));
-  }
-
-  /** Code whose inner transaction has been rolled back has not committed, whatever becomes of the real transaction. */
-  private forCaller(hook: EndHook): EndHook {
-    const frame = this.owner.scope.getStore();
-    return (isCommitted) => hook(isCommitted && !this.isUndone(frame));
-  }
-
-  private isUndone(frame: Frame | undefined): boolean {
-    return ownerAt(frame?.inner, true)?.isUndone === true || this.inners.savepoints.isRolledBack(frame);
+    this.effects.onEnd(listener);
   }
 
   private async transact<T>(work: (participant: Participant) => PromiseLike<T>): Promise<T> {
@@ -383,10 +342,10 @@ export class ManagedTransaction<Tx> implements GuardedTransaction {
     }
   }
 
-  private runHooks(hooks: readonly EndHook[]): Promise<void> {
+  private asHook(work: () => Promise<void>): Promise<void> {
     const { owner } = this;
     const frame = { isHook: true, isSuspended: this.opening.isSuspended };
-    const run = () => owner.scope.run(frame, () => runEndHooks(hooks, this.status === 'committed', owner));
+    const run = () => owner.scope.run(frame, work);
     return owner.adapter.guard?.suspend?.(run) ?? run();
   }
 

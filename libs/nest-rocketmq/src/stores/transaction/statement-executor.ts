@@ -23,6 +23,7 @@ export interface ExecutorParts {
   readonly isListener: boolean;
   /** Whether inner transactions keep their meaning, as the option `defaults` promises. */
   readonly hasSavepoints: boolean;
+  readonly onWriteSkew: (() => void) | undefined;
 }
 
 export type Send<T> = () => PromiseLike<T>;
@@ -120,20 +121,32 @@ export class StatementExecutor {
     const { state, server, isListener } = this.parts;
     const { kind, text, isPlainRead } = access;
     if (!isListener || !ACCESSING.includes(kind) || text.endsWith(MODULE_STATEMENT)) return this.isolate(access, send);
-    if (server.onStrictCode !== undefined && this.level.exceedsReadCommitted(access)) await state.orFail(server.assertIsolation('SERIALIZABLE'));
-    if (isPlainRead) return this.readAside(access, sendAside) ?? this.isolate(access, send);
-    if (kind !== 'read' || !(takesLock(access, text) || /\bset_config\b/i.test(text))) this.uncommitted.record(access);
-    return this.isolate(access, send);
+    if (this.checkLevel(access) === 'strict') await state.orFail(server.assertIsolation('SERIALIZABLE'));
+    if (takesLock(access, text)) return this.isolate(access, send);
+    const aside = kind === 'read' ? this.readAside(access, isPlainRead ? sendAside : undefined) : undefined;
+    if (!isPlainRead) this.uncommitted.record(access);
+    return aside ?? this.isolate(access, send);
+  }
+
+  /** Where the module does not choose the isolation level, it can only warn. */
+  private checkLevel(access: Access): 'strict' | 'any' {
+    const { server, onWriteSkew } = this.parts;
+    const risksSkew = this.uncommitted.risksWriteSkew(access);
+    if (server.onStrictCode !== undefined) return risksSkew || this.level.exceedsReadCommitted(access) ? 'strict' : 'any';
+    if (risksSkew) onWriteSkew?.();
+    return 'any';
   }
 
   /** @returns undefined for a read that runs in the transaction @throws TransactionEndedError */
   private readAside<T>(access: Access, sendAside: Send<T> | undefined): PromiseLike<T> | undefined {
     const { state, inners, session } = this.parts;
     const { own, member, text } = access;
-    const hasWrittenThere = ({ kind, inserted, updated }: InnerTransaction) => kind !== 'ambient' && (namesAny(inserted, text) || namesAny(updated, text));
+    const hasWrittenThere = ({ kind, inserted, updated }: InnerTransaction) =>
+      kind !== 'ambient' && (namesAny(inserted, text) || namesAny(updated, text));
     const holder = member.isRoot ? undefined : inners.holders.find((other) => other !== own && hasWrittenThere(other));
     if (holder === undefined) return undefined;
-    if (sendAside !== undefined && own === undefined && !session.isConfigured && this.uncommitted.areOnlyOf(holder, access)) return sendAside();
+    if (sendAside !== undefined && own === undefined && !session.isConfigured && this.uncommitted.areOnlyOf(holder, access))
+      return sendAside();
     if (namesAny(holder.updated, text)) throw state.refuse(DIRTY_READ);
     return undefined;
   }

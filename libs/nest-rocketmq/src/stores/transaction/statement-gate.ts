@@ -147,6 +147,7 @@ export class StatementGate {
       this.isEndConfirmed = true;
       return result;
     } catch (error) {
+      state.fail(error);
       discard();
       throw error;
     }

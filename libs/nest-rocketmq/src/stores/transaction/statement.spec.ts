@@ -1,4 +1,4 @@
-import { asksForLock, checkedIsolationLevel, parseStatement, savepointOf } from './statement.js';
+import { asksForLock, checkedIsolationLevel, parseStatement, savepointOf, tablesOf } from './statement.js';
 
 describe('parseStatement', () => {
   it.each([
@@ -32,6 +32,14 @@ describe('parseStatement', () => {
     );
     expect(names).toEqual(['SP1', 'SP1', 'SP1']);
   });
+});
+
+describe('tablesOf', () => {
+  it.each([
+    ['SELECT 1 FROM a x, shop."B" AS y, c JOIN `d` ON true ORDER BY 1, 2', ['a', 'b', 'c', 'd']],
+    ['UPDATE ONLY a SET n = 1, m = 2', ['a']],
+    ['INSERT INTO a(n, m) VALUES (1, 2) ON CONFLICT (n) DO UPDATE SET m = 2', ['a']],
+  ])('finds the tables of %s', (text, tables) => expect(tablesOf(text)).toEqual(tables));
 });
 
 describe('asksForLock', () => {

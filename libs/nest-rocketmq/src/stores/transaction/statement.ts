@@ -167,8 +167,8 @@ const PURE = new RegExp(
   `^(${[
     'in|and|or|not|on|as|any|all|exists|values|distinct|over|filter|row|array|cast|convert|match|against|(var)?char|numeric|decimal',
     'count|sum|min|max|avg|\\w+_agg|group_concat|row_number|(dense_)?rank|coalesce|nullif|if(null)?|greatest|least|abs|round|floor|ceil',
-    'lower|upper|trim|length|concat(_ws)?|substr(ing)?|replace|now|extract|year|month|day|date\\w*|current_\\w+|unnest|generate_series',
-    '(to|jsonb?|st)_\\w+|connection_id|pg_backend_pid',
+    'lower|upper|trim|(char_)?length|concat(_ws)?|substr(ing)?|replace|now|extract|year|month|day|date\\w*|current_\\w+|unnest|generate_series',
+    '(to|jsonb?|st)_\\w+|(gen_random_)?uuid|rand(om)?|nextval|connection_id|pg_backend_pid',
   ].join('|')})$`,
   'i',
 );
@@ -184,10 +184,14 @@ export const isPlainRead = (statement: Statement, text: string): boolean =>
 
 /** Stands for tables that a statement may use without naming them. */
 export const ANY_TABLE = '*';
-const TABLES = /\b(?:FROM|JOIN|INTO|TABLE|UPDATE)\s+(?:ONLY\s+)?(?!SET\b)(?:["`]?\w+["`]?\.)?["`]?([^\s"`(),;]+)|(advisory_xact_lock)/gi;
+const NAME = /(?:["`]?\w+["`]?\.)?["`]?([^\s"`(),;]+)["`]?/.source;
+const TABLE = new RegExp(`\\b(?:FROM|JOIN|INTO|TABLE|UPDATE)\\s+(?:ONLY\\s+)?(?!SET\\b)${NAME}|(advisory_xact_lock)`, 'gi');
+const NEXT_IN_LIST = new RegExp(`(?:\\s+(?:AS\\s+)?["\`\\w]+)?\\s*,\\s*${NAME}`, 'giy');
 
 /** The tables that a statement names. All transaction-level advisory locks count as one table. */
 export const tablesOf = (text: string): string[] =>
-  [...text.matchAll(TABLES)].map(([, table, lock]) => String(table ?? lock).toLowerCase());
+  [...text.matchAll(TABLE)]
+    .flatMap((first) => [first, ...text.slice(first.index + first[0].length).matchAll(NEXT_IN_LIST)])
+    .map(([, table, lock]) => String(table ?? lock).toLowerCase());
 
 export const isStrict = (level: IsolationLevel | undefined): boolean => level === 'REPEATABLE READ' || level === 'SERIALIZABLE';

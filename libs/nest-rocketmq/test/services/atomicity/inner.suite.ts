@@ -149,6 +149,45 @@ export function innerTransactionsOfTypeOrm(world: World, rival: () => Library): 
       expect(errors).toEqual([undefined, expect.stringContaining('would have seen the uncommitted changes')]);
     });
 
+    it('does not send a read to a second connection if it also needs an earlier write', async () => {
+      const seen: unknown[] = [];
+      const read = () => source().query<unknown>(`SELECT count FROM writes, locks WHERE writes.id = 'a'`);
+      const work = async () => {
+        await source().query('UPDATE locks SET count = 4');
+        seen.push(await source().transaction((manager) => manager.query(insert('b')).then(read)));
+      };
+      await deliver(() => write('a'), work);
+      expect(seen).toEqual([[{ count: 4 }]]);
+    });
+
+    it('lets the last of two concurrent calls see both writes, at the level that the module chooses or advises', async () => {
+      const service = await start(RECOMMENDED);
+      const [bothWritten, counts] = [signal(), [] as number[]];
+      let calls = 0;
+      const handler = async (value: number) => {
+        await source().query(insert(`part ${value}`));
+        if (value === 0) return;
+        if ((calls += 1) === 2) bothWritten.fire();
+        const count = await bothWritten.fired.then(() => source().manager.count(Write));
+        await service.database.afterCommit(() => counts.push(count));
+      };
+      const idempotent = world.dialect === 'postgres' ? ({ isolationLevel: 'SERIALIZABLE' } as const) : {};
+      await service.listen(world.topic, handler, { idempotent, maxReconsumeTimes: 0 });
+      for (const values of [[0], [1, 2]])
+        await service.template.sendBatch(world.topic, values).then(() => world.testing.drain({ timeoutMs: 60_000 }));
+      expect(counts.sort()).toEqual([2, 3]);
+    });
+
+    itOn('postgres', 'warns when a listener searches a table after its write, but not when it reads one row by its id', async () => {
+      const service = await start(RECOMMENDED);
+      const reads = [() => source().manager.findOneBy(Write, { id: '0' }), () => source().manager.count(Write)];
+      await service.listen(world.topic, (at) => write(String(at)).then<unknown>(reads[at]));
+      for (const at of reads.keys()) {
+        await service.template.send(world.topic, at).then(() => world.testing.drain({ timeoutMs: 60_000 }));
+        expect(service.warnings.filter((text) => text.includes('and then searched it'))).toHaveLength(at);
+      }
+    });
+
     it('may fail without being awaited, if the listener catches its error', async () => {
       expect(await deliver(() => write('a').then(() => void write('x'.repeat(200)).catch(String)))).toEqual([undefined]);
       expect(await written()).toEqual(['a']);
