@@ -132,12 +132,20 @@ export function drizzleAdapter<Tx, Sql>(
     const result = await opened.execute(sql(texts, ...values));
     return dialect === 'mysql' ? (result as unknown[])[0] : result;
   };
+  // Versions before 0.33 send invalid SQL for an isolation level in MySQL. They have no `$client` either.
+  const setsLevel = !kind.startsWith('MySql') || driver === undefined || primary.$client !== undefined;
   const defect = driver === undefined ? defectOf(kind, pool) : undefined;
   return {
     dialect,
     pool,
     poolSize: kind.startsWith('Pglite') ? 1 : poolSize,
-    transaction: (work, { isolationLevel } = {}) => transaction(work, isolationLevel && optionsFor(isolationLevel)),
+    transaction: (work, { isolationLevel } = {}) => {
+      if (isolationLevel === undefined || setsLevel) return transaction(work, isolationLevel && optionsFor(isolationLevel));
+      return transaction(async (opened: Parameters<typeof work>[0]) => {
+        for (const text of ['ROLLBACK', `SET TRANSACTION ISOLATION LEVEL ${isolationLevel}`, 'BEGIN']) await query(opened, text, []);
+        return work(opened);
+      });
+    },
     query,
     guard: driver && guardOf(driver, pool, primary, query),
     warning: defect,

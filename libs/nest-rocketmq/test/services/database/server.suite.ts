@@ -120,8 +120,9 @@ export function describeServer(dialect: DatabaseDialect, start: () => Promise<Da
     const world = new World(dialect, () => open(dialect, server.url));
     for (const contract of [idempotencyContract, sendingContract, lockingContract, delayContract, startupContract]) contract(world);
     orderContract(world, name);
-    joinProof(world, async () => open(dialect, server.url));
     joinedSends(world);
+    // This comes last, because a second client of typeorm-transactional replaces the registration of the first.
+    joinProof(world, async () => open(dialect, server.url));
   });
 
   describe('races and faults', () => {
