@@ -22,6 +22,10 @@ interface Place {
   readonly run: Run;
   /** Records an effect that the code has seen succeed. */
   readonly record: (id: string) => void;
+  /** Set inside a library's transaction, whose rollback does not undo the effects of other connections. */
+  readonly recordOnPool?: Place['record'];
+  /** Set inside a transaction that was begun by hand, to which the statements on the transaction object do not belong either. */
+  readonly recordOnRoot?: Place['record'];
   readonly isInSavepoint: boolean;
 }
 
@@ -110,18 +114,18 @@ export class Attempt {
     return `${this.name}/${kind}${(this.count += 1)}`;
   }
 
-  private async write(way: number, { run, record }: Place): Promise<void> {
+  private async write(way: number, { run, record, recordOnPool = record }: Place): Promise<void> {
     const { library, mode } = this.parts;
     const ways = [(id: string) => run(insert(id)), ...(mode !== 'no option' ? library.ordinary.inserts : [])];
     const id = this.nextId('row');
     await ways[way % ways.length]?.(id);
-    record(id);
+    (way % ways.length === 0 ? record : recordOnPool)(id);
   }
 
-  private async send({ record }: Place): Promise<void> {
+  private async send({ record, recordOnRoot = record }: Place): Promise<void> {
     const id = this.nextId('message');
     await this.parts.service.outbox.add(this.transaction, this.parts.topic, id, { shardingKey: this.name });
-    record(id);
+    recordOnRoot(id);
   }
 
   private async join(way: number, steps: readonly Step[], place: Place): Promise<unknown> {
@@ -131,8 +135,10 @@ export class Attempt {
     const begin = ways[way % ways.length] ?? own;
     if (mode === 'defaults') {
       const effects: string[] = [];
-      await begin((run) => this.sequence(steps, { run, record: (id) => effects.push(id), isInSavepoint: true }));
-      return effects.forEach(place.record);
+      const { record, recordOnPool = record, recordOnRoot = record } = place;
+      const apart = begin !== own && { recordOnPool, ...(library.ordinary.isByHand?.(begin) === true && { recordOnRoot }) };
+      await begin((run) => this.sequence(steps, { run, record: (id) => effects.push(id), isInSavepoint: true, ...apart }));
+      return effects.forEach(recordOnPool);
     }
     return begin((run) => {
       let hasEffects = false;
