@@ -48,7 +48,9 @@ function viewOf(connection: MySqlDriverConnection, participant: Participant, poo
         new Promise<unknown[]>((resolve, reject) => {
           target[name](...args, (error: Error | null, ...results: unknown[]) => (error ? reject(error) : resolve(results)));
         });
-      participant.run(text, sendOn(connection), { sendAside: pool && sendOn(pool) }).then((results = NO_RESULT) => done(null, ...results), done);
+      participant
+        .run(text, sendOn(connection), { sendAside: pool && sendOn(pool) })
+        .then((results = NO_RESULT) => done(null, ...results), done);
       return events;
     };
   const execute = guarded('execute');
@@ -76,7 +78,11 @@ function viewOf(connection: MySqlDriverConnection, participant: Participant, poo
 }
 
 /** @param query runs a statement on another connection to the same server */
-export function mysqlConnection(connection: MySqlDriverConnection, pool: unknown, query: (text: string) => PromiseLike<unknown>): GuardedConnection {
+export function mysqlConnection(
+  connection: MySqlDriverConnection,
+  pool: unknown,
+  query: (text: string) => PromiseLike<unknown>,
+): GuardedConnection {
   return {
     view: (participant) => viewOf(connection, participant, pool as MySqlDriverPool | undefined),
     interrupt: () => query(`KILL QUERY ${Number(connection.threadId)}`),

@@ -72,7 +72,12 @@ const streamTextOf = (stream: unknown) => textOf((stream as { cursor?: unknown }
 
 function viewOf(client: PgDriverClient, participant: Participant, pool: PgDriverPool | undefined): PgDriverClient {
   const run = (args: unknown[]) =>
-    participant.run(textOf(args[0]), () => client.query(...args) as Promise<unknown>, { values: valuesOf(args), sendAside: pool && (() => pool.query(...args) as Promise<unknown>) }).then(orEmpty);
+    participant
+      .run(textOf(args[0]), () => client.query(...args) as Promise<unknown>, {
+        values: valuesOf(args),
+        sendAside: pool && (() => pool.query(...args) as Promise<unknown>),
+      })
+      .then(orEmpty);
   const release = (error?: unknown) => (participant.release() ? client.release(error) : undefined);
   return overlay(client, {
     // Cursors and streams submit themselves.

@@ -20,7 +20,8 @@ function viewOf(opened: PgliteQueries, participant: Participant): PgliteQueries 
   const guarded: PgliteQueries & { rollback(): Promise<unknown> } = {
     query,
     exec: async (text, ...args) => (await participant.run(text, () => opened.exec(text, ...args))) ?? [NO_RESULT],
-    sql: async (texts, ...args) => (await participant.run(withPlaceholders(texts), () => opened.sql(texts, ...args), { values: args })) ?? NO_RESULT,
+    sql: async (texts, ...args) =>
+      (await participant.run(withPlaceholders(texts), () => opened.sql(texts, ...args), { values: args })) ?? NO_RESULT,
     rollback: () => query('ROLLBACK'),
   };
   return { ...opened, ...guarded };

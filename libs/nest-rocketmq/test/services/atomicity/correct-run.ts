@@ -48,6 +48,7 @@ export class CorrectRun {
   readonly tickets = new Map<string, { readonly lock: Lock; readonly number: number }>();
   /** The paths of the failing blocks that were begun by hand and contain a send or hook. As in plain code, those may outlast the rollback. */
   readonly rollbacksByHand: string[] = [];
+  hasCaughtConflict = false;
   private readonly own: Begin = (work) => this.parts.service.database.transaction((tx) => work(this.code.runIn(tx), this.own));
   private readonly code: OrdinaryCode;
   private readonly isMySql: boolean;
@@ -114,6 +115,7 @@ export class CorrectRun {
     try {
       await task;
     } catch (error) {
+      this.hasCaughtConflict ||= isConflict(error);
       const { name, code = '' } = error as Error & { code?: string };
       const reason = /sold out|duplicate|unique|missing/i.exec(causesOf(error).map(String).join())?.[0];
       this.observed[`${path} caught`] = `${name} ${code} ${reason ?? String(error)}`;

@@ -42,6 +42,8 @@ const failureOf = ({ error }: Call) =>
   error === undefined ? [] : [`it failed with ${causesOf(error).map(String).join(' < ').replaceAll('\n', ' ')}`];
 const pathsOf = ({ prefix }: CorrectRun, ids: readonly string[]) =>
   ids.flatMap((id) => (id.startsWith(prefix) ? [id.slice(prefix.length)] : [])).sort();
+/** Concurrent plain calls can deadlock with each other, and no module repeats them, so their result then differs from that of a single call. */
+const hasCaughtConflict = ({ runs }: Call) => runs.some((run) => run.hasCaughtConflict);
 const mayOutlastRow = ({ rollbacksByHand }: CorrectRun, path: string) => rollbacksByHand.some((block) => path.startsWith(block));
 
 export class Differential {
@@ -156,7 +158,9 @@ export class Differential {
     const expected = this.resultOf(plain.runs[0] as CorrectRun, false);
     return rounds.flatMap(({ listener, calls, request }) =>
       [
-        ...calls.flatMap((call) => this.compare(call, expected, listener === 'idempotent')),
+        ...calls
+          .filter((call) => listener === 'idempotent' || !hasCaughtConflict(call))
+          .flatMap((call) => this.compare(call, expected, listener === 'idempotent')),
         ...failureOf(request).map((fault) => `a request ran beside it, and ${fault}`),
         ...this.checkTickets([...calls, request]),
       ].map((fault) => `${calls.length} ${listener}: ${fault}`),
