@@ -5,7 +5,7 @@ import { MySql } from '../../../../rocketmq-core/test/kit/mysql.js';
 import { Postgres } from '../../../../rocketmq-core/test/kit/postgres.js';
 import { HandlerTimeoutError } from '../../../src/index.js';
 import { ManagedTransaction } from '../../../src/stores/transaction/managed-transaction.js';
-import { StatementGate } from '../../../src/stores/transaction/statement-gate.js';
+import { StatementExecutor } from '../../../src/stores/transaction/statement-executor.js';
 import { KeyedCall } from '../../../src/idempotency/keyed-call.js';
 import { libraries } from '../database/libraries.js';
 import { World } from '../database/world.js';
@@ -27,7 +27,7 @@ function ignoreHandlerTimeouts() {
 }
 
 const faults = {
-  mysql: [['statements that follow a deadlock commit alone', 'typeOrm', () => plant(StatementGate, 'recover')]],
+  mysql: [['statements that follow a deadlock commit alone', 'typeOrm', () => plant(StatementExecutor, 'recover')]],
   postgres: [
     ['a timeout leaves the transaction open', 'typeOrm', ignoreHandlerTimeouts],
     ['a filter commits half-done work', 'typeOrm', () => plant(KeyedCall, 'bind')],
