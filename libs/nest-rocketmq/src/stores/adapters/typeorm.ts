@@ -116,7 +116,7 @@ function deferCommitEvent(runner: QueryRunner, transaction: GuardedTransaction, 
   };
   broadcaster.broadcast = async (event, ...args) => {
     if (event !== 'AfterTransactionCommit' || !Object.hasOwn(runner, 'connect')) return broadcast(event, ...args);
-    if (events.push(runner.data) === 1) transaction.onEnd(report);
+    if (events.push(runner.data) === 1) transaction.onEnd(report, !runner.isTransactionActive);
   };
 }
 

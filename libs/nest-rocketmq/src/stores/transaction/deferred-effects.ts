@@ -2,7 +2,7 @@ import { runEndHooks, type EndHook, type HookParts } from './end-hooks.js';
 import { MODULE_STATEMENT, type Participant } from './guard.js';
 import { ownerAt } from './inner-transaction.js';
 import type { Savepoints } from './savepoints.js';
-import type { Frame, TransactionScope } from './transaction-scope.js';
+import type { TransactionScope } from './transaction-scope.js';
 import type { TransactionState } from './transaction-state.js';
 
 interface EffectsParts {
@@ -24,8 +24,8 @@ export class DeferredEffects {
   constructor(private readonly parts: EffectsParts) {}
 
   /** Unlike hooks, these listeners start together, and nothing waits for them. */
-  onEnd(listener: EndHook): void {
-    this.listeners.push(this.forCaller(listener));
+  onEnd(listener: EndHook, isIndependent: boolean): void {
+    this.listeners.push(this.forCaller(listener, isIndependent));
   }
 
   /** The hook passes through the gate like a write, so that a rollback to a savepoint treats both alike. */
@@ -55,7 +55,8 @@ export class DeferredEffects {
   repeatable(write: () => Promise<unknown>): Promise<unknown> {
     const { owner, state } = this.parts;
     const parent = owner.scope.getStore();
-    const failed = (error: unknown) => (this.isUndone(parent) ? undefined : state.fail(error));
+    const isUndone = this.watchCaller();
+    const failed = (error: unknown) => (isUndone() ? undefined : state.fail(error));
     const redo = () => void run().catch(failed).finally(state.hold());
     const run = (): Promise<unknown> => owner.scope.run({ ...parent, parent, redo }, write);
     return run();
@@ -79,12 +80,18 @@ export class DeferredEffects {
   }
 
   /** Code whose inner transaction has been rolled back has not committed, whatever becomes of the real transaction. */
-  private forCaller(hook: EndHook): EndHook {
-    const frame = this.parts.owner.scope.getStore();
-    return (isCommitted) => hook(isCommitted && !this.isUndone(frame));
+  private forCaller(hook: EndHook, isIndependent = false): EndHook {
+    const isUndone = this.watchCaller(isIndependent);
+    return (isCommitted) => hook(isCommitted && !isUndone());
   }
 
-  private isUndone(frame: Frame | undefined): boolean {
-    return ownerAt(frame?.inner, true)?.isUndone === true || this.parts.savepoints.isRolledBack(frame);
+  /**
+   * The caller's inner transaction must be found now. After its commit, the search would find the callback around it, which may still fail.
+   * @returns a function that tells whether the caller's work has been rolled back
+   */
+  private watchCaller(isIndependent = false): () => boolean {
+    const frame = this.parts.owner.scope.getStore();
+    const inner = ownerAt(frame?.inner, !isIndependent);
+    return () => inner?.isUndone === true || this.parts.savepoints.isRolledBack(frame);
   }
 }

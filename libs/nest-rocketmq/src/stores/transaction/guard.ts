@@ -71,8 +71,11 @@ export interface GuardedTransaction {
   runRollbackHook<T>(hook: () => T): T;
   /** Runs work that has asked not to join. */
   outside<T>(work: () => T): T;
-  /** Calls the listener outside the transaction, once the database has ended it. Work that was rolled back to a savepoint has not committed. */
-  onEnd(listener: (isCommitted: boolean) => unknown): void;
+  /**
+   * Calls the listener outside the transaction, once the database has ended it. Work that was rolled back to a savepoint has not committed.
+   * @param isIndependent true for work that has committed on its own connection, and therefore outlasts a transaction callback around it
+   */
+  onEnd(listener: (isCommitted: boolean) => unknown, isIndependent?: boolean): void;
 }
 
 /** Returns the transaction that a statement of the calling code has to join, if there is one. */

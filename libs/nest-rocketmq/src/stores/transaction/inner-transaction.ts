@@ -20,6 +20,10 @@ export class InnerTransaction {
   hasFailedStatement = false;
   /** Whether a stream has written before the savepoint could be set. */
   hasUnprotectedWrite = false;
+  /** Whether another connection has written in its callback. A write that precedes the savepoint outlasts the rollback. */
+  hasForeignWrite = false;
+  /** Whether a send or hook has followed such a write. It may announce that write, so it must not be undone alone. */
+  hasAmbiguousEffect = false;
   /** Whether something has happened since its start that other code must not see yet. */
   isDirty = false;
   /** Whether MySQL had taken the snapshot of the real transaction before its start. */

@@ -1,5 +1,6 @@
 import { TransactionEndedError } from '../../errors.js';
 import type { Access } from './access.js';
+import { MODULE_STATEMENT } from './guard.js';
 import { InnerTransaction } from './inner-transaction.js';
 import { holdsBack, holdsBackLock, namesAny, overtakes, wantsLock } from './isolation.js';
 import { Savepoints, type Issuer } from './savepoints.js';
@@ -26,6 +27,11 @@ export const NESTED_ROLLBACK =
 function recordTables({ isStrict, tables, inserted }: InnerTransaction, access: Access): void {
   const isLocked = isStrict || locksRows(access, access.text);
   if (isLocked || access.kind === 'write') for (const table of tablesOf(access.text)) (isLocked ? tables : inserted).add(table);
+}
+
+function recordInCallbacks({ frame, own, member, text }: Access): void {
+  for (let at = frame?.inner; at !== undefined; at = at.parent) at.hasForeignWrite ||= at.kind === 'callback' && at !== own;
+  if (own?.hasForeignWrite === true && member.isRoot && text.endsWith(MODULE_STATEMENT)) own.hasAmbiguousEffect = true;
 }
 
 /** Translates the BEGIN, COMMIT and ROLLBACK of the application. The methods that send statements run in the turn of the caller. */
@@ -103,6 +109,7 @@ export class InnerTransactions {
 
   recordWrite(access: Access): void {
     this.writes += 1;
+    recordInCallbacks(access);
     this.savepoints.recordWrite(this.issuerOf(access));
   }
 
@@ -132,7 +139,7 @@ export class InnerTransactions {
     if (inner?.hasUnprotectedWrite === true) this.state.refuse(STREAM_ROLLBACK);
     else if (inner?.savepoint === undefined || inner.isUndone) {
       if (!this.hasNothingToUndo(access)) this.state.refuse(this.hasSavepoints && inner !== undefined ? NO_SAVEPOINTS : JOINED_ROLLBACK);
-    } else if (this.savepoints.rollBackInner(inner.savepoint)) {
+    } else if (!inner.hasAmbiguousEffect && this.savepoints.rollBackInner(inner.savepoint)) {
       await this.server.savepoints.rollBack(inner.savepoint).catch((error: unknown) => this.state.fail(error));
     } else this.state.refuse(SHARED_ROLLBACK);
     this.end(access, 'rolled back');

@@ -321,8 +321,8 @@ export class ManagedTransaction<Tx> implements GuardedTransaction {
     return write.catch(failed).finally(unhold);
   }
 
-  onEnd(listener: (isCommitted: boolean) => unknown): void {
-    this.effects.onEnd(listener);
+  onEnd(listener: (isCommitted: boolean) => unknown, isIndependent = false): void {
+    this.effects.onEnd(listener, isIndependent);
   }
 
   private async transact<T>(work: (participant: Participant) => PromiseLike<T>): Promise<T> {

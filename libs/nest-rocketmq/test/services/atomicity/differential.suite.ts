@@ -7,7 +7,13 @@ import { Differential } from './differential.js';
 
 const PROGRAMS = 10;
 const REFUSED_SHARE_MAX = 0.05;
-const RARE_STEPS = [/session/, /pool (read|write)/, /serializable|caught read/, /parallel \(transaction/];
+const RARE_STEPS = [
+  /session/,
+  /pool (read|write)/,
+  /serializable|caught read/,
+  /parallel \(transaction/,
+  /throw \(transaction.*(send|hook)/,
+];
 
 /** @param shift the number of the library, which gets programs of its own */
 export function differentialContract(world: World, rival: () => Library, shift: number, refusals: (string | undefined)[]): void {

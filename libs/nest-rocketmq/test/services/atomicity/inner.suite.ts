@@ -16,6 +16,16 @@ export function innerTransactionsOfTypeOrm(world: World, rival: () => Library): 
   describe('an inner transaction of TypeORM', () => {
     const { start, written, write, source } = helpers(world, rival);
     const itOn = (dialect: DatabaseDialect, ...test: Parameters<typeof it>) => void (world.dialect === dialect && it(...test));
+    const saveMail = () => source().manager.save(Write, { id: 'a' }, { data: { mail: true } });
+
+    /** Resolves with the end that subscribers are told for the next `saveMail`. */
+    function nextEndOfMail(): Promise<string> {
+      const reported = signal<string>();
+      const report = (end: string) => (event: { queryRunner: { data: object } }) =>
+        void ('mail' in event.queryRunner.data && reported.fire(end));
+      source().subscribers.push({ afterTransactionCommit: report('commit'), afterTransactionRollback: report('rollback') });
+      return reported.fired.finally(() => source().subscribers.pop());
+    }
 
     it('keeps a save atomic on a query runner that names its mode', async () => {
       const { database } = await start(RECOMMENDED);
@@ -36,13 +46,9 @@ export function innerTransactionsOfTypeOrm(world: World, rival: () => Library): 
 
     it('does not report a commit to subscribers after the transaction around it has been rolled back', async () => {
       const { database } = await start(RECOMMENDED);
-      const reported = signal<string>();
-      const report = (end: string) => (event: { queryRunner: { data: object } }) =>
-        void ('mail' in event.queryRunner.data && reported.fire(end));
-      source().subscribers.push({ afterTransactionCommit: report('commit'), afterTransactionRollback: report('rollback') });
-      const save = () => source().manager.save(Write, { id: 'a' }, { data: { mail: true } });
-      await database.transaction(() => database.transaction(() => save().then(() => Promise.reject(refusal))).catch(String));
-      expect(await reported.fired.finally(() => source().subscribers.pop())).toBe('rollback');
+      const reported = nextEndOfMail();
+      await database.transaction(() => database.transaction(() => saveMail().then(() => Promise.reject(refusal))).catch(String));
+      expect(await reported).toBe('rollback');
     });
 
     itOn('postgres', 'restores the role, the time zone and the search path', async () => {
@@ -87,6 +93,52 @@ export function innerTransactionsOfTypeOrm(world: World, rival: () => Library): 
       });
       await service.outboxSent();
       expect([await written(), await world.published(), hooks]).toEqual([[], [1, 3, 4], [1, 3]]);
+    });
+
+    describe('whose callback fails after another connection has committed a row', () => {
+      /** The callback runs no statement of its own, so no savepoint precedes the row. */
+      const failAfter = (work: () => Promise<unknown>) => () =>
+        source()
+          .transaction(() => work().then(() => Promise.reject(refusal)))
+          .catch(String);
+      const writers = {
+        'a repository': (announce: () => Promise<unknown>) => write('a').then(announce),
+        'a query runner': async (announce: () => Promise<unknown>) => {
+          const runner = source().createQueryRunner();
+          await runner.startTransaction().then(() => runner.query(insert('a')));
+          await announce();
+          await runner.commitTransaction().then(() => runner.release());
+        },
+      };
+
+      it.each(Object.entries(writers))('refuses to keep the row of %s without the send or hook that follows it', async (_, writeAnd) => {
+        const { database, template } = await start(RECOMMENDED);
+        for (const announce of [() => template.send(world.topic, 1), () => database.afterCommit(String)]) {
+          const outcome = database.transaction(failAfter(() => writeAnd(announce)));
+          await expect(outcome).rejects.toMatchObject({ cause: { name: 'JoinRefusedError' } });
+        }
+        expect([await written(), await world.count('rocketmq_outbox')]).toEqual([[], 0]);
+      });
+
+      it('keeps the send and the hook of an independent transaction with its row', async () => {
+        const { database, template } = await start(RECOMMENDED);
+        const hooks: string[] = [];
+        const independent = () =>
+          source().transaction(async (manager) => {
+            await manager.query(insert('a'));
+            await template.send(world.topic, 1);
+            await database.afterCommit(() => hooks.push('a'));
+          });
+        await database.transaction(failAfter(independent));
+        expect([await written(), await world.count('rocketmq_outbox'), hooks]).toEqual([['a'], 1, ['a']]);
+      });
+
+      it('reports the commit of that row to subscribers', async () => {
+        const { database } = await start(RECOMMENDED);
+        const reported = nextEndOfMail();
+        await database.transaction(failAfter(saveMail));
+        expect([await reported, await written()]).toEqual(['commit', ['a']]);
+      });
     });
 
     it('refuses to write after work that it has started has passed its lock', async () => {
