@@ -89,6 +89,15 @@ export function isRefusable(steps: readonly CorrectStep[], isInTransaction = fal
   });
 }
 
+/**
+ * MySQL 8 keeps a gap lock where a rollback to a savepoint has removed a row. A transaction that then awaits an insert on another connection
+ * waits for itself, even without the module, so such a program is not correct.
+ */
+function waitsForOwnGapLock(step: CorrectStep): boolean {
+  if (step.kind === 'parallel') return step.steps.some(waitsForOwnGapLock);
+  return 'steps' in step && /savepoint \d+ (throw|duplicate).*(pool write|transaction)/.test(textOf(step.steps));
+}
+
 export interface Sample {
   readonly seed: number;
   readonly count: number;
@@ -97,7 +106,8 @@ export interface Sample {
 }
 
 export function correctPrograms(dialect: DatabaseDialect, { seed, count, focus }: Sample): CorrectStep[][] {
-  const chosen = programs(dialect).filter((steps) => focus?.test(textOf(steps)) ?? true);
+  const correct = programs(dialect).filter((steps) => dialect !== 'mysql' || !steps.some(waitsForOwnGapLock));
+  const chosen = correct.filter((steps) => focus?.test(textOf(steps)) ?? true);
   return fc.sample(chosen, { seed, numRuns: count, unbiased: true });
 }
 
