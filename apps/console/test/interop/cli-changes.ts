@@ -31,7 +31,8 @@ export const scripts: Readonly<Record<string, readonly (readonly [line: string, 
     ['sendMessage -t NAME -p 订单 -k key -c tag -b broker-a -i 1', message],
     ['updateTopicPerm -c DefaultCluster -t NAME -p 4', topic, route],
     ['updateTopic -b $broker -t NAME -r 3 -w 2 -o true -a -message.type', topic, route, order],
-    ['updateOrderConf -t NAME -m put -v broker-a:1', order],
+    // The ordered topic has a waiting message. mqadmin moves its keys without asking, so it runs the line without the flag.
+    ['updateOrderConf -t NAME -m put -v broker-a:1 --moveKeys', order],
     ['deleteTopic -c DefaultCluster -t NAME', topic, route],
   ],
   groups: [

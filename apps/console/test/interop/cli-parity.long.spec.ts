@@ -74,7 +74,8 @@ describe.each(servers)('rocketmq and mqadmin on $title', (kind) => {
       for (const [line, ...states] of steps) {
         const read = () => Promise.all(states.map(async (state) => printableJson(await state(bed, name)).replaceAll(name, 'NAME')));
         const before = await read();
-        const printed = JSON.stringify(await bed[tool](line.replace('NAME', name)));
+        const command = tool === 'mqadmin' ? line.replace(' --moveKeys', '') : line;
+        const printed = JSON.stringify(await bed[tool](command.replace('NAME', name)));
         history.push([
           line,
           await eventually(
