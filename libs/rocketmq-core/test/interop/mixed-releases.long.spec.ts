@@ -3,6 +3,7 @@ import { join } from 'node:path';
 import { isSince, releases } from '../../../../tools/capture-release/releases.mjs';
 import { ClientInstance } from '../../src/client/index.js';
 import { dlqTopic } from '../../src/protocol/index.js';
+import { eventually } from '../../testing/eventually.js';
 import { SeededRandom } from '../../testing/seeded-random.js';
 import { Deployment, topicsOf } from '../deployments/deployment.js';
 import type { Mode } from '../deployments/member.js';
@@ -74,6 +75,14 @@ describe.each(cases)('members of $release and of this version at $title', ({ rel
     await deployment.settle();
     await deployment.send(60);
     await deployment.settle();
+    // A released member that stops does not await the results of its unordered forwards, so the next owner would repeat those messages.
+    if (mode === 'queue')
+      await eventually(
+        'the group has committed every message',
+        () => client.admin().groups.progress(mode),
+        (rows) => rows.length > 0 && rows.every(({ offsets }) => offsets.consumerOffset === offsets.brokerOffset),
+        { timeoutMs: 60_000 },
+      );
     for (const member of members) await deployment.remove(member, 'stop');
     expect(handled.filter((id) => id >= 20)).toHaveLength(60);
   });
