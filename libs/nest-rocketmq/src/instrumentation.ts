@@ -8,3 +8,4 @@ export { handleOf, statementOf, type Client as PrismaClient, type Request as Pri
 export { otherClientsIn } from './stores/other-clients.js';
 export { OWN_STATEMENT } from './stores/transaction/guard.js';
 export { ANY_TABLE, callsFunction, parseStatement, tablesOf, takesLock } from './stores/transaction/statement.js';
+export { OUTBOX_PLACEHOLDER } from './stores/transaction/postponed-writes.js';

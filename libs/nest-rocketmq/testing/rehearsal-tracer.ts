@@ -1,7 +1,7 @@
 import { AsyncLocalStorage } from 'node:async_hooks';
 import { subscribe, unsubscribe } from 'node:diagnostics_channel';
 import type { RocketMQContext } from '../src/index.js';
-import { override, type FaultInjector } from '../src/instrumentation.js';
+import { OUTBOX_PLACEHOLDER, override, type FaultInjector } from '../src/instrumentation.js';
 import type { Action, Call } from './rehearsal-call.js';
 import { traceClient } from './traced-clients.js';
 import type { ClientTracer, TracedClient, TracedStatement } from './traced-statement.js';
@@ -124,6 +124,7 @@ export class Tracer {
   }
 
   private kindOf({ kind, text, tables }: TracedStatement): Action['kind'] | undefined {
+    if (text.startsWith(OUTBOX_PLACEHOLDER)) return 'enqueue';
     if (kind === 'other') return undefined;
     if (!OWN_NAME.test(text) && !tables.some((table) => this.ownTables.has(table))) return kind;
     return /\bINSERT\b/i.test(text) && !tables.some((table) => /_(locks|sent)$/.test(table)) ? 'enqueue' : undefined;

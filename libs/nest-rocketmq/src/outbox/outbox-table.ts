@@ -38,10 +38,9 @@ export class OutboxTable<Tx> extends Table<Tx, OutboxSql> implements BatchStore 
   async append(transaction: Tx, messages: readonly OutboxMessage[], turn?: number): Promise<void> {
     const query = this.runner.queryIn(transaction);
     const managed = turn === undefined ? undefined : this.runner.managed;
-    const write = () =>
-      appendRows(this.sql, query, turn === undefined ? messages : messages.map((message) => ({ ...message, turn })), () =>
-        this.commitStepsOf(transaction, query),
-      );
+    const rows = turn === undefined ? messages : messages.map((message) => ({ ...message, turn }));
+    const insert = () => appendRows(this.sql, query, rows, () => this.commitStepsOf(transaction, query));
+    const write = () => this.postpone(query, rows)?.then((isPostponed) => (isPostponed ? undefined : insert())) ?? insert();
     const isRepeatable = managed !== undefined && this.mayReorder && fitsOneStatement(messages);
     await (isRepeatable ? managed.effects.repeatable(write) : write());
     if (managed === undefined) this.onAppend?.();
@@ -71,6 +70,15 @@ export class OutboxTable<Tx> extends Table<Tx, OutboxSql> implements BatchStore 
 
   backlog(scope?: OutboxScope): Promise<OutboxState> {
     return this[WITH_ROWS]((rows) => rows.backlog(scope));
+  }
+
+  /** @returns undefined when the rows have to be inserted at once */
+  private postpone(query: Query, messages: readonly OutboxMessage[]): Promise<boolean> | undefined {
+    const { managed } = this.runner;
+    if (managed?.postponed?.isNeeded !== true || !this.mayReorder) return undefined;
+    // The caller may reuse its buffers and arrays as soon as the send has resolved.
+    const copies = messages.map((one) => ({ ...one, body: Buffer.from(one.body), attributes: structuredClone(one.attributes) }));
+    return managed.postponed.add(query, (later) => appendRows(this.sql, later, copies, () => Promise.resolve(managed.commitSteps)));
   }
 
   private async commitStepsOf(transaction: Tx, query: Query): Promise<CommitSteps | undefined> {

@@ -18,12 +18,15 @@ class KeyOrder implements Unordered {
   readonly keys = new Set<string>();
   readonly marks: string[] = [];
   private readonly turns: Record<string, number> = {};
+  /** A row that is inserted again after a rollback to a savepoint keeps its first turn. */
+  private readonly ids = new Set<string>();
   private lastTurn = 0;
 
   constructor(private readonly sql: OutboxSql) {}
 
   add({ id, orderingKey, turn = this.lastTurn }: Appended): void {
-    if (orderingKey === undefined) return;
+    if (orderingKey === undefined || this.ids.has(id)) return;
+    this.ids.add(id);
     this.keys.add(orderingKey);
     this.lastTurn = Math.max(this.lastTurn, turn);
     if (turn > 0) this.turns[id] = turn;

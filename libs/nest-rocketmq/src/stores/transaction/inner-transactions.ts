@@ -41,6 +41,8 @@ export class InnerTransactions {
   readonly holders: InnerTransaction[] = [];
   /** How many statements may have changed data. */
   writes = 0;
+  /** How many inner transactions have begun and not ended, whether or not they have a savepoint yet. */
+  openCount = 0;
   private hasSnapshot = false;
   private time = 0;
 
@@ -62,6 +64,7 @@ export class InnerTransactions {
     inner.isStrict ||= member.isStrict === true;
     inner.unhold = this.state.hold();
     member.inner = inner;
+    this.openCount += 1;
   }
 
   holdBack(access: Access, isIdle: boolean): boolean {
@@ -110,6 +113,7 @@ export class InnerTransactions {
   recordWrite(access: Access): void {
     this.writes += 1;
     recordInCallbacks(access);
+    access.frame?.onWrite?.(access.text, this);
     this.savepoints.recordWrite(this.issuerOf(access));
   }
 
@@ -178,6 +182,7 @@ export class InnerTransactions {
     const { inner } = member;
     Object.assign(member, { inner: undefined, isStrict: false, hasCommitted: status === 'committed' });
     if (inner === undefined) return;
+    this.openCount -= 1;
     inner.status = status;
     inner.unhold?.();
     if (inner.startedAt !== undefined) this.holders.splice(this.holders.indexOf(inner), 1);

@@ -17,6 +17,7 @@ import {
 } from './guard.js';
 import { InnerTransaction, type InnerKind } from './inner-transaction.js';
 import { InnerTransactions } from './inner-transactions.js';
+import { PostponedWrites } from './postponed-writes.js';
 import { ServerSession } from './server-session.js';
 import { SharedSession } from './shared-session.js';
 import { StatementGate } from './statement-gate.js';
@@ -79,6 +80,8 @@ export class ManagedTransaction<Tx> implements GuardedTransaction {
   lateClaimError: (() => Error) | undefined;
   readonly commitSteps: CommitSteps = new Map();
   readonly effects: DeferredEffects;
+  /** It exists only in MySQL, and only with the option `defaults`. */
+  readonly postponed: PostponedWrites | undefined;
   private readonly state = new TransactionState();
   private readonly server: ServerSession;
   private readonly inners: InnerTransactions;
@@ -106,11 +109,13 @@ export class ManagedTransaction<Tx> implements GuardedTransaction {
     const inners = (this.inners = new InnerTransactions(state, server, hasSavepoints));
     const session = (this.session = new SharedSession(state, server, inners));
     const [discard, watchStall] = [() => this.discard(), () => this.watchStall()];
+    this.postponed = hasSavepoints && adapter.dialect === 'mysql' ? new PostponedWrites(scope, inners) : undefined;
     this.gate = new StatementGate({
       state,
       server,
       inners,
       session,
+      postponed: this.postponed,
       scope,
       opener,
       clock,
@@ -374,13 +379,18 @@ export class ManagedTransaction<Tx> implements GuardedTransaction {
       if (state.isHeld) await this.awaitLateWork();
       state.assertOpen();
       if (this.isGuarded ? this.gate.executor.needsCheck : this.opening.isApplication) await this.assertCommittable();
+      if (this.hasPostponedWrites() && !state.isHeld) await this.postponed.flush(this.query);
       for (const [key, step] of this.commitSteps) {
         this.commitSteps.delete(key);
         await step.run(this.query);
       }
-    } while (state.isHeld);
+    } while (state.isHeld || this.hasPostponedWrites());
     state.beginCommit();
     return result;
+  }
+
+  private hasPostponedWrites(): this is { readonly postponed: PostponedWrites } {
+    return this.postponed?.hasWaiting === true;
   }
 
   private attach({ client, connection }: Protected<Tx>): void {

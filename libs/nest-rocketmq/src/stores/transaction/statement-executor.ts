@@ -6,6 +6,7 @@ import { InnerTransaction } from './inner-transaction.js';
 import { NESTED_ROLLBACK, type InnerTransactions } from './inner-transactions.js';
 import { namesAny } from './isolation.js';
 import { LevelNeed } from './level-need.js';
+import type { PostponedWrites } from './postponed-writes.js';
 import type { ServerSession } from './server-session.js';
 import type { SharedSession } from './shared-session.js';
 import { aftermathOf } from './statement-errors.js';
@@ -18,6 +19,7 @@ export interface ExecutorParts {
   readonly server: ServerSession;
   readonly inners: InnerTransactions;
   readonly session: SharedSession;
+  readonly postponed?: PostponedWrites | undefined;
   readonly isApplication: boolean;
   /** Whether the code was written without a transaction around it. */
   readonly isListener: boolean;
@@ -237,12 +239,16 @@ export class StatementExecutor {
   }
 
   private watched<T>(kind: StatementKind, send: Send<T>): Send<T> {
-    const { server, state, isApplication } = this.parts;
+    const { server, state, postponed, isApplication } = this.parts;
     // The module's own DDL needs no new transaction, which Prisma could not begin: MySQL 8 does not prepare a BEGIN.
     if (kind === 'committing' && isApplication) return () => server.beginAgainAfter(send, (error) => state.fail(error));
     if (kind !== 'procedure') return send;
     this.needsCheck = true;
-    return () => server.watchForEnd(send, (cause) => state.fail(cause));
+    return async () => {
+      // A procedure may commit, and the earlier writes must not commit without their messages.
+      if (postponed !== undefined) await state.orFail(postponed.flushEarly((text, values) => server.ask(text, values)));
+      return server.watchForEnd(send, (cause) => state.fail(cause));
+    };
   }
 
   /** The caller may catch the error, so this cannot wait for the end of the work. */

@@ -26,6 +26,16 @@ describe('parseStatement', () => {
     ['mysql', 'DO RELEASE_LOCK(?)', 'cleanup'],
   ] as const)('reads the %s statement %j as %s', (dialect, text, kind) => expect(parseStatement(dialect, text).kind).toBe(kind));
 
+  it.each([
+    ['`order-1`', 'ORDER-1'],
+    ['"a -- b"', 'A -- B'],
+    ['订单', '订单'],
+    ['/* route */ sp1 # route', 'SP1'],
+    [`sp1 /* ${'route '.repeat(30)} */`, 'SP1'],
+  ])('finds the whole name of the savepoint in ROLLBACK TO %s', (text, name) => {
+    expect(savepointOf(parseStatement('mysql', `ROLLBACK TO ${text}`))).toBe(name);
+  });
+
   it('finds the same savepoint with and without quotes', () => {
     const names = ['SAVEPOINT sp1', 'release savepoint "sp1";', 'ROLLBACK TO `SP1`'].map((text) =>
       savepointOf(parseStatement('mysql', text)),

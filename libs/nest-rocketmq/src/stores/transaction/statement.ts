@@ -124,7 +124,11 @@ export function parseStatement(dialect: DialectName, text: string): Statement {
   return { ...first, kind: dialect === 'mysql' ? 'procedure' : 'write' };
 }
 
-export const savepointOf = ({ head }: Statement): string => /([\w$]+)["`]?[\s;]*$/.exec(head)?.[1] ?? '';
+const SAVEPOINT_TOKENS = /\/\*[^]*?(?:\*\/|$)|(?:--|#).*|`((?:[^`]|``)+)`|"((?:[^"]|"")+)"|([\w$\u0080-\uffff]+)/g;
+
+/** The name is the last identifier. Tracing libraries append a comment to it, inside which the head may end. */
+export const savepointOf = ({ head }: Statement): string =>
+  [...head.matchAll(SAVEPOINT_TOKENS)].flatMap(([, backquoted, quoted, plain]) => backquoted ?? quoted ?? plain ?? []).at(-1) ?? '';
 
 const lettersOf = (text: string) => text.toUpperCase().replace(/[\s_-]/g, '');
 

@@ -15,6 +15,8 @@ export interface Frame<Transaction = unknown> {
   readonly isHook?: boolean;
   /** Set for the statement of a send or hook, which it submits again. */
   readonly redo?: () => void;
+  /** Set for the placeholder of a postponed write. It is called in the turn of each write, with the `InnerTransactions` that record it. */
+  readonly onWrite?: (text: string, recorder: object) => void;
   /** Whether `database.transaction` has joined a transaction that the application opened with a `@Transactional()` method. */
   readonly isAdopted?: boolean;
   /** The sends that such a call waits for, because its work may not await them. */

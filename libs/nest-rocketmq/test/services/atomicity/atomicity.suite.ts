@@ -13,6 +13,7 @@ import { joiningContract, mysqlStatements, timeLimits, typeOrmDetails } from './
 import type { Mode } from './modes.js';
 import { nestingContract } from './nesting.suite.js';
 import { Search } from './search.js';
+import { undoneSends } from './undone-sends.suite.js';
 
 export const PROGRAMS = 32;
 const JOINING_MODES: readonly Mode[] = ['defaults', 'joinTransactions'];
@@ -78,6 +79,7 @@ export function describeAtomicity(dialect: DatabaseDialect, start: () => Promise
 
     differentialContract(world, () => running.rival, shift, refusals);
     if (librariesOn(dialect, JOINING_IN_CI).some(([selected]) => selected === name)) joiningContract(world, () => running.rival);
+    if (dialect === 'mysql') undoneSends(world);
     if (name === 'prisma') innerTransactionsOfPrisma(world, () => running.rival);
     if (AMBIENT.includes(name)) ambientDetails(world, () => running.rival, name);
     if (NESTING.includes(name)) for (const mode of joining) nestingContract(world, () => running.rival, dialect, mode);

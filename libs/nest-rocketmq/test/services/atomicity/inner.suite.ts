@@ -18,7 +18,7 @@ export function innerTransactionsOfTypeOrm(world: World, rival: () => Library): 
     const itOn = (dialect: DatabaseDialect, ...test: Parameters<typeof it>) => void (world.dialect === dialect && it(...test));
     const saveMail = () => source().manager.save(Write, { id: 'a' }, { data: { mail: true } });
 
-    /** Resolves with the end that subscribers are told for the next `saveMail`. */
+    /** Resolves with the outcome that is reported to subscribers for the next `saveMail`. */
     function nextEndOfMail(): Promise<string> {
       const reported = signal<string>();
       const report = (end: string) => (event: { queryRunner: { data: object } }) =>
@@ -36,6 +36,51 @@ export function innerTransactionsOfTypeOrm(world: World, rival: () => Library): 
         await write('a');
       });
       expect(await written()).toEqual(['a']);
+    });
+
+    async function relayed(): Promise<number[]> {
+      await (await world.start(RECOMMENDED)).outboxSent();
+      return world.published();
+    }
+
+    itOn('mysql', 'keeps its message when a subscriber rolls back a transaction of its own after the send', async () => {
+      const { database, template } = await start(RECOMMENDED);
+      const audit = () => source().transaction((manager) => manager.query(insert('audit')).then(() => manager.query(insert('audit'))));
+      const afterQuery = async ({ query }: { query: string }) => {
+        if (!query.includes('outbox')) return;
+        source().subscribers.pop();
+        await expect(audit()).rejects.toThrow('Duplicate');
+      };
+      await database.transaction(() => {
+        source().subscribers.push({ afterQuery });
+        return source().transaction(() => template.send(world.topic, 1));
+      });
+      expect(await relayed()).toEqual([1]);
+    });
+
+    itOn('mysql', 'keeps its message with its row when a stored procedure commits afterwards', async () => {
+      const { database, template } = await start(RECOMMENDED);
+      await execute(rival(), 'CREATE PROCEDURE commits_early() COMMIT');
+      const result = database.transaction(async () => {
+        await source().transaction((manager) => manager.query(insert('a')).then(() => template.send(world.topic, 1)));
+        await source().query('CALL commits_early()');
+      });
+      await expect(result).rejects.toThrow('a stored procedure has committed');
+      expect([await written(), await relayed()]).toEqual([['a'], [1]]);
+    });
+
+    itOn('mysql', 'sends its message once when a later transaction calls a stored procedure and fails', async () => {
+      const { database, template } = await start(RECOMMENDED);
+      await execute(rival(), 'CREATE PROCEDURE does_nothing() DO 0');
+      const send = (value: number) => template.send(world.topic, value, { shardingKey: 'k' });
+      const sendAndCall = (value: number) => database.transaction(() => send(value).then(() => source().query('CALL does_nothing()')));
+      await database.transaction(async () => {
+        await source().transaction(() => send(1));
+        const failing = database.transaction(() => sendAndCall(0).then(() => Promise.reject(new Error('sold out'))));
+        await expect(failing).rejects.toThrow('sold out');
+        await sendAndCall(2);
+      });
+      expect(await relayed()).toEqual([1, 2]);
     });
 
     it('undoes only the failed ones of many parallel saves', async () => {
