@@ -91,6 +91,33 @@ it('makes a dead letter of a forwarded message that kills each member that takes
   expect(await reasons.until(1)).toEqual([expect.stringContaining('the process crashed')]);
 });
 
+it('does not repeat a forwarded message when the owner of its queue shuts down during the call', async () => {
+  await client.admin().topics.createOrUpdate({ topic: 'invoices', readQueueNums: 1, writeQueueNums: 1 }, 'all');
+  const [calls, releases] = [new Inbox<string>(), new Inbox<'released'>()];
+  const start = async (instanceName: string, tags: string) => {
+    const consumer = (await cluster.client({ instanceName })).pushConsumer({
+      group: 'billing',
+      subscriptions: new Map([['invoices', tags]]),
+      onMessage: async ({ body }) => {
+        calls.add(body.toString());
+        await releases.until(1);
+      },
+    });
+    await consumer.start();
+    return consumer;
+  };
+  // The first member has the only queue.
+  const owner = await start('billing-a', 'old');
+  await start('billing-b', 'new');
+  await producer.send({ topic: 'invoices', tags: 'new', body: 'first' });
+  await calls.until(1);
+  const stopped = owner.shutdown();
+  releases.add('released');
+  await stopped;
+  await producer.send({ topic: 'invoices', tags: 'new', body: 'second' });
+  expect(await calls.until(2)).toEqual(['first', 'second']);
+});
+
 describe.each(['queue', 'message'] as const)('the only subscriber of a tag crashes (%s)', (loadBalancing) => {
   async function crash(topic: string) {
     await client.admin().topics.createOrUpdate({ topic, readQueueNums: 1, writeQueueNums: 1 }, 'all');

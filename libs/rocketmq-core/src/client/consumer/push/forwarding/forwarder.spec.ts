@@ -147,4 +147,14 @@ describe('a forwarded message', () => {
     await stopped;
     expect([events.at(-1), processQueue.commitOffset]).toEqual(['cancel to b', 1]);
   });
+
+  it('does not delay the rebalance that takes its unordered queue away', async () => {
+    const { forwarder, pull, events, clock, processQueue } = create('none');
+    pull('other');
+    await clock.advance(10);
+    processQueue.drop();
+    void forwarder.stop().then(() => events.push('stopped'));
+    await clock.advance(1);
+    expect(events).toEqual(expect.arrayContaining(['cancel to b', 'stopped']));
+  });
 });

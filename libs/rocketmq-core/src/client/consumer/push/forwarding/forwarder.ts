@@ -100,12 +100,15 @@ export class Forwarder {
     if (own.length > 0) this.parts.submit(own);
   }
 
-  /** An ordered queue waits for its open requests, so that its next owner does not begin beside them. */
+  /**
+   * Waits for the open requests, so that their results are committed and the next owner of an ordered queue does not begin beside them. An unordered
+   * queue that has been dropped has neither reason, and must not delay the rebalance.
+   */
   async stop(): Promise<void> {
     this.isStopped = true;
     for (const ending of this.open.values()) ending.abort();
     this.parts.attempts.passed();
-    if (this.parts.order !== 'none') await Promise.all(this.open.keys());
+    if (this.parts.order !== 'none' || !this.processQueue.dropped) await Promise.all(this.open.keys());
   }
 
   private isActive(): boolean {
