@@ -29,11 +29,25 @@ interface Place {
   readonly isInSavepoint: boolean;
 }
 
+interface Faults {
+  readonly areOn: boolean;
+  readonly canWait: boolean;
+  readonly row: number;
+  /** Whether an earlier attempt was refused because of a stall. */
+  readonly followsStall: boolean;
+}
+
+const STALL = /a statement waited \d+ ms for an inner transaction/;
 const ignore = () => undefined;
 
 export class Attempt {
   /** Why the attempt must not commit. */
   doom: string | undefined;
+  /**
+   * A transaction that begins before the first statement of a manual transaction seems to run beside it, and waits for its end. If it
+   * actually runs inside that transaction, both stall, and the module refuses the attempt. Later attempts run such branches in sequence.
+   */
+  hasStalled = false;
   /** Fires when the attempt waits for something that only a timeout ends. */
   readonly stuck = signal();
   /** Lets a stuck attempt go on. */
@@ -49,7 +63,7 @@ export class Attempt {
   constructor(
     private readonly parts: AttemptParts,
     readonly name: string,
-    private readonly faults: { readonly areOn: boolean; readonly canWait: boolean; readonly row: number },
+    private readonly faults: Faults,
   ) {}
 
   async run(steps: readonly Step[]): Promise<void> {
@@ -94,20 +108,30 @@ export class Attempt {
       case 'fault':
         return this.faults.areOn ? this.fault(step.fault, place) : undefined;
       case 'transaction':
-        return this.join(step.way, step.steps, place);
+        return this.join(step.way, step.steps, place).catch((error: unknown) => this.noteStall(error));
       case 'savepoint':
         return this.savepoint(step.steps, place);
       case 'caught':
         return this.sequence(step.steps, place).catch(ignore);
       case 'not awaited':
         return place.isInSavepoint ? undefined : void this.track(this.sequence(step.steps, place));
-      case 'parallel': {
-        const branches = step.steps.map((branch) => this.track(this.step(branch, place)));
-        // Code that outlives a savepoint, or a connection that it has given back, is a mistake that no transaction can repair.
-        if (place.isInSavepoint) await Promise.allSettled(branches);
-        return Promise.all(branches);
-      }
+      case 'parallel':
+        return this.parallel(step.steps, place);
     }
+  }
+
+  private async parallel(steps: readonly Step[], place: Place): Promise<unknown> {
+    if (this.faults.followsStall && place.recordOnRoot !== undefined) return this.sequence(steps, place);
+    const branches = steps.map((branch) => this.track(this.step(branch, place)));
+    // Code that outlives a savepoint, or a connection that it has given back, is a mistake that no transaction can repair.
+    if (place.isInSavepoint) await Promise.allSettled(branches);
+    return Promise.all(branches);
+  }
+
+  private noteStall(error: unknown): never {
+    this.hasStalled ||= STALL.test(String(error));
+    if (this.hasStalled) this.doom ??= 'it was refused';
+    throw error;
   }
 
   private nextId(kind: string): string {

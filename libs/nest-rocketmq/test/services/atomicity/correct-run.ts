@@ -25,6 +25,8 @@ interface Place {
   readonly earlier: string[];
   readonly isInTransaction?: boolean;
   readonly isAmbient?: boolean;
+  readonly isByHand?: boolean;
+  readonly isParallel?: boolean;
 }
 
 const CONFLICTS_MAX = 20;
@@ -48,6 +50,8 @@ export class CorrectRun {
   readonly tickets = new Map<string, { readonly lock: Lock; readonly number: number }>();
   /** The paths of the failing blocks that were begun by hand and contain a send or hook. As in plain code, those may outlast the rollback. */
   readonly rollbacksByHand: string[] = [];
+  /** Whether a failing block has contained a send or hook that the module cannot tell from those of other code, so that it may refuse the rollback. */
+  hasAmbiguousRollback = false;
   hasCaughtConflict = false;
   private readonly own: Begin = (work) => this.parts.service.database.transaction((tx) => work(this.code.runIn(tx), this.own));
   private readonly code: OrdinaryCode;
@@ -104,7 +108,7 @@ export class CorrectRun {
   private async parallel(steps: readonly CorrectStep[], place: Place): Promise<void> {
     const branches = steps.map(async (step, at) => {
       const earlier = [...place.earlier];
-      await this.step(step, { ...place, path: `${place.path}.${at}`, earlier });
+      await this.step(step, { ...place, path: `${place.path}.${at}`, earlier, isParallel: true });
       return earlier;
     });
     await Promise.allSettled(branches);
@@ -156,10 +160,11 @@ export class CorrectRun {
   private async block({ kind, way, setting, end, lock, steps }: Block, outer: Place): Promise<void> {
     const begin = kind === 'savepoint' ? outer.nested : this.begin(way);
     const isAmbient = outer.isAmbient === true || begin === this.code.transactional;
+    const isByHand = outer.isByHand === true || this.isByHand(begin);
     const earlier = kind === 'transaction' && outer.isInTransaction === true ? [] : outer.earlier;
     if (end !== 'commit') this.noteRollback(begin, steps, outer);
     await begin?.(async (run, nested) => {
-      const place = { path: outer.path, run, nested, earlier, isAmbient, isInTransaction: true };
+      const place = { ...outer, run, nested, earlier, isAmbient, isByHand, isInTransaction: true };
       for (const statement of SETTINGS[setting](place.path)) await run(...statement);
       if (lock !== undefined) await this.drawInTransaction(lock, place);
       await this.sequence(steps, place);
@@ -169,9 +174,15 @@ export class CorrectRun {
     });
   }
 
-  private noteRollback(begin: Begin | undefined, steps: readonly CorrectStep[], { path }: Place): void {
-    if (begin !== this.own && this.code.isByHand?.(begin) === true && /send|hook/.test(textOf(steps)))
-      this.rollbacksByHand.push(`${path}.`);
+  private isByHand(begin: Begin | undefined): boolean {
+    return begin !== this.own && this.code.isByHand?.(begin) === true;
+  }
+
+  private noteRollback(begin: Begin | undefined, steps: readonly CorrectStep[], outer: Place): void {
+    if (!/send|hook/.test(textOf(steps))) return;
+    if (this.isByHand(begin)) this.rollbacksByHand.push(`${outer.path}.`);
+    // While a manual transaction waits for its own send, the module also has to admit the statements of parallel code.
+    this.hasAmbiguousRollback ||= this.isByHand(begin) || (outer.isByHand === true && outer.isParallel === true);
   }
 
   private async batch(step: Block, place: Place): Promise<void> {

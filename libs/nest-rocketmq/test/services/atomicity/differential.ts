@@ -150,7 +150,7 @@ export class Differential {
     const plain = rounds[0]?.calls[0] as Call;
     const refusal = rounds.flatMap(({ calls }) => calls.map(refusalOf)).find(Boolean);
     this.refusals.push(refusal);
-    if (refusal !== undefined && !isRefusable(plain.steps) && !plain.runs.some((run) => run.rollbacksByHand.length > 0))
+    if (refusal !== undefined && !isRefusable(plain.steps) && !plain.runs.some((run) => run.hasAmbiguousRollback))
       return [`it was refused unexpectedly: ${refusal}`];
     // `database.transaction` can refuse code without the decorator too, which leaves nothing to compare with.
     if (refusalOf(plain) !== undefined) return [];

@@ -38,12 +38,28 @@ export function innerTransactionsOfTypeOrm(world: World, rival: () => Library): 
       expect(await written()).toEqual(['a']);
     });
 
+    it('is refused, and commits nothing, when it waits for a query runner whose code is waiting for it', async () => {
+      const { database } = await start({ ...RECOMMENDED, connectionTimeoutMs: 1000 });
+      const result = database.transaction(async () => {
+        const runners = numbers(2).map(() => source().createQueryRunner());
+        try {
+          for (const runner of runners) await runner.startTransaction();
+          for (const [at, runner] of runners.entries()) await runner.query(insert(`row ${at}`));
+          for (const runner of runners) await runner.commitTransaction();
+        } finally {
+          for (const runner of runners) await runner.release();
+        }
+      });
+      await expect(result).rejects.toThrow('a statement waited 1000 ms for an inner transaction');
+      expect(await written()).toEqual([]);
+    });
+
     async function relayed(): Promise<number[]> {
       await (await world.start(RECOMMENDED)).outboxSent();
       return world.published();
     }
 
-    itOn('mysql', 'keeps its message when a subscriber rolls back a transaction of its own after the send', async () => {
+    itOn('mysql', 'keeps its message when a subscriber rolls back a separate transaction after the send', async () => {
       const { database, template } = await start(RECOMMENDED);
       const audit = () => source().transaction((manager) => manager.query(insert('audit')).then(() => manager.query(insert('audit'))));
       const afterQuery = async ({ query }: { query: string }) => {

@@ -143,7 +143,8 @@ export class Search {
     const { world, rival, service, options } = this;
     const { attempts, entry, stuck } = this.caseAt(at);
     const parts = { service, library: world.library, rival, topic: world.nextTopic, mode: options.mode };
-    const faults = { areOn: attempts.length === 0, canWait: entry !== 'sendInTransaction', row: at };
+    const followsStall = attempts.some(({ hasStalled }) => hasStalled);
+    const faults = { areOn: attempts.length === 0, canWait: entry !== 'sendInTransaction', row: at, followsStall };
     const attempt = new Attempt(parts, `${at}/${attempts.length}`, faults);
     attempts.push(attempt);
     void attempt.stuck.fired.then(() => stuck.fire(attempt));
