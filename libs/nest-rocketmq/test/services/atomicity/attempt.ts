@@ -27,6 +27,8 @@ interface Place {
   /** Set inside a transaction that was begun by hand, to which the statements on the transaction object do not belong either. */
   readonly recordOnRoot?: Place['record'];
   readonly isInSavepoint: boolean;
+  /** Whether any of the enclosing transactions was begun by hand. */
+  readonly isInManual?: boolean;
 }
 
 interface Faults {
@@ -121,7 +123,7 @@ export class Attempt {
   }
 
   private async parallel(steps: readonly Step[], place: Place): Promise<unknown> {
-    if (this.faults.followsStall && place.recordOnRoot !== undefined) return this.sequence(steps, place);
+    if (this.faults.followsStall && place.isInManual === true) return this.sequence(steps, place);
     const branches = steps.map((branch) => this.track(this.step(branch, place)));
     // Code that outlives a savepoint, or a connection that it has given back, is a mistake that no transaction can repair.
     if (place.isInSavepoint) await Promise.allSettled(branches);
@@ -159,9 +161,12 @@ export class Attempt {
     const begin = ways[way % ways.length] ?? own;
     if (mode === 'defaults') {
       const effects: string[] = [];
-      const { record, recordOnPool = record, recordOnRoot = record } = place;
-      const apart = begin !== own && { recordOnPool, ...(library.ordinary.isByHand?.(begin) === true && { recordOnRoot }) };
-      await begin((run) => this.sequence(steps, { run, record: (id) => effects.push(id), isInSavepoint: true, ...apart }));
+      const { record, recordOnPool = record, recordOnRoot = record, isInManual = false } = place;
+      const apart = begin !== own && {
+        recordOnPool,
+        ...(library.ordinary.isByHand?.(begin) === true && { recordOnRoot, isInManual: true }),
+      };
+      await begin((run) => this.sequence(steps, { run, record: (id) => effects.push(id), isInSavepoint: true, isInManual, ...apart }));
       return effects.forEach(recordOnPool);
     }
     return begin((run) => {

@@ -81,6 +81,11 @@ export function textOf(steps: readonly CorrectStep[]): string {
   return steps.map((step) => ('steps' in step ? `${head(step)} (${textOf(step.steps)})` : head(step))).join(', ');
 }
 
+/** Every step other than a read writes a row, and so does a block that draws a ticket. */
+export function isWriting(steps: readonly CorrectStep[]): boolean {
+  return steps.some((step) => ('steps' in step ? 'lock' in step || isWriting(step.steps) : !step.kind.endsWith('read')));
+}
+
 /** Whether the program contains a step for which the manual announces a refusal. */
 export function isRefusable(steps: readonly CorrectStep[], isInTransaction = false): boolean {
   return steps.some((step) => {

@@ -4,7 +4,7 @@ import { isConflict } from '../../../src/stores/outage.js';
 import { signal } from '../../listening.js';
 import { insert, type Begin, type OrdinaryCode, type Run } from '../database/ordinary-code.js';
 import { PlannedError, type AttemptParts } from './attempt.js';
-import { LOCKS, textOf, type Block, type CorrectStep, type Leaf, type Lock } from './correct-programs.js';
+import { isWriting, LOCKS, textOf, type Block, type CorrectStep, type Leaf, type Lock } from './correct-programs.js';
 
 /** What the concurrent calls of one program share. */
 export interface Shared {
@@ -26,7 +26,8 @@ interface Place {
   readonly isInTransaction?: boolean;
   readonly isAmbient?: boolean;
   readonly isByHand?: boolean;
-  readonly isParallel?: boolean;
+  /** Whether a parallel branch writes to the database. */
+  readonly isBesideWriter?: boolean;
 }
 
 const CONFLICTS_MAX = 20;
@@ -50,8 +51,11 @@ export class CorrectRun {
   readonly tickets = new Map<string, { readonly lock: Lock; readonly number: number }>();
   /** The paths of the failing blocks that were begun by hand and contain a send or hook. As in plain code, those may outlast the rollback. */
   readonly rollbacksByHand: string[] = [];
-  /** Whether a failing block has contained a send or hook that the module cannot tell from those of other code, so that it may refuse the rollback. */
-  hasAmbiguousRollback = false;
+  /**
+   * While a manual transaction waits for its own send or hook, the module also has to admit the statements of parallel code.
+   * This is set if a write of that code may thus have entered a savepoint that is rolled back.
+   */
+  mayShareSavepoint = false;
   hasCaughtConflict = false;
   private readonly own: Begin = (work) => this.parts.service.database.transaction((tx) => work(this.code.runIn(tx), this.own));
   private readonly code: OrdinaryCode;
@@ -108,7 +112,8 @@ export class CorrectRun {
   private async parallel(steps: readonly CorrectStep[], place: Place): Promise<void> {
     const branches = steps.map(async (step, at) => {
       const earlier = [...place.earlier];
-      await this.step(step, { ...place, path: `${place.path}.${at}`, earlier, isParallel: true });
+      const isBesideWriter = place.isBesideWriter === true || isWriting(steps.filter((_, other) => other !== at));
+      await this.step(step, { ...place, path: `${place.path}.${at}`, earlier, isBesideWriter });
       return earlier;
     });
     await Promise.allSettled(branches);
@@ -181,8 +186,7 @@ export class CorrectRun {
   private noteRollback(begin: Begin | undefined, steps: readonly CorrectStep[], outer: Place): void {
     if (!/send|hook/.test(textOf(steps))) return;
     if (this.isByHand(begin)) this.rollbacksByHand.push(`${outer.path}.`);
-    // While a manual transaction waits for its own send, the module also has to admit the statements of parallel code.
-    this.hasAmbiguousRollback ||= this.isByHand(begin) || (outer.isByHand === true && outer.isParallel === true);
+    this.mayShareSavepoint ||= outer.isByHand === true && outer.isBesideWriter === true;
   }
 
   private async batch(step: Block, place: Place): Promise<void> {

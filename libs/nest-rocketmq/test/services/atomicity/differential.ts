@@ -46,6 +46,11 @@ const pathsOf = ({ prefix }: CorrectRun, ids: readonly string[]) =>
 const hasCaughtConflict = ({ runs }: Call) => runs.some((run) => run.hasCaughtConflict);
 const mayOutlastRow = ({ rollbacksByHand }: CorrectRun, path: string) => rollbacksByHand.some((block) => path.startsWith(block));
 
+function isExpectedRefusal(refusal: string, { steps, runs }: Call): boolean {
+  if (isRefusable(steps) || runs.some((run) => run.rollbacksByHand.length > 0)) return true;
+  return refusal.startsWith('a rollback to a savepoint could have undone') && runs.some((run) => run.mayShareSavepoint);
+}
+
 export class Differential {
   /** For each program, the message of its refusal, or undefined if it was not refused. */
   readonly refusals: (string | undefined)[] = [];
@@ -148,10 +153,10 @@ export class Differential {
 
   private judge(rounds: readonly Round[]): string[] {
     const plain = rounds[0]?.calls[0] as Call;
-    const refusal = rounds.flatMap(({ calls }) => calls.map(refusalOf)).find(Boolean);
-    this.refusals.push(refusal);
-    if (refusal !== undefined && !isRefusable(plain.steps) && !plain.runs.some((run) => run.hasAmbiguousRollback))
-      return [`it was refused unexpectedly: ${refusal}`];
+    const refusals = rounds.flatMap(({ calls }) => calls.flatMap((call) => refusalOf(call) ?? []));
+    this.refusals.push(refusals[0]);
+    const unexpected = refusals.filter((refusal) => !isExpectedRefusal(refusal, plain));
+    if (unexpected.length > 0) return unexpected.map((refusal) => `it was refused unexpectedly: ${refusal}`);
     // `database.transaction` can refuse code without the decorator too, which leaves nothing to compare with.
     if (refusalOf(plain) !== undefined) return [];
     if (plain.error !== undefined) return failureOf(plain).map((fault) => `1 plain: ${fault}`);

@@ -59,6 +59,30 @@ export function innerTransactionsOfTypeOrm(world: World, rival: () => Library): 
       return world.published();
     }
 
+    it('is refused, and commits nothing, when it rolls back a savepoint that the send of parallel code has entered', async () => {
+      const { database, template } = await start(RECOMMENDED);
+      const result = database.transaction(async () => {
+        const [entered, runner] = [signal(), source().createQueryRunner()];
+        const parallelSend = entered.fired.then(() => template.send(world.topic, 1));
+        await runner.startTransaction();
+        try {
+          await runner.query(insert('a'));
+          const failing = runner.manager.transaction(async (manager) => {
+            await manager.query(insert('b'));
+            entered.fire();
+            await Promise.all([template.send(world.topic, 2), parallelSend]);
+            throw new Error('sold out');
+          });
+          await failing.catch(() => undefined);
+          await runner.commitTransaction();
+        } finally {
+          await runner.release();
+        }
+      });
+      await expect(result).rejects.toThrow('a rollback to a savepoint could have undone the writes of code that ran in parallel');
+      expect([await written(), await relayed()]).toEqual([[], []]);
+    });
+
     itOn('mysql', 'keeps its message when a subscriber rolls back a separate transaction after the send', async () => {
       const { database, template } = await start(RECOMMENDED);
       const audit = () => source().transaction((manager) => manager.query(insert('audit')).then(() => manager.query(insert('audit'))));
