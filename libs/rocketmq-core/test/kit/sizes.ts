@@ -122,8 +122,11 @@ export const searches = {
   /** 12064 stops a store while zeros are being written ahead of its log. 877332374 repeats a timer message after a clock was set back. */
   simulation: search('simulation', count(2, 20, 120), 600, [12_064, 877_332_374]),
   listeners: search('listeners', count(2, 4, 200), 600, [51, 383, 437, 529, 659, 1315, 2926]),
-  /** For each library and dialect. A seed generates 32 handlers. */
-  atomicity: search('atomicity', count(1, 1, 1), 15),
+  /**
+   * For each library and dialect. A seed generates 32 handlers. In 432920001, two manual transactions stall for 30 seconds.
+   * In 966846990, a handler hangs while it holds a gap lock of MySQL 8. Only the long set has that time and that server.
+   */
+  atomicity: search('atomicity', count(1, 1, 1), 15, row([], [], [432_920_001, 966_846_990])),
   /** For each library and dialect. A seed generates 40 programs. */
   nesting: search('nested transactions', count(1, 1, 1), 10),
   /** For each library and dialect. A seed generates 10 programs. */

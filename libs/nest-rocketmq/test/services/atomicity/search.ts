@@ -71,13 +71,23 @@ export class Search {
     const calls = Promise.all(cases.map(({ entry }, at) => this.enter(entry, at)));
     await eventually(async () => {
       // Time moves when every running attempt is stuck, or when the failed ones wait for their next delivery.
-      if (this.running.size === 0) await world.testing.advance(TIMEOUT_MS);
+      if (this.running.size === 0 || (await this.isOutboxBlocked())) await world.testing.advance(TIMEOUT_MS);
       return cases.every(({ isDone }) => isDone);
     });
     await calls;
     await Promise.all(cases.flatMap(({ attempts }) => attempts.map((attempt) => attempt.ended())));
     await this.service.outboxSent();
     return [...(await this.compare()), ...(await this.checkPool())];
+  }
+
+  /**
+   * Without `defaults`, a savepoint that undoes a send leaves a gap lock on the outbox of MySQL 8. If that attempt then gets stuck,
+   * the other senders are stuck too, and only its timeout can free them.
+   */
+  private async isOutboxBlocked(): Promise<boolean> {
+    if (this.world.dialect !== 'mysql' || this.options.mode === 'defaults') return false;
+    const waiting = `SELECT 1 FROM information_schema.processlist WHERE info LIKE 'INSERT INTO rocketmq_outbox %' AND time >= 2`;
+    return (await select(this.rival, waiting)).length > 0;
   }
 
   private caseAt(at: number): Case {
