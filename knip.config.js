@@ -50,7 +50,7 @@ export default {
     'libs/nest-rocketmq': {
       entry: [
         'src/index.ts',
-        'src/{embedded,health,metrics,idempotency/redis,idempotency/sql,outbox/postgres}/index.ts',
+        'src/{embedded,health,metrics,idempotency/redis,sql/second-database,sql/deprecated/outbox-postgres}/index.ts',
         'test/**/*.{spec.ts,mjs}',
         'test/{shutdown,services}/*-child.ts',
         '{src,testing}/**/*.spec.ts',

@@ -6,8 +6,8 @@ import { ModulesContainer, NestFactory } from '@nestjs/core';
 import { Ctx } from '@nestjs/microservices';
 import { CallRefused, PushConsumer, SystemClock } from 'rocketmq-core/client';
 import { concat, finalize, firstValueFrom, NEVER, of, Subject } from 'rxjs';
-import { MemoryDatabase } from '../src/database/memory-database.js';
-import { MemoryLimits } from '../src/database/memory-limits.js';
+import { MemoryDatabase } from '../src/stand-in/memory-database.js';
+import { MemoryLimits } from '../src/stand-in/foreign-transactions.js';
 import {
   DeadLetterListener,
   Idempotent,

@@ -1,8 +1,8 @@
 import { type ApplicationProblem, type Clock, withoutPasswords } from 'rocketmq-core/client';
-import { causeText } from '../stores/outage.js';
-import type { StoreSupervisor } from '../stores/store-supervisor.js';
-import type { OutboxBacklog } from '../stores/supervised-store.js';
-import { within } from '../stores/within.js';
+import { causeText } from '../supervision/driver-errors.js';
+import type { StoreSupervisor } from '../supervision/store-supervisor.js';
+import type { OutboxBacklog } from '../supervision/supervised-store.js';
+import { within } from '../within.js';
 import type { ConnectionStatus } from './connection-status.js';
 
 /** Consoles ask every consumer of a process again and again, and each measurement scans the outbox table. */

@@ -5,9 +5,9 @@ import { addRelay } from '../outbox/connection-relay.js';
 import { RocketMQOutbox } from '../outbox/rocketmq-outbox.js';
 import { connectionToken, keyTableToken, templateToken, transactionLogToken } from '../rocketmq.tokens.js';
 import type { RocketMQTemplate } from '../sending/rocketmq.template.js';
-import { LoggedSends } from '../transactions/logged-sends.js';
-import { MemoryDatabase } from './memory-database.js';
-import { MemoryLimits } from './memory-limits.js';
+import { LoggedSends } from '../transactional-messages/logged-sends.js';
+import { MemoryDatabase } from '../stand-in/memory-database.js';
+import { MemoryLimits } from '../stand-in/foreign-transactions.js';
 import { AdaptedDatabase, RocketMQDatabase } from './rocketmq-database.js';
 
 /** What RocketMQDatabaseModule provides, on a MemoryDatabase. */

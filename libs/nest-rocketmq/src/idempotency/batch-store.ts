@@ -1,6 +1,6 @@
 import type { RocketMQConnection } from '../connection/rocketmq.connection.js';
 import type { CallTransaction } from '../listener/call-state.js';
-import type { Risk } from '../stores/risks.js';
+import type { Risk } from '../supervision/risks-without-defaults.js';
 import type { IdempotencyEntry, IdempotencyStore } from './idempotency-store.js';
 
 /** `unsettled`: only `run` can decide about the message, for example because another delivery holds its key. */

@@ -1,7 +1,7 @@
 import type { RocketMQConnection } from '../connection/rocketmq.connection.js';
 import { CAUSE_ID } from '../listener/cause.js';
 import type { RocketMQContext } from '../listener/rocketmq.context.js';
-import { hasRepeatableId } from '../stores/outbox-id.js';
+import { hasRepeatableId } from '../listener/message-ids.js';
 import { writeEntry } from '../telemetry/log-entry.js';
 
 const SKIPPED =

@@ -3,7 +3,7 @@
 import { createHash } from 'node:crypto';
 import type { ReceivedMessage } from 'rocketmq-core/client';
 import { CAUSE_ID } from '../listener/cause.js';
-import { hasRepeatableId, OUTBOX_ID } from '../stores/outbox-id.js';
+import { hasRepeatableId, OUTBOX_ID } from '../listener/message-ids.js';
 
 /** Together with a random token, both parts must fit into the column `owner` of MySQL's table. */
 const CONTENT_LENGTH = 16;

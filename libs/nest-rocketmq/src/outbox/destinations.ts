@@ -1,7 +1,7 @@
 // A cluster has no id that a client could know while the brokers are down, so the addresses of its name servers stand for it.
 import { InvalidInput } from 'rocketmq-core/client';
 import type { RocketMQConnection } from '../connection/rocketmq.connection.js';
-import type { OutboxScope } from '../stores/supervised-store.js';
+import type { OutboxScope } from '../supervision/supervised-store.js';
 import { JOINED_PREFIX, REPEATABLE_PREFIX } from './outbox-store.js';
 import type { RelayOptions } from './relay-loop.js';
 

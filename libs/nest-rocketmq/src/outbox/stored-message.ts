@@ -1,7 +1,7 @@
 import type { OutgoingMessage } from 'rocketmq-core/client';
 import type { RocketMQConnection } from '../connection/rocketmq.connection.js';
 import { PRODUCER_GROUP } from '../rocketmq.options.js';
-import { newOutboxId, OUTBOX_ID, STABLE_ID } from '../stores/outbox-id.js';
+import { newOutboxId, OUTBOX_ID, STABLE_ID } from '../listener/message-ids.js';
 import { propertiesOf } from '../telemetry/send-attributes.js';
 import { withActiveTrace } from '../telemetry/tracing-api.js';
 import type { OutboxAttributes, OutboxMessage } from './outbox-store.js';

@@ -8,7 +8,7 @@ import type { ListenerExplorer } from '../consumers/listener.explorer.js';
 import type { ListenerSettings } from '../listener/listener-options.js';
 import { belongsToConnection, resolveDeclared, type SettingSources } from '../listener/resolve-listener.js';
 import { DEFAULT_CONNECTION } from '../rocketmq.tokens.js';
-import type { TransactionListenerExplorer } from '../transactions/transaction-listener.explorer.js';
+import type { TransactionListenerExplorer } from '../transactional-messages/transaction-listener.explorer.js';
 import { controllerDeclarations, patternListeners } from '../transport/nest-handlers.js';
 import { StrategyLifecycle } from '../transport/rocketmq-handlers.module.js';
 import type { RocketMQServer } from '../transport/rocketmq.server.js';

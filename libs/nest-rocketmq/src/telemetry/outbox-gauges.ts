@@ -1,4 +1,4 @@
-import type { OutboxBacklog } from '../stores/supervised-store.js';
+import type { OutboxBacklog } from '../supervision/supervised-store.js';
 import { CONNECTION_NAME, Messaging, PREFIX } from './messaging-attributes.js';
 import { METER, type GaugeCallback, type MetricsApi } from './metrics-api.js';
 

@@ -6,7 +6,7 @@ const [folder, connectionString, namesrvAddr, table] = process.argv.slice(2);
 const load = (path) => import(pathToFileURL(join(folder, path)).href);
 const { ClientInstance, SystemClock } = await load('core/src/client/index.js');
 const { OutboxRelay } = await load('nest/src/outbox/relay-loop.js');
-const { PostgresOutboxStore } = await load('nest/src/outbox/postgres/postgres-outbox.store.js');
+const { PostgresOutboxStore } = await load('nest/src/sql/deprecated/outbox-postgres/postgres-outbox.store.js');
 const { default: pg } = await load('nest/node_modules/pg/lib/index.js');
 
 const client = new ClientInstance({ namesrvAddr });

@@ -16,9 +16,9 @@ import {
   SqlIdempotencyStore,
   typeOrmTransactions,
   type SqlTransactions,
-} from '../../src/idempotency/sql/index.js';
+} from '../../src/sql/second-database/index.js';
 import { RocketMQModule, RocketMQOutboxModule, type IdempotencyStore } from '../../src/index.js';
-import { PostgresOutboxStore } from '../../src/outbox/postgres/index.js';
+import { PostgresOutboxStore } from '../../src/sql/deprecated/outbox-postgres/index.js';
 import { Cluster } from '../cluster.js';
 import { Postgres } from '../../../rocketmq-core/test/kit/postgres.js';
 import { RedisServer } from '../../../rocketmq-core/test/kit/redis-server.js';

@@ -24,10 +24,10 @@ import {
   type Observer,
   type RocketMQContext,
 } from '../../src/index.js';
-import { OutboxTable } from '../../src/outbox/outbox-table.js';
-import { SentTable } from '../../src/outbox/sent-table.js';
-import { TablePlace } from '../../src/stores/table-place.js';
-import { TransactionRunner } from '../../src/stores/transaction-runner.js';
+import { OutboxTable } from '../../src/sql/tables/outbox-table.js';
+import { SentTable } from '../../src/sql/tables/sent-table.js';
+import { TablePlace } from '../../src/sql/tables/table-location.js';
+import { TransactionRunner } from '../../src/sql/runner/transaction-runner.js';
 import { driver, libraries } from './database/libraries.js';
 import { numbers, type Service } from './database/service.js';
 import { World, type DatabaseServer } from './database/world.js';

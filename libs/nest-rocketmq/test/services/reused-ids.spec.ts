@@ -5,7 +5,7 @@ import { MySql } from '../../../rocketmq-core/test/kit/mysql.js';
 import { Postgres } from '../../../rocketmq-core/test/kit/postgres.js';
 import { RedisServer } from '../../../rocketmq-core/test/kit/redis-server.js';
 import { RedisIdempotencyStore } from '../../src/idempotency/redis/index.js';
-import { pgTransactions, SqlIdempotencyStore } from '../../src/idempotency/sql/index.js';
+import { pgTransactions, SqlIdempotencyStore } from '../../src/sql/second-database/index.js';
 import type { IdempotencyStore } from '../../src/index.js';
 import { keyTableToken } from '../../src/rocketmq.tokens.js';
 import { reusedIds, type ReusedIdScene } from '../reused-ids.suite.js';

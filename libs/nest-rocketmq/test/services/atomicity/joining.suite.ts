@@ -1,9 +1,9 @@
 // Single situations of joined code, each with the result that the manual promises.
 import { eventually } from 'rocketmq-core/testing';
 import type { DataSource, EntityManager, EntitySubscriberInterface, QueryRunner } from 'typeorm';
-import { KeyTable } from '../../../src/idempotency/key-table.js';
+import { KeyTable } from '../../../src/sql/tables/key-table.js';
 import { TransactionEndedError } from '../../../src/index.js';
-import { TransactionRunner } from '../../../src/stores/transaction-runner.js';
+import { TransactionRunner } from '../../../src/sql/runner/transaction-runner.js';
 import { signal } from '../../listening.js';
 import { Write, type Library } from '../database/libraries.js';
 import { isWide } from '../database/matrix.js';

@@ -2,8 +2,8 @@
 import { InvalidInput } from 'rocketmq-core/client';
 import { eventually } from 'rocketmq-core/testing';
 import { RocketMQRecordBuilder, type OutboxOptions, type SendInterceptor } from '../../../src/index.js';
-import { OutboxTable } from '../../../src/outbox/outbox-table.js';
-import { TransactionRunner } from '../../../src/stores/transaction-runner.js';
+import { OutboxTable } from '../../../src/sql/tables/outbox-table.js';
+import { TransactionRunner } from '../../../src/sql/runner/transaction-runner.js';
 import { RocketMQTesting } from '../../../testing/index.js';
 import { signal } from '../../listening.js';
 import { held } from './dialect.suite.js';

@@ -1,8 +1,8 @@
 import { RocketMQConnection } from '../../../src/index.js';
-import { SqlIdempotencyStore } from '../../../src/idempotency/sql/index.js';
+import { SqlIdempotencyStore } from '../../../src/sql/second-database/index.js';
 import { Destinations } from '../../../src/outbox/destinations.js';
-import { OutboxTable } from '../../../src/outbox/outbox-table.js';
-import { TransactionRunner } from '../../../src/stores/transaction-runner.js';
+import { OutboxTable } from '../../../src/sql/tables/outbox-table.js';
+import { TransactionRunner } from '../../../src/sql/runner/transaction-runner.js';
 import { joinedSendsContract } from '../../joined-sends.suite.js';
 import type { World } from './world.js';
 

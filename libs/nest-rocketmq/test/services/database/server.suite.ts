@@ -1,7 +1,7 @@
 import { eventually } from 'rocketmq-core/testing';
 import { DatabaseUnavailableError, StoreConfigurationError, type DatabaseDialect } from '../../../src/index.js';
-import { rowsOf } from '../../../src/stores/database-adapter.js';
-import { causeText, isOutage } from '../../../src/stores/outage.js';
+import { rowsOf } from '../../../src/sql/base/database-adapter.js';
+import { causeText, isOutage } from '../../../src/supervision/driver-errors.js';
 import { abortedCalls } from './aborts.suite.js';
 import { idempotencyContract, lockingContract, MANY, sendingContract, startupContract } from './adapter.suite.js';
 import { conflicts, slowListeners } from './contention.suite.js';

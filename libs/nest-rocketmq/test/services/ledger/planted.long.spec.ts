@@ -2,7 +2,12 @@ import { runLedger } from './run-ledger.js';
 
 describe('the ledger finds', () => {
   it.concurrent('transactions that take the whole pool', async () => {
-    const planted = { file: 'stores/transaction-slots.js', right: /this\.open >= this\.limit/, wrong: 'false', fault: 'stall' } as const;
+    const planted = {
+      file: 'unit-of-work/transaction-slots.js',
+      right: /this\.open >= this\.limit/,
+      wrong: 'false',
+      fault: 'stall',
+    } as const;
     await expect(runLedger('postgres', { planted })).rejects.toThrow(/stuck.*the pool is exhausted/s);
   });
 
@@ -13,7 +18,7 @@ describe('the ledger finds', () => {
 
   it.concurrent('a check that only reads', async () => {
     const wrong = `return runner.maintain(async (query) => (await sql.stateOf(query, id)) ?? 'rollback'); $&`;
-    const planted = { file: 'transactions/transaction-log.js', right: /return runner\.run\(/, wrong, fault: 'stall' } as const;
+    const planted = { file: 'sql/tables/transaction-log.js', right: /return runner\.run\(/, wrong, fault: 'stall' } as const;
     await expect(runLedger('postgres', { planted })).rejects.toThrow(/stuck.*100 debits, \d\d credits/);
   });
 });

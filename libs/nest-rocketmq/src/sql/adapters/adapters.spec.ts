@@ -1,0 +1,63 @@
+import { sql } from 'drizzle-orm';
+import { withReplicas } from 'drizzle-orm/mysql-core';
+import { drizzle as drizzleMysql } from 'drizzle-orm/mysql2';
+import { drizzle } from 'drizzle-orm/node-postgres';
+import { createPool } from 'mysql2/promise';
+import { EventEmitter } from 'node:events';
+import pg from 'pg';
+import { TransactionRunner } from '../runner/transaction-runner.js';
+import { drizzleAdapter } from './drizzle.js';
+import { mysql2Adapter } from './mysql2.js';
+import { pgAdapter } from './pg.js';
+import { prismaAdapter } from './prisma.js';
+import { typeOrmAdapter, typeOrmTransactionalAdapter } from './typeorm.js';
+
+describe('the adapters on a pool of pg', () => {
+  const failure = new Error('Client has encountered a connection error');
+  const fail = () => Promise.reject(failure);
+  const fakePool = () => Object.assign(new EventEmitter(), { connect: fail });
+  type Pool = ReturnType<typeof fakePool>;
+  const sourceOn = (master: Pool) => ({ driver: { master }, manager: { query: fail }, transaction: fail });
+
+  it.each([
+    ['pg', (pool: Pool) => pgAdapter(pool)],
+    ['TypeORM', (pool: Pool) => typeOrmAdapter(sourceOn(pool))],
+    ['typeorm-transactional', (pool: Pool) => typeOrmTransactionalAdapter(sourceOn(pool), fail)],
+  ])('survive a connection that is lost before %s listens to it', async (_name, adapterOn) => {
+    const [pool, client] = [fakePool(), new EventEmitter()];
+    await expect(adapterOn(pool).transaction(fail)).rejects.toBe(failure);
+    pool.emit('acquire', client);
+    expect(() => client.emit('error', failure)).not.toThrow();
+  });
+});
+
+describe('set-ups that cannot keep a transaction atomic', () => {
+  const onPostgresJs = { constructor: { [Symbol.for('drizzle:entityKind')]: 'PostgresJsDatabase' }, transaction: String };
+  const start = (db: unknown, isRecommended: boolean) => new TransactionRunner(drizzleAdapter(db as never, sql), { isRecommended });
+
+  it.each([
+    ['a single Client', () => pgAdapter(new pg.Client() as never)],
+    ['not a single connection', () => mysql2Adapter({} as never)],
+    ['the drizzle instance uses a single connection', () => start(drizzle(new pg.Client()), true)],
+    ['postgres.js is not supported', () => start(onPostgresJs, true)],
+  ])('are refused with "%s"', (text, create) => expect(create).toThrow(text));
+
+  it('start with a warning without the option defaults, if release 0.4.0 accepted them', () => {
+    for (const db of [drizzle(new pg.Client()), onPostgresJs]) {
+      expect(() => start(db, false)).not.toThrow();
+      expect(drizzleAdapter(db as never, sql).warning).toMatch(/pool/i);
+    }
+  });
+
+  it('include an older Prisma without poolSize, which is reported', () => {
+    const warning = (poolSize?: number) =>
+      prismaAdapter({ _clientVersion: '6.19.0' } as never, { dialect: 'postgres', ...(poolSize && { poolSize }) }).warning;
+    expect([warning(), warning(9)]).toEqual([expect.stringContaining('Pass poolSize'), undefined]);
+  });
+
+  it('do not include the replicas of drizzle on MySQL', async () => {
+    const pool = createPool({ connectionLimit: 5 });
+    expect(drizzleAdapter(withReplicas(drizzleMysql(pool), [drizzleMysql(pool)]), sql)).toMatchObject({ dialect: 'mysql', poolSize: 5 });
+    await pool.end();
+  });
+});

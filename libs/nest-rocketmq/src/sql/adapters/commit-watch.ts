@@ -1,0 +1,131 @@
+// Gives steps before COMMIT to a transaction that the application has opened itself. The methods that can end the transaction are replaced on its
+// connection object, and restored when it ends. The messages are in the table either way: a COMMIT that is missed here costs only their order.
+import { textOf } from './pools.js';
+import type { DatabaseDialect, Query } from '../base/database-adapter.js';
+import type { CommitSteps } from '../base/dialect.js';
+import { parseStatement, type StatementKind } from '../base/statement-classifier.js';
+
+type Method = (...args: unknown[]) => unknown;
+type Call = (name: string, ...args: unknown[]) => Promise<unknown>;
+
+/** How one library ends a transaction. */
+interface Library {
+  readonly methods: readonly string[];
+  /** `end` is anything else after which the transaction is over. */
+  effectOf(method: string, args: readonly unknown[]): 'commit' | 'end' | undefined;
+  query(call: Call, text: string, values: unknown[]): Promise<unknown>;
+  rollback(call: Call): Promise<unknown>;
+}
+
+/** From the registry, because several copies of this package may be loaded. */
+const STEPS = Symbol.for('nest-rocketmq.commit-steps');
+const OTHER_ENDS: readonly StatementKind[] = ['begin', 'rollback', 'script'];
+
+function effectOnDriver(dialect: DatabaseDialect): Library['effectOf'] {
+  return (method, [statement]) => {
+    if (method !== 'query' && method !== 'execute') return method === 'commit' ? 'commit' : 'end';
+    const { kind } = parseStatement(dialect, textOf(statement));
+    return kind === 'commit' ? 'commit' : OTHER_ENDS.includes(kind) ? 'end' : undefined;
+  };
+}
+
+const pg: Library = {
+  methods: ['query', 'release'],
+  effectOf: effectOnDriver('postgres'),
+  query: (call, text, values) => call('query', text, values),
+  rollback: (call) => call('query', 'ROLLBACK'),
+};
+
+const mysql2: Library = {
+  ...pg,
+  effectOf: effectOnDriver('mysql'),
+  methods: ['query', 'execute', 'beginTransaction', 'commit', 'rollback', 'release'],
+  query: async (call, text, values) => ((await call('query', text, values)) as unknown[])[0],
+};
+
+const typeOrm = (runner: { readonly transactionDepth?: number }): Library => ({
+  methods: ['commitTransaction', 'rollbackTransaction', 'release'],
+  effectOf: (method) =>
+    // An inner transaction is a savepoint.
+    method !== 'release' && (runner.transactionDepth ?? 1) > 1 ? undefined : method === 'commitTransaction' ? 'commit' : 'end',
+  query: (call, text, values) => call('query', text, values),
+  // TypeORM's callers roll back after a failed commit, and a second rollback would throw.
+  rollback: (call) => call('query', 'ROLLBACK'),
+});
+
+interface Candidate {
+  readonly queryRunner?: { readonly isTransactionActive?: boolean; readonly transactionDepth?: number };
+  /** Of drizzle. */
+  readonly session?: { readonly client?: object };
+  readonly connectionParameters?: unknown;
+  readonly getTransactionStatus?: () => unknown;
+  readonly beginTransaction?: unknown;
+  /** Only the callback API of `mysql2` has it. */
+  readonly promise?: unknown;
+}
+
+function connectionOf(transaction: unknown): readonly [object, Library] | undefined {
+  const { queryRunner, session } = Object(transaction) as Candidate;
+  if (queryRunner !== undefined) return queryRunner.isTransactionActive === true ? [queryRunner, typeOrm(queryRunner)] : undefined;
+  const client = Object(session?.client ?? transaction) as Candidate;
+  if (client.connectionParameters !== undefined) return client.getTransactionStatus?.() === 'I' ? undefined : [client, pg];
+  return typeof client.beginTransaction === 'function' && client.promise === undefined ? [client, mysql2] : undefined;
+}
+
+/** For calls that return a promise, take a callback, or return nothing that is used. */
+function later(turn: Promise<unknown>, args: readonly unknown[], run: () => unknown): unknown {
+  const callback = args.at(-1);
+  if (typeof callback !== 'function') return turn.then(run);
+  turn.then(run).catch(callback as (error: unknown) => void);
+  return undefined;
+}
+
+function watch(connection: object, library: Library): CommitSteps {
+  const steps: CommitSteps = new Map();
+  const methods = connection as Record<string, Method | undefined>;
+  const names = library.methods.filter((name) => typeof methods[name] === 'function');
+  const originals = new Map(names.map((name) => [name, methods[name]]));
+  const own = new Map([...names, STEPS].map((name) => [name, Reflect.getOwnPropertyDescriptor(connection, name)]));
+  const original = (name: string, args: unknown[]) => (originals.get(name) ?? methods[name])?.apply(connection, args);
+  const call: Call = async (name, ...args) => await original(name, args);
+  const query: Query = (text, values = []) => library.query(call, text, values);
+  let committing: Promise<unknown> | undefined;
+  const restore = () => {
+    for (const [name, descriptor] of own)
+      if (descriptor === undefined) Reflect.deleteProperty(connection, name);
+      else Reflect.defineProperty(connection, name, descriptor);
+  };
+  const runSteps = async () => {
+    try {
+      for (const step of steps.values()) await step.run(query);
+    } catch (error) {
+      await library.rollback(call).catch(() => undefined);
+      throw error;
+    } finally {
+      restore();
+    }
+  };
+  const intercept = (name: string, args: unknown[]): unknown => {
+    const run = () => original(name, args);
+    // Code that does not await its COMMIT relies on the order of its calls.
+    if (committing !== undefined) return later(committing, args, run);
+    const effect = library.effectOf(name, args);
+    if (effect === 'end') restore();
+    if (effect !== 'commit') return run();
+    const done = runSteps();
+    const result = later(done, args, run);
+    committing = done.catch(() => undefined);
+    return result;
+  };
+  const replace = (name: PropertyKey, value: unknown) =>
+    Reflect.defineProperty(connection, name, { value, configurable: true, writable: true });
+  for (const name of names) replace(name, (...args: unknown[]) => intercept(name, args));
+  replace(STEPS, steps);
+  return steps;
+}
+
+/** @returns undefined unless it is an open transaction of TypeORM, `pg` or `mysql2`, or one of drizzle on these drivers */
+export function watchCommit(transaction: unknown): CommitSteps | undefined {
+  const found = connectionOf(transaction);
+  return found && ((Reflect.get(found[0], STEPS) as CommitSteps | undefined) ?? watch(...found));
+}

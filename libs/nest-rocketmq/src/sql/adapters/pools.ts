@@ -1,0 +1,72 @@
+// No adapter imports its library: each describes the part that it uses.
+import type { DatabaseAdapter } from '../base/database-adapter.js';
+
+/** Where the pools of `pg` and `mysql2` keep their size. */
+export interface DriverPool {
+  readonly options?: { readonly max?: number };
+  readonly config?: { readonly connectionLimit?: number };
+  /** The promise API of `mysql2` wraps the pool. */
+  readonly pool?: DriverPool;
+}
+
+export function poolOf(driver: unknown): Pick<DatabaseAdapter<never>, 'pool' | 'poolSize'> {
+  const given = driver as DriverPool | undefined;
+  const pool = given?.pool ?? given;
+  const size = pool?.options?.max ?? pool?.config?.connectionLimit;
+  // For mysql2, 0 means no limit.
+  return { pool, poolSize: size === 0 ? Infinity : size };
+}
+
+export const ignore = () => undefined;
+
+export const hasMethods = (value: unknown, ...names: string[]): boolean =>
+  names.every((name) => typeof Reflect.get(Object(value) as object, name) === 'function');
+
+/** Returns an object that has the given members, and otherwise reads and writes those of the target. */
+export function overlay<Target extends object>(target: Target, members: object): Target {
+  const holderOf = (name: string | symbol) => (Object.hasOwn(members, name) ? members : target);
+  return new Proxy(target, {
+    get: (_, name): unknown => Reflect.get(holderOf(name), name),
+    set: (_, name, value) => Reflect.set(holderOf(name), name, value),
+  });
+}
+
+/** Replaces a method of one object, without making it enumerable. */
+export function override<Target extends object, Name extends keyof Target>(target: Target, name: Name, method: Target[Name]): void {
+  Object.defineProperty(target, name, { value: method, configurable: true, writable: true });
+}
+
+/** The drivers take a statement as a text, or as an object with that text. */
+export function textOf(statement: unknown): string {
+  const { text, sql = text } = Object(statement) as { text?: unknown; sql?: unknown };
+  return typeof statement === 'string' ? statement : typeof sql === 'string' ? sql : '';
+}
+
+/** Joins the parts of a template literal. */
+export const withPlaceholders = (texts: readonly string[]): string => texts.reduce((text, part, at) => `${text}$${at}${part}`);
+
+/**
+ * Runs a transaction on a connection of a driver.
+ * @param release gets false when the transaction may still be open, so that the pool must not reuse the connection
+ */
+export async function transact<T>(
+  send: (text: string) => Promise<unknown>,
+  begin: readonly string[],
+  work: () => Promise<T>,
+  release: (hasEnded: boolean) => void,
+): Promise<T> {
+  let hasEnded = false;
+  try {
+    for (const statement of begin) await send(statement);
+    const result = await work().catch(async (error: unknown) => {
+      // The caller needs the first error. A lost connection has rolled back by itself.
+      await send('ROLLBACK').then(() => (hasEnded = true), ignore);
+      throw error;
+    });
+    await send('COMMIT');
+    hasEnded = true;
+    return result;
+  } finally {
+    release(hasEnded);
+  }
+}

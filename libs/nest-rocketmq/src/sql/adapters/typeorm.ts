@@ -1,0 +1,248 @@
+// TypeORM gets the connection for every statement from a query runner's `connect`, and every query runner from `createQueryRunner`.
+import { AsyncLocalStorage } from 'node:async_hooks';
+import { InvalidInput } from 'rocketmq-core/client';
+import type { DatabaseAdapter, DatabaseDialect } from '../base/database-adapter.js';
+import type { FindTransaction, Guard, GuardedTransaction, Protected } from '../base/interception.js';
+import { mysqlConnection, type MySqlDriverConnection } from './mysql2.js';
+import { pgConnection, surviveLostConnections, type PgDriverClient } from './pg.js';
+import { hasMethods, override, poolOf, type DriverPool } from './pools.js';
+import type { IsolationLevel } from '../../unit-of-work/isolation-level.js';
+
+/** The part of a TypeORM `DataSource` that is used here. */
+export interface TypeOrmDataSource<Manager extends TypeOrmManager> {
+  transaction<T>(work: (manager: Manager) => Promise<T>): Promise<T>;
+}
+
+export interface TypeOrmManager {
+  query(text: string, values?: unknown[]): Promise<unknown>;
+}
+
+interface Transactions {
+  transaction: (...args: unknown[]) => Promise<unknown>;
+}
+
+interface QueryRunner extends TypeOrmManager {
+  readonly manager: Transactions;
+  readonly broadcaster: { broadcast: (event: string, ...args: unknown[]) => Promise<void> };
+  isTransactionActive: boolean;
+  isReleased: boolean;
+  data: unknown;
+  connect: () => Promise<unknown>;
+  release: () => Promise<void>;
+  stream: (...args: unknown[]) => Promise<unknown>;
+}
+
+interface TypeOrmOptions {
+  readonly type?: string;
+  readonly schema?: string;
+  readonly isolationLevel?: IsolationLevel;
+  readonly poolSize?: number;
+  readonly extra?: DriverPool['options'] & DriverPool['config'];
+}
+
+interface Source {
+  readonly options?: TypeOrmOptions;
+  readonly manager: Transactions;
+  readonly subscribers: readonly unknown[];
+  readonly driver?: { readonly master?: unknown; readonly pool?: unknown };
+  defaultReplicationModeForReads?: () => string;
+  createQueryRunner: (mode?: string) => QueryRunner;
+  transaction<T>(...args: unknown[]): Promise<T>;
+}
+
+/** For each transaction, because TypeORM creates a new pool of `pg` whenever the DataSource is initialized. */
+const watchPool = (dataSource: object) => surviveLostConnections((dataSource as Source).driver?.master);
+
+/** Not `source.query`, which typeorm-transactional redirects into the open transaction. */
+function queryAlone(source: Source, text: string): Promise<unknown> {
+  const runner = source.createQueryRunner();
+  return runner.query(text).finally(() => runner.release());
+}
+
+const levelIn = ([level]: unknown[]) => (typeof level === 'string' ? (level as IsolationLevel) : undefined);
+
+/** On a runner with an open transaction, TypeORM's `transaction` sets a savepoint. */
+function trackNesting(runner: QueryRunner, transaction: GuardedTransaction): void {
+  const begin = runner.manager.transaction.bind(runner.manager);
+  runner.manager.transaction = (...args) => {
+    const run = () => begin(...args);
+    if (runner.isTransactionActive) return transaction.nest(run, levelIn(args));
+    return Promise.resolve(transaction.route(() => transaction.enclose(run, levelIn(args)), run));
+  };
+  const broadcast = runner.broadcaster.broadcast.bind(runner.broadcaster);
+  runner.broadcaster.broadcast = (event, ...args) =>
+    event === 'AfterTransactionRollback' ? transaction.runRollbackHook(() => broadcast(event, ...args)) : broadcast(event, ...args);
+}
+
+async function protect<Manager>(
+  source: Source,
+  manager: Manager,
+  transaction: GuardedTransaction,
+): Promise<Protected<Manager> | undefined> {
+  const { queryRunner: runner } = manager as { queryRunner?: QueryRunner };
+  if (runner === undefined || !hasMethods(runner, 'connect', 'release')) return undefined;
+  const driven = await runner.connect();
+  const connection = hasMethods(driven, 'beginTransaction')
+    ? mysqlConnection(driven as MySqlDriverConnection, source.driver?.pool, (text) => queryAlone(source, text))
+    : pgConnection(driven as PgDriverClient, source.driver?.master);
+  const view = Promise.resolve(connection.view(transaction.root));
+  const release = runner.release.bind(runner);
+  runner.connect = () => view;
+  runner.release = () => {
+    // `dataSource.destroy()` releases every runner, and repeats that until none is left.
+    if (!transaction.root.release()) transaction.disconnect();
+    return release();
+  };
+  trackNesting(runner, transaction);
+  return { client: manager, connection };
+}
+
+/** Subscribers act on `afterTransactionCommit`, for example by sending a mail, so a joined transaction reports its end when the real one has ended. */
+function deferCommitEvent(runner: QueryRunner, transaction: GuardedTransaction, restore: () => void): void {
+  const { broadcaster } = runner;
+  const broadcast = broadcaster.broadcast.bind(broadcaster);
+  const events: unknown[] = [];
+  const report = async (isCommitted: boolean) => {
+    restore();
+    runner.isReleased = false;
+    try {
+      for (const data of events) {
+        runner.data = data;
+        await broadcast(isCommitted ? 'AfterTransactionCommit' : 'AfterTransactionRollback');
+      }
+    } finally {
+      await runner.release();
+    }
+  };
+  broadcaster.broadcast = async (event, ...args) => {
+    if (event !== 'AfterTransactionCommit' || !Object.hasOwn(runner, 'connect')) return broadcast(event, ...args);
+    if (events.push(runner.data) === 1) transaction.onEnd(report, !runner.isTransactionActive);
+  };
+}
+
+/** @param isRead whether a query builder has asked for the runner, for a single SELECT */
+function join(source: Source, runner: QueryRunner, transaction: GuardedTransaction, isRead: boolean): void {
+  const [connect, release] = [runner.connect.bind(runner), runner.release.bind(runner)];
+  const restore = () => ['connect', 'release'].forEach((name) => Reflect.deleteProperty(runner, name));
+  let view: { release(): void } | undefined;
+  const joined = () => Promise.resolve((view ??= transaction.joinedView() as typeof view));
+  const alone = () => {
+    restore();
+    return connect();
+  };
+  runner.connect = async () => view ?? transaction.route(joined, alone);
+  runner.release = () => {
+    view?.release();
+    return release();
+  };
+  trackNesting(runner, transaction);
+  // A read refuses a pessimistic lock outside a transaction. Writes must still begin their own, to stay atomic.
+  runner.isTransactionActive = isRead;
+  // A stream occupies its connection until it has been read, and code that reads it usually writes meanwhile.
+  if (isRead) {
+    const stream = runner.stream.bind(runner);
+    runner.stream = (...args) => {
+      if (view === undefined && !transaction.hasWritten) restore();
+      return stream(...args);
+    };
+  }
+  if (source.subscribers.some((subscriber) => hasMethods(subscriber, 'afterTransactionCommit')))
+    deferCommitEvent(runner, transaction, restore);
+}
+
+function intercept(source: Source, find: FindTransaction): void {
+  const create = source.createQueryRunner.bind(source);
+  const readMode = source.defaultReplicationModeForReads?.bind(source);
+  // Only a query builder asks for this mode, directly before it creates its runner. Versions without the method always read from `slave`.
+  let isBuilder = false;
+  if (readMode !== undefined) override(source, 'defaultReplicationModeForReads', () => ((isBuilder = true), readMode()));
+  override(source, 'createQueryRunner', (mode) => {
+    const isRead = readMode === undefined ? mode === 'slave' : isBuilder;
+    isBuilder = false;
+    const transaction = find();
+    if (transaction === undefined) return create(mode);
+    const runner = create('master');
+    join(source, runner, transaction, isRead);
+    return runner;
+  });
+  const { manager } = source;
+  const begin = manager.transaction.bind(manager);
+  override(manager, 'transaction', async (...args) => {
+    const transaction = find();
+    const run = () => begin(...args);
+    return transaction?.route(() => transaction.enclose(run, levelIn(args)), run) ?? run();
+  });
+}
+
+const optionsFor = (isolationLevel: IsolationLevel) => ({ isolationLevel });
+
+function guardOf<Manager>(source: Source): Guard<Manager> | undefined {
+  if (!hasMethods(source, 'createQueryRunner') || !hasMethods(source.manager, 'transaction')) return undefined;
+  return {
+    protect: (manager, transaction) => protect(source, manager, transaction),
+    intercept: (find) => intercept(source, find),
+    isOrdinaryClient: (manager) => (manager as { queryRunner?: QueryRunner }).queryRunner?.isTransactionActive !== true,
+    queryOrdinary: (text) => queryAlone(source, text),
+    optionsFor,
+    isolationLevel: source.options?.isolationLevel,
+  };
+}
+
+/** For a TypeORM `DataSource` of the type `postgres`, `mysql` or `mariadb`. The transaction is an `EntityManager`. */
+export function typeOrmAdapter<Manager extends TypeOrmManager>(dataSource: TypeOrmDataSource<Manager>): DatabaseAdapter<Manager> {
+  const source = dataSource as unknown as Source;
+  const { type = 'postgres', schema, poolSize, extra } = source.options ?? {};
+  return {
+    // The module refuses any other type by its name.
+    dialect: (type === 'mariadb' ? 'mysql' : type) as DatabaseDialect,
+    schema,
+    pool: dataSource,
+    poolSize: poolOf({ options: extra, config: extra }).poolSize ?? poolSize,
+    transaction: (work, { isolationLevel } = {}) => {
+      watchPool(dataSource);
+      return isolationLevel === undefined ? source.transaction(work) : source.transaction(isolationLevel, work);
+    },
+    query: (manager, text, values) => manager.query(text, values),
+    guard: ['postgres', 'mysql', 'mariadb'].includes(type) ? guardOf(source) : undefined,
+  };
+}
+
+/**
+ * Opens transactions through `typeorm-transactional`, so that `@Transactional()` methods and repositories join them.
+ * @param runInTransaction the function of that package
+ * @param connectionName the name that `addTransactionalDataSource` got
+ */
+export function typeOrmTransactionalAdapter<
+  Manager extends TypeOrmManager & { readonly queryRunner?: { isTransactionActive: boolean } | undefined },
+>(
+  dataSource: TypeOrmDataSource<NoInfer<Manager>> & { readonly manager: Manager },
+  runInTransaction: <T>(work: () => Promise<T>, options: never) => Promise<T>,
+  connectionName = 'default',
+): DatabaseAdapter<Manager> {
+  const current = () => (dataSource.manager.queryRunner?.isTransactionActive === true ? dataSource.manager : undefined);
+  const unregistered = () => {
+    throw new InvalidInput('dataSource', `typeorm-transactional has a different DataSource registered under the name ${connectionName}`);
+  };
+  // Nested contexts of that package share one store, so only a context from before all of them can leave the transaction.
+  const atStartup = AsyncLocalStorage.snapshot();
+  const { guard, ...adapter } = typeOrmAdapter<Manager>(dataSource);
+  const transparent: DatabaseAdapter<Manager> = {
+    ...adapter,
+    current,
+    guard: guard && { ...guard, suspend: (work) => atStartup(work) },
+    warning:
+      'the hooks of typeorm-transactional, such as runOnTransactionCommit, run before an idempotent listener or database.transaction has committed. Use database.afterCommit() there instead',
+  };
+  return {
+    ...transparent,
+    transparent,
+    transaction: (work, { isolationLevel } = {}) => {
+      watchPool(dataSource);
+      const options = { propagation: 'REQUIRES_NEW', connectionName, isolationLevel };
+      return runInTransaction(() => work(current() ?? unregistered()), options as never);
+    },
+    warning:
+      'typeorm-transactional does not notify nest-rocketmq when a @Transactional() method fails inside a transaction, so the writes of that method are committed if the caller ' +
+      'catches the error. Wrap the call in database.transaction(), so that an error rolls back the whole transaction',
+  };
+}

@@ -1,0 +1,73 @@
+import { durationOption, InvalidInput, switchOption } from 'rocketmq-core/client';
+import type { RelayOptions } from '../../outbox/relay-loop.js';
+import type { DatabaseAdapter } from '../base/database-adapter.js';
+import type { DatabaseTables } from '../dialects/schema.js';
+import { warnAboutUnknown } from '../../unknown-options.js';
+import { checkedIsolationLevel, type IsolationLevel } from '../../unit-of-work/isolation-level.js';
+import { CONNECTION_TIMEOUT_MS, TRANSACTION_TIMEOUT_MS } from '../../unit-of-work/unit-of-work.js';
+
+export interface RocketMQDatabaseOptions {
+  /** The adapter for the application's database, for example `typeOrmAdapter(dataSource)`. */
+  readonly adapter: DatabaseAdapter<unknown>;
+  /**
+   * Whether the application's ordinary repositories, queries and transactions join the open transaction of an idempotent listener, a
+   * transactional send or `database.transaction`. If they do not, they commit separately and a warning is logged. Default: true if the
+   * connection has the option `defaults`, and false otherwise.
+   */
+  readonly joinTransactions?: boolean;
+  /** The isolation level of transactions that do not specify one. Default: the default level of the library or the database. */
+  readonly isolationLevel?: IsolationLevel;
+  /** The time after which an open transaction is rolled back, in milliseconds. Default 15 minutes. */
+  readonly transactionTimeoutMs?: number;
+  /** Whether missing tables are created at startup. With the default, false, run the statements of `databaseSchema` in a migration. */
+  readonly createTables?: boolean;
+  readonly tables?: DatabaseTables;
+  /** Options of the outbox relay. With `false`, this process only adds messages, and another process must send them. */
+  readonly relay?: RelayOptions | false;
+  /**
+   * How long the relay keeps sent messages, in milliseconds, so that you can send them again after a broker has been restored. It needs a
+   * further table, whose name is that of the outbox followed by `_sent`. Default 0.
+   */
+  readonly keepSentMs?: number;
+  /**
+   * The maximum number of transactions that all listeners and sends may have open at once. Default: three quarters of the pool, leaving at
+   * least 2 connections free, or 1 if statements join under the option `defaults`.
+   */
+  readonly transactionsMax?: number;
+  /** How long a transaction waits for its connection, in milliseconds. Default 30 000. */
+  readonly connectionTimeoutMs?: number;
+  /** How long the transaction log keeps a row, in milliseconds. It must be at least an hour. Default 7 days. */
+  readonly transactionLogTtlMs?: number;
+}
+
+const HOUR_MS = 3_600_000;
+
+/** Numbers may be texts of the environment. */
+function atLeast(field: string, given: unknown, min: number): number | undefined {
+  if (given === undefined) return undefined;
+  const value = Number(given);
+  if (!Number.isSafeInteger(value) || value < min) throw new InvalidInput(field, `${field} must be a whole number of at least ${min}`);
+  return value;
+}
+
+/** @throws InvalidInput */
+export function checkedDatabaseOptions(options: RocketMQDatabaseOptions) {
+  const adapter = options.adapter as Partial<DatabaseAdapter<unknown>> | undefined;
+  if (typeof adapter?.transaction !== 'function' || typeof adapter.query !== 'function' || adapter.dialect === undefined)
+    throw new InvalidInput('adapter', 'RocketMQDatabaseModule requires an adapter, such as typeOrmAdapter(dataSource) or pgAdapter(pool)');
+  const checked = {
+    adapter: options.adapter,
+    joinTransactions: options.joinTransactions,
+    isolationLevel: checkedIsolationLevel(options.isolationLevel),
+    transactionTimeoutMs: durationOption('transactionTimeoutMs', options.transactionTimeoutMs, TRANSACTION_TIMEOUT_MS, 1),
+    createTables: switchOption('createTables', options.createTables, false),
+    tables: options.tables ?? {},
+    relay: options.relay,
+    keepSentMs: atLeast('keepSentMs', options.keepSentMs, 0) ?? 0,
+    transactionsMax: atLeast('transactionsMax', options.transactionsMax, 1),
+    connectionTimeoutMs: durationOption('connectionTimeoutMs', options.connectionTimeoutMs, CONNECTION_TIMEOUT_MS, 1),
+    transactionLogTtlMs: atLeast('transactionLogTtlMs', options.transactionLogTtlMs, HOUR_MS) ?? 7 * 24 * HOUR_MS,
+  } satisfies Record<keyof RocketMQDatabaseOptions, unknown>;
+  warnAboutUnknown('RocketMQDatabaseModule', options, Object.keys(checked), {});
+  return checked;
+}

@@ -1,0 +1,59 @@
+import type { Guard } from './interception.js';
+import type { DatabaseTransactionOptions } from '../../unit-of-work/unit-of-work.js';
+
+/** `postgres`: PostgreSQL 13 or later, and PGlite. `mysql`: MySQL 8, and MariaDB 10.6 or later. */
+export type DatabaseDialect = 'postgres' | 'mysql';
+
+/** Connects idempotency, outbox and transaction log to a database library. `Tx` is the library's type for a transaction. */
+export interface DatabaseAdapter<Tx> {
+  readonly dialect: DatabaseDialect;
+  /** Runs the work in a new transaction: commits when it resolves, rolls back when it rejects, and settles with the same result. */
+  transaction<T>(work: (transaction: Tx) => Promise<T>, options?: DatabaseTransactionOptions): Promise<T>;
+  /**
+   * Runs one statement.
+   * @param text with the placeholders of the dialect: `$1` or `?`
+   * @param values strings, numbers, Buffers and nulls
+   * @returns the rows, as an array or under `rows`; anything for a statement without rows
+   */
+  query(transaction: Tx, text: string, values: unknown[]): PromiseLike<unknown>;
+  /** For libraries with ambient transactions: the one that the calling code runs in. */
+  current?(): Tx | undefined;
+  /** The schema in which the library keeps the application's tables, if its options name one. */
+  readonly schema?: string | undefined;
+  /** The size of the connection pool. Default 10. */
+  readonly poolSize?: number | undefined;
+  /** Identifies the pool. Adapters with the same one share the limit on open transactions. Default: the adapter itself. */
+  readonly pool?: object | undefined;
+  /** @internal Gives access to the statements of the application. */
+  readonly guard?: Guard<Tx> | undefined;
+  /**
+   * @internal For a library with ambient transactions: an adapter that opens transactions without that library's knowledge. Its
+   * `@Transactional()` methods then open inner transactions of their own, with the same propagation as they have elsewhere.
+   */
+  readonly transparent?: DatabaseAdapter<Tx> | undefined;
+  /** @internal A weakness of this set-up, which is logged at startup. */
+  readonly warning?: string | undefined;
+  /** @internal Whether the weakness can break a transaction apart, so that the option `defaults` refuses the adapter. */
+  readonly isUnsafe?: boolean | undefined;
+}
+
+/** Runs a statement in one transaction. */
+export type Query = (text: string, values?: unknown[]) => PromiseLike<unknown>;
+
+export function rowsOf<Row = unknown>(result: unknown): readonly Row[] {
+  const rows = typeof result === 'object' && result !== null && 'rows' in result ? result.rows : result;
+  if (Array.isArray(rows)) return rows as Row[];
+  throw new TypeError('the database adapter must return query results as an array, or as an object with a `rows` array');
+}
+
+/** Splits a statement at its placeholders, as a template literal does. */
+export function splitStatement(dialect: DatabaseDialect, text: string, values: readonly unknown[]) {
+  const asTemplate = (texts: string[]) => Object.assign(texts, { raw: [...texts] });
+  if (dialect === 'mysql') return { texts: asTemplate(text.split('?')), values };
+  // The parts alternate between text and the number of a value. The name of a table may contain `$1` too.
+  const parts = text.split(/(?<![\w$])\$(\d+)/);
+  return {
+    texts: asTemplate(parts.filter((_, at) => at % 2 === 0)),
+    values: parts.filter((_, at) => at % 2 === 1).map((number) => values[Number(number) - 1]),
+  };
+}

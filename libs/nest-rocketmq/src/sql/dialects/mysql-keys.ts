@@ -1,0 +1,80 @@
+import { randomUUID } from 'node:crypto';
+import { rowsOf, type Query } from '../base/database-adapter.js';
+import type { KeyClaim, KeySql } from '../base/dialect.js';
+import {
+  asciiOf,
+  BINARY_ID,
+  expiringTable,
+  hashOf,
+  hasInserted,
+  HEX_ID,
+  hexIdOf,
+  IN_MICROS,
+  micros,
+  NOW,
+  purgeOf,
+  rowsByKey,
+} from './mysql-sql.js';
+
+/**
+ * The column `owner` identifies the delivery that wrote a key. It holds a UUID, or a fingerprint, a dot and 15 random characters. Releases before
+ * 0.5.0 only compare it with their own UUID.
+ */
+const newOwner = (fingerprint: string | undefined) =>
+  fingerprint === undefined ? randomUUID() : `${fingerprint}.${randomUUID().slice(-15)}`;
+
+interface KeyRow {
+  readonly id: Buffer;
+  readonly owner: string;
+}
+
+/** Inserts the rows, and replaces those that have expired. @returns the rows that belong to an earlier delivery */
+async function take(query: Query, table: string, rows: readonly KeyRow[], ttl: number): Promise<ReadonlySet<KeyRow> | undefined> {
+  const insert = `INSERT IGNORE INTO ${table} (id, owner, expires_at) VALUES ${rows.map(() => `(?, ?, ${IN_MICROS})`).join(', ')}`;
+  const values = rows.flatMap(({ id, owner }) => [id, owner, ttl]);
+  if (hasInserted(await query(insert, values), rows.length)) return undefined;
+  // A locking read sees the latest commit, whatever the snapshot of this transaction is.
+  const ids = rows.map(({ id }) => id.toString('hex'));
+  const read = `SELECT ${HEX_ID}, owner FROM ${rowsByKey(table, 'id', ids, BINARY_ID)} WHERE expires_at > ${NOW} LOCK IN SHARE MODE`;
+  const found = rowsOf<{ hex_id: string; owner: string }>(await query(read, ids));
+  const live = new Map(found.map((row) => [hexIdOf(row), asciiOf(row.owner)]));
+  const taken = new Set<KeyRow>();
+  for (const row of rows) {
+    const owner = live.get(row.id.toString('hex'));
+    if (owner === undefined) await query(`UPDATE ${table} SET owner = ?, expires_at = ${IN_MICROS} WHERE id = ?`, [row.owner, ttl, row.id]);
+    else if (owner !== row.owner) taken.add(row);
+  }
+  return taken;
+}
+
+export function keys(table: string): KeySql {
+  const claimed = `FROM ${table} WHERE id = ? AND owner = ?`;
+  function claimOf({ id, owner }: KeyRow): KeyClaim {
+    const isHeld = async (later: Query) => rowsOf(await later(`SELECT 1 AS one ${claimed}`, [id, owner])).length > 0;
+    return {
+      isHeld,
+      async release(later) {
+        // The plain read does not wait for the next delivery, which may have claimed the key.
+        if (await isHeld(later)) await later(`DELETE ${claimed}`, [id, owner]);
+      },
+    };
+  }
+  return {
+    schema: [expiringTable(table, 'id binary(32) PRIMARY KEY', 'owner char(36) CHARACTER SET ascii NOT NULL')],
+    probe: `SELECT id, owner, expires_at FROM ${table} LIMIT 0`,
+    purge: purgeOf(table),
+    async fingerprintOf(query, { group, key, ttlMs, fingerprint }) {
+      const id = hashOf(group, key);
+      const [row] = rowsOf<{ owner: string }>(await query(`SELECT owner FROM ${table} WHERE id = ?`, [id]));
+      const stored = /^(.*)\./.exec(asciiOf(row?.owner ?? ''))?.[1];
+      if (stored !== undefined && stored !== fingerprint)
+        await query(`UPDATE ${table} SET expires_at = GREATEST(expires_at, ${IN_MICROS}) WHERE id = ?`, [micros(ttlMs), id]);
+      return stored;
+    },
+    async claim(query, entries) {
+      const rows = entries.map(({ group, key, fingerprint }) => ({ id: hashOf(group, key), owner: newOwner(fingerprint) }));
+      const taken = await take(query, table, rows, micros(entries[0]?.ttlMs ?? 0));
+      return rows.map((row) => (taken?.has(row) === true ? undefined : claimOf(row)));
+    },
+  };
+}

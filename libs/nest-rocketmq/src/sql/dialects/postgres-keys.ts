@@ -1,0 +1,146 @@
+// Released versions use the same table, and may run beside this one.
+import { createHash } from 'node:crypto';
+import { rowsOf, type Query } from '../base/database-adapter.js';
+import type { KeyClaim, KeyEntry, KeySql } from '../base/dialect.js';
+import { createIndex, inMs, purgeOf } from './postgres-sql.js';
+
+const KEY_LENGTH_MAX = 1024;
+
+const hashOf = (key: string) => `sha256:${createHash('sha256').update(key).digest('hex')}`;
+
+/** A key that the column cannot hold is stored as its hash. PostgreSQL counts code points. */
+function storedKey(key: string): string {
+  const isTooLong = key.length > KEY_LENGTH_MAX && Array.from(key).length > KEY_LENGTH_MAX;
+  // An untyped caller may pass an object, which the driver converts.
+  const hasNul = typeof key === 'string' && key.includes('\0');
+  return isTooLong || hasNul ? hashOf(key) : key;
+}
+
+/** Identifies the delivery that wrote a key. A number, because the text of a timestamp depends on settings of the session. */
+const CLAIM_TIME = 'extract(epoch FROM expires_at)::text';
+
+/**
+ * A table from before 0.5.0 has no column for the fingerprint, so a second row holds it, under this prefix followed by the fingerprint. In every
+ * collation, such a key sorts between `<key>#0` and `<key>#1`, so the primary key finds it.
+ */
+function fingerprintPrefix(key: string): string {
+  const stored = storedKey(key);
+  return `${stored.length > KEY_LENGTH_MAX / 2 ? hashOf(key) : stored}#0_`;
+}
+
+function fingerprintsIn(table: string): KeySql['fingerprintOf'] {
+  const find = `SELECT message_key FROM ${table} WHERE consumer_group = $1 AND message_key > $2 AND message_key < $3 ORDER BY expires_at DESC`;
+  const read = `SELECT to_jsonb(stored) ->> 'fingerprint' AS own FROM ${table} AS stored WHERE consumer_group = $1 AND message_key = $2`;
+  const prolong = `UPDATE ${table} SET expires_at = greatest(expires_at, ${inMs('$3')}) WHERE consumer_group = $1 AND message_key = $2`;
+  return async (query, { group, key, ttlMs, fingerprint }) => {
+    const [{ own = null } = {}] = rowsOf<{ own?: string | null }>(await query(read, [group, storedKey(key)]));
+    if (own !== null) {
+      if (own !== fingerprint) await query(prolong, [group, storedKey(key), ttlMs]);
+      return own;
+    }
+    const prefix = fingerprintPrefix(key);
+    const base = prefix.slice(0, -'0_'.length);
+    const rows = rowsOf<{ message_key: string }>(await query(find, [group, `${base}0`, `${base}1`]));
+    const found = rows.map((row) => row.message_key).find((name) => name.startsWith(prefix));
+    if (found === undefined) return undefined;
+    // In the order in which a claim locks the two rows.
+    if (found !== `${prefix}${fingerprint}`) for (const name of [storedKey(key), found]) await query(prolong, [group, name, ttlMs]);
+    return found.slice(prefix.length);
+  };
+}
+
+const HAS_COLUMN = `SELECT 1 AS one FROM pg_attribute WHERE attrelid = to_regclass($1::text) AND attname = 'fingerprint' AND NOT attisdropped`;
+
+/** The rows of one entry. */
+interface KeyRows {
+  readonly key: string;
+  /** The row that holds the fingerprint, in a table without that column. */
+  readonly second: string | undefined;
+}
+
+/** Returns a function that inserts the rows of some entries, unless they exist and have not expired. */
+function inserter(table: string) {
+  const statement = (rows: string[], withColumn: boolean) => `INSERT INTO ${table}
+    (consumer_group, expires_at, message_key${withColumn ? ', fingerprint' : ''}) VALUES ${rows.join(', ')}
+    ON CONFLICT (consumer_group, message_key) DO UPDATE SET expires_at = excluded.expires_at${withColumn ? ', fingerprint = excluded.fingerprint' : ''}
+    WHERE ${table}.expires_at <= clock_timestamp() RETURNING message_key, ${CLAIM_TIME} AS claim`;
+  let hasColumn: boolean | undefined;
+  return async (query: Query, entries: readonly KeyEntry[]) => {
+    const hasFingerprints = entries.some(({ fingerprint }) => fingerprint !== undefined);
+    if (hasFingerprints) hasColumn ??= rowsOf(await query(HAS_COLUMN, [table])).length > 0;
+    const withColumn = hasFingerprints && hasColumn === true;
+    const values: unknown[] = [entries[0]?.group, entries[0]?.ttlMs];
+    const rows: string[] = [];
+    const addRow = (...own: unknown[]) => rows.push(`($1, ${inMs('$2')}, ${own.map((value) => `$${values.push(value)}`).join(', ')})`);
+    const wanted = entries.map(({ key, fingerprint }): KeyRows => {
+      const second = withColumn || fingerprint === undefined ? undefined : fingerprintPrefix(key) + fingerprint;
+      const stored = storedKey(key);
+      if (withColumn) addRow(stored, fingerprint ?? null);
+      else addRow(stored);
+      if (second !== undefined) addRow(second);
+      return { key: stored, second };
+    });
+    try {
+      return { wanted, inserted: rowsOf<InsertedRow>(await query(statement(rows, withColumn), values)) };
+    } catch (error) {
+      // A migration may have been reverted.
+      hasColumn = undefined;
+      throw error;
+    }
+  };
+}
+
+interface InsertedRow {
+  readonly message_key: string;
+  readonly claim: string;
+}
+
+/** @returns the inserted rows of each entry */
+function rowsByEntry(wanted: readonly KeyRows[], inserted: readonly InsertedRow[]): (readonly InsertedRow[])[] {
+  if (wanted.length === 1) return [inserted];
+  const byName = new Map(inserted.map((row) => [row.message_key, row]));
+  const found = wanted.map(({ key, second }) => [key, second].flatMap((name) => (name === undefined ? [] : (byName.get(name) ?? []))));
+  // The driver changes a key that is not a well-formed string. Its message must not count as handled.
+  if (found.flat().length !== inserted.length)
+    throw new Error(
+      'failed to match the inserted idempotency keys with their messages: check that every key is a well-formed Unicode string',
+    );
+  return found;
+}
+
+export function keys(table: string): KeySql {
+  const insert = inserter(table);
+  const claimed = `FROM ${table} WHERE consumer_group = $1 AND message_key = $2 AND ${CLAIM_TIME} = $3`;
+  return {
+    schema: [
+      `CREATE TABLE IF NOT EXISTS ${table} (
+  consumer_group varchar(255) NOT NULL,
+  message_key varchar(${KEY_LENGTH_MAX}) NOT NULL,
+  expires_at timestamptz NOT NULL,
+  fingerprint text,
+  PRIMARY KEY (consumer_group, message_key)
+)`,
+      `${createIndex(table, 'by_expiry')} (expires_at)`,
+    ],
+    probe: `SELECT consumer_group, message_key, ${CLAIM_TIME} FROM ${table} LIMIT 0`,
+    purge: purgeOf(table),
+    fingerprintOf: fingerprintsIn(table),
+    async claim(query, entries) {
+      const group = entries[0]?.group;
+      const { wanted, inserted } = await insert(query, entries);
+      const claims: (KeyClaim | undefined)[] = [];
+      for (const [at, rows] of rowsByEntry(wanted, inserted).entries()) {
+        const release = async (later: Query) => {
+          for (const { message_key: name, claim } of rows) await later(`DELETE ${claimed}`, [group, name, claim]);
+        };
+        const row = rows.find(({ message_key: name }) => name !== wanted[at]?.second);
+        // The key belongs to an earlier message, which must keep its own fingerprint.
+        if (row === undefined && rows.length > 0) await release(query);
+        const isHeld = async (later: Query) =>
+          rowsOf(await later(`SELECT 1 AS one ${claimed}`, [group, row?.message_key, row?.claim])).length > 0;
+        claims.push(row && { isHeld, release });
+      }
+      return claims;
+    },
+  };
+}

@@ -1,0 +1,228 @@
+// Released versions use the same table and advisory locks, and may run beside this one.
+import { InvalidInput } from 'rocketmq-core/client';
+import { rowsOf, type Query } from '../base/database-adapter.js';
+import {
+  HELD_PER_SECOND,
+  OVERDUE_SECONDS,
+  sentTableOf,
+  type BacklogRow,
+  type DueRow,
+  type FailedRow,
+  type OutboxRow,
+  type OutboxSql,
+  type RowScope,
+  type SentSql,
+} from '../base/dialect.js';
+import { createIndex, inMs, purgeOf } from './postgres-sql.js';
+import { RELAY_IDLE_SECONDS } from '../../outbox/outbox-store.js';
+
+const outboxSchema = (table: string): OutboxSql['schema'] => [
+  `CREATE TABLE IF NOT EXISTS ${table} (
+  position bigserial PRIMARY KEY,
+  id uuid NOT NULL UNIQUE,
+  topic text NOT NULL,
+  ordering_key text,
+  attributes jsonb NOT NULL,
+  body bytea NOT NULL,
+  added_at timestamptz NOT NULL DEFAULT now(),
+  next_attempt_at timestamptz NOT NULL DEFAULT '-infinity',
+  failed_at timestamptz,
+  last_error text
+)`,
+  `${createIndex(table, 'by_key')} (ordering_key, position) WHERE ordering_key IS NOT NULL AND failed_at IS NULL`,
+];
+
+/** The name in the advisory locks, which is the same however the schema was spelled. */
+const lockName = (table: string) => table.replaceAll('"', '');
+export const relayLockName = (table: string) => `relay of ${lockName(table)}`;
+
+/** All sessions share one lock table, which has room for 64 locks of each by default (`max_locks_per_transaction`). */
+const KEY_LOCKS_AT_COMMIT_MAX = 64;
+const KEY_LOCKS_MAX = 1000;
+const KEY_LOCK = 'pg_advisory_xact_lock(hashtext($1), hashtext(key))::text';
+const KEYS = 'json_array_elements_text($2::text::json) AS key';
+
+/** A setting of the transaction counts its locks. */
+const LOCK_KEYS = `SELECT count(${KEY_LOCK})::int FROM ${KEYS} WHERE ${KEY_LOCKS_MAX} >= (SELECT set_config('nest_rocketmq.key_locks',
+  (coalesce(nullif(current_setting('nest_rocketmq.key_locks', true), ''), '0')::int + $3::int)::text, true)::int)`;
+
+/** Under SERIALIZABLE, a scan of the table would conflict with every concurrent insert. */
+const NO_SCAN = `set_config('enable_seqscan', 'off', true)`;
+/** A transaction with few keys shares the lock on all keys. One with many takes it alone, in place of theirs. */
+const ALL_KEYS = `hashtext('keys of ' || $1), 0`;
+const LOCK_FEW_KEYS = `SELECT count(${KEY_LOCK})::int, ${NO_SCAN} FROM ${KEYS}
+  WHERE (SELECT pg_advisory_xact_lock_shared(${ALL_KEYS})::text) IS NOT NULL`;
+const LOCK_ALL_KEYS = `SELECT pg_advisory_xact_lock(${ALL_KEYS})::text, ${NO_SCAN}`;
+
+const COLUMNS = 'id, topic, ordering_key, attributes, body';
+/** Through `text`, because some drivers would encode a string for `jsonb` a second time. */
+const TYPES = ['uuid', 'text', 'text', 'text::jsonb', 'bytea'];
+const tuple = (row: number) => `(${TYPES.map((type, at) => `$${row * TYPES.length + at + 1}::${type}`).join(', ')})`;
+
+function valuesOf({ id, topic, ordering_key: key, attributes, body }: OutboxRow): unknown[] {
+  if (key?.includes('\0') === true || attributes.replaceAll('\\\\', '').includes('\\u0000'))
+    throw new InvalidInput('properties', 'PostgreSQL cannot store the NUL character in the tag, keys or properties of an outbox message');
+  return [id, topic, key, attributes, body];
+}
+
+function writing(table: string): Pick<OutboxSql, 'lockKeys' | 'insert' | 'moveToEnd'> {
+  // A savepoint may have removed a row, and another transaction may have reused its place. `now()` is the start of this transaction.
+  const move = `WITH moved AS (DELETE FROM ${table} WHERE ctid = ANY(string_to_array($1, ' ')::tid[]) AND added_at = now() RETURNING position, ${COLUMNS})
+    INSERT INTO ${table} (${COLUMNS}) SELECT ${COLUMNS} FROM moved ORDER BY (SELECT $2::text::jsonb) -> id::text NULLS FIRST, position`;
+  return {
+    async lockKeys(query, keys) {
+      const first = keys.slice(0, KEY_LOCKS_MAX);
+      await query(LOCK_KEYS, [lockName(table), JSON.stringify(first), first.length]);
+    },
+    async insert(query, rows, unordered) {
+      const insert = `INSERT INTO ${table} (${COLUMNS}) VALUES ${rows.map((_, at) => tuple(at)).join(', ')}`;
+      const returning = unordered === undefined ? '' : ' RETURNING CASE WHEN ordering_key IS NOT NULL THEN ctid::text END AS mark';
+      const result = await query(insert + returning, rows.flatMap(valuesOf));
+      unordered?.marks.push(...rowsOf<{ mark: string | null }>(result).flatMap(({ mark }) => mark ?? []));
+    },
+    async moveToEnd(query, keys, marks, turns) {
+      if (keys.length > KEY_LOCKS_AT_COMMIT_MAX) await query(LOCK_ALL_KEYS, [lockName(table)]);
+      else await query(LOCK_FEW_KEYS, [lockName(table), JSON.stringify(keys)]);
+      await query(move, [marks.join(' '), JSON.stringify(turns)]);
+    },
+  };
+}
+
+/** Whether a row belongs to the scope, whose destinations are the parameter `$1`. */
+const IS_OWN = `($1::text = '' OR coalesce(jsonb_exists_any(attributes -> 'destinations', string_to_array($1::text, ' ')), true))`;
+const DESTINATION = `attributes -> 'destinations' ->> 0`;
+const NAMESPACE = `regexp_replace(split_part(${DESTINATION}, '@', 1), '^.*:', '')`;
+const destinationsOf = ({ destinations = [] }: RowScope) => destinations.join(' ');
+const STORED = 'position::text AS position, id::text AS handle, id::text AS id, topic, ordering_key, attributes::text';
+const BY_IDS = `id = ANY(string_to_array($1, ',')::uuid[])`;
+
+/**
+ * A message is due when the first message of its key is. The form leaves the planner one good plan, whatever its statistics say: CASE prevents a join
+ * that reads the whole table, and with BETWEEN only the index on the key has the order. The test of the destination has a form that the planner
+ * expects nearly all rows to pass, or it would sort all rows of the key to find the first.
+ */
+function dueRows(table: string, { orderedNamespace }: RowScope): string {
+  const behindForeign = `WHEN (SELECT true FROM ${table} WHERE ordering_key BETWEEN message.ordering_key AND message.ordering_key
+    AND position < message.position AND failed_at IS NULL AND nullif(NOT ${IS_OWN} AND ${NAMESPACE} = $5::text, false) IS NOT NULL
+    ORDER BY ordering_key, position LIMIT 1) THEN false`;
+  const select = (condition: string) => `(SELECT ${STORED}, octet_length(body) AS size,
+    CASE WHEN octet_length(body) <= $4::int THEN body END AS body FROM ${table} AS message WHERE ${condition} ORDER BY message.position LIMIT $3::int)`;
+  return `${select(`position < $2::text::bigint AND failed_at IS NULL AND ${IS_OWN}`)} UNION ALL ${select(`position > 0 AND
+    CASE WHEN failed_at IS NOT NULL OR NOT ${IS_OWN} THEN false WHEN ordering_key IS NULL THEN next_attempt_at <= now()
+    ${orderedNamespace === undefined ? '' : behindForeign} ELSE (
+    SELECT next_attempt_at <= now() FROM ${table}
+    WHERE ordering_key BETWEEN message.ordering_key AND message.ordering_key AND failed_at IS NULL AND nullif(${IS_OWN}, false) IS NOT NULL
+    ORDER BY ordering_key, position LIMIT 1) END`)}`;
+}
+
+/** A schema tool may have created the table without its partial index. @returns the statement that creates it, if it is missing */
+export async function missingKeyIndex(query: Query, table: string): Promise<string | undefined> {
+  const indexes = `SELECT 1 AS one FROM pg_index JOIN pg_attribute ON attrelid = indrelid AND attnum = indkey[0]
+    WHERE indrelid = $1::text::regclass AND attname = 'ordering_key'`;
+  return rowsOf(await query(indexes, [table])).length > 0 ? undefined : outboxSchema(table)[1];
+}
+
+/** Whether rows of other destinations are due. */
+export async function hasForeignRows(query: Query, table: string, scope: RowScope): Promise<boolean> {
+  const first = (range: string) =>
+    `(SELECT 1 AS one FROM ${table} WHERE ${range} AND failed_at IS NULL AND NOT ${IS_OWN} ORDER BY position LIMIT 1)`;
+  const text = `${first('position < $2::text::bigint')} UNION ALL ${first('position > 0')}`;
+  return rowsOf(await query(text, [destinationsOf(scope), String(scope.heldDueBelow)])).length > 0;
+}
+
+function relaying(table: string): Pick<OutboxSql, 'asRelay' | 'due' | 'hasForeignRowBefore' | 'bodies' | 'delete' | 'fail' | 'hold'> {
+  const hold = `UPDATE ${table} SET ordering_key = NULL, attributes = $3::text::jsonb, last_error = $4::text, next_attempt_at = ${inMs('$5')},
+    added_at = CASE WHEN $4::text IS NULL THEN ${inMs('$5')} ELSE added_at END,
+    position = (SELECT coalesce(max(position) + 1, $2::text::bigint) FROM ${table}
+      WHERE position >= $2::text::bigint AND position < $2::text::bigint + ${HELD_PER_SECOND})
+    WHERE id = $1::uuid`;
+  return {
+    async asRelay(query, work) {
+      const lock = `SELECT pg_try_advisory_xact_lock(hashtext($1), 0) AS mine,
+        set_config('idle_in_transaction_session_timeout', '${RELAY_IDLE_SECONDS}s', true)`;
+      const [row] = rowsOf<{ mine: boolean }>(await query(lock, [relayLockName(table)]));
+      return row?.mine === true ? work() : undefined;
+    },
+    async due(query, scope, limit, bodyBytesMax) {
+      const values = [destinationsOf(scope), String(scope.heldDueBelow), limit, bodyBytesMax];
+      if (scope.orderedNamespace !== undefined) values.push(scope.orderedNamespace);
+      return rowsOf<DueRow>(await query(dueRows(table, scope), values));
+    },
+    async hasForeignRowBefore(query, scope, position) {
+      const first = `SELECT 1 AS one FROM ${table} WHERE position > 0 AND position < $2::text::bigint
+        AND nullif(ordering_key IS NOT NULL AND failed_at IS NULL AND NOT ${IS_OWN}, false) IS NOT NULL ORDER BY position LIMIT 1`;
+      return rowsOf(await query(first, [destinationsOf(scope), String(position)])).length > 0;
+    },
+    bodies: async (query, ids) => rowsOf<OutboxRow>(await query(`SELECT id::text, body FROM ${table} WHERE ${BY_IDS}`, [ids.join(',')])),
+    delete: (query, ids) => query(`DELETE FROM ${table} WHERE ${BY_IDS}`, [ids.join(',')]),
+    fail: (query, id, error, retryInMs) =>
+      retryInMs === undefined
+        ? query(`UPDATE ${table} SET last_error = $2, failed_at = now() WHERE id = $1::uuid`, [id, error])
+        : query(`UPDATE ${table} SET last_error = $2, next_attempt_at = ${inMs('$3')} WHERE id = $1::uuid`, [id, error, retryInMs]),
+    hold: (query, id, { position, attributes, error, forMs }) => query(hold, [id, String(position), attributes, error ?? null, forMs]),
+  };
+}
+
+function inspecting(table: string): Pick<OutboxSql, 'backlog' | 'failed' | 'resolve'> {
+  const backlog = `SELECT count(*) FILTER (WHERE own AND due) AS waiting, count(*) FILTER (WHERE own AND NOT due AND NOT failed) AS held,
+    count(*) FILTER (WHERE own AND failed) AS failed, count(*) FILTER (WHERE own AND due AND old AND tried) AS stuck,
+    count(*) FILTER (WHERE NOT own AND due AND old) AS abandoned, min(${DESTINATION}) FILTER (WHERE NOT own AND due AND old) AS abandoned_for,
+    (extract(epoch FROM clock_timestamp() - min(added_at) FILTER (WHERE own AND due)) * 1000)::bigint AS age_ms
+    FROM (SELECT ${IS_OWN} AS own, failed_at IS NOT NULL AS failed, last_error IS NOT NULL AS tried, added_at, attributes,
+      failed_at IS NULL AND (position > 0 OR position < $2::text::bigint OR last_error IS NOT NULL) AS due,
+      added_at < now() - interval '${OVERDUE_SECONDS} seconds' AS old FROM ${table} OFFSET 0) AS message`;
+  const failed = (condition: string) => `SELECT ${STORED}, last_error, (extract(epoch FROM failed_at) * 1000)::bigint::text AS failed_ms
+    FROM ${table} AS message WHERE failed_at IS NOT NULL AND ${IS_OWN} AND position > $2::text::bigint ${condition}
+    ORDER BY message.position LIMIT $3::int`;
+  const changes = {
+    retry: `UPDATE ${table} SET failed_at = NULL, last_error = NULL, next_attempt_at = '-infinity', added_at = now()`,
+    discard: `DELETE FROM ${table}`,
+  };
+  return {
+    backlog: async (query, scope) => rowsOf<BacklogRow>(await query(backlog, [destinationsOf(scope), String(scope.heldDueBelow)]))[0],
+    async failed(query, scope, { after, limit, ids }) {
+      const values = [destinationsOf(scope), String(after), limit];
+      if (ids === undefined) return rowsOf<FailedRow>(await query(failed(''), values));
+      return rowsOf<FailedRow>(await query(failed(`AND ${BY_IDS.replace('$1', '$4')}`), [...values, ids.join(',')]));
+    },
+    resolve: async (query, ids, action) =>
+      rowsOf(
+        await query(`WITH changed AS (${changes[action]} WHERE ${BY_IDS} AND failed_at IS NOT NULL RETURNING 1 AS one) TABLE changed`, [
+          ids.join(','),
+        ]),
+      ).length,
+  };
+}
+
+export const outbox = (table: string): OutboxSql => ({
+  schema: outboxSchema(table),
+  probe: `SELECT position, ${COLUMNS}, added_at, next_attempt_at, failed_at, last_error FROM ${table} LIMIT 0`,
+  ...writing(table),
+  ...relaying(table),
+  ...inspecting(table),
+});
+
+export function sent(outboxTable: string): SentSql {
+  const table = sentTableOf(outboxTable);
+  const create = `CREATE TABLE IF NOT EXISTS ${table} (
+  id uuid PRIMARY KEY,
+  position bigint NOT NULL,
+  topic text NOT NULL,
+  ordering_key text,
+  attributes jsonb NOT NULL,
+  body bytea NOT NULL,
+  sent_at timestamptz NOT NULL,
+  expires_at timestamptz NOT NULL
+)`;
+  // The position of a held row can be given to another one, so such a row gets a new position.
+  const keep = `INSERT INTO ${table} (position, ${COLUMNS}, sent_at, expires_at)
+    SELECT CASE WHEN position > 0 THEN position ELSE nextval(pg_get_serial_sequence($3::text, 'position')) END, ${COLUMNS},
+    clock_timestamp(), ${inMs('$2')} FROM ${outboxTable} WHERE ${BY_IDS}
+    ON CONFLICT (id) DO UPDATE SET sent_at = excluded.sent_at, expires_at = excluded.expires_at`;
+  return {
+    schema: [create, `${createIndex(table, 'by_expiry')} (expires_at)`],
+    probe: `SELECT position, ${COLUMNS}, sent_at, expires_at FROM ${table} LIMIT 0`,
+    purge: purgeOf(table),
+    keep: (query, ids, forMs) => query(keep, [ids.join(','), forMs, outboxTable]),
+  };
+}

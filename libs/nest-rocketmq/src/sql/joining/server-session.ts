@@ -1,0 +1,138 @@
+import { InvalidInput } from 'rocketmq-core/client';
+import { JoinRefusedError } from '../../errors.js';
+import { rowsOf, type DatabaseDialect, type Query } from '../base/database-adapter.js';
+import { causeText, isConflict } from '../../supervision/driver-errors.js';
+import { OWN_STATEMENT, type SavepointDriver } from '../base/interception.js';
+import { NeedsSerializableError } from './mysql-isolation-choice.js';
+import { ISOLATION_LEVELS, isolationLevelIn, isStrict, type IsolationLevel } from '../../unit-of-work/isolation-level.js';
+
+const ISOLATION_SETTING = {
+  postgres: `SELECT current_setting('transaction_isolation') AS level`,
+  // MariaDB knows the first name only since 11.1.
+  mysql: `SHOW VARIABLES WHERE Variable_name IN ('transaction_isolation', 'tx_isolation')`,
+};
+
+/** ER_CANT_CHANGE_TX_CHARACTERISTICS, as Prisma quotes it. */
+const TRANSACTION_IN_PROGRESS = 'Code: `1568`';
+
+const AFTER_FAILURE =
+  'a statement ran between the failure of another one and its rollback, when PostgreSQL accepts no statement. Roll the failed transaction back first';
+
+const succeeds = (statement: PromiseLike<unknown>) =>
+  statement.then(
+    () => true,
+    () => false,
+  );
+
+/** Asks the server about the transaction that is open on one connection. */
+export class ServerSession {
+  savepoints: SavepointDriver = {
+    set: async (name) => this.ask(`SAVEPOINT ${name}`),
+    release: async (name) => this.ask(`RELEASE SAVEPOINT ${name}`),
+    rollBack: async (name) => this.ask(`ROLLBACK TO SAVEPOINT ${name}`).then(() => this.savepoints.release(name)),
+  };
+
+  /** @param isolationLevel the level that was requested when the transaction began, which MySQL does not report */
+  constructor(
+    readonly dialect: DatabaseDialect,
+    private readonly query: Query,
+    private isolationLevel: IsolationLevel | undefined,
+    readonly onStrictCode?: () => void,
+  ) {}
+
+  /** A savepoint lasts only inside a transaction that can still commit. */
+  async isInTransaction(): Promise<boolean> {
+    if (this.dialect === 'postgres') return succeeds(this.ask('SELECT 1'));
+    return (await this.setMark()) && this.releaseMark();
+  }
+
+  /** Whether PostgreSQL is waiting for a rollback. Some errors of libraries never reach the server. */
+  async isAborted(): Promise<boolean> {
+    return this.dialect === 'postgres' && !(await this.isInTransaction());
+  }
+
+  /** @returns false for a client that prepares every statement on MySQL 8 @throws JoinRefusedError */
+  async trySavepoint(name: string): Promise<boolean> {
+    try {
+      await this.savepoints.set(name);
+      return true;
+    } catch (error) {
+      if (causeText(error).includes('prepared statement protocol')) return false;
+      throw causeText(error).includes('current transaction is aborted') ? new JoinRefusedError(AFTER_FAILURE) : error;
+    }
+  }
+
+  async readSetting(name: string): Promise<string | null> {
+    return rowsOf<{ value: string | null }>(await this.ask('SELECT current_setting($1, true) AS value', [name]))[0]?.value ?? null;
+  }
+
+  /** The release of a savepoint keeps local settings. They are restored in reverse order, because a role may forbid a change of the others. */
+  async restoreSettings(settings: ReadonlyMap<string, string | null>): Promise<void> {
+    for (const setting of [...settings].reverse()) await this.ask('SELECT set_config($1, $2, true)', setting);
+  }
+
+  /** Prisma prepares every statement, and MySQL 8 cannot prepare a SAVEPOINT. A refused SET TRANSACTION then shows that the transaction is open. */
+  async hasSurvivedError(): Promise<boolean> {
+    if (await this.setMark()) return this.releaseMark();
+    return this.ask('SET TRANSACTION READ WRITE').then(
+      () => false,
+      (error: unknown) => String(error).includes(TRANSACTION_IN_PROGRESS),
+    );
+  }
+
+  /** Runs a statement that may end the transaction out of the client's sight. */
+  async watchForEnd<T>(send: () => PromiseLike<T>, onEnd: (cause: unknown) => void): Promise<T> {
+    const isMarked = await this.setMark();
+    try {
+      return await send();
+    } catch (error) {
+      if (isConflict(error)) onEnd(error);
+      throw error;
+    } finally {
+      if (isMarked && !(await this.releaseMark()))
+        onEnd(new JoinRefusedError('a stored procedure has committed or rolled back the transaction. Call it in database.outside()'));
+    }
+  }
+
+  /** Runs a statement with an implicit commit, which also takes place when the statement fails. */
+  async beginAgainAfter<T>(send: () => PromiseLike<T>, onFailure: (error: unknown) => void): Promise<T> {
+    try {
+      return await send();
+    } finally {
+      await this.ask('BEGIN').then(undefined, onFailure);
+    }
+  }
+
+  /** Running joined code at a weaker level than it asks for would lose updates without any error. @throws InvalidInput */
+  async assertIsolation(wanted: IsolationLevel | undefined): Promise<void> {
+    // PostgreSQL has no level below READ COMMITTED.
+    if (wanted === undefined || (this.dialect === 'postgres' && !isStrict(wanted))) return;
+    const actual = await this.isolation();
+    if (isStrict(wanted)) this.onStrictCode?.();
+    if (ISOLATION_LEVELS.indexOf(actual) >= ISOLATION_LEVELS.indexOf(wanted)) return;
+    if (this.onStrictCode !== undefined) throw new NeedsSerializableError();
+    throw new InvalidInput(
+      'isolationLevel',
+      `a transaction with the isolation level ${wanted} cannot join one that runs at ${actual}. ` +
+        `Set isolationLevel: '${wanted}' in @Idempotent, database.transaction or RocketMQDatabaseModule`,
+    );
+  }
+
+  async isolation(): Promise<IsolationLevel> {
+    return (this.isolationLevel ??=
+      isolationLevelIn(JSON.stringify(rowsOf(await this.ask(ISOLATION_SETTING[this.dialect])))) ?? 'READ COMMITTED');
+  }
+
+  private setMark(): PromiseLike<boolean> {
+    return succeeds(this.ask('SAVEPOINT rocketmq_mark'));
+  }
+
+  private releaseMark(): PromiseLike<boolean> {
+    return succeeds(this.ask('RELEASE SAVEPOINT rocketmq_mark'));
+  }
+
+  /** Runs a statement in the turn of the caller. */
+  ask(text: string, values?: unknown[]): PromiseLike<unknown> {
+    return this.query(OWN_STATEMENT + text, values);
+  }
+}

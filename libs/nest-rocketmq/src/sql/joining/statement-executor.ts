@@ -1,0 +1,273 @@
+import { TransactionEndedError } from '../../errors.js';
+import { causeText, isConflict } from '../../supervision/driver-errors.js';
+import type { Access } from './submitted-statement.js';
+import { MODULE_STATEMENT } from '../base/interception.js';
+import { InnerTransaction } from './inner-transaction.js';
+import { NESTED_ROLLBACK, type InnerTransactions } from './transaction-control.js';
+import { namesAny } from './wait-rules.js';
+import { LevelNeed } from './mysql-isolation-choice.js';
+import type { PostponedWrites } from './mysql-postponed-sends.js';
+import type { ServerSession } from './server-session.js';
+import type { SharedSession } from './shared-session.js';
+import { aftermathOf } from './statement-errors.js';
+import { callsFunction, changesSession, savepointOf, takesLock, type StatementKind } from '../base/statement-classifier.js';
+import type { TransactionState } from '../../unit-of-work/transaction-state.js';
+import { UncommittedRows } from './uncommitted-rows.js';
+import { isolationLevelIn } from '../../unit-of-work/isolation-level.js';
+
+export interface ExecutorParts {
+  readonly state: TransactionState;
+  readonly server: ServerSession;
+  readonly inners: InnerTransactions;
+  readonly session: SharedSession;
+  readonly postponed?: PostponedWrites | undefined;
+  readonly isApplication: boolean;
+  /** Whether the code was written without a transaction around it. */
+  readonly isListener: boolean;
+  /** Whether inner transactions keep their meaning, as the option `defaults` promises. */
+  readonly hasSavepoints: boolean;
+  readonly onWriteSkew: (() => void) | undefined;
+}
+
+export type Send<T> = () => PromiseLike<T>;
+
+const CONTROL: readonly StatementKind[] = ['begin', 'commit', 'rollback', 'characteristics'];
+/** Libraries send these while they handle an error, which a refusal would replace with another. */
+const UNDOING: readonly StatementKind[] = ['rollback', 'rollback to'];
+const ACCESSING: readonly StatementKind[] = ['read', 'write', 'procedure'];
+const STATEMENT_SAVEPOINT = 'rocketmq_statement';
+const DIRTY_READ =
+  "a query on another connection would have seen the uncommitted changes of an inner transaction. Run it through that transaction's own manager or connection, or before the transaction";
+const ignore = () => undefined;
+
+/** The transaction object may set the characteristics of the real transaction, as far as the server still allows it. */
+const isControl = ({ kind, head, member }: Access) =>
+  CONTROL.includes(kind) && !(member.isRoot && kind === 'characteristics' && head.includes('TRANSACTION'));
+
+/** Runs a statement that has its turn, and decides whether the transaction outlives its failure. */
+export class StatementExecutor {
+  /** Whether something has happened after which a COMMIT could succeed without committing the work. */
+  needsCheck = false;
+  private readonly level = new LevelNeed();
+  private readonly uncommitted = new UncommittedRows();
+
+  constructor(private readonly parts: ExecutorParts) {}
+
+  /**
+   * Whether work that fails now was not awaited, and must therefore fail the transaction. A listener's code was written for autocommit, where
+   * such a failure concerns only the code that started the work.
+   */
+  get isUnattended(): boolean {
+    const { state, isListener, hasSavepoints } = this.parts;
+    return state.hasReturned && !(isListener && hasSavepoints);
+  }
+
+  reachesServer(access: Access): boolean {
+    const { inner } = access.member;
+    if (!isControl(access)) return true;
+    return access.kind === 'begin' ? this.startsAtBegin(access) : inner?.savepoint !== undefined;
+  }
+
+  // With AsyncLocalStorage each promise calls hooks, so the path of an ordinary statement avoids `async`, which makes more of them.
+  execute<T>(access: Access, send: Send<T>, sendAside?: Send<T>): PromiseLike<T | undefined> {
+    const { state, inners, hasSavepoints } = this.parts;
+    if (!state.isOpen) return this.executeAfterEnd(access, send);
+    if (isControl(access)) return this.control(access).then(ignore);
+    if (this.isLate(access)) {
+      if (access.member.inner !== undefined) access.member.inner.hasFailedStatement = true;
+      return UNDOING.includes(access.kind) ? Promise.resolve(undefined) : Promise.reject(new TransactionEndedError(NESTED_ROLLBACK));
+    }
+    access.member.hasCommitted = false;
+    state.hasSessionState ||= changesSession(access);
+    const run = () => (hasSavepoints ? this.route(access, send, sendAside) : this.sendOne(access, send));
+    return inners.start(access)?.then(run) ?? run();
+  }
+
+  /** A stream cannot wait for its turn, nor for a savepoint. @throws TransactionEndedError */
+  admitStream(access: Access): void {
+    const { state, session, inners, hasSavepoints } = this.parts;
+    state.assertOpen();
+    this.needsCheck = true;
+    if (!hasSavepoints) return;
+    session.assertOwnSettings(access, false);
+    if (!/^(INSERT|UPDATE|DELETE)\b|\bFROM\s+STDIN\b/i.test(access.text.trimStart())) return;
+    if (access.own !== undefined && access.own.savepoint === undefined) access.own.hasUnprotectedWrite = true;
+    inners.recordWrite(access);
+  }
+
+  /** The transactions inside an ambient one are a part of it, so its savepoint must precede theirs. */
+  private startsAtBegin({ own }: Access): boolean {
+    return this.parts.hasSavepoints && own?.kind === 'ambient' && !own.isUndone;
+  }
+
+  private isLate({ kind, own, frame }: Access): boolean {
+    return own?.isUndone === true || (ACCESSING.includes(kind) && this.parts.inners.savepoints.isRolledBack(frame));
+  }
+
+  private async executeAfterEnd<T>({ kind }: Access, send: Send<T>): Promise<T | undefined> {
+    const { state } = this.parts;
+    if (kind === 'cleanup' && !state.hasLeftWork) return send();
+    if (state.hasFailed && UNDOING.includes(kind)) return undefined;
+    throw state.refusal();
+  }
+
+  private async control(access: Access): Promise<void> {
+    const { state, server, inners } = this.parts;
+    if (access.kind === 'commit') return inners.commit(access);
+    if (access.kind === 'rollback') return inners.rollBack(access);
+    await state.orFail(server.assertIsolation(isolationLevelIn(access.head)));
+    if (this.startsAtBegin(access)) await inners.start(access);
+  }
+
+  /** Makes sure that a statement of a listener sees the same data as it would have seen without the transaction. */
+  private async route<T>(access: Access, send: Send<T>, sendAside: Send<T> | undefined): Promise<T | undefined> {
+    const { state, server, isListener } = this.parts;
+    const { kind, text, isPlainRead } = access;
+    if (!isListener || !ACCESSING.includes(kind) || text.endsWith(MODULE_STATEMENT)) return this.isolate(access, send);
+    if (this.checkLevel(access) === 'strict') await state.orFail(server.assertIsolation('SERIALIZABLE'));
+    if (takesLock(access, text)) return this.isolate(access, send);
+    const aside = kind === 'read' ? this.readAside(access, isPlainRead ? sendAside : undefined) : undefined;
+    if (!isPlainRead) this.uncommitted.record(access);
+    return aside ?? this.isolate(access, send);
+  }
+
+  /** Where the module does not choose the isolation level, it can only warn. */
+  private checkLevel(access: Access): 'strict' | 'any' {
+    const { server, onWriteSkew } = this.parts;
+    const risksSkew = this.uncommitted.risksWriteSkew(access);
+    if (server.onStrictCode !== undefined) return risksSkew || this.level.exceedsReadCommitted(access) ? 'strict' : 'any';
+    if (risksSkew) onWriteSkew?.();
+    return 'any';
+  }
+
+  /** @returns undefined for a read that runs in the transaction @throws TransactionEndedError */
+  private readAside<T>(access: Access, sendAside: Send<T> | undefined): PromiseLike<T> | undefined {
+    const { state, inners, session } = this.parts;
+    const { own, member, text } = access;
+    const hasWrittenThere = ({ kind, inserted, updated }: InnerTransaction) =>
+      kind !== 'ambient' && (namesAny(inserted, text) || namesAny(updated, text));
+    const holder = member.isRoot ? undefined : inners.holders.find((other) => other !== own && hasWrittenThere(other));
+    if (holder === undefined) return undefined;
+    if (sendAside !== undefined && own === undefined && !session.isConfigured && this.uncommitted.areOnlyOf(holder, access))
+      return sendAside();
+    if (namesAny(holder.updated, text)) throw state.refuse(DIRTY_READ);
+    return undefined;
+  }
+
+  /** Gives a statement that would have been autocommitted the same fate: its failure and its local settings affect no other statement. */
+  private async isolate<T>(access: Access, send: Send<T>): Promise<T | undefined> {
+    const { state, server, inners, session, isListener } = this.parts;
+    const single = this.needsSavepoint(access) ? new InnerTransaction('manual', undefined) : undefined;
+    if (single !== undefined) await state.orFail(server.trySavepoint(STATEMENT_SAVEPOINT));
+    inners.observe(access);
+    const prepareAndSend = async () => {
+      await session.prepare(access, access.own ?? (isListener ? single : undefined));
+      state.assertOpen();
+      return session.send(access, send);
+    };
+    if (single === undefined) return this.sendOne(access, prepareAndSend).catch((error: unknown) => this.failedUnprotected(access, error));
+    const result = await this.sendOne(access, prepareAndSend).catch(async (error: unknown) => {
+      if (state.isOpen) await state.orFail(server.savepoints.rollBack(STATEMENT_SAVEPOINT)).catch(ignore);
+      throw error;
+    });
+    state.assertOpen();
+    await state.orFail(server.restoreSettings(single.settings).then(() => server.savepoints.release(STATEMENT_SAVEPOINT)));
+    return result;
+  }
+
+  /** MySQL undoes a failed statement by itself. Plain reads rarely fail, and a savepoint would triple their round trips. */
+  private needsSavepoint({ kind, member, own, isPlainRead }: Access): boolean {
+    const { server, inners } = this.parts;
+    if (server.dialect !== 'postgres' || member.isRoot || member.inner !== undefined || !ACCESSING.includes(kind)) return false;
+    return !isPlainRead || inners.holders.at(-1) !== own;
+  }
+
+  private async failedUnprotected({ member }: Access, error: unknown): Promise<never> {
+    const { state, server, inners } = this.parts;
+    if (state.isOpen && !member.isRoot && inners.savepoints.isEmpty && (await server.isAborted()))
+      state.refuse(
+        `a query failed (${causeText(error)}), after which PostgreSQL accepts no further statement. To continue after such an error, run the query in database.transaction()`,
+      );
+    throw error;
+  }
+
+  private sendOne<T>(access: Access, send: Send<T>): Promise<T | undefined> {
+    const { inners, hasSavepoints } = this.parts;
+    const { kind, text } = access;
+    const failed = async (error: unknown): Promise<never> => {
+      inners.recordFailure(access);
+      await this.recover(access, error);
+      throw error;
+    };
+    const succeeded = (result: T) => {
+      if (kind === 'write') inners.recordWrite(access);
+      else if (hasSavepoints && callsFunction(text)) inners.savepoints.recordWrite(inners.issuerOf(access));
+      else inners.savepoints.recordRead(access.frame);
+      return result;
+    };
+    if (kind !== 'read' && kind !== 'write') return this.forward(access, send).catch(failed);
+    return new Promise<T>((resolve, reject) => void send().then(resolve, reject)).then(succeeded, failed);
+  }
+
+  private async forward<T>(access: Access, send: Send<T>): Promise<T | undefined> {
+    const { inners, server } = this.parts;
+    const [{ kind }, { savepoints }, issuer] = [access, inners, inners.issuerOf(access)];
+    if (kind === 'release' && !savepoints.mayRelease(savepointOf(access), issuer)) return undefined;
+    this.assertAllowed(access);
+    // A procedure that fails may have written before.
+    if (kind === 'procedure') inners.recordWrite(access);
+    const result = await this.watched(kind, send)();
+    if (kind === 'savepoint') savepoints.set(savepointOf(access), issuer, server.dialect === 'mysql');
+    if (kind === 'release') savepoints.release(savepointOf(access));
+    return result;
+  }
+
+  private assertAllowed(access: Access): void {
+    const { state, inners } = this.parts;
+    const { kind, head } = access;
+    if (kind === 'rollback to' && !inners.savepoints.rollBackTo(savepointOf(access), inners.issuerOf(access)))
+      throw state.refuse(
+        'a rollback to a savepoint could have undone the writes of code that ran in parallel. Await nested transactions one at a time',
+      );
+    if (kind === 'script')
+      throw state.refuse(
+        'a multi-statement query tried to begin or end a transaction. Send each statement separately, or use database.outside()',
+      );
+    if (kind === 'committing' && (inners.writes > 0 || access.own?.savepoint !== undefined))
+      throw state.refuse(
+        `the ${head.split(/\s/, 1).join()} statement would have caused an implicit commit in MySQL. Run that statement in database.outside()`,
+      );
+  }
+
+  private watched<T>(kind: StatementKind, send: Send<T>): Send<T> {
+    const { server, state, postponed, isApplication } = this.parts;
+    // The module's own DDL needs no new transaction, which Prisma could not begin: MySQL 8 does not prepare a BEGIN.
+    if (kind === 'committing' && isApplication) return () => server.beginAgainAfter(send, (error) => state.fail(error));
+    if (kind !== 'procedure') return send;
+    this.needsCheck = true;
+    return async () => {
+      // A procedure may commit, and the earlier writes must not commit without their messages.
+      if (postponed !== undefined) await state.orFail(postponed.flushEarly((text, values) => server.ask(text, values)));
+      return server.watchForEnd(send, (cause) => state.fail(cause));
+    };
+  }
+
+  /** The caller may catch the error, so this cannot wait for the end of the work. */
+  private async recover({ kind }: Access, error: unknown): Promise<void> {
+    const { state, server } = this.parts;
+    if (!state.isOpen) return;
+    const aftermath = aftermathOf(error);
+    if (aftermath === 'unknown') state.isConnectionSuspect = true;
+    if (aftermath === 'unknown' || this.isFatal(kind, error)) return state.fail(error);
+    // PostgreSQL itself refuses all further statements, until a rollback to a savepoint.
+    if (server.dialect === 'postgres') {
+      this.needsCheck = true;
+      state.firstError ??= error;
+    } else if (aftermath === 'ended' || (aftermath === 'uncertain' && !(await server.hasSurvivedError()))) state.fail(error);
+  }
+
+  /** A deadlock may be due to locks that are held only because the commit has moved, so code that catches errors must not take it for a result. */
+  private isFatal(kind: StatementKind, error: unknown): boolean {
+    return kind === 'rollback to' || this.isUnattended || (this.parts.hasSavepoints && isConflict(error));
+  }
+}

@@ -1,0 +1,192 @@
+import { TransactionEndedError } from '../../errors.js';
+import type { Access } from './submitted-statement.js';
+import { MODULE_STATEMENT } from '../base/interception.js';
+import { InnerTransaction } from './inner-transaction.js';
+import { holdsBack, namesAny, overtakes } from './wait-rules.js';
+import { Savepoints, type Issuer } from './savepoints.js';
+import type { ServerSession } from './server-session.js';
+import { locksRows, tablesOf, takesLock } from '../base/statement-classifier.js';
+import type { TransactionState } from '../../unit-of-work/transaction-state.js';
+
+export const JOINED_ROLLBACK =
+  'the application issued a rollback, either directly or in an inner transaction that had joined this one. To keep the outer transaction from failing, commit the inner transaction, or run it in database.outside()';
+const SHARED_ROLLBACK =
+  'the rollback of an inner transaction would also have undone a write, send or hook that does not belong to it. ' +
+  "If that work must persist, move it after the inner transaction's end. If it may be undone, use a transaction callback and write through its manager";
+const NO_SAVEPOINTS =
+  'an inner transaction was rolled back, but this database client cannot set savepoints. Upgrade Prisma, or let the error fail the whole transaction';
+const STREAM_ROLLBACK =
+  'an inner transaction that began with a writing stream, such as COPY, cannot be rolled back alone. Run another statement before the stream';
+const OVERTAKEN =
+  'another connection changed or locked a table in which an open inner transaction held locks, and those locks could not make it wait. ' +
+  "Use the inner transaction's own manager or connection for that work, or start it after the transaction's end";
+const IGNORED_ERROR = 'the inner transaction was rolled back, because the application ignored a failed statement in it';
+export const NESTED_ROLLBACK =
+  'the nested transaction has already been rolled back. Await this operation inside the nested transaction, or start it after that transaction has ended';
+
+function recordTables({ isStrict, tables, inserted }: InnerTransaction, access: Access): void {
+  const isLocked = isStrict || locksRows(access, access.text);
+  if (isLocked || access.kind === 'write') for (const table of tablesOf(access.text)) (isLocked ? tables : inserted).add(table);
+}
+
+function recordInCallbacks({ frame, own, member, text }: Access): void {
+  for (let at = frame?.inner; at !== undefined; at = at.parent) at.hasForeignWrite ||= at.kind === 'callback' && at !== own;
+  if (own?.hasForeignWrite === true && member.isRoot && text.endsWith(MODULE_STATEMENT)) own.hasAmbiguousEffect = true;
+}
+
+/** Translates the BEGIN, COMMIT and ROLLBACK of the application. The methods that send statements run in the turn of the caller. */
+export class InnerTransactions {
+  readonly savepoints = new Savepoints();
+  /** The inner transactions that have started and not ended. */
+  readonly holders: InnerTransaction[] = [];
+  /** How many statements may have changed data. */
+  writes = 0;
+  /** How many inner transactions have begun and not ended, whether or not they have a savepoint yet. */
+  openCount = 0;
+  protected readonly lackOfSavepoint: string = NO_SAVEPOINTS;
+  private hasSnapshot = false;
+  private time = 0;
+
+  constructor(
+    private readonly state: TransactionState,
+    private readonly server: ServerSession,
+  ) {}
+
+  /** Sends nothing, because the savepoint has to wait for the turn of the first statement. */
+  begin({ member, frame }: Access): void {
+    if (member.inner !== undefined) return;
+    const announced = frame?.inner;
+    const inner = announced?.status === 'announced' ? announced : new InnerTransaction('manual', announced);
+    inner.status = 'open';
+    inner.begunAt = this.time += 1;
+    inner.writesBefore = this.writes;
+    inner.isStrict ||= member.isStrict === true;
+    inner.unhold = this.state.hold();
+    member.inner = inner;
+    this.openCount += 1;
+  }
+
+  holdBack(access: Access, isIdle: boolean): boolean {
+    return this.holders.some((holder) => holdsBack(holder, access, isIdle));
+  }
+
+  issuerOf({ member, frame, own: joined }: Access): Issuer {
+    return { frame, joined: joined?.kind === 'ambient' ? undefined : joined, isRoot: member.isRoot };
+  }
+
+  /** Starts the inner transaction of a statement that is about to run. @returns undefined when there is nothing to send */
+  start(access: Access): Promise<void> | undefined {
+    const { own } = access;
+    if (own?.status !== 'open' || own.startedAt !== undefined) return undefined;
+    own.startedAt = this.time += 1;
+    own.hasOldSnapshot = this.hasSnapshot;
+    this.holders.push(own);
+    return this.prepare(own, access);
+  }
+
+  /** Records what a statement that is about to run means for the isolation of the open inner transactions. @throws TransactionEndedError */
+  observe(access: Access): void {
+    const { own, kind, text, isPlainRead, member } = access;
+    const isLocking = takesLock(access, text);
+    this.hasSnapshot ||= kind === 'read' && !isLocking;
+    for (const holder of this.holders) {
+      holder.isDirty ||= !isPlainRead;
+      holder.isOvertaken ||= overtakes(holder, access);
+    }
+    if (own === undefined) return;
+    if (!member.isRoot) this.assertNotOvertaken(own, access);
+    own.hasLock ||= isLocking;
+    if (own.kind !== 'ambient') recordTables(own, access);
+  }
+
+  /** A write may have failed on the uncommitted row of another connection. If that row is then rolled back, the error was wrong. */
+  recordFailure(access: Access): void {
+    const { own, kind, text } = access;
+    if (own !== undefined) own.hasFailedStatement = own.isDirty = true;
+    if (kind === 'write' && this.holders.some((holder) => holder !== own && namesAny(holder.inserted, text)))
+      this.savepoints.recordWrite(this.issuerOf(access));
+  }
+
+  recordWrite(access: Access): void {
+    this.writes += 1;
+    recordInCallbacks(access);
+    access.frame?.onWrite?.(access.text, this);
+    this.savepoints.recordWrite(this.issuerOf(access));
+  }
+
+  /** @throws TransactionEndedError */
+  async commit(access: Access): Promise<void> {
+    const { server, savepoints } = this;
+    const { inner } = access.member;
+    if (inner?.isUndone === true) {
+      this.end(access, 'rolled back');
+      throw new TransactionEndedError(NESTED_ROLLBACK);
+    }
+    if (inner?.savepoint === undefined) return this.end(access, 'committed');
+    // PostgreSQL turns the COMMIT of a transaction with a failed statement into a ROLLBACK, without an error.
+    if (inner.hasFailedStatement && (await server.isAborted())) {
+      await this.rollBack(access);
+      if (inner.kind === 'ambient') throw new TransactionEndedError(IGNORED_ERROR);
+      return;
+    }
+    await this.state.orFail(server.restoreSettings(inner.settings));
+    if (savepoints.commitInner(inner.savepoint, this.issuerOf(access))) await this.state.orFail(server.savepoints.release(inner.savepoint));
+    this.end(access, 'committed');
+  }
+
+  /** A refusal fails the real transaction but is not thrown, because the caller is handling another error. */
+  async rollBack(access: Access): Promise<void> {
+    const { inner } = access.member;
+    if (inner?.hasUnprotectedWrite === true) this.state.refuse(STREAM_ROLLBACK);
+    else if (inner?.savepoint === undefined || inner.isUndone) {
+      if (!this.hasNothingToUndo(access)) this.state.refuse(inner === undefined ? JOINED_ROLLBACK : this.lackOfSavepoint);
+    } else if (!inner.hasAmbiguousEffect && this.savepoints.rollBackInner(inner.savepoint)) {
+      await this.server.savepoints.rollBack(inner.savepoint).catch((error: unknown) => this.state.fail(error));
+    } else this.state.refuse(SHARED_ROLLBACK);
+    this.end(access, 'rolled back');
+  }
+
+  /** Ends the inner transaction of a connection that is released while that transaction is open. */
+  async abandon(access: Access): Promise<void> {
+    const { inner } = access.member;
+    if (inner === undefined || this.isUntouched(inner) || this.writes === inner.writesBefore) return this.commit(access);
+    this.state.refuse('an inner transaction released its connection without committing. Commit it or roll it back before the release');
+  }
+
+  private assertNotOvertaken({ isOvertaken, hasLock, tables }: InnerTransaction, { kind, text }: Access): void {
+    if (isOvertaken && kind === 'write' && (hasLock || namesAny(tables, text))) throw this.state.refuse(OVERTAKEN);
+  }
+
+  protected prepare(inner: InnerTransaction, access: Access): Promise<void> | undefined {
+    return this.setSavepoint(inner, this.issuerOf(access));
+  }
+
+  private async setSavepoint(inner: InnerTransaction, issuer: Issuer): Promise<void> {
+    const name = `rocketmq_${this.time}`;
+    inner.writesBefore = this.writes;
+    if (!(await this.state.orFail(this.server.trySavepoint(name)))) return;
+    inner.savepoint = name;
+    this.savepoints.setInner(name, issuer);
+  }
+
+  protected isUntouched(inner: InnerTransaction): boolean {
+    return inner.startedAt === undefined;
+  }
+
+  protected hasNothingToUndo({ member: { inner, isRoot, hasCommitted } }: Access): boolean {
+    if (inner === undefined) return hasCommitted === true || !isRoot;
+    const hasWritten = inner.writesBefore !== this.writes;
+    // A failed operation of Prisma may consist of several statements.
+    return inner.isUndone || inner.startedAt === undefined || !(hasWritten || inner.hasFailedStatement);
+  }
+
+  private end({ member }: Access, status: 'committed' | 'rolled back'): void {
+    const { inner } = member;
+    Object.assign(member, { inner: undefined, isStrict: false, hasCommitted: status === 'committed' });
+    if (inner === undefined) return;
+    this.openCount -= 1;
+    inner.status = status;
+    inner.unhold?.();
+    if (inner.startedAt !== undefined) this.holders.splice(this.holders.indexOf(inner), 1);
+  }
+}

@@ -1,0 +1,97 @@
+import { runEndHooks, type EndHook, type HookParts } from '../../unit-of-work/end-hooks.js';
+import { MODULE_STATEMENT, type Participant } from '../base/interception.js';
+import { ownerAt } from '../joining/inner-transaction.js';
+import type { Savepoints } from '../joining/savepoints.js';
+import type { TransactionScope } from '../joining/transaction-scope.js';
+import type { TransactionState } from '../../unit-of-work/transaction-state.js';
+
+interface EffectsParts {
+  readonly owner: HookParts & { readonly scope: TransactionScope };
+  readonly state: TransactionState;
+  readonly savepoints: Savepoints;
+  readonly root: Participant;
+  /** Runs the application's hooks without a current transaction. */
+  readonly leave: (work: () => Promise<void>) => Promise<void>;
+}
+
+/** The work that waits for the end of one transaction, and shares the fate of the inner transaction that has asked for it. */
+export class DeferredEffects {
+  /** Resolves when the application's hooks have run. Undefined until the transaction has ended, and if there are no hooks. */
+  hooksDone: Promise<void> | undefined;
+  private hooks: EndHook[] | undefined = [];
+  private readonly listeners: EndHook[] = [];
+
+  constructor(private readonly parts: EffectsParts) {}
+
+  /** Unlike hooks, these listeners start together, and nothing waits for them. */
+  onEnd(listener: EndHook, isIndependent: boolean): void {
+    this.listeners.push(this.forCaller(listener, isIndependent));
+  }
+
+  /** The hook passes through the gate like a write, so that a rollback to a savepoint treats both alike. */
+  async afterCommit(work: () => unknown): Promise<void> {
+    const { state, savepoints, root } = this.parts;
+    let isUndone = false;
+    const undo = () => void (isUndone = true);
+    const added = this.afterCompletion((isCommitted) => (isCommitted && !isUndone ? work() : undefined));
+    const record = () => {
+      isUndone = false;
+      return Promise.resolve(savepoints.onRollback(undo));
+    };
+    if (state.isOpen) await this.repeatable(() => root.run(`UPDATE${MODULE_STATEMENT}`, record)).catch(undo);
+    await added;
+  }
+
+  async afterCompletion(hook: EndHook): Promise<void> {
+    if (this.hooks === undefined) await this.runHooks([hook]);
+    else this.hooks.push(this.forCaller(hook));
+  }
+
+  /**
+   * Nothing shows whether a send or hook belongs to a manual transaction or to parallel code. Without joining, it would outlast that
+   * transaction's rollback in either case, so it is written again.
+   * @param write submits one statement
+   */
+  repeatable(write: () => Promise<unknown>): Promise<unknown> {
+    const { owner, state } = this.parts;
+    const parent = owner.scope.getStore();
+    const isUndone = this.watchCaller();
+    const failed = (error: unknown) => (isUndone() ? undefined : state.fail(error));
+    const redo = () => void run().catch(failed).finally(state.hold());
+    const run = (): Promise<unknown> => owner.scope.run({ ...parent, parent, redo }, write);
+    return run();
+  }
+
+  /** Called when the database has ended the transaction. */
+  run(): void {
+    const { owner, state } = this.parts;
+    for (const listener of this.listeners.splice(0)) {
+      const notify = async () => await listener(state.phase === 'committed');
+      owner.scope.run({}, notify).catch((error: unknown) => owner.onError('an after-commit or after-rollback hook failed', error));
+    }
+    const { hooks = [] } = this;
+    this.hooks = undefined;
+    if (hooks.length > 0) this.hooksDone = this.runHooks(hooks);
+  }
+
+  private runHooks(hooks: readonly EndHook[]): Promise<void> {
+    const { owner, state, leave } = this.parts;
+    return leave(() => runEndHooks(hooks, state.phase === 'committed', owner));
+  }
+
+  /** Code whose inner transaction has been rolled back has not committed, whatever becomes of the real transaction. */
+  private forCaller(hook: EndHook, isIndependent = false): EndHook {
+    const isUndone = this.watchCaller(isIndependent);
+    return (isCommitted) => hook(isCommitted && !isUndone());
+  }
+
+  /**
+   * The caller's inner transaction must be found now. After its commit, the search would find the callback around it, which may still fail.
+   * @returns a function that tells whether the caller's work has been rolled back
+   */
+  private watchCaller(isIndependent = false): () => boolean {
+    const frame = this.parts.owner.scope.getStore();
+    const inner = ownerAt(frame?.inner, !isIndependent);
+    return () => inner?.isUndone === true || this.parts.savepoints.isRolledBack(frame);
+  }
+}

@@ -1,0 +1,486 @@
+import type { Clock, Timer } from 'rocketmq-core/client';
+import { JoinRefusedError, TransactionEndedError } from '../../errors.js';
+import { isPromise } from '../../is-promise.js';
+import type { DatabaseAdapter, Query } from '../base/database-adapter.js';
+import type { Claim, CommitSteps } from '../base/dialect.js';
+import { causeText, isConflict } from '../../supervision/driver-errors.js';
+import { within } from '../../within.js';
+import { DeferredEffects } from './hooks-in-savepoints.js';
+import {
+  MODULE_STATEMENT,
+  OWN_STATEMENT,
+  type GuardedConnection,
+  type GuardedTransaction,
+  type Participant,
+  type Protected,
+  type SavepointDriver,
+} from '../base/interception.js';
+import { InnerTransaction, type InnerKind } from '../joining/inner-transaction.js';
+import { InnerTransactions } from '../joining/transaction-control.js';
+import { PostponedWrites } from '../joining/mysql-postponed-sends.js';
+import { ServerSession } from '../joining/server-session.js';
+import { SharedSession } from '../joining/shared-session.js';
+import { StatementGate } from '../joining/statement-gate.js';
+import type { Frame, TransactionScope } from '../joining/transaction-scope.js';
+import { TransactionState, type Phase } from '../../unit-of-work/transaction-state.js';
+import { isStrict, type IsolationLevel } from '../../unit-of-work/isolation-level.js';
+import type { DatabaseTransactionOptions } from '../../unit-of-work/unit-of-work.js';
+import { FlatInnerTransactions } from '../joining/without-savepoints.js';
+
+/** The runner that has opened a transaction. */
+export interface TransactionOwner<Tx> {
+  readonly adapter: DatabaseAdapter<Tx>;
+  readonly clock: Clock;
+  readonly scope: TransactionScope<ManagedTransaction<Tx>>;
+  /** How long a transaction waits for its claim, its commit for work that was not awaited, and a statement for an open stream. */
+  readonly waitMaxMs: number;
+  /** Whether the statements of the application's ordinary client join the transaction. */
+  readonly joins: boolean;
+  /** Whether the connection has the option `defaults`. */
+  readonly isRecommended: boolean;
+  /** Reports a statement of the ordinary client that does not join. */
+  onBypass(): void;
+  /** Reports a listener whose result may depend on the uncommitted writes of its concurrent calls. */
+  readonly onWriteSkew?: (() => void) | undefined;
+  onError(text: string, error: unknown): void;
+}
+
+export interface Opening extends DatabaseTransactionOptions {
+  /** The frame in which the adapter runs. */
+  readonly opener: Frame<never>;
+  /** Whether the work is the application's, which may catch the error of a statement. */
+  readonly isApplication: boolean;
+  readonly isListener?: boolean | undefined;
+  /** Whether the caller has left another transaction, which keeps its slot while the hooks of this one run. */
+  readonly isSuspended: boolean;
+  /** Set when the module has chosen the isolation level. It is called when the work turns out to need more than READ COMMITTED. */
+  readonly onStrictCode?: (() => void) | undefined;
+  readonly timeoutMs: number;
+  readonly timeoutError: () => Error;
+  /** Called when the caller must no longer wait for the adapter. */
+  readonly onAbandoned: (error: unknown) => void;
+}
+
+/** How long a failed transaction waits for its running statement before it cancels that statement. */
+const STATEMENT_GRACE_MS = 1000;
+/** How long a cancel request, a ROLLBACK or a COMMIT after the time limit may take before the connection is given up. */
+const CLEANUP_MS = 5000;
+
+const ignore = () => undefined;
+
+/** Resolves after all pending promise callbacks, so that work which was not awaited has submitted its next statement. */
+const afterMicrotasks = () => new Promise<void>((resolve) => process.nextTick(resolve));
+
+/**
+ * Owns one database transaction from the moment at which the library has opened it. It decides whether the transaction commits, whatever the work
+ * returns, and it bounds every wait until the connection is free again.
+ */
+export class ManagedTransaction<Tx> implements GuardedTransaction {
+  readonly root: Participant;
+  readonly hasSavepoints: boolean;
+  /** Set while the transaction waits for its claim. */
+  lateClaimError: (() => Error) | undefined;
+  readonly commitSteps: CommitSteps = new Map();
+  readonly effects: DeferredEffects;
+  /** It exists only in MySQL, and only with the option `defaults`. */
+  readonly postponed: PostponedWrites | undefined;
+  private readonly state = new TransactionState();
+  private readonly server: ServerSession;
+  private readonly inners: InnerTransactions;
+  private readonly session: SharedSession;
+  private readonly gate: StatementGate;
+  private connection: GuardedConnection | undefined;
+  private timer: Timer | undefined;
+  private rejectWork: (error: unknown) => void = ignore;
+  private thrown: { readonly error: unknown } | undefined;
+  private isAborted = false;
+  private claim: Partial<Claim> | undefined;
+  private writesOfClaim = 0;
+
+  /** @param client the library's transaction object, which `run` replaces with a guarded one */
+  constructor(
+    public client: Tx,
+    readonly owner: TransactionOwner<Tx>,
+    private readonly opening: Opening,
+  ) {
+    const { state } = this;
+    const { adapter, scope, clock, waitMaxMs } = owner;
+    const { isolationLevel = adapter.guard?.isolationLevel, opener, isApplication, isListener = false } = opening;
+    const hasSavepoints = (this.hasSavepoints = owner.isRecommended && isApplication && adapter.guard !== undefined);
+    const server = (this.server = new ServerSession(adapter.dialect, this.query, isolationLevel, opening.onStrictCode));
+    const inners = (this.inners = hasSavepoints ? new InnerTransactions(state, server) : new FlatInnerTransactions(state, server));
+    const session = (this.session = new SharedSession(state, server, inners));
+    const [discard, watchStall] = [() => this.discard(), () => this.watchStall()];
+    this.postponed = hasSavepoints && adapter.dialect === 'mysql' ? new PostponedWrites(scope, inners) : undefined;
+    this.gate = new StatementGate({
+      state,
+      server,
+      inners,
+      session,
+      postponed: this.postponed,
+      scope,
+      opener,
+      clock,
+      waitMaxMs,
+      isApplication,
+      isListener,
+      hasSavepoints,
+      discard,
+      watchStall,
+      onWriteSkew: opening.isolationLevel === undefined && !isStrict(isolationLevel) ? owner.onWriteSkew : undefined,
+    });
+    this.root = this.gate.participant(true);
+    this.effects = new DeferredEffects({
+      owner,
+      state,
+      savepoints: inners.savepoints,
+      root: this.root,
+      leave: (work) => this.asHook(work),
+    });
+  }
+
+  /** False with an adapter that gives no access to the statements of the application. */
+  get isGuarded(): boolean {
+    return this.connection !== undefined;
+  }
+
+  get hasWritten(): boolean {
+    return this.inners.writes > this.writesOfClaim;
+  }
+
+  get savepoints(): SavepointDriver {
+    return this.server.savepoints;
+  }
+
+  /** False for a duplicate, whose listener was not called. */
+  get hasClaim(): boolean {
+    return this.claim !== undefined;
+  }
+
+  get hasEnded(): boolean {
+    return this.state.isClosed;
+  }
+
+  get status(): Phase {
+    return this.state.phase;
+  }
+
+  /** The first reason why the transaction has failed, even if the work has caught or replaced that error. */
+  get failure(): unknown {
+    return this.state.cause;
+  }
+
+  readonly query: Query = (text, values = []) => {
+    if (!this.isGuarded && (this.isAborted || this.state.hasLeftWork)) return Promise.reject(this.state.refusal());
+    return this.owner.adapter.query(
+      this.client,
+      this.hasSavepoints && !text.startsWith(OWN_STATEMENT) ? text + MODULE_STATEMENT : text,
+      values,
+    );
+  };
+
+  /** The work for the adapter: it commits if this resolves, and rolls back if this rejects. */
+  async run<T>(work: (transaction: this) => PromiseLike<T>): Promise<T> {
+    const { owner, state } = this;
+    this.startTimer();
+    try {
+      return await new Promise<T>((resolve, reject) => {
+        this.rejectWork = reject;
+        owner.scope.run({ transaction: this }, () => this.complete(work)).then(resolve, reject);
+      });
+    } catch (error) {
+      this.thrown = { error };
+      state.fail(error);
+      if (state.cause instanceof JoinRefusedError && causeText(error) !== state.cause.message)
+        owner.onError('a transaction failed with another error, but it could not have committed either', state.cause);
+      await this.prepareRollback(error);
+      throw error;
+    } finally {
+      if (this.savepoints.close !== undefined) await this.savepoints.close();
+      state.hasLeftWork = true;
+    }
+  }
+
+  /**
+   * Records what the adapter has reported.
+   * @returns the error for the caller, which is that of the work even when the rollback has failed too
+   */
+  close(failure?: { readonly error: unknown }): unknown {
+    const { state } = this;
+    this.timer?.cancel();
+    this.timer = undefined;
+    if (failure === undefined) state.confirmCommit();
+    state.fail(failure?.error);
+    state.isClosed = true;
+    this.effects.run();
+    return (this.thrown ?? failure)?.error ?? (state.hasFailed ? state.refusal() : undefined);
+  }
+
+  /** @param claim proves that the transaction can still commit. It is asked only when the gate cannot tell */
+  recordClaim(claim: Partial<Claim>): void {
+    this.claim = claim;
+    this.writesOfClaim = this.inners.writes;
+  }
+
+  disconnect(): void {
+    const error = new TransactionEndedError(
+      'the database connection was released while the transaction was still open, for example during shutdown',
+    );
+    this.abort(error);
+    this.discard();
+  }
+
+  /** Makes the transaction roll back when its work ends. */
+  fail(cause: unknown): void {
+    if (this.state.isOpen) this.state.fail(cause);
+  }
+
+  /** Rolls the transaction back now, although its work is still running. */
+  abort(error: unknown): void {
+    if (this.state.hasLeftWork || this.status === 'committing') return;
+    this.state.fail(error);
+    this.isAborted = true;
+    // Without a guard, late statements would run on a connection that is back in the pool, so the rollback has to wait for the work.
+    if (this.isGuarded) this.rejectWork(error);
+    else this.opening.onAbandoned(error);
+  }
+
+  /** @throws TransactionEndedError */
+  assertOpen(): void {
+    this.state.assertOpen();
+  }
+
+  resume(): void {
+    this.owner.adapter.guard?.resume?.(this.client);
+  }
+
+  joinedView(): unknown {
+    return this.connection?.view(this.gate.participant(false));
+  }
+
+  route<T>(joined: () => T, alone: () => T): T | Promise<Awaited<T>> {
+    if (this.status !== 'committing') return this.status === 'committed' ? alone() : joined();
+    const ended = new Promise((resolve) => this.onEnd(resolve));
+    return ended.then(() => this.route(joined, alone)) as Promise<Awaited<T>>;
+  }
+
+  join<T>(work: () => PromiseLike<T>, isolationLevel?: IsolationLevel): Promise<T> {
+    return this.enclose(this.isGuarded ? () => this.transact(() => work()) : work, isolationLevel, 'ambient');
+  }
+
+  joinOnView<T>(work: (view: unknown) => PromiseLike<T>, isolationLevel?: IsolationLevel): Promise<T> {
+    return this.enclose(() => this.transact((participant) => work(this.connection?.view(participant))), isolationLevel);
+  }
+
+  async enclose<T>(work: () => PromiseLike<T>, isolationLevel?: IsolationLevel, kind: InnerKind = 'callback'): Promise<T> {
+    this.assertOpen();
+    const { state, owner } = this;
+    const parent = owner.scope.getStore();
+    const [inner, unhold] = [new InnerTransaction(kind, parent?.inner), state.hold()];
+    inner.isStrict = isStrict(isolationLevel);
+    try {
+      if (isolationLevel !== undefined) await state.orFail(this.server.assertIsolation(isolationLevel));
+      const result = await owner.scope.run({ ...parent, parent, inner, isSavepoint: false }, async () => work());
+      this.assertOpen();
+      return result;
+    } catch (error) {
+      if (!this.hasSavepoints || !this.isGuarded || (this.gate.executor.isUnattended && inner.parent?.isUndone !== true)) this.fail(error);
+      throw error;
+    } finally {
+      unhold();
+    }
+  }
+
+  nest<T>(work: () => PromiseLike<T>, isolationLevel?: IsolationLevel): Promise<T> {
+    const { scope } = this.owner;
+    const parent = scope.getStore();
+    const run = async () => {
+      if (isolationLevel !== undefined)
+        await this.server.assertIsolation(isolationLevel).catch((error: unknown) => {
+          if (isConflict(error)) this.fail(error);
+          throw error;
+        });
+      return work();
+    };
+    // The transaction object also works in `outside`, whose other statements must stay outside.
+    return this.keepOpen(scope.run({ ...parent, parent, isSavepoint: true }, run));
+  }
+
+  runRollbackHook<T>(hook: () => T): T {
+    const { scope } = this.owner;
+    const frame = scope.getStore();
+    const hasEnded = this.inners.savepoints.isRolledBack(frame) || (frame?.inner?.kind === 'callback' && frame.inner.isUndone);
+    return frame?.parent !== undefined && hasEnded ? scope.run(frame.parent, hook) : hook();
+  }
+
+  outside<T>(work: () => T): T {
+    return this.owner.scope.run({ isSuspended: true }, work);
+  }
+
+  keepOpen<T>(write: Promise<T>): Promise<T> {
+    const { state } = this;
+    const unhold = state.hold();
+    const failed = (error: unknown) => {
+      // The work has not awaited the write, so it cannot have handled the error.
+      if (state.hasReturned) this.fail(error);
+      throw error;
+    };
+    return write.catch(failed).finally(unhold);
+  }
+
+  onEnd(listener: (isCommitted: boolean) => unknown, isIndependent = false): void {
+    this.effects.onEnd(listener, isIndependent);
+  }
+
+  private async transact<T>(work: (participant: Participant) => PromiseLike<T>): Promise<T> {
+    const participant = this.gate.participant(false);
+    const submit = (text: string) => participant.run(text, () => Promise.resolve());
+    try {
+      await submit('BEGIN');
+      const result = await work(participant);
+      await submit('COMMIT');
+      return result;
+    } catch (error) {
+      if (!this.hasSavepoints) this.fail(error);
+      if (this.state.isOpen) await submit('ROLLBACK');
+      throw error;
+    } finally {
+      participant.release();
+    }
+  }
+
+  private asHook(work: () => Promise<void>): Promise<void> {
+    const { owner } = this;
+    const frame = { isHook: true, isSuspended: this.opening.isSuspended };
+    const run = () => owner.scope.run(frame, work);
+    return owner.adapter.guard?.suspend?.(run) ?? run();
+  }
+
+  /** One timer serves both limits, because nearly all transactions end before the first. */
+  private startTimer(): void {
+    const { clock, waitMaxMs } = this.owner;
+    const { timeoutMs, timeoutError } = this.opening;
+    const expire = () => this.expire(timeoutError());
+    const checkClaim = () => {
+      this.timer = clock.after(timeoutMs - waitMaxMs, expire, 'timeout');
+      if (this.lateClaimError !== undefined) this.abort(this.lateClaimError());
+    };
+    this.timer = timeoutMs <= waitMaxMs ? clock.after(timeoutMs, expire, 'timeout') : clock.after(waitMaxMs, checkClaim, 'timeout');
+  }
+
+  private async complete<T>(work: (transaction: this) => PromiseLike<T>): Promise<T> {
+    const { state } = this;
+    const protecting = this.owner.adapter.guard?.protect(this.client, this);
+    const guarded = isPromise(protecting) ? await protecting : protecting;
+    if (guarded !== undefined) this.attach(guarded);
+    state.assertOpen();
+    const result = await work(this);
+    state.hasReturned = true;
+    do {
+      await afterMicrotasks();
+      if (state.isHeld) await this.awaitLateWork();
+      state.assertOpen();
+      if (this.isGuarded ? this.gate.executor.needsCheck : this.opening.isApplication) await this.assertCommittable();
+      if (this.hasPostponedWrites() && !state.isHeld) await this.postponed.flush(this.query);
+      for (const [key, step] of this.commitSteps) {
+        this.commitSteps.delete(key);
+        await step.run(this.query);
+      }
+    } while (state.isHeld || this.hasPostponedWrites());
+    state.beginCommit();
+    return result;
+  }
+
+  private hasPostponedWrites(): this is { readonly postponed: PostponedWrites } {
+    return this.postponed?.hasWaiting === true;
+  }
+
+  private attach({ client, connection }: Protected<Tx>): void {
+    [this.client, this.connection] = [client, connection];
+    this.session.canDiscard = connection.discard !== undefined;
+    this.server.savepoints = connection.savepoints ?? this.server.savepoints;
+  }
+
+  private async awaitLateWork(): Promise<void> {
+    const { state, owner } = this;
+    const text = `an operation that was not awaited, or an inner transaction that was never committed, was still pending after ${owner.waitMaxMs} ms`;
+    const timer = owner.clock.after(owner.waitMaxMs, () => state.fail(new Error(text)), 'timeout');
+    const isWaiting = () => state.isOpen && state.isHeld;
+    while (isWaiting()) await state.changed().then(afterMicrotasks);
+    timer.cancel();
+  }
+
+  /** A COMMIT succeeds even when nothing is left to commit: in PostgreSQL after any failed statement, and in MySQL after a deadlock. */
+  private async assertCommittable(): Promise<void> {
+    const { claim, state } = this;
+    if (await (claim?.isHeld?.(this.query) ?? this.server.isInTransaction()).catch(ignore)) return;
+    const { firstError: cause } = state;
+    const what =
+      cause === undefined
+        ? 'a statement either failed or ended the transaction'
+        : `the application ignored a failed statement (${causeText(cause)})`;
+    throw new TransactionEndedError(
+      `the transaction was rolled back, because ${what}. Set a savepoint before a statement that may fail, or prevent the statement from failing`,
+      { cause },
+    );
+  }
+
+  /** Makes sure that no statement runs when the library sends its ROLLBACK. */
+  private async prepareRollback(error: unknown): Promise<void> {
+    const { state, gate, owner } = this;
+    if (this.connection === undefined) {
+      while (state.isHeld) await state.changed();
+      return;
+    }
+    const graceMs = this.isAborted ? 0 : STATEMENT_GRACE_MS;
+    const free = gate.whenFree();
+    if (free !== undefined) await within(owner.clock, graceMs, free).catch(() => (state.isConnectionSuspect = true));
+    state.isConnectionSuspect ||= gate.hasOpenStream;
+    if (state.isConnectionSuspect) await this.interrupt(this.connection);
+    // Work that is still running has had no chance to restore its session.
+    if (state.isConnectionSuspect || state.hasSessionState || this.isAborted) this.discard();
+    // The library may have reported a lost connection in the meantime.
+    if (this.timer === undefined) return;
+    this.timer.cancel();
+    this.timer = owner.clock.after(CLEANUP_MS, () => this.abandon(error), 'timeout');
+  }
+
+  private async interrupt(connection: GuardedConnection): Promise<void> {
+    const { clock, scope } = this.owner;
+    const interrupted = scope.run({}, async () => connection.interrupt?.());
+    await within(clock, CLEANUP_MS, interrupted).catch(ignore);
+  }
+
+  /** A connection runs one statement at a time, so code that writes while it reads a stream waits for itself. */
+  private watchStall(): () => void {
+    const { clock, waitMaxMs } = this.owner;
+    const text = `a statement waited ${waitMaxMs} ms for a query stream in the same transaction to close. Open the stream in database.outside()`;
+    const timer = clock.after(
+      waitMaxMs,
+      () => (this.gate.hasOpenStream ? this.expire(new TransactionEndedError(text)) : undefined),
+      'timeout',
+    );
+    return () => timer.cancel();
+  }
+
+  /** A COMMIT that is on its way usually succeeds, so reporting a timeout at once would make the caller repeat committed work. */
+  private expire(error: Error): void {
+    if (this.status !== 'committing') return this.abort(error);
+    this.timer?.cancel();
+    this.timer = this.owner.clock.after(CLEANUP_MS, () => this.abandon(error), 'timeout');
+  }
+
+  /** The server has not answered a COMMIT or ROLLBACK. */
+  private abandon(error: unknown): void {
+    this.discard();
+    this.opening.onAbandoned(this.close({ error }));
+  }
+
+  private discard(): void {
+    const { state, connection } = this;
+    if (state.isClosed || connection?.discard === undefined) return;
+    state.isClosed = true;
+    connection.discard();
+    this.gate.abandon();
+  }
+}

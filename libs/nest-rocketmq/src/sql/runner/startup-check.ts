@@ -1,0 +1,38 @@
+import { JoinRefusedError } from '../../errors.js';
+import { rowsOf } from '../base/database-adapter.js';
+import { causeText, isOutage } from '../../supervision/driver-errors.js';
+import type { TransactionRunner } from './transaction-runner.js';
+import { UPKEEP_TIMEOUT_MS } from '../../unit-of-work/unit-of-work.js';
+
+const idIn = (result: unknown) => String(rowsOf<{ id: unknown }>(result)[0]?.id);
+
+async function faultInTransaction<Tx>({ managed, owner, dialect }: TransactionRunner<Tx>): Promise<string | undefined> {
+  if (managed?.isGuarded !== true) return "the adapter does not recognize the library's transaction object";
+  const own = idIn(await managed.query(dialect.connectionId));
+  const ordinary = idIn(await owner.adapter.guard?.queryOrdinary(dialect.connectionId));
+  return own === ordinary ? undefined : 'a query in a test transaction ran on a different connection';
+}
+
+/**
+ * The adapters rely on private members of their libraries, so only a real transaction shows that the installed version joins.
+ * @returns the warning for a client that does not join
+ * @throws JoinRefusedError instead under the option `defaults`; the error of a database that is down
+ */
+export async function proveJoining<Tx>(runner: TransactionRunner<Tx>): Promise<string[]> {
+  const { joins, isRecommended } = runner.owner;
+  if (!joins) return [];
+  // A transaction with a fault may also fail to commit, with an error that says less.
+  let found: string | undefined;
+  const test = () => runner.run(async () => (found = await faultInTransaction(runner)), { isListener: true, timeoutMs: UPKEEP_TIMEOUT_MS });
+  // Work in `outside` takes no slot, so busy listeners cannot delay the check.
+  const fault = await runner.outside(test).catch((error: unknown) => {
+    if (isOutage(error)) throw error;
+    return found ?? `a test transaction failed (${causeText(error)})`;
+  });
+  if (fault === undefined) return [];
+  const text =
+    `ordinary queries do not join transactions, so a rollback would not undo them: ${fault}. ` +
+    'Use a supported version of the database library, or set joinTransactions: false and write through the transaction object';
+  if (isRecommended) throw new JoinRefusedError(text);
+  return [text];
+}

@@ -1,0 +1,423 @@
+import { InvalidInput, sleep, SystemClock, type Clock } from 'rocketmq-core/client';
+import { TransactionEndedError } from '../../errors.js';
+import { ConnectionWaits } from '../../unit-of-work/connection-waits.js';
+import type { DatabaseAdapter, Query } from '../base/database-adapter.js';
+import type { Claim, CommitSteps, Dialect } from '../base/dialect.js';
+import type { ListenerShare } from '../../unit-of-work/conflict-limiter.js';
+import { causeText, DatabaseUnavailableError, errorBeforeWork, isConflict, isOutage } from '../../supervision/driver-errors.js';
+import { dialectOf } from '../dialects/schema.js';
+import { slotsOf, TransactionSlots } from '../../unit-of-work/transaction-slots.js';
+import type { EndHook } from '../../unit-of-work/end-hooks.js';
+import { ManagedTransaction, type Opening, type TransactionOwner } from './managed-transaction.js';
+import { scopeOf, type Frame } from '../joining/transaction-scope.js';
+import { untraced } from '../../telemetry/untraced.js';
+import type { IsolationLevel } from '../../unit-of-work/isolation-level.js';
+import {
+  CONNECTION_TIMEOUT_MS,
+  TRANSACTION_TIMEOUT_MS,
+  type DatabaseTransactionOptions,
+  type UnitOfWork,
+} from '../../unit-of-work/unit-of-work.js';
+import { sharesSnapshot } from './risks-without-defaults.js';
+
+export interface RunnerOptions extends Partial<Pick<TransactionOwner<unknown>, 'isRecommended' | 'onBypass' | 'onWriteSkew' | 'onError'>> {
+  /** Reports a write that should be part of a transaction, but got the ordinary client outside of one. */
+  readonly onMissingTransaction?: () => void;
+  /** Wraps the application's work in each transaction, so that its sends can find the transaction. */
+  readonly aroundWork?: <T>(work: () => T) => T;
+  readonly transactionsMax?: number | undefined;
+  readonly connectionTimeoutMs?: number | undefined;
+  readonly transactionTimeoutMs?: number | undefined;
+  readonly isolationLevel?: IsolationLevel | undefined;
+  readonly joinTransactions?: boolean | undefined;
+}
+
+export interface RunOptions extends DatabaseTransactionOptions {
+  /** Rolls the transaction back when it fires. */
+  readonly signal?: AbortSignal | undefined;
+  readonly isListener?: boolean;
+  readonly share?: ListenerShare | undefined;
+}
+
+/** How far a transaction of `runOnce` came before it failed. */
+interface FailedRun<Won> {
+  readonly error: unknown;
+  /** At `commit` the work has succeeded, and the error may hide that its writes are stored. */
+  readonly stage: 'claim' | 'work' | 'commit';
+  readonly claimed: Won | undefined;
+}
+
+type Work<Tx, T> = (transaction: ManagedTransaction<Tx>) => PromiseLike<T>;
+type Settings = Omit<Opening, 'opener' | 'onAbandoned' | 'isSuspended'> & RunOptions;
+
+const PROBE_MS = 1000;
+const BEGIN_ATTEMPTS = 5;
+
+const ignore = () => undefined;
+
+/** Another transaction has held a claim for the whole time that this one may wait. */
+class ClaimBusyError extends DatabaseUnavailableError {}
+
+/** Decides whether a statement of the application's ordinary client belongs to the transaction of the calling code. */
+function transactionToJoin<Tx>(frame: Frame<ManagedTransaction<Tx>> | undefined): ManagedTransaction<Tx> | undefined {
+  const transaction = frame?.transaction;
+  if (transaction === undefined || !transaction.isGuarded || transaction.status === 'committed') return undefined;
+  const { owner, status } = transaction;
+  // A library with ambient transactions falls back to the ordinary client after a rollback, where the late work would commit alone.
+  if (owner.joins || (status === 'failed' && owner.adapter.current !== undefined)) return transaction;
+  if (status === 'open') owner.onBypass();
+  return undefined;
+}
+
+/** Opens transactions through an adapter. Limits how many are open, and how long each waits for its connection. */
+export class TransactionRunner<Tx> implements UnitOfWork<Tx> {
+  readonly dialect: Dialect;
+  readonly waits: ConnectionWaits;
+  readonly owner: TransactionOwner<Tx>;
+  private readonly slots: TransactionSlots;
+  private readonly ofListeners = new Set<ManagedTransaction<Tx>>();
+  private readonly unlimited = new TransactionSlots(Infinity);
+  private readonly pauses = new Set<AbortController>();
+  private shutdownAtMs = -Infinity;
+
+  /** @param clock not that of the connection, which tests move ahead while the database keeps real time */
+  constructor(
+    private readonly adapter: DatabaseAdapter<Tx>,
+    readonly options: RunnerOptions = {},
+    readonly clock: Clock = new SystemClock(),
+  ) {
+    const { connectionTimeoutMs = CONNECTION_TIMEOUT_MS, joinTransactions: joins = false, onBypass = ignore, onError = ignore } = options;
+    if (adapter.isUnsafe === true && options.isRecommended === true) throw new InvalidInput('db', String(adapter.warning));
+    const pool: object = adapter.pool ?? adapter;
+    this.dialect = dialectOf(adapter.dialect);
+    this.waits = new ConnectionWaits(clock, connectionTimeoutMs);
+    // Statements that join need no second connection, so a pool of three can serve a request beside a slow listener.
+    this.slots = slotsOf(pool, adapter.poolSize, options.transactionsMax, joins && options.isRecommended === true ? 1 : 2);
+    const scope = scopeOf<ManagedTransaction<Tx>>(pool, (created) => adapter.guard?.intercept(() => transactionToJoin(created.getStore())));
+    this.owner = {
+      adapter,
+      clock,
+      scope,
+      waitMaxMs: connectionTimeoutMs,
+      joins,
+      isRecommended: options.isRecommended === true,
+      onBypass,
+      onWriteSkew: options.onWriteSkew,
+      onError,
+    };
+  }
+
+  /** The transaction of the calling code. After a failure it is still current, so that late work is refused instead of starting another. */
+  get current(): Tx | undefined {
+    const transaction = this.managed;
+    return this.adapter.current?.() ?? (transaction?.status === 'open' || transaction?.isGuarded ? transaction.client : undefined);
+  }
+
+  /** The transaction that a send of the calling code belongs to. One that the application has opened counts only inside `runOrJoin`. */
+  get currentForSends(): Tx | undefined {
+    return this.managed?.client ?? (this.owner.scope.getStore()?.isAdopted === true ? this.adapter.current?.() : undefined);
+  }
+
+  async afterCommit(work: () => unknown): Promise<void> {
+    await (this.hookOwner('afterCommit')?.effects.afterCommit(work) ?? work());
+  }
+
+  async afterCompletion(work: EndHook): Promise<void> {
+    await (this.hookOwner('afterCompletion')?.effects.afterCompletion(work) ?? work(true));
+  }
+
+  queryIn(transaction: Tx): Query {
+    return this.managing(transaction)?.query ?? ((text, values = []) => this.adapter.query(transaction, text, values));
+  }
+
+  /** The steps that a transaction of `run` takes directly before its COMMIT. @returns undefined for a transaction that the application has opened */
+  commitSteps(transaction: Tx): CommitSteps | undefined {
+    return this.enclosing(transaction)?.commitSteps;
+  }
+
+  /** Delays the end of a transaction until the write has settled, even if the work does not await it. */
+  keepOpen<T>(transaction: Tx, write: Promise<T>): Promise<T> {
+    const enclosing = this.enclosing(transaction);
+    if (enclosing === undefined && this.adapter.guard?.isOrdinaryClient(transaction) === true) this.options.onMissingTransaction?.();
+    return enclosing?.keepOpen(write) ?? write;
+  }
+
+  /** Runs application code in the current transaction, or else in a new one. */
+  async runOrJoin<T>(work: (transaction: Tx) => PromiseLike<T>, options: RunOptions): Promise<T> {
+    const { managed, current } = this;
+    // The application has opened this transaction itself, with a `@Transactional()` method.
+    if (current !== undefined && current !== managed?.client)
+      return managed === undefined ? this.adopt(() => work(current)) : work(current);
+    const alone = () => this.run(work, options);
+    return managed === undefined ? alone() : managed.route(() => managed.join(() => work(managed.client), options.isolationLevel), alone);
+  }
+
+  /** Runs application code in a new transaction, which becomes `current`. @throws DatabaseUnavailableError before the work has begun */
+  run<T>(work: (transaction: Tx) => PromiseLike<T>, options: RunOptions = {}): Promise<T> {
+    return this.begin(options, (transaction, start) => {
+      start();
+      return work(transaction.client);
+    });
+  }
+
+  /**
+   * Runs the work in the transaction that wins a claim. Never rejects.
+   * @returns `done` when a committed transaction has the claim, and `in progress` when an open one has kept it for `connectionTimeoutMs`
+   */
+  runOnce<Won extends Partial<Claim>>(
+    claim: (query: Query) => Promise<Won | undefined>,
+    work: (transaction: ManagedTransaction<Tx>) => Promise<unknown>,
+    options: RunOptions = {},
+  ): Promise<'ran' | 'done' | 'in progress' | FailedRun<Won>> {
+    let stage: FailedRun<Won>['stage'] = 'claim';
+    let claimed: Won | undefined;
+    const claimAndWork = async (transaction: ManagedTransaction<Tx>, start: () => void) => {
+      transaction.lateClaimError = () => new ClaimBusyError();
+      claimed = await claim(transaction.query);
+      transaction.lateClaimError = undefined;
+      if (claimed === undefined) return 'done';
+      transaction.assertOpen();
+      transaction.recordClaim(claimed);
+      start();
+      stage = 'work';
+      await work(transaction);
+      stage = 'commit';
+      return 'ran';
+    };
+    return this.begin(options, claimAndWork).catch((error: unknown) =>
+      error instanceof ClaimBusyError ? 'in progress' : { error, stage, claimed },
+    );
+  }
+
+  /**
+   * Runs the statements of a background task. It takes no slot: it needs no second connection, and busy listeners must not starve it.
+   * @param timeoutMs after this time the transaction fails with a DatabaseUnavailableError, and its connection is discarded
+   */
+  maintain<T>(work: (query: Query) => PromiseLike<T>, timeoutMs = TRANSACTION_TIMEOUT_MS): Promise<T> {
+    const timeoutError = () => new DatabaseUnavailableError(`the database did not complete a transaction within ${timeoutMs} ms`);
+    const run = (query: Query) => work((text, values) => untraced(async () => query(text, values)));
+    return untraced((traced) =>
+      this.open(this.unlimited, { isApplication: false, timeoutMs, timeoutError }, ({ query }) => traced(() => run(query))),
+    );
+  }
+
+  /** Runs the work as if no transaction were open. @throws InvalidInput when the only connection belongs to the open transaction */
+  async outside<T>(work: () => PromiseLike<T>): Promise<T> {
+    const { adapter, owner } = this;
+    if (adapter.poolSize === 1 && this.managed !== undefined && !this.managed.hasEnded)
+      throw new InvalidInput('poolSize', 'outside() needs a second database connection, but the pool has only one');
+    const run = () => owner.scope.run({ isSuspended: true }, async () => work());
+    return adapter.guard?.suspend?.(run) ?? run();
+  }
+
+  /** Rolls back the transactions of listener calls that have outlasted the drain. Their messages are redelivered, and a pool cannot close before. */
+  async abortListeners(): Promise<void> {
+    this.shutdownAtMs = this.clock.monotonic();
+    this.waits.abortListeners();
+    for (const pause of this.pauses) pause.abort();
+    const abort = (transaction: ManagedTransaction<Tx>) =>
+      new Promise((resolve) => {
+        transaction.onEnd(resolve);
+        transaction.abort(new TransactionEndedError('the application shut down before the listener finished'));
+      }).then(() => transaction.effects.hooksDone);
+    await Promise.all([...this.ofListeners].filter(({ isGuarded }) => isGuarded).map(abort));
+  }
+
+  /** Runs before the slot is released, so that the next call does not run into the same conflict. @returns the pause of a conflict's victim */
+  private adjustShare(
+    { share }: Settings,
+    transaction?: ManagedTransaction<Tx>,
+    failure?: { readonly error: unknown },
+  ): Promise<void> | undefined {
+    if (share === undefined) return undefined;
+    if (failure === undefined) return void share.recordCommit(transaction?.hasClaim === true);
+    // With statement-based replication, InnoDB refuses all writes at READ COMMITTED.
+    if (causeText(failure.error).includes('BINLOG_FORMAT')) share.needsSerializable = true;
+    if (!isConflict(transaction?.failure ?? failure.error) || this.shutdownAtMs !== -Infinity) return undefined;
+    return this.slots.withhold(share, this.pause(share.recordConflict(this.slots.limit)));
+  }
+
+  private pause(durationMs: number): Promise<void> {
+    const pause = new AbortController();
+    const end = () => void this.pauses.delete(pause);
+    this.pauses.add(pause);
+    return sleep(this.clock, durationMs, pause.signal).then(end, end);
+  }
+
+  private trackListener(transaction: ManagedTransaction<Tx>): void {
+    this.ofListeners.add(transaction);
+    transaction.onEnd(() => this.ofListeners.delete(transaction));
+  }
+
+  get adoptedSends(): Promise<unknown>[] | undefined {
+    return this.owner.scope.getStore()?.adoptedSends;
+  }
+
+  private async adopt<T>(work: () => PromiseLike<T>): Promise<T> {
+    const { scope } = this.owner;
+    const frame = { ...scope.getStore(), isAdopted: true, adoptedSends: [] as Promise<unknown>[] };
+    try {
+      return await scope.run(frame, async () => this.around(work));
+    } finally {
+      while (frame.adoptedSends.length > 0) await Promise.allSettled(frame.adoptedSends.splice(0));
+      frame.isAdopted = false;
+    }
+  }
+
+  private around<T>(work: () => T): T {
+    const { aroundWork } = this.options;
+    return aroundWork === undefined ? work() : aroundWork(work);
+  }
+
+  /** The transaction of the calling code, if this runner has opened it and it has not committed. */
+  get managed(): ManagedTransaction<Tx> | undefined {
+    const transaction = this.owner.scope.getStore()?.transaction;
+    return transaction?.owner === this.owner && transaction.status !== 'committed' ? transaction : undefined;
+  }
+
+  /** @throws InvalidInput in a transaction that the application has opened, because its end cannot be observed */
+  private hookOwner(method: string): ManagedTransaction<Tx> | undefined {
+    if (this.managed !== undefined || this.adapter.current?.() === undefined) return this.managed;
+    throw new InvalidInput(
+      'work',
+      `${method} cannot observe the end of a transaction that a @Transactional() method has opened. Call that method inside database.transaction()`,
+    );
+  }
+
+  private managing(client: Tx): ManagedTransaction<Tx> | undefined {
+    const transaction = this.owner.scope.getStore()?.transaction;
+    return transaction !== undefined && transaction.client === client ? transaction : undefined;
+  }
+
+  /** With joining, the caller may also hold the ordinary client, or the object of a joined transaction. */
+  private enclosing(client: Tx): ManagedTransaction<Tx> | undefined {
+    const { managed, owner } = this;
+    return this.managing(client) ?? (owner.joins && managed?.status === 'open' ? managed : undefined);
+  }
+
+  /** @param work calls `start` before it runs application code. Until then, a failed attempt is repeated */
+  private async begin<T>(
+    options: RunOptions,
+    work: (transaction: ManagedTransaction<Tx>, start: () => void) => PromiseLike<T>,
+  ): Promise<T> {
+    this.assertNotFailed();
+    // Transactions that wait for a second slot while they hold one would wait for each other.
+    const { isSuspended, isHook } = { ...this.owner.scope.getStore() };
+    const settings = this.settingsOf(isSuspended || isHook ? { ...options, signal: undefined } : options);
+    const slots = isSuspended ? this.unlimited : this.slots;
+    let sinceMs = this.clock.monotonic();
+    for (let attempt = 1; ; attempt += 1) {
+      settings.signal?.throwIfAborted();
+      let hasConnected = false as boolean;
+      let hasStarted = false as boolean;
+      const onConnected: Work<Tx, T> = (transaction) => {
+        hasConnected = true;
+        return this.around(() => work(transaction, () => (hasStarted = true)));
+      };
+      try {
+        return await this.open(slots, settings, onConnected, sinceMs);
+      } catch (error) {
+        if (hasStarted) throw error;
+        if (attempt === BEGIN_ATTEMPTS || !this.isRetryable(error, hasConnected, sinceMs)) throw errorBeforeWork(error);
+        if (hasConnected) sinceMs = this.clock.monotonic();
+      }
+    }
+  }
+
+  private isRetryable(error: unknown, hasConnected: boolean, sinceMs: number): boolean {
+    // Prisma rejects pending requests when it disconnects. A retry would reopen its pool, which then keeps the process alive.
+    if (sinceMs <= this.shutdownAtMs || error instanceof DatabaseUnavailableError) return false;
+    // The pool may hand out a dead connection. And in InnoDB, two claims that wait for a transaction deadlock when it rolls back.
+    return hasConnected || isOutage(error);
+  }
+
+  /** Work whose transaction has failed must not commit in another one. */
+  private assertNotFailed(): void {
+    if (this.managed?.status === 'failed') this.managed.assertOpen();
+  }
+
+  /**
+   * At MySQL's default level, all reads of a listener would share the snapshot of the first one, although each saw the latest commit before it
+   * joined. READ COMMITTED has no gap locks, on which other correct code relies, and at SERIALIZABLE every read blocks writers. So a listener
+   * begins at SERIALIZABLE, and moves to READ COMMITTED for as long as its statements allow.
+   */
+  private defaultLevel({ isListener, share }: RunOptions): Pick<Settings, 'isolationLevel' | 'onStrictCode'> {
+    if (!this.owner.isRecommended || isListener !== true || !sharesSnapshot(this.owner)) return {};
+    if (share !== undefined && share.probe === undefined) void this.slots.probe(share, this.pause(PROBE_MS));
+    return { isolationLevel: 'SERIALIZABLE', onStrictCode: share && (() => (share.needsSerializable = true)) };
+  }
+
+  private settingsOf(options: RunOptions): Settings {
+    const { transactionTimeoutMs = TRANSACTION_TIMEOUT_MS } = this.options;
+    const { timeoutMs = transactionTimeoutMs, isolationLevel = this.options.isolationLevel } = options;
+    const timeoutError = () =>
+      new TransactionEndedError(`the transaction did not finish within ${timeoutMs} ms. Raise transactionTimeoutMs if it needs more time`);
+    return {
+      signal: options.signal,
+      isListener: options.isListener === true,
+      share: options.share,
+      isApplication: true,
+      ...(isolationLevel === undefined ? this.defaultLevel(options) : { isolationLevel }),
+      timeoutMs,
+      timeoutError,
+    };
+  }
+
+  private open<T>(slots: TransactionSlots, settings: Settings, work: Work<Tx, T>, sinceMs?: number): Promise<T> {
+    const { signal, timeoutMs, onStrictCode, share } = settings;
+    let { isolationLevel } = settings;
+    return new Promise((resolve, rejectWith) => {
+      // The error of the work is passed on, whatever its type.
+      const reject: (error: unknown) => void = rejectWith;
+      let transaction: ManagedTransaction<Tx> | undefined;
+      let pause: Promise<void> | undefined;
+      const abort = () => transaction?.abort(signal?.reason);
+      const wait = this.waits.begin(slots, settings, reject, sinceMs);
+      const onAbandoned = (error: unknown) => {
+        if (transaction?.isGuarded === true) wait.leave();
+        reject(error);
+      };
+      const opener = {};
+      const begin = async (opened: Tx) => {
+        wait.end();
+        signal?.throwIfAborted();
+        signal?.addEventListener('abort', abort);
+        // An adapter may run the work again, for example after a serialization failure.
+        transaction?.close({ error: new Error('the database adapter abandoned this transaction and is retrying it') });
+        transaction = new ManagedTransaction(opened, this.owner, {
+          ...settings,
+          isSuspended: slots === this.unlimited,
+          isolationLevel,
+          opener,
+          onAbandoned,
+        });
+        if (settings.isListener === true) this.trackListener(transaction);
+        return transaction.run(work);
+      };
+      const end = (failure?: { readonly error: unknown }) => {
+        signal?.removeEventListener('abort', abort);
+        if (transaction === undefined && signal?.aborted !== true) this.waits.recordFailure(failure?.error);
+        pause = this.adjustShare(settings, transaction, failure);
+        wait.leave();
+        return transaction?.close(failure) ?? failure?.error;
+      };
+      const afterHooks = (settle: () => void) => void (transaction?.effects.hooksDone?.then(settle) ?? settle());
+      wait.admitted
+        .then(() => {
+          if (onStrictCode !== undefined && share?.needsSerializable === false) isolationLevel = 'READ COMMITTED';
+          return this.owner.scope.run(opener, () => this.adapter.transaction(begin, { isolationLevel, timeoutMs }));
+        })
+        .then(
+          (result) => {
+            // An adapter that hides the failure of the work has not committed it.
+            const hidden = end();
+            afterHooks(() => (hidden === undefined ? resolve(result) : reject(hidden)));
+          },
+          (error: unknown) => {
+            const reported = end({ error });
+            afterHooks(() => void (pause?.then(() => reject(reported)) ?? reject(reported)));
+          },
+        );
+    });
+  }
+}

@@ -1,0 +1,169 @@
+import { Logger } from '@nestjs/common';
+import type { RocketMQConnection } from '../../connection/rocketmq.connection.js';
+import { inSendScope } from '../../connection/send-scope.js';
+import { listenerWarnings } from '../../listener/listener-warnings.js';
+import type { DatabaseAdapter } from '../base/database-adapter.js';
+import { createRunner, logWeaknesses } from '../runner/create-runner.js';
+import { proveJoining } from '../runner/startup-check.js';
+import { tableName } from '../dialects/schema.js';
+import { inStoreScope } from '../../unit-of-work/second-database-scope.js';
+import type { TransactionRunner } from '../runner/transaction-runner.js';
+import { markSupervised } from '../../supervision/supervised-store.js';
+import type { ClaimBatch, SqlKeys } from '../../idempotency/batch-store.js';
+import type { IdempotencyEntry, IdempotencyResult, IdempotencyStore } from '../../idempotency/idempotency-store.js';
+import { KeyTable } from '../tables/key-table.js';
+import { adapterOf, transactionsOf, type SqlTransactions } from '../deprecated/sql-transactions.js';
+
+const DIRECT_SEND =
+  'sent a message in a transaction of SqlIdempotencyStore, which has no outbox. Consumers may receive it before the commit, after a rollback, ' +
+  'or again after a retry. Keep the keys of this listener in RocketMQDatabaseModule, whose transactions sends can join';
+
+export interface SqlIdempotencyOptions<Tx> {
+  /** @deprecated Use the option `adapter`. */
+  readonly transactions: SqlTransactions<Tx>;
+  /** Name of the table for the keys, optionally with its schema. Default `rocketmq_idempotency`. */
+  readonly table?: string;
+  /** How many transactions may be open on the pool. Default: three quarters of it; 7 with your own adapter. */
+  readonly transactionsMax?: number;
+  /**
+   * Whether the application's ordinary queries in this database join the transaction of a listener. Default: true if the listener's
+   * connection has the option `defaults`, and false otherwise.
+   */
+  readonly joinTransactions?: boolean;
+}
+
+interface AdapterOptions<Tx> extends Omit<SqlIdempotencyOptions<Tx>, 'transactions'> {
+  /** The database, for example `typeOrmAdapter(dataSource)`. */
+  readonly adapter: DatabaseAdapter<Tx>;
+}
+
+type GivenOptions<Tx> = Partial<AdapterOptions<Tx> & SqlIdempotencyOptions<Tx>>;
+
+const NAME = 'SqlIdempotencyStore';
+
+/** Accepts a missing option, which `prepare` reports, and only in a process that runs the listener. */
+function adapterIn<Tx>({ adapter, transactions }: GivenOptions<Tx>): DatabaseAdapter<Tx> {
+  if (typeof adapter?.transaction !== 'function') return adapterOf(Object(transactions) as SqlTransactions<Tx>);
+  // Unlike the module, the store takes any other type of TypeORM for PostgreSQL.
+  return ['postgres', 'mysql'].includes(adapter.dialect) ? adapter : adapterOf(transactionsOf(adapter));
+}
+
+const hasTransactions = <Tx>({ adapter, transactions }: GivenOptions<Tx>): boolean =>
+  typeof adapter?.transaction === 'function' ||
+  (typeof transactions?.runInTransaction === 'function' && typeof transactions.execute === 'function');
+
+/**
+ * Idempotency keys in a second database, beside that of RocketMQDatabaseModule. It inserts the key in the same transaction as the writes of the handler. Unless
+ * ordinary queries join that transaction, the handler uses `transaction()` for them.
+ */
+export class SqlIdempotencyStore<Tx> implements IdempotencyStore {
+  private readonly givenOptions: GivenOptions<Tx>;
+  private readonly listenerConnections = new Set<RocketMQConnection>();
+  private runner!: TransactionRunner<Tx>;
+  private keys!: KeyTable<Tx>;
+  private readonly table: string;
+
+  constructor(options: AdapterOptions<Tx> | SqlIdempotencyOptions<Tx>) {
+    this.table = tableName({ idempotency: options.table }, 'idempotency');
+    this.givenOptions = options;
+    this.buildRunner(false);
+    markSupervised(this, {
+      name: `the idempotency store in ${this.table}`,
+      check: async () => {
+        await this.keys.check();
+        for (const warning of await proveJoining(this.runner)) new Logger(NAME).warn(warning);
+      },
+      joins: () => this.runner.owner.joins,
+      database: () => ({ pool: this.runner.owner.adapter.pool, tables: [this.table] }),
+      purge: (signal) => this.keys.purge(signal),
+      problem: () => this.runner.waits.problem,
+    });
+  }
+
+  /** The statement that creates the table, for a migration. */
+  get createTableSql(): string {
+    return this.runner.dialect.keys(this.table).schema[0];
+  }
+
+  /** @throws Error without transactions, which the guarantee depends on */
+  prepare(): void {
+    if (!hasTransactions(this.givenOptions)) {
+      throw new Error(
+        'SqlIdempotencyStore requires transaction support: pass an adapter, such as typeOrmAdapter(dataSource) or pgAdapter(pool)',
+      );
+    }
+    logWeaknesses(NAME, this.runner.owner.adapter);
+  }
+
+  /** Creates the table if it does not exist. */
+  async createTable(): Promise<void> {
+    await this.keys.createIfMissing();
+  }
+
+  /**
+   * Deletes expired keys. An application whose listeners use the store does this by itself.
+   * @returns how many
+   */
+  purge(): Promise<number> {
+    return this.keys.purge();
+  }
+
+  /**
+   * The transaction of the running handler, for its writes.
+   * @throws Error outside of an idempotent handler of this store
+   */
+  transaction(): Tx {
+    const { managed } = this.runner;
+    const transaction = managed?.status === 'open' || managed?.isGuarded ? managed.client : undefined;
+    if (transaction === undefined)
+      throw new Error(
+        'there is no active transaction: the transaction is available only inside an @Idempotent handler that uses this store',
+      );
+    return transaction;
+  }
+
+  run(entry: IdempotencyEntry, work: () => Promise<void>): Promise<IdempotencyResult> {
+    return this.keys.run(entry, work);
+  }
+
+  /** @internal Undefined when a subclass overrides `run`, which a batch must not bypass: it may change the keys. */
+  get claimBatch(): ClaimBatch | undefined {
+    return this.run === SqlIdempotencyStore.prototype.run ? this.keys.claimBatch.bind(this.keys) : undefined;
+  }
+
+  fingerprintOf(entry: IdempotencyEntry): Promise<string | undefined> {
+    return this.keys.fingerprintOf(entry);
+  }
+
+  /** @internal A store is created before its connection, and in tests it may outlive several applications. */
+  keyTableFor(connection: RocketMQConnection): SqlKeys {
+    const { isRecommended } = connection;
+    const users = this.listenerConnections;
+    if (users.has(connection)) return this.keys;
+    const wasRecommended = this.runner.owner.isRecommended;
+    if (users.size > 0 && isRecommended !== wasRecommended)
+      throw new Error(
+        'only some of the connections that share this store have the option defaults. Set it for all of them, or give each its own store',
+      );
+    if (users.size === 0 && (isRecommended || wasRecommended)) this.buildRunner(isRecommended);
+    users.add(connection);
+    const stop = async () => {
+      users.delete(connection);
+      if (users.size === 0 && isRecommended) await this.runner.abortListeners();
+    };
+    connection.stores.addTask({ start: () => undefined, stop });
+    return this.keys;
+  }
+
+  private buildRunner(isRecommended: boolean): void {
+    const warn = listenerWarnings(NAME);
+    const onSend = (): void => (runner.managed?.status === 'open' ? warn(DIRECT_SEND) : undefined);
+    const runner: TransactionRunner<Tx> = createRunner(NAME, adapterIn(this.givenOptions), {
+      ...this.givenOptions,
+      isRecommended,
+      aroundWork: (work) => inStoreScope(runner, () => inSendScope(onSend, work)),
+    });
+    this.runner = runner;
+    this.keys = new KeyTable(runner, this.table);
+  }
+}

@@ -1,0 +1,98 @@
+import { rowsOf, type Query } from '../base/database-adapter.js';
+import type { CommitSteps, OutboxSql } from '../base/dialect.js';
+import type { OutboxScope, OutboxState } from '../../supervision/supervised-store.js';
+import { sqlAt, type TablePlace } from './table-location.js';
+import { Table } from './table.js';
+import type { TransactionRunner } from '../runner/transaction-runner.js';
+import { watchCommit } from '../adapters/commit-watch.js';
+import { OutboxRows } from './outbox-rows.js';
+import { WITH_ROWS, RELAY_IDLE_SECONDS, type OutboxMessage, type WithRows } from '../../outbox/outbox-store.js';
+import { appendRows, fitsOneStatement } from './outbox-writer.js';
+import type { BatchLease, BatchStore } from '../../outbox/relay-loop.js';
+import type { SentTable } from './sent-table.js';
+import { UPKEEP_TIMEOUT_MS } from '../../unit-of-work/unit-of-work.js';
+
+/** A slow batch ends early, so that its results are stored before the database closes the silent connection. */
+const BATCH_MS = (RELAY_IDLE_SECONDS * 1000) / 4;
+
+/** The outbox on a DatabaseAdapter. Each batch of the relay is one transaction, which needs no session and so works with every ORM and pooler. */
+export class OutboxTable<Tx> extends Table<Tx, OutboxSql> implements BatchStore {
+  onAppend: (() => void) | undefined;
+  onCommit: (() => void) | undefined;
+  /** False for a user who may not delete, and so cannot move rows. */
+  mayReorder = true;
+
+  constructor(
+    runner: TransactionRunner<Tx>,
+    table: string | TablePlace,
+    private readonly sent?: SentTable<Tx>,
+  ) {
+    super(
+      runner,
+      sqlAt(table, (name) => runner.dialect.outbox(name)),
+    );
+  }
+
+  readonly [WITH_ROWS]: WithRows = (work) => this.runner.maintain((query) => work(new OutboxRows(this.sql, query)), UPKEEP_TIMEOUT_MS);
+
+  /** @param turn is given for a send that joins the current transaction */
+  async append(transaction: Tx, messages: readonly OutboxMessage[], turn?: number): Promise<void> {
+    const query = this.runner.queryIn(transaction);
+    const managed = turn === undefined ? undefined : this.runner.managed;
+    const rows = turn === undefined ? messages : messages.map((message) => ({ ...message, turn }));
+    const insert = () => appendRows(this.sql, query, rows, () => this.commitStepsOf(transaction, query));
+    const write = () => this.postpone(query, rows)?.then((isPostponed) => (isPostponed ? undefined : insert())) ?? insert();
+    const isRepeatable = managed !== undefined && this.mayReorder && fitsOneStatement(messages);
+    await (isRepeatable ? managed.effects.repeatable(write) : write());
+    if (managed === undefined) this.onAppend?.();
+    else managed.onEnd((isCommitted) => (isCommitted ? this.onCommit?.() : undefined));
+  }
+
+  async withLease<T>(work: (lease: BatchLease) => Promise<T>): Promise<T | undefined> {
+    const { clock } = this.runner;
+    let endMs = Infinity;
+    let hasEnded = false;
+    const run = (query: Query) => {
+      const rows = new OutboxRows(this.sql, query, this.sent?.keep);
+      const lease: BatchLease = {
+        get lost() {
+          return hasEnded || clock.monotonic() > endMs;
+        },
+        due: (limit, scope) => rows.due(limit, scope).finally(() => (endMs = clock.monotonic() + BATCH_MS)),
+        sent: (ids) => rows.sent(ids),
+        failed: (failure) => rows.failed(failure),
+        firstHeldAt: (scope) => rows.firstHeldAt(scope),
+        hold: (id, forMs, error) => rows.hold(id, forMs, error),
+      };
+      return this.sql.asRelay(query, () => work(lease));
+    };
+    return this.runner.maintain(run, UPKEEP_TIMEOUT_MS).finally(() => (hasEnded = true));
+  }
+
+  backlog(scope?: OutboxScope): Promise<OutboxState> {
+    return this[WITH_ROWS]((rows) => rows.backlog(scope));
+  }
+
+  /** @returns undefined when the rows have to be inserted at once */
+  private postpone(query: Query, messages: readonly OutboxMessage[]): Promise<boolean> | undefined {
+    const { managed } = this.runner;
+    if (managed?.postponed?.isNeeded !== true || !this.mayReorder) return undefined;
+    // The caller may reuse its buffers and arrays as soon as the send has resolved.
+    const copies = messages.map((one) => ({ ...one, body: Buffer.from(one.body), attributes: structuredClone(one.attributes) }));
+    return managed.postponed.add(query, (later) => appendRows(this.sql, later, copies, () => Promise.resolve(managed.commitSteps)));
+  }
+
+  private async commitStepsOf(transaction: Tx, query: Query): Promise<CommitSteps | undefined> {
+    if (!this.mayReorder) return undefined;
+    const { runner } = this;
+    // Inside a `@Transactional()` method, `runner.current` is the object of the inner transaction.
+    const current = runner.managed?.client === transaction ? transaction : runner.current;
+    const steps = current === undefined ? undefined : runner.commitSteps(current);
+    if (current === undefined || steps === undefined) return watchCommit(transaction);
+    if (current === transaction) return steps;
+    // A nested or joined transaction is another object on the same connection, and its COMMIT is not the real one.
+    const idOf = async (on: Query) => rowsOf<{ id: string }>(await on(runner.dialect.connectionId))[0]?.id;
+    const [own, currents] = [await idOf(query), await idOf(runner.queryIn(current)).catch(() => undefined)];
+    return own === currents ? steps : watchCommit(transaction);
+  }
+}

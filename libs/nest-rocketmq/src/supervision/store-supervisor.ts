@@ -1,0 +1,166 @@
+import { Loop, type Clock, type Logger } from 'rocketmq-core/client';
+import { StoreConfigurationError } from '../errors.js';
+import { causeText, DatabaseUnavailableError, isOutage } from './driver-errors.js';
+import type { Risk } from './risks-without-defaults.js';
+import type { OutboxState, StoreDatabase, SupervisedStore } from './supervised-store.js';
+import { within } from '../within.js';
+
+const ANSWER_TIMEOUT_MS = 5000;
+const WATCH_INTERVAL_MS = 1000;
+/** Also the time before the first purge. After a long stop, brokers thus ask about old transactions before their log rows are deleted. */
+const PURGE_INTERVAL_MS = 5 * 60_000;
+
+type Task = Pick<Loop, 'start' | 'stop'> & { readonly problem?: string | undefined };
+
+const MISSING_TABLE = /(?<!of )relation \S+ does not exist|Table \S+ doesn't exist/;
+
+function problemOf({ name, missingTableRemedy }: SupervisedStore, cause: unknown): string {
+  const problem = `${name} is ${isOutage(cause) ? 'unavailable' : 'not working'}: ${causeText(cause)}`;
+  return missingTableRemedy !== undefined && MISSING_TABLE.test(problem) ? `${problem}. ${missingTableRemedy}` : problem;
+}
+
+/** Looks after the stores of one connection: checks them at startup, purges them, runs their relays, and reports their problems to log and health. */
+export class StoreSupervisor {
+  /** What can go wrong with these stores unless the connection has the option `defaults`. */
+  readonly risks = new Set<Risk>();
+  private readonly stores = new Set<SupervisedStore>();
+  /** The stores that were down at startup and have not passed their check since, each with the problem. */
+  private readonly unchecked = new Map<SupervisedStore, string>();
+  private readonly stopped = new AbortController();
+  private readonly loops: readonly Loop[];
+  private readonly tasks: Task[] = [];
+  private ended: Promise<unknown> | undefined;
+  private hasStarted = false;
+  private logged: readonly string[] = [];
+  private measuring: Promise<OutboxState[]> | undefined;
+
+  constructor(
+    private readonly clock: Clock,
+    private readonly logger: Logger,
+  ) {
+    this.loops = [
+      new Loop({ name: 'store health check', clock, logger, periodMs: WATCH_INTERVAL_MS, run: () => this.watch() }),
+      new Loop({ name: 'purge of expired rows', clock, logger, periodMs: PURGE_INTERVAL_MS, run: () => this.purge() }),
+    ];
+  }
+
+  get hasOutbox(): boolean {
+    return [...this.stores].some((store) => 'backlog' in store);
+  }
+
+  get hasJoiningStore(): boolean {
+    return [...this.stores].some((store) => store.joins?.() === true);
+  }
+
+  get databases(): StoreDatabase[] {
+    return [...this.stores].flatMap((store) => store.database?.() ?? []);
+  }
+
+  get problems(): readonly string[] {
+    const slow = [...this.stores].flatMap((store) => store.problem?.() ?? []);
+    const failing = this.tasks.flatMap(({ problem }) => problem ?? []);
+    return [...new Set([...this.unchecked.values(), ...slow, ...failing])];
+  }
+
+  /** The check waits for `start`, because the application may run its migrations in any start hook. @throws StoreConfigurationError */
+  async add(store: SupervisedStore | undefined): Promise<void> {
+    if (store === undefined || this.stores.has(store)) return;
+    if (this.hasStarted) await this.check(store);
+    this.stores.add(store);
+    if (this.hasStarted) this.startLoops();
+  }
+
+  addRisks(risks: readonly Risk[]): void {
+    for (const risk of risks) this.risks.add(risk);
+  }
+
+  /** Runs a task from the successful check of the stores until `stop`. */
+  addTask(task: Task): void {
+    this.tasks.push(task);
+    if (this.hasStarted) task.start();
+  }
+
+  /** @throws StoreConfigurationError */
+  async start(): Promise<void> {
+    this.hasStarted = true;
+    await Promise.all([...this.stores].map((store) => this.check(store)));
+    if (this.stores.size > 0) this.startLoops();
+    for (const task of this.tasks) task.start();
+  }
+
+  /** Waits for running work, but a database that stalls must not hold up the shutdown. Idempotent. */
+  async stop(timeoutMs: number): Promise<void> {
+    this.stopped.abort();
+    const stopAll = () => Promise.all([...this.loops, ...this.tasks].map((task) => task.stop()));
+    this.ended ??= within(this.clock, timeoutMs, stopAll()).catch((error: unknown) => {
+      this.logger.log('warn', 'failed to stop the outbox relay or the purge of expired rows', { error: causeText(error) });
+    });
+    await this.ended;
+  }
+
+  /** A store that is merely down passes, and is checked again until it answers. @throws StoreConfigurationError */
+  async check(store: SupervisedStore): Promise<void> {
+    try {
+      await within(this.clock, ANSWER_TIMEOUT_MS, this.runCheck(store), DatabaseUnavailableError);
+      this.unchecked.delete(store);
+    } catch (cause) {
+      if (!isOutage(cause)) throw new StoreConfigurationError(problemOf(store, cause), { cause });
+      if (!this.unchecked.has(store)) this.unchecked.set(store, problemOf(store, cause));
+    }
+    this.logProblems();
+  }
+
+  /** Concurrent callers share one query. @returns undefined without an outbox */
+  async backlog(timeoutMs = ANSWER_TIMEOUT_MS): Promise<OutboxState | undefined> {
+    this.measuring ??= Promise.all([...this.stores].flatMap((store) => store.backlog?.() ?? [])).finally(
+      () => (this.measuring = undefined),
+    );
+    const all = await within(this.clock, timeoutMs, this.measuring);
+    if (all.length === 0) return undefined;
+    return all.reduce((a, b) => ({
+      waiting: a.waiting + b.waiting,
+      failed: a.failed + b.failed,
+      ...((a.held ?? b.held) !== undefined && { held: (a.held ?? 0) + (b.held ?? 0) }),
+      ...((a.stranded ?? b.stranded) !== undefined && { stranded: (a.stranded ?? 0) + (b.stranded ?? 0) }),
+      problems: [...a.problems, ...b.problems],
+      oldestAgeMs: Math.max(a.oldestAgeMs, b.oldestAgeMs),
+    }));
+  }
+
+  /** Records the reason for a failure even if it arrives after the timeout. The pool of `mariadb` takes 10 seconds to report a wrong password. */
+  private async runCheck(store: SupervisedStore): Promise<void> {
+    try {
+      await store.check();
+    } catch (cause) {
+      if (this.unchecked.has(store)) this.unchecked.set(store, problemOf(store, cause));
+      throw cause;
+    }
+  }
+
+  /** Logs the problems that are new since the last call. */
+  private logProblems(): void {
+    const { problems, logged } = this;
+    for (const problem of problems) if (!logged.includes(problem)) this.logger.log('warn', problem);
+    this.logged = problems;
+  }
+
+  private startLoops(): void {
+    for (const loop of this.loops) loop.start();
+  }
+
+  private async watch(): Promise<void> {
+    for (const store of this.unchecked.keys()) await this.check(store).catch(() => undefined);
+    this.logProblems();
+  }
+
+  private async purge(): Promise<void> {
+    for (const store of this.stores) {
+      await store.purge?.(this.stopped.signal).catch((error: unknown) => {
+        this.logger.log('warn', `failed to purge expired rows from ${store.name}`, { error: causeText(error) });
+      });
+    }
+    // For applications that have no health check.
+    const outbox = this.stopped.signal.aborted ? undefined : await this.backlog().catch(() => undefined);
+    for (const { text } of outbox?.problems ?? []) this.logger.log('warn', text);
+  }
+}

@@ -1,0 +1,44 @@
+import type { IsolationLevel } from './isolation-level.js';
+import type { EndHook } from './end-hooks.js';
+import type { Phase } from './transaction-state.js';
+
+export const CONNECTION_TIMEOUT_MS = 30_000;
+/** Consumers give up on a call after the same time. */
+export const TRANSACTION_TIMEOUT_MS = 15 * 60_000;
+/** Background work gives up on a connection that has gone silent, and takes another one the next time. */
+export const UPKEEP_TIMEOUT_MS = 60_000;
+
+export interface DatabaseTransactionOptions {
+  /** Default: the level of the library or of the database. */
+  readonly isolationLevel?: IsolationLevel | undefined;
+  /** After how many milliseconds the transaction is rolled back. Default: `transactionTimeoutMs` of the module. */
+  readonly timeoutMs?: number | undefined;
+}
+
+/** One open transaction, as the sends that join it see it. */
+export interface OpenTransaction {
+  readonly status: Phase;
+  /** Calls `alone` if the transaction has committed, and `joined` otherwise. */
+  route<T>(joined: () => T, alone: () => T): T | Promise<Awaited<T>>;
+  /** Delays the commit until the write has settled. */
+  keepOpen<T>(write: Promise<T>): Promise<T>;
+  assertOpen(): void;
+  fail(cause: unknown): void;
+}
+
+/** The transactions of one database. Each member refers to the transaction of the calling code. */
+export interface UnitOfWork<Tx = unknown> {
+  readonly current: Tx | undefined;
+  readonly currentForSends: Tx | undefined;
+  /** Undefined in a transaction that the application has opened itself. */
+  readonly managed: OpenTransaction | undefined;
+  /** The sends for which `database.transaction` waits in such a transaction. */
+  readonly adoptedSends?: Promise<unknown>[] | undefined;
+  runOrJoin<T>(
+    work: (transaction: Tx) => PromiseLike<T>,
+    options: DatabaseTransactionOptions & { readonly signal?: AbortSignal | undefined },
+  ): Promise<T>;
+  outside<T>(work: () => PromiseLike<T>): Promise<T>;
+  afterCommit(work: () => unknown): Promise<void>;
+  afterCompletion(work: EndHook): Promise<void>;
+}
