@@ -76,6 +76,12 @@ export class JoinRefusedError extends Error {
   override readonly name = 'JoinRefusedError';
 }
 
+/** Ends each refusal of joined code, because the first remedy may need a change in a library. */
+export const OR_WITHOUT_TRANSACTION =
+  '. In a listener, you can instead set @Idempotent({ transaction: false }), which runs the code unchanged, but repeats the writes and sends of a call that fails or crashes';
+
+export const joinRefusal = (text: string): JoinRefusedError => new JoinRefusedError(text + OR_WITHOUT_TRANSACTION);
+
 /** Any thrown value as an Error. */
 export function asError(thrown: unknown): Error {
   return thrown instanceof Error

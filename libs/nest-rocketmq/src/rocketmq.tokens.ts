@@ -23,4 +23,5 @@ export const registryToken = (connection = DEFAULT_CONNECTION) => token('registr
 export const deadLettersToken = (connection = DEFAULT_CONNECTION) => token('dead-letters', connection);
 export const configuredListenersToken = (connection = DEFAULT_CONNECTION) => token('configured-listeners', connection);
 export const keyTableToken = (connection = DEFAULT_CONNECTION) => token('key-table', connection);
+export const BACKEND_TOKEN = 'nest-rocketmq:database-backend';
 export const transactionLogToken = (connection = DEFAULT_CONNECTION) => token('transaction-log', connection);

@@ -5,11 +5,11 @@ import type { UnitOfWork } from '../unit-of-work/unit-of-work.js';
 
 /**
  * What RocketMQDatabaseModule needs from one kind of database. A key, an outbox message or a decision that is written inside one of the
- * `transactions` commits or rolls back with it. The backend also runs the relay of its outbox.
+ * `transactions` commits or rolls back with it. The backend also runs the relay of its outbox. `test/backend` has the contract.
  */
 export interface DatabaseBackend {
   readonly transactions: UnitOfWork;
-  readonly keys: BatchStore;
+  readonly keys: BatchStore & Required<Pick<BatchStore, 'claimBatch' | 'fingerprintOf' | 'withoutTransaction'>>;
   readonly outbox: RocketMQOutbox<unknown>;
   readonly decisions: DecisionLog;
 }

@@ -1,7 +1,8 @@
 import type { RocketMQConnection } from '../connection/rocketmq.connection.js';
 import type { MessageHandler } from '../pipeline/direct-call.js';
 import { Endpoint } from '../delivery/endpoint.js';
-import { IdempotentCall, type IdempotentOptions } from '../idempotency/idempotent-call.js';
+import { IdempotentCall } from '../idempotency/idempotent-call.js';
+import type { IdempotentOptions } from '../idempotency/idempotent-options.js';
 import type { ListenerConfiguration } from '../listener/listener-options.js';
 import { resolveListener, type SettingSources } from '../listener/resolve-listener.js';
 import type { RocketMQContext } from '../listener/rocketmq.context.js';

@@ -15,7 +15,7 @@ export type BatchWork = (
   transaction?: CallTransaction,
 ) => Promise<readonly IdempotencyEntry[]>;
 
-export type ClaimOptions = Pick<IdempotencyEntry, 'isolationLevel' | 'share'>;
+export type ClaimOptions = Pick<IdempotencyEntry, 'isolationLevel' | 'share' | 'leasePolicy'>;
 
 /**
  * Holds the keys of several messages for one call. It resolves without calling the work if it has waited too long for a key.
@@ -34,6 +34,8 @@ export interface BatchStore extends IdempotencyStore {
   readonly claimBatch?: ClaimBatch | undefined;
   /** Makes the store follow the option `defaults` of a listener's connection. */
   keyTableFor?(connection: RocketMQConnection): SqlKeys;
+  /** Returns a store for the same keys, which leases them instead of running the work in a transaction. */
+  withoutTransaction?(): BatchStore | undefined;
 }
 
 /** Implements `claimBatch` for a store whose `run` never waits for another call. */

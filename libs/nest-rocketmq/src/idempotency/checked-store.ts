@@ -8,6 +8,8 @@ const REMEMBERED_MAX = 10_000;
 const TURN_PAUSE_MS = 100;
 const TURN_TIMEOUT_MS = 10_000;
 
+const pauseAfter = (waitedMs: number) => Math.max(TURN_PAUSE_MS, Math.round(waitedMs / 4));
+
 /** What a listener logs when a stored key does not prove that the message is a copy. */
 const WARNINGS = {
   reusedId:
@@ -30,6 +32,8 @@ export class CheckedStore implements IdempotencyStore {
     private readonly store: BatchStore,
     private readonly listener: { readonly name: string; readonly broadcasting?: boolean | undefined },
     private readonly connection: Pick<RocketMQConnection, 'clock' | 'repeatedLog'>,
+    /** Whether a copy waits briefly for the running call, as it would for a transaction. */
+    private readonly waitsForCopies = false,
   ) {}
 
   get takesBatches(): boolean {
@@ -75,13 +79,17 @@ export class CheckedStore implements IdempotencyStore {
   /** Messages with one id tend to arrive together. Each waits briefly for the first, instead of coming again when its whole lease has ended. */
   private async runInTurn(entry: IdempotencyEntry, work: () => Promise<void>, first: IdempotencyResult): Promise<IdempotencyResult> {
     const { clock } = this.connection;
-    for (let waitedMs = 0; ; waitedMs += TURN_PAUSE_MS) {
+    for (let waitedMs = 0; ; waitedMs += pauseAfter(waitedMs)) {
       const result = waitedMs === 0 ? first : await this.runInStore(entry, work);
       if (result === 'ran' || result === 'done' || waitedMs >= TURN_TIMEOUT_MS) return result;
-      if (entry.fingerprint === undefined || this.store.fingerprintOf === undefined) return result;
-      if ((await this.store.fingerprintOf(entry)) === entry.fingerprint) return result;
-      await sleep(clock, TURN_PAUSE_MS);
+      if (!this.waitsForCopies && !(await this.differsFromHolder(entry))) return result;
+      await sleep(clock, pauseAfter(waitedMs), entry.leasePolicy?.shutdown);
     }
+  }
+
+  private async differsFromHolder(entry: IdempotencyEntry): Promise<boolean> {
+    if (entry.fingerprint === undefined || this.store.fingerprintOf === undefined) return false;
+    return (await this.store.fingerprintOf(entry)) !== entry.fingerprint;
   }
 
   private runInStore(entry: IdempotencyEntry, work: () => Promise<void>): Promise<IdempotencyResult> {

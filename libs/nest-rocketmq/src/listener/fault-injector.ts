@@ -9,6 +9,8 @@ type SendRoute = 'direct' | 'outbox' | 'relay';
 
 /** The places at which a rehearsal takes control of a connection. Outside of tests there is none. */
 export interface FaultInjector {
+  /** Makes every idempotent listener run as with `transaction: false`, if its store can. */
+  readonly withoutTransactions?: boolean;
   /** Gets each call of a listener, and may delay or repeat it. @returns the results for the consumer */
   deliver(
     endpoint: ListenerEndpoint,

@@ -106,6 +106,10 @@ export class MemoryDatabase implements UnitOfWork, IdempotencyStore, OutboxStore
     return this.keys.claimBatch(entries, (stateOf) => this.transactCall((transaction) => work(stateOf, transaction)));
   }
 
+  withoutTransaction(): MemoryIdempotencyStore {
+    return this.keys;
+  }
+
   fingerprintOf(entry: IdempotencyEntry): Promise<string | undefined> {
     return this.keys.fingerprintOf(entry);
   }

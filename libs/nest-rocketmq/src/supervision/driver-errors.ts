@@ -120,6 +120,9 @@ const CONFLICT_CODES = ['40001', '40P01', '1213', '1467', '1020', 'P2034', 'Tran
 /** Whether the transaction was the victim of a deadlock or of a serialization failure, so that it may succeed if it runs again. */
 export const isConflict = (thrown: unknown): boolean => failureOf(thrown).codes.some((code) => CONFLICT_CODES.includes(code));
 
+/** Whether a statement did not get a lock in time, or at once with NOWAIT. MariaDB reports both as 1205. */
+export const isLockTimeout = (thrown: unknown): boolean => failureOf(thrown).codes.some((code) => ['55P03', '1205', '3572'].includes(code));
+
 /** The error for a caller whose work has not begun: an outage has the same type with every driver. */
 export function errorBeforeWork(cause: unknown): unknown {
   if (cause instanceof DatabaseUnavailableError || !isOutage(cause)) return cause;

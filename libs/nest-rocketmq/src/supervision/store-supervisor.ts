@@ -1,3 +1,4 @@
+import { setMaxListeners } from 'node:events';
 import { Loop, type Clock, type Logger } from 'rocketmq-core/client';
 import { StoreConfigurationError } from '../errors.js';
 import { causeText, DatabaseUnavailableError, isOutage } from './driver-errors.js';
@@ -38,10 +39,17 @@ export class StoreSupervisor {
     private readonly clock: Clock,
     private readonly logger: Logger,
   ) {
+    // Each running call that holds a lease listens to this signal.
+    setMaxListeners(0, this.shutdown);
     this.loops = [
       new Loop({ name: 'store health check', clock, logger, periodMs: WATCH_INTERVAL_MS, run: () => this.watch() }),
       new Loop({ name: 'purge of expired rows', clock, logger, periodMs: PURGE_INTERVAL_MS, run: () => this.purge() }),
     ];
+  }
+
+  /** Fires when the listeners have been drained, and the stores must no longer be used in the background. */
+  get shutdown(): AbortSignal {
+    return this.stopped.signal;
   }
 
   get hasOutbox(): boolean {

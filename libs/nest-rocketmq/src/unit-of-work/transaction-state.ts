@@ -1,4 +1,4 @@
-import { JoinRefusedError, TransactionEndedError } from '../errors.js';
+import { joinRefusal, TransactionEndedError } from '../errors.js';
 import { causeText } from '../supervision/driver-errors.js';
 
 /** A transaction only moves forward: from `open` through `committing` to `committed`, or from either of the first two to `failed`. */
@@ -62,7 +62,7 @@ export class TransactionState {
 
   /** Fails the transaction because of something that joined code cannot do. @returns the error for that code */
   refuse(text: string): TransactionEndedError {
-    this.fail(new JoinRefusedError(text));
+    this.fail(joinRefusal(text));
     return this.refusal();
   }
 

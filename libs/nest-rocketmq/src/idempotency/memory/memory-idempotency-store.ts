@@ -56,6 +56,11 @@ export class MemoryIdempotencyStore implements IdempotencyStore {
   }
 
   /** @internal */
+  withoutTransaction(): this {
+    return this;
+  }
+
+  /** @internal */
   claimBatch(entries: readonly IdempotencyEntry[], work: BatchWork): Promise<void> {
     return claimEach(this, entries, work);
   }

@@ -31,6 +31,12 @@ export interface KeyEntry {
   readonly fingerprint?: string;
 }
 
+/** The lease of one delivery. It has a separate row, because a listener with a transaction takes any unexpired row of a key as done. */
+export interface LeaseRow extends KeyEntry {
+  readonly token: string;
+  readonly leaseMs: number;
+}
+
 export interface KeySql extends TableSql {
   /**
    * Inserts the keys in the order of the entries.
@@ -40,6 +46,12 @@ export interface KeySql extends TableSql {
   claim(query: Query, entries: readonly KeyEntry[]): Promise<(KeyClaim | undefined)[]>;
   /** Returns the fingerprint of the entry that has claimed the key. When it is another one, the key is kept for at least `ttlMs` from now. */
   fingerprintOf(query: Query, entry: KeyEntry): Promise<string | undefined>;
+  /**
+   * Takes or extends a lease. It fails with a lock timeout if an open transaction has claimed the key.
+   * @returns the time that is left of another delivery's lease. After any result but `acquired`, the caller must roll back
+   */
+  lease(query: Query, row: LeaseRow): Promise<'acquired' | 'done' | { readonly leaseLeftMs: number }>;
+  endLease(query: Query, row: LeaseRow): Promise<void>;
 }
 
 export type Decision = 'commit' | 'rollback';

@@ -1,6 +1,6 @@
 import { randomUUID } from 'node:crypto';
 import { rowsOf, type Query } from '../base/database-adapter.js';
-import type { KeyClaim, KeySql } from '../base/dialect.js';
+import type { KeyClaim, KeyEntry, KeySql } from '../base/dialect.js';
 import {
   asciiOf,
   BINARY_ID,
@@ -47,6 +47,30 @@ async function take(query: Query, table: string, rows: readonly KeyRow[], ttl: n
   return taken;
 }
 
+const leaseIdOf = ({ group, key }: KeyEntry) => hashOf('lease', group, key);
+
+function leasesIn(table: string): Pick<KeySql, 'lease' | 'endLease'> {
+  // The result is the same whether the second assignment sees the first or, with MariaDB's SIMULTANEOUS_ASSIGNMENT, does not.
+  const isFree = `owner = ? OR expires_at <= ${NOW}`;
+  const upsert = `INSERT INTO ${table} (id, owner, expires_at) VALUES (?, ?, ${IN_MICROS})
+    ON DUPLICATE KEY UPDATE owner = IF(${isFree}, ?, owner), expires_at = IF(${isFree}, ${IN_MICROS}, expires_at)`;
+  const rival = `SELECT TIMESTAMPDIFF(MICROSECOND, ${NOW}, expires_at) AS left_micros FROM ${table} WHERE id = ? AND owner <> ? FOR UPDATE`;
+  const done = `SELECT 1 AS one FROM ${table} WHERE id = ? AND expires_at > ${NOW} FOR UPDATE NOWAIT`;
+  return {
+    async lease(query, row) {
+      const [id, token, duration] = [leaseIdOf(row), row.token, micros(row.leaseMs)];
+      await query(upsert, [id, token, duration, token, token, token, duration]);
+      const [other] = rowsOf<{ left_micros: unknown }>(await query(rival, [id, token]));
+      // This read locks a gap if the key is new. It comes last and never waits, so that two leases do not deadlock on that gap.
+      if (rowsOf(await query(done, [hashOf(row.group, row.key)])).length > 0) return 'done';
+      return other === undefined ? 'acquired' : { leaseLeftMs: Math.max(1, Math.ceil(Number(other.left_micros) / 1000)) };
+    },
+    async endLease(query, row) {
+      await query(`DELETE FROM ${table} WHERE id = ? AND owner = ?`, [leaseIdOf(row), row.token]);
+    },
+  };
+}
+
 export function keys(table: string): KeySql {
   const claimed = `FROM ${table} WHERE id = ? AND owner = ?`;
   function claimOf({ id, owner }: KeyRow): KeyClaim {
@@ -71,6 +95,7 @@ export function keys(table: string): KeySql {
         await query(`UPDATE ${table} SET expires_at = GREATEST(expires_at, ${IN_MICROS}) WHERE id = ?`, [micros(ttlMs), id]);
       return stored;
     },
+    ...leasesIn(table),
     async claim(query, entries) {
       const rows = entries.map(({ group, key, fingerprint }) => ({ id: hashOf(group, key), owner: newOwner(fingerprint) }));
       const taken = await take(query, table, rows, micros(entries[0]?.ttlMs ?? 0));

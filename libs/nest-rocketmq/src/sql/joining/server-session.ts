@@ -1,5 +1,5 @@
 import { InvalidInput } from 'rocketmq-core/client';
-import { JoinRefusedError } from '../../errors.js';
+import { joinRefusal, OR_WITHOUT_TRANSACTION } from '../../errors.js';
 import { rowsOf, type DatabaseDialect, type Query } from '../base/database-adapter.js';
 import { causeText, isConflict } from '../../supervision/driver-errors.js';
 import { OWN_STATEMENT, type SavepointDriver } from '../base/interception.js';
@@ -51,14 +51,14 @@ export class ServerSession {
     return this.dialect === 'postgres' && !(await this.isInTransaction());
   }
 
-  /** @returns false for a client that prepares every statement on MySQL 8 @throws JoinRefusedError */
+  /** @returns false for a client that prepares every statement on MySQL 8 @throws joinRefusal */
   async trySavepoint(name: string): Promise<boolean> {
     try {
       await this.savepoints.set(name);
       return true;
     } catch (error) {
       if (causeText(error).includes('prepared statement protocol')) return false;
-      throw causeText(error).includes('current transaction is aborted') ? new JoinRefusedError(AFTER_FAILURE) : error;
+      throw causeText(error).includes('current transaction is aborted') ? joinRefusal(AFTER_FAILURE) : error;
     }
   }
 
@@ -90,7 +90,7 @@ export class ServerSession {
       throw error;
     } finally {
       if (isMarked && !(await this.releaseMark()))
-        onEnd(new JoinRefusedError('a stored procedure has committed or rolled back the transaction. Call it in database.outside()'));
+        onEnd(joinRefusal('a stored procedure has committed or rolled back the transaction. Call it in database.outside()'));
     }
   }
 
@@ -114,7 +114,7 @@ export class ServerSession {
     throw new InvalidInput(
       'isolationLevel',
       `a transaction with the isolation level ${wanted} cannot join one that runs at ${actual}. ` +
-        `Set isolationLevel: '${wanted}' in @Idempotent, database.transaction or RocketMQDatabaseModule`,
+        `Set isolationLevel: '${wanted}' in @Idempotent, database.transaction or RocketMQDatabaseModule${OR_WITHOUT_TRANSACTION}`,
     );
   }
 

@@ -1,5 +1,5 @@
 import type { Clock, Timer } from 'rocketmq-core/client';
-import { JoinRefusedError, TransactionEndedError } from '../../errors.js';
+import { JoinRefusedError, OR_WITHOUT_TRANSACTION, TransactionEndedError } from '../../errors.js';
 import { isPromise } from '../../is-promise.js';
 import type { DatabaseAdapter, Query } from '../base/database-adapter.js';
 import type { Claim, CommitSteps } from '../base/dialect.js';
@@ -404,7 +404,7 @@ export class ManagedTransaction<Tx> implements GuardedTransaction {
   private async awaitLateWork(): Promise<void> {
     const { state, owner } = this;
     const text = `an operation that was not awaited, or an inner transaction that was never committed, was still pending after ${owner.waitMaxMs} ms`;
-    const timer = owner.clock.after(owner.waitMaxMs, () => state.fail(new Error(text)), 'timeout');
+    const timer = owner.clock.after(owner.waitMaxMs, () => state.fail(new Error(text + OR_WITHOUT_TRANSACTION)), 'timeout');
     const isWaiting = () => state.isOpen && state.isHeld;
     while (isWaiting()) await state.changed().then(afterMicrotasks);
     timer.cancel();
@@ -420,7 +420,7 @@ export class ManagedTransaction<Tx> implements GuardedTransaction {
         ? 'a statement either failed or ended the transaction'
         : `the application ignored a failed statement (${causeText(cause)})`;
     throw new TransactionEndedError(
-      `the transaction was rolled back, because ${what}. Set a savepoint before a statement that may fail, or prevent the statement from failing`,
+      `the transaction was rolled back, because ${what}. Set a savepoint before a statement that may fail, or prevent the statement from failing${OR_WITHOUT_TRANSACTION}`,
       { cause },
     );
   }
@@ -454,7 +454,7 @@ export class ManagedTransaction<Tx> implements GuardedTransaction {
   /** A connection runs one statement at a time, so code that writes while it reads a stream waits for itself. */
   private watchStall(): () => void {
     const { clock, waitMaxMs } = this.owner;
-    const text = `a statement waited ${waitMaxMs} ms for a query stream in the same transaction to close. Open the stream in database.outside()`;
+    const text = `a statement waited ${waitMaxMs} ms for a query stream in the same transaction to close. Open the stream in database.outside()${OR_WITHOUT_TRANSACTION}`;
     const timer = clock.after(
       waitMaxMs,
       () => (this.gate.hasOpenStream ? this.expire(new TransactionEndedError(text)) : undefined),

@@ -9,7 +9,7 @@ import { tableName } from '../dialects/schema.js';
 import { inStoreScope } from '../../unit-of-work/second-database-scope.js';
 import type { TransactionRunner } from '../runner/transaction-runner.js';
 import { markSupervised } from '../../supervision/supervised-store.js';
-import type { ClaimBatch, SqlKeys } from '../../idempotency/batch-store.js';
+import type { BatchStore, ClaimBatch, SqlKeys } from '../../idempotency/batch-store.js';
 import type { IdempotencyEntry, IdempotencyResult, IdempotencyStore } from '../../idempotency/idempotency-store.js';
 import { KeyTable } from '../tables/key-table.js';
 import { adapterOf, transactionsOf, type SqlTransactions } from '../deprecated/sql-transactions.js';
@@ -129,6 +129,11 @@ export class SqlIdempotencyStore<Tx> implements IdempotencyStore {
   /** @internal Undefined when a subclass overrides `run`, which a batch must not bypass: it may change the keys. */
   get claimBatch(): ClaimBatch | undefined {
     return this.run === SqlIdempotencyStore.prototype.run ? this.keys.claimBatch.bind(this.keys) : undefined;
+  }
+
+  /** @internal Like a batch, a lease must not bypass the `run` of a subclass. */
+  withoutTransaction(): BatchStore | undefined {
+    return this.claimBatch && this.keys.withoutTransaction();
   }
 
   fingerprintOf(entry: IdempotencyEntry): Promise<string | undefined> {

@@ -2,6 +2,7 @@ import type { CallTransaction } from '../../listener/call-state.js';
 import type { Query } from '../base/database-adapter.js';
 import type { KeyClaim, KeySql } from '../base/dialect.js';
 import type { Risk } from '../../supervision/risks-without-defaults.js';
+import { LeasedKeys } from './leased-keys.js';
 import { sqlAt, type TablePlace } from './table-location.js';
 import { Table } from './table.js';
 import type { TransactionRunner } from '../runner/transaction-runner.js';
@@ -33,6 +34,10 @@ export class KeyTable<Tx> extends Table<Tx, KeySql> implements BatchStore {
 
   keyTableFor(): this {
     return this;
+  }
+
+  withoutTransaction(): BatchStore {
+    return new LeasedKeys(this.runner, this.sql);
   }
 
   risksOf({ isolationLevel = this.runner.options.isolationLevel }: ClaimOptions): Risk[] {

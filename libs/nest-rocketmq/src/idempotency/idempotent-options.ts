@@ -1,0 +1,46 @@
+import type { Type } from '@nestjs/common';
+import type { RocketMQContext } from '../listener/rocketmq.context.js';
+import type { IsolationLevel } from '../unit-of-work/isolation-level.js';
+import type { IdempotencyStore } from './idempotency-store.js';
+
+/** The options of `@Idempotent`. */
+export interface IdempotentOptions {
+  /**
+   * With `false`, the method runs without a transaction, exactly as it would without the decorator. A duplicate of a finished call is still
+   * skipped, and two copies do not run at once, but a call that fails or crashes runs again and repeats what it has already done. Default:
+   * true if the keys are in a database.
+   */
+  readonly transaction?: boolean;
+  /** The store that remembers handled messages, or the injection token of one. Default: the database of RocketMQDatabaseModule. */
+  readonly store?: IdempotencyStore | Type<IdempotencyStore> | string | symbol;
+  /**
+   * Returns the idempotency key of a message. Each key is handled once in the group. If the function returns undefined or null, the message
+   * is handled without a duplicate check, but under the option `defaults` it still runs in a transaction.
+   * With `batch`, it is called for each message. Default: the message id that the producer assigned,
+   * together with the topic, tag, keys and body.
+   */
+  readonly key?: (payload: never, context: RocketMQContext) => string | number | null | undefined;
+  /**
+   * Separates the keys of this listener from those of the other listeners in its group. Listeners with the same scope share their keys. The
+   * empty string refers to the keys that were stored without a scope.
+   */
+  readonly scope?: string;
+  /** The group name under which the keys are stored. When you rename a group, set this to its first name. Default: the listener's group. */
+  readonly keyGroup?: string;
+  /**
+   * Raise this number to handle messages again, for example after a bug fix. The listener then ignores its earlier keys, while the messages
+   * that it sends keep their ids. Default 0.
+   */
+  readonly revision?: number;
+  /** How long a message waits for a store that is down or busy before the delivery counts as failed, in milliseconds. Default 10 minutes. */
+  readonly outageTimeoutMs?: number;
+  /** How long the store remembers a handled message, in milliseconds. Default 7 days, or 24 hours if `store` is set. */
+  readonly ttlMs?: number;
+  /**
+   * With `transaction: false` or Redis, how long the key of a crashed call stays taken, in milliseconds. A running call renews its lease.
+   * Default 5 minutes.
+   */
+  readonly leaseMs?: number;
+  /** The isolation level of the listener's transaction, if the store is a database. Default: the level set in RocketMQDatabaseModule. */
+  readonly isolationLevel?: IsolationLevel;
+}
