@@ -1,4 +1,5 @@
 // Runs correct programs with and without `@Idempotent`, alone and concurrently, and compares each call with the plain call that ran alone.
+// With `transaction: false`, the decorator may cause no difference and no refusal.
 // Only the tickets depend on timing. The plain program can draw them in any order, but it never repeats or skips a number.
 import { eventually } from 'rocketmq-core/testing';
 import { RocketMQListenerRegistry, type DeliveryReport } from '../../../src/index.js';
@@ -16,6 +17,8 @@ const ROUNDS = [
   ['idempotent', 1],
   ['plain', 3],
   ['idempotent', 3],
+  ['leased', 1],
+  ['leased', 3],
 ] as const;
 const ROWS_PER_ROUND = LOCKS.length + 1;
 /** No failed delivery returns during the search. */
@@ -31,7 +34,7 @@ interface Call {
 }
 
 interface Round {
-  readonly listener: 'plain' | 'idempotent';
+  readonly listener: (typeof ROUNDS)[number][0];
   readonly calls: readonly Call[];
   readonly request: Call;
 }
@@ -110,6 +113,7 @@ export class Differential {
     const named = (id: string) => ({ id, group: `${world.topic}-${id}`, consumeFrom: 'first' as const, retry: { backoff: [BACKOFF_MS] } });
     const listener = (tag: string) => ({ ...named(tag), topic: world.topic, selector: { tag }, handler: (at: number) => this.runCall(at) });
     await registry.register(listener('plain'));
+    await registry.register({ ...listener('leased'), idempotent: { transaction: false } });
     const addIdempotent = () => registry.register({ ...listener('idempotent'), idempotent: {} });
     this.renewListener = () => registry.unregister('idempotent').then(addIdempotent);
     await addIdempotent();
@@ -160,6 +164,8 @@ export class Differential {
     // `database.transaction` can refuse code without the decorator too, which leaves nothing to compare with.
     if (refusalOf(plain) !== undefined) return [];
     if (plain.error !== undefined) return failureOf(plain).map((fault) => `1 plain: ${fault}`);
+    const changes = this.changesByLease(rounds, plain);
+    if (changes.length > 0) return changes;
     const expected = this.resultOf(plain.runs[0] as CorrectRun, false);
     return rounds.flatMap(({ listener, calls, request }) =>
       [
@@ -170,6 +176,17 @@ export class Differential {
         ...this.checkTickets([...calls, request]),
       ].map((fault) => `${calls.length} ${listener}: ${fault}`),
     );
+  }
+
+  /** Unlike `compare`, this also requires the sends and hooks that plain code keeps after a rollback of their rows. */
+  private changesByLease(rounds: readonly Round[], plain: Call): string[] {
+    const summaryOf = (call: Call) =>
+      JSON.stringify([refusalOf(call), call.runs.map((run) => Object.values(this.effects).map((ids) => pathsOf(run, ids)))]);
+    const expected = summaryOf(plain);
+    return rounds
+      .flatMap(({ listener, calls }) => (listener === 'leased' ? calls : []))
+      .filter((call) => !hasCaughtConflict(call) && summaryOf(call) !== expected)
+      .map((call) => `transaction: false gave ${summaryOf(call)} instead of ${expected}`);
   }
 
   /** Each send and hook has a row. The decorator must undo them with that row, whereas plain code keeps them. */

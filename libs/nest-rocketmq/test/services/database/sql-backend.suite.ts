@@ -3,18 +3,18 @@ import { SqlIdempotencyStore } from '../../../src/sql/second-database/index.js';
 import { Destinations } from '../../../src/outbox/destinations.js';
 import { OutboxTable } from '../../../src/sql/tables/outbox-table.js';
 import { TransactionRunner } from '../../../src/sql/runner/transaction-runner.js';
-import { joinedSendsContract } from '../../joined-sends.suite.js';
+import { backendContract } from '../../backend/backend.suite.js';
 import type { World } from './world.js';
 
-export function joinedSends(world: World): void {
-  describe('sends in a transaction', () => {
-    joinedSendsContract(async (rocketmq) => {
+export function sqlBackend(world: World): void {
+  describe('the SQL backend', () => {
+    backendContract(async (rocketmq) => {
       // This relay never polls during a test, so each commit has to wake it.
       const { app, warnings } = await world.start({ rocketmq, relay: { pollIntervalMs: 86_400_000 } });
       return { app, warnings, testing: world.testing, topic: world.topic, nextTopic: world.nextTopic };
     });
 
-    it('hides their rows from a relay that knows only the destinations of release 0.5.0', async () => {
+    it('hides the rows of joined sends from a relay that knows only the destinations of release 0.5.0', async () => {
       const { app, database, template, outbox } = await world.start({ rocketmq: { defaults: '0.6' }, relay: false });
       await database.transaction((tx) => Promise.all([template.send(world.topic, 1), outbox.add(tx, world.topic, 2)]));
       const scope = { destinations: new Destinations(app.get(RocketMQConnection)).own, nowMs: 0 };

@@ -1,11 +1,12 @@
 import 'reflect-metadata';
 import type { INestApplicationContext } from '@nestjs/common';
 import { NestFactory } from '@nestjs/core';
-import { RocketMQDatabase, type RocketMQConnectionOptions } from '../src/index.js';
-import { RocketMQTesting, RocketMQTestingModule } from '../testing/index.js';
-import { joinedSendsContract } from './joined-sends.suite.js';
+import { RocketMQDatabase, type RocketMQConnectionOptions } from '../../src/index.js';
+import { RocketMQTesting, RocketMQTestingModule } from '../../testing/index.js';
+import { backendContract } from './backend.suite.js';
+import { stageOf } from './stage.js';
 
-describe('sends in a transaction of the stand-in database', () => {
+describe('the stand-in backend', () => {
   let app: INestApplicationContext;
   afterEach(() => app.close());
 
@@ -19,7 +20,16 @@ describe('sends in a transaction of the stand-in database', () => {
 
   const place = () => app.get(RocketMQDatabase).sendInTransaction({ destination: 'first', payload: 1 }, () => Promise.resolve());
 
-  joinedSendsContract(start);
+  backendContract(start);
+
+  it.each([
+    [{ isolationLevel: 'SERIALIZABLE' }, 'cannot have an isolationLevel'],
+    [{ leaseMs: 0 }, 'leaseMs'],
+    [{ store: { run: () => Promise.resolve('done' as const) } }, 'its custom store decides'],
+  ] as const)('refuses transaction: false together with %j', async (options, reason) => {
+    const { listen } = await stageOf(start);
+    await expect(listen({ idempotent: { transaction: false, ...options }, handler: () => undefined })).rejects.toThrow(reason);
+  });
 
   it('requires a producer group for a transactional send, as the application does', async () => {
     await start({ defaults: '0.6' });

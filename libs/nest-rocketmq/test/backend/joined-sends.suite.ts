@@ -1,64 +1,32 @@
-import type { INestApplicationContext } from '@nestjs/common';
 import { AsyncLocalStorage } from 'node:async_hooks';
 import { lastValueFrom } from 'rxjs';
 import {
   JoinRefusedError,
   jsonCodec,
   RocketMQClient,
-  RocketMQDatabase,
   RocketMQListenerRegistry,
   RocketMQRecord,
-  RocketMQTemplate,
   TransactionEndedError,
   type Codec,
-  type RocketMQConnectionOptions,
   type SendInterceptor,
-} from '../src/index.js';
-import type { RocketMQTesting } from '../testing/index.js';
-
-interface Stage {
-  readonly app: INestApplicationContext;
-  readonly testing: RocketMQTesting;
-  readonly topic: string;
-  readonly nextTopic: string;
-  readonly warnings: readonly string[];
-}
+} from '../../src/index.js';
+import { signal } from '../listening.js';
+import type { StartStage } from './stage.js';
 
 const refusal = new Error('out of stock');
 const ordered = { shardingKey: 'account' };
-
-function signal() {
-  let fire: () => void = () => undefined;
-  const fired = new Promise<void>((resolve) => (fire = resolve));
-  return { fire, fired };
-}
 
 const codecAfter = (event: Promise<unknown>): Codec => ({
   ...jsonCodec,
   encode: (payload) => event.then(() => jsonCodec.encode(payload)),
 });
 
-/** What sends do inside a transaction, both on a real database and on the stand-in. */
-export function joinedSendsContract(open: (options: RocketMQConnectionOptions) => Promise<Stage>): void {
-  async function start(options: RocketMQConnectionOptions = {}) {
-    const stage = await open({ defaults: '0.6', ...options });
-    const { app, testing, topic } = stage;
-    const messages = () => testing.drain({ timeoutMs: 60_000 }).then(() => testing.published<number>(topic));
-    const published = async () => (await messages()).map(({ payload }) => payload);
-    return {
-      ...stage,
-      messages,
-      published,
-      database: app.get<RocketMQDatabase<unknown>>(RocketMQDatabase),
-      template: app.get(RocketMQTemplate),
-    };
-  }
-
+export function joinedSendsContract(start: StartStage): void {
   it('publishes every kind of send only after a commit, in the order of the calls, even if none is awaited', async () => {
     const { database, template, testing, topic, published } = await start();
     const client = new RocketMQClient({ namesrvAddr: testing.namesrvAddr });
     const sendAll = () => {
-      const last = signal();
+      const last = signal<unknown>();
       void template.send(topic, 1, { ...ordered, codec: codecAfter(last.fired) });
       client.emit(topic, new RocketMQRecord(2, ordered));
       void template.sendBatch(topic, [3, 4], ordered);
@@ -166,6 +134,7 @@ export function joinedSendsContract(open: (options: RocketMQConnectionOptions) =
       transactional,
     ];
     for (const send of refused) await expect(database.transaction(send)).rejects.toThrow(JoinRefusedError);
+    await expect(database.transaction(transactional)).rejects.toThrow(/transaction: false.*repeats the writes/);
     await expect(database.transaction(() => Promise.resolve(stranger.emit(topic, 1)))).rejects.toThrow('another cluster or namespace');
     await expect(database.transaction(() => template.send(topic, 1, { signal: AbortSignal.abort() }))).rejects.toThrow('aborted');
     await expect(database.transaction(() => template.send(topic, 1, { messageId: 'x' }))).rejects.toThrow('hexadecimal');
