@@ -122,6 +122,22 @@ const readingRoutes = [
   [{ route: 'DELETE topic', input: orders, headers: {} }, 403],
 ];
 
+const blocking = { group: '$blockedGroup', messageId: '$blockingId', offsetMessageId: '$blockingOffsetId' };
+const failedRow = { ...orders, ids: ['$outboxId'] };
+
+const repairs = [
+  json('problems -g $blockedGroup'),
+  json('story $messageId'),
+  json('story missing', 3),
+  http('GET story', { idOrKey: '$messageId' }),
+  http('GET group', { group: '$blockedGroup' }),
+  http('POST group/unblock', blocking),
+  http('POST group/unblock', { ...blocking, ...billing }, 404),
+  http('GET outbox'),
+  http('POST outbox/retry', failedRow),
+  http('POST outbox/discard', failedRow),
+];
+
 const changingRoutes = [
   change('PUT setting', { address: '$master', name: 'brokerPermission', value: '6' }),
   change('POST topic', { topic: 'by-route', readQueueNums: 1, writeQueueNums: 1, messageType: 'NORMAL' }),
@@ -190,10 +206,11 @@ const changingCommands = [
   'broker add $spare',
   'retireBroker -b $spare --dryRun',
   'broker remove $spare --settle 1s',
+  'broker remove broker-lost --gone',
   'wipeWritePerm -b broker-a',
   'addWritePerm -b broker-a',
   `electMaster -a $controller ${CLUSTER} -bn broker-a -b 2`,
   `cleanBrokerMetadata -a $controller ${CLUSTER} -bn broker-a -b 1 -l`,
 ].map((line) => json(line));
 
-export const calls = [...readingCommands, ...otherEnds, ...readingRoutes, ...changingRoutes, ...changingCommands];
+export const calls = [...readingCommands, ...otherEnds, ...readingRoutes, ...repairs, ...changingRoutes, ...changingCommands];

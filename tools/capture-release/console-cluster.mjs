@@ -25,6 +25,13 @@ const BROKER = {
 /** Longer than the caches of the console last. */
 const STEP_MS = 5000;
 const PRODUCER = { group: 'shop', sendMsgTimeoutMs: 60_000 };
+const FAILED_ROW = { id: '11111111-2222-4333-8444-555555555555', topic: 'orders', attributes: { keys: ['large'] }, error: 'too large' };
+/** Stands in for the outbox of an application, because only the console's answers are recorded here. */
+const OUTBOX = {
+  sendsTo: () => true,
+  list: () => Promise.resolve({ messages: [{ ...FAILED_ROW, failedAt: new Date(0) }], next: '1' }),
+  resolve: (_action, _topic, ids) => Promise.resolve(ids.length),
+};
 
 export class ConsoleCluster {
   #stops = [];
@@ -57,9 +64,9 @@ export class ConsoleCluster {
     await set.inSync([master, slave]);
     const ids = await this.#runApplication(instance.admin());
     const connection = { namesrvAddr, mqClientApiTimeoutMs: 60_000 };
-    this.console = await this.programs.startConsole({ connection, port: 0, clock: this.clock });
+    this.console = await this.programs.startConsole({ connection, port: 0, clock: this.clock, outboxes: () => [OUTBOX] });
     this.#stops.unshift(() => this.console.close());
-    this.#values = { ...ids, folder, controller, master, slave, consolePort: new URL(this.console.url).port };
+    this.#values = { ...ids, outboxId: FAILED_ROW.id, folder, controller, master, slave, consolePort: new URL(this.console.url).port };
   }
 
   async stop() {
@@ -74,6 +81,7 @@ export class ConsoleCluster {
   /** Runs a command line or calls a route. @returns the exit code or HTTP status, and the shape of the answer */
   async answerTo(call) {
     if (call.line?.includes('$spare')) this.#values.spare ??= await this.#startSpare();
+    if (call.line?.includes('$blockedGroup')) this.#values.blockedGroup ??= await this.#startBlocked();
     const fill = (text) => text.replaceAll(/\$(\w+)/g, (_, name) => this.#values[name]);
     // A line is split first, because the path of the folder may have blanks.
     return 'line' in call
@@ -127,6 +135,27 @@ export class ConsoleCluster {
     const hasSpare = (brokers) => brokers.some(({ brokerName }) => brokerName === place.brokerName);
     await this.core.testing.eventually('the second broker has registered', () => admin.cluster.brokers(), hasSpare);
     return place.brokerName;
+  }
+
+  /** An orderly consumer that keeps failing on an effect of the first order. It also starts with the first call that names it. @returns its group */
+  async #startBlocked() {
+    const { eventually } = this.core.testing;
+    const [topic, group] = ['payments', 'shipping'];
+    const instance = await this.#client();
+    const { topics, members } = instance.admin();
+    await topics.createOrUpdate({ topic, readQueueNums: 1, writeQueueNums: 1 });
+    await eventually('payments has a route', () => topics.route(topic), Boolean);
+    const producer = instance.producer(PRODUCER);
+    await producer.start();
+    const properties = { NEST_CAUSE_ID: this.#values.messageId, NEST_ROOT_ID: this.#values.messageId };
+    await producer.send({ topic, body: 'blocks', keys: 'blocks', properties }, { shardingKey: 'one' });
+    const onMessage = () => Promise.reject(new Error('refused'));
+    const options = { orderly: true, suspendCurrentQueueTimeMs: 100, consumeFromWhere: 'CONSUME_FROM_FIRST_OFFSET' };
+    await instance.pushConsumer({ group, subscriptions: new Map([[topic, '*']]), onMessage, ...options }).start();
+    const reported = async () => (await members.ofGroup(group)).items[0]?.report?.problems?.[0];
+    const problem = await eventually('shipping reports that it is blocked', reported, Boolean);
+    Object.assign(this.#values, { blockingId: problem.messageId, blockingOffsetId: problem.offsetMessageId });
+    return group;
   }
 
   async #run(server) {

@@ -3,11 +3,13 @@
 import { createPool } from 'mysql2/promise';
 import pg from 'pg';
 import { startDatabase } from '../start-database.mjs';
-import { coreOf, load } from './programs.mjs';
+import { identitiesOf, PLAN, sendCauses, startListeners } from './derived-ids.mjs';
+import { coreOf, load, loadEntry } from './programs.mjs';
 
 const CENTURY = 100 * 365 * 86_400_000;
 /** The broker refuses larger bodies for good, and longer delays for the time being. */
 const LIMITS = { maxMessageSize: 1500, timerMaxDelaySec: 1 };
+const SENT = 'rocketmq_outbox_sent';
 const TABLES = ['rocketmq_idempotency', 'rocketmq_outbox', 'rocketmq_transactions'];
 
 /** `literal` is an expression for the value of a column as SQL. */
@@ -121,31 +123,71 @@ async function insertsOf({ tables, literal }, rows) {
   return inserts;
 }
 
-async function recordOf(clone, name, url) {
+/** Starts a cluster and opens the database. `run` starts an application on both, and closes it when `work` has ended. */
+async function openBed(clone, name, url) {
   const dialect = dialects[name];
-  const nest = await load(clone, 'libs/nest-rocketmq/dist/src/index.js');
-  const { RocketMQTesting } = await load(clone, 'libs/nest-rocketmq/dist/testing/index.js');
-  const { SqlIdempotencyStore } = await load(clone, 'libs/nest-rocketmq/dist/src/idempotency/sql/index.js');
+  const nest = await loadEntry(clone, 'nest-rocketmq');
+  const { RocketMQTesting } = await loadEntry(clone, 'nest-rocketmq/testing');
   const { NestFactory } = await load(clone, 'node_modules/@nestjs/core/index.js');
-  const { eventually } = (await coreOf(clone)).testing;
-  const [pool, testing] = [dialect.open(url), await RocketMQTesting.start({ topics: ['decided', 'released'], broker: LIMITS })];
-  const rows = (text) => dialect.rows(pool, text);
-  const { namesrvAddr } = testing;
-  const run = async (relay, work, client = {}) => {
-    const database = { adapter: nest[dialect.adapter](pool), createTables: true, transactionLogTtlMs: CENTURY, relay };
-    const connection = { namesrvAddr, client, producer: { group: 'shop' } };
+  const core = await coreOf(clone);
+  const { eventually } = core.testing;
+  const topics = ['decided', 'released', 'causes', 'effects', 'waiting'];
+  const [pool, testing] = [dialect.open(url), await RocketMQTesting.start({ topics, broker: LIMITS })];
+  const adapter = () => nest[dialect.adapter](pool);
+  const run = async (relay, work, { keepSentMs, ...options } = {}) => {
+    const database = { adapter: adapter(), createTables: true, transactionLogTtlMs: CENTURY, relay, keepSentMs };
+    const connection = { namesrvAddr: testing.namesrvAddr, producer: { group: 'shop' }, ...options };
     const imports = [nest.RocketMQModule.forRoot(connection), nest.RocketMQDatabaseModule.forRoot(database)];
     const app = await NestFactory.createApplicationContext({ module: class App {}, imports }, { logger: false, abortOnError: false });
     return work({ nest, app, eventually, admin: app.get(nest.RocketMQConnection).unwrap().admin() }).finally(() => app.close());
   };
+  const rows = (text) => dialect.rows(pool, text);
+  const dump = async (tables, options) => [
+    ...nest.databaseSchema(name, {}, options),
+    ...(await insertsOf({ ...dialect, tables }, rows)),
+    ...dialect.ending,
+  ];
+  return { clone, core, testing, tables: dialect.tables, adapter, run, rows, dump, close: () => Promise.all([pool.end(), testing.stop()]) };
+}
+
+async function recordOf({ clone, testing: { namesrvAddr }, tables, adapter, run, rows, dump }) {
+  const { SqlIdempotencyStore } = await loadEntry(clone, 'nest-rocketmq/idempotency-sql');
   await run({ backoffMs: CENTURY, backoffMaxMs: CENTURY }, (scene) => fillFailures(scene, rows));
   await run(false, fillWaiting);
-  await run(false, (scene) => add(scene, 'released', 'for-staging'), { namespace: 'staging' });
-  await run(false, (scene) => fillKeys(scene, new SqlIdempotencyStore({ adapter: nest[dialect.adapter](pool) })));
+  await run(false, (scene) => add(scene, 'released', 'for-staging'), { client: { namespace: 'staging' } });
+  await run(false, (scene) => fillKeys(scene, new SqlIdempotencyStore({ adapter: adapter() })));
   const transactions = await run(false, fillLog);
-  const statements = [...nest.databaseSchema(name), ...(await insertsOf(dialect, rows)), ...dialect.ending];
-  await Promise.all([pool.end(), testing.stop()]);
-  return { statements, namesrvAddr, deliveries: DELIVERIES, reusedIds: REUSED_IDS, transactions };
+  return { statements: await dump(tables), namesrvAddr, deliveries: DELIVERIES, reusedIds: REUSED_IDS, transactions };
+}
+
+/** Sends that join a transaction outside a listener, so that their ids are not derived. */
+function fillJoined({ nest, app }) {
+  const template = app.get(nest.RocketMQTemplate);
+  return app.get(nest.RocketMQDatabase).transaction(async () => {
+    await template.send('waiting:placed', 'joined', { shardingKey: 'open' });
+    await template.send('waiting', 'joined-with-chosen-id', { messageId: '0A000001000000000000000000000004' });
+    await template.sendBatch('waiting', ['first-of-batch', 'second-of-batch']);
+  });
+}
+
+/** The tables with `defaults: '0.6'` and `keepSentMs`, and the messages that the release sends for their kept and waiting rows. */
+async function recoveryRecordOf({ core, testing, tables, run, rows, dump }) {
+  const options = { defaults: '0.6', keepSentMs: CENTURY };
+  const hasRows = (table, count) => core.testing.eventually(async () => (await rows(`SELECT id FROM ${table}`)).length === count);
+  const fill = (table, plan) => async (scene) => {
+    await startListeners(scene, plan);
+    await hasRows(table, plan.causes.length * plan.listeners.flatMap(({ sends }) => sends).length);
+  };
+  const { namesrvAddr } = testing;
+  await sendCauses(core, namesrvAddr, PLAN);
+  await run({}, fill(SENT, PLAN), options);
+  const listeners = [{ name: 'without-relay', ttlMs: CENTURY, sends: [{}, { isAdded: true }] }];
+  await run(false, fill('rocketmq_outbox', { ...PLAN, topic: 'waiting', listeners }), options);
+  await run(false, fillJoined, options);
+  const statements = await dump([...tables.filter((table) => table !== 'rocketmq_transactions'), SENT], { keepSent: true });
+  await run({}, () => hasRows('rocketmq_outbox', 0), options);
+  const sentTo = async (topic) => identitiesOf(await testing.published(topic));
+  return { statements, namesrvAddr, plan: PLAN, kept: await sentTo(PLAN.topic), waiting: await sentTo('waiting') };
 }
 
 /** @returns the text of each file to keep, by its name */
@@ -153,7 +195,16 @@ export async function databaseOf(clone) {
   const files = new Map();
   for (const name of Object.keys(dialects)) {
     const server = await startDatabase(name);
-    files.set(`${name}.json`, JSON.stringify(await recordOf(clone, name, server.url).finally(() => server.stop())));
+    let bed;
+    try {
+      bed = await openBed(clone, name, server.url);
+      files.set(`${name}.json`, JSON.stringify(await recordOf(bed)));
+      await bed.rows(`DROP TABLE ${bed.tables.join(', ')}`);
+      files.set(`${name}-recovery.json`, JSON.stringify(await recoveryRecordOf(bed)));
+    } finally {
+      await bed?.close();
+      await server.stop();
+    }
   }
   return files;
 }

@@ -2,6 +2,7 @@
 import { LOGIN, startClient } from './cluster.mjs';
 import { letterStatesOf, poppedOf } from './format-3.mjs';
 import { firstMemberOf } from './format-5.mjs';
+import { effectsOfRoot } from './format-6.mjs';
 
 /** Small files, so that the store has several of each kind. A store is opened with the sizes with which it was written. */
 export const STORE_SIZES = {
@@ -151,6 +152,7 @@ export async function observeStore(core, folder, { writtenAt, credentials, forma
     if (credentials !== undefined) found.access = await accessOf(core, opened);
     if (format >= 3) found.deadLetters = await letterStatesOf(opened.instance);
     if (format >= 4) found.recreated = await messagesOf(opened.instance, ['recreated']);
+    if (format >= 6) found.effectsOfRoot = await effectsOfRoot(core, opened.instance);
     if (hasMembers) found.firstMember = await firstMemberOf(core, opened.instance);
   } finally {
     await opened.close();

@@ -9,11 +9,12 @@ import { changeTables, fillRecreatedTopic, fillStore, fillTables, fillUsers } fr
 import { packFolder, unpackFolder } from './folder-image.mjs';
 import { fillLeases, fillLetterStates } from './format-3.mjs';
 import { connectMembers } from './format-5.mjs';
+import { fillRoots } from './format-6.mjs';
 import { observeBackup, observeImport } from './observe-backup.mjs';
 import { observeStore, STORE_SIZES } from './observe.mjs';
-import { coreOf, load, startProgram } from './programs.mjs';
+import { coreOf, loadEntry, startProgram } from './programs.mjs';
 
-const FORMAT = 5;
+const FORMAT = 6;
 const SHORT_PAUSES = { flushConsumerOffsetInterval: 100, flushDelayOffsetInterval: 100, timerFlushIntervalMs: 100 };
 export const BROKER = { listenPort: 0, managementPort: -1, ...LOGIN, ...FIRST_USER, ...STORE_SIZES, ...SHORT_PAUSES };
 /** By then a broker with these pauses has saved its offsets, and its slaves have copied its tables. */
@@ -48,6 +49,7 @@ async function startFilled(clone, core, folder) {
   await fillLeases(instance);
   await fillLetterStates(core, instance);
   await fillRecreatedTopic(instance);
+  await fillRoots(instance);
   return { nameServer, broker, instance };
 }
 
@@ -92,7 +94,7 @@ export async function backupsOf(clone) {
   await broker.end();
   await nameServer.end();
   const found = await observeBackup(core, folder, image, record);
-  const { MetadataExport } = await load(clone, 'libs/rocketmq-core/dist/src/protocol/index.js');
+  const { MetadataExport } = await loadEntry(clone, 'rocketmq-core/protocol');
   const imported = await observeImport(core, folder, MetadataExport.decode(exported), record);
   rmSync(folder, { recursive: true });
   return new Map([

@@ -6,7 +6,7 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { load } from './programs.mjs';
+import { loadEntry } from './programs.mjs';
 
 const CENTURY = 100 * 365 * 86_400_000;
 
@@ -104,16 +104,15 @@ async function redisKeysOf({ RedisIdempotencyStore }) {
 
 /** @returns the text of each file to keep, by its name */
 export async function tablesOf(clone) {
-  const entry = (path) => load(clone, `libs/nest-rocketmq/dist/src/${path}/index.js`);
   const pool = await poolOf(new PGlite());
-  const outbox = await fillOutbox(await entry('.'), await entry('outbox/postgres'), pool);
-  const sql = await entry('idempotency/sql');
+  const outbox = await fillOutbox(await loadEntry(clone, 'nest-rocketmq'), await loadEntry(clone, 'nest-rocketmq/outbox-postgres'), pool);
+  const sql = await loadEntry(clone, 'nest-rocketmq/idempotency-sql');
   const sequence = `SELECT setval('rocketmq_outbox_position_seq', (SELECT max(position) FROM rocketmq_outbox));\n`;
   return new Map([
     ['outbox.sql', `${outbox}\n${await insertsOf(pool, 'rocketmq_outbox')}${sequence}`],
     ['idempotency.sql', await sqlKeysOf(sql, pool)],
     // A table that was created before 0.5.0 lacks the column, so its fingerprints have rows of their own.
     ['idempotency-old-table.sql', await sqlKeysOf(sql, pool, ['ALTER TABLE rocketmq_idempotency DROP COLUMN fingerprint'])],
-    ['redis.json', JSON.stringify(await redisKeysOf(await entry('idempotency/redis')))],
+    ['redis.json', JSON.stringify(await redisKeysOf(await loadEntry(clone, 'nest-rocketmq/idempotency-redis')))],
   ]);
 }

@@ -3,13 +3,15 @@ import 'reflect-metadata';
 import { Logger } from '@nestjs/common';
 import { createPool } from 'mysql2/promise';
 import pg from 'pg';
+import * as clientEntry from 'rocketmq-core/client';
 import type { OutgoingMessage, ReceivedMessage } from 'rocketmq-core/client';
 import { eventually } from 'rocketmq-core/testing';
+import { identitiesOf, sendCauses, startListeners, type Plan } from '../../../../tools/capture-release/derived-ids.mjs';
 import { isSince, releasedJson, releasesSince } from '../../../../tools/capture-release/releases.mjs';
 import { MySql } from '../../../rocketmq-core/test/kit/mysql.js';
 import { Postgres } from '../../../rocketmq-core/test/kit/postgres.js';
 import { SqlIdempotencyStore } from '../../src/sql/second-database/index.js';
-import { RocketMQConnection } from '../../src/index.js';
+import * as nest from '../../src/index.js';
 import { transactionLogToken } from '../../src/rocketmq.tokens.js';
 import type { LoggedSends } from '../../src/transactional-messages/logged-sends.js';
 import { RocketMQTesting } from '../../testing/index.js';
@@ -46,6 +48,17 @@ interface DatabaseRecord {
   readonly reusedIds?: readonly ReusedId[];
   readonly deliveries: readonly Delivery[];
   readonly transactions: Readonly<Record<'commit' | 'rollback', string>>;
+}
+
+/** Written with `defaults: '0.6'` and `keepSentMs`. Recorded since format 6. */
+interface RecoveryRecord {
+  readonly statements: readonly string[];
+  readonly namesrvAddr: string;
+  readonly plan: Plan;
+  /** What the listeners of the plan have sent. */
+  readonly kept: readonly string[];
+  /** What the relay of the release sends for the rows in the outbox. */
+  readonly waiting: readonly string[];
 }
 
 const servers = { postgres: () => Postgres.start(), mysql: () => MySql.start() };
@@ -122,7 +135,7 @@ describe.each(cases)('the $dialect tables of $release', ({ release, dialect }) =
   it.each(record.deliveries)('skips a copy of the message of $group unless its key has expired', async (delivery) => {
     const { group, payload, messageId, isKeyed, scope, ttlMs } = delivery;
     await testing.createTopic(group, 1);
-    const producer = await service.app.get(RocketMQConnection).producer();
+    const producer = await service.app.get(nest.RocketMQConnection).producer();
     await producer.send({ topic: group, body: JSON.stringify(payload) }, { messageId });
     await producer.send({ topic: group, body: JSON.stringify('new') });
     const handled: unknown[] = [];
@@ -135,7 +148,7 @@ describe.each(cases)('the $dialect tables of $release', ({ release, dialect }) =
   for (const { group, messageId, fields, payloads, hasOwnStore } of record.reusedIds ?? [])
     it(`tells the copies of the messages of ${group} from a new message with their id`, async () => {
       await testing.createTopic(group, 1);
-      const producer = await service.app.get(RocketMQConnection).producer();
+      const producer = await service.app.get(nest.RocketMQConnection).producer();
       for (const payload of [...payloads, 'new'])
         await producer.send({ topic: group, body: JSON.stringify(payload), ...fields }, { messageId });
       const handled: unknown[] = [];
@@ -167,4 +180,66 @@ describe.each(cases)('the $dialect tables of $release', ({ release, dialect }) =
       await eventually(async () => !(await rowsLeft()).includes(name)).finally(() => staging.app.close());
       expect(await testing.published('staging%released')).toMatchObject([{ payload: { name } }]);
     });
+});
+
+const COLUMNS = 'position, id, topic, ordering_key, attributes, body';
+/** The statements of docs/nest/recovery.md, without their conditions. */
+const COPY_BACK = {
+  postgres: `INSERT INTO rocketmq_outbox (${COLUMNS}) SELECT ${COLUMNS} FROM rocketmq_outbox_sent`,
+  mysql: `INSERT INTO rocketmq_outbox (${COLUMNS}, ordering_hash, added_at) SELECT ${COLUMNS}, ordering_hash, UTC_TIMESTAMP() FROM rocketmq_outbox_sent`,
+};
+const recoveries = cases.filter(({ release }) => isSince(release, '0.6.0'));
+
+describe.each(recoveries)('a recovery with the $dialect tables of $release', ({ release, dialect }) => {
+  const { statements, namesrvAddr, plan, kept, waiting } = releasedJson<RecoveryRecord>(release, 'database', `${dialect}-recovery.json`);
+  const duplicates: nest.DuplicateReport[] = [];
+  let library: Library;
+  let testing: RocketMQTesting;
+  let service: Service;
+
+  async function sentBy(action: () => Promise<void>): Promise<string[]> {
+    const earlier = await testing.published(plan.topic);
+    await action();
+    await testing.drain();
+    await service.outboxSent();
+    return identitiesOf((await testing.published(plan.topic)).slice(earlier.length));
+  }
+
+  beforeAll(async () => {
+    testing = await RocketMQTesting.start();
+    for (const topic of ['causes', 'waiting', plan.topic]) await testing.createTopic(topic, 1);
+    await sendCauses({ client: clientEntry }, testing.namesrvAddr, plan);
+    library = driver(dialect, await createDatabase(dialect, `recovery_${release.replaceAll('.', '_')}`));
+    await execute(library, ...statements);
+    service = await Service.start(testing, library, {
+      keepSentMs: 3_600_000,
+      relay: { namesrvAliases: namesrvAddr },
+      rocketmq: { defaults: '0.6', observers: [{ duplicateSkipped: (report) => void duplicates.push(report) }] },
+    });
+    await service.outboxSent();
+  });
+  afterAll(async () => {
+    await service.app.close();
+    await Promise.all([testing.stop(), library.close()]);
+  });
+
+  it('sends the joined and repeatable rows as the release does, and keeps them beside the earlier messages', async () => {
+    expect(identitiesOf(await testing.published('waiting'))).toEqual(waiting);
+    expect(await select(library, 'SELECT id FROM rocketmq_outbox_sent')).toHaveLength(kept.length + waiting.length);
+  });
+
+  it('sends the kept messages with their ids when they are copied back into the outbox', async () => {
+    expect(await sentBy(() => execute(library, COPY_BACK[dialect]))).toEqual(kept);
+  });
+
+  it('skips the messages that the release has handled, and finds no difference in them', async () => {
+    // The business keys of the record expire a week after the capture.
+    const listeners = plan.listeners.filter(({ isKeyed }) => isKeyed !== true);
+    expect(await sentBy(() => startListeners({ nest, app: service.app }, { ...plan, listeners }))).toEqual([]);
+    expect(new Set(duplicates.map(({ differs }) => differs))).toEqual(new Set([false]));
+  });
+
+  it('derives the ids of the release when a new revision handles the messages again', async () => {
+    expect(await sentBy(() => startListeners({ nest, app: service.app }, plan, 1))).toEqual(kept);
+  });
 });

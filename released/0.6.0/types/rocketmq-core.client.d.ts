@@ -8,6 +8,7 @@ export {
   AllocateFunction,
   AllocateStrategy,
   AllocationInput,
+  ApplicationProblem,
   BackupAdmin,
   BackupSource,
   BatchItemResult,
@@ -233,4 +234,5 @@ export {
   topicKind,
   topicProblem,
   versionName,
+  withoutPasswords,
 } from './declarations.js';

@@ -55,6 +55,14 @@ export interface AccessRule {
   readonly mayNameNone: boolean;
   readonly mayNamePopRetry?: boolean;
 }
+export interface Access_2 extends Statement {
+  readonly text: string;
+  readonly values: readonly unknown[];
+  readonly isPlainRead: boolean;
+  readonly member: Member;
+  readonly frame: Frame_2 | undefined;
+  readonly own: InnerTransaction | undefined;
+}
 export declare const Ack: Outcome;
 export declare const AckLiteMessage: CheckedCommand<{}, {}>;
 export declare const AckMessage: CheckedCommand<
@@ -286,6 +294,7 @@ export interface AdmissionLimits {
   readonly timeoutMs?: number | undefined;
   readonly signal?: AbortSignal | undefined;
 }
+export type Admit = () => void;
 export type AllocateFunction = (input: AllocationInput) => readonly MessageQueue[];
 export type AllocateStrategy = 'AVG' | 'AVG_BY_CIRCLE' | 'CONSISTENT_HASH' | AllocateFunction;
 export interface AllocationInput {
@@ -363,6 +372,16 @@ export type AppendRefusal =
       readonly reason: string;
     };
 export type Application = Pick<INestApplicationContext, 'get'>;
+export interface ApplicationProblem {
+  readonly kind: string;
+  readonly text: string;
+  readonly group?: string;
+  readonly messageId?: string;
+  readonly key?: string;
+  readonly reason?: string;
+  readonly brokerName?: string;
+  readonly offsetMessageId?: string;
+}
 export interface ArrivalListener {
   arrived(message: {
     readonly topic: string;
@@ -550,7 +569,9 @@ export declare class BackgroundQueue {
   run<T>(work: () => Promise<T>): Promise<T>;
   startNext(): void;
 }
-export type BacklogRow = Record<'waiting' | 'held' | 'failed' | 'stuck' | 'abandoned' | 'age_ms', unknown>;
+export type BacklogRow = Record<'waiting' | 'held' | 'failed' | 'stuck' | 'abandoned' | 'age_ms', unknown> & {
+  readonly abandoned_for: string | Uint8Array | null;
+};
 export declare class BackupAdmin {
   protected constructor();
   source(address: string): BackupSource;
@@ -671,6 +692,7 @@ export type BatchItem_2<P extends Properties = string> = Pick<RecordOf<P>, 'body
 export interface BatchLease extends Omit<OutboxLease, 'release'> {
   due(limit: number, scope?: OutboxScope): Promise<readonly OutboxMessage[]>;
   hold?(id: string, forMs: number, error?: string): Promise<void>;
+  firstHeldAt?(scope: OutboxScope): Promise<number>;
 }
 export type BatchListener = (messages: readonly ReceivedMessage[], context: ConsumeContext) => BatchResult | Promise<BatchResult>;
 export interface BatchOptions {
@@ -680,6 +702,7 @@ export interface BatchOptions {
 export type BatchResult = ListenerResult | readonly ConsumeResult_2[] | PartlyConsumed;
 export interface BatchStore {
   onAppend: (() => void) | undefined;
+  onCommit?: (() => void) | undefined;
   withLease<T>(work: (lease: BatchLease) => Promise<T>): Promise<T | undefined>;
 }
 export type Batched<Options> = Options & Required<Pick<TopicListenerOptions, 'batch'>>;
@@ -1259,6 +1282,10 @@ export declare class CallRefused extends OperationFailed {
   readonly address: string;
   constructor(request: string, address: string, answer: Refusal);
 }
+export interface Caller {
+  readonly isListener?: boolean;
+  readonly share?: ListenerShare_2 | undefined;
+}
 export declare class CatalogAdmin {
   protected constructor();
   topics(limits?: AdminCallLimits): Promise<ClusterResult<TopicSummary>>;
@@ -1597,6 +1624,7 @@ export interface ClientOptions {
   readonly pollNameServerIntervalMs?: number;
   readonly heartbeatBrokerIntervalMs?: number;
   readonly mqClientApiTimeoutMs?: number;
+  readonly defaults?: '0.6' | undefined;
   readonly vipChannelEnabled?: boolean;
   readonly tls?: boolean | TlsOptions | undefined;
   readonly files?: FileSystem;
@@ -1609,6 +1637,7 @@ export interface Clock {
   monotonic(): number;
   after(delayMs: number, callback: () => void, kind?: 'timeout'): Timer;
   nextTurn(callback: () => void): void;
+  readonly timeline?: Timeline | undefined;
 }
 export type Clock_2 = NonNullable<NonNullable<RocketMQConnectionOptions['client']>['clock']>;
 export declare const CloneGroupOffset: CheckedCommand<
@@ -1923,7 +1952,7 @@ export declare class ConnectionWaits {
   constructor(clock: Clock, timeoutMs: number);
   get isPoolSlow(): boolean;
   get problem(): string | undefined;
-  begin(slots: TransactionSlots, isListener: boolean, onFailure: (error: Error) => void, sinceMs?: number): ConnectionWait;
+  begin(slots: TransactionSlots, { isListener, share }: Caller, onFailure: (error: Error) => void, sinceMs?: number): ConnectionWait;
   recordFailure(cause: unknown): void;
   abortListeners(): void;
 }
@@ -3092,6 +3121,15 @@ export interface DefaultedField<T> extends BodyField<T> {
   readonly always: true;
   readonly fallback: T;
 }
+export declare class DeferredEffects {
+  hooksDone: Promise<void> | undefined;
+  protected constructor();
+  onEnd(listener: EndHook, isIndependent: boolean): void;
+  afterCommit(work: () => unknown): Promise<void>;
+  afterCompletion(hook: EndHook): Promise<void>;
+  repeatable(write: () => Promise<unknown>): Promise<unknown>;
+  run(): void;
+}
 export declare const DelayOffsetSerializeWrapper: Body<
   Fielded<{
     readonly dataVersion: BodyField<
@@ -3300,11 +3338,13 @@ export interface DeliveryLogFields {
 export interface DeliveryObserver {
   around?<T>(context: RocketMQContext, run: () => Promise<T>): Promise<T>;
   ended?(report: DeliveryReport): void;
+  duplicateSkipped?(report: DuplicateReport): void;
 }
 export interface DeliveryReport {
   readonly context: RocketMQContext;
   readonly index: number;
   readonly end: DeliveryEnd;
+  readonly requestEnd?: RequestEnd | undefined;
   readonly fate: Fate;
   readonly error: Error | undefined;
   readonly durationMs: number;
@@ -3341,6 +3381,7 @@ export interface Dialect {
   keys(table: string): KeySql;
   log(table: string): LogSql;
   outbox(table: string): OutboxSql;
+  sent(outboxTable: string): SentSql;
   readonly connectionId: string;
   checkServer?(query: Query): Promise<void>;
   checkTable(query: Query, table: string, rights: readonly Right[]): Promise<void>;
@@ -3402,6 +3443,19 @@ export interface DroppedMessage {
 export interface DueRow extends StoredRow {
   readonly size: number | bigint;
   readonly body: Uint8Array | null;
+}
+export interface DuplicateReport {
+  readonly context: RocketMQContext;
+  readonly differs: boolean;
+}
+export interface EffectsParts {
+  readonly owner: HookParts & {
+    readonly scope: TransactionScope;
+  };
+  readonly state: TransactionState_2;
+  readonly savepoints: Savepoints;
+  readonly root: Participant;
+  readonly leave: (work: () => Promise<void>) => Promise<void>;
 }
 export declare const ElectMasterResponseBody: Body<
   Fielded<{
@@ -3473,6 +3527,7 @@ export declare const EndBackup: CheckedCommand<
   },
   {}
 >;
+export type EndHook = (isCommitted: boolean) => unknown;
 export declare const EndTransaction: CheckedCommand<
   {
     readonly ns: {
@@ -3640,7 +3695,6 @@ export interface Extent {
   readonly physicalOffset: number;
   readonly size: number;
 }
-export declare const FAILURES: readonly ['fails-before-send', 'fails-after-send', 'fails-at-end'];
 export declare const FIRST_RETRY_LEVEL = 3;
 export declare const FROM_GRPC_CLIENT = 'fromGrpcClient';
 export interface FailedDelivery {
@@ -3701,8 +3755,7 @@ export interface FailoverLoopParts {
   readonly clock: Clock;
   readonly logger: Logger;
 }
-export type Failure = (typeof FAILURES)[number];
-export type Failure_2 =
+export type Failure =
   | Retry_2
   | {
       readonly kind: 'dead-letter';
@@ -3811,6 +3864,7 @@ export interface FileSystem {
     readonly free: number;
   };
 }
+export type FindKeyMoves = (changes: readonly QueueChange[], limits: AdminCallLimits) => Promise<readonly KeyMove[]>;
 export declare class FirstQueues {
   note(topic: string, queues: readonly MessageQueue[], atMs: number): void;
   forget(topic: string): void;
@@ -3849,9 +3903,14 @@ export declare class FrameSplitter {
 export interface Frame_2<Transaction = unknown> {
   readonly transaction?: Transaction;
   readonly parent?: Frame_2<Transaction> | undefined;
-  readonly joined?: JoinedTransaction | undefined;
+  readonly inner?: InnerTransaction | undefined;
   readonly isSavepoint?: boolean;
   readonly isSuspended?: boolean;
+  readonly isHook?: boolean;
+  readonly redo?: () => void;
+  readonly onWrite?: (text: string, recorder: object) => void;
+  readonly isAdopted?: boolean;
+  readonly adoptedSends?: Promise<unknown>[];
 }
 export interface FrequentEntry extends LogEntry {
   readonly kind: string;
@@ -5040,6 +5099,7 @@ export declare class GroupRunner {
   };
   outageOf(endpoint: ListenerEndpoint): ListenerOutage | undefined;
   get conflictingMember(): string | undefined;
+  get failingMessages(): readonly ApplicationProblem[];
   problemOf({ settings }: ListenerEndpoint): ListenerProblem | undefined;
   ownLag(topic: string): Promise<number>;
   get topics(): readonly string[];
@@ -5077,15 +5137,19 @@ export type GrpcSettings = SettingsOf<typeof grpcSettings>;
 export type Guard = CanActivate | Type<CanActivate>;
 export interface GuardedTransaction {
   readonly root: Participant;
+  readonly savepoints: SavepointDriver;
+  readonly hasSavepoints: boolean;
   readonly hasWritten: boolean;
   disconnect(): void;
   joinedView(): unknown;
   route<T>(joined: () => T, alone: () => T): T | Promise<Awaited<T>>;
   join<T>(work: () => PromiseLike<T>, isolationLevel?: IsolationLevel): Promise<T>;
+  joinOnView<T>(work: (view: unknown) => PromiseLike<T>, isolationLevel?: IsolationLevel): Promise<T>;
+  enclose<T>(work: () => PromiseLike<T>, isolationLevel?: IsolationLevel): Promise<T>;
   nest<T>(work: () => PromiseLike<T>, isolationLevel?: IsolationLevel): Promise<T>;
   runRollbackHook<T>(hook: () => T): T;
   outside<T>(work: () => T): T;
-  onEnd(listener: (isCommitted: boolean) => unknown): void;
+  onEnd(listener: (isCommitted: boolean) => unknown, isIndependent?: boolean): void;
 }
 export declare const HANDOVER_REMARK = 'the master is handing over to another replica';
 export declare const HARuntimeInfo: Body<
@@ -5241,6 +5305,11 @@ export interface Hold {
   readonly attributes: string;
   readonly error: string | undefined;
 }
+export interface HookParts {
+  readonly clock: Clock;
+  readonly waitMaxMs: number;
+  onError(text: string, error: unknown): void;
+}
 export interface HostAddress {
   readonly ip: Buffer;
   readonly port: number;
@@ -5273,6 +5342,8 @@ export interface IdempotentOptions {
   readonly store?: IdempotencyStore | Type<IdempotencyStore> | string | symbol;
   readonly key?: (payload: never, context: RocketMQContext) => string | number | null | undefined;
   readonly scope?: string;
+  readonly keyGroup?: string;
+  readonly revision?: number;
   readonly outageTimeoutMs?: number;
   readonly ttlMs?: number;
   readonly leaseMs?: number;
@@ -5285,6 +5356,7 @@ export interface Identity {
 export interface ImportOptions extends MetadataOptions {
   readonly overwrite?: boolean | undefined;
   readonly forceOffsets?: boolean | undefined;
+  readonly moveKeys?: boolean | undefined;
   readonly dryRun?: boolean | undefined;
 }
 export interface ImportedItem {
@@ -5301,7 +5373,11 @@ export interface IncomingAbout {
   readonly properties: ReadonlyMap<string, string>;
 }
 export type IndexQuery = HeaderOf<(typeof QueryMessage)['request']>;
-export type IndexType = 'unique' | 'key' | 'tag';
+export type IndexType = 'unique' | 'key' | 'tag' | 'root';
+export interface Indexed {
+  readonly records: readonly MessageExt[];
+  readonly completeSince: number;
+}
 export declare class InheritedLocks {
   readonly locks: QueueLocks;
   learn(masterEpoch: number, hasMaster: boolean): void;
@@ -5316,6 +5392,51 @@ export declare const InjectRocketMQDeadLetters: (connection?: string) => Paramet
 export declare const InjectRocketMQRegistry: (connection?: string) => ParameterDecorator & PropertyDecorator;
 export declare const InjectRocketMQServer: (connection?: string) => ParameterDecorator & PropertyDecorator;
 export declare const InjectRocketMQTemplate: (connection?: string) => ParameterDecorator & PropertyDecorator;
+export type InnerKind = 'ambient' | 'callback' | 'manual';
+export declare class InnerTransaction {
+  readonly kind: InnerKind;
+  readonly parent: InnerTransaction | undefined;
+  status: 'announced' | 'open' | 'committed' | 'rolled back';
+  begunAt: number;
+  startedAt: number | undefined;
+  savepoint: string | undefined;
+  writesBefore: number;
+  isStrict: boolean;
+  hasLock: boolean;
+  hasFailedStatement: boolean;
+  hasUnprotectedWrite: boolean;
+  hasForeignWrite: boolean;
+  hasAmbiguousEffect: boolean;
+  isDirty: boolean;
+  hasOldSnapshot: boolean;
+  waiting: number;
+  readonly tables: Set<string>;
+  readonly inserted: Set<string>;
+  readonly updated: Set<string>;
+  isOvertaken: boolean;
+  readonly settings: Map<string, string | null>;
+  hasSettings: boolean;
+  unhold: (() => void) | undefined;
+  protected constructor();
+  get isUndone(): boolean;
+}
+export declare class InnerTransactions {
+  readonly savepoints: Savepoints;
+  readonly holders: InnerTransaction[];
+  writes: number;
+  openCount: number;
+  protected constructor();
+  begin({ member, frame }: Access_2): void;
+  holdBack(access: Access_2, isIdle: boolean): boolean;
+  issuerOf({ member, frame, own }: Access_2): Issuer;
+  start(access: Access_2): Promise<void> | undefined;
+  observe(access: Access_2): void;
+  recordFailure(access: Access_2): void;
+  recordWrite(access: Access_2): void;
+  commit(access: Access_2): Promise<void>;
+  rollBack(access: Access_2): Promise<void>;
+  abandon(access: Access_2): Promise<void>;
+}
 export interface Inode {
   current: FileContent;
   durable: FileContent;
@@ -5514,11 +5635,13 @@ export declare class IsolatedCalls {
   runLast<T>(prepare: () => Promise<void>, call: () => Promise<T>): Promise<T>;
 }
 export type IsolationLevel = 'READ UNCOMMITTED' | 'READ COMMITTED' | 'REPEATABLE READ' | 'SERIALIZABLE';
-export interface JoinedTransaction {
-  readonly parent: JoinedTransaction | undefined;
-  readonly hasCallback: boolean;
-  readonly begunAt: number;
-  lockedAt: number | undefined;
+export interface Issuer {
+  readonly frame: Frame_2 | undefined;
+  readonly joined: InnerTransaction | undefined;
+  readonly isRoot: boolean;
+}
+export declare class JoinRefusedError extends Error {
+  readonly name = 'JoinRefusedError';
 }
 export type JsonKey = string | number | bigint | JsonObject;
 export interface JsonLimits {
@@ -5574,6 +5697,11 @@ export interface KeyEntry {
   readonly ttlMs: number;
   readonly fingerprint?: string;
 }
+export interface KeyMove {
+  readonly topic: string;
+  readonly warning: string;
+  readonly breaksOrder: boolean;
+}
 export interface KeyQuery extends AdminCallLimits, StorePeriod {
   readonly limit?: number | undefined;
 }
@@ -5581,6 +5709,7 @@ export interface KeyQueryResult {
   readonly records: readonly Buffer[];
   readonly indexLastUpdateTimestamp: number;
   readonly indexLastUpdatePhysicalOffset: number;
+  readonly completeSince?: number | undefined;
 }
 export interface KeyQuery_2 {
   readonly topic: string;
@@ -5862,6 +5991,16 @@ export interface ListenerShare {
   readonly hungAfterMs?: number;
   readonly consumeMessageBatchMaxSize?: number;
   readonly consumeMessageBatchWaitMs?: number;
+}
+export declare class ListenerShare_2 {
+  open: number;
+  pausing: number;
+  lastAdmission: number;
+  needsSerializable: boolean | undefined;
+  probe: 'running' | 'over' | undefined;
+  get isFull(): boolean;
+  recordCommit(hasRun: boolean): void;
+  recordConflict(slotCount: number): number;
 }
 export interface ListenerShares {
   readonly all: readonly ListenerShare[];
@@ -6362,6 +6501,7 @@ export interface LoopOptions {
   readonly periodMs: number;
   readonly initialDelayMs?: number;
   readonly run: () => void | Promise<void>;
+  readonly nextWork?: () => NextWork;
 }
 export declare class LoopbackGuard implements CanActivate {
   canActivate(context: ExecutionContext): boolean;
@@ -6378,13 +6518,19 @@ export declare class ManagedTransaction<Tx> implements GuardedTransaction {
   client: Tx;
   readonly owner: TransactionOwner<Tx>;
   readonly root: Participant;
+  readonly hasSavepoints: boolean;
   lateClaimError: (() => Error) | undefined;
   readonly commitSteps: CommitSteps;
+  readonly effects: DeferredEffects;
+  readonly postponed: PostponedWrites | undefined;
   protected constructor();
   get isGuarded(): boolean;
   get hasWritten(): boolean;
+  get savepoints(): SavepointDriver;
+  get hasClaim(): boolean;
   get hasEnded(): boolean;
   get status(): Phase;
+  get failure(): unknown;
   readonly query: Query;
   run<T>(work: (transaction: this) => PromiseLike<T>): Promise<T>;
   close(failure?: { readonly error: unknown }): unknown;
@@ -6397,11 +6543,13 @@ export declare class ManagedTransaction<Tx> implements GuardedTransaction {
   joinedView(): unknown;
   route<T>(joined: () => T, alone: () => T): T | Promise<Awaited<T>>;
   join<T>(work: () => PromiseLike<T>, isolationLevel?: IsolationLevel): Promise<T>;
+  joinOnView<T>(work: (view: unknown) => PromiseLike<T>, isolationLevel?: IsolationLevel): Promise<T>;
+  enclose<T>(work: () => PromiseLike<T>, isolationLevel?: IsolationLevel, kind?: InnerKind): Promise<T>;
   nest<T>(work: () => PromiseLike<T>, isolationLevel?: IsolationLevel): Promise<T>;
   runRollbackHook<T>(hook: () => T): T;
   outside<T>(work: () => T): T;
   keepOpen<T>(write: Promise<T>): Promise<T>;
-  onEnd(listener: (isCommitted: boolean) => unknown): void;
+  onEnd(listener: (isCommitted: boolean) => unknown, isIndependent?: boolean): void;
 }
 export interface Management {
   readonly url: string;
@@ -6466,6 +6614,14 @@ export interface Measured {
   readonly connection: RocketMQConnection;
   readonly registry: RocketMQListenerRegistry;
 }
+export interface Member {
+  readonly isRoot: boolean;
+  inner?: InnerTransaction | undefined;
+  isStrict?: boolean;
+  hasCommitted?: boolean;
+  hasInserted?: boolean;
+  tail?: Promise<unknown> | undefined;
+}
 export declare class MemberAdmin {
   protected constructor();
   ofGroup(
@@ -6485,6 +6641,7 @@ export interface MemberReport {
   readonly poppedTopics?: readonly string[];
   readonly failedTopics?: readonly string[];
   readonly lastFailure?: LastFailure;
+  readonly problems?: readonly ApplicationProblem[];
   readonly isOrderly: boolean;
 }
 export interface MemberSubscription {
@@ -6598,6 +6755,15 @@ export declare class MessageAdmin {
   protected constructor();
   browse(topic: string, options?: BrowseOptions): Promise<MessagePage<ReceivedMessage>>;
   byKey(topic: string, key: string, options?: KeyQuery): Promise<ClusterResult<ReceivedMessage>>;
+  byRoot(
+    topic: string,
+    rootId: string,
+    limits?: AdminCallLimits,
+  ): Promise<
+    ClusterResult<ReceivedMessage> & {
+      readonly completeSince: number;
+    }
+  >;
   byId(
     id: string,
     {
@@ -6690,6 +6856,8 @@ export interface MessageOptions extends DelayOptions {
   readonly selector?: SendOptions['selector'];
   readonly priority?: number;
   readonly messageId?: string;
+  readonly cause?: unknown;
+  readonly part?: string | number;
   readonly codec?: Codec;
   readonly timeoutMs?: number;
   readonly signal?: AbortSignal;
@@ -7127,6 +7295,7 @@ export type NextDelivery =
   | {
       readonly kind: 'dropped';
     };
+export type NextWork = number | 'busy';
 export declare class NoReply extends OperationFailed {
   readonly name = 'NoReply';
   readonly [kind] = 'no-reply';
@@ -7467,6 +7636,9 @@ export interface OpenTransaction {
 export interface Opening extends DatabaseTransactionOptions {
   readonly opener: Frame_2<never>;
   readonly isApplication: boolean;
+  readonly isListener?: boolean | undefined;
+  readonly isSuspended: boolean;
+  readonly onStrictCode?: (() => void) | undefined;
   readonly timeoutMs: number;
   readonly timeoutError: () => Error;
   readonly onAbandoned: (error: unknown) => void;
@@ -7540,6 +7712,8 @@ export interface OutboxAttributes {
   readonly tags?: string;
   readonly keys?: readonly string[];
   readonly properties?: Readonly<Record<string, string>>;
+  readonly messageId?: string;
+  readonly repeatableId?: string;
   readonly flag?: number;
   readonly priority?: number;
   readonly delayTimeLevel?: number;
@@ -7568,7 +7742,7 @@ export interface OutboxMessage {
 }
 export type OutboxOptions = Pick<
   MessageOptions,
-  'keys' | 'tag' | 'properties' | 'flag' | 'shardingKey' | 'codec' | 'delayLevel' | 'delayMs' | 'deliverAt' | 'priority'
+  'keys' | 'tag' | 'properties' | 'flag' | 'shardingKey' | 'codec' | 'delayLevel' | 'delayMs' | 'deliverAt' | 'priority' | 'cause' | 'part'
 >;
 export declare class OutboxRelay {
   constructor(
@@ -7589,15 +7763,17 @@ export interface OutboxRow<Text = string> {
 }
 export interface OutboxScope {
   readonly destinations: readonly string[] | undefined;
+  readonly orderedNamespace?: string | undefined;
   readonly nowMs: number;
 }
 export interface OutboxSql extends TableSql {
   backlog(query: Query, scope: RowScope): Promise<BacklogRow | undefined>;
   lockKeys(query: Query, keys: readonly string[]): Promise<void>;
   insert(query: Query, rows: readonly OutboxRow[], unordered?: Unordered): Promise<void>;
-  moveToEnd(query: Query, keys: readonly string[], marks: readonly string[]): Promise<void>;
+  moveToEnd(query: Query, keys: readonly string[], marks: readonly string[], turnsById: Readonly<Record<string, number>>): Promise<void>;
   asRelay<T>(query: Query, work: () => Promise<T>): Promise<T | undefined>;
   due(query: Query, scope: RowScope, limit: number, bodyBytesMax: number): Promise<readonly DueRow[]>;
+  hasForeignRowBefore(query: Query, scope: RowScope, position: number): Promise<boolean>;
   bodies(query: Query, handles: readonly string[]): Promise<readonly Pick<OutboxRow, 'id' | 'body'>[]>;
   delete(query: Query, handles: readonly string[]): PromiseLike<unknown>;
   fail(query: Query, handle: string, error: string, retryInMs: number | undefined): PromiseLike<unknown>;
@@ -7673,8 +7849,8 @@ export interface PacketOptions {
 export type ParsedDestination = Pick<TopicRef, 'topic'> &
   Partial<Pick<TopicRef<unknown, unknown, unknown, TopicType>, 'tag' | 'codec' | 'type'>>;
 export interface Participant {
-  run<T>(text: string, send: () => PromiseLike<T>): Promise<T | undefined>;
-  stream<T>(send: () => T): T;
+  run<T>(text: string, send: () => PromiseLike<T>, details?: StatementDetails<T>): Promise<T | undefined>;
+  stream<T>(text: string, send: () => T): T;
   release(): boolean;
 }
 export type PartlyConsumed = {
@@ -7710,6 +7886,7 @@ export declare class PayloadInvalidError extends Error {
       readonly message: string;
       readonly path: string;
     }[],
+    advice?: string,
   );
 }
 export type PayloadOf<R> = R extends TopicRef<infer In, unknown, unknown> ? In : never;
@@ -8285,6 +8462,18 @@ export declare class PostgresOutboxStore implements OutboxStore<PgQueries> {
   append(transaction: PgQueries, messages: readonly OutboxMessage[]): Promise<void>;
   lease(onWake: () => void): Promise<OutboxLease | undefined>;
 }
+export interface PostponedWrite {
+  readonly run: (query: Query) => Promise<void>;
+  hasRun: boolean;
+}
+export declare class PostponedWrites {
+  protected constructor();
+  get hasWaiting(): boolean;
+  get isNeeded(): boolean;
+  add(query: Query, run: PostponedWrite['run']): Promise<boolean>;
+  flush(query: Query): Promise<void>;
+  flushEarly(query: Query): Promise<void>;
+}
 export interface ProcedureOptions {
   readonly settleMs?: number;
   readonly pollMs?: number;
@@ -8306,6 +8495,7 @@ export declare class Procedures {
   drain(brokerName: string, options?: DrainOptions): Promise<void>;
   addBroker(brokerName: string, options?: BrokerChangeOptions): Promise<BrokerChange>;
   removeBroker(brokerName: string, options?: RemoveBrokerOptions): Promise<BrokerRemoval>;
+  forgetBroker(brokerName: string, options?: AdminCallLimits & Pick<BrokerChangeOptions, 'dryRun'>): Promise<void>;
 }
 export interface ProcessDoor {
   readonly argv: readonly string[];
@@ -9528,6 +9718,17 @@ export interface QueueBounds {
   readonly maxOffset: number;
   readonly interrupted?: boolean | undefined;
 }
+export interface QueueChange {
+  readonly topic: string;
+  readonly brokers?: ReadonlyMap<
+    string,
+    {
+      readonly perm?: number | undefined;
+      readonly writeQueueNums?: number | undefined;
+    }
+  >;
+  readonly fixed?: ReadonlyMap<string, number> | undefined;
+}
 export declare const QueueData: Body<
   Fielded<{
     readonly brokerName: DefaultedField<string>;
@@ -9867,7 +10068,7 @@ export declare const RecordPosition: {
 };
 export declare class Redelivery {
   protected constructor();
-  handBack(failed: FailedMessage & Failure_2): Promise<boolean>;
+  handBack(failed: FailedMessage & Failure): Promise<boolean>;
   giveUp(failed: FailedMessage): Promise<boolean>;
   recentGroupLimit(queues: readonly MessageQueue[]): number | undefined;
   limitOf(failed: FailedMessage): Promise<number>;
@@ -10101,12 +10302,15 @@ export declare const RegisterTopicInNamesrv: CheckedCommand<
   },
   {}
 >;
-export type RehearsalFault = Failure | 'redelivered' | 'concurrent' | 'interleaved' | 'overtaken';
+export type RehearsalFault =
+  'redelivered' | 'fails-before-send' | 'fails-after-send' | 'fails-at-end' | 'concurrent' | 'interleaved' | 'overtaken';
 export interface RehearsalOptions<App extends RehearsedApplication> extends Scenario<App> {
   readonly runsMax?: number;
   readonly seed?: number;
   readonly only?: string;
-  readonly skip?: (run: { readonly listener: string; readonly fault: RehearsalFault }) => boolean;
+  readonly skip?: (run: { readonly listener: string; readonly fault: RehearsalFault; readonly name: string }) => boolean;
+  readonly failingListeners?: readonly string[];
+  readonly log?: (text: string) => void;
 }
 export interface RehearsalReport {
   readonly result: unknown;
@@ -10352,6 +10556,7 @@ export declare class ReplyTable {
   get size(): number;
   expect(correlationId: string, answered: (reply: ReplyMessage) => void): () => void;
   settle(reply: ReplyMessage): boolean;
+  confirms({ correlationId, properties }: Pick<ReplyMessage, 'correlationId' | 'properties'>): boolean;
 }
 export declare class ReputLoop {
   dispatchedOffset: number;
@@ -10569,6 +10774,7 @@ export declare const RequestCode: {
   readonly TRIGGER_LITE_DISPATCH: 200079;
   readonly BATCH_ACK_MESSAGE: 200151;
 };
+export type RequestEnd = 'request expired' | 'request unwanted' | 'stream abandoned';
 export interface RequestOptions extends SendOptions {
   readonly timeoutMs?: number;
 }
@@ -10868,6 +11074,7 @@ export declare class RocketMQClient extends ClientProxy {
   close(): Promise<void>;
   on<E extends keyof RocketMQClientEvents>(event: E, listener: RocketMQClientEvents[E]): void;
   unwrap<T = ClientInstance>(): T;
+  emit<TResult = any, TInput = any>(pattern: any, data: TInput): Observable<TResult>;
   protected publish(packet: ReadPacket & Partial<PacketId>, callback: Answer): () => void;
   protected dispatchEvent<T = SendResult>(packet: ReadPacket): Promise<T>;
 }
@@ -10906,6 +11113,7 @@ export declare class RocketMQConnection {
   close(): Promise<void>;
 }
 export interface RocketMQConnectionOptions {
+  readonly defaults?: '0.6';
   readonly namesrvAddr?: string;
   readonly client?: Omit<ClientOptions, 'namesrvAddr'>;
   readonly producer?: Partial<ProducerOptions>;
@@ -10947,20 +11155,37 @@ export declare class RocketMQConsoleModule implements NestModule, OnApplicationB
 export interface RocketMQConsoleOptions extends ConsoleMountOptions, ConsoleOptions {}
 export declare class RocketMQContext extends BaseRpcContext<[ReceivedMessage, string]> {
   readonly [brand_3] = true;
-  failure:
-    | {
-        readonly error: unknown;
-      }
-    | undefined;
-  caught:
-    | {
-        readonly error: unknown;
-      }
-    | undefined;
-  outcome: Outcome | readonly unknown[] | undefined;
-  entered: boolean;
-  redelivery: RedeliveryRule | undefined;
   constructor(parts: ContextParts);
+  get failure():
+    | {
+        readonly error: unknown;
+      }
+    | undefined;
+  set failure(
+    failure:
+      | {
+          readonly error: unknown;
+        }
+      | undefined,
+  );
+  get caught():
+    | {
+        readonly error: unknown;
+      }
+    | undefined;
+  set caught(
+    caught:
+      | {
+          readonly error: unknown;
+        }
+      | undefined,
+  );
+  get outcome(): Outcome | readonly unknown[] | undefined;
+  set outcome(outcome: Outcome | readonly unknown[] | undefined);
+  get entered(): boolean;
+  set entered(entered: boolean);
+  get redelivery(): RedeliveryRule | undefined;
+  set redelivery(redelivery: RedeliveryRule | undefined);
   getMessage(): ReceivedMessage;
   getMessages(): readonly ReceivedMessage[];
   getGroup(): string;
@@ -10978,6 +11203,8 @@ export declare abstract class RocketMQDatabase<Tx> {
   abstract current(): Tx;
   abstract transaction<T>(work: (transaction: Tx) => PromiseLike<T>, options?: DatabaseTransactionOptions): Promise<T>;
   outside<T>(work: () => PromiseLike<T>): Promise<T>;
+  afterCommit(work: () => unknown): Promise<void>;
+  afterCompletion(work: (isCommitted: boolean) => unknown): Promise<void>;
   abstract sendInTransaction<T, In = unknown>(
     message: TransactionalMessage<In>,
     work: (transaction: Tx, message: TransactionMessage<In>) => PromiseLike<T>,
@@ -10992,6 +11219,7 @@ export interface RocketMQDatabaseOptions {
   readonly createTables?: boolean;
   readonly tables?: DatabaseTables;
   readonly relay?: RelayOptions | false;
+  readonly keepSentMs?: number;
   readonly transactionsMax?: number;
   readonly connectionTimeoutMs?: number;
   readonly transactionLogTtlMs?: number;
@@ -11383,15 +11611,17 @@ export declare class RouteTable {
 }
 export interface RowScope {
   readonly destinations: readonly string[] | undefined;
+  readonly orderedNamespace?: string | undefined;
   readonly heldDueBelow: number;
 }
 export interface RunOptions extends DatabaseTransactionOptions {
   readonly signal?: AbortSignal | undefined;
   readonly isListener?: boolean;
-  readonly defersBegin?: boolean;
+  readonly share?: ListenerShare_2 | undefined;
 }
-export interface RunnerOptions extends Partial<Pick<TransactionOwner<unknown>, 'onBypass' | 'onError'>> {
+export interface RunnerOptions extends Partial<Pick<TransactionOwner<unknown>, 'isRecommended' | 'onBypass' | 'onWriteSkew' | 'onError'>> {
   readonly onMissingTransaction?: () => void;
+  readonly aroundWork?: <T>(work: () => T) => T;
   readonly transactionsMax?: number | undefined;
   readonly connectionTimeoutMs?: number | undefined;
   readonly transactionTimeoutMs?: number | undefined;
@@ -11430,6 +11660,26 @@ export interface SavedRow {
   readonly leases: readonly SavedLease[];
   readonly attemptId?: string | undefined;
   readonly copies?: readonly CopyMark[] | undefined;
+}
+export interface SavepointDriver {
+  set(name: string): Promise<unknown>;
+  release(name: string): Promise<unknown>;
+  rollBack(name: string): Promise<unknown>;
+  close?(): Promise<unknown>;
+}
+export declare class Savepoints {
+  get isEmpty(): boolean;
+  set(name: string, issuer: Issuer, replaces: boolean): void;
+  setInner(name: string, issuer: Issuer): void;
+  commitInner(name: string, issuer: Issuer): boolean;
+  rollBackInner(name: string): boolean;
+  onRollback(listener: () => void): void;
+  isRolledBack(frame: Frame_2 | undefined): boolean;
+  recordRead(frame: Frame_2 | undefined): void;
+  recordWrite(issuer: Issuer): void;
+  rollBackTo(name: string, issuer: Issuer): boolean;
+  mayRelease(name: string, issuer: Issuer): boolean;
+  release(name: string): void;
 }
 export interface ScanOptions extends AdminCallLimits {
   readonly limit?: number | undefined;
@@ -12093,12 +12343,6 @@ export interface SendPathParts {
   readonly interceptors: readonly SendInterceptor[];
   readonly observers: Observers;
   readonly clock: Clock;
-  readonly faults?: () =>
-    | {
-        beforeSend(): Error | undefined;
-        afterSend(): void;
-      }
-    | undefined;
 }
 export declare class SendQueue {
   constructor(options: { readonly clock: Clock; readonly countMax: number; readonly bytesMax: number });
@@ -12415,7 +12659,13 @@ export interface SendTracer {
 }
 export declare class Sender {
   protected constructor();
-  send(payload: Payload, target: Target, limits: CallLimits): Promise<Stored>;
+  send(
+    payload: Payload,
+    target: Target,
+    limits: CallLimits & {
+      readonly failsFast?: boolean | undefined;
+    },
+  ): Promise<Stored>;
   sendOneway(payload: Payload, target: Target, limits: CallLimits): Promise<void>;
 }
 export interface SenderParts {
@@ -12435,6 +12685,9 @@ export interface Sending {
   readonly messages: readonly OutgoingMessage[];
   readonly shardingKey?: string | undefined;
 }
+export interface SentSql extends TableSql {
+  keep(query: Query, handles: readonly string[], forMs: number): PromiseLike<unknown>;
+}
 export interface SentTrace {
   readonly group: string;
   readonly payload: Payload;
@@ -12453,6 +12706,23 @@ export interface ServerParts {
   readonly gate: ReadyGate;
   readonly sources: SettingSources;
   readonly discovery?: DiscoveryService;
+}
+export declare class ServerSession {
+  readonly dialect: DatabaseDialect;
+  readonly onStrictCode?: (() => void) | undefined;
+  savepoints: SavepointDriver;
+  constructor(dialect: DatabaseDialect, query: Query, isolationLevel: IsolationLevel | undefined, onStrictCode?: (() => void) | undefined);
+  isInTransaction(): Promise<boolean>;
+  isAborted(): Promise<boolean>;
+  trySavepoint(name: string): Promise<boolean>;
+  readSetting(name: string): Promise<string | null>;
+  restoreSettings(settings: ReadonlyMap<string, string | null>): Promise<void>;
+  hasSurvivedError(): Promise<boolean>;
+  watchForEnd<T>(send: () => PromiseLike<T>, onEnd: (cause: unknown) => void): Promise<T>;
+  beginAgainAfter<T>(send: () => PromiseLike<T>, onFailure: (error: unknown) => void): Promise<T>;
+  assertIsolation(wanted: IsolationLevel | undefined): Promise<void>;
+  isolation(): Promise<IsolationLevel>;
+  ask(text: string, values?: unknown[]): PromiseLike<unknown>;
 }
 export interface Service {
   start(stopping?: AbortSignal): Promise<void>;
@@ -12617,6 +12887,7 @@ export interface SqlIdempotencyOptions<Tx> {
   readonly transactions: SqlTransactions<Tx>;
   readonly table?: string;
   readonly transactionsMax?: number;
+  readonly joinTransactions?: boolean;
 }
 export declare class SqlIdempotencyStore<Tx> implements IdempotencyStore {
   constructor(options: AdapterOptions<Tx> | SqlIdempotencyOptions<Tx>);
@@ -12673,6 +12944,28 @@ export interface StartOptions extends ConsoleOptions {
   readonly allowAnonymous?: boolean;
 }
 export type StartupMode = 'fail' | 'retry' | 'background';
+export interface Statement {
+  readonly kind: StatementKind;
+  readonly head: string;
+}
+export interface StatementDetails<T> {
+  readonly values?: unknown;
+  readonly sendAside?: (() => PromiseLike<T>) | undefined;
+}
+export type StatementKind =
+  | 'read'
+  | 'write'
+  | 'begin'
+  | 'commit'
+  | 'rollback'
+  | 'characteristics'
+  | 'savepoint'
+  | 'release'
+  | 'rollback to'
+  | 'cleanup'
+  | 'procedure'
+  | 'committing'
+  | 'script';
 export type StopSignal = 'SIGTERM' | 'SIGINT';
 export declare class StopSignals {
   constructor(flush: () => void, clock: Pick<Clock, 'nextTurn'>);
@@ -12729,6 +13022,7 @@ export declare class StoreReader {
   read({ address, queue, from, to }: QueueRange, limits: AdminCallLimits): AsyncIterable<MessageExt>;
   withKey(address: string, query: IndexQuery, limits: AdminCallLimits): Promise<readonly MessageExt[]>;
   withId(address: string, topic: string, id: string, limits: AdminCallLimits): Promise<readonly MessageExt[]>;
+  withRoot(address: string, topic: string, id: string, limits: AdminCallLimits): Promise<Indexed>;
 }
 export interface StoreReplication {
   readonly role: StoreRole;
@@ -13046,6 +13340,14 @@ export interface TakeBackupOptions extends BackupOptions {
 export type Target = 'any' | ((queues: readonly MessageQueue[]) => MessageQueue | undefined);
 export type Task = () => Promise<void>;
 export type Terminal = Pick<ProcessDoor, 'stdout' | 'stderr' | 'signals'>;
+export interface Timeline {
+  readonly events: Clock;
+  readonly upkeep: Clock;
+  readonly isSkipping: boolean;
+  pause(delayMs: number, callback: () => void): Timer;
+  watch(nextWork: () => NextWork): Timer;
+  noteActivity(): void;
+}
 export interface Timer {
   cancel(): void;
 }
@@ -13763,7 +14065,7 @@ export declare class TransactionLog<Tx> extends Table<Tx, LogSql> {
   protected constructor();
   get isInTransaction(): boolean;
   execute(transaction: Logged, work: () => Promise<void>, signal?: AbortSignal): Promise<LoggedResult>;
-  settle({ id, topic }: Logged, ageMs: number): Promise<TransactionState>;
+  settle(transaction: Logged, ageMs: number): Promise<TransactionState>;
   recentTopics(): Promise<string[]>;
 }
 export interface TransactionMessage<T = unknown> {
@@ -13804,7 +14106,9 @@ export interface TransactionOwner<Tx> {
   readonly scope: TransactionScope<ManagedTransaction<Tx>>;
   readonly waitMaxMs: number;
   readonly joins: boolean;
+  readonly isRecommended: boolean;
   onBypass(): void;
+  readonly onWriteSkew?: (() => void) | undefined;
   onError(text: string, error: unknown): void;
 }
 export declare class TransactionProducer extends Producer {
@@ -13831,11 +14135,16 @@ export interface TransactionProducerParts extends ProducerParts {
   readonly trace?: TraceSource;
 }
 export declare class TransactionRunner<Tx> {
+  readonly options: RunnerOptions;
   readonly clock: Clock;
   readonly dialect: Dialect;
   readonly waits: ConnectionWaits;
+  readonly owner: TransactionOwner<Tx>;
   constructor(adapter: DatabaseAdapter<Tx>);
   get current(): Tx | undefined;
+  get currentForSends(): Tx | undefined;
+  afterCommit(work: () => unknown): Promise<void>;
+  afterCompletion(work: EndHook): Promise<void>;
   queryIn(transaction: Tx): Query;
   commitSteps(transaction: Tx): CommitSteps | undefined;
   keepOpen<T>(transaction: Tx, write: Promise<T>): Promise<T>;
@@ -13849,6 +14158,8 @@ export declare class TransactionRunner<Tx> {
   maintain<T>(work: (query: Query) => PromiseLike<T>, timeoutMs?: number): Promise<T>;
   outside<T>(work: () => PromiseLike<T>): Promise<T>;
   abortListeners(): Promise<void>;
+  get adoptedSends(): Promise<unknown>[] | undefined;
+  get managed(): ManagedTransaction<Tx> | undefined;
 }
 export type TransactionScope<Transaction = unknown> = AsyncLocalStorage<Frame_2<Transaction>>;
 export interface TransactionSendOptions extends Pick<SendOptions, 'timeoutMs' | 'signal' | 'queue' | 'selector' | 'shardingKey'> {
@@ -13876,14 +14187,41 @@ export interface TransactionSettings {
 }
 export declare class TransactionSlots {
   limit: number;
+  givenLimit: number | undefined;
+  poolSize: number | undefined;
   constructor(limit: number);
   get isFull(): boolean;
-  take(admit: () => void, isListener: boolean): void;
-  isWaiting(admit: () => void): boolean;
-  cancel(admit: () => void): void;
-  release(): void;
+  take(admit: Admit, isListener: boolean, share?: ListenerShare_2): void;
+  isWaiting(admit: Admit): boolean;
+  cancel(admit: Admit): void;
+  release(share?: ListenerShare_2): void;
+  withhold(share: ListenerShare_2, pause: Promise<void>): Promise<void>;
+  probe(share: ListenerShare_2, pause: Promise<void>): Promise<void>;
 }
 export type TransactionState = 'commit' | 'rollback' | 'unknown';
+export declare class TransactionState_2 {
+  hasReturned: boolean;
+  hasLeftWork: boolean;
+  isClosed: boolean;
+  isConnectionSuspect: boolean;
+  hasSessionState: boolean;
+  onFailure: (() => void) | undefined;
+  firstError: unknown;
+  phase: Phase;
+  cause: unknown;
+  get isOpen(): boolean;
+  get hasFailed(): boolean;
+  get isHeld(): boolean;
+  hold(): () => void;
+  changed(): Promise<void>;
+  fail(cause: unknown): void;
+  refuse(text: string): TransactionEndedError;
+  orFail<T>(step: Promise<T>): Promise<T>;
+  beginCommit(): void;
+  confirmCommit(): void;
+  assertOpen(): void;
+  refusal(): TransactionEndedError;
+}
 export interface TransactionTrace extends OfTopic, Labelled {
   readonly type: 'EndTransaction';
   readonly storeHost: string;
@@ -14795,7 +15133,13 @@ export declare function createReply(
   more?: Pick<OutgoingMessage, 'tags' | 'keys' | 'properties' | 'flag'>,
 ): OutgoingMessage;
 export declare function currentDelivery(): RocketMQContext | undefined;
-export declare function databaseSchema(dialect: DatabaseDialect, tables?: DatabaseTables): string[];
+export declare function databaseSchema(
+  dialect: DatabaseDialect,
+  tables?: DatabaseTables,
+  options?: {
+    readonly keepSent?: boolean;
+  },
+): string[];
 export declare function deadLetterOf(group: string, message: ReceivedMessage): DeadLetter;
 export declare const deadLettersToken: (connection?: string) => symbol;
 export declare const decodeAclInfo: (
@@ -17629,6 +17973,7 @@ export declare const known: (readonly [
     | 'MSG_REGION'
     | 'POP_CK'
     | 'PRIORITY'
+    | 'ROOT_ID'
     | 'SHARDING_KEY'
     | 'TAGS'
     | 'TIMER_DELAY_MS'
@@ -17646,6 +17991,7 @@ export declare const known: (readonly [
       | 'DELAY'
       | 'KEYS'
       | 'MSG_REGION'
+      | 'NEST_ROOT_ID'
       | 'POP_CK'
       | 'TAGS'
       | 'TIMER_DELAY_MS'
@@ -18276,6 +18622,7 @@ export declare function withCompression(sysFlag: number, type: CompressionType):
 export declare function withGrpcEndpoint(logger: Logger, endpoint: () => string | undefined): Logger;
 export declare function withTransactionType(sysFlag: number, type: TransactionType): number;
 export declare function withoutCompression(sysFlag: number): number;
+export declare const withoutPasswords: (text: string) => string;
 export declare function withoutProperties<C extends Command>(send: C): C;
 export declare function writeBlank(target: Buffer, at: number, size: number): void;
 export declare function writeJson(value: JsonValue, style?: JsonStyle): string;
