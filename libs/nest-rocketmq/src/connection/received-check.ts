@@ -1,4 +1,4 @@
-import { Logger } from '@nestjs/common';
+import { warnUnlessSilenced, type WarningOptions } from '../heuristic-warnings.js';
 import { asError } from '../errors.js';
 import type { ListenerSettings } from '../listener/listener-options.js';
 import type { Codec, Encoded, OutgoingAbout } from '../topics/codec.js';
@@ -35,12 +35,12 @@ async function decodingError(codec: Codec, encoded: Encoded, { about, properties
 
 /** Decodes a message before it is sent, to find out whether the schema of its receiver will accept it. */
 export class ReceivedCheck {
-  private readonly logger = new Logger('RocketMQCodec');
   private readonly warned = new Set<string>();
 
   constructor(
     private readonly isRecommended: boolean,
     private readonly listeners: () => readonly ListenerSettings[],
+    private readonly options: WarningOptions,
   ) {}
 
   /**
@@ -74,7 +74,10 @@ export class ReceivedCheck {
   private warnOnce({ where }: Validation, error: Error): void {
     if (this.warned.has(where) || this.warned.size >= WARNINGS_MAX) return;
     this.warned.add(where);
-    this.logger.warn(
+    warnUnlessSilenced(
+      this.options,
+      'unchecked-payload',
+      'RocketMQCodec',
       isInvalid(error)
         ? `a message is sent that receivers with the same typed topic will reject, because after decoding ${error.message}. ${REMEDY}`
         : `the payload of ${where} is sent without a check of its decoded value, because the topic's codec failed to decode it: ` +

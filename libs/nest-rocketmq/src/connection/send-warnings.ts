@@ -1,5 +1,6 @@
 import { Logger } from '@nestjs/common';
 import type { SendOptions } from 'rocketmq-core/client';
+import { warnUnlessSilenced } from '../heuristic-warnings.js';
 import type { ListenerSettings } from '../listener/listener-options.js';
 import type { RocketMQConnectionOptions } from '../rocketmq.options.js';
 import type { Encoded, OutgoingAbout } from '../topics/codec.js';
@@ -53,19 +54,20 @@ export class SendWarnings {
     if (destination === undefined || destination.isBodyChecked) return;
     destination.isBodyChecked = true;
     const mistake = jsonMistake(payload, Buffer.isBuffer(encoded) ? encoded : encoded.body);
-    if (mistake !== undefined) this.warnOnce(`the payload for ${topic} ${mistake}`);
+    if (mistake !== undefined) this.warnOnce('json-payload', `the payload for ${topic} ${mistake}`);
   }
 
   private checkPlainSend(topic: string, tag: string | undefined): void {
     const listener = this.transactionListenerOf(topic, tag);
     if (listener !== undefined)
       this.warnOnce(
+        'ordinary-send',
         `an ordinary message is sent to ${topic}, so the transaction listener ${listener} will not run: use sendInTransaction() to run it`,
       );
   }
 
-  private warnOnce(text: string): void {
-    if (!this.warned.has(text)) this.logger.warn(text);
+  private warnOnce(name: 'json-payload' | 'missing-sharding-key' | 'ordinary-send', text: string): void {
+    if (!this.warned.has(text)) warnUnlessSilenced(this.options, name, 'RocketMQTemplate', text);
     this.warned.add(text);
   }
 
@@ -107,7 +109,8 @@ export class SendWarnings {
     );
     if (listener === undefined || this.declarationsOf(topic).some(({ writeQueueNums }) => writeQueueNums === 1)) return;
     this.unorderedTopics.add(topic);
-    this.logger.warn(
+    this.warnOnce(
+      'missing-sharding-key',
       `a message is sent to ${topic} without a sharding key, so the orderly listener ${listener.name} may receive it out of order ` +
         'if the topic has several queues. Give related messages the same shardingKey; the option keys does not affect the order',
     );

@@ -1,4 +1,5 @@
 import { Logger } from '@nestjs/common';
+import { warnUnlessSilenced, type WarningOptions } from '../heuristic-warnings.js';
 import type { RocketMQConnection } from '../connection/rocketmq.connection.js';
 import type { ListenerEndpoint } from '../listener/listener-endpoint.js';
 import type { ListenerSettings } from '../listener/listener-options.js';
@@ -10,10 +11,15 @@ function sourceText({ topics, selector }: ListenerSettings): string {
 }
 
 /** `a, b` and `a | b` are valid tags, and `a.*` is no pattern: such a listener waits for messages that never come. */
-function warnAboutOddTags({ name, selector }: ListenerSettings): void {
+function warnAboutOddTags({ name, selector }: ListenerSettings, options: WarningOptions): void {
   const tags = 'tag' in selector && selector.tag.trim() !== '*' ? selector.tag.split('||') : [];
   for (const tag of tags.filter((one) => /[,，|*]/.test(one)))
-    new Logger(name).warn(`the selector treats "${tag.trim()}" as one literal tag: join several tags with ||`);
+    warnUnlessSilenced(
+      options,
+      'literal-pattern',
+      name,
+      `the selector treats "${tag.trim()}" as one literal tag: join several tags with ||`,
+    );
 }
 
 /** Logs the start of each listener of a group once: when another listener joins, the consumer starts again, which is no news. */
@@ -27,7 +33,7 @@ export class StartAnnouncements {
       const { settings } = endpoint;
       this.announced.add(endpoint);
       new Logger(settings.name).log(`listening to ${sourceText(settings)} as group ${settings.group}`);
-      warnAboutOddTags(settings);
+      warnAboutOddTags(settings, this.connection.options);
       // The consumer follows the topic when it appears, so the start does not wait for the answer.
       this.warnAboutMissingTopics(settings).catch(() => undefined);
       if (!sharesMessages && settings.broadcasting !== true) this.warnAboutLeftRetries(settings).catch(() => undefined);
@@ -56,8 +62,12 @@ export class StartAnnouncements {
     // Brokers create the topics of dead letters themselves.
     for (const topic of topics.filter((one) => !one.startsWith('%'))) {
       if ((await admin.route(topic)) !== undefined) continue;
-      new Logger(name).warn(
-        `the topic ${topic} does not exist yet. It may be created when the first message is sent; if it should already exist, check the name`,
+      warnUnlessSilenced(
+        this.connection.options,
+        'missing-topic',
+        name,
+        `the topic ${topic} does not exist yet. It may be created when the first message is sent; if it should already exist, check the name. ` +
+          "To create it at startup, set ensureTopics: 'create'",
       );
     }
   }

@@ -1,4 +1,4 @@
-import { Logger } from '@nestjs/common';
+import { warnUnlessSilenced, type WarningOptions } from '../heuristic-warnings.js';
 
 /** Bounds the work for a large payload, and for one with cycles from a codec of the application. */
 const OBJECTS_MAX = 32;
@@ -24,11 +24,16 @@ function hasRoundedLong(payload: unknown): boolean {
 export class RoundedNumbers {
   private readonly reported = new Set<string>();
 
+  constructor(private readonly options: WarningOptions = {}) {}
+
   /** @returns the payload */
   check(payload: unknown, { topic }: { readonly topic: string }): unknown {
     if (hasRoundedLong(payload) && !this.reported.has(topic)) {
       this.reported.add(topic);
-      new Logger('RocketMQCodec').warn(
+      warnUnlessSilenced(
+        this.options,
+        'large-integers',
+        'RocketMQCodec',
         `payloads in ${topic} contain integers beyond 2^53, which lose precision in JavaScript: use longAsTextCodec to read them as strings`,
       );
     }

@@ -16,7 +16,7 @@ export function joinProof(world: World, open: () => Promise<Library>): void {
     });
     afterAll(() => second.close());
 
-    it('names a second client once, unless a store uses it, and runs no getter of a provider', async () => {
+    it('names a second client once, unless it is silenced or a store uses it, and runs no getter of a provider', async () => {
       let reads = 0;
       const refuse = () => {
         throw new Error('there is no request');
@@ -29,6 +29,8 @@ export function joinProof(world: World, open: () => Promise<Library>): void {
       ];
       const { warnings } = await world.start({ ...recommended, providers });
       expect([warnings, reads]).toEqual([[expect.stringMatching(/repeats them: Billing.client in App \(\w+\)\. /)], 0]);
+      const rocketmq = { defaults: '0.6', silencedWarnings: ['other-database-clients'] } as const;
+      expect((await world.start({ ...recommended, rocketmq, providers })).warnings).toEqual([]);
       providers.push(provider('Store', new SqlIdempotencyStore({ adapter: second.adapter })));
       expect((await world.start({ ...recommended, providers })).warnings).toEqual([]);
     });
