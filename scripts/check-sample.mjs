@@ -10,7 +10,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { startDatabase } from '../tools/start-database.mjs';
 import { manifest } from './build/tree.mjs';
 import { run } from './packages/projects.mjs';
-import { freePort, Terminal } from './packages/terminal.mjs';
+import { assertNoWarnings, freePort, Terminal } from './packages/terminal.mjs';
 
 const env = { ...process.env, npm_config_prefer_offline: 'true', npm_config_audit: 'false', npm_config_fund: 'false' };
 const CONFIRMATION_TIMEOUT_MS = 60_000;
@@ -36,6 +36,7 @@ async function placeOrder(service) {
   const signal = AbortSignal.timeout(CONFIRMATION_TIMEOUT_MS);
   while ((await (await fetch(`${url}/${id}`, { signal })).json()).status !== 'CONFIRMED') await sleep(50);
   assert.equal((await fetch(new URL('/health', url))).status, 200);
+  assertNoWarnings(service.output);
 }
 
 /**

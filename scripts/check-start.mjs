@@ -10,6 +10,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { commitCopy } from './ci/work-tree.mjs';
+import { assertNoWarnings } from './packages/terminal.mjs';
 
 const scratch = mkdtempSync(join(tmpdir(), 'check-start-'));
 // A checkout in which nothing is installed is a fresh clone, and the later steps of CI use its install and build.
@@ -92,6 +93,7 @@ async function checkFirstStart(run) {
   const tools = ['jest', 'eslint', 'typescript'].filter((name) => existsSync(join(clone, 'node_modules', name)));
   if (tools.length > 0) throw new Error(`npm start has installed ${tools.join(', ')}`);
   await findOrderInConsole(run);
+  assertNoWarnings(run.output);
 }
 
 function endGroup({ child }, what) {

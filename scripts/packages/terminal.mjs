@@ -2,9 +2,19 @@ import assert from 'node:assert/strict';
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { createServer } from 'node:net';
+import { stripVTControlCharacters } from 'node:util';
 
 /** Ends a program that hangs. */
 export const TIMEOUT_MS = 300_000;
+
+/** Fails if Nest's logger has printed a warning, as text or as JSON, that contains none of the expected texts. */
+export function assertNoWarnings(output, expected = []) {
+  const warnings = stripVTControlCharacters(output)
+    .split('\n')
+    .filter((line) => /\[Nest\].* WARN |"level":"warn"/.test(line));
+  const unexpected = warnings.filter((line) => !expected.some((text) => line.includes(text)));
+  assert.ok(unexpected.length === 0, `the application logged unexpected warnings:\n${unexpected.join('\n')}`);
+}
 
 /** A command in a terminal of its own: a process group, which Ctrl-C reaches as a whole. */
 export class Terminal {
@@ -25,6 +35,10 @@ export class Terminal {
     this.exitCode = once(this.#child, 'close')
       .then(([code]) => code)
       .finally(() => clearTimeout(limit));
+  }
+
+  get output() {
+    return this.#output;
   }
 
   /** Waits for a text behind the one that the last call found. @returns the line that contains it */

@@ -6,7 +6,7 @@ import { copyFileSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { basename, join, resolve } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { run } from './projects.mjs';
-import { freePort, Terminal, TIMEOUT_MS } from './terminal.mjs';
+import { assertNoWarnings, freePort, Terminal, TIMEOUT_MS } from './terminal.mjs';
 
 /** Takes the place of the download by `npx` or `pnpm dlx`, which the settings of a machine may forbid. */
 const NEST_CLI = `node "${resolve('node_modules/@nestjs/cli/bin/nest.js')}"`;
@@ -65,7 +65,7 @@ class Reader {
       this.addresses = JSON.parse(await this.#open(`${command} ${ports} --temporary --json`).shows('"namesrvAddr"'));
     } else if (command === 'npm start') {
       this.port = await freePort();
-      this.#open(command, { PORT: String(this.port), NAMESRV_ADDR: this.addresses.namesrvAddr });
+      this.shop = this.#open(command, { PORT: String(this.port), NAMESRV_ADDR: this.addresses.namesrvAddr });
     } else if (command.startsWith('curl http://127.0.0.1:3000/')) {
       const answer = await run('sh', ['-c', command.replace(':3000', `:${this.port}`)], { cwd, env });
       this.lastSent = JSON.parse(answer).messageId;
@@ -117,6 +117,9 @@ export async function runTutorial(application, tools) {
   try {
     for (const { language, text } of blocks.filter((block) => !createsApplication(block))) await reader.follow(language, text);
     await findDeadLetter(reader);
+    // The page shows the warnings about the failures that the reader provokes.
+    const shown = blocks.flatMap(({ language, text }) => (language === 'text' ? text.split('\n').filter(Boolean) : []));
+    assertNoWarnings(reader.shop.output, shown);
     // The result does not depend on the package manager, so one run is enough.
     if (tools.manager === 'npm') await rehearseWithoutDecorator(application, tools);
     return `the tutorial works with ${tools.manager}: a send, a retry, a dead letter in the console, and its rehearsal`;

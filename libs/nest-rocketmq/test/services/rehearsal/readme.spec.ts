@@ -63,8 +63,11 @@ describe('the examples in the README', () => {
   }
 
   // The testing module could hide a missing option, so the application gets only the addresses of the servers.
-  it('run together as one application', async () => {
-    const broker = await RocketMQTesting.start({ topics: ['orders', 'parcels', 'refunds'] });
+  it('run together as one application, which logs no warning', async () => {
+    const broker = await RocketMQTesting.start();
+    const problems: unknown[] = [];
+    const note = (text: unknown) => void problems.push(text);
+    const logger = { log: () => undefined, warn: note, error: note };
     const limit = { timeoutMs: 60_000 };
     let app: INestApplicationContext | undefined;
     try {
@@ -72,7 +75,7 @@ describe('the examples in the README', () => {
       const received = (['ship', 'track'] as const).map(
         (method) => new Promise((resolve) => jest.spyOn(Shipping.prototype, method).mockImplementation(resolve)),
       );
-      app = await NestFactory.createApplicationContext(AppModule, { logger: false, abortOnError: false });
+      app = await NestFactory.createApplicationContext(AppModule, { logger, abortOnError: false });
       await app.get(DataSource).synchronize();
 
       await app.get(Checkout).place({ id: 'o2', total: 70 });
@@ -83,9 +86,11 @@ describe('the examples in the README', () => {
 
       expect(await app.get(DataSource).query(`SELECT amount FROM charge WHERE "orderId" = 'o2'`)).toEqual([{ amount: 70 }]);
       expect(await Promise.all(received)).toEqual([{ id: 'o2', total: 70 }, { status: 'packed' }]);
+      expect(problems).toEqual([]);
     } finally {
       await app?.close();
       await broker.stop();
+      Logger.overrideLogger(false);
     }
   });
 
