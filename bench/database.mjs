@@ -45,6 +45,8 @@ const databases = {
     start: () => startDatabase('mysql'),
     open: createPool,
     adapt: nest.mysql2Adapter,
+    // The transaction that is written by hand has this level too, because it is the server's default.
+    options: { isolationLevel: 'REPEATABLE READ' },
     connect: (pool) => pool.getConnection(),
     async claim(client, group, key) {
       const insert = `INSERT IGNORE INTO rocketmq_idempotency VALUES (?, '', UTC_TIMESTAMP(3) + INTERVAL 1 DAY)`;
@@ -79,7 +81,10 @@ async function listeners({ database, pool, adapter, namesrvAddr }) {
   await pool.query(`INSERT INTO accounts VALUES ${Array.from({ length: KEYS }, (_, id) => `(${id}, 0)`).join()}`);
   let running;
   const ended = ({ fate }) => fate === 'consumed' && running.tick();
-  const app = await application({ namesrvAddr, observers: [{ ended }] }, { adapter, createTables: true, relay: false });
+  const app = await application(
+    { namesrvAddr, observers: [{ ended }] },
+    { ...database.options, adapter, createTables: true, relay: false },
+  );
   const [registry, transactions, topic] = [app.get(nest.RocketMQListenerRegistry), app.get(nest.RocketMQDatabase), adapter.dialect];
   for (const name of [topic, 'relayed']) await createTopic(app, name, QUEUES);
   await app.get(nest.RocketMQTemplate).sendBatch(topic, [...Array(messages).keys()], { timeoutMs: 30_000 });
@@ -120,7 +125,10 @@ function relays({ database, pool, adapter, namesrvAddr }) {
       await pool.query(database.fill(tables.outbox, side === 'base' ? FEW_ROWS : manyRows));
     }
     const { rate, tick } = meter(relayed);
-    const app = await application({ namesrvAddr, observers: [{ sent: ({ errors }) => errors[0] ?? tick() }] }, { adapter, tables });
+    const app = await application(
+      { namesrvAddr, observers: [{ sent: ({ errors }) => errors[0] ?? tick() }] },
+      { ...database.options, adapter, tables },
+    );
     return rate.finally(() => app.close());
   });
 }

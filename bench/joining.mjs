@@ -149,10 +149,12 @@ async function measureLevels(sides) {
 }
 
 const joining = { database: { joinTransactions: true }, idempotent: {} };
-const serializable = { ...recommended, database: { isolationLevel: 'SERIALIZABLE' } };
+const levels = Object.fromEntries(
+  ['READ COMMITTED', 'SERIALIZABLE'].map((isolationLevel) => [isolationLevel, { ...recommended, database: { isolationLevel } }]),
+);
 const parts = {
   saves: () => withSides('postgres', { plain: {}, joinTransactions: joining, defaults: recommended }, measureSaves),
-  levels: () => withSides('mysql', { plain: {}, defaults: recommended, SERIALIZABLE: serializable }, measureLevels),
+  levels: () => withSides('mysql', { plain: {}, ...levels }, measureLevels),
 };
 
 requireBuilds(['embedded']);

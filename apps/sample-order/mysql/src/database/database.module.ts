@@ -18,7 +18,8 @@ import { openDataSource } from './open-data-source.js';
     // Idempotency keys, outbox and transaction log are stored beside the orders. A migration creates their tables.
     RocketMQDatabaseModule.forRootAsync({
       inject: [DataSource],
-      useFactory: (dataSource: DataSource) => ({ adapter: typeOrmAdapter(dataSource) }),
+      // The service relies on unique keys and conditional updates, so it needs neither the snapshot nor the gap locks of a stricter level.
+      useFactory: (dataSource: DataSource) => ({ adapter: typeOrmAdapter(dataSource), isolationLevel: 'READ COMMITTED' }),
     }),
   ],
   providers: [DatabaseHealth],
