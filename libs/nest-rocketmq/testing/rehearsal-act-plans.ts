@@ -1,7 +1,7 @@
 // Derives the faults that involve the scenario's own writes, which stand for the requests of users.
 import type { Step } from './rehearsal-call.js';
 import { isRequest, type Delivery } from './rehearsal-delivery.js';
-import { planOf, racePoints, stepsOf, withoutRepeats, type Plan, type Fault } from './rehearsal-plans.js';
+import { planOf, racePoints, stepsOf, usesAnyOf, withoutRepeats, type Plan, type Fault } from './rehearsal-plans.js';
 import { ACT, type Injection, type RehearsalRun } from './rehearsal-run.js';
 
 /** The operation may have begun at any of its writes, of which the first one and this many of the last ones are tried. */
@@ -48,7 +48,8 @@ function racesWith(delivery: Delivery, inPhase: readonly Step[]): Plan[] {
     .filter(({ kind, text }) => kind === 'write' && /\b(update|upsert|delete)(Many\w*)?\b/i.test(text));
   return withoutRepeats(changes).flatMap((write) => {
     const race = { target: delivery.name, effect: 'race with act', write } as const;
-    const isOverwritten = steps.some(({ kind, tables }) => kind === 'write' && tables.some((table) => write.tables.includes(table)));
+    const isChanged = usesAnyOf([write]);
+    const isOverwritten = steps.some(({ kind, tables }) => kind === 'write' && tables.some(isChanged));
     const injections = [...racePoints(steps, [write]).map((at) => ({ ...race, at })), ...(isOverwritten ? [race] : [])];
     return injections.map((injection) => planOf(delivery, 'interleaved', injection));
   });

@@ -11,9 +11,15 @@ const ATOMIC_WRITE = 'Make the change in a single statement, or lock the row tha
 const OUTSIDE_EFFECT =
   "A rollback undoes only the writes of the adapter's database client. Give a call to another service an idempotency key that is the same in each attempt, " +
   'write through that client instead of a second one, and change caches and other state in database.afterCommit()';
+const NO_ROLLBACK =
+  'The listener has no transaction, so a failed call keeps its effects and runs again from the start. Make each effect safe to repeat, for example with ' +
+  'a unique constraint or an idempotency key. To roll back the writes instead, use @Idempotent without the options store and transaction: false';
+export const LATE_WORK =
+  "Await that work, or catch its errors. If the listener's transaction is rolled back, the later statements of that work fail, " +
+  'so start it in database.afterCommit() if it should run only after a success';
 
-function joinedSend({ isRecommended }: Setup, isIdempotent: boolean): string {
-  if (isIdempotent)
+function joinedSend({ isRecommended }: Setup, hasTransaction: boolean): string {
+  if (hasTransaction)
     return isRecommended
       ? 'Send it inside the transaction of RocketMQDatabaseModule, and not in database.outside() or database.afterCommit()'
       : `${DEFAULTS}, so that it goes through the outbox`;
@@ -37,8 +43,7 @@ function forDuplicate({ idempotency }: Delivery, fault: Fault): string {
 
 function forRepeatedEffect({ steps, transaction }: Call, setup: Setup): string {
   const other = steps.find(({ kind, otherClient }) => kind === 'write' && otherClient !== undefined)?.otherClient;
-  if (transaction !== 'real')
-    return 'The idempotency store cannot undo a failed call. Remove the store option, so that the key and the writes commit in one database transaction, or make each effect safe to repeat';
+  if (transaction !== 'real') return NO_ROLLBACK;
   if (other !== undefined) return `The writes of ${other} do not join the transaction. Use the client that you have passed to the adapter`;
   if (steps.some(({ isDirect }) => isDirect))
     return `The listener sends a message that does not commit with its writes. ${joinedSend(setup, true)}`;
@@ -52,7 +57,10 @@ function forFailure({ idempotency, calls, problem }: Delivery, call: Call, setup
   if (calls.length === 1 && call.steps.filter(({ kind }) => kind === 'start').length === 1)
     return 'The message was acknowledged despite the error. Await the operation and let its error propagate out of the listener, so that the message is retried';
   if (idempotency !== undefined) return forRepeatedEffect(call, setup);
-  return `Add @Idempotent()${setup.isRecommended ? '' : " and set defaults: '0.6'"}, so that a failure rolls back the writes and the sends`;
+  return (
+    `Add @Idempotent()${setup.isRecommended ? '' : " and set defaults: '0.6'"}, so that a failure rolls back the writes and the sends. ` +
+    'That does not restore state outside the database, such as a flag in a cache, so change such state in database.afterCommit()'
+  );
 }
 
 function forRace({ hit }: Call, run: RehearsalRun): string {
@@ -82,12 +90,12 @@ function forOrder({ listener, messages: [message] }: Delivery): string {
 
 export function adviceFor(fault: Fault, run: RehearsalRun, setup: Setup): string {
   const { target, targetCall: call } = run;
+  if (run.tracer.lateWork.rejection !== undefined) return LATE_WORK;
   if (call?.hasLeaked === true) return 'Roll the transaction back after an error, and release the connection in a finally block';
   if (target === undefined || call === undefined) return forAct(fault, setup);
   if (fault === 'redelivered' || fault === 'concurrent') return forDuplicate(target, fault);
   if (fault === 'interleaved') return forRace(call, run);
   if (fault === 'overtaken') return forOrder(target);
-  if (fault === 'slow-send')
-    return `The message left before the writes were committed. ${joinedSend(setup, target.idempotency !== undefined)}`;
+  if (fault === 'slow-send') return `The message left before the writes were committed. ${joinedSend(setup, call.transaction !== 'none')}`;
   return forFailure(target, call, setup);
 }

@@ -10,6 +10,8 @@ export interface Point {
   readonly nth: number;
   /** Whether the call did not take this step in the run without a fault. */
   readonly isHypothetical?: boolean;
+  /** For a race: whether the statements of the two calls name no table on which they could conflict. */
+  readonly isUnlikely?: boolean;
 }
 
 export interface Action extends Omit<TracedStatement, 'kind'> {
@@ -71,6 +73,10 @@ export class Call {
     return this.held !== undefined;
   }
 
+  get hasCrashed(): boolean {
+    return this.script?.effect === 'crash' && this.hit !== undefined;
+  }
+
   has(kind: StepKind): boolean {
     return this.counts.has(kind);
   }
@@ -82,7 +88,7 @@ export class Call {
     if (script?.effect === 'hold') void this.hold(script.until());
     if (this.held !== undefined) await this.held;
     step.order = this.watcher.notice(this);
-    if (script?.effect === 'fail' || this.hasCrashed) return this.fail(step);
+    if (script?.effect === 'fail' || (this.hasCrashed && this.failures < FAILURES_MAX)) return this.fail(step);
     const result = await this.waitFor(send);
     if (script?.effect === 'hold after') await this.hold(script.until());
     if (script?.effect === 'fail after') return this.fail(step);
@@ -126,10 +132,6 @@ export class Call {
     };
     change(1);
     return () => change(-1);
-  }
-
-  private get hasCrashed(): boolean {
-    return this.script?.effect === 'crash' && this.hit !== undefined && this.failures < FAILURES_MAX;
   }
 
   private async waitFor<T>(send: () => PromiseLike<T>): Promise<T> {

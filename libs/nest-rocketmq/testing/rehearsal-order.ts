@@ -12,6 +12,9 @@ function sharedWords({ deliveries }: Plan): number {
   return own.filter((word) => words.has(word)).length;
 }
 
+/** Such races grow with the square of the number of listeners, and must not displace the other runs of their round. */
+const isUnlikely = ({ injection }: Plan) => 'at' in injection && injection.at?.isUnlikely === true;
+
 /** @returns a function that tells how often it has been given a key before */
 function counter(): (key: string) => number {
   const counts = new Map<string, number>();
@@ -28,7 +31,7 @@ export function byCoverage(plans: readonly Plan[], seed: number): Plan[] {
   return plans
     .map((plan) => ({
       plan,
-      place: placeOf(`${plan.name} ${plan.deliveries[1]?.name}`),
+      place: isUnlikely(plan) ? plans.length : placeOf(`${plan.name} ${plan.deliveries[1]?.name}`),
       affinity: sharedWords(plan),
       lot: createHash('sha256').update(`${seed} ${plan.name}`).digest().readUInt32BE(),
     }))

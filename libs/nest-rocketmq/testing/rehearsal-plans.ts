@@ -47,7 +47,7 @@ export function withoutRepeats(steps: readonly Step[]): Step[] {
   return steps.filter((step) => first?.get(step.text) === step || last?.get(step.text) === step);
 }
 
-function usesAnyOf(steps: readonly Step[]): (table: string) => boolean {
+export function usesAnyOf(steps: readonly Step[]): (table: string) => boolean {
   const used = new Set(steps.filter(isStatement).flatMap(({ tables }) => tables));
   return (table) => used.has(table) || used.has(ANY_TABLE) || (table === ANY_TABLE && used.size > 0);
 }
@@ -57,14 +57,17 @@ const isCommit = ({ kind, text }: Step): boolean => kind === 'commit' || (kind =
 
 /**
  * The steps before which a rival can make a difference. They lie between two uses of a table that both calls use and one of them writes, or between such a
- * use and the commit. Writes come first, because most races are found there.
+ * use and the commit. Writes come first, because most races are found there. A view, a function or a trigger can use a table that no statement names, so a commit is
+ * tried even if the calls seem to have nothing in common.
  */
 export function racePoints(steps: readonly Step[], ofRival: readonly Step[]): Point[] {
   const [isShared, isWritten] = [usesAnyOf(ofRival), usesAnyOf([...steps, ...ofRival].filter(({ kind }) => kind === 'write'))];
   const conflicts = (step: Step) => isStatement(step) && step.tables.some((table) => isShared(table) && isWritten(table));
   const first = steps.findIndex(conflicts);
-  const later = withoutRepeats(first < 0 ? [] : steps.slice(first + 1));
-  const commits = later.filter(isCommit);
+  const commitsFrom = (start: number) => (start < 0 ? [] : withoutRepeats(steps.slice(start).filter(isCommit)));
+  if (first < 0)
+    return ofRival.some(isStatement) ? commitsFrom(steps.findIndex(isStatement)).map((step) => ({ ...step, isUnlikely: true })) : [];
+  const [later, commits] = [withoutRepeats(steps.slice(first + 1)), commitsFrom(first)];
   const ofKind = (kind: Step['kind']) => later.filter((step) => step.kind === kind && conflicts(step));
   // A call that found nothing to do may write if it reads before its rival.
   const isIdle = steps[first]?.kind === 'read' && ofKind('write').length === 0;

@@ -1,4 +1,5 @@
-import { adviceFor } from './rehearsal-advice.js';
+import { types } from 'node:util';
+import { adviceFor, LATE_WORK } from './rehearsal-advice.js';
 import type { Call, Step } from './rehearsal-call.js';
 import type { Delivery } from './rehearsal-delivery.js';
 import type { Plan, Fault } from './rehearsal-plans.js';
@@ -54,11 +55,13 @@ function eventOf({ plan: { fault, injection, deliveries }, run, isReordering }: 
 }
 
 function lineOf({ text, values, remark }: Step): string {
-  // The column lists of an ORM would hide the table and the condition.
+  // The column lists of an ORM would hide the table and the condition. A SELECT without FROM matches too, so that the text is scanned only once.
   const statement = text
     .replace(/\s+/g, ' ')
     .trim()
-    .replace(/\bSELECT (.*?) FROM /gi, (whole, columns: string) => (columns.length > 40 ? 'SELECT … FROM ' : whole));
+    .replace(/\bSELECT (.*?)( FROM |$)/gi, (whole, columns: string, from: string) =>
+      from !== '' && columns.length > 40 ? 'SELECT … FROM ' : whole,
+    );
   const shownValues = Object.keys(values ?? {}).length > 0 && shortened(oneLine(values));
   return [shortened(statement), shownValues, remark && `<- ${remark}`].filter(Boolean).join('  ');
 }
@@ -78,6 +81,21 @@ function timelineOf({ run: { race, targetCall }, isReordering }: Finding): strin
   return lines.length === 0
     ? []
     : ['The steps ran in this order:', ...(end > STEPS_MAX ? ['  …'] : []), ...lines, ...(end < all.length ? ['  …'] : [])];
+}
+
+/** @returns undefined if the run had no unhandled rejection */
+export function rejectionText({ tracer: { lateWork } }: RehearsalRun): string | undefined {
+  if (lateWork.rejection === undefined) return undefined;
+  const { listener, reason } = lateWork.rejection;
+  const cause = shortened(types.isNativeError(reason) ? String(reason) : oneLine(reason));
+  return `work that ${listener} did not await caused an unhandled rejection, which would end the process (${cause})`;
+}
+
+/** Checks a run without a fault. */
+export function assertNoRejection(run: RehearsalRun): void {
+  const text = rejectionText(run);
+  if (text !== undefined)
+    throw new Error(`even without an injected fault, ${text}. ${LATE_WORK}.`, { cause: run.tracer.lateWork.rejection?.reason });
 }
 
 /** Describes each finding. One mistake usually shows in several runs, so a repeated diagnosis is shortened. */

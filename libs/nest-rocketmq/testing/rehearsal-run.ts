@@ -53,6 +53,7 @@ export class RehearsalRun implements FaultInjector {
   /** Grows with every delivery and every send. */
   activity = 0;
   isSettling = false;
+  withoutTransactions = false;
   hasOutboxWork = () => Promise.resolve(false);
   /** The longest call of each listener, and the longest pauses before a step of the scenario and before a delivery. */
   private readonly pace = { callMs: new Map<string, number>(), stepMs: 0, arrivalMs: 0 };

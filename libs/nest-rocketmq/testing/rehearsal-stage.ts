@@ -47,6 +47,8 @@ interface Observation {
 
 /** A call that is held may have the only connection. */
 const BACKLOG_TIMEOUT_MS = 2000;
+/** Late work may start one timer after another forever. */
+const LATE_WORK_MAX_MS = 2000;
 const POLL_MS = 10;
 const TIMEOUT_MS = 30_000;
 
@@ -117,6 +119,18 @@ class Stage {
     run.beginPhase();
   };
 
+  /** Gives the work that the listeners have not awaited the time to fail. */
+  async awaitLateWork(): Promise<void> {
+    const { tracer, scheduler } = this.run;
+    const endMs = performance.now() + LATE_WORK_MAX_MS;
+    // A timer that is due may not have fired yet, so one quiet moment is not enough.
+    for (let wasBusy = true; performance.now() < endMs; await pause()) {
+      const isBusy = tracer.lateWork.hasTimers || !scheduler.isIdle;
+      if (!isBusy && !wasBusy) return;
+      wasBusy = isBusy;
+    }
+  }
+
   private async untilIdle(): Promise<void> {
     const { run, testing, timeoutMs } = this;
     for (const endMs = performance.now() + timeoutMs; performance.now() < endMs; await pause()) {
@@ -140,17 +154,22 @@ async function perform<App extends RehearsedApplication>(scenario: Scenario<App>
   const tools = { testing, settle: stage.settle };
   const setup = instrument(app, connections, run);
   const scheduling = run.scheduler.run();
+  const endWatch = run.tracer.lateWork.watch();
   try {
     await stage.act(() => scenario.act(app, tools));
     await stage.settle();
     if (await run.redeliver()) await stage.settle();
     const result = await scenario.observe(app, tools);
     if (result === undefined) throw new Error('observe() returned nothing. Return the state that should be the same in every run');
-    return { result, snapshot: snapshotOf(result), setup };
+    const snapshot = snapshotOf(result);
+    await stage.awaitLateWork();
+    return { result, snapshot, setup };
   } finally {
     run.end();
-    await scheduling;
-    run.tracer.end();
+    await scheduling.finally(() => {
+      endWatch();
+      run.tracer.end();
+    });
   }
 }
 

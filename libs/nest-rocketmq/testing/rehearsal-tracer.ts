@@ -3,6 +3,7 @@ import { subscribe, unsubscribe } from 'node:diagnostics_channel';
 import type { RocketMQContext } from '../src/index.js';
 import { OUTBOX_PLACEHOLDER, override, type FaultInjector } from '../src/instrumentation.js';
 import type { Action, Call } from './rehearsal-call.js';
+import { LateWork } from './rehearsal-late-work.js';
 import { traceClient } from './traced-clients.js';
 import type { ClientTracer, TracedClient, TracedStatement } from './traced-statement.js';
 
@@ -16,6 +17,7 @@ const done = () => Promise.resolve();
 
 /** Assigns each statement and each send of an application to the call that has made it. */
 export class Tracer {
+  readonly lateWork = new LateWork(() => (this.current?.layer === 'method' ? this.current.call : undefined));
   private scenario: Call | undefined;
   private readonly place = new AsyncLocalStorage<Place>();
   private readonly clients: TracedClient[] = [];
@@ -34,7 +36,7 @@ export class Tracer {
     const tracer: ClientTracer = {
       isNested: () => this.isNested,
       statement: async (statement, send) =>
-        this.isNested ? send() : this.statement(statement, otherClient, () => this.place.run({ layer: 'driver' }, send)),
+        this.isNested ? send() : this.statement(statement, otherClient, () => this.within({ layer: 'driver' }, send)),
       beginWait: () => this.current?.call.beginWait() ?? (() => undefined),
       replace: (target, name, wrap) => {
         const original = target[name];
@@ -58,7 +60,7 @@ export class Tracer {
     this.scenario = call;
     subscribe(HTTP_REQUEST, enter);
     try {
-      await this.place.run({ layer: 'scenario' }, async () => await act());
+      await this.within({ layer: 'scenario' }, async () => await act());
     } finally {
       unsubscribe(HTTP_REQUEST, enter);
       this.scenario = undefined;
@@ -66,7 +68,7 @@ export class Tracer {
   }
 
   inCall<T>(call: Call, work: () => T): T {
-    return this.hasEnded ? work() : this.place.run({ layer: 'delivery', call }, work);
+    return this.within({ layer: 'delivery', call }, work);
   }
 
   async aroundMethod({ callState }: RocketMQContext, method: () => Promise<unknown>): Promise<unknown> {
@@ -75,7 +77,7 @@ export class Tracer {
     if (callState.transaction !== undefined) call.transaction = callState.transaction.keepsWrites === true ? 'stand-in' : 'real';
     await call.perform(START, done);
     call.hasThrown = true;
-    const value = await this.place.run({ layer: 'method', call }, method);
+    const value = await this.within({ layer: 'method', call }, method);
     call.hasThrown = callState.hasFailed;
     await call.perform({ kind: 'end', text: call.transaction === 'real' ? 'COMMIT' : '', tables: [] }, done);
     return value;
@@ -96,13 +98,18 @@ export class Tracer {
     this.place.disable();
   }
 
+  /** A call may continue after the end of its run. It must not enable the storage again, which would slow down every later promise. */
+  private within<T>(place: Place, work: () => T): T {
+    return this.hasEnded ? work() : this.place.run(place, work);
+  }
+
   private get isNested(): boolean {
     return this.hasEnded || this.place.getStore()?.layer === 'driver';
   }
 
   private get current() {
     const place = this.place.getStore();
-    return place !== undefined && 'call' in place ? place : undefined;
+    return !this.hasEnded && place !== undefined && 'call' in place ? place : undefined;
   }
 
   private get currentScenario(): Call | undefined {

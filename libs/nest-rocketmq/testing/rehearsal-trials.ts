@@ -1,6 +1,6 @@
 import type { Delivery } from './rehearsal-delivery.js';
 import { NO_OVERLAP, type Plan } from './rehearsal-plans.js';
-import type { Finding } from './rehearsal-report.js';
+import { rejectionText, type Finding } from './rehearsal-report.js';
 import { RehearsalRun, type Injection } from './rehearsal-run.js';
 import { differenceOf, type Snapshot } from './result-snapshot.js';
 
@@ -60,6 +60,8 @@ export class Trials {
     const reason = missOf(plan, run);
     if (run.successors !== undefined) this.successors.set(run.successors.cause, run.successors.names);
     this.allowsOneTransaction ||= reason === ONE_TRANSACTION;
+    const rejection = rejectionText(run);
+    if (rejection !== undefined) return { finding: { plan, run, difference: `  ${rejection}` } };
     if (reason !== undefined) return { reason };
     if (run.targetCall?.hasLeaked === true) return { finding: { plan, run, difference: '  a database connection was not released' } };
     if (snapshot.text === this.parts.expected.text) return {};

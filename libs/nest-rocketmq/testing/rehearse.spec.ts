@@ -269,6 +269,12 @@ describe('rehearse', () => {
     await expect(rehearse(scenario(listener, ['lent'], more))).rejects.toThrow(text);
   });
 
+  it('says that @Idempotent() cannot restore a flag outside the database', async () => {
+    await expect(rehearse(scenario(MarksAndThenSends, ['lent'], { only: 'MarksAndThenSends.remind#1:fails-before-send' }))).rejects.toThrow(
+      'That does not restore state outside the database',
+    );
+  });
+
   it('blames no listener for a result that changes only after the first runs', async () => {
     let count = 0;
     const observe = () => (count += 1) > 2;

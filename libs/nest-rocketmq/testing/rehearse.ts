@@ -1,10 +1,12 @@
 import { plansOfAct } from './rehearsal-act-plans.js';
-import { isRequest, type Delivery } from './rehearsal-delivery.js';
+import { changeWithoutTransactions, listenersWithTransaction } from './rehearsal-comparison.js';
+import type { Delivery } from './rehearsal-delivery.js';
+import { blindSpots } from './rehearsal-notes.js';
 import { byCoverage } from './rehearsal-order.js';
 import { familyOf, plansOfDeliveries, type Plan, type RehearsalFault } from './rehearsal-plans.js';
-import { diagnosisOf, omissionsText, type Omission } from './rehearsal-report.js';
+import { assertNoRejection, diagnosisOf, omissionsText } from './rehearsal-report.js';
 import { RehearsalRun } from './rehearsal-run.js';
-import { play, type RehearsedApplication, type Scenario, type Setup } from './rehearsal-stage.js';
+import { play, type RehearsedApplication, type Scenario } from './rehearsal-stage.js';
 import { Trials, type Verdict } from './rehearsal-trials.js';
 import { differenceOf, type Snapshot } from './result-snapshot.js';
 
@@ -20,6 +22,11 @@ export interface RehearsalOptions<App extends RehearsedApplication> extends Scen
   readonly skip?: (run: { readonly listener: string; readonly fault: RehearsalFault; readonly name: string }) => boolean;
   /** The listeners that are meant to fail for every message of the scenario, such as `Audit.record`. Any other such listener fails the rehearsal. */
   readonly failingListeners?: readonly string[];
+  /**
+   * Also runs the scenario once as if every idempotent listener had `transaction: false`, and fails if the result differs. Use it when you add
+   * `@Idempotent` to existing code. Default false, because code may rely on the rollback.
+   */
+  readonly compareWithoutTransaction?: boolean;
   /** Receives the list of what was not rehearsed, unless that list is empty. Default `console.info`. */
   readonly log?: (text: string) => void;
 }
@@ -28,13 +35,20 @@ export interface RehearsalOptions<App extends RehearsedApplication> extends Scen
 export interface RehearsalReport {
   /** The value that `observe` returned in the first run. Assert on it, because all runs could produce the same wrong result. */
   readonly result: unknown;
-  /** The names of the runs with a fault. */
+  /** The names of the runs with a fault, and `without-transaction` for the run of `compareWithoutTransaction`. */
   readonly runs: readonly string[];
   readonly leftOut: readonly { readonly run: string; readonly reason: string }[];
 }
 
-type Selection = Pick<RehearsalOptions<never>, 'only' | 'skip' | 'seed' | 'runsMax'>;
+type Selection = Pick<RehearsalOptions<never>, 'only' | 'skip' | 'seed' | 'runsMax' | 'compareWithoutTransaction'>;
 
+interface Outcome extends Verdict {
+  readonly run: string;
+  /** Undefined if the run was not performed. */
+  readonly plan?: Plan | undefined;
+}
+
+const COMPARISON = 'without-transaction';
 const RUNS_MAX = 50;
 const NOT_SELECTED = 'the `only` option selects another run';
 
@@ -72,16 +86,14 @@ function assertListenersWork(deliveries: readonly Delivery[], failingListeners: 
       );
 }
 
-/** What no run can check. */
-function blindSpots(deliveries: readonly Delivery[], { listeners, untraced }: Setup): Omission[] {
-  const idle = listeners.filter((name) => !deliveries.some(({ listener }) => listener.name === name));
-  return [
-    ...idle.map((run) => ({ run, reason: 'the scenario never called the listener' })),
-    ...deliveries.flatMap(({ name, messages }) =>
-      isRequest(messages) ? { run: name, reason: 'faults are not injected into requests' } : [],
-    ),
-    ...untraced.map((run) => ({ run, reason: 'the statements of this client cannot be held or made to fail' })),
-  ];
+/** @throws Error if the transactions change the result */
+async function compare(clean: RehearsalRun, expected: Snapshot, replay: (run?: RehearsalRun) => Promise<Snapshot>): Promise<Outcome> {
+  if (listenersWithTransaction(clean).length === 0)
+    return { run: COMPARISON, reason: 'no listener ran in the transaction of a real database' };
+  const change = await changeWithoutTransactions(clean, expected, replay);
+  if (change === undefined) return { run: COMPARISON };
+  await assertStable(replay, expected);
+  throw new Error(change);
 }
 
 function reasonToOmit({ name, listener, fault, obstacle }: Plan, { only, skip }: Selection): string | undefined {
@@ -89,27 +101,32 @@ function reasonToOmit({ name, listener, fault, obstacle }: Plan, { only, skip }:
   return obstacle ?? (skip?.({ listener, fault: familyOf(fault), name }) === true ? 'skip() returned true' : undefined);
 }
 
-/** Stops at the first finding for each name. @returns the verdicts in the order of the plans */
-async function tryPlans(plans: readonly Plan[], trials: Trials, selection: Selection): Promise<(Verdict & { readonly run: string })[]> {
-  const { only, seed = 1, runsMax = RUNS_MAX } = selection;
+function assertKnownRun(plans: readonly Plan[], { only, compareWithoutTransaction }: Selection): void {
   const names = new Set(plans.map(({ name }) => name));
+  if (compareWithoutTransaction === true) names.add(COMPARISON);
   if (only !== undefined && !names.has(only))
     throw new Error(`the scenario has no run named '${only}'. Available runs: ${[...names].join(', ')}`);
+}
+
+/** Stops at the first finding for each name. @returns the verdicts in the order of the plans */
+async function tryPlans(plans: readonly Plan[], trials: Trials, selection: Selection): Promise<Outcome[]> {
+  const { seed = 1, runsMax = RUNS_MAX } = selection;
+  assertKnownRun(plans, selection);
   const verdicts = new Map<Plan, Verdict>(plans.map((plan) => [plan, { reason: reasonToOmit(plan, selection) }]));
   const failed = new Set<string>();
-  let count = 0;
+  const performed = new Set<Plan>();
   for (const plan of byCoverage(
     plans.filter((one) => verdicts.get(one)?.reason === undefined),
     seed,
   )) {
     if (failed.has(plan.name)) continue;
-    const reason = trials.obstacleTo(plan) ?? (count < runsMax ? undefined : 'runsMax was reached');
+    const reason = trials.obstacleTo(plan) ?? (performed.size < runsMax ? undefined : 'runsMax was reached');
     const verdict: Verdict = reason === undefined ? await trials.judge(plan) : { reason };
     verdicts.set(plan, verdict);
-    if (verdict.reason === undefined) count += 1;
+    if (verdict.reason === undefined) performed.add(plan);
     if (verdict.finding !== undefined) failed.add(plan.name);
   }
-  return [...verdicts].map(([{ name }, verdict]) => ({ run: name, ...verdict }));
+  return [...verdicts].map(([plan, verdict]) => ({ run: plan.name, plan: performed.has(plan) ? plan : undefined, ...verdict }));
 }
 
 /**
@@ -118,23 +135,31 @@ async function tryPlans(plans: readonly Plan[], trials: Trials, selection: Selec
  * @throws Error that describes each run with a different result, and how to repeat that run
  */
 export async function rehearse<App extends RehearsedApplication>(options: RehearsalOptions<App>): Promise<RehearsalReport> {
-  const { runsMax = RUNS_MAX, skip, log = console.info } = options;
+  const { runsMax = RUNS_MAX, skip, only = COMPARISON, log = console.info } = options;
   if (!(runsMax >= 1)) throw new RangeError(`runsMax is ${runsMax}, but must be at least 1`);
   const clean = new RehearsalRun();
   const { result, snapshot: expected, setup } = await play(options, clean);
-  const replay = async (run = new RehearsalRun(clean)) => (await play(options, run)).snapshot;
+  const replay = async (run = new RehearsalRun(clean)) => {
+    const { snapshot } = await play(options, run);
+    if (run.injection === undefined) assertNoRejection(run);
+    return snapshot;
+  };
+  assertNoRejection(clean);
+  // The comparison comes first, because it also applies to a listener that fails, and may explain why it does.
+  const compared = options.compareWithoutTransaction === true && only === COMPARISON ? [await compare(clean, expected, replay)] : [];
   assertListenersWork(clean.deliveries, options.failingListeners);
   await assertStable(replay, expected);
   const acceptsDelay = ({ listener, name }: Delivery) =>
     skip?.({ listener: listener.name, fault: 'overtaken', name: `${name}:overtaken` }) === true;
   const trials = new Trials({ clean, expected, play: replay, acceptsDelay });
-  const verdicts = await tryPlans([...plansOfAct(clean), ...plansOfDeliveries(clean.deliveries)], trials, options);
+  const verdicts = compared.concat(await tryPlans([...plansOfAct(clean), ...plansOfDeliveries(clean.deliveries)], trials, options));
   const runs = [...new Set(verdicts.flatMap(({ run, reason }) => (reason === undefined ? run : [])))];
   const leftOut = [
     ...new Map(verdicts.flatMap(({ run, reason }) => (reason === undefined ? [] : [[run + reason, { run, reason }] as const]))).values(),
   ];
   const findings = verdicts.flatMap(({ finding }) => finding ?? []);
-  const omissions = omissionsText([...blindSpots(clean.deliveries, setup), ...leftOut]);
+  const performed = verdicts.flatMap(({ plan }) => plan ?? []);
+  const omissions = omissionsText([...blindSpots(clean.deliveries, setup, performed), ...leftOut]);
   if (omissions !== undefined) log(omissions);
   if (findings.length > 0) {
     // A result that drifts slowly, such as a time in seconds, passes the first comparison. No listener may be blamed for it.

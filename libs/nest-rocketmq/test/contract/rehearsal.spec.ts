@@ -37,4 +37,27 @@ describe('a rehearsal', () => {
       /^1 of 2 runs with an injected fault gave a different result.*only: 'Counters.plain#1:redelivered'$/s,
     );
   });
+
+  it('reports an unhandled rejection of late work, which the test runner does not see', async () => {
+    @Injectable()
+    class Mailer {
+      @RocketMQListener({ topic: 'orders', group: 'mailer' })
+      confirm() {
+        setTimeout(() => void Promise.reject(new Error('the mail server is down')), 1);
+      }
+    }
+    const rehearsal = rehearse({
+      broker: { topics: ['orders'] },
+      app: (testing) => {
+        @Module({ imports: [RocketMQTestingModule.forRoot({ testing })], providers: [Mailer] })
+        class App {}
+        return NestFactory.createApplicationContext(App, { logger: false, abortOnError: false });
+      },
+      act: (app) => app.get(RocketMQTemplate).send('orders', 1),
+      observe: () => 0,
+    });
+    await expect(rehearsal).rejects.toThrow(
+      /work that Mailer.confirm did not await caused an unhandled rejection.*the mail server is down/,
+    );
+  });
 });

@@ -16,7 +16,7 @@ interface Operation {
 }
 
 export interface PrismaClient extends PrismaQueries {
-  readonly carts: { update(args: object): Promise<unknown> };
+  readonly carts: { update(args: object): Promise<unknown>; findUniqueOrThrow(args: object): Promise<unknown> };
   readonly _clientVersion: string;
   $transaction(operations: PromiseLike<unknown>[]): Promise<unknown[]>;
   $transaction<T>(work: (transaction: PrismaQueries) => Promise<T>, options?: object): Promise<T>;

@@ -19,6 +19,7 @@ import { isWide, librariesOn } from '../database/matrix.js';
 import type { Run } from '../database/ordinary-code.js';
 import { execute, select } from '../database/service.js';
 import type { DatabaseServer } from '../database/world.js';
+import { describeTransactionEffects } from './transaction-effects.suite.js';
 
 interface Tools {
   readonly run: Run;
@@ -305,4 +306,6 @@ export function describeRehearsals(dialect: DatabaseDialect, start: () => Promis
 
     if (isThorough) describeJudgements(() => library);
   });
+
+  describe('of what a transaction changes', () => describeTransactionEffects(dialect, () => server.url));
 }
