@@ -114,20 +114,9 @@ const packs =
     if ((await cart.numberOf(read)) === 0) await cart.setTotal(1);
   };
 
-function describeLastPart(cart: Cart, dialect: DatabaseDialect, url: () => string): void {
-  it.each(Object.entries(READS).slice(0, isWide ? undefined : 1))(
-    'finds that no call completes a cart whose items it reads through %s',
-    async (_, read) => {
-      await expect(cart.rehearse(packs(cart, read), RACE)).rejects.toThrow(UNFINISHED);
-    },
-  );
-
-  it('finds the race of two listeners whose statements name no common table', async () => {
-    const handle: Handler = (item, database) => {
-      const table = item === 1 ? 'items' : 'unpacked';
-      return packs(cart, `SELECT count(*) FROM ${table}`, table)(item, database);
-    };
-    await expect(cart.rehearse(handle, RACE)).rejects.toThrow(UNFINISHED);
+function describeSpellings(cart: Cart, dialect: DatabaseDialect, url: () => string): void {
+  it.each(Object.entries(READS))('finds that no call completes a cart whose items it reads through %s', async (_, read) => {
+    await expect(cart.rehearse(packs(cart, read), RACE)).rejects.toThrow(UNFINISHED);
   });
 
   it('finds that no call completes a cart whose items it reads through a relation of Prisma', async () => {
@@ -141,6 +130,16 @@ function describeLastPart(cart: Cart, dialect: DatabaseDialect, url: () => strin
     };
     const rehearsal = cart.rehearse(handle, { ...RACE, adapter: prismaAdapter(client, { dialect, poolSize: 10 }) });
     await expect(rehearsal.finally(() => client.$disconnect())).rejects.toThrow(UNFINISHED);
+  });
+}
+
+function describeLastPart(cart: Cart): void {
+  it('finds the race of two listeners whose statements name no common table', async () => {
+    const handle: Handler = (item, database) => {
+      const table = item === 1 ? 'items' : 'unpacked';
+      return packs(cart, `SELECT count(*) FROM ${table}`, table)(item, database);
+    };
+    await expect(cart.rehearse(handle, RACE)).rejects.toThrow(UNFINISHED);
   });
 
   it('notes a read after a write until a run has tested its race, which passes at SERIALIZABLE', async () => {
@@ -192,8 +191,9 @@ export function describeTransactionEffects(dialect: DatabaseDialect, url: () => 
   });
   afterAll(() => cart.library.close());
 
+  if (isWide) describeSpellings(cart, dialect, url);
   if (isWide || dialect === 'postgres') {
-    describeLastPart(cart, dialect, url);
+    describeLastPart(cart);
     describeFailures(cart);
   }
 
