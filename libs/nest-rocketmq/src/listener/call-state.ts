@@ -18,6 +18,8 @@ export interface CallTransaction {
   readonly failure?: unknown;
   /** True for the stand-in of the tests, whose rollback does not undo the changes of the application. */
   readonly keepsWrites?: boolean;
+  /** What the database server says that the current statement waits for, such as "a database lock". */
+  readonly waitsFor?: string | undefined;
 }
 
 /** Provides the ids for the messages that an idempotent call sends in its transaction. */
