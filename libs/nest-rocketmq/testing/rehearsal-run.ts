@@ -146,7 +146,8 @@ export class RehearsalRun implements FaultInjector {
   /** On MySQL, the first call of a listener runs alone at SERIALIZABLE, which would hide the races of all later calls. */
   private warmUp({ listener, idempotency }: Delivery): void {
     const known = this.clean?.deliveries.find((delivery) => delivery.listener.id === listener.id);
-    if (idempotency?.share !== undefined) idempotency.share.needsSerializable ??= known?.idempotency?.share?.needsSerializable;
+    const isolation = idempotency?.share?.isolation;
+    if (isolation !== undefined) isolation.needsSerializable ??= known?.idempotency?.share?.isolation?.needsSerializable;
   }
 
   private scriptFor(name: string): Script | undefined {

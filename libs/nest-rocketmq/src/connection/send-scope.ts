@@ -1,7 +1,7 @@
 // A RocketMQClient may have a connection of its own, which knows no database. So a sender finds the open transactions through its async context.
-import { AsyncLocalStorage } from 'node:async_hooks';
 import type { OutgoingMessage, SendOptions, SendResult } from 'rocketmq-core/client';
 import type { RocketMQConnection } from './rocketmq.connection.js';
+import { sharedStorage } from '../async-storages.js';
 
 export interface JoinedMessage {
   /** The message as the interceptors have left it. */
@@ -30,19 +30,17 @@ export interface SendScope {
 /** A database without an outbox can only report the sends that bypass its transactions. */
 type Entry = SendScope | (() => void);
 
-const key = Symbol.for('nest-rocketmq.send-scope');
-/** There is one storage for the process, because several copies of this package may be loaded. */
-const shared = globalThis as { [key]?: AsyncLocalStorage<readonly Entry[]> };
+const scope = () => sharedStorage<readonly Entry[]>('send');
 
 export function inSendScope<T>(entry: Entry, work: () => T): T {
-  const storage = (shared[key] ??= new AsyncLocalStorage());
+  const storage = scope();
   const outer = storage.getStore()?.filter((other) => other !== entry) ?? [];
   return storage.run([entry, ...outer], work);
 }
 
 /** The innermost scope that a send of the calling code must join, if there is one. */
 export function scopeOfSend(): SendScope | undefined {
-  const entries = shared[key]?.getStore();
+  const entries = scope().getStore();
   if (entries === undefined) return undefined;
   for (const entry of entries) {
     if (typeof entry === 'function') entry();

@@ -27,6 +27,7 @@ export type ClaimBatch = (entries: readonly IdempotencyEntry[], work: BatchWork,
 export interface SqlKeys {
   readonly claimBatch: ClaimBatch;
   risksOf(options: ClaimOptions): Risk[];
+  addListener(name: string, options: ClaimOptions): void;
 }
 
 /** The stores of this package. Those of an application get one message at a time, because their `run` may wait, or open a transaction. */

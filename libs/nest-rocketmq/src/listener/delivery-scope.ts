@@ -1,13 +1,8 @@
-import { AsyncLocalStorage } from 'node:async_hooks';
+import { sharedStorage } from '../async-storages.js';
 import type { RocketMQContext } from './rocketmq.context.js';
 
-const key = Symbol.for('nest-rocketmq.delivery-scope');
-
-/** Code that a handler calls finds its delivery here. One storage for the process, because several copies of this package may be loaded. */
-function scope(): AsyncLocalStorage<RocketMQContext> {
-  const shared = globalThis as { [key]?: AsyncLocalStorage<RocketMQContext> };
-  return (shared[key] ??= new AsyncLocalStorage());
-}
+/** Code that a handler calls finds its delivery here. */
+const scope = () => sharedStorage<RocketMQContext>('delivery');
 
 export function inDelivery<T>(context: RocketMQContext, run: () => T): T {
   return scope().run(context, run);

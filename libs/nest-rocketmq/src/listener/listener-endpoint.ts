@@ -34,7 +34,8 @@ export interface ListenerEndpoint {
   /** For a handler with one of Nest's decorators, whose settings are named after its pattern: the name of its method. */
   readonly patternHandler?: string | undefined;
   /** Set for an idempotent listener. @internal */
-  readonly idempotency?: { readonly share: { needsSerializable: boolean | undefined } | undefined } | undefined;
+  readonly idempotency?:
+    { readonly share: { readonly isolation: { needsSerializable: boolean | undefined } | undefined } | undefined } | undefined;
   /** Whether it is idempotent by a `key` function without a `scope`. */
   readonly hasUnscopedKeys?: boolean;
   /** The scope of its idempotency keys. It is undefined for a listener that is not idempotent. @internal */

@@ -1,4 +1,3 @@
-import { AsyncLocalStorage } from 'node:async_hooks';
 import { Logger } from '@nestjs/common';
 import type { Clock, TransactionState } from 'rocketmq-core/client';
 import type { RocketMQConnection } from '../connection/rocketmq.connection.js';
@@ -16,6 +15,7 @@ import type { MemoryLimits } from './foreign-transactions.js';
 import { isKept, MemoryTransaction, type Level } from './memory-transaction.js';
 import { CONNECTION_TIMEOUT_MS, type UnitOfWork } from '../unit-of-work/unit-of-work.js';
 import type { LoggedResult, DecisionLog } from '../transactional-messages/logged-sends.js';
+import { bindToCaller, DatabaseScope } from '../async-storages.js';
 
 interface Row {
   readonly message: OutboxMessage;
@@ -26,7 +26,7 @@ interface Row {
 
 /** Stands in for the tables in tests. Its transactions cover the keys, the outbox and the transaction log, but no data of the application. */
 export class MemoryDatabase implements UnitOfWork, IdempotencyStore, OutboxStore<unknown>, DecisionLog {
-  private readonly scope = new AsyncLocalStorage<Level | undefined>();
+  private readonly scope = new DatabaseScope<Level | undefined>();
   private readonly keys: MemoryIdempotencyStore;
   private readonly rows = new Map<string, Row>();
   private readonly decisions = new Map<string, Promise<LoggedResult>>();
@@ -94,8 +94,8 @@ export class MemoryDatabase implements UnitOfWork, IdempotencyStore, OutboxStore
   async afterCompletion(work: EndHook): Promise<void> {
     const { open } = this;
     this.limits.reportSurrounding('database.afterCommit or afterCompletion');
-    if (open?.transaction.hooks === undefined) await this.scope.run(undefined, work, open === undefined);
-    else open.transaction.hooks.push((isCommitted) => work(isCommitted && isKept(open)));
+    if (open?.transaction.hooks === undefined) await this.scope.run(undefined, () => work(open === undefined));
+    else open.transaction.hooks.push(bindToCaller((isCommitted) => work(isCommitted && isKept(open))));
   }
 
   run(entry: IdempotencyEntry, work: (transaction?: CallTransaction) => Promise<void>): Promise<IdempotencyResult> {

@@ -31,7 +31,7 @@ const QUOTED_CODES = /(?<=, no: )\d+|(?<=^\w+ )E[A-Z_]+\b/g;
 
 /** Drivers, poolers and Redis report many failures without a code. */
 const OUTAGE_TEXTS = [
-  /\b(connection|socket|client)\b.*\b(terminated|disconnected|closed|lost|ended|offline|error|not established)\b/i,
+  /\b(connection|socket|client)\b.{0,500}\b(terminated|disconnected|closed|lost|ended|offline|error|not established)\b/i,
   /\b(timeout|timed out|not connected|starting up|shutting down|ECONNREFUSED)\b/i,
   /can't reach|unable to start a transaction|no connections available|queue limit reached/i,
   /server conn crashed|server login has been failing|query_wait_timeout|no more connections allowed/,
@@ -82,12 +82,17 @@ function failureBehindPool({ meta }: DriverError): Failure | undefined {
   return originalCode === MARIADB_POOL_TIMEOUT && cause ? { codes: cause.match(QUOTED_CODES) ?? [], message: cause } : undefined;
 }
 
+/** The application can throw any object. */
+const textIn = (message: unknown) => (typeof message === 'string' ? message : '');
+
 function ownFailure({ code, errno, errorCode, message, meta }: DriverError): Failure {
   const adapted = meta?.driverAdapterError?.cause;
   const codes = [code, errno, errorCode, meta?.code, adapted?.originalCode, adapted?.kind];
   return {
     codes: codes.flatMap((one) => (typeof one === 'string' || typeof one === 'number' ? String(one) : [])),
-    message: (adapted?.originalMessage ?? meta?.message ?? message ?? '').replace(PRISMA_CALL, '').trim(),
+    message: textIn(adapted?.originalMessage ?? meta?.message ?? message)
+      .replace(PRISMA_CALL, '')
+      .trim(),
   };
 }
 
@@ -122,6 +127,27 @@ export const isConflict = (thrown: unknown): boolean => failureOf(thrown).codes.
 
 /** Whether a statement did not get a lock in time, or at once with NOWAIT. MariaDB reports both as 1205. */
 export const isLockTimeout = (thrown: unknown): boolean => failureOf(thrown).codes.some((code) => ['55P03', '1205', '3572'].includes(code));
+
+const CONNECTION_LOST = 'the database connection was lost during the transaction';
+
+/** Describes the `error` event of a connection. It has no `cause`, because reports show only the root cause, which may be a bare ECONNRESET. */
+export const lostConnectionError = (event: unknown): Error =>
+  Object.assign(new Error(`${CONNECTION_LOST}: ${causeText(event)}`), { code: rootCause(event).code });
+
+/** The idle timeouts of PostgreSQL and MySQL 8, and a closed connection as Prisma and the `mariadb` connector report it. */
+const IDLE_CODES = ['25P03', '4031', 'P1017', 'ConnectionClosed', '45009', '45013'];
+const IDLE_TEXTS = [
+  CONNECTION_LOST,
+  'encountered a connection error and is not queryable',
+  'Cannot execute new commands: connection closed',
+];
+
+/** MariaDB gives no reason when it closes an idle connection, and Prisma drops the reason, so any loss counts that the server has not explained. */
+export function mayBeIdleTimeout(thrown: unknown): boolean {
+  const { codes, message } = failureOf(thrown);
+  if (codes.some((code) => IDLE_CODES.includes(code))) return true;
+  return !codes.some((code) => SERVER_CODE.test(code)) && IDLE_TEXTS.some((text) => message.includes(text));
+}
 
 /** The error for a caller whose work has not begun: an outage has the same type with every driver. */
 export function errorBeforeWork(cause: unknown): unknown {

@@ -12,22 +12,18 @@ export class ListenerShare {
   pausing = 0;
   /** Orders the listeners by the time at which they last got a slot. */
   lastAdmission = 0;
-  /** In MySQL: whether the listener needs SERIALIZABLE. Undefined until a call has shown it. Once it is true, it stays so. */
-  needsSerializable: boolean | undefined;
-  /** While that is unknown, calls run one at a time for a moment, because at SERIALIZABLE even unrelated ones can deadlock. */
-  probe: 'running' | 'over' | undefined;
+  /** Set by a backend that chooses the listener's isolation level. */
+  isolation: { readonly runsAlone: boolean; needsSerializable: boolean | undefined } | undefined;
   private limit = Infinity;
   private commits = 0;
   private conflictsInRow = 0;
 
   get isFull(): boolean {
-    if (this.probe === 'running' && this.needsSerializable === undefined) return this.open > 0;
+    if (this.isolation?.runsAlone === true) return this.open > 0;
     return this.open + this.pausing >= this.limit;
   }
 
-  /** @param hasRun false for a duplicate, which shows nothing about the listener's code */
-  recordCommit(hasRun: boolean): void {
-    if (hasRun) this.needsSerializable ??= false;
+  recordCommit(): void {
     this.conflictsInRow = 0;
     this.commits += 1;
     if (this.commits % COMMITS_PER_STEP === 0) this.limit += 1;

@@ -55,19 +55,13 @@ export class TransactionSlots {
     this.admitWaiting();
   }
 
-  async probe(share: ListenerShare, pause: Promise<void>): Promise<void> {
-    share.probe = 'running';
-    await pause;
-    share.probe = 'over';
-    this.admitWaiting();
-  }
-
   /** Any call may turn out to be slow, so the last slots are kept for requests, and for listeners that have none. */
   private mayGrow(share: ListenerShare): boolean {
     return !share.isFull && (share.open === 0 || this.openInShares < Math.min(this.limit - 2, Math.ceil(this.limit * 0.75)));
   }
 
-  private admitWaiting(): void {
+  /** Must be called whenever a share may have stopped being full. */
+  admitWaiting(): void {
     while (!this.isFull) {
       const [request] = this.requests;
       const listener = this.nextListener();
@@ -105,9 +99,11 @@ export class TransactionSlots {
 
 /**
  * Code in a transaction may need a second connection for an ordinary query. If transactions held the whole pool, all of them would wait forever. They
- * therefore leave a quarter of it, and at least `spare` connections for the relay and for such queries.
+ * therefore leave a quarter of it, and at least `spare` connections for the relay and for such queries. A pool of five leaves only the spare
+ * connections, because a listener can run two calls at once only if there are four slots.
  */
-const defaultLimit = (poolSize: number, spare: number): number => Math.max(1, Math.min(poolSize - spare, Math.floor(poolSize * 0.75)));
+const defaultLimit = (poolSize: number, spare: number): number =>
+  Math.max(1, Math.min(poolSize - spare, Math.max(4, Math.floor(poolSize * 0.75))));
 
 /** The default of `pg`, `mysql2` and TypeORM. */
 const POOL_SIZE = 10;

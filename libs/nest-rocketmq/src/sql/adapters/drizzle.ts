@@ -88,7 +88,22 @@ function interceptTransactions(db: DrizzleTransaction, find: FindTransaction): v
   });
 }
 
-function guardOf<Tx>(driver: Driver, pool: object, db: object, query: DatabaseAdapter<Tx>['query']): Guard<Tx> {
+/** The methods that `withReplicas` passes to a replica. Its getter `query` does the same. */
+const REPLICA_READS = ['select', 'selectDistinct', 'selectDistinctOn', '$count', '$with', 'with'];
+
+/** A replica cannot see the writes of an open transaction, so the reads of joined code go to the primary. */
+function interceptReplicaReads(db: object, primary: object, find: FindTransaction): void {
+  const original = Object.defineProperties({}, Object.getOwnPropertyDescriptors(db));
+  const target = () => (find() === undefined ? original : primary) as Record<string, (...args: unknown[]) => unknown>;
+  for (const name of REPLICA_READS) if (name in db) Reflect.set(db, name, (...args: unknown[]) => target()[name]?.(...args));
+  Reflect.defineProperty(db, 'query', { get: () => target().query });
+}
+
+/** `withReplicas` returns a plain object. */
+const primaryOf = <Db extends object>(db: Db): Db => (db as { $primary?: Db }).$primary ?? db;
+
+function guardOf<Tx>(driver: Driver, pool: object, given: object, query: DatabaseAdapter<Tx>['query']): Guard<Tx> {
+  const db = primaryOf(given);
   return {
     protect: (opened, transaction) => {
       const { session } = opened as DrizzleTransaction;
@@ -101,8 +116,9 @@ function guardOf<Tx>(driver: Driver, pool: object, db: object, query: DatabaseAd
     intercept: (find) => {
       driver.intercept(pool, find);
       interceptTransactions(db as DrizzleTransaction, find);
+      if (given !== db) interceptReplicaReads(given, db, find);
     },
-    isOrdinaryClient: (client) => Object.is(client, db),
+    isOrdinaryClient: (client) => Object.is(client, db) || Object.is(client, given),
     queryOrdinary: (text) => query(db as Tx, text, []),
     optionsFor,
   };
@@ -116,8 +132,7 @@ export function drizzleAdapter<Tx, Sql>(
   db: DrizzleDatabase<Tx, Sql>,
   sql: (texts: TemplateStringsArray, ...values: unknown[]) => Sql,
 ): DatabaseAdapter<Tx & { execute(query: Sql): PromiseLike<unknown> }> {
-  // `withReplicas` returns a plain object.
-  const { $primary: primary = db } = db as { $primary?: typeof db };
+  const primary = primaryOf(db);
   const kind = String(Reflect.get(primary.constructor, Symbol.for('drizzle:entityKind')));
   const dialect = kind.startsWith('MySql') ? 'mysql' : 'postgres';
   const { pool = primary, poolSize } = poolOf(driverIn(primary));
@@ -147,7 +162,7 @@ export function drizzleAdapter<Tx, Sql>(
       });
     },
     query,
-    guard: driver && guardOf(driver, pool, primary, query),
+    guard: driver && guardOf(driver, pool, db, query),
     warning: defect,
     isUnsafe: defect !== undefined,
   };

@@ -3,7 +3,7 @@ import { EventEmitter } from 'node:events';
 import { InvalidInput } from 'rocketmq-core/client';
 import type { DatabaseAdapter } from '../base/database-adapter.js';
 import type { FindTransaction, GuardedConnection, Participant } from '../base/interception.js';
-import { hasMethods, overlay, override, poolOf, textOf, transact } from './pools.js';
+import { hasMethods, overlay, override, poolOf, textOf, transact, watchConnection } from './pools.js';
 
 type Callback = (error: unknown, ...results: unknown[]) => void;
 type Method = (...args: unknown[]) => unknown;
@@ -86,6 +86,7 @@ export function mysqlConnection(
   return {
     view: (participant) => viewOf(connection, participant, pool as MySqlDriverPool | undefined),
     interrupt: () => query(`KILL QUERY ${Number(connection.threadId)}`),
+    watch: (onLost) => watchConnection(connection, onLost),
     discard: () => {
       connection.destroy();
       // `mysql2` only ends its side of the socket, which a silent server would leave open.

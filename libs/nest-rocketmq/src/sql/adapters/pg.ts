@@ -2,7 +2,7 @@ import { EventEmitter } from 'node:events';
 import { InvalidInput } from 'rocketmq-core/client';
 import type { DatabaseAdapter } from '../base/database-adapter.js';
 import type { FindTransaction, GuardedConnection, Participant } from '../base/interception.js';
-import { hasMethods, ignore, overlay, override, poolOf, textOf, transact } from './pools.js';
+import { hasMethods, ignore, overlay, override, poolOf, textOf, transact, watchConnection } from './pools.js';
 
 /** The part of a `pg` client that is used here. */
 export interface PgClient {
@@ -104,6 +104,7 @@ export function pgConnection(client: PgDriverClient, pool: unknown): GuardedConn
   return {
     view: (participant) => viewOf(client, participant, pool as PgDriverPool | undefined),
     interrupt: () => cancel(client),
+    watch: (onLost) => watchConnection(client, onLost),
     discard: () => {
       // The pool removes a client that is ending. A silent server would never complete that end.
       client.end().catch(ignore);

@@ -1,4 +1,6 @@
 // No adapter imports its library: each describes the part that it uses.
+import { EventEmitter } from 'node:events';
+import { lostConnectionError } from '../../supervision/driver-errors.js';
 import type { DatabaseAdapter } from '../base/database-adapter.js';
 
 /** Where the pools of `pg` and `mysql2` keep their size. */
@@ -34,6 +36,14 @@ export function overlay<Target extends object>(target: Target, members: object):
 /** Replaces a method of one object, without making it enumerable. */
 export function override<Target extends object, Name extends keyof Target>(target: Target, name: Name, method: Target[Name]): void {
   Object.defineProperty(target, name, { value: method, configurable: true, writable: true });
+}
+
+/** Only the `error` event tells why a server has closed an idle connection. This listener goes first, because TypeORM's releases the connection. */
+export function watchConnection(connection: unknown, onLost: (error: Error) => void): () => void {
+  if (!(connection instanceof EventEmitter)) return ignore;
+  const listener = (event: unknown) => onLost(lostConnectionError(event));
+  connection.prependListener('error', listener);
+  return () => void connection.removeListener('error', listener);
 }
 
 /** The drivers take a statement as a text, or as an object with that text. */

@@ -42,6 +42,8 @@ export interface GuardedConnection {
   interrupt?(): PromiseLike<unknown>;
   /** Closes the connection, so that the pool does not reuse it. */
   discard?(): void;
+  /** Reports the loss of the connection, until the returned function is called. */
+  watch?(onLost: (error: Error) => void): () => void;
   /** For a library that cannot send these statements as text. */
   readonly savepoints?: SavepointDriver | undefined;
 }

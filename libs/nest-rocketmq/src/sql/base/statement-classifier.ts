@@ -59,10 +59,9 @@ const RULES = {
 export type DialectName = keyof typeof RULES;
 
 const HEAD_LENGTH = 120;
-const LEADING_COMMENTS = /^(?:[\s(;]|--[^\n]*|#[^\n]*|\/\*[^]*?\*\/)*/;
 
-/** Finds the semicolons of a text, and the starts of the literals and comments that may contain others. */
-const TOKENS = { postgres: /[;'"]|--|\/\*|(?<![\w$])\$[A-Za-z_]*\$/g, mysql: /[;'"`#]|--|\/\*/g };
+/** The starts of literals and comments. The tag of a dollar quote follows the rules of an identifier, but contains no dollar sign. */
+const OPENERS = { postgres: /['"]|--|\/\*|(?<![\w$\x80-\uffff])\$(?!\d)[\w\x80-\uffff]*\$/, mysql: /['"`#]|--|\/\*/ };
 const CLOSERS: Readonly<Record<string, string>> = { '--': '\n', '#': '\n', '/*': '*/' };
 
 /** @returns the position behind the literal or comment that `opener` begins at `start` */
@@ -75,35 +74,37 @@ function endOf(text: string, start: number, opener: string, hasEscapes: boolean)
   return text.length;
 }
 
-function split(dialect: DialectName, text: string): string[] {
-  const tokens = new RegExp(TOKENS[dialect]);
-  const statements: string[] = [];
-  let start = 0;
-  for (let token = tokens.exec(text); token !== null; token = tokens.exec(text)) {
-    const [opener] = token;
-    if (opener === ';') {
-      statements.push(text.slice(start, token.index));
-      start = tokens.lastIndex;
-    } else {
-      const hasEscapes = dialect === 'mysql' ? `'"`.includes(opener) : opener === `'` && /e/i.test(text.charAt(token.index - 1));
-      tokens.lastIndex = endOf(text, token.index, opener, hasEscapes);
-    }
+/** Finds a pattern outside literals and comments. The pattern's first group is in `match[2]`. */
+export function* findInCode(dialect: DialectName, text: string, pattern: string): Generator<RegExpExecArray> {
+  const tokens = new RegExp(`(${pattern})|${OPENERS[dialect].source}`, 'gi');
+  for (let match = tokens.exec(text); match !== null; match = tokens.exec(text)) {
+    const [token, wanted] = match;
+    const hasEscapes = dialect === 'mysql' ? `'"`.includes(token) : token === `'` && /e/i.test(text.charAt(match.index - 1));
+    if (wanted === undefined) tokens.lastIndex = endOf(text, match.index, token, hasEscapes);
+    else yield match;
   }
-  return [...statements, text.slice(start)];
+}
+
+/** The position of the first word. A repeated group would overflow the stack of the regular expression engine on a long text. */
+export function startOf(text: string): number {
+  const skipped = /[\s(;]+|(?:--|#)[^\n]*|\/\*[^]*?\*\//y;
+  let start = 0;
+  while (skipped.test(text)) start = skipped.lastIndex;
+  return start;
 }
 
 function parseOne(dialect: DialectName, text: string): Statement {
-  const start = LEADING_COMMENTS.exec(text)?.[0].length ?? 0;
+  const start = startOf(text);
   const head = text.slice(start, start + HEAD_LENGTH).toUpperCase();
   if (/^WITH\b/.test(head) && !/\b(INSERT|UPDATE|DELETE|MERGE|INTO)\b/i.test(text)) return { kind: 'read', head };
   const rules: Rules = RULES[dialect];
   return { kind: rules.find(([pattern]) => pattern.test(head))?.[1] ?? 'write', head };
 }
 
-export const statementsOf = (dialect: DialectName, text: string): Statement[] =>
-  split(dialect, text)
-    .map((part) => parseOne(dialect, part))
-    .filter(({ head }) => head !== '');
+export function statementsOf(dialect: DialectName, text: string): Statement[] {
+  const starts = [0, ...Array.from(findInCode(dialect, text, ';'), ({ index }) => index)];
+  return starts.map((start, at) => parseOne(dialect, text.slice(start, starts[at + 1]))).filter(({ head }) => head !== '');
+}
 
 export function parseStatement(dialect: DialectName, text: string): Statement {
   const first = parseOne(dialect, text);
@@ -160,11 +161,16 @@ export const isPlainRead = (statement: Statement, text: string): boolean =>
 /** Stands for tables that a statement may use without naming them. */
 export const ANY_TABLE = '*';
 const NAME = /(?:["`]?\w+["`]?\.)?["`]?([^\s"`(),;]+)["`]?/.source;
-const TABLE = new RegExp(`\\b(?:FROM|JOIN|INTO|TABLE|UPDATE)\\s+(?:ONLY\\s+)?(?!SET\\b)${NAME}|(advisory_xact_lock)`, 'gi');
-const NEXT_IN_LIST = new RegExp(`(?:\\s+(?:AS\\s+)?["\`\\w]+)?\\s*,\\s*${NAME}`, 'giy');
+const FIRST_TABLE = `\\b(?:FROM|JOIN|INTO|TABLE|UPDATE)\\s+(?:ONLY\\s+)?(?!SET\\b)${NAME}|(advisory_xact_lock)`;
+const NEXT_IN_LIST = `(?:\\s+(?:AS\\s+)?["\`\\w]+)?\\s*,\\s*${NAME}`;
 
 /** The tables that a statement names. All transaction-level advisory locks count as one table. */
-export const tablesOf = (text: string): string[] =>
-  [...text.matchAll(TABLE)]
-    .flatMap((first) => [first, ...text.slice(first.index + first[0].length).matchAll(NEXT_IN_LIST)])
-    .map(([, table, lock]) => String(table ?? lock).toLowerCase());
+export function tablesOf(text: string): string[] {
+  const [first, next] = [new RegExp(FIRST_TABLE, 'gi'), new RegExp(NEXT_IN_LIST, 'iy')];
+  const tables: string[] = [];
+  for (let match = first.exec(text); match !== null; match = next.exec(text) ?? first.exec(text)) {
+    tables.push(String(match[1] ?? match[2]).toLowerCase());
+    first.lastIndex = next.lastIndex = match.index + match[0].length;
+  }
+  return tables;
+}

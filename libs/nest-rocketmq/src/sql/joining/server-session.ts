@@ -3,7 +3,7 @@ import { joinRefusal, OR_WITHOUT_TRANSACTION } from '../../errors.js';
 import { rowsOf, type DatabaseDialect, type Query } from '../base/database-adapter.js';
 import { causeText, isConflict } from '../../supervision/driver-errors.js';
 import { OWN_STATEMENT, type SavepointDriver } from '../base/interception.js';
-import { NeedsSerializableError } from './mysql-isolation-choice.js';
+import type { IsolationChoice } from './mysql-isolation-choice.js';
 import { ISOLATION_LEVELS, isolationLevelIn, isStrict, type IsolationLevel } from '../../unit-of-work/isolation-level.js';
 
 const ISOLATION_SETTING = {
@@ -37,7 +37,7 @@ export class ServerSession {
     readonly dialect: DatabaseDialect,
     private readonly query: Query,
     private isolationLevel: IsolationLevel | undefined,
-    readonly onStrictCode?: () => void,
+    readonly choice?: IsolationChoice,
   ) {}
 
   /** A savepoint lasts only inside a transaction that can still commit. */
@@ -104,13 +104,12 @@ export class ServerSession {
   }
 
   /** Running joined code at a weaker level than it asks for would lose updates without any error. @throws InvalidInput */
-  async assertIsolation(wanted: IsolationLevel | undefined): Promise<void> {
+  async assertIsolation(wanted: IsolationLevel | undefined, statement = `SET TRANSACTION ISOLATION LEVEL ${wanted}`): Promise<void> {
     // PostgreSQL has no level below READ COMMITTED.
     if (wanted === undefined || (this.dialect === 'postgres' && !isStrict(wanted))) return;
     const actual = await this.isolation();
-    if (isStrict(wanted)) this.onStrictCode?.();
+    if (isStrict(wanted)) this.choice?.assertSerializable(actual, statement);
     if (ISOLATION_LEVELS.indexOf(actual) >= ISOLATION_LEVELS.indexOf(wanted)) return;
-    if (this.onStrictCode !== undefined) throw new NeedsSerializableError();
     throw new InvalidInput(
       'isolationLevel',
       `a transaction with the isolation level ${wanted} cannot join one that runs at ${actual}. ` +

@@ -1,6 +1,6 @@
 // Reads from the text of a statement how it changes its session.
 import type { Access } from './submitted-statement.js';
-import { statementsOf, type DialectName } from '../base/statement-classifier.js';
+import { findInCode, statementsOf, type DialectName } from '../base/statement-classifier.js';
 
 export interface Setting {
   /** Undefined when the server computes the name, or whether the setting is local. */
@@ -21,14 +21,13 @@ const FUNCTIONS = {
   postgres: /\b(set_config|lastval|currval|pg_(?:try_)?advisory_\w+)\s*\(/i,
   mysql: /\b(get_lock|last_insert_id|found_rows|row_count)\s*\(/i,
 };
-const LITERALS = { postgres: /\bE'(?:[^'\\]|\\[^])*'|'[^']*'|"[^"]*"/, mysql: /'(?:[^'\\]|\\[^])*'|"(?:[^"\\]|\\[^])*"/ };
-const COMMENTS = /--.*|\/\*[^]*?\*\//;
+/** The arguments of a call are read only up to this many further calls, so that nested calls take linear time. */
+const NESTED_CALLS_MAX = 8;
 
-/** @param start the position behind the opening parenthesis */
-function argumentsAt(text: string, start: number): string[] {
+function argumentsIn(text: string): string[] {
   const args = [''];
   let depth = 0;
-  for (const [token] of text.slice(start).matchAll(/'[^']*'|[(),]|[^'(),]+/g)) {
+  for (const [token] of text.matchAll(/'[^']*'|[(),]|[^'(),]+/g)) {
     depth += Number(token === '(') - Number(token === ')');
     if (depth < 0) break;
     args.push(token === ',' && depth === 0 ? '' : `${args.pop()}${token}`);
@@ -44,10 +43,10 @@ function constantOf(arg: string, values: readonly unknown[]): string | undefined
 /** Finds the calls of the functions that concern the session, outside literals and comments. */
 export function callsOf(dialect: DialectName, { text, values }: Pick<Access, 'text' | 'values'>): Call[] {
   if (!FUNCTIONS[dialect].test(text)) return [];
-  const tokens = new RegExp([LITERALS[dialect], COMMENTS, FUNCTIONS[dialect]].map(({ source }) => source).join('|'), 'gi');
-  return [...text.matchAll(tokens)].flatMap(({ 0: token, 1: name, index }) => {
-    if (name === undefined) return [];
-    const given = argumentsAt(text, index + token.length);
+  // Matching each dollar sign keeps it from opening a quote, because the calls in the body of a DO statement count too.
+  const found = [...findInCode(dialect, text, `${FUNCTIONS[dialect].source}|\\$`)].filter(([token]) => token !== '$');
+  return found.map(({ 0: token, 2: name = '', index }, position) => {
+    const given = argumentsIn(text.slice(index + token.length, found[position + NESTED_CALLS_MAX]?.index));
     const args = given.map((arg) => constantOf(arg, values));
     const key = given.map((arg, at) => args[at] ?? arg.replace(/\$\d+/g, (parameter) => `'${constantOf(parameter, values)}'`)).join();
     return { name: name.toLowerCase(), args, key };

@@ -32,7 +32,7 @@ const REFUSALS = {
 /** These settings decide which table a name refers to, and who may write to it. */
 const IDENTITY = ['session_authorization', 'role', 'search_path'];
 const SESSION_LOCK = /^pg_(try_)?advisory_lock/;
-const SINGLE_UNLOCK = /^\s*SELECT\s+pg_advisory_unlock(_shared)?\s*\([^;]*;?\s*$/i;
+const SINGLE_UNLOCK = /^\s*SELECT\s+pg_advisory_unlock(_shared)?\s*\([^;]*(;\s*)?$/i;
 
 /**
  * Joined code believes that each of its connections is a session of its own, whose transactions end when it commits them. This class keeps the
@@ -84,7 +84,9 @@ export class SharedSession {
     this.isConfigured ||= settings.some(({ isLocal }) => !isLocal || owner === undefined);
     this.assertOwnSettings(access, settings.length === 0);
     for (const setting of settings) await this.beforeSetting(setting, access.member, owner);
-    for (const { name, key } of calls) await this.beforeCall(name, key, access);
+    if (calls.some(({ name }) => name === 'get_lock') && !isKeyLock(access.text)) this.refuse('namedLock');
+    for (const { name, key } of calls) this.beforeCall(name, key, access);
+    if (calls.some(({ name }) => name.includes('_unlock'))) await this.keepUntilCommit(access);
     this.lastSender = access.member;
     if (/^(INSERT|REPLACE)\b|\bLAST_INSERT_ID\([^)]/.test(access.head)) (this.lastInserter = access.member).hasInserted = true;
     if (owner !== undefined) await (dialect === 'mysql' ? this.checkSnapshot(access, owner) : this.checkTemporaryTable(access));
@@ -155,11 +157,15 @@ export class SharedSession {
     if (!owner.settings.has(name)) owner.settings.set(name, await this.server.readSetting(name));
   }
 
-  private async beforeCall(name: string, key: string, access: Access): Promise<void> {
-    const { member } = access;
-    if (name === 'get_lock' && !isKeyLock(access.text)) this.refuse('namedLock');
+  private beforeCall(name: string, key: string, access: Access): void {
+    const { member, own } = access;
     if (this.describesOther(name, key, member)) this.refuse('foreignResult');
-    if (name.includes('_unlock')) await this.keepUntilCommit(key, access);
+    if (name.includes('_unlock')) {
+      // A rollback to a savepoint frees the lock of `keepUntilCommit`, which would leave the writes before that savepoint unprotected.
+      if (own !== undefined && (this.locks.get(key) ?? access).own !== own)
+        this.inners.savepoints.onRollback(() => this.state.refuse(REFUSALS.advisoryLock));
+      this.locks.delete(key);
+    }
     if (!SESSION_LOCK.test(name)) return;
     if (!this.canDiscard) this.refuse('advisoryLock');
     this.state.hasSessionState = true;
@@ -167,12 +173,8 @@ export class SharedSession {
   }
 
   /** Both kinds of advisory lock share their keys, and a session that holds one kind always gets the other at once. */
-  private async keepUntilCommit(key: string, { text, values, own }: Access): Promise<void> {
+  private async keepUntilCommit({ text, values }: Access): Promise<void> {
     if (!SINGLE_UNLOCK.test(text)) this.refuse('advisoryLock');
-    // A rollback to a savepoint frees the new lock, which would leave the writes before that savepoint unprotected.
-    if (own !== undefined && this.locks.has(key) && this.locks.get(key)?.own !== own)
-      this.inners.savepoints.onRollback(() => this.state.refuse(REFUSALS.advisoryLock));
-    this.locks.delete(key);
     await this.server.ask(text.replace(/pg_advisory_unlock(?=(_shared)?\s*\()/gi, 'pg_try_advisory_xact_lock'), [...values]);
   }
 

@@ -5,7 +5,6 @@ import { MODULE_STATEMENT } from '../base/interception.js';
 import { InnerTransaction } from './inner-transaction.js';
 import { NESTED_ROLLBACK, type InnerTransactions } from './transaction-control.js';
 import { namesAny } from './wait-rules.js';
-import { LevelNeed } from './mysql-isolation-choice.js';
 import type { PostponedWrites } from './mysql-postponed-sends.js';
 import type { ServerSession } from './server-session.js';
 import type { SharedSession } from './shared-session.js';
@@ -26,7 +25,6 @@ export interface ExecutorParts {
   readonly isListener: boolean;
   /** Whether inner transactions keep their meaning, as the option `defaults` promises. */
   readonly hasSavepoints: boolean;
-  readonly onWriteSkew: (() => void) | undefined;
 }
 
 export type Send<T> = () => PromiseLike<T>;
@@ -48,7 +46,6 @@ const isControl = ({ kind, head, member }: Access) =>
 export class StatementExecutor {
   /** Whether something has happened after which a COMMIT could succeed without committing the work. */
   needsCheck = false;
-  private readonly level = new LevelNeed();
   private readonly uncommitted = new UncommittedRows();
 
   constructor(private readonly parts: ExecutorParts) {}
@@ -124,20 +121,11 @@ export class StatementExecutor {
     const { state, server, isListener } = this.parts;
     const { kind, text, isPlainRead } = access;
     if (!isListener || !ACCESSING.includes(kind) || text.endsWith(MODULE_STATEMENT)) return this.isolate(access, send);
-    if (this.checkLevel(access) === 'strict') await state.orFail(server.assertIsolation('SERIALIZABLE'));
+    if (server.choice?.exceedsReadCommitted(access, this.uncommitted)) await state.orFail(server.assertIsolation('SERIALIZABLE', text));
     if (takesLock(access, text)) return this.isolate(access, send);
     const aside = kind === 'read' ? this.readAside(access, isPlainRead ? sendAside : undefined) : undefined;
     if (!isPlainRead) this.uncommitted.record(access);
     return aside ?? this.isolate(access, send);
-  }
-
-  /** Where the module does not choose the isolation level, it can only warn. */
-  private checkLevel(access: Access): 'strict' | 'any' {
-    const { server, onWriteSkew } = this.parts;
-    const risksSkew = this.uncommitted.risksWriteSkew(access);
-    if (server.onStrictCode !== undefined) return risksSkew || this.level.exceedsReadCommitted(access) ? 'strict' : 'any';
-    if (risksSkew) onWriteSkew?.();
-    return 'any';
   }
 
   /** @returns undefined for a read that runs in the transaction @throws TransactionEndedError */

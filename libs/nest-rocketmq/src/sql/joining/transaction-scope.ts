@@ -1,4 +1,4 @@
-import { AsyncLocalStorage } from 'node:async_hooks';
+import { DatabaseScope } from '../../async-storages.js';
 import type { InnerTransaction } from './inner-transaction.js';
 
 /** What the calling code runs in. A frame without a transaction marks code that has left all transactions on purpose. */
@@ -23,7 +23,7 @@ export interface Frame<Transaction = unknown> {
   readonly adoptedSends?: Promise<unknown>[];
 }
 
-export type TransactionScope<Transaction = unknown> = AsyncLocalStorage<Frame<Transaction>>;
+export type TransactionScope<Transaction = unknown> = DatabaseScope<Frame<Transaction>>;
 
 export function isWithin(frame: Frame | undefined, ancestor: Frame | undefined): boolean {
   for (let at = frame; at !== undefined; at = at.parent) if (at === ancestor) return true;
@@ -41,7 +41,7 @@ export function scopeOf<Transaction>(
   onCreated: (scope: TransactionScope<Transaction>) => void,
 ): TransactionScope<Transaction> {
   if (pool[key] !== undefined) return pool[key];
-  const scope: TransactionScope<Transaction> = new AsyncLocalStorage();
+  const scope: TransactionScope<Transaction> = new DatabaseScope();
   Reflect.defineProperty(pool, key, { value: scope, configurable: true });
   onCreated(scope);
   return scope;

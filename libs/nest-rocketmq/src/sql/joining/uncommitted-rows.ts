@@ -1,6 +1,5 @@
 import type { Access } from './submitted-statement.js';
 import type { InnerTransaction } from './inner-transaction.js';
-import { isById } from './mysql-isolation-choice.js';
 import { ANY_TABLE, locksRows, tablesOf } from '../base/statement-classifier.js';
 
 /** Records who has written to each table, so that a read through the pool does not see the rows of an inner transaction that is still open. */
@@ -13,20 +12,18 @@ export class UncommittedRows {
     const { own, kind, head, text } = access;
     if (/^(SELECT\s+)?SET(_CONFIG)?\b/.test(head)) return;
     const namesAll = kind === 'write' && /^(INSERT|UPDATE|DELETE|REPLACE)\b/.test(head);
+    const isUpdate = kind === 'write' && locksRows(access, text);
     for (const table of [...(kind === 'write' ? tablesOf(text) : []), ...(namesAll ? [] : [ANY_TABLE])]) {
       soleWriters.set(table, !soleWriters.has(table) || soleWriters.get(table) === own ? own : undefined);
-      if (kind === 'write' && locksRows(access, text)) own?.updated.add(table);
+      if (isUpdate) own?.updated.add(table);
     }
   }
 
-  /**
-   * Whether a read searches a table after a write that would have been committed by now. Of two concurrent calls that do so, at least one would
-   * have seen the other's write. Inside transactions, neither may see it.
-   */
-  risksWriteSkew({ kind, text, own, member }: Access): boolean {
+  /** Whether a read follows a write to its table that, without the transaction, concurrent calls would see by now. */
+  readsEarlierWrite({ kind, text, own, member }: Access): boolean {
     const wasCommitted = (table: string) =>
       table !== ANY_TABLE && this.soleWriters.has(table) && (own === undefined || this.soleWriters.get(table) !== own);
-    return kind === 'read' && !member.isRoot && this.soleWriters.size > 0 && !isById(text) && tablesOf(text).some(wasCommitted);
+    return kind === 'read' && !member.isRoot && this.soleWriters.size > 0 && tablesOf(text).some(wasCommitted);
   }
 
   /** Whether a second connection sees what the read expects: everything that the listener has written, except for the holder's rows. */

@@ -1,8 +1,8 @@
 import { Logger } from '@nestjs/common';
 import { InvalidInput, switchOption } from 'rocketmq-core/client';
-import { listenerWarnings } from '../../listener/listener-warnings.js';
+import { distinctWarnings, listenerWarnings } from '../../listener/listener-warnings.js';
 import type { DatabaseAdapter } from '../base/database-adapter.js';
-import { causeText } from '../../supervision/driver-errors.js';
+import { causeText, mayBeIdleTimeout } from '../../supervision/driver-errors.js';
 import { TransactionRunner, type RunnerOptions } from './transaction-runner.js';
 import { SUPPORTED_LIBRARIES, UNGUARDED } from '../base/interception.js';
 
@@ -11,9 +11,13 @@ const BYPASS_REMEDY = {
   RocketMQDatabaseModule: 'wrap the statement in database.outside() if it has to commit separately',
   SqlIdempotencyStore: 'run the statement on store.transaction()',
 };
-const WRITE_SKEW =
-  'wrote to a table and then searched it, so it cannot see what its concurrent calls have written there. If it decides from the result, for example whether ' +
-  "it has handled the last part of an order, set isolationLevel: 'SERIALIZABLE' in @Idempotent. Otherwise, set 'READ COMMITTED' to remove this warning";
+const IDLE_TIMEOUTS = {
+  postgres: 'idle_in_transaction_session_timeout, or idle_transaction_timeout in PgBouncer',
+  mysql: 'wait_timeout, or idle_transaction_timeout and idle_write_transaction_timeout in MariaDB',
+};
+const lostConnection = (dialect: keyof typeof IDLE_TIMEOUTS) =>
+  `lost its database connection during a transaction. If it was waiting for something else at the time, check the server's ${IDLE_TIMEOUTS[dialect]}. ` +
+  'Raise that limit, or run slow work without a transaction, as @Idempotent({ transaction: false }) does';
 const NO_TRANSACTION =
   'passed a non-transactional database client to outbox.add, so the message is sent whether or not other writes commit. ' +
   'Pass your transaction object, or use database.transaction()';
@@ -40,7 +44,8 @@ export function createRunner<Tx>(owner: Owner, adapter: DatabaseAdapter<Tx>, opt
   return new TransactionRunner((isRecommended && joinTransactions ? adapter.transparent : undefined) ?? adapter, {
     ...options,
     joinTransactions,
-    onWriteSkew: () => warnOnce(WRITE_SKEW),
+    warnOnce: distinctWarnings(owner),
+    onFailure: (cause) => (mayBeIdleTimeout(cause) ? warnOnce(lostConnection(adapter.dialect)) : undefined),
     onBypass: () => warnOnce(`${BYPASS}. Set ${remedy}, or ${BYPASS_REMEDY[owner]}`),
     onMissingTransaction: () => warnOnce(joinTransactions ? NO_TRANSACTION : `${NO_TRANSACTION} with ${remedy}`),
     onError: (text, error) => new Logger(owner).error(`${text}: ${causeText(error)}`),

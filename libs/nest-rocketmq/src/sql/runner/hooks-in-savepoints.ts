@@ -2,30 +2,31 @@ import { runEndHooks, type EndHook, type HookParts } from '../../unit-of-work/en
 import { MODULE_STATEMENT, type Participant } from '../base/interception.js';
 import { ownerAt } from '../joining/inner-transaction.js';
 import type { Savepoints } from '../joining/savepoints.js';
-import type { TransactionScope } from '../joining/transaction-scope.js';
+import type { Frame, TransactionScope } from '../joining/transaction-scope.js';
 import type { TransactionState } from '../../unit-of-work/transaction-state.js';
+import { bindToCaller } from '../../async-storages.js';
+import type { DatabaseAdapter } from '../base/database-adapter.js';
 
-interface EffectsParts {
-  readonly owner: HookParts & { readonly scope: TransactionScope };
+interface EffectsParts<Tx> {
+  readonly owner: HookParts & { readonly scope: TransactionScope; readonly adapter: DatabaseAdapter<Tx> };
   readonly state: TransactionState;
   readonly savepoints: Savepoints;
   readonly root: Participant;
-  /** Runs the application's hooks without a current transaction. */
-  readonly leave: (work: () => Promise<void>) => Promise<void>;
+  readonly isSuspended: boolean;
 }
 
 /** The work that waits for the end of one transaction, and shares the fate of the inner transaction that has asked for it. */
-export class DeferredEffects {
+export class DeferredEffects<Tx> {
   /** Resolves when the application's hooks have run. Undefined until the transaction has ended, and if there are no hooks. */
   hooksDone: Promise<void> | undefined;
   private hooks: EndHook[] | undefined = [];
   private readonly listeners: EndHook[] = [];
 
-  constructor(private readonly parts: EffectsParts) {}
+  constructor(private readonly parts: EffectsParts<Tx>) {}
 
   /** Unlike hooks, these listeners start together, and nothing waits for them. */
   onEnd(listener: EndHook, isIndependent: boolean): void {
-    this.listeners.push(this.forCaller(listener, isIndependent));
+    this.listeners.push(this.forCaller(listener, {}, isIndependent));
   }
 
   /** The hook passes through the gate like a write, so that a rollback to a savepoint treats both alike. */
@@ -43,8 +44,10 @@ export class DeferredEffects {
   }
 
   async afterCompletion(hook: EndHook): Promise<void> {
-    if (this.hooks === undefined) await this.runHooks([hook]);
-    else this.hooks.push(this.forCaller(hook));
+    const { owner, state, isSuspended } = this.parts;
+    const bound = this.forCaller(hook, { isHook: true, isSuspended });
+    if (this.hooks === undefined) await runEndHooks([bound], state.phase === 'committed', owner);
+    else this.hooks.push(bound);
   }
 
   /**
@@ -65,24 +68,24 @@ export class DeferredEffects {
   /** Called when the database has ended the transaction. */
   run(): void {
     const { owner, state } = this.parts;
-    for (const listener of this.listeners.splice(0)) {
-      const notify = async () => await listener(state.phase === 'committed');
-      owner.scope.run({}, notify).catch((error: unknown) => owner.onError('an after-commit or after-rollback hook failed', error));
-    }
+    const isCommitted = state.phase === 'committed';
+    const report = (error: unknown) => owner.onError('an after-commit or after-rollback hook failed', error);
+    for (const listener of this.listeners.splice(0)) Promise.resolve(listener(isCommitted)).catch(report);
     const { hooks = [] } = this;
     this.hooks = undefined;
-    if (hooks.length > 0) this.hooksDone = this.runHooks(hooks);
-  }
-
-  private runHooks(hooks: readonly EndHook[]): Promise<void> {
-    const { owner, state, leave } = this.parts;
-    return leave(() => runEndHooks(hooks, state.phase === 'committed', owner));
+    if (hooks.length > 0) this.hooksDone = runEndHooks(hooks, isCommitted, owner);
   }
 
   /** Code whose inner transaction has been rolled back has not committed, whatever becomes of the real transaction. */
-  private forCaller(hook: EndHook, isIndependent = false): EndHook {
+  private forCaller(hook: EndHook, frame: Frame, isIndependent = false): EndHook {
+    const { scope, adapter } = this.parts.owner;
     const isUndone = this.watchCaller(isIndependent);
-    return (isCommitted) => hook(isCommitted && !isUndone());
+    const outside: EndHook = (isCommitted) => {
+      const run = () => scope.run(frame, async () => await hook(isCommitted && !isUndone()));
+      return adapter.guard?.suspend !== undefined && adapter.current?.() !== undefined ? adapter.guard.suspend(run) : run();
+    };
+    // In the caller's context, a library whose ambient transaction cannot be suspended would use the one that has ended.
+    return adapter.current !== undefined && adapter.guard?.suspend === undefined ? outside : bindToCaller(outside);
   }
 
   /**

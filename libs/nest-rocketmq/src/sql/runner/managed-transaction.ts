@@ -26,6 +26,7 @@ import { TransactionState, type Phase } from '../../unit-of-work/transaction-sta
 import { isStrict, type IsolationLevel } from '../../unit-of-work/isolation-level.js';
 import type { DatabaseTransactionOptions } from '../../unit-of-work/unit-of-work.js';
 import { FlatInnerTransactions } from '../joining/without-savepoints.js';
+import type { IsolationChoice } from '../joining/mysql-isolation-choice.js';
 
 /** The runner that has opened a transaction. */
 export interface TransactionOwner<Tx> {
@@ -40,8 +41,6 @@ export interface TransactionOwner<Tx> {
   readonly isRecommended: boolean;
   /** Reports a statement of the ordinary client that does not join. */
   onBypass(): void;
-  /** Reports a listener whose result may depend on the uncommitted writes of its concurrent calls. */
-  readonly onWriteSkew?: (() => void) | undefined;
   onError(text: string, error: unknown): void;
 }
 
@@ -53,8 +52,7 @@ export interface Opening extends DatabaseTransactionOptions {
   readonly isListener?: boolean | undefined;
   /** Whether the caller has left another transaction, which keeps its slot while the hooks of this one run. */
   readonly isSuspended: boolean;
-  /** Set when the module has chosen the isolation level. It is called when the work turns out to need more than READ COMMITTED. */
-  readonly onStrictCode?: (() => void) | undefined;
+  readonly choice?: IsolationChoice | undefined;
   readonly timeoutMs: number;
   readonly timeoutError: () => Error;
   /** Called when the caller must no longer wait for the adapter. */
@@ -65,6 +63,7 @@ export interface Opening extends DatabaseTransactionOptions {
 const STATEMENT_GRACE_MS = 1000;
 /** How long a cancel request, a ROLLBACK or a COMMIT after the time limit may take before the connection is given up. */
 const CLEANUP_MS = 5000;
+const RELEASED = 'the database connection was released while the transaction was still open, for example during shutdown';
 
 const ignore = () => undefined;
 
@@ -81,7 +80,7 @@ export class ManagedTransaction<Tx> implements GuardedTransaction {
   /** Set while the transaction waits for its claim. */
   lateClaimError: (() => Error) | undefined;
   readonly commitSteps: CommitSteps = new Map();
-  readonly effects: DeferredEffects;
+  readonly effects: DeferredEffects<Tx>;
   /** It exists only in MySQL, and only with the option `defaults`. */
   readonly postponed: PostponedWrites | undefined;
   private readonly state = new TransactionState();
@@ -107,7 +106,7 @@ export class ManagedTransaction<Tx> implements GuardedTransaction {
     const { adapter, scope, clock, waitMaxMs } = owner;
     const { isolationLevel = adapter.guard?.isolationLevel, opener, isApplication, isListener = false } = opening;
     const hasSavepoints = (this.hasSavepoints = owner.isRecommended && isApplication && adapter.guard !== undefined);
-    const server = (this.server = new ServerSession(adapter.dialect, this.query, isolationLevel, opening.onStrictCode));
+    const server = (this.server = new ServerSession(adapter.dialect, this.query, isolationLevel, opening.choice));
     const inners = (this.inners = hasSavepoints ? new InnerTransactions(state, server) : new FlatInnerTransactions(state, server));
     const session = (this.session = new SharedSession(state, server, inners));
     const [discard, watchStall] = [() => this.discard(), () => this.watchStall()];
@@ -127,16 +126,9 @@ export class ManagedTransaction<Tx> implements GuardedTransaction {
       hasSavepoints,
       discard,
       watchStall,
-      onWriteSkew: opening.isolationLevel === undefined && !isStrict(isolationLevel) ? owner.onWriteSkew : undefined,
     });
     this.root = this.gate.participant(true);
-    this.effects = new DeferredEffects({
-      owner,
-      state,
-      savepoints: inners.savepoints,
-      root: this.root,
-      leave: (work) => this.asHook(work),
-    });
+    this.effects = new DeferredEffects({ owner, state, savepoints: inners.savepoints, root: this.root, isSuspended: opening.isSuspended });
   }
 
   /** False with an adapter that gives no access to the statements of the application. */
@@ -223,10 +215,7 @@ export class ManagedTransaction<Tx> implements GuardedTransaction {
   }
 
   disconnect(): void {
-    const error = new TransactionEndedError(
-      'the database connection was released while the transaction was still open, for example during shutdown',
-    );
-    this.abort(error);
+    this.abort(this.state.hasFailed ? this.state.refusal() : new TransactionEndedError(RELEASED));
     this.discard();
   }
 
@@ -349,13 +338,6 @@ export class ManagedTransaction<Tx> implements GuardedTransaction {
     }
   }
 
-  private asHook(work: () => Promise<void>): Promise<void> {
-    const { owner } = this;
-    const frame = { isHook: true, isSuspended: this.opening.isSuspended };
-    const run = () => owner.scope.run(frame, work);
-    return owner.adapter.guard?.suspend?.(run) ?? run();
-  }
-
   /** One timer serves both limits, because nearly all transactions end before the first. */
   private startTimer(): void {
     const { clock, waitMaxMs } = this.owner;
@@ -399,6 +381,7 @@ export class ManagedTransaction<Tx> implements GuardedTransaction {
     [this.client, this.connection] = [client, connection];
     this.session.canDiscard = connection.discard !== undefined;
     this.server.savepoints = connection.savepoints ?? this.server.savepoints;
+    if (connection.watch !== undefined) this.onEnd(connection.watch((error) => this.fail(error)));
   }
 
   private async awaitLateWork(): Promise<void> {

@@ -4,7 +4,7 @@ import { ConnectionWaits } from '../../unit-of-work/connection-waits.js';
 import type { DatabaseAdapter, Query } from '../base/database-adapter.js';
 import type { Claim, CommitSteps, Dialect } from '../base/dialect.js';
 import type { ListenerShare } from '../../unit-of-work/conflict-limiter.js';
-import { causeText, DatabaseUnavailableError, errorBeforeWork, isConflict, isOutage } from '../../supervision/driver-errors.js';
+import { DatabaseUnavailableError, errorBeforeWork, isConflict, isOutage } from '../../supervision/driver-errors.js';
 import { dialectOf } from '../dialects/schema.js';
 import { slotsOf, TransactionSlots } from '../../unit-of-work/transaction-slots.js';
 import type { EndHook } from '../../unit-of-work/end-hooks.js';
@@ -19,10 +19,15 @@ import {
   type UnitOfWork,
 } from '../../unit-of-work/unit-of-work.js';
 import { sharesSnapshot } from './risks-without-defaults.js';
+import { IsolationChoice } from '../joining/mysql-isolation-choice.js';
+import { storageUsers } from '../../async-storages.js';
 
-export interface RunnerOptions extends Partial<Pick<TransactionOwner<unknown>, 'isRecommended' | 'onBypass' | 'onWriteSkew' | 'onError'>> {
+export interface RunnerOptions extends Partial<Pick<TransactionOwner<unknown>, 'isRecommended' | 'onBypass' | 'onError'>> {
   /** Reports a write that should be part of a transaction, but got the ordinary client outside of one. */
   readonly onMissingTransaction?: () => void;
+  /** Receives the first reason why a transaction of the application has failed. */
+  readonly onFailure?: (cause: unknown) => void;
+  readonly warnOnce?: (text: string) => void;
   /** Wraps the application's work in each transaction, so that its sends can find the transaction. */
   readonly aroundWork?: <T>(work: () => T) => T;
   readonly transactionsMax?: number | undefined;
@@ -50,7 +55,6 @@ interface FailedRun<Won> {
 type Work<Tx, T> = (transaction: ManagedTransaction<Tx>) => PromiseLike<T>;
 type Settings = Omit<Opening, 'opener' | 'onAbandoned' | 'isSuspended'> & RunOptions;
 
-const PROBE_MS = 1000;
 const BEGIN_ATTEMPTS = 5;
 
 const ignore = () => undefined;
@@ -102,7 +106,6 @@ export class TransactionRunner<Tx> implements UnitOfWork<Tx> {
       joins,
       isRecommended: options.isRecommended === true,
       onBypass,
-      onWriteSkew: options.onWriteSkew,
       onError,
     };
   }
@@ -116,6 +119,12 @@ export class TransactionRunner<Tx> implements UnitOfWork<Tx> {
   /** The transaction that a send of the calling code belongs to. One that the application has opened counts only inside `runOrJoin`. */
   get currentForSends(): Tx | undefined {
     return this.managed?.client ?? (this.owner.scope.getStore()?.isAdopted === true ? this.adapter.current?.() : undefined);
+  }
+
+  /** Called once for each listener whose calls run in these transactions. */
+  addListener(name: string, options: RunOptions): void {
+    const { share } = options;
+    if (share !== undefined && this.lacksLevel(options)) share.isolation ??= new IsolationChoice(name, this.options.warnOnce ?? ignore);
   }
 
   async afterCommit(work: () => unknown): Promise<void> {
@@ -225,14 +234,13 @@ export class TransactionRunner<Tx> implements UnitOfWork<Tx> {
 
   /** Runs before the slot is released, so that the next call does not run into the same conflict. @returns the pause of a conflict's victim */
   private adjustShare(
-    { share }: Settings,
+    { share, choice }: Settings,
     transaction?: ManagedTransaction<Tx>,
     failure?: { readonly error: unknown },
   ): Promise<void> | undefined {
     if (share === undefined) return undefined;
-    if (failure === undefined) return void share.recordCommit(transaction?.hasClaim === true);
-    // With statement-based replication, InnoDB refuses all writes at READ COMMITTED.
-    if (causeText(failure.error).includes('BINLOG_FORMAT')) share.needsSerializable = true;
+    choice?.recordEnd(transaction?.hasClaim === true, failure);
+    if (failure === undefined) return void share.recordCommit();
     if (!isConflict(transaction?.failure ?? failure.error) || this.shutdownAtMs !== -Infinity) return undefined;
     return this.slots.withhold(share, this.pause(share.recordConflict(this.slots.limit)));
   }
@@ -336,15 +344,17 @@ export class TransactionRunner<Tx> implements UnitOfWork<Tx> {
     if (this.managed?.status === 'failed') this.managed.assertOpen();
   }
 
-  /**
-   * At MySQL's default level, all reads of a listener would share the snapshot of the first one, although each saw the latest commit before it
-   * joined. READ COMMITTED has no gap locks, on which other correct code relies, and at SERIALIZABLE every read blocks writers. So a listener
-   * begins at SERIALIZABLE, and moves to READ COMMITTED for as long as its statements allow.
-   */
-  private defaultLevel({ isListener, share }: RunOptions): Pick<Settings, 'isolationLevel' | 'onStrictCode'> {
-    if (!this.owner.isRecommended || isListener !== true || !sharesSnapshot(this.owner)) return {};
-    if (share !== undefined && share.probe === undefined) void this.slots.probe(share, this.pause(PROBE_MS));
-    return { isolationLevel: 'SERIALIZABLE', onStrictCode: share && (() => (share.needsSerializable = true)) };
+  private lacksLevel({ isolationLevel = this.options.isolationLevel }: RunOptions): boolean {
+    return isolationLevel === undefined && this.owner.isRecommended && sharesSnapshot(this.owner);
+  }
+
+  private chosenLevel({ share }: RunOptions): Pick<Settings, 'isolationLevel' | 'choice'> {
+    const choice = share?.isolation;
+    // A subclass of a store may pass its entries on without their share.
+    if (!(choice instanceof IsolationChoice)) return { isolationLevel: 'SERIALIZABLE' };
+    const admit = () => this.slots.admitWaiting();
+    choice.recordCall((delayMs, work) => void this.pause(delayMs).then(work).then(admit));
+    return { choice };
   }
 
   private settingsOf(options: RunOptions): Settings {
@@ -357,14 +367,15 @@ export class TransactionRunner<Tx> implements UnitOfWork<Tx> {
       isListener: options.isListener === true,
       share: options.share,
       isApplication: true,
-      ...(isolationLevel === undefined ? this.defaultLevel(options) : { isolationLevel }),
+      ...(options.isListener === true && this.lacksLevel(options) ? this.chosenLevel(options) : { isolationLevel }),
       timeoutMs,
       timeoutError,
     };
   }
 
   private open<T>(slots: TransactionSlots, settings: Settings, work: Work<Tx, T>, sinceMs?: number): Promise<T> {
-    const { signal, timeoutMs, onStrictCode, share } = settings;
+    const { signal, timeoutMs, choice, isApplication } = settings;
+    const isSuspended = slots === this.unlimited;
     let { isolationLevel } = settings;
     return new Promise((resolve, rejectWith) => {
       // The error of the work is passed on, whatever its type.
@@ -384,13 +395,7 @@ export class TransactionRunner<Tx> implements UnitOfWork<Tx> {
         signal?.addEventListener('abort', abort);
         // An adapter may run the work again, for example after a serialization failure.
         transaction?.close({ error: new Error('the database adapter abandoned this transaction and is retrying it') });
-        transaction = new ManagedTransaction(opened, this.owner, {
-          ...settings,
-          isSuspended: slots === this.unlimited,
-          isolationLevel,
-          opener,
-          onAbandoned,
-        });
+        transaction = new ManagedTransaction(opened, this.owner, { ...settings, isSuspended, isolationLevel, opener, onAbandoned });
         if (settings.isListener === true) this.trackListener(transaction);
         return transaction.run(work);
       };
@@ -399,12 +404,17 @@ export class TransactionRunner<Tx> implements UnitOfWork<Tx> {
         if (transaction === undefined && signal?.aborted !== true) this.waits.recordFailure(failure?.error);
         pause = this.adjustShare(settings, transaction, failure);
         wait.leave();
-        return transaction?.close(failure) ?? failure?.error;
+        const error = transaction?.close(failure) ?? failure?.error;
+        // The late work of a failed transaction must find it, in order to be refused.
+        if (isApplication && transaction?.status === 'failed') this.options.onFailure?.(transaction.failure);
+        else afterHooks(() => storageUsers().delete(opener));
+        return error;
       };
       const afterHooks = (settle: () => void) => void (transaction?.effects.hooksDone?.then(settle) ?? settle());
       wait.admitted
         .then(() => {
-          if (onStrictCode !== undefined && share?.needsSerializable === false) isolationLevel = 'READ COMMITTED';
+          isolationLevel ??= choice?.level;
+          storageUsers().add(opener);
           return this.owner.scope.run(opener, () => this.adapter.transaction(begin, { isolationLevel, timeoutMs }));
         })
         .then(

@@ -40,6 +40,10 @@ export class KeyTable<Tx> extends Table<Tx, KeySql> implements BatchStore {
     return new LeasedKeys(this.runner, this.sql);
   }
 
+  addListener(name: string, options: ClaimOptions): void {
+    this.runner.addListener(name, options);
+  }
+
   risksOf({ isolationLevel = this.runner.options.isolationLevel }: ClaimOptions): Risk[] {
     return risksOfListener(this.runner.owner, isolationLevel);
   }
