@@ -110,6 +110,17 @@ export function joinedSendsContract(start: StartStage): void {
     expect(new Set((await messages()).map(({ queueId }) => queueId)).size).toBe(1);
   });
 
+  it('runs each hook in the context of its caller, but outside the transaction', async () => {
+    const tenant = new AsyncLocalStorage<number>();
+    const { database, template, topic, published } = await start();
+    const hook = () => template.send(topic, tenant.getStore(), ordered);
+    await database.transaction(() => Promise.all([1, 2].map((id) => tenant.run(id, () => database.afterCommit(hook)))));
+    const failing = () => tenant.run(3, () => database.afterCompletion(hook)).then(() => Promise.reject(refusal));
+    await expect(database.transaction(failing)).rejects.toBe(refusal);
+    tenant.disable();
+    expect(await published()).toEqual([1, 2, 3]);
+  });
+
   it('keeps ids and delays, and invents no offset or recall handle', async () => {
     const { database, template, testing, topic, messages, warnings } = await start();
     const messageId = 'AB'.repeat(20);

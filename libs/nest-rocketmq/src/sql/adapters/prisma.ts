@@ -141,7 +141,8 @@ function interceptTransactions(root: Client, open: OpenTransactions, find: FindT
     const alone = () => begin.call(this, call);
     const outer = await handleOf(this);
     const own = open.get(outer?.id);
-    if (own !== undefined) return own.nest(() => runNested(outer?.participant ?? own.root, own.savepoints, () => call.callback(this)));
+    if (own !== undefined)
+      return own.nest(() => runNested(outer?.participant ?? own.root, own.server.savepoints, () => call.callback(this)));
     const transaction = outer === undefined ? find() : undefined;
     // Extensions treat a transaction client differently: for example, its reads do not go to a replica.
     const work = (view: View) => call.callback(this._createItxClient(view, 'joined', { stack: [] }));

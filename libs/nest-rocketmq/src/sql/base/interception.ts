@@ -51,7 +51,7 @@ export interface GuardedConnection {
 /** An open transaction as its guard sees it. */
 export interface GuardedTransaction {
   readonly root: Participant;
-  readonly savepoints: SavepointDriver;
+  readonly server: { readonly savepoints: SavepointDriver };
   /** Whether an inner transaction can roll back alone. */
   readonly hasSavepoints: boolean;
   /** Whether the work has written, so that only its own connection sees the current data. */

@@ -14,6 +14,8 @@ describe('parseStatement', () => {
     ['postgres', `INSERT INTO a VALUES (E'\\'; COMMIT')`, 'write'],
     ['postgres', `INSERT INTO a VALUES ('\\'); COMMIT`, 'script'],
     ['postgres', 'DO $body$ BEGIN PERFORM 1; END $body$;', 'write'],
+    ['postgres', 'DO $func_9f2$ BEGIN PERFORM 1; END $func_9f2$;', 'write'],
+    ['postgres', 'SELECT $1$; COMMIT', 'script'],
     ['postgres', 'SELECT 1; DELETE FROM a', 'write'],
     ['postgres', 'BEGIN; DELETE FROM a; COMMIT', 'script'],
     ['mysql', `INSERT INTO a VALUES ('it\\'s; COMMIT', "; END")`, 'write'],

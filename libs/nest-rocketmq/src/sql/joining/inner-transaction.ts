@@ -55,7 +55,8 @@ export class InnerTransaction {
   }
 }
 
-export function isInside(inner: InnerTransaction | undefined, outer: InnerTransaction | undefined): boolean {
+/** Works for inner transactions and for frames. Everything is inside `undefined`, which stands for the real transaction. */
+export function isInside<T extends { readonly parent?: T | undefined }>(inner: T | undefined, outer: T | undefined): boolean {
   for (let at = inner; at !== undefined; at = at.parent) if (at === outer) return true;
   return outer === undefined;
 }

@@ -1,5 +1,5 @@
-import type { InnerTransaction } from './inner-transaction.js';
-import { isWithin, type Frame } from './transaction-scope.js';
+import { isInside, type InnerTransaction } from './inner-transaction.js';
+import type { Frame } from './transaction-scope.js';
 
 /** Identifies the code that issues a statement. */
 export interface Issuer {
@@ -21,6 +21,8 @@ interface Savepoint extends Issuer {
   /** Whether other code has run a statement since the savepoint was set. */
   isShared: boolean;
 }
+
+const isWithin = (frame: Frame | undefined, outer: Frame | undefined) => outer !== undefined && isInside(frame, outer);
 
 function isOwner(savepoint: Savepoint, { frame, joined, isRoot }: Issuer): boolean {
   if (savepoint.joined === undefined || (isRoot && savepoint.beginsFrame)) return isWithin(frame, savepoint.frame);

@@ -18,11 +18,7 @@ const TRANSACTION_IN_PROGRESS = 'Code: `1568`';
 const AFTER_FAILURE =
   'a statement ran between the failure of another one and its rollback, when PostgreSQL accepts no statement. Roll the failed transaction back first';
 
-const succeeds = (statement: PromiseLike<unknown>) =>
-  statement.then(
-    () => true,
-    () => false,
-  );
+const MARK = 'SAVEPOINT rocketmq_mark';
 
 /** Asks the server about the transaction that is open on one connection. */
 export class ServerSession {
@@ -42,8 +38,8 @@ export class ServerSession {
 
   /** A savepoint lasts only inside a transaction that can still commit. */
   async isInTransaction(): Promise<boolean> {
-    if (this.dialect === 'postgres') return succeeds(this.ask('SELECT 1'));
-    return (await this.setMark()) && this.releaseMark();
+    if (this.dialect === 'postgres') return this.accepts('SELECT 1');
+    return (await this.accepts(MARK)) && this.accepts(`RELEASE ${MARK}`);
   }
 
   /** Whether PostgreSQL is waiting for a rollback. Some errors of libraries never reach the server. */
@@ -51,7 +47,7 @@ export class ServerSession {
     return this.dialect === 'postgres' && !(await this.isInTransaction());
   }
 
-  /** @returns false for a client that prepares every statement on MySQL 8 @throws joinRefusal */
+  /** @returns false for a client that prepares every statement on MySQL 8 @throws JoinRefusedError */
   async trySavepoint(name: string): Promise<boolean> {
     try {
       await this.savepoints.set(name);
@@ -73,7 +69,7 @@ export class ServerSession {
 
   /** Prisma prepares every statement, and MySQL 8 cannot prepare a SAVEPOINT. A refused SET TRANSACTION then shows that the transaction is open. */
   async hasSurvivedError(): Promise<boolean> {
-    if (await this.setMark()) return this.releaseMark();
+    if (await this.accepts(MARK)) return this.accepts(`RELEASE ${MARK}`);
     return this.ask('SET TRANSACTION READ WRITE').then(
       () => false,
       (error: unknown) => String(error).includes(TRANSACTION_IN_PROGRESS),
@@ -82,24 +78,15 @@ export class ServerSession {
 
   /** Runs a statement that may end the transaction out of the client's sight. */
   async watchForEnd<T>(send: () => PromiseLike<T>, onEnd: (cause: unknown) => void): Promise<T> {
-    const isMarked = await this.setMark();
+    const isMarked = await this.accepts(MARK);
     try {
       return await send();
     } catch (error) {
       if (isConflict(error)) onEnd(error);
       throw error;
     } finally {
-      if (isMarked && !(await this.releaseMark()))
+      if (isMarked && !(await this.accepts(`RELEASE ${MARK}`)))
         onEnd(joinRefusal('a stored procedure has committed or rolled back the transaction. Call it in database.outside()'));
-    }
-  }
-
-  /** Runs a statement with an implicit commit, which also takes place when the statement fails. */
-  async beginAgainAfter<T>(send: () => PromiseLike<T>, onFailure: (error: unknown) => void): Promise<T> {
-    try {
-      return await send();
-    } finally {
-      await this.ask('BEGIN').then(undefined, onFailure);
     }
   }
 
@@ -122,12 +109,11 @@ export class ServerSession {
       isolationLevelIn(JSON.stringify(rowsOf(await this.ask(ISOLATION_SETTING[this.dialect])))) ?? 'READ COMMITTED');
   }
 
-  private setMark(): PromiseLike<boolean> {
-    return succeeds(this.ask('SAVEPOINT rocketmq_mark'));
-  }
-
-  private releaseMark(): PromiseLike<boolean> {
-    return succeeds(this.ask('RELEASE SAVEPOINT rocketmq_mark'));
+  private accepts(text: string): PromiseLike<boolean> {
+    return this.ask(text).then(
+      () => true,
+      () => false,
+    );
   }
 
   /** Runs a statement in the turn of the caller. */

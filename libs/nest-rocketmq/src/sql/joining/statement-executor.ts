@@ -204,7 +204,7 @@ export class StatementExecutor {
     this.assertAllowed(access);
     // A procedure that fails may have written before.
     if (kind === 'procedure') inners.recordWrite(access);
-    const result = await this.watched(kind, send)();
+    const result = await this.sendWatched(kind, send);
     if (kind === 'savepoint') savepoints.set(savepointOf(access), issuer, server.dialect === 'mysql');
     if (kind === 'release') savepoints.release(savepointOf(access));
     return result;
@@ -227,17 +227,16 @@ export class StatementExecutor {
       );
   }
 
-  private watched<T>(kind: StatementKind, send: Send<T>): Send<T> {
+  private async sendWatched<T>(kind: StatementKind, send: Send<T>): Promise<T> {
     const { server, state, postponed, isApplication } = this.parts;
-    // The module's own DDL needs no new transaction, which Prisma could not begin: MySQL 8 does not prepare a BEGIN.
-    if (kind === 'committing' && isApplication) return () => server.beginAgainAfter(send, (error) => state.fail(error));
-    if (kind !== 'procedure') return send;
+    const fail = (cause: unknown) => state.fail(cause);
+    // An implicit commit takes place even if its statement fails. The module's own DDL needs no new BEGIN, which Prisma could not prepare in MySQL 8.
+    if (kind === 'committing' && isApplication) return Promise.resolve(send()).finally(() => server.ask('BEGIN').then(undefined, fail));
+    if (kind !== 'procedure') return send();
     this.needsCheck = true;
-    return async () => {
-      // A procedure may commit, and the earlier writes must not commit without their messages.
-      if (postponed !== undefined) await state.orFail(postponed.flushEarly((text, values) => server.ask(text, values)));
-      return server.watchForEnd(send, (cause) => state.fail(cause));
-    };
+    // A procedure may commit, and the earlier writes must not commit without their messages.
+    if (postponed !== undefined) await state.orFail(postponed.flushEarly((text, values) => server.ask(text, values)));
+    return server.watchForEnd(send, fail);
   }
 
   /** The caller may catch the error, so this cannot wait for the end of the work. */

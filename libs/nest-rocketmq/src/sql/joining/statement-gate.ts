@@ -8,6 +8,7 @@ import { isPlainRead, parseStatement, type Statement } from '../base/statement-c
 import type { Frame, TransactionScope } from './transaction-scope.js';
 import { Turns } from './statement-queue.js';
 import { isolationLevelIn, isStrict } from '../../unit-of-work/isolation-level.js';
+import { OR_WITHOUT_TRANSACTION, TransactionEndedError } from '../../errors.js';
 
 interface GateParts extends ExecutorParts {
   readonly clock: Clock;
@@ -17,8 +18,7 @@ interface GateParts extends ExecutorParts {
   readonly opener: Frame;
   /** Called when the library's COMMIT or ROLLBACK has not been confirmed. */
   readonly discard: () => void;
-  /** Called for a statement that waits behind an open stream. @returns a function to call when the wait is over */
-  readonly watchStall: () => () => void;
+  readonly abort: (error: Error) => void;
 }
 
 const stalled = (waitMs: number) =>
@@ -173,11 +173,16 @@ export class StatementGate {
   }
 
   private send<T>(send: Send<T>): Promise<T> {
+    const { state, clock, waitMaxMs, abort } = this.parts;
     const sent = new Promise<T>((resolve, reject) => {
       // A statement that is refused after a failure must not displace the library's ROLLBACK.
-      if (this.isOpener || !this.parts.state.hasLeftWork) this.rejectRunning = reject;
+      if (this.isOpener || !state.hasLeftWork) this.rejectRunning = reject;
       send().then(resolve, reject);
     });
-    return this.streams.size === 0 ? sent : sent.finally(this.parts.watchStall());
+    if (!this.hasOpenStream) return sent;
+    // A connection runs one statement at a time, so code that writes while it reads a stream waits for itself.
+    const text = `a statement waited ${waitMaxMs} ms for a query stream in the same transaction to close. Open the stream in database.outside()${OR_WITHOUT_TRANSACTION}`;
+    const timer = clock.after(waitMaxMs, () => (this.hasOpenStream ? abort(new TransactionEndedError(text)) : undefined), 'timeout');
+    return sent.finally(() => timer.cancel());
   }
 }

@@ -158,15 +158,13 @@ export class InnerTransactions {
   }
 
   protected prepare(inner: InnerTransaction, access: Access): Promise<void> | undefined {
-    return this.setSavepoint(inner, this.issuerOf(access));
-  }
-
-  private async setSavepoint(inner: InnerTransaction, issuer: Issuer): Promise<void> {
     const name = `rocketmq_${this.time}`;
     inner.writesBefore = this.writes;
-    if (!(await this.state.orFail(this.server.trySavepoint(name)))) return;
-    inner.savepoint = name;
-    this.savepoints.setInner(name, issuer);
+    return this.state.orFail(this.server.trySavepoint(name)).then((isSet) => {
+      if (!isSet) return;
+      inner.savepoint = name;
+      this.savepoints.setInner(name, this.issuerOf(access));
+    });
   }
 
   protected isUntouched(inner: InnerTransaction): boolean {

@@ -17,18 +17,11 @@ export interface Frame<Transaction = unknown> {
   readonly redo?: () => void;
   /** Set for the placeholder of a postponed write. It is called in the turn of each write, with the `InnerTransactions` that record it. */
   readonly onWrite?: (text: string, recorder: object) => void;
-  /** Whether `database.transaction` has joined a transaction that the application opened with a `@Transactional()` method. */
-  readonly isAdopted?: boolean;
-  /** The sends that such a call waits for, because its work may not await them. */
-  readonly adoptedSends?: Promise<unknown>[];
+  /** Set while `database.transaction` is inside the transaction of a `@Transactional()` method. It waits for these sends. */
+  adoptedSends?: Promise<unknown>[] | undefined;
 }
 
 export type TransactionScope<Transaction = unknown> = DatabaseScope<Frame<Transaction>>;
-
-export function isWithin(frame: Frame | undefined, ancestor: Frame | undefined): boolean {
-  for (let at = frame; at !== undefined; at = at.parent) if (at === ancestor) return true;
-  return false;
-}
 
 const key = Symbol.for('nest-rocketmq.transaction-scope');
 

@@ -12,10 +12,6 @@ export function isParallel(holder: InnerTransaction, { own, frame }: Access): bo
   return own !== undefined && own.startedAt === undefined && !isInside(holder, own) && own.begunAt < (holder.startedAt ?? 0);
 }
 
-function waitsForEnd(holder: InnerTransaction, access: Access): boolean {
-  return holder.waiting === 0 && isParallel(holder, access);
-}
-
 /** After a failed statement, PostgreSQL would refuse the statements of other connections too. */
 const awaitsRollback = (holder: InnerTransaction, { own }: Access) =>
   holder.hasFailedStatement && own !== holder && holder.kind !== 'ambient';
@@ -39,7 +35,7 @@ export function holdsBack(holder: InnerTransaction, access: Access, isIdle: bool
   if (holder.hasSettings && needsSessionOf(holder, access)) return true;
   const isSingleRead = isPlainRead && member.inner === undefined;
   if (isSingleRead && !holder.isDirty) return false;
-  if (!isIdle || waitsForEnd(holder, access)) return true;
+  if (!isIdle || (holder.waiting === 0 && isParallel(holder, access))) return true;
   return !isSingleRead && needsLockOf(holder, access);
 }
 

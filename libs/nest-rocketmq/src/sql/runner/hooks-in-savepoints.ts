@@ -7,8 +7,10 @@ import type { TransactionState } from '../../unit-of-work/transaction-state.js';
 import { bindToCaller } from '../../async-storages.js';
 import type { DatabaseAdapter } from '../base/database-adapter.js';
 
+export type HookOwner<Tx> = HookParts & { readonly scope: TransactionScope; readonly adapter: DatabaseAdapter<Tx> };
+
 interface EffectsParts<Tx> {
-  readonly owner: HookParts & { readonly scope: TransactionScope; readonly adapter: DatabaseAdapter<Tx> };
+  readonly owner: HookOwner<Tx>;
   readonly state: TransactionState;
   readonly savepoints: Savepoints;
   readonly root: Participant;

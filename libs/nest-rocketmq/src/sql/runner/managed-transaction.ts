@@ -1,11 +1,11 @@
-import type { Clock, Timer } from 'rocketmq-core/client';
+import type { Timer } from 'rocketmq-core/client';
 import { JoinRefusedError, OR_WITHOUT_TRANSACTION, TransactionEndedError } from '../../errors.js';
 import { isPromise } from '../../is-promise.js';
-import type { DatabaseAdapter, Query } from '../base/database-adapter.js';
+import type { Query } from '../base/database-adapter.js';
 import type { Claim, CommitSteps } from '../base/dialect.js';
 import { causeText, isConflict } from '../../supervision/driver-errors.js';
 import { within } from '../../within.js';
-import { DeferredEffects } from './hooks-in-savepoints.js';
+import { DeferredEffects, type HookOwner } from './hooks-in-savepoints.js';
 import {
   MODULE_STATEMENT,
   OWN_STATEMENT,
@@ -13,7 +13,6 @@ import {
   type GuardedTransaction,
   type Participant,
   type Protected,
-  type SavepointDriver,
 } from '../base/interception.js';
 import { InnerTransaction, type InnerKind } from '../joining/inner-transaction.js';
 import { InnerTransactions } from '../joining/transaction-control.js';
@@ -29,9 +28,7 @@ import { FlatInnerTransactions } from '../joining/without-savepoints.js';
 import type { IsolationChoice } from '../joining/mysql-isolation-choice.js';
 
 /** The runner that has opened a transaction. */
-export interface TransactionOwner<Tx> {
-  readonly adapter: DatabaseAdapter<Tx>;
-  readonly clock: Clock;
+export interface TransactionOwner<Tx> extends HookOwner<Tx> {
   readonly scope: TransactionScope<ManagedTransaction<Tx>>;
   /** How long a transaction waits for its claim, its commit for work that was not awaited, and a statement for an open stream. */
   readonly waitMaxMs: number;
@@ -41,7 +38,6 @@ export interface TransactionOwner<Tx> {
   readonly isRecommended: boolean;
   /** Reports a statement of the ordinary client that does not join. */
   onBypass(): void;
-  onError(text: string, error: unknown): void;
 }
 
 export interface Opening extends DatabaseTransactionOptions {
@@ -49,7 +45,7 @@ export interface Opening extends DatabaseTransactionOptions {
   readonly opener: Frame<never>;
   /** Whether the work is the application's, which may catch the error of a statement. */
   readonly isApplication: boolean;
-  readonly isListener?: boolean | undefined;
+  readonly isListener: boolean;
   /** Whether the caller has left another transaction, which keeps its slot while the hooks of this one run. */
   readonly isSuspended: boolean;
   readonly choice?: IsolationChoice | undefined;
@@ -77,14 +73,14 @@ const afterMicrotasks = () => new Promise<void>((resolve) => process.nextTick(re
 export class ManagedTransaction<Tx> implements GuardedTransaction {
   readonly root: Participant;
   readonly hasSavepoints: boolean;
-  /** Set while the transaction waits for its claim. */
-  lateClaimError: (() => Error) | undefined;
   readonly commitSteps: CommitSteps = new Map();
   readonly effects: DeferredEffects<Tx>;
   /** It exists only in MySQL, and only with the option `defaults`. */
   readonly postponed: PostponedWrites | undefined;
-  private readonly state = new TransactionState();
-  private readonly server: ServerSession;
+  /** Undefined for a duplicate, whose listener was not called. */
+  claim: Partial<Claim> | undefined;
+  readonly state = new TransactionState();
+  readonly server: ServerSession;
   private readonly inners: InnerTransactions;
   private readonly session: SharedSession;
   private readonly gate: StatementGate;
@@ -93,7 +89,6 @@ export class ManagedTransaction<Tx> implements GuardedTransaction {
   private rejectWork: (error: unknown) => void = ignore;
   private thrown: { readonly error: unknown } | undefined;
   private isAborted = false;
-  private claim: Partial<Claim> | undefined;
   private writesOfClaim = 0;
 
   /** @param client the library's transaction object, which `run` replaces with a guarded one */
@@ -103,30 +98,15 @@ export class ManagedTransaction<Tx> implements GuardedTransaction {
     private readonly opening: Opening,
   ) {
     const { state } = this;
-    const { adapter, scope, clock, waitMaxMs } = owner;
-    const { isolationLevel = adapter.guard?.isolationLevel, opener, isApplication, isListener = false } = opening;
+    const { adapter, scope } = owner;
+    const { isolationLevel = adapter.guard?.isolationLevel, isApplication } = opening;
     const hasSavepoints = (this.hasSavepoints = owner.isRecommended && isApplication && adapter.guard !== undefined);
     const server = (this.server = new ServerSession(adapter.dialect, this.query, isolationLevel, opening.choice));
     const inners = (this.inners = hasSavepoints ? new InnerTransactions(state, server) : new FlatInnerTransactions(state, server));
     const session = (this.session = new SharedSession(state, server, inners));
-    const [discard, watchStall] = [() => this.discard(), () => this.watchStall()];
-    this.postponed = hasSavepoints && adapter.dialect === 'mysql' ? new PostponedWrites(scope, inners) : undefined;
-    this.gate = new StatementGate({
-      state,
-      server,
-      inners,
-      session,
-      postponed: this.postponed,
-      scope,
-      opener,
-      clock,
-      waitMaxMs,
-      isApplication,
-      isListener,
-      hasSavepoints,
-      discard,
-      watchStall,
-    });
+    const [discard, abort] = [() => this.discard(), (error: Error) => this.expire(error)];
+    const postponed = (this.postponed = hasSavepoints && adapter.dialect === 'mysql' ? new PostponedWrites(scope, inners) : undefined);
+    this.gate = new StatementGate({ ...owner, ...opening, state, server, inners, session, postponed, hasSavepoints, discard, abort });
     this.root = this.gate.participant(true);
     this.effects = new DeferredEffects({ owner, state, savepoints: inners.savepoints, root: this.root, isSuspended: opening.isSuspended });
   }
@@ -138,19 +118,6 @@ export class ManagedTransaction<Tx> implements GuardedTransaction {
 
   get hasWritten(): boolean {
     return this.inners.writes > this.writesOfClaim;
-  }
-
-  get savepoints(): SavepointDriver {
-    return this.server.savepoints;
-  }
-
-  /** False for a duplicate, whose listener was not called. */
-  get hasClaim(): boolean {
-    return this.claim !== undefined;
-  }
-
-  get hasEnded(): boolean {
-    return this.state.isClosed;
   }
 
   get status(): Phase {
@@ -173,8 +140,8 @@ export class ManagedTransaction<Tx> implements GuardedTransaction {
 
   /** The work for the adapter: it commits if this resolves, and rolls back if this rejects. */
   async run<T>(work: (transaction: this) => PromiseLike<T>): Promise<T> {
-    const { owner, state } = this;
-    this.startTimer();
+    const { owner, state, opening } = this;
+    this.timer = owner.clock.after(opening.timeoutMs, () => this.expire(opening.timeoutError()), 'timeout');
     try {
       return await new Promise<T>((resolve, reject) => {
         this.rejectWork = reject;
@@ -188,7 +155,7 @@ export class ManagedTransaction<Tx> implements GuardedTransaction {
       await this.prepareRollback(error);
       throw error;
     } finally {
-      if (this.savepoints.close !== undefined) await this.savepoints.close();
+      if (this.server.savepoints.close !== undefined) await this.server.savepoints.close();
       state.hasLeftWork = true;
     }
   }
@@ -338,18 +305,6 @@ export class ManagedTransaction<Tx> implements GuardedTransaction {
     }
   }
 
-  /** One timer serves both limits, because nearly all transactions end before the first. */
-  private startTimer(): void {
-    const { clock, waitMaxMs } = this.owner;
-    const { timeoutMs, timeoutError } = this.opening;
-    const expire = () => this.expire(timeoutError());
-    const checkClaim = () => {
-      this.timer = clock.after(timeoutMs - waitMaxMs, expire, 'timeout');
-      if (this.lateClaimError !== undefined) this.abort(this.lateClaimError());
-    };
-    this.timer = timeoutMs <= waitMaxMs ? clock.after(timeoutMs, expire, 'timeout') : clock.after(waitMaxMs, checkClaim, 'timeout');
-  }
-
   private async complete<T>(work: (transaction: this) => PromiseLike<T>): Promise<T> {
     const { state } = this;
     const protecting = this.owner.adapter.guard?.protect(this.client, this);
@@ -363,18 +318,14 @@ export class ManagedTransaction<Tx> implements GuardedTransaction {
       if (state.isHeld) await this.awaitLateWork();
       state.assertOpen();
       if (this.isGuarded ? this.gate.executor.needsCheck : this.opening.isApplication) await this.assertCommittable();
-      if (this.hasPostponedWrites() && !state.isHeld) await this.postponed.flush(this.query);
+      if (this.postponed?.hasWaiting && !state.isHeld) await this.postponed.flush(this.query);
       for (const [key, step] of this.commitSteps) {
         this.commitSteps.delete(key);
         await step.run(this.query);
       }
-    } while (state.isHeld || this.hasPostponedWrites());
+    } while (state.isHeld || this.postponed?.hasWaiting);
     state.beginCommit();
     return result;
-  }
-
-  private hasPostponedWrites(): this is { readonly postponed: PostponedWrites } {
-    return this.postponed?.hasWaiting === true;
   }
 
   private attach({ client, connection }: Protected<Tx>): void {
@@ -423,9 +374,7 @@ export class ManagedTransaction<Tx> implements GuardedTransaction {
     // Work that is still running has had no chance to restore its session.
     if (state.isConnectionSuspect || state.hasSessionState || this.isAborted) this.discard();
     // The library may have reported a lost connection in the meantime.
-    if (this.timer === undefined) return;
-    this.timer.cancel();
-    this.timer = owner.clock.after(CLEANUP_MS, () => this.abandon(error), 'timeout');
+    if (this.timer !== undefined) this.abandonUnlessAnswered(error);
   }
 
   private async interrupt(connection: GuardedConnection): Promise<void> {
@@ -434,29 +383,20 @@ export class ManagedTransaction<Tx> implements GuardedTransaction {
     await within(clock, CLEANUP_MS, interrupted).catch(ignore);
   }
 
-  /** A connection runs one statement at a time, so code that writes while it reads a stream waits for itself. */
-  private watchStall(): () => void {
-    const { clock, waitMaxMs } = this.owner;
-    const text = `a statement waited ${waitMaxMs} ms for a query stream in the same transaction to close. Open the stream in database.outside()${OR_WITHOUT_TRANSACTION}`;
-    const timer = clock.after(
-      waitMaxMs,
-      () => (this.gate.hasOpenStream ? this.expire(new TransactionEndedError(text)) : undefined),
-      'timeout',
-    );
-    return () => timer.cancel();
-  }
-
   /** A COMMIT that is on its way usually succeeds, so reporting a timeout at once would make the caller repeat committed work. */
   private expire(error: Error): void {
-    if (this.status !== 'committing') return this.abort(error);
-    this.timer?.cancel();
-    this.timer = this.owner.clock.after(CLEANUP_MS, () => this.abandon(error), 'timeout');
+    if (this.status === 'committing') this.abandonUnlessAnswered(error);
+    else this.abort(error);
   }
 
-  /** The server has not answered a COMMIT or ROLLBACK. */
-  private abandon(error: unknown): void {
-    this.discard();
-    this.opening.onAbandoned(this.close({ error }));
+  /** Limits the wait for the answer to a COMMIT or ROLLBACK. */
+  private abandonUnlessAnswered(error: unknown): void {
+    const abandon = () => {
+      this.discard();
+      this.opening.onAbandoned(this.close({ error }));
+    };
+    this.timer?.cancel();
+    this.timer = this.owner.clock.after(CLEANUP_MS, abandon, 'timeout');
   }
 
   private discard(): void {

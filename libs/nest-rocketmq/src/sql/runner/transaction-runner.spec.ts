@@ -31,6 +31,7 @@ describe('TransactionRunner', () => {
   it.each([
     [3, [1]],
     [4, [1, 1]],
+    [5, [2, 1]],
     [10, [5, 1]],
     [40, [23, 1, 1, 1]],
   ])('serves a request and another listener on a pool of %s while slow listeners hold %j slots', async (size, held) => {

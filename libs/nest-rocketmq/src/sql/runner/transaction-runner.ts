@@ -1,4 +1,4 @@
-import { InvalidInput, sleep, SystemClock, type Clock } from 'rocketmq-core/client';
+import { InvalidInput, sleep, SystemClock, type Clock, type Timer } from 'rocketmq-core/client';
 import { TransactionEndedError } from '../../errors.js';
 import { ConnectionWaits } from '../../unit-of-work/connection-waits.js';
 import type { DatabaseAdapter, Query } from '../base/database-adapter.js';
@@ -118,7 +118,7 @@ export class TransactionRunner<Tx> implements UnitOfWork<Tx> {
 
   /** The transaction that a send of the calling code belongs to. One that the application has opened counts only inside `runOrJoin`. */
   get currentForSends(): Tx | undefined {
-    return this.managed?.client ?? (this.owner.scope.getStore()?.isAdopted === true ? this.adapter.current?.() : undefined);
+    return this.managed?.client ?? (this.adoptedSends !== undefined ? this.adapter.current?.() : undefined);
   }
 
   /** Called once for each listener whose calls run in these transactions. */
@@ -180,10 +180,12 @@ export class TransactionRunner<Tx> implements UnitOfWork<Tx> {
   ): Promise<'ran' | 'done' | 'in progress' | FailedRun<Won>> {
     let stage: FailedRun<Won>['stage'] = 'claim';
     let claimed: Won | undefined;
+    let timer: Timer | undefined;
     const claimAndWork = async (transaction: ManagedTransaction<Tx>, start: () => void) => {
-      transaction.lateClaimError = () => new ClaimBusyError();
+      timer?.cancel();
+      timer = this.clock.after(this.owner.waitMaxMs, () => transaction.abort(new ClaimBusyError()), 'timeout');
       claimed = await claim(transaction.query);
-      transaction.lateClaimError = undefined;
+      timer.cancel();
       if (claimed === undefined) return 'done';
       transaction.assertOpen();
       transaction.recordClaim(claimed);
@@ -193,9 +195,10 @@ export class TransactionRunner<Tx> implements UnitOfWork<Tx> {
       stage = 'commit';
       return 'ran';
     };
-    return this.begin(options, claimAndWork).catch((error: unknown) =>
-      error instanceof ClaimBusyError ? 'in progress' : { error, stage, claimed },
-    );
+    return this.begin(options, claimAndWork).catch((error: unknown) => {
+      timer?.cancel();
+      return error instanceof ClaimBusyError ? 'in progress' : { error, stage, claimed };
+    });
   }
 
   /**
@@ -206,14 +209,16 @@ export class TransactionRunner<Tx> implements UnitOfWork<Tx> {
     const timeoutError = () => new DatabaseUnavailableError(`the database did not complete a transaction within ${timeoutMs} ms`);
     const run = (query: Query) => work((text, values) => untraced(async () => query(text, values)));
     return untraced((traced) =>
-      this.open(this.unlimited, { isApplication: false, timeoutMs, timeoutError }, ({ query }) => traced(() => run(query))),
+      this.open(this.unlimited, { isApplication: false, isListener: false, timeoutMs, timeoutError }, ({ query }) =>
+        traced(() => run(query)),
+      ),
     );
   }
 
   /** Runs the work as if no transaction were open. @throws InvalidInput when the only connection belongs to the open transaction */
   async outside<T>(work: () => PromiseLike<T>): Promise<T> {
     const { adapter, owner } = this;
-    if (adapter.poolSize === 1 && this.managed !== undefined && !this.managed.hasEnded)
+    if (adapter.poolSize === 1 && this.managed !== undefined && !this.managed.state.isClosed)
       throw new InvalidInput('poolSize', 'outside() needs a second database connection, but the pool has only one');
     const run = () => owner.scope.run({ isSuspended: true }, async () => work());
     return adapter.guard?.suspend?.(run) ?? run();
@@ -239,7 +244,7 @@ export class TransactionRunner<Tx> implements UnitOfWork<Tx> {
     failure?: { readonly error: unknown },
   ): Promise<void> | undefined {
     if (share === undefined) return undefined;
-    choice?.recordEnd(transaction?.hasClaim === true, failure);
+    choice?.recordEnd(transaction?.claim !== undefined, failure);
     if (failure === undefined) return void share.recordCommit();
     if (!isConflict(transaction?.failure ?? failure.error) || this.shutdownAtMs !== -Infinity) return undefined;
     return this.slots.withhold(share, this.pause(share.recordConflict(this.slots.limit)));
@@ -263,12 +268,13 @@ export class TransactionRunner<Tx> implements UnitOfWork<Tx> {
 
   private async adopt<T>(work: () => PromiseLike<T>): Promise<T> {
     const { scope } = this.owner;
-    const frame = { ...scope.getStore(), isAdopted: true, adoptedSends: [] as Promise<unknown>[] };
+    const sends: Promise<unknown>[] = [];
+    const frame: Frame<ManagedTransaction<Tx>> = { ...scope.getStore(), adoptedSends: sends };
     try {
       return await scope.run(frame, async () => this.around(work));
     } finally {
-      while (frame.adoptedSends.length > 0) await Promise.allSettled(frame.adoptedSends.splice(0));
-      frame.isAdopted = false;
+      while (sends.length > 0) await Promise.allSettled(sends.splice(0));
+      frame.adoptedSends = undefined;
     }
   }
 

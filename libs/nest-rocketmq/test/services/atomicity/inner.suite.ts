@@ -315,14 +315,24 @@ export function innerTransactionsOfTypeOrm(world: World, rival: () => Library): 
       expect(counts.sort()).toEqual([2, 3]);
     });
 
-    itOn('postgres', 'warns when a listener searches a table after its write, but not when it reads one row by its id', async () => {
+    it('logs no warning when a listener searches a table after its write', async () => {
+      const service = await start({ ...RECOMMENDED, ...(world.dialect === 'mysql' && { isolationLevel: 'READ COMMITTED' }) });
+      await service.listen(world.topic, () => write('a').then(() => source().manager.count(Write)));
+      await service.template.send(world.topic, 1).then(() => world.testing.drain({ timeoutMs: 60_000 }));
+      expect([await written(), service.warnings, service.levelWarnings]).toEqual([['a'], [], []]);
+    });
+
+    itOn('mysql', 'announces a missing isolation level once, and logs the statement that raises the level without its values', async () => {
       const service = await start(RECOMMENDED);
-      const reads = [() => source().manager.findOneBy(Write, { id: '0' }), () => source().manager.count(Write)];
-      await service.listen(world.topic, (at) => write(String(at)).then<unknown>(reads[at]));
-      for (const at of reads.keys()) {
-        await service.template.send(world.topic, at).then(() => world.testing.drain({ timeoutMs: 60_000 }));
-        expect(service.warnings.filter((text) => text.includes('and then searched it'))).toHaveLength(at);
-      }
+      const lock = () => source().query(`/* secret */ SELECT id FROM writes WHERE id = 'secret' FOR UPDATE`);
+      await service.listen(world.nextTopic, lock, { group: 'stated', idempotent: { isolationLevel: 'READ COMMITTED' } });
+      expect(service.levelWarnings).toEqual([]);
+      for (const topic of [world.topic, world.nextTopic]) await service.listen(topic, lock);
+      expect(service.levelWarnings).toEqual([expect.stringContaining('deprecated')]);
+      await service.template.sendBatch(world.topic, [1, 2]).then(() => world.testing.drain({ timeoutMs: 60_000 }));
+      const raised = new RegExp(`${world.topic} runs at SERIALIZABLE.*SELECT id FROM writes WHERE id = …`);
+      expect(service.levelWarnings.slice(1)).toEqual([expect.stringMatching(raised)]);
+      expect(service.levelWarnings.join()).not.toContain('secret');
     });
 
     it('may fail without being awaited, if the listener catches its error', async () => {

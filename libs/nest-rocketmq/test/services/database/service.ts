@@ -40,6 +40,8 @@ export class Service {
   readonly template: RocketMQTemplate;
   /** What startup has logged about the risks of running without the option `defaults`. */
   readonly riskWarning: string | undefined;
+  /** What has been logged about listeners on MySQL that have no isolation level. */
+  readonly levelWarnings: readonly string[] = [];
 
   private constructor(
     readonly app: INestApplicationContext,
@@ -71,13 +73,15 @@ export class Service {
     })
     class App {}
     const warnings: string[] = [];
-    const warn = (text: unknown) => warnings.push(JSON.stringify(text));
+    const levelWarnings: string[] = [];
+    const warn = (text: unknown) =>
+      (String(text).includes('Set isolationLevel in RocketMQDatabaseModule') ? levelWarnings : warnings).push(JSON.stringify(text));
     const logger = { log: () => undefined, warn, error: warn };
     const app = await NestFactory.createApplicationContext(App, { logger, abortOnError: false });
     const at = warnings.findIndex((text) =>
       [library.adapter, library.adapter.transparent].some((one) => text === JSON.stringify(one?.warning)),
     );
-    return new Service(app, library, warnings, at === -1 ? undefined : warnings.splice(at, 1)[0]);
+    return Object.assign(new Service(app, library, warnings, at === -1 ? undefined : warnings.splice(at, 1)[0]), { levelWarnings });
   }
 
   async write(value: number): Promise<void> {

@@ -1,0 +1,83 @@
+// How a transaction gets along with what surrounds it: the caller's context, the server's idle timeout, and replicas.
+import type * as Drizzle from 'drizzle-orm';
+import type * as OnPg from 'drizzle-orm/node-postgres';
+import type * as PgCore from 'drizzle-orm/pg-core';
+import { AsyncLocalStorage } from 'node:async_hooks';
+import type pg from 'pg';
+import { eventually } from 'rocketmq-core/testing';
+import { drizzleAdapter } from '../../../src/index.js';
+import { rowsOf } from '../../../src/sql/base/database-adapter.js';
+import type { Library } from '../database/libraries.js';
+import { isWide } from '../database/matrix.js';
+import { insert } from '../database/ordinary-code.js';
+import { select } from '../database/service.js';
+import { requireFor } from '../database/versions.js';
+import type { World } from '../database/world.js';
+import { helpers, refusal } from './joining.suite.js';
+
+const RECOMMENDED = { rocketmq: { defaults: '0.6' } } as const;
+const IDLE = {
+  postgres: { setting: 'idle_in_transaction_session_timeout', value: 100, id: 'pg_backend_pid()', session: 'pg_stat_activity WHERE pid' },
+  mysql: { setting: 'wait_timeout', value: 1, id: 'CONNECTION_ID()', session: 'information_schema.processlist WHERE id' },
+};
+
+export function surroundingsContract(world: World, rival: () => Library, name: string): void {
+  describe('a transaction and its surroundings', () => {
+    const { start, written, write } = helpers(world, rival);
+
+    it.each([{}, RECOMMENDED])('lets hooks write in the context of their caller after a commit and a rollback (%j)', async (options) => {
+      const { database } = await start(options);
+      const tenant = new AsyncLocalStorage<string>();
+      const hook = () => database.transaction((tx) => world.library.write(tx, insert(String(tenant.getStore()))));
+      const { transactional = (work: () => Promise<void>) => work() } = world.library.ordinary;
+      const add = async (id: string) => tenant.run(id, () => transactional(() => database.afterCompletion(hook)));
+      await database.transaction(() => add('a'));
+      await expect(database.transaction(() => add('b').then(() => Promise.reject(refusal)))).rejects.toBe(refusal);
+      tenant.disable();
+      expect(await written()).toEqual(['a', 'b']);
+    });
+
+    // The shortest timeout of MySQL is a second.
+    if (isWide || world.dialect === 'postgres' || ['typeOrm', 'prisma'].includes(name))
+      it.each(['a write', 'the commit'])('names the idle timeout that closes its connection before %s', async (next) => {
+        const { database, warnings } = await start(RECOMMENDED);
+        const { setting, value, id, session } = IDLE[world.dialect];
+        const { adapter } = world.library;
+        const result = database.transaction(async (tx) => {
+          const own = String(rowsOf<{ id: unknown }>(await adapter.query(tx, `SELECT ${id} AS id`, []))[0]?.id);
+          await adapter.query(tx, `SET ${setting} = ${value}`, []);
+          await eventually(async () => (await select(rival(), `SELECT 1 FROM ${session} = ${own}`)).length === 0);
+          if (next === 'a write') await write('a');
+        });
+        // Prisma does not pass the server's reason on.
+        await expect(result).rejects.toThrow(world.dialect === 'postgres' && name !== 'prisma' ? /idle-in-transaction/ : /connection/i);
+        expect(warnings).toEqual([expect.stringContaining(setting)]);
+        expect(await written()).toEqual([]);
+      });
+  });
+}
+
+export function drizzleReplicas(world: World, url: () => string): void {
+  it('reads from the primary of withReplicas inside a transaction, and from a replica outside it', async () => {
+    const load = await requireFor('drizzle-orm');
+    const isPostgres = world.dialect === 'postgres';
+    // The two dialects have the same API for everything that is used here.
+    const core = load(`drizzle-orm/${isPostgres ? 'pg' : 'mysql'}-core`) as typeof PgCore & { mysqlTable: typeof PgCore.pgTable };
+    const { drizzle } = load(`drizzle-orm/${isPostgres ? 'node-postgres' : 'mysql2'}`) as typeof OnPg;
+    const driver = load(isPostgres ? 'pg' : 'mysql2/promise') as typeof pg & { createPool(url: string): pg.Pool };
+    const open = () => (isPostgres ? new driver.Pool({ connectionString: url() }) : driver.createPool(url()));
+    const effects = (isPostgres ? core.pgTable : core.mysqlTable)('effects', { value: core.text('value') });
+    const [primary, replica, config] = [open(), open(), { schema: { effects }, mode: 'default' }];
+    let replicaReads = 0;
+    const db = core.withReplicas(drizzle(primary, config), [drizzle(replica, config)], ([first]) => ((replicaReads += 1), first!));
+    const adapter = drizzleAdapter(db, (load('drizzle-orm') as typeof Drizzle).sql);
+    const { app, database } = await world.start({ ...RECOMMENDED, relay: false }, { ...world.library, adapter } as Library);
+    const read = async () => [...(await db.select().from(effects)), ...(await db.query.effects.findMany())].length;
+    const work = async () => {
+      await db.insert(effects).values({ value: '1' });
+      return { inside: await read(), outside: await database.outside(read), replicaReads };
+    };
+    const found = await database.transaction(work).finally(() => app.close().then(() => Promise.all([primary.end(), replica.end()])));
+    expect(found).toEqual({ inside: 2, outside: 0, replicaReads: 2 });
+  });
+}
