@@ -1,5 +1,6 @@
 import 'reflect-metadata';
 import { jest } from '@jest/globals';
+import { Logger } from '@nestjs/common';
 import { AsyncLocalStorage } from 'node:async_hooks';
 import { RocketMQDatabase, RocketMQListenerRegistry, RocketMQTemplate, TransactionEndedError, currentDelivery } from '../src/index.js';
 import { TransactionRunner } from '../src/sql/runner/transaction-runner.js';
@@ -23,6 +24,7 @@ describe('the asynchronous storages', () => {
   // Other test files share this process, and may have left users behind.
   let others: { add(user: object): void; delete(user: object): void } | undefined;
   beforeEach(() => {
+    Logger.overrideLogger(false);
     others = Reflect.get(globalThis, USERS) as typeof others;
     others?.add(done);
     Reflect.set(globalThis, USERS, undefined);

@@ -14,6 +14,7 @@ import { select } from '../database/service.js';
 import { requireFor } from '../database/versions.js';
 import type { World } from '../database/world.js';
 import { helpers, refusal } from './joining.suite.js';
+import { causeText } from '../../../src/supervision/driver-errors.js';
 
 const RECOMMENDED = { rocketmq: { defaults: '0.6' } } as const;
 const IDLE = {
@@ -50,7 +51,9 @@ export function surroundingsContract(world: World, rival: () => Library, name: s
           if (next === 'a write') await write('a');
         });
         // Prisma does not pass the server's reason on.
-        await expect(result).rejects.toThrow(world.dialect === 'postgres' && name !== 'prisma' ? /idle-in-transaction/ : /connection/i);
+        expect(await result.then(() => 'committed', causeText)).toMatch(
+          world.dialect === 'postgres' && name !== 'prisma' ? /idle-in-transaction/ : /connection/i,
+        );
         expect(warnings).toEqual([expect.stringContaining(setting)]);
         expect(await written()).toEqual([]);
       });
