@@ -30,8 +30,8 @@ export interface RocketMQDatabaseOptions {
    */
   readonly keepSentMs?: number;
   /**
-   * The maximum number of transactions that all listeners and sends may have open at once. Default: three quarters of the pool, leaving at
-   * least 2 connections free, or 1 if statements join under the option `defaults`.
+   * The maximum number of transactions that all listeners and sends may have open at once. Default: three quarters of the pool or 4, whichever
+   * is more, but leaving at least 2 connections free, or 1 if statements join under the option `defaults`.
    */
   readonly transactionsMax?: number;
   /** How long a transaction waits for its connection, in milliseconds. Default 30 000. */

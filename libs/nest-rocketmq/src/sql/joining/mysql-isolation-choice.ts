@@ -15,6 +15,7 @@ const PROBE_MS = 1000;
 
 /** The form in which ORMs address single rows. It locks no gap that the primary key does not protect as well. */
 const BY_ID = /\bWHERE[\s(]+(["`]?\w+["`]?\.)?["`]?id["`]?\s*(=\s*[\w?$'-]+|IN\s*\([^()]*\))[\s)]*(LIMIT\s+\S+\s*)?$/i;
+const locksRange = (access: Access): boolean => locksRows(access, access.text) && !BY_ID.test(access.text);
 
 /** At REPEATABLE READ, a write also locks what its subquery or join reads, and a routine can contain anything. */
 const locksByItself = ({ kind, text, isPlainRead }: Access): boolean =>
@@ -69,7 +70,7 @@ export class IsolationChoice {
     if (own === undefined) return false;
     if (this.haveLockedRange.has(own) || (kind === 'read' && this.haveRead.has(own))) return true;
     if (kind === 'read') this.haveRead.add(own);
-    else if (locksRows(access, text) && !BY_ID.test(text)) this.haveLockedRange.add(own);
+    else if (locksRange(access)) this.haveLockedRange.add(own);
     return false;
   }
 

@@ -1,6 +1,5 @@
 import type { Timer } from 'rocketmq-core/client';
 import { JoinRefusedError, OR_WITHOUT_TRANSACTION, TransactionEndedError } from '../../errors.js';
-import { isPromise } from '../../is-promise.js';
 import type { Query } from '../base/database-adapter.js';
 import type { Claim, CommitSteps } from '../base/dialect.js';
 import { causeText, isConflict } from '../../supervision/driver-errors.js';
@@ -307,8 +306,7 @@ export class ManagedTransaction<Tx> implements GuardedTransaction {
 
   private async complete<T>(work: (transaction: this) => PromiseLike<T>): Promise<T> {
     const { state } = this;
-    const protecting = this.owner.adapter.guard?.protect(this.client, this);
-    const guarded = isPromise(protecting) ? await protecting : protecting;
+    const guarded = await this.owner.adapter.guard?.protect(this.client, this);
     if (guarded !== undefined) this.attach(guarded);
     state.assertOpen();
     const result = await work(this);
@@ -318,7 +316,7 @@ export class ManagedTransaction<Tx> implements GuardedTransaction {
       if (state.isHeld) await this.awaitLateWork();
       state.assertOpen();
       if (this.isGuarded ? this.gate.executor.needsCheck : this.opening.isApplication) await this.assertCommittable();
-      if (this.postponed?.hasWaiting && !state.isHeld) await this.postponed.flush(this.query);
+      if (!state.isHeld) await this.postponed?.flush(this.query);
       for (const [key, step] of this.commitSteps) {
         this.commitSteps.delete(key);
         await step.run(this.query);

@@ -410,13 +410,15 @@ export class TransactionRunner<Tx> implements UnitOfWork<Tx> {
         if (transaction === undefined && signal?.aborted !== true) this.waits.recordFailure(failure?.error);
         pause = this.adjustShare(settings, transaction, failure);
         wait.leave();
-        const error = transaction?.close(failure) ?? failure?.error;
-        // The late work of a failed transaction must find it, in order to be refused.
-        if (isApplication && transaction?.status === 'failed') this.options.onFailure?.(transaction.failure);
-        else afterHooks(() => storageUsers().delete(opener));
-        return error;
+        return transaction?.close(failure) ?? failure?.error;
       };
-      const afterHooks = (settle: () => void) => void (transaction?.effects.hooksDone?.then(settle) ?? settle());
+      const finish = (settle: () => void) => {
+        // A failed transaction keeps the storages enabled, because its late work must find it in order to be refused.
+        if (isApplication && transaction?.status === 'failed') this.options.onFailure?.(transaction.failure);
+        else storageUsers().delete(opener);
+        settle();
+      };
+      const afterHooks = (settle: () => void) => void (transaction?.effects.hooksDone?.then(() => finish(settle)) ?? finish(settle));
       wait.admitted
         .then(() => {
           isolationLevel ??= choice?.level;

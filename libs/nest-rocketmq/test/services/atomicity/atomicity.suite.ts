@@ -14,7 +14,7 @@ import type { Mode } from './modes.js';
 import { nestingContract } from './nesting.suite.js';
 import { Search } from './search.js';
 import { undoneSends } from './undone-sends.suite.js';
-import { drizzleReplicas, surroundingsContract } from './surroundings.suite.js';
+import { surroundingsContract } from './surroundings.suite.js';
 
 export const PROGRAMS = 32;
 const JOINING_MODES: readonly Mode[] = ['defaults', 'joinTransactions'];
@@ -80,8 +80,12 @@ export function describeAtomicity(dialect: DatabaseDialect, start: () => Promise
 
     differentialContract(world, () => running.rival, shift, refusals);
     if (librariesOn(dialect, JOINING_IN_CI).some(([selected]) => selected === name)) joiningContract(world, () => running.rival);
-    surroundingsContract(world, () => running.rival, name);
-    if (name === 'drizzle') drizzleReplicas(world, () => running.server.url);
+    surroundingsContract(
+      world,
+      () => running.rival,
+      () => running.server.url,
+      name,
+    );
     if (dialect === 'mysql') undoneSends(world);
     if (name === 'prisma') innerTransactionsOfPrisma(world, () => running.rival);
     if (AMBIENT.includes(name)) ambientDetails(world, () => running.rival, name);

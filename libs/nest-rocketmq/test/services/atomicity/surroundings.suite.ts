@@ -22,7 +22,7 @@ const IDLE = {
   mysql: { setting: 'wait_timeout', value: 1, id: 'CONNECTION_ID()', session: 'information_schema.processlist WHERE id' },
 };
 
-export function surroundingsContract(world: World, rival: () => Library, name: string): void {
+export function surroundingsContract(world: World, rival: () => Library, url: () => string, name: string): void {
   describe('a transaction and its surroundings', () => {
     const { start, written, write } = helpers(world, rival);
 
@@ -37,6 +37,8 @@ export function surroundingsContract(world: World, rival: () => Library, name: s
       tenant.disable();
       expect(await written()).toEqual(['a', 'b']);
     });
+
+    if (name === 'drizzle') drizzleReplicas(world, url);
 
     // The shortest timeout of MySQL is a second.
     if (isWide || world.dialect === 'postgres' || ['typeOrm', 'prisma'].includes(name))
@@ -60,7 +62,7 @@ export function surroundingsContract(world: World, rival: () => Library, name: s
   });
 }
 
-export function drizzleReplicas(world: World, url: () => string): void {
+function drizzleReplicas(world: World, url: () => string): void {
   it('reads from the primary of withReplicas inside a transaction, and from a replica outside it', async () => {
     const load = await requireFor('drizzle-orm');
     const isPostgres = world.dialect === 'postgres';
@@ -74,7 +76,7 @@ export function drizzleReplicas(world: World, url: () => string): void {
     let replicaReads = 0;
     const db = core.withReplicas(drizzle(primary, config), [drizzle(replica, config)], ([first]) => ((replicaReads += 1), first!));
     const adapter = drizzleAdapter(db, (load('drizzle-orm') as typeof Drizzle).sql);
-    const { app, database } = await world.start({ ...RECOMMENDED, relay: false }, { ...world.library, adapter } as Library);
+    const { app, database } = await world.start({ ...RECOMMENDED, relay: false }, { ...world.library, adapter });
     const read = async () => [...(await db.select().from(effects)), ...(await db.query.effects.findMany())].length;
     const work = async () => {
       await db.insert(effects).values({ value: '1' });
