@@ -1,12 +1,29 @@
 // The CPU time in which a listener's transaction examines one statement, by the statement's length. The driver is a stub, so nothing else is measured.
 // Usage: node bench/statements.mjs
 import 'reflect-metadata';
+import { mkdtempSync, rmSync } from 'node:fs';
+import { join } from 'node:path';
+import { build } from 'rolldown';
 import { fixed, hardware, inRounds, table } from './report.mjs';
 
-const built = (path) => import(new URL(`../libs/nest-rocketmq/dist/src/${path}.js`, import.meta.url));
-const { pgAdapter } = await built('sql/adapters/pg');
-const { TransactionRunner } = await built('sql/runner/transaction-runner');
-const { ListenerShare } = await built('unit-of-work/conflict-limiter');
+/** The package does not export these modules, so they are bundled from its sources. */
+async function internals(...paths) {
+  const cwd = join(import.meta.dirname, '../libs/nest-rocketmq');
+  const dir = mkdtempSync(join(cwd, 'dist/bench-'));
+  try {
+    const input = Object.fromEntries(paths.map((path) => [path, `./src/${path}.ts`]));
+    await build({ cwd, input, platform: 'node', external: /^[^./]/, output: { dir } });
+    return Object.assign({}, ...(await Promise.all(paths.map((path) => import(join(dir, `${path}.js`))))));
+  } finally {
+    rmSync(dir, { recursive: true });
+  }
+}
+
+const { pgAdapter, TransactionRunner, ListenerShare } = await internals(
+  'sql/adapters/pg',
+  'sql/runner/transaction-runner',
+  'unit-of-work/conflict-limiter',
+);
 
 const SIZES = [100_000, 1_000_000, 10_000_000];
 /** Ten times the length takes ten times as long if growth is linear, and a hundred times if it is quadratic. */
@@ -47,4 +64,4 @@ for (const [name, [dialect, start, unit, end]] of Object.entries(TEXTS)) {
   rows.push([name, ...times.map(fixed), fixed(growth)]);
 }
 console.log(hardware());
-console.log(table(['Text', '100 kB, ms', '1 MB, ms', '10 MB, ms', `10 MB / 1 MB (goal: at most ${GROWTH_MAX})`], rows));
+console.log(table(['Text', '100 kB, ms', '1 MB, ms', '10 MB, ms', `10 MB / 1 MB (goal: at most ${GROWTH_MAX})`], rows).join('\n'));
