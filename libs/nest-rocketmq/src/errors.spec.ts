@@ -12,6 +12,25 @@ describe('saidBy', () => {
     ['the message of an exception whose list is empty', new BadRequestException([]), 'Bad Request Exception'],
     ['the message of an exception with a text', new BadRequestException({ reason: 'odd' }), 'Bad Request Exception'],
     ['the members of an AggregateError without a message', new AggregateError([new Error('a'), new Error('b')]), 'a, b'],
+    [
+      "the server's message of an error that Knex has prefixed with the statement",
+      Object.assign(new Error("insert into `a` values ('x') - Duplicate entry 'x' for key 'k'"), {
+        sqlMessage: "Duplicate entry 'x' for key 'k'",
+      }),
+      "Duplicate entry '***' for key 'k'",
+    ],
+    [
+      "the reason of Prisma's validation error, without the arguments",
+      Object.assign(new Error('\nInvalid `prisma.a.create()` invocation:\n\n{ data: { b: "x" } }\n\nArgument `id` is missing.'), {
+        name: 'PrismaClientValidationError',
+      }),
+      'Argument `id` is missing.',
+    ],
+    [
+      "a copy of drizzle's message without its parameters",
+      new Error('Failed query: select $1\nparams: x'),
+      'Failed query: select $1\nparams: ***',
+    ],
     ['the message of any error', new TypeError('wrong'), 'wrong'],
   ])('is %s', (_what, error, text) => {
     expect(errorText(error)).toBe(text);

@@ -1,3 +1,5 @@
+import { queryErrorText, withQueryCause } from './query-errors.js';
+
 /** The body of a message that its codec cannot read. */
 export class DecodeError extends Error {
   override readonly name = 'DecodeError';
@@ -86,7 +88,7 @@ export const joinRefusal = (text: string): JoinRefusedError => new JoinRefusedEr
 export function asError(thrown: unknown): Error {
   return thrown instanceof Error
     ? thrown
-    : new Error(`a value that is not an Error was thrown: ${JSON.stringify(thrown)}`, { cause: thrown });
+    : new Error(`a value that is not an Error was thrown: ${queryErrorText(thrown) ?? JSON.stringify(thrown)}`, { cause: thrown });
 }
 
 /** The errors in an AggregateError, which is recognized by its name because it may come from another realm, as it does under Jest. */
@@ -106,7 +108,7 @@ interface HttpExceptionLike {
  * The text of an error in one line. Nest's validation pipes list what is wrong only in the response of their exception, whose message is just
  * "Bad Request Exception". Node reports a failed connection to a host with several addresses as an AggregateError without a message.
  */
-export function errorText(error: Error): string {
+function ownText(error: Error): string {
   const members = membersOf(error);
   if (error.message === '' && members.length > 0) return members.map((member) => member.message).join(', ');
   const exception = error as HttpExceptionLike;
@@ -114,6 +116,10 @@ export function errorText(error: Error): string {
   const details = (response as { readonly message?: unknown } | null | undefined)?.message;
   return Array.isArray(details) && details.length > 0 ? details.map(String).join('; ') : error.message;
 }
+
+/** The reason of a failure, as it is stored and shown. */
+export const errorText = (error: Error): string =>
+  typeof error.message === 'string' ? withQueryCause(ownText(error), error) : ownText(error);
 
 /** The value of `error.type` in metrics and traces: the name of the error, or of its class when the name is just "Error". Few distinct values. */
 export function errorTypeOf({ name, constructor }: Error): string {

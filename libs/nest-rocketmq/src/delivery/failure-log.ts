@@ -2,6 +2,7 @@ import { attemptOf, type NextDelivery, type ReceivedMessage } from 'rocketmq-cor
 import { errorText, errorTypeOf } from '../errors.js';
 import type { DeliveryEnd } from '../listener/outcome-table.js';
 import type { LimitedLog } from '../telemetry/limited-log.js';
+import { shownError } from '../query-errors.js';
 
 /**
  * What becomes of a message whose delivery failed. `consumed`: its requester gets the error, or a retry policy accepts it. `afterMs` is undefined
@@ -31,7 +32,8 @@ const CAUSES_MAX = 5;
 /** The stack of an error with those of its causes. */
 function stackOf(error: Error): string {
   const stacks: string[] = [];
-  for (let one: unknown = error; one instanceof Error && stacks.length < CAUSES_MAX; one = one.cause) stacks.push(one.stack ?? String(one));
+  for (let one: unknown = error; one instanceof Error && stacks.length < CAUSES_MAX; one = one.cause)
+    stacks.push(shownError(one).stack ?? String(one));
   return stacks.join('\ncaused by ');
 }
 

@@ -1,8 +1,10 @@
 import { isDeepStrictEqual } from 'node:util';
+import { isNativeError } from 'node:util/types';
 import { RpcException } from '../compat/microservices.js';
 import type { ReplyMessage } from 'rocketmq-core/client';
 import type { CallState } from '../listener/call-state.js';
 import { STREAM_PROPERTY } from './reply-stream.js';
+import { queryErrorText, withoutQuotedValues } from '../query-errors.js';
 
 /** This property marks a reply with an error instead of a result. Clients in other languages see an ordinary reply. */
 export const ERROR_PROPERTY = 'NEST_REPLY_ERROR';
@@ -99,19 +101,26 @@ function filteredError(error: Error): unknown {
 
 function fromException(error: Error, said: unknown): ReplyError {
   if (typeof said !== 'object' || said === null || said === error)
-    return { status: 'error', message: String(said === error ? error.message : said) };
+    return { status: 'error', message: withoutQuotedValues(String(said === error ? error.message : said)) };
   const { message, code } = said as { readonly message?: unknown; readonly code?: unknown };
   return {
     status: 'error',
-    message: typeof message === 'string' ? message : error.message,
+    message: queryErrorText(said) ?? withoutQuotedValues(typeof message === 'string' ? message : error.message),
     ...(typeof code === 'string' || typeof code === 'number' ? { code } : {}),
     data: jsonSafe(said),
   };
 }
 
+/** The error of a query has the statement and its parameters among its fields. */
+function withoutQueries(_name: string, value: unknown): unknown {
+  if (typeof value === 'string') return withoutQuotedValues(value);
+  const message = value instanceof Error || isNativeError(value) ? queryErrorText(value) : undefined;
+  return message === undefined ? value : { message, code: (value as Partial<ReplyError>).code };
+}
+
 function jsonSafe(value: unknown): unknown {
   try {
-    return JSON.parse(JSON.stringify(value)) as unknown;
+    return JSON.parse(JSON.stringify(value, withoutQueries)) as unknown;
   } catch {
     return undefined;
   }

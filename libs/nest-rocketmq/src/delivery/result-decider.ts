@@ -13,6 +13,7 @@ import { threw, type HandlerResult, type ReturnedResult } from '../pipeline/hand
 import type { DeliveryResult } from './delivery-result.js';
 import { failureHint } from './failure-hint.js';
 import { FailureLog, type Consequence } from './failure-log.js';
+import { shownError, withQueryCause } from '../query-errors.js';
 
 const fateOf: Readonly<Record<Outcome['kind'], Fate>> = { ack: 'consumed', retry: 'retry', reject: 'dead letter' };
 const endOf: Readonly<Record<Outcome['kind'], DeliveryEnd>> = {
@@ -115,7 +116,7 @@ export class ResultDecider {
     const policies = [settings.retry, connection.options.retry];
     const failed = { error, end, message, attempt: attemptOf(message) };
     const onFault = (fault: unknown) =>
-      this.logger.error('a retry policy threw an error', fault instanceof Error ? fault.stack : String(fault));
+      this.logger.error('a retry policy threw an error', fault instanceof Error ? shownError(fault).stack : String(fault));
     // The requester gets the error as the reply and decides whether to ask again, unless the handler wants another delivery.
     const isAnswered = this.repliesTo(message) && end !== 'threw RetryException';
     const outage = context.callState.storeOutage ?? (isAnswered ? undefined : outageIn(failed, policies, onFault));
@@ -130,7 +131,7 @@ export class ResultDecider {
   private failed(result: Omit<DeliveryResult, 'fate'>, context: RocketMQContext, message: ReceivedMessage): DeliveryResult {
     const { outcome, end, error } = result;
     const next = consequenceOf(outcome, context, attemptOf(message));
-    const reason = outcome.kind === 'reject' ? outcome.reason : undefined;
+    const reason = outcome.kind === 'reject' ? reasonOf(outcome.reason, error) : undefined;
     const hint = failureHint(context.callState, error);
     if (!isWithdrawn(context, error))
       this.failures.write({ message, group: context.getGroup(), listener: context.getListener(), end, error, reason, hint, next });
@@ -160,11 +161,15 @@ function consequenceOf(outcome: Outcome, context: RocketMQContext, attempt: numb
   return outcome.kind === 'reject' ? { kind: 'dead letter' } : { kind: 'retry', afterMs: outcome.delayMs };
 }
 
+/** A listener, filter or retry policy may have copied the message of a failed query into its own reason. */
+const reasonOf = (given: string | undefined, error: Error | undefined) =>
+  typeof given === 'string' ? withQueryCause(given, error) : given;
+
 export function consumeResult(outcome: Outcome, end: DeliveryEnd, error: Error | undefined): ConsumeResult {
   if (outcome.kind === 'ack') return undefined;
   // The dead letter carries its reason, because the log may be gone when an operator reads the message.
   if (outcome.kind === 'reject') {
-    const reason = outcome.reason ?? (error === undefined ? 'no reason given' : errorText(error));
+    const reason = reasonOf(outcome.reason, error) ?? (error === undefined ? 'no reason given' : errorText(error));
     return { deadLetter: true, reason: `${end}: ${reason}` };
   }
   const { delayMs, delayLevel } = outcome;

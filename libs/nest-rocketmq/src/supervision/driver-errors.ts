@@ -1,3 +1,5 @@
+import { PRISMA_CALL, queryErrorText, withoutQuotedValues } from '../query-errors.js';
+
 /** The database is down, or did not provide a connection in time. Nothing was written. */
 export class DatabaseUnavailableError extends Error {
   override readonly name = 'DatabaseUnavailableError';
@@ -68,9 +70,6 @@ function rootCause(thrown: unknown): DriverError {
   return error;
 }
 
-/** Prisma begins its message with the call that failed, which may be several numbered lines of the application's source code. */
-const PRISMA_CALL = /^\s*Invalid `[^\n]*` invocation(:| in\n[^\n]*)\n([ →]*(\d+( [^\n]*)?)?\n)*/;
-
 interface Failure {
   readonly codes: readonly string[];
   readonly message: string;
@@ -105,7 +104,9 @@ function failureOf(thrown: unknown): Failure {
 /** The driver's reason for a failure. Node reports a refused connection to `localhost` with a code and an empty message. */
 export function causeText(thrown: unknown): string {
   const { message, codes } = failureOf(thrown);
-  return message || (codes[0] ?? String(thrown));
+  const error = rootCause(thrown);
+  const ofQuery = failureBehindPool(error) === undefined ? queryErrorText(error) : undefined;
+  return (ofQuery ?? withoutQuotedValues(message)) || (codes[0] ?? String(thrown));
 }
 
 /** Whether a database or Redis is down or overloaded, so that waiting may help. A missing table or a wrong password is not an outage. */

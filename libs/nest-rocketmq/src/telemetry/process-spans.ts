@@ -3,6 +3,7 @@ import { failureOf, isLastOfCall, type DeliveryObserver, type DeliveryReport } f
 import { Messaging, operationAttributes, serverAttributes } from './messaging-attributes.js';
 import type { RocketMQContext } from '../listener/rocketmq.context.js';
 import { extractContext, linksTo, TRACER, type SpanSettings, type TracingApi, type TracingSpan } from './tracing-api.js';
+import { shownError } from '../query-errors.js';
 
 interface CallSpan {
   readonly span: TracingSpan;
@@ -42,7 +43,8 @@ export class ProcessSpans implements DeliveryObserver {
     const call = this.spans.get(report.context);
     if (call === undefined) return;
     const { span } = call;
-    const { error, end } = report;
+    const { end } = report;
+    const error = report.error && shownError(report.error);
     if (error !== undefined) span.recordException(error);
     const failure = failureOf(report);
     if (failure !== undefined && !call.hasFailed) {

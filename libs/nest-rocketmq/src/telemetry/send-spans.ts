@@ -5,6 +5,7 @@ import { type SendInterceptor, type SendKind, errorsIn } from './send-hooks.js';
 import { extractContext, linksTo, TRACER, type TracingApi, type TracingSpan } from './tracing-api.js';
 import { partitionOf } from './process-spans.js';
 import { propertiesOf, sendAttributes } from './send-attributes.js';
+import { shownError } from '../query-errors.js';
 
 /**
  * Creates a span for each send and adds its context to the properties of the messages (W3C `traceparent`). A message that already has a context keeps
@@ -44,9 +45,10 @@ export function sendSpans(api: TracingApi, clock: Pick<Clock, 'now'>, namespace:
 }
 
 function recordFailure(api: TracingApi, span: TracingSpan, failure: Error): void {
-  span.recordException(failure);
+  const shown = shownError(failure);
+  span.recordException(shown);
   span.setAttribute(Messaging.ERROR_TYPE, errorTypeOf(failure));
-  span.setStatus({ code: api.SpanStatusCode.ERROR, message: failure.message });
+  span.setStatus({ code: api.SpanStatusCode.ERROR, message: shown.message });
 }
 
 /** Adds the attributes that the answer of the broker provides. An interceptor may have replaced the result. */

@@ -15,6 +15,7 @@ import { joinProof, secondDatabase, startupReports } from './set-up.suite.js';
 import { tableChecks } from './tables.suite.js';
 import { usesOldest } from './versions.js';
 import { World, type DatabaseServer } from './world.js';
+import { reasonContract } from './reasons.suite.js';
 
 /** `test/database.spec.ts` runs most of the contract with drizzle, and `atomicity` runs with every library. */
 const IN_CI: Selection = { postgres: ['prisma'], mysql: ['typeOrm'] };
@@ -119,6 +120,7 @@ export function describeServer(dialect: DatabaseDialect, start: () => Promise<Da
   describe.each(librariesOn(dialect, IN_CI))('with %s', (name, open) => {
     const world = new World(dialect, () => open(dialect, server.url));
     for (const contract of [idempotencyContract, sendingContract, lockingContract, delayContract, startupContract]) contract(world);
+    reasonContract(world);
     orderContract(world, name);
     sqlBackend(world);
     // This comes last, because a second client of typeorm-transactional replaces the registration of the first.

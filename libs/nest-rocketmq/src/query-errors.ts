@@ -1,0 +1,114 @@
+// Reasons, logs and traces are read by people who have no permission to read the messages. A failed query is therefore always shown as the database's
+// own message, without the statement and without the values that the message quotes. The error itself is never changed.
+
+interface QueryError {
+  readonly name?: unknown;
+  readonly message: string;
+  readonly code?: unknown;
+  readonly cause?: unknown;
+  readonly errors?: unknown;
+  /** Set by drizzle. */
+  readonly params?: unknown;
+  /** Set by the PostgreSQL drivers. TypeORM copies the fields of a driver's error, and Knex changes only its message. */
+  readonly severity?: unknown;
+  /** Set by the MySQL drivers. */
+  readonly sqlMessage?: unknown;
+  /** Set by Prisma. */
+  readonly meta?: {
+    readonly driverAdapterError?: { readonly cause?: { readonly originalCode?: string; readonly originalMessage?: string } };
+    readonly code?: unknown;
+    readonly message?: string;
+  };
+}
+
+const LINKS_MAX = 16;
+const HIDDEN = '***';
+
+/** Prisma begins its message with the call that failed, which may be several numbered lines of the application's source code. */
+export const PRISMA_CALL = /^\s*Invalid `[^\n]*` invocation(:| in\n[^\n]*)\n([ →]*(\d+( [^\n]*)?)?\n)*/;
+
+/** Knex puts the statement before the message. For PostgreSQL, the statement has placeholders instead of values. */
+const KNEX_STATEMENT = /^\s*(select|insert|update|delete|with)\b.*? - (?=[a-z]+[ /])/is;
+
+/**
+ * Each pattern captures the text before a value. Servers do not escape the values that they quote, so a value extends to the last possible end, or to
+ * the end of a truncated message. The patterns also work if the application has copied a message into its own error.
+ */
+const QUOTED_VALUES = [
+  // drizzle and the `mariadb` connector
+  /(\nparams: | - parameters:(?=[[{])).*/s,
+  // MySQL and MariaDB
+  /(Duplicate entry '|[Ii]ncorrect [\w ]{1,30} value: '|syntax to use near '|value is out of range in ')(.*(?=' (for (key|column|function)|at line) )|.*(?='$)|.*)/s,
+  // PostgreSQL
+  /((?:invalid input (?:syntax|value) for [^:\n]{1,140}|malformed \w+ literal|value out of range|in ts(?:query|vector)): \\?")(.*(?="$)|.*)/s,
+  // Prisma's query engine includes the details of PostgreSQL's errors.
+  /(Failing row contains \(|Key \([^=\n]{1,500}\)=\()(.*(?=\) (already exists|is not present|is still referenced))|.*(?=\)\.$)|.*)/s,
+];
+
+/** Hides the values in a text that may quote the message of a failed query. */
+export const withoutQuotedValues = (text: string): string =>
+  QUOTED_VALUES.reduce((rest, value) => rest.replace(value, `$1${HIDDEN}`), text);
+
+const hasMessage = (value: unknown): value is QueryError => typeof (value as Partial<QueryError> | null | undefined)?.message === 'string';
+
+/** Returns an error with its causes and members, the outermost first. */
+function linksOf(thrown: unknown): QueryError[] {
+  const links = new Set([thrown].filter(hasMessage));
+  for (const { cause, errors } of links)
+    for (const inner of [cause, errors].flat()) if (hasMessage(inner) && links.size < LINKS_MAX) links.add(inner);
+  return [...links];
+}
+
+function prismaMessage({ name, message, meta }: QueryError): string {
+  // A validation error prints all arguments of the call, and then the reason.
+  if (name === 'PrismaClientValidationError') return message.trim().split('\n').at(-1) ?? '';
+  return (meta?.driverAdapterError?.cause?.originalMessage ?? meta?.message ?? message).replace(PRISMA_CALL, '').trim();
+}
+
+function serverMessage(error: QueryError): string | undefined {
+  const { name, message, code, severity, sqlMessage } = error;
+  if (typeof sqlMessage === 'string' && sqlMessage !== '') return sqlMessage;
+  if (typeof name === 'string' && name.startsWith('PrismaClient')) return prismaMessage(error);
+  if (typeof code !== 'string') return undefined;
+  if (typeof severity === 'string' && /^[\dA-Z]{5}$/.test(code)) return message.replace(KNEX_STATEMENT, '');
+  // Knex also quotes the statement if its connection fails, and for MySQL that statement contains the values.
+  return /^(select|insert|update|delete|with) .* - /is.test(message) ? message.split(' - ').at(-1) : undefined;
+}
+
+/** In PostgreSQL's class 22, the data exceptions, whatever stands in quotation marks may be a value. Their form depends on the server's language. */
+function isDataException({ code, meta }: QueryError): boolean {
+  const ofPrisma = meta?.driverAdapterError?.cause?.originalCode ?? meta?.code;
+  return [code, ofPrisma].some((one) => typeof one === 'string' && /^22\w{3}$/.test(one));
+}
+
+/** Returns the database's reason for a failed query without any values, or undefined for any other error. */
+export function queryErrorText(thrown: unknown): string | undefined {
+  if (!hasMessage(thrown)) return undefined;
+  const isWrapper = Array.isArray(thrown.params) && thrown.message.startsWith('Failed query: ');
+  const error = isWrapper && hasMessage(thrown.cause) ? thrown.cause : thrown;
+  const message = serverMessage(error) ?? (isWrapper ? error.message || String(error.code) : undefined);
+  if (message === undefined) return undefined;
+  return withoutQuotedValues(isDataException(error) ? message.replace(/["«»].*["«»]/s, `"${HIDDEN}"`) : message);
+}
+
+/** Rewrites a text that describes an error, so that it names the reason of a failed query among the causes, and none of its values. */
+export function withQueryCause(text: string, thrown: unknown): string {
+  let shown = text;
+  let cause: string | undefined;
+  for (const link of linksOf(thrown)) {
+    const reason = queryErrorText(link);
+    if (reason !== undefined && link.message !== '') shown = shown.replaceAll(link.message, () => reason);
+    cause ??= reason;
+  }
+  return cause === undefined || shown.includes(cause) ? withoutQuotedValues(shown) : `${withoutQuotedValues(shown)}: ${cause}`;
+}
+
+/** Returns the error to pass to a logger or a tracer. For a failed query, this is a copy that has only the name, code, reason and stack frames. */
+export function shownError(error: Error): Error {
+  if (!hasMessage(error)) return error;
+  const message = withQueryCause(error.message, error);
+  if (message === error.message && linksOf(error).every((link) => queryErrorText(link) === undefined)) return error;
+  const frames = error.stack?.replace(error.message, '').match(/^ {4}at .*/gm) ?? [];
+  const { name, code } = error as Error & QueryError;
+  return Object.assign(new Error(message), { name, code, stack: [`${name}: ${message}`, ...frames].join('\n') });
+}
