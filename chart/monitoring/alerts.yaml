@@ -211,6 +211,14 @@ groups:
           summary: An outage has paused a listener in the group {{ $labels.group }}.
           action: Read the error on the console's overview, and restore the service that it names. The listener then resumes automatically.
           runbook_url: docs/alerts.md#a-listener-is-paused
+      - alert: RocketMQListenerStalled
+        expr: max by (job, group) (max_over_time(rocketmq_application_problems{kind="stalled"}[1m])) > 0
+        for: 3m
+        labels: { severity: warning }
+        annotations:
+          summary: A listener in the group {{ $labels.group }} has messages, but its calls do not finish.
+          action: Read what it is waiting for on the console's overview, and release that lock or restore that service.
+          runbook_url: docs/alerts.md#a-listener-is-stalled
       - alert: RocketMQKeyBlocked
         expr: max by (job, group) (max_over_time(rocketmq_application_problems{kind="blocked"}[1m])) > 0
         for: 3m
@@ -262,7 +270,7 @@ groups:
           runbook_url: docs/alerts.md#the-outbox-is-not-relayed
       - alert: RocketMQApplicationProblem
         # Covers every kind that has no rule of its own. It outlasts a rolling restart of the brokers.
-        expr: max by (job, kind, group) (max_over_time(rocketmq_application_problems{kind!~"paused|blocked|retrying|database|subscriptions|outbox-(failed|waiting|retrying|stranded)"}[1m])) > 0
+        expr: max by (job, kind, group) (max_over_time(rocketmq_application_problems{kind!~"paused|stalled|blocked|retrying|database|subscriptions|outbox-(failed|waiting|retrying|stranded)"}[1m])) > 0
         for: 12m
         labels: { severity: warning }
         annotations:

@@ -1,9 +1,10 @@
 import 'reflect-metadata';
+import { jest } from '@jest/globals';
 import { Injectable, type INestApplicationContext, Module } from '@nestjs/common';
 import { LazyModuleLoader } from '@nestjs/core';
 import { eventually } from 'rocketmq-core/testing';
 import { RocketMQHealthIndicator, type RocketMQHealthOptions } from '../src/health/index.js';
-import { rawCodec, RocketMQConnection, RocketMQListener, RocketMQListenerRegistry } from '../src/index.js';
+import { currentDelivery, rawCodec, RocketMQConnection, RocketMQListener, RocketMQListenerRegistry } from '../src/index.js';
 import { Arrivals, Cluster, signal } from './listening.js';
 
 const raw = { codec: rawCodec, consumeFrom: 'first' } as const;
@@ -58,6 +59,43 @@ describe('the health of an application with a listener in trouble', () => {
     expect(await health()).toEqual({ status: 'up', warning: expect.stringContaining('group billing') });
     fixed.fire();
     await eventually('the end of the warning', health, (result) => !('warning' in result));
+  });
+
+  /** Returns the problems that the groups would have after some time. The read is synchronous, so nothing else sees the changed clock. */
+  function problemsAfter(ms: number): string[] {
+    const { clock, problems } = app.get(RocketMQConnection);
+    const laterMs = clock.monotonic() + ms;
+    const spy = jest.spyOn(clock, 'monotonic').mockReturnValue(laterMs);
+    const found = problems.ofGroups();
+    spy.mockRestore();
+    return found.map(({ kind, text }) => `${kind}: ${text}`);
+  }
+
+  it.each([
+    [{}, 60_000],
+    [{ orderly: true }, 60_000],
+    [{ batch: { size: 2 } }, 60_000],
+    [{ rateLimit: { messages: 1, perMs: 3_600_000 } }, 60_000],
+    [{ handlerTimeoutMs: 600_000 }, 600_000],
+    [{ consumeTimeoutMs: 3_600_000 }, 3_600_000],
+  ])('reports a listener with %j as stalled after %d ms, unless it is paused or its calls have ended', async (options, limitMs) => {
+    app = await cluster.application([]);
+    const [begun, end] = [signal(), signal()];
+    const handler = () => {
+      Object.assign(currentDelivery()?.callState ?? {}, { transaction: { waitsFor: 'a database lock' } });
+      begun.fire();
+      return end.fired;
+    };
+    await listen('billing', { ...options, handler });
+    await cluster.send('orders', ['a', 'b']);
+    await begun.fired;
+    expect(problemsAfter(limitMs / 2)).toEqual([]);
+    expect(problemsAfter(limitMs)).toEqual([expect.stringMatching(/^stalled: billing .* is waiting for a database lock$/)]);
+    await registry().pause('billing');
+    expect(problemsAfter(limitMs)).toEqual([]);
+    await registry().resume('billing');
+    end.fire();
+    await eventually(() => problemsAfter(limitMs).length === 0);
   });
 
   it('counts the messages in flight of a listener that shares messages against lagMax', async () => {

@@ -1,5 +1,24 @@
 import type { ApplicationProblem } from 'rocketmq-core/client';
+import type { ListenerEndpoint } from '../listener/listener-endpoint.js';
 import type { GroupRunner } from './group-runner.js';
+
+const STALLED_AFTER_MS = 60_000;
+
+/** A listener declares a long job with a timeout. The `consumeTimeoutMs` of one listener applies to its whole group. */
+function stallText(runner: GroupRunner, endpoint: ListenerEndpoint): string | undefined {
+  if (runner.state !== 'running') return undefined;
+  const { id, orderly, handlerTimeoutMs } = endpoint.settings;
+  const declaredMs = handlerTimeoutMs ?? runner.endpoints.map(({ settings }) => settings.consumeTimeoutMs).find(Boolean);
+  const { running, concurrency = Infinity } = runner.callsOf(endpoint);
+  const rule = { afterMs: Math.max(STALLED_AFTER_MS, declaredMs ?? 0), isOrderly: orderly, isFull: running >= concurrency };
+  const stall = (endpoint.handlers ?? [endpoint]).map(({ openCalls }) => openCalls?.stall(rule)).find(Boolean);
+  if (stall === undefined) return undefined;
+  const text = `${id} is stalled: a call that began at ${stall.since.toISOString()}`;
+  if (stall.waitsFor !== undefined) return `${text} is waiting for ${stall.waitsFor}`;
+  // An outage is reported with its own cause.
+  if (runner.outageOf(endpoint) !== undefined) return undefined;
+  return `${text} has not returned. Check the services that it calls, or declare a long job with handlerTimeoutMs`;
+}
 
 /** Describes what keeps messages from the listeners of a group. */
 export function problemsOfGroup(runner: GroupRunner): readonly ApplicationProblem[] {
@@ -9,6 +28,8 @@ export function problemsOfGroup(runner: GroupRunner): readonly ApplicationProble
   for (const endpoint of runner.endpoints) {
     const { id } = endpoint.settings;
     const [problem, outage] = [runner.problemOf(endpoint), runner.outageOf(endpoint)];
+    const stall = stallText(runner, endpoint);
+    if (stall !== undefined) add('stalled', stall);
     if (problem) add('not-receiving', `${id} is not receiving messages: ${problem.cause}. To fix this: ${problem.remedy}`);
     if (outage) add('paused', `${id} has been paused since ${outage.since.toISOString()}: ${outage.cause}`);
   }

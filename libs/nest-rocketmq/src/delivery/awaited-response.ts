@@ -22,6 +22,10 @@ export class AwaitedResponse implements Response {
     private readonly call: EndpointCall,
   ) {}
 
+  get isStreaming(): boolean {
+    return this.stopWatching !== undefined;
+  }
+
   admit(): ReturnType<Caller['admit']> {
     return this.caller.admit();
   }

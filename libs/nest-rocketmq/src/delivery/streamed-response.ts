@@ -6,6 +6,7 @@ import type { Caller } from '../listener/listener-endpoint.js';
 import type { RocketMQContext } from '../listener/rocketmq.context.js';
 import { ERROR_PROPERTY, INTERNAL_ERROR, nestErrorOfCall } from './reply-error.js';
 import { EMPTY_PROPERTY, INDEX_PROPERTY, MORE_PROPERTY, STREAM_PROPERTY } from './reply-stream.js';
+import { withoutQuotedValues } from '../query-errors.js';
 
 /** How the delivery of a request has ended. */
 export interface Settled {
@@ -42,7 +43,7 @@ export interface ReplyChannel {
 /** An Observable cannot be slowed down, so values wait in memory when it is faster than the replies. */
 const PENDING_MAX = 10_000;
 
-const errorBody = (message: string) => ({ status: 'error', message });
+const errorBody = (message: string) => ({ status: 'error', message: withoutQuotedValues(message) });
 
 /** Sends each value of a handler's stream as a reply of its own, one after the other. */
 export class StreamedResponse implements Response {
@@ -62,6 +63,10 @@ export class StreamedResponse implements Response {
     private readonly context: RocketMQContext,
     private readonly channel: ReplyChannel,
   ) {}
+
+  get isStreaming(): boolean {
+    return this.sentCount > 0;
+  }
 
   observe(stream: Observable<unknown>): Observable<unknown> {
     return defer(() => {

@@ -36,6 +36,8 @@ export interface ResponseObserver {
   observe(stream: Observable<unknown>): Observable<unknown>;
   /** Whether the stream was ended, because the requester had left. */
   readonly isAbandoned?: boolean;
+  /** Whether the response is a stream, which may stay open for any time. */
+  readonly isStreaming?: boolean;
   /** Sees what the method itself has returned, before Nest wraps it in a stream. */
   returned?(result: unknown): void;
   /** Forgets the values of a call that was rolled back and will run again. */

@@ -28,6 +28,22 @@ export interface EndpointCall {
 /** What becomes of a message whose delivery with this number failed, as its consumer and its broker decide. */
 export type RedeliveryRule = (attempt: number, request: RetryOptions) => NextDelivery;
 
+/** Defines when a listener counts as stalled. @internal */
+export interface StallRule {
+  readonly afterMs: number;
+  /** One ordered call holds up its queue or key, even while other calls finish. */
+  readonly isOrderly: boolean;
+  /** Whether the listener has reached its concurrency. */
+  readonly isFull: boolean;
+}
+
+/** @internal */
+export interface Stall {
+  /** When the oldest call began. */
+  readonly since: Date;
+  readonly waitsFor: string | undefined;
+}
+
 /** One listener that the consumer can call: a method of a controller or a provider, or the handler of a RuntimeListener. */
 export interface ListenerEndpoint {
   readonly settings: ListenerSettings;
@@ -42,6 +58,8 @@ export interface ListenerEndpoint {
   readonly keyScope?: string | undefined;
   /** Whether its decorator or its typed topic says that it responds to requests. @internal */
   readonly replies?: boolean;
+  /** @internal */
+  readonly openCalls?: { stall(rule: StallRule): Stall | undefined };
   /** The pattern handlers that share this listener. @internal */
   readonly handlers?: readonly ListenerEndpoint[];
   /**

@@ -115,6 +115,7 @@ const cases: Readonly<Record<string, Cases>> = {
   ),
   RocketMQSendsFailing: failing('rocketmq_sent_messages_total{result="sent"}', 'rocketmq_sent_messages_total{result="SendFailed"}', 10),
   RocketMQListenerPaused: reported('paused'),
+  RocketMQListenerStalled: reported('stalled'),
   RocketMQKeyBlocked: reported('blocked'),
   RocketMQMessageKeepsFailing: reported('retrying'),
   RocketMQDatabaseUnavailable: reported('database'),
