@@ -6,6 +6,8 @@ export interface GroupRow {
   readonly group: string;
   readonly system: boolean;
   readonly lag: number;
+  /** Set if messages are waiting, and the brokers have delivered none to the group recently. */
+  readonly isStanding?: true;
   /** The topics in which the group has offsets, without its retry topics. */
   readonly topics: readonly string[];
   /** The number of connected consumers. Among many groups, only those with the greatest lag have it. */

@@ -5,6 +5,8 @@ export interface ReportedProblem {
   /** Missing if the problem concerns the whole application. */
   readonly group?: string;
   readonly clientIds: readonly string[];
+  /** The groups whose consumers report the problem. The cluster knows a service only by these names. */
+  readonly reportingGroups?: readonly string[];
   /** These three describe a message that keeps failing. */
   readonly messageId?: string;
   readonly key?: string;

@@ -23,7 +23,7 @@ import { Postgres } from '../../../../libs/rocketmq-core/test/kit/postgres.js';
 import { ifLong, itInLongSet } from '../../../../libs/rocketmq-core/test/kit/sizes.js';
 import { launchBrowser } from '../../../../tools/browser.mjs';
 import { LoopbackGuard, RocketMQConsoleModule, type RocketMQConsoleOptions } from '../../src/nest/index.js';
-import { jsonRows } from '../cli/terminal.js';
+import { jsonRows, runLine } from '../cli/terminal.js';
 import { ApiClient } from '../server/api-client.js';
 import { ConsoleFixture, root, withLogin } from '../server/console-fixture.js';
 import { expectSoon, Viewer, webRoot } from './viewer.js';
@@ -218,6 +218,35 @@ describe('an outbox that cannot be measured', () => {
       await pool.query('ALTER TABLE moved RENAME TO rocketmq_outbox');
     }
     expect(await measuredKinds()).not.toContain('outbox-unknown');
+  });
+});
+
+describe('a member that does not respond', () => {
+  it('fails the command, and is named on the overview, which shows no troubled group in green', async () => {
+    const { namesrvAddr } = fixture.cluster;
+    const env = { NAMESRV_ADDR: namesrvAddr, ROCKETMQ_ACCESS_KEY: root.username, ROCKETMQ_SECRET_KEY: root.password };
+    const client = new ClientInstance({ namesrvAddr, credentials });
+    const consumer = client.pushConsumer({ group: 'frozen', subscriptions: new Map([['orders', '*']]), onMessage: () => undefined });
+    let thaw = (): void => undefined;
+    const report = new Promise<[]>((resolve) => (thaw = () => resolve([])));
+    consumer.reportedProblems = () => report;
+    try {
+      await client.start();
+      await consumer.start();
+      const [result, viewer] = await Promise.all([runLine('problems', { env }), Viewer.start(browser, `${url}/read-only/`)]);
+      expect(result).toMatchObject({ code: 1, stdout: expect.stringMatching(/not-responding +frozen/) });
+      await viewer.open('overview');
+      for (const text of ['A consumer is not responding', 'Reported by: billing, carrier, ledger (1 process)', '1 online'])
+        await viewer.sees(text);
+      await viewer.screenshot('on-call-not-responding');
+      expect(await viewer.page.locator('.badge.good', { hasText: '1 online' }).count()).toBe(0);
+      await viewer.page.close();
+    } finally {
+      thaw();
+      await client.shutdown();
+    }
+    await app.get(RocketMQTemplate).send('orders', { step: 'shipped' });
+    expect(await runLine('problems -g frozen', { env })).toMatchObject({ code: 0, stderr: expect.stringContaining('no consumer to ask') });
   });
 });
 

@@ -34,7 +34,8 @@ export class Traffic {
     const results = [];
     for (const key of keys) results.push(await this.producer.send({ topic, keys: key, body: JSON.stringify({ id: key }), ...fields }));
     const { queueOffset } = results.at(-1)!;
-    if (!fields.delayTimeLevel) await expectSoon(async () => (await this.admin.topics.stats(topic))[0]![1].maxOffset > queueOffset, true);
+    if (!fields.delayTimeLevel && !fields.delayMs)
+      await expectSoon(async () => (await this.admin.topics.stats(topic))[0]![1].maxOffset > queueOffset, true);
     return results.map((result) => result.messageId);
   }
 

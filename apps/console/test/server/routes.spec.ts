@@ -162,7 +162,14 @@ describe('groups', () => {
       () => api.call('GET group/lag', { group }),
       ({ lag }) => lag.at(-1) === 3,
     );
-    expect((await api.call('GET groups')).groups[0]).toEqual({ group, system: false, lag: 3, topics: [topic], members: 0 });
+    expect((await api.call('GET groups')).groups[0]).toEqual({
+      group,
+      system: false,
+      lag: 3,
+      isStanding: true,
+      topics: [topic],
+      members: 0,
+    });
     expect(await api.call('GET group/reset', { group, topic, to: 'last' })).toMatchObject({ skipped: 3, queues: [{ from: 2, to: 5 }] });
     expect(await api.call('GET group/reset', { group, topic, to: 1 })).toMatchObject({ repeated: 2, skipped: 0 });
     await api.call('POST group/reset', { group, topic, to: 'first' });

@@ -1,5 +1,5 @@
 import { jest } from '@jest/globals';
-import type { AdminClient, ClientOptions } from 'rocketmq-core/client';
+import { type AdminClient, ClientInstance, type ClientOptions } from 'rocketmq-core/client';
 import { Traffic } from '../browser/traffic.js';
 import { jsonRows, runLine } from '../cli/terminal.js';
 import { ApiClient } from './api-client.js';
@@ -103,6 +103,34 @@ describe('the story of a message', () => {
       ['unknown', true],
       ['unknown', true],
     ]);
+  });
+
+  it("needs only a team's own permissions, which reveal no delayed message of another team", async () => {
+    const order = await sendOne(traffic, 'shop-orders', 'shared-key');
+    for (const topic of ['shop-mails', 'payroll'])
+      for (const delay of [{ delayMs: 3_600_000 }, { delayTimeLevel: 10 }])
+        await sendOne(traffic, topic, 'later', { ...causedBy(order), ...delay });
+    const results = {
+      'shop-billing': undefined,
+      'shop-fraud': { deadLetter: true, reason: 'stolen' },
+      'shop-stock': { retry: true, delayMs: 3_600_000, reason: 'sold out' },
+      analytics: undefined,
+    } as const;
+    for (const [group, result] of Object.entries(results)) await traffic.consume(group, { 'shop-orders': '*' }, () => result);
+    for (const group of Object.keys(results)) await traffic.hasLag(group, 'shop-orders', 0);
+    const user = { username: 'shop', password: 'secret-of-shop' };
+    await api.call('POST user', user);
+    for (const resource of ['Cluster:*', 'Topic:shop-*', 'Group:shop-*'])
+      await api.call('PUT policy', { username: 'shop', resource, actions: ['Get'], decision: 'Allow' });
+    const env = { NAMESRV_ADDR: fixture.cluster.namesrvAddr, ROCKETMQ_ACCESS_KEY: 'shop', ROCKETMQ_SECRET_KEY: user.password };
+    const { code, stdout, stderr } = await runLine(`story ${order} --json`, { env });
+    const groups = [{ state: 'consumed' }, { state: 'dead-letter', reason: 'stolen' }, { state: 'retrying', reason: 'sold out' }];
+    expect(JSON.parse(stdout)).toMatchObject({ messages: [{ groups }, { topic: 'shop-mails' }, { topic: 'shop-mails' }] });
+    expect([code, stderr]).toEqual([0, expect.not.stringMatching(/SCHEDULE|timer/)]);
+    const client = new ClientInstance({ ...connection, credentials: { accessKey: 'shop', secretKey: user.password } });
+    const found = client.admin().messages.find('later', ['SCHEDULE_TOPIC_XXXX', 'rmq_sys_wheel_timer']);
+    const { items } = await found.finally(() => client.shutdown());
+    expect(items.map(({ properties }) => properties.get('REAL_TOPIC'))).toEqual(['shop-mails', 'shop-mails']);
   });
 
   it('names the outage for which a message is waiting', async () => {

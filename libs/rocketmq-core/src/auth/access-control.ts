@@ -9,6 +9,8 @@ export interface Need {
   readonly type: ResourceType;
   readonly name: string;
   readonly actions: readonly Action[];
+  /** The handler checks each message of its response, so the request fails only if a policy denies it. */
+  readonly isCheckedPerMessage?: boolean;
 }
 
 /** A request as it was received. The signature covers its fields and its body. */

@@ -1,5 +1,14 @@
 import { isRequestRejected, RequestRejected } from '../base/index.js';
-import { commandByCode, RequestCode, ResponseCode, type Command, type HostAddress, type PermissionQuestion } from '../protocol/index.js';
+import {
+  commandByCode,
+  RequestCode,
+  ResponseCode,
+  SCHEDULE_TOPIC,
+  TIMER_TOPIC,
+  type Command,
+  type HostAddress,
+  type PermissionQuestion,
+} from '../protocol/index.js';
 import type { AccessControl, Need } from './access-control.js';
 import { needOfTopic, needsOf } from './needs.js';
 import type { UserTable } from './user-table.js';
@@ -13,6 +22,10 @@ export interface CheckedRequest {
   readonly peer: { readonly remote: HostAddress };
   user?: string | undefined;
 }
+
+/** The delay topics hold the delayed messages and the retries of all users. Everyone may look up their own there, which Apache does not allow. */
+const needOfQuery = (need: Need): Need =>
+  need.type === 'Topic' && (need.name === SCHEDULE_TOPIC || need.name === TIMER_TOPIC) ? { ...need, isCheckedPerMessage: true } : need;
 
 /** Checks each request of a server before its handler runs. A hook of a remoting server. */
 export class RequestCheck {
@@ -30,7 +43,8 @@ export class RequestCheck {
     request.user = this.control.authenticate({ code, version, ext, body });
     const { accessRule } = command;
     if (accessRule === undefined) throw new RequestRejected(ResponseCode.NO_PERMISSION, `no access rule is defined for ${command.name}`);
-    this.control.authorize(request.user, code, needsOf(accessRule, header, body, this.cluster), peer.remote.ip);
+    const needs = needsOf(accessRule, header, body, this.cluster);
+    this.control.authorize(request.user, code, code === RequestCode.QUERY_MESSAGE ? needs.map(needOfQuery) : needs, peer.remote.ip);
   }
 
   /**

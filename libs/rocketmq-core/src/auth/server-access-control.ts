@@ -2,6 +2,7 @@ import { createHmac, timingSafeEqual } from 'node:crypto';
 import { RequestRejected } from '../base/index.js';
 import { ACCESS_KEY, formatIp, ResponseCode, Signer, VersionGate } from '../protocol/index.js';
 import type { AccessControl, Need, SignedRequest } from './access-control.js';
+import type { Decision } from './policy.js';
 import type { SecretRotation } from './settings.js';
 import type { UserTable } from './user-table.js';
 import type { User } from './user.js';
@@ -36,6 +37,9 @@ function signedFields({ ext, version }: SignedRequest): ReadonlyMap<string, stri
   if (version >= VersionGate.SIGNS_UNIQUE_KEY_QUERY || ext.get(UNIQUE_KEY_QUERY) === undefined) return ext;
   return new Map([...ext].filter(([name]) => name !== UNIQUE_KEY_QUERY));
 }
+
+const isMet = (need: Need, decision: Decision | undefined): boolean =>
+  decision === undefined ? need.isCheckedPerMessage === true : decision === 'Allow';
 
 /** Judges requests by the users of this server. No decision is remembered from one request to the next, so no request can pass for another. */
 export class ServerAccessControl implements AccessControl {
@@ -92,7 +96,7 @@ export class ServerAccessControl implements AccessControl {
     const permissions = this.users.permissionsOf(user.username);
     for (const need of needs) {
       const decision = permissions?.decide(need, sourceIp);
-      if (decision === 'Allow') continue;
+      if (isMet(need, decision)) continue;
       const reason = decision === 'Deny' ? 'a policy denies it' : 'no policy allows it';
       const what = `${need.actions.join(' or ')} on ${need.type}:${need.name} from ${formatIp(sourceIp)}`;
       throw new RequestRejected(ResponseCode.NO_PERMISSION, `User:${user.username} has no permission for ${what}: ${reason}`);

@@ -1,5 +1,6 @@
 import type { ConsumerConnection, ConsumerRunningInfo } from 'rocketmq-core/client';
-import { versionName } from 'rocketmq-core/protocol';
+import { isDlqTopic, versionName } from 'rocketmq-core/protocol';
+import { problemsOfMember } from '../../server/routes/reported-problems.js';
 import { defineCommand, optional, required, unsupported, type ValuesOf } from '../definition/command.js';
 import { NotFound } from '../definition/errors.js';
 import type { Session } from '../definition/session.js';
@@ -85,25 +86,41 @@ const consumerStatus = defineCommand({
   },
 });
 
+/** An application whose password the brokers refuse drops out of its groups, and can then no longer be asked. A group may also be obsolete. */
+async function noteAbsence({ admin, output }: Session, group: string): Promise<void> {
+  const { items } = await admin.catalog.progress(group);
+  if (items.some(({ queue, offsets }) => !isDlqTopic(queue.topic) && offsets.brokerOffset > offsets.consumerOffset))
+    output.note(
+      `the group ${group} has waiting messages, but no consumer to ask: if its application is running, check its credentials and its health check`,
+    );
+}
+
+async function problemRows(session: Session, group: string) {
+  const members = session.itemsOf(await session.admin.members.ofGroup(group));
+  if (members.length === 0) await noteAbsence(session, group);
+  return members.flatMap((member) => {
+    const { clientId, isUnresponsive } = member;
+    if (isUnresponsive) session.fail(`the list is incomplete, because ${clientId} did not respond`, group);
+    return problemsOfMember(group, member).map(({ kind, text, key, reason, group: own }) => ({
+      kind,
+      group: own && group,
+      clientId,
+      text,
+      key,
+      reason,
+    }));
+  });
+}
+
 const problems = defineCommand({
   name: 'problems',
   summary: 'List the problems that running applications report through their consumers',
   options: { consumerGroup: optional('g', name, 'ask only the consumers of this group') },
   async run({ consumerGroup }, session) {
-    const { catalog, members } = session.admin;
+    const { catalog } = session.admin;
     const all = async () => session.itemsOf(await catalog.groups()).flatMap(({ group, isSystem }) => (isSystem ? [] : [group]));
-    const rows = await session.each('groups', consumerGroup === undefined ? await all() : [consumerGroup], async (group) =>
-      session.itemsOf(await members.ofGroup(group)).flatMap(({ clientId, report }) =>
-        (report?.problems ?? []).map(({ kind, text, key, reason, group: own }) => ({
-          kind,
-          group: own && group,
-          clientId,
-          text,
-          key,
-          reason,
-        })),
-      ),
-    );
+    const groups = consumerGroup === undefined ? await all() : [consumerGroup];
+    const rows = await session.each('groups', groups, (group) => problemRows(session, group));
     // Each consumer of a process reports the problems that concern the whole application.
     return [...new Map(rows.flat().map((row) => [JSON.stringify(row), row])).values()];
   },

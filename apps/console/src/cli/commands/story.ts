@@ -39,6 +39,9 @@ const storyLines = ({ messages, truncated, unsearched }: Story): string[] => [
   ),
 ];
 
+const isKnown = ({ messages }: Story): boolean =>
+  messages.length > 0 && messages.every(({ groups }) => groups?.every(({ state }) => state !== 'unknown'));
+
 export const story = defineCommand({
   name: 'story',
   summary: 'Show a message with its causes and effects, and what each group did with them',
@@ -48,7 +51,11 @@ export const story = defineCommand({
   },
   async run({ idOrKey, handledAt }, session) {
     const found = await readStory(session.client, { idOrKey, handledAt });
-    for (const { source, message } of found.problems) session.fail(message, source);
+    for (const { source, code, message } of found.problems) {
+      // In a shared cluster, every story meets the topics of other teams.
+      if (code === 'no-permission' && isKnown(found)) session.output.note(`${source} was not searched, because you may not read it`);
+      else session.fail(message, source);
+    }
     if (found.messages.length === 0 && !found.truncated) throw new NotFound(`no message with the id or key ${idOrKey} was found`);
     return session.output.isJson ? found : storyLines(found);
   },

@@ -63,6 +63,7 @@ async function listGroups(view: ClusterView): Promise<GroupList> {
       group,
       system: isSystem || isResendProgress(found, lagsByGroup) || isNamedAfterPopRetry(found, committedTopics),
       lag: found.lag,
+      ...(found.lag > 0 && found.perSecond === 0 && { isStanding: true as const }),
       topics,
     };
   });

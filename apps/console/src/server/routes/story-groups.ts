@@ -1,6 +1,7 @@
-import type { GroupMember, MessageConsumption, ReceivedMessage } from 'rocketmq-core/client';
+import { deadLetterOf, type GroupMember, type MessageConsumption, type ReceivedMessage } from 'rocketmq-core/client';
 import { dlqTopic, isDlqTopic, popRetryTopics, PropertyName, RETRY_REASON, retryTopic, topicOfPopRetry } from 'rocketmq-core/protocol';
 import type { StoryGroup } from '../../api/index.js';
+import { problemsOfMember } from './reported-problems.js';
 import { delayTopics, inBatches, oldestFirst, once, type StoryLookups } from './story-lookups.js';
 
 /** A frozen consumer must not hold up the story for long. */
@@ -55,10 +56,10 @@ export class StoryGroups {
   private async pendingRow(id: string, group: string): Promise<StoryGroup> {
     const { lookups } = this;
     const members = await once(this.members, group, () => lookups.items(group, () => lookups.admin.members.ofGroup(group, MEMBER_LIMITS)));
-    const problems = members.flatMap(({ report }) => report?.problems ?? []);
+    const problems = members.flatMap((member) => problemsOfMember(group, member));
     const failure = [...problems, ...members.map(({ report }) => report?.lastFailure)].find((one) => one?.messageId === id);
     if (failure !== undefined) return { group, state: 'retrying', reason: failure.reason };
-    const obstacle = problems.find(({ kind }) => kind === 'paused' || kind === 'not-receiving');
+    const obstacle = problems.find(({ kind }) => ['paused', 'stalled', 'not-receiving', 'not-responding'].includes(kind));
     return { group, state: 'waiting', ...(obstacle && { reason: obstacle.text }) };
   }
 
@@ -94,10 +95,16 @@ export class StoryGroups {
     return { row: { group, state: await this.stateOf(group, newest), reason }, redeliveries };
   }
 
-  private async letterRow(group: string, { queue, queueOffset }: ReceivedMessage): Promise<StoryGroup> {
+  private async letterRow(group: string, copy: ReceivedMessage): Promise<StoryGroup> {
+    const { queue, queueOffset } = copy;
     const place = { ...queue, queueOffset };
     const letter = await this.lookups.attempt(queue.topic, () => this.lookups.client.deadLetters().at(group, place));
-    return { group, state: 'dead-letter', reason: letter?.reason, letter: { place, state: letter?.state, stateAt: letter?.stateAt } };
+    return {
+      group,
+      state: 'dead-letter',
+      reason: (letter ?? deadLetterOf(group, copy)).reason,
+      letter: { place, state: letter?.state, stateAt: letter?.stateAt },
+    };
   }
 
   private async stateOf(group: string, copy: ReceivedMessage): Promise<StoryGroup['state']> {

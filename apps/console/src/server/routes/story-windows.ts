@@ -1,6 +1,6 @@
-import type { ReceivedMessage, TopicQueue } from 'rocketmq-core/client';
+import { isNoPermission, type ReceivedMessage, type TopicQueue } from 'rocketmq-core/client';
 import type { Story } from '../../api/index.js';
-import { inBatches, once, type StoryLookups } from './story-lookups.js';
+import { delayTopics, inBatches, once, type StoryLookups } from './story-lookups.js';
 
 /** A read returns up to 32 messages. */
 const READS_PER_WINDOW = 4;
@@ -27,13 +27,15 @@ interface Window {
 export class StoryWindows {
   private readonly queues = new Map<string, Promise<readonly TopicQueue[]>>();
   private readonly windows = new Map<TopicQueue, Window[]>();
+  /** The time from which each delay topic would have been read, if the user had the permission. */
+  private readonly refused = new Map<string, number>();
   private reads = 0;
   private bytes = 0;
 
   constructor(private readonly lookups: StoryLookups) {}
 
   get unsearched(): Story['unsearched'] {
-    const byTopic = new Map<string, number>();
+    const byTopic = new Map(this.refused);
     for (const [{ queue }, windows] of this.windows) {
       const ends = windows.map(({ to }) => to).filter((end) => !windows.some(({ from, to }) => from <= end && end < to));
       byTopic.set(queue.topic, Math.min(byTopic.get(queue.topic) ?? Infinity, ...ends));
@@ -43,14 +45,20 @@ export class StoryWindows {
 
   async after({ at, brokerName }: Moment, topics: readonly string[]): Promise<ReceivedMessage[]> {
     const { lookups } = this;
-    const queues = await inBatches(topics, (topic) =>
-      once(this.queues, topic, () => lookups.items(topic, () => lookups.admin.catalog.queues(topic))),
-    );
+    const queues = await inBatches(topics, (topic) => once(this.queues, topic, () => lookups.items(topic, () => this.queuesOf(topic, at))));
     const found = await inBatches(queues.flat(), async (stored) => {
       const window = this.windowAt(stored, brokerName === undefined || brokerName === stored.queue.brokerName ? at : at - CLOCK_SKEW_MS);
       return window && this.hasBudget() ? lookups.attempt(stored.queue.topic, () => this.extend(stored, window)) : undefined;
     });
     return found.flatMap((messages) => messages ?? []);
+  }
+
+  /** The permission to scan a delay topic exposes the messages of all teams, so the story must not ask for it. */
+  private async queuesOf(topic: string, at: number) {
+    const { items, failures } = await this.lookups.admin.catalog.queues(topic);
+    const others = failures.filter(({ error }) => !delayTopics.includes(topic) || !isNoPermission(error));
+    if (others.length < failures.length) this.refused.set(topic, at);
+    return { items, failures: others };
   }
 
   private hasBudget(): boolean {

@@ -6,11 +6,11 @@ import { useFailures } from './failures.js';
 import { cardHeight, useIsNarrow } from './narrow.js';
 import { Badge } from './status.js';
 
-function Members({ members, lag }: GroupRow) {
+function Members({ members, lag, isMoving }: GroupRow & { isMoving: boolean }) {
   const { t } = useI18n();
   if (members === undefined) return '–';
   return members > 0 ? (
-    <Badge tone="good">{t.groups.online(members)}</Badge>
+    <Badge tone={isMoving ? 'good' : 'neutral'}>{t.groups.online(members)}</Badge>
   ) : (
     <Badge tone={lag > 0 ? 'warning' : 'neutral'}>{t.groups.offline}</Badge>
   );
@@ -22,10 +22,15 @@ export function useGroupsTable(groups: readonly GroupRow[]) {
   const shared = useColumns();
   const failures = useFailures();
   const rows = groups.toSorted((a, b) => b.lag - a.lag);
+  const { data } = failures.query;
+  // A problem of the whole application, such as its database, concerns each of its groups.
+  const hasProblem = ({ group }: GroupRow) => data?.reported?.some(({ reportingGroups }) => reportingGroups?.includes(group)) === true;
+  const isMoving = (row: GroupRow) =>
+    data !== undefined && !row.isStanding && !hasProblem(row) && !failures.byGroup.get(row.group)?.inConsumers?.isOrderly;
   const state = (row: GroupRow) => (
     <>
-      <Members {...row} />
-      {failures.query.data?.reported?.some(({ group }) => group === row.group) && <Badge tone="bad">{t.reported.badge}</Badge>}
+      <Members {...row} isMoving={isMoving(row)} />
+      {hasProblem(row) && <Badge tone="bad">{t.reported.badge}</Badge>}
     </>
   );
   const columns: Column<GroupRow>[] = [

@@ -13,7 +13,7 @@ interface ReportedProblemsProps {
 
 function Entry({ problem, children }: { problem: ReportedProblem; children: ReactNode }) {
   const { t } = useI18n();
-  const { kind, text, group, clientIds, messageId, key, reason } = problem;
+  const { kind, text, group, clientIds, reportingGroups = clientIds, messageId, key, reason } = problem;
   return (
     <li>
       <div className="toolbar">
@@ -28,8 +28,8 @@ function Entry({ problem, children }: { problem: ReportedProblem; children: Reac
       {reason && <strong>{reason}</strong>}
       <div>{text}</div>
       <div className="toolbar">
-        <span className="muted">
-          {t.reported.reportedBy}: {clientIds.join(', ')}
+        <span className="muted" title={clientIds.join(', ')}>
+          {t.reported.reportedBy}: {reportingGroups.join(', ')} ({t.reported.processes(clientIds.length)})
         </span>
         {messageId && <a href={href('messages', { find: messageId })}>{t.reported.find}</a>}
         {children}

@@ -4,6 +4,7 @@ export const repairs = {
     badge: 'Problem',
     key: 'Key',
     reportedBy: 'Reported by',
+    processes: (count: number) => (count === 1 ? '1 process' : `${count} processes`),
     find: 'Find the message',
     unblock: 'Move to dead letters',
     unblockHint:
@@ -14,6 +15,8 @@ export const repairs = {
       connection: 'The connection to the cluster is failing',
       'not-receiving': 'A listener cannot receive messages',
       'not-started': 'A listener has not started',
+      'not-responding': 'A consumer is not responding',
+      stalled: 'A listener is stalled',
       paused: 'A listener is paused',
       subscriptions: 'Subscriptions differ',
       blocked: 'An ordered key is blocked',

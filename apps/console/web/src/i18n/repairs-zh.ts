@@ -4,6 +4,7 @@ export const repairs = {
     badge: '异常',
     key: 'Key',
     reportedBy: '上报方',
+    processes: (count: number) => `${count} 个进程`,
     find: '查找消息',
     unblock: '移入死信',
     unblockHint:
@@ -14,6 +15,8 @@ export const repairs = {
       connection: '集群连接异常',
       'not-receiving': '监听器无法接收消息',
       'not-started': '监听器未启动',
+      'not-responding': '消费者无响应',
+      stalled: '监听器已停滞',
       paused: '监听器已暂停',
       subscriptions: '订阅关系不一致',
       blocked: '顺序消息被阻塞',

@@ -11,6 +11,7 @@ import {
   TIMER_TOPIC,
   topicProblem,
 } from '../../protocol/index.js';
+import { isNoPermission } from '../errors.js';
 import type { ReceivedMessage } from '../message-types.js';
 import type { AdminCall, AdminCallLimits } from './admin-call.js';
 import { acrossBrokers, mapConcurrently } from './cluster-result.js';
@@ -62,7 +63,7 @@ export async function consumptionOf(message: ReceivedMessage, source: Consumptio
   };
   const { body } = await call.broker(address, QueryTopicConsumeByWho, { topic: message.queue.topic }, limits);
   const delayed = (await Promise.all([SCHEDULE_TOPIC, TIMER_TOPIC].map(copiesIn))).flat();
-  return mapConcurrently([...decodeGroupList(body).groupList].sort(), async (group): Promise<MessageConsumption> => {
+  return ofPermittedGroups([...decodeGroupList(body).groupList].sort(), async (group): Promise<MessageConsumption> => {
     const popRetries = popRetryTopics(group, call.nameInCluster(message.queue.topic));
     const [online, committed, dead, ...retried] = await Promise.all([
       groups.connections(group, address, limits),
@@ -83,6 +84,18 @@ export async function consumptionOf(message: ReceivedMessage, source: Consumptio
       trackType: trackTypeOf(byOffset, online),
     };
   });
+}
+
+/** Other teams may consume the same topic. @throws CallRefused if the user may read none of the groups */
+async function ofPermittedGroups<T>(groups: readonly string[], read: (group: string) => Promise<T>): Promise<readonly T[]> {
+  let refused = 0;
+  const found = await mapConcurrently(groups, (group) =>
+    read(group).catch((error: unknown) => {
+      if (!isNoPermission(error) || ++refused === groups.length) throw error;
+      return undefined;
+    }),
+  );
+  return found.filter((one) => one !== undefined);
 }
 
 function offsetState(message: ReceivedMessage, committed: number, online: ConsumerConnection | undefined): OffsetState {

@@ -1,13 +1,16 @@
+import { isOperationFailed } from '../../base/index.js';
 import {
   type ConsumerConnection,
   decodeConsumerRunningInfo,
   GetConsumerRunningInfo,
   isRetryTopic,
   type MessageQueue,
+  ResponseCode,
   type SubscriptionData,
   versionName,
 } from '../../protocol/index.js';
 import { type ApplicationProblem, problemsIn } from '../application-problems.js';
+import { isCallRefused } from '../errors.js';
 import { type LastFailure, lastFailureIn } from '../last-failure.js';
 import { compareQueues, compareText } from '../message-queues.js';
 import { INNER_PRODUCER_GROUP } from '../reserved-names.js';
@@ -56,6 +59,8 @@ export interface MemberReport {
 export interface GroupMember extends ConnectedClient {
   /** Undefined when the consumer was not asked or did not answer. */
   readonly report: MemberReport | undefined;
+  /** Set if the consumer is connected, and is of a kind that reports, but has not responded in time. */
+  readonly isUnresponsive?: true;
 }
 
 /** Members of a group subscribe differently to a topic, so Apache's consumers in it can miss messages. */
@@ -108,7 +113,7 @@ export class MemberAdmin {
       address: clientAddr,
       language,
       version: versionName(version),
-      report: reports ? await this.reportOf({ group, clientId }, broker, limits) : undefined,
+      ...(reports ? answerOf(await this.reportOf({ group, clientId }, broker, limits), language) : { report: undefined }),
     }));
     const { consumeType, messageModel, consumeFromWhere } = views[0] ?? {};
     const subscriptions = subscriptionsOf(views.flatMap(({ subscriptionTable }) => [...subscriptionTable.values()]));
@@ -136,13 +141,13 @@ export class MemberAdmin {
     return { items: distinctBy(latestFirst, ({ group, clientId }) => `${group}\n${clientId}`), failures };
   }
 
-  private async reportOf(
+  private reportOf(
     { group, clientId }: ConsumerChoice,
     broker: BrokerAddress,
     limits: AdminCallLimits,
-  ): Promise<MemberReport | undefined> {
+  ): Promise<ClusterResult<MemberReport>> {
     const header = { consumerGroup: group, clientId, jstackEnable: false };
-    const { items } = await acrossBrokers([broker], async ({ address }) => {
+    return acrossBrokers([broker], async ({ address }) => {
       const { body } = await this.call.broker(address, GetConsumerRunningInfo, header, limits);
       const { subscriptionSet, mqTable, mqPopTable, statusTable, properties } = decodeConsumerRunningInfo(body);
       const queues = mqTable.flatMap(([queue, { droped }]) => (droped ? [] : [queue])).sort(compareQueues);
@@ -166,8 +171,18 @@ export class MemberAdmin {
         },
       ];
     });
-    return items[0];
   }
+}
+
+/** These clients respond to every request for a report. Others may ignore a request that they do not implement, which also ends in a timeout. */
+const RESPONDING_LANGUAGES: readonly string[] = ['NODE_JS', 'JAVA'];
+
+const isTimeout = (error: Error): boolean =>
+  isCallRefused(error) ? error.responseCode === ResponseCode.CONSUME_MSG_TIMEOUT : isOperationFailed(error) && error.reason === 'timeout';
+
+function answerOf({ items, failures }: ClusterResult<MemberReport>, language = ''): Pick<GroupMember, 'report' | 'isUnresponsive'> {
+  const isUnresponsive = RESPONDING_LANGUAGES.includes(language) && failures.some(({ error }) => isTimeout(error));
+  return { report: items[0], ...(isUnresponsive && { isUnresponsive }) };
 }
 
 function subscriptionsOf(all: readonly SubscriptionData[]): readonly MemberSubscription[] {

@@ -173,7 +173,7 @@ export class MessageAdmin {
     return { messages: messages.map((message) => storedMessage(message, queue)), nextOffset };
   }
 
-  /** What each group of the topic did with a message, sorted by group. @throws CallRefused */
+  /** What each group of the topic did with a message, sorted by group. Omits the groups that the user may not read. @throws CallRefused */
   async consumption(message: ReceivedMessage, limits: AdminCallLimits = {}): Promise<readonly MessageConsumption[]> {
     const { call, store, admin } = this;
     const address = await call.readerOf(message.queue.brokerName, limits);
