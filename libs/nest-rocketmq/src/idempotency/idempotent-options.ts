@@ -32,7 +32,7 @@ export interface IdempotentOptions {
    * that it sends keep their ids. Default 0.
    */
   readonly revision?: number;
-  /** How long a message waits for a store that is down or busy before the delivery counts as failed, in milliseconds. Default 10 minutes. */
+  /** How long a message waits for a store that is down or busy before the delivery counts as failed, in milliseconds. Default: no limit. */
   readonly outageTimeoutMs?: number;
   /** How long the store remembers a handled message, in milliseconds. Default 7 days, or 24 hours if `store` is set. */
   readonly ttlMs?: number;

@@ -1,5 +1,5 @@
 import { sleep, type Clock } from 'rocketmq-core/client';
-import { isOutage } from '../supervision/driver-errors.js';
+import { isUnavailable } from '../supervision/driver-errors.js';
 import type { IdempotencyEntry, IdempotencyResult, LeasePolicy } from './idempotency-store.js';
 
 export type LeaseResult = 'acquired' | Exclude<IdempotencyResult, 'ran'>;
@@ -59,7 +59,7 @@ async function finish(lease: KeyLease, { leaseMs, leasePolicy }: IdempotencyEntr
     try {
       return await lease.finish();
     } catch (error) {
-      const mayWait = leasePolicy !== undefined && isOutage(error) && clock.monotonic() < endMs;
+      const mayWait = leasePolicy !== undefined && isUnavailable(error) && clock.monotonic() < endMs;
       if (!mayWait || !(await pause(clock, RETRY_MS, leasePolicy.shutdown))) throw error;
     }
   }

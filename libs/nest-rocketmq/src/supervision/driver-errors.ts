@@ -117,6 +117,21 @@ export function isOutage(thrown: unknown): boolean {
   return !codes.some((code) => SERVER_CODE.test(code)) && OUTAGE_TEXTS.some((texts) => texts.test(message));
 }
 
+/** PostgreSQL's class 28, MySQL's denied, expired and locked accounts, and Prisma's names for them. */
+const LOGIN_CODE = /^(28...|104[45]|1130|1698|1820|1862|3118|3955|4151|P1000|P1010|AuthenticationFailed|DatabaseAccessDenied)$/;
+/** PgBouncer and Redis have no such code. */
+const LOGIN_TEXT = /^((password|SASL) authentication failed|WRONGPASS |NOAUTH )/;
+
+/** Whether a store fails every call, whatever its message. At startup, a refused login is a mistake. Later, it is a password that is being rotated. */
+export function isUnavailable(thrown: unknown): boolean {
+  const { codes, message } = failureOf(thrown);
+  return isOutage(thrown) || codes.some((code) => LOGIN_CODE.test(code)) || LOGIN_TEXT.test(message);
+}
+
+/** Whether a write was refused because the server or the session is read-only, as it is on a standby. */
+export const isReadOnly = (thrown: unknown): boolean =>
+  failureOf(thrown).codes.some((code) => ['25006', '1290', '1792', '1836'].includes(code));
+
 /** Whether InnoDB has rolled the transaction back to resolve a deadlock. Prisma may replace the server's code with its own. */
 export const isInnoDbDeadlock = (thrown: unknown): boolean => failureOf(thrown).codes.some((code) => code === '1213' || code === 'P2034');
 

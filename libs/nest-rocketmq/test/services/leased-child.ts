@@ -24,5 +24,6 @@ class Jobs {
 })
 class App {}
 
-process.on('disconnect', () => process.kill(process.pid));
+// eslint-disable-next-line no-restricted-properties -- this program must not outlive its test
+process.on('disconnect', () => process.exit());
 void NestFactory.createApplicationContext(App, { logger: ['error'] });

@@ -1,9 +1,10 @@
 import { splitStatement, type DatabaseAdapter } from '../base/database-adapter.js';
 import type { FindTransaction, Guard, GuardedConnection, GuardedTransaction, Participant } from '../base/interception.js';
 import { interceptMySqlPool, promiseConnection } from './mysql2.js';
-import { ensureListener, interceptPgPool, isPgClient, pgConnection, surviveLostConnections, type PgDriverClient } from './pg.js';
+import { interceptPgPool, isPgClient, pgConnection, releaseLostClients, surviveLostConnections, type PgDriverClient } from './pg.js';
 import { interceptPglite, pgliteConnection, type PgliteQueries } from './pglite.js';
-import { hasMethods, ignore, override, poolOf } from './pools.js';
+import { hasMethods, override, poolOf } from './pools.js';
+import { watchedPool } from './watched-pools.js';
 import { isolationLevelIn, type IsolationLevel } from '../../unit-of-work/isolation-level.js';
 
 /** The part of a drizzle database that is used here. */
@@ -23,19 +24,6 @@ interface Driver {
   guard(client: unknown, root: Participant): { readonly client: unknown; readonly connection: GuardedConnection } | undefined;
   intercept(pool: object, find: FindTransaction): void;
 }
-
-/** drizzle handles no `error` event of a `pg` client, and never releases one whose BEGIN failed, so each outage would shrink the pool. */
-function releaseLostClient(this: { release: (error: Error) => void }, error: Error): void {
-  const { release } = this;
-  this.release = ignore;
-  try {
-    release(error);
-  } catch {
-    // Ignored: the client was idle, and the pool removes it.
-  }
-}
-
-const watchClient = (client: unknown) => ensureListener(client, 'error', releaseLostClient);
 
 const viewed = (connection: GuardedConnection, root: Participant) => ({ client: connection.view(root), connection });
 
@@ -139,7 +127,7 @@ export function drizzleAdapter<Tx, Sql>(
   const driver = driverOf(kind, pool);
   if (dialect === 'postgres') {
     surviveLostConnections(pool);
-    ensureListener(pool, 'acquire', watchClient);
+    releaseLostClients(pool);
   }
   const transaction = db.transaction.bind(db) as <T>(work: unknown, options?: object) => Promise<T>;
   const query = async (opened: Tx & { execute(query: Sql): PromiseLike<unknown> }, text: string, given: unknown[]) => {
@@ -162,6 +150,7 @@ export function drizzleAdapter<Tx, Sql>(
       });
     },
     query,
+    watchedPool: watchedPool(pool) && (() => watchedPool(pool)),
     guard: driver && guardOf(driver, pool, db, query),
     warning: defect,
     isUnsafe: defect !== undefined,

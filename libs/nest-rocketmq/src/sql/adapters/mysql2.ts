@@ -4,12 +4,12 @@ import { InvalidInput } from 'rocketmq-core/client';
 import type { DatabaseAdapter } from '../base/database-adapter.js';
 import type { FindTransaction, GuardedConnection, Participant } from '../base/interception.js';
 import { hasMethods, overlay, override, poolOf, textOf, transact, watchConnection } from './pools.js';
+import { watchedPool } from './watched-pools.js';
 
 type Callback = (error: unknown, ...results: unknown[]) => void;
 type Method = (...args: unknown[]) => unknown;
 
 export interface MySqlDriverConnection {
-  readonly threadId: number;
   readonly stream?: { destroy(): void };
   query: Method;
   execute: Method;
@@ -77,15 +77,10 @@ function viewOf(connection: MySqlDriverConnection, participant: Participant, poo
   });
 }
 
-/** @param query runs a statement on another connection to the same server */
-export function mysqlConnection(
-  connection: MySqlDriverConnection,
-  pool: unknown,
-  query: (text: string) => PromiseLike<unknown>,
-): GuardedConnection {
+export function mysqlConnection(connection: MySqlDriverConnection, pool: unknown): GuardedConnection {
   return {
     view: (participant) => viewOf(connection, participant, pool as MySqlDriverPool | undefined),
-    interrupt: () => query(`KILL QUERY ${Number(connection.threadId)}`),
+    driver: connection,
     watch: (onLost) => watchConnection(connection, onLost),
     discard: () => {
       connection.destroy();
@@ -102,7 +97,7 @@ export function mysqlConnection(
 export function promiseConnection(pool: object, given: unknown, root: Participant) {
   const { connection: inner } = Object(given) as { connection?: MySqlDriverConnection };
   if (inner === undefined || !hasMethods(inner, 'promise', 'destroy')) return undefined;
-  const connection = mysqlConnection(inner, pool, (text) => new Promise((resolve) => (pool as MySqlDriverPool).query(text, resolve)));
+  const connection = mysqlConnection(inner, pool);
   // The same as `promise()`, which looks its class up with `require` each time.
   const { constructor: Wrapper, Promise: Implementation } = given as { constructor: unknown; Promise?: unknown };
   return { client: Reflect.construct(Wrapper as ObjectConstructor, [connection.view(root), Implementation]) as unknown, connection };
@@ -161,6 +156,7 @@ export function mysql2Adapter<
     dialect: 'mysql',
     pool: inner,
     poolSize,
+    watchedPool: () => watchedPool(inner),
     transaction: async (work, { isolationLevel } = {}) => {
       const connection = await pool.getConnection();
       const begin = isolationLevel === undefined ? ['BEGIN'] : [`SET TRANSACTION ISOLATION LEVEL ${isolationLevel}`, 'BEGIN'];

@@ -3,6 +3,7 @@ import { InvalidInput } from 'rocketmq-core/client';
 import type { DatabaseAdapter } from '../base/database-adapter.js';
 import type { FindTransaction, GuardedConnection, Participant } from '../base/interception.js';
 import { hasMethods, ignore, overlay, override, poolOf, textOf, transact, watchConnection } from './pools.js';
+import { watchedPool } from './watched-pools.js';
 
 /** The part of a `pg` client that is used here. */
 export interface PgClient {
@@ -41,7 +42,7 @@ interface PgDriverPool {
   query: (...args: unknown[]) => unknown;
 }
 
-export function ensureListener(emitter: unknown, event: string, listener: Parameters<EventEmitter['on']>[1]): void {
+function ensureListener(emitter: unknown, event: string, listener: Parameters<EventEmitter['on']>[1]): void {
   if (emitter instanceof EventEmitter && !emitter.listeners(event).includes(listener)) emitter.on(event, listener);
 }
 
@@ -55,6 +56,21 @@ export function surviveLostConnections(pool: unknown): void {
   ignoreErrors(pool);
   ensureListener(pool, 'acquire', ignoreErrors);
 }
+
+function releaseLostClient(this: { release: (error: Error) => void }, error: Error): void {
+  const { release } = this;
+  this.release = ignore;
+  try {
+    release(error);
+  } catch {
+    // Ignored: the client was idle, and the pool removes it.
+  }
+}
+
+const watchClient = (client: unknown) => ensureListener(client, 'error', releaseLostClient);
+
+/** drizzle never releases a client whose BEGIN has failed, nor Prisma 6 one whose COMMIT or ROLLBACK has, so each outage would shrink the pool. */
+export const releaseLostClients = (pool: unknown): void => ensureListener(pool, 'acquire', watchClient);
 
 /** Supports both styles of `pg`: a callback as the last argument, or a promise. */
 function withCallback(args: unknown[], run: (args: unknown[]) => unknown): unknown {
@@ -102,6 +118,7 @@ async function cancel({ connection, host, port, processID, secretKey }: PgDriver
 
 export function pgConnection(client: PgDriverClient, pool: unknown): GuardedConnection {
   return {
+    driver: client,
     view: (participant) => viewOf(client, participant, pool as PgDriverPool | undefined),
     interrupt: () => cancel(client),
     watch: (onLost) => watchConnection(client, onLost),
@@ -156,6 +173,7 @@ export function pgAdapter<Client extends PgClient>(pool: PgPool<Client>): Databa
   return {
     dialect: 'postgres',
     ...poolOf(pool),
+    watchedPool: watchedPool(pool) && (() => watchedPool(pool)),
     transaction: async (work, { isolationLevel } = {}) => {
       const client = await pool.connect();
       let lost: Error | undefined;

@@ -1,11 +1,12 @@
 // Every operation of Prisma passes through `_executeRequest`, after its extensions and middleware, with the transaction as a parameter. Extended
 // clients and transaction clients inherit that method from the original client. A client without these members is not guarded, and startup says so.
 import { TransactionEndedError } from '../../errors.js';
-import { rowsOf, type DatabaseAdapter, type DatabaseDialect } from '../base/database-adapter.js';
-import { OWN_STATEMENT, type FindTransaction, type GuardedTransaction, type Participant, type Protected } from '../base/interception.js';
+import { type DatabaseAdapter, type DatabaseDialect } from '../base/database-adapter.js';
+import { type FindTransaction, type GuardedTransaction, type Participant, type Protected } from '../base/interception.js';
 import { NESTED_ROLLBACK } from '../joining/transaction-control.js';
 import { ANY_TABLE } from '../base/statement-classifier.js';
 import { hasMethods, override, withPlaceholders } from './pools.js';
+import { prismaPool } from './prisma-pool.js';
 import { engineSavepoints, runNested, type Engine } from './prisma-savepoint.js';
 import { isolationLevelIn, type IsolationLevel } from '../../unit-of-work/isolation-level.js';
 
@@ -166,24 +167,17 @@ function interceptBatches(root: Client, find: FindTransaction): void {
   });
 }
 
-const SESSION_ID = { postgres: 'SELECT pg_backend_pid()::text AS id', mysql: 'SELECT CONNECTION_ID() AS id' };
-
 async function protect(root: Client, dialect: DatabaseDialect, opened: Client, transaction: GuardedTransaction) {
   const open = Reflect.get(root, OPEN) as OpenTransactions | undefined;
   const handle = hasMethods(opened, '_createPrismaPromise') ? await handleOf(opened) : undefined;
   if (open === undefined || handle === undefined) return undefined;
-  // Prisma gives no access to its connection, so only the server can cancel a statement.
-  const id = Number(rowsOf<{ id: unknown }>(await opened.$queryRawUnsafe(OWN_STATEMENT + SESSION_ID[dialect]))[0]?.id);
-  const cancel = dialect === 'mysql' ? `KILL QUERY ${id}` : `SELECT pg_cancel_backend(${id})`;
-  // By the time that the pool provides a connection, the session may be serving other work.
-  const interrupt = () => root.$transaction(async (other) => open.has(handle.id) && other.$executeRawUnsafe(cancel));
   open.set(handle.id, transaction);
   transaction.onEnd(() => open.delete(handle.id));
   // A transaction client has `$transaction` in the versions whose engine sets savepoints.
   const savepoints = dialect === 'mysql' && hasMethods(opened, '$transaction') ? engineSavepoints(root._engine, handle.id) : undefined;
   return {
     client: opened,
-    connection: { view: (participant: Participant): View => ({ ...handle, participant }), interrupt, savepoints },
+    connection: { view: (participant: Participant): View => ({ ...handle, participant }), savepoints },
   };
 }
 
@@ -201,8 +195,9 @@ export function prismaAdapter<Tx extends { $queryRawUnsafe(text: string, ...valu
   { dialect, poolSize }: { readonly dialect: DatabaseDialect; readonly poolSize?: number },
 ): DatabaseAdapter<Tx> {
   const { _originalClient: root = client as unknown as Client, _clientVersion: version } = client as unknown as Client;
+  const major = parseInt(String(version), 10);
   // Prisma 7 has 10 connections by default. Earlier versions have 2 for each core and one more, so only 3 are certain.
-  const size = poolSize ?? (parseInt(String(version), 10) >= 7 ? 10 : undefined);
+  const size = poolSize ?? (major >= 7 ? 10 : undefined);
   const intercept = (find: FindTransaction) => {
     const open: OpenTransactions = new Map();
     Reflect.defineProperty(root, OPEN, { value: open, configurable: true });
@@ -213,6 +208,7 @@ export function prismaAdapter<Tx extends { $queryRawUnsafe(text: string, ...valu
   return {
     dialect,
     pool: root,
+    watchedPool: prismaPool(root, major),
     poolSize: size ?? 2,
     warning: size === undefined ? UNKNOWN_POOL : undefined,
     transaction: (work, { isolationLevel, timeoutMs = TIMEOUT_MS } = {}) =>

@@ -6,6 +6,7 @@ import type { FindTransaction, Guard, GuardedTransaction, Protected } from '../b
 import { mysqlConnection, type MySqlDriverConnection } from './mysql2.js';
 import { pgConnection, surviveLostConnections, type PgDriverClient } from './pg.js';
 import { hasMethods, override, poolOf, type DriverPool } from './pools.js';
+import { watchedPool } from './watched-pools.js';
 import type { IsolationLevel } from '../../unit-of-work/isolation-level.js';
 
 /** The part of a TypeORM `DataSource` that is used here. */
@@ -44,7 +45,11 @@ interface Source {
   readonly options?: TypeOrmOptions;
   readonly manager: Transactions;
   readonly subscribers: readonly unknown[];
-  readonly driver?: { readonly master?: unknown; readonly pool?: unknown };
+  readonly driver?: {
+    readonly master?: unknown;
+    readonly pool?: unknown;
+    readonly poolCluster?: { readonly _nodes?: { readonly MASTER?: { readonly pool: unknown } } };
+  };
   defaultReplicationModeForReads?: () => string;
   createQueryRunner: (mode?: string) => QueryRunner;
   transaction<T>(...args: unknown[]): Promise<T>;
@@ -52,6 +57,9 @@ interface Source {
 
 /** For each transaction, because TypeORM creates a new pool of `pg` whenever the DataSource is initialized. */
 const watchPool = (dataSource: object) => surviveLostConnections((dataSource as Source).driver?.master);
+
+/** With the option `replication`, the pool of MySQL's primary is in a cluster of pools. */
+const primaryPoolOf = ({ driver }: Source) => driver?.master ?? driver?.pool ?? driver?.poolCluster?._nodes?.MASTER?.pool;
 
 /** Not `source.query`, which typeorm-transactional redirects into the open transaction. */
 function queryAlone(source: Source, text: string): Promise<unknown> {
@@ -83,7 +91,7 @@ async function protect<Manager>(
   if (runner === undefined || !hasMethods(runner, 'connect', 'release')) return undefined;
   const driven = await runner.connect();
   const connection = hasMethods(driven, 'beginTransaction')
-    ? mysqlConnection(driven as MySqlDriverConnection, source.driver?.pool, (text) => queryAlone(source, text))
+    ? mysqlConnection(driven as MySqlDriverConnection, source.driver?.pool)
     : pgConnection(driven as PgDriverClient, source.driver?.master);
   const view = Promise.resolve(connection.view(transaction.root));
   const release = runner.release.bind(runner);
@@ -197,6 +205,7 @@ export function typeOrmAdapter<Manager extends TypeOrmManager>(dataSource: TypeO
     dialect: (type === 'mariadb' ? 'mysql' : type) as DatabaseDialect,
     schema,
     pool: dataSource,
+    watchedPool: () => watchedPool(primaryPoolOf(source)),
     poolSize: poolOf({ options: extra, config: extra }).poolSize ?? poolSize,
     transaction: (work, { isolationLevel } = {}) => {
       watchPool(dataSource);

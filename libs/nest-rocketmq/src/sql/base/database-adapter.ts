@@ -1,3 +1,4 @@
+import type { WatchedPool } from './driver-pool.js';
 import type { Guard } from './interception.js';
 import type { DatabaseTransactionOptions } from '../../unit-of-work/unit-of-work.js';
 
@@ -31,6 +32,8 @@ export interface DatabaseAdapter<Tx> {
    * `@Transactional()` methods then open inner transactions of their own, with the same propagation as they have elsewhere.
    */
   readonly transparent?: DatabaseAdapter<Tx> | undefined;
+  /** @internal Returns the driver's current pool. An adapter for a database without sessions, such as PGlite, lacks this member. */
+  readonly watchedPool?: (() => WatchedPool | undefined) | undefined;
   /** @internal A weakness of this set-up, which is logged at startup. */
   readonly warning?: string | undefined;
   /** @internal Whether the weakness can break a transaction apart, so that the option `defaults` refuses the adapter. */

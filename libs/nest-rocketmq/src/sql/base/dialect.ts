@@ -1,4 +1,5 @@
 import { rowsOf, type Query } from './database-adapter.js';
+import type { SessionSql } from './driver-pool.js';
 
 /** A row that the open transaction has inserted. Other transactions that insert it wait until this one ends. */
 export interface Claim {
@@ -183,6 +184,7 @@ export interface Dialect {
   sent(outboxTable: string): SentSql;
   /** Selects the `id` of the connection as text. */
   readonly connectionId: string;
+  readonly sessions: SessionSql;
   /** Rejects when the server is too old for the statements. */
   checkServer?(query: Query): Promise<void>;
   /** Rejects when the table cannot roll back, or when the user lacks one of the rights. Changes nothing. */

@@ -36,9 +36,10 @@ export interface SavepointDriver {
 
 /** The connection of an open transaction. */
 export interface GuardedConnection {
+  readonly driver?: object;
   /** Returns an object that looks like the driver's connection, and sends its statements through the participant. */
   view(participant: Participant): unknown;
-  /** Asks the server to cancel the running statement. A server that waits for a lock does not notice that its client has gone. */
+  /** Cancels the running statement through the driver's protocol. A server that waits for a lock does not notice that its client has gone. */
   interrupt?(): PromiseLike<unknown>;
   /** Closes the connection, so that the pool does not reuse it. */
   discard?(): void;

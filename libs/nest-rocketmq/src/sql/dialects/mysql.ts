@@ -2,6 +2,7 @@ import { rowsOf, type Query } from '../base/database-adapter.js';
 import { recentTopics, textOf, type Decision, type Dialect, type LogSql, type Right } from '../base/dialect.js';
 import { keys } from './mysql-keys.js';
 import { outbox, sent } from './mysql-outbox.js';
+import { sessions } from './mysql-sessions.js';
 import { asciiOf, expiringTable, hasInserted, IN_MICROS, micros, purgeOf } from './mysql-sql.js';
 
 function log(table: string): LogSql {
@@ -65,6 +66,7 @@ export const mysql: Dialect = {
   log,
   outbox,
   sent,
+  sessions,
   checkServer,
   checkTable,
   connectionId: 'SELECT CAST(CONNECTION_ID() AS CHAR) AS id',

@@ -111,9 +111,6 @@ function rowsByEntry(wanted: readonly KeyRows[], inserted: readonly InsertedRow[
 /** A table from before 0.5.0 has no column for a token, so the leases of a key form a group whose keys are their tokens. */
 const leaseGroupOf = ({ group, key }: KeyEntry) => `lease:${hashOf(JSON.stringify([group, key]))}`;
 
-/** At a stricter default level, a statement would not see the lease of a rival for which it has waited, and unrelated keys could conflict. */
-const READ_COMMITTED = 'SET TRANSACTION ISOLATION LEVEL READ COMMITTED';
-
 function leasesIn(table: string): Pick<KeySql, 'lease' | 'endLease'> {
   const insert = `INSERT INTO ${table} AS stored (consumer_group, message_key, expires_at)`;
   const orUpdate = 'ON CONFLICT (consumer_group, message_key) DO UPDATE SET expires_at = excluded.expires_at';
@@ -125,14 +122,12 @@ function leasesIn(table: string): Pick<KeySql, 'lease' | 'endLease'> {
     RETURNING (extract(epoch FROM (${rivals}) - clock_timestamp()) * 1000)::text AS left_ms`;
   return {
     async lease(query, row) {
-      await query(READ_COMMITTED);
       if (rowsOf(await query(lockKey, [row.group, storedKey(row.key)])).length === 0) return 'done';
       const [taken] = rowsOf<{ left_ms: string | null }>(await query(take, [leaseGroupOf(row), row.token, row.leaseMs]));
       const leaseLeftMs = Math.ceil(Number(taken?.left_ms));
       return leaseLeftMs > 0 ? { leaseLeftMs } : 'acquired';
     },
     async endLease(query, row) {
-      await query(READ_COMMITTED);
       await query(`DELETE FROM ${table} WHERE consumer_group = $1 AND message_key = $2`, [leaseGroupOf(row), row.token]);
     },
   };

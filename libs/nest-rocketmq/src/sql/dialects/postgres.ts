@@ -2,6 +2,7 @@ import { rowsOf, type Query } from '../base/database-adapter.js';
 import { recentTopics, type Decision, type Dialect, type LogSql, type Right } from '../base/dialect.js';
 import { keys } from './postgres-keys.js';
 import { outbox, sent } from './postgres-outbox.js';
+import { sessions } from './postgres-sessions.js';
 import { createIndex, inMs, purgeOf } from './postgres-sql.js';
 
 function log(table: string): LogSql {
@@ -42,4 +43,4 @@ async function checkTable(query: Query, table: string, rights: readonly Right[])
     );
 }
 
-export const postgres: Dialect = { keys, log, outbox, sent, checkTable, connectionId: 'SELECT pg_backend_pid()::text AS id' };
+export const postgres: Dialect = { keys, log, outbox, sent, sessions, checkTable, connectionId: 'SELECT pg_backend_pid()::text AS id' };

@@ -25,6 +25,7 @@ import { isStrict, type IsolationLevel } from '../../unit-of-work/isolation-leve
 import type { DatabaseTransactionOptions } from '../../unit-of-work/unit-of-work.js';
 import { FlatInnerTransactions } from '../joining/without-savepoints.js';
 import type { IsolationChoice } from '../joining/mysql-isolation-choice.js';
+import type { TransactionSession } from './transaction-session.js';
 
 /** The runner that has opened a transaction. */
 export interface TransactionOwner<Tx> extends HookOwner<Tx> {
@@ -48,6 +49,7 @@ export interface Opening extends DatabaseTransactionOptions {
   /** Whether the caller has left another transaction, which keeps its slot while the hooks of this one run. */
   readonly isSuspended: boolean;
   readonly choice?: IsolationChoice | undefined;
+  readonly watched?: TransactionSession | undefined;
   readonly timeoutMs: number;
   readonly timeoutError: () => Error;
   /** Called when the caller must no longer wait for the adapter. */
@@ -78,12 +80,12 @@ export class ManagedTransaction<Tx> implements GuardedTransaction {
   readonly postponed: PostponedWrites | undefined;
   /** Undefined for a duplicate, whose listener was not called. */
   claim: Partial<Claim> | undefined;
+  connection: GuardedConnection | undefined;
   readonly state = new TransactionState();
   readonly server: ServerSession;
   private readonly inners: InnerTransactions;
   private readonly session: SharedSession;
   private readonly gate: StatementGate;
-  private connection: GuardedConnection | undefined;
   private timer: Timer | undefined;
   private rejectWork: (error: unknown) => void = ignore;
   private thrown: { readonly error: unknown } | undefined;
@@ -94,7 +96,7 @@ export class ManagedTransaction<Tx> implements GuardedTransaction {
   constructor(
     public client: Tx,
     readonly owner: TransactionOwner<Tx>,
-    private readonly opening: Opening,
+    readonly opening: Opening,
   ) {
     const { state } = this;
     const { adapter, scope } = owner;
@@ -117,6 +119,10 @@ export class ManagedTransaction<Tx> implements GuardedTransaction {
 
   get hasWritten(): boolean {
     return this.inners.writes > this.writesOfClaim;
+  }
+
+  get waitsFor(): string | undefined {
+    return this.opening.watched?.waitsFor;
   }
 
   get status(): Phase {
@@ -377,7 +383,7 @@ export class ManagedTransaction<Tx> implements GuardedTransaction {
 
   private async interrupt(connection: GuardedConnection): Promise<void> {
     const { clock, scope } = this.owner;
-    const interrupted = scope.run({}, async () => connection.interrupt?.());
+    const interrupted = scope.run({}, async () => connection.interrupt?.() ?? this.opening.watched?.cancel());
     await within(clock, CLEANUP_MS, interrupted).catch(ignore);
   }
 

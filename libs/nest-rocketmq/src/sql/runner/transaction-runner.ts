@@ -8,6 +8,8 @@ import { DatabaseUnavailableError, errorBeforeWork, isConflict, isOutage } from 
 import { dialectOf } from '../dialects/schema.js';
 import { slotsOf, TransactionSlots } from '../../unit-of-work/transaction-slots.js';
 import type { EndHook } from '../../unit-of-work/end-hooks.js';
+import { ConnectionWatchdog } from './connection-watchdog.js';
+import type { TransactionSession } from './transaction-session.js';
 import { ManagedTransaction, type Opening, type TransactionOwner } from './managed-transaction.js';
 import { scopeOf, type Frame } from '../joining/transaction-scope.js';
 import { untraced } from '../../telemetry/untraced.js';
@@ -15,6 +17,7 @@ import type { IsolationLevel } from '../../unit-of-work/isolation-level.js';
 import {
   CONNECTION_TIMEOUT_MS,
   TRANSACTION_TIMEOUT_MS,
+  UPKEEP_TIMEOUT_MS,
   type DatabaseTransactionOptions,
   type UnitOfWork,
 } from '../../unit-of-work/unit-of-work.js';
@@ -62,6 +65,9 @@ const ignore = () => undefined;
 /** Another transaction has held a claim for the whole time that this one may wait. */
 class ClaimBusyError extends DatabaseUnavailableError {}
 
+const lateClaimError = (session: TransactionSession | undefined) =>
+  session?.isUnanswered === true ? new DatabaseUnavailableError('the database is not responding') : new ClaimBusyError();
+
 /** Decides whether a statement of the application's ordinary client belongs to the transaction of the calling code. */
 function transactionToJoin<Tx>(frame: Frame<ManagedTransaction<Tx>> | undefined): ManagedTransaction<Tx> | undefined {
   const transaction = frame?.transaction;
@@ -78,6 +84,7 @@ export class TransactionRunner<Tx> implements UnitOfWork<Tx> {
   readonly dialect: Dialect;
   readonly waits: ConnectionWaits;
   readonly owner: TransactionOwner<Tx>;
+  private readonly watchdog: ConnectionWatchdog | undefined;
   private readonly slots: TransactionSlots;
   private readonly ofListeners = new Set<ManagedTransaction<Tx>>();
   private readonly unlimited = new TransactionSlots(Infinity);
@@ -94,6 +101,7 @@ export class TransactionRunner<Tx> implements UnitOfWork<Tx> {
     if (adapter.isUnsafe === true && options.isRecommended === true) throw new InvalidInput('db', String(adapter.warning));
     const pool: object = adapter.pool ?? adapter;
     this.dialect = dialectOf(adapter.dialect);
+    this.watchdog = this.createWatchdog();
     this.waits = new ConnectionWaits(clock, connectionTimeoutMs);
     // Statements that join need no second connection, so a pool of three can serve a request beside a slow listener.
     this.slots = slotsOf(pool, adapter.poolSize, options.transactionsMax, joins && options.isRecommended === true ? 1 : 2);
@@ -183,7 +191,7 @@ export class TransactionRunner<Tx> implements UnitOfWork<Tx> {
     let timer: Timer | undefined;
     const claimAndWork = async (transaction: ManagedTransaction<Tx>, start: () => void) => {
       timer?.cancel();
-      timer = this.clock.after(this.owner.waitMaxMs, () => transaction.abort(new ClaimBusyError()), 'timeout');
+      timer = this.clock.after(this.owner.waitMaxMs, () => transaction.abort(lateClaimError(transaction.opening.watched)), 'timeout');
       claimed = await claim(transaction.query);
       timer.cancel();
       if (claimed === undefined) return 'done';
@@ -205,11 +213,11 @@ export class TransactionRunner<Tx> implements UnitOfWork<Tx> {
    * Runs the statements of a background task. It takes no slot: it needs no second connection, and busy listeners must not starve it.
    * @param timeoutMs after this time the transaction fails with a DatabaseUnavailableError, and its connection is discarded
    */
-  maintain<T>(work: (query: Query) => PromiseLike<T>, timeoutMs = TRANSACTION_TIMEOUT_MS): Promise<T> {
+  maintain<T>(work: (query: Query) => PromiseLike<T>, timeoutMs = TRANSACTION_TIMEOUT_MS, isolationLevel?: IsolationLevel): Promise<T> {
     const timeoutError = () => new DatabaseUnavailableError(`the database did not complete a transaction within ${timeoutMs} ms`);
     const run = (query: Query) => work((text, values) => untraced(async () => query(text, values)));
     return untraced((traced) =>
-      this.open(this.unlimited, { isApplication: false, isListener: false, timeoutMs, timeoutError }, ({ query }) =>
+      this.open(this.unlimited, { isApplication: false, isListener: false, isolationLevel, timeoutMs, timeoutError }, ({ query }) =>
         traced(() => run(query)),
       ),
     );
@@ -227,6 +235,7 @@ export class TransactionRunner<Tx> implements UnitOfWork<Tx> {
   /** Rolls back the transactions of listener calls that have outlasted the drain. Their messages are redelivered, and a pool cannot close before. */
   async abortListeners(): Promise<void> {
     this.shutdownAtMs = this.clock.monotonic();
+    this.watchdog?.stop();
     this.waits.abortListeners();
     for (const pause of this.pauses) pause.abort();
     const abort = (transaction: ManagedTransaction<Tx>) =>
@@ -255,6 +264,29 @@ export class TransactionRunner<Tx> implements UnitOfWork<Tx> {
     const end = () => void this.pauses.delete(pause);
     this.pauses.add(pause);
     return sleep(this.clock, durationMs, pause.signal).then(end, end);
+  }
+
+  private createWatchdog(): ConnectionWatchdog | undefined {
+    const { watchedPool: pool } = this.adapter;
+    return (
+      pool &&
+      new ConnectionWatchdog({ sql: this.dialect.sessions, pool, aside: (work) => this.maintain(work, UPKEEP_TIMEOUT_MS) }, this.clock)
+    );
+  }
+
+  /** A failed transaction keeps the storages enabled, because its late work must find it in order to be refused. */
+  private settleAfterHooks(opener: object, transaction: ManagedTransaction<Tx> | undefined, settle: () => void): void {
+    const finish = () => {
+      if (transaction?.opening.isApplication === true && transaction.status === 'failed') this.options.onFailure?.(transaction.failure);
+      else storageUsers().delete(opener);
+      settle();
+    };
+    void (transaction?.effects.hooksDone?.then(finish) ?? finish());
+  }
+
+  private runOpened<T>(transaction: ManagedTransaction<Tx>, work: Work<Tx, T>): Promise<T> {
+    if (transaction.opening.isListener) this.trackListener(transaction);
+    return this.watchdog?.run(transaction, work) ?? transaction.run(work);
   }
 
   private trackListener(transaction: ManagedTransaction<Tx>): void {
@@ -380,13 +412,14 @@ export class TransactionRunner<Tx> implements UnitOfWork<Tx> {
   }
 
   private open<T>(slots: TransactionSlots, settings: Settings, work: Work<Tx, T>, sinceMs?: number): Promise<T> {
-    const { signal, timeoutMs, choice, isApplication } = settings;
+    const { signal, timeoutMs, choice } = settings;
     const isSuspended = slots === this.unlimited;
     let { isolationLevel } = settings;
     return new Promise((resolve, rejectWith) => {
       // The error of the work is passed on, whatever its type.
       const reject: (error: unknown) => void = rejectWith;
       let transaction: ManagedTransaction<Tx> | undefined;
+      let watched: TransactionSession | undefined;
       let pause: Promise<void> | undefined;
       const abort = () => transaction?.abort(signal?.reason);
       const wait = this.waits.begin(slots, settings, reject, sinceMs);
@@ -401,26 +434,27 @@ export class TransactionRunner<Tx> implements UnitOfWork<Tx> {
         signal?.addEventListener('abort', abort);
         // An adapter may run the work again, for example after a serialization failure.
         transaction?.close({ error: new Error('the database adapter abandoned this transaction and is retrying it') });
-        transaction = new ManagedTransaction(opened, this.owner, { ...settings, isSuspended, isolationLevel, opener, onAbandoned });
-        if (settings.isListener === true) this.trackListener(transaction);
-        return transaction.run(work);
+        transaction = new ManagedTransaction(opened, this.owner, {
+          ...settings,
+          isSuspended,
+          isolationLevel,
+          opener,
+          watched,
+          onAbandoned,
+        });
+        return this.runOpened(transaction, work);
       };
       const end = (failure?: { readonly error: unknown }) => {
         signal?.removeEventListener('abort', abort);
         if (transaction === undefined && signal?.aborted !== true) this.waits.recordFailure(failure?.error);
         pause = this.adjustShare(settings, transaction, failure);
         wait.leave();
+        this.watchdog?.end(watched, failure);
         return transaction?.close(failure) ?? failure?.error;
       };
-      const finish = (settle: () => void) => {
-        // A failed transaction keeps the storages enabled, because its late work must find it in order to be refused.
-        if (isApplication && transaction?.status === 'failed') this.options.onFailure?.(transaction.failure);
-        else storageUsers().delete(opener);
-        settle();
-      };
-      const afterHooks = (settle: () => void) => void (transaction?.effects.hooksDone?.then(() => finish(settle)) ?? finish(settle));
       wait.admitted
         .then(() => {
+          watched = this.watchdog?.begin();
           isolationLevel ??= choice?.level;
           storageUsers().add(opener);
           return this.owner.scope.run(opener, () => this.adapter.transaction(begin, { isolationLevel, timeoutMs }));
@@ -429,11 +463,11 @@ export class TransactionRunner<Tx> implements UnitOfWork<Tx> {
           (result) => {
             // An adapter that hides the failure of the work has not committed it.
             const hidden = end();
-            afterHooks(() => (hidden === undefined ? resolve(result) : reject(hidden)));
+            this.settleAfterHooks(opener, transaction, () => (hidden === undefined ? resolve(result) : reject(hidden)));
           },
           (error: unknown) => {
             const reported = end({ error });
-            afterHooks(() => void (pause?.then(() => reject(reported)) ?? reject(reported)));
+            this.settleAfterHooks(opener, transaction, () => void (pause?.then(() => reject(reported)) ?? reject(reported)));
           },
         );
     });

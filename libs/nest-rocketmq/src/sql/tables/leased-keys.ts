@@ -82,9 +82,11 @@ export class LeasedKeys<Tx> implements BatchStore {
   }
 
   private async transact<T>({ leasePolicy }: IdempotencyEntry, work: (query: Query) => Promise<T>): Promise<T> {
+    // At a stricter default level, PostgreSQL would not show the lease of a rival for which a statement has waited. MySQL's statements lock what they read.
+    const isolationLevel = this.runner.owner.adapter.dialect === 'postgres' ? 'READ COMMITTED' : undefined;
     for (let attempt = 1; ; attempt += 1) {
       try {
-        return await this.runner.maintain(work, UPKEEP_TIMEOUT_MS);
+        return await this.runner.maintain(work, UPKEEP_TIMEOUT_MS, isolationLevel);
       } catch (error) {
         // After the shutdown, a further attempt would reopen Prisma's pool.
         if (attempt === ATTEMPTS || !isRetryable(error) || leasePolicy?.shutdown.aborted === true) throw error;

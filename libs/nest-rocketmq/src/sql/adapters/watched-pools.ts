@@ -1,0 +1,193 @@
+// The drivers do not document these members. A pool that lacks them is not watched.
+import type { EventEmitter } from 'node:events';
+import type { Socket } from 'node:net';
+import type { PooledConnection, WatchedPool } from '../base/driver-pool.js';
+import { hasMethods, ignore } from './pools.js';
+
+/** Every library handles the error of a socket, whereas `mysql2` never calls back after its own `destroy`. */
+function sever(connection: EventEmitter, socket: Socket, error: Error): void {
+  connection.on('error', ignore);
+  socket.destroy(error);
+}
+
+interface PgQuery {
+  readonly text?: string;
+  /** Cursors and streams have none. */
+  readonly callback?: unknown;
+}
+
+interface PgClient extends EventEmitter {
+  /** `pg-native` has none. */
+  readonly connection?: { readonly stream: Socket };
+  readonly processID: number | null;
+  readonly _activeQuery?: PgQuery | null;
+  /** The former name. Newer versions log a deprecation when it is read. */
+  readonly activeQuery?: PgQuery | null;
+  connect(): Promise<unknown>;
+  query(text: string): Promise<unknown>;
+  end(): Promise<void>;
+}
+
+interface PgPool {
+  readonly Client: new (options: object) => PgClient;
+  readonly options: object;
+  readonly ending: boolean;
+  readonly _clients: readonly PgClient[];
+  readonly _idle: readonly { readonly client: PgClient }[];
+  _remove(client: PgClient): void;
+}
+
+function pgConnectionOf(pool: PgPool, client: PgClient, socket: Socket): PooledConnection {
+  const query = '_activeQuery' in client ? client._activeQuery : client.activeQuery;
+  const isIdle = pool._idle.some((idle) => idle.client === client);
+  return {
+    driver: client,
+    socket,
+    id: client.processID?.toString(),
+    isIdle,
+    pendingText: client.processID === null ? '' : query?.callback === undefined ? undefined : (query.text ?? ''),
+    close(error) {
+      if (!isIdle) return sever(client, socket, error);
+      // The pool would emit the error of an idle client, and many applications exit on that event.
+      pool._remove(client);
+      socket.destroy();
+    },
+  };
+}
+
+const pgPool = (pool: PgPool): WatchedPool => ({
+  isClosed: pool.ending,
+  connections: () =>
+    pool._clients.flatMap((client) => (client.connection === undefined ? [] : pgConnectionOf(pool, client, client.connection.stream))),
+  createProbe() {
+    const client = new pool.Client(pool.options).on('error', ignore);
+    return {
+      connect: () => client.connect().then(() => String(client.processID)),
+      query: (text) => client.query(text),
+      close() {
+        client.end().catch(ignore);
+        client.connection?.stream.destroy();
+      },
+    };
+  },
+});
+
+type Callback = (error: Error | null, result?: unknown) => void;
+
+interface MySql2Connection extends EventEmitter {
+  readonly stream: Socket;
+  readonly threadId: number | null;
+  /** A stream has no `onResult`. */
+  readonly _command?: { readonly sql?: string; readonly onResult?: unknown } | null;
+  query(statement: object, callback: Callback): void;
+  destroy(): void;
+}
+
+interface MySql2Pool {
+  readonly constructor: new (options: object) => MySql2Pool;
+  readonly config: { readonly connectionConfig: object };
+  readonly _closed: boolean;
+  readonly _allConnections: { toArray(): MySql2Connection[] };
+  readonly _freeConnections: { toArray(): MySql2Connection[] };
+  getConnection(callback: Callback): void;
+}
+
+const called = (call: (callback: Callback) => void) =>
+  new Promise((resolve, reject) => call((error, result) => (error ? reject(error) : resolve(result))));
+
+const copyOf = (config: object) => Object.create(Reflect.getPrototypeOf(config), Object.getOwnPropertyDescriptors(config)) as object;
+
+function destroy(connection: MySql2Connection): void {
+  connection.destroy();
+  connection.stream.destroy();
+}
+
+const mysql2Pool = (pool: MySql2Pool): WatchedPool => ({
+  isClosed: pool._closed,
+  connections() {
+    const idle = new Set(pool._freeConnections.toArray());
+    return pool._allConnections.toArray().map((connection) => ({
+      driver: connection,
+      socket: connection.stream,
+      id: connection.threadId?.toString(),
+      isIdle: idle.has(connection),
+      pendingText: connection._command?.onResult === undefined ? undefined : (connection._command.sql ?? ''),
+      close: (error) => (idle.has(connection) ? destroy(connection) : sever(connection, connection.stream, error)),
+    }));
+  },
+  createProbe() {
+    const own = new pool.constructor({ config: { connectionConfig: copyOf(pool.config.connectionConfig), connectionLimit: 1 } });
+    let connection: MySql2Connection;
+    return {
+      async connect() {
+        connection = (await called((callback) => own.getConnection(callback))) as MySql2Connection;
+        return String(connection.threadId);
+      },
+      query: (sql) => called((callback) => connection.query({ sql, rowsAsArray: false, nestTables: false }, callback)),
+      close: () => own._allConnections.toArray().forEach(destroy),
+    };
+  },
+});
+
+/** @param pool a pool of `pg`, or one of `mysql2` that takes callbacks */
+export function watchedPool(pool: unknown): WatchedPool | undefined {
+  const { _clients: clients, _allConnections: connections } = Object(pool) as Partial<PgPool & MySql2Pool>;
+  if (Array.isArray(clients)) return pgPool(pool as PgPool);
+  return hasMethods(connections, 'toArray') ? mysql2Pool(pool as MySql2Pool) : undefined;
+}
+
+interface MariaDbConnection extends EventEmitter {
+  readonly constructor: new (options: object) => MariaDbConnection;
+  readonly opts: object;
+  readonly socket?: Socket | null;
+  readonly info: { readonly threadId: number };
+  readonly receiveQueue: { toArray(): { readonly sql?: string; readonly onPacketReceive: unknown }[] };
+  connect(): Promise<unknown>;
+  query(statement: object, resolve: (result: unknown) => void, reject: (error: Error) => void): void;
+}
+
+/** For the `mariadb` connector behind Prisma. Its pool hides its connections, so they are collected from its events. */
+export function mariaDbPool(pool: EventEmitter & { readonly closed: boolean }): WatchedPool {
+  const known = new Map<MariaDbConnection, { readonly socket: Socket; isIdle: boolean }>();
+  let sample: MariaDbConnection;
+  // The connector removes all listeners from a socket that it closes.
+  const withoutClosed = () => {
+    for (const [connection, { socket }] of known) if (socket.destroyed) known.delete(connection);
+    return known;
+  };
+  const track = (isIdle: boolean) => (connection: MariaDbConnection) => {
+    const { socket } = connection;
+    if (socket?.destroyed !== false || !hasMethods(connection.receiveQueue, 'toArray')) return;
+    if (!known.has(connection)) withoutClosed();
+    known.set((sample = connection), { socket, isIdle });
+  };
+  pool.on('acquire', track(false)).on('release', track(true));
+  return {
+    get isClosed() {
+      return pool.closed;
+    },
+    connections: () =>
+      Array.from(withoutClosed(), ([connection, { socket, isIdle }]) => {
+        const command = connection.receiveQueue.toArray().find(({ onPacketReceive }) => onPacketReceive !== null);
+        const close = (error: Error) => sever(connection, socket, error);
+        return {
+          driver: connection,
+          socket,
+          id: String(connection.info.threadId),
+          isIdle,
+          pendingText: command && (command.sql ?? ''),
+          close,
+        };
+      }),
+    createProbe() {
+      // A connection copies its options into an emitter, whose listeners must not be shared.
+      const options = Object.entries(sample.opts).filter(([name]) => !name.startsWith('_events'));
+      const connection = new sample.constructor(Object.fromEntries(options)).on('error', ignore);
+      return {
+        connect: () => connection.connect().then(() => String(connection.info.threadId)),
+        query: (sql) => new Promise((resolve, reject) => connection.query({ sql }, resolve, reject)),
+        close: () => void connection.socket?.destroy(new Error('the probe has ended')),
+      };
+    },
+  };
+}
