@@ -117,16 +117,14 @@ export function isOutage(thrown: unknown): boolean {
   return !codes.some((code) => SERVER_CODE.test(code)) && OUTAGE_TEXTS.some((texts) => texts.test(message));
 }
 
-/** PostgreSQL's class 28, MySQL's denied, expired and locked accounts, and Prisma's names for them. */
-const LOGIN_CODE = /^(28...|104[45]|1130|1698|1820|1862|3118|3955|4151|P1000|P1010|AuthenticationFailed|DatabaseAccessDenied)$/;
-/** PgBouncer and Redis have no such code. */
-const LOGIN_TEXT = /^((password|SASL) authentication failed|WRONGPASS |NOAUTH )/;
+const NO_SESSION = Symbol.for('nest-rocketmq.no-session');
+
+/** Marks the error of a transaction that could not be opened. A password, a token or a certificate can be refused in too many ways to list. */
+export const markNoSession = (thrown: unknown): boolean => Reflect.defineProperty(Object(thrown) as object, NO_SESSION, { value: true });
 
 /** Whether a store fails every call, whatever its message. At startup, a refused login is a mistake. Later, it is a password that is being rotated. */
-export function isUnavailable(thrown: unknown): boolean {
-  const { codes, message } = failureOf(thrown);
-  return isOutage(thrown) || codes.some((code) => LOGIN_CODE.test(code)) || LOGIN_TEXT.test(message);
-}
+export const isUnavailable = (thrown: unknown): boolean =>
+  isOutage(thrown) || NO_SESSION in Object(thrown) || /^(WRONGPASS|NOAUTH) /.test(failureOf(thrown).message);
 
 /** Whether a write was refused because the server or the session is read-only, as it is on a standby. */
 export const isReadOnly = (thrown: unknown): boolean =>

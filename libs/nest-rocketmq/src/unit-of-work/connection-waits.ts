@@ -1,6 +1,6 @@
 import type { Clock } from 'rocketmq-core/client';
 import type { ListenerShare } from './conflict-limiter.js';
-import { causeText, DatabaseUnavailableError, isOutage } from '../supervision/driver-errors.js';
+import { causeText, DatabaseUnavailableError, isOutage, markNoSession } from '../supervision/driver-errors.js';
 import type { TransactionSlots } from './transaction-slots.js';
 
 /** The wait of one transaction, first for its slot and then for its connection. */
@@ -103,6 +103,7 @@ export class ConnectionWaits {
 
   /** @param cause the error of a request that has not received a connection */
   recordFailure(cause: unknown): void {
+    markNoSession(cause);
     if (!(cause instanceof DatabaseUnavailableError) && isOutage(cause)) this.outage = { cause };
   }
 

@@ -45,9 +45,14 @@ const SWITCHES: Record<DatabaseDialect, Partial<Record<Cell[0], [on: string, off
 const until = (what: string, holds: () => boolean | Promise<boolean>) =>
   eventually(what, async () => holds(), Boolean, { timeoutMs: 100_000, pauseMs: 200 });
 
-async function createUser(world: World): Promise<void> {
+async function createUser(world: World, url: string): Promise<void> {
   const outboxes = Object.keys(libraries).flatMap((_, at) => databaseSchema(world.dialect, { outbox: `outbox_${at}` }));
-  if (world.dialect === 'mysql') return world.execute(...outboxes, `CREATE USER shop IDENTIFIED BY 'first'`, 'GRANT ALL ON app.* TO shop');
+  if (world.dialect === 'mysql') {
+    await world.execute(...outboxes, `CREATE USER shop IDENTIFIED BY 'first'`, 'GRANT ALL ON app.* TO shop');
+    // Without TLS, MySQL 8 accepts a password from the other clients only after it has cached that password.
+    const first = driver('mysql', `${url.replace('root', 'shop:first')}?allowPublicKeyRetrieval=true`);
+    return execute(first, 'SELECT 1').finally(() => first.close());
+  }
   const [rules] = await select<{ hba_file: string }>(world.library, 'SHOW hba_file');
   await writeFile(rules!.hba_file, 'host all shop 127.0.0.1/32 password\nhost all all 127.0.0.1/32 trust\n');
   const grants = ['TABLES', 'SEQUENCES'].map((kind) => `GRANT ALL ON ALL ${kind} IN SCHEMA public TO shop`);
@@ -190,7 +195,7 @@ export function describeFailover(dialect: DatabaseDialect, start: () => Promise<
   let server: DatabaseServer;
   beforeAll(async () => void (server = await start()));
   const world = new World(dialect, () => driver(dialect, server.url));
-  beforeAll(() => createUser(world));
+  beforeAll(() => createUser(world, server.url));
   afterAll(() => server.stop());
 
   it.each(CELLS)('handles each order once with every library when the connections are %s %s', (fault, point) =>
