@@ -31,6 +31,13 @@ describe('saidBy', () => {
       new Error('Failed query: select $1\nparams: x'),
       'Failed query: select $1\nparams: ***',
     ],
+    [
+      "a copy of PostgreSQL's message without its value",
+      new Error('value "41" is out of range for type a'),
+      'value "***" is out of range for type a',
+    ],
+    ["the application's own message about a duplicate", new Error("Duplicate entry 'a' in row 7"), "Duplicate entry 'a' in row 7"],
+    ["the application's own message about a value", new Error("Incorrect coupon value: 'a'"), "Incorrect coupon value: 'a'"],
     ['the message of any error', new TypeError('wrong'), 'wrong'],
   ])('is %s', (_what, error, text) => {
     expect(errorText(error)).toBe(text);

@@ -38,9 +38,11 @@ const QUOTED_VALUES = [
   // drizzle and the `mariadb` connector
   /(\nparams: | - parameters:(?=[[{])).*/s,
   // MySQL and MariaDB
-  /(Duplicate entry '|[Ii]ncorrect [\w ]{1,30} value: '|syntax to use near '|value is out of range in ')(.*(?=' (for (key|column|function)|at line) )|.*(?='$)|.*)/s,
+  /(Duplicate entry ')(?=.{0,1000}' for key ).*(?=' for key )/s,
+  /([Ii]ncorrect (?:[A-Z][\w()]{1,20}|integer|decimal|double|string|date|datetime|time|timestamp|year|uuid|inet[46]) value: '|syntax to use near '|value is out of range in ')(.*(?=' (for (key|column|function)|at line) )|.*(?='$)|.*)/s,
   // PostgreSQL
   /((?:invalid input (?:syntax|value) for [^:\n]{1,140}|malformed \w+ literal|value out of range|in ts(?:query|vector)): \\?")(.*(?="$)|.*)/s,
+  /(value ").{0,1000}(?=" (is out of range for type|for "\w+"))/s,
   // Prisma's query engine includes the details of PostgreSQL's errors.
   /(Failing row contains \(|Key \([^=\n]{1,500}\)=\()(.*(?=\) (already exists|is not present|is still referenced))|.*(?=\)\.$)|.*)/s,
 ];
