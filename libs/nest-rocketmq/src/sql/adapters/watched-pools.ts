@@ -10,6 +10,9 @@ function sever(connection: EventEmitter, socket: Socket, error: Error): void {
   socket.destroy(error);
 }
 
+/** A WebSocket or an SSH tunnel does not count its bytes, so it would always look silent. */
+const countsBytes = (stream: Partial<Socket> | undefined): stream is Socket => typeof stream?.bytesRead === 'number';
+
 interface PgQuery {
   readonly text?: string;
   /** Cursors and streams have none. */
@@ -58,7 +61,9 @@ function pgConnectionOf(pool: PgPool, client: PgClient, socket: Socket): PooledC
 const pgPool = (pool: PgPool): WatchedPool => ({
   isClosed: pool.ending,
   connections: () =>
-    pool._clients.flatMap((client) => (client.connection === undefined ? [] : pgConnectionOf(pool, client, client.connection.stream))),
+    pool._clients.flatMap((client) =>
+      countsBytes(client.connection?.stream) ? pgConnectionOf(pool, client, client.connection.stream) : [],
+    ),
   createProbe() {
     const client = new pool.Client(pool.options).on('error', ignore);
     return {
@@ -106,14 +111,17 @@ const mysql2Pool = (pool: MySql2Pool): WatchedPool => ({
   isClosed: pool._closed,
   connections() {
     const idle = new Set(pool._freeConnections.toArray());
-    return pool._allConnections.toArray().map((connection) => ({
-      driver: connection,
-      socket: connection.stream,
-      id: connection.threadId?.toString(),
-      isIdle: idle.has(connection),
-      pendingText: connection._command?.onResult === undefined ? undefined : (connection._command.sql ?? ''),
-      close: (error) => (idle.has(connection) ? destroy(connection) : sever(connection, connection.stream, error)),
-    }));
+    return pool._allConnections
+      .toArray()
+      .filter(({ stream }) => countsBytes(stream))
+      .map((connection) => ({
+        driver: connection,
+        socket: connection.stream,
+        id: connection.threadId?.toString(),
+        isIdle: idle.has(connection),
+        pendingText: connection._command?.onResult === undefined ? undefined : (connection._command.sql ?? ''),
+        close: (error) => (idle.has(connection) ? destroy(connection) : sever(connection, connection.stream, error)),
+      }));
   },
   createProbe() {
     const own = new pool.constructor({ config: { connectionConfig: copyOf(pool.config.connectionConfig), connectionLimit: 1 } });
@@ -131,15 +139,15 @@ const mysql2Pool = (pool: MySql2Pool): WatchedPool => ({
 
 /** @param pool a pool of `pg`, or one of `mysql2` that takes callbacks */
 export function watchedPool(pool: unknown): WatchedPool | undefined {
-  const { _clients: clients, _allConnections: connections } = Object(pool) as Partial<PgPool & MySql2Pool>;
-  if (Array.isArray(clients)) return pgPool(pool as PgPool);
-  return hasMethods(connections, 'toArray') ? mysql2Pool(pool as MySql2Pool) : undefined;
+  const { _clients: clients, _idle: idle, _allConnections: all, _freeConnections: free } = Object(pool) as Partial<PgPool & MySql2Pool>;
+  if (Array.isArray(clients) && Array.isArray(idle)) return pgPool(pool as PgPool);
+  return hasMethods(all, 'toArray') && hasMethods(free, 'toArray') ? mysql2Pool(pool as MySql2Pool) : undefined;
 }
 
 interface MariaDbConnection extends EventEmitter {
   readonly constructor: new (options: object) => MariaDbConnection;
   readonly opts: object;
-  readonly socket?: Socket | null;
+  readonly socket?: Socket;
   readonly info: { readonly threadId: number };
   readonly receiveQueue: { toArray(): { readonly sql?: string; readonly onPacketReceive: unknown }[] };
   connect(): Promise<unknown>;
@@ -157,7 +165,7 @@ export function mariaDbPool(pool: EventEmitter & { readonly closed: boolean }): 
   };
   const track = (isIdle: boolean) => (connection: MariaDbConnection) => {
     const { socket } = connection;
-    if (socket?.destroyed !== false || !hasMethods(connection.receiveQueue, 'toArray')) return;
+    if (!countsBytes(socket) || socket.destroyed || !hasMethods(connection.receiveQueue, 'toArray')) return;
     if (!known.has(connection)) withoutClosed();
     known.set((sample = connection), { socket, isIdle });
   };

@@ -55,6 +55,8 @@ export type Ask = (text: string) => PromiseLike<unknown>;
 
 /** The statements about sessions. They need no privileges beyond those that a user has over its own sessions. */
 export interface SessionSql {
+  /** Whether a failed statement makes its transaction unusable. */
+  readonly abortsOnError: boolean;
   identify(ask: Ask): Promise<SessionIdentity>;
   /** Lists the other sessions that are working on a statement, or whose state is hidden. */
   working(ask: Ask): Promise<SessionActivity[]>;

@@ -9,6 +9,7 @@ const WORKING = `SELECT CAST(id AS CHAR) AS id, time AS seconds, state LIKE '%lo
   WHERE command <> 'Sleep' AND id <> CONNECTION_ID()`;
 
 export const sessions: SessionSql = {
+  abortsOnError: false,
   async identify(ask) {
     const [{ id = '', server = '' } = {}] = rowsOf<{ id?: string; server?: string }>(await ask(IDENTIFY));
     return { id: asciiOf(id), server: asciiOf(server), since: '' };

@@ -17,6 +17,7 @@ const isInItsTransaction = ({ since }: SessionIdentity) => `${microsOf('xact_sta
 const isSameSession = ({ since }: SessionIdentity) => `${microsOf('backend_start')} <= ${BigInt(since)}`;
 
 export const sessions: SessionSql = {
+  abortsOnError: true,
   identify: async (ask) => rowsOf(await ask(IDENTIFY))[0] as SessionIdentity,
   async working(ask) {
     const rows = rowsOf<{ id: string; waits: string | null; running_ms: string | null }>(await ask(WORKING));

@@ -63,6 +63,8 @@ export class ConnectionWatchdog {
   private readonly orphans = new Set<LostSession>();
   private readonly links = new WeakMap<object, Link>();
   private readonly silences = new WeakMap<Socket, Silence>();
+  /** When each server last answered one of the pool's connections. */
+  private readonly heardAtMs = new Map<string | undefined, number>();
   private alertUntilMs = -Infinity;
   private timer: Timer | undefined;
   private cancelProbe: (() => void) | undefined;
@@ -74,8 +76,8 @@ export class ConnectionWatchdog {
   ) {}
 
   /** Called before a transaction asks the pool for its connection. */
-  begin(): TransactionSession {
-    const session = new TransactionSession(this.parts, this.links, this.clock.monotonic());
+  begin(mayQueryFirst: boolean): TransactionSession {
+    const session = new TransactionSession(this.parts, this.links, this.clock.monotonic(), mayQueryFirst);
     this.sessions.add(session);
     this.schedule();
     return session;
@@ -93,11 +95,11 @@ export class ConnectionWatchdog {
 
   /** Runs a transaction that the library has opened, and keeps a read-only connection from returning to the pool. */
   run<Tx, T>(transaction: ManagedTransaction<Tx>, work: (transaction: ManagedTransaction<Tx>) => PromiseLike<T>): Promise<T> {
-    const { watched, isApplication, isListener } = transaction.opening;
+    const { watched } = transaction.opening;
     const attachAndWork = () => {
       const { connection } = transaction;
       // After a query, PostgreSQL would refuse a SET TRANSACTION of the application. The id is not worth that if the driver can cancel.
-      const mayAsk = isListener || !isApplication || connection?.interrupt === undefined;
+      const mayAsk = watched?.mayQueryFirst === true || connection?.interrupt === undefined;
       const ask: Ask = (text) => untraced(async () => transaction.query(OWN_STATEMENT + text));
       const attaching = connection && watched?.attach(connection.driver, mayAsk ? ask : undefined);
       return attaching?.then(() => transaction.assertOpen()).then(() => work(transaction)) ?? work(transaction);
@@ -111,6 +113,13 @@ export class ConnectionWatchdog {
 
   stop(): void {
     this.isStopped = true;
+    this.forget();
+  }
+
+  /** Drops the work that would outlast the open transactions, and keep the process alive. */
+  forget(): void {
+    this.orphans.clear();
+    this.alertUntilMs = -Infinity;
     this.cancelProbe?.();
     this.schedule();
   }
@@ -155,11 +164,13 @@ export class ConnectionWatchdog {
     });
   }
 
-  private silenceOf({ socket, pendingText }: PooledConnection): Silence {
+  private silenceOf({ driver, socket, pendingText }: PooledConnection): Silence {
     const [known, traffic] = [this.silences.get(socket), trafficOf(socket)];
     const lasts = known?.traffic === traffic && pendingText !== undefined && !socket.isPaused();
     const silence = lasts ? known : { traffic, checks: 0, denials: 0 };
     if (lasts) silence.checks += 1;
+    else if (known !== undefined && known.traffic !== traffic && pendingText === undefined)
+      this.heardAtMs.set(this.serverOf(driver), this.clock.monotonic());
     this.silences.set(socket, silence);
     return silence;
   }
@@ -208,11 +219,22 @@ export class ConnectionWatchdog {
       if (session !== undefined) session.waitsFor = activity.waitsForLock ? 'a database lock' : 'a database statement';
       return;
     }
+    if (this.isOnOtherLiveServer(connection, report)) return;
     silence.denials = silence.deniedBy === report.server ? silence.denials + 1 : 1;
     silence.deniedBy = report.server;
     if (silence.denials < DENIALS) return;
     this.alertUntilMs = this.clock.monotonic() + ALERT_MS;
     this.closeWithIdle(connection.socket, 'it had gone silent, and the server was not working on its statement');
+  }
+
+  private serverOf(driver: object): string | undefined {
+    return this.links.get(driver)?.identity?.server;
+  }
+
+  /** Behind a load balancer, every probe may reach another node of the cluster, which knows nothing of the statement. */
+  private isOnOtherLiveServer({ driver }: PooledConnection, report: ServerReport): boolean {
+    const server = this.serverOf(driver) ?? report.server;
+    return server !== report.server && this.clock.monotonic() - (this.heardAtMs.get(server) ?? -Infinity) < SILENT_CHECKS * CHECK_MS;
   }
 
   /** @returns undefined only if the server is certainly not working for this connection */

@@ -44,6 +44,8 @@ export interface RunOptions extends DatabaseTransactionOptions {
   /** Rolls the transaction back when it fires. */
   readonly signal?: AbortSignal | undefined;
   readonly isListener?: boolean;
+  /** Whether the transaction begins by claiming an idempotency key. */
+  readonly hasKey?: boolean | undefined;
   readonly share?: ListenerShare | undefined;
 }
 
@@ -84,7 +86,7 @@ export class TransactionRunner<Tx> implements UnitOfWork<Tx> {
   readonly dialect: Dialect;
   readonly waits: ConnectionWaits;
   readonly owner: TransactionOwner<Tx>;
-  private readonly watchdog: ConnectionWatchdog | undefined;
+  readonly watchdog: ConnectionWatchdog | undefined;
   private readonly slots: TransactionSlots;
   private readonly ofListeners = new Set<ManagedTransaction<Tx>>();
   private readonly unlimited = new TransactionSlots(Infinity);
@@ -403,6 +405,7 @@ export class TransactionRunner<Tx> implements UnitOfWork<Tx> {
     return {
       signal: options.signal,
       isListener: options.isListener === true,
+      hasKey: options.hasKey,
       share: options.share,
       isApplication: true,
       ...(options.isListener === true && this.lacksLevel(options) ? this.chosenLevel(options) : { isolationLevel }),
@@ -454,7 +457,7 @@ export class TransactionRunner<Tx> implements UnitOfWork<Tx> {
       };
       wait.admitted
         .then(() => {
-          watched = this.watchdog?.begin();
+          watched = this.watchdog?.begin(settings.hasKey === true || !settings.isApplication);
           isolationLevel ??= choice?.level;
           storageUsers().add(opener);
           return this.owner.scope.run(opener, () => this.adapter.transaction(begin, { isolationLevel, timeoutMs }));

@@ -32,6 +32,8 @@ export class TransactionSession {
     private readonly parts: SessionParts,
     private readonly links: WeakMap<object, Link>,
     readonly sinceMs: number,
+    /** Whether the first statement of the transaction is one of the module's anyway. */
+    readonly mayQueryFirst: boolean,
   ) {}
 
   /**
@@ -58,7 +60,7 @@ export class TransactionSession {
   private async identify(ask: Ask, driver: object | undefined): Promise<void> {
     // A server that only imitates MySQL may lack these functions.
     const identity = await this.parts.sql.identify(ask).catch((error: unknown) => {
-      if (isOutage(error)) throw error;
+      if (isOutage(error) || this.parts.sql.abortsOnError) throw error;
       return undefined;
     });
     const isIdentified = ({ id, isIdle, pendingText }: PooledConnection) => id === identity?.id && !isIdle && pendingText === undefined;

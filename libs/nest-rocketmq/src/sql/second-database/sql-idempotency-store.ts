@@ -154,6 +154,7 @@ export class SqlIdempotencyStore<Tx> implements IdempotencyStore {
     users.add(connection);
     const stop = async () => {
       users.delete(connection);
+      if (users.size === 0) this.runner.watchdog?.forget();
       if (users.size === 0 && isRecommended) await this.runner.abortListeners();
     };
     connection.stores.addTask({ start: () => undefined, stop });

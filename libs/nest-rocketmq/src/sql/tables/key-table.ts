@@ -63,7 +63,12 @@ export class KeyTable<Tx> extends Table<Tx, KeySql> implements BatchStore {
       won = new Set(sorted.filter((_, at) => claims[at] !== undefined));
       return joined(claims.filter((claim) => claim !== undefined));
     };
-    await this.runClaimed(claimAll, (transaction) => work((entry) => (won.has(entry) ? 'claimed' : 'done'), transaction), options);
+    await this.runClaimed(
+      claimAll,
+      (transaction) => work((entry) => (won.has(entry) ? 'claimed' : 'done'), transaction),
+      options,
+      entries.length > 0,
+    );
   }
 
   fingerprintOf(entry: IdempotencyEntry): Promise<string | undefined> {
@@ -74,8 +79,9 @@ export class KeyTable<Tx> extends Table<Tx, KeySql> implements BatchStore {
     claim: (query: Query) => Promise<Partial<KeyClaim> | undefined>,
     work: (transaction: CallTransaction) => Promise<unknown>,
     { isolationLevel, share }: ClaimOptions,
+    hasKey = true,
   ): Promise<IdempotencyResult> {
-    const result = await this.runner.runOnce(claim, work, { isolationLevel, share, isListener: true });
+    const result = await this.runner.runOnce(claim, work, { isolationLevel, share, hasKey, isListener: true });
     if (typeof result === 'string') return result;
     // After the work, a lost response to COMMIT may hide that the writes are stored, so the keys must stay.
     if (result.stage === 'work') await this.release(result.claimed);
