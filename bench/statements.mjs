@@ -2,9 +2,11 @@
 // Usage: node bench/statements.mjs
 import 'reflect-metadata';
 import { mkdtempSync, rmSync } from 'node:fs';
+import { createRequire } from 'node:module';
 import { join } from 'node:path';
-import { build } from 'rolldown';
 import { fixed, hardware, inRounds, table } from './report.mjs';
+
+const { build } = createRequire(join(import.meta.dirname, '../scripts/build/package.json'))('rolldown');
 
 /** The package does not export these modules, so they are bundled from its sources. */
 async function internals(...paths) {

@@ -44,7 +44,7 @@ export interface SessionActivity {
   readonly waitsForLock: boolean;
 }
 
-export interface Orphan extends SessionIdentity {
+interface Orphan extends SessionIdentity {
   /** Whether a pooler has lent the session for only one transaction. */
   readonly isBorrowed: boolean;
   /** How long ago this process has lost its connection. */
