@@ -37,6 +37,18 @@ const placeOf = (producer: Producer, shardingKey: string) =>
 const placesOf = (producer: Producer) => Promise.all(keys.map((key) => placeOf(producer, key)));
 const moves = (producer: Producer) => eventually(async () => String(await placesOf(producer)) === String(MOVED));
 
+it('moves all keys to the successor of the only broker', async () => {
+  cluster = await Cluster.start(['old']);
+  const producer = await producerOf(quick);
+  const createTopic = async () => (await cluster.client()).admin().topics.createOrUpdate({ topic, readQueueNums: 2, writeQueueNums: 2 });
+  await createTopic();
+  expect(await placesOf(producer)).toEqual(['old:0', 'old:1', 'old:0', 'old:1']);
+  await cluster.stopBroker('old');
+  await cluster.startBroker({ brokerName: 'a' });
+  await createTopic();
+  await moves(producer);
+});
+
 describe('while a broker is away', () => {
   it('its keys fail for old and new producers, while other messages are sent', async () => {
     await start();

@@ -81,7 +81,10 @@ export class KeyQueues {
   private async update(topic: string, first: WholeRoute): Promise<TopicRouteData | undefined> {
     const known = [...(this.lists.get(topic)?.counts ?? [])];
     const listed = countsOf(first);
-    const released = await this.released(known.map(([name]) => name).filter((name) => !listed.has(name)));
+    const missing = known.map(([name]) => name).filter((name) => !listed.has(name));
+    // The only broker has a successor, as when a container is recreated under another host name. Keeping both would move the keys as well.
+    const isReplaced = known.length === 1 && [...listed.values()].some((count) => count > 0);
+    const released = isReplaced ? missing : await this.released(missing);
     // A broker may have returned between the two requests.
     const whole = released.length === 0 ? first : await this.fetch(topic);
     const merged = new Map([...known.filter(([name]) => !released.includes(name)), ...countsOf(whole)]);
