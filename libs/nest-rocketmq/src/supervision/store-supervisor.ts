@@ -1,6 +1,7 @@
 import { setMaxListeners } from 'node:events';
 import { Loop, type Clock, type Logger } from 'rocketmq-core/client';
 import { StoreConfigurationError } from '../errors.js';
+import { CostlyReading } from './costly-reading.js';
 import { causeText, DatabaseUnavailableError, isOutage } from './driver-errors.js';
 import type { Risk } from './risks-without-defaults.js';
 import type { OutboxState, StoreDatabase, SupervisedStore } from './supervised-store.js';
@@ -33,7 +34,7 @@ export class StoreSupervisor {
   private ended: Promise<unknown> | undefined;
   private hasStarted = false;
   private logged: readonly string[] = [];
-  private measuring: Promise<OutboxState[]> | undefined;
+  private readonly backlogs: CostlyReading<OutboxState[]>;
 
   constructor(
     private readonly clock: Clock,
@@ -41,6 +42,7 @@ export class StoreSupervisor {
   ) {
     // Each running call that holds a lease listens to this signal.
     setMaxListeners(0, this.shutdown);
+    this.backlogs = new CostlyReading(clock, () => Promise.all([...this.stores].flatMap((store) => store.backlog?.() ?? [])));
     this.loops = [
       new Loop({ name: 'store health check', clock, logger, periodMs: WATCH_INTERVAL_MS, run: () => this.watch() }),
       new Loop({ name: 'purge of expired rows', clock, logger, periodMs: PURGE_INTERVAL_MS, run: () => this.purge() }),
@@ -120,10 +122,7 @@ export class StoreSupervisor {
 
   /** Concurrent callers share one query. @returns undefined without an outbox */
   async backlog(timeoutMs = ANSWER_TIMEOUT_MS): Promise<OutboxState | undefined> {
-    this.measuring ??= Promise.all([...this.stores].flatMap((store) => store.backlog?.() ?? [])).finally(
-      () => (this.measuring = undefined),
-    );
-    const all = await within(this.clock, timeoutMs, this.measuring);
+    const all = await within(this.clock, timeoutMs, this.backlogs.read());
     if (all.length === 0) return undefined;
     return all.reduce((a, b) => ({
       waiting: a.waiting + b.waiting,
