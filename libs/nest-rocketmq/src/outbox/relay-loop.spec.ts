@@ -1,7 +1,8 @@
 import { InvalidInput, type OutgoingMessage } from 'rocketmq-core/client';
 import { FakeClock } from 'rocketmq-core/testing';
 import type { OutboxFailure, OutboxLease, OutboxMessage } from './outbox-store.js';
-import { OutboxRelay, type BatchStore, type RelayOptions } from './relay-loop.js';
+import { OutboxRelay, type RelayOptions } from './relay-loop.js';
+import type { BatchStore } from './relay-store.js';
 
 interface Row extends OutboxMessage {
   dueMs: number;

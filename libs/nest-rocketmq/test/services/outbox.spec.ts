@@ -11,7 +11,16 @@ import { drizzle } from 'drizzle-orm/node-postgres';
 import pg from 'pg';
 import type { ReceivedMessage } from 'rocketmq-core/client';
 import { eventually } from 'rocketmq-core/testing';
-import { pgAdapter, RocketMQConnection, RocketMQModule, RocketMQOutbox, RocketMQOutboxModule } from '../../src/index.js';
+import {
+  pgAdapter,
+  RocketMQConnection,
+  RocketMQDatabase,
+  RocketMQDatabaseModule,
+  RocketMQModule,
+  RocketMQOutbox,
+  RocketMQOutboxModule,
+  RocketMQTemplate,
+} from '../../src/index.js';
 import type { OutboxLease } from '../../src/outbox/outbox-store.js';
 import { drizzleQueries, PostgresOutboxStore, type PgQueries } from '../../src/sql/deprecated/outbox-postgres/index.js';
 import { OutboxTable } from '../../src/sql/tables/outbox-table.js';
@@ -19,6 +28,7 @@ import { TransactionRunner } from '../../src/sql/runner/transaction-runner.js';
 import { Cluster } from '../cluster.js';
 import { compileNest } from '../shutdown/compiled-nest.js';
 import { PgBouncer } from './pgbouncer.js';
+import { Cluster as Brokers } from '../../../rocketmq-core/test/client/cluster.js';
 import { Postgres } from '../../../rocketmq-core/test/kit/postgres.js';
 import { itInLongSet, sizes } from '../../../rocketmq-core/test/kit/sizes.js';
 
@@ -93,6 +103,35 @@ describe('the outbox on PostgreSQL', () => {
     expect([message?.properties.get('p'), message?.properties.get('NEST_OUTBOX_ID')]).toEqual(['v', id]);
     await app.close();
     expect(await waiting('shop_outbox')).toBe(0);
+  });
+
+  it('sends a batch without a key to one queue of a running broker, while the keys of an absent broker wait', async () => {
+    const brokers = await Brokers.start(['a', 'b']);
+    const { topics } = (await brokers.client()).admin();
+    await topics.createOrUpdate({ topic: 'mails', readQueueNums: 2, writeQueueNums: 2 });
+    await brokers.stopBroker('b');
+    const ownPool = new pg.Pool({ connectionString: postgres.url });
+    const imports = [
+      RocketMQModule.forRoot({ namesrvAddr: brokers.namesrvAddr, defaults: '0.6' }),
+      RocketMQDatabaseModule.forRoot({ adapter: pgAdapter(ownPool), createTables: true, relay: { backoffMs: 20, pollIntervalMs: 20 } }),
+    ];
+    const app = await NestFactory.createApplicationContext({ module: class App {}, imports }, { logger: false, abortOnError: false });
+    const send = (shardingKey?: string) =>
+      app.get(RocketMQDatabase).transaction(() => app.get(RocketMQTemplate).sendBatch('mails', [1, 2, 3, 4, 5], { shardingKey }));
+    try {
+      await send('2');
+      for (let batch = 0; batch < 12; batch += 1) await send();
+      await eventually(async () => (await waiting('rocketmq_outbox')) === 5);
+      await brokers.startBroker({ brokerName: 'b' });
+      await eventually(async () => (await waiting('rocketmq_outbox')) === 0);
+      const counts = [...(await topics.stats('mails'))].map(([{ brokerName }, { maxOffset }]) =>
+        brokerName === 'a' ? maxOffset % 5 : maxOffset,
+      );
+      expect(counts.sort()).toEqual([0, 0, 0, 5]);
+    } finally {
+      await app.close();
+      await Promise.all([brokers.stop(), ownPool.end()]);
+    }
   });
 
   it('takes turns with the relay of another namespace on the same table', async () => {

@@ -102,6 +102,8 @@ export interface SendOptions {
   readonly shardingKey?: string;
   /** For a caller that repeats the send itself: does not wait for a broker that is away. @internal */
   readonly failsFast?: boolean;
+  /** The first attempt goes to this broker if it has the topic, even if the sharding key belongs to another one. @internal */
+  readonly preferredBroker?: string | undefined;
 }
 
 /** With every status a broker has the message. Any status other than `SEND_OK` means that its flush or replication did not complete in time. */

@@ -121,6 +121,8 @@ export const searches = {
   flippedFields: search('flipped fields', count(20, 40, 80), 120, [20_162_635]),
   /** 12064 stops a store while zeros are being written ahead of its log. 877332374 repeats a timer message after a clock was set back. */
   simulation: search('simulation', count(2, 20, 120), 600, [12_064, 877_332_374]),
+  /** For each lasting fault. */
+  relay: search('outbox relay', count(1, 1, 10), 5),
   listeners: search('listeners', count(2, 4, 200), 600, [51, 383, 437, 529, 659, 1315, 2926]),
   /**
    * For each library and dialect. A seed generates 32 handlers. In 432920001, two manual transactions stall for 30 seconds.

@@ -86,15 +86,36 @@ export interface OutboxRow<Text = string> {
 /** MySQL's drivers return text as bytes, and large numbers in several forms. */
 export interface StoredRow extends Omit<OutboxRow<string | Uint8Array>, 'body'> {
   readonly position: string | number | bigint;
-  /** Identifies the row in `bodies`, `delete`, `fail` and `hold`. */
+  /** Identifies the row in `resolve`. */
   readonly handle: string | number | bigint;
 }
 
-export interface DueRow extends StoredRow {
-  readonly size: number | bigint;
+type Numeric = string | number | bigint;
+
+/** The flags are 0 or 1. */
+export interface ScannedRow
+  extends Omit<StoredRow, 'handle' | 'attributes'>, Readonly<Record<'size' | 'wait_ms' | 'is_own' | 'is_tried' | 'is_delayed', Numeric>> {
   /** Null when it is larger than the caller has allowed. */
   readonly body: Uint8Array | null;
+  /** Null when the body is, unless the row is delayed. */
+  readonly attributes: string | Uint8Array | null;
 }
+
+export interface PageRow extends ScannedRow {
+  readonly last_position: Numeric | null;
+  readonly epoch: string | Uint8Array;
+}
+
+export interface RowRange {
+  /** The positions after which the held rows and the other rows are read. */
+  readonly heldAfter: number;
+  readonly after: number;
+  readonly limit: number;
+  readonly bodyBytesMax: number;
+}
+
+/** The `last_error` of a row whose send has outlasted its batch. */
+export const RESERVED_TEXT = 'the broker has not responded yet';
 
 export interface FailedRow extends StoredRow {
   readonly last_error: string | Uint8Array | null;
@@ -105,7 +126,7 @@ export interface FailedRow extends StoredRow {
 export interface RowScope {
   /** Undefined: all rows. */
   readonly destinations: readonly string[] | undefined;
-  /** If set, a row is not due while an earlier one with its key waits for another address in this namespace. */
+  /** If set, a scan also returns the rows with a key that wait for another address in this namespace. */
   readonly orderedNamespace?: string | undefined;
   /** Held rows whose position is below this one are due. */
   readonly heldDueBelow: number;
@@ -145,13 +166,16 @@ export interface OutboxSql extends TableSql {
   /** Runs the work under the lock of the relay, which ends with the transaction. @returns undefined while another relay has the lock */
   asRelay<T>(query: Query, work: () => Promise<T>): Promise<T | undefined>;
   /** At most `limit` held rows, and as many others. */
-  due(query: Query, scope: RowScope, limit: number, bodyBytesMax: number): Promise<readonly DueRow[]>;
-  /** Whether a row with a key waits for another destination, at a lower position. */
-  hasForeignRowBefore(query: Query, scope: RowScope, position: number): Promise<boolean>;
-  bodies(query: Query, handles: readonly string[]): Promise<readonly Pick<OutboxRow, 'id' | 'body'>[]>;
+  scan(query: Query, scope: RowScope, range: RowRange): Promise<readonly PageRow[]>;
+  /** The complete rows at these positions, unless they were given up. */
+  load(query: Query, positions: readonly string[]): Promise<readonly ScannedRow[]>;
+  /** Implements `RelayRows.openWriters`, under the lock of the relay. */
+  openWriters(query: Query, after: number, upTo: number): Promise<readonly string[]>;
+  /** The column that identifies a row in the statements that change it. */
+  readonly handle: 'id' | 'position';
   delete(query: Query, handles: readonly string[]): PromiseLike<unknown>;
-  /** @param retryInMs undefined gives the message up */
-  fail(query: Query, handle: string, error: string, retryInMs: number | undefined): PromiseLike<unknown>;
+  /** @param retryInMs undefined gives the messages up */
+  fail(query: Query, handles: readonly string[], error: string, retryInMs: number | undefined): PromiseLike<unknown>;
   hold(query: Query, handle: string, hold: Hold): PromiseLike<unknown>;
   /** The rows that were given up, by position: those after a position, or those with certain ids. */
   failed(query: Query, scope: RowScope, which: FailedRows): Promise<readonly FailedRow[]>;

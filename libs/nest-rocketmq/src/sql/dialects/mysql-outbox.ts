@@ -7,10 +7,13 @@ import {
   OVERDUE_SECONDS,
   sentTableOf,
   type BacklogRow,
-  type DueRow,
+  RESERVED_TEXT,
+  type PageRow,
+  type ScannedRow,
   type FailedRow,
   type OutboxRow,
   type OutboxSql,
+  type RowRange,
   type RowScope,
   type SentSql,
   type StoredRow,
@@ -138,31 +141,44 @@ function isOwn({ destinations }: RowScope): string {
   return `(${[`LEFT(attributes, ${start.length}) <> ${bytes(start)}`, ...matches].join(' OR ')})`;
 }
 
-const foreignRows = (table: string, scope: RowScope) =>
-  `FROM ${table} WHERE position > 0 AND ordering_hash IS NOT NULL AND failed_at IS NULL AND NOT ${isOwn(scope)}`;
+/** A property with one of these names matches too, which only makes the relay read that row. */
+const IS_DELAYED = `(LOCATE(${bytes('"deliverAt":')}, attributes) > 0 OR LOCATE(${bytes('"delayTimeLevel":')}, attributes) > 0)`;
+const ENTRY = `position, id, topic, ordering_key, LENGTH(body) AS size, last_error IS NOT NULL AS is_tried, ${IS_DELAYED} AS is_delayed,
+  IF(next_attempt_at > ${NOW} AND (position > 0 OR last_error = ${bytes(RESERVED_TEXT)}),
+    TIMESTAMPDIFF(MICROSECOND, ${NOW}, next_attempt_at) DIV 1000, 0) AS wait_ms`;
 
-/** Begins the condition for the rows that are not held. No index covers the keys, so those of other destinations are collected once. */
-function whereInOrder(table: string, scope: RowScope): string {
-  if (scope.orderedNamespace === undefined) return 'WHERE position > 0';
-  return `LEFT JOIN (SELECT ordering_hash AS foreign_hash, min(position) AS foreign_position ${foreignRows(table, scope)}
-    AND ${NAMESPACE} = ${bytes(scope.orderedNamespace)} GROUP BY ordering_hash) AS earliest ON foreign_hash = ordering_hash
-    WHERE position > 0 AND (foreign_position IS NULL OR position < foreign_position)`;
+function scanRows(table: string, scope: RowScope, { heldAfter, after, limit, bodyBytesMax }: RowRange): string {
+  const { orderedNamespace, heldDueBelow } = scope;
+  const blocks = orderedNamespace === undefined ? 'false' : `ordering_hash IS NOT NULL AND ${NAMESPACE} = ${bytes(orderedNamespace)}`;
+  const isSmall = `LENGTH(body) <= ${bodyBytesMax}`;
+  const select = (range: string) => `(SELECT ${ENTRY}, ${isOwn(scope)} AS is_own, IF(${isSmall}, body, NULL) AS body,
+    IF(${isSmall} OR ${IS_DELAYED}, attributes, NULL) AS attributes, CONCAT(@@server_id, @@hostname) AS epoch,
+    (SELECT position FROM ${table} FORCE INDEX (PRIMARY) WHERE position > ${after} ORDER BY position DESC LIMIT 1) AS last_position
+    FROM ${table} AS message FORCE INDEX (PRIMARY) WHERE ${range} AND failed_at IS NULL AND (${isOwn(scope)} OR ${blocks})
+    ORDER BY position LIMIT ${Math.trunc(limit)})`;
+  // InnoDB notices the end of a range only at a live row, and so would read all deleted rows that follow the held ones. Reading backwards avoids them.
+  const lastHeld = `(SELECT position FROM ${table} FORCE INDEX (PRIMARY) WHERE position < ${heldDueBelow} ORDER BY position DESC LIMIT 1)`;
+  return `${select(`position > ${heldAfter} AND position < ${heldDueBelow} AND ${lastHeld} > ${heldAfter}`)} UNION ALL ${select(`position > ${after}`)}`;
 }
 
-function dueRows(table: string, scope: RowScope, limit: number, bodyBytesMax: number): string {
-  const select = (where: string) => `(SELECT ${STORED}, LENGTH(body) AS size, IF(LENGTH(body) <= ${bodyBytesMax}, body, NULL) AS body
-    FROM ${table} AS message FORCE INDEX (PRIMARY) ${where} AND failed_at IS NULL AND ${isOwn(scope)}
-    ORDER BY position LIMIT ${Math.trunc(limit)})`;
-  return `${select(`WHERE position < ${scope.heldDueBelow}`)} UNION ALL ${select(`${whereInOrder(table, scope)}
-    AND (next_attempt_at IS NULL OR next_attempt_at <= ${NOW}) AND (ordering_hash IS NULL OR 0 = (
-    SELECT count(*) FROM ${table} FORCE INDEX (by_blocked)
-    WHERE blocked_hash = message.ordering_hash AND next_attempt_at > ${NOW} AND ${isOwn(scope)}))`)}`;
+/**
+ * Listing transactions needs the PROCESS privilege, but a locking read fails if it meets an uncommitted row. Before that, the process list shows an
+ * INSERT that has drawn its position and still waits to write its row. Without the privilege, it shows only the sessions of the same user.
+ */
+async function openWriters(query: Query, table: string, after: number, upTo: number): Promise<string[]> {
+  const slowInserts = `SELECT 1 AS one FROM information_schema.processlist
+    WHERE time >= 1 AND LOCATE(${bytes(` (${COLUMNS})`)}, CAST(info AS BINARY)) > 0`;
+  if (rowsOf(await query(slowInserts)).length > 0) return ['a running INSERT'];
+  await query(
+    `SELECT count(*) AS total FROM ${table} FORCE INDEX (PRIMARY) WHERE position > ${after} AND position <= ${upTo} FOR UPDATE NOWAIT`,
+  );
+  return [];
 }
 
 function relaying(
   table: string,
   locks: MySqlLocks,
-): Pick<OutboxSql, 'asRelay' | 'due' | 'hasForeignRowBefore' | 'bodies' | 'delete' | 'fail' | 'hold'> {
+): Pick<OutboxSql, 'asRelay' | 'scan' | 'load' | 'openWriters' | 'handle' | 'delete' | 'fail' | 'hold'> {
   return {
     async asRelay(query, work) {
       await query(`SET @rocketmq_wait_timeout = @@SESSION.wait_timeout, SESSION wait_timeout = ${RELAY_IDLE_SECONDS}`);
@@ -174,17 +190,20 @@ function relaying(
         await query('SET SESSION wait_timeout = @rocketmq_wait_timeout');
       }
     },
-    due: async (query, scope, limit, bodyBytesMax) => messagesIn<DueRow>(await query(dueRows(table, scope, limit, bodyBytesMax))),
-    hasForeignRowBefore: async (query, scope, position) =>
-      rowsOf(await query(`SELECT 1 AS one ${foreignRows(table, scope)} AND position < ${position} LIMIT 1`)).length > 0,
-    bodies: async (query, positions) => messagesIn<OutboxRow>(await query(`SELECT id, body FROM ${at(table, positions)}`, [...positions])),
+    handle: 'position',
+    scan: async (query, scope, range) => messagesIn<PageRow>(await query(scanRows(table, scope, range))),
+    async load(query, positions) {
+      const select = `SELECT ${ENTRY}, 1 AS is_own, body, attributes FROM ${at(table, positions)} WHERE failed_at IS NULL`;
+      return messagesIn<ScannedRow>(await query(select, [...positions]));
+    },
+    openWriters: (query, after, upTo) => openWriters(query, table, after, upTo),
     delete: (query, positions) => query(`DELETE target FROM ${at(table, positions)}`, [...positions]),
-    fail: (query, position, error, retryInMs) => {
+    fail: (query, positions, error, retryInMs) => {
       const [change, values] =
         retryInMs === undefined
           ? [`blocked_hash = NULL, failed_at = ${NOW}`, []]
           : [`blocked_hash = ordering_hash, next_attempt_at = ${IN_MICROS}`, [micros(retryInMs)]];
-      return query(`UPDATE ${table} SET last_error = ?, ${change} WHERE position = ${POSITION}`, [Buffer.from(error), ...values, position]);
+      return query(`UPDATE ${at(table, positions)} SET last_error = ?, ${change}`, [...positions, Buffer.from(error), ...values]);
     },
     async hold(query, handle, { position, attributes, error, forMs }) {
       const last = `SELECT position FROM ${table} WHERE position >= ${position} AND position < ${position + HELD_PER_SECOND}

@@ -6,7 +6,9 @@ import {
   OVERDUE_SECONDS,
   sentTableOf,
   type BacklogRow,
-  type DueRow,
+  RESERVED_TEXT,
+  type PageRow,
+  type ScannedRow,
   type FailedRow,
   type OutboxRow,
   type OutboxSql,
@@ -96,24 +98,34 @@ const destinationsOf = ({ destinations = [] }: RowScope) => destinations.join(' 
 const STORED = 'position::text AS position, id::text AS handle, id::text AS id, topic, ordering_key, attributes::text';
 const BY_IDS = `id = ANY(string_to_array($1, ',')::uuid[])`;
 
-/**
- * A message is due when the first message of its key is. The form leaves the planner one good plan, whatever its statistics say: CASE prevents a join
- * that reads the whole table, and with BETWEEN only the index on the key has the order. The test of the destination has a form that the planner
- * expects nearly all rows to pass, or it would sort all rows of the key to find the first.
- */
-function dueRows(table: string, { orderedNamespace }: RowScope): string {
-  const behindForeign = `WHEN (SELECT true FROM ${table} WHERE ordering_key BETWEEN message.ordering_key AND message.ordering_key
-    AND position < message.position AND failed_at IS NULL AND nullif(NOT ${IS_OWN} AND ${NAMESPACE} = $5::text, false) IS NOT NULL
-    ORDER BY ordering_key, position LIMIT 1) THEN false`;
-  const select = (condition: string) => `(SELECT ${STORED}, octet_length(body) AS size,
-    CASE WHEN octet_length(body) <= $4::int THEN body END AS body FROM ${table} AS message WHERE ${condition} ORDER BY message.position LIMIT $3::int)`;
-  return `${select(`position < $2::text::bigint AND failed_at IS NULL AND ${IS_OWN}`)} UNION ALL ${select(`position > 0 AND
-    CASE WHEN failed_at IS NOT NULL OR NOT ${IS_OWN} THEN false WHEN ordering_key IS NULL THEN next_attempt_at <= now()
-    ${orderedNamespace === undefined ? '' : behindForeign} ELSE (
-    SELECT next_attempt_at <= now() FROM ${table}
-    WHERE ordering_key BETWEEN message.ordering_key AND message.ordering_key AND failed_at IS NULL AND nullif(${IS_OWN}, false) IS NOT NULL
-    ORDER BY ordering_key, position LIMIT 1) END`)}`;
+const IS_DELAYED = `jsonb_exists_any(attributes, ARRAY['deliverAt', 'delayTimeLevel'])`;
+const ENTRY = `position::text AS position, id::text AS id, topic, ordering_key, octet_length(body) AS size,
+  (last_error IS NOT NULL)::int AS is_tried, ${IS_DELAYED}::int AS is_delayed,
+  CASE WHEN next_attempt_at > now() AND (position > 0 OR last_error = '${RESERVED_TEXT}')
+    THEN ceil((extract(epoch FROM next_attempt_at) - extract(epoch FROM now())) * 1000)::text ELSE '0' END AS wait_ms`;
+
+/** The filter has a form that the planner expects nearly all rows to pass, or it would sort the whole table to find the first ones. */
+function scanRows(table: string): string {
+  const select = (
+    range: string,
+  ) => `(SELECT ${ENTRY}, ${IS_OWN}::int AS is_own, CASE WHEN octet_length(body) <= $4::int THEN body END AS body,
+    CASE WHEN octet_length(body) <= $4::int OR ${IS_DELAYED} THEN attributes::text END AS attributes FROM ${table} AS message
+    WHERE ${range} AND nullif(failed_at IS NULL AND (${IS_OWN} OR ordering_key IS NOT NULL AND ${NAMESPACE} = $5::text), false) IS NOT NULL
+    ORDER BY message.position LIMIT $3::int)`;
+  return `SELECT page.*, (SELECT position FROM ${table} WHERE position > $7::text::bigint ORDER BY position DESC LIMIT 1)::text AS last_position,
+    (SELECT concat(extract(epoch FROM pg_postmaster_start_time()), ' ', pg_relation_filenode($8::text::regclass))) AS epoch
+    FROM (${select('position > $6::text::bigint AND position < $2::text::bigint')} UNION ALL ${select('position > $7::text::bigint')}) AS page`;
 }
+
+/**
+ * An INSERT takes this lock before it draws a position, and keeps it until its transaction has ended. Readers such as a dump do not take it. A prepared
+ * transaction keeps both the lock and its virtual id.
+ */
+const OPEN_WRITERS = `SELECT virtualtransaction AS name FROM pg_locks WHERE relation = $1::text::regclass AND mode = 'RowExclusiveLock'
+  AND database = (SELECT oid FROM pg_database WHERE datname = current_database())`;
+
+/** The statistics of a queue are rarely true. A plan that is penalized by these settings would be compiled, which takes longer than running it. */
+const INDEXES_ONLY = `${NO_SCAN} AS seq, set_config('enable_bitmapscan', 'off', true) AS bitmap, set_config('jit', 'off', true) AS jit`;
 
 /** A schema tool may have created the table without its partial index. @returns the statement that creates it, if it is missing */
 export async function missingKeyIndex(query: Query, table: string): Promise<string | undefined> {
@@ -130,35 +142,34 @@ export async function hasForeignRows(query: Query, table: string, scope: RowScop
   return rowsOf(await query(text, [destinationsOf(scope), String(scope.heldDueBelow)])).length > 0;
 }
 
-function relaying(table: string): Pick<OutboxSql, 'asRelay' | 'due' | 'hasForeignRowBefore' | 'bodies' | 'delete' | 'fail' | 'hold'> {
+function relaying(table: string): Pick<OutboxSql, 'asRelay' | 'scan' | 'load' | 'openWriters' | 'handle' | 'delete' | 'fail' | 'hold'> {
   const hold = `UPDATE ${table} SET ordering_key = NULL, attributes = $3::text::jsonb, last_error = $4::text, next_attempt_at = ${inMs('$5')},
     added_at = CASE WHEN $4::text IS NULL THEN ${inMs('$5')} ELSE added_at END,
     position = (SELECT coalesce(max(position) + 1, $2::text::bigint) FROM ${table}
       WHERE position >= $2::text::bigint AND position < $2::text::bigint + ${HELD_PER_SECOND})
     WHERE id = $1::uuid`;
+  const scan = scanRows(table);
+  const load = `SELECT ${ENTRY}, 1 AS is_own, body, attributes::text FROM ${table}
+    WHERE position = ANY(string_to_array($1, ',')::bigint[]) AND failed_at IS NULL`;
   return {
+    handle: 'id',
     async asRelay(query, work) {
-      const lock = `SELECT pg_try_advisory_xact_lock(hashtext($1), 0) AS mine,
+      const lock = `SELECT pg_try_advisory_xact_lock(hashtext($1), 0) AS mine, ${INDEXES_ONLY},
         set_config('idle_in_transaction_session_timeout', '${RELAY_IDLE_SECONDS}s', true)`;
       const [row] = rowsOf<{ mine: boolean }>(await query(lock, [relayLockName(table)]));
       return row?.mine === true ? work() : undefined;
     },
-    async due(query, scope, limit, bodyBytesMax) {
-      const values = [destinationsOf(scope), String(scope.heldDueBelow), limit, bodyBytesMax];
-      if (scope.orderedNamespace !== undefined) values.push(scope.orderedNamespace);
-      return rowsOf<DueRow>(await query(dueRows(table, scope), values));
+    async scan(query, scope, { heldAfter, after, limit, bodyBytesMax }) {
+      const values = [destinationsOf(scope), String(scope.heldDueBelow), limit, bodyBytesMax, scope.orderedNamespace ?? null];
+      return rowsOf<PageRow>(await query(scan, [...values, String(heldAfter), String(after), table]));
     },
-    async hasForeignRowBefore(query, scope, position) {
-      const first = `SELECT 1 AS one FROM ${table} WHERE position > 0 AND position < $2::text::bigint
-        AND nullif(ordering_key IS NOT NULL AND failed_at IS NULL AND NOT ${IS_OWN}, false) IS NOT NULL ORDER BY position LIMIT 1`;
-      return rowsOf(await query(first, [destinationsOf(scope), String(position)])).length > 0;
-    },
-    bodies: async (query, ids) => rowsOf<OutboxRow>(await query(`SELECT id::text, body FROM ${table} WHERE ${BY_IDS}`, [ids.join(',')])),
+    load: async (query, positions) => rowsOf<ScannedRow>(await query(load, [positions.join(',')])),
+    openWriters: async (query) => rowsOf<{ name: string }>(await query(OPEN_WRITERS, [table])).map(({ name }) => name),
     delete: (query, ids) => query(`DELETE FROM ${table} WHERE ${BY_IDS}`, [ids.join(',')]),
-    fail: (query, id, error, retryInMs) =>
+    fail: (query, ids, error, retryInMs) =>
       retryInMs === undefined
-        ? query(`UPDATE ${table} SET last_error = $2, failed_at = now() WHERE id = $1::uuid`, [id, error])
-        : query(`UPDATE ${table} SET last_error = $2, next_attempt_at = ${inMs('$3')} WHERE id = $1::uuid`, [id, error, retryInMs]),
+        ? query(`UPDATE ${table} SET last_error = $2, failed_at = now() WHERE ${BY_IDS}`, [ids.join(','), error])
+        : query(`UPDATE ${table} SET last_error = $2, next_attempt_at = ${inMs('$3')} WHERE ${BY_IDS}`, [ids.join(','), error, retryInMs]),
     hold: (query, id, { position, attributes, error, forMs }) => query(hold, [id, String(position), attributes, error ?? null, forMs]),
   };
 }

@@ -1,15 +1,6 @@
 import type { ApplicationProblem } from 'rocketmq-core/client';
 import type { Query } from '../base/database-adapter.js';
-import {
-  HELD_PER_SECOND,
-  OVERDUE_SECONDS,
-  textOf,
-  type BacklogRow,
-  type DueRow,
-  type OutboxSql,
-  type RowScope,
-  type StoredRow,
-} from '../base/dialect.js';
+import { HELD_PER_SECOND, OVERDUE_SECONDS, textOf, type BacklogRow, type OutboxSql, type StoredRow } from '../base/dialect.js';
 import type { OutboxScope, OutboxState } from '../../supervision/supervised-store.js';
 import {
   BATCH_BYTES,
@@ -19,17 +10,12 @@ import {
   type OutboxMessage,
   type OutboxUpkeep,
 } from '../../outbox/outbox-store.js';
-import { attributesJson, STATEMENT_ROWS } from './outbox-writer.js';
+import type { OutboxEntry } from '../../outbox/relay-store.js';
+import { TableReader } from '../../outbox/table-reader.js';
+import { STATEMENT_ROWS } from './outbox-writer.js';
+import { HELD_FIRST, rowScopeOf, SqlRelayRows, type KeepSent } from './relay-rows.js';
 
-/** The position of the rows that are held until 1970. All positions are safe integers, because `mysql2` returns them as numbers. */
-const HELD_FIRST = -Number.MAX_SAFE_INTEGER;
-const heldPosition = (second: number) => HELD_FIRST + second * HELD_PER_SECOND;
 const UNSCOPED: OutboxScope = { destinations: undefined, nowMs: 0 };
-
-export const rowScopeOf = ({ destinations, nowMs }: OutboxScope): RowScope => ({
-  destinations,
-  heldDueBelow: heldPosition(Math.floor(nowMs / 1000) + 1),
-});
 
 const attributesOf = (row: StoredRow) => JSON.parse(textOf(row.attributes)) as OutboxAttributes;
 const keyOf = ({ ordering_key: key }: StoredRow) => (key === null ? undefined : textOf(key));
@@ -58,69 +44,61 @@ function problemsOf(
 
 /** Reads and changes the messages of an outbox table on one connection. */
 export class OutboxRows implements OutboxUpkeep {
-  /** The rows that `due` has returned last, by id. */
-  private batch = new Map<string, StoredRow>();
-  private nowMs = 0;
+  /** The rows that `due` has returned last. */
+  private batch: SqlRelayRows;
   private lastChange: PromiseLike<unknown> = Promise.resolve();
 
   constructor(
     private readonly sql: OutboxSql,
     private readonly query: Query,
-    private readonly keep?: (query: Query, handles: readonly string[]) => PromiseLike<unknown>,
-  ) {}
+    private readonly keep?: KeepSent,
+  ) {
+    this.batch = this.forRelay(UNSCOPED);
+  }
 
+  forRelay(scope: OutboxScope): SqlRelayRows {
+    return new SqlRelayRows(this.sql, this.query, scope, this.keep);
+  }
+
+  /** Implements `OutboxLease.due`, for callers other than the relay. */
   async due(limit: number, scope = UNSCOPED): Promise<readonly OutboxMessage[]> {
-    const found = await this.dueRows(limit, scope);
-    const rows: DueRow[] = [];
+    const batch = (this.batch = this.forRelay(scope));
+    const reader = new TableReader(limit);
+    const found: OutboxEntry[] = [];
     let bytes = 0;
-    for (const row of found.toSorted((a, b) => Number(a.position) - Number(b.position))) {
-      if (rows.length >= limit || bytes >= BATCH_BYTES) break;
-      rows.push(row);
-      bytes += Number(row.size);
+    const hasRoom = () => found.length < limit && bytes < BATCH_BYTES;
+    const take = (entry: OutboxEntry) => {
+      if (entry.waitMs > 0 || !hasRoom()) return false;
+      found.push(entry);
+      bytes += entry.size;
+      return true;
+    };
+    while (hasRoom()) {
+      const range = reader.nextRange(0, scope.nowMs);
+      if (reader.select(range, await batch.scan(range), take).isLast) break;
     }
-    const missing = rows.flatMap(({ body, handle }) => (body === null ? [String(handle)] : []));
-    const large = new Map<string, Uint8Array>();
-    while (missing.length > 0)
-      for (const { id, body } of await this.sql.bodies(this.query, missing.splice(0, STATEMENT_ROWS))) large.set(id, body);
-    this.batch = new Map(rows.map((row) => [row.id, { ...row, body: null }]));
-    this.nowMs = scope.nowMs;
-    return rows.flatMap((row) => {
-      const body = row.body ?? large.get(row.id);
-      if (body === undefined) return [];
-      const shared = Buffer.from(body.buffer, body.byteOffset, body.byteLength);
-      return { id: row.id, topic: textOf(row.topic), attributes: attributesOf(row), body: shared, orderingKey: keyOf(row) };
-    });
+    return (await batch.load(found)).map(({ message }) => message);
   }
 
   /** The time at which the first held row becomes due, or Infinity if no row is held. */
   async firstHeldAt({ destinations }: OutboxScope): Promise<number> {
-    const rows = await this.sql.due(this.query, { destinations, heldDueBelow: 0 }, 1, 0);
+    const range = { heldAfter: HELD_FIRST - 1, after: Number.MAX_SAFE_INTEGER, limit: 1, bodyBytesMax: -1 };
+    const rows = await this.sql.scan(this.query, { destinations, heldDueBelow: 0 }, range);
     const position = Math.min(...rows.map((row) => Number(row.position)));
     return position < 0 ? Math.floor((position - HELD_FIRST) / HELD_PER_SECOND) * 1000 : Infinity;
   }
 
-  async sent(ids: readonly string[]): Promise<void> {
-    const handles = ids.map((id) => this.handleOf(id));
-    while (handles.length > 0) {
-      const part = handles.splice(0, STATEMENT_ROWS);
-      await this.keep?.(this.query, part);
-      await this.sql.delete(this.query, part);
-    }
+  sent(ids: readonly string[]): Promise<void> {
+    return this.batch.sent(ids);
   }
 
   async failed({ id, error, retryInMs }: OutboxFailure): Promise<void> {
-    // A held row is due by its position alone.
-    if (retryInMs !== undefined && Number(this.batch.get(id)?.position) < 0) return this.hold(id, retryInMs, error);
-    await this.inTurn(() => this.sql.fail(this.query, this.handleOf(id), error.replaceAll('\0', ''), retryInMs));
+    await this.inTurn(() => this.batch.fail([id], error, retryInMs));
   }
 
   /** Keeps a row of the batch for a time, outside the order of its key. */
   async hold(id: string, forMs: number, error?: string): Promise<void> {
-    const row = this.batch.get(id);
-    if (row === undefined) return;
-    const attributes = attributesJson({ shardingKey: keyOf(row), ...attributesOf(row) });
-    const position = heldPosition(Math.ceil((this.nowMs + forMs) / 1000));
-    await this.inTurn(() => this.sql.hold(this.query, this.handleOf(id), { position, forMs, attributes, error }));
+    await this.inTurn(() => this.batch.hold(id, forMs, error));
   }
 
   async backlog(scope = UNSCOPED): Promise<OutboxState> {
@@ -158,23 +136,6 @@ export class OutboxRows implements OutboxUpkeep {
       if (handles.length > 0) count += await this.sql.resolve(this.query, handles, action);
     }
     return count;
-  }
-
-  /** Comparing the keys with those of other destinations is slow, so it happens only if the table contains such rows. */
-  private async dueRows(limit: number, scope: OutboxScope): Promise<readonly DueRow[]> {
-    const { sql, query } = this;
-    const { orderedNamespace } = scope;
-    const own = rowScopeOf(scope);
-    // Small bodies come with their rows. Large ones are read only when the batch has room for them.
-    const read = (rows: RowScope) => sql.due(query, rows, limit, Math.floor(BATCH_BYTES / limit));
-    const found = await read(own);
-    const last = found.reduce((max, row) => (row.ordering_key === null ? max : Math.max(max, Number(row.position))), 0);
-    if (orderedNamespace === undefined || last === 0 || !(await sql.hasForeignRowBefore(query, own, last))) return found;
-    return read({ ...own, orderedNamespace });
-  }
-
-  private handleOf(id: string): string {
-    return String(this.batch.get(id)?.handle ?? id);
   }
 
   /** Sends fail side by side, but a connection takes one statement at a time. */

@@ -8,7 +8,7 @@ import { watchCommit } from '../adapters/commit-watch.js';
 import { OutboxRows } from './outbox-rows.js';
 import { WITH_ROWS, RELAY_IDLE_SECONDS, type OutboxMessage, type WithRows } from '../../outbox/outbox-store.js';
 import { appendRows, fitsOneStatement } from './outbox-writer.js';
-import type { BatchLease, BatchStore } from '../../outbox/relay-loop.js';
+import type { BatchLease, BatchStore } from '../../outbox/relay-store.js';
 import type { SentTable } from './sent-table.js';
 import { UPKEEP_TIMEOUT_MS } from '../../unit-of-work/unit-of-work.js';
 
@@ -53,12 +53,18 @@ export class OutboxTable<Tx> extends Table<Tx, OutboxSql> implements BatchStore 
     let endMs = Infinity;
     let hasEnded = false;
     const run = (query: Query) => {
-      const rows = new OutboxRows(this.sql, query, this.sent?.keep);
+      const renewing: Query = async (text, values) => {
+        const result = await query(text, values);
+        endMs = clock.monotonic() + BATCH_MS;
+        return result;
+      };
+      const rows = new OutboxRows(this.sql, renewing, this.sent?.keep);
       const lease: BatchLease = {
         get lost() {
           return hasEnded || clock.monotonic() > endMs;
         },
-        due: (limit, scope) => rows.due(limit, scope).finally(() => (endMs = clock.monotonic() + BATCH_MS)),
+        relayRows: (scope) => Promise.resolve(rows.forRelay(scope)),
+        due: (limit, scope) => rows.due(limit, scope),
         sent: (ids) => rows.sent(ids),
         failed: (failure) => rows.failed(failure),
         firstHeldAt: (scope) => rows.firstHeldAt(scope),

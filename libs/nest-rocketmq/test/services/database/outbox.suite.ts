@@ -311,6 +311,19 @@ export function outboxFailures(world: World): void {
     await testing.stop();
   });
 
+  it('sends the messages of a key singly when the broker refuses them together, and rejects only the one that is too large', async () => {
+    const testing = await RocketMQTesting.start({ topics: ['sized'], broker: { maxMessageSize: 1000 } });
+    const service = await Service.start(testing, world.library, {});
+    const { outbox, database } = service;
+    const ids = await database.transaction((tx) => outbox.addAll(tx, 'sized', [1, 2, 'x'.repeat(2000), 3, 4], { shardingKey: 'k' }));
+    await service.outboxSent();
+    const [published, failed] = [await testing.published('sized'), await outbox.listFailed()];
+    await service.app.close();
+    await testing.stop();
+    expect(published.map(({ payload }) => payload)).toEqual([1, 2, 3, 4]);
+    expect(failed.messages).toMatchObject([{ id: ids[2] }]);
+  });
+
   it('does not let a delayed message that fails hold back its key, and reports it when it keeps failing', async () => {
     const refuse: SendInterceptor = ({ messages }, next) =>
       messages[0]?.topic === world.nextTopic ? Promise.reject(new Error('busy')) : next();

@@ -9,6 +9,7 @@ import { checkRaces, keyRaces, relayRaces } from './dialect.suite.js';
 import { driver, libraries, prisma, type Library, type OpenLibrary } from './libraries.js';
 import { isWide, librariesOn, type Selection } from './matrix.js';
 import { delayContract, orderContract, outboxFailures, outboxLimits, outboxVolumes, sharedOutbox } from './outbox.suite.js';
+import { relayContract } from './relay.suite.js';
 import { sqlBackend } from './sql-backend.suite.js';
 import { execute, numbers, Service } from './service.js';
 import { joinProof, secondDatabase, startupReports } from './set-up.suite.js';
@@ -122,6 +123,7 @@ export function describeServer(dialect: DatabaseDialect, start: () => Promise<Da
     for (const contract of [idempotencyContract, sendingContract, lockingContract, delayContract, startupContract]) contract(world);
     reasonContract(world);
     orderContract(world, name);
+    relayContract(world);
     sqlBackend(world);
     // This comes last, because a second client of typeorm-transactional replaces the registration of the first.
     joinProof(world, async () => open(dialect, server.url));

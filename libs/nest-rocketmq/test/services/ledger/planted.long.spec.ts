@@ -12,7 +12,7 @@ describe('the ledger finds', () => {
   });
 
   it.concurrent('a relay that gives each copy a new message id', async () => {
-    const planted = { file: 'outbox/relay-loop.js', right: /messageIdOf\(id\)/, wrong: 'undefined', fault: 'killRelay' } as const;
+    const planted = { file: 'outbox/row-sender.js', right: /messageIdOf\(id\)/, wrong: 'undefined', fault: 'killRelay' } as const;
     expect((await runLedger('postgres', { planted })).duplicates).toBeGreaterThan(0);
   });
 

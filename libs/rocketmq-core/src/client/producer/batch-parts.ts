@@ -1,3 +1,6 @@
+import { PropertyName } from '../../protocol/index.js';
+import type { OutgoingMessage } from '../message-types.js';
+
 /** Most messages in one request: the broker answers with the ids of all of them in one header field. */
 const BATCH_COUNT_MAX = 1000;
 
@@ -23,4 +26,15 @@ export function batchParts(
   });
   if (start < sizes.length) parts.push([start, sizes.length]);
   return parts;
+}
+
+/** Brokers read properties with such names, for example that of a lite topic, from the request and not from the messages of a batch. */
+const isForBroker = (name: string) => /^(_|INNER_|TIMER_)/.test(name) && name !== PropertyName.SHARDING_KEY;
+
+/** A batch has no delays and no priorities, and its bodies are not compressed. */
+export function suitsBatch(message: OutgoingMessage, compressedFromBytes: number): boolean {
+  const { body, properties = {}, deliverAt, delayMs, delaySec, delayTimeLevel, priority } = message;
+  const names = properties instanceof Map ? [...(properties as ReadonlyMap<string, string>).keys()] : Object.keys(properties);
+  const isPlain = (deliverAt ?? delayMs ?? delaySec ?? delayTimeLevel ?? priority) === undefined;
+  return isPlain && Buffer.byteLength(body) < compressedFromBytes && !names.some(isForBroker);
 }

@@ -50,3 +50,14 @@ export const shardingKeyOf = (properties: Pick<ReadonlyMap<string, string>, 'get
 export function queueByKey(queues: readonly MessageQueue[], key: string): MessageQueue | undefined {
   return queues[Math.abs(javaHashCode(key) % queues.length)];
 }
+
+/** Keeps the usual choice if it is on the preferred broker, and otherwise chooses among the queues of that broker. */
+export function preferring(
+  brokerName: string | undefined,
+  queues: readonly MessageQueue[],
+  choose: (queues: readonly MessageQueue[]) => MessageQueue | undefined,
+): MessageQueue | undefined {
+  const usual = choose(queues);
+  if (brokerName === undefined || usual?.brokerName === brokerName) return usual;
+  return choose(queues.filter((queue) => queue.brokerName === brokerName)) ?? usual;
+}

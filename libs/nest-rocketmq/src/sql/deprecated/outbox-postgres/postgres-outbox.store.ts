@@ -8,7 +8,9 @@ import { markSupervised, type OutboxScope } from '../../../supervision/supervise
 import { untraced } from '../../../telemetry/untraced.js';
 import { within } from '../../../within.js';
 import { watchCommit } from '../../adapters/commit-watch.js';
-import { OutboxRows, rowScopeOf } from '../../tables/outbox-rows.js';
+import type { RelayRows } from '../../../outbox/relay-store.js';
+import { OutboxRows } from '../../tables/outbox-rows.js';
+import { rowScopeOf } from '../../tables/relay-rows.js';
 import { appendRows } from '../../tables/outbox-writer.js';
 import {
   WITH_ROWS,
@@ -169,13 +171,20 @@ class PostgresLease implements OutboxLease {
   }
 
   async due(limit: number, scope?: OutboxScope): Promise<readonly OutboxMessage[]> {
-    // Any statement renews the lease.
-    if (!this.isSession) await this.answerOf(untraced(() => this.parts.client.query('SELECT')));
+    await this.renew();
     const messages = await this.rows.due(limit, scope);
-    // The relay of another cluster or namespace needs the same lock.
-    if (messages.length === 0 && scope !== undefined && (await hasForeignRows(this.query, this.parts.table, rowScopeOf(scope))))
-      await this.release();
+    if (messages.length === 0 && scope !== undefined) await this.onIdle(scope);
     return messages;
+  }
+
+  async relayRows(scope: OutboxScope): Promise<RelayRows> {
+    await this.renew();
+    return this.rows.forRelay(scope);
+  }
+
+  /** The relay of another cluster or namespace needs the same lock. */
+  async onIdle(scope: OutboxScope): Promise<void> {
+    if (await hasForeignRows(this.query, this.parts.table, rowScopeOf(scope))) await this.release();
   }
 
   firstHeldAt(scope: OutboxScope): Promise<number> {
@@ -204,6 +213,11 @@ class PostgresLease implements OutboxLease {
     if (this.isReleased) return;
     this.isReleased = true;
     this.parts.client.release(true);
+  }
+
+  /** Any statement renews the lease. */
+  private async renew(): Promise<void> {
+    if (!this.isSession) await this.answerOf(untraced(() => this.parts.client.query('SELECT')));
   }
 
   private answerOf<T>(statement: Promise<T>): Promise<T> {

@@ -1,0 +1,70 @@
+import { SystemClock, type OutgoingMessage, type Producer, type SendResult } from 'rocketmq-core/client';
+import type { RocketMQConnection } from '../connection/rocketmq.connection.js';
+import { STABLE_ID } from '../listener/message-ids.js';
+import { propertiesOf } from '../telemetry/send-attributes.js';
+import { within } from '../within.js';
+import { RELAY_IDLE_SECONDS } from './outbox-store.js';
+import type { RelayedMessage, RelayTransport } from './row-sender.js';
+
+/** Includes the interceptors, which have no time limit of their own. */
+const SEND_TIMEOUT_MS = (RELAY_IDLE_SECONDS * 1000) / 2;
+
+/** Sends the messages of a relay through the producer and the interceptors of a connection. */
+export class ConnectionTransport implements RelayTransport {
+  /** Tests move the clock of the connection ahead, while the database keeps real time. */
+  private readonly realClock = new SystemClock();
+  private producer: Producer | undefined;
+
+  constructor(
+    private readonly connection: RocketMQConnection,
+    private readonly progress: { sent: number },
+  ) {}
+
+  brokersOf(topic: string, shardingKey: string | undefined): readonly string[] {
+    return this.producer?.brokersOf(topic, shardingKey) ?? [];
+  }
+
+  canBatch({ message, isJoined }: RelayedMessage): boolean {
+    return !this.connection.sends.isIntercepted(isJoined) && this.producer?.suitsBatch(message) === true;
+  }
+
+  send(relayed: RelayedMessage, preferredBroker?: string): Promise<void> {
+    const { shardingKey, messageId } = relayed;
+    return this.withProducer((producer) =>
+      // The relay repeats a send itself, so the producer need not wait for a broker that is away.
+      this.pass(relayed, (message) => producer.send(message, { shardingKey, messageId, preferredBroker, failsFast: true })),
+    );
+  }
+
+  /** Each message keeps its own span and its own report to the observers. The request leaves when all of them have reached the producer. */
+  sendTogether(run: readonly RelayedMessage[], preferredBroker?: string): Promise<void> {
+    return this.withProducer((producer) => {
+      const messages = [...run];
+      let missing = run.length;
+      let release = (): void => undefined;
+      const options = { shardingKey: run[0]?.shardingKey, preferredBroker, failsFast: true };
+      const results = new Promise<void>((resolve) => (release = resolve)).then(() => producer.sendTogether(messages, options));
+      const join = (relayed: RelayedMessage, at: number) =>
+        this.pass(relayed, async (message) => {
+          messages[at] = { ...relayed, message };
+          missing -= 1;
+          if (missing === 0) release();
+          return (await results)[at];
+        });
+      return Promise.all(run.map(join));
+    });
+  }
+
+  private async withProducer(send: (producer: Producer) => Promise<unknown>): Promise<void> {
+    const run = async () => send((this.producer = await this.connection.producer()));
+    await within(this.realClock, SEND_TIMEOUT_MS, run());
+  }
+
+  private async pass(relayed: RelayedMessage, send: (message: OutgoingMessage) => Promise<SendResult | undefined>): Promise<void> {
+    const { message: stored, shardingKey, isJoined } = relayed;
+    const message = { ...stored, properties: { ...propertiesOf(stored), [STABLE_ID]: 'true' } };
+    const path = isJoined ? 'afterOutbox' : 'run';
+    await this.connection.sends[path]({ kind: 'send', messages: [message], shardingKey }, ([changed = message]) => send(changed));
+    this.progress.sent += 1;
+  }
+}
