@@ -26,7 +26,7 @@ export interface LoadedEntry extends OutboxEntry {
 }
 
 export interface ScanRange {
-  /** The last position of the previous page, or -Infinity. */
+  /** The page begins after this position, which is -Infinity for the first page. */
   readonly after: number;
   /** The positive positions up to this one are omitted. */
   readonly floor: number;

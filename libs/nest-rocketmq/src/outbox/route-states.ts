@@ -80,16 +80,20 @@ export class RouteStates {
 
   /** Notes a row that waits for a failed route. The row with the fewest failures probes it, so that one bad message cannot keep it closed. */
   addWaiting(route: Route, entry: OutboxEntry, isFirstOfKey: boolean): void {
-    const { retries } = this.parts;
     const outage = this.outages.get(route.name);
     if (outage === undefined) return;
     const { probe } = outage;
-    const isBetter = probe === undefined || (entry.waitMs === 0 && retries.failuresOf(entry.id) <= retries.failuresOf(probe.id));
+    const isBetter = probe === undefined || this.replaces(entry, probe);
     if (isBetter && isFirstOfKey) outage.probe = entry;
     else if (probe === undefined) this.parts.revisit(entry.position);
     if (entry.position > outage.last) outage.probeAtMs = Math.min(outage.probeAtMs, outage.failedAtMs + PROMPT_PROBE_MS);
     outage.first = Math.min(outage.first, entry.position);
     outage.last = Math.max(outage.last, entry.position);
+  }
+
+  /** Makes every probe due. */
+  endPauses(): void {
+    for (const outage of this.outages.values()) outage.probeAtMs = this.parts.clock.monotonic();
   }
 
   /** Returns the probes that are due. */
@@ -136,6 +140,14 @@ export class RouteStates {
     this.outages.delete(name);
     this.parts.revisit(outage.first);
     this.parts.logger.log('info', 'a destination of the outbox accepts messages again', { topic, broker });
+  }
+
+  /** Held rows do not block their key, but they should still leave in order. */
+  private replaces(entry: OutboxEntry, probe: OutboxEntry): boolean {
+    const { retries } = this.parts;
+    const lead = retries.failuresOf(probe.id) - retries.failuresOf(entry.id);
+    const isLaterHeld = entry.id !== probe.id && probe.position < entry.position && entry.position < 0;
+    return entry.waitMs === 0 && (isLaterHeld ? lead > 0 : lead >= 0);
   }
 
   /** Whether the route works, or needs the row as its probe. A row that has a choice is not delayed twice. */

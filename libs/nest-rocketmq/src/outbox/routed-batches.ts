@@ -105,6 +105,12 @@ export class RoutedBatches {
     this.schedule = new ScanSchedule(this.parts.clock, this.parts.batchSize);
   }
 
+  /** Gives each row a last chance before the shutdown, even if the current pass has missed it or its route has just failed. */
+  beginFlush(): void {
+    this.routes.endPauses();
+    this.schedule = new ScanSchedule(this.parts.clock, this.parts.batchSize);
+  }
+
   /** Resolves when the running sends have ended. */
   async finish(): Promise<void> {
     this.renewal?.cancel();

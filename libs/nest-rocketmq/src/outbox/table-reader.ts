@@ -5,6 +5,8 @@ import type { OutboxEntry, ScanPage, ScanRange } from './relay-store.js';
 const WIDE_PAGE = 4000;
 /** Limits the memory of a reader. Beyond this many blocked keys, all further rows with a key wait. */
 const KEYS_MAX = 500_000;
+/** Limits the size of a page. Beyond this many skipped rows at unsettled positions, all further rows with a key wait for a later pass. */
+const OVERLAP_MAX = 100_000;
 /** Allows for the clock of another process that holds a row. */
 const HELD_OVERLAP_MS = 5000;
 
@@ -13,9 +15,15 @@ export type Accepts = (entry: OutboxEntry, isFirst: boolean) => boolean;
 
 interface Pass {
   after: number;
-  /** The highest position when the first page was read. */
+  /** The highest position when the first page was read. The pass ends there. */
   last: number | undefined;
   readonly settled: number;
+  /** The pass cannot have missed a row up to this position. */
+  certain: number;
+  /** The settled position when the current page was requested. */
+  settledNow: number;
+  /** The number of skipped rows above `certain`, which the next page reads again. */
+  overlap: number;
   readonly beganAt: number;
   /** The position of the first skipped row of each key. */
   readonly blocked: Map<string, number>;
@@ -27,7 +35,7 @@ interface Pass {
  * Reads the table in passes, each from the floor to the end, and offers a row only if no earlier row with its key remains. Three rules ensure this:
  *
  * - A row that stays in the table blocks its key for the rest of the pass, and for good once the floor has passed it.
- * - A pass ends at the highest position that its first page saw. The predecessors of all rows up to there had committed by then, so no page misses one.
+ * - A transaction may commit between two pages, with rows on both. Each page therefore reads the unsettled positions of the earlier pages again.
  * - The floor rises only to a position that was settled before the pass began, which means that no transaction could still commit a row up to it.
  */
 export class TableReader {
@@ -48,9 +56,21 @@ export class TableReader {
   /** Begins a pass if none is in progress. */
   nextRange(settled: number, nowMs: number): ScanRange {
     if (this.pass === undefined) this.cost = { ms: 0, skipped: 0 };
-    this.pass ??= { after: -Infinity, last: undefined, settled, beganAt: nowMs, blocked: new Map(), overflow: Infinity };
     const { floor, heldSinceMs, isSkipping, batchSize } = this;
-    return { after: this.pass.after, floor, heldSinceMs, limit: batchSize + (isSkipping ? WIDE_PAGE : 0), willLoad: !isSkipping };
+    const unread = { after: -Infinity, last: undefined, certain: floor, overlap: 0, overflow: Infinity };
+    const pass = (this.pass ??= { ...unread, settled, settledNow: settled, beganAt: nowMs, blocked: new Map() });
+    pass.settledNow = settled;
+    if (pass.overlap > OVERLAP_MAX) pass.overflow = Math.min(pass.overflow, pass.certain);
+    const after = pass.after < pass.overflow ? Math.min(pass.after, pass.certain) : pass.after;
+    const overlap = after < pass.after ? pass.overlap : 0;
+    // The pages double while rows are skipped, so that reading them again takes linear time.
+    return {
+      after,
+      floor,
+      heldSinceMs,
+      limit: overlap + batchSize + (isSkipping ? Math.max(WIDE_PAGE, overlap) : 0),
+      willLoad: !isSkipping,
+    };
   }
 
   /** Selects a batch from the page. The caller must `skip` those of its rows that stay in the table, and call `endPass` after the last page. */
@@ -63,7 +83,7 @@ export class TableReader {
     const entries = page.entries.filter(({ position }) => position <= last);
     const keys = new Set<string | undefined>();
     let bytes = 0;
-    for (const entry of entries) {
+    for (const entry of this.afterOverlap(pass, range, entries)) {
       if (taken.length >= batchSize || bytes >= BATCH_BYTES) break;
       pass.after = entry.position;
       if (entry.isForeign || this.isBlocked(pass, entry) || !accepts(entry, !keys.has(entry.orderingKey))) this.skip(entry);
@@ -78,10 +98,25 @@ export class TableReader {
     return { taken, isLast, hasNewer: entries.length < page.entries.length };
   }
 
-  skip({ orderingKey: key, position }: OutboxEntry): void {
-    const { pass, blockedBelowFloor } = this;
+  skip(entry: OutboxEntry): void {
     this.cost.skipped += 1;
-    if (pass === undefined || key === undefined || blockedBelowFloor.has(key)) return;
+    if (this.pass !== undefined) this.block(this.pass, entry);
+  }
+
+  /** Blocks the keys of the rows that remain at the positions of earlier pages. @returns the other rows */
+  private afterOverlap(pass: Pass, range: ScanRange, entries: readonly OutboxEntry[]): readonly OutboxEntry[] {
+    if (range.after > pass.certain) return entries;
+    const earlier = entries.filter(({ position }) => position <= pass.after);
+    if (earlier.length < range.limit) pass.certain = Math.max(pass.certain, pass.settledNow);
+    pass.overlap = 0;
+    for (const entry of earlier) this.block(pass, entry);
+    return entries.slice(earlier.length);
+  }
+
+  private block(pass: Pass, { orderingKey: key, position }: OutboxEntry): void {
+    const { blockedBelowFloor } = this;
+    if (position > pass.certain) pass.overlap += 1;
+    if (key === undefined || blockedBelowFloor.has(key)) return;
     const first = pass.blocked.get(key);
     if (first === undefined && pass.blocked.size + blockedBelowFloor.size >= KEYS_MAX) pass.overflow = Math.min(pass.overflow, position);
     else pass.blocked.set(key, Math.min(first ?? Infinity, position));

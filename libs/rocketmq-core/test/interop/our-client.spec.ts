@@ -34,6 +34,23 @@ describe.each(apacheServers)('our client with $title', (server) => {
     await cluster.stop();
   }, 240_000);
 
+  it('keeps the id of each message that the outbox relay sends in one request', async () => {
+    const [topic, ids] = ['together', ['A', 'B', 'C'].map((digit) => digit.repeat(32))];
+    await producer.sendTogether(
+      ids.map((messageId) => ({ message: { topic, body: messageId }, messageId })),
+      { shardingKey: 'order 7' },
+    );
+    await java.routed(topic);
+    await java.consumer({ name: topic, group: topic, topic });
+    await java.until('all received', () => java.received(topic).length >= ids.length);
+    expect(
+      java
+        .received(topic)
+        .map(({ msgId }) => msgId)
+        .sort(),
+    ).toEqual(ids);
+  });
+
   it('sends in every way, and a Java consumer receives all as it was sent', async () => {
     const topic = 'from-ours';
     const message = (key: string, size = 0) => ({
