@@ -5,7 +5,7 @@ import { errorText } from '../errors.js';
 import { apparentFailure } from '../listener/apparent-failure.js';
 import type { ListenerSettings } from '../listener/listener-options.js';
 import type { DeliveryEnd, Fate, RequestEnd } from '../listener/outcome-table.js';
-import { Ack, isOutcome, type Outcome, Retry } from '../listener/outcome.js';
+import { Ack, isLeaseWait, isOutcome, type Outcome, Retry } from '../listener/outcome.js';
 import { decideFailure, outageIn } from '../listener/retry-policy.js';
 import type { RocketMQContext } from '../listener/rocketmq.context.js';
 import { batchOutcomes, failureEnd } from '../pipeline/delivery-end.js';
@@ -21,6 +21,9 @@ const endOf: Readonly<Record<Outcome['kind'], DeliveryEnd>> = {
   retry: 'returned Retry',
   reject: 'returned Reject',
 };
+
+const LEASE_WAIT =
+  'a message is waiting, because another call has leased its idempotency key. If the process of that call has ended, the wait lasts up to leaseMs';
 
 const unanswered = (requestEnd: RequestEnd): DeliveryResult => ({ outcome: Ack, end: 'returned Ack', fate: 'consumed', requestEnd });
 
@@ -98,8 +101,25 @@ export class ResultDecider {
   }
 
   private outcomeResult(outcome: Outcome, context: RocketMQContext, message: ReceivedMessage): DeliveryResult {
+    if (isLeaseWait(outcome)) return this.leaseWaitResult(outcome, context, message);
     const end = endOf[outcome.kind];
     return outcome.kind === 'ack' ? { outcome, end, fate: 'consumed' } : this.failed({ outcome, end }, context, message);
+  }
+
+  /**
+   * A redelivery frees the place of the call for other messages, but uses an attempt. The message therefore returns to its backlog instead if it
+   * has no attempt to spare, or if its queue has to wait anyway.
+   */
+  private leaseWaitResult(outcome: Outcome, context: RocketMQContext, message: ReceivedMessage): DeliveryResult {
+    const { name, orderly } = this.settings;
+    const { call } = context.callState;
+    const { topic, messageId } = message;
+    const result = { outcome, end: 'returned Retry', fate: 'retry' } as const;
+    this.connection.repeatedLog.write({ context: name, level: 'log', kind: LEASE_WAIT, text: LEASE_WAIT, fields: { topic, messageId } });
+    if (!orderly && consequenceOf(outcome, context, attemptOf(message)).kind === 'retry') return result;
+    if (call?.putBack === undefined) return this.failed(result, context, message);
+    call.putBack(message, false);
+    return { ...result, isPaused: orderly, isPostponed: true };
   }
 
   /** A message that has only waited for a transaction slot returns to its backlog. A pause would slow a busy listener down further. */

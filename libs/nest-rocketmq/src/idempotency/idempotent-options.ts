@@ -1,6 +1,7 @@
 import type { Type } from '@nestjs/common';
 import type { RocketMQContext } from '../listener/rocketmq.context.js';
 import type { IsolationLevel } from '../unit-of-work/isolation-level.js';
+import { warnAboutUnknown } from '../unknown-options.js';
 import type { IdempotencyStore } from './idempotency-store.js';
 
 /** The options of `@Idempotent`. */
@@ -38,9 +39,25 @@ export interface IdempotentOptions {
   readonly ttlMs?: number;
   /**
    * With `transaction: false` or Redis, how long the key of a crashed call stays taken, in milliseconds. A running call renews its lease.
-   * Default 5 minutes.
+   * Default: 1 minute with `transaction: false`, and 5 minutes otherwise.
    */
   readonly leaseMs?: number;
   /** The isolation level of the listener's transaction, if the store is a database. Default: the level set in RocketMQDatabaseModule. */
   readonly isolationLevel?: IsolationLevel;
 }
+
+const NAMES = Object.keys({
+  transaction: 0,
+  store: 0,
+  key: 0,
+  scope: 0,
+  keyGroup: 0,
+  revision: 0,
+  outageTimeoutMs: 0,
+  ttlMs: 0,
+  leaseMs: 0,
+  isolationLevel: 0,
+} satisfies Record<keyof IdempotentOptions, 0>);
+
+export const warnAboutUnknownOptions = (listener: string, options: IdempotentOptions): void =>
+  warnAboutUnknown(listener, options, NAMES, { transactional: 'transaction' });

@@ -80,9 +80,19 @@ describe('runLeased', () => {
     expect([await result, steps]).toEqual(['Error: declined', ['acquire 0', 'acquire 3', 'release 4']]);
   });
 
+  it('releases the key of a failed call after a short outage', async () => {
+    const { steps, answers, end, pass } = await runningCall();
+    answers.release = outage;
+    end(outage());
+    await pass(1);
+    answers.release = () => Promise.resolve();
+    await pass(5);
+    expect(steps).toEqual(['acquire 0', 'release 0', 'release 1', 'release 2']);
+  });
+
   it.each([
     ['records a finished call after a short outage', 2, 'ran'],
-    ['fails a finished call after an outage that outlasts its lease', 10, 'DatabaseUnavailableError: down'],
+    ['fails a finished call after an outage of more than five minutes', 301, 'DatabaseUnavailableError: down'],
   ])('%s', async (_, seconds, expected) => {
     const { answers, end, result, pass } = await runningCall();
     answers.finish = outage;

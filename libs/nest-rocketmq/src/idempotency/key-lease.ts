@@ -16,6 +16,7 @@ export interface KeyLease {
 
 const RENEWALS_PER_LEASE = 3;
 const RETRY_MS = 1000;
+const OUTAGE_MAX_MS = 5 * 60_000;
 
 /** @returns false if the signal has ended the pause */
 const pause = (clock: Clock, ms: number, signal: AbortSignal) =>
@@ -52,12 +53,12 @@ function renew(lease: KeyLease, { key, leaseMs }: IdempotencyEntry, policy: Leas
   };
 }
 
-/** The work has taken effect, so a short outage of the store must not make it run again. */
-async function finish(lease: KeyLease, { leaseMs, leasePolicy }: IdempotencyEntry, clock: Clock): Promise<void> {
-  const endMs = clock.monotonic() + leaseMs;
+/** A short outage of the store must neither make a finished call run again, nor lock a failed call out of its own key. */
+async function throughOutage(step: () => Promise<void>, { leasePolicy }: IdempotencyEntry, clock: Clock): Promise<void> {
+  const endMs = clock.monotonic() + OUTAGE_MAX_MS;
   for (;;) {
     try {
-      return await lease.finish();
+      return await step();
     } catch (error) {
       const mayWait = leasePolicy !== undefined && isUnavailable(error) && clock.monotonic() < endMs;
       if (!mayWait || !(await pause(clock, RETRY_MS, leasePolicy.shutdown))) throw error;
@@ -72,20 +73,22 @@ export async function runLeased(
   work: () => Promise<void>,
   clock: Clock,
 ): Promise<IdempotencyResult> {
-  try {
-    const result = await lease.acquire();
-    if (result !== 'acquired') return result;
-    const endRenewals = entry.leasePolicy && renew(lease, entry, entry.leasePolicy, clock);
-    try {
-      await work();
-    } finally {
-      await endRenewals?.();
-    }
-  } catch (error) {
-    // A failed `acquire` may have taken the key too. If the release fails, the lease expires, and the caller needs the first error.
+  // If a release fails, the lease expires, and the caller needs the first error.
+  const result = await lease.acquire().catch(async (error: unknown) => {
+    // The store may have granted the lease although its response was lost.
     await lease.release().catch(() => undefined);
     throw error;
+  });
+  if (result !== 'acquired') return result;
+  const endRenewals = entry.leasePolicy && renew(lease, entry, entry.leasePolicy, clock);
+  try {
+    await work();
+  } catch (error) {
+    await endRenewals?.();
+    await throughOutage(() => lease.release(), entry, clock).catch(() => undefined);
+    throw error;
   }
-  await finish(lease, entry, clock);
+  await endRenewals?.();
+  await throughOutage(() => lease.finish(), entry, clock);
   return 'ran';
 }

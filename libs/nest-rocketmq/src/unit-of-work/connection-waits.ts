@@ -98,6 +98,8 @@ export class ConnectionWaits {
     };
     this.waiters.add(waiter);
     slots.take(admit, isListener, share);
+    // The time behind other transactions says nothing about the pool.
+    if (lacksSlot(waiter)) void admitted.then(() => (waiter.sinceMs = this.clock.monotonic()));
     return { admitted, end, leave };
   }
 

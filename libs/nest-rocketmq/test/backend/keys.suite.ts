@@ -1,3 +1,4 @@
+import { eventually } from 'rocketmq-core/testing';
 import type { BatchStore } from '../../src/idempotency/batch-store.js';
 import { signal } from '../listening.js';
 import type { StartStage } from './stage.js';
@@ -87,6 +88,27 @@ export function leasedCallsContract(start: StartStage): void {
     await listen({ idempotent: { transaction: false, key }, maxReconsumeTimes: 0, handler });
     await template.send(nextTopic, 1);
     expect(await published()).toEqual([1]);
+  });
+
+  it.each([false, true])('handles a message without a spare attempt after a long wait for its key (orderly: %s)', async (orderly) => {
+    const { keys, testing, template, topic, nextTopic, listen, published, warnings } = await start();
+    const end = await hold(keys.withoutTransaction()!, { ...entryOf('1'), group: nextTopic });
+    let deliveries = 0;
+    const key = (value: number) => {
+      deliveries += 1;
+      return value;
+    };
+    await listen({
+      idempotent: { transaction: false, key },
+      orderly,
+      maxReconsumeTimes: 0,
+      handler: (value) => template.send(topic, value),
+    });
+    await template.send(nextTopic, 1, { shardingKey: 'order' });
+    await eventually(() => testing.advance(1000).then(() => deliveries > 1));
+    await expect(end(decline)).rejects.toThrow('declined');
+    await eventually(() => testing.advance(1000).then(async () => (await testing.published(topic)).length > 0));
+    expect([await published(), warnings]).toEqual([[1], []]);
   });
 
   it('skips the copies that arrive together, without a failed attempt or a warning', async () => {

@@ -30,7 +30,7 @@ export async function stageOf(open: OpenBackend, options: RocketMQConnectionOpti
     messages,
     published: async () => (await messages()).map(({ payload }) => payload),
     /** Adds a listener for `nextTopic`. */
-    listen: (listener: Pick<RuntimeListener<number>, 'idempotent' | 'handler' | 'maxReconsumeTimes'>) =>
+    listen: (listener: Pick<RuntimeListener<number>, 'idempotent' | 'handler' | 'orderly' | 'maxReconsumeTimes'>) =>
       app.get(RocketMQListenerRegistry).register({ id: nextTopic, topic: nextTopic, group: nextTopic, consumeFrom: 'first', ...listener }),
     keys: app.get<DatabaseBackend['keys']>(keyTableToken()),
     database: app.get<RocketMQDatabase<unknown>>(RocketMQDatabase),

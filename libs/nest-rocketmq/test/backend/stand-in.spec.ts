@@ -31,6 +31,12 @@ describe('the stand-in backend', () => {
     await expect(listen({ idempotent: { transaction: false, ...options }, handler: () => undefined })).rejects.toThrow(reason);
   });
 
+  it('names a misspelled option of an idempotent listener', async () => {
+    const { listen, warnings } = await stageOf(start);
+    await listen({ idempotent: { transactional: false } as object, handler: () => undefined });
+    expect(warnings.join()).toContain('did you mean transaction?');
+  });
+
   it('requires a producer group for a transactional send, as the application does', async () => {
     await start({ defaults: '0.6' });
     await expect(place()).rejects.toThrow('requires producer.group');

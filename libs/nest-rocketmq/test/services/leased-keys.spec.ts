@@ -18,6 +18,7 @@ import { compileNest } from '../shutdown/compiled-nest.js';
 import { driver } from './database/libraries.js';
 import { numbers, select } from './database/service.js';
 import { World, type DatabaseServer } from './database/world.js';
+import { CuttingProxy } from './failover/cutting-proxy.js';
 
 const TABLE = 'rocketmq_idempotency';
 const rocketmq = { defaults: '0.6' } as const;
@@ -121,6 +122,24 @@ describe.each(['postgres', 'mariadb', ...ifLong('mysql8' as const)] as const)('l
     const [store, entry] = [leases('old_keys'), { ...entryOf('7'), fingerprint: 'first' }];
     expect([await store.run(entry, succeed), await store.run(entry, decline)]).toEqual(['ran', 'done']);
     expect(await store.fingerprintOf?.(entry)).toBe('first');
+  });
+
+  it('repeats a call whose own query has gone silent', async () => {
+    const proxy = new CuttingProxy(new URL(server.url), 'silent');
+    const library = driver(dialect, await proxy.start());
+    const service = await world.start({ rocketmq, relay: false }, library);
+    const finished = signal();
+    const handler = async () => {
+      await library.ordinary.run('SELECT * FROM effects');
+      finished.fire();
+    };
+    proxy.cutAfter(/FROM effects/);
+    await service.listen(world.topic, handler, { idempotent: { ...idempotent, leaseMs: 3_600_000 }, orderly: true });
+    await service.template.send(world.topic, 1);
+    await finished.fired;
+    expect(proxy.hasCut).toBe(true);
+    await service.app.close();
+    await Promise.all([library.close(), proxy.stop()]);
   });
 
   it('does not repeat a call that finishes while the database restarts', async () => {

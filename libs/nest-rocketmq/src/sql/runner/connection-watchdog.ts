@@ -111,6 +111,16 @@ export class ConnectionWatchdog {
     });
   }
 
+  /** A listener without a transaction may use any connection of the pool, so all are examined while its call takes long. */
+  async watchPool(work: () => Promise<void>): Promise<void> {
+    const session = this.begin(false);
+    try {
+      await work();
+    } finally {
+      this.end(session, undefined);
+    }
+  }
+
   stop(): void {
     this.isStopped = true;
     this.forget();
@@ -175,7 +185,7 @@ export class ConnectionWatchdog {
     return silence;
   }
 
-  /** These wait for the pool or for their BEGIN, or Prisma has opened them behind a pooler. */
+  /** These wait for the pool or for their BEGIN, belong to `watchPool`, or were opened by Prisma behind a pooler. */
   private stalledWithoutConnection(): TransactionSession[] {
     const limitMs = this.clock.monotonic() - SILENT_CHECKS * CHECK_MS;
     return [...this.sessions].filter(({ link, sinceMs }) => link?.connection === undefined && sinceMs <= limitMs);

@@ -56,7 +56,8 @@ export class LeasedKeys<Tx> implements BatchStore {
   /** The keys of a batch take turns, so that a call never asks the pool for more than one connection. */
   private forOneCall(): IdempotencyStore {
     const inTurn = failFastQueue();
-    return { run: (entry, work) => runLeased(this.leaseOf(entry, inTurn), entry, work, this.runner.clock) };
+    const { watchdog, clock } = this.runner;
+    return { run: (entry, work) => runLeased(this.leaseOf(entry, inTurn), entry, () => watchdog?.watchPool(work) ?? work(), clock) };
   }
 
   private leaseOf(entry: IdempotencyEntry, inTurn: Queue): KeyLease {
