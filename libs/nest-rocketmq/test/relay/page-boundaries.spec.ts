@@ -14,7 +14,7 @@ function relayOf(beforeSend: (name: string) => void) {
   };
   const relay = new OutboxRelay({ store, send, clock, logger: { log: () => undefined }, options: { batchSize: 2 } });
   const insert = (id: string) => table.insert({ id, topic: 'orders', orderingKey: id[0], body: Buffer.from(id), attributes: {} });
-  return { clock, sent, store, relay, insert };
+  return { clock, table, sent, store, relay, insert };
 }
 
 describe('the relay', () => {
@@ -25,6 +25,19 @@ describe('the relay', () => {
     relay.start();
     await clock.advance(2000);
     expect(sent.filter((name) => name.startsWith('k'))).toEqual(['k1', 'k2']);
+    await Promise.all([relay.stop(), clock.advance(1000)]);
+  });
+
+  it('reads the table from its beginning when another server assigns the same positions', async () => {
+    const { clock, table, sent, store, relay, insert } = relayOf(() => undefined);
+    insert('a1')();
+    relay.start();
+    await clock.advance(5500);
+    table.failOver();
+    for (const name of ['k1', 'k2']) insert(name)();
+    store.onCommit?.();
+    await clock.advance(2000);
+    expect(sent).toEqual(['a1', 'k1', 'k2']);
     await Promise.all([relay.stop(), clock.advance(1000)]);
   });
 

@@ -20,6 +20,7 @@ export class SimulatedTable {
   /** A planted fault. */
   hidesWriters = false;
   private lastPosition = 0;
+  private failovers = 0;
   private isLocked = false;
   private connection: Promise<unknown> = Promise.resolve();
 
@@ -30,6 +31,13 @@ export class SimulatedTable {
     const row = { message, position: (this.lastPosition += 1), isCommitted: false, dueMs: 0 };
     this.rows.set(message.id, row);
     return () => void (row.isCommitted = true);
+  }
+
+  /** Promotes a standby that has seen no row, and therefore assigns the positions again. */
+  failOver(): void {
+    this.rows.clear();
+    this.lastPosition = 0;
+    this.failovers += 1;
   }
 
   /** @param isReleased whether the store selects the due rows itself, as the tables of release 0.6.0 do */
@@ -70,7 +78,7 @@ export class SimulatedTable {
       scan: ({ after, floor, limit }) =>
         this.statement(() => {
           const found = visible(Math.max(after, floor));
-          return { entries: found.slice(0, limit).map(read), last: found.at(-1)?.position ?? 0, epoch: 'first' };
+          return { entries: found.slice(0, limit).map(read), last: found.at(-1)?.position ?? 0, epoch: String(this.failovers) };
         }),
       load: (entries) =>
         Promise.resolve(
