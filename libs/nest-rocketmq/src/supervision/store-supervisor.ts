@@ -8,6 +8,7 @@ import type { OutboxState, StoreDatabase, SupervisedStore } from './supervised-s
 import { within } from '../within.js';
 
 const ANSWER_TIMEOUT_MS = 5000;
+const LARGE_OUTBOX_ROWS = 1000;
 const WATCH_INTERVAL_MS = 1000;
 /** Also the time before the first purge. After a long stop, brokers thus ask about old transactions before their log rows are deleted. */
 const PURGE_INTERVAL_MS = 5 * 60_000;
@@ -42,7 +43,11 @@ export class StoreSupervisor {
   ) {
     // Each running call that holds a lease listens to this signal.
     setMaxListeners(0, this.shutdown);
-    this.backlogs = new CostlyReading(clock, () => Promise.all([...this.stores].flatMap((store) => store.backlog?.() ?? [])));
+    this.backlogs = new CostlyReading(
+      clock,
+      () => Promise.all([...this.stores].flatMap((store) => store.backlog?.() ?? [])),
+      (states) => states.some(({ waiting, failed, held = 0, stranded = 0 }) => waiting + failed + held + stranded >= LARGE_OUTBOX_ROWS),
+    );
     this.loops = [
       new Loop({ name: 'store health check', clock, logger, periodMs: WATCH_INTERVAL_MS, run: () => this.watch() }),
       new Loop({ name: 'purge of expired rows', clock, logger, periodMs: PURGE_INTERVAL_MS, run: () => this.purge() }),
