@@ -91,7 +91,7 @@ export function leasedCallsContract(start: StartStage): void {
   });
 
   it.each([false, true])('handles a message without a spare attempt after a long wait for its key (orderly: %s)', async (orderly) => {
-    const { keys, testing, template, topic, nextTopic, listen, published, warnings } = await start();
+    const { keys, testing, template, topic, nextTopic, listen, published, listenerWarnings } = await start();
     const end = await hold(keys.withoutTransaction()!, { ...entryOf('1'), group: nextTopic });
     let deliveries = 0;
     const key = (value: number) => {
@@ -108,17 +108,17 @@ export function leasedCallsContract(start: StartStage): void {
     await eventually(() => testing.advance(1000).then(() => deliveries > 1));
     await expect(end(decline)).rejects.toThrow('declined');
     await eventually(() => testing.advance(1000).then(async () => (await testing.published(topic)).length > 0));
-    expect([await published(), warnings]).toEqual([[1], []]);
+    expect([await published(), listenerWarnings()]).toEqual([[1], []]);
   });
 
   it('skips the copies that arrive together, without a failed attempt or a warning', async () => {
-    const { template, topic, nextTopic, listen, published, warnings } = await start();
+    const { template, topic, nextTopic, listen, published, listenerWarnings } = await start();
     await listen({
       idempotent: { transaction: false, key: String },
       maxReconsumeTimes: 0,
       handler: (value) => template.send(topic, value),
     });
     await template.sendBatch(nextTopic, [1, 1, 2, 1, 2]);
-    expect([(await published()).sort(), warnings]).toEqual([[1, 2], []]);
+    expect([(await published()).sort(), listenerWarnings()]).toEqual([[1, 2], []]);
   });
 }

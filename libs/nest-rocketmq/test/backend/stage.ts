@@ -32,6 +32,8 @@ export async function stageOf(open: OpenBackend, options: RocketMQConnectionOpti
     /** Adds a listener for `nextTopic`. */
     listen: (listener: Pick<RuntimeListener<number>, 'idempotent' | 'handler' | 'orderly' | 'maxReconsumeTimes'>) =>
       app.get(RocketMQListenerRegistry).register({ id: nextTopic, topic: nextTopic, group: nextTopic, consumeFrom: 'first', ...listener }),
+    /** The broker shares the log, and reports the refusals of earlier tests a minute later. */
+    listenerWarnings: () => opened.warnings.filter((text) => text.includes(nextTopic)),
     keys: app.get<DatabaseBackend['keys']>(keyTableToken()),
     database: app.get<RocketMQDatabase<unknown>>(RocketMQDatabase),
     template: app.get(RocketMQTemplate),
