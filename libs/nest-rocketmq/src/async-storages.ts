@@ -1,5 +1,6 @@
 // Up to Node 22, each enabled AsyncLocalStorage slows down every promise of the process. The package therefore has a fixed number of them, and
 // disables them when nothing needs them. They are kept on `globalThis`, because several copies of the package may be loaded.
+// Jest deletes the properties of such globals after each test file, while the garbage collector may call back later, so the objects are sealed.
 import { AsyncLocalStorage, AsyncResource } from 'node:async_hooks';
 
 const KEYS = {
@@ -11,7 +12,7 @@ const KEYS = {
 const USERS = Symbol.for('nest-rocketmq.storage-users');
 
 export const sharedStorage = <T>(name: keyof typeof KEYS): AsyncLocalStorage<T> =>
-  ((globalThis as Record<symbol, AsyncLocalStorage<T> | undefined>)[KEYS[name]] ??= new AsyncLocalStorage());
+  ((globalThis as Record<symbol, AsyncLocalStorage<T> | undefined>)[KEYS[name]] ??= Object.seal(new AsyncLocalStorage<T>()));
 
 /**
  * Counts the applications and transactions that need the storages. A user whose code may still be running is never deleted, and counts until it is
@@ -19,6 +20,7 @@ export const sharedStorage = <T>(name: keyof typeof KEYS): AsyncLocalStorage<T> 
  */
 class StorageUsers {
   private readonly registry = new FinalizationRegistry<undefined>(() => this.countDown());
+  private readonly storages = (Object.keys(KEYS) as (keyof typeof KEYS)[]).map((name) => sharedStorage(name));
   private count = 0;
 
   /** Must be called only once for each user. */
@@ -33,11 +35,11 @@ class StorageUsers {
 
   private countDown(): void {
     this.count -= 1;
-    if (this.count === 0) for (const name of Object.keys(KEYS)) sharedStorage(name as keyof typeof KEYS).disable();
+    if (this.count === 0) for (const storage of this.storages) storage.disable();
   }
 }
 
-export const storageUsers = (): StorageUsers => ((globalThis as { [USERS]?: StorageUsers })[USERS] ??= new StorageUsers());
+export const storageUsers = (): StorageUsers => ((globalThis as { [USERS]?: StorageUsers })[USERS] ??= Object.seal(new StorageUsers()));
 
 const databases = () => sharedStorage<ReadonlyMap<object, unknown> | undefined>('databases');
 
