@@ -213,7 +213,8 @@ export function describeTransactionEffects(dialect: DatabaseDialect, url: () => 
       await cart.run('CREATE TABLE labels (name text, FULLTEXT (name))');
       const handle = async () => {
         for (const text of ['DELETE FROM labels', `INSERT INTO labels VALUES ('fragile')`]) await cart.run(text);
-        await cart.setTotal(await cart.numberOf(`SELECT count(*) FROM labels WHERE MATCH (name) AGAINST ('fragile' IN BOOLEAN MODE)`));
+        // MySQL 8 answers count(*) from the index alone, which still has the row that this transaction has deleted.
+        await cart.setTotal(await cart.numberOf(`SELECT count(name) FROM labels WHERE MATCH (name) AGAINST ('fragile' IN BOOLEAN MODE)`));
       };
       await expect(cart.rehearse(handle, COMPARISON)).rejects.toThrow('total is 1 instead of 0');
       expect((await cart.rehearse(handle, { skip: () => true })).result).toEqual([{ total: 0 }]);
