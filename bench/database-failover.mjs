@@ -72,11 +72,11 @@ try {
   const report = [
     '# Database failover',
     `${hardware()}. The time until an idempotent listener has handled ${ORDERS} orders, on TypeORM with its default pool; ${values.rounds} rounds.`,
-    table(['All connections of the pool are', 'PostgreSQL, s', 'MariaDB, s', 'Goal, s'], rows),
+    table(['All connections of the pool are', 'PostgreSQL, s', 'MariaDB, s', 'Goal, s'], rows).join('\n'),
   ].join('\n\n');
   console.log(report);
   if (values.save !== undefined) await save(values.save, report);
 } finally {
-  await Promise.all([broker, ...Object.values(servers)].map((server) => server.stop()));
+  await Promise.all([broker.onApplicationShutdown(), ...Object.values(servers).map((server) => server.stop())]);
   rmSync(dataDir, { recursive: true, force: true });
 }
