@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 
-// The root repeats the dependencies of its packages for installs from git. scripts/check-manifests.mjs compares them.
+// The root repeats the dependencies of its packages for installs from git. scripts/checks/manifests.mjs compares them.
 const repeated = Object.keys(JSON.parse(readFileSync('package.json', 'utf8')).dependencies).filter(
   (name) => !/rocketmq|prom-client|selfsigned|^yaml$/.test(name),
 );
@@ -13,8 +13,9 @@ export default {
   workspaces: {
     '.': {
       entry: [
-        'scripts/*.{mjs,cjs}',
-        'scripts/systems/{scene.mjs,*.cjs}',
+        'scripts/*.mjs',
+        'scripts/{checks,ci,jest,release}/*.{mjs,cjs}',
+        'scripts/checks/systems/{scene.mjs,*.cjs}',
         'scripts/mutations/{main.mjs,jest.config.mjs,*.cjs}',
         'tools/*.mjs',
         'tools/*/*.mjs',
@@ -24,7 +25,7 @@ export default {
         '.dependency-cruiser*.cjs',
       ],
       ignore: [
-        'scripts/packages/{order-app.ts,health-app.ts,both-forms.mjs,one-copy.mjs,shop/*.ts,gateway.cjs}',
+        'scripts/checks/packages/{order-app.ts,health-app.ts,both-forms.mjs,one-copy.mjs,shop/*.ts,gateway.cjs}',
         'bench/nest/**',
         'released/**',
         'tools/**/*.d.mts',
@@ -33,7 +34,7 @@ export default {
       ignoreBinaries: ['helm', 'java', 'javac', 'mkfifo', 'mvn', 'openssl', 'redis-server', 'wineserver'],
     },
     'scripts/build': {
-      entry: ['{as-dependency,declarations,modules,tarball-addresses}.mjs', 'nest-plugin.cjs'],
+      entry: ['{as-dependency,declarations,modules,tarball-addresses,prepare.spec}.mjs', 'nest-plugin.cjs'],
     },
     'apps/console/web': {},
     'libs/rocketmq-core': {

@@ -9,7 +9,7 @@ import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { parseArgs } from 'node:util';
-import { nestOf, project, run } from '../scripts/packages/projects.mjs';
+import { nestOf, project, run } from '../scripts/checks/packages/projects.mjs';
 import { freePorts, launch } from './processes.mjs';
 import { fixed, hardware, median, ranged, table } from './report.mjs';
 import { save } from './results.mjs';

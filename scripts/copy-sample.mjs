@@ -4,7 +4,7 @@ import { cpSync, existsSync, readdirSync, readFileSync, renameSync, statSync, wr
 import { basename, join, resolve } from 'node:path';
 import { parseArgs } from 'node:util';
 import { manifest } from './build/tree.mjs';
-import { packFull } from './full-package.mjs';
+import { packFull } from './release/full-package.mjs';
 
 const SAMPLE = 'apps/sample-order';
 /** The files that every copy gets beside the sources. */

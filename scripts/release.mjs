@@ -6,8 +6,8 @@ import { cpSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
 import { manifest, projects } from './build/tree.mjs';
-import { fullTarballName, packFull } from './full-package.mjs';
-import { ALWAYS_PACKED, copyPackage, packCopies, withStaging, writeManifest } from './staging.mjs';
+import { fullTarballName, packFull } from './release/full-package.mjs';
+import { ALWAYS_PACKED, copyPackage, packCopies, withStaging, writeManifest } from './release/staging.mjs';
 
 /** npm's trusted publishing requires that a manifest names the repository whose workflow publishes it. Outside GitHub Actions, the repository is unknown. */
 function repositoryField({ GITHUB_SERVER_URL: server, GITHUB_REPOSITORY: name }) {

@@ -32,7 +32,7 @@ jobs:
       - run: npm test
       - run: npm run jest -- --selectProjects extended
       - run: npm run build
-      - run: node scripts/systems/scene.mjs
+      - run: node scripts/checks/systems/scene.mjs
 
   # Builds the image that the chart and the compose files use, and starts a broker in it.
   image:

@@ -53,7 +53,7 @@ jobs:
       - run: gh release download "$GITHUB_REF_NAME" --dir artifacts/release
         env:
           GH_TOKEN: ${{ github.token }}
-      - run: node scripts/release-publish.mjs --registry "$NPM_REGISTRY"
+      - run: node scripts/release/publish.mjs --registry "$NPM_REGISTRY"
         env:
           NPM_REGISTRY: ${{ vars.NPM_REGISTRY }}
           NODE_AUTH_TOKEN: ${{ secrets.NPM_TOKEN }}

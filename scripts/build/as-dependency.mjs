@@ -11,5 +11,5 @@ if (process.env.npm_package_resolved) {
   node(['scripts/prepare.mjs', 'build']);
   const { dependencies } = JSON.parse(readFileSync('package.json', 'utf8'));
   for (const spec of Object.values(dependencies).filter((one) => one.startsWith('file:')))
-    node([resolve('scripts/copy-docs.mjs')], spec.slice('file:'.length));
+    node([resolve('scripts/release/copy-docs.mjs')], spec.slice('file:'.length));
 }

@@ -8,7 +8,7 @@ export const tooling = [
   '.npmrc',
   'scripts/build',
   'scripts/ci*',
-  'scripts/jest-*',
+  'scripts/jest',
   'scripts/prepare.mjs',
   ':!*.spec.mjs',
 ];
@@ -43,7 +43,7 @@ const inputs = {
     ...servers,
     sourcesOf('apps/console/src'),
     ...testsOf(['*-core', '*-grpc', 'apps/*'], 'faults', 'failover'),
-    'scripts/check-failover-times.mjs',
+    'scripts/checks/failover-times.mjs',
   ],
   cluster: [...servers, 'scripts/*cluster.mjs'],
   systems: [programs, 'scripts/*systems*', 'scripts/start.mjs'],
@@ -56,7 +56,7 @@ const inputs = {
     libraries,
     sourcesOf('apps/console/src'),
     'bench/results.svg',
-    'scripts/public-names.mjs',
+    'scripts/checks/public-names.mjs',
     'libs/rocketmq-core/test/kit',
   ],
   interop: [...programTests('interop'), 'docs/grpc.md', 'docs/nest/recovery.md'],
@@ -79,7 +79,7 @@ const storeOn = (system) => atSize('quick', `ROCKETMQ_TEST_DISK=${system} ${npm(
  * at the lowest priority and use what the others leave while they wait. A step with `isAlone` waits for their end.
  */
 export const ciSteps = {
-  start: { command: 'node scripts/check-start.mjs', inputs: inputs.start },
+  start: { command: 'node scripts/checks/start.mjs', inputs: inputs.start },
   fetch: { command: 'node tools/apache/fetch.mjs && node tools/published-clients.mjs', inputs: ['tools'], isBackground: true },
   build: { command: npm('build'), inputs: [programs] },
   test: { command: atSize('quick', 'npm test'), inputs: inputs.everything },
@@ -93,9 +93,9 @@ export const ciSteps = {
     isBackground: true,
   },
   disks: { command: storeOn('windows'), inputs: inputs.disks, isBackground: true },
-  faults: { command: `${npm('test:faults')} && node scripts/check-failover-times.mjs`, inputs: inputs.faults },
-  cluster: { command: built('node scripts/check-cluster.mjs failover'), inputs: inputs.cluster },
-  systems: { command: built('node scripts/check-systems.mjs windows node24'), inputs: inputs.systems },
+  faults: { command: `${npm('test:faults')} && node scripts/checks/failover-times.mjs`, inputs: inputs.faults },
+  cluster: { command: built('node scripts/checks/cluster.mjs failover'), inputs: inputs.cluster },
+  systems: { command: built('node scripts/checks/systems.mjs windows node24'), inputs: inputs.systems },
   services: { command: npm('test:services'), inputs: databaseTests },
   root: { command: npm('test:root'), inputs: coreTests('root') },
   // Not a part of `root`: its mount namespaces would keep the disks of those tests mounted through their power cuts.
@@ -104,8 +104,8 @@ export const ciSteps = {
   site: { command: npm('test:site'), inputs: inputs.site },
   interop: { command: npm('test:interop'), inputs: inputs.interop },
   clients: { command: npm('test:clients'), inputs: inputs.clients },
-  packages: { command: built('node scripts/check-packages.mjs'), inputs: inputs.packages },
-  sample: { command: 'node scripts/check-sample.mjs', inputs: inputs.sample },
+  packages: { command: built('node scripts/checks/packages.mjs'), inputs: inputs.packages },
+  sample: { command: 'node scripts/checks/sample.mjs', inputs: inputs.sample },
   outage: { command: built('node bench/failover.mjs --only ours --runs 1 --slow-runs 0 --margin 2'), inputs: inputs.outage, isAlone: true },
 };
 
@@ -119,8 +119,8 @@ const searchIn = (...folders) => ({
 
 function stepsOnNode(major) {
   const step = (size, command, read) => ({
-    command: atSize(size, `node scripts/with-node.mjs ${major} ${command}`),
-    inputs: [...read, 'scripts/with-node.mjs', 'scripts/systems'],
+    command: atSize(size, `node scripts/ci/with-node.mjs ${major} ${command}`),
+    inputs: [...read, 'scripts/ci/with-node.mjs', 'scripts/checks/systems'],
   });
   return {
     [`node${major}`]: step('quick', 'npm test', inputs.specs),
@@ -140,7 +140,7 @@ export const longSteps = {
   planted: { command: npm('test:planted'), inputs: inputs.planted },
   disks: { command: storeOn('macos'), inputs: inputs.disks },
   faults: {
-    command: `${npm(`test:faults -- --testPathIgnorePatterns ${BAD_CLIENTS}`)} && node scripts/check-failover-times.mjs --long`,
+    command: `${npm(`test:faults -- --testPathIgnorePatterns ${BAD_CLIENTS}`)} && node scripts/checks/failover-times.mjs --long`,
     inputs: inputs.faults,
   },
   gateway: { command: jest(BAD_CLIENTS), inputs: [...servers, ...testsOf(['*-core', '*-grpc'], 'faults')] },
@@ -152,9 +152,9 @@ export const longSteps = {
     inputs: coreTests('interop/scenarios'),
   },
   packages: ciSteps.packages,
-  sample: { command: 'node scripts/check-sample.mjs postgres', inputs: inputs.sample },
-  cluster: { command: built('node scripts/check-cluster.mjs'), inputs: inputs.cluster },
-  systems: { command: built('node scripts/check-systems.mjs windows-start alpine'), inputs: inputs.systems },
+  sample: { command: 'node scripts/checks/sample.mjs postgres', inputs: inputs.sample },
+  cluster: { command: built('node scripts/checks/cluster.mjs'), inputs: inputs.cluster },
+  systems: { command: built('node scripts/checks/systems.mjs windows-start alpine'), inputs: inputs.systems },
   services: ciSteps.services,
   'old-libraries': {
     command: atSize(
@@ -169,5 +169,5 @@ export const longSteps = {
   site: ciSteps.site,
   outage: { command: built('node bench/failover.mjs --only ours --runs 20 --slow-runs 1'), inputs: inputs.outage },
   // `npm run build` does not use the Nest CLI, whose project file must work too.
-  nest: { command: 'node scripts/check-nest-cli.mjs', inputs: [programs, 'scripts/check-nest-cli.mjs', 'scripts/packages'] },
+  nest: { command: 'node scripts/checks/nest-cli.mjs', inputs: [programs, 'scripts/checks/nest-cli.mjs', 'scripts/checks/packages'] },
 };

@@ -2,7 +2,7 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { join, sep } from 'node:path';
 import { Comment, CommentTag, ReferenceReflection, ReflectionKind, makeRecursiveVisitor } from 'typedoc';
-import { publicEntries } from '../../scripts/public-names.mjs';
+import { publicEntries } from '../../scripts/checks/public-names.mjs';
 import { writeApiPages } from '../api-pages.mjs';
 import { entryPointsOf, pageOf } from './pages.mjs';
 

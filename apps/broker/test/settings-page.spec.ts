@@ -1,4 +1,4 @@
-/** @jest-environment <rootDir>/scripts/jest-environment.mjs */
+/** @jest-environment <rootDir>/scripts/jest/environment.mjs */
 // Holds the tables of docs/settings.md equal to those of both programs. Set UPDATE_DOCS=1 to write the page.
 // A comment in the page names the rows of each table: `<!-- settings of the broker: first to last, another -->`.
 import { jest } from '@jest/globals';

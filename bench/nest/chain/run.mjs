@@ -16,7 +16,7 @@ import { startPostgres } from './postgres.mjs';
 import { goals, measures, report } from './report.mjs';
 import { EFFECTS, groupsAfter } from './workload.mjs';
 
-assert(parseInt(process.versions.node) >= 22, 'the peers need Node 22 or later: put `node scripts/with-node.mjs 24` before the command');
+assert(parseInt(process.versions.node) >= 22, 'the peers need Node 22 or later: put `node scripts/ci/with-node.mjs 24` before the command');
 const [text, flag] = [{ type: 'string' }, { type: 'boolean' }];
 const { values } = parseArgs({
   options: { quick: flag, only: text, parts: text, seconds: text, rounds: text, save: text, statements: flag, 'node-args': text },

@@ -3,7 +3,7 @@ import { SEARCH_TIMEOUT_MS, searches, sizes } from '../kit/sizes.js';
 import { type Mode, modes } from './member.js';
 import { failuresOf } from './random-deployments.js';
 
-/** `scripts/jest-shared-environment.mjs` provides this function. */
+/** `scripts/jest/shared-environment.mjs` provides this function. */
 declare function checkWaitedTime(): void;
 
 it(

@@ -1,5 +1,5 @@
 // The volume of every search, in three sizes: `quick` for `npm test`, `ci` for each change, `long` for the long set.
-// `scripts/jest-search.mjs` chooses the size and the seed of a run and hands both on in the environment.
+// `scripts/jest/search.mjs` chooses the size and the seed of a run and hands both on in the environment.
 import { range, type SeedPlan } from './seeds.js';
 
 const testSize = (process.env.TEST_SIZE ?? 'quick') as 'quick' | 'ci' | 'long';
@@ -65,7 +65,7 @@ export const sizes = {
   deadlyPointsOneIn: oneIn(3, 3, 1),
   stormEvents: row(12, 12, 150),
   calmStormEvents: row(4, 4, 40),
-  /** Of ten faults each. `scripts/check-failover-times.mjs` needs 100 faults for its p99. */
+  /** Of ten faults each. `scripts/checks/failover-times.mjs` needs 100 faults for its p99. */
   failoverRounds: row(1, 1, 10),
 
   // Real disks and networks, as root.

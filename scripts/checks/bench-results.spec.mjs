@@ -1,0 +1,39 @@
+import { cpSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { save } from '../../bench/results.mjs';
+
+describe('saving a benchmark', () => {
+  let folder;
+  const read = (name, from = folder) => readFileSync(join(from, name), 'utf8').replaceAll(/ +/g, ' ');
+
+  beforeEach(() => {
+    folder = mkdtempSync(join(tmpdir(), 'bench-results-'));
+    cpSync('bench/results.md', join(folder, 'results.md'));
+  });
+  afterEach(() => rmSync(folder, { recursive: true }));
+
+  it('adds a new section, and arrives at the committed summary and chart of ten figures', async () => {
+    await save('New', '# Title\n\nMethod.', folder);
+    expect(read('results.md').split('\n## New\n')).toEqual([read('results.md', 'bench'), expect.stringContaining('Method.')]);
+    expect(read('results.svg')).toBe(read('results.svg', 'bench'));
+    expect(read('results.svg').match(/is better/g)).toHaveLength(10);
+  });
+
+  it('replaces a section without goals and other builds, and updates summary and chart', async () => {
+    const report = `# gRPC
+
+Starts in 24 ms (goal 100).
+
+| | Apache 5.5.0 | other build | ours | goal |
+| - | - | - | - | - |
+| messages a second | 3,000 (1–2) | 7 | 1,000 ✗ | ≥ 1 |
+| ours to the other build | 1 | 2 | 3 | |`;
+    await save('gRPC', report, folder);
+    const page = read('results.md');
+    expect(page).toContain('| messages a second | 3,000 (1–2) | 1,000 |\n');
+    expect(page).toContain('| [gRPC: messages/s](#grpc) | 1,000 | 3,000 (Apache 5.5.0) |');
+    expect(page).not.toMatch(/goal|other build|✗|gRPC: server CPU/);
+    expect(read('results.svg')).toMatch(/width="70".*\n.*>1,000 .*\n.*width="210".*\n.*>3,000 /);
+  });
+});

@@ -1,0 +1,64 @@
+// Checks `nest build`, `nest start` and `nest start --watch` for each application of nest-cli.json, in a clone that is installed but not built.
+// Usage: node scripts/checks/nest-cli.mjs [application]
+import assert from 'node:assert/strict';
+import { appendFileSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { commitCopy } from '../ci/work-tree.mjs';
+import { run } from './packages/projects.mjs';
+import { freePort, Terminal } from './packages/terminal.mjs';
+
+const cwd = commitCopy(mkdtempSync(join(tmpdir(), 'nest-cli-')));
+const port = await freePort();
+const env = { ...process.env, NO_COLOR: '1', HTTP_PORT: String(port), NAMESRV_PORT: '0', BROKER_PORT: '0', GRPC_PORT: '0' };
+const origin = `http://127.0.0.1:${port}`;
+
+/** Each application prints `origin` when it serves. */
+const starts = {
+  broker: { flags: `--listenPort 0 --grpcServerPort 0 --managementPort ${port} --storePathRootDir data/store`, pages: ['/healthz'] },
+  namesrv: { flags: `--listenPort 0 --managementPort ${port} --kvConfigPath data/kv.json`, pages: ['/healthz'] },
+  console: { flags: `--port ${port} --namesrvAddr 127.0.0.1:${await freePort()}`, pages: ['/'] },
+  'sample-order': { flags: '', pages: ['/', '/console/'] },
+};
+
+async function textOf(url) {
+  const response = await fetch(url, { headers: { Connection: 'close' } });
+  assert.equal(response.status, 200, String(url));
+  return response.text();
+}
+
+async function checkPages(terminal, pages) {
+  await terminal.shows(origin);
+  for (const page of pages)
+    for (const [, script] of (await textOf(origin + page)).matchAll(/<script[^>]* src="([^"]+)"/g))
+      await textOf(new URL(script, origin + page));
+}
+
+async function checkStart(name, sourceRoot, isWatching) {
+  const { flags, pages } = starts[name];
+  const terminal = new Terminal(`npx nest start ${name} ${isWatching ? '--watch' : ''} -- ${flags}`, { cwd, env });
+  try {
+    await checkPages(terminal, pages);
+    if (!isWatching) return;
+    // An import runs before the rest of the file, which may never end.
+    appendFileSync(join(cwd, sourceRoot, 'edited.ts'), "console.log('the edit runs');\n");
+    appendFileSync(join(cwd, sourceRoot, 'main.ts'), "import './edited.js';\n");
+    await terminal.shows('the edit runs');
+    await checkPages(terminal, pages);
+  } finally {
+    await terminal.stop();
+  }
+}
+
+try {
+  await run('npm', ['ci', '--prefer-offline', '--no-audit', '--no-fund'], { cwd });
+  for (const [name, { type, sourceRoot }] of Object.entries(JSON.parse(readFileSync('nest-cli.json', 'utf8')).projects)) {
+    if (type !== 'application' || name !== (process.argv[2] ?? name)) continue;
+    await run('npx', ['nest', 'build', name], { cwd });
+    for (const isWatching of [false, true]) await checkStart(name, sourceRoot, isWatching);
+    console.log(`the Nest CLI builds, starts and restarts ${name}`);
+  }
+  await run('npx', ['nest', 'build', '--all'], { cwd });
+} finally {
+  rmSync(cwd, { recursive: true, force: true });
+}
