@@ -3,15 +3,13 @@ import { CheckTransactionState, PropertyName, type MessageExt } from '../../prot
 import type { Peer } from '../../remoting/index.js';
 import type { ProducerTable } from '../clients/producer-table.js';
 import type { BrokerIdentity } from '../config/listen-address.js';
-import { askedRecord, type HalfTarget } from './half-message.js';
+import { askedRecord, checkTimesOf, type HalfTarget } from './half-message.js';
 
 /** As Java: ProducerManager.getAvailableChannel. */
 const TRIES_MAX = 3;
 
 /** Asks a producer for the state of its transaction. As Java: AbstractTransactionalMessageCheckListener.sendCheckMessage. */
 export class CheckBack {
-  private nextIndex = 0;
-
   constructor(
     private readonly producers: Pick<ProducerTable, 'members'>,
     private readonly identity: () => BrokerIdentity,
@@ -26,9 +24,10 @@ export class CheckBack {
   /** Asks the producers of the group in turn. @returns whether the request was written to a connection */
   ask(half: MessageExt, target: HalfTarget): boolean {
     const peers = this.peersOf(target);
-    this.nextIndex = (this.nextIndex + 1) % Number.MAX_SAFE_INTEGER;
     const { brokerName, messageId } = this.identity();
     const transactionId = half.properties.get(PropertyName.UNIQ_KEY);
+    // Java has one counter for all messages, so a message can reach the same producer in every round, even one that cannot decide it.
+    const first = Buffer.from(transactionId ?? '').reduce((sum, byte) => sum + byte, checkTimesOf(half));
     const header = {
       // Java names the topic of half messages. Its clients repeat the name in their answer, which access control then refuses.
       topic: target.topic,
@@ -41,7 +40,7 @@ export class CheckBack {
     };
     const body = askedRecord(half, target);
     for (let tries = 0; tries < Math.min(TRIES_MAX, peers.length); tries += 1) {
-      const peer = peers[(this.nextIndex + tries) % peers.length];
+      const peer = peers[(first + tries) % peers.length];
       if (peer?.oneway(CheckTransactionState, header, { body }) === true) return true;
     }
     return false;

@@ -191,6 +191,18 @@ describe('the check of half messages', () => {
     expect([...busy.values()]).toEqual([5, 5]);
   });
 
+  it('asks each producer in turn about a transaction that stays open', async () => {
+    await open();
+    const seen = [0, 1].map(() => {
+      const ids: string[] = [];
+      Object.assign(fixture.connect(), { oneway: (_: unknown, { msgId }: { msgId: string }) => ids.push(msgId) > 0 });
+      return ids;
+    });
+    for (const name of ['a', 'b']) await fixture.half(name);
+    await rounds(2);
+    expect(seen.map((ids) => ids.sort().join())).toEqual(['a,b', 'a,b']);
+  });
+
   it('asks another producer when a connection is full', async () => {
     await open();
     Object.assign(fixture.connect(), { oneway: () => false });
