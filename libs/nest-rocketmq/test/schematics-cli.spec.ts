@@ -44,7 +44,9 @@ describe('the schematics', () => {
     expect(made.stdout).toContain(' src/orders/orders.listener.ts');
     const second = generate('transaction-listener', 'pay', '--type', 'provider');
     expect(`${second.stdout}${second.stderr}`).toContain(' src/pay/pay.transaction-listener.spec.ts');
-    expect(await readFile(join(root, 'src/app.module.ts'), 'utf8')).toContain('providers: [OrdersListener, PayTransactionListener],');
+    expect(await readFile(join(root, 'src/app.module.ts'), 'utf8')).toContain(
+      'providers: [OrdersListener, PayTransactionListener, PayTransactionStore],',
+    );
     await rm(root, { recursive: true, force: true });
   });
 });

@@ -31,11 +31,11 @@ describe('the schematics', () => {
     ['listener of a controller', listener({ name: 'order-paid', sourceRoot: '', flat: true, type: 'controller' })],
     ['orderly listener', orderlyListener({ name: 'Order shipped', sourceRoot: '', flat: true })],
     ['transaction listener', transactionListener({ name: 'order_signed', sourceRoot: '', flat: true })],
-  ])('generate a %s that is kept and run here', async (_what, rule) => {
+  ])('generate a %s that is kept and run here', async (what, rule) => {
     const tree = project(esm);
     rule(tree);
     const generated = [...tree.files].filter(([path]) => path !== '/package.json');
-    expect(generated).toHaveLength(2);
+    expect(generated).toHaveLength(what === 'transaction listener' ? 3 : 2);
     for (const [path, text] of generated) {
       const kept = join(here, 'generated', path);
       if (process.env.UPDATE_DOCS === '1') await writeFile(kept, text);
@@ -87,6 +87,7 @@ export class OrdersModule {}
       '/src/orders/placed/placed.listener.ts',
       '/src/tx/tx.transaction-listener.spec.ts',
       '/src/tx/tx.transaction-listener.ts',
+      '/src/tx/tx.transaction-store.ts',
     ]);
     expect(tree.files.get('/src/orders/orders.module.ts')).toBe(`import { Module } from '@nestjs/common';
 import {
@@ -107,9 +108,10 @@ import { PaidListener } from './paid/paid.listener';
 export class OrdersModule {}
 `);
     expect(tree.files.get('/src/app.module.ts')).toBe(`import { TxTransactionListener } from './tx/tx.transaction-listener';
+import { TxTransactionStore } from './tx/tx.transaction-store';
 
 @Module({
-  providers: [TxTransactionListener],
+  providers: [TxTransactionListener, TxTransactionStore],
 })
 export class AppModule {}
 `);

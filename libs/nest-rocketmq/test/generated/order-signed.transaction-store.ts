@@ -1,0 +1,19 @@
+import { Injectable } from '@nestjs/common';
+
+type Result = 'commit' | 'rollback';
+
+/**
+ * Replace the map before you deploy this class. All processes must share the store, and it must survive a restart, or messages will be lost.
+ * node_modules/nest-rocketmq/docs/nest/transactions.md has a complete example.
+ */
+@Injectable()
+export class OrderSignedTransactionStore {
+  private readonly records = new Map<string, { result: Result; payload?: unknown }>();
+
+  /** Saves the result and the payload in one atomic write, unless the transaction already has a result. Returns the first result. */
+  decide(transactionId: string, result: Result, payload?: unknown): Promise<Result> {
+    const first = this.records.get(transactionId) ?? { result, payload };
+    this.records.set(transactionId, first);
+    return Promise.resolve(first.result);
+  }
+}
