@@ -1,4 +1,5 @@
 import 'reflect-metadata';
+import { jest } from '@jest/globals';
 import { Injectable, Logger, Module, Scope, type Type } from '@nestjs/common';
 import { NestFactory } from '@nestjs/core';
 import {
@@ -12,6 +13,7 @@ import {
   type TransactionMessage,
 } from '../src/index.js';
 import { Cluster } from './cluster.js';
+import { signal } from './listening.js';
 
 interface Order {
   readonly id: number;
@@ -140,6 +142,31 @@ describe('transactions', () => {
     expect(message).toMatchObject({ messageId: transactionId, tags: 'b' });
     expect(asked[0]).toEqual(['ListenerB', 7, transactionId, ['k']]);
     await second.app.close();
+  });
+
+  it('leaves a transaction to its sender when another service has the same group and a listener with the same name', async () => {
+    const inbox = await cluster.inbox('tx-mine', 'tx-theirs');
+    const serviceOf = (topic: string, checked: 'commit' | 'rollback') => {
+      @TransactionListener({ topic })
+      class Refunds {
+        executeLocalTransaction = () => 'unknown' as const;
+        checkLocalTransaction = () => checked;
+      }
+      return running(Refunds);
+    };
+    const declined = signal();
+    const warn = jest.spyOn(Logger.prototype, 'warn').mockImplementation((text) => {
+      if (String(text).includes('on topic tx-mine, which Refunds does not recognize')) declined.fire();
+    });
+    const sender = await serviceOf('tx-mine', 'commit');
+    const { transactionId } = await sender.template.sendInTransaction({ destination: 'tx-mine', payload: 1 });
+    await sender.app.close();
+    const other = await serviceOf('tx-theirs', 'rollback');
+    await declined.fired;
+    const restarted = await serviceOf('tx-mine', 'commit');
+    expect(await inbox.first(1)).toMatchObject([{ messageId: transactionId }]);
+    warn.mockRestore();
+    await Promise.all([other.app.close(), restarted.app.close()]);
   });
 
   it('takes the local transaction as a function, and its error for an unknown end that the listener decides', async () => {

@@ -1,3 +1,4 @@
+import { randomUUID } from 'node:crypto';
 import { Logger } from '@nestjs/common';
 import {
   InvalidInput,
@@ -13,7 +14,8 @@ import { currentDelivery } from '../listener/delivery-scope.js';
 import { TransactionFailedError } from '../errors.js';
 import { PRODUCER_GROUP } from '../rocketmq.options.js';
 import { within } from '../within.js';
-import { LOG_LISTENER } from './transaction-listener.js';
+import { ForeignChecks, LISTENER_PROPERTY, OWNER_PROPERTY } from './ownership.js';
+import { LOG_LISTENER, PROBE_TOPIC } from './transaction-listener.js';
 
 export interface Logged {
   /** The id of the transaction. */
@@ -31,6 +33,7 @@ export interface LoggedResult {
 export interface DecisionLog {
   readonly isInTransaction: boolean;
   execute(transaction: Logged, work: () => Promise<void>, signal?: AbortSignal): Promise<LoggedResult>;
+  /** Records a rollback for a transaction without a result, unless it is so old that its result may have been purged. */
   settle(transaction: Logged, ageMs: number): Promise<TransactionState>;
   recentTopics(): Promise<string[]>;
 }
@@ -47,10 +50,14 @@ interface LoggedCall {
 class RolledBack extends Error {}
 
 const TOPICS_TIMEOUT_MS = 5000;
+/** A marker must outlive the half of `transactionLogTtlMs` in which its messages can be rolled back, and that option is at least an hour. */
+const MARKER_USE_MS = 10 * 60_000;
 
 /** Connects the transaction producer to the transaction log. */
 export class LoggedSends implements TransactionListener<LoggedCall> {
   private hasWarned = false;
+  private latestMarker: { readonly id: string; readonly writtenAt: number } | undefined;
+  private readonly foreign = new ForeignChecks('the transaction log');
 
   constructor(
     private readonly connection: RocketMQConnection,
@@ -101,6 +108,25 @@ export class LoggedSends implements TransactionListener<LoggedCall> {
     return sent;
   }
 
+  /**
+   * Returns the id of an empty transaction that has recently committed. A message carries it as its owner, because only the sender's log has it.
+   * Concurrent calls each write their own, so that no send depends on the timeout of another.
+   * @internal
+   */
+  async marker(signal: AbortSignal | undefined): Promise<string> {
+    const now = this.connection.clock.now();
+    if (this.latestMarker !== undefined && now - this.latestMarker.writtenAt < MARKER_USE_MS) return this.latestMarker.id;
+    const id = `owner-${randomUUID()}`;
+    const { state, failure } = await this.log.execute({ id, topic: PROBE_TOPIC }, () => Promise.resolve(), signal);
+    if (state === 'unknown')
+      throw new TransactionFailedError('rollback', 'the transaction did not begin, because the database did not confirm a write', {
+        cause: failure?.error,
+      });
+    if (failure !== undefined) throw failure.error;
+    this.latestMarker = { id, writtenAt: now };
+    return id;
+  }
+
   async executeLocalTransaction({ topic }: OutgoingMessage, call: LoggedCall, transaction: LocalTransaction): Promise<TransactionState> {
     const work = async () => {
       if ((await call.work(transaction)) === 'rollback') throw new RolledBack();
@@ -109,9 +135,22 @@ export class LoggedSends implements TransactionListener<LoggedCall> {
     return call.result.state;
   }
 
-  async checkLocalTransaction({ messageId, topic, bornTimestamp, properties }: ReceivedMessage): Promise<TransactionState> {
+  async checkLocalTransaction(message: ReceivedMessage): Promise<TransactionState> {
+    const { messageId: id, topic, bornTimestamp, properties } = message;
     // The only listener of a producer is also asked about the messages of producers in other languages, which write no row.
-    if (properties.get('NEST_TX_LISTENER') !== LOG_LISTENER) return 'unknown';
-    return this.log.settle({ id: messageId, topic }, this.connection.clock.now() - bornTimestamp);
+    if (properties.get(LISTENER_PROPERTY) !== LOG_LISTENER) return this.foreign.decline(message);
+    // At this age, the log only reads. A recorded commit needs no marker, which a purge or a database failover may have removed.
+    if ((await this.log.settle({ id, topic }, Infinity).catch(() => 'unknown')) === 'commit') return 'commit';
+    const ageMs = this.connection.clock.now() - bornTimestamp;
+    return (await this.isOwn(message, ageMs)) ? this.log.settle({ id, topic }, ageMs) : this.foreign.decline(message);
+  }
+
+  private async isOwn({ topic, properties }: ReceivedMessage, ageMs: number): Promise<boolean> {
+    const id = properties.get(OWNER_PROPERTY);
+    // For a message from an earlier release, the only evidence is that this service sends to its topic.
+    if (id === undefined)
+      return [...(this.connection.options.transactions?.topics ?? []), ...(await this.log.recentTopics())].includes(topic);
+    // The row that this leaves in another service's log must not count as such evidence, so it does not name the message's topic.
+    return (await this.log.settle({ id, topic: PROBE_TOPIC }, ageMs)) === 'commit';
   }
 }

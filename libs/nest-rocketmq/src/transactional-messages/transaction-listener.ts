@@ -42,8 +42,9 @@ export interface RocketMQTransactionListener<T = unknown, A = unknown> {
    */
   executeLocalTransaction(message: TransactionMessage<T>, arg: A): TransactionState | Promise<TransactionState>;
   /**
-   * Reports the result when the broker has not received it, for example because the process has restarted. Return `rollback` for a
-   * transaction that never began. A thrown error counts as `unknown`, so the broker checks again later.
+   * Reports the result when the broker has not received it, for example because the process has restarted. The transaction may still
+   * be running in another process, so return `rollback` only after you have made sure that it can no longer commit. A thrown error counts as
+   * `unknown`, so the broker checks again later.
    */
   checkLocalTransaction(message: TransactionMessage<T>): TransactionState | Promise<TransactionState>;
 }
@@ -51,7 +52,7 @@ export interface RocketMQTransactionListener<T = unknown, A = unknown> {
 export interface TransactionListenerOptions<In = unknown, Out = In> {
   /**
    * The name of the listener. It is stored in every message so that a check can find the listener after a restart, so do not change it.
-   * Default: the name of the class.
+   * Within a producer group, listeners with the same name and topic must use the same store. Default: the name of the class.
    */
   readonly name?: string;
   /**
@@ -78,9 +79,20 @@ export interface NamedTransactionListener {
   readonly instance: RocketMQTransactionListener;
 }
 
+/**
+ * Every broker registers this topic. With it the producer knows all brokers from the start, and they can ask about transactions of an earlier
+ * process.
+ */
+export const PROBE_TOPIC = 'TBW102';
+
 export const TRANSACTION_METADATA = 'nest-rocketmq:transaction-listener';
 
-type AnyListener<T, A> = RocketMQTransactionListener<T, A> | (LoggedTransactionListener<T, A> & { checkLocalTransaction?: never });
+interface ListenerWithoutCheck<T, A> extends LoggedTransactionListener<T, A> {
+  checkLocalTransaction?: never;
+}
+
+// The compiler explains a mismatch with the last member. In this order, it blames a wrong return type instead of the presence of a check.
+type AnyListener<T, A> = ListenerWithoutCheck<T, A> | RocketMQTransactionListener<T, A>;
 
 // eslint-disable-next-line @typescript-eslint/no-explicit-any -- sendInTransaction and the listener agree on its type
 type ListenerClass<Out> = new (...parts: never[]) => AnyListener<Out, any>;

@@ -13,8 +13,9 @@ import type { RocketMQConnection } from '../connection/rocketmq.connection.js';
 import { ListenerConfigurationError } from '../errors.js';
 import { PRODUCER_GROUP } from '../rocketmq.options.js';
 import type { LoggedSends } from './logged-sends.js';
+import { destinationOf, ForeignChecks, ownershipOf, propertiesOf, withOwner } from './ownership.js';
 import { TransactionListenerTable } from './transaction-listener.table.js';
-import { LOG_LISTENER, type NamedTransactionListener, type TransactionMessage } from './transaction-listener.js';
+import { LOG_LISTENER, PROBE_TOPIC, type NamedTransactionListener, type TransactionMessage } from './transaction-listener.js';
 
 /**
  * A local transaction given as a function. The message is committed when it resolves, unless it returns `rollback` or `unknown`. After an error the
@@ -28,12 +29,6 @@ interface TransactionCall {
   readonly arg: unknown;
   readonly work?: LocalWork | undefined;
 }
-
-/**
- * Every broker registers this topic. With it the producer knows all brokers from the start, and they can ask about transactions of an earlier
- * process.
- */
-const PROBE_TOPIC = 'TBW102';
 
 const hasCheck = ({ instance }: NamedTransactionListener): boolean => 'checkLocalTransaction' in instance;
 
@@ -83,11 +78,15 @@ export class TransactionSender implements OnModuleInit, OnApplicationBootstrap {
     const { log } = this;
     const listener = options.listener === LOG_LISTENER ? undefined : this.listenerFor(options.listener, message.topic, message.tags);
     if (log === undefined || (listener !== undefined && hasCheck(listener)))
-      return (await this.producer()).sendInTransaction(message, call, options);
+      return (await this.producer()).sendInTransaction(listener ? withOwner(message, destinationOf(listener)) : message, call, options);
     const { payload, arg, work = (about) => listener?.instance.executeLocalTransaction(about, arg) } = call;
     return log.send(
       (transaction) => work(transactionMessage(message, transaction, payload)),
-      async (logged) => (await this.producer()).sendInTransaction(message, logged, { ...options, listener: LOG_LISTENER }),
+      async (logged) => {
+        const producer = await this.producer();
+        const owned = withOwner(message, await log.marker(logged.signal));
+        return producer.sendInTransaction(owned, logged, { ...options, listener: LOG_LISTENER });
+      },
     );
   }
 
@@ -120,7 +119,7 @@ export class TransactionSender implements OnModuleInit, OnApplicationBootstrap {
     const { topics, listeners } = await this.checkers();
     const producer = client.transactionProducer({
       ...settings,
-      topics: [PROBE_TOPIC, ...new Set(topics)],
+      topics: [...new Set([PROBE_TOPIC, ...topics])],
       ...transactions,
       // Not the group of the template's producer: brokers send a check to any member of the group, and a plain producer cannot answer.
       group: transactions?.group ?? `${settings?.group ?? PRODUCER_GROUP}-transactions`,
@@ -140,26 +139,29 @@ export class TransactionSender implements OnModuleInit, OnApplicationBootstrap {
     return { topics: [...topics, ...(await log.recentTopics())], listeners: { ...listeners, [LOG_LISTENER]: log } };
   }
 
-  private adapterOf({ instance, codec = this.connection.codec }: NamedTransactionListener): TransactionListener<TransactionCall> {
+  private adapterOf(listener: NamedTransactionListener): TransactionListener<TransactionCall> {
+    const { instance, className, codec = this.connection.codec } = listener;
+    const foreign = new ForeignChecks(className);
     return {
       executeLocalTransaction: async (message, { payload, arg, work }, transaction) => {
         const about = transactionMessage(message, transaction, payload);
         return work === undefined ? instance.executeLocalTransaction(about, arg) : stateOf(await work(about));
       },
       checkLocalTransaction: async (message) => {
+        const ownership = ownershipOf(listener, message);
+        if (ownership === 'foreign') return foreign.decline(message);
         const { messageId, topic, tags: tag, keys, properties } = message;
         const payload: unknown = await codec.decode(message.body, message satisfies ReceivedMessage);
-        return instance.checkLocalTransaction({ transactionId: messageId, topic, tag, keys, properties, payload });
+        const state = await instance.checkLocalTransaction({ transactionId: messageId, topic, tag, keys, properties, payload });
+        return state === 'rollback' && ownership === 'unproven' ? foreign.decline(message) : state;
       },
     };
   }
 }
 
 function transactionMessage(message: OutgoingMessage, { transactionId }: LocalTransaction, payload: unknown): TransactionMessage {
-  const { topic, tags: tag, keys = [], properties = {} } = message;
-  const all =
-    properties instanceof Map ? (properties as ReadonlyMap<string, string>) : new Map(Object.entries(properties as Record<string, string>));
-  return { transactionId, topic, tag, keys: typeof keys === 'string' ? keys.split(' ') : keys, properties: all, payload };
+  const { topic, tags: tag, keys = [] } = message;
+  return { transactionId, topic, tag, keys: typeof keys === 'string' ? keys.split(' ') : keys, properties: propertiesOf(message), payload };
 }
 
 const stateOf = (returned: unknown): TransactionState => (returned === 'rollback' || returned === 'unknown' ? returned : 'commit');

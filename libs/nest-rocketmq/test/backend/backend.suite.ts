@@ -53,6 +53,15 @@ function decisionsContract(start: StartStage): void {
     await decisions.execute({ id: 'B', topic }, () => Promise.reject(refusal));
     expect(await Promise.all(['A', 'B'].map((id) => decisions.settle({ id, topic }, 60_000)))).toEqual(['commit', 'rollback']);
   });
+
+  it('only reads for a check of infinite age', async () => {
+    const { app, topic } = await start();
+    const { decisions } = app.get<DatabaseBackend>(BACKEND_TOKEN);
+    const read = () => decisions.settle({ id: 'C', topic }, Infinity).catch(() => 'unknown');
+    expect(await read()).toBe('unknown');
+    await decisions.execute({ id: 'C', topic }, () => Promise.resolve());
+    expect(await read()).toBe('commit');
+  });
 }
 
 export function backendContract(open: OpenBackend): void {

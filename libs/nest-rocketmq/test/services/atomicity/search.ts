@@ -200,7 +200,7 @@ export class Search {
     const { world, rival, cases } = this;
     const rows = (await select<{ id: string }>(rival, 'SELECT id FROM writes')).map(({ id }) => id);
     const sent = async () => (await world.testing.published<string>(world.nextTopic)).map(({ payload }) => payload);
-    const commits = await world.count(`rocketmq_transactions WHERE state = 'commit'`);
+    const commits = await world.count(`rocketmq_transactions WHERE state = 'commit' AND id NOT LIKE 'owner-%'`);
     // The end of a transactional message travels one way.
     await eventually(async () => new Set((await sent()).filter((id) => id.endsWith('half'))).size >= commits);
     const found = [...new Set([...rows, ...(await sent())])].sort();

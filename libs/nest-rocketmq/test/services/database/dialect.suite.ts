@@ -7,6 +7,7 @@ import { TransactionRunner } from '../../../src/sql/runner/transaction-runner.js
 import { signal } from '../../listening.js';
 import { MANY } from './adapter.suite.js';
 import { numbers } from './service.js';
+import { sharedProducerGroup } from './shared-group.suite.js';
 import type { World } from './world.js';
 
 const DAY_MS = 86_400_000;
@@ -43,6 +44,7 @@ function losingAnswers(adapter: DatabaseAdapter<unknown>, losses: { count: numbe
 }
 
 export function checkRaces(world: World): void {
+  sharedProducerGroup(world);
   const log = () => new TransactionLog(new TransactionRunner(world.library.adapter), 'rocketmq_transactions', DAY_MS);
   const transaction = { id: 'A1', topic: 'orders' };
 
@@ -86,6 +88,9 @@ export function checkRaces(world: World): void {
       losses.count = count;
       return service.database.sendInTransaction({ destination: world.topic, payload: count }, () => service.write(count));
     };
+    // The first send loses the answer for its marker, before there is a message.
+    await expect(place(2)).rejects.toMatchObject({ name: 'TransactionFailedError', transactionState: 'rollback' });
+    await place(0);
     await place(1);
     await expect(place(2)).rejects.toMatchObject({ name: 'TransactionFailedError', transactionState: 'unknown' });
     await service.app.close();

@@ -82,7 +82,7 @@ function schemas(world: World, url: () => string): void {
     await database.sendInTransaction({ destination: world.topic, payload: 1 }, (tx) =>
       outbox.add(tx, world.topic, 2, { shardingKey: 'k' }),
     );
-    for (const table of ['own_outbox', 'own_log']) expect(await world.count(`"My-Shop".${table}`)).toBe(1);
+    for (const table of ['own_outbox', `own_log WHERE topic = '${world.topic}'`]) expect(await world.count(`"My-Shop".${table}`)).toBe(1);
     expect(warnings).toEqual([]);
     await (await startIn('My-Shop', { tables })).outboxSent();
     await eventually(async () => (await world.published()).length === 2);
@@ -98,7 +98,8 @@ function schemas(world: World, url: () => string): void {
   it('continues with tables that exist only in the default schema, and says so', async () => {
     const { database, outbox, warnings } = await startIn('upgraded', { createTables: true, relay: false });
     await database.sendInTransaction({ destination: world.topic, payload: 1 }, (tx) => outbox.add(tx, world.topic, 2));
-    for (const table of ['rocketmq_outbox', 'rocketmq_transactions']) expect(await world.count(table)).toBe(1);
+    for (const table of ['rocketmq_outbox', `rocketmq_transactions WHERE topic = '${world.topic}'`])
+      expect(await world.count(table)).toBe(1);
     expect(await world.count(`pg_tables WHERE schemaname = 'upgraded'`)).toBe(0);
     expect(warnings).toEqual([expect.stringContaining('SET SCHEMA upgraded')]);
   });

@@ -1,0 +1,21 @@
+import { ownershipOf } from './ownership.js';
+
+const earlier = { NEST_TX_LISTENER: 'Refunds' };
+const from = (owner: string) => ({ ...earlier, NEST_TX_OWNER: owner });
+
+it.each([
+  ['its own message', 'own', {}, 'refunds', from('refunds:*')],
+  ['its message from before it handled every tag', 'own', {}, 'refunds', from('refunds:card')],
+  ['its message to another topic', 'own', {}, 'credits', from('refunds:*')],
+  ['the message of a namesake with another topic', 'foreign', {}, 'credits', from('credits:*')],
+  ['the message of a namesake with another tag', 'foreign', { tag: 'cash' }, 'refunds', from('refunds:card')],
+  ['a message of 0.6.0 on its topic', 'own', {}, 'refunds', earlier],
+  ['a message of 0.6.0 on another topic', 'unproven', {}, 'credits', earlier],
+  ['a message of 0.6.0, if it has no topic,', 'own', { topic: undefined }, 'credits', earlier],
+  ['a message from Java on its topic', 'unproven', {}, 'refunds', {}],
+  ['a message from Java on another topic', 'foreign', {}, 'credits', {}],
+  ['a message from Java, if it is named default,', 'own', { name: 'default' }, 'credits', {}],
+])('a transaction listener treats %s as %s', (...[, expected, options, topic, properties]) => {
+  const listener = { name: 'Refunds', topic: 'refunds', tag: undefined, ...options };
+  expect(ownershipOf(listener, { topic, tags: 'card', properties: new Map(Object.entries<string>(properties)) })).toBe(expected);
+});
