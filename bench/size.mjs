@@ -1,4 +1,4 @@
-// Measures the start, the memory and the scrapes of a broker with many used topics and lagging groups: see docs/sizing.md.
+// Measures the start, the memory and the scrapes of a broker with many used topics and lagging groups: see docs/operations/sizing.md.
 // Usage: node bench/size.mjs [--topics 10000] [--rounds 3] [--against <built clone>] [--folder <keeps the store for the next run>]
 import { existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';

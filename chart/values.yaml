@@ -1,4 +1,4 @@
-# docs/deploy.md explains these values.
+# docs/operations/helm-and-compose.md explains these values.
 image:
   # An image built from the Dockerfile in this repository.
   repository: rocketmq-nest
@@ -32,7 +32,7 @@ tls:
   extraHosts: []
 
 broker:
-  # Broker settings, such as flushDiskType: SYNC_FLUSH. See docs/settings.md for the full list.
+  # Broker settings, such as flushDiskType: SYNC_FLUSH. See docs/reference/settings.md for the full list.
   config: {}
   # Settings for the name server and the controller in each pod.
   namesrvConfig: {}

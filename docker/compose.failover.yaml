@@ -1,4 +1,4 @@
-# A replica set of three with fail-over, users, TLS and the console: docs/deploy.md.
+# A replica set of three with fail-over, users, TLS and the console: docs/operations/helm-and-compose.md.
 name: rocketmq-failover
 
 x-container: &container

@@ -1,4 +1,4 @@
-# A name server and a broker with users and TLS: docs/servers.md.
+# A name server and a broker with users and TLS: docs/operations/servers.md.
 x-access: &access
   ROCKETMQ_BIND_ADDRESS: 0.0.0.0
   ROCKETMQ_AUTHENTICATION_ENABLED: 'true'

@@ -1,4 +1,4 @@
-# Alert rules for Prometheus; see docs/metrics.md. Scrape the servers of each cluster as one job whose name contains "rocketmq".
+# Alert rules for Prometheus; see docs/operations/metrics.md. Scrape the servers of each cluster as one job whose name contains "rocketmq".
 groups:
   - name: rocketmq-brokers
     rules:

@@ -1,8 +1,12 @@
 // Checks the documents against the tree: the paths and log lines that they quote exist, every byte layout has its page, the tested versions are
 // those of the lock files, every relative link leads to an existing page and heading, the index names every page, and the Chinese pages match the
-// English ones. Prints each violation; exit code 1 when there is one.
+// English ones. It also checks the size of the guide, the links in releases and the documented commands.
+// Prints each violation; exit code 1 when there is one.
 import { existsSync, readFileSync, readdirSync } from 'node:fs';
 import { dirname, join, relative, sep } from 'node:path';
+import { commandViolations } from './commands.mjs';
+import { GUIDE_WORDS_MAX, guideViolations, guideWords } from './guide.mjs';
+import { RELEASED_LINKS } from './released-links.mjs';
 import { anchorsOf, translationViolations } from './translations.mjs';
 
 const violations = [];
@@ -43,10 +47,11 @@ for (const [firstCell] of text('docs/troubleshooting.md').matchAll(/^\| `[^|]+/g
 const lockedVersion = (folder, name) => JSON.parse(text(join(folder, 'package-lock.json'))).packages[`node_modules/${name}`].version;
 for (const [name, folder] of Object.entries({ typeorm: '.', '@prisma/client': 'tools/prisma', 'drizzle-orm': '.' })) {
   const row = `| \`${name}\` | ${lockedVersion('tools/oldest-libraries', name)} | ${lockedVersion(folder, name)} |`;
-  if (!text('docs/nest/database.md').replaceAll(/ +/g, ' ').includes(row))
-    violations.push(`docs/nest/database.md lacks the tested versions ${row}`);
+  if (!text('docs/reference/nest/adapters.md').replaceAll(/ +/g, ' ').includes(row))
+    violations.push(`docs/reference/nest/adapters.md lacks the tested versions ${row}`);
 }
 
+const MOVED = '# This page has moved';
 const relativeLinksOf = (path) => [...text(path).matchAll(/\]\((?!https?:|mailto:)([^)#\s]*)(?:#([^)]*))?\)/g)];
 
 // The generated pages of docs/api link to anchors inside tables.
@@ -55,6 +60,7 @@ for (const path of pages) {
   for (const [, target, anchor] of relativeLinksOf(path)) {
     const page = target === '' ? path : join(dirname(path), target);
     if (!existsSync(page)) violations.push(`${path} links to ${target}, which does not exist`);
+    else if (page.endsWith('.md') && text(page).startsWith(MOVED)) violations.push(`${path} links to ${target}, which has moved`);
     else if (anchor !== undefined && page.endsWith('.md') && !anchorsOf(text(page)).includes(anchor)) {
       violations.push(`${path} links to ${target}#${anchor}, which is no heading there`);
     }
@@ -82,11 +88,29 @@ for (const path of pages.filter((path) => path.startsWith(`docs${sep}`))) {
   const folder = path.startsWith(chinese) ? chinese : 'docs';
   const index = join(folder, 'README.md');
   const isNamed = path === index || relativeLinksOf(index).some(([, target]) => join(folder, target) === path);
-  if (!isNamed) violations.push(`${index} does not name ${path}`);
+  const hasMoved = text(path).startsWith(MOVED) && RELEASED_LINKS.includes(path.replaceAll(sep, '/'));
+  if (!isNamed && !hasMoved) violations.push(`${index} does not name ${path}`);
 }
 
-violations.push(...translationViolations(new Map(pages.map((path) => [path.replaceAll(sep, '/'), text(path)]))));
+const textByPage = new Map(pages.map((path) => [path.replaceAll(sep, '/'), text(path)]));
+violations.push(...translationViolations(textByPage), ...guideViolations(textByPage));
+
+function exists(link) {
+  const [page, anchor] = link.split('#');
+  return textByPage.has(page) && (anchor === undefined || anchorsOf(textByPage.get(page)).includes(anchor));
+}
+for (const link of RELEASED_LINKS) if (!exists(link)) violations.push(`a release links to ${link}, which no longer exists`);
+
+// Messages, templates and deployment files also name pages and commands. Specs are left out, because they contain wrong ones on purpose.
+for (const path of files.filter((path) => !/^released|^docs.api|\.spec\.(mjs|ts)$|lock\.json$|\.(png|tgz)$/.test(path))) {
+  const content = text(path);
+  violations.push(...commandViolations(path, content));
+  if (!/^(libs|apps|chart|docker|conf)/.test(path)) continue;
+  for (const link of content.match(/(?<![\w/])docs\/[\w/-]+\.md(?:#[\w-]+)?/g) ?? []) {
+    if (!exists(link)) violations.push(`${path} names ${link}, which does not exist`);
+  }
+}
 
 for (const violation of violations) console.error(violation);
 if (violations.length > 0) process.exitCode = 1;
-else console.log('docs agree with the tree');
+else console.log(`docs agree with the tree, and the guide has ${guideWords(textByPage)} of ${GUIDE_WORDS_MAX} words`);

@@ -18,6 +18,7 @@ declare global {
     abortUnlessCommitted(transactionId: string): Promise<'commit' | 'rollback'>;
   }
   const order: Order;
+  const BillingModule: new () => object;
 
   const namesrvAddr: string;
   const signal: AbortSignal;

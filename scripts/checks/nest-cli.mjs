@@ -36,7 +36,7 @@ async function checkPages(terminal, pages) {
 
 async function checkStart(name, sourceRoot, isWatching) {
   const { flags, pages } = starts[name];
-  const terminal = new Terminal(`npx nest start ${name} ${isWatching ? '--watch' : ''} -- ${flags}`, { cwd, env });
+  const terminal = new Terminal(`npx --no-install nest start ${name} ${isWatching ? '--watch' : ''} -- ${flags}`, { cwd, env });
   try {
     await checkPages(terminal, pages);
     if (!isWatching) return;

@@ -1,4 +1,4 @@
-// Runs the build on other systems and versions of Node, as far as Linux can host them. docs/systems.md says what that shows.
+// Runs the build on other systems and versions of Node, as far as Linux can host them. docs/reference/systems.md says what that shows.
 // Usage: node scripts/checks/systems.mjs <check ...>
 import assert from 'node:assert/strict';
 import { execFileSync, spawnSync } from 'node:child_process';

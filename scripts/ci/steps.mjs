@@ -30,6 +30,8 @@ const databaseTests = [
   sourcesOf('apps/console/src'),
   'README.md',
   'docs/nest',
+  'docs/reference/nest',
+  'docs/operations/recovery.md',
   ...testsOf(['libs/*', 'apps/console'], 'services'),
 ];
 
@@ -47,7 +49,7 @@ const inputs = {
   ],
   cluster: [...servers, 'scripts/*cluster.mjs'],
   systems: [programs, 'scripts/*systems*', 'scripts/start.mjs'],
-  deploy: [...programTests('deploy'), 'chart', 'docker', 'Dockerfile', 'docs/deploy.md', 'docs/alerts.md'],
+  deploy: [...programTests('deploy'), 'chart', 'docker', 'Dockerfile', 'docs/operations/helm-and-compose.md', 'docs/alerts.md'],
   site: [
     '*.md',
     'docs',
@@ -59,8 +61,8 @@ const inputs = {
     'scripts/checks/public-names.mjs',
     'libs/rocketmq-core/test/kit',
   ],
-  interop: [...programTests('interop'), 'docs/grpc.md', 'docs/nest/recovery.md'],
-  clients: [...programTests('clients'), 'docs/other-languages.md'],
+  interop: [...programTests('interop'), 'docs/reference/grpc.md', 'docs/operations/recovery.md'],
+  clients: [...programTests('clients'), 'docs/recipes/other-languages.md'],
   packages: [programs, '*/test/contract/*', '*.md', 'LICENSE', 'NOTICE', 'chart', 'scripts', ':(glob)tools/*.mjs'],
   sample: [programs, 'apps/sample-order', 'scripts', ':(glob)tools/*.mjs'],
   outage: [...servers, 'tools/apache', ['bench', ':!*.md', ':!*.svg']],

@@ -9,7 +9,8 @@ import { entryPointsOf, pageOf } from './pages.mjs';
 /** The entry points of other packages that applications use, with the names under which the manual imports them. */
 const INCLUDED = { 'rocketmq-core/client': 'nest-rocketmq/core/client', 'rocketmq-console/nest': 'nest-rocketmq/console/nest' };
 /** The pages that teach the API. The others also name what is deprecated or internal. */
-const GUIDE = /^(README\.md|docs\/(?!zh-CN|internals|formats|upgrade|compat|nest\/deprecated))/;
+const GUIDE =
+  /^(README\.md|docs\/(?!zh-CN|internals|formats|operations\/(upgrade|switching)|reference\/(compat|nest\/(deprecated|defaults))))/;
 
 const OPTIONS = {
   tsconfig: 'tools/site/tsconfig.api.json',
@@ -43,7 +44,7 @@ const OPTIONS = {
 const INTRODUCTION = `# API reference
 
 These pages are generated from the doc comments. They describe the names that the [manual](../docs/README.md) uses, and the types in their signatures.
-[Deprecated names](../docs/nest/deprecated.md) are left out.
+[Deprecated names](../docs/reference/nest/deprecated.md) are left out.
 
 ## Entry points
 `;

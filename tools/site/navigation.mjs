@@ -3,7 +3,8 @@ import { sectionsOf } from './contents.mjs';
 import { labels } from './labels.mjs';
 import { CHINESE, entryPointsOf } from './pages.mjs';
 
-const OPEN_SECTIONS = 2;
+/** Only the guide is open at first, because the other parts are for looking things up. */
+const OPEN_SECTIONS = 1;
 
 const itemOf = ({ label, route, hash = '' }) => ({
   text: label,

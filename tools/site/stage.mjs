@@ -10,6 +10,8 @@ import { CHINESE, textForSite } from './pages.mjs';
 import { fileAddress } from './repository.mjs';
 
 const LOGO = 'apps/console/web/src/shell/logo.svg';
+/** The last line of a page of the guide. The site has a button for the next page instead. */
+const NEXT_PAGE = /\n(?:Next: |下一篇：)\[.*\n$/;
 
 function write(file, text) {
   mkdirSync(dirname(file), { recursive: true });
@@ -87,7 +89,7 @@ export function stage(folder, site) {
   const { pages, base, repository } = site;
   rmSync(folder, { recursive: true, force: true });
   for (const page of pages) {
-    const text = textForSite(page, site);
+    const text = textForSite(page, site).replace(NEXT_PAGE, '');
     const prefix = page.route.startsWith(CHINESE) ? CHINESE : '';
     write(join(folder, page.route), page.route === `${prefix}index.md` ? homePage(page, text, prefix) : text);
     if (prefix === '' && !pages.some(({ route }) => route === CHINESE + page.route))

@@ -1,5 +1,5 @@
 /** @jest-environment <rootDir>/scripts/jest/environment.mjs */
-// Holds the tables of docs/settings.md equal to those of both programs. Set UPDATE_DOCS=1 to write the page.
+// Holds the tables of docs/reference/settings.md equal to those of both programs. Set UPDATE_DOCS=1 to write the page.
 // A comment in the page names the rows of each table: `<!-- settings of the broker: first to last, another -->`.
 import { jest } from '@jest/globals';
 import { readFileSync, writeFileSync } from 'node:fs';
@@ -16,14 +16,15 @@ const namesrv: SettingTable = (await import('../../namesrv/src/namesrv-app.js'))
 
 type Setting = SettingTable[string];
 
-const page = join(import.meta.dirname, '../../../docs/settings.md');
+const page = join(import.meta.dirname, '../../../docs/reference/settings.md');
 const TABLE = /(<!-- settings of (the broker|the name server|both servers): (.*) -->)[^]*?(<!-- end of settings -->)/g;
 
 function keysOf(ranges: string, table: SettingTable): string[] {
   const keys = Object.keys(table);
   return ranges.split(', ').flatMap((range) => {
     const [first = '', last = first] = range.split(' to ');
-    if (!keys.includes(first) || !keys.includes(last)) throw new Error(`docs/settings.md names ${range}, which the server does not have`);
+    if (!keys.includes(first) || !keys.includes(last))
+      throw new Error(`docs/reference/settings.md names ${range}, which the server does not have`);
     return keys.slice(keys.indexOf(first), keys.indexOf(last) + 1);
   });
 }
@@ -68,7 +69,7 @@ function rowOf(key: string, setting: Setting, ofNamesrv = setting): string {
   return `| \`${key}\` | ${cells.join(' | ')} |`;
 }
 
-it('docs/settings.md lists every setting of both programs once, as their tables describe it', async () => {
+it('docs/reference/settings.md lists every setting of both programs once, as their tables describe it', async () => {
   const listed = { broker: [] as string[], namesrv: [] as string[] };
   const made = readFileSync(page, 'utf8').replace(TABLE, (...[, begin, server, ranges, end]: [string, string, string, string, string]) => {
     const table = server === 'the name server' ? namesrv : broker;

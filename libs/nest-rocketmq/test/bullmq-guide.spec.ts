@@ -9,14 +9,14 @@ import { InjectQueue, Queue, QueueModule } from './recipes/bullmq-queue.js';
 import { Arrivals } from './listening.js';
 import { Invoices } from './recipes/bullmq-job-ids.js';
 import { Mailer, MailProcessor, Mails } from './recipes/bullmq-processor.js';
-import { Reports } from './recipes/bullmq-schedule.js';
+import { Reports } from './recipes/periodic-job.js';
 
 @Injectable()
 class Billing {
   constructor(@InjectQueue('invoices') readonly queue: Queue<{ orderId: string }>) {}
 }
 
-// recipes.spec.ts checks that docs/nest/bullmq.md shows these files.
+// recipes.spec.ts checks that the pages in docs/recipes show these files.
 describe('the guide for BullMQ users', () => {
   let testing: RocketMQTesting;
   let apps: TestingModule[];

@@ -2,7 +2,7 @@ import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { outcomeTable } from '../src/index.js';
 
-const page = join(import.meta.dirname, '../../../docs/nest/outcomes.md');
+const page = join(import.meta.dirname, '../../../docs/reference/nest/outcomes.md');
 const BEGIN = '<!-- table: outcomes -->';
 const END = '<!-- end of table -->';
 
@@ -17,7 +17,7 @@ function table(): string {
   return [lines[0], `| ${widths.map((width) => '-'.repeat(width)).join(' | ')} |`, ...lines.slice(1)].join('\n');
 }
 
-describe('docs/nest/outcomes.md', () => {
+describe('docs/reference/nest/outcomes.md', () => {
   it('shows the outcome table as it is', async () => {
     const text = await readFile(page, 'utf8');
     const [before = '', rest = ''] = text.split(BEGIN);

@@ -71,7 +71,7 @@ describe('the operations of an application at servers with access control', () =
     return keys;
   }
 
-  // The cluster of docs/security.md.
+  // The cluster of docs/operations/security.md.
   beforeAll(async () => {
     Logger.overrideLogger(false);
     const broker = {
@@ -155,7 +155,7 @@ describe('the operations of an application at servers with access control', () =
   }
 
   const denyTopics = { resource: 'Topic:*', actions: ['All'], decision: 'Deny' } as const;
-  // The permissions of the table in docs/nest/module.md.
+  // The permissions of the table in docs/reference/nest/security.md.
   const sending = allow(['Pub'], 'Topic:orders', 'Topic:prices');
   const consuming = allow(['Sub'], 'Topic:bills', 'Group:readers*');
   const repairingByGroup = allow(['Get', 'Sub'], 'Group:billing', 'Group:billing_redrive', 'Group:TOOLS_CONSUMER');

@@ -2,6 +2,7 @@ import 'reflect-metadata';
 import { Logger, Module } from '@nestjs/common';
 import { NestFactory } from '@nestjs/core';
 import { AggregateRoot, CommandHandler, EventBus, EventPublisher, EventsHandler } from '@nestjs/cqrs';
+import { Test } from '@nestjs/testing';
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { freeListenPort } from 'rocketmq-core/testing';
@@ -15,7 +16,8 @@ import {
   templateToken,
   type RocketMQClient,
 } from '../src/index.js';
-import { RocketMQTesting } from '../testing/index.js';
+import { RocketMQTesting, RocketMQTestingModule } from '../testing/index.js';
+import { Ledger, topics } from './recipes/changing-a-payload.js';
 import { OrderEventsModule, OrderPaid, OrderPlaced, ShipOrder } from './recipes/cqrs-events.js';
 import { Mails, MailModule } from './recipes/from-golevelup.js';
 import { Payments as KafkaPayments, paymentsModule } from './recipes/from-kafka-transport.js';
@@ -24,7 +26,7 @@ import { OrdersController, start } from './recipes/hybrid-app.js';
 import { reportFailures } from './recipes/sentry.js';
 import { Bridge, clusters } from './recipes/several-clusters.js';
 
-const pages = join(import.meta.dirname, '../../../docs/nest');
+const pages = join(import.meta.dirname, '../../../docs');
 const code = join(import.meta.dirname, 'recipes');
 const block = /<!-- code: ([\w.-]+\.ts) -->\n(?:\n```ts\n[\s\S]*?\n```\n)?/g;
 
@@ -41,7 +43,7 @@ describe('the recipes', () => {
   // The code of the recipe pages is compiled, checked and run here.
   it('stand in the pages as they are run', () => {
     const shown: string[] = [];
-    for (const page of readdirSync(pages, { recursive: true, encoding: 'utf8' }).filter((name) => name.endsWith('.md'))) {
+    for (const page of readdirSync(pages, { recursive: true, encoding: 'utf8' }).filter((name) => /^(?!zh-CN|api).*\.md$/.test(name))) {
       const text = readFileSync(join(pages, page), 'utf8');
       const expected = text.replace(block, (_all, file: string) => {
         shown.push(file);
@@ -105,6 +107,33 @@ describe('the recipes', () => {
     expect(attempts).toEqual(['7', '7']);
     await app.close();
     await testing.stop();
+  });
+
+  it('run: a changed payload is sent as given, and arrives in its new form', async () => {
+    const imports = [RocketMQTestingModule.forRoot({ topics: ['payments'], options: { defaults: '0.6' } })];
+    const app = await (await Test.createTestingModule({ imports, providers: [Ledger] }).compile()).init();
+    const payloads = [
+      { id: 'old', euros: 19.99 },
+      { id: 'new', cents: 500, note: 'not in the schema' },
+    ];
+    for (const payload of payloads) await app.get(RocketMQTemplate).send(topics.paid, payload, { shardingKey: 'all' });
+    const testing = app.get(RocketMQTesting);
+    await testing.drain();
+    expect((await testing.published('payments')).map(({ payload }) => payload)).toEqual(payloads);
+    expect(Object.fromEntries(app.get(Ledger).booked)).toEqual({ old: 1999, new: 500 });
+    await app.close();
+  });
+
+  it('run: a root module starts without a broker, and with a fake template', async () => {
+    const namesrvAddr = `127.0.0.1:${await freeListenPort()}`;
+    const imports = [RocketMQModule.forRoot({ defaults: '0.6', namesrvAddr, startup: 'background' })];
+    const app = await Test.createTestingModule({ imports, providers: [OrdersController] })
+      .overrideProvider(RocketMQTemplate)
+      .useValue({ send: () => ({ messageId: 'fake' }) })
+      .compile();
+    await app.init();
+    expect(await app.get(OrdersController).place({ id: '1', total: 5 })).toEqual({ messageId: 'fake' });
+    await app.close();
   });
 
   it('run: several clusters', async () => {

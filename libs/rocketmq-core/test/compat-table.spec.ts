@@ -6,7 +6,7 @@ import { brokerRoutes } from '../src/broker/requests/table.js';
 import type { NamesrvParts } from '../src/namesrv/requests/serve.js';
 import { namesrvRoutes } from '../src/namesrv/requests/table.js';
 
-const page = join(import.meta.dirname, '../../../docs/compat.md');
+const page = join(import.meta.dirname, '../../../docs/reference/compat.md');
 const BEGIN = '<!-- requests: made from the route tables -->';
 const END = '<!-- end of requests -->';
 
@@ -39,7 +39,7 @@ function rows(): string[] {
 }
 
 /** Set UPDATE_DOCS=1 to write the page. */
-it('docs/compat.md lists every request that the route tables refuse or limit', async () => {
+it('docs/reference/compat.md lists every request that the route tables refuse or limit', async () => {
   const table = ['| Reason | Support | Requests |', '| --- | --- | --- |', ...rows()].join('\n');
   const text = readFileSync(page, 'utf8');
   const [before, rest = ''] = text.split(BEGIN);

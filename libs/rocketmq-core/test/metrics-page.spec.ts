@@ -1,11 +1,11 @@
-// Holds the tables of docs/metrics.md equal to the metrics of broker and controller. Set UPDATE_DOCS=1 to write the page.
+// Holds the tables of docs/operations/metrics.md equal to the metrics of broker and controller. Set UPDATE_DOCS=1 to write the page.
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { format, resolveConfig } from 'prettier';
 import { brokerMetrics, type Metric, type MetricsSource } from '../src/broker/stats/metrics.js';
 import { controllerMetrics } from '../src/controller/index.js';
 
-const page = join(import.meta.dirname, '../../../docs/metrics.md');
+const page = join(import.meta.dirname, '../../../docs/operations/metrics.md');
 const TABLE = /(<!-- metrics: (\w+) -->)[^]*?(<!-- end of metrics -->)/g;
 
 /** A broker with one of everything, so that each metric appears and has a sample with its labels. */
@@ -57,7 +57,7 @@ function rowOf(metric: Metric): string {
   return `| \`${metric.name}\` | ${metric.type} | ${labels.map((label) => `\`${label}\``).join(', ')} | ${metric.help} |`;
 }
 
-it('docs/metrics.md lists every metric of broker and controller', async () => {
+it('docs/operations/metrics.md lists every metric of broker and controller', async () => {
   const metrics = await allMetrics();
   const made = readFileSync(page, 'utf8').replace(TABLE, (_, begin: string, table: string, end: string) => {
     const rows = metrics.filter((metric) => tableOf(metric) === table).map(rowOf);

@@ -17,8 +17,8 @@ describe('the questions that Apache’s proxy has answered', () => {
     expect(answers.map(({ question, given }) => [question, given])).toEqual(answers.map(({ question, ours }) => [question, ours]));
   });
 
-  it('stand in docs/compat.md where the answers differ', () => {
-    const page = readFileSync(join(import.meta.dirname, '../../../docs/compat.md'), 'utf8');
+  it('stand in docs/reference/compat.md where the answers differ', () => {
+    const page = readFileSync(join(import.meta.dirname, '../../../docs/reference/compat.md'), 'utf8');
     const different = answers.filter(({ apache, ours }) => apache !== ours).map(({ question }) => question);
     expect(different.filter((question) => !page.includes(question))).toEqual([]);
   });

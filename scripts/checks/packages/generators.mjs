@@ -16,7 +16,7 @@ export const generators = Object.entries(read('collection.json').schematics).fla
 /** @param chosen some of `generators` @returns a line for the log */
 export async function runGenerators(application, chosen, { manager, env }) {
   const shell = (command) => run('sh', ['-c', typedWith(manager, command)], { cwd: application, env });
-  for (const { name, type } of chosen) await shell(`npx nest g -c nest-rocketmq ${name} made-${type}-${name} --type ${type}`);
+  for (const { name, type } of chosen) await shell(`npx --no-install nest g -c nest-rocketmq ${name} made-${type}-${name} --type ${type}`);
   const imports = readFileSync(join(application, 'src/app.module.ts'), 'utf8').match(/Listener \} from '\.\/made-/g) ?? [];
   assert.equal(imports.length, chosen.length, 'the module does not import each generated class');
   await shell('npm run build');

@@ -8,10 +8,10 @@ import { commitCopy } from '../../ci/work-tree.mjs';
 import { fullTarballName } from '../../release/full-package.mjs';
 import { run } from './projects.mjs';
 
-const page = readFileSync('docs/install.md', 'utf8');
+const page = ['docs/install.md', 'docs/reference/installation.md'].map((path) => readFileSync(path, 'utf8')).join('\n');
 const commands = [...page.matchAll(/^```sh\n(.*)\n```$/gm)].map(([, line]) => line);
 const [microservices, npm, pnpm, yarn, tarballs, git, ...unknown] = commands;
-assert.deepEqual(unknown, [], 'docs/install.md has a command that is not checked');
+assert.deepEqual(unknown, [], 'a page on installing has a command that is not checked');
 assert.ok(readFileSync('README.md', 'utf8').includes(`\n${microservices}\n${npm}`), 'the README has other commands than docs/install.md');
 
 /** The command that precedes each of the `ways`. */

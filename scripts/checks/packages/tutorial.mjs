@@ -16,8 +16,9 @@ const blocks = [...page.matchAll(/^```(\w*)\n([^]*?)^```$/gm)].map(([, language,
 /** The page has such a block for each package manager. */
 const createsApplication = ({ text }) => text.includes(' --package-manager ');
 
-/** With pnpm, the page says to type its name in place of `npm` and `npx`. Unlike npm, pnpm passes flags to a script without `--`. */
-export const typedWith = (manager, command) => (manager === 'npm' ? command : command.replace(/^np[mx]/, manager).replace(' -- ', ' '));
+/** With pnpm, the page says to type its name in place of `npm` and `npx --no-install`. Unlike npm, pnpm passes flags to a script without `--`. */
+export const typedWith = (manager, command) =>
+  manager === 'npm' ? command : command.replace(/^(npm|npx --no-install)/, manager).replace(' -- ', ' ');
 
 /** Runs the commands of the first step in a new folder. @returns the folder of the application */
 export async function createApplication(folder, tarball, { manager, env }) {
@@ -60,7 +61,7 @@ class Reader {
 
   async #type(command) {
     const { env, cwd } = this.#options;
-    if (command === 'npx rocketmq dev') {
+    if (command === 'npx --no-install rocketmq dev') {
       const ports = ['namesrv', 'broker', 'console', 'management'].map((name) => `--${name}Port 0`).join(' ');
       this.addresses = JSON.parse(await this.#open(`${command} ${ports} --temporary --json`).shows('"namesrvAddr"'));
     } else if (command === 'npm start') {

@@ -144,7 +144,7 @@ describe('navigation', () => {
   }
 
   it('switches to the same section of a translation', async () => {
-    const page = await open(await newPage(), 'docs/nest/listeners.html#rate-limit');
+    const page = await open(await newPage(), 'docs/reference/nest/listeners.html#rate-limit');
     await switchTo(page, '简体中文');
     await heading(page, '监听器');
     expect(await page.locator(':is(h2, h3):has(#rate-limit)').innerText()).toContain('限流');
@@ -152,7 +152,7 @@ describe('navigation', () => {
   });
 
   it('shows a page without a translation in English, with a note and the Chinese navigation', async () => {
-    const page = await open(await newPage(), 'docs/retention.html');
+    const page = await open(await newPage(), 'docs/operations/retention.html');
     await switchTo(page, '简体中文');
     await page.getByText('本页尚无中文译文').waitFor();
     await page.reload();
@@ -179,7 +179,7 @@ describe('search', () => {
     'dead letters': 'docs/nest/dead-letters.html',
     pauseOn: 'docs/nest/outcomes.html',
     '@Idempotent': 'docs/nest/idempotency.html',
-    brokerProcesses: 'docs/processes.html',
+    brokerProcesses: 'docs/operations/processes.html',
     RocketMQTemplate: 'api/nest-rocketmq/classes/RocketMQTemplate.html',
   };
   const chinese = {
@@ -187,7 +187,7 @@ describe('search', () => {
     如何保证消费幂等: 'docs/nest/idempotency.html',
     pauseOn: 'docs/nest/outcomes.html',
     // This page has no translation.
-    brokerProcesses: 'docs/processes.html',
+    brokerProcesses: 'docs/operations/processes.html',
   };
 
   it.each([
@@ -248,9 +248,9 @@ describe.each([['phone', PHONE], ...ifLong(['desktop', DESKTOP])])('screenshots 
     { name: 'guide', route: 'docs/nest/idempotency.html' },
     ...ifLong(
       { name: 'home-zh', route: 'zh-CN/' },
-      { name: 'tables', route: 'docs/settings.html#broker' },
+      { name: 'tables', route: 'docs/reference/settings.html#broker' },
       { name: 'api', route: 'api/nest-rocketmq/classes/RocketMQTemplate.html' },
-      { name: 'untranslated', route: 'zh-CN/docs/replication.html' },
+      { name: 'untranslated', route: 'zh-CN/docs/operations/replication.html' },
       { name: 'search', route: 'docs/', query: 'pauseOn' },
       { name: 'search-zh', route: 'zh-CN/docs/', query: '重发死信' },
     ),

@@ -110,7 +110,7 @@ describe('a console with a login', () => {
     return viewer;
   }
 
-  // The cluster of docs/security.md, whose name server does not know the users of the broker.
+  // The cluster of docs/operations/security.md, whose name server does not know the users of the broker.
   const inner = { innerClientAuthenticationCredentials: JSON.stringify({ accessKey: 'cluster', secretKey: 'secret-of-cluster' }) };
   beforeEach(async () => {
     const whitelists = { authenticationWhitelist: '101,105,106', authorizationWhitelist: '101,105,106' };

@@ -79,7 +79,7 @@ export function recoveryProcedures(
 
   beforeAll(async () => {
     const yesterday = new Date(Date.now() - 86_400_000).toISOString().slice(0, 16);
-    page = (await readFile('docs/nest/recovery.md', 'utf8')).replaceAll('2026-03-01T08:00', yesterday);
+    page = (await readFile('docs/operations/recovery.md', 'utf8')).replaceAll('2026-03-01T08:00', yesterday);
     folder = await mkdtemp(join(tmpdir(), 'recovery-'));
     [cluster, server] = await Promise.all([start(folder), dialect === 'mysql' ? MySql.start() : Postgres.start()]);
     ordering = await ChainService.create(server.url, 'ordering', { to: 'orders' });

@@ -183,7 +183,7 @@ describe.each(cases)('the $dialect tables of $release', ({ release, dialect }) =
 });
 
 const COLUMNS = 'position, id, topic, ordering_key, attributes, body';
-/** The statements of docs/nest/recovery.md, without their conditions. */
+/** The statements of docs/operations/recovery.md, without their conditions. */
 const COPY_BACK = {
   postgres: `INSERT INTO rocketmq_outbox (${COLUMNS}) SELECT ${COLUMNS} FROM rocketmq_outbox_sent`,
   mysql: `INSERT INTO rocketmq_outbox (${COLUMNS}, ordering_hash, added_at) SELECT ${COLUMNS}, ordering_hash, UTC_TIMESTAMP() FROM rocketmq_outbox_sent`,

@@ -10,7 +10,7 @@ import { GetBrokerClusterInfo } from '../../src/protocol/index.js';
 import { NodeFileSystem, silentLogger } from '../../src/runtime/index.js';
 import { passwordOf, signedBy, SigningClient, userOf } from './access-fixture.js';
 
-// The cluster of docs/security.md.
+// The cluster of docs/operations/security.md.
 describe('a cluster whose users log in', () => {
   const folder = mkdtempSync(join(tmpdir(), 'cluster-'));
   const innerClientAuthenticationCredentials = JSON.stringify({ accessKey: 'cluster', secretKey: passwordOf('cluster') });

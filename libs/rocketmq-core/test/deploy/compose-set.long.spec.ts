@@ -25,7 +25,7 @@ let consoleService: Container;
 let application: Container;
 let ca: string;
 
-/** With the command of docs/deploy.md. */
+/** With the command of docs/operations/helm-and-compose.md. */
 async function makeCertificate(ip: string) {
   const names = `subjectAltName=DNS:broker-0,DNS:broker-1,DNS:broker-2,IP:${ip}`;
   const text = await run('openssl', `req -x509 -newkey rsa:2048 -nodes -keyout - -days 365 -subj /CN=mq -addext ${names}`.split(' '));

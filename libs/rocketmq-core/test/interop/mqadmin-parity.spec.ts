@@ -130,16 +130,16 @@ function normalised(printed: string, { cluster, client }: Side): string[] {
   );
 }
 
-/** Limits that a Java broker has elsewhere, or not at all; see docs/compat.md. */
+/** Limits that a Java broker has elsewhere, or not at all; see docs/reference/compat.md. */
 const settingsOfOursAlone =
   /^(allowAnonymous|diskSpaceAmpleSize|unlockQueuesOnDisconnect|scrubBytesPerSecond|scrubInterval|skipDamagedMessages|storeSuspectHoldTime|haAllowedAddresses|haTlsEnable|innerClientAlternateSecretKey|loginFrameSizeMax|loginRequestsMax|loginTimeout|namesrvEndpoint|updateBrokerConfigEnable|rebalanceLockMaxLiveTime|pullHeldMax|popInflightMessageTotalMax|(connection|server)\w+Max)$/;
 /** Apache's answer has no settings of access control or TLS, and no `haMasterAddress` while it is unset. */
 const settingsThatApacheOmits =
   /^(authConfigPath|(authentication|authorization)(Enabled|Whitelist)|initAuthenticationUser|innerClientAuthenticationCredentials|tls\.[\w.]+|haMasterAddress)$/;
-/** Places and addresses, what the test sets for Apache’s, pools of threads, of which ours has none, and what differs on purpose: see docs/compat.md. */
+/** Places and addresses, what the test sets for Apache’s, pools of threads, of which ours has none, and what differs on purpose: see docs/reference/compat.md. */
 const settingsThatDiffer =
   /^(cleanFileForciblyEnable|flushCommitLogLeastPages|listenPort|haListenPort|brokerIP[12]|storePath\w+|brokerFastFailureEnable|osPageCacheBusyTimeOutMills|timerFlushIntervalMs|transactionMetricFlushInterval|\w+ThreadPoolNums)$/;
-/** Defaults that lose no acknowledged message, replace a master sooner and replicate with fewer writes: see docs/replication.md. */
+/** Defaults that lose no acknowledged message, replace a master sooner and replicate with fewer writes: see docs/operations/replication.md. */
 const replicationDefaults = [
   ...['inSyncReplicas', 'minInSyncReplicas', 'allAckInSyncStateSet', 'slaveReadEnable', 'haMaxTimeSlaveNotCatchup'],
   ...['brokerHeartbeatInterval', 'controllerHeartBeatTimeoutMills', 'checkSyncStateSetPeriod', 'syncBrokerMetadataPeriod'],
@@ -225,7 +225,7 @@ describe('mqadmin on our cluster and on Apache’s in the same state', () => {
     expect(own.filter((key) => !settingsOfOursAlone.test(key) && !settingsThatApacheOmits.test(key))).toEqual([]);
     const different = [...mine.keys()].filter((key) => theirs.has(key) && theirs.get(key) !== mine.get(key));
     expect(different.filter((key) => !settingsThatDiffer.test(key)).sort()).toEqual([...replicationDefaults, 'useTLS'].sort());
-    // Unset here, so that it follows tls.server.mode: see docs/security.md.
+    // Unset here, so that it follows tls.server.mode: see docs/operations/security.md.
     expect([mine.get('useTLS'), theirs.get('useTLS')]).toEqual(['', 'false']);
     expect(mine.size).toBeGreaterThan(80);
   });

@@ -28,7 +28,7 @@ const clusters = [
   { title: 'Apache’s broker with users', isOurs: false, useTls: false },
 ].filter(({ isOurs, useTls }) => (isOurs && useTls) || isLong);
 
-// The cluster of docs/security.md. Both brokers register with our secured name server.
+// The cluster of docs/operations/security.md. Both brokers register with our secured name server.
 describe.each(clusters)('$title', ({ isOurs, useTls }) => {
   const closing: (() => unknown)[] = [];
   let connect: (credentials?: Credentials) => Promise<OurClient>;

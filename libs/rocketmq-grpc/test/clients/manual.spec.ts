@@ -5,8 +5,8 @@ import { temporaryFolder } from '../../../rocketmq-core/testing/temporary-folder
 import { Program, startDev } from '../kit/programs.js';
 import { python, warmUp } from './driver.js';
 
-describe('docs/other-languages.md with rocketmq dev', () => {
-  const page = readFileSync(join(import.meta.dirname, '../../../../docs/other-languages.md'), 'utf8');
+describe('docs/recipes/other-languages.md with rocketmq dev', () => {
+  const page = readFileSync(join(import.meta.dirname, '../../../../docs/recipes/other-languages.md'), 'utf8');
   const home = temporaryFolder('languages');
   let dev: Awaited<ReturnType<typeof startDev>>;
 

@@ -5,8 +5,8 @@ import { temporaryFolder } from '../../../rocketmq-core/testing/temporary-folder
 import { Program, quickJvm, startDev } from '../kit/programs.js';
 import { RawClient } from '../kit/raw-client.js';
 
-describe('docs/grpc.md with rocketmq dev', () => {
-  const page = readFileSync(join(import.meta.dirname, '../../../../docs/grpc.md'), 'utf8');
+describe('docs/reference/grpc.md with rocketmq dev', () => {
+  const page = readFileSync(join(import.meta.dirname, '../../../../docs/reference/grpc.md'), 'utf8');
   const home = temporaryFolder('manual');
   let dev: Awaited<ReturnType<typeof startDev>>;
 

@@ -20,7 +20,7 @@ export interface Answer {
   readonly question: string;
   readonly given: unknown;
   readonly apache: unknown;
-  /** docs/compat.md must then have the question. */
+  /** docs/reference/compat.md must then have the question. */
   readonly ours: unknown;
 }
 

@@ -1,4 +1,4 @@
-// The definitions of docs/nest/tables.md describe the same tables as `databaseSchema`, in the eyes of the real tools.
+// The definitions of docs/reference/nest/tables.md describe the same tables as `databaseSchema`, in the eyes of the real tools.
 import { execFile } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { mkdtemp, rm, writeFile } from 'node:fs/promises';
@@ -13,7 +13,7 @@ import { driver } from './libraries.js';
 import { execute, select } from './service.js';
 
 const run = promisify(execFile);
-const page = readFileSync('docs/nest/tables.md', 'utf8');
+const page = readFileSync('docs/reference/nest/tables.md', 'utf8');
 const blocksUnder = (heading: string) =>
   [...page.slice(page.indexOf(`### ${heading}\n`)).matchAll(/```\w+\n(.*?)```/gs)].map(([, code = '']) => code);
 

@@ -32,7 +32,7 @@ export interface NamesrvParts {
 
 /** A request as one name server serves it. */
 export interface NamesrvRoute extends Route {
-  /** The part of the request that the name server leaves out, for docs/compat.md. */
+  /** The part of the request that the name server leaves out, for docs/reference/compat.md. */
   readonly partial?: string;
 }
 

@@ -6,7 +6,7 @@ import { FOR_GOOD_MS, placesOf, Popper } from './popper.js';
 
 const { SUCCESS, NO_MESSAGE, POLLING_TIMEOUT, INVALID_PARAMETER, PULL_NOT_FOUND, TOPIC_NOT_EXIST, MESSAGE_ILLEGAL } = protocol.ResponseCode;
 
-/** Each use has its row in docs/compat.md. */
+/** Each use has its row in docs/reference/compat.md. */
 const differing = <T>({ target }: ScenarioWorld, answers: { readonly apache: T; readonly ours: T }): T => answers[target];
 
 const scene = (name: string, run: Scenario['run']): Scenario => ({ name, run, pairs: onlyOurs, needsNewest: true });
