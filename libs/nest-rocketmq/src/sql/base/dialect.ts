@@ -220,9 +220,3 @@ export const textOf = (value: string | Uint8Array) => (typeof value === 'string'
 
 /** 250 years. A longer time, such as Infinity, would overflow a timestamp. */
 export const DURATION_MAX_MS = 250 * 365 * 86_400_000;
-
-/** Held rows have negative positions, with this many for each second of their due time. The primary key is thus their index by time. */
-export const HELD_PER_SECOND = 2 ** 20;
-
-/** A row that has been due for this long is reported: as stuck if its sends fail, and as abandoned if it has another destination. */
-export const OVERDUE_SECONDS = 60;

@@ -3,8 +3,6 @@ import { randomBytes } from 'node:crypto';
 import { StoreConfigurationError } from '../../errors.js';
 import { rowsOf, type Query } from '../base/database-adapter.js';
 import {
-  HELD_PER_SECOND,
-  OVERDUE_SECONDS,
   sentTableOf,
   type BacklogRow,
   RESERVED_TEXT,
@@ -18,6 +16,8 @@ import {
   type SentSql,
   type StoredRow,
 } from '../base/dialect.js';
+import { HELD_PER_SECOND } from '../../outbox/held-positions.js';
+import { OVERDUE_SECONDS } from '../../outbox/outbox-state.js';
 import { MySqlLocks } from './mysql-locks.js';
 import { asciiOf, expiringTable, hashOf, IN_MICROS, micros, NOW, purgeOf, rowsByKey } from './mysql-sql.js';
 import { RELAY_IDLE_SECONDS } from '../../outbox/outbox-store.js';

@@ -2,8 +2,6 @@
 import { InvalidInput } from 'rocketmq-core/client';
 import { rowsOf, type Query } from '../base/database-adapter.js';
 import {
-  HELD_PER_SECOND,
-  OVERDUE_SECONDS,
   sentTableOf,
   type BacklogRow,
   RESERVED_TEXT,
@@ -15,6 +13,8 @@ import {
   type RowScope,
   type SentSql,
 } from '../base/dialect.js';
+import { HELD_PER_SECOND } from '../../outbox/held-positions.js';
+import { OVERDUE_SECONDS } from '../../outbox/outbox-state.js';
 import { createIndex, inMs, purgeOf } from './postgres-sql.js';
 import { RELAY_IDLE_SECONDS } from '../../outbox/outbox-store.js';
 

@@ -1,6 +1,7 @@
-import type { ApplicationProblem } from 'rocketmq-core/client';
+import { HELD_FIRST, heldUntil } from '../../outbox/held-positions.js';
+import { outboxStateOf } from '../../outbox/outbox-state.js';
 import type { Query } from '../base/database-adapter.js';
-import { HELD_PER_SECOND, OVERDUE_SECONDS, textOf, type BacklogRow, type OutboxSql, type StoredRow } from '../base/dialect.js';
+import { textOf, type BacklogRow, type OutboxSql, type StoredRow } from '../base/dialect.js';
 import type { OutboxScope, OutboxState } from '../../supervision/supervised-store.js';
 import {
   BATCH_BYTES,
@@ -13,34 +14,12 @@ import {
 import type { OutboxEntry } from '../../outbox/relay-store.js';
 import { TableReader } from '../../outbox/table-reader.js';
 import { STATEMENT_ROWS } from './outbox-writer.js';
-import { HELD_FIRST, rowScopeOf, SqlRelayRows, type KeepSent } from './relay-rows.js';
+import { rowScopeOf, SqlRelayRows, type KeepSent } from './relay-rows.js';
 
 const UNSCOPED: OutboxScope = { destinations: undefined, nowMs: 0 };
 
 const attributesOf = (row: StoredRow) => JSON.parse(textOf(row.attributes)) as OutboxAttributes;
 const keyOf = ({ ordering_key: key }: StoredRow) => (key === null ? undefined : textOf(key));
-
-function problemsOf(
-  { failed, stuck, abandoned, unrelayed }: Record<'failed' | 'stuck' | 'abandoned' | 'unrelayed', number>,
-  destination: string,
-): ApplicationProblem[] {
-  const problems = [
-    ['outbox-failed', failed, 'were permanently rejected. List them with outbox.listFailed, then retry or discard them'],
-    ['outbox-retrying', stuck, `have been failing for more than ${OVERDUE_SECONDS} s. See the log or the last_error column for the cause`],
-    [
-      'outbox-waiting',
-      unrelayed,
-      `are waiting for a relay, the oldest for more than ${OVERDUE_SECONDS} s. Check that a process runs the relay`,
-    ],
-    [
-      'outbox-stranded',
-      abandoned,
-      `belong to another cluster or namespace (${destination.replace(/^([a-z]+:)?@?/, '')}), and have been waiting for its relay to send them for more than ${OVERDUE_SECONDS} s. ` +
-        'If only the name server address has changed, add the old address to relay.namesrvAliases',
-    ],
-  ] as const;
-  return problems.flatMap(([kind, count, text]) => (count > 0 ? [{ kind, text: `messages in the outbox ${text} (count: ${count})` }] : []));
-}
 
 /** Reads and changes the messages of an outbox table on one connection. */
 export class OutboxRows implements OutboxUpkeep {
@@ -85,7 +64,7 @@ export class OutboxRows implements OutboxUpkeep {
     const range = { heldAfter: HELD_FIRST - 1, after: Number.MAX_SAFE_INTEGER, limit: 1, bodyBytesMax: -1 };
     const rows = await this.sql.scan(this.query, { destinations, heldDueBelow: 0 }, range);
     const position = Math.min(...rows.map((row) => Number(row.position)));
-    return position < 0 ? Math.floor((position - HELD_FIRST) / HELD_PER_SECOND) * 1000 : Infinity;
+    return heldUntil(position);
   }
 
   sent(ids: readonly string[]): Promise<void> {
@@ -103,17 +82,15 @@ export class OutboxRows implements OutboxUpkeep {
 
   async backlog(scope = UNSCOPED): Promise<OutboxState> {
     const row: Partial<BacklogRow> = (await this.sql.backlog(this.query, rowScopeOf(scope))) ?? {};
-    const [failed, held, stranded] = [Number(row.failed), Number(row.held), Number(row.abandoned)];
-    const [waiting, stuck, oldestAgeMs] = [Number(row.waiting), Number(row.stuck), Math.max(0, Number(row.age_ms))];
-    const unrelayed = stuck === 0 && oldestAgeMs > OVERDUE_SECONDS * 1000 ? waiting : 0;
-    return {
-      waiting,
-      failed,
-      ...(held > 0 && { held }),
-      ...(stranded > 0 && { stranded }),
-      oldestAgeMs,
-      problems: problemsOf({ failed, stuck, unrelayed, abandoned: stranded }, textOf(row.abandoned_for ?? '')),
-    };
+    return outboxStateOf({
+      waiting: Number(row.waiting),
+      held: Number(row.held),
+      failed: Number(row.failed),
+      stuck: Number(row.stuck),
+      stranded: Number(row.abandoned),
+      strandedFor: textOf(row.abandoned_for ?? ''),
+      oldestAgeMs: Number(row.age_ms),
+    });
   }
 
   async listFailed(scope: OutboxScope, limit: number, after = HELD_FIRST): Promise<FailedOutboxPage> {

@@ -1,18 +1,15 @@
+import { heldDueBelow, heldPosition } from '../../outbox/held-positions.js';
 import { BATCH_BYTES, type OutboxAttributes } from '../../outbox/outbox-store.js';
 import type { LoadedEntry, OutboxEntry, RelayRows, ScanPage, ScanRange } from '../../outbox/relay-store.js';
 import type { OutboxScope } from '../../supervision/supervised-store.js';
 import type { Query } from '../base/database-adapter.js';
-import { HELD_PER_SECOND, RESERVED_TEXT, textOf, type OutboxSql, type RowScope, type ScannedRow } from '../base/dialect.js';
+import { RESERVED_TEXT, textOf, type OutboxSql, type RowScope, type ScannedRow } from '../base/dialect.js';
 import { attributesJson, STATEMENT_ROWS } from './outbox-writer.js';
-
-/** The position of the rows that are held until 1970. All positions are safe integers, because `mysql2` returns them as numbers. */
-export const HELD_FIRST = -Number.MAX_SAFE_INTEGER;
-const heldPosition = (second: number) => HELD_FIRST + second * HELD_PER_SECOND;
 
 export const rowScopeOf = ({ destinations, orderedNamespace, nowMs }: OutboxScope): RowScope => ({
   destinations,
   orderedNamespace,
-  heldDueBelow: heldPosition(Math.floor(nowMs / 1000) + 1),
+  heldDueBelow: heldDueBelow(nowMs),
 });
 
 export type KeepSent = (query: Query, handles: readonly string[]) => PromiseLike<unknown>;
