@@ -13,6 +13,9 @@ interface QueryError {
   readonly severity?: unknown;
   /** Set by the MySQL drivers. */
   readonly sqlMessage?: unknown;
+  /** Set by Mongoose. */
+  readonly path?: unknown;
+  readonly kind?: unknown;
   /** Set by Prisma. */
   readonly meta?: {
     readonly driverAdapterError?: { readonly cause?: { readonly originalCode?: string; readonly originalMessage?: string } };
@@ -43,6 +46,8 @@ const QUOTED_VALUES = [
   // PostgreSQL
   /((?:invalid input (?:syntax|value) for [^:\n]{1,140}|malformed \w+ literal|value out of range|in ts(?:query|vector)): \\?")(.*(?="$)|.*)/s,
   /(value ").{0,1000}(?=" (is out of range for type|for "\w+"))/s,
+  // MongoDB
+  /( dup key: ).*/s,
   // Prisma's query engine includes the details of PostgreSQL's errors.
   /(Failing row contains \(|Key \([^=\n]{1,500}\)=\()(.*(?=\) (already exists|is not present|is still referenced))|.*(?=\)\.$)|.*)/s,
 ];
@@ -67,6 +72,18 @@ function prismaMessage({ name, message, meta }: QueryError): string {
   return (meta?.driverAdapterError?.cause?.originalMessage ?? meta?.message ?? message).replace(PRISMA_CALL, '').trim();
 }
 
+/** MongoDB quotes values in too many ways to list, and so do the validators of Mongoose, whose errors name the path and the rule instead. */
+function mongoMessage({ name, message, errors, path, kind }: QueryError): string | undefined {
+  if (/^(Mongo(Server|(Client)?BulkWrite)|DocumentNotFound)Error$/.test(String(name))) return message.replace(/[{"'].*/s, HIDDEN);
+  if (typeof path === 'string' && typeof kind === 'string' && /^(Cast|Validator)Error$/.test(String(name)))
+    return `${path} is not valid (${kind})`;
+  const members = name === 'ValidationError' ? Object.values(Object(errors) as object).filter(hasMessage) : [];
+  const reasons = members.flatMap(
+    (member) => mongoMessage({ ...member, name: member.name, message: member.message, errors: undefined }) ?? [],
+  );
+  return reasons.length > 0 ? `validation failed: ${reasons.join(', ')}` : undefined;
+}
+
 function serverMessage(error: QueryError): string | undefined {
   const { name, message, code, severity, sqlMessage } = error;
   if (typeof sqlMessage === 'string' && sqlMessage !== '') return sqlMessage;
@@ -88,7 +105,7 @@ export function queryErrorText(thrown: unknown): string | undefined {
   if (!hasMessage(thrown)) return undefined;
   const isWrapper = Array.isArray(thrown.params) && thrown.message.startsWith('Failed query: ');
   const error = isWrapper && hasMessage(thrown.cause) ? thrown.cause : thrown;
-  const message = serverMessage(error) ?? (isWrapper ? error.message || String(error.code) : undefined);
+  const message = serverMessage(error) ?? mongoMessage(error) ?? (isWrapper ? error.message || String(error.code) : undefined);
   if (message === undefined) return undefined;
   return withoutQuotedValues(isDataException(error) ? message.replace(/["«»].*["«»]/s, `"${HIDDEN}"`) : message);
 }

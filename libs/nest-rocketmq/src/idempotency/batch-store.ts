@@ -35,6 +35,8 @@ export interface BatchStore extends IdempotencyStore {
   readonly claimBatch?: ClaimBatch | undefined;
   /** Makes the store follow the option `defaults` of a listener's connection. */
   keyTableFor?(connection: RocketMQConnection): SqlKeys;
+  /** Throws if the store already knows that its database has no transactions. */
+  assertTransactions?(): void;
   /** Returns a store for the same keys, which leases them instead of running the work in a transaction. */
   withoutTransaction?(): BatchStore | undefined;
 }

@@ -78,6 +78,13 @@ export interface BatchLease extends Omit<OutboxLease, 'release'> {
   onIdle?(scope: OutboxScope): Promise<void>;
 }
 
+/** The lease of a store that offers its rows only through `relayRows`. */
+export interface RowsLease extends Pick<BatchLease, 'lost' | 'firstHeldAt'> {
+  /** @internal */
+  relayRows(scope: OutboxScope): Promise<RelayRows>;
+  readonly onIdle?: undefined;
+}
+
 /** A store whose lease lasts for one batch. */
 export interface BatchStore {
   /** Set by the relay. Called when this process has added messages, whose transaction is still open. */
@@ -85,5 +92,5 @@ export interface BatchStore {
   /** Set by the relay. Called when this process has committed messages. */
   onCommit?: (() => void) | undefined;
   /** @returns undefined while another relay has the lease */
-  withLease<T>(work: (lease: BatchLease) => Promise<T>): Promise<T | undefined>;
+  withLease<T>(work: (lease: BatchLease | RowsLease) => Promise<T>): Promise<T | undefined>;
 }

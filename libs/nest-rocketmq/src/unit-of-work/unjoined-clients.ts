@@ -4,6 +4,7 @@ import { hasSlots } from './transaction-slots.js';
 
 interface Client {
   readonly pool?: Client;
+  readonly connections?: readonly Client[];
   readonly _originalClient?: Client;
   readonly session?: { readonly client?: Client };
   readonly client?: { readonly config?: { readonly connection?: unknown; readonly connectionPool?: Client } };
@@ -19,6 +20,9 @@ function poolOfKnex({ client }: Client): object | undefined {
   return unwrapped(client?.config?.connectionPool) ?? (client?.config?.connection === undefined ? undefined : client);
 }
 
+/** Each model also refers to Mongoose itself, whose default connection usually stays unopened. */
+const poolOfMongoose = (client: Client) => (client.connections === undefined ? (client.client ?? client) : client.connections[0]?.client);
+
 /** Kysely is missing, because it does not reveal whether it shares a pool. */
 const LIBRARIES: readonly Library[] = [
   ['Prisma', ['_executeRequest', '$connect'], (client) => client._originalClient ?? client],
@@ -31,7 +35,7 @@ const LIBRARIES: readonly Library[] = [
   ['Knex', ['queryBuilder', 'raw', 'transactionProvider'], poolOfKnex],
   ['Sequelize', ['getQueryInterface', 'authenticate']],
   ['MikroORM', ['em', 'getMetadata', 'isConnected']],
-  ['Mongoose', ['model', 'modelNames', 'startSession']],
+  ['Mongoose', ['model', 'modelNames', 'startSession'], poolOfMongoose],
   ['MongoDB', ['db', 'startSession', 'withSession']],
 ];
 

@@ -1,12 +1,17 @@
 import { spawn, type ChildProcess } from 'node:child_process';
 import { once } from 'node:events';
 
-/** Starts a server, and resolves when it has written `readyText` to stderr. */
-export function launchServer(command: [string, string[]], cwd: string, readyText: string): Promise<ChildProcess> {
-  const server = spawn(...command, { stdio: ['ignore', 'ignore', 'pipe'], cwd });
+/** Starts a server, and resolves when it has written `readyText` to its log. */
+export function launchServer(
+  command: [string, string[]],
+  cwd: string,
+  readyText: string,
+  log: 'stdout' | 'stderr' = 'stderr',
+): Promise<ChildProcess> {
+  const server = spawn(...command, { stdio: log === 'stdout' ? ['ignore', 'pipe', 'ignore'] : ['ignore', 'ignore', 'pipe'], cwd });
   let output = '';
   return new Promise((resolve, reject) => {
-    server.stderr.on('data', (text: Buffer) => {
+    server[log]?.on('data', (text: Buffer) => {
       output = output.slice(-2000) + text.toString();
       if (output.includes(readyText)) resolve(server);
     });

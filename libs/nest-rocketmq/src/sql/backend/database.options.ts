@@ -6,9 +6,9 @@ import { warnAboutUnknown } from '../../unknown-options.js';
 import { checkedIsolationLevel, type IsolationLevel } from '../../unit-of-work/isolation-level.js';
 import { CONNECTION_TIMEOUT_MS, TRANSACTION_TIMEOUT_MS } from '../../unit-of-work/unit-of-work.js';
 
-export interface RocketMQDatabaseOptions {
-  /** The adapter for the application's database, for example `typeOrmAdapter(dataSource)`. */
-  readonly adapter: DatabaseAdapter<unknown>;
+export interface RocketMQDatabaseOptions<Adapter = DatabaseAdapter<unknown>> {
+  /** The adapter for the application's database, for example `typeOrmAdapter(dataSource)` or `mongooseAdapter(connection)`. */
+  readonly adapter: Adapter;
   /**
    * Whether the application's ordinary repositories, queries and transactions join the open transaction of an idempotent listener, a
    * transactional send or `database.transaction`. If they do not, they commit separately and a warning is logged. Default: true if the
@@ -51,10 +51,18 @@ function atLeast(field: string, given: unknown, min: number): number | undefined
 }
 
 /** @throws InvalidInput */
-export function checkedDatabaseOptions(options: RocketMQDatabaseOptions) {
+export function checkedDatabaseOptions(options: RocketMQDatabaseOptions<unknown>) {
   const adapter = options.adapter as Partial<DatabaseAdapter<unknown>> | undefined;
   if (typeof adapter?.transaction !== 'function' || typeof adapter.query !== 'function' || adapter.dialect === undefined)
-    throw new InvalidInput('adapter', 'RocketMQDatabaseModule requires an adapter, such as typeOrmAdapter(dataSource) or pgAdapter(pool)');
+    throw new InvalidInput(
+      'adapter',
+      'RocketMQDatabaseModule requires an adapter, such as typeOrmAdapter(dataSource), pgAdapter(pool) or mongooseAdapter(connection)',
+    );
+  return { ...checkedCommonOptions(options), adapter: adapter as DatabaseAdapter<unknown> };
+}
+
+/** Checks everything but the adapter. @throws InvalidInput */
+export function checkedCommonOptions(options: RocketMQDatabaseOptions<unknown>) {
   const checked = {
     adapter: options.adapter,
     joinTransactions: options.joinTransactions,

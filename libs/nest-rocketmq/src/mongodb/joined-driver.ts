@@ -1,0 +1,189 @@
+// Mongoose, its plugins and raw collections all end in the driver's public methods, so wrapping these makes every operation join.
+import { DatabaseScope } from '../async-storages.js';
+import type { OpenedMongo } from './adapters.js';
+import { DIRECT, type Document, type Session } from './driver.js';
+import { isWrite, type MongoScope, type MongoTransaction, type Operation } from './mongo-transaction.js';
+
+/** Each method with the position of its options. Others, such as createIndex, watch and estimatedDocumentCount, stay outside. */
+const METHODS: Readonly<Record<Operation['kind'], Readonly<Record<string, number>>>> = {
+  read: { findOne: 1, count: 1, countDocuments: 1, distinct: 2 },
+  cursor: { find: 1, aggregate: 1 },
+  write: { insertOne: 1, deleteOne: 1, findOneAndDelete: 1, updateOne: 2, replaceOne: 2, findOneAndUpdate: 2, findOneAndReplace: 2 },
+  bulk: { insertMany: 1, bulkWrite: 1, deleteMany: 1, updateMany: 2 },
+};
+const REFUSED = { initializeOrderedBulkOp: 0, initializeUnorderedBulkOp: 0, drop: 0, rename: 1 };
+/** These belong to the transaction, whose own are at least as strict. */
+const CONCERNS = ['readConcern', 'writeConcern', 'w', 'j', 'journal', 'wtimeout', 'wtimeoutMS'];
+const STALE =
+  'a document was saved in a transaction that rolled back, so Mongoose has forgotten its changes. Load or create the document inside the transaction';
+
+const SCOPE = Symbol.for('nest-rocketmq.mongodb-scope');
+const OWNER = Symbol.for('nest-rocketmq.mongodb-transaction');
+/** A client may have an Observer under this key, which sees the application's operations inside and outside transactions. */
+const OBSERVER = Symbol.for('nest-rocketmq.mongodb-observer');
+
+type Step = () => Promise<unknown>;
+type Observer = (operation: Operation, transaction: MongoTransaction | undefined, run: Step) => Promise<unknown>;
+type Cursor = Record<'next' | 'tryNext' | 'hasNext' | 'explain', Step> & { readonly closed: boolean; bufferedCount(): number };
+
+/** A collection, a database, a session or the client itself. `client` is the only member used here that the driver does not document. */
+interface Target {
+  readonly client?: Target;
+  readonly namespace?: string;
+  readonly [OBSERVER]?: Observer;
+}
+
+interface Call {
+  readonly self: Target;
+  readonly args: readonly unknown[];
+  readonly options: Document | undefined;
+  /** The transaction of the calling code, or that of the session in the options. */
+  readonly transaction: MongoTransaction | undefined;
+  /** Calls the driver's method, with other options if they are given. */
+  readonly proceed: (options?: Document) => unknown;
+}
+
+/** Replaces a method whose options are the argument at the position `at`. */
+type Wrap = (name: string, at: number, replacement: (call: Call) => unknown) => void;
+
+const uncommitted = (transaction: MongoTransaction | undefined) => (transaction?.status === 'committed' ? undefined : transaction);
+
+/** The transaction that a session belongs to or has joined, which also holds in `outside`. */
+export const ownerOf = (session: unknown): MongoTransaction | undefined =>
+  uncommitted((session as { [OWNER]?: MongoTransaction } | null | undefined)?.[OWNER]);
+
+export const setOwner = (session: object, value: MongoTransaction | undefined): boolean =>
+  Reflect.defineProperty(session, OWNER, { value, configurable: true });
+
+function wrapperOf(scope: MongoScope, prototype: object): Wrap {
+  return (name, at, replacement) => {
+    const original = Reflect.get(prototype, name) as ((...args: unknown[]) => unknown) | undefined;
+    if (original === undefined) return;
+    Reflect.set(prototype, name, function (this: Target, ...args: unknown[]) {
+      const options = (args[at] ?? undefined) as Document | undefined;
+      if (options?.[DIRECT] === true) return original.apply(this, args);
+      const level = scope.getStore();
+      const transaction = ownerOf(options?.session) ?? (typeof level === 'object' ? uncommitted(level.transaction) : undefined);
+      const proceed = (other?: Document) => original.apply(this, other === undefined ? args : Object.assign([...args], { [at]: other }));
+      return replacement({ self: this, args, options, transaction, proceed });
+    });
+  };
+}
+
+const clientOf = (self: Target) => self.client ?? self;
+const ofSameClient = ({ self, transaction }: Call) =>
+  clientOf(self) === (transaction?.server.client as unknown) ? transaction : undefined;
+const alone = ({ options, proceed }: Call) => proceed({ ...options, [DIRECT]: true });
+
+function joined({ options = {}, proceed }: Call, { remote }: MongoTransaction): unknown {
+  const own = Object.fromEntries(Object.entries(options).filter(([name]) => !CONCERNS.includes(name)));
+  return proceed({ ...own, ...remote.options, signal: own.signal ?? remote.options.signal });
+}
+
+async function runOperation(call: Call, operation: Operation): Promise<unknown> {
+  const { transaction } = call;
+  const inside = (open: MongoTransaction) => {
+    if (ofSameClient(call) !== undefined) return open.operate(operation, () => joined(call, open) as Promise<unknown>);
+    if (!isWrite(operation)) return alone(call);
+    return open.refuse(
+      `a write to ${operation.namespace ?? 'MongoDB'} used another connection, which cannot join the transaction. Derive that connection with useDb(), or write in database.outside()`,
+    );
+  };
+  if (transaction === undefined) return await alone(call);
+  return await transaction.route(
+    () => inside(transaction),
+    () => alone(call),
+  );
+}
+
+/** Iterators, streams and `toArray` are built on three methods. Only the fetch takes a turn, because a function of `map` may run operations too. */
+function openCursor(call: Call, operation: Operation, observe: (run: Step) => Promise<unknown>): Cursor {
+  const transaction = ofSameClient(call);
+  const isJoined = transaction?.status === 'open';
+  const cursor = (isJoined ? joined(call, transaction) : alone(call)) as Cursor;
+  const hasNext = cursor.hasNext.bind(cursor);
+  const inside = () => (transaction as MongoTransaction).operate(operation, hasNext);
+  const fetch = async () => (isJoined ? inside() : (transaction?.route(inside, hasNext) ?? hasNext()));
+  for (const name of ['next', 'tryNext', 'hasNext'] as const) {
+    const [step, end] = [cursor[name].bind(cursor), name === 'hasNext' ? false : null];
+    cursor[name] = async () => (cursor.bufferedCount() > 0 || cursor.closed || (await observe(fetch)) === true ? step() : end);
+  }
+  if (isJoined) cursor.explain = () => transaction.refuse('explain cannot join a transaction. Run it in database.outside()');
+  return cursor;
+}
+
+const operating = (method: string, kind: Operation['kind']) => (call: Call) => {
+  const { self, args, options, transaction } = call;
+  const observer = clientOf(self)[OBSERVER];
+  if (transaction === undefined && observer === undefined) return call.proceed();
+  if (Boolean(options?.explain) || options?.tailable === true) return alone(call);
+  const operation = { method, kind, args, namespace: self.namespace, session: (options?.session ?? undefined) as Session | undefined };
+  const observe = (run: Step) => observer?.(operation, ofSameClient(call), run) ?? run();
+  return kind === 'cursor' ? openCursor(call, operation, observe) : observe(() => runOperation(call, operation));
+};
+
+function joinSessions(wrap: Wrap): void {
+  wrap('startTransaction', 0, (call) => {
+    const transaction = ofSameClient(call);
+    call.proceed();
+    if (transaction?.status !== 'open') return;
+    setOwner(call.self, transaction);
+    transaction.beginInner(call.self as Session);
+  });
+  wrap('withTransaction', 1, (call) => {
+    const [transaction, run] = [ofSameClient(call), () => call.proceed() as Promise<unknown>];
+    return transaction?.route(() => transaction.nest(run, true), run) ?? run();
+  });
+  for (const name of ['commitTransaction', 'abortTransaction'])
+    wrap(name, 0, ({ self, proceed }) => {
+      const owner = ownerOf(self);
+      if (owner === undefined) return proceed();
+      if (owner.client === self) owner.refuse(`${name} was called on the module's own session. Return to commit, or throw to roll back`);
+      setOwner(self, undefined);
+      return owner.endInner(self as Session, name === 'commitTransaction').then(() => proceed());
+    });
+}
+
+/** A repeated transaction would save nothing for a document that was loaded before its first attempt. */
+function guardDocuments(wrap: Wrap, wrapStatic: Wrap): void {
+  const savedIn = new WeakMap<object, MongoTransaction['state']>();
+  const save = async ({ transaction, proceed }: Call, documents: readonly object[]) => {
+    if (documents.some((document) => savedIn.get(document)?.hasFailed)) transaction?.refuse(STALE);
+    const result = await proceed();
+    if (transaction !== undefined) for (const document of documents) savedIn.set(document, transaction.state);
+    return result;
+  };
+  for (const name of ['save', '$save'])
+    wrap(name, 0, (call) => (call.transaction === undefined ? call.proceed() : save(call, [call.self])));
+  wrapStatic('bulkSave', 1, (call) => (call.transaction === undefined ? call.proceed() : save(call, call.args[0] as object[])));
+}
+
+/** Wraps each copy of the driver once. Outside a transaction, its methods behave as before. */
+export function joinDriver({ client, db, model }: OpenedMongo): MongoScope {
+  const prototypeOf = (instance: object) => Reflect.getPrototypeOf(instance) as { [SCOPE]?: MongoScope };
+  const collections = prototypeOf(db.collection('any'));
+  const scope: MongoScope = collections[SCOPE] ?? new DatabaseScope();
+  const once = (prototype: object, join: (wrap: Wrap) => void) => {
+    if (!(SCOPE in prototype) && Reflect.defineProperty(prototype, SCOPE, { value: scope })) join(wrapperOf(scope, prototype));
+  };
+  once(collections, (wrap) => {
+    for (const [kind, methods] of Object.entries(METHODS))
+      for (const [name, at] of Object.entries(methods)) wrap(name, at, operating(name, kind as Operation['kind']));
+    for (const [name, at] of Object.entries(REFUSED))
+      wrap(
+        name,
+        at,
+        (call) => call.transaction?.refuse(`${name} cannot join a transaction. Run it in database.outside()`) ?? call.proceed(),
+      );
+  });
+  once(prototypeOf(client), (wrap) => wrap('bulkWrite', 1, operating('bulkWrite', 'bulk')));
+  // A command can do anything, so it joins only if it is given a session of the transaction.
+  once(prototypeOf(db), (wrap) =>
+    wrap('command', 1, (call) => (ownerOf(call.options?.session) === undefined ? call.proceed() : operating('command', 'bulk')(call))),
+  );
+  const session = client.startSession();
+  once(prototypeOf(session), joinSessions);
+  void session.endSession();
+  if (model !== undefined) once(model.prototype, (wrap) => guardDocuments(wrap, wrapperOf(scope, model)));
+  return scope;
+}

@@ -1,0 +1,39 @@
+export const CODES = {
+  unauthorized: 13,
+  authenticationFailed: 18,
+  namespaceNotFound: 26,
+  noSuchTransaction: 251,
+  notSupportedInTransaction: 263,
+  lifetimeExceeded: 290,
+  duplicateKey: 11000,
+};
+
+/** The codes that the specification of retryable writes lists, followed by a missing majority, an interruption and a full disk. */
+const OUTAGE_CODES = [6, 7, 89, 91, 189, 262, 9001, 10107, 11600, 11602, 13435, 13436, 64, 134, 11601, 14031];
+const OUTAGE_NAMES =
+  /^(Mongo(Network|ServerSelection|OperationTimeout|WaitQueueTimeout|NotConnected|(Topology|Server|Client|Pool)Closed)|(Mongo)?PoolCleared|DatabaseUnavailable)/;
+
+interface MongoError {
+  readonly name?: string;
+  readonly code?: unknown;
+  /** A bulk write wraps every failure, including that of its connection, in a MongoBulkWriteError. */
+  readonly errorResponse?: MongoError;
+  hasErrorLabel?(label: string): boolean;
+}
+
+const linksOf = (error: unknown) => [error, (Object(error) as MongoError).errorResponse].map((link) => Object(link) as MongoError);
+
+export const hasCode = (error: unknown, ...codes: unknown[]): boolean => linksOf(error).some(({ code }) => codes.includes(code));
+
+export const hasLabel = (error: unknown, label: 'TransientTransactionError' | 'UnknownTransactionCommitResult'): boolean =>
+  linksOf(error).some((link) => link.hasErrorLabel?.(label) === true);
+
+/** Labels do not suffice, because the driver adds none to the errors of a pool that it has already cleared. */
+export const isMongoOutage = (error: unknown): boolean =>
+  hasCode(error, ...OUTAGE_CODES) || linksOf(error).some(({ name }) => OUTAGE_NAMES.test(String(name)));
+
+/** The transaction may succeed if it runs again. `isConflict` recognizes the code, but only in an error that has no `cause`. */
+export class TransactionConflictError extends Error {
+  override readonly name = 'TransactionConflictError';
+  readonly code = 'TransactionWriteConflict';
+}

@@ -1,0 +1,68 @@
+import type { TransactionState } from 'rocketmq-core/client';
+import { TransactionFailedError } from '../errors.js';
+import type { DecisionLog, Logged, LoggedResult } from '../transactional-messages/logged-sends.js';
+import { UPKEEP_TIMEOUT_MS } from '../unit-of-work/unit-of-work.js';
+import { dateAfter, type Collection, type Document } from './driver.js';
+import { CODES, hasCode } from './mongo-errors.js';
+import type { MongoRunner } from './mongo-runner.js';
+
+const RECENT_ROWS = 10_000;
+const CHECKED_FIRST = 'the transaction was rolled back, because the broker checked its status before the local transaction had begun';
+
+/**
+ * Decides transactional messages by one document each. The local transaction inserts it as `commit` before its work, and a check inserts it as
+ * `rollback`. A write outside a transaction waits for the transaction that holds its document, so the two always agree.
+ */
+export class MongoLog implements DecisionLog {
+  constructor(
+    private readonly runner: MongoRunner,
+    private readonly rows: Collection,
+    private readonly ttlMs: number,
+  ) {}
+
+  get isInTransaction(): boolean {
+    return this.runner.current !== undefined;
+  }
+
+  async execute(logged: Logged, work: () => Promise<void>, signal?: AbortSignal): Promise<LoggedResult> {
+    const claim = (options: Document) =>
+      this.rows.insertMany([this.rowOf(logged, 'commit')], options).catch((error: unknown) => {
+        throw hasCode(error, CODES.duplicateKey) ? new TransactionFailedError('rollback', CHECKED_FIRST) : error;
+      });
+    try {
+      await this.runner.repeat(({ remote }) => remote.send(() => Promise.resolve()).then(work), { claim, signal });
+      return { state: 'commit' };
+    } catch (error) {
+      const state = await this.settle(logged, 0).catch(() => 'unknown' as const);
+      return state === 'commit' ? { state } : { state, failure: { error } };
+    }
+  }
+
+  async settle(logged: Logged, ageMs: number): Promise<TransactionState> {
+    // The other half of the time allows for clocks that differ.
+    const decide = { upsert: ageMs < this.ttlMs / 2, returnDocument: 'after' };
+    const row = await this.runner.server.run((options) =>
+      this.rows.findOneAndUpdate({ _id: logged.id }, { $setOnInsert: this.rowOf(logged, 'rollback') }, { ...options, ...decide }),
+    );
+    if (row !== null) return row.state as TransactionState;
+    throw new Error(
+      `failed to determine the outcome of transaction ${logged.id}: it is too old, and its entry in the transaction log may have expired (transactionLogTtlMs)`,
+    );
+  }
+
+  async recentTopics(): Promise<string[]> {
+    const pipeline = [{ $sort: { expiresAt: -1 } }, { $limit: RECENT_ROWS }, { $group: { _id: '$topic' } }];
+    return (await this.runner.server.run((options) => this.rows.aggregate(pipeline, options).toArray())).map(({ _id }) => String(_id));
+  }
+
+  /** A TTL index would also delete decisions while the application is stopped, before the brokers can ask for them. */
+  purge(): Promise<unknown> {
+    const { server } = this.runner;
+    const expired = { expiresAt: { $lt: new Date(server.clock.now()) } };
+    return server.run((options) => this.rows.deleteMany(expired, { ...options, timeoutMS: UPKEEP_TIMEOUT_MS }));
+  }
+
+  private rowOf({ id, topic }: Logged, state: TransactionState): Document {
+    return { _id: id, topic, state, expiresAt: dateAfter(this.runner.server.clock.now(), this.ttlMs) };
+  }
+}

@@ -1,0 +1,131 @@
+import { SystemClock, type Clock } from 'rocketmq-core/client';
+import { StoreConfigurationError } from '../errors.js';
+import { causeText, DatabaseUnavailableError, markNoSession } from '../supervision/driver-errors.js';
+import { untraced } from '../telemetry/untraced.js';
+import { DIRECT, type Client, type Collection, type Document, type Session } from './driver.js';
+import { CODES, hasCode, isMongoOutage } from './mongo-errors.js';
+
+export const ANSWER_MS = 10_000;
+const PING_MS = 3000;
+/** The default of the driver, which also stands in for an unlimited pool. */
+const POOL_SIZE = 100;
+
+/** The module reads and confirms only what a failover cannot undo. After `timeoutMS`, the driver closes the connection. */
+const DURABLE = {
+  [DIRECT]: true,
+  timeoutMS: ANSWER_MS,
+  readPreference: 'primary',
+  readConcern: { level: 'majority' },
+  writeConcern: { w: 'majority' },
+};
+export const LOCAL = { readConcern: { level: 'local' }, writeConcern: { w: 1 } };
+const BRIEF = { [DIRECT]: true, timeoutMS: PING_MS, readPreference: 'primary' };
+
+export const STANDALONE =
+  'MongoDB is running as a standalone server, which has no transactions, so only @Idempotent({ transaction: false }) is available. ' +
+  'To turn it into a replica set of one, restart mongod with --replSet rs0 (and with --keyFile if it requires a login), run rs.initiate() once in mongosh, ' +
+  'and add directConnection=true to the connection string';
+
+/** Runs one command at a time for all callers that have arrived since the previous one began. Each caller gets the result and its own index. */
+export function coalesced<Item, Result>(run: (items: Item[]) => Promise<Result>): (item: Item) => Promise<[Result, number]> {
+  let previous: Promise<unknown> = Promise.resolve();
+  let next: { readonly items: Item[]; readonly result: Promise<Result> } | undefined;
+  return (item) => {
+    if (next === undefined) {
+      const items: Item[] = [];
+      const result = previous.then(() => {
+        next = undefined;
+        return run(items);
+      });
+      next = { items, result };
+      previous = result.catch(() => undefined);
+    }
+    const at = next.items.push(item) - 1;
+    return next.result.then((result) => [result, at]);
+  };
+}
+
+/** Runs the module's own commands, and knows whether the deployment can run a transaction. */
+export class MongoServer {
+  /** Tests move the clock of the connection ahead, while the database keeps real time. */
+  readonly clock: Clock = new SystemClock();
+  readonly poolSize: number;
+  isStandalone = false;
+  /** The server's `transactionLifetimeLimitSeconds`, or its default if the user may not read it. */
+  lifetimeMs = 60_000;
+  private isProven = false;
+  private probing: Promise<void> | undefined;
+  private pinging: Promise<unknown> | undefined;
+
+  constructor(
+    readonly client: Client,
+    readonly locks: Collection,
+  ) {
+    this.poolSize = client.options.maxPoolSize || POOL_SIZE;
+  }
+
+  /** Runs commands outside any transaction. Their failure is never the fault of a message. @throws DatabaseUnavailableError for an outage */
+  async run<T>(commands: (options: Document) => Promise<T>): Promise<T> {
+    try {
+      return await untraced(() => commands({ ...DURABLE }));
+    } catch (error) {
+      markNoSession(error);
+      if (!isMongoOutage(error) || error instanceof DatabaseUnavailableError) throw error;
+      void this.noteOutage();
+      throw new DatabaseUnavailableError(`MongoDB is unavailable: ${causeText(error)}`);
+    }
+  }
+
+  /** A firewall drops all idle connections together. Concurrent pings occupy them all, so that the driver closes the silent ones at once. */
+  noteOutage(): Promise<unknown> {
+    this.isProven = false;
+    const ping = () => this.command({ ping: 1 });
+    return (this.pinging ??= Promise.allSettled(Array.from({ length: this.poolSize }, ping)).then(() => (this.pinging = undefined)));
+  }
+
+  async describe(): Promise<void> {
+    const { setName, msg, isreplicaset } = await this.run(() => this.command({ hello: 1 }, ANSWER_MS));
+    this.isStandalone = setName === undefined && msg !== 'isdbgrid' && isreplicaset !== true;
+    const limit = await this.command({ getParameter: 1, transactionLifetimeLimitSeconds: 1 }).catch(() => undefined);
+    this.lifetimeMs = Number(limit?.transactionLifetimeLimitSeconds) * 1000 || this.lifetimeMs;
+  }
+
+  /**
+   * A transaction begins only with its first operation. After an outage, a write therefore proves the server before any work is called.
+   * @throws DatabaseUnavailableError; StoreConfigurationError for a standalone server
+   */
+  ready(): Promise<void> | undefined {
+    if (this.isProven) return undefined;
+    return (this.probing ??= this.run(async (options) => {
+      await this.describe();
+      if (this.isStandalone) throw new StoreConfigurationError(STANDALONE);
+      await this.locks.updateOne({ _id: 'probe' }, { $inc: { uses: 1 } }, { ...options, upsert: true });
+      this.isProven = true;
+    }).finally(() => (this.probing = undefined)));
+  }
+
+  /** Whether the server is working on an operation of the session. If it refuses to tell, the operation is assumed to be running. */
+  isRunning({ id }: Session): Promise<boolean> {
+    return this.operations({ localOps: true }, { 'lsid.id': id.id, active: true }).then(
+      (found) => found.length > 0,
+      (error: unknown) => !isMongoOutage(error),
+    );
+  }
+
+  /** Names the open transactions. Without the privilege `inprog`, the server lists only those of the same user. */
+  async openTransactions(): Promise<string[]> {
+    const list = (allUsers: boolean) => this.operations({ allUsers, idleSessions: true }, { 'transaction.parameters.autocommit': false });
+    const found = await list(true).catch((error: Error) => (hasCode(error, CODES.unauthorized) ? list(false) : Promise.reject(error)));
+    return found.map(({ session, number }) => `${JSON.stringify(session)} ${String(number)}`);
+  }
+
+  command(command: Document, timeoutMS = PING_MS): Promise<Document> {
+    return untraced(() => this.client.db('admin').command(command, { ...BRIEF, timeoutMS }));
+  }
+
+  private operations($currentOp: Document, $match: Document): Promise<Document[]> {
+    const pipeline = [{ $currentOp }, { $match }, { $project: { session: '$lsid.id', number: '$transaction.parameters.txnNumber' } }];
+    const admin = this.client.db('admin');
+    return untraced(() => admin.aggregate(pipeline, { ...BRIEF, ...LOCAL }).toArray());
+  }
+}

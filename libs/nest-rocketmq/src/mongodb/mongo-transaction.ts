@@ -1,0 +1,266 @@
+import { setImmediate as nextTurn } from 'node:timers/promises';
+import type { DatabaseScope } from '../async-storages.js';
+import { joinRefusal, TransactionEndedError } from '../errors.js';
+import type { CallTransaction } from '../listener/call-state.js';
+import type { OutboxMessage } from '../outbox/outbox-store.js';
+import { causeText } from '../supervision/driver-errors.js';
+import type { EndHook } from '../unit-of-work/end-hooks.js';
+import { TransactionState, type Phase } from '../unit-of-work/transaction-state.js';
+import type { OpenTransaction } from '../unit-of-work/unit-of-work.js';
+import type { Session } from './driver.js';
+import type { MongoServer } from './mongo-server.js';
+import { ServerTransaction, type Beginning } from './server-transaction.js';
+
+const CAUGHT =
+  'MongoDB ends a transaction when an operation fails, even if the error is caught. Use an upsert instead of catching a duplicate key, or run the operation in database.outside()';
+const INNER_ROLLBACK =
+  'an inner transaction rolled back after it had written, but MongoDB cannot undo a part of a transaction. Make its checks before its first write, or let its error end the outer transaction';
+const OVERLAP = 'other work ran beside an inner transaction, and cannot be isolated from it. Await one after the other';
+const FOREIGN =
+  'an operation used the session of a transaction that began outside this one. Open the outer transaction with database.transaction()';
+const UNFINISHED =
+  'an operation or an inner transaction was still pending long after the work had returned. Await it, and end each transaction';
+
+const ignore = () => undefined;
+
+/** A transaction, or an inner transaction that has a callback. Its sends and hooks wait in memory, so they can be undone alone. */
+export interface Level {
+  readonly transaction: MongoTransaction;
+  readonly parent?: Level;
+  isUndone?: boolean;
+  hasWritten?: boolean;
+  /** The inner transactions of one level take turns, because they share a snapshot and would overwrite each other's updates. */
+  lastInner?: Promise<unknown>;
+}
+
+export type MongoScope = DatabaseScope<Level | 'outside' | undefined>;
+
+export const isKept = (level: Level | undefined): boolean => level === undefined || (level.isUndone !== true && isKept(level.parent));
+
+/** An operation of the application. */
+export interface Operation {
+  readonly method: string;
+  /** The database and the collection, with a dot between them. */
+  readonly namespace: string | undefined;
+  readonly args: readonly unknown[];
+  readonly session: Session | undefined;
+  /** A `bulk` write keeps its earlier changes if it fails outside a transaction. A `cursor` fetches one batch of documents. */
+  readonly kind: 'read' | 'cursor' | 'write' | 'bulk';
+}
+
+/** A transaction that the application has started on its own session. That session never reaches the server, so the driver ends it without a command. */
+interface Inner {
+  readonly release: () => void;
+  readonly namespaces: Set<string | undefined>;
+  /** Whether all operations so far are its own, so that beginning again undoes exactly this transaction. */
+  isAlone?: boolean;
+  hasWritten?: boolean;
+}
+
+export const isWrite = ({ kind }: Pick<Operation, 'kind'>): boolean => kind === 'write' || kind === 'bulk';
+
+function hasChanged({ method, args }: Operation, result: unknown): boolean {
+  // These methods return a document of the application, or null if they have found none. An upsert has then inserted one.
+  if (method.startsWith('findOneAnd')) return result !== null || (Object(args[2]) as { upsert?: unknown }).upsert === true;
+  const counts = Object.entries(Object(result) as object).filter(([name]) => name.endsWith('Count'));
+  return counts.length === 0 || counts.some(([, count]) => count !== 0);
+}
+
+/** One flat transaction as the application sees it: operations run one at a time, inner transactions join, and messages wait for the commit. */
+export class MongoTransaction implements OpenTransaction, CallTransaction {
+  readonly state = new TransactionState();
+  readonly remote: ServerTransaction;
+  /** Undefined after the end. */
+  hooks: EndHook[] | undefined = [];
+  isSerializable = false;
+  hasSentCommit = false;
+  private readonly root: Level = { transaction: this };
+  private readonly sends: { readonly level: Level; readonly messages: readonly OutboxMessage[]; readonly turn: number }[] = [];
+  private readonly inners = new Map<Session | undefined, Inner>();
+  private readonly onEnd: (() => void)[] = [];
+  private activeInner: Inner | undefined;
+  private queue: Promise<unknown> = Promise.resolve();
+  private lastTurn = 0;
+  private rejectWork: (error: unknown) => void = ignore;
+
+  constructor(
+    readonly server: MongoServer,
+    private readonly scope: MongoScope,
+    beginning: Beginning,
+  ) {
+    this.remote = new ServerTransaction(server, this.state, beginning);
+  }
+
+  get client(): Session {
+    return this.remote.session;
+  }
+
+  get status(): Phase {
+    return this.state.phase;
+  }
+
+  get failure(): unknown {
+    return this.state.cause;
+  }
+
+  get waitsFor(): string | undefined {
+    return this.remote.waitsFor;
+  }
+
+  /** The level of the calling code. */
+  get level(): Level {
+    const level = this.scope.getStore();
+    return typeof level === 'object' && level.transaction === this ? level : this.root;
+  }
+
+  get messages(): OutboxMessage[] {
+    return this.sends.sort((a, b) => a.turn - b.turn).flatMap(({ level, messages }) => (isKept(level) ? messages : []));
+  }
+
+  /** Runs the work, and waits for what it has not awaited. From then on, further operations wait for the result of the commit. */
+  async run<T>(work: () => Promise<T>, waitMaxMs: number): Promise<T> {
+    const { state } = this;
+    const result = await new Promise<T>((resolve, reject) => {
+      this.rejectWork = reject;
+      this.scope.run(this.root, work).then(resolve, reject);
+    });
+    state.hasReturned = true;
+    const timer = this.server.clock.after(waitMaxMs, () => this.fail(joinRefusal(UNFINISHED)), 'timeout');
+    // Mongoose validates a document and runs its middleware over several ticks before it calls the driver.
+    for (await nextTurn(); state.isOpen && state.isHeld; await nextTurn()) await state.changed();
+    timer.cancel();
+    state.beginCommit();
+    return result;
+  }
+
+  async close(): Promise<void> {
+    this.state.hasLeftWork = true;
+    for (const resolve of this.onEnd.splice(0)) resolve();
+    await this.remote.close();
+  }
+
+  operate<T>(operation: Operation, send: () => Promise<T>): Promise<T> {
+    const { level, remote } = this;
+    const attempt = () => {
+      // A cursor that has failed is closed, and would look empty in a second attempt.
+      if (operation.kind === 'cursor') remote.isBlank = false;
+      return send();
+    };
+    return this.inTurn(async () => {
+      this.assertOpen(level);
+      const inner = this.innerOf(operation);
+      const result = await remote.send(attempt).catch((error: unknown) => this.recover(operation, error));
+      remote.isBlank = false;
+      if (!isWrite(operation) || !hasChanged(operation, result)) return result;
+      if (inner !== undefined) inner.hasWritten = true;
+      for (let at: Level | undefined = level; at !== undefined; at = at.parent) at.hasWritten = true;
+      return result;
+    });
+  }
+
+  add(session: Session, messages: readonly OutboxMessage[], turn = this.lastTurn): void {
+    const { level } = this;
+    this.assertOpen(level);
+    // Without a callback, an inner transaction has no level whose rollback would discard the messages.
+    if (level === this.root) Object.assign(this.inners.get(session) ?? {}, { hasWritten: true, isAlone: false });
+    this.lastTurn = Math.max(this.lastTurn, turn);
+    this.sends.push({ level, messages, turn });
+  }
+
+  /** Runs the callback of an inner transaction. @param hasSession whether `endInner` decides about its writes */
+  nest<T>(work: () => PromiseLike<T>, hasSession = false): Promise<T> {
+    const { level: parent } = this;
+    const level: Level = { transaction: this, parent };
+    const run = async () => {
+      this.assertOpen(parent);
+      try {
+        return await this.scope.run(level, async () => work());
+      } catch (error) {
+        level.isUndone = true;
+        await this.queue;
+        if (level.hasWritten === true && !hasSession) this.fail(joinRefusal(INNER_ROLLBACK));
+        throw error;
+      }
+    };
+    const done = parent.lastInner?.then(run) ?? run();
+    parent.lastInner = this.keepOpen(done.catch(ignore));
+    return done;
+  }
+
+  beginInner(session: Session): void {
+    this.inners.set(session, { release: this.state.hold(), namespaces: new Set() });
+  }
+
+  endInner(session: Session, isCommit: boolean): Promise<void> {
+    return this.inTurn(async () => {
+      const inner = this.inners.get(session);
+      if (inner === undefined) return;
+      this.inners.delete(session);
+      inner.release();
+      if (this.activeInner === inner) this.activeInner = undefined;
+      if (isCommit) this.assertOpen();
+      else if (inner.isAlone === true && this.state.isOpen) await this.remote.restart();
+      else if (inner.hasWritten === true) this.fail(joinRefusal(INNER_ROLLBACK));
+    });
+  }
+
+  route<T>(joined: () => T, alone: () => T): T | Promise<Awaited<T>> {
+    if (this.status !== 'committing') return this.status === 'committed' ? alone() : joined();
+    return new Promise<void>((resolve) => this.onEnd.push(resolve)).then(() => this.route(joined, alone)) as Promise<Awaited<T>>;
+  }
+
+  keepOpen<T>(write: Promise<T>): Promise<T> {
+    // Work that has already returned cannot have handled the error.
+    void write.catch((error: unknown) => (this.state.hasReturned ? this.fail(error) : undefined)).then(this.state.hold());
+    return write;
+  }
+
+  assertOpen(level?: Level): void {
+    this.state.assertOpen();
+    if (!isKept(level)) throw new TransactionEndedError('the inner transaction has already been rolled back');
+  }
+
+  refuse(text: string): never {
+    const error = joinRefusal(text);
+    this.fail(error);
+    throw error;
+  }
+
+  fail(cause: unknown): void {
+    if (this.state.isOpen) this.state.fail(cause);
+  }
+
+  abort(error: unknown): void {
+    if (!this.hasSentCommit) this.state.fail(error);
+    this.rejectWork(error);
+  }
+
+  readonly resume = ignore;
+
+  /** The specification of sessions forbids concurrent operations on one session. */
+  private inTurn<T>(step: () => Promise<T>): Promise<T> {
+    const [result, release] = [this.queue.then(step), this.state.hold()];
+    this.queue = result.then(release, release);
+    return result;
+  }
+
+  /** The server has rolled back. The application may catch the error and continue only if nothing else was lost. */
+  private async recover({ kind }: Operation, error: unknown): Promise<never> {
+    if (!this.state.isOpen || this.activeInner?.isAlone === true) throw error;
+    if (this.remote.isBlank && kind !== 'bulk') await this.remote.restart();
+    else this.fail(joinRefusal(`an operation failed (${causeText(error)}). ${CAUGHT}`));
+    throw error;
+  }
+
+  private innerOf(operation: Operation): Inner | undefined {
+    const { session, namespace } = operation;
+    const inner = this.inners.get(session);
+    if (inner === undefined && session !== this.client && session?.inTransaction() === true) this.refuse(FOREIGN);
+    const active = (this.activeInner ??= inner);
+    if (active === undefined) return undefined;
+    active.isAlone = active === inner && (active.isAlone ?? this.remote.isBlank);
+    if (active === inner) active.namespaces.add(namespace);
+    else if (inner !== undefined || (isWrite(operation) && active.namespaces.has(namespace))) this.refuse(OVERLAP);
+    return inner;
+  }
+}

@@ -1,0 +1,192 @@
+import { setMaxListeners } from 'node:events';
+import { sleep, type Timer } from 'rocketmq-core/client';
+import { joinRefusal, TransactionFailedError } from '../errors.js';
+import { causeText, DatabaseUnavailableError } from '../supervision/driver-errors.js';
+import type { TransactionState } from '../unit-of-work/transaction-state.js';
+import { DIRECT, type Document, type Session } from './driver.js';
+import { CODES, hasCode, hasLabel, isMongoOutage, TransactionConflictError } from './mongo-errors.js';
+import { ANSWER_MS, type MongoServer } from './mongo-server.js';
+
+const START = { [DIRECT]: true, readConcern: { level: 'snapshot' }, writeConcern: { w: 'majority' }, readPreference: 'primary' };
+const END = { [DIRECT]: true, timeoutMS: ANSWER_MS };
+const CHECK_MS = 4000;
+const PAUSE_MAX_MS = 500;
+const COMMIT_PAUSE_MS = 100;
+
+const ignore = () => undefined;
+
+export interface Beginning {
+  /** Makes the module's own writes, each time the transaction begins on the server. */
+  readonly claim: (options: Document) => Promise<unknown>;
+  /** Called while the transaction holds nothing on the server, and has been waiting for a lock for some time. */
+  readonly onLongWait: () => void;
+}
+
+/**
+ * The server's side of a transaction. It begins with the first operation, so that its snapshot is newer than a lock that the work has taken first.
+ * The caller must await each method before it calls the next, except for `close`.
+ */
+export class ServerTransaction {
+  readonly session: Session;
+  /** Makes an operation part of the transaction. */
+  readonly options: Document;
+  /** Whether the application has yet to see a result, so that the transaction can begin again unnoticed. */
+  isBlank = true;
+  waitsFor: string | undefined;
+  private readonly interruption = new AbortController();
+  private beganMs: number | undefined;
+  private running: { readonly reject: (error: Error) => void; misses: number } | undefined;
+  private lastOperation: Promise<unknown> | undefined;
+  private watch: Timer | undefined;
+
+  constructor(
+    private readonly server: MongoServer,
+    private readonly state: TransactionState,
+    private readonly beginning: Beginning,
+  ) {
+    const { signal } = this.interruption;
+    setMaxListeners(0, signal);
+    this.session = server.client.startSession();
+    this.session.startTransaction(START);
+    this.options = { [DIRECT]: true, session: this.session, readPreference: 'primary', signal };
+  }
+
+  /** MongoDB reports a conflict where SQL would wait for the lock. A blank transaction waits by beginning again. */
+  async send<T>(operation: () => Promise<T>): Promise<T> {
+    const { clock, lifetimeMs } = this.server;
+    // The server ends the transaction of a killed process after at most one and a half lifetimes.
+    const endMs = clock.monotonic() + 2 * lifetimeMs;
+    for (let pauseMs = 5; ; pauseMs = Math.min(2 * pauseMs, PAUSE_MAX_MS)) {
+      let isClaimed = false;
+      try {
+        if (this.beganMs === undefined) await this.begin();
+        isClaimed = true;
+        return await this.watched(operation);
+      } catch (error) {
+        if (!this.mayWait(error) || clock.monotonic() > endMs) throw this.failure(error, !isClaimed);
+      }
+      await this.restart();
+      this.waitsFor = 'a database lock';
+      if (pauseMs === PAUSE_MAX_MS) this.beginning.onLongWait();
+      await sleep(clock, Math.round(pauseMs * (0.5 + Math.random())));
+    }
+  }
+
+  async restart(): Promise<void> {
+    await this.rollBack();
+    this.assertNotFailed();
+    this.session.startTransaction(START);
+    this.beganMs = undefined;
+    this.isBlank = true;
+  }
+
+  /** A repeated commit reports the result of the first one, also on a new primary. @throws TransactionFailedError if no server answers in time */
+  async commit(waitMaxMs: number): Promise<void> {
+    const { clock } = this.server;
+    const endMs = clock.monotonic() + waitMaxMs;
+    for (let isInDoubt = false; ; isInDoubt = true) {
+      try {
+        return void (await this.session.commitTransaction(END));
+      } catch (error) {
+        const isRolledBack = hasLabel(error, 'TransientTransactionError') && hasCode(error, CODES.noSuchTransaction);
+        const isUnknown = isInDoubt || isMongoOutage(error) || hasLabel(error, 'UnknownTransactionCommitResult');
+        if (isRolledBack || !isUnknown) throw this.failure(error, true);
+        await Promise.all([this.server.noteOutage(), sleep(clock, COMMIT_PAUSE_MS)]);
+        if (clock.monotonic() > endMs)
+          throw new TransactionFailedError('unknown', `MongoDB did not confirm the commit, which may have succeeded: ${causeText(error)}`);
+      }
+    }
+  }
+
+  /** Rolls back unless the transaction has committed. Never rejects. */
+  async close(): Promise<void> {
+    if (this.running !== undefined) this.interrupt(this.state.refusal());
+    if (!this.interruption.signal.aborted) return this.end();
+    // A rollback would wait for the interrupted operation. The session still belongs to this transaction, so no other work is affected.
+    await this.server.command({ killSessions: [this.session.id] }).catch(ignore);
+    // An operation with the application's own signal may still be waiting for a connection, and would commit alone if it were sent after the rollback.
+    void this.lastOperation?.then(ignore, ignore).then(() => this.end());
+  }
+
+  private async end(): Promise<void> {
+    await this.rollBack();
+    await this.session.endSession().catch(ignore);
+  }
+
+  private begin(): Promise<unknown> {
+    this.beganMs = this.server.clock.monotonic();
+    return this.watched(() => this.beginning.claim(this.options));
+  }
+
+  private async rollBack(): Promise<void> {
+    if (this.session.inTransaction()) await this.session.abortTransaction(END).catch(ignore);
+  }
+
+  /** After the rollback, the driver would run an operation of the session outside any transaction. */
+  private assertNotFailed(): void {
+    if (this.state.hasFailed) throw this.state.refusal();
+  }
+
+  private mayWait(error: unknown): boolean {
+    return this.isBlank && hasLabel(error, 'TransientTransactionError') && !isMongoOutage(error) && !this.hasExpired(error);
+  }
+
+  /** The server reports the end of the lifetime like a conflict, but a repeat would be just as slow. */
+  private hasExpired(error: unknown): boolean {
+    const { clock, lifetimeMs } = this.server;
+    const isOld = clock.monotonic() - (this.beganMs ?? Infinity) >= lifetimeMs;
+    return hasCode(error, CODES.lifetimeExceeded) || (isOld && hasCode(error, CODES.noSuchTransaction));
+  }
+
+  /** Fails the transaction, unless the operation would have had the same error without one. @returns the error for the caller */
+  private failure(error: unknown, isFinal: boolean): unknown {
+    const { state, server } = this;
+    if (this.hasExpired(error))
+      return state.refuse(
+        `MongoDB ended the transaction after ${server.lifetimeMs / 1000} s (transactionLifetimeLimitSeconds). Do slow work before the first query, or send a message for each step`,
+      );
+    const isOutage = isMongoOutage(error) || hasCode(error, CODES.authenticationFailed);
+    if (isOutage) void server.noteOutage();
+    if (isOutage || hasLabel(error, 'TransientTransactionError')) state.fail(new TransactionConflictError(causeText(error)));
+    else if (hasCode(error, CODES.notSupportedInTransaction))
+      state.fail(joinRefusal(`MongoDB does not allow this operation in a transaction (${causeText(error)}). Run it in database.outside()`));
+    else if (isFinal) state.fail(error);
+    return state.hasFailed && state.cause !== error ? state.refusal() : error;
+  }
+
+  private async watched<T>(operation: () => Promise<T>): Promise<T> {
+    this.assertNotFailed();
+    this.checkLater();
+    try {
+      return await new Promise<T>((resolve, reject) => {
+        this.running = { reject, misses: 0 };
+        (this.lastOperation = operation()).then(resolve, reject);
+      });
+    } finally {
+      this.watch?.cancel();
+      this.running = this.waitsFor = undefined;
+    }
+  }
+
+  private checkLater(): void {
+    this.watch = this.server.clock.after(CHECK_MS, () => void this.check());
+  }
+
+  /** Tells a slow operation from a silent connection by asking the server. After one miss, the response may still be on its way. */
+  private async check(): Promise<void> {
+    const { running, server } = this;
+    const isRunning = await server.isRunning(this.session);
+    if (!isRunning) await server.noteOutage();
+    if (running === undefined || running !== this.running) return;
+    running.misses = isRunning ? 0 : running.misses + 1;
+    if (isRunning) this.waitsFor = 'a database statement';
+    if (running.misses < 2) this.checkLater();
+    else this.interrupt(new DatabaseUnavailableError('the connection to MongoDB has stopped responding'));
+  }
+
+  /** The signal makes the driver close the connection of the operation, and keeps it from sending one that is still waiting for the pool. */
+  private interrupt(error: Error): void {
+    this.running?.reject(error);
+    this.interruption.abort(error);
+  }
+}
