@@ -102,7 +102,8 @@ function exists(link) {
 for (const link of RELEASED_LINKS) if (!exists(link)) violations.push(`a release links to ${link}, which no longer exists`);
 
 // Messages, templates and deployment files also name pages and commands. Specs are left out, because they contain wrong ones on purpose.
-for (const path of files.filter((path) => !/^released|^docs.api|\.spec\.(mjs|ts)$|lock\.json$|\.(png|tgz)$/.test(path))) {
+const TEXT_FILE = /(\.(md|txt|[cm]?[jt]sx?|html|json|ya?ml|sh|conf|properties|tpl|template|example)|Dockerfile)$/;
+for (const path of files.filter((path) => TEXT_FILE.test(path) && !/^released|^docs.api|\.spec\.(mjs|ts)$|lock\.json$/.test(path))) {
   const content = text(path);
   violations.push(...commandViolations(path, content));
   if (!/^(libs|apps|chart|docker|conf)/.test(path)) continue;
