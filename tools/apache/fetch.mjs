@@ -1,5 +1,5 @@
 // Fetches the Apache artifacts that the interoperability tests and the bench run against, with Maven, into .cache/apache/<kind>-<version>/lib.
-// Usage: node tools/apache/fetch.mjs [<kind>-<version> …]      (default: all; artifacts in the cache are not fetched again)
+// Usage: node tools/apache/fetch.mjs [<kind>-<version> …]      (default: those of the tests; artifacts in the cache are not fetched again)
 import { spawnSync } from 'node:child_process';
 import { existsSync, mkdirSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
@@ -10,13 +10,14 @@ const cache = join(here, '../../.cache/apache');
 
 // Maven Central has broker and name server only up to 4.9.7.
 const artifacts = [
-  ...['5.5.0', '5.3.3'].flatMap((version) => ['namesrv', 'broker', 'client', 'tools'].map((kind) => `${kind}-${version}`)),
+  ...['5.5.1', '5.3.3'].flatMap((version) => ['namesrv', 'broker', 'client', 'tools'].map((kind) => `${kind}-${version}`)),
   'client-4.9.8',
   'tools-4.9.8',
   'namesrv-4.9.7',
   'broker-4.9.7',
+  // Apache has not published the examples of 5.5.1.
   'example-5.5.0',
-  'proxy-5.5.0',
+  'proxy-5.5.1',
   // The SDK for gRPC.
   'client-java-5.2.2',
   'client-java-5.0.4',
@@ -25,6 +26,8 @@ const artifacts = [
   'client-4.0.0-incubating',
   'spring-boot-starter-2.3.6',
 ];
+/** The recorded benchmarks were measured against 5.5.0, whose artifacts are fetched only when they are named. */
+const known = [...artifacts, ...['namesrv', 'broker', 'client', 'tools', 'proxy'].map((kind) => `${kind}-5.5.0`)];
 
 function fail(message) {
   console.error(`apache: ${message}`);
@@ -75,8 +78,8 @@ function publish(folder, target) {
 }
 
 const wanted = process.argv.length > 2 ? process.argv.slice(2) : artifacts;
-const unknown = wanted.filter((name) => !artifacts.includes(name));
-if (unknown.length > 0) fail(`unknown: ${unknown.join(', ')}; known: ${artifacts.join(', ')}`);
+const unknown = wanted.filter((name) => !known.includes(name));
+if (unknown.length > 0) fail(`unknown: ${unknown.join(', ')}; known: ${known.join(', ')}`);
 const missing = wanted.filter((name) => !existsSync(join(cache, name, 'complete')));
 if (missing.length > 0) {
   needTool('java', '-version');

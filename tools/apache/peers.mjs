@@ -10,12 +10,12 @@ const sources = join(here, '../../libs/rocketmq-core/test/interop/java');
 
 /** Each folder of sources, with the artifacts against which it runs. */
 const peers = {
-  driver: ['client-5.5.0', 'client-5.3.3', 'client-4.9.8'],
-  tools: ['tools-5.5.0', 'tools-5.3.3', 'tools-4.9.8'],
-  tables: ['tools-5.5.0'],
-  limits: ['broker-5.5.0'],
-  filters: ['broker-5.5.0', 'broker-5.3.3'],
-  settings: ['broker-5.5.0'],
+  driver: ['client-5.5.1', 'client-5.3.3', 'client-4.9.8'],
+  tools: ['tools-5.5.1', 'tools-5.3.3', 'tools-4.9.8'],
+  tables: ['tools-5.5.1'],
+  limits: ['broker-5.5.1'],
+  filters: ['broker-5.5.1', 'broker-5.3.3'],
+  settings: ['broker-5.5.1'],
   example: ['example-5.5.0'],
   exchange: ['client-3.2.6', 'client-4.0.0-incubating'],
   grpc: ['client-java-5.2.2'],

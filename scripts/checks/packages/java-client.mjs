@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { join, resolve } from 'node:path';
 import { run, whileRunning } from './projects.mjs';
 
-const CLIENT = 'client-5.5.0';
+const CLIENT = 'client-5.5.1';
 const PROGRAM = 'libs/rocketmq-core/test/interop/java/exchange/Exchange.java';
 
 /** @param path a project with the command `rocketmq` @returns a line for the log */

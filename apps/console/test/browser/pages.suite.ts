@@ -401,7 +401,7 @@ export function pagesSuite(server: ClusterKind): void {
       expect(await viewer.rows('Users').count()).toBe(0);
       await viewer.open('overview');
       // Apache gives the figures of a broker to every user.
-      await viewer.sees(server.isOurs ? 'you need the Get permission on Cluster:' : /5.5.0/);
+      await viewer.sees(server.isOurs ? 'you need the Get permission on Cluster:' : /5.5.1/);
       await viewer.seesColumn('Brokers', 'State', ['Up']);
       await screenshot('refusal');
       await Promise.all([viewer.page.waitForResponse(/api\/permissions$/), viewer.open('topics')]);
@@ -429,7 +429,7 @@ export function pagesSuite(server: ClusterKind): void {
     await viewer.open('overview');
     await viewer
       .rows('Brokers', /broker-aUpMaster.*\d%/)
-      .getByText(server.isOurs ? 'rocketmq-' : 'V5_5_0')
+      .getByText(server.isOurs ? 'rocketmq-' : 'V5_5_1')
       .waitFor();
     await viewer.page.getByRole('img', { name: /Messages in per second: \d/ }).waitFor();
     await screenshot('overview');

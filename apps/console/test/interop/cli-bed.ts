@@ -8,7 +8,7 @@ import { userProviders } from '../../../../libs/rocketmq-core/test/kit/java-secu
 import { JavaTools } from '../../../../libs/rocketmq-core/test/kit/java-tools.js';
 import { jsonRows, type Row } from '../cli/terminal.js';
 
-const version = '5.5.0';
+const version = '5.5.1';
 const credentials = { accessKey: 'admin', secretKey: 'secret-of-admin' };
 const conf = {
   traceTopicEnable: true,

@@ -6,12 +6,12 @@ import { isGranted } from '../../src/server/access/viewer-rights.js';
 import { ClusterView } from '../../src/server/cluster/cluster-view.js';
 import { ApiClient } from '../server/api-client.js';
 
-describe('the login of the console at Apache 5.5.0', () => {
+describe('the login of the console at Apache 5.5.1', () => {
   let cluster: SecuredCluster;
   let running: RunningConsole;
 
   beforeAll(async () => {
-    cluster = await startSecuredCluster('5.5.0');
+    cluster = await startSecuredCluster('5.5.1');
     running = await startConsole({ connection: { namesrvAddr: cluster.nameServers }, port: 0 });
   }, 240_000);
   afterAll(() => Promise.all([running.close(), cluster.stop()]));

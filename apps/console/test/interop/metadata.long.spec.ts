@@ -35,7 +35,7 @@ type Side = Awaited<ReturnType<typeof start>>;
 
 /** Both sides have the same topics and groups, so every row must be read as unchanged. */
 async function importFilesOfMqadmin({ cluster }: Side, target: Side): Promise<void> {
-  const tools = await JavaTools.start('5.5.0', cluster.nameServers, credentials);
+  const tools = await JavaTools.start('5.5.1', cluster.nameServers, credentials);
   ends.push(() => tools.stop());
   const files = {
     metadata: ['-c', 'DefaultCluster'],
@@ -56,7 +56,7 @@ afterEach(async () => {
 
 it('export and import move all tables to Apache and from it', async () => {
   const sides = [];
-  for (const kind of [...servers.filter(({ isOurs }) => isOurs), apache('5.5.0')]) sides.push(await start(kind));
+  for (const kind of [...servers.filter(({ isOurs }) => isOurs), apache('5.5.1')]) sides.push(await start(kind));
   for (const { name, rocketmq, admin } of sides) {
     const other = name === 'ours' ? 'apache' : 'ours';
     const counts = async (outcome: string, more = '') =>

@@ -3,7 +3,7 @@ import { recoveryProcedures, type RecoveryCluster } from '../services/recovery.s
 
 /** The broker knows both name servers from the start, which saves its restart. */
 async function startApache(): Promise<RecoveryCluster> {
-  const version = '5.5.0';
+  const version = '5.5.1';
   const [former, next] = await Promise.all([startJavaNameServer({ version }), startJavaNameServer({ version })]);
   const broker = await startJavaBroker({ version, nameServers: `${former.address};${next.address}` });
   let { address } = former;
@@ -19,4 +19,4 @@ async function startApache(): Promise<RecoveryCluster> {
   };
 }
 
-describe('the recovery procedures on Apache 5.5.0', () => recoveryProcedures('postgres', startApache, false));
+describe('the recovery procedures on Apache 5.5.1', () => recoveryProcedures('postgres', startApache, false));

@@ -6,13 +6,13 @@ import { storyDelays, storySearchTests, storyStateTests } from '../server/story.
 
 jest.setTimeout(240_000);
 
-describe('the story of a message on Apache 5.5.0', () => {
+describe('the story of a message on Apache 5.5.1', () => {
   let cluster: SecuredCluster;
   let connection: ClientOptions;
   let traffic: Traffic;
 
   beforeAll(async () => {
-    cluster = await startSecuredCluster('5.5.0', { ...storyDelays, timerWheelEnable: true });
+    cluster = await startSecuredCluster('5.5.1', { ...storyDelays, timerWheelEnable: true });
     connection = { namesrvAddr: cluster.nameServers, credentials: users.admin };
     traffic = await new Traffic(connection).start();
   });

@@ -8,14 +8,14 @@ import { unblockingTests } from '../server/unblock.suite.js';
 
 jest.setTimeout(240_000);
 
-describe('a message that blocks an ordered key at Apache 5.5.0', () => {
+describe('a message that blocks an ordered key at Apache 5.5.1', () => {
   let cluster: SecuredCluster;
   let running: RunningConsole;
   let client: ClientInstance;
 
   beforeAll(async () => {
     // POP needs the timer.
-    cluster = await startSecuredCluster('5.5.0', { timerWheelEnable: true });
+    cluster = await startSecuredCluster('5.5.1', { timerWheelEnable: true });
     const connection = { namesrvAddr: cluster.nameServers, credentials: users.admin };
     running = await startConsole({ connection, port: 0 });
     client = new ClientInstance(connection);

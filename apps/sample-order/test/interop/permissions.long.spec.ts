@@ -21,7 +21,7 @@ async function startOurs() {
 describe.each([
   // Here the permission for a group also covers its dead letters, for which Apache needs one of their own.
   ['our broker', startOurs, { 'Sub Topic:%DLQ%order-shipping': 'works' }],
-  ['Apache’s broker 5.5.0', () => startSecuredCluster('5.5.0', { ...noAutoCreation, timerWheelEnable: true }), {}],
+  ['Apache’s broker 5.5.1', () => startSecuredCluster('5.5.1', { ...noAutoCreation, timerWheelEnable: true }), {}],
 ])('the order service at %s', (_, start, implied) => {
   it('works with exactly the permissions of its plan, and not without one of them that the others do not imply', async () => {
     const [cluster, { plan, dataDir }] = await Promise.all([start(), plannedShop()]);

@@ -5,7 +5,7 @@ import { startApacheHosted } from '../../../../libs/nest-rocketmq/test/interop/a
 import { eventually } from '../../../../libs/rocketmq-core/testing/eventually.js';
 import { plannedShop, shopDay } from './shop-day.js';
 
-describe('the order service behind Apache’s proxy 5.5.0, with typed topics and without auto-creation', () => {
+describe('the order service behind Apache’s proxy 5.5.1, with typed topics and without auto-creation', () => {
   it('works unchanged once its plan is imported', async () => {
     const [cluster, { plan, dataDir }] = await Promise.all([startApacheHosted(), plannedShop()]);
     const administrator = new RocketMQConnection('administrator', { namesrvAddr: cluster.adminAddr });

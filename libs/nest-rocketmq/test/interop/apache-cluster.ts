@@ -8,9 +8,9 @@ import { NameServer } from 'rocketmq-core/namesrv';
 import { type HostedCluster, hostedConf } from '../hosted.suite.js';
 import type { FeatureCluster } from '../features/feature-world.js';
 
-/** A name server and a broker of Apache 5.5.0. */
+/** A name server and a broker of Apache 5.5.1. */
 export async function startApache(options: Pick<JavaServerOptions, 'conf' | 'jvm'>): Promise<FeatureCluster> {
-  const version = '5.5.0';
+  const version = '5.5.1';
   const nameServer = await startJavaNameServer({ version });
   const broker = await startJavaBroker({ version, nameServers: nameServer.address, ...options });
   return {
@@ -21,11 +21,11 @@ export async function startApache(options: Pick<JavaServerOptions, 'conf' | 'jvm
   };
 }
 
-/** Apache's proxy 5.5.0 in front of its broker, which creates no topics and groups by itself. Our name server starts faster than Apache's. */
+/** Apache's proxy 5.5.1 in front of its broker, which creates no topics and groups by itself. Our name server starts faster than Apache's. */
 export async function startApacheHosted(): Promise<HostedCluster> {
   const nameServer = new NameServer({ config: { listenPort: 0 } });
   await nameServer.start();
-  const servers = { version: '5.5.0', nameServers: nameServer.address };
+  const servers = { version: '5.5.1', nameServers: nameServer.address };
   const creation = { autoCreateTopicEnable: false, autoCreateSubscriptionGroup: false };
   const broker = await startJavaBroker({ ...servers, conf: { ...creation, ...hostedConf, mappedFileSizeCommitLog: 16 * 1024 * 1024 } });
   // By default the proxy needs 20 s to notice a new topic, such as one of retries or dead letters.

@@ -4,4 +4,4 @@ import { describeFeatures } from '../features/features.suite.js';
 import { startApache } from './apache-cluster.js';
 import { storeFeatures } from './stores.suite.js';
 
-describeFeatures('Apache 5.5.0', () => startApache({ conf: featureConf }), storeFeatures);
+describeFeatures('Apache 5.5.1', () => startApache({ conf: featureConf }), storeFeatures);

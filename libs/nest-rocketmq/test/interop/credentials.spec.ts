@@ -13,7 +13,7 @@ import { eventually } from 'rocketmq-core/testing';
 import { type SecuredCluster, startSecuredCluster, users } from '../../../rocketmq-core/test/kit/java-secured-cluster.js';
 import { RocketMQListener, RocketMQModule, RocketMQTemplate } from '../../src/index.js';
 
-const versions = ['5.5.0', '4.9.7'] as const;
+const versions = ['5.5.1', '4.9.7'] as const;
 const wrong: Credentials = { accessKey: users.shop.accessKey, secretKey: 'secret-of-yesterday' };
 const topics = ['plain', 'asked', 'deals', 'nested'];
 const errorOf = (work: Promise<unknown>): Promise<unknown> => work.then(() => 'it did not fail').catch((error: unknown) => error);
@@ -92,7 +92,7 @@ describe.each(versions)('our clients at Apache brokers %s with access control', 
 
   it('let an operator with the documented permissions dismiss and resend that dead letter', async () => {
     const group = 'plain-readers';
-    const hasPolicies = version === '5.5.0';
+    const hasPolicies = version === '5.5.1';
     const operator = hasPolicies ? { accessKey: 'operator', secretKey: 'secret-of-the-operator' } : users.shop;
     if (hasPolicies) {
       const resources = [`Topic:%DLQ%${group}`, `Group:${group}`, `Group:${group}_redrive`, 'Group:TOOLS_CONSUMER'];

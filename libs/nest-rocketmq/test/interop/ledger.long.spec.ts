@@ -6,7 +6,7 @@ import { startApache } from './apache-cluster.js';
 const conf = { ...ledgerConf, transactionCheckInterval: 5000, transactionOpBatchInterval: 100 };
 
 it(
-  'books each transfer once and in order under faults, on Apache 5.5.0',
+  'books each transfer once and in order under faults, on Apache 5.5.1',
   async () => {
     const startCluster = () => startApache({ conf, jvm: [`-Drocketmq.broker.rebalance.lockMaxLiveTime=${LOCK_LIVE_MS}`] });
     expect(await runLedger('postgres', { startCluster })).toEqual(BALANCED);

@@ -110,7 +110,7 @@ const harmless: readonly Row[] = [
       combineCQUseRocksdbForLmq enableLiteEventMode enableLitePopLog enableLmqQuota enableLmqStats liteEventCheckInterval
       liteEventFullDispatchDelayTime liteEventFullDispatchDelayTimeForWildcardGroup liteLagCountMetricsEnable liteLagLatencyCollectEnable
       liteLagLatencyMetricsEnable liteLagLatencyTopK liteSubscriptionCheckInterval liteSubscriptionCheckTimeoutMills liteTtlCheckInterval
-      maxLiteSubscriptionCount maxLmqConsumeQueueNum minLiteTTl`,
+      maxLiteSubscriptionCount maxLmqConsumeQueueNum minLiteTTl liteEventCapacityCacheTtlMs`,
   ],
   [
     "these settings tune Apache's POP implementations, whereas this broker stores in-flight messages together with the consumer offsets",
@@ -120,7 +120,8 @@ const harmless: readonly Row[] = [
       popCkMaxBufferSize popCkOffsetMaxQueueSize popCkStayBufferTime popCkStayBufferTimeOut popConsumerFSServiceInit popConsumerKVServiceEnable
       popConsumerKVServiceInit popConsumerKVServiceLog popLongPollingForceNotifyInterval popPollingMapExpireTimeSeconds popPollingMapSize
       popResponseReturnActualRetryTopic popReviveConcurrency popReviveMaxAttemptTimes popReviveMaxReturnSizePerRead popReviveSkipIfGroupAbsent
-      reviveAckWaitMs reviveInterval reviveMaxSlow reviveQueueNum reviveScanTime skipWhenCKRePutReachMaxTimes`,
+      reviveAckWaitMs reviveInterval reviveMaxSlow reviveQueueNum reviveScanTime skipWhenCKRePutReachMaxTimes
+      popOrderLockTimerTickMs popOrderLockTimerTicksPerWheel`,
   ],
   [
     'users and policies are always in memory, and each request is checked individually',
@@ -144,7 +145,8 @@ const harmless: readonly Row[] = [
       realTimePersistRocksDBConfig rocksdbCompressionType rocksdbFlushWalFrequency rocksdbWalFileRollingThreshold statRocksDBCQIntervalSec
       timerRecallToTimelineEnable timerRocksDBPrecisionMs timerRocksDBRollIntervalHours timerRocksDBRollMaxTps timerRocksDBRollRangeHours
       timerRocksDBStopScan timerRocksDBTimeExpiredMaxTps transactionCheckRocksdbCoreThreads transactionCheckRocksdbMaxThreads
-      transactionCheckRocksdbQueueCapacity useSeparateStorePathForRocksdbCQ useSingleRocksDBForAllConfigs`,
+      transactionCheckRocksdbQueueCapacity useSeparateStorePathForRocksdbCQ useSingleRocksDBForAllConfigs
+      popRocksdbBlockCacheSize popRocksdbWriteBufferSize rocksdbCQSelectiveDoubleWriteEnable rocksdbMaxSizeAmplificationPercent`,
   ],
   [
     'a single thread handles all requests, without locks',
@@ -168,7 +170,7 @@ const harmless: readonly Row[] = [
       flushLeastPagesWhenWarmMapedFile globalColdReadThreshold logicQueueForceSwapMapInterval logicQueueSwapMapInterval logicQueueSwapMapReserveFileNum
       mappedFileSizeConsumeQueueExt mappedFileSwapEnable mapperFileSizeBatchConsumeQueue putConsumeQueueDataByFileChannel sampleCountThreshold sampleSteps
       sharedByteBufferNum timerColdDataCheckIntervalMs transferMsgByHeap transientStorePoolEnable transientStorePoolSize usePIDColdCtrStrategy
-      wakeCommitWhenPutMessage warmMapedFileEnable writeWithoutMmap`,
+      wakeCommitWhenPutMessage warmMapedFileEnable writeWithoutMmap correctMinOffsetMadviseEnable`,
   ],
   [
     'this server uses its own socket, frame and timeout limits',
@@ -187,6 +189,7 @@ const harmless: readonly Row[] = [
       enableDetailStat enableLagAndDlqMetrics enableMessageStoreMetrics enableRemotingMetrics enableRequestMetrics enableScheduleMessageStats
       enableStatsMetrics enableTransactionMetrics estimateAccumulation isolateLogEnable maxStatsIdleTimeInMinutes metricGrpcExporterIntervalInMills
       metricGrpcExporterTimeOutInMills metricLoggingExporterIntervalInMills metricsExportBatchMaxDataPoints metricsOtelCardinalityLimit
+      metricsExportBatchMaxConcurrent metricsExportBatchSplitEnabled metricsExportOtelMemoryMode
       printChannelGroups printChannelGroupsMinNum timerEnableCheckMetrics timerMetricSmallThreshold timerProgressLogIntervalMs useStaticSubscription`,
   ],
   [
@@ -207,8 +210,9 @@ const harmless: readonly Row[] = [
       maxChecksumRange maxConsumeQueueScan maxOffsetMapSize maxRecoveryCommitlogFiles maxTopicLength messageIndexSafe persistConsumerOffsetIncrementally
       productEnvName putMessageTimeout putMsgIndexHightWater realTimeNotifyConsumerChange recheckReputOffsetFromCq rocketmqHome searchBcqByCacheEnable
       timerEnableRetryUntilSuccess timerInterceptDelayLevel timerRecallToTimeWheelEnable timerWheelSnapshotFlush timerWheelSnapshotIntervalMs
-      transWriteOriginTransHalfEnable travelCqFileNumWhenGetMessage`,
+      transWriteOriginTransHalfEnable travelCqFileNumWhenGetMessage maxCheckMessageReuseBufferSize`,
   ],
+  ['these settings apply only to batch deletion', 'batchDeleteSubscriptionGroupMaxRate batchDeleteTopicMaxRate'],
   [
     'these keys come from outdated guides, and Apache RocketMQ ignores them too',
     'abortFile storeCheckpoint storePathConsumeQueue storePathIndex',
@@ -236,7 +240,7 @@ const settingsOf = (effect: ApacheSetting['effect'], rows: readonly Row[]): [str
   );
 
 /**
- * Settings of Apache RocketMQ 5.5.0 that the servers of this project do not have. With `brokerSettings` and `namesrvSettings` they are all keys of BrokerConfig,
+ * Settings of Apache RocketMQ 5.5.1 that the servers of this project do not have. With `brokerSettings` and `namesrvSettings` they are all keys of BrokerConfig,
  * MessageStoreConfig, NettyServerConfig, NettyClientConfig, AuthConfig, NamesrvConfig, ControllerConfig and JraftConfig.
  */
 export const apacheSettings: ReadonlyMap<string, ApacheSetting> = new Map([

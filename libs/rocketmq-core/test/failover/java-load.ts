@@ -19,7 +19,7 @@ export class JavaLoad implements Load {
 
   async start(watch: SetWatch): Promise<void> {
     await watch.createTopic(topic);
-    const driver = (this.driver = await JavaDriver.start('5.5.0', this.namesrvAddr));
+    const driver = (this.driver = await JavaDriver.start('5.5.1', this.namesrvAddr));
     await driver.routed(topic);
     await driver.producer({ name: 'sender', timeoutMs: 3000 });
     await driver.consumer({ name: 'reader', group: 'java-readers', topic, from: 'first' });

@@ -51,7 +51,7 @@ function catalogChecks(check: Check): void {
     const { cluster } = world.admin;
     const { items } = await settled(() => cluster.status(), { items: [{ role: 'master', brokerId: 0 }], failures: [] });
     const broker = items[0]!;
-    expect(broker.version).toMatch(/^(V5_5_0|rocketmq-core-)/);
+    expect(broker.version).toMatch(/^(V5_5_1|rocketmq-core-)/);
     expect(broker.putTotal).toBeGreaterThanOrEqual(100);
     for (const value of [broker.diskFreeBytes, broker.diskUsedRatio, broker.commitLogBytes, broker.bootTimestamp, broker.earliestMessageAt])
       expect(value).toBeGreaterThan(0);

@@ -8,15 +8,17 @@ import { javaRun } from '../kit/java-cluster.js';
 const others = [
   // A system property.
   'tls.test.mode.enable',
+  // Apache removed it in 5.5.1.
+  'enableLiteEventMode',
   ...['abortFile', 'storeCheckpoint', 'storePathConsumeQueue', 'storePathIndex'],
   ...['rmqAddressServerDomain', 'rmqAddressServerSubGroup'],
 ];
 
-describe('the settings of Apache 5.5.0', () => {
+describe('the settings of Apache 5.5.1', () => {
   let defaults: ReadonlyMap<string, string>;
   beforeAll(async () => {
-    const classes = [compiledClasses('settings', 'broker', '5.5.0')];
-    const { code, lines } = await javaRun({ kind: 'broker', version: '5.5.0', mainClass: 'Settings', classes, nameServers: '' });
+    const classes = [compiledClasses('settings', 'broker', '5.5.1')];
+    const { code, lines } = await javaRun({ kind: 'broker', version: '5.5.1', mainClass: 'Settings', classes, nameServers: '' });
     expect(code).toBe(0);
     defaults = new Map([...lines.join('\n').matchAll(/^= (\w+)=(.*)$/gm)].map(([, key = '', value = '']) => [key, value]));
   }, 240_000);

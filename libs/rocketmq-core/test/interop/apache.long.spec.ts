@@ -6,7 +6,7 @@ import { clientVersions } from './clusters.js';
 import { createTopic } from './our-clients.js';
 
 // The oracle by itself: what the other suites compare with must answer on this machine, with each of its clients.
-describe.each(['5.5.0', '5.3.3', '4.9.7'])('Apache RocketMQ %s', (server) => {
+describe.each(['5.5.1', '5.3.3', '4.9.7'])('Apache RocketMQ %s', (server) => {
   let nameServer: JavaServer;
   let broker: JavaServer;
 
@@ -70,7 +70,7 @@ describe.each(['5.5.0', '5.3.3', '4.9.7'])('Apache RocketMQ %s', (server) => {
   }, 240_000);
 
   it('lists its cluster', async () => {
-    const tools = await JavaTools.start('5.5.0', nameServer.address);
+    const tools = await JavaTools.start('5.5.1', nameServer.address);
     try {
       expect(await tools.run('clusterList')).toContain(broker.address);
     } finally {

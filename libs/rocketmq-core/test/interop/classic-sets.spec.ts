@@ -14,7 +14,7 @@ import { PopClient } from '../broker/pop-client.js';
 import { ClassicSet, logDigests, settled, type Member } from '../classic-sets/classic-set.js';
 import { tablesOf } from './broker-tables.js';
 
-const version = '5.5.0';
+const version = '5.5.1';
 const TIMEOUT_MS = 240_000;
 /** An Apache slave makes its first copy of the tables a minute after its start. */
 const COPY_MS = 150_000;

@@ -119,13 +119,13 @@ export const apache = (version: string, clientVersion = version): ApacheKind => 
 });
 
 /** The servers for the suites of Java clients and tools. The long sets add Apache's server, which shows that the expectations are right. */
-export const servers: readonly ClusterKind[] = [{ title: 'our broker', isOurs: true, start: startOurCluster }, ...ifLong(apache('5.5.0'))];
+export const servers: readonly ClusterKind[] = [{ title: 'our broker', isOurs: true, start: startOurCluster }, ...ifLong(apache('5.5.1'))];
 
 /** The Apache servers for the tests of our client. */
-export const apacheServers: readonly ApacheKind[] = [apache('5.5.0'), ...ifLong(apache('5.3.3'), apache('4.9.7', '4.9.8'))];
+export const apacheServers: readonly ApacheKind[] = [apache('5.5.1'), ...ifLong(apache('5.3.3'), apache('4.9.7', '4.9.8'))];
 
 /** The Apache clients and tools for the tests of our servers. */
-export const clientVersions = ['5.5.0', '5.3.3', '4.9.8'] as const;
+export const clientVersions = ['5.5.1', '5.3.3', '4.9.8'] as const;
 
 /** Outside the long set, older releases only send and receive, and play the scenes in which they differ from the newest. */
-export const playsEveryScene = (version: string): boolean => isLong || version === '5.5.0';
+export const playsEveryScene = (version: string): boolean => isLong || version === '5.5.1';

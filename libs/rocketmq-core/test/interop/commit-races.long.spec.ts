@@ -3,12 +3,12 @@ import { apache, type Cluster } from './clusters.js';
 
 const ROUNDS = 1000;
 
-describe('a lite pull consumer at Apache 5.5.0', () => {
+describe('a lite pull consumer at Apache 5.5.1', () => {
   let cluster: Cluster;
   let client: ClientInstance;
 
   beforeAll(async () => {
-    cluster = await apache('5.5.0').start();
+    cluster = await apache('5.5.1').start();
     client = new ClientInstance({ namesrvAddr: cluster.nameServers });
     await client.start();
   }, 240_000);

@@ -7,7 +7,7 @@ import { JavaTools } from '../kit/java-tools.js';
 
 jest.setTimeout(300_000);
 
-const version = '5.5.0';
+const version = '5.5.1';
 const ends: (() => Promise<void>)[] = [];
 afterEach(async () => {
   for (const end of ends.reverse()) await end();

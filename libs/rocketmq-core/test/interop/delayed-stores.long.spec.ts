@@ -35,7 +35,7 @@ interface Running {
   end(): Promise<void>;
 }
 
-const versions = ['5.5.0', '5.3.3'];
+const versions = ['5.5.1', '5.3.3'];
 
 /** What a broker of one kind keeps waiting, one of the other kind delivers, in its time and once. */
 describe.each(versions)('messages that wait in a store shared with Apache %s', (version) => {

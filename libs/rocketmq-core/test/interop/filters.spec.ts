@@ -18,7 +18,7 @@ function oursOf({ text, properties }: Case): { readonly value: string; readonly 
   return { value: String(compilation.filter.evaluate((name) => properties.get(name))), reason: '' };
 }
 
-describe.each(isLong ? ['5.5.0', '5.3.3'] : ['5.5.0'])(`SQL92 beside Apache %s, seed ${seed}`, (version) => {
+describe.each(isLong ? ['5.5.1', '5.3.3'] : ['5.5.1'])(`SQL92 beside Apache %s, seed ${seed}`, (version) => {
   let java: JavaFilters;
   beforeAll(async () => {
     java = await JavaFilters.start(version);

@@ -14,7 +14,7 @@ async function inspect(conf: JavaConf, check: (world: Inspected) => Promise<void
   }
 }
 
-describe('inspection of Apache 5.5.0', () => {
+describe('inspection of Apache 5.5.1', () => {
   it('lists a transaction that was given up', () => inspect(givingUpConf, followGivenUpTransaction), 240_000);
 
   it('masks secrets, and says that transactions in RocksDB cannot be listed', async () => {

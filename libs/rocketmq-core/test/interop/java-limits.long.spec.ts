@@ -90,12 +90,12 @@ const textOf = (held: ReturnType<Inputs['held']>) => [
   held.flatMap(({ offset, isConsumed }) => (isConsumed ? [offset] : [])).join(','),
 ];
 
-describe(`what Java 5.5.0 holds back, seed ${seed}`, () => {
+describe(`what Java 5.5.1 holds back, seed ${seed}`, () => {
   let java: JavaTables;
   let inputs: Inputs;
 
   beforeAll(async () => {
-    java = await JavaTables.start('5.5.0', 'limits');
+    java = await JavaTables.start('5.5.1', 'limits');
   }, 240_000);
   afterAll(() => java.stop());
   beforeEach(() => {

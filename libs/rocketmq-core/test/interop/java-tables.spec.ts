@@ -48,12 +48,12 @@ class Inputs {
   }
 }
 
-describe(`the choices of the Java client 5.5.0, seed ${seed}`, () => {
+describe(`the choices of the Java client 5.5.1, seed ${seed}`, () => {
   let java: JavaTables;
   let inputs: Inputs;
 
   beforeAll(async () => {
-    java = await JavaTables.start('5.5.0');
+    java = await JavaTables.start('5.5.1');
   }, 240_000);
   afterAll(() => java.stop());
   beforeEach(() => {

@@ -24,7 +24,7 @@ describe.each(servers)('$title with mqadmin', (server) => {
   beforeAll(async () => {
     cluster = await server.start();
     const [started] = await Promise.all([
-      JavaDriver.start('5.5.0', cluster.nameServers),
+      JavaDriver.start('5.5.1', cluster.nameServers),
       ...clientVersions.map(async (version) => tools.set(version, await JavaTools.start(version, cluster.nameServers))),
     ]);
     driver = started;

@@ -5,11 +5,11 @@ import { apacheServers, type Cluster } from './clusters.js';
 describe.each([
   { engine: 'default', conf: {} },
   { engine: 'RocksDB', conf: { popConsumerKVServiceInit: true, popConsumerKVServiceEnable: true } },
-])('consumers that share messages, on the $engine engine of Apache 5.5.0', ({ engine, conf }) => {
+])('consumers that share messages, on the $engine engine of Apache 5.5.1', ({ engine, conf }) => {
   let cluster: Cluster;
 
   beforeAll(async () => {
-    cluster = await (apacheServers.find(({ title }) => title === 'Apache 5.5.0') as (typeof apacheServers)[number]).start({ conf });
+    cluster = await (apacheServers.find(({ title }) => title === 'Apache 5.5.1') as (typeof apacheServers)[number]).start({ conf });
   }, 240_000);
 
   afterAll(() => cluster.stop(), 240_000);

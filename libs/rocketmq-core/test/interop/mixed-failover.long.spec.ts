@@ -1,4 +1,4 @@
-// Controller mode with Apache 5.5.0 as controller, master and slave.
+// Controller mode with Apache 5.5.1 as controller, master and slave.
 import { UpdateConsumerOffset } from '../../src/protocol/index.js';
 import { freeListenPort } from '../../testing/free-ports.js';
 import { startJavaBroker, startJavaNameServer } from '../kit/java-cluster.js';
@@ -10,7 +10,7 @@ import { SET, type SetWatch, until } from '../failover/set-watch.js';
 import { testFolder } from '../kit/test-folder.js';
 import { tablesOf } from './broker-tables.js';
 
-const version = '5.5.0';
+const version = '5.5.1';
 /** Virtual machines that start beside the set must not cause elections. */
 const shared = { mappedFileSizeCommitLog: 1024 * 1024, controllerHeartBeatTimeoutMills: 10_000, haMaxTimeSlaveNotCatchup: 15_000 };
 const apacheReplica = {

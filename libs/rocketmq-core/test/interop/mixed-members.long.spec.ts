@@ -3,12 +3,12 @@ import { numbered, SharingScene } from '../client/message-sharing.suite.js';
 import { keepAway, met, mixedMembers, Versions } from '../deployments/mixed-members.suite.js';
 import { apache, type Cluster } from './clusters.js';
 
-describe('members that differ at Apache 5.5.0', () => {
+describe('members that differ at Apache 5.5.1', () => {
   let cluster: Cluster;
   let sceneCount = 0;
   const newScene = (queueCount: number) => new SharingScene({ namesrvAddr: cluster.nameServers }, `mixed${sceneCount++}`).start(queueCount);
 
-  beforeAll(async () => void (cluster = await apache('5.5.0').start()), 240_000);
+  beforeAll(async () => void (cluster = await apache('5.5.1').start()), 240_000);
   afterAll(() => cluster.stop(), 240_000);
 
   it.concurrent.each(mixedMembers)('%s', async (_, queueCount, play) => {

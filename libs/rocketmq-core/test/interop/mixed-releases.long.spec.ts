@@ -29,7 +29,7 @@ beforeAll(async () => {
 });
 
 const cases = forwarding.flatMap((release) =>
-  [...servers.filter(({ isOurs }) => isOurs), apache('5.5.0')].map((server) => ({ release, server, title: server.title })),
+  [...servers.filter(({ isOurs }) => isOurs), apache('5.5.1')].map((server) => ({ release, server, title: server.title })),
 );
 
 describe.each(cases)('members of $release and of this version at $title', ({ release, server }) => {

@@ -157,7 +157,7 @@ describe('mqadmin on our cluster and on Apache’s in the same state', () => {
   beforeAll(async () => {
     if (ourServer === undefined || apacheServer === undefined) throw new Error('no servers');
     const [ourCluster, apacheCluster] = await Promise.all([ourServer.start(), apacheServer.start()]);
-    tools = await JavaTools.start('5.5.0', ourCluster.nameServers);
+    tools = await JavaTools.start('5.5.1', ourCluster.nameServers);
     [ours, apache] = await Promise.all([Side.start(ourCluster, tools), Side.start(apacheCluster, tools)]);
     await Promise.all([ours.fill(), apache.fill()]);
   }, startMs);

@@ -55,7 +55,7 @@ describe('mqadmin manages the users of our broker as those of Apache’s', () =>
 
   beforeAll(async () => {
     const [ourCluster, apacheCluster] = await Promise.all([start(servers[0]), start(apacheServers[0])]);
-    const tools = await JavaTools.start('5.5.0', ourCluster.nameServers, login);
+    const tools = await JavaTools.start('5.5.1', ourCluster.nameServers, login);
     ours = { cluster: ourCluster, tools };
     apache = { cluster: apacheCluster, tools };
   }, startMs);

@@ -7,7 +7,7 @@ import { JavaTools } from '../kit/java-tools.js';
 import { isLong } from '../kit/sizes.js';
 
 // Apache brokers and tools with two name servers of ours.
-const brokers = isLong ? ['5.5.0', '5.3.3', '4.9.7'] : ['5.5.0'];
+const brokers = isLong ? ['5.5.1', '5.3.3', '4.9.7'] : ['5.5.1'];
 const toolsOf = (broker: string) => (broker === '4.9.7' ? '4.9.8' : broker);
 
 describe.each(brokers)('our name servers with an Apache broker %s', (version) => {

@@ -14,7 +14,7 @@ const keyOf = ({ keys }: ReceivedMessage) => keys[0];
 
 const [ourServer, apacheServer] = [servers, apacheServers].map(([first]) => first as ClusterKind) as [ClusterKind, ClusterKind];
 
-describe('beside Java clients of 5.5.0', () => {
+describe('beside Java clients of 5.5.1', () => {
   let cluster: Cluster;
   /** Starts while the other tests run. */
   let apache: Promise<Cluster>;
@@ -27,8 +27,8 @@ describe('beside Java clients of 5.5.0', () => {
     apache.catch(() => undefined);
     cluster = await ourServer.start({ conf });
     [java, tools, ours] = await Promise.all([
-      JavaDriver.start('5.5.0', cluster.nameServers, quickRebalance),
-      JavaTools.start('5.5.0', cluster.nameServers),
+      JavaDriver.start('5.5.1', cluster.nameServers, quickRebalance),
+      JavaTools.start('5.5.1', cluster.nameServers),
       OurClient.start({ namesrvAddr: cluster.nameServers, namespace }),
       createTopic(cluster.nameServers, 'dev%T'),
     ]);

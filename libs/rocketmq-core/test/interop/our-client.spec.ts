@@ -331,7 +331,7 @@ describe.each(apacheServers)('our client with $title', (server) => {
     );
   }, 240_000);
 
-  if (server.title === 'Apache 5.5.0') {
+  if (server.title === 'Apache 5.5.1') {
     // All at once, because each waits seconds for Apache's redeliveries.
     it('serves consumers that share messages', async () => {
       await Promise.all(sharingScenes.map(({ play }) => play({ namesrvAddr: cluster.nameServers })));
@@ -340,7 +340,7 @@ describe.each(apacheServers)('our client with $title', (server) => {
     itInLongSet(
       'sends with a sharding key, and FIFO messages, through a proxy',
       async () => {
-        const proxy = await startJavaProxy({ version: '5.5.0', nameServers: cluster.nameServers });
+        const proxy = await startJavaProxy({ version: '5.5.1', nameServers: cluster.nameServers });
         try {
           for (const type of ['NORMAL', 'FIFO'])
             await createTopic(cluster.nameServers, `proxied-${type}`, new Map([['+message.type', type]]));

@@ -47,7 +47,7 @@ describe.each(servers)('Apache’s SDK for gRPC, through Apache’s proxy in fro
       await client.instance.admin().groups.createOrUpdate({ groupName: scene, retryMaxTimes: 1, consumeMessageOrderly: type === 'FIFO' });
     }
     const grpcServerPort = await freeListenPort();
-    proxy = await startJavaProxy({ version: '5.5.0', nameServers: cluster.nameServers, conf: { grpcServerPort } });
+    proxy = await startJavaProxy({ version: '5.5.1', nameServers: cluster.nameServers, conf: { grpcServerPort } });
     sdk = new JavaProcess({
       title: 'Java SDK',
       mainClass: 'Sdk',

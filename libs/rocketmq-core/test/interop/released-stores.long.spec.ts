@@ -12,7 +12,7 @@ import { startJavaBroker } from '../kit/java-cluster.js';
 const stores = releases().flatMap((release) => ['stopped', 'killed'].map((end) => ({ release, end })));
 
 describe.each(stores)('a store of $release that was $end', ({ release, end }) => {
-  it('has the same messages under Apache 5.5.0', async () => {
+  it('has the same messages under Apache 5.5.1', async () => {
     const storeFolder = mkdtempSync(join(tmpdir(), 'released-'));
     unpackFolder(readFileSync(releasedPath(release, 'stores', `${end}.image`)), storeFolder);
     const { messages } = releasedJson<StoreRecord>(release, 'stores', `${end}.json`).found;
@@ -20,7 +20,7 @@ describe.each(stores)('a store of $release that was $end', ({ release, end }) =>
     await nameServer.start();
     // Apache uses real time, so messages must not expire however long ago they were written.
     const conf = { ...STORE_SIZES, fileReservedTime: 1_000_000 };
-    const broker = await startJavaBroker({ version: '5.5.0', nameServers: nameServer.address, storeFolder, conf });
+    const broker = await startJavaBroker({ version: '5.5.1', nameServers: nameServer.address, storeFolder, conf });
     const client = new ClientInstance({ namesrvAddr: nameServer.address });
     await client.start();
     // Delayed messages are delivered by now.

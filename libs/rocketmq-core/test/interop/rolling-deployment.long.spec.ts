@@ -17,7 +17,7 @@ const rounds: { played: Mode[] }[] = [
 ];
 const folder = testFolder('deployment', ['test/deployments']);
 
-describe.each([...servers.filter(({ isOurs }) => isOurs), apache('5.5.0')])('a rolling deployment at $title', (server) => {
+describe.each([...servers.filter(({ isOurs }) => isOurs), apache('5.5.1')])('a rolling deployment at $title', (server) => {
   let cluster: Cluster;
   let client: ClientInstance;
   const processes: MortalProcess[] = [];

@@ -11,7 +11,7 @@ import { temporaryFolder } from '../../testing/temporary-folder.js';
 import { ourBroker } from './clusters.js';
 import { OurClient } from './our-clients.js';
 
-const version = '5.5.0';
+const version = '5.5.1';
 const timeoutMs = 240_000;
 const { admin, shop } = users;
 const access = { authenticationEnabled: true, authorizationEnabled: true, innerClientAuthenticationCredentials: JSON.stringify(admin) };

@@ -23,7 +23,7 @@ describe('our name server with access control', () => {
   beforeAll(async () => {
     await nameServer.start();
     broker = await startJavaBroker({
-      version: '5.5.0',
+      version: '5.5.1',
       nameServers: nameServer.address,
       conf: {
         ...withoutTimer,

@@ -66,7 +66,7 @@ interface Running {
   end(): Promise<void>;
 }
 
-const versions = isLong ? ['5.5.0', '5.3.3'] : ['5.5.0'];
+const versions = isLong ? ['5.5.1', '5.3.3'] : ['5.5.1'];
 
 describe.each(versions)('a store shared with Apache %s', (version) => {
   let nameServer: NameServer;
@@ -85,7 +85,7 @@ describe.each(versions)('a store shared with Apache %s', (version) => {
     // One port for both sides, so that the client meets the same broker again.
     port = await freeListenPort();
     driver = await JavaDriver.start(version, nameServer.address);
-    tools = await JavaTools.start('5.5.0', nameServer.address);
+    tools = await JavaTools.start('5.5.1', nameServer.address);
     await driver.producer({ name: 'p', retries: 20, timeoutMs: 20_000, compressOver: 10_000 });
   }, 240_000);
 

@@ -14,7 +14,7 @@ import type { Party } from './scenarios/party.js';
 import { javaClientProperties, ourClientSettings, ourConsumerSettings } from './scenarios/short-settings.js';
 import { WatchedList } from './scenarios/watched-list.js';
 
-const version = '5.5.0';
+const version = '5.5.1';
 const brokerNames = ['broker-a', 'broker-b'] as const;
 const queuesOfEach = 2;
 const shardingKeys = ['one', 'two', 'three', 'four', 'five', 'six', 'seven', 'eight'];

@@ -9,7 +9,7 @@ import { temporaryFolder } from '../../testing/temporary-folder.js';
 import { ourBroker } from './clusters.js';
 import { OurClient } from './our-clients.js';
 
-const VERSION = '5.5.0';
+const VERSION = '5.5.1';
 const PASSWORD = 'secret';
 
 describe('TLS only, with certificates of both ends', () => {

@@ -23,7 +23,7 @@ const curious = {
   flushConsumerOffsetInterval: 200,
 };
 
-const versions = ['5.5.0', '5.3.3'];
+const versions = ['5.5.1', '5.3.3'];
 
 describe.each(versions)('open transactions of a store shared with Apache %s', (version) => {
   let nameServer: NameServer;

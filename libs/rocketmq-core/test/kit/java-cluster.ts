@@ -11,7 +11,7 @@ import { registered, sampled } from './java-registration.js';
 export type JavaConf = Readonly<Record<string, string | number | boolean | undefined>>;
 
 export interface JavaServerOptions {
-  /** Version of Apache RocketMQ, such as `5.5.0`. */
+  /** Version of Apache RocketMQ, such as `5.5.1`. */
   readonly version: string;
   /** Default: a free port. */
   readonly port?: number;

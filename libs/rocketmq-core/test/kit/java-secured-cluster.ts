@@ -32,7 +32,7 @@ export const userProviders = {
 
 /** How each release checks its users. 5.x takes them from the file of 4.9 when it starts for the first time. */
 const settings: Readonly<Record<string, JavaConf>> = {
-  '5.5.0': {
+  '5.5.1': {
     authenticationEnabled: true,
     authorizationEnabled: true,
     ...userProviders,

@@ -33,7 +33,7 @@ export class JavaTools {
       jvm: [
         `-Drocketmq.home.dir=${home.folder}`,
         `-Drocketmq.namesrv.addr=${nameServers}`,
-        `-Dtools.quickShutdown=${version === '5.5.0'}`,
+        `-Dtools.quickShutdown=${version === '5.5.1'}`,
         ...properties,
       ],
       env: { ROCKETMQ_HOME: home.folder },

@@ -9,7 +9,7 @@ import { root } from '../kit/bed.js';
 import { playScenes } from './scenes.js';
 import { brokerSettings, gatewaySettings, type StartServers } from './stage.js';
 
-const version = '5.5.0';
+const version = '5.5.1';
 /** Apache records the end of a transaction late. A check that comes before that delivers the message twice. */
 const laterChecks = { transactionOpBatchInterval: 500, transactionTimeOut: 8000, transactionCheckInterval: 8000 };
 /**

@@ -6,10 +6,10 @@ import { Questions, questionSettings } from '../kit/questions.js';
 import { RawClient } from '../kit/raw-client.js';
 
 // In the long set, because the proxy gives a broker only 2 s for most requests.
-it('Apache’s proxy 5.5.0 gives the answers that the questions name', async () => {
+it('Apache’s proxy 5.5.1 gives the answers that the questions name', async () => {
   const cluster = await (apacheServers[0] as ApacheKind).start({ conf: questionSettings });
   const grpcServerPort = await freeListenPort();
-  const proxy = await startJavaProxy({ version: '5.5.0', nameServers: cluster.nameServers, conf: { grpcServerPort } });
+  const proxy = await startJavaProxy({ version: '5.5.1', nameServers: cluster.nameServers, conf: { grpcServerPort } });
   const remoting = new ClientInstance({ namesrvAddr: cluster.nameServers });
   const clients: RawClient[] = [];
   const newClient = () => clients[clients.push(new RawClient(`127.0.0.1:${grpcServerPort}`)) - 1] as RawClient;

@@ -146,7 +146,7 @@ describe.each(['Node', ...ifLong('Java')] as const)('Apache’s SDK for %s, with
   });
 
   it('exchanges messages with a Nest listener and with Java’s remoting client', async () => {
-    const java = (driver = await JavaDriver.start('5.5.0', namesrv.address, [
+    const java = (driver = await JavaDriver.start('5.5.1', namesrv.address, [
       `-DaccessKey=${app.username}`,
       `-DsecretKey=${app.password}`,
     ]));

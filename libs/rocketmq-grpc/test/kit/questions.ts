@@ -1,4 +1,4 @@
-// Good and bad calls, asked of our gateway and of Apache's proxy 5.5.0. Each names the answer of Apache, and ours where that differs.
+// Good and bad calls, asked of our gateway and of Apache's proxy 5.5.1. Each names the answer of Apache, and ours where that differs.
 import { deflateSync } from 'node:zlib';
 import type { ClientInstance } from 'rocketmq-core/client';
 import { eventually } from 'rocketmq-core/testing';

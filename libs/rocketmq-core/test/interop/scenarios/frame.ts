@@ -44,7 +44,7 @@ export type RouteSettings = Required<Pick<TopicSettings, 'readQueueNums' | 'writ
 /** The environment of a scenario. Its functions may be destructured. */
 export interface ScenarioWorld {
   readonly target: TargetKind;
-  /** Version of the broker. `5.5.0` also for ours, which behaves the same. */
+  /** Version of the broker. `5.5.1` also for ours, which behaves the same. */
   readonly version: string;
   readonly nameServers: string;
   readonly brokerAddress: string;

@@ -1,4 +1,4 @@
-/** The client of an application: ours, or the Java client 5.5.0. */
+/** The client of an application: ours, or the Java client 5.5.1. */
 export type PartyKind = 'ours' | 'java';
 
 /** `unknown`: undecided, so the broker checks again. */

@@ -13,7 +13,7 @@ interface ScenarioSuite {
   readonly conf?: JavaConf;
 }
 
-const targets: readonly ClusterKind[] = [...servers.filter(({ isOurs }) => isOurs), ...ifLong(apache('5.5.0'), apache('5.3.3'))];
+const targets: readonly ClusterKind[] = [...servers.filter(({ isOurs }) => isOurs), ...ifLong(apache('5.5.1'), apache('5.3.3'))];
 
 const timeoutMs = 3 * patienceMs;
 
@@ -50,7 +50,7 @@ export function describeScenarios(suite: ScenarioSuite): void {
     let stage: Stage;
 
     beforeAll(async () => {
-      stage = await Stage.start(target, target.isOurs ? '5.5.0' : target.title.replace('Apache ', ''), suite.conf);
+      stage = await Stage.start(target, target.isOurs ? '5.5.1' : target.title.replace('Apache ', ''), suite.conf);
     }, 240_000);
 
     afterAll(() => stage.stop(), 240_000);

@@ -28,7 +28,7 @@ import {
   ourClientSettings,
 } from './short-settings.js';
 
-const javaClient = '5.5.0';
+const javaClient = '5.5.1';
 
 /** One broker with its name server, one Java process and one administrator for all scenarios. */
 export class Stage {
