@@ -1,5 +1,5 @@
 // Lists what the runs of a rehearsal could not check.
-import { ANY_TABLE } from '../src/instrumentation.js';
+import { ANY_TABLE, CAUSE_ID } from '../src/instrumentation.js';
 import { isRequest, type Delivery } from './rehearsal-delivery.js';
 import { stepsOf, type Plan } from './rehearsal-plans.js';
 import type { Omission } from './rehearsal-report.js';
@@ -8,6 +8,10 @@ import type { Setup } from './rehearsal-stage.js';
 const UNTESTED_READ =
   'the listener reads after it has written, and cannot see the uncommitted writes of concurrent calls. No run has tested that race. ' +
   'If the listener decides from the result, for example whether it has handled the last part of an order, send two such parts in act()';
+const UNCALLED = 'the scenario never called the listener. If its message is delayed, call settle() and then testing.advance() in act()';
+const UNTESTED_REPEAT =
+  'the listener recognizes a duplicate by its message id, and no run has sent its message again with a new id. ' +
+  'If a client can repeat its request, make that request twice in act()';
 
 /** The tables are not compared, because a view or a function can read any of them. */
 function readsAfterWrite(delivery: Delivery): boolean {
@@ -25,15 +29,29 @@ function untestedReads(all: readonly Delivery[], performed: readonly Plan[]): Om
   return [...names].map((run) => ({ run, reason: UNTESTED_READ }));
 }
 
+/** The rehearsal cannot repeat `act` itself, because a second request is often meant to take effect again. */
+function untestedRepeats(deliveries: readonly Delivery[]): Omission[] {
+  const bodies = new Map<string, string[]>();
+  for (const { listener, idempotency, messages } of deliveries) {
+    if (idempotency?.hasKeyFunction !== false) continue;
+    const fromAct = messages.filter(({ properties }) => !properties.has(CAUSE_ID)).map(({ body }) => body.toString('base64'));
+    if (fromAct.length > 0) bodies.set(listener.name, [...(bodies.get(listener.name) ?? []), ...fromAct]);
+  }
+  return [...bodies].flatMap(([run, all]) => (new Set(all).size === all.length ? { run, reason: UNTESTED_REPEAT } : []));
+}
+
+export const uncalledListeners = (deliveries: readonly Delivery[], { listeners }: Setup): string[] =>
+  listeners.filter((name) => !deliveries.some(({ listener }) => listener.name === name));
+
 /** @param performed the plans whose runs have met their fault */
-export function blindSpots(deliveries: readonly Delivery[], { listeners, untraced }: Setup, performed: readonly Plan[]): Omission[] {
-  const idle = listeners.filter((name) => !deliveries.some(({ listener }) => listener.name === name));
+export function blindSpots(deliveries: readonly Delivery[], setup: Setup, performed: readonly Plan[]): Omission[] {
   return [
-    ...idle.map((run) => ({ run, reason: 'the scenario never called the listener' })),
+    ...uncalledListeners(deliveries, setup).map((run) => ({ run, reason: UNCALLED })),
     ...deliveries.flatMap(({ name, messages }) =>
       isRequest(messages) ? { run: name, reason: 'faults are not injected into requests' } : [],
     ),
-    ...untraced.map((run) => ({ run, reason: 'the statements of this client cannot be held or made to fail' })),
+    ...setup.untraced.map((run) => ({ run, reason: 'the statements of this client cannot be held or made to fail' })),
     ...untestedReads(deliveries, performed),
+    ...untestedRepeats(deliveries),
   ];
 }

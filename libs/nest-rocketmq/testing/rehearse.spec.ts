@@ -232,12 +232,24 @@ describe('rehearse', () => {
     expect((await withFailing('HasBrokenAudit.audit')).runs).toHaveLength(1);
   });
 
+  it.each([
+    [['lent'], true],
+    [['lent', 'lent'], false],
+  ])('notes that a repeated request is untested, unless act repeats it: %j', async (events, isNoted) => {
+    const logged: string[] = [];
+    await rehearse(scenario(AddsWhatItHasRead, events, { skip: () => true, log: (text) => logged.push(text) }));
+    expect(logged.join().includes('make that request twice')).toBe(isNoted);
+  });
+
   it('logs the listeners and the faults that it has not rehearsed', async () => {
     const logged: string[] = [];
     const act = (app: TestingModule) => app.get(RocketMQTemplate).send('mails', 'due');
-    await rehearse(scenario(Correct, [], { act, skip: ({ fault }) => fault !== 'redelivered', log: (text) => logged.push(text) }));
+    const { uncalledListeners } = await rehearse(
+      scenario(Correct, [], { act, skip: ({ fault }) => fault !== 'redelivered', log: (text) => logged.push(text) }),
+    );
+    expect(uncalledListeners).toEqual(['Correct.lend']);
     expect(logged.join().split('\n').slice(1)).toEqual([
-      '- Correct.lend: the scenario never called the listener.',
+      '- Correct.lend: the scenario never called the listener. If its message is delayed, call settle() and then testing.advance() in act().',
       '- Correct.record#1:fails-at-end, Correct.record#1:overtaken: skip() returned true.',
     ]);
   });

@@ -1,7 +1,7 @@
 import { plansOfAct } from './rehearsal-act-plans.js';
 import { changeWithoutTransactions, listenersWithTransaction } from './rehearsal-comparison.js';
 import type { Delivery } from './rehearsal-delivery.js';
-import { blindSpots } from './rehearsal-notes.js';
+import { blindSpots, uncalledListeners } from './rehearsal-notes.js';
 import { byCoverage } from './rehearsal-order.js';
 import { familyOf, plansOfDeliveries, type Plan, type RehearsalFault } from './rehearsal-plans.js';
 import { assertNoRejection, diagnosisOf, omissionsText } from './rehearsal-report.js';
@@ -38,6 +38,8 @@ export interface RehearsalReport {
   /** The names of the runs with a fault, and `without-transaction` for the run of `compareWithoutTransaction`. */
   readonly runs: readonly string[];
   readonly leftOut: readonly { readonly run: string; readonly reason: string }[];
+  /** The listeners that the scenario never called, such as one whose message was still delayed at its end. No run has tested them. */
+  readonly uncalledListeners?: readonly string[];
 }
 
 type Selection = Pick<RehearsalOptions<never>, 'only' | 'skip' | 'seed' | 'runsMax' | 'compareWithoutTransaction'>;
@@ -167,5 +169,5 @@ export async function rehearse<App extends RehearsedApplication>(options: Rehear
     const summary = `${findings.length} of ${runs.length} runs with an injected fault gave a different result.`;
     throw new Error([summary, ...diagnosisOf(findings, setup)].join('\n\n'));
   }
-  return { result, runs, leftOut };
+  return { result, runs, leftOut, uncalledListeners: uncalledListeners(clean.deliveries, setup) };
 }

@@ -83,6 +83,16 @@ describe('RocketMQTestingModule', () => {
     await app.close();
   });
 
+  it('refuses outbox.add without a transaction object, even inside a transaction', async () => {
+    const app = await (await compile({ standInDatabase: true }, Billing)).init();
+    const { database, outbox } = app.get(Billing);
+    const add = () => outbox.add(undefined as never, 'receipts', 'a');
+    await expect(add()).rejects.toThrow('without a transaction');
+    await expect(database.transaction(add)).rejects.toThrow('without a transaction');
+    expect(await app.get(RocketMQTesting).published('receipts')).toEqual([]);
+    await app.close();
+  });
+
   it('names init() when a test waits for listeners that have not been started', async () => {
     const testing = await RocketMQTesting.start({ topics: ['orders'] });
     const sender = await compile({ testing });

@@ -51,7 +51,11 @@ export interface ListenerEndpoint {
   readonly patternHandler?: string | undefined;
   /** Set for an idempotent listener. @internal */
   readonly idempotency?:
-    { readonly share: { readonly isolation: { needsSerializable: boolean | undefined } | undefined } | undefined } | undefined;
+    | {
+        readonly hasKeyFunction: boolean;
+        readonly share: { readonly isolation: { needsSerializable: boolean | undefined } | undefined } | undefined;
+      }
+    | undefined;
   /** Whether it is idempotent by a `key` function without a `scope`. */
   readonly hasUnscopedKeys?: boolean;
   /** The scope of its idempotency keys. It is undefined for a listener that is not idempotent. @internal */

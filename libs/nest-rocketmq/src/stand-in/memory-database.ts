@@ -1,5 +1,5 @@
 import { Logger } from '@nestjs/common';
-import type { Clock, TransactionState } from 'rocketmq-core/client';
+import { InvalidInput, type Clock, type TransactionState } from 'rocketmq-core/client';
 import type { RocketMQConnection } from '../connection/rocketmq.connection.js';
 import { inSendScope } from '../connection/send-scope.js';
 import type { BatchWork } from '../idempotency/batch-store.js';
@@ -134,12 +134,18 @@ export class MemoryDatabase implements UnitOfWork, IdempotencyStore, OutboxStore
   /** Checks the transaction that is passed to `outbox.add`, and delays the commit until the messages have been added. */
   keepOpen<T>(transaction: unknown, write: Promise<T>): Promise<T> {
     const { managed } = this;
+    if (this.isMissing(transaction)) return write;
     if (!this.isRefused(transaction) && (managed === undefined || transaction !== this.client)) this.limits.report('outbox.add');
     return managed?.keepOpen(write) ?? write;
   }
 
   async append(transaction: unknown, messages: readonly OutboxMessage[], turn?: number): Promise<void> {
     const { open } = this;
+    if (this.isMissing(transaction))
+      throw new InvalidInput(
+        'transaction',
+        'outbox.add was called without a transaction: pass the object that database.transaction() gives to its callback',
+      );
     if (this.isRefused(transaction)) this.limits.refuse('outbox.add');
     if (open === undefined) return this.store(messages);
     open.transaction.add(open, messages, turn);
@@ -177,6 +183,11 @@ export class MemoryDatabase implements UnitOfWork, IdempotencyStore, OutboxStore
   private get open(): Level | undefined {
     const level = this.scope.getStore();
     return level?.transaction.status === 'committed' ? undefined : level;
+  }
+
+  /** A real database fails for a missing transaction, even while another one is open. */
+  private isMissing(transaction: unknown): boolean {
+    return transaction !== this.client && (transaction === undefined || transaction === null);
   }
 
   /** Without `defaults`, a test may pass any object, and expect its message to be published at once. */
