@@ -3,10 +3,12 @@ import { Logger } from '@nestjs/common';
 import { InvalidInput } from 'rocketmq-core/client';
 
 const NAMES = [
+  'doubtful-duplicate',
   'foreign-reply',
   'json-payload',
   'large-integers',
   'literal-pattern',
+  'missing-idempotency-key',
   'missing-sharding-key',
   'missing-topic',
   'mixed-ordering',

@@ -189,10 +189,10 @@ export class IdempotentBatch {
       if (fresh.length === 0) return [];
       const context = this.contextOf(fresh, callSignal);
       claim.call = { items: fresh, context, keyed: new KeyedCall(context, task) };
-      const sentIds = idempotent.sentIds((cause) => fresh.find(({ message }) => message === cause)?.entry);
-      context.callState.sentIds = sentIds;
+      const entries = new Map(fresh.map(({ message, entry }) => [message, entry]));
+      idempotent.begin(context, (message) => entries.get(message));
       await claim.call.keyed.work(transaction);
-      if (sentIds?.lacksCause === true) {
+      if (context.callState.sentIds?.lacksCause === true) {
         idempotent.noteSendWithoutCause();
         throw new CauseUnknown('the batch has sent a message without naming its cause');
       }

@@ -3,7 +3,7 @@
 import { createHash } from 'node:crypto';
 import type { ReceivedMessage } from 'rocketmq-core/client';
 import { CAUSE_ID } from '../listener/cause.js';
-import { hasRepeatableId, OUTBOX_ID } from '../listener/message-ids.js';
+import { hasRepeatableId, OUTBOX_ID, outboxContentOf } from '../listener/message-ids.js';
 
 /** Together with a random token, both parts must fit into the column `owner` of MySQL's table. */
 const CONTENT_LENGTH = 16;
@@ -22,15 +22,15 @@ const VARYING_PROPERTY =
 export function fingerprintOf(message: ReceivedMessage, properties: ReceivedMessage['properties']): string {
   const { topic, tags, keys, body } = message;
   // The outbox never reuses an id, while a send interceptor that encrypts gives each of its copies another body.
-  const isFromOutbox = properties.has(OUTBOX_ID);
+  const isFromOutbox = properties.has(OUTBOX_ID) && outboxContentOf(message, properties) !== 'changed';
   const content = createHash('sha256').update(JSON.stringify([topic, tags, isFromOutbox ? [] : keys]));
   if (!isFromOutbox) content.update(body);
-  return content.digest('base64url').slice(0, CONTENT_LENGTH) + detailsOf(message, properties).slice(0, PROPERTIES_LENGTH);
+  return content.digest('base64url').slice(0, CONTENT_LENGTH) + detailsOf(message, properties, isFromOutbox).slice(0, PROPERTIES_LENGTH);
 }
 
-function detailsOf({ messageId, keys, body }: ReceivedMessage, properties: ReceivedMessage['properties']): string {
-  const isRepeatable = hasRepeatableId(messageId, properties);
-  if (!isRepeatable && properties.has(OUTBOX_ID)) return '';
+function detailsOf({ messageId, keys, body }: ReceivedMessage, properties: ReceivedMessage['properties'], isFromOutbox: boolean): string {
+  const isRepeatable = isFromOutbox && hasRepeatableId(messageId, properties);
+  if (!isRepeatable && isFromOutbox) return '';
   // The outbox gives the messages of a `sendBatch` call a random sharding key.
   const own = [...properties].filter(([name]) => !VARYING_PROPERTY.test(name) && !(isRepeatable && name === 'queueKey')).sort();
   if (isRepeatable)

@@ -15,8 +15,8 @@ export interface IdempotentOptions {
   /** The store that remembers handled messages, or the injection token of one. Default: the database of RocketMQDatabaseModule. */
   readonly store?: IdempotencyStore | Type<IdempotencyStore> | string | symbol;
   /**
-   * Returns the idempotency key of a message. Each key is handled once in the group. If the function returns undefined or null, the message
-   * is handled without a duplicate check, but under the option `defaults` it still runs in a transaction.
+   * Returns the idempotency key of a message. Each key is handled once in the group. The function receives the decoded payload before
+   * any pipe has run. If it returns undefined or null, the default key is used; without the option `defaults`, there is then no duplicate check.
    * With `batch`, it is called for each message. Default: the message id that the producer assigned,
    * together with the topic, tag, keys and body.
    */

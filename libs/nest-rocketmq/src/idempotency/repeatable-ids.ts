@@ -9,7 +9,7 @@ import { contentOf, fingerprintOf } from './fingerprint.js';
 export const LASTING_KEY_MS = 7 * 86_400_000;
 
 /** Describes how a listener identifies a message. */
-interface Handling {
+export interface Handling {
   readonly group: string;
   /** The idempotency key, with its scope but without its revision. */
   readonly key: string;

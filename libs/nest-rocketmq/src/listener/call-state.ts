@@ -72,6 +72,8 @@ export class CallState {
   transaction?: CallTransaction;
   /** Set for an idempotent call under the option `defaults`. */
   sentIds?: SentIds | undefined;
+  /** Set for an idempotent call with a key function. It returns the value of the property CAUSE_KEY. */
+  keyMarkOf?: (cause: ReceivedMessage) => string | undefined;
   /** The payloads of a batch in the order of its messages. This is a copy, because the handler may sort its array. */
   payloads?: readonly unknown[];
   /** Whether the last call of the method has thrown, or was abandoned by an interceptor while it ran in a transaction. */

@@ -3,7 +3,9 @@ import type { ReceivedMessage } from 'rocketmq-core/client';
 import type { RocketMQContext } from './rocketmq.context.js';
 
 export const CAUSE_ID = 'NEST_CAUSE_ID';
-const ROOT_ID = 'NEST_ROOT_ID';
+export const ROOT_ID = 'NEST_ROOT_ID';
+/** Marks a message that an idempotent listener sends back to the topic of its cause, so that any process can tell it from a duplicate. */
+export const CAUSE_KEY = 'NEST_CAUSE_KEY';
 
 /** Returns the properties that link a new message to its cause, and to the first message in the chain. */
 export const causeProperties = ({ messageId, properties }: ReceivedMessage): Record<string, string> => ({

@@ -1,7 +1,8 @@
-import { randomUUID } from 'node:crypto';
+import { createHash, randomUUID } from 'node:crypto';
+import type { OutgoingMessage, ReceivedMessage } from 'rocketmq-core/client';
 
 export const OUTBOX_ID = 'NEST_OUTBOX_ID';
-/** Marks a message whose id is the same in all copies. */
+/** Marks a message whose id is the same in all copies. Its value is the checksum of the copy, or `true` up to release 0.6.0. */
 export const STABLE_ID = 'NEST_OUTBOX_STABLE';
 
 /** A UUID whose bytes 10 to 13 are the milliseconds since the month began. Apache's tools read them from a message id to know where to search. */
@@ -56,4 +57,27 @@ export function messageIdOf(outboxId: string): string | undefined {
 export function outboxAliasOf(properties: ReadonlyMap<string, string>): string | undefined {
   const outboxId = properties.get(OUTBOX_ID);
   return outboxId === undefined || properties.has(STABLE_ID) ? undefined : messageIdOf(outboxId);
+}
+
+/** Covers the keys and the body. It is as long as `true`, so the rows of earlier releases still fit into the size limit of the properties. */
+export function checksumOf({ keys, body }: Pick<OutgoingMessage, 'keys' | 'body'>): string {
+  const text = [keys].flat().join('').replaceAll(' ', '');
+  return createHash('sha256').update(`${text} `).update(body).digest('base64url').slice(0, 4);
+}
+
+/**
+ * Tells whether a message still has the content with which a relay sent it. A Java service that changes a received message and sends it again keeps
+ * its id and its properties.
+ * @returns undefined for a message without the properties of the outbox
+ */
+export function outboxContentOf(
+  message: ReceivedMessage,
+  properties: ReceivedMessage['properties'],
+): 'original' | 'changed' | 'unknown' | undefined {
+  const outboxId = properties.get(OUTBOX_ID);
+  if (outboxId === undefined) return undefined;
+  const checksum = properties.get(STABLE_ID) ?? 'true';
+  // A new message that merely forwards the properties has to keep the fingerprint that earlier releases give it.
+  if (checksum === 'true' || messageIdOf(outboxId) !== message.messageId) return 'unknown';
+  return checksum === checksumOf(message) ? 'original' : 'changed';
 }

@@ -1,6 +1,6 @@
 import { SystemClock, type OutgoingMessage, type Producer, type SendResult } from 'rocketmq-core/client';
 import type { RocketMQConnection } from '../connection/rocketmq.connection.js';
-import { STABLE_ID } from '../listener/message-ids.js';
+import { checksumOf, STABLE_ID } from '../listener/message-ids.js';
 import { propertiesOf } from '../telemetry/send-attributes.js';
 import { within } from '../within.js';
 import { RELAY_IDLE_SECONDS } from './outbox-store.js';
@@ -8,6 +8,12 @@ import type { RelayedMessage, RelayTransport } from './row-sender.js';
 
 /** Includes the interceptors, which have no time limit of their own. */
 const SEND_TIMEOUT_MS = (RELAY_IDLE_SECONDS * 1000) / 2;
+
+/** Runs after the interceptors, which may change the body. */
+const withChecksum = (message: OutgoingMessage): OutgoingMessage => ({
+  ...message,
+  properties: { ...propertiesOf(message), [STABLE_ID]: checksumOf(message) },
+});
 
 /** Sends the messages of a relay through the producer and the interceptors of a connection. */
 export class ConnectionTransport implements RelayTransport {
@@ -64,7 +70,9 @@ export class ConnectionTransport implements RelayTransport {
     const { message: stored, shardingKey, isJoined } = relayed;
     const message = { ...stored, properties: { ...propertiesOf(stored), [STABLE_ID]: 'true' } };
     const path = isJoined ? 'afterOutbox' : 'run';
-    await this.connection.sends[path]({ kind: 'send', messages: [message], shardingKey }, ([changed = message]) => send(changed));
+    await this.connection.sends[path]({ kind: 'send', messages: [message], shardingKey }, ([changed = message]) =>
+      send(withChecksum(changed)),
+    );
     this.progress.sent += 1;
   }
 }

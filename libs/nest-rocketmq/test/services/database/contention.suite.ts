@@ -51,7 +51,7 @@ export function conflicts(world: World, open: () => Library): void {
     expect(calls).toBeLessThan(100);
   });
 
-  it.each([...KINDS, ['a call without a key', { idempotent: { key: () => undefined } }] as const])(
+  it.each([...KINDS, ['a call without a key', { idempotent: { key: () => null } }] as const])(
     'repeats %s with its original payload, although the handler has caught the conflict',
     async (_name, options) => {
       const service = await world.start(recommended);

@@ -1,0 +1,186 @@
+// Messages that share an idempotency key without being duplicates, and duplicates that lack their key.
+import 'reflect-metadata';
+import { Logger } from '@nestjs/common';
+import { Test, type TestingModule } from '@nestjs/testing';
+import {
+  MemoryIdempotencyStore,
+  RocketMQConnection,
+  RocketMQDatabase,
+  RocketMQListenerRegistry,
+  RocketMQTemplate,
+  type IdempotentOptions,
+  type RocketMQConnectionOptions,
+} from '../src/index.js';
+import { RocketMQTesting, RocketMQTestingModule } from '../testing/index.js';
+
+interface Order {
+  readonly id?: number;
+  readonly round?: number;
+}
+
+const ID = '7F00000100062D38EDFD5F81D3110000';
+const byId = ({ id }: Order) => id;
+const apps: TestingModule[] = [];
+let testing: RocketMQTesting;
+let [topic, count] = ['', 0];
+
+beforeAll(async () => {
+  Logger.overrideLogger(false);
+  testing = await RocketMQTesting.start();
+});
+beforeEach(() => testing.createTopic((topic = `orders-${(count += 1)}`)));
+afterEach(async () => {
+  for (const app of apps.splice(0)) await app.close();
+  Logger.overrideLogger(false);
+});
+afterAll(() => testing.stop());
+
+async function start(options: RocketMQConnectionOptions = { defaults: '0.6' }) {
+  const [handled, warnings, logs] = [[] as Order[], [] as string[], [] as string[]];
+  const app = await Test.createTestingModule({
+    imports: [RocketMQTestingModule.forRoot({ testing, standInDatabase: true, options })],
+  }).compile();
+  apps.push(await app.init());
+  const warn = (text: string) => warnings.push(text);
+  app.useLogger({ log: (text: string) => logs.push(text), warn, error: warn });
+  const template = app.get(RocketMQTemplate);
+  const listen = (idempotent: IdempotentOptions, then?: (order: Order) => unknown, more: object = {}) =>
+    app.get(RocketMQListenerRegistry).register<Order>({
+      id: 'billing',
+      topic,
+      group: topic,
+      consumeFrom: 'first',
+      idempotent,
+      handler: async (order) => {
+        handled.push(order);
+        await then?.(order);
+      },
+      ...more,
+    });
+  const send = async (orders: readonly object[], messageId?: string) => {
+    for (const order of orders) {
+      await template.send(topic, order, messageId === undefined ? {} : { messageId });
+      await testing.drain();
+    }
+  };
+  return { app, template, handled, warnings, logs, listen, send };
+}
+
+describe('a key function', () => {
+  it.each<[string, (order: Order) => string | number, object]>([
+    ['order-undefined', ({ id }) => `order-${id}`, {}],
+    ['-', ({ id, round }) => [id, round].join('-'), {}],
+    ['NaN', ({ id }) => Number(id), { batch: { size: 4 } }],
+  ])('is reported once if it gives different messages the key %s', async (text, key, more) => {
+    const { listen, send, warnings } = await start();
+    await listen({ key }, undefined, more);
+    await send([{ order_id: 1 }, { order_id: 2 }, { order_id: 3 }]);
+    expect(warnings).toEqual([expect.stringMatching(`^billing skipped .* key "${text}", but its content differs.*before any pipe`)]);
+  });
+
+  it('is reported if another process has stored its key with a missing value', async () => {
+    const store = new MemoryIdempotencyStore();
+    await store.run({ group: topic, key: 'order-undefined', ttlMs: 60_000, leaseMs: 60_000 }, () => Promise.resolve());
+    const { listen, send, warnings } = await start();
+    await listen({ store, key: ({ id }: Order) => `order-${id}` });
+    await send([{ order_id: 1 }]);
+    expect(warnings).toEqual([expect.stringContaining('a missing value')]);
+  });
+
+  it('causes no advice for an ordinary duplicate, even if the key has an optional part', async () => {
+    const { listen, send, handled, warnings, logs } = await start();
+    await listen({ key: ({ id, round }: Order) => `${id}-${round}` });
+    await send([{ id: 1 }, { id: 1 }]);
+    expect([handled, warnings]).toEqual([[{ id: 1 }], []]);
+    expect(logs.filter((text) => text.includes('skipped'))).toEqual([expect.not.stringContaining('revision')]);
+  });
+
+  it.each([
+    [undefined, 1],
+    [null, 0],
+  ])('is replaced by the message id if it returns %s', async (key, warningCount) => {
+    const { listen, send, handled, warnings } = await start();
+    await listen({ key: () => key });
+    await send([{}, {}], ID);
+    await send([{}]);
+    expect([handled.length, warnings.length]).toEqual([2, warningCount]);
+  });
+
+  it('is reported if it turns the check off without the option defaults', async () => {
+    const { listen, send, handled, warnings } = await start({});
+    await listen({ key: byId });
+    await send([{}, {}], ID);
+    expect(handled).toHaveLength(2);
+    expect(warnings).toContainEqual(expect.stringMatching(`billing returned undefined for message ${ID}.*without a duplicate check`));
+  });
+
+  it('causes no warning that the application has silenced', async () => {
+    const { listen, send, warnings } = await start({
+      defaults: '0.6',
+      silencedWarnings: ['doubtful-duplicate', 'missing-idempotency-key'],
+    });
+    await listen({ key: byId });
+    await send([{}, { id: 1 }, { id: 1, round: 2 }]);
+    expect(warnings).toEqual([]);
+  });
+});
+
+describe('a listener that reschedules itself', () => {
+  it('is reported by the process that skips the next round after a restart', async () => {
+    const idempotent = { store: new MemoryIdempotencyStore(), key: byId };
+    const first = await start();
+    await first.listen(idempotent, (order) => first.template.send(topic, order, { delayMs: 60_000 }));
+    await first.send([{ id: 7 }]);
+    await apps.pop()?.close();
+    const second = await start();
+    await second.listen(idempotent);
+    await testing.advance(62_000);
+    await testing.drain();
+    expect(second.warnings).toEqual([expect.stringMatching(/^billing .* key "7".*reschedules/)]);
+  });
+
+  it('is reported if the message returns through another listener', async () => {
+    const { listen, send, template, warnings } = await start();
+    await testing.createTopic('detour');
+    await listen({ key: byId }, (order) => template.send('detour', order));
+    await listen({}, (order) => template.send(topic, order), { id: 'detour', topic: 'detour', group: 'detour' });
+    await send([{ id: 7 }]);
+    expect(warnings).toEqual([expect.stringContaining('reschedules')]);
+  });
+
+  it('runs each round without a warning if the key contains the round', async () => {
+    const { listen, send, template, handled, warnings } = await start();
+    await listen(
+      { key: ({ id, round }: Order) => `${id}/${round}` },
+      ({ id, round = 0 }) => round < 3 && template.send(topic, { id, round: round + 1 }),
+    );
+    await send([{ id: 7, round: 1 }]);
+    expect([handled.length, warnings]).toEqual([3, []]);
+  });
+});
+
+describe('an outbox message that another service splits, keeping its id and its properties', () => {
+  async function split(overrides: object) {
+    const service = await start();
+    const { app, template } = service;
+    await app.get(RocketMQDatabase).transaction(() => template.send(topic, { id: 0 }, { keys: ['a', 'b'] }));
+    const { messageId, keys, properties: all } = await testing.waitFor(topic);
+    const properties = { ...Object.fromEntries([...all].filter(([name]) => name.startsWith('NEST_'))), ...overrides };
+    const producer = await app.get(RocketMQConnection).producer();
+    await service.listen({});
+    for (const id of [0, 1, 2, 1, 2]) {
+      await testing.drain();
+      await producer.send({ topic, keys, body: JSON.stringify({ id }), properties }, { messageId });
+    }
+    await testing.drain();
+    return service;
+  }
+
+  it('has each of its parts handled once, even on the same topic', async () => {
+    expect((await split({})).handled.map(byId).sort()).toEqual([0, 1, 2]);
+  });
+
+  it('is reported if a relay of release 0.6.0 has sent it without a checksum', async () => {
+    expect((await split({ NEST_OUTBOX_STABLE: 'true' })).warnings).toEqual([expect.stringContaining('its content differs')]);
+  });
+});
