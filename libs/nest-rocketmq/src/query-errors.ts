@@ -47,7 +47,7 @@ const QUOTED_VALUES = [
   /((?:invalid input (?:syntax|value) for [^:\n]{1,140}|malformed \w+ literal|value out of range|in ts(?:query|vector)): \\?")(.*(?="$)|.*)/s,
   /(value ").{0,1000}(?=" (is out of range for type|for "\w+"))/s,
   // MongoDB
-  /( dup key: ).*/s,
+  /( dup key: )\{.*/s,
   // Prisma's query engine includes the details of PostgreSQL's errors.
   /(Failing row contains \(|Key \([^=\n]{1,500}\)=\()(.*(?=\) (already exists|is not present|is still referenced))|.*(?=\)\.$)|.*)/s,
 ];
@@ -73,8 +73,10 @@ function prismaMessage({ name, message, meta }: QueryError): string {
 }
 
 /** MongoDB quotes values in too many ways to list, and so do the validators of Mongoose, whose errors name the path and the rule instead. */
-function mongoMessage({ name, message, errors, path, kind }: QueryError): string | undefined {
-  if (/^(Mongo(Server|(Client)?BulkWrite)|DocumentNotFound)Error$/.test(String(name))) return message.replace(/[{"'].*/s, HIDDEN);
+function mongoMessage({ name, message, code, errors, path, kind }: QueryError): string | undefined {
+  // OperationNotSupportedInTransaction quotes only the name of a collection or a command.
+  if (code === 263) return undefined;
+  if (/^(Mongo(Server|(Client)?BulkWrite)|DocumentNotFound)Error$/.test(String(name))) return message.replace(/([{"]|\B').*/s, HIDDEN);
   if (typeof path === 'string' && typeof kind === 'string' && /^(Cast|Validator)Error$/.test(String(name)))
     return `${path} is not valid (${kind})`;
   const members = name === 'ValidationError' ? Object.values(Object(errors) as object).filter(hasMessage) : [];

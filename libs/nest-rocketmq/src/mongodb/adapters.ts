@@ -46,10 +46,13 @@ export function mongooseAdapter(connection: { getClient(): unknown; asPromise():
  * @throws InvalidInput
  */
 export function mongodbAdapter(
-  client: { db(name?: string): unknown; startSession(): unknown },
+  client: { db(name?: string): unknown; connect(): Promise<unknown> },
   options: { readonly database?: string } = {},
 ): MongoAdapter {
   if (!hasMethod(client, 'db'))
     throw new InvalidInput('client', 'mongodbAdapter requires a MongoClient. For a Mongoose connection, use mongooseAdapter');
-  return { dialect: 'mongodb', open: () => Promise.resolve({ client: client as Client, db: client.db(options.database) as Db }) };
+  return {
+    dialect: 'mongodb',
+    open: () => client.connect().then(() => ({ client: client as unknown as Client, db: client.db(options.database) as Db })),
+  };
 }

@@ -11,7 +11,7 @@ export interface Session {
   startTransaction(options: Document): void;
   commitTransaction(options: Document): Promise<unknown>;
   abortTransaction(options: Document): Promise<unknown>;
-  endSession(): Promise<void>;
+  endSession(options?: Document): Promise<void>;
 }
 
 interface Results<Row> {

@@ -100,8 +100,7 @@ export class MongoBackend implements DatabaseBackend, SupervisedStore, OnModuleI
   }
 
   async check(): Promise<void> {
-    await this.server.describe();
-    await this.server.run((options) => this.collections.check(this.options.createTables, options));
+    await this.server.run(({ signal }) => this.server.describe().then(() => this.collections.check(this.options.createTables, signal)));
   }
 
   purge(): Promise<unknown> {

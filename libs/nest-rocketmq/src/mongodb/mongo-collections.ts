@@ -34,7 +34,7 @@ export class MongoCollections {
   }
 
   /** Creating an index also creates its collection. @throws Error with the commands that create the missing indexes */
-  async check(mayCreate: boolean, { timeoutMS }: Document): Promise<void> {
+  async check(mayCreate: boolean, signal: unknown): Promise<void> {
     const wanted: [Collection<unknown> | undefined, Document, Partial<typeof TTL>][] = [
       [this.keys, { expiresAt: 1 }, TTL],
       [this.outbox, { isFailed: 1, position: 1 }, {}],
@@ -44,7 +44,7 @@ export class MongoCollections {
     const commands: string[] = [];
     for (const [collection, key, options] of wanted) {
       if (collection === undefined) continue;
-      const listed = collection.listIndexes({ timeoutMS, readPreference: 'primary' }).toArray();
+      const listed = collection.listIndexes({ signal, readPreference: 'primary' }).toArray();
       const found = await listed.catch((error: Error) => (hasCode(error, CODES.namespaceNotFound) ? [] : Promise.reject(error)));
       const keyText = JSON.stringify(key);
       if (found.some((index) => JSON.stringify(index.key) === keyText && index.expireAfterSeconds === options.expireAfterSeconds)) continue;

@@ -59,7 +59,7 @@ export class MongoLog implements DecisionLog {
   purge(): Promise<unknown> {
     const { server } = this.runner;
     const expired = { expiresAt: { $lt: new Date(server.clock.now()) } };
-    return server.run((options) => this.rows.deleteMany(expired, { ...options, timeoutMS: UPKEEP_TIMEOUT_MS }));
+    return server.run((options) => this.rows.deleteMany(expired, options), UPKEEP_TIMEOUT_MS);
   }
 
   private rowOf({ id, topic }: Logged, state: TransactionState): Document {

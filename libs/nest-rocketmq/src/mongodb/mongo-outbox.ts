@@ -107,9 +107,7 @@ export class MongoOutbox implements BatchStore, OutboxUpkeep {
       strandedFor: { $min: where({ $first: '$destinations' }, old, { $not: own }, due) },
       oldestAgeMs: { $max: where(age, own, due) },
     };
-    const [counts] = await server.run((options) =>
-      rows.aggregate<OutboxCounts>([{ $group }], { ...options, timeoutMS: UPKEEP_TIMEOUT_MS }).toArray(),
-    );
+    const [counts] = await server.run((options) => rows.aggregate<OutboxCounts>([{ $group }], options).toArray(), UPKEEP_TIMEOUT_MS);
     return outboxStateOf(counts ?? { waiting: 0, held: 0, failed: 0, stuck: 0, stranded: 0, strandedFor: null, oldestAgeMs: null });
   }
 

@@ -2,6 +2,7 @@ import { SystemClock, type Clock } from 'rocketmq-core/client';
 import { StoreConfigurationError } from '../errors.js';
 import { causeText, DatabaseUnavailableError, markNoSession } from '../supervision/driver-errors.js';
 import { untraced } from '../telemetry/untraced.js';
+import { within } from '../within.js';
 import { DIRECT, type Client, type Collection, type Document, type Session } from './driver.js';
 import { CODES, hasCode, isMongoOutage } from './mongo-errors.js';
 
@@ -10,16 +11,14 @@ const PING_MS = 3000;
 /** The default of the driver, which also stands in for an unlimited pool. */
 const POOL_SIZE = 100;
 
-/** The module reads and confirms only what a failover cannot undo. After `timeoutMS`, the driver closes the connection. */
+/** The module reads and confirms only what a failover cannot undo. */
 const DURABLE = {
   [DIRECT]: true,
-  timeoutMS: ANSWER_MS,
   readPreference: 'primary',
   readConcern: { level: 'majority' },
   writeConcern: { w: 'majority' },
 };
 export const LOCAL = { readConcern: { level: 'local' }, writeConcern: { w: 1 } };
-const BRIEF = { [DIRECT]: true, timeoutMS: PING_MS, readPreference: 'primary' };
 
 export const STANDALONE =
   'MongoDB is running as a standalone server, which has no transactions, so only @Idempotent({ transaction: false }) is available. ' +
@@ -65,12 +64,12 @@ export class MongoServer {
   }
 
   /** Runs commands outside any transaction. Their failure is never the fault of a message. @throws DatabaseUnavailableError for an outage */
-  async run<T>(commands: (options: Document) => Promise<T>): Promise<T> {
+  async run<T>(commands: (options: Document) => Promise<T>, timeoutMs = ANSWER_MS): Promise<T> {
     try {
-      return await untraced(() => commands({ ...DURABLE }));
+      return await this.bounded(commands, timeoutMs);
     } catch (error) {
       markNoSession(error);
-      if (!isMongoOutage(error) || error instanceof DatabaseUnavailableError) throw error;
+      if (!isMongoOutage(error)) throw error;
       void this.noteOutage();
       throw new DatabaseUnavailableError(`MongoDB is unavailable: ${causeText(error)}`);
     }
@@ -84,7 +83,7 @@ export class MongoServer {
   }
 
   async describe(): Promise<void> {
-    const { setName, msg, isreplicaset } = await this.run(() => this.command({ hello: 1 }, ANSWER_MS));
+    const { setName, msg, isreplicaset } = await this.command({ hello: 1 }, ANSWER_MS);
     this.isStandalone = setName === undefined && msg !== 'isdbgrid' && isreplicaset !== true;
     const limit = await this.command({ getParameter: 1, transactionLifetimeLimitSeconds: 1 }).catch(() => undefined);
     this.lifetimeMs = Number(limit?.transactionLifetimeLimitSeconds) * 1000 || this.lifetimeMs;
@@ -119,13 +118,23 @@ export class MongoServer {
     return found.map(({ session, number }) => `${JSON.stringify(session)} ${String(number)}`);
   }
 
-  command(command: Document, timeoutMS = PING_MS): Promise<Document> {
-    return untraced(() => this.client.db('admin').command(command, { ...BRIEF, timeoutMS }));
+  command(command: Document, timeoutMs = PING_MS): Promise<Document> {
+    return this.bounded((options) => this.client.db('admin').command(command, options), timeoutMs);
+  }
+
+  /** The signal makes the driver close the connection. Its option `timeoutMS` would do the same, but has no effect in version 7.10. */
+  private async bounded<T>(commands: (options: Document) => Promise<T>, timeoutMs: number): Promise<T> {
+    const stop = new AbortController();
+    const answer = untraced(() => commands({ ...DURABLE, signal: stop.signal }));
+    return within(this.clock, timeoutMs, answer, DatabaseUnavailableError).catch((error: unknown) => {
+      stop.abort(error);
+      throw error;
+    });
   }
 
   private operations($currentOp: Document, $match: Document): Promise<Document[]> {
     const pipeline = [{ $currentOp }, { $match }, { $project: { session: '$lsid.id', number: '$transaction.parameters.txnNumber' } }];
     const admin = this.client.db('admin');
-    return untraced(() => admin.aggregate(pipeline, { ...BRIEF, ...LOCAL }).toArray());
+    return this.bounded((options) => admin.aggregate(pipeline, { ...options, ...LOCAL }).toArray(), PING_MS);
   }
 }

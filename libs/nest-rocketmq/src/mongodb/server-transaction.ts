@@ -3,12 +3,13 @@ import { sleep, type Timer } from 'rocketmq-core/client';
 import { joinRefusal, TransactionFailedError } from '../errors.js';
 import { causeText, DatabaseUnavailableError } from '../supervision/driver-errors.js';
 import type { TransactionState } from '../unit-of-work/transaction-state.js';
+import { within } from '../within.js';
 import { DIRECT, type Document, type Session } from './driver.js';
 import { CODES, hasCode, hasLabel, isMongoOutage, TransactionConflictError } from './mongo-errors.js';
 import { ANSWER_MS, type MongoServer } from './mongo-server.js';
 
 const START = { [DIRECT]: true, readConcern: { level: 'snapshot' }, writeConcern: { w: 'majority' }, readPreference: 'primary' };
-const END = { [DIRECT]: true, timeoutMS: ANSWER_MS };
+const END = { [DIRECT]: true };
 const CHECK_MS = 4000;
 const PAUSE_MAX_MS = 500;
 const COMMIT_PAUSE_MS = 100;
@@ -36,7 +37,8 @@ export class ServerTransaction {
   private readonly interruption = new AbortController();
   private beganMs: number | undefined;
   private running: { readonly reject: (error: Error) => void; misses: number } | undefined;
-  private lastOperation: Promise<unknown> | undefined;
+  private lastOperation: Promise<unknown> = Promise.resolve();
+  private mayBeOrphaned = false;
   private watch: Timer | undefined;
 
   constructor(
@@ -86,11 +88,12 @@ export class ServerTransaction {
     const endMs = clock.monotonic() + waitMaxMs;
     for (let isInDoubt = false; ; isInDoubt = true) {
       try {
-        return void (await this.session.commitTransaction(END));
+        return void (await this.answerTo(this.session.commitTransaction(END)));
       } catch (error) {
         const isRolledBack = hasLabel(error, 'TransientTransactionError') && hasCode(error, CODES.noSuchTransaction);
         const isUnknown = isInDoubt || isMongoOutage(error) || hasLabel(error, 'UnknownTransactionCommitResult');
         if (isRolledBack || !isUnknown) throw this.failure(error, true);
+        this.mayBeOrphaned = true;
         await Promise.all([this.server.noteOutage(), sleep(clock, COMMIT_PAUSE_MS)]);
         if (clock.monotonic() > endMs)
           throw new TransactionFailedError('unknown', `MongoDB did not confirm the commit, which may have succeeded: ${causeText(error)}`);
@@ -101,16 +104,18 @@ export class ServerTransaction {
   /** Rolls back unless the transaction has committed. Never rejects. */
   async close(): Promise<void> {
     if (this.running !== undefined) this.interrupt(this.state.refusal());
-    if (!this.interruption.signal.aborted) return this.end();
-    // A rollback would wait for the interrupted operation. The session still belongs to this transaction, so no other work is affected.
-    await this.server.command({ killSessions: [this.session.id] }).catch(ignore);
+    if (!this.mayBeOrphaned) await this.rollBack();
+    // A rollback may not reach the server, or would wait for the interrupted operation. The session still belongs to this transaction alone.
+    const kill = () => this.server.command({ killSessions: [this.session.id] }).catch(ignore);
+    if (this.mayBeOrphaned && this.state.hasFailed) await kill();
     // An operation with the application's own signal may still be waiting for a connection, and would commit alone if it were sent after the rollback.
-    void this.lastOperation?.then(ignore, ignore).then(() => this.end());
+    const end = () => this.session.endSession(END).catch(ignore);
+    void this.lastOperation.then(end, end);
   }
 
-  private async end(): Promise<void> {
-    await this.rollBack();
-    await this.session.endSession().catch(ignore);
+  /** A commit or a rollback takes no signal. If its connection is silent, that connection stays out of the pool until its socket fails. */
+  private answerTo(command: Promise<unknown>): Promise<unknown> {
+    return within(this.server.clock, ANSWER_MS, command, DatabaseUnavailableError);
   }
 
   private begin(): Promise<unknown> {
@@ -119,7 +124,8 @@ export class ServerTransaction {
   }
 
   private async rollBack(): Promise<void> {
-    if (this.session.inTransaction()) await this.session.abortTransaction(END).catch(ignore);
+    if (this.session.inTransaction())
+      await this.answerTo(this.session.abortTransaction(END)).catch((error: unknown) => this.failure(error, true));
   }
 
   /** After the rollback, the driver would run an operation of the session outside any transaction. */
@@ -146,6 +152,7 @@ export class ServerTransaction {
         `MongoDB ended the transaction after ${server.lifetimeMs / 1000} s (transactionLifetimeLimitSeconds). Do slow work before the first query, or send a message for each step`,
       );
     const isOutage = isMongoOutage(error) || hasCode(error, CODES.authenticationFailed);
+    this.mayBeOrphaned ||= isOutage;
     if (isOutage) void server.noteOutage();
     if (isOutage || hasLabel(error, 'TransientTransactionError')) state.fail(new TransactionConflictError(causeText(error)));
     else if (hasCode(error, CODES.notSupportedInTransaction))
@@ -186,6 +193,7 @@ export class ServerTransaction {
 
   /** The signal makes the driver close the connection of the operation, and keeps it from sending one that is still waiting for the pool. */
   private interrupt(error: Error): void {
+    this.mayBeOrphaned = true;
     this.running?.reject(error);
     this.interruption.abort(error);
   }
