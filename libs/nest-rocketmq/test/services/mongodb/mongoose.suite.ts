@@ -1,0 +1,160 @@
+import { createRequire } from 'node:module';
+import { resolve } from 'node:path';
+import type { Connection, Mongoose } from 'mongoose';
+import { errorText } from '../../../src/errors.js';
+import { JoinRefusedError, mongooseAdapter } from '../../../src/index.js';
+import { signal } from '../../listening.js';
+import { installed } from '../database/installed.js';
+import type { MongoWorld } from './mongo-world.js';
+
+const declined = new Error('declined');
+const decline = () => Promise.reject(declined);
+const ignore = () => undefined;
+const ADD = [{ _id: 1 }, { $inc: { n: 1 } }] as const;
+
+export const mongoose8 = async () => createRequire(resolve(await installed('mongoose-8'), 'package.json'))('mongoose') as Mongoose;
+
+const counterOf = (connection: Connection) =>
+  connection.model(
+    'Counter',
+    new connection.base.Schema({ _id: Number, n: { type: Number, max: 1000 } }, { read: 'secondaryPreferred', writeConcern: { w: 1 } }),
+  );
+
+/** Ordinary Mongoose code in the module's transactions. */
+export function mongooseCode(world: MongoWorld, load: () => Promise<Mongoose>): void {
+  let connection: Connection;
+  let Counter: ReturnType<typeof counterOf>;
+  let service: Awaited<ReturnType<MongoWorld['start']>>;
+  const add = (session?: Awaited<ReturnType<Connection['startSession']>>) => Counter.updateOne(...ADD, session && { session });
+  const value = async () => (await Counter.findById(1).orFail()).n;
+  const transact = <T>(work: () => PromiseLike<T>) => service.database.transaction(work);
+
+  beforeAll(async () => {
+    connection = await (await load()).createConnection(world.server.url).asPromise();
+    Counter = counterOf(connection);
+    await Counter.init();
+  });
+  beforeEach(async () => {
+    await Counter.create({ _id: 1, n: 0 });
+    service = await world.start({ adapter: mongooseAdapter(connection) });
+  });
+  afterAll(() => connection.close());
+
+  async function byHand(end: 'commitTransaction' | 'abortTransaction'): Promise<void> {
+    const session = await connection.startSession();
+    session.startTransaction();
+    await add(session);
+    await session[end]().finally(() => session.endSession());
+  }
+
+  it('rolls back and commits every form of write, and reads its own writes', async () => {
+    const writes = [
+      () => add(),
+      async () => (await Counter.findById(1).orFail()).$inc('n', 1).save(),
+      async () => Counter.bulkSave([(await Counter.findById(1).orFail()).$inc('n', 1)]),
+      () =>
+        connection
+          .useDb('app')
+          .collection<{ _id: number; n: number }>('counters')
+          .updateOne(...ADD),
+      () =>
+        Counter.find()
+          .batchSize(1)
+          .cursor()
+          .eachAsync(() => add()),
+      () => connection.transaction(add),
+      () => byHand('commitTransaction'),
+    ];
+    const writeAll = async () => {
+      for (const write of writes) await write();
+      await Promise.all([add(), add(), add()]);
+      expect([await value(), await Counter.aggregate().project({ _id: 0, n: 1 }), await service.database.outside(value)]).toEqual([
+        10,
+        [{ n: 10 }],
+        0,
+      ]);
+    };
+    await expect(transact(() => writeAll().then(decline))).rejects.toBe(declined);
+    await transact(writeAll);
+    expect([await value(), service.warnings]).toEqual([10, []]);
+  });
+
+  it('commits a write that is not awaited, and refuses a late write after a rollback', async () => {
+    await transact(() => Promise.resolve(void Counter.create({ _id: 2 })));
+    const [ended, late] = [signal(), [] as Promise<unknown>[]];
+    await transact(() => (late.push(ended.fired.then(() => add())), decline())).catch(() => ended.fire());
+    await expect(late[0]).rejects.toThrow('rolled back');
+    expect([await Counter.countDocuments(), await value()]).toEqual([2, 0]);
+  });
+
+  it('runs concurrent inner transactions one after the other', async () => {
+    const raise = async () => Counter.updateOne({ _id: 1 }, { n: Number(await value()) + 1 });
+    await transact(() => Promise.all([transact(raise), connection.transaction(raise), transact(raise)]));
+    expect(await value()).toBe(3);
+  });
+
+  it('continues after a failure or an inner rollback that has lost nothing else', async () => {
+    await transact(async () => {
+      await expect(Counter.create({ _id: 1 })).rejects.toMatchObject({ code: 11000 });
+      await byHand('abortTransaction');
+      await add();
+      await transact(() => Counter.updateOne({ _id: 7 }, { n: 1 }).then(decline)).catch(ignore);
+    });
+    expect(await value()).toBe(1);
+  });
+
+  it('refuses by name what MongoDB cannot do, even if the error is caught', async () => {
+    const second = await connection.base.createConnection(world.server.url).asPromise();
+    const foreign = await connection.startSession();
+    foreign.startTransaction();
+    const refusals: [string, () => PromiseLike<unknown>][] = [
+      ['Use an upsert', () => Counter.create({ _id: 1 })],
+      ['cannot undo a part', () => transact(() => add().then(decline))],
+      ['cannot undo a part', () => connection.transaction((session) => add(session).then(decline))],
+      ['Await one after the other', () => Promise.all([byHand('commitTransaction'), byHand('commitTransaction')])],
+      ['does not allow this operation', () => Counter.aggregate([{ $merge: { into: 'report' } }])],
+      ['drop cannot join', () => Counter.collection.drop()],
+      ['useDb()', () => second.collection('counters').insertOne({})],
+      ['began outside this one', () => add(foreign)],
+      ['Return to commit', () => service.database.current().commitTransaction()],
+      ['SERIALIZABLE', () => service.database.transaction(value, { isolationLevel: 'SERIALIZABLE' })],
+    ];
+    for (const [remedy, refused] of refusals) {
+      const ended = transact(() => add().then(refused).catch(ignore));
+      await expect(ended).rejects.toThrow(remedy);
+      await expect(ended).rejects.toHaveProperty('cause', expect.any(JoinRefusedError));
+    }
+    await Promise.all([second.close(), foreign.endSession()]);
+    expect(await value()).toBe(0);
+  });
+
+  it('refuses to save a document again whose changes a rollback has lost', async () => {
+    const counter = await Counter.findById(1).orFail();
+    const save = () => counter.set({ n: 5 }).save();
+    await transact(() => save().then(decline)).catch(ignore);
+    await expect(transact(save)).rejects.toThrow('Load or create the document inside');
+  });
+
+  it('repeats the calls that compete for one document, without using an attempt', async () => {
+    await service.listen(async () => Counter.updateOne({ _id: 1 }, { n: Number(await value()) + 1 }).catch(ignore));
+    await service.template.sendBatch(world.nextTopic, [1, 2, 3, 4, 5]);
+    await world.published();
+    expect(await value()).toBe(5);
+  });
+
+  it('shows no values in the reason of a failed operation', async () => {
+    await Counter.create({ _id: 4711 });
+    const failures: Promise<unknown>[] = [
+      Counter.create({ _id: 4711 }),
+      Counter.create({ _id: 2, n: 4711 }),
+      Counter.findById('x4711').exec(),
+      Counter.findOne({ n: 4711 }).orFail().exec(),
+    ];
+    expect(await Promise.all(failures.map((failure) => failure.catch(errorText)))).toEqual([
+      'E11000 duplicate key error collection: app.counters index: _id_ dup key: ***',
+      'validation failed: n is not valid (max)',
+      '_id is not valid (Number)',
+      'No document found for query ***',
+    ]);
+  });
+}
