@@ -77,8 +77,8 @@ export default {
       project: ['src/**/*.{ts,cts}', 'test/**/*.ts'],
     },
     'apps/sample-order': {
-      entry: ['src/{main,standalone,plan}.ts', 'src/pile-up/main.ts', 'web/page.ts', 'test/**/*.spec.ts'],
-      project: ['{src,test,web}/**/*.ts'],
+      entry: ['src/{main,plan}.ts', 'demo/main.ts', 'demo/pile-up/main.ts', 'web/page.ts', 'test/**/*.spec.ts'],
+      project: ['{src,demo,test,web}/**/*.ts'],
     },
     'apps/broker': {
       entry: ['src/main.ts', 'src/processes/child-main.ts', '{src,test}/**/*.spec.ts'],

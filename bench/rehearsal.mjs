@@ -23,8 +23,8 @@ const { code } = transformFileSync(join(import.meta.dirname, '../apps/sample-ord
   jsc: { parser: { syntax: 'typescript' }, target: 'es2023' },
 });
 const { expectedResult, paidAndUnpaid, scenarioSettings } = await import(`data:text/javascript,${encodeURIComponent(code)}`);
-const { AppModule } = await import('../apps/sample-order/dist/app.module.js');
-const { readSettings, settings } = await import('../apps/sample-order/dist/settings.js');
+const { AppModule } = await import('../apps/sample-order/dist/src/app.module.js');
+const { readSettings, settings } = await import('../apps/sample-order/dist/src/settings.js');
 
 const server = await startDatabase('postgres');
 const database = new pg.Client({ connectionString: server.url });

@@ -1,6 +1,6 @@
 // Copies the order service into a project that stands alone, with the full package of this clone as a tarball.
 // Usage: npm run copy-sample -- <new folder> [--database postgres|mysql]
-import { cpSync, existsSync, readdirSync, readFileSync, renameSync, statSync, writeFileSync } from 'node:fs';
+import { cpSync, existsSync, readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { basename, join, resolve } from 'node:path';
 import { parseArgs } from 'node:util';
 import { manifest } from './build/tree.mjs';
@@ -9,11 +9,8 @@ import { packFull } from './release/full-package.mjs';
 const SAMPLE = 'apps/sample-order';
 /** The files that every copy gets beside the sources. */
 const PROJECT = join(SAMPLE, 'standalone');
-/** The page and the pile-up, and the tests that need them or this repository. */
+/** The tests that need the demonstrations or this repository. */
 const DEMO = [
-  'src/main.ts',
-  'src/demo',
-  'src/pile-up',
   'test/demo.spec.ts',
   'test/demo-settings.spec.ts',
   'test/pile-up.long.spec.ts',
@@ -72,7 +69,6 @@ cpSync(tarball, join(target, 'vendor', basename(tarball)));
 const variant = join(SAMPLE, database);
 const filter = (path) => !LEFT_OUT[database].some((name) => join(SAMPLE, name) === path);
 for (const part of ['src', 'test', 'migrations']) cpSync(join(SAMPLE, part), join(target, part), { recursive: true, filter });
-renameSync(join(target, 'src/standalone.ts'), join(target, 'src/main.ts'));
 for (const source of [PROJECT, variant]) cpSync(source, target, { recursive: true });
 
 const read = (...path) => readFileSync(join(...path), 'utf8');

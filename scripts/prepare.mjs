@@ -20,7 +20,7 @@ const settingsIn = (folder) => namesIn(folder).flatMap((name) => (/^tsconfig.*\.
 const sources = () => [
   ...['.', ...projects()].flatMap(settingsIn),
   ...projects().flatMap((project) => ['src', 'testing', 'schematics'].flatMap((part) => filesUnder(join(project, part)))),
-  ...filesUnder('apps/sample-order/web'),
+  ...['demo', 'migrations', 'web'].flatMap((part) => filesUnder(join('apps/sample-order', part))),
 ];
 
 const modules = {

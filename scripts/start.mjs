@@ -4,7 +4,7 @@ import { fork } from 'node:child_process';
 import { announceBuild, announceFailure } from './build/page.mjs';
 
 announceBuild();
-await import('../apps/sample-order/dist/main.js');
+await import('../apps/sample-order/dist/demo/main.js');
 
 // Ctrl-C does not reach a process in another group. The build notices that this process is gone, and cleans up before it ends.
 const options = { execArgv: [], detached: process.platform !== 'win32', stdio: ['ignore', 2, 2, 'ipc'] };

@@ -1,5 +1,5 @@
 // Compiles every library and application to ES modules in its `dist`.
-import { readFileSync, rmSync } from 'node:fs';
+import { cpSync, readFileSync, rmSync } from 'node:fs';
 import { join, relative } from 'node:path';
 import { compile } from './compile.mjs';
 import { joinEntries, joinLayers } from './layers.mjs';
@@ -20,6 +20,8 @@ for (const dist of projects().map((project) => join(project, 'dist')))
   for (const name of namesIn(dist)) if (name !== 'web') rmSync(join(dist, name), { recursive: true });
 const files = [...projects().flatMap(filesOf), ['apps/sample-order/web/page.ts', 'apps/sample-order/dist/web/page.js']];
 await Promise.all(files.map(([source, target]) => compile(source, target)));
+// The sample looks for its migrations beside its `src`, which is compiled to `dist/src` here.
+cpSync('apps/sample-order/migrations', 'apps/sample-order/dist/migrations', { recursive: true });
 await joinLayers('libs/rocketmq-core');
 // A joined file loads all its packages before it runs, but this check has to run before @nestjs/microservices is loaded.
 await joinEntries('libs/nest-rocketmq', ['src/compat/check-at-import.js']);

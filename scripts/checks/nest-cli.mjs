@@ -18,7 +18,7 @@ const starts = {
   broker: { flags: `--listenPort 0 --grpcServerPort 0 --managementPort ${port} --storePathRootDir data/store`, pages: ['/healthz'] },
   namesrv: { flags: `--listenPort 0 --managementPort ${port} --kvConfigPath data/kv.json`, pages: ['/healthz'] },
   console: { flags: `--port ${port} --namesrvAddr 127.0.0.1:${await freePort()}`, pages: ['/'] },
-  'sample-order': { flags: '', pages: ['/', '/console/'] },
+  'sample-order': { flags: '', pages: ['/', '/console/'], entryFolder: 'apps/sample-order/demo' },
 };
 
 async function textOf(url) {
@@ -35,14 +35,14 @@ async function checkPages(terminal, pages) {
 }
 
 async function checkStart(name, sourceRoot, isWatching) {
-  const { flags, pages } = starts[name];
+  const { flags, pages, entryFolder = sourceRoot } = starts[name];
   const terminal = new Terminal(`npx --no-install nest start ${name} ${isWatching ? '--watch' : ''} -- ${flags}`, { cwd, env });
   try {
     await checkPages(terminal, pages);
     if (!isWatching) return;
     // An import runs before the rest of the file, which may never end.
-    appendFileSync(join(cwd, sourceRoot, 'edited.ts'), "console.log('the edit runs');\n");
-    appendFileSync(join(cwd, sourceRoot, 'main.ts'), "import './edited.js';\n");
+    appendFileSync(join(cwd, entryFolder, 'edited.ts'), "console.log('the edit runs');\n");
+    appendFileSync(join(cwd, entryFolder, 'main.ts'), "import './edited.js';\n");
     await terminal.shows('the edit runs');
     await checkPages(terminal, pages);
   } finally {

@@ -5,6 +5,7 @@ import { HealthModule } from './health/health.module.js';
 import { MessagingModule } from './messaging.module.js';
 import { OrdersModule } from './orders/orders.module.js';
 import { PointsModule } from './points/points.module.js';
+import { RefundsModule } from './refunds/refunds.module.js';
 import { parseEnvFile, settings } from './settings.js';
 
 @Module({
@@ -15,6 +16,7 @@ import { parseEnvFile, settings } from './settings.js';
     HealthModule,
     OrdersModule,
     PointsModule,
+    RefundsModule,
   ],
 })
 export class AppModule {}

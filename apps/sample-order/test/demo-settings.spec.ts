@@ -1,4 +1,4 @@
-import { readDemoSettings } from '../src/demo/demo-settings.js';
+import { readDemoSettings } from '../demo/demo-settings.js';
 
 describe('the settings of the demonstration', () => {
   it('have defaults', () => {

@@ -1,11 +1,11 @@
 import 'reflect-metadata';
 import { NestFactory } from '@nestjs/core';
-import { RocketMQTemplate } from 'nest-rocketmq';
+import { RocketMQDeadLetters, RocketMQTemplate } from 'nest-rocketmq';
 import { once } from 'node:events';
 import { createServer, type AddressInfo } from 'node:net';
 import request from 'supertest';
-import { hasDemo } from '../src/demo/demo.module.js';
-import { ShopModule } from '../src/demo/shop.module.js';
+import { hasDemo } from '../demo/demo.module.js';
+import { ShopModule } from '../demo/shop.module.js';
 import { OrdersService } from '../src/orders/orders.service.js';
 import { freePort } from './free-port.js';
 import { nextDelivery } from './order-service.js';
@@ -58,6 +58,8 @@ describe('the demonstration page and the console', () => {
     await http().post('/demo/orders/none/duplicate').expect(404);
     await http().post('/demo/orders/none/carrier/down').expect(404);
     await http().post('/demo/orders/none/carrier/late').expect(400);
+    await http().post('/demo/orders/none/provider/lost-result').expect(404);
+    await http().post('/demo/orders/none/provider/late').expect(400);
   });
 
   it.each([
@@ -75,6 +77,25 @@ describe('the demonstration page and the console', () => {
     const [, { id }] = await Promise.all([nextDelivery(service, 'order-points'), service.app.get(OrdersService).place(order, 'twice')]);
     await Promise.all([nextDelivery(service, 'order-points'), http().post(`/demo/orders/${id}/duplicate`).expect(204)]);
     await http().get('/points?customer=linus').expect(200, { customer: 'linus', balance: 20 });
+  });
+
+  it('handle an order once that an earlier release has left in the topic of orders', async () => {
+    const payload = { orderId: 'earlier', customer: 'edsger', sku: 'book', quantity: 1 };
+    for (const copy of [1, 2]) {
+      const deliveries = Promise.all(['order-points', 'order-confirmation'].map((group) => nextDelivery(service, group, payload.orderId)));
+      await service.app.get(RocketMQTemplate).send('orders:placed', payload, { keys: payload.orderId });
+      for (const { fate, end } of await deliveries) expect([fate, end === 'returned Ack']).toEqual(['consumed', copy === 2]);
+    }
+    await http().get('/points?customer=edsger').expect(200, { customer: 'edsger', balance: 10 });
+  });
+
+  it('ship a refused order when its dead letter is sent again', async () => {
+    const orders = service.app.get(OrdersService);
+    const { id } = await orders.place({ customer: 'ada', sku: 'book', quantity: 1 }, 'refused');
+    await http().post(`/demo/orders/${id}/carrier/refusing`).expect(204);
+    await Promise.all([nextDelivery(service, 'order-shipping-refused'), orders.pay(id)]);
+    await Promise.all([nextDelivery(service, 'order-shipping'), service.app.get(RocketMQDeadLetters).redrive('order-shipping')]);
+    expect(await orders.find(id)).toMatchObject({ status: 'PAID', shipping: 'SHIPPED' });
   });
 
   it('find their orders and answer their keys after a restart that first finds its HTTP port taken', async () => {

@@ -1,9 +1,10 @@
 import { jest } from '@jest/globals';
-import { RocketMQDatabase } from 'nest-rocketmq';
+import { RocketMQTemplate } from 'nest-rocketmq';
 import { RocketMQTesting } from 'nest-rocketmq/testing';
 import request from 'supertest';
 import { topics } from '../src/orders/order-messages.js';
 import { Carrier } from '../src/orders/carrier.js';
+import { PaymentProvider } from '../src/refunds/payment-provider.js';
 import { nextDelivery, startOrderService, type OrderService } from './order-service.js';
 
 const order = { customer: 'ada', sku: 'book', quantity: 1 };
@@ -39,11 +40,11 @@ describe('the messages of the order service, at a broker that behaves like a hos
   });
 
   it('awards points once for each order, however often its message is sent', async () => {
-    const database = service.app.get(RocketMQDatabase);
+    const template = service.app.get(RocketMQTemplate);
     for (const orderId of ['a', 'a', 'b']) {
       const payload = { orderId, customer: 'grace', sku: 'book', quantity: 2 };
       const awarded = nextDelivery(service, 'order-points');
-      await database.sendInTransaction({ destination: topics.placed, payload }, () => Promise.resolve());
+      await template.send(topics.placed, payload);
       await awarded;
     }
     await http().get('/points?customer=grace').expect(200, { customer: 'grace', balance: 40 });
@@ -77,6 +78,56 @@ describe('the messages of the order service, at a broker that behaves like a hos
     const { context, fate } = await reported;
     expect([context.getKeys(), fate]).toEqual([[id], 'consumed']);
     expect(ship.mock.calls).toEqual([[id], [id]]);
+    await http()
+      .get(`/orders/${id}`)
+      .expect(200, /"shipping":"REFUSED"/);
+  });
+
+  async function shipped(): Promise<string> {
+    const id = await placed();
+    await Promise.all([nextDelivery(service, 'order-shipping'), http().post(`/orders/${id}/pay`).expect(204)]);
+    return id;
+  }
+
+  it('does not call the carrier for a duplicate of a shipment', async () => {
+    const orderId = await shipped();
+    const ship = jest.spyOn(service.app.get(Carrier), 'ship').mockClear();
+    await Promise.all([
+      nextDelivery(service, 'order-shipping'),
+      service.app.get(RocketMQTemplate).send(topics.shipment, { orderId }, { keys: orderId }),
+    ]);
+    expect(ship).not.toHaveBeenCalled();
+    await http()
+      .get(`/orders/${orderId}`)
+      .expect(200, /"shipping":"SHIPPED"/);
+  });
+
+  it('refunds a shipped order once for simultaneous requests, and refuses an unpaid one', async () => {
+    const id = await shipped();
+    await Promise.all([1, 2, 3].map(() => http().post(`/orders/${id}/refund`)));
+    await changed(id, 'refunded');
+    await http().post(`/orders/${id}/refund`).expect(202, { result: 'refunded' });
+    expect(await testing.published(topics.refunded)).toHaveLength(1);
+    await http()
+      .post(`/orders/${await placed()}/refund`)
+      .expect(409);
+  });
+
+  it('settles refunds that have timed out through the check of the broker, after which a slow request can no longer succeed', async () => {
+    const [slow, made] = [await shipped(), await shipped()];
+    const provider = service.app.get(PaymentProvider);
+    const refund = provider.refund.bind(provider);
+    const calls = jest.spyOn(provider, 'refund').mockImplementation(async (requestId, orderId) => {
+      if (orderId === made) await refund(requestId, orderId);
+      throw new Error('the payment provider did not respond');
+    });
+    const checks = jest.spyOn(provider, 'cancel');
+    for (const id of [slow, made]) await http().post(`/orders/${id}/refund`).expect(202, { result: 'pending' });
+    while (checks.mock.calls.length < 2) await testing.advance(5000);
+    await Promise.all([changed(made, 'refunded'), ...checks.mock.results.map(({ value }) => value)]);
+    expect(await Promise.all(calls.mock.calls.map((call) => refund(...call)))).toEqual(['declined', 'refunded']);
+    expect([await statusOf(slow), await statusOf(made)]).toEqual(['PAID', 'REFUNDED']);
+    calls.mockRestore();
   });
 
   // Last, because it leaves the clock of the broker a payment period ahead of the service.

@@ -28,12 +28,12 @@ export async function startOrderService(testing: RocketMQTesting, env: Record<st
   return { app, stop: () => app.close().finally(database.remove) };
 }
 
-/** Resolves when the next call of a listener of the group has ended. */
-export function nextDelivery({ app }: OrderService, group: string): Promise<DeliveryReport> {
+/** Resolves when the next call of a listener of the group has ended, optionally for one order. */
+export function nextDelivery({ app }: OrderService, group: string, orderId?: string): Promise<DeliveryReport> {
   return new Promise((resolve) => {
     const remove = app.get(RocketMQConnection).observers.add({
       ended: (report) => {
-        if (report.context.getGroup() !== group) return;
+        if (report.context.getGroup() !== group || (orderId !== undefined && !report.context.getKeys().includes(orderId))) return;
         remove();
         resolve(report);
       },

@@ -1,5 +1,5 @@
 import { EventEmitter, once } from 'node:events';
-import { RocketMQConnection, RocketMQDatabase } from 'nest-rocketmq';
+import { RocketMQConnection, RocketMQTemplate } from 'nest-rocketmq';
 import { RocketMQTesting } from 'nest-rocketmq/testing';
 import request from 'supertest';
 import { topics } from '../src/orders/order-messages.js';
@@ -74,10 +74,9 @@ export function ordersSuite(start: (testing: RocketMQTesting) => Promise<OrderSe
   it('confirms once, however often the message is delivered', async () => {
     const id = idOf(await place(order).expect(201));
     if (!seen.has(id)) await once(confirmed, id);
-    const message = { destination: topics.placed, payload: { orderId: id, ...order }, keys: id };
     for (let i = 0; i < 3; i += 1) {
       const delivered = once(confirmed, id);
-      await service.app.get(RocketMQDatabase).sendInTransaction(message, () => Promise.resolve());
+      await service.app.get(RocketMQTemplate).send(topics.placed, { orderId: id, ...order }, { keys: id });
       // `@Idempotent()` acknowledges a duplicate without calling the listener.
       expect(await delivered).toEqual(['returned Ack']);
     }

@@ -2,8 +2,8 @@ import 'reflect-metadata';
 import { Logger } from '@nestjs/common';
 import { RocketMQConnection } from 'nest-rocketmq';
 import { RocketMQTesting } from 'nest-rocketmq/testing';
-import { runPileUp } from '../src/pile-up/command.js';
-import { Ledger } from '../src/pile-up/ledger.js';
+import { runPileUp } from '../demo/pile-up/command.js';
+import { Ledger } from '../demo/pile-up/ledger.js';
 
 const { signal } = new AbortController();
 

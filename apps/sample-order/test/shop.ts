@@ -2,8 +2,8 @@ import { jest } from '@jest/globals';
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { ShopModule } from '../src/demo/shop.module.js';
-import { startService } from '../src/demo/start-service.js';
+import { ShopModule } from '../demo/shop.module.js';
+import { startService } from '../demo/start-service.js';
 import type { OrderService } from './order-service.js';
 import { createTestDatabase } from './test-database.js';
 

@@ -1,5 +1,5 @@
 // Text from the service reaches the page only through `textContent`, so it cannot become markup.
-import type { DeliveryEvent } from '../src/demo/delivery-event.js';
+import type { DeliveryEvent } from '../demo/delivery-event.js';
 
 interface Order {
   readonly id: string;
@@ -7,6 +7,7 @@ interface Order {
   readonly sku: string;
   readonly quantity: number;
   readonly status: string;
+  readonly shipping: string | null;
   readonly confirmations: number;
 }
 
@@ -20,6 +21,16 @@ const summaries: Record<string, Partial<Record<DeliveryEvent['result'], string>>
   'OrderHistoryListener.record': { consumed: 'Change added to the history' },
   'OrderShippingListener.ship': { consumed: 'Shipped', retry: 'Shipping will be retried', 'dead letter': 'Shipping failed permanently' },
   'OrderShippingListener.recordRefusal': { consumed: 'Dead letter recorded' },
+  'RefundTransactionListener.executeLocalTransaction': {
+    commit: 'The provider made the refund',
+    rollback: 'The provider declined the refund',
+    unknown: 'The refund has no result, so the broker will check it',
+  },
+  'RefundTransactionListener.checkLocalTransaction': {
+    commit: 'The broker’s check found the refund',
+    rollback: 'The broker’s check cancelled the refund',
+  },
+  'RefundsService.record': { consumed: 'Order marked as refunded' },
 };
 
 function find<T extends HTMLElement>(selector: string, parent: ParentNode = document): T {
@@ -60,8 +71,8 @@ function showProblem(error: Error): void {
 
 async function act(id: string, { name, value: fault }: HTMLButtonElement): Promise<void> {
   if (name === 'duplicate') return post(`demo/orders/${id}/duplicate`);
-  if (fault !== '') await post(`demo/orders/${id}/carrier/${fault}`);
-  await post(`orders/${id}/pay`);
+  if (fault !== '') await post(`demo/orders/${id}/${name === 'pay' ? 'carrier' : 'provider'}/${fault}`);
+  await post(`orders/${id}/${name}`);
 }
 
 function addOrder({ id, customer, sku, quantity }: Order): HTMLElement {
@@ -85,10 +96,12 @@ async function showOrder(id: string): Promise<void> {
   const { balance } = (await points.json()) as { balance: number };
 
   const card = document.getElementById(`order-${id}`) ?? addOrder(order);
-  setBadge(find('.badge', card), order.status.toLowerCase());
+  const shipping = order.status === 'PAID' ? order.shipping : null;
+  setBadge(find('.badge', card), (shipping ?? order.status).toLowerCase());
   find('.confirmations', card).textContent = String(order.confirmations);
   for (const button of card.querySelectorAll<HTMLButtonElement>('[name=pay]'))
-    button.disabled = ['PAID', 'CANCELLED'].includes(order.status);
+    button.disabled = !['PLACED', 'CONFIRMED'].includes(order.status);
+  for (const button of card.querySelectorAll<HTMLButtonElement>('[name=refund]')) button.disabled = shipping === null;
   for (const other of find('#orders').querySelectorAll('li')) {
     if (other.dataset.customer === order.customer) find('.points', other).textContent = String(balance);
   }
@@ -101,6 +114,7 @@ function showEvent({ timeMs, orderId, group, listener, attempt, result, error }:
   setBadge(find('.badge', item), result);
   find('time', item).textContent = new Date(timeMs).toLocaleTimeString();
   find('.id', item).textContent = shortId(orderId);
+  if (group === undefined) return find('.source', item).replaceChildren('transaction listener');
   find('.attempt', item).textContent = String(attempt);
   const link = find<HTMLAnchorElement>('.group', item);
   link.textContent = group;

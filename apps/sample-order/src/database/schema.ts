@@ -6,7 +6,8 @@ export const orders = pgTable('orders', {
   customer: text('customer').notNull(),
   sku: text('sku').notNull(),
   quantity: integer('quantity').notNull(),
-  status: text('status', { enum: ['PLACED', 'CONFIRMED', 'PAID', 'CANCELLED'] }).notNull(),
+  status: text('status', { enum: ['PLACED', 'CONFIRMED', 'PAID', 'CANCELLED', 'REFUNDED'] }).notNull(),
+  shipping: text('shipping', { enum: ['SHIPPED', 'REFUSED'] }),
   createdAt: timestamp('created_at', { withTimezone: true }).notNull().defaultNow(),
 });
 
@@ -25,4 +26,10 @@ export const orderHistory = pgTable(
 export const points = pgTable('points', {
   customer: text('customer').primaryKey(),
   balance: integer('balance').notNull(),
+});
+
+/** The records of the simulated payment provider. A request without an order has been cancelled. */
+export const providerRefunds = pgTable('provider_refunds', {
+  requestId: text('request_id').primaryKey(),
+  orderId: text('order_id').unique(),
 });

@@ -4,7 +4,7 @@ import { Injectable } from '@nestjs/common';
 @Injectable()
 export class Carrier {
   /**
-   * @param orderId lets the carrier recognize a repeated request, because a message can be delivered twice
+   * @param orderId lets the carrier recognize a repeated request, because a crash can repeat the call
    * @throws Error while the carrier cannot be reached
    */
   ship(orderId: string): Promise<'accepted' | 'refused'> {

@@ -1,8 +1,9 @@
 import { Injectable, Logger } from '@nestjs/common';
 import { Payload } from '@nestjs/microservices';
-import { DeadLetterListener, Reject, RocketMQListener } from 'nest-rocketmq';
+import { DeadLetterListener, Idempotent, Reject, RocketMQListener } from 'nest-rocketmq';
 import { Carrier } from './carrier.js';
 import { topics, type OrderReference } from './order-messages.js';
+import { OrdersRepository } from './orders.repository.js';
 
 const SHIPPING_GROUP = 'order-shipping';
 
@@ -11,22 +12,30 @@ const SHIPPING_GROUP = 'order-shipping';
 export class OrderShippingListener {
   private readonly logger = new Logger(OrderShippingListener.name);
 
-  constructor(private readonly carrier: Carrier) {}
+  constructor(
+    private readonly carrier: Carrier,
+    private readonly orders: OrdersRepository,
+  ) {}
 
   /**
    * When `ship` throws, the broker delivers the message again after 10 s, 30 s, 1 min and so on, up to 16 times. `Reject` makes it a dead letter
    * immediately.
+   *
+   * A rollback cannot undo a remote call, so this listener runs without a transaction. A duplicate of a finished call is still skipped.
    */
+  @Idempotent({ transaction: false, key: ({ orderId }: OrderReference) => orderId })
   @RocketMQListener(topics.shipment, { group: SHIPPING_GROUP, consumeFrom: 'first' })
   async ship(@Payload() { orderId }: OrderReference) {
     if ((await this.carrier.ship(orderId)) === 'refused') return Reject(`the carrier rejected order ${orderId}`);
+    await this.orders.markShipped(orderId);
     this.logger.log(`order ${orderId} is on its way`);
     return undefined;
   }
 
   /** Gets every message that `ship` rejected, and those that failed 16 times. Notify your staff here. */
   @DeadLetterListener(topics.shipment, { of: SHIPPING_GROUP, group: `${SHIPPING_GROUP}-refused` })
-  recordRefusal(@Payload() { orderId }: OrderReference): void {
+  async recordRefusal(@Payload() { orderId }: OrderReference): Promise<void> {
+    await this.orders.markRefused(orderId);
     this.logger.warn(`order ${orderId} was not shipped`);
   }
 }

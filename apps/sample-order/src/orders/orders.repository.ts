@@ -1,5 +1,5 @@
 import { Injectable } from '@nestjs/common';
-import { and, asc, eq, inArray } from 'drizzle-orm';
+import { and, asc, eq, inArray, isNull } from 'drizzle-orm';
 import { Database } from '../database/database.js';
 import { orderHistory, orders } from '../database/schema.js';
 import type { NewOrder, Order, OrderStatus } from './order.js';
@@ -10,6 +10,7 @@ const orderColumns = {
   sku: orders.sku,
   quantity: orders.quantity,
   status: orders.status,
+  shipping: orders.shipping,
   createdAt: orders.createdAt,
 };
 
@@ -38,6 +39,18 @@ export class OrdersRepository {
     const isExpected = and(eq(orders.id, id), inArray(orders.status, from));
     const changed = await this.database.queries.update(orders).set({ status: to }).where(isExpected).returning({ id: orders.id });
     return changed.length > 0;
+  }
+
+  async markShipped(id: string): Promise<void> {
+    await this.database.queries.update(orders).set({ shipping: 'SHIPPED' }).where(eq(orders.id, id));
+  }
+
+  /** Does nothing if the order has been shipped in the meantime. */
+  async markRefused(id: string): Promise<void> {
+    await this.database.queries
+      .update(orders)
+      .set({ shipping: 'REFUSED' })
+      .where(and(eq(orders.id, id), isNull(orders.shipping)));
   }
 
   /** Does nothing if the order already has this event. */

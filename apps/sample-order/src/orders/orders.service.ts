@@ -46,7 +46,7 @@ export class OrdersService {
       await this.publishChange(id, 'paid');
       await this.template.send(topics.shipment, { orderId: id }, { keys: id });
     });
-    if ((await this.find(id)).status !== 'PAID') throw new ConflictException('the order was cancelled');
+    if ((await this.find(id)).status === 'CANCELLED') throw new ConflictException('the order was cancelled');
   }
 
   /** Joins the transaction of its listener, so the reminder is sent only with the confirmation. */
@@ -66,12 +66,20 @@ export class OrdersService {
     });
   }
 
-  /** The broker holds the message back until the order is stored. If this process dies meanwhile, the transaction log answers the broker. */
+  async markRefunded(id: string): Promise<void> {
+    await this.database.transaction(async () => {
+      if (await this.orders.changeStatus(id, ['PAID'], 'REFUNDED')) await this.publishChange(id, 'refunded');
+    });
+  }
+
+  /** The send joins the transaction, so the message is delivered only if the order is stored. This also works while the broker is down. */
   private async storeAndPublish(request: OrderRequest, idempotencyKey: string): Promise<NewOrder> {
     const order: NewOrder = { id: randomUUID(), ...request, status: 'PLACED' };
-    const message = { destination: topics.placed, payload: { orderId: order.id, ...request }, keys: order.id };
     try {
-      await this.database.sendInTransaction(message, () => this.orders.insert(order, idempotencyKey));
+      await this.database.transaction(async () => {
+        await this.orders.insert(order, idempotencyKey);
+        await this.template.send(topics.placed, { orderId: order.id, ...request }, { keys: order.id });
+      });
       return order;
     } catch (error) {
       // The key is unique, and a simultaneous request may have stored its order first.

@@ -2,10 +2,11 @@ import 'reflect-metadata';
 import { Logger } from '@nestjs/common';
 import axe from 'axe-core';
 import { RocketMQTesting } from 'nest-rocketmq/testing';
-import type { Browser, Page } from 'playwright-core';
+import type { Browser, Locator, Page } from 'playwright-core';
 import { Postgres } from '../../../../libs/rocketmq-core/test/kit/postgres.js';
 import { launchBrowser } from '../../../../tools/browser.mjs';
 import { startShop, type Shop } from '../shop.js';
+import { refundAndKill } from './killed-refund.js';
 
 describe('the page of the order service', () => {
   let testing: RocketMQTesting;
@@ -43,6 +44,11 @@ describe('the page of the order service', () => {
     return { card, press, event: (hasText: string) => events.filter({ hasText }) };
   }
 
+  /** Moves the clock of the broker until the page shows the result of its check. */
+  async function checked(event: Locator): Promise<void> {
+    while ((await event.count()) === 0) await testing.advance(1000);
+  }
+
   it('shows how both kinds of idempotent consumption suppress a duplicate', async () => {
     const { card, press, event } = await place('ada');
     await press('Send a duplicate');
@@ -75,6 +81,7 @@ describe('the page of the order service', () => {
     const { card, press, event } = await place('barbara');
     await press('Pay, carrier refuses');
     await event('Shipping failed permanently').waitFor();
+    await card.locator('.badge', { hasText: 'refused' }).waitFor();
     await testing.drain({ timeoutMs: 30_000 });
     const link = await card.getByRole('link', { name: 'Story in the console' }).getAttribute('href');
     const tab = await browser.newPage({ viewport: { width: 1366, height: 860 } });
@@ -94,6 +101,20 @@ describe('the page of the order service', () => {
     expect(await page.locator('img').count()).toBe(0);
   });
 
+  it('shows how the check of the broker cancels a refund whose request is lost, and completes one whose result is lost', async () => {
+    const { card, press, event } = await place('edsger');
+    await press('Pay');
+    await press('Refund, request is lost');
+    await event('has no result').waitFor();
+    await checked(event('check cancelled the refund'));
+    expect(await card.locator('.badge').innerText()).toBe('shipped');
+    await press('Refund, result is lost');
+    await event('has no result').nth(1).waitFor();
+    await checked(event('check found the refund'));
+    await card.locator('.badge', { hasText: 'refunded' }).waitFor();
+    expect(await testing.published('refunds')).toHaveLength(1);
+  });
+
   it.each([
     ['light', 1280],
     ['dark', 360],
@@ -111,5 +132,19 @@ describe('the page of the order service', () => {
     await page.getByRole('status').getByText('reconnecting').waitFor();
     await page.getByRole('button', { name: 'Place order' }).click();
     await page.getByRole('alert').getByText('The request failed').waitFor();
+  });
+
+  it('completes a refund after kill -9 between the local transaction and its result', async () => {
+    const card = page.locator('#orders li', { hasText: 'for grace' });
+    const orderId = (await card.getAttribute('id'))?.replace('order-', '') ?? '';
+    const messages = async () => (await testing.published('refunds')).filter(({ keys }) => keys.includes(orderId));
+    const servers = { NAMESRV_ADDR: testing.namesrvAddr, DATABASE_URL: postgres.url };
+    await refundAndKill(orderId, servers);
+    expect(await messages()).toEqual([]);
+    service = await startShop(servers);
+    await page.goto(await service.app.getUrl());
+    await checked(page.getByText('check found the refund'));
+    await card.locator('.badge', { hasText: 'refunded' }).waitFor();
+    expect(await messages()).toHaveLength(1);
   });
 });

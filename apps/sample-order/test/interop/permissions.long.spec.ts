@@ -52,7 +52,7 @@ describe.each([
       await administrator.close();
       await Promise.all([cluster.stop(), rm(dataDir, { recursive: true, force: true })]);
     }
-    expect(grants).toHaveLength(14);
+    expect(grants).toHaveLength(17);
     expect(outcomes).toEqual({
       all: 'works',
       ...Object.fromEntries(grants.map(({ action, resource }) => [`${action} ${resource}`, 'refused'])),

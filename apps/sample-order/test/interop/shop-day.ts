@@ -6,6 +6,7 @@ import { eventually } from '../../../../libs/rocketmq-core/testing/eventually.js
 import { Carrier } from '../../src/orders/carrier.js';
 import { OrdersService } from '../../src/orders/orders.service.js';
 import { PointsService } from '../../src/points/points.service.js';
+import { RefundsService } from '../../src/refunds/refunds.service.js';
 import { createApp } from '../order-service.js';
 import { createTestDatabase } from '../test-database.js';
 
@@ -35,7 +36,7 @@ export async function shopDay(env: Record<string, string>): Promise<'works' | 'r
   }
 }
 
-/** One order is never paid. The other is paid, but the carrier refuses it. */
+/** One order is never paid. The other is paid, refused by the carrier and refunded. */
 async function twoOrders(app: INestApplication): Promise<void> {
   let refusal: Error | undefined;
   const reported: string[] = [];
@@ -61,4 +62,10 @@ async function twoOrders(app: INestApplication): Promise<void> {
   const expected = JSON.stringify({ histories: [['confirmed', 'cancelled'], ['paid']], points: 20, isReported: true });
   await eventually(expected, observe, (seen) => refusal !== undefined || JSON.stringify(seen) === expected);
   if (refusal !== undefined) throw refusal;
+  await app.get(RefundsService).refund(paid.id);
+  await eventually(
+    'the refund',
+    () => orders.history(paid.id),
+    (events) => events.includes('refunded'),
+  );
 }

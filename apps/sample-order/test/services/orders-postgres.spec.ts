@@ -7,7 +7,7 @@ import pg from 'pg';
 import request from 'supertest';
 import { Postgres } from '../../../../libs/rocketmq-core/test/kit/postgres.js';
 import { Database } from '../../src/database/database.js';
-import { topics } from '../../src/orders/order-messages.js';
+import type { OrderPlaced } from '../../src/orders/order-messages.js';
 import { startOrderService } from '../order-service.js';
 import { ordersSuite } from '../orders.suite.js';
 import { startShop } from '../shop.js';
@@ -23,7 +23,7 @@ describe('the order service on PostgreSQL', () => {
 
   it('migrates once when several processes start together', async () => {
     const databases = await Promise.all([1, 2, 3].map(() => Database.postgres(postgres.url)));
-    expect(await databases[0]?.queries.execute('SELECT FROM drizzle.__drizzle_migrations')).toMatchObject({ rowCount: 2 });
+    expect(await databases[0]?.queries.execute('SELECT FROM drizzle.__drizzle_migrations')).toMatchObject({ rowCount: 3 });
     await Promise.all(databases.map((database) => database.onApplicationShutdown()));
   });
 
@@ -44,20 +44,23 @@ describe('the order service on PostgreSQL', () => {
     const undecided = { executeLocalTransaction: () => 'unknown' as const, checkLocalTransaction: () => 'unknown' as const };
     const producer = former.transactionProducer({
       group: 'order-service-transactions',
-      listeners: { OrderTransactionListener: undecided },
+      listeners: { OrderTransactionListener: undecided, 'rocketmq-transaction-log': undecided },
     });
     await producer.start();
     for (const orderId of ['never-stored', 'on-its-way']) {
       const body = JSON.stringify({ orderId, customer: 'ada', sku: 'book', quantity: 1 });
       await producer.sendInTransaction({ topic: 'orders', tags: 'placed', body }, undefined, { listener: 'OrderTransactionListener' });
     }
+    const logged = await producer.sendInTransaction({ topic: 'orders', body: '{}' }, undefined, { listener: 'rocketmq-transaction-log' });
     await former.shutdown(1000);
     const isWaiting = async () => (await old.query('SELECT FROM pg_locks WHERE NOT granted')).rowCount !== 0;
     await testing.advance(70_000);
     while (!(await isWaiting()));
     await old.query('COMMIT');
-    await testing.waitFor(topics.placed);
-    expect((await testing.published(topics.placed)).map(({ payload }) => payload.orderId)).toEqual(['on-its-way']);
+    await testing.waitFor('orders');
+    expect((await testing.published<OrderPlaced>('orders')).map(({ payload }) => payload.orderId)).toEqual(['on-its-way']);
+    const rollback = `SELECT FROM rocketmq_transactions WHERE id = $1 AND state = 'rollback'`;
+    while ((await old.query(rollback, [logged.transactionId])).rowCount === 0);
     await old.end();
     await service.stop();
     await testing.stop();

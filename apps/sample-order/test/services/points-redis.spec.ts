@@ -1,7 +1,7 @@
 import 'reflect-metadata';
 import { Logger } from '@nestjs/common';
 import { Redis } from 'ioredis';
-import { RocketMQDatabase } from 'nest-rocketmq';
+import { RocketMQTemplate } from 'nest-rocketmq';
 import { RocketMQTesting } from 'nest-rocketmq/testing';
 import { Postgres } from '../../../../libs/rocketmq-core/test/kit/postgres.js';
 import { RedisServer } from '../../../../libs/rocketmq-core/test/kit/redis-server.js';
@@ -39,9 +39,7 @@ describe('points with Redis', () => {
     const order = { customer: 'ada', sku: 'book', quantity: 2 };
     const orders = service.app.get(OrdersService);
     const [, { id }] = await Promise.all([deliveries(), orders.place(order, 'first')]);
-    const message = { destination: topics.placed, payload: { orderId: id, ...order } };
-    const duplicate = () =>
-      Promise.all([deliveries(), service.app.get(RocketMQDatabase).sendInTransaction(message, () => Promise.resolve())]);
+    const duplicate = () => Promise.all([deliveries(), service.app.get(RocketMQTemplate).send(topics.placed, { orderId: id, ...order })]);
     await duplicate();
     expect(await balance('ada')).toBe(20);
 

@@ -1,5 +1,5 @@
 import { Column, Entity, Index, PrimaryColumn } from 'typeorm';
-import type { Order, OrderStatus } from './order.js';
+import type { Order, OrderStatus, Shipping } from './order.js';
 
 @Entity('orders')
 export class OrderEntity implements Order {
@@ -22,6 +22,9 @@ export class OrderEntity implements Order {
 
   @Column('varchar', { length: 16 })
   status!: OrderStatus;
+
+  @Column('varchar', { length: 16, nullable: true })
+  shipping!: Shipping | null;
 
   @Column('datetime', { name: 'created_at', precision: 3 })
   createdAt!: Date;

@@ -1,7 +1,7 @@
 import { Injectable } from '@nestjs/common';
 import { InjectRepository } from '@nestjs/typeorm';
 import { createHash } from 'node:crypto';
-import { In, type Repository } from 'typeorm';
+import { In, IsNull, type Repository } from 'typeorm';
 import { OrderHistoryEntity } from './order-history.entity.js';
 import { OrderEntity } from './order.entity.js';
 import type { NewOrder, Order, OrderStatus } from './order.js';
@@ -33,6 +33,15 @@ export class OrdersRepository {
   async changeStatus(id: string, from: OrderStatus[], to: OrderStatus): Promise<boolean> {
     const { affected } = await this.orders.update({ id, status: In(from) }, { status: to });
     return affected === 1;
+  }
+
+  async markShipped(id: string): Promise<void> {
+    await this.orders.update({ id }, { shipping: 'SHIPPED' });
+  }
+
+  /** Does nothing if the order has been shipped in the meantime. */
+  async markRefused(id: string): Promise<void> {
+    await this.orders.update({ id, shipping: IsNull() }, { shipping: 'REFUSED' });
   }
 
   /** Does nothing if the order already has this event. */

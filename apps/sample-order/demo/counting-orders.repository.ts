@@ -1,8 +1,8 @@
 import { Injectable, type OnModuleInit } from '@nestjs/common';
 import { eq, sql } from 'drizzle-orm';
 import { integer, pgTable, text } from 'drizzle-orm/pg-core';
-import type { Order, OrderStatus } from '../orders/order.js';
-import { OrdersRepository } from '../orders/orders.repository.js';
+import type { Order, OrderStatus } from '../src/orders/order.js';
+import { OrdersRepository } from '../src/orders/orders.repository.js';
 
 const counters = pgTable('orders', { id: text('id').primaryKey(), confirmations: integer('confirmations').notNull() });
 

@@ -1,12 +1,23 @@
-import { Controller, Get, Header, UseGuards } from '@nestjs/common';
+import { Controller, Get, Header, Sse, UseGuards } from '@nestjs/common';
 import { readFile } from 'node:fs/promises';
+import { map } from 'rxjs';
+import { DeliveryFeed } from './delivery-feed.js';
 import { LocalGuard } from './local.guard.js';
 
-const packageFile = (path: string) => readFile(new URL(`../../${path}`, import.meta.url), 'utf8');
+// This file runs from `dist/demo`, or from `demo` in the tests.
+const root = new URL(import.meta.url.endsWith('.ts') ? '..' : '../..', import.meta.url);
+const packageFile = (path: string) => readFile(new URL(path, root), 'utf8');
 
 @Controller()
 @UseGuards(LocalGuard)
 export class PageController {
+  constructor(private readonly feed: DeliveryFeed) {}
+
+  @Sse('demo/events')
+  events() {
+    return this.feed.events.pipe(map((data) => ({ data })));
+  }
+
   @Get()
   @Header('Content-Security-Policy', "default-src 'self'; img-src data:; frame-ancestors 'none'")
   page() {

@@ -2,9 +2,15 @@ import type { DynamicModule } from '@nestjs/common';
 import { RocketMQModule } from 'nest-rocketmq';
 import { EmbeddedRocketMQ, EmbeddedRocketMQModule } from 'nest-rocketmq/embedded';
 import { join } from 'node:path';
-import { Database } from '../database/database.js';
-import { MessagingModule, rocketmqOptions } from '../messaging.module.js';
+import { Database } from '../src/database/database.js';
+import { rocketmqOptions } from '../src/messaging.module.js';
+import { topics } from '../src/orders/order-messages.js';
+import type { Settings } from '../src/settings.js';
 import { demoSettings, type DemoSettings } from './demo-settings.js';
+import { FORMER_TOPIC } from './former-orders.listener.js';
+
+/** Naming the former topic lets the transaction log roll back an order of an earlier release, even if that was the first one. */
+const demoOptions = (values: Settings) => ({ ...rocketmqOptions(values), transactions: { topics: [FORMER_TOPIC, topics.refunded.topic] } });
 
 const embeddedBroker = (): DynamicModule =>
   EmbeddedRocketMQModule.forRootAsync({
@@ -14,6 +20,8 @@ const embeddedBroker = (): DynamicModule =>
       dataDir: join(DATA_DIR, 'rocketmq'),
       namesrvPort: NAMESRV_PORT,
       brokerPort: BROKER_PORT,
+      // With the default of 30 s, a visitor of the page would wait too long for the check of a refund.
+      broker: { transactionCheckInterval: 3000 },
       // The default gRPC port gives way to the service's own.
       grpc: GRPC_PORT === undefined ? HTTP_PORT !== 8081 : { grpcServerPort: GRPC_PORT },
       // A disk error has stopped the broker. Shut down, so that a supervisor restarts the process. On Windows `kill` would skip the hooks.
@@ -26,7 +34,7 @@ const embeddedConnection = (): DynamicModule =>
     inject: [demoSettings.KEY, EmbeddedRocketMQ],
     // Keys and certificates are meant for an external cluster.
     useFactory: (values: DemoSettings, { namesrvAddr }: EmbeddedRocketMQ) =>
-      rocketmqOptions({
+      demoOptions({
         ...values,
         NAMESRV_ADDR: namesrvAddr,
         ROCKETMQ_ACCESS_KEY: undefined,
@@ -37,4 +45,6 @@ const embeddedConnection = (): DynamicModule =>
 
 /** The connection to the cluster of NAMESRV_ADDR, or else to a name server and a broker inside this process. */
 export const clusterModules = ({ NAMESRV_ADDR }: DemoSettings) =>
-  NAMESRV_ADDR === undefined ? [embeddedBroker(), embeddedConnection()] : [MessagingModule];
+  NAMESRV_ADDR === undefined
+    ? [embeddedBroker(), embeddedConnection()]
+    : [RocketMQModule.forRootAsync({ inject: [demoSettings.KEY], useFactory: demoOptions })];

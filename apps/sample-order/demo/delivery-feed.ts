@@ -1,7 +1,9 @@
-import { Injectable, type OnModuleDestroy } from '@nestjs/common';
+import { Inject, Injectable, type OnModuleDestroy } from '@nestjs/common';
 import { RocketMQConnection, type DeliveryReport } from 'nest-rocketmq';
 import { ReplaySubject, type Observable } from 'rxjs';
+import { RefundTransactionListener } from '../src/refunds/refund.transaction-listener.js';
 import type { DeliveryEvent } from './delivery-event.js';
+import { UnreliableRefunds } from './unreliable-refunds.js';
 
 const REPLAYED_EVENTS = 100;
 
@@ -12,7 +14,8 @@ export class DeliveryFeed implements OnModuleDestroy {
   /** The latest events, then each new one. */
   readonly events: Observable<DeliveryEvent> = this.subject.asObservable();
 
-  constructor(connection: RocketMQConnection) {
+  constructor(connection: RocketMQConnection, @Inject(RefundTransactionListener) refunds: UnreliableRefunds) {
+    refunds.events.subscribe(this.subject);
     connection.observers.add({ ended: (report) => this.publish(report) });
   }
 

@@ -2,20 +2,21 @@ import { Injectable } from '@nestjs/common';
 import { sql } from 'drizzle-orm';
 import { boolean, pgTable, text } from 'drizzle-orm/pg-core';
 import { TransactionListener, type RocketMQTransactionListener, type TransactionMessage } from 'nest-rocketmq';
-import { Database } from '../database/database.js';
-import { topics, type OrderPlaced } from '../orders/order-messages.js';
+import { Database } from '../src/database/database.js';
+import type { OrderPlaced } from '../src/orders/order-messages.js';
+import { FORMER_TOPIC } from './former-orders.listener.js';
 
 /** The transaction log of releases up to 0.3.0. Only their databases have this table. */
 const placements = pgTable('placements', { orderId: text('order_id').primaryKey(), isPlaced: boolean('is_placed').notNull() });
 
 /** Decides the transactions that such a release has left open. Their messages carry this name. */
-@TransactionListener({ name: 'OrderTransactionListener', topic: topics.placed })
+@TransactionListener<OrderPlaced, OrderPlaced>({ name: 'OrderTransactionListener', topic: FORMER_TOPIC })
 @Injectable()
 export class FormerTransactionListener implements RocketMQTransactionListener<OrderPlaced> {
   constructor(private readonly database: Database) {}
 
   executeLocalTransaction(): never {
-    throw new Error('this listener only checks old transactions: new orders use the transaction log');
+    throw new Error('this listener only checks old transactions: new orders use the outbox');
   }
 
   /** The first row for an order stands, so the answer also holds for an old process that is still storing it. */

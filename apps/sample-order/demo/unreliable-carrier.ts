@@ -1,6 +1,6 @@
 import { Injectable } from '@nestjs/common';
 import { z } from 'zod';
-import { Carrier } from '../orders/carrier.js';
+import { Carrier } from '../src/orders/carrier.js';
 
 export const carrierFault = z.enum(['down', 'refusing']);
 export type CarrierFault = z.infer<typeof carrierFault>;

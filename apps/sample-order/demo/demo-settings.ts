@@ -1,6 +1,6 @@
 import { registerAs } from '@nestjs/config';
 import { z } from 'zod';
-import { settingsSchema, validateEnv } from '../settings.js';
+import { settingsSchema, validateEnv } from '../src/settings.js';
 
 const port = z.coerce.number().int().min(0).max(65535);
 

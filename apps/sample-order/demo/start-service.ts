@@ -1,6 +1,6 @@
 import type { DynamicModule, INestApplication, NestApplicationOptions } from '@nestjs/common';
 import { NestFactory } from '@nestjs/core';
-import { settings, type Settings } from '../settings.js';
+import { settings, type Settings } from '../src/settings.js';
 
 /** Starts the service and its HTTP server. When the HTTP port is taken, it stops the servers and the database that have started, and rejects. */
 export async function startService(root: DynamicModule, options?: NestApplicationOptions): Promise<INestApplication> {

@@ -1,9 +1,9 @@
 import type { DynamicModule } from '@nestjs/common';
 import { existsSync, mkdirSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname } from 'node:path';
-import { Database } from '../database/database.js';
-import { DatabaseModule, openDatabase } from '../database/database.module.js';
-import { settings, type Settings } from '../settings.js';
+import { Database } from '../src/database/database.js';
+import { DatabaseModule, openDatabase } from '../src/database/database.module.js';
+import { settings, type Settings } from '../src/settings.js';
 
 /**
  * PGlite's initdb would take a quarter of the first `npm start`, so a new database is unpacked from an image instead. The image pins an earlier

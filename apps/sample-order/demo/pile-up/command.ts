@@ -4,8 +4,8 @@ import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
-import { rocketmqOptions } from '../messaging.module.js';
-import { settingsSchema, validateEnv } from '../settings.js';
+import { rocketmqOptions } from '../../src/messaging.module.js';
+import { settingsSchema, validateEnv } from '../../src/settings.js';
 import { Pile } from './pile.js';
 import { walkThroughRemedies } from './remedies.js';
 

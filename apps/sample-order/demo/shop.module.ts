@@ -1,33 +1,45 @@
 import { Module, type DynamicModule } from '@nestjs/common';
 import { ConfigModule } from '@nestjs/config';
-import { HealthModule } from '../health/health.module.js';
-import { Carrier } from '../orders/carrier.js';
-import { OrdersModule } from '../orders/orders.module.js';
-import { OrdersRepository } from '../orders/orders.repository.js';
-import { parseEnvFile } from '../settings.js';
+import { HealthModule } from '../src/health/health.module.js';
+import { Carrier } from '../src/orders/carrier.js';
+import { OrdersModule } from '../src/orders/orders.module.js';
+import { OrdersRepository } from '../src/orders/orders.repository.js';
+import { PaymentProvider } from '../src/refunds/payment-provider.js';
+import { RefundTransactionListener } from '../src/refunds/refund.transaction-listener.js';
+import { RefundsController } from '../src/refunds/refunds.controller.js';
+import { RefundsService } from '../src/refunds/refunds.service.js';
+import { parseEnvFile } from '../src/settings.js';
 import { clusterModules } from './cluster-modules.js';
 import { CountingOrdersRepository } from './counting-orders.repository.js';
 import { demoSettings } from './demo-settings.js';
 import { demoDatabase } from './demo-database.js';
 import { DemoModule, hasDemo } from './demo.module.js';
-import { FormerReminderListener } from './former-reminder.listener.js';
+import { FormerOrdersListener } from './former-orders.listener.js';
 import { FormerTransactionListener } from './former-transaction.listener.js';
 import { UnreliableCarrier } from './unreliable-carrier.js';
+import { UnreliableRefunds } from './unreliable-refunds.js';
 import { WeakPointsModule } from './weak-points.module.js';
 
-/** The providers of a dynamic module replace those of its class that have the same token. */
+/**
+ * The providers of a dynamic module replace those of its class that have the same token. The refunds are added here, because RefundsModule
+ * would import a second OrdersModule without the replacements.
+ */
 const demoOrders: DynamicModule = {
   module: OrdersModule,
   global: true,
+  controllers: [RefundsController],
   providers: [
     { provide: Carrier, useClass: UnreliableCarrier },
     { provide: OrdersRepository, useClass: CountingOrdersRepository },
+    { provide: RefundTransactionListener, useClass: UnreliableRefunds },
+    RefundsService,
+    PaymentProvider,
   ],
-  exports: [Carrier],
+  exports: [Carrier, RefundTransactionListener],
 };
 
 /** What `npm start` of the repository runs in place of AppModule: the service with a broker, a carrier that fails on request, its page and the console. */
-@Module({ providers: [FormerReminderListener, FormerTransactionListener] })
+@Module({ providers: [FormerOrdersListener, FormerTransactionListener] })
 export class ShopModule {
   static async register(): Promise<DynamicModule> {
     // This also adds the variables of `.env` to the environment.

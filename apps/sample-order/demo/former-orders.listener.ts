@@ -1,0 +1,40 @@
+import { Injectable } from '@nestjs/common';
+import { Payload } from '@nestjs/microservices';
+import { Idempotent, RocketMQListener } from 'nest-rocketmq';
+import { CONFIRMATION_GROUP } from '../src/orders/order-confirmation.listener.js';
+import { topics, type OrderPlaced, type OrderReference } from '../src/orders/order-messages.js';
+import { OrdersService } from '../src/orders/orders.service.js';
+import { POINTS_PER_ITEM } from '../src/points/points.listener.js';
+import { PointsService } from '../src/points/points.service.js';
+import { weakKey } from './weak-points.listener.js';
+
+/** Releases up to 0.6.0 sent new orders to this topic as transactional messages. Releases up to 0.4.0 also sent their reminders there. */
+export const FORMER_TOPIC = 'orders';
+
+const placed = { topic: FORMER_TOPIC, selector: { tag: 'placed' }, codec: topics.placed.codec, consumeFrom: 'first' } as const;
+
+/** Handles the messages that are left in the data folder of such a release. The groups and keys are the same, so nothing is handled twice. */
+@Injectable()
+export class FormerOrdersListener {
+  constructor(
+    private readonly orders: OrdersService,
+    private readonly points: PointsService,
+  ) {}
+
+  @Idempotent({ scope: '', key: ({ orderId }: OrderPlaced) => orderId })
+  @RocketMQListener({ ...placed, group: CONFIRMATION_GROUP })
+  async confirm(@Payload() { orderId }: OrderPlaced): Promise<void> {
+    await this.orders.confirm(orderId);
+  }
+
+  @Idempotent({ ...weakKey, scope: '' })
+  @RocketMQListener({ ...placed, group: 'order-points' })
+  async award(@Payload() { customer, quantity }: OrderPlaced): Promise<void> {
+    await this.points.add(customer, quantity * POINTS_PER_ITEM);
+  }
+
+  @RocketMQListener({ topic: FORMER_TOPIC, selector: { tag: 'payment-due' }, codec: topics.paymentDue.codec, group: CONFIRMATION_GROUP })
+  async cancelUnpaid(@Payload() { orderId }: OrderReference): Promise<void> {
+    await this.orders.cancelUnpaid(orderId);
+  }
+}
