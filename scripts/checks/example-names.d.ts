@@ -13,10 +13,6 @@ declare global {
     readonly orderId: string;
     readonly amount: number;
   }
-  class RefundStore {
-    commit(transactionId: string, refund: unknown): Promise<'commit' | 'rollback'>;
-    abortUnlessCommitted(transactionId: string): Promise<'commit' | 'rollback'>;
-  }
   const order: Order;
   const BillingModule: new () => object;
 

@@ -5,8 +5,10 @@ import { join, resolve } from 'node:path';
 import { jest } from '@jest/globals';
 import { Logger, type INestApplicationContext, type Type } from '@nestjs/common';
 import { NestFactory } from '@nestjs/core';
+import { Redis } from 'ioredis';
 import { DataSource } from 'typeorm';
 import { Postgres } from '../../../../rocketmq-core/test/kit/postgres.js';
+import { RedisServer } from '../../../../rocketmq-core/test/kit/redis-server.js';
 import { RocketMQTemplate } from '../../../src/index.js';
 import { RocketMQTesting } from '../../../testing/index.js';
 
@@ -16,14 +18,13 @@ const examples = [...readFileSync(join(repository, 'README.md'), 'utf8').matchAl
 );
 const exampleWith = (text: string) => examples.find((code) => code.includes(text)) as string;
 
-// The README leaves the entities and the store to the reader.
+// The README leaves the entities to the reader.
 const ENTITIES = `
 import { Column, Entity, PrimaryColumn, PrimaryGeneratedColumn } from 'typeorm';
 @Entity() export class Order { @PrimaryColumn() id!: string; @Column() total!: number; }
 @Entity() export class Charge { @PrimaryGeneratedColumn() id!: number; @Column() orderId!: string; @Column() amount!: number; }
-export class RefundStore { commit() { return 'commit'; } }
 `;
-const IMPORT = `import { Charge, Order, RefundStore } from './entities.js';\n`;
+const IMPORT = `import { Charge, Order } from './entities.js';\n`;
 
 describe('the examples in the README', () => {
   let server: Postgres;
@@ -48,11 +49,11 @@ describe('the examples in the README', () => {
     return import(join(folder, 'rehearsal.ts'));
   }
 
-  async function loadApplication(namesrvAddr: string) {
+  async function loadApplication(namesrvAddr: string, redisPort: number) {
     const names = ['shipping', 'refunds', 'checkout', 'app.module'];
     for (const name of names) {
       const code = exampleWith(`// src/${name}.ts`).replace('127.0.0.1:9876', namesrvAddr).replace('postgres://localhost/shop', server.url);
-      writeFileSync(join(folder, `${name}.ts`), IMPORT + code);
+      writeFileSync(join(folder, `${name}.ts`), IMPORT + code.replace('Redis(6379)', `Redis(${redisPort}, '127.0.0.1')`));
     }
     writeFileSync(join(folder, 'index.ts'), names.map((name) => `export * from './${name}.js';`).join('\n'));
     return (await import(join(folder, 'index.ts'))) as {
@@ -64,14 +65,14 @@ describe('the examples in the README', () => {
 
   // The testing module could hide a missing option, so the application gets only the addresses of the servers.
   it('run together as one application, which logs no warning', async () => {
-    const broker = await RocketMQTesting.start();
+    const [broker, redis] = await Promise.all([RocketMQTesting.start(), RedisServer.start()]);
     const problems: unknown[] = [];
     const note = (text: unknown) => void problems.push(text);
     const logger = { log: () => undefined, warn: note, error: note };
     const limit = { timeoutMs: 60_000 };
     let app: INestApplicationContext | undefined;
     try {
-      const { AppModule, Checkout, Shipping } = await loadApplication(broker.namesrvAddr);
+      const { AppModule, Checkout, Shipping } = await loadApplication(broker.namesrvAddr, redis.port);
       const received = (['ship', 'track'] as const).map(
         (method) => new Promise((resolve) => jest.spyOn(Shipping.prototype, method).mockImplementation(resolve)),
       );
@@ -88,8 +89,9 @@ describe('the examples in the README', () => {
       expect(await Promise.all(received)).toEqual([{ id: 'o2', total: 70 }, { status: 'packed' }]);
       expect(problems).toEqual([]);
     } finally {
+      app?.get(Redis).disconnect();
       await app?.close();
-      await broker.stop();
+      await Promise.all([broker.stop(), redis.stop()]);
       Logger.overrideLogger(false);
     }
   });
