@@ -3,7 +3,7 @@ import { once } from 'node:events';
 import { existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { delimiter, dirname, join, resolve } from 'node:path';
-import { itOnPosix } from '../libs/rocketmq-core/test/kit/conditions.js';
+import { itOnPosix } from '../../libs/rocketmq-core/test/kit/conditions.js';
 
 const script = resolve('scripts/prepare.mjs');
 const packages = {
