@@ -22,8 +22,8 @@ const text = (path) => (existsSync(path) ? readFileSync(path, 'utf8') : '');
 const files = filesUnder('.').map((path) => relative('.', path));
 const sources = files.filter((path) => /^(libs|apps)\/[^/]+\/src\/.*\.ts$/.test(path) && !path.endsWith('.spec.ts'));
 
-// These pages name a file from the root of the repository, or from the source folder of the core.
-const roots = ['.', 'libs/rocketmq-core/src'];
+// These pages name a file from the root of the repository, or from the source folder of the core or of the Nest package.
+const roots = ['.', 'libs/rocketmq-core/src', 'libs/nest-rocketmq/src'];
 const folders = new Set(['libs', 'apps', 'docs', 'tools', 'scripts', 'bench', ...readdirSync(roots[1])]);
 for (const page of ['ARCHITECTURE.md', ...filesUnder('docs/internals')]) {
   for (const [, path, folder] of text(page).matchAll(/`(([\w-]+)\/[\w./-]+)`/g)) {
