@@ -50,6 +50,11 @@ for (const [name, folder] of Object.entries({ typeorm: '.', '@prisma/client': 't
   if (!text('docs/reference/nest/adapters.md').replaceAll(/ +/g, ' ').includes(row))
     violations.push(`docs/reference/nest/adapters.md lacks the tested versions ${row}`);
 }
+for (const name of ['mongoose', 'mongodb']) {
+  const row = `| \`${name}\` | ${lockedVersion('tools/mongoose-8', name)} | ${lockedVersion('.', name)} |`;
+  if (!text('docs/reference/nest/mongodb.md').replaceAll(/ +/g, ' ').includes(row))
+    violations.push(`docs/reference/nest/mongodb.md lacks the tested versions ${row}`);
+}
 
 const MOVED = '# This page has moved';
 const relativeLinksOf = (path) => [...text(path).matchAll(/\]\((?!https?:|mailto:)([^)#\s]*)(?:#([^)]*))?\)/g)];
