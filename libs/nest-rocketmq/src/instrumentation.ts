@@ -9,3 +9,8 @@ export { otherClientsIn } from './unit-of-work/unjoined-clients.js';
 export { OWN_STATEMENT } from './sql/base/interception.js';
 export { ANY_TABLE, callsFunction, parseStatement, tablesOf, takesLock } from './sql/base/statement-classifier.js';
 export { OUTBOX_PLACEHOLDER } from './sql/joining/mysql-postponed-sends.js';
+export type { Client as MongoClient, Session as MongoSession } from './mongodb/driver.js';
+export { OBSERVER, ownerOf, type Observer } from './mongodb/joined-driver.js';
+export { MongoBackend } from './mongodb/mongo-backend.js';
+export { CODES, hasCode } from './mongodb/mongo-errors.js';
+export { isWrite, type MongoTransaction, type Operation } from './mongodb/mongo-transaction.js';

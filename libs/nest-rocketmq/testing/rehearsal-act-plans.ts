@@ -6,6 +6,7 @@ import { ACT, type Injection, type RehearsalRun } from './rehearsal-run.js';
 
 /** The operation may have begun at any of its writes, of which the first one and this many of the last ones are tried. */
 const STARTS_MAX = 3;
+const CHANGE = /\b((update|upsert|delete)(One|Many\w*)?|replaceOne|findOneAnd\w+|bulkWrite)\b/i;
 
 const failureAt = (at: Step): Injection => ({ target: ACT, effect: 'fail', at });
 
@@ -43,9 +44,7 @@ function plansOfSend(send: Step, before: readonly Step[], after: readonly Step[]
 function racesWith(delivery: Delivery, inPhase: readonly Step[]): Plan[] {
   if (delivery.problem !== undefined || isRequest(delivery.messages)) return [];
   const [steps, first] = [stepsOf(delivery), inPhase.findIndex(({ kind }) => kind === 'send' || kind === 'enqueue')];
-  const changes = inPhase
-    .slice(first + 1)
-    .filter(({ kind, text }) => kind === 'write' && /\b(update|upsert|delete)(Many\w*)?\b/i.test(text));
+  const changes = inPhase.slice(first + 1).filter(({ kind, text }) => kind === 'write' && CHANGE.test(text));
   return withoutRepeats(changes).flatMap((write) => {
     const race = { target: delivery.name, effect: 'race with act', write } as const;
     const isChanged = usesAnyOf([write]);

@@ -8,6 +8,16 @@ import type { Setup } from './rehearsal-stage.js';
 
 const DEFAULTS = "Set defaults: '0.6' in RocketMQModule";
 const ATOMIC_WRITE = 'Make the change in a single statement, or lock the row that the decision depends on when you read it';
+const ATOMIC_UPDATE =
+  'Make the change in a single update, with an operator such as $inc or with the condition in its filter, and decide from the result of that update';
+const SNAPSHOT =
+  "Each transaction read its own snapshot, and MongoDB notices a conflict only if both change the same document. Change a common document in both calls, for example with $inc, or set isolationLevel: 'SERIALIZABLE', " +
+  'which runs such transactions one at a time. If a mutex already protects this code, take it before the first query, and release it in database.afterCompletion()';
+const UPSERT =
+  'Both calls upserted with the same filter. Unless its fields have a unique index, each call inserts its own document. ' +
+  'Create that index, and wait for it in app(), for example with Model.init()';
+const STANDALONE =
+  'This MongoDB server is standalone, so it supports only @Idempotent({ transaction: false }). For transactions, run it as a replica set';
 const OUTSIDE_EFFECT =
   "A rollback undoes only the writes of the adapter's database client. Give a call to another service an idempotency key that is the same in each attempt, " +
   'write through that client instead of a second one, and change caches and other state in database.afterCommit()';
@@ -63,20 +73,23 @@ function forFailure({ idempotency, calls, problem }: Delivery, call: Call, setup
   );
 }
 
-function forRace({ hit }: Call, run: RehearsalRun): string {
+function forRace(held: Call, run: RehearsalRun, { mongodb }: Setup): string {
+  const { hit } = held;
+  const atomic = mongodb === undefined ? ATOMIC_WRITE : ATOMIC_UPDATE;
   const failed = run.deliveries.find(
     ({ problem, calls }) => problem !== undefined && calls.some((call) => call === run.race?.held || call === run.race?.rival),
   );
   if (failed !== undefined)
     return `${failed.listener.name} lost the race, and its message was given up (${failed.problem}). Allow retries, and make sure that a retry can succeed`;
-  if (hit === undefined) return `The request did not allow for the change that the listener had just made. ${ATOMIC_WRITE}`;
+  if (hit === undefined) return `The request did not allow for the change that the listener had just made. ${atomic}`;
+  if (mongodb !== undefined && hit.kind !== 'start' && (held.transaction === 'real' || held.has('commit'))) return SNAPSHOT;
   if (hit.kind === 'end')
     return `B could not see what A had written, because A had not committed yet. Lock a common row before the first read, or set isolationLevel: 'SERIALIZABLE'. If a mutex already protects this code, release it in database.afterCompletion()`;
   if (hit.kind === 'commit')
     return 'B could not see what A had written, because A had not committed yet. Take a lock before the first read, and keep it until the commit has ended';
   if (hit.kind === 'start')
     return 'The calls share state that one of them reads and then changes. Change it in one atomic operation, or protect it with a lock';
-  return `B changed the data between two statements of A. ${ATOMIC_WRITE}`;
+  return `B changed the data between two statements of A. ${atomic}`;
 }
 
 function forOrder({ listener, messages: [message] }: Delivery): string {
@@ -88,14 +101,22 @@ function forOrder({ listener, messages: [message] }: Delivery): string {
   return `${ordering}, check the current state before applying the change, or throw an error until the change can be applied. If a user would wait for the effect of this message, call settle() in act()`;
 }
 
-export function adviceFor(fault: Fault, run: RehearsalRun, setup: Setup): string {
+function remedyFor(fault: Fault, run: RehearsalRun, setup: Setup): string {
   const { target, targetCall: call } = run;
   if (run.tracer.lateWork.rejection !== undefined) return LATE_WORK;
   if (call?.hasLeaked === true) return 'Roll the transaction back after an error, and release the connection in a finally block';
   if (target === undefined || call === undefined) return forAct(fault, setup);
   if (fault === 'redelivered' || fault === 'concurrent') return forDuplicate(target, fault);
-  if (fault === 'interleaved') return forRace(call, run);
+  if (fault === 'interleaved') return forRace(call, run, setup);
   if (fault === 'overtaken') return forOrder(target);
   if (fault === 'slow-send') return `The message left before the writes were committed. ${joinedSend(setup, call.transaction !== 'none')}`;
   return forFailure(target, call, setup);
+}
+
+export function adviceFor(fault: Fault, run: RehearsalRun, setup: Setup): string {
+  const remedy = remedyFor(fault, run, setup);
+  const needsReplicaSet = setup.mongodb?.isStandalone === true && /@Idempotent|database\.transaction/.test(remedy);
+  const advice = needsReplicaSet ? `${remedy}. ${STANDALONE}` : remedy;
+  const hasUpserted = fault !== 'overtaken' && run.race?.held.sharesUpsertWith(run.race.rival) === true;
+  return hasUpserted ? `${UPSERT}. If the index exists, the race has another cause.\n${advice}` : advice;
 }

@@ -81,6 +81,12 @@ export class Call {
     return this.counts.has(kind);
   }
 
+  /** Whether both calls have upserted with the same filter. */
+  sharesUpsertWith(other: Call): boolean {
+    const own = new Set(this.steps.flatMap(({ upserts = [] }) => upserts));
+    return other.steps.some(({ upserts = [] }) => upserts.some((upsert) => own.has(upsert)));
+  }
+
   /** Unless the call is held, `send` is called at once, so that code which does not await its statements keeps their order. */
   async perform<T>(action: Action, send: () => PromiseLike<T>): Promise<T> {
     const step = this.record(action);

@@ -12,6 +12,13 @@ const UNCALLED = 'the scenario never called the listener. If its message is dela
 const UNTESTED_REPEAT =
   'the listener recognizes a duplicate by its message id, and no run has sent its message again with a new id. ' +
   'If a client can repeat its request, make that request twice in act()';
+const UNTESTED_UPSERT =
+  'the listener upserts by a field other than _id, so concurrent calls each insert a document unless that field has a unique index. ' +
+  'No run has tested that race. Send two messages for the same new document in act()';
+const MONGODB_FAULTS =
+  'no run has tested a failover, an unconfirmed commit, the time limit of a transaction, the locks that a killed process leaves behind, ' +
+  'or two processes that enter a listener with the same message';
+const STANDALONE_FAULTS = 'no run has tested a lost connection, or a write that takes effect although it reports an error';
 
 /** The tables are not compared, because a view or a function can read any of them. */
 function readsAfterWrite(delivery: Delivery): boolean {
@@ -27,6 +34,17 @@ function untestedReads(all: readonly Delivery[], performed: readonly Plan[]): Om
     if (injection.effect === 'race' && injection.at?.kind === 'end' && deliveries.every(readsAfterWrite))
       for (const { listener } of deliveries) names.delete(listener.name);
   return [...names].map((run) => ({ run, reason: UNTESTED_READ }));
+}
+
+function untestedUpserts(all: readonly Delivery[], performed: readonly Plan[]): Omission[] {
+  const upserting = all.filter((delivery) => stepsOf(delivery).some(({ upserts = [] }) => upserts.length > 0));
+  const names = new Set(upserting.map(({ listener }) => listener.name));
+  for (const { injection, deliveries } of performed) {
+    if (injection.effect !== 'race' || injection.at?.kind === 'start') continue;
+    const [held, rival = held] = deliveries.map(({ calls }) => calls.at(-1));
+    if (rival !== undefined && held?.sharesUpsertWith(rival) === true) for (const { listener } of deliveries) names.delete(listener.name);
+  }
+  return [...names].map((run) => ({ run, reason: UNTESTED_UPSERT }));
 }
 
 /** The rehearsal cannot repeat `act` itself, because a second request is often meant to take effect again. */
@@ -52,6 +70,8 @@ export function blindSpots(deliveries: readonly Delivery[], setup: Setup, perfor
     ),
     ...setup.untraced.map((run) => ({ run, reason: 'the statements of this client cannot be held or made to fail' })),
     ...untestedReads(deliveries, performed),
+    ...untestedUpserts(deliveries, performed),
     ...untestedRepeats(deliveries),
+    ...(setup.mongodb === undefined ? [] : [{ run: 'MongoDB', reason: setup.mongodb.isStandalone ? STANDALONE_FAULTS : MONGODB_FAULTS }]),
   ];
 }

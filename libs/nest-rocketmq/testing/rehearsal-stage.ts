@@ -1,7 +1,7 @@
 import type { INestApplicationContext, Type } from '@nestjs/common';
 import { ModulesContainer } from '@nestjs/core';
 import { RocketMQConnection, RocketMQListenerRegistry } from '../src/index.js';
-import { otherClientsIn } from '../src/instrumentation.js';
+import { MongoBackend, otherClientsIn } from '../src/instrumentation.js';
 import type { RehearsalRun } from './rehearsal-run.js';
 import { snapshotOf, type Snapshot } from './result-snapshot.js';
 import { RocketMQTesting, type RocketMQTestingOptions } from './rocketmq-testing.js';
@@ -36,6 +36,8 @@ export interface Setup {
   readonly isRecommended: boolean;
   /** Whether ordinary statements join the transaction of an idempotent listener. */
   readonly joins: boolean;
+  /** Undefined unless the module's database is MongoDB. */
+  readonly mongodb: { readonly isStandalone: boolean } | undefined;
 }
 
 interface Observation {
@@ -76,7 +78,9 @@ function instrument(app: RehearsedApplication, connections: readonly RocketMQCon
   const databases = connections.flatMap(({ stores }) => stores.databases);
   const clients = new Map<object | undefined, string | undefined>(otherClientsIn(app.get(ModulesContainer)));
   const untraced: string[] = [];
-  for (const { pool } of databases) clients.set(pool, undefined);
+  const backends = instancesOf(app, MongoBackend);
+  // A MongoDB client can be traced only through its backend.
+  for (const { pool } of databases) clients.set(backends.find((backend) => backend.database().pool === pool) ?? pool, undefined);
   for (const table of databases.flatMap(({ tables }) => tables)) if (table !== undefined) run.tracer.addOwnTable(table);
   for (const [pool, name] of clients)
     if (pool === undefined || !run.tracer.addClient(pool, name)) untraced.push(name ?? 'the database adapter');
@@ -86,6 +90,7 @@ function instrument(app: RehearsedApplication, connections: readonly RocketMQCon
     untraced,
     isRecommended: connections.every(({ isRecommended }) => isRecommended),
     joins: connections.some(({ stores }) => stores.hasJoiningStore),
+    mongodb: backends[0]?.transactions.server,
   };
 }
 

@@ -1,10 +1,11 @@
 import { AsyncLocalStorage } from 'node:async_hooks';
 import { subscribe, unsubscribe } from 'node:diagnostics_channel';
 import type { RocketMQContext } from '../src/index.js';
-import { OUTBOX_PLACEHOLDER, override, type FaultInjector } from '../src/instrumentation.js';
+import { MongoBackend, OUTBOX_PLACEHOLDER, override, type FaultInjector } from '../src/instrumentation.js';
 import type { Action, Call } from './rehearsal-call.js';
 import { LateWork } from './rehearsal-late-work.js';
 import { traceClient } from './traced-clients.js';
+import { traceMongo } from './traced-mongodb.js';
 import type { ClientTracer, TracedClient, TracedStatement } from './traced-statement.js';
 
 /** `delivery` is the module's code around a listener's `method`, and `driver` is the code below a traced statement. */
@@ -44,7 +45,7 @@ export class Tracer {
         this.restores.push(() => override(target, name, original));
       },
     };
-    const client = traceClient(pool, tracer);
+    const client = pool instanceof MongoBackend ? traceMongo(pool, tracer) : traceClient(pool, tracer);
     if (client !== undefined) this.clients.push(client);
     return client !== undefined;
   }

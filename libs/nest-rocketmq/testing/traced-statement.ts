@@ -7,7 +7,7 @@ export interface Lease {
   release(): unknown;
 }
 
-/** A statement of SQL, or an operation of Prisma. */
+/** A statement of SQL, or an operation of Prisma or MongoDB. */
 export interface TracedStatement {
   readonly kind: 'read' | 'write' | 'commit' | 'other';
   readonly text: string;
@@ -16,6 +16,8 @@ export interface TracedStatement {
   /** Identifies the connection or the transaction that runs the statement. */
   readonly session?: unknown;
   readonly lease?: Lease | undefined;
+  /** On MongoDB: the collection and the filter of each upsert that relies on a unique index of the application. */
+  readonly upserts?: readonly string[];
 }
 
 /** What the instrumentation of a database client reports to. */

@@ -20,10 +20,10 @@ const STALE =
 const SCOPE = Symbol.for('nest-rocketmq.mongodb-scope');
 const OWNER = Symbol.for('nest-rocketmq.mongodb-transaction');
 /** A client may have an Observer under this key, which sees the application's operations inside and outside transactions. */
-const OBSERVER = Symbol.for('nest-rocketmq.mongodb-observer');
+export const OBSERVER = Symbol.for('nest-rocketmq.mongodb-observer');
 
 type Step = () => Promise<unknown>;
-type Observer = (operation: Operation, transaction: MongoTransaction | undefined, run: Step) => Promise<unknown>;
+export type Observer = (operation: Operation, transaction: MongoTransaction | undefined, run: Step) => Promise<unknown>;
 type Cursor = Record<'next' | 'tryNext' | 'hasNext' | 'explain', Step> & { readonly closed: boolean; bufferedCount(): number };
 
 /** A collection, a database, a session or the client itself. `client` is the only member used here that the driver does not document. */
