@@ -41,7 +41,8 @@ export type Topics<D extends Readonly<Record<string, TopicDefinition>>> = {
     InOf<D[K]['payload']>,
     OutOf<D[K]['payload']>,
     D[K] extends { reply: infer R } ? OutOf<R> : unknown,
-    D[K] extends { type: infer T extends TopicType } ? T : Undeclared
+    D[K] extends { type: infer T extends TopicType } ? T : Undeclared,
+    D[K] extends { reply: infer R } ? InOf<R> : unknown
   >;
 };
 

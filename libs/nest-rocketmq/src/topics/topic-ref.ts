@@ -4,7 +4,7 @@ import type { TopicType, Undeclared } from './topic-type.js';
 const brand = Symbol.for('nest-rocketmq.topic');
 
 /** A typed topic: destination, codec, and the types of payload and reply. Created by `defineTopics`. */
-export interface TopicRef<In = unknown, Out = In, Reply = unknown, Type extends TopicType = Undeclared> {
+export interface TopicRef<In = unknown, Out = In, Reply = unknown, Type extends TopicType = Undeclared, ReplyIn = unknown> {
   readonly topic: string;
   /** When undefined, listeners get messages of every tag, and sends have none. */
   readonly tag: string | undefined;
@@ -13,15 +13,17 @@ export interface TopicRef<In = unknown, Out = In, Reply = unknown, Type extends 
   readonly type?: Type;
   /** @internal */
   readonly hasReply?: true;
-  readonly [brand]: TopicTypes<In, Out, Reply>;
+  readonly [brand]: TopicTypes<In, Out, Reply, ReplyIn>;
 }
 
 /** Carries only types; no value has these members. */
-interface TopicTypes<In, Out, Reply> {
+interface TopicTypes<In, Out, Reply, ReplyIn> {
   /** A function type, so that a topic with a wider payload type is not assignable to one with a narrower type. */
   readonly send?: (payload: In) => void;
   readonly receive?: Out;
   readonly reply?: Reply;
+  /** What a listener returns, before the requester's schema has parsed it. */
+  readonly respond?: ReplyIn;
 }
 
 /** The payload type for senders. */
