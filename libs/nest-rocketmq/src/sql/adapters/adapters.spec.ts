@@ -19,6 +19,18 @@ describe('the adapters on a pool of pg', () => {
   type Pool = ReturnType<typeof fakePool>;
   const sourceOn = (master: Pool) => ({ driver: { master }, manager: { query: fail }, transaction: fail });
 
+  it('run the queries of a pool behind a proxy that wraps its functions, as @nestjs/observe does', async () => {
+    const pool = new pg.Pool();
+    await pool.end();
+    const get = (_: object, name: string): unknown => {
+      const value: unknown = Reflect.get(pool, name);
+      return typeof value === 'function' ? (...args: unknown[]): unknown => Reflect.apply(value, pool, args) : value;
+    };
+    const observed = new Proxy<pg.Pool>(pool, { get });
+    pgAdapter(observed).guard?.intercept(() => undefined);
+    await expect(observed.query('SELECT 1')).rejects.toThrow('after calling end');
+  });
+
   it.each([
     ['pg', (pool: Pool) => pgAdapter(pool)],
     ['TypeORM', (pool: Pool) => typeOrmAdapter(sourceOn(pool))],

@@ -132,7 +132,8 @@ export function pgConnection(client: PgDriverClient, pool: unknown): GuardedConn
 
 export function interceptPgPool(target: object, find: FindTransaction): void {
   if (!hasMethods(target, 'connect', 'query')) return;
-  const pool = target as PgDriverPool;
+  // @nestjs/observe provides a proxy that wraps every function, including the pool's Promise constructor. Its `valueOf` returns the pool itself.
+  const pool = target.valueOf() as PgDriverPool;
   // Each call looks the method up again, because tracing libraries patch the prototype.
   const original = <Name extends keyof PgDriverPool>(name: Name) => {
     const own = Object.hasOwn(pool, name) ? pool[name] : undefined;
