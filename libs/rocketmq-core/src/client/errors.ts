@@ -64,6 +64,7 @@ export function refusalText({ code, remark = 'no remark' }: Refusal): string {
     const remedy = 'connect to the name servers instead of a proxy, or upgrade the brokers to RocketMQ 5';
     return `${remark.trim()}. Apache's proxy supports only sending and consuming, and older brokers do not implement every request: ${remedy}`;
   }
+  if (remark.endsWith('to filter message by SQL92')) return `${remark}. Set enablePropertyFilter=true in the broker's settings`;
   if (remark.startsWith('timer message illegal')) return `${remark}. ${LONG_DELAY_REMEDY}`;
   // The whole remark of Apache's proxy. As Java: DefaultTopicMessageTypeValidator.
   const type = /^TopicMessageType validate failed, .* actual type is (\w+)$/.exec(remark)?.[1];

@@ -68,5 +68,6 @@ describe('a push consumer that filters by SQL92', () => {
     await begin(false);
     const refusal = await outcomeOf(consume(bySql('n = 1')));
     expect(isCallRefused(refusal) && refusal.responseCode).toBe(ResponseCode.SYSTEM_ERROR);
+    expect(isCallRefused(refusal) && refusal.message).toContain('enablePropertyFilter=true');
   });
 });
