@@ -77,6 +77,28 @@ describe('a test double in place of a listener, there before the application', (
     expect(warnings.filter((line) => line.includes('test double'))).toEqual([]);
   });
 
+  it.each([
+    ['a plain provider', Scope.DEFAULT, []],
+    ['a provider with a guard', Scope.DEFAULT, [Allows]],
+    ['a request-scoped provider with a guard', Scope.REQUEST, [Allows]],
+  ])('may also be a wrapper that the constructor installs in %s', async (_, scope, guards) => {
+    const calls = new Arrivals<unknown>();
+    @Injectable({ scope })
+    class Wrapped {
+      constructor() {
+        const take = this.take.bind(this);
+        this.take = (payload) => (failsOnce(calls)(payload), take(payload));
+      }
+      @OnOrder
+      @UseGuards(...guards)
+      take(payload: unknown) {
+        return payload;
+      }
+    }
+    expect(await callsOf(Wrapped, calls)).toEqual(['Wrapped', 'Wrapped']);
+    expect(Allows.asked).toBe(2 * guards.length);
+  });
+
   it('calls the method when it only looks on', async () => {
     const calls = new Arrivals<unknown>();
     @Injectable()

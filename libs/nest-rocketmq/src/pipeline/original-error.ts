@@ -15,6 +15,7 @@ import type { CallState } from '../listener/call-state.js';
 import { exceptionOf, isOutcome, outcomeIn } from '../listener/outcome.js';
 import { isRocketMQContext, type RocketMQContext } from '../listener/rocketmq.context.js';
 import { currentDelivery } from '../listener/delivery-scope.js';
+import { isTestDouble } from '../listener/listener.metadata.js';
 import { warnAboutMissingModule } from '../listener/missing-module.js';
 
 // Nest replaces every error that is not an RpcException by "Internal server error" before a transport sees it. A retry policy needs the original, so a
@@ -117,13 +118,28 @@ const RecordEntry: MethodDecorator = (_target, propertyKey, descriptor) => {
     delivery?.callState.response?.returned?.(result);
     return result;
   };
-  for (const key of Reflect.getMetadataKeys(original) as unknown[]) {
-    Reflect.defineMetadata(key, Reflect.getMetadata(key, original), recording);
-  }
+  copyMetadata(original, recording);
   Object.defineProperty(recording, 'name', { value: String(propertyKey) });
   Object.defineProperty(recording, 'length', { value: original.length });
   descriptor.value = recording as never;
 };
+
+/**
+ * Returns the function that an instance has for a listener. Its constructor may have wrapped the method, for example in a circuit breaker. The
+ * wrapper then counts as the handler, and gets the enhancers of the method.
+ */
+export function methodOf(instance: object, methodName: string, declared: Method): Method {
+  const own: unknown = Reflect.get(instance, methodName);
+  if (own === declared || typeof own !== 'function' || isTestDouble(declared)) return declared;
+  const descriptor = { value: own as Method };
+  RecordEntry(instance, methodName, descriptor);
+  copyMetadata(declared, descriptor.value);
+  return descriptor.value;
+}
+
+function copyMetadata(from: object, to: object): void {
+  for (const key of Reflect.getMetadataKeys(from) as unknown[]) Reflect.defineMetadata(key, Reflect.getMetadata(key, from), to);
+}
 
 function decorate(decorators: readonly MethodDecorator[]): MethodDecorator {
   return (target, propertyKey, descriptor) => {

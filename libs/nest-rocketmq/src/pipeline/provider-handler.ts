@@ -10,7 +10,7 @@ import { withImplicitPayload } from '../pipeline/implicit-payload.js';
 import { PARAM_METADATA, paramValue } from '../pipeline/message-params.js';
 import { isSingleton, MessageScopes, type Wrapper } from '../pipeline/message-scope.js';
 import { UncaughtErrors } from '../pipeline/nest-error-log.js';
-import { KeepOriginalErrorAtStart } from '../pipeline/original-error.js';
+import { KeepOriginalErrorAtStart, methodOf } from '../pipeline/original-error.js';
 
 type Method = (...args: unknown[]) => unknown;
 
@@ -29,7 +29,7 @@ interface GlobalEnhancer {
 
 /** A test double lacks what our decorators gave the method. The double itself does not change: the test asks it for its calls. */
 function withErrorsKept({ instance, method, methodName }: ProviderMethod): Method {
-  if (!isTestDouble(method)) return method;
+  if (!isTestDouble(method)) return methodOf(instance, methodName, method);
   const descriptor = { value: method };
   KeepOriginalErrorAtStart(instance, methodName, descriptor);
   return descriptor.value;
@@ -93,7 +93,7 @@ export class ProviderHandlers {
 
   private async scopedMethod(provider: Wrapper, methodName: string, contextId: ContextId): Promise<ProviderMethod> {
     const instance = await this.resolve(provider, contextId);
-    const method = (instance as Record<string, Method>)[methodName];
+    const method = (Object.getPrototypeOf(instance) as Record<string, Method>)[methodName];
     if (method === undefined) throw new Error(`${String(provider.name)} has no method ${methodName}`);
     return { instance, method, methodName, scope: { contextId, inquirerId: provider.id } };
   }
