@@ -4,6 +4,7 @@ import { InvalidInput } from 'rocketmq-core/client';
 
 const NAMES = [
   'doubtful-duplicate',
+  'event-reply',
   'foreign-reply',
   'json-payload',
   'large-integers',
@@ -12,6 +13,7 @@ const NAMES = [
   'missing-sharding-key',
   'missing-topic',
   'mixed-ordering',
+  'mixed-sharding-keys',
   'ordinary-send',
   'other-database-clients',
   'other-transports',

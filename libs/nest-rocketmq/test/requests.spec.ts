@@ -86,13 +86,14 @@ describe('a request that has waited for its listener', () => {
 
   it.each([
     [5000, 'returned'],
-    [11_000, 'request expired'],
-  ])('is judged by the clock if its caller cannot be asked: %d ms late', async (lateMs, end) => {
+    [12_000, 'request expired'],
+  ])('is judged by the broker’s clock if its caller cannot be asked: %d ms late', async (lateMs, end) => {
     const { clock, ends, resume } = await pausedPayments(`late-${lateMs}`);
     const client = ownClient();
     await seen(client.send(`late-${lateMs}`, brief(1)));
     await client.close();
-    clock.aheadMs = lateMs;
+    clock.aheadMs = end === 'returned' ? 3_600_000 : -3_600_000;
+    await apps.testing.advance(lateMs);
     resume();
     expect(await ends.atLeast(1)).toEqual([end]);
   });
@@ -132,7 +133,56 @@ describe('a request that has waited for its listener', () => {
   });
 });
 
+describe('an event handler that receives a request', () => {
+  it.each<[string, () => unknown, number]>([
+    ['nothing', () => undefined, 0],
+    ['a value', () => 'saved', 1],
+    ['a failure', () => Promise.reject(new Error('the disk is full')), 0],
+  ])('leaves the reply to the request handler after it has returned %s', async (what, record, warningCount) => {
+    const topic = what.replace(' ', '-');
+    @Controller()
+    class Services {
+      @onEvent(topic, { group: `audit-${topic}` })
+      record() {
+        return record();
+      }
+      @onRequest(topic)
+      create(): Promise<string> {
+        return ends.atLeast(1).then(() => 'created');
+      }
+    }
+    const { client, ends } = await started(Services);
+    expect(await seen(client.send(topic, 1))).toEqual({ values: ['created'] });
+    expect(apps.warnings.filter((text) => text.includes("'event-reply'"))).toHaveLength(warningCount);
+  });
+});
+
 describe('a group with a request handler', () => {
+  it.each([
+    ['request unwanted', 2000, (topic: string, group: string) => onRequest(topic, { group })],
+    ['request expired', 60_000, (topic: string, group: string) => RocketMQListener({ topic, group })],
+  ])('does not run an answered request again under a new name: %s', async (end, downMs, decorator) => {
+    const [topic, charges] = [`renamed-${downMs}`, [] as number[]];
+    const startAs = async (group: string) => {
+      @Controller()
+      class Payments {
+        @decorator(topic, `${group}-${downMs}`)
+        charge(id: number) {
+          return charges.push(id);
+        }
+      }
+      const ends = new Arrivals<unknown>();
+      return { ...(await started(Payments, { ...RECOMMENDED, observers: [{ ended: ({ requestEnd }) => ends.add(requestEnd) }] })), ends };
+    };
+    const { app, client } = await startAs('old');
+    await seen(client.send(topic, 1));
+    await app.get(RocketMQServer).close();
+    await apps.testing.advance(downMs);
+    expect(await (await startAs('new')).ends.atLeast(1)).toEqual([end]);
+    await seen(client.send(topic, 2));
+    expect(charges).toEqual([1, 2]);
+  });
+
   it('responds while one of its processes is stopping with a slow event', async () => {
     const [begun, slowWork] = [signal(), signal()];
     @Controller()

@@ -50,7 +50,7 @@ class Listeners {
     return 'commit' as const;
   }
 
-  @OrderlyListener({ topic: 'parcels', group: 'tracking' })
+  @OrderlyListener({ topic: 'parcels', group: 'tracking', orderBy: 'key' })
   track() {
     return undefined;
   }
@@ -101,6 +101,7 @@ describe('the option silencedWarnings', () => {
       'missing-sharding-key',
       'missing-topic',
       'mixed-ordering',
+      'mixed-sharding-keys',
       'ordinary-send',
       'other-transports',
       'unchecked-payload',

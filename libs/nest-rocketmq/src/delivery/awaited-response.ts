@@ -26,8 +26,8 @@ export class AwaitedResponse implements Response {
     return this.stopWatching !== undefined;
   }
 
-  admit(): ReturnType<Caller['admit']> {
-    return this.caller.admit();
+  admit(isResponder: boolean): ReturnType<Caller['admit']> {
+    return this.caller.admit(isResponder);
   }
 
   returned(result: unknown): void {

@@ -19,7 +19,7 @@ export interface Settled {
 /** The response to one delivery of a request. */
 export interface Response extends ResponseObserver {
   /** Decides whether the request is handled. Without this method, every request is. */
-  admit?(): ReturnType<Caller['admit']>;
+  admit?(isResponder: boolean): ReturnType<Caller['admit']>;
   /** Sends the last reply. Never rejects. */
   end(settled: Settled): Promise<void>;
 }

@@ -22,6 +22,14 @@ export const markListener =
 
 export const isListener = (method: object): boolean => Reflect.hasMetadata(LISTENER_METADATA, method);
 
+const SERVED_METADATA = 'nest-rocketmq:served';
+
+/** Notes that a server has received the listener. Nest gives a server its handlers before it runs the bootstrap hooks. */
+export const markServed = (declared: DeclaredListener): void => Reflect.defineMetadata(SERVED_METADATA, true, declared);
+
+export const isServed = (listener: object): boolean =>
+  Reflect.hasMetadata(SERVED_METADATA, Reflect.getMetadata(LISTENER_METADATA, listener) as object);
+
 /** The options that the class declaring this method has stored. A method that overrides a listener is not a listener by itself. */
 function declaredAt(prototype: object, methodName: string): DeclaredListener | undefined {
   let owner = prototype;

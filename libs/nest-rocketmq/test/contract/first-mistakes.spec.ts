@@ -11,6 +11,7 @@ import {
   RocketMQListenerRegistry,
   RocketMQModule,
   RocketMQOutbox,
+  RocketMQServer,
   RocketMQTemplate,
   TransactionListener,
 } from 'nest-rocketmq';
@@ -69,11 +70,25 @@ describe('the setup of the modules', () => {
     expect(linesWith('forRoot')).toEqual([]);
   });
 
-  it('does not warn about a controller, which a standalone server may run', async () => {
+  it('names the listeners of a controller, unless a standalone server runs them', async () => {
     @Controller()
-    class Orders extends Shipping {}
+    class Orders {
+      @RocketMQListener({ topic: 'mails', group: 'standalone' })
+      mail() {
+        return Ack;
+      }
+    }
     await start({ controllers: [Orders] });
-    expect(linesWith('forRoot')).toEqual([]);
+    expect(linesWith('forRoot')).toEqual([expect.stringMatching(/^Orders.mail will not.*connectMicroservice/)]);
+    const module = await Test.createTestingModule({ controllers: [Orders] })
+      .setLogger({ log: note, warn: note, error: note })
+      .compile();
+    const service = module.createNestMicroservice({
+      strategy: RocketMQServer.standalone({ defaults: '0.6', namesrvAddr: testing.namesrvAddr }),
+    });
+    await service.listen();
+    await service.close();
+    expect(linesWith('forRoot')).toHaveLength(1);
   });
 
   it('asks the mocker of a unit test for nothing', async () => {

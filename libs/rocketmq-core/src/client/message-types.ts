@@ -195,8 +195,11 @@ export type SendReply = (reply: OutgoingMessage, options: SendOptions) => Promis
 export interface RequestCaller {
   /** The properties to add to each reply. */
   readonly replyProperties: Readonly<Record<string, string>>;
-  /** Decides whether to handle the request. It is `unwanted` if the caller has cancelled it, or another delivery has begun to handle it. */
-  admit(): Promise<'admitted' | 'expired' | 'unwanted'>;
+  /**
+   * Decides whether to handle the request. It is `unwanted` if the caller has cancelled it, or another delivery has begun to handle it.
+   * @param isResponder whether the listener is declared as one that replies
+   */
+  admit(isResponder?: boolean): Promise<'admitted' | 'expired' | 'unwanted'>;
   /** Lets another member of the group handle an admitted request that has been put back. */
   release(): Promise<void>;
   /** Notes that the caller has received a reply, which restarts its timeout. */

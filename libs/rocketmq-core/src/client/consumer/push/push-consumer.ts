@@ -17,6 +17,7 @@ import { type Subscription, SubscriptionTable } from '../subscription-table.js';
 import { ForwardedMessages } from './forwarding/forwarded-messages.js';
 import type { Assignment, QueueFigures } from './pulling/assignment.js';
 import { BlockingMessages } from './blocking-messages.js';
+import { BrokerClocks } from './delivery/broker-clocks.js';
 import { Callers } from './delivery/callers.js';
 import { ConsumeFigures } from './delivery/consume-figures.js';
 import { type Consumption, consumptionOf } from './consumption.js';
@@ -77,7 +78,7 @@ export class PushConsumer implements GroupConsumer {
     });
     this.consumeFigures = new ConsumeFigures(clock);
     this.subscriptions = new SubscriptionTable(this.isBroadcasting ? undefined : group, settings.subscriptions, clock.now());
-    this.callers = new Callers(parts);
+    this.callers = new Callers(parts, new BrokerClocks(parts));
     this.repeats = this.createRepeats();
     this.consumption = this.createConsumption();
     this.blocking = new BlockingMessages(this.consumption.delivery, parts);

@@ -7,16 +7,38 @@ describe.each([
   ['Java', '0A00000104D218B4AAC2000F42400001', '60000'],
   ['Go', '0A00000104D200000000000f42400001', '60'],
 ])('a request from %s with a timeout of one minute', (_, id, ttl) => {
-  function callerAfter(ageMs: number) {
+  function callerAfter(ageMs: number, { broker = 0, caller = 0, tellsTime = true } = {}) {
     const clock = new FakeClock();
     const properties = new Map(Object.entries({ UNIQ_KEY: id, TTL: ttl, CORRELATION_ID: 'one' }));
-    const request = { properties, queue: { topic: 'prices' }, reconsumeTimes: 0, storeTimestamp: clock.now() - ageMs };
-    const callers = new Callers({ settings: { group: 'prices', messageModel: 'CLUSTERING' }, clientId: 'responder', clock });
+    const request = {
+      properties,
+      queue: { topic: 'prices' },
+      reconsumeTimes: 0,
+      storeTimestamp: clock.now() + broker - ageMs,
+      bornTimestamp: clock.now() + caller - ageMs,
+    };
+    const now = () => Promise.resolve(tellsTime ? clock.now() + broker : undefined);
+    const callers = new Callers({ settings: { group: 'prices', messageModel: 'CLUSTERING' }, clientId: 'responder', clock }, { now });
     return { clock, caller: callers.of(request as unknown as ReceivedMessage, {} as CachedMessage, () => Promise.resolve()) };
   }
 
   it('expires only after that minute and the allowance for clocks', async () => {
     expect([await callerAfter(69_000).caller.admit(), await callerAfter(72_000).caller.admit()]).toEqual(['admitted', 'expired']);
+  });
+
+  it.each([-3_600_000, 3_600_000])('expires at the same age if any clock is wrong by %d ms', async (ms) => {
+    // The offsets are relative to the listener, whose own clock is the wrong one in the last case.
+    for (const offsets of [{ broker: ms }, { caller: ms }, { broker: ms, caller: ms }]) {
+      expect(await callerAfter(0, offsets).caller.admit()).toBe('admitted');
+      expect(await callerAfter(72_000, offsets).caller.admit()).toBe('expired');
+    }
+  });
+
+  it('is judged by its later timestamp if the broker does not tell its time', async () => {
+    for (const offsets of [{ broker: -3_600_000 }, { caller: -3_600_000 }]) {
+      expect(await callerAfter(0, { ...offsets, tellsTime: false }).caller.admit()).toBe('admitted');
+      expect(await callerAfter(72_000, { ...offsets, tellsTime: false }).caller.admit()).toBe('expired');
+    }
   });
 
   it('keeps a silent stream open for that minute', async () => {

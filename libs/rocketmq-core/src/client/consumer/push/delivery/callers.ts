@@ -4,6 +4,7 @@ import { isSendFailed } from '../../../errors.js';
 import type { QueueSelector, ReceivedMessage, RequestCaller, SendReply } from '../../../message-types.js';
 import { createReply } from '../../../producer/reply-properties.js';
 import { printCheck, type RequestCheck, type RequestClaim } from '../../../producer/request-check.js';
+import type { BrokerClocks } from './broker-clocks.js';
 import type { CachedMessage } from './process-queue.js';
 
 /** How far the clock of a responder may be ahead of the clocks that have stamped a request. */
@@ -35,18 +36,25 @@ interface CallerParts {
   readonly responder: string;
   readonly claim: RequestClaim;
   readonly isGroupSettled: boolean;
+  /** When the consumer was created, on the monotonic clock. */
+  readonly createdMs: number;
+  readonly brokerClocks: Pick<BrokerClocks, 'now'>;
   readonly watchers: Set<() => void>;
   readonly clock: Clock;
 }
 
 /** Gives the listeners of a consumer access to the senders of their requests. */
 export class Callers {
+  private readonly createdMs: number;
   private changedMs: number;
   private count = 0;
   private readonly watchers = new Set<() => void>();
 
-  constructor(private readonly parts: CallersParts) {
-    this.changedMs = parts.clock.monotonic();
+  constructor(
+    private readonly parts: CallersParts,
+    private readonly brokerClocks: CallerParts['brokerClocks'],
+  ) {
+    this.createdMs = this.changedMs = parts.clock.monotonic();
   }
 
   groupChanged(): void {
@@ -67,7 +75,8 @@ export class Callers {
     // The crash of a member does not raise the attempt number of a pulled message.
     const claim = { deliveryId: cached.deliveryId, rank: 2 * request.reconsumeTimes + Number(cached.isInterrupted === true) };
     const isGroupSettled = clock.monotonic() - this.changedMs > UNSETTLED_MS;
-    return new Caller({ request, cached, send, responder, claim, isGroupSettled, watchers: this.watchers, clock });
+    const { watchers, createdMs, brokerClocks } = this;
+    return new Caller({ request, cached, send, responder, claim, isGroupSettled, watchers, createdMs, brokerClocks, clock });
   }
 }
 
@@ -91,8 +100,8 @@ class Caller implements RequestCaller {
     this.repliedMs = parts.clock.monotonic();
   }
 
-  admit(): ReturnType<RequestCaller['admit']> {
-    return (this.admission ??= this.decide());
+  admit(isResponder = false): ReturnType<RequestCaller['admit']> {
+    return (this.admission ??= this.decide(isResponder));
   }
 
   async release(): Promise<void> {
@@ -123,9 +132,9 @@ class Caller implements RequestCaller {
     };
   }
 
-  private async decide(): ReturnType<RequestCaller['admit']> {
+  private async decide(isResponder: boolean): ReturnType<RequestCaller['admit']> {
     const { cached, claim, isGroupSettled } = this.parts;
-    const ageMs = this.ageMs();
+    const ageMs = this.apparentAgeMs();
     const isPopped = cached.lease !== undefined;
     if (isPopped && isGroupSettled && claim.rank === 0 && Math.abs(ageMs) < Math.min(FRESH_MS, this.timeoutMs)) return 'admitted';
     // Set in advance, so that a rebalance does not abort the call that is about to win the claim.
@@ -133,13 +142,53 @@ class Caller implements RequestCaller {
     const answer = await this.ask({ kind: 'claim', ...claim });
     cached.isClaimed = answer === 'yes';
     if (answer === 'no') return ageMs >= this.timeoutMs ? 'expired' : 'unwanted';
-    return answer === 'unknown' && ageMs > this.timeoutMs + CLOCK_ALLOWANCE_MS ? 'expired' : 'admitted';
+    if (answer === 'yes') return this.decideClaimed(isResponder);
+    return (await this.ageMs()) > this.timeoutMs + CLOCK_ALLOWANCE_MS ? 'expired' : 'admitted';
   }
 
-  /** Uses the broker's time, except for a retry, which the broker has stored as a new message. */
-  private ageMs(): number {
+  /**
+   * A caller lets slower groups claim a request that one group has answered. If the request is older than this consumer, however, the answer may
+   * have come from the same service under an earlier group name. It then runs only for a mere observer, and only until it expires.
+   */
+  private async decideClaimed(isResponder: boolean): ReturnType<RequestCaller['admit']> {
+    const { clock, createdMs } = this.parts;
+    const predatesConsumer = (ageMs: number) => ageMs > clock.monotonic() - createdMs;
+    if (this.looksFresh() && !predatesConsumer(this.apparentAgeMs())) return 'admitted';
+    if ((await this.ask({ kind: 'wait' })) !== 'no') return 'admitted';
+    const ageMs = await this.ageMs();
+    if (!predatesConsumer(ageMs)) return 'admitted';
+    if (isResponder) return 'unwanted';
+    return ageMs > this.timeoutMs + CLOCK_ALLOWANCE_MS ? 'expired' : 'admitted';
+  }
+
+  /**
+   * Measures the age on the broker's clock alone, so that it does not matter which clock is wrong. If the broker does not tell its time, the later
+   * of the two timestamps counts, because it is better to run a late request than to drop one whose caller is waiting.
+   */
+  private async ageMs(): Promise<number> {
+    const { request, clock, brokerClocks } = this.parts;
+    if (this.looksFresh()) return this.apparentAgeMs();
+    const { storedMs } = this;
+    const brokerMs = await brokerClocks.now(request.queue.brokerName);
+    if (storedMs === undefined) return Math.min(clock.now(), brokerMs ?? Infinity) - request.bornTimestamp;
+    return brokerMs === undefined ? clock.now() - Math.max(storedMs, request.bornTimestamp) : brokerMs - storedMs;
+  }
+
+  private looksFresh(): boolean {
     const { request, clock } = this.parts;
-    return clock.now() - (isRetryTopic(request.queue.topic) ? request.bornTimestamp : request.storeTimestamp);
+    return [this.apparentAgeMs(), clock.now() - request.bornTimestamp].every((ageMs) => ageMs > -FRESH_MS && ageMs < this.timeoutMs);
+  }
+
+  /** The age of the request if all clocks agree. */
+  private apparentAgeMs(): number {
+    const { request, clock } = this.parts;
+    return clock.now() - (this.storedMs ?? request.bornTimestamp);
+  }
+
+  /** The broker stores a retry as a new message, and notes an earlier time only in the retry of a popped one. */
+  private get storedMs(): number | undefined {
+    const { queue, storeTimestamp, properties } = this.parts.request;
+    return isRetryTopic(queue.topic) ? Number(properties.get(PropertyName.FIRST_POP_TIME)) || undefined : storeTimestamp;
   }
 
   private async ask(check: RequestCheck): Promise<'yes' | 'no' | 'unknown'> {

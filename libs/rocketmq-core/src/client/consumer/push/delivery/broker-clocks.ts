@@ -1,0 +1,46 @@
+import { decodeKVTable, GetBrokerRuntimeInfo } from '../../../../protocol/index.js';
+import type { Clock } from '../../../../runtime/index.js';
+import type { BrokerCalls } from '../../../instance/calls.js';
+import type { RouteTable } from '../../../instance/route-table.js';
+
+/** A reading is reused only briefly, because an operator may correct the clock. */
+const READING_MS = 5000;
+const TIMEOUT_MS = 2000;
+/** As Java: StoreStatsService.getFormatRuntime. */
+const UPTIME = /^\[ ([\d,]+) days, (\d+) hours, (\d+) minutes, (\d+) seconds \]$/;
+
+interface BrokerClocksParts {
+  readonly calls: Pick<BrokerCalls, 'ask'>;
+  readonly table: Pick<RouteTable, 'masterAddress'>;
+  readonly clock: Clock;
+}
+
+/** Reads the clocks of brokers. No request returns the time itself, but the status of a broker has its start time and its uptime in seconds. */
+export class BrokerClocks {
+  private readonly readings = new Map<string, { readonly askedMs: number; readonly offsetMs: Promise<number | undefined> }>();
+
+  constructor(private readonly parts: BrokerClocksParts) {}
+
+  /** @returns a time that the broker's clock has reached, or undefined if the broker does not show its status to this client */
+  async now(brokerName: string): Promise<number | undefined> {
+    const { clock } = this.parts;
+    let reading = this.readings.get(brokerName);
+    if (reading === undefined || clock.monotonic() - reading.askedMs > READING_MS) {
+      reading = { askedMs: clock.monotonic(), offsetMs: this.offsetOf(brokerName).catch(() => undefined) };
+      this.readings.set(brokerName, reading);
+    }
+    const offsetMs = await reading.offsetMs;
+    return offsetMs === undefined ? undefined : clock.monotonic() + offsetMs;
+  }
+
+  private async offsetOf(brokerName: string): Promise<number | undefined> {
+    const { calls, table, clock } = this.parts;
+    const address = table.masterAddress(brokerName);
+    if (address === undefined) return undefined;
+    const status = decodeKVTable((await calls.ask(address, GetBrokerRuntimeInfo, {}, { timeoutMs: TIMEOUT_MS })).body).table;
+    const [, days, hours, minutes, seconds] = UPTIME.exec(status.get('runtime') ?? '') ?? [];
+    const uptimeSeconds = ((Number(days?.replaceAll(',', '')) * 24 + Number(hours)) * 60 + Number(minutes)) * 60 + Number(seconds);
+    const nowMs = Number(status.get('bootTimestamp')) + uptimeSeconds * 1000;
+    return Number.isNaN(nowMs) ? undefined : nowMs - clock.monotonic();
+  }
+}
