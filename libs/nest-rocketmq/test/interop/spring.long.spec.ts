@@ -32,7 +32,7 @@ const listenerOf = (topic: string) => ({ id: topic, topic, group: topic, consume
 async function startSlowBroker(): Promise<FeatureCluster> {
   const dataDir = await mkdtemp(join(tmpdir(), 'rocketmq-spring-'));
   const servers = await EmbeddedRocketMQ.start({ dataDir, namesrvPort: 0, brokerPort: 0, clock: clockAhead(-HOUR_MS) });
-  return { namesrvAddr: servers.namesrvAddr, stop: () => servers.stop().then(() => rm(dataDir, { recursive: true })) };
+  return { namesrvAddr: servers.namesrvAddr, stop: () => servers.onApplicationShutdown().then(() => rm(dataDir, { recursive: true })) };
 }
 
 describe.each([
@@ -85,7 +85,7 @@ describe.each([
   }
 
   it('answers a request from Spring', () => {
-    expect(lines).toContain('answer 300');
+    expect([...lines, ...warnings].filter((text) => /^answer|request/.test(text))).toEqual(['answer 300']);
   });
 
   it('reports once that the messages of syncSendOrderly have no key', async () => {

@@ -19,7 +19,7 @@ const ACTING_MASTER: MissingFeature = {
 const COLD_DATA: MissingFeature = { feature: 'cold data flow control is', reason: 'reads of old messages are never throttled' };
 const ROCKSDB: MissingFeature = { feature: 'RocksDB is', reason: 'queues, metadata and timers are stored in plain files' };
 const STATIC: MissingFeature = { feature: 'static topics are', reason: 'a queue always belongs to one broker' };
-const LISTS: MissingFeature = { feature: 'batch deletion is', reason: 'Apache RocketMQ 5.5.0 also refuses batch deletion requests' };
+const LISTS: MissingFeature = { feature: 'batch deletion is', reason: 'delete topics and groups one at a time' };
 
 function refuse(command: protocol.Command, { feature, reason }: MissingFeature): Row<unknown> {
   const remark = `${command.name}: ${feature} not supported by this broker`;

@@ -25,12 +25,12 @@ public class Neighbour {
         template.afterPropertiesSet();
         for (int id = 0; id < 8; id++) {
             String key = String.valueOf(id);
-            String event = "\"created " + id + "\"";
+            String event = "created " + id;
             template.syncSendOrderly("keyless", event, key);
             template.syncSendOrderly("keyed", MessageBuilder.withPayload(event).setHeader("queueKey", key).build(), key);
         }
         split(producer);
-        template.sendAndReceive("prices", "\"tea\"", new Answer(), "tea", TIMEOUT_MS);
+        template.sendAndReceive("prices", "tea", new Answer(), "tea", TIMEOUT_MS);
         System.out.println("answer " + ANSWER.get());
         System.exit(0);
     }
