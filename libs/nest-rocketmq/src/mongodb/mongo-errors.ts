@@ -16,6 +16,8 @@ const OUTAGE_NAMES =
 interface MongoError {
   readonly name?: string;
   readonly code?: unknown;
+  /** The driver passes on Node's own error if a socket fails during a write. */
+  readonly syscall?: string;
   /** A bulk write wraps every failure, including that of its connection, in a MongoBulkWriteError. */
   readonly errorResponse?: MongoError;
   hasErrorLabel?(label: string): boolean;
@@ -30,7 +32,7 @@ export const hasLabel = (error: unknown, label: 'TransientTransactionError' | 'U
 
 /** Labels do not suffice, because the driver adds none to the errors of a pool that it has already cleared. */
 export const isMongoOutage = (error: unknown): boolean =>
-  hasCode(error, ...OUTAGE_CODES) || linksOf(error).some(({ name }) => OUTAGE_NAMES.test(String(name)));
+  hasCode(error, ...OUTAGE_CODES) || linksOf(error).some(({ name, syscall }) => syscall !== undefined || OUTAGE_NAMES.test(String(name)));
 
 /** The transaction may succeed if it runs again. `isConflict` recognizes the code, but only in an error that has no `cause`. */
 export class TransactionConflictError extends Error {

@@ -55,6 +55,18 @@ export class MongoServer {
   private isProven = false;
   private probing: Promise<void> | undefined;
   private pinging: Promise<unknown> | undefined;
+  /** Each session stays out of the driver's pool until its function is called, so no other work can be using it. */
+  private readonly orphans = new Map<Session, () => void>();
+  private readonly killOrphans = coalesced<undefined, undefined>(async () => {
+    const orphans = [...this.orphans];
+    try {
+      // An empty list would kill every session of the user.
+      if (orphans.length > 0) await this.command({ killSessions: orphans.map(([{ id }]) => id) });
+    } catch (error) {
+      if (isMongoOutage(error) || hasCode(error, CODES.authenticationFailed)) return;
+    }
+    for (const [session, release] of orphans) if (this.orphans.delete(session)) release();
+  });
 
   constructor(
     readonly client: Client,
@@ -65,6 +77,7 @@ export class MongoServer {
 
   /** Runs commands outside any transaction. Their failure is never the fault of a message. @throws DatabaseUnavailableError for an outage */
   async run<T>(commands: (options: Document) => Promise<T>, timeoutMs = ANSWER_MS): Promise<T> {
+    if (this.orphans.size > 0) void this.killOrphans(undefined);
     try {
       return await this.bounded(commands, timeoutMs);
     } catch (error) {
@@ -73,6 +86,12 @@ export class MongoServer {
       void this.noteOutage();
       throw new DatabaseUnavailableError(`MongoDB is unavailable: ${causeText(error)}`);
     }
+  }
+
+  /** Frees the locks of a transaction that has lost its connection. While the server cannot be reached, each later command tries again. */
+  kill(session: Session, release: () => void): Promise<unknown> {
+    this.orphans.set(session, release);
+    return this.killOrphans(undefined);
   }
 
   /** A firewall drops all idle connections together. Concurrent pings occupy them all, so that the driver closes the silent ones at once. */

@@ -91,7 +91,9 @@ export class ServerTransaction {
         return void (await this.answerTo(this.session.commitTransaction(END)));
       } catch (error) {
         const isRolledBack = hasLabel(error, 'TransientTransactionError') && hasCode(error, CODES.noSuchTransaction);
-        const isUnknown = isInDoubt || isMongoOutage(error) || hasLabel(error, 'UnknownTransactionCommitResult');
+        // The driver repeats a commit once by itself, and reports only the second error. A failed write to its socket ends in a TypeError.
+        const isAnswer = (error as Error).name === 'MongoServerError' && !hasCode(error, CODES.authenticationFailed);
+        const isUnknown = isInDoubt || !isAnswer || isMongoOutage(error) || hasLabel(error, 'UnknownTransactionCommitResult');
         if (isRolledBack || !isUnknown) throw this.failure(error, true);
         this.mayBeOrphaned = true;
         await Promise.all([this.server.noteOutage(), sleep(clock, COMMIT_PAUSE_MS)]);
@@ -105,12 +107,12 @@ export class ServerTransaction {
   async close(): Promise<void> {
     if (this.running !== undefined) this.interrupt(this.state.refusal());
     if (!this.mayBeOrphaned) await this.rollBack();
-    // A rollback may not reach the server, or would wait for the interrupted operation. The session still belongs to this transaction alone.
-    const kill = () => this.server.command({ killSessions: [this.session.id] }).catch(ignore);
-    if (this.mayBeOrphaned && this.state.hasFailed) await kill();
     // An operation with the application's own signal may still be waiting for a connection, and would commit alone if it were sent after the rollback.
     const end = () => this.session.endSession(END).catch(ignore);
-    void this.lastOperation.then(end, end);
+    const release = () => void this.lastOperation.then(end, end);
+    // A rollback may not reach the server, or would wait for the interrupted operation.
+    if (this.mayBeOrphaned && this.state.hasFailed) await this.server.kill(this.session, release);
+    else release();
   }
 
   /** A commit or a rollback takes no signal. If its connection is silent, that connection stays out of the pool until its socket fails. */
