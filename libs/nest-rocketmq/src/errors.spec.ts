@@ -20,6 +20,20 @@ describe('saidBy', () => {
       "Duplicate entry '***' for key 'k'",
     ],
     [
+      "the server's message without the values and details that MikroORM 6 adds",
+      Object.assign(new Error(`update "a" set n = n - m where b = E'x\\' - y: z' - deadlock detected\n - detail: x - y`), {
+        code: '40P01',
+        severity: 'ERROR',
+      }),
+      'deadlock detected',
+    ],
+    [
+      'the loss of a connection without the statement',
+      new Error(`insert into "a" ("b") values ('x - y') - Connection terminated`),
+      'Connection terminated',
+    ],
+    ['a sentence that begins like a statement', new Error('update failed - try again'), 'update failed - try again'],
+    [
       "the reason of Prisma's validation error, without the arguments",
       Object.assign(new Error('\nInvalid `prisma.a.create()` invocation:\n\n{ data: { b: "x" } }\n\nArgument `id` is missing.'), {
         name: 'PrismaClientValidationError',

@@ -7,6 +7,8 @@ interface QueryError {
   readonly code?: unknown;
   readonly cause?: unknown;
   readonly errors?: unknown;
+  /** Set by Sequelize, instead of `cause`. */
+  readonly original?: unknown;
   /** Set by drizzle. */
   readonly params?: unknown;
   /** Set by the PostgreSQL drivers. TypeORM copies the fields of a driver's error, and Knex changes only its message. */
@@ -24,14 +26,20 @@ interface QueryError {
   };
 }
 
+const CLOSERS: Readonly<Record<string, string>> = { "'": "'", '"': '"', '`': '`', '/*': '*/', '--': '\n' };
 const LINKS_MAX = 16;
 const HIDDEN = '***';
 
 /** Prisma begins its message with the call that failed, which may be several numbered lines of the application's source code. */
 export const PRISMA_CALL = /^\s*Invalid `[^\n]*` invocation(:| in\n[^\n]*)\n([ →]*(\d+( [^\n]*)?)?\n)*/;
 
-/** Knex puts the statement before the message. For PostgreSQL, the statement has placeholders instead of values. */
-const KNEX_STATEMENT = /^\s*(select|insert|update|delete|with)\b.*? - (?=[a-z]+[ /])/is;
+/** Knex puts the statement and a hyphen before the message. With MySQL or MikroORM 6, that statement contains the values. */
+const KNEX_STATEMENT = /^[\s(]*(\/\*|--|(select|insert|update|delete|with|merge|replace|call|set)\b)/i;
+/** A lost connection may have no code. These beginnings tell its error from a sentence of the application. */
+const CERTAIN_STATEMENT =
+  /^(insert into \S+ (\(|values)|update \S+ (as \S+ )?set |delete from \S+ (where|as) |select (distinct )?(["`*]|count\())/i;
+/** MikroORM appends these fields of a PostgreSQL error, which quote rows and keys. */
+const MIKRO_ORM_DETAILS = /\n - (detail|hint): .*/s;
 
 /**
  * Each pattern captures the text before a value. Servers do not escape the values that they quote, so a value extends to the last possible end, or to
@@ -58,11 +66,34 @@ export const withoutQuotedValues = (text: string): string =>
 
 const hasMessage = (value: unknown): value is QueryError => typeof (value as Partial<QueryError> | null | undefined)?.message === 'string';
 
+const isOfSequelize = ({ name, original }: Partial<QueryError>) =>
+  original !== undefined && typeof name === 'string' && name.startsWith('Sequelize');
+
+/** Returns the error that this one wraps. */
+export const causeOf = (error: Partial<QueryError>): object | undefined =>
+  [isOfSequelize(error) ? error.original : error.cause].find(hasMessage);
+
+/** The statement may subtract, and any value may contain a hyphen. The separator is the last one outside quotes, before the message's first colon. */
+function withoutStatement(message: string): string {
+  if (!KNEX_STATEMENT.test(message)) return message;
+  let start = 0;
+  let closer: string | undefined;
+  for (const { 0: token, index } of message.matchAll(/\\.|['"`]|\/\*|\*\/|--|\n( - (?=detail: |hint: ))?| - |: /gs)) {
+    if (closer !== undefined) closer = token === closer ? undefined : closer;
+    else if (token === ' - ') start = index + token.length;
+    else if (token === ': ' || token === '\n - ') return message.slice(start);
+    else closer = CLOSERS[token];
+  }
+  // The quotes of a statement with a syntax error may be unbalanced.
+  return start === 0 ? (message.replace(MIKRO_ORM_DETAILS, '').split(' - ').at(-1) ?? '') : message.slice(start);
+}
+
 /** Returns an error with its causes and members, the outermost first. */
 function linksOf(thrown: unknown): QueryError[] {
   const links = new Set([thrown].filter(hasMessage));
-  for (const { cause, errors } of links)
-    for (const inner of [cause, errors].flat()) if (hasMessage(inner) && links.size < LINKS_MAX) links.add(inner);
+  for (const link of links)
+    for (const inner of [causeOf(link) ?? link.cause, link.errors].flat())
+      if (hasMessage(inner) && links.size < LINKS_MAX) links.add(inner);
   return [...links];
 }
 
@@ -90,10 +121,14 @@ function serverMessage(error: QueryError): string | undefined {
   const { name, message, code, severity, sqlMessage } = error;
   if (typeof sqlMessage === 'string' && sqlMessage !== '') return sqlMessage;
   if (typeof name === 'string' && name.startsWith('PrismaClient')) return prismaMessage(error);
-  if (typeof code !== 'string') return undefined;
-  if (typeof severity === 'string' && /^[\dA-Z]{5}$/.test(code)) return message.replace(KNEX_STATEMENT, '');
-  // Knex also quotes the statement if its connection fails, and for MySQL that statement contains the values.
-  return /^(select|insert|update|delete|with) .* - /is.test(message) ? message.split(' - ').at(-1) : undefined;
+  if (typeof code === 'string' && typeof severity === 'string' && /^[\dA-Z]{5}$/.test(code))
+    return withoutStatement(message).replace(MIKRO_ORM_DETAILS, '');
+  // Sequelize adds these fields to any error of a statement, and MikroORM's exceptions have `errmsg`.
+  if ('sql' in error && 'parameters' in error) return message;
+  // Knex also quotes the statement if its connection fails.
+  const statement =
+    'errmsg' in error ? KNEX_STATEMENT : typeof code === 'string' ? /^(select|insert|update|delete|with) /i : CERTAIN_STATEMENT;
+  return statement.test(message) && message.includes(' - ') ? withoutStatement(message) : undefined;
 }
 
 /** In PostgreSQL's class 22, the data exceptions, whatever stands in quotation marks may be a value. Their form depends on the server's language. */
@@ -105,8 +140,8 @@ function isDataException({ code, meta }: QueryError): boolean {
 /** Returns the database's reason for a failed query without any values, or undefined for any other error. */
 export function queryErrorText(thrown: unknown): string | undefined {
   if (!hasMessage(thrown)) return undefined;
-  const isWrapper = Array.isArray(thrown.params) && thrown.message.startsWith('Failed query: ');
-  const error = isWrapper && hasMessage(thrown.cause) ? thrown.cause : thrown;
+  const isWrapper = isOfSequelize(thrown) || (Array.isArray(thrown.params) && thrown.message.startsWith('Failed query: '));
+  const error = ((isWrapper ? causeOf(thrown) : undefined) ?? thrown) as QueryError;
   const message = serverMessage(error) ?? mongoMessage(error) ?? (isWrapper ? error.message || String(error.code) : undefined);
   if (message === undefined) return undefined;
   return withoutQuotedValues(isDataException(error) ? message.replace(/["«»].*["«»]/s, `"${HIDDEN}"`) : message);

@@ -1,6 +1,6 @@
 // The adapters see only the statements of their own transactions. A rehearsal needs all statements, so it wraps the clients for the length of a run.
 import { EventEmitter } from 'node:events';
-import { hasMethods, overlay, textOf, type PrismaClient } from '../src/instrumentation.js';
+import { hasMethods, overlay, override, textOf, type PrismaClient } from '../src/instrumentation.js';
 import { tracePrisma } from './traced-prisma.js';
 import { sqlStatement, tracedClient, type ClientTracer, type Lease, type TracedClient } from './traced-statement.js';
 
@@ -129,6 +129,67 @@ function traceTypeOrm(
   return client;
 }
 
+const LENT_VIEWS = Symbol('views of the connections of a library');
+
+/** The pool recognizes a connection by its identity. A view may outlast the run, so these methods are not restored. */
+function lentViewsOf(holder: Methods<'releaseConnection' | 'destroyConnection'> & { [LENT_VIEWS]?: WeakMap<object, object> }) {
+  if (holder[LENT_VIEWS] !== undefined) return holder[LENT_VIEWS];
+  const views = (holder[LENT_VIEWS] = new WeakMap<object, object>());
+  for (const name of ['releaseConnection', 'destroyConnection'] as const) {
+    if (!hasMethods(holder, name)) continue;
+    const release = holder[name].bind(holder);
+    override(holder, name, (given) => {
+      const connection = views.get(given as object) ?? given;
+      views.delete(given as object);
+      return release(connection);
+    });
+  }
+  return views;
+}
+
+/** For the connection manager of Sequelize, and for the client of Knex below MikroORM 6. */
+function traceLibraryPool(
+  pool: object,
+  acquire: 'getConnection' | 'acquireConnection',
+  dialect: string,
+  tracer: ClientTracer,
+): TracedClient {
+  const holder = pool as Methods<typeof acquire | 'releaseConnection' | 'destroyConnection'>;
+  const [views, isStream] = [lentViewsOf(holder), dialect === 'mysql' ? isMySqlStream : isPgStream];
+  tracer.replace(holder, acquire, (original) =>
+    wrapped(tracer, holder, original, async (_, send) => {
+      const connection = (await send().finally(tracer.beginWait())) as Methods<'query' | 'execute'>;
+      const members: Record<string, Method> = {};
+      const view = overlay(connection, members);
+      const lease: Lease = {
+        isReleased: () => !views.has(view),
+        rollBack: () => new Promise((resolve) => connection.query('ROLLBACK', resolve)),
+        release: () => holder.releaseConnection(view),
+      };
+      for (const name of ['query', 'execute'] as const)
+        if (hasMethods(connection, name)) members[name] = tracedQuery(tracer, connection, connection[name], { isStream, lease });
+      views.set(view, connection);
+      return view;
+    }),
+  );
+  return tracedClient(dialect, async (text) => {
+    const connection = (await holder[acquire]()) as Methods<'query'>;
+    const result = await new Promise<{ rows?: unknown }>((resolve) =>
+      connection.query(text, (_: unknown, rows: object = []) => resolve(rows)),
+    );
+    holder.releaseConnection(connection);
+    return result.rows ?? result;
+  });
+}
+
+function traceOrm(pool: { connectionManager?: { dialectName?: string }; driverName?: string }, tracer: ClientTracer) {
+  const { connectionManager: manager, driverName } = pool;
+  if (manager?.dialectName === 'postgres' || manager?.dialectName === 'mysql')
+    return traceLibraryPool(manager, 'getConnection', manager.dialectName, tracer);
+  if (driverName !== 'pg' && driverName !== 'mysql2') return undefined;
+  return traceLibraryPool(pool, 'acquireConnection', driverName === 'pg' ? 'postgres' : 'mysql', tracer);
+}
+
 /** @param pool what an adapter calls the pool of its library @returns undefined for a library whose statements cannot be traced */
 export function traceClient(pool: object, tracer: ClientTracer): TracedClient | undefined {
   const has = <Name extends string>(client: object, ...names: Name[]): client is Methods<Name> => hasMethods(client, ...names);
@@ -137,5 +198,5 @@ export function traceClient(pool: object, tracer: ClientTracer): TracedClient | 
   if (has(pool, 'createQueryRunner', 'query')) return traceTypeOrm(pool, tracer);
   if (has(pool, 'getConnection', 'releaseConnection', 'query', 'execute')) return traceMySql(pool, tracer);
   if (has(pool, 'connect', 'query', 'newClient')) return tracePg(pool, tracer);
-  return has(pool, 'execProtocol', 'query', 'transaction') ? tracePglite(pool, tracer) : undefined;
+  return has(pool, 'execProtocol', 'query', 'transaction') ? tracePglite(pool, tracer) : traceOrm(pool, tracer);
 }

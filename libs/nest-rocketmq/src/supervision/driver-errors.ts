@@ -1,4 +1,4 @@
-import { PRISMA_CALL, queryErrorText, withoutQuotedValues } from '../query-errors.js';
+import { causeOf, PRISMA_CALL, queryErrorText, withoutQuotedValues } from '../query-errors.js';
 
 /** The database is down, or did not provide a connection in time. Nothing was written. */
 export class DatabaseUnavailableError extends Error {
@@ -50,7 +50,6 @@ interface DriverError {
   /** Prisma's code of a failure at the first connection. */
   readonly errorCode?: unknown;
   readonly message?: string;
-  readonly cause?: DriverError | null;
   /** Prisma's details: from a driver adapter, or from the query engine. */
   readonly meta?: {
     readonly driverAdapterError?: {
@@ -66,7 +65,7 @@ const CAUSES_MAX = 8;
 /** ORMs wrap the error of the driver in one that quotes the statement and its values. */
 function rootCause(thrown: unknown): DriverError {
   let error = Object(thrown) as DriverError;
-  for (let depth = 0; depth < CAUSES_MAX && typeof error.cause?.message === 'string'; depth += 1) error = error.cause;
+  for (let depth = 0; depth < CAUSES_MAX; depth += 1) error = (causeOf(error) as DriverError | undefined) ?? error;
   return error;
 }
 

@@ -2,7 +2,11 @@
 import type { ModulesContainer } from '@nestjs/core';
 import { hasSlots } from './transaction-slots.js';
 
+/** An adapter notes its pool under this key on a client that reveals it only asynchronously. */
+export const ADAPTED_POOL = Symbol.for('nest-rocketmq.adapted-pool');
+
 interface Client {
+  readonly [ADAPTED_POOL]?: object;
   readonly pool?: Client;
   readonly connections?: readonly Client[];
   readonly _originalClient?: Client;
@@ -34,7 +38,7 @@ const LIBRARIES: readonly Library[] = [
   ['postgres.js', ['unsafe', 'begin', 'listen']],
   ['Knex', ['queryBuilder', 'raw', 'transactionProvider'], poolOfKnex],
   ['Sequelize', ['getQueryInterface', 'authenticate']],
-  ['MikroORM', ['em', 'getMetadata', 'isConnected']],
+  ['MikroORM', ['em', 'getMetadata', 'isConnected'], (orm) => orm[ADAPTED_POOL] ?? orm],
   ['Mongoose', ['model', 'modelNames', 'startSession'], poolOfMongoose],
   ['MongoDB', ['db', 'startSession', 'withSession']],
 ];

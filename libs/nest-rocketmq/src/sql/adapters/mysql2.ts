@@ -3,11 +3,10 @@ import { EventEmitter } from 'node:events';
 import { InvalidInput } from 'rocketmq-core/client';
 import type { DatabaseAdapter } from '../base/database-adapter.js';
 import type { FindTransaction, GuardedConnection, Participant } from '../base/interception.js';
-import { hasMethods, overlay, override, poolOf, textOf, transact, watchConnection } from './pools.js';
+import { beginStatements, hasMethods, overlay, override, poolOf, textOf, transact, watchConnection, type Method } from './pools.js';
 import { watchedPool } from './watched-pools.js';
 
 type Callback = (error: unknown, ...results: unknown[]) => void;
-type Method = (...args: unknown[]) => unknown;
 
 export interface MySqlDriverConnection {
   readonly stream?: { destroy(): void };
@@ -159,11 +158,10 @@ export function mysql2Adapter<
     watchedPool: () => watchedPool(inner),
     transaction: async (work, { isolationLevel } = {}) => {
       const connection = await pool.getConnection();
-      const begin = isolationLevel === undefined ? ['BEGIN'] : [`SET TRANSACTION ISOLATION LEVEL ${isolationLevel}`, 'BEGIN'];
       const release = (hasEnded: boolean) => (hasEnded ? connection.release() : connection.destroy());
       return transact(
         (text) => sendOwn(connection, text),
-        begin,
+        beginStatements('mysql', isolationLevel),
         () => work(connection),
         release,
       );

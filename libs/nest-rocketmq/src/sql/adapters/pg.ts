@@ -2,7 +2,7 @@ import { EventEmitter } from 'node:events';
 import { InvalidInput } from 'rocketmq-core/client';
 import type { DatabaseAdapter } from '../base/database-adapter.js';
 import type { FindTransaction, GuardedConnection, Participant } from '../base/interception.js';
-import { hasMethods, ignore, overlay, override, poolOf, textOf, transact, watchConnection } from './pools.js';
+import { beginStatements, hasMethods, ignore, overlay, override, poolOf, textOf, transact, watchConnection } from './pools.js';
 import { watchedPool } from './watched-pools.js';
 
 /** The part of a `pg` client that is used here. */
@@ -181,14 +181,13 @@ export function pgAdapter<Client extends PgClient>(pool: PgPool<Client>): Databa
       const lose = (error: Error) => (lost = error);
       // The pool handles `error` events only of idle clients.
       client.on('error', lose);
-      const begin = isolationLevel === undefined ? 'BEGIN' : `BEGIN ISOLATION LEVEL ${isolationLevel}`;
       const release = (hasEnded: boolean) => {
         client.removeListener('error', lose);
         client.release(lost ?? !hasEnded);
       };
       return transact(
         (text) => client.query(text),
-        [begin],
+        beginStatements('postgres', isolationLevel),
         () => work(client),
         release,
       );

@@ -1,7 +1,8 @@
 // No adapter imports its library: each describes the part that it uses.
 import { EventEmitter } from 'node:events';
 import { lostConnectionError } from '../../supervision/driver-errors.js';
-import type { DatabaseAdapter } from '../base/database-adapter.js';
+import type { IsolationLevel } from '../../unit-of-work/isolation-level.js';
+import type { DatabaseAdapter, DatabaseDialect } from '../base/database-adapter.js';
 
 /** Where the pools of `pg` and `mysql2` keep their size. */
 export interface DriverPool {
@@ -38,6 +39,24 @@ export function override<Target extends object, Name extends keyof Target>(targe
   Object.defineProperty(target, name, { value: method, configurable: true, writable: true });
 }
 
+export type Method = (...args: unknown[]) => unknown;
+export type Methods<Name extends string> = Record<Name, Method>;
+
+/** Replaces a method of one object with a function that gets the original as its first argument. */
+export function wrapMethod<Name extends string, Args extends unknown[]>(
+  target: Methods<NoInfer<Name>>,
+  name: Name,
+  around: (original: Method, ...args: Args) => unknown,
+): void {
+  const original = target[name].bind(target);
+  override(target, name, (...args) => around(original, ...(args as Args)));
+}
+
+export type Callback = (error: Error | null, result?: unknown) => void;
+
+export const called = (call: (callback: Callback) => unknown) =>
+  new Promise((resolve, reject) => void call((error, result) => (error ? reject(error) : resolve(result))));
+
 /** Only the `error` event tells why a server has closed an idle connection. This listener goes first, because TypeORM's releases the connection. */
 export function watchConnection(connection: unknown, onLost: (error: Error) => void): () => void {
   if (!(connection instanceof EventEmitter)) return ignore;
@@ -54,6 +73,11 @@ export function textOf(statement: unknown): string {
 
 /** Joins the parts of a template literal. */
 export const withPlaceholders = (texts: readonly string[]): string => texts.reduce((text, part, at) => `${text}$${at}${part}`);
+
+export function beginStatements(dialect: DatabaseDialect, level: IsolationLevel | undefined): string[] {
+  if (level === undefined) return ['BEGIN'];
+  return dialect === 'mysql' ? [`SET TRANSACTION ISOLATION LEVEL ${level}`, 'BEGIN'] : [`BEGIN ISOLATION LEVEL ${level}`];
+}
 
 /**
  * Runs a transaction on a connection of a driver.

@@ -2,7 +2,7 @@
 import type { EventEmitter } from 'node:events';
 import type { Socket } from 'node:net';
 import type { PooledConnection, WatchedPool } from '../base/driver-pool.js';
-import { hasMethods, ignore } from './pools.js';
+import { called, hasMethods, ignore, type Callback } from './pools.js';
 
 /** Every library handles the error of a socket, whereas `mysql2` never calls back after its own `destroy`. */
 function sever(connection: EventEmitter, socket: Socket, error: Error): void {
@@ -40,44 +40,46 @@ interface PgPool {
   _remove(client: PgClient): void;
 }
 
-function pgConnectionOf(pool: PgPool, client: PgClient, socket: Socket): PooledConnection {
+function pgConnectionOf(client: PgClient, isIdle: boolean, closeIdle: () => void): PooledConnection | undefined {
+  const socket = client.connection?.stream;
+  if (!countsBytes(socket)) return undefined;
   const query = '_activeQuery' in client ? client._activeQuery : client.activeQuery;
-  const isIdle = pool._idle.some((idle) => idle.client === client);
   return {
     driver: client,
     socket,
     id: client.processID?.toString(),
     isIdle,
     pendingText: client.processID === null ? '' : query?.callback === undefined ? undefined : (query.text ?? ''),
-    close(error) {
-      if (!isIdle) return sever(client, socket, error);
-      // The pool would emit the error of an idle client, and many applications exit on that event.
-      pool._remove(client);
-      socket.destroy();
-    },
+    close: (error) => (isIdle ? closeIdle() : sever(client, socket, error)),
   };
+}
+
+function endPgClient(client: PgClient): void {
+  client.end().catch(ignore);
+  client.connection?.stream.destroy();
 }
 
 const pgPool = (pool: PgPool): WatchedPool => ({
   isClosed: pool.ending,
   connections: () =>
-    pool._clients.flatMap((client) =>
-      countsBytes(client.connection?.stream) ? pgConnectionOf(pool, client, client.connection.stream) : [],
-    ),
+    pool._clients.flatMap((client) => {
+      const isIdle = pool._idle.some((idle) => idle.client === client);
+      // The pool would emit the error of an idle client, and many applications exit on that event.
+      const remove = () => {
+        pool._remove(client);
+        client.connection?.stream.destroy();
+      };
+      return pgConnectionOf(client, isIdle, remove) ?? [];
+    }),
   createProbe() {
     const client = new pool.Client(pool.options).on('error', ignore);
     return {
       connect: () => client.connect().then(() => String(client.processID)),
       query: (text) => client.query(text),
-      close() {
-        client.end().catch(ignore);
-        client.connection?.stream.destroy();
-      },
+      close: () => endPgClient(client),
     };
   },
 });
-
-type Callback = (error: Error | null, result?: unknown) => void;
 
 interface MySql2Connection extends EventEmitter {
   readonly stream: Socket;
@@ -97,9 +99,6 @@ interface MySql2Pool {
   getConnection(callback: Callback): void;
 }
 
-const called = (call: (callback: Callback) => void) =>
-  new Promise((resolve, reject) => call((error, result) => (error ? reject(error) : resolve(result))));
-
 const copyOf = (config: object) => Object.create(Reflect.getPrototypeOf(config), Object.getOwnPropertyDescriptors(config)) as object;
 
 function destroy(connection: MySql2Connection): void {
@@ -107,21 +106,37 @@ function destroy(connection: MySql2Connection): void {
   connection.stream.destroy();
 }
 
+function mysql2ConnectionOf(connection: MySql2Connection, isIdle: boolean, closeIdle: () => void): PooledConnection | undefined {
+  if (!countsBytes(connection.stream)) return undefined;
+  return {
+    driver: connection,
+    socket: connection.stream,
+    id: connection.threadId?.toString(),
+    isIdle,
+    pendingText: connection._command?.onResult === undefined ? undefined : (connection._command.sql ?? ''),
+    close: (error) => (isIdle ? closeIdle() : sever(connection, connection.stream, error)),
+  };
+}
+
+/** Describes a connection of `pg` or `mysql2` that is in the pool of another library. */
+export const driverConnectionOf = (driver: object, isIdle: boolean, closeIdle: () => void): PooledConnection | undefined =>
+  'processID' in driver
+    ? pgConnectionOf(driver as PgClient, isIdle, closeIdle)
+    : mysql2ConnectionOf(driver as MySql2Connection, isIdle, closeIdle);
+
+/** A pending statement must fail, because a library's pool gets its place back only when the caller releases the connection. */
+export function closeDriverConnection(driver: object): void {
+  if ('processID' in driver) return endPgClient(driver as PgClient);
+  const connection = driver as MySql2Connection;
+  connection.destroy();
+  sever(connection, connection.stream, Object.assign(new Error('the database connection was closed'), { code: 'ECONNABORTED' }));
+}
+
 const mysql2Pool = (pool: MySql2Pool): WatchedPool => ({
   isClosed: pool._closed,
   connections() {
     const idle = new Set(pool._freeConnections.toArray());
-    return pool._allConnections
-      .toArray()
-      .filter(({ stream }) => countsBytes(stream))
-      .map((connection) => ({
-        driver: connection,
-        socket: connection.stream,
-        id: connection.threadId?.toString(),
-        isIdle: idle.has(connection),
-        pendingText: connection._command?.onResult === undefined ? undefined : (connection._command.sql ?? ''),
-        close: (error) => (idle.has(connection) ? destroy(connection) : sever(connection, connection.stream, error)),
-      }));
+    return pool._allConnections.toArray().flatMap((one) => mysql2ConnectionOf(one, idle.has(one), () => destroy(one)) ?? []);
   },
   createProbe() {
     const own = new pool.constructor({ config: { connectionConfig: copyOf(pool.config.connectionConfig), connectionLimit: 1 } });

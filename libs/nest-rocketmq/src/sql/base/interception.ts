@@ -116,7 +116,7 @@ export const OWN_STATEMENT = '/* nest-rocketmq */ ';
 /** Ends the statements on the module's own tables, to which the rules for the application's code do not apply. */
 export const MODULE_STATEMENT = ' /* nest-rocketmq */';
 
-export const SUPPORTED_LIBRARIES = 'TypeORM, Prisma, pg, mysql2, or drizzle with pg, mysql2 or PGlite';
+export const SUPPORTED_LIBRARIES = 'TypeORM, Prisma, Sequelize, MikroORM, pg, mysql2, or drizzle with pg, mysql2 or PGlite';
 
 /** The warning for an adapter without a guard. */
 export const UNGUARDED =

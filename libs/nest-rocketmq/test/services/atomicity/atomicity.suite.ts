@@ -1,10 +1,10 @@
 import { seedsOf } from '../../../../rocketmq-core/test/kit/seeds.js';
 import { isLong, SEARCH_TIMEOUT_MS, searches } from '../../../../rocketmq-core/test/kit/sizes.js';
 import type { DatabaseDialect } from '../../../src/index.js';
-import { driver, libraries, typeOrm, type Library, type OpenLibrary } from '../database/libraries.js';
-import { isWide, librariesOn, type Selection } from '../database/matrix.js';
+import { driver, typeOrm, type Library } from '../database/libraries.js';
+import { isWide, librariesOn, testedLibraries, type Selection } from '../database/matrix.js';
 import { execute } from '../database/service.js';
-import { lockedVersion, usesOldest } from '../database/versions.js';
+import { lockedVersion, usesOldest, usesOrms } from '../database/versions.js';
 import { World, type DatabaseServer } from '../database/world.js';
 import { ambientDetails } from './ambient.suite.js';
 import { innerTransactionsOfPrisma, innerTransactionsOfTypeOrm } from './inner.suite.js';
@@ -53,15 +53,15 @@ export function describeAtomicity(dialect: DatabaseDialect, start: () => Promise
   const running = useServer(dialect, start);
   const refusals: (string | undefined)[] = [];
 
-  describe.each<[string, OpenLibrary]>(Object.entries(libraries))('with %s', (name, open) => {
+  describe.each(testedLibraries)('with %s', (name, open) => {
     const world = new World(dialect, () => open(dialect, running.server.url));
     // Each library gets different handlers from the same seed.
-    const shift = Object.keys(libraries).indexOf(name);
+    const shift = testedLibraries.findIndex(([other]) => other === name);
     // CI runs a library with one option on PostgreSQL, and with the other on MariaDB.
     const joining = JOINING_MODES.filter((_, at) => isLong || (at + shift) % 2 === (dialect === 'postgres' ? 0 : 1));
     const modes: Mode[] = AMBIENT.includes(name) && (isWide || dialect === 'postgres') ? [...joining, 'no option'] : joining;
 
-    if (name !== 'driver')
+    if (name !== 'driver' && !usesOrms)
       it(`loads the ${usesOldest ? 'oldest' : 'newest'} tested version of the library`, () => {
         const [packageName, version] = world.library.loaded!;
         expect(version).toBe(lockedVersion(packageName));

@@ -227,13 +227,14 @@ export class Search {
     const sessions =
       rival.adapter.dialect === 'mysql' ? 'information_schema.innodb_trx' : `pg_stat_activity WHERE state LIKE 'idle in transaction%'`;
     const open = await select(rival, `SELECT 1 FROM ${sessions}`);
+    const { poolSize = 10 } = world.library.adapter;
     let count = 0;
     const meet = () => {
       count += 1;
-      return eventually(() => count === 10);
+      return eventually(() => count === poolSize);
     };
     if (open.length > 0) return [`${open.length} transactions are still open`];
-    await Promise.all(numbers(10).map(() => world.library.adapter.transaction(meet)));
+    await Promise.all(numbers(poolSize).map(() => world.library.adapter.transaction(meet)));
     return [];
   }
 }

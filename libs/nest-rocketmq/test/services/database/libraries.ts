@@ -45,6 +45,8 @@ import { requireFor, usesOldest, type PackageName } from './versions.js';
 
 export interface Library<Tx = unknown> {
   readonly adapter: DatabaseAdapter<Tx>;
+  /** What an application injects, unless that is the adapter's pool. */
+  readonly client?: object;
   /** Writes as a service does: in the given transaction, or in a transactional method that knows nothing of it. */
   write(transaction: Tx, text: string): PromiseLike<unknown>;
   /** An ordinary query, which needs another connection of the pool. */

@@ -24,8 +24,9 @@ async function relayed<T = number>(world: World): Promise<T[]> {
 
 /** @param library the name of the library under test */
 export function orderContract(world: World, library: string): void {
-  // Prisma does not show the COMMIT of its own transactions. The test after these covers them.
-  describe.each(library === 'prisma' ? ['the module'] : ['the module', 'the application'])('in a transaction that %s opens', (opener) => {
+  // These libraries do not show the COMMIT of their own transactions. The test after these covers them.
+  const openers = /prisma|sequelize|mikro/.test(library) ? ['the module'] : ['the module', 'the application'];
+  describe.each(openers)('in a transaction that %s opens', (opener) => {
     const start = async () => {
       const { database, outbox } = await world.start({ relay: false });
       const open = (work: Work) => (opener === 'the module' ? database.transaction(work) : world.library.adapter.transaction(work));

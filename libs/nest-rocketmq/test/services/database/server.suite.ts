@@ -6,8 +6,8 @@ import { abortedCalls } from './aborts.suite.js';
 import { idempotencyContract, lockingContract, MANY, sendingContract, startupContract } from './adapter.suite.js';
 import { conflicts, slowListeners } from './contention.suite.js';
 import { checkRaces, keyRaces, relayRaces } from './dialect.suite.js';
-import { driver, libraries, prisma, type Library, type OpenLibrary } from './libraries.js';
-import { isWide, librariesOn, type Selection } from './matrix.js';
+import { driver, prisma, type Library, type OpenLibrary } from './libraries.js';
+import { isWide, librariesOn, testedLibraries, type Selection } from './matrix.js';
 import { delayContract, orderContract, outboxFailures, outboxLimits, outboxVolumes, sharedOutbox } from './outbox.suite.js';
 import { relayContract } from './relay.suite.js';
 import { sqlBackend } from './sql-backend.suite.js';
@@ -47,12 +47,12 @@ function outages(world: World, server: () => DatabaseServer): void {
       await service.app.close();
       await library.close();
     };
-    const { length } = await Promise.all(Object.values(libraries).map(idleThenSend));
+    const { length } = await Promise.all(testedLibraries.map(([, open], at) => idleThenSend(open, at)));
     expect(await world.count('effects')).toBe(length);
   });
 
   it('starts while the database is down, names the wait, and uses up no attempt of a message, with every library', async () => {
-    const opened = await Promise.all(Object.values(libraries).map(async (open) => open(world.dialect, server().url)));
+    const opened = await Promise.all(testedLibraries.map(async ([, open]) => open(world.dialect, server().url)));
     const services: Service[] = [];
     await server().restart(async () => {
       services.push(...(await Promise.all(opened.map((library) => Service.start(world.testing, library, {})))));

@@ -22,8 +22,8 @@ export function joinProof(world: World, open: () => Promise<Library>): void {
         throw new Error('there is no request');
       };
       const providers = [
-        provider('Own', world.library.adapter.pool),
-        provider('Billing', { client: second.adapter.pool, again: second.adapter.pool }),
+        provider('Own', world.library.client ?? world.library.adapter.pool),
+        provider('Billing', { client: second.client ?? second.adapter.pool, again: second.client ?? second.adapter.pool }),
         provider('Lazy', Object.defineProperty({}, 'pool', { enumerable: true, get: () => (reads += 1) })),
         provider('Scoped', { request: new Proxy({}, { has: refuse, get: refuse, ownKeys: refuse }) }),
       ];

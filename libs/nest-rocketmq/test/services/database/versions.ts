@@ -5,8 +5,11 @@ import { join, resolve } from 'node:path';
 import { installed } from './installed.js';
 
 const { TEST_LIBRARIES = 'newest' } = process.env;
-if (!['newest', 'oldest'].includes(TEST_LIBRARIES)) throw new RangeError(`TEST_LIBRARIES is "${TEST_LIBRARIES}"; use newest or oldest`);
+if (!['newest', 'oldest', 'orms'].includes(TEST_LIBRARIES))
+  throw new RangeError(`TEST_LIBRARIES is "${TEST_LIBRARIES}"; use newest, oldest or orms`);
 export const usesOldest = TEST_LIBRARIES === 'oldest';
+/** Whether the suites run with Sequelize and MikroORM instead of the other libraries. */
+export const usesOrms = TEST_LIBRARIES === 'orms';
 
 export type PackageName = 'typeorm' | 'drizzle-orm' | '@prisma/client';
 

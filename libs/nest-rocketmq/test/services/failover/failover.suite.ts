@@ -10,12 +10,14 @@ import {
 } from '../../../src/index.js';
 import { dialectOf } from '../../../src/sql/dialects/schema.js';
 import { Arrivals, signal } from '../../listening.js';
-import { driver, libraries, type Library } from '../database/libraries.js';
-import { isWide } from '../database/matrix.js';
+import { driver, type Library, type OpenLibrary } from '../database/libraries.js';
+import { isWide, testedLibraries } from '../database/matrix.js';
 import { execute, numbers, select, Service } from '../database/service.js';
+import { usesOrms } from '../database/versions.js';
 import { World, type DatabaseServer } from '../database/world.js';
 import { PgBouncer } from '../pgbouncer.js';
 import { CuttingProxy } from './cutting-proxy.js';
+import { remediesOn } from './remedies.js';
 
 const FAULTS = ['silent', 'reset', 'read-only', 'refused'] as const;
 const POINTS = ['before BEGIN', 'during a call', 'at COMMIT', 'in the relay'] as const;
@@ -29,6 +31,9 @@ const IN_CI: Cell[] = [
 ];
 const CELLS = isWide ? FAULTS.flatMap((fault) => POINTS.map((point): Cell => [fault, point])) : IN_CI;
 const ORDERS = 4;
+
+/** The remedies join the shorter list of libraries, so that the pools together stay below the server's limit. */
+const rowsOn = ({ dialect }: World) => [...testedLibraries, ...(usesOrms ? remediesOn(dialect) : [])];
 
 /** The statements that begin and end a fault. Both affect only new sessions, so a session that has become read-only stays so. */
 const SWITCHES: Record<DatabaseDialect, Partial<Record<Cell[0], [on: string, off: string]>>> = {
@@ -46,7 +51,7 @@ const until = (what: string, holds: () => boolean | Promise<boolean>) =>
   eventually(what, async () => holds(), Boolean, { timeoutMs: 100_000, pauseMs: 200 });
 
 async function createUser(world: World, url: string): Promise<void> {
-  const outboxes = Object.keys(libraries).flatMap((_, at) => databaseSchema(world.dialect, { outbox: `outbox_${at}` }));
+  const outboxes = rowsOn(world).flatMap((_, at) => databaseSchema(world.dialect, { outbox: `outbox_${at}` }));
   if (world.dialect === 'mysql') {
     await world.execute(...outboxes, `CREATE USER shop IDENTIFIED BY 'first'`, 'GRANT ALL ON app.* TO shop');
     // Without TLS, MySQL 8 accepts a password from the other clients only after it has cached that password.
@@ -71,7 +76,8 @@ class Shop {
 
   constructor(
     private readonly world: World,
-    private readonly name: keyof typeof libraries,
+    private readonly name: string,
+    private readonly open: OpenLibrary,
     private readonly at: number,
   ) {
     this.orders = numbers(ORDERS).map((order) => at * ORDERS + order);
@@ -80,12 +86,12 @@ class Shop {
 
   async start(url: string, fault: Cell[0]): Promise<void> {
     const { world, name, topic } = this;
-    const search = name === 'prisma' && world.dialect === 'mysql' ? 'allowPublicKeyRetrieval=true' : '';
+    const search = name.startsWith('prisma') && world.dialect === 'mysql' ? 'allowPublicKeyRetrieval=true' : '';
     this.proxy = new CuttingProxy(
       Object.assign(new URL(url), { username: 'shop', password: 'first', search }),
       fault === 'silent' ? fault : 'reset',
     );
-    const library = (this.library = await libraries[name](world.dialect, await this.proxy.start()));
+    const library = (this.library = await this.open(world.dialect, await this.proxy.start()));
     for (const created of [topic, `${topic}-paid`]) await world.testing.createTopic(created, 1);
     const intercept: SendInterceptor = ({ messages }, next) => {
       if (messages[0]?.topic !== topic) this.onRelay?.();
@@ -135,9 +141,19 @@ class Shop {
   }
 }
 
+interface Setting {
+  readonly url: string;
+  readonly rows?: typeof testedLibraries;
+}
+
 /** Runs the scene with every library at once, because most of its time is waiting. Each order must take effect once and in order. */
-async function withShops(world: World, url: string, fault: Cell[0], scene: (shops: Shop[]) => Promise<unknown>): Promise<void> {
-  const shops = (Object.keys(libraries) as (keyof typeof libraries)[]).map((name, at) => new Shop(world, name, at));
+async function withShops(
+  world: World,
+  { url, rows = testedLibraries }: Setting,
+  fault: Cell[0],
+  scene: (shops: Shop[]) => Promise<unknown>,
+): Promise<void> {
+  const shops = rows.map(([name, open], at) => new Shop(world, name, open, at));
   await Promise.all(shops.map((shop) => shop.start(url, fault)));
   try {
     await scene(shops);
@@ -150,7 +166,7 @@ async function withShops(world: World, url: string, fault: Cell[0], scene: (shop
 }
 
 function underLock(world: World, url: string): Promise<void> {
-  return withShops(world, url, 'silent', async (shops) => {
+  return withShops(world, { url }, 'silent', async (shops) => {
     const { adapter } = world.library;
     await adapter.transaction(async (tx) => {
       await adapter.query(tx, world.dialect === 'mysql' ? 'LOCK TABLE effects WRITE' : 'LOCK TABLE effects', []);
@@ -199,7 +215,7 @@ export function describeFailover(dialect: DatabaseDialect, start: () => Promise<
   afterAll(() => server.stop());
 
   it.each(CELLS)('handles each order once with every library when the connections are %s %s', (fault, point) =>
-    withShops(world, server.url, fault, async (shops) => {
+    withShops(world, { url: server.url, rows: rowsOn(world) }, fault, async (shops) => {
       const [on, off] = SWITCHES[dialect][fault] ?? [];
       if (on !== undefined) await world.execute(on);
       try {
@@ -216,9 +232,7 @@ export function describeFailover(dialect: DatabaseDialect, start: () => Promise<
   if (dialect === 'postgres' && isWide)
     it.each(POINTS)('handles each order once when the connections to PgBouncer go silent %s', async (point) => {
       const pooler = await PgBouncer.start(server.url);
-      await withShops(world, pooler.url, 'silent', (shops) => Promise.all(shops.map((shop) => shop.place(point)))).finally(() =>
-        pooler.stop(),
-      );
+      await withShops(world, pooler, 'silent', (shops) => Promise.all(shops.map((shop) => shop.place(point)))).finally(() => pooler.stop());
     });
 
   sessionProofs(world, () => server);

@@ -1,0 +1,60 @@
+// Sequelize and Knex have pools of their own, but their connections are those of `pg` and `mysql2`, so the views of these drivers fit.
+import type { DatabaseAdapter, DatabaseDialect } from '../base/database-adapter.js';
+import type { FindTransaction, Guard, GuardedTransaction } from '../base/interception.js';
+import { mysqlConnection } from './mysql2.js';
+import { pgConnection } from './pg.js';
+import { beginStatements, called, overlay, transact, wrapMethod, type Method, type Methods } from './pools.js';
+import { watchedLibraryPool, type LibraryPoolState } from './watched-library-pools.js';
+
+export type Connection = Methods<'query' | 'execute' | 'release'>;
+
+interface LibraryPool<Name extends string> extends LibraryPoolState {
+  readonly dialect: DatabaseDialect;
+  readonly holder: Methods<Name>;
+  /** The methods of the holder that lend a connection and take it back. */
+  readonly methods: readonly [acquire: Name, release: Name, ...destroy: Name[]];
+}
+
+const OWNER = Symbol.for('nest-rocketmq.view-owner');
+export const ownerOf = (view: unknown) => Reflect.get(Object(view) as object, OWNER) as GuardedTransaction | undefined;
+/** Sequelize notes its transaction in `uuid`, which the views of one connection must not share. */
+const owned = (view: unknown, owner: GuardedTransaction) => overlay(view as Connection, { [OWNER]: owner, uuid: undefined });
+const query = (connection: Connection, text: string, values?: unknown[]) => called((done) => connection.query(text, values, done));
+
+function intercept<Name extends string>({ holder, methods: [acquire, ...releases] }: LibraryPool<Name>, find: FindTransaction): void {
+  wrapMethod(holder, acquire, async (original, ...args) => {
+    const [transaction, alone] = [find(), () => original(...args)];
+    return await (transaction?.route(() => owned(transaction.joinedView(), transaction), alone) ?? alone());
+  });
+  for (const name of releases)
+    wrapMethod(holder, name, (original, given: Connection) => (ownerOf(given) ? Promise.resolve(given.release()) : original(given)));
+}
+
+export function libraryPoolAdapter<Name extends string>(library: LibraryPool<Name>) {
+  const { dialect, holder, methods } = library;
+  const watched = watchedLibraryPool(library);
+  const borrow = async <T>(work: (connection: Connection) => Promise<T>) => {
+    const connection = (await holder[methods[0]]()) as Connection;
+    return work(connection).finally(() => holder[methods[1]](connection));
+  };
+  const sendAside = (name: keyof Connection, args: unknown[]) => {
+    const done = dialect === 'mysql' ? (args.pop() as Method) : undefined;
+    const sent = borrow((connection) => called((callback) => connection[name](...args, callback)));
+    return done === undefined ? sent : sent.then((result) => done(null, result), done);
+  };
+  const aside = { query: (...args: unknown[]) => sendAside('query', args), execute: (...args: unknown[]) => sendAside('execute', args) };
+  const transaction: DatabaseAdapter<Connection>['transaction'] = (work, { isolationLevel } = {}) =>
+    borrow((connection) => {
+      const [send, end] = [(text: string) => query(connection, text), (hasEnded: boolean) => hasEnded || watched.discard(connection)];
+      return transact(send, beginStatements(dialect, isolationLevel), () => work(connection), end);
+    });
+  const guard = {
+    protect(opened, owner) {
+      const connection = (dialect === 'mysql' ? mysqlConnection : pgConnection)(opened as never, aside);
+      return { client: owned(connection.view(owner.root), owner), connection: { ...connection, discard: () => watched.discard(opened) } };
+    },
+    intercept: (find) => intercept(library, find),
+    queryOrdinary: (text, values?: unknown[]) => borrow((connection) => query(connection, text, values)),
+  } satisfies Partial<Guard<Connection>>;
+  return { dialect, watchedPool: () => watched, transaction, query, guard };
+}

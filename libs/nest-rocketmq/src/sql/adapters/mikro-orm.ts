@@ -1,0 +1,91 @@
+// The adapter works below the entity manager. It never forks, which would drop the changes of entities that were loaded earlier, and never flushes.
+import { InvalidInput } from 'rocketmq-core/client';
+import { JoinRefusedError } from '../../errors.js';
+import { isolationLevelIn } from '../../unit-of-work/isolation-level.js';
+import { ADAPTED_POOL } from '../../unit-of-work/unjoined-clients.js';
+import { splitStatement, type DatabaseAdapter } from '../base/database-adapter.js';
+import type { FindTransaction, Guard } from '../base/interception.js';
+import { libraryPoolAdapter } from './library-pool.js';
+import { mysql2Adapter } from './mysql2.js';
+import { pgAdapter } from './pg.js';
+import { hasMethods, ignore, overlay, wrapMethod, type Method, type Methods } from './pools.js';
+import { knexPoolState, type KnexClient } from './watched-library-pools.js';
+
+interface Connection extends Methods<'transactional' | 'commit' | 'rollback'> {
+  getKnex?(): { readonly client: KnexClient & Methods<'acquireConnection' | 'releaseConnection'> & { readonly driverName: string } };
+  getNativeClient?(): Promise<Methods<'promise'>>;
+}
+
+interface Orm {
+  readonly config: Methods<'get'>;
+  readonly driver: { getConnection(): Connection };
+}
+
+const GLOBAL_CONTEXT =
+  'mikroOrmAdapter does not support allowGlobalContext, because a retry would find its rolled-back changes in the shared identity map and skip them. ' +
+  'Remove that option and MIKRO_ORM_ALLOW_GLOBAL_CONTEXT, and add @CreateRequestContext() below the decorators of each listener';
+const DRIVERS = 'Use @mikro-orm/postgresql, or @mikro-orm/mysql for MySQL and MariaDB, and let it create its own pool';
+const unsupported = (what: string, remedy: string) => new InvalidInput('orm', `mikroOrmAdapter does not support ${what}. ${remedy}`);
+const isManager = (client: unknown): client is Methods<'execute' | 'getTransactionContext'> => hasMethods(client, 'getTransactionContext');
+
+/** Version 6 has the pool of Knex, and version 7 that of the driver. */
+async function poolAdapter({ driver, config }: Orm): Promise<unknown> {
+  const holder = driver.getConnection().getKnex?.().client;
+  if (holder?.driverName === 'pg' || holder?.driverName === 'mysql2') {
+    const dialect = holder.driverName === 'pg' ? 'postgres' : 'mysql';
+    const methods = ['acquireConnection', 'releaseConnection'] as const;
+    return { ...libraryPoolAdapter({ ...knexPoolState(holder), dialect, holder, methods }), pool: holder, poolSize: holder.pool?.max };
+  }
+  const pool = await driver.getConnection().getNativeClient?.().catch(ignore);
+  if (hasMethods(pool, 'newClient')) return pgAdapter(pool as never);
+  if (!hasMethods(pool, 'promise')) throw unsupported(`this ${driver.constructor.name}`, DRIVERS);
+  // MikroORM renews such a password above the pool, so the module's connections would use an expired one.
+  if (typeof config.get('password') === 'function') throw unsupported('a password function for MySQL in MikroORM 7', 'Pass a string');
+  return mysql2Adapter(pool?.promise() as never);
+}
+
+function interceptDriver({ driver }: Orm, find: FindTransaction): void {
+  const connection = driver.getConnection();
+  // A replica cannot see the writes of an open transaction.
+  wrapMethod(driver, 'getConnection', (get, type) => get(type === 'read' && find() !== undefined ? 'write' : type));
+  wrapMethod(connection, 'transactional', async (begin, work: Method, options?: { ctx?: object; isolationLevel?: string }) => {
+    const [outer, run] = [find(), () => begin(work, options) as Promise<unknown>];
+    const level = isolationLevelIn(String(options?.isolationLevel));
+    return outer?.route(() => (options?.ctx ? outer.nest(run) : outer.enclose(run, level)), run) ?? run();
+  });
+  // Subscribers learn of a joined commit after the real one. Forks clone the event manager, so the events are caught before they reach it.
+  for (const name of ['commit', 'rollback'] as const)
+    wrapMethod(connection, name, (end, context: object, events?: Methods<'dispatchEvent'>, ...args: unknown[]) => {
+      const outer = find();
+      if (outer === undefined || events === undefined) return end(context, events, ...args);
+      const dispatchEvent = (event: string) => {
+        if (event !== 'afterTransactionCommit') return outer.runRollbackHook(() => events.dispatchEvent(event, context));
+        const report = (isCommitted: boolean) => events.dispatchEvent(isCommitted ? event : 'afterTransactionRollback', context);
+        return outer.onEnd(report, !('savepointName' in context));
+      };
+      return end(context, overlay(events, { dispatchEvent }), ...args);
+    });
+}
+
+/** For MikroORM 6 and 7 on `pg` or `mysql2`. The transaction is an opaque object, so write through your entity manager. */
+export async function mikroOrmAdapter(orm: { readonly em: object; readonly config: object }): Promise<DatabaseAdapter<object>> {
+  const given = orm as unknown as Orm;
+  if (!hasMethods(orm, 'getMetadata', 'isConnected')) throw unsupported('this object', 'Pass the instance of MikroORM');
+  if (given.config.get('allowGlobalContext')) throw new JoinRefusedError(GLOBAL_CONTEXT);
+  // The tenants of parallel queries would replace each other on the one connection of a transaction.
+  if (given.config.get('sessionContext') === 'connection') throw unsupported("sessionContext: 'connection'", "Use 'transaction'");
+  const base = (await poolAdapter(given)) as DatabaseAdapter<object> & { readonly guard: Guard<object> };
+  Reflect.defineProperty(orm, ADAPTED_POOL, { value: base.pool, configurable: true });
+  const query = (client: object, text: string, parameters: unknown[]) => {
+    if (!isManager(client)) return base.query(client, text, parameters);
+    const { texts, values } = splitStatement(base.dialect, text, parameters);
+    return client.execute(texts.join('?'), values) as Promise<unknown>;
+  };
+  const intercept = (find: FindTransaction) => {
+    base.guard.intercept(find);
+    interceptDriver(given, find);
+  };
+  const isOrdinaryClient = (client: object) => isManager(client) && client.getTransactionContext() === undefined;
+  const schema = given.config.get('schema') as string | undefined;
+  return { ...base, schema, query, guard: { ...base.guard, intercept, isOrdinaryClient } };
+}

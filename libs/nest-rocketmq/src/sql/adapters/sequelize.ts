@@ -1,0 +1,86 @@
+import { InvalidInput } from 'rocketmq-core/client';
+import { TransactionEndedError } from '../../errors.js';
+import type { IsolationLevel } from '../../unit-of-work/isolation-level.js';
+import type { DatabaseAdapter } from '../base/database-adapter.js';
+import type { FindTransaction } from '../base/interception.js';
+import { libraryPoolAdapter, ownerOf, type Connection } from './library-pool.js';
+import { hasMethods, wrapMethod, type Method, type Methods } from './pools.js';
+import { sequelizePoolState, type SequelizeManager } from './watched-library-pools.js';
+
+interface Transaction extends Methods<'afterCommit'> {
+  readonly connection: Connection;
+  readonly parent?: Transaction;
+  readonly finished?: string;
+}
+
+interface Sequelize extends Methods<'transaction'> {
+  readonly Sequelize: { readonly Transaction: new (sequelize: Sequelize) => Transaction };
+  readonly options: { dialect: string; native?: boolean; schema?: string; isolationLevel?: IsolationLevel | null };
+  readonly connectionManager: SequelizeManager & Methods<'getConnection' | 'releaseConnection'>;
+}
+
+/** Hooks wait for the real commit. Sequelize still decides whether those of an inner transaction are due. */
+function deferHooks(opened: Transaction, isInner = true): Transaction {
+  const owner = ownerOf(opened.connection);
+  if (owner === undefined) return opened;
+  wrapMethod(opened, 'afterCommit', (add, hook: Method) => {
+    const defer = () => owner.onEnd((isCommitted) => isCommitted && hook.call(opened, opened), isInner && !opened.parent);
+    return isInner ? add(defer) : defer();
+  });
+  return opened;
+}
+
+function interceptTransactions(sequelize: Sequelize, find: FindTransaction): void {
+  wrapMethod(sequelize, 'transaction', async (begin, first: unknown, second?: Method) => {
+    const [options, work] = typeof first === 'function' ? [undefined, first as Method] : [first, second];
+    if (!work) return deferHooks((await begin(options)) as Transaction);
+    const { transaction: parent, isolationLevel } = Object(options) as { transaction?: Transaction; isolationLevel?: IsolationLevel };
+    const run = () => begin(options, (opened: Transaction) => work(deferHooks(opened))) as Promise<unknown>;
+    if (parent) return ownerOf(parent.connection)?.nest(run) ?? run();
+    const outer = find();
+    return outer?.route(() => outer.enclose(run, isolationLevel ?? undefined), run) ?? run();
+  });
+}
+
+/** For Sequelize 6 with the dialect `postgres` or `mysql`. The transaction is a `Transaction`. */
+export function sequelizeAdapter<Tx>(sequelize: { getDialect(): string; transaction(): Promise<Tx> }): DatabaseAdapter<Tx> {
+  const given = sequelize as unknown as Sequelize;
+  const { connectionManager: holder, options } = Object(given) as Sequelize;
+  if (!hasMethods(holder, 'getConnection')) throw new InvalidInput('sequelize', 'sequelizeAdapter requires an instance of Sequelize 6');
+  const [dialect, isolationLevel] = [options.native === true ? 'pg-native' : options.dialect, options.isolationLevel ?? undefined];
+  if (dialect !== 'postgres' && dialect !== 'mysql')
+    throw new InvalidInput(
+      'sequelize',
+      `sequelizeAdapter does not support ${dialect}. Use the dialect postgres, or mysql for MySQL and MariaDB`,
+    );
+  const methods = ['getConnection', 'releaseConnection', 'destroyConnection'] as const;
+  const { guard, ...base } = libraryPoolAdapter({ ...sequelizePoolState(holder), dialect, holder, methods });
+  const on = (connection: Connection) => deferHooks(Object.assign(new given.Sequelize.Transaction(given), { connection }), false) as Tx;
+  const isOrdinaryClient = (client: unknown) => client === sequelize;
+  const query = (client: Tx, text: string, values: unknown[]) => {
+    const { connection, parent, finished = parent?.finished } = client as Transaction;
+    if (finished !== undefined) return Promise.reject(new TransactionEndedError(`the Sequelize transaction has ended with a ${finished}`));
+    return isOrdinaryClient(client) ? guard.queryOrdinary(text, values) : base.query(connection, text, values);
+  };
+  return {
+    ...base,
+    pool: sequelize,
+    poolSize: holder.config.pool.max,
+    schema: options.schema,
+    transaction: (work, own) => base.transaction((opened) => work(on(opened)), { isolationLevel: own?.isolationLevel ?? isolationLevel }),
+    query,
+    guard: {
+      ...guard,
+      isolationLevel,
+      isOrdinaryClient,
+      protect(opened, owner) {
+        const { client, connection } = guard.protect((opened as Transaction).connection, owner);
+        return { client: on(client), connection };
+      },
+      intercept(find) {
+        guard.intercept(find);
+        interceptTransactions(given, find);
+      },
+    },
+  };
+}

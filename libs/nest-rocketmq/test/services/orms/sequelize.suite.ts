@@ -1,0 +1,88 @@
+import { eventually } from 'rocketmq-core/testing';
+import { rawCodec, sequelizeAdapter, TransactionEndedError } from '../../../src/index.js';
+import { refusal } from '../atomicity/joining.suite.js';
+import { sequelize, type Sequelize } from '../database/orms.js';
+import { numbers } from '../database/service.js';
+import type { World } from '../database/world.js';
+
+const RECOMMENDED = { rocketmq: { defaults: '0.6' }, isolationLevel: 'READ COMMITTED' } as const;
+type Transaction = Awaited<ReturnType<Sequelize['transaction']>>;
+
+export function sequelizeDetails(world: World, url: () => string): void {
+  const client = () => world.library.client as Sequelize;
+  const writes = () => client().model('writes');
+
+  it('rolls back findOrCreate, and continues after a duplicate key and a failed nested transaction', async () => {
+    const { database } = await world.start(RECOMMENDED);
+    const work = async (transaction: unknown) => {
+      await writes().findOrCreate({ where: { id: 'a' } });
+      await expect(writes().create({ id: 'a' })).rejects.toMatchObject({ name: 'SequelizeUniqueConstraintError' });
+      const failing = (nested: Transaction) =>
+        writes()
+          .create({ id: 'b' }, { transaction: nested })
+          .then(() => Promise.reject(refusal));
+      await expect(client().transaction({ transaction }, failing)).rejects.toBe(refusal);
+      await writes().findOrCreate({ where: { id: 'c' }, transaction });
+    };
+    await expect(database.transaction((tx) => work(tx).then(() => Promise.reject(refusal)))).rejects.toBe(refusal);
+    expect(await world.count('writes')).toBe(0);
+    await database.transaction(work);
+    expect(await world.count('writes')).toBe(2);
+  });
+
+  it('runs afterCommit hooks only after the real commit, and drops those of an inner transaction that has failed', async () => {
+    const { database } = await world.start(RECOMMENDED);
+    const seen: string[] = [];
+    const note = (transaction: Transaction, text: string) => transaction.afterCommit(() => seen.push(text));
+    const work = async (own: unknown) => {
+      note(own as Transaction, 'own');
+      await client().transaction({}, (tx) => note(tx, 'managed'));
+      await client()
+        .transaction({}, (tx) => (note(tx, 'failed'), Promise.reject(refusal)))
+        .catch(String);
+      const unmanaged = await client().transaction();
+      note(unmanaged, 'unmanaged');
+      await unmanaged.commit();
+      expect(seen).toEqual([]);
+    };
+    await expect(database.transaction((tx) => work(tx).then(() => Promise.reject(refusal)))).rejects.toBe(refusal);
+    await database.transaction(work);
+    await eventually(() => seen.length >= 3);
+    expect(seen).toEqual(['own', 'managed', 'unmanaged']);
+  });
+
+  it("adds to the outbox in Sequelize's own transaction, and refuses one that has ended", async () => {
+    const { outbox } = await world.start(RECOMMENDED);
+    const body = Buffer.from(numbers(256));
+    const add = (tx: unknown, payload = body) => outbox.add(tx, world.topic, payload, { codec: rawCodec, shardingKey: 'key' });
+    const undone = await client().transaction();
+    await add(undone, Buffer.from('undone')).finally(() => undone.rollback());
+    await expect(add(undone)).rejects.toThrow(TransactionEndedError);
+    await client().transaction({}, add);
+    expect(await world.testing.waitFor(world.topic)).toMatchObject({ body });
+  });
+
+  it('reads from the primary inside a transaction, and from a replica outside it', async () => {
+    const pools: unknown[] = [];
+    const hooks = { afterPoolAcquire: ({ queryType }: { queryType: string }) => pools.push(queryType) };
+    const library = await sequelize(world.dialect, url(), { replication: { write: {}, read: [{}] }, hooks });
+    const { app, database } = await world.start(RECOMMENDED, library);
+    const model = library.client.model('writes');
+    const work = () => model.create({ id: 'a' }).then(async () => [await model.count(), await database.outside(() => model.count())]);
+    expect(await database.transaction(work).finally(() => app.close().then(() => library.close()))).toEqual([1, 0]);
+    expect(pools.filter((pool) => pool === 'read')).toHaveLength(1);
+  });
+
+  it("keeps the module's tables when it synchronizes its models", async () => {
+    const { database, outbox } = await world.start({ relay: false });
+    await database.transaction((tx) => outbox.add(tx, world.topic, 1));
+    for (const options of [{ alter: true }, { force: true }]) await client().sync(options);
+    expect(await world.count('rocketmq_outbox')).toBe(1);
+    await world.start();
+  });
+
+  it('refuses another dialect by its name, and an object that is not Sequelize', async () => {
+    await expect(sequelize('mysql', url().replace(/^\w+/, 'mariadb'))).rejects.toThrow('does not support mariadb. Use the dialect');
+    expect(() => sequelizeAdapter(undefined as never)).toThrow('requires an instance of Sequelize 6');
+  });
+}
