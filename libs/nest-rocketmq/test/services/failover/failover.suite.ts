@@ -212,6 +212,10 @@ export function describeFailover(dialect: DatabaseDialect, start: () => Promise<
   beforeAll(async () => void (server = await start()));
   const world = new World(dialect, () => driver(dialect, server.url));
   beforeAll(() => createUser(world, server.url));
+  // Loading one library blocks the event loop, so the login of another could time out meanwhile.
+  beforeAll(async () => {
+    for (const [, open] of usesOrms ? rowsOn(world) : []) await (await open(dialect, server.url)).close();
+  });
   afterAll(() => server.stop());
 
   it.each(CELLS)('handles each order once with every library when the connections are %s %s', (fault, point) =>
