@@ -45,8 +45,14 @@ for (const [firstCell] of text('docs/troubleshooting.md').matchAll(/^\| `[^|]+/g
 }
 
 const lockedVersion = (folder, name) => JSON.parse(text(join(folder, 'package-lock.json'))).packages[`node_modules/${name}`].version;
-for (const [name, folder] of Object.entries({ typeorm: '.', '@prisma/client': 'tools/prisma', 'drizzle-orm': '.' })) {
-  const row = `| \`${name}\` | ${lockedVersion('tools/oldest-libraries', name)} | ${lockedVersion(folder, name)} |`;
+for (const [name, folder, oldest = 'tools/oldest-libraries'] of [
+  ['typeorm', '.'],
+  ['@prisma/client', 'tools/prisma'],
+  ['drizzle-orm', '.'],
+  ['sequelize', 'tools/orms', 'tools/orms'],
+  ['@mikro-orm/core', 'tools/mikro-orm-7', 'tools/orms'],
+]) {
+  const row = `| \`${name}\` | ${lockedVersion(oldest, name)} | ${lockedVersion(folder, name)} |`;
   if (!text('docs/reference/nest/adapters.md').replaceAll(/ +/g, ' ').includes(row))
     violations.push(`docs/reference/nest/adapters.md lacks the tested versions ${row}`);
 }

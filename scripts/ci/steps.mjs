@@ -158,6 +158,14 @@ export const longSteps = {
   cluster: { command: built('node scripts/checks/cluster.mjs'), inputs: inputs.cluster },
   systems: { command: built('node scripts/checks/systems.mjs windows-start alpine'), inputs: inputs.systems },
   services: ciSteps.services,
+  // MikroORM 7 does not run on Node 20.
+  orms: {
+    command: atSize(
+      'ci',
+      `TEST_LIBRARIES=orms node scripts/ci/with-node.mjs 24 ${npm('test:services -- --testPathPatterns "/(atomicity|database|failover|rehearsal)/(postgres|mariadb)" /services/orms/')}`,
+    ),
+    inputs: [...databaseTests, 'scripts/ci/with-node.mjs'],
+  },
   'old-libraries': {
     command: atSize(
       'ci',
