@@ -2,7 +2,7 @@ import { EventEmitter } from 'node:events';
 import { InvalidInput } from 'rocketmq-core/client';
 import type { DatabaseAdapter } from '../base/database-adapter.js';
 import type { FindTransaction, GuardedConnection, Participant } from '../base/interception.js';
-import { beginStatements, hasMethods, ignore, overlay, override, poolOf, textOf, transact, watchConnection } from './pools.js';
+import { beginStatements, hasMethods, ignore, isEmitter, overlay, override, poolOf, textOf, transact, watchConnection } from './pools.js';
 import { watchedPool } from './watched-pools.js';
 
 /** The part of a `pg` client that is used here. */
@@ -43,7 +43,7 @@ interface PgDriverPool {
 }
 
 function ensureListener(emitter: unknown, event: string, listener: Parameters<EventEmitter['on']>[1]): void {
-  if (emitter instanceof EventEmitter && !emitter.listeners(event).includes(listener)) emitter.on(event, listener);
+  if (isEmitter(emitter) && !emitter.listeners(event).includes(listener)) emitter.on(event, listener);
 }
 
 const ignoreErrors = (emitter: unknown) => ensureListener(emitter, 'error', ignore);

@@ -1,5 +1,5 @@
 // No adapter imports its library: each describes the part that it uses.
-import { EventEmitter } from 'node:events';
+import type { EventEmitter } from 'node:events';
 import { lostConnectionError } from '../../supervision/driver-errors.js';
 import type { IsolationLevel } from '../../unit-of-work/isolation-level.js';
 import type { DatabaseAdapter, DatabaseDialect } from '../base/database-adapter.js';
@@ -24,6 +24,9 @@ export const ignore = () => undefined;
 
 export const hasMethods = (value: unknown, ...names: string[]): boolean =>
   names.every((name) => typeof Reflect.get(Object(value) as object, name) === 'function');
+
+/** Drivers for serverless platforms bundle their own copy of the class. */
+export const isEmitter = (value: unknown): value is EventEmitter => hasMethods(value, 'on', 'listeners', 'prependListener');
 
 /** Returns an object that has the given members, and otherwise reads and writes those of the target. */
 export function overlay<Target extends object>(target: Target, members: object): Target {
@@ -59,7 +62,7 @@ export const called = (call: (callback: Callback) => unknown) =>
 
 /** Only the `error` event tells why a server has closed an idle connection. This listener goes first, because TypeORM's releases the connection. */
 export function watchConnection(connection: unknown, onLost: (error: Error) => void): () => void {
-  if (!(connection instanceof EventEmitter)) return ignore;
+  if (!isEmitter(connection)) return ignore;
   const listener = (event: unknown) => onLost(lostConnectionError(event));
   connection.prependListener('error', listener);
   return () => void connection.removeListener('error', listener);
