@@ -1,4 +1,4 @@
-// What is particular to Sequelize and MikroORM. With TEST_LIBRARIES=orms, the common contracts and the failover matrix run with them too.
+// What is particular to Sequelize and MikroORM. With TEST_LIBRARIES=orms, their Nest modules, the common contracts and the failover matrix run too.
 import 'reflect-metadata';
 import { fork } from 'node:child_process';
 import { once } from 'node:events';
@@ -29,7 +29,7 @@ let folder: string;
 let program: string;
 beforeAll(async () => {
   folder = await mkdtemp(join(tmpdir(), 'orms-'));
-  [program = ''] = await compileNest(folder, ['test/services/orms-child']);
+  if (usesOrms) [program = ''] = await compileNest(folder, ['test/services/orms-child']);
 });
 afterAll(() => rm(folder, { recursive: true }));
 
@@ -67,7 +67,7 @@ describe.each([
     const tools = name === 'mikroOrm7' ? 'mikro-orm-7' : 'orms';
     beforeEach(() => world.execute('DELETE FROM writes'));
 
-    nestModule(world, name, tools, url);
+    if (usesOrms) nestModule(world, name, tools, url);
     reasonContract(world);
 
     it("recognizes a conflict inside the library's error", async () => {
