@@ -1,5 +1,5 @@
 // The commands and the CPU time of a Mongoose listener with one read, two writes and a send, with and without @Idempotent. It needs Linux.
-// Usage: node bench/mongodb.mjs [--messages 600] [--rounds 3] [--save <name>]
+// Usage: node bench/mongodb.mjs [--messages 300] [--rounds 3] [--save <name>]
 import 'reflect-metadata';
 import mongoose from 'mongoose';
 import * as nest from 'nest-rocketmq';
@@ -15,7 +15,7 @@ import { hardware, ranged, table } from './report.mjs';
 import { save } from './results.mjs';
 
 const { values } = parseArgs({
-  options: { messages: { type: 'string', default: '600' }, rounds: { type: 'string', default: '3' }, save: { type: 'string' } },
+  options: { messages: { type: 'string', default: '300' }, rounds: { type: 'string', default: '3' }, save: { type: 'string' } },
 });
 const count = Number(values.messages);
 const TICK_MS = 10;
@@ -52,6 +52,7 @@ async function measure(side, round) {
   await done;
   await app.close();
   const [trips, node, mongod] = read().map((value, at) => (value - before[at]) / count);
+  console.error(`${topic}: ${trips.toFixed(1)} commands, ${node.toFixed(1)} ms in Node, ${mongod.toFixed(1)} ms in MongoDB`);
   return { trips, node, mongod, both: node + mongod };
 }
 
