@@ -36,7 +36,7 @@ export interface BatchStore extends IdempotencyStore {
   /** Makes the store follow the option `defaults` of a listener's connection. */
   keyTableFor?(connection: RocketMQConnection): SqlKeys;
   /** Throws if the store already knows that its database has no transactions. */
-  assertTransactions?(): void;
+  assertTransactions?(listener: string): void;
   /** Returns a store for the same keys, which leases them instead of running the work in a transaction. */
   withoutTransaction?(): BatchStore | undefined;
 }

@@ -1,7 +1,6 @@
 import { InvalidInput } from 'rocketmq-core/client';
 import type { Client, Db } from './driver.js';
 
-/** @internal */
 export interface OpenedMongo {
   readonly client: Client;
   readonly db: Db;
@@ -16,7 +15,6 @@ export interface MongoAdapter {
   open(): Promise<OpenedMongo>;
 }
 
-/** @internal */
 export const isMongoAdapter = (adapter: unknown): adapter is MongoAdapter =>
   (Object(adapter) as Partial<MongoAdapter>).dialect === 'mongodb';
 

@@ -170,11 +170,10 @@ export function joinDriver({ client, db, model }: OpenedMongo): MongoScope {
     for (const [kind, methods] of Object.entries(METHODS))
       for (const [name, at] of Object.entries(methods)) wrap(name, at, operating(name, kind as Operation['kind']));
     for (const [name, at] of Object.entries(REFUSED))
-      wrap(
-        name,
-        at,
-        (call) => call.transaction?.refuse(`${name} cannot join a transaction. Run it in database.outside()`) ?? call.proceed(),
-      );
+      wrap(name, at, ({ transaction, proceed }) => {
+        transaction?.refuse(`${name} cannot join a transaction. Run it in database.outside()`);
+        return proceed();
+      });
   });
   once(prototypeOf(client), (wrap) => wrap('bulkWrite', 1, operating('bulkWrite', 'bulk')));
   // A command can do anything, so it joins only if it is given a session of the transaction.

@@ -49,8 +49,8 @@ export class MongoKeys implements BatchStore {
     this.server = runner.server;
   }
 
-  assertTransactions(): void {
-    if (this.server.isStandalone) throw new StoreConfigurationError(STANDALONE);
+  assertTransactions(listener: string): void {
+    if (this.server.isStandalone) throw new StoreConfigurationError(`${listener} needs a transaction. ${STANDALONE}`);
   }
 
   async run(entry: IdempotencyEntry, work: (transaction?: CallTransaction) => Promise<void>): Promise<IdempotencyResult> {

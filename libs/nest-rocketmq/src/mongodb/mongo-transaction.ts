@@ -252,10 +252,14 @@ export class MongoTransaction implements OpenTransaction, CallTransaction {
     throw error;
   }
 
+  private isForeign(session: Session | undefined): boolean {
+    return session !== this.client && session?.inTransaction() === true;
+  }
+
   private innerOf(operation: Operation): Inner | undefined {
     const { session, namespace } = operation;
     const inner = this.inners.get(session);
-    if (inner === undefined && session !== this.client && session?.inTransaction() === true) this.refuse(FOREIGN);
+    if (inner === undefined && this.isForeign(session)) this.refuse(FOREIGN);
     const active = (this.activeInner ??= inner);
     if (active === undefined) return undefined;
     active.isAlone = active === inner && (active.isAlone ?? this.remote.isBlank);

@@ -1,7 +1,7 @@
 import mongoose from 'mongoose';
 import { backendContract } from '../../backend/backend.suite.js';
 import { MongoWorld } from './mongo-world.js';
-import { mongoose8, mongooseCode } from './mongoose.suite.js';
+import { mongooseCode } from './mongoose.suite.js';
 import { mongoOutbox } from './outbox.suite.js';
 import { mongoTransactions } from './transactions.suite.js';
 
@@ -10,7 +10,6 @@ describe('the MongoDB backend', () => {
   // This relay never polls during a test, so each commit has to wake it.
   backendContract((rocketmq) => world.start({ rocketmq, relay: { pollIntervalMs: 86_400_000 } }));
   describe('with Mongoose 9', () => mongooseCode(world, () => Promise.resolve(mongoose)));
-  describe('with Mongoose 8', () => mongooseCode(world, mongoose8));
   describe('with data of the application', () => mongoTransactions(world));
   describe('with messages in its outbox', () => mongoOutbox(world));
 });

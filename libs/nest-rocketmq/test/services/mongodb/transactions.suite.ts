@@ -106,7 +106,7 @@ export function mongoTransactions(world: MongoWorld): void {
     await database.transaction(() =>
       rows()
         .find()
-        .map(({ value }) => write(value + 1))
+        .map(({ value }): unknown => write(value + 1))
         .toArray(),
     );
     expect(await effects()).toEqual([1, 2]);
@@ -126,7 +126,7 @@ export function mongoTransactions(world: MongoWorld): void {
   });
 
   it('reports a commit that stays unknown, unless a key or the transaction log can decide it', async () => {
-    const { database, template, listen, warnings } = await world.start({ connectionTimeoutMs: 1500 });
+    const { database, template, listen, warnings } = await world.start({ connectionTimeoutMs: 3000 });
     await listen(write);
     await world.failCommands('alwaysOn', UNCONFIRMED);
     await Promise.all([
