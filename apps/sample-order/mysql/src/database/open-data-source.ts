@@ -2,9 +2,16 @@ import { DataSource, type DataSourceOptions } from 'typeorm';
 
 const LOCK_TIMEOUT_S = 600;
 
+/** TypeORM has to know whether the server is MariaDB. Otherwise, each generated migration would change every nullable column again. */
+export async function createDataSource(options: DataSourceOptions): Promise<DataSource> {
+  const probe = await new DataSource(options).initialize();
+  const [server] = await probe.query<{ version: string }[]>('SELECT VERSION() AS version').finally(() => probe.destroy());
+  return new DataSource(options.type === 'mysql' && server?.version.includes('MariaDB') ? { ...options, type: 'mariadb' } : options);
+}
+
 /** Connects to the database and runs the new migrations. */
 export async function openDataSource(options: DataSourceOptions): Promise<DataSource> {
-  const dataSource = await new DataSource(options).initialize();
+  const dataSource = await (await createDataSource(options)).initialize();
   try {
     await migrate(dataSource);
     return dataSource;
