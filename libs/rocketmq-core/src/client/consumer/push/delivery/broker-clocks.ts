@@ -5,13 +5,13 @@ import type { RouteTable } from '../../../instance/route-table.js';
 
 /** A reading is reused only briefly, because an operator may correct the clock. */
 const READING_MS = 5000;
-const TIMEOUT_MS = 2000;
 /** As Java: StoreStatsService.getFormatRuntime. */
 const UPTIME = /^\[ ([\d,]+) days, (\d+) hours, (\d+) minutes, (\d+) seconds \]$/;
 
 interface BrokerClocksParts {
   readonly calls: Pick<BrokerCalls, 'ask'>;
   readonly table: Pick<RouteTable, 'masterAddress'>;
+  readonly callTimeoutMs: number;
   readonly clock: Clock;
 }
 
@@ -26,7 +26,9 @@ export class BrokerClocks {
     const { clock } = this.parts;
     let reading = this.readings.get(brokerName);
     if (reading === undefined || clock.monotonic() - reading.askedMs > READING_MS) {
-      reading = { askedMs: clock.monotonic(), offsetMs: this.offsetOf(brokerName).catch(() => undefined) };
+      // A broker that is briefly too busy to respond has probably not changed its clock.
+      const earlier = reading?.offsetMs;
+      reading = { askedMs: clock.monotonic(), offsetMs: this.offsetOf(brokerName).catch(() => earlier) };
       this.readings.set(brokerName, reading);
     }
     const offsetMs = await reading.offsetMs;
@@ -34,10 +36,10 @@ export class BrokerClocks {
   }
 
   private async offsetOf(brokerName: string): Promise<number | undefined> {
-    const { calls, table, clock } = this.parts;
+    const { calls, table, clock, callTimeoutMs: timeoutMs } = this.parts;
     const address = table.masterAddress(brokerName);
     if (address === undefined) return undefined;
-    const status = decodeKVTable((await calls.ask(address, GetBrokerRuntimeInfo, {}, { timeoutMs: TIMEOUT_MS })).body).table;
+    const status = decodeKVTable((await calls.ask(address, GetBrokerRuntimeInfo, {}, { timeoutMs })).body).table;
     const [, days, hours, minutes, seconds] = UPTIME.exec(status.get('runtime') ?? '') ?? [];
     const uptimeSeconds = ((Number(days?.replaceAll(',', '')) * 24 + Number(hours)) * 60 + Number(minutes)) * 60 + Number(seconds);
     const nowMs = Number(status.get('bootTimestamp')) + uptimeSeconds * 1000;
