@@ -15,7 +15,9 @@ const REFUSED = { initializeOrderedBulkOp: 0, initializeUnorderedBulkOp: 0, drop
 /** These belong to the transaction, whose own are at least as strict. */
 const CONCERNS = ['readConcern', 'writeConcern', 'w', 'j', 'journal', 'wtimeout', 'wtimeoutMS'];
 const STALE =
-  'a document was saved in a transaction that rolled back, so Mongoose has forgotten its changes. Load or create the document inside the transaction';
+  'a document was saved or deleted in a transaction that rolled back, so Mongoose has forgotten its changes. Load or create the document inside the transaction';
+
+const cannotJoin = (name: string) => `${name} cannot join a transaction. Run it in database.outside()`;
 
 const SCOPE = Symbol.for('nest-rocketmq.mongodb-scope');
 const OWNER = Symbol.for('nest-rocketmq.mongodb-transaction');
@@ -24,7 +26,10 @@ export const OBSERVER = Symbol.for('nest-rocketmq.mongodb-observer');
 
 type Step = () => Promise<unknown>;
 export type Observer = (operation: Operation, transaction: MongoTransaction | undefined, run: Step) => Promise<unknown>;
-type Cursor = Record<'next' | 'tryNext' | 'hasNext' | 'explain', Step> & { readonly closed: boolean; bufferedCount(): number };
+type Cursor = Record<'next' | 'tryNext' | 'hasNext' | 'explain' | 'clone' | 'count', Step> & {
+  readonly closed: boolean;
+  bufferedCount(): number;
+};
 
 /** A collection, a database, a session or the client itself. `client` is the only member used here that the driver does not document. */
 interface Target {
@@ -32,6 +37,9 @@ interface Target {
   readonly namespace?: string;
   readonly [OBSERVER]?: Observer;
 }
+
+/** A document of Mongoose. */
+type Model = Target & { readonly isNew: boolean; isModified?(): boolean; $isDeleted(): boolean };
 
 interface Call {
   readonly self: Target;
@@ -108,7 +116,9 @@ function openCursor(call: Call, operation: Operation, observe: (run: Step) => Pr
     const [step, end] = [cursor[name].bind(cursor), name === 'hasNext' ? false : null];
     cursor[name] = async () => (cursor.bufferedCount() > 0 || cursor.closed || (await observe(fetch)) === true ? step() : end);
   }
-  if (isJoined) cursor.explain = () => transaction.refuse('explain cannot join a transaction. Run it in database.outside()');
+  // These bypass the three methods, and a clone would also drop the session.
+  if (isJoined)
+    for (const name of ['explain', 'clone', 'count'] as const) cursor[name] = () => transaction.refuse(cannotJoin(`cursor.${name}`));
   return cursor;
 }
 
@@ -140,22 +150,37 @@ function joinSessions(wrap: Wrap): void {
       if (owner === undefined) return proceed();
       if (owner.client === self) owner.refuse(`${name} was called on the module's own session. Return to commit, or throw to roll back`);
       setOwner(self, undefined);
-      return owner.endInner(self as Session, name === 'commitTransaction').then(() => proceed());
+      // The driver's `withTransaction` calls this method on every error of a commit.
+      const reject = (error: Error) => Promise.reject(Object.assign(error, { hasErrorLabel: () => false }));
+      return owner.endInner(self as Session, name === 'commitTransaction').then(() => proceed(), reject);
     });
 }
 
-/** A repeated transaction would save nothing for a document that was loaded before its first attempt. */
+/** A repeated transaction would neither save nor delete a document that was loaded before its first attempt. */
 function guardDocuments(wrap: Wrap, wrapStatic: Wrap): void {
-  const savedIn = new WeakMap<object, MongoTransaction['state']>();
-  const save = async ({ transaction, proceed }: Call, documents: readonly object[]) => {
-    if (documents.some((document) => savedIn.get(document)?.hasFailed)) transaction?.refuse(STALE);
-    const result = await proceed();
-    if (transaction !== undefined) for (const document of documents) savedIn.set(document, transaction.state);
-    return result;
+  const writtenIn = new WeakMap<object, MongoTransaction['state']>();
+  const save = async ({ proceed }: Call, transaction: MongoTransaction, documents: readonly Model[]) => {
+    if (documents.some((document) => writtenIn.get(document)?.hasFailed)) transaction.refuse(STALE);
+    let written = documents;
+    try {
+      return await proceed();
+    } catch (error) {
+      // Mongoose keeps the changes if the write has failed, but not if a hook has failed after it.
+      written = documents.filter((document) => !document.isNew && document.isModified?.() === false);
+      throw error;
+    } finally {
+      for (const document of written) writtenIn.set(document, transaction.state);
+    }
   };
-  for (const name of ['save', '$save'])
-    wrap(name, 0, (call) => (call.transaction === undefined ? call.proceed() : save(call, [call.self])));
-  wrapStatic('bulkSave', 1, (call) => (call.transaction === undefined ? call.proceed() : save(call, call.args[0] as object[])));
+  const saving = (call: Call, documents: unknown) =>
+    call.transaction ? save(call, call.transaction, documents as Model[]) : call.proceed();
+  for (const name of ['save', '$save']) wrap(name, 0, (call) => saving(call, [call.self]));
+  wrapStatic('bulkSave', 1, (call) => saving(call, call.args[0]));
+  wrap('deleteOne', 0, ({ self, transaction, proceed }) => {
+    if (writtenIn.get(self)?.hasFailed === true && (self as Model).$isDeleted()) transaction?.refuse(STALE);
+    if (transaction !== undefined) writtenIn.set(self, transaction.state);
+    return proceed();
+  });
 }
 
 /** Wraps each copy of the driver once. Outside a transaction, its methods behave as before. */
@@ -171,7 +196,7 @@ export function joinDriver({ client, db, model }: OpenedMongo): MongoScope {
       for (const [name, at] of Object.entries(methods)) wrap(name, at, operating(name, kind as Operation['kind']));
     for (const [name, at] of Object.entries(REFUSED))
       wrap(name, at, ({ transaction, proceed }) => {
-        transaction?.refuse(`${name} cannot join a transaction. Run it in database.outside()`);
+        transaction?.refuse(cannotJoin(name));
         return proceed();
       });
   });

@@ -50,6 +50,7 @@ export class MongoServer {
   readonly clock: Clock = new SystemClock();
   readonly poolSize: number;
   isStandalone = false;
+  isSharded = false;
   /** The server's `transactionLifetimeLimitSeconds`, or its default if the user may not read it. */
   lifetimeMs = 60_000;
   private isProven = false;
@@ -103,7 +104,8 @@ export class MongoServer {
 
   async describe(): Promise<void> {
     const { setName, msg, isreplicaset } = await this.command({ hello: 1 }, ANSWER_MS);
-    this.isStandalone = setName === undefined && msg !== 'isdbgrid' && isreplicaset !== true;
+    this.isSharded = msg === 'isdbgrid';
+    this.isStandalone = setName === undefined && !this.isSharded && isreplicaset !== true;
     const limit = await this.command({ getParameter: 1, transactionLifetimeLimitSeconds: 1 }).catch(() => undefined);
     this.lifetimeMs = Number(limit?.transactionLifetimeLimitSeconds) * 1000 || this.lifetimeMs;
   }
@@ -122,11 +124,11 @@ export class MongoServer {
     }).finally(() => (this.probing = undefined)));
   }
 
-  /** Whether the server is working on an operation of the session. If it refuses to tell, the operation is assumed to be running. */
-  isRunning({ id }: Session): Promise<boolean> {
+  /** Whether the server is working on an operation of the session, or undefined if it refuses to tell. */
+  isRunning({ id }: Session): Promise<boolean | undefined> {
     return this.operations({ localOps: true }, { 'lsid.id': id.id, active: true }).then(
       (found) => found.length > 0,
-      (error: unknown) => !isMongoOutage(error),
+      (error: unknown) => (isMongoOutage(error) ? false : undefined),
     );
   }
 

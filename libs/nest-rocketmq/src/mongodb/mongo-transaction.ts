@@ -54,6 +54,8 @@ interface Inner {
   readonly namespaces: Set<string | undefined>;
   /** Whether all operations so far are its own, so that beginning again undoes exactly this transaction. */
   isAlone?: boolean;
+  /** Set when one of its operations has failed. From then on, it can only roll back. */
+  refusal?: string;
   hasWritten?: boolean;
 }
 
@@ -195,6 +197,7 @@ export class MongoTransaction implements OpenTransaction, CallTransaction {
     return this.inTurn(async () => {
       const inner = this.inners.get(session);
       if (inner === undefined) return;
+      if (isCommit && inner.refusal !== undefined) this.refuse(inner.refusal);
       this.inners.delete(session);
       inner.release();
       if (this.activeInner === inner) this.activeInner = undefined;
@@ -246,9 +249,11 @@ export class MongoTransaction implements OpenTransaction, CallTransaction {
 
   /** The server has rolled back. The application may catch the error and continue only if nothing else was lost. */
   private async recover({ kind }: Operation, error: unknown): Promise<never> {
-    if (!this.state.isOpen || this.activeInner?.isAlone === true) throw error;
+    if (!this.state.isOpen) throw error;
+    const refusal = `an operation failed (${causeText(error)}). ${CAUGHT}`;
     if (this.remote.isBlank && kind !== 'bulk') await this.remote.restart();
-    else this.fail(joinRefusal(`an operation failed (${causeText(error)}). ${CAUGHT}`));
+    else if (this.activeInner?.isAlone === true) this.activeInner.refusal = refusal;
+    else this.fail(joinRefusal(refusal));
     throw error;
   }
 
@@ -262,6 +267,7 @@ export class MongoTransaction implements OpenTransaction, CallTransaction {
     if (inner === undefined && this.isForeign(session)) this.refuse(FOREIGN);
     const active = (this.activeInner ??= inner);
     if (active === undefined) return undefined;
+    if (active.refusal !== undefined) this.refuse(active.refusal);
     active.isAlone = active === inner && (active.isAlone ?? this.remote.isBlank);
     if (active === inner) active.namespaces.add(namespace);
     else if (inner !== undefined || (isWrite(operation) && active.namespaces.has(namespace))) this.refuse(OVERLAP);

@@ -8,7 +8,7 @@ import { DIRECT, type Document, type Session } from './driver.js';
 import { CODES, hasCode, hasLabel, isMongoOutage, TransactionConflictError } from './mongo-errors.js';
 import { ANSWER_MS, type MongoServer } from './mongo-server.js';
 
-const START = { [DIRECT]: true, readConcern: { level: 'snapshot' }, writeConcern: { w: 'majority' }, readPreference: 'primary' };
+const START = { [DIRECT]: true, writeConcern: { w: 'majority' }, readPreference: 'primary' };
 const END = { [DIRECT]: true };
 const CHECK_MS = 4000;
 const PAUSE_MAX_MS = 500;
@@ -36,7 +36,7 @@ export class ServerTransaction {
   waitsFor: string | undefined;
   private readonly interruption = new AbortController();
   private beganMs: number | undefined;
-  private running: { readonly reject: (error: Error) => void; misses: number } | undefined;
+  private running: { readonly reject: (error: Error) => void; readonly sinceMs: number; misses: number } | undefined;
   private lastOperation: Promise<unknown> = Promise.resolve();
   private mayBeOrphaned = false;
   private watch: Timer | undefined;
@@ -49,7 +49,7 @@ export class ServerTransaction {
     const { signal } = this.interruption;
     setMaxListeners(0, signal);
     this.session = server.client.startSession();
-    this.session.startTransaction(START);
+    this.start();
     this.options = { [DIRECT]: true, session: this.session, readPreference: 'primary', signal };
   }
 
@@ -77,26 +77,32 @@ export class ServerTransaction {
   async restart(): Promise<void> {
     await this.rollBack();
     this.assertNotFailed();
-    this.session.startTransaction(START);
+    this.start();
     this.beganMs = undefined;
     this.isBlank = true;
   }
 
-  /** A repeated commit reports the result of the first one, also on a new primary. @throws TransactionFailedError if no server answers in time */
+  /**
+   * A repeated commit reports the result of the first one, also on a new primary. Only NoSuchTransaction proves a rollback, because any other error
+   * may come from the driver's own retry of a commit that has succeeded.
+   * @throws TransactionFailedError if no server answers in time
+   */
   async commit(waitMaxMs: number): Promise<void> {
+    this.assertNotFailed();
     const { clock } = this.server;
     const endMs = clock.monotonic() + waitMaxMs;
-    for (let isInDoubt = false; ; isInDoubt = true) {
+    for (let rejection: unknown; ;) {
       try {
         return void (await this.answerTo(this.session.commitTransaction(END)));
       } catch (error) {
         const isRolledBack = hasLabel(error, 'TransientTransactionError') && hasCode(error, CODES.noSuchTransaction);
-        // The driver repeats a commit once by itself, and reports only the second error. A failed write to its socket ends in a TypeError.
+        if (isRolledBack) throw this.failure(rejection ?? error, true);
+        // A failed write to the driver's socket ends in a TypeError.
         const isAnswer = (error as Error).name === 'MongoServerError' && !hasCode(error, CODES.authenticationFailed);
-        const isUnknown = isInDoubt || !isAnswer || isMongoOutage(error) || hasLabel(error, 'UnknownTransactionCommitResult');
-        if (isRolledBack || !isUnknown) throw this.failure(error, true);
+        const isOutage = !isAnswer || isMongoOutage(error) || hasLabel(error, 'UnknownTransactionCommitResult');
         this.mayBeOrphaned = true;
-        await Promise.all([this.server.noteOutage(), sleep(clock, COMMIT_PAUSE_MS)]);
+        if (!isOutage) rejection ??= error;
+        await Promise.all([isOutage ? this.server.noteOutage() : undefined, sleep(clock, COMMIT_PAUSE_MS)]);
         if (clock.monotonic() > endMs)
           throw new TransactionFailedError('unknown', `MongoDB did not confirm the commit, which may have succeeded: ${causeText(error)}`);
       }
@@ -118,6 +124,11 @@ export class ServerTransaction {
   /** A commit or a rollback takes no signal. If its connection is silent, that connection stays out of the pool until its socket fails. */
   private answerTo(command: Promise<unknown>): Promise<unknown> {
     return within(this.server.clock, ANSWER_MS, command, DatabaseUnavailableError);
+  }
+
+  /** In a replica set, `local` also reads one snapshot. Unlike `snapshot`, it includes the writes that have just been acknowledged with `w: 1`. */
+  private start(): void {
+    this.session.startTransaction({ ...START, readConcern: { level: this.server.isSharded ? 'snapshot' : 'local' } });
   }
 
   private begin(): Promise<unknown> {
@@ -168,7 +179,7 @@ export class ServerTransaction {
     this.checkLater();
     try {
       return await new Promise<T>((resolve, reject) => {
-        this.running = { reject, misses: 0 };
+        this.running = { reject, sinceMs: this.server.clock.monotonic(), misses: 0 };
         (this.lastOperation = operation()).then(resolve, reject);
       });
     } finally {
@@ -184,7 +195,8 @@ export class ServerTransaction {
   /** Tells a slow operation from a silent connection by asking the server. After one miss, the response may still be on its way. */
   private async check(): Promise<void> {
     const { running, server } = this;
-    const isRunning = await server.isRunning(this.session);
+    // If the server refuses to tell, as it does under the strict Stable API, an operation may run for as long as a transaction can live.
+    const isRunning = (await server.isRunning(this.session)) ?? server.clock.monotonic() - (running?.sinceMs ?? 0) < server.lifetimeMs;
     if (!isRunning) await server.noteOutage();
     if (running === undefined || running !== this.running) return;
     running.misses = isRunning ? 0 : running.misses + 1;

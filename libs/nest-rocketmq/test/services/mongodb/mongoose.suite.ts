@@ -135,6 +135,35 @@ export function mongooseCode(world: MongoWorld, load: () => Promise<Mongoose>): 
     await expect(transact(save)).rejects.toThrow('Load or create the document inside');
   });
 
+  it('refuses to delete a document again that Mongoose believes to be deleted', async () => {
+    const counter = await Counter.findById(1).orFail();
+    await transact(() => counter.deleteOne().then(decline)).catch(ignore);
+    await expect(transact(() => counter.deleteOne()).then(value)).rejects.toThrow('Load or create the document inside');
+  });
+
+  it('repeats a failed save only if the document has kept its changes', async () => {
+    const failures = [declined];
+    const schema = new connection.base.Schema({ _id: Number, n: { type: Number, max: 1000 } });
+    schema.post('save', () => (failures.pop() === undefined ? Promise.resolve() : decline()));
+    const counter = await connection.model('Audited', schema, 'counters').findById(1).orFail();
+    const save = (n: number) => transact(() => counter.set({ n }).save());
+    await expect(save(1001)).rejects.toThrow('validation failed');
+    await expect(save(5)).rejects.toBe(declined);
+    await expect(save(5).then(value)).rejects.toThrow('Load or create the document inside');
+  });
+
+  it.each([
+    ['is the first work', () => Promise.resolve()],
+    ['follows a write', () => add()],
+  ])('names the remedy if an inner transaction that %s catches a duplicate key', async (_, before) => {
+    const ended = transact(async () => {
+      await before();
+      await connection.transaction((session) => Counter.insertMany([{ _id: 2 }, { _id: 1 }], { session }).catch(ignore));
+      await add();
+    });
+    await expect(ended).rejects.toThrow('Use an upsert');
+  });
+
   it('repeats the calls that compete for one document, without using an attempt', async () => {
     await service.listen(async () => Counter.updateOne({ _id: 1 }, { n: Number(await value()) + 1 }).catch(ignore));
     await service.template.sendBatch(world.nextTopic, [1, 2, 3, 4, 5]);

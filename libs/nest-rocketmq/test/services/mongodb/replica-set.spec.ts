@@ -1,5 +1,6 @@
 import mongoose from 'mongoose';
 import { backendContract } from '../../backend/backend.suite.js';
+import { clientOptions } from './client-options.suite.js';
 import { MongoWorld } from './mongo-world.js';
 import { mongooseCode } from './mongoose.suite.js';
 import { mongoOutbox } from './outbox.suite.js';
@@ -12,4 +13,5 @@ describe('the MongoDB backend', () => {
   describe('with Mongoose 9', () => mongooseCode(world, () => Promise.resolve(mongoose)));
   describe('with data of the application', () => mongoTransactions(world));
   describe('with messages in its outbox', () => mongoOutbox(world));
+  describe('with options on its client', () => clientOptions(world));
 });

@@ -112,11 +112,30 @@ export function mongoTransactions(world: MongoWorld): void {
     expect(await effects()).toEqual([1, 2]);
   });
 
+  it('rolls back a transaction that is aborted while it stores its messages', async () => {
+    const { app, template } = await world.start({ relay: false });
+    const stop = new AbortController();
+    const work = async () => {
+      await write(1);
+      await template.send(world.topic, 1);
+      world.client.once('commandStarted', () => stop.abort(new Error('too late')));
+    };
+    await expect(app.get<DatabaseBackend>(BACKEND_TOKEN).transactions.runOrJoin(work, stop)).rejects.toThrow('too late');
+    expect(await effects()).toEqual([]);
+  });
+
+  it('refuses to clone a cursor, because the clone would read outside the transaction', async () => {
+    const { database } = await world.start();
+    await expect(database.transaction(() => write(1).then(() => rows().find().clone().toArray()))).rejects.toThrow('clone cannot join');
+  });
+
   const UNCONFIRMED = { failCommands: ['commitTransaction'], writeConcernError: { code: 64, errmsg: 'waiting for replication timed out' } };
 
   it.each([
     ['its confirmation is lost', UNCONFIRMED],
     ['its connection is closed', { failCommands: ['commitTransaction'], closeConnection: true }],
+    ['a login is refused, which can hide an earlier attempt of the driver', { failCommands: ['commitTransaction'], errorCode: 18 }],
+    ['the server is overloaded', { failCommands: ['commitTransaction'], errorCode: 462 }],
   ])('repeats only the commit if %s', async (_, fault) => {
     const { database } = await world.start();
     let calls = 0;
