@@ -1,11 +1,10 @@
-import { Logger } from '@nestjs/common';
 import { sleep } from 'rocketmq-core/client';
-import { bindToCaller, storageUsers } from '../async-storages.js';
+import { storageUsers } from '../async-storages.js';
+import { BufferedUnitOfWork } from '../backend/buffered-transaction.js';
 import { TransactionEndedError } from '../errors.js';
 import { causeText, DatabaseUnavailableError } from '../supervision/driver-errors.js';
 import type { ListenerShare } from '../unit-of-work/conflict-limiter.js';
 import { ConnectionWaits } from '../unit-of-work/connection-waits.js';
-import { runEndHooks, type EndHook } from '../unit-of-work/end-hooks.js';
 import type { IsolationLevel } from '../unit-of-work/isolation-level.js';
 import { slotsOf, TransactionSlots } from '../unit-of-work/transaction-slots.js';
 import type { DatabaseTransactionOptions, UnitOfWork } from '../unit-of-work/unit-of-work.js';
@@ -14,7 +13,7 @@ import { setOwner } from './joined-driver.js';
 import { TransactionConflictError } from './mongo-errors.js';
 import type { MongoOutbox } from './mongo-outbox.js';
 import type { MongoServer } from './mongo-server.js';
-import { isKept, MongoTransaction, type MongoScope } from './mongo-transaction.js';
+import { MongoTransaction, type Level, type MongoScope } from './mongo-transaction.js';
 
 /** The driver's `withTransaction` repeats for the same time. */
 const REPEAT_FOR_MS = 120_000;
@@ -49,7 +48,7 @@ export const pauseAfter = (conflicts: number, maxMs: number): number =>
   Math.round(Math.min(maxMs, 5 * 2 ** conflicts) * (1 + Math.random() / 2));
 
 /** Opens transactions, limits their number and their time, and runs their hooks. */
-export class MongoRunner implements UnitOfWork<Session> {
+export class MongoRunner extends BufferedUnitOfWork<Level> implements UnitOfWork<Session> {
   readonly waits: ConnectionWaits;
   private readonly slots: TransactionSlots;
   private readonly ofListeners = new Map<MongoTransaction, Promise<unknown>>();
@@ -58,14 +57,15 @@ export class MongoRunner implements UnitOfWork<Session> {
     readonly server: MongoServer,
     readonly parts: RunnerParts,
   ) {
+    super(parts.scope);
     this.waits = new ConnectionWaits(server.clock, parts.connectionTimeoutMs);
     this.slots = slotsOf(server.client as object, server.poolSize, parts.transactionsMax, 1);
   }
 
-  get managed(): MongoTransaction | undefined {
-    const level = this.parts.scope.getStore();
-    const transaction = typeof level === 'object' ? level.transaction : undefined;
-    return transaction?.server === this.server && transaction.status !== 'committed' ? transaction : undefined;
+  /** All clients of one copy of the driver share the scope. */
+  protected override get open(): Level | undefined {
+    const level = super.open;
+    return level?.transaction.server === this.server ? level : undefined;
   }
 
   get current(): Session | undefined {
@@ -74,21 +74,6 @@ export class MongoRunner implements UnitOfWork<Session> {
 
   get currentForSends(): Session | undefined {
     return this.current;
-  }
-
-  async outside<T>(work: () => PromiseLike<T>): Promise<T> {
-    return this.parts.scope.run('outside', async () => work());
-  }
-
-  afterCommit(work: () => unknown): Promise<void> {
-    return this.afterCompletion((isCommitted) => (isCommitted ? work() : undefined));
-  }
-
-  async afterCompletion(work: EndHook): Promise<void> {
-    const { managed } = this;
-    const level = managed?.level;
-    if (managed?.hooks === undefined) await this.outside(() => Promise.resolve(work(managed === undefined)));
-    else managed.hooks.push(bindToCaller((isCommitted) => work(isCommitted && isKept(level))));
   }
 
   async runOrJoin<T>(work: (session: Session) => PromiseLike<T>, options: RunOptions): Promise<T> {
@@ -197,16 +182,12 @@ export class MongoRunner implements UnitOfWork<Session> {
 
   private async end(transaction: MongoTransaction, { share }: RunOptions, leave: () => void): Promise<void> {
     await transaction.close();
-    const { hooks = [], failure } = transaction;
     const isCommitted = transaction.status === 'committed';
-    transaction.hooks = undefined;
     if (isCommitted) share?.recordCommit();
-    else if (share !== undefined && failure instanceof TransactionConflictError)
+    else if (share !== undefined && transaction.failure instanceof TransactionConflictError)
       void this.slots.withhold(share, this.pause(share.recordConflict(this.slots.limit)));
     leave();
-    const onError = (text: string, error: unknown) => new Logger('RocketMQDatabaseModule').error(`${text}: ${causeText(error)}`);
-    const parts = { clock: this.server.clock, waitMaxMs: this.parts.connectionTimeoutMs, onError };
-    if (hooks.length > 0) await this.outside(() => runEndHooks(hooks, isCommitted, parts));
+    await this.runHooks(transaction, this.server.clock, this.parts.connectionTimeoutMs);
     this.ofListeners.delete(transaction);
     // The late work of a failed transaction must still find it in order to be refused.
     if (isCommitted) storageUsers().delete(transaction);

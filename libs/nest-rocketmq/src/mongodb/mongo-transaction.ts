@@ -1,11 +1,10 @@
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import type { DatabaseScope } from '../async-storages.js';
-import { joinRefusal, TransactionEndedError } from '../errors.js';
+import { BufferedTransaction, type BufferedLevel } from '../backend/buffered-transaction.js';
+import { joinRefusal } from '../errors.js';
 import type { CallTransaction } from '../listener/call-state.js';
 import type { OutboxMessage } from '../outbox/outbox-store.js';
 import { causeText } from '../supervision/driver-errors.js';
-import type { EndHook } from '../unit-of-work/end-hooks.js';
-import { TransactionState, type Phase } from '../unit-of-work/transaction-state.js';
 import type { OpenTransaction } from '../unit-of-work/unit-of-work.js';
 import type { Session } from './driver.js';
 import type { MongoServer } from './mongo-server.js';
@@ -23,19 +22,15 @@ const UNFINISHED =
 
 const ignore = () => undefined;
 
-/** A transaction, or an inner transaction that has a callback. Its sends and hooks wait in memory, so they can be undone alone. */
-export interface Level {
-  readonly transaction: MongoTransaction;
+/** A transaction, or an inner transaction that has a callback. */
+export interface Level extends BufferedLevel<MongoTransaction> {
   readonly parent?: Level;
-  isUndone?: boolean;
   hasWritten?: boolean;
   /** The inner transactions of one level take turns, because they share a snapshot and would overwrite each other's updates. */
   lastInner?: Promise<unknown>;
 }
 
 export type MongoScope = DatabaseScope<Level | 'outside' | undefined>;
-
-export const isKept = (level: Level | undefined): boolean => level === undefined || (level.isUndone !== true && isKept(level.parent));
 
 /** An operation of the application. */
 export interface Operation {
@@ -69,20 +64,15 @@ function hasChanged({ method, args }: Operation, result: unknown): boolean {
 }
 
 /** One flat transaction as the application sees it: operations run one at a time, inner transactions join, and messages wait for the commit. */
-export class MongoTransaction implements OpenTransaction, CallTransaction {
-  readonly state = new TransactionState();
+export class MongoTransaction extends BufferedTransaction implements OpenTransaction, CallTransaction {
   readonly remote: ServerTransaction;
-  /** Undefined after the end. */
-  hooks: EndHook[] | undefined = [];
   isSerializable = false;
   hasSentCommit = false;
   private readonly root: Level = { transaction: this };
-  private readonly sends: { readonly level: Level; readonly messages: readonly OutboxMessage[]; readonly turn: number }[] = [];
   private readonly inners = new Map<Session | undefined, Inner>();
   private readonly onEnd: (() => void)[] = [];
   private activeInner: Inner | undefined;
   private queue: Promise<unknown> = Promise.resolve();
-  private lastTurn = 0;
   private rejectWork: (error: unknown) => void = ignore;
 
   constructor(
@@ -90,15 +80,12 @@ export class MongoTransaction implements OpenTransaction, CallTransaction {
     private readonly scope: MongoScope,
     beginning: Beginning,
   ) {
+    super();
     this.remote = new ServerTransaction(server, this.state, beginning);
   }
 
   get client(): Session {
     return this.remote.session;
-  }
-
-  get status(): Phase {
-    return this.state.phase;
   }
 
   get failure(): unknown {
@@ -113,10 +100,6 @@ export class MongoTransaction implements OpenTransaction, CallTransaction {
   get level(): Level {
     const level = this.scope.getStore();
     return typeof level === 'object' && level.transaction === this ? level : this.root;
-  }
-
-  get messages(): OutboxMessage[] {
-    return this.sends.sort((a, b) => a.turn - b.turn).flatMap(({ level, messages }) => (isKept(level) ? messages : []));
   }
 
   /** Runs the work, and waits for what it has not awaited. From then on, further operations wait for the result of the commit. */
@@ -160,13 +143,11 @@ export class MongoTransaction implements OpenTransaction, CallTransaction {
     });
   }
 
-  add(session: Session, messages: readonly OutboxMessage[], turn = this.lastTurn): void {
+  add(session: Session, messages: readonly OutboxMessage[], turn?: number): void {
     const { level } = this;
-    this.assertOpen(level);
+    this.addAt(level, messages, turn);
     // Without a callback, an inner transaction has no level whose rollback would discard the messages.
     if (level === this.root) Object.assign(this.inners.get(session) ?? {}, { hasWritten: true, isAlone: false });
-    this.lastTurn = Math.max(this.lastTurn, turn);
-    this.sends.push({ level, messages, turn });
   }
 
   /** Runs the callback of an inner transaction. @param hasSession whether `endInner` decides about its writes */
@@ -212,25 +193,10 @@ export class MongoTransaction implements OpenTransaction, CallTransaction {
     return new Promise<void>((resolve) => this.onEnd.push(resolve)).then(() => this.route(joined, alone)) as Promise<Awaited<T>>;
   }
 
-  keepOpen<T>(write: Promise<T>): Promise<T> {
-    // Work that has already returned cannot have handled the error.
-    void write.catch((error: unknown) => (this.state.hasReturned ? this.fail(error) : undefined)).then(this.state.hold());
-    return write;
-  }
-
-  assertOpen(level?: Level): void {
-    this.state.assertOpen();
-    if (!isKept(level)) throw new TransactionEndedError('the inner transaction has already been rolled back');
-  }
-
   refuse(text: string): never {
     const error = joinRefusal(text);
     this.fail(error);
     throw error;
-  }
-
-  fail(cause: unknown): void {
-    if (this.state.isOpen) this.state.fail(cause);
   }
 
   abort(error: unknown): void {

@@ -1,5 +1,5 @@
-import { Logger } from '@nestjs/common';
 import { InvalidInput, type Clock, type TransactionState } from 'rocketmq-core/client';
+import { BufferedUnitOfWork } from '../backend/buffered-transaction.js';
 import type { RocketMQConnection } from '../connection/rocketmq.connection.js';
 import { inSendScope } from '../connection/send-scope.js';
 import type { BatchWork } from '../idempotency/batch-store.js';
@@ -9,13 +9,12 @@ import type { CallTransaction } from '../listener/call-state.js';
 import { Destinations } from '../outbox/destinations.js';
 import { JoinedSends } from '../outbox/joined-sends.js';
 import type { OutboxLease, OutboxMessage, OutboxStore } from '../outbox/outbox-store.js';
-import { causeText } from '../supervision/driver-errors.js';
-import { runEndHooks, type EndHook } from '../unit-of-work/end-hooks.js';
+import type { EndHook } from '../unit-of-work/end-hooks.js';
 import type { MemoryLimits } from './foreign-transactions.js';
-import { isKept, MemoryTransaction, type Level } from './memory-transaction.js';
+import { MemoryTransaction, type Level } from './memory-transaction.js';
 import { CONNECTION_TIMEOUT_MS, type UnitOfWork } from '../unit-of-work/unit-of-work.js';
 import type { LoggedResult, DecisionLog } from '../transactional-messages/logged-sends.js';
-import { bindToCaller, DatabaseScope } from '../async-storages.js';
+import { DatabaseScope } from '../async-storages.js';
 
 interface Row {
   readonly message: OutboxMessage;
@@ -25,8 +24,7 @@ interface Row {
 }
 
 /** Stands in for the tables in tests. Its transactions cover the keys, the outbox and the transaction log, but no data of the application. */
-export class MemoryDatabase implements UnitOfWork, IdempotencyStore, OutboxStore<unknown>, DecisionLog {
-  private readonly scope = new DatabaseScope<Level | undefined>();
+export class MemoryDatabase extends BufferedUnitOfWork<Level> implements UnitOfWork, IdempotencyStore, OutboxStore<unknown>, DecisionLog {
   private readonly keys: MemoryIdempotencyStore;
   private readonly rows = new Map<string, Row>();
   private readonly decisions = new Map<string, Promise<LoggedResult>>();
@@ -40,6 +38,7 @@ export class MemoryDatabase implements UnitOfWork, IdempotencyStore, OutboxStore
     private readonly connection: RocketMQConnection,
     private readonly limits: MemoryLimits,
   ) {
+    super(new DatabaseScope());
     const { clock } = connection;
     this.clock = clock;
     this.sends = new JoinedSends(connection, new Destinations(connection), this, this);
@@ -52,10 +51,6 @@ export class MemoryDatabase implements UnitOfWork, IdempotencyStore, OutboxStore
 
   get currentForSends(): unknown {
     return this.current;
-  }
-
-  get managed(): MemoryTransaction | undefined {
-    return this.open?.transaction;
   }
 
   get isInTransaction(): boolean {
@@ -83,19 +78,9 @@ export class MemoryDatabase implements UnitOfWork, IdempotencyStore, OutboxStore
     return done;
   }
 
-  async outside<T>(work: () => PromiseLike<T>): Promise<T> {
-    return this.scope.run(undefined, async () => work());
-  }
-
-  afterCommit(work: () => unknown): Promise<void> {
-    return this.afterCompletion((isCommitted) => (isCommitted ? work() : undefined));
-  }
-
-  async afterCompletion(work: EndHook): Promise<void> {
-    const { open } = this;
+  override async afterCompletion(work: EndHook): Promise<void> {
     this.limits.reportSurrounding('database.afterCommit or afterCompletion');
-    if (open?.transaction.hooks === undefined) await this.scope.run(undefined, () => work(open === undefined));
-    else open.transaction.hooks.push(bindToCaller((isCommitted) => work(isCommitted && isKept(open))));
+    await super.afterCompletion(work);
   }
 
   run(entry: IdempotencyEntry, work: (transaction?: CallTransaction) => Promise<void>): Promise<IdempotencyResult> {
@@ -148,7 +133,7 @@ export class MemoryDatabase implements UnitOfWork, IdempotencyStore, OutboxStore
       );
     if (this.isRefused(transaction)) this.limits.refuse('outbox.add');
     if (open === undefined) return this.store(messages);
-    open.transaction.add(open, messages, turn);
+    open.transaction.addAt(open, messages, turn);
   }
 
   lease(onWake: () => void): Promise<OutboxLease> {
@@ -180,11 +165,6 @@ export class MemoryDatabase implements UnitOfWork, IdempotencyStore, OutboxStore
     });
   }
 
-  private get open(): Level | undefined {
-    const level = this.scope.getStore();
-    return level?.transaction.status === 'committed' ? undefined : level;
-  }
-
   /** A real database fails for a missing transaction, even while another one is open. */
   private isMissing(transaction: unknown): boolean {
     return transaction !== this.client && (transaction === undefined || transaction === null);
@@ -212,12 +192,7 @@ export class MemoryDatabase implements UnitOfWork, IdempotencyStore, OutboxStore
       transaction.fail(cause);
       throw cause;
     } finally {
-      const { hooks = [], status } = transaction;
-      transaction.hooks = undefined;
-      const report = (text: string, error: unknown) => new Logger('RocketMQDatabaseModule').error(`${text}: ${causeText(error)}`);
-      await this.outside(() =>
-        runEndHooks(hooks, status === 'committed', { clock: this.clock, waitMaxMs: CONNECTION_TIMEOUT_MS, onError: report }),
-      );
+      await this.runHooks(transaction, this.clock, CONNECTION_TIMEOUT_MS);
     }
   }
 

@@ -1,0 +1,92 @@
+// What the backends without savepoints share. Their sends and hooks wait in memory, so that those of an inner transaction can be undone alone.
+import { Logger } from '@nestjs/common';
+import type { Clock } from 'rocketmq-core/client';
+import { bindToCaller, type DatabaseScope } from '../async-storages.js';
+import { TransactionEndedError } from '../errors.js';
+import type { OutboxMessage } from '../outbox/outbox-store.js';
+import { causeText } from '../supervision/driver-errors.js';
+import { runEndHooks, type EndHook } from '../unit-of-work/end-hooks.js';
+import { TransactionState, type Phase } from '../unit-of-work/transaction-state.js';
+
+/** A transaction, or an inner transaction within it. */
+export interface BufferedLevel<Transaction = BufferedTransaction> {
+  readonly transaction: Transaction;
+  readonly parent?: BufferedLevel<Transaction>;
+  isUndone?: boolean;
+}
+
+const isKept = (level: BufferedLevel | undefined): boolean => level === undefined || (level.isUndone !== true && isKept(level.parent));
+
+/** Collects the messages and hooks of one transaction. */
+export abstract class BufferedTransaction {
+  readonly state = new TransactionState();
+  /** Undefined after the end. */
+  hooks: EndHook[] | undefined = [];
+  private readonly sends: { readonly level: BufferedLevel; readonly messages: readonly OutboxMessage[]; readonly turn: number }[] = [];
+  private lastTurn = 0;
+
+  get status(): Phase {
+    return this.state.phase;
+  }
+
+  get messages(): OutboxMessage[] {
+    return this.sends.sort((a, b) => a.turn - b.turn).flatMap(({ level, messages }) => (isKept(level) ? messages : []));
+  }
+
+  addAt(level: BufferedLevel, messages: readonly OutboxMessage[], turn = this.lastTurn): void {
+    this.assertOpen(level);
+    this.lastTurn = Math.max(this.lastTurn, turn);
+    this.sends.push({ level, messages, turn });
+  }
+
+  keepOpen<T>(write: Promise<T>): Promise<T> {
+    // Work that has already returned cannot have handled the error.
+    void write.catch((error: unknown) => (this.state.hasReturned ? this.fail(error) : undefined)).then(this.state.hold());
+    return write;
+  }
+
+  assertOpen(level?: BufferedLevel): void {
+    this.state.assertOpen();
+    if (!isKept(level)) throw new TransactionEndedError('the nested transaction has already been rolled back');
+  }
+
+  fail(cause: unknown): void {
+    if (this.state.isOpen) this.state.fail(cause);
+  }
+}
+
+/** Finds the transaction of the calling code, and registers and runs its hooks. */
+export abstract class BufferedUnitOfWork<Level extends BufferedLevel> {
+  constructor(protected readonly scope: DatabaseScope<Level | 'outside' | undefined>) {}
+
+  get managed(): Level['transaction'] | undefined {
+    return this.open?.transaction;
+  }
+
+  async outside<T>(work: () => PromiseLike<T>): Promise<T> {
+    return this.scope.run('outside', async () => work());
+  }
+
+  afterCommit(work: () => unknown): Promise<void> {
+    return this.afterCompletion((isCommitted) => (isCommitted ? work() : undefined));
+  }
+
+  async afterCompletion(work: EndHook): Promise<void> {
+    const { open } = this;
+    if (open?.transaction.hooks === undefined) await this.outside(() => Promise.resolve(work(open === undefined)));
+    else open.transaction.hooks.push(bindToCaller((isCommitted) => work(isCommitted && isKept(open))));
+  }
+
+  /** The level of the calling code, unless its transaction has committed. */
+  protected get open(): Level | undefined {
+    const level = this.scope.getStore();
+    return typeof level === 'object' && level.transaction.status !== 'committed' ? level : undefined;
+  }
+
+  protected async runHooks(transaction: BufferedTransaction, clock: Clock, waitMaxMs: number): Promise<void> {
+    const { hooks = [], status } = transaction;
+    transaction.hooks = undefined;
+    const onError = (text: string, error: unknown) => new Logger('RocketMQDatabaseModule').error(`${text}: ${causeText(error)}`);
+    if (hooks.length > 0) await this.outside(() => runEndHooks(hooks, status === 'committed', { clock, waitMaxMs, onError }));
+  }
+}
