@@ -23,7 +23,10 @@ export interface LibraryPoolState {
 
 /** @param field holds the driver's module, with which the method `connect` creates its connection before it awaits anything */
 function watchLogins<Name extends string>(holder: Methods<Name>, field: string, connect: Name): LibraryPoolState['logins'] {
-  const module = Reflect.get(holder, field) as { Client: new (options: object) => object; createConnection(options: object): object };
+  const module = Reflect.get<object, string>(holder, field) as {
+    Client: new (options: object) => object;
+    createConnection(options: object): object;
+  };
   const [pending, original] = [new Set<object>(), holder[connect].bind(holder)];
   let created: object | undefined;
   const createConnection = (options: object) => (created = module.createConnection(options));
