@@ -121,7 +121,7 @@ function normalised(printed: string, { cluster, client }: Side): string[] {
       .split('\n')
       .map((line) => line.trim().replaceAll(/\s+/g, ' '))
       // Where to read more, in the words of the server or of the client.
-      .filter((line) => line !== '' && !/ WARN |^log4j|^SLF4J|06FAQ/.test(line))
+      .filter((line) => line !== '' && !/ WARN |^log4j|^SLF4J|\/docs\/faq\//.test(line))
       // Our broker answers 0 for a retry queue that is empty, so that the group may have committed it; Apache's knows no offset there.
       .filter((line) => !/^%RETRY%\S+ broker-a 0 0 0 0 0 N\/A$/.test(line))
       // For the same reason a client has an offset of every empty queue at once on ours, on Apache's only when its first pull has come back.
