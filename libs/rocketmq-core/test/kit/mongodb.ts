@@ -56,6 +56,16 @@ export class MongoDb {
     return command(this.url, document);
   }
 
+  /** Makes the primary hand over to another member, without waiting for the election. */
+  async stepDown(): Promise<void> {
+    await this.command({ replSetStepDown: 60, secondaryCatchUpPeriodSecs: 50 });
+  }
+
+  async killPrimary(): Promise<void> {
+    const { me } = await this.command({ hello: 1 });
+    await endServer(this.servers[this.ports.findIndex((port) => me === `127.0.0.1:${port}`)] as ChildProcess, 'SIGKILL');
+  }
+
   /** Kills all servers, and starts them again with the same ports and data. */
   async restart(whileDown?: () => Promise<unknown>): Promise<void> {
     await this.kill();

@@ -20,6 +20,10 @@ export class BankProcess {
     this.child = this.launch();
   }
 
+  get pid(): number | undefined {
+    return this.child.pid;
+  }
+
   get hasCrashed(): boolean {
     return this.child.exitCode !== null;
   }
