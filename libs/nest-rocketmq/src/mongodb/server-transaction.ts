@@ -16,6 +16,12 @@ const COMMIT_PAUSE_MS = 100;
 
 const ignore = () => undefined;
 
+/** Whether a commit has failed without a verdict of the server. A failed write to the driver's socket ends in a TypeError. */
+function isUnanswered(error: unknown): boolean {
+  const isAnswer = (error as Error).name === 'MongoServerError' && !hasCode(error, CODES.authenticationFailed);
+  return !isAnswer || isMongoOutage(error) || hasLabel(error, 'UnknownTransactionCommitResult');
+}
+
 export interface Beginning {
   /** Makes the module's own writes, each time the transaction begins on the server. */
   readonly claim: (options: Document) => Promise<unknown>;
@@ -97,9 +103,7 @@ export class ServerTransaction {
       } catch (error) {
         const isRolledBack = hasLabel(error, 'TransientTransactionError') && hasCode(error, CODES.noSuchTransaction);
         if (isRolledBack) throw this.failure(rejection ?? error, true);
-        // A failed write to the driver's socket ends in a TypeError.
-        const isAnswer = (error as Error).name === 'MongoServerError' && !hasCode(error, CODES.authenticationFailed);
-        const isOutage = !isAnswer || isMongoOutage(error) || hasLabel(error, 'UnknownTransactionCommitResult');
+        const isOutage = isUnanswered(error);
         this.mayBeOrphaned = true;
         if (!isOutage) rejection ??= error;
         await Promise.all([isOutage ? this.server.noteOutage() : undefined, sleep(clock, COMMIT_PAUSE_MS)]);
