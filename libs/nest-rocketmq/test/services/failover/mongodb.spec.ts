@@ -63,7 +63,7 @@ class Shop {
       await this.pass('during a call');
       await effect.set({ isPaid: true }).save();
       await template.send(`${topic}-paid`, order, { shardingKey: topic });
-      const session = database.current()!;
+      const session = database.current();
       const commit = session.commitTransaction.bind(session);
       session.commitTransaction = (options) => this.pass('before the commit', 'after the commit').then(() => commit(options));
     };
@@ -126,7 +126,7 @@ describe('a database failover on MongoDB', () => {
   );
 
   // All points run at once, because most of their time is waiting.
-  it.each([{ fault: 'refused' as Fault, version: 9, where: 'during a call' }, ...ifLong(...lasting)])(
+  it.each([{ fault: 'refused' as const, version: 9, where: 'during a call' }, ...ifLong(...lasting)])(
     'handles each order once and in order with Mongoose $version when the connections are $fault $where',
     async ({ fault, version, where }) => {
       const library = version === 8 ? await mongoose8() : mongoose;
