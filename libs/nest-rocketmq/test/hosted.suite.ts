@@ -12,6 +12,7 @@ import {
   payloadOf,
   Reject,
   RocketMQConnection,
+  type RocketMQContext,
   RocketMQDeadLetters,
   RocketMQListenerRegistry,
   RocketMQModule,
@@ -35,7 +36,7 @@ const PATIENCE_MS = 20_000;
 const WORKS = /^works$/;
 const PROXY_REFUSAL = /code 3: request type \d+ not supported.*connect to the name servers instead of a proxy/;
 const types = ['NORMAL', 'FIFO', 'DELAY', 'TRANSACTION', 'PRIORITY', 'MIXED', 'untyped'];
-const groups = ['plain', 'ordered', 'failing', 'sharing', 'recent', 'checked', 'asked', 'dead'];
+const groups = ['plain', 'ordered', 'failing', 'sharing', 'recent', 'checked', 'asked', 'dead', 'relayed'];
 /** The topics of the listeners have no messages from the other cases. */
 const ownTopics = groups.map((group) => `for-${group}`);
 
@@ -158,6 +159,22 @@ async function reply({ start }: World): Promise<unknown> {
   return producer.send(createReply({ properties }, 'answer'));
 }
 
+/** The outbox relay sends the rows of one key like this, and `@Idempotent` relies on each of them keeping its id. */
+async function sendTogether({ start }: World): Promise<void> {
+  const [topic, ids] = ['for-relayed', ['A', 'B', 'C'].map((digit) => digit.repeat(32))];
+  const app = await start();
+  const producer = await app.get(RocketMQConnection).producer();
+  const messages = ids.map((messageId) => ({ message: { topic, body: '1' }, messageId }));
+  await producer.sendTogether(messages, { shardingKey: 'k' });
+  const received: string[] = [];
+  const handler = (_: unknown, context: RocketMQContext) => void received.push(context.getMessage().messageId);
+  await app
+    .get(RocketMQListenerRegistry)
+    .register({ id: 'relayed', group: 'relayed', topic, consumeFrom: 'first', orderly: true, handler });
+  await eventually(() => received.length >= ids.length);
+  expect(received).toEqual(ids);
+}
+
 const typed = defineTopics({
   normal: { topic: 'NORMAL', type: 'normal', payload: payloadOf<number>() },
   fifo: { topic: 'FIFO', type: 'fifo', payload: payloadOf<number>() },
@@ -177,6 +194,7 @@ async function sendTyped({ template }: World): Promise<void> {
 const cases: readonly Case[] = [
   ['sends to topics that declare their types', WORKS, sendTyped],
   ['a send to a missing topic', /no route for topic missing: create the topic/, ({ template }) => template.send('missing', 1)],
+  ['a batch of the outbox relay, with its ids and its order', WORKS, sendTogether],
   ['a listener', WORKS, consume('plain')],
   ['an ordered listener', WORKS, consume('ordered', { orderly: true })],
   ['a listener that fails once', WORKS, consume('failing', {}, 2)],
