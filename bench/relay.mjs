@@ -1,5 +1,5 @@
 // What a lasting fault, a large table and a busy sharding key cost the other messages of an outbox.
-// Usage: node bench/relay.mjs [--dialects postgres,mysql] [--parts silent,missing,snapshot,keys] [--rows 100000] [--seconds 30] [--rounds 3] [--save <name>]
+// Usage: node bench/relay.mjs [--dialects postgres,mysql] [--parts silent,missing,snapshot,keys] [--rows 100000] [--seconds 65] [--rounds 3] [--save <name>]
 import 'reflect-metadata';
 import mysql from 'mysql2/promise';
 import * as nest from 'nest-rocketmq';
@@ -17,7 +17,8 @@ import { cpuSeconds, withChildren } from './processes.mjs';
 import { hardware, ranged, table, whole } from './report.mjs';
 import { save } from './results.mjs';
 
-const defaults = { dialects: 'postgres,mysql', parts: 'silent,missing,snapshot,keys', rows: '100000', seconds: '30', rounds: '3' };
+// Sweeps can be a minute apart, and each round must contain one.
+const defaults = { dialects: 'postgres,mysql', parts: 'silent,missing,snapshot,keys', rows: '100000', seconds: '65', rounds: '3' };
 const options = Object.fromEntries(Object.entries(defaults).map(([name, value]) => [name, { type: 'string', default: value }]));
 const { values } = parseArgs({ options: { ...options, save: { type: 'string' } } });
 const [rows, seconds, rounds] = [values.rows, values.seconds, values.rounds].map(Number);
