@@ -131,7 +131,7 @@ function serverMessage(error: QueryError): string | undefined {
   return statement.test(message) && message.includes(' - ') ? withoutStatement(message) : undefined;
 }
 
-/** In PostgreSQL's class 22, the data exceptions, whatever stands in quotation marks may be a value. Their form depends on the server's language. */
+/** In PostgreSQL's class 22, the data exceptions, any quoted text may be a value. The quotation marks depend on the server's language. */
 function isDataException({ code, meta }: QueryError): boolean {
   const ofPrisma = meta?.driverAdapterError?.cause?.originalCode ?? meta?.code;
   return [code, ofPrisma].some((one) => typeof one === 'string' && /^22\w{3}$/.test(one));

@@ -14,7 +14,7 @@ export interface Link {
   readonly connection?: Pick<PooledConnection, 'driver' | 'socket' | 'id'> | undefined;
 }
 
-/** Whether the connection keeps its session. A pooler announces ids of its own. */
+/** Whether the connection keeps its session. A pooler reports an id that differs from the server's. */
 export const isDirect = ({ identity, connection }: Link): boolean => identity !== undefined && identity.id === connection?.id;
 
 /** Ties one transaction to its connection in the pool and to its session at the server. */
