@@ -16,7 +16,6 @@ const headings = new Map([
   ['reads', 'Backlog and filters'],
   ['nest', 'Nest applications'],
   ['chain', 'Chains of transactions'],
-  ['cause', 'The cause of a message'],
   ['pace', 'Pace of listeners'],
   ['backlog', 'Memory of a backlog'],
   ['database', 'Idempotency and outbox'],
@@ -31,7 +30,6 @@ const headings = new Map([
   ['weight', 'Size of the client'],
   ['first use', 'First use'],
   ['first start', 'First start'],
-  ['rehearsal', 'Rehearsal'],
   ['store', 'Store'],
 ]);
 
