@@ -18,6 +18,13 @@ interface Order {
   readonly round?: number;
 }
 
+interface Part {
+  readonly body?: string;
+  readonly tags?: string;
+  readonly keys?: string;
+  readonly properties?: Readonly<Record<string, string>>;
+}
+
 const ID = '7F00000100062D38EDFD5F81D3110000';
 const byId = ({ id }: Order) => id;
 const apps: TestingModule[] = [];
@@ -96,14 +103,14 @@ describe('a key function', () => {
   });
 
   it.each([
-    [undefined, 1],
-    [null, 0],
-  ])('is replaced by the message id if it returns %s', async (key, warningCount) => {
+    ['is replaced by the message id', undefined, [2, 1]],
+    ['turns the check off', null, [3, 0]],
+  ])('%s if it returns %s', async (_, key, counts) => {
     const { listen, send, handled, warnings } = await start();
     await listen({ key: () => key });
     await send([{}, {}], ID);
     await send([{}]);
-    expect([handled.length, warnings.length]).toEqual([2, warningCount]);
+    expect([handled.length, warnings.length]).toEqual(counts);
   });
 
   it('is reported if it turns the check off without the option defaults', async () => {
@@ -160,17 +167,20 @@ describe('a listener that reschedules itself', () => {
 });
 
 describe('an outbox message that another service splits, keeping its id and its properties', () => {
-  async function split(overrides: object) {
+  const lines = [0, 1, 2, 1, 2].map((id) => ({ body: JSON.stringify({ id }) }));
+  const earlier = { NEST_OUTBOX_STABLE: 'true' };
+
+  async function split(overrides: object, parts: readonly Part[] = lines, idempotent: IdempotentOptions = {}) {
     const service = await start();
     const { app, template } = service;
     await app.get(RocketMQDatabase).transaction(() => template.send(topic, { id: 0 }, { keys: ['a', 'b'] }));
     const { messageId, keys, properties: all } = await testing.waitFor(topic);
     const properties = { ...Object.fromEntries([...all].filter(([name]) => name.startsWith('NEST_'))), ...overrides };
     const producer = await app.get(RocketMQConnection).producer();
-    await service.listen({});
-    for (const id of [0, 1, 2, 1, 2]) {
+    await service.listen(idempotent);
+    for (const part of parts) {
       await testing.drain();
-      await producer.send({ topic, keys, body: JSON.stringify({ id }), properties }, { messageId });
+      await producer.send({ topic, keys, body: '{"id":0}', ...part, properties: { ...properties, ...part.properties } }, { messageId });
     }
     await testing.drain();
     return service;
@@ -180,7 +190,25 @@ describe('an outbox message that another service splits, keeping its id and its 
     expect((await split({})).handled.map(byId).sort()).toEqual([0, 1, 2]);
   });
 
+  it.each<[string, object, Part[]]>([
+    ['tags', {}, [{ tags: 'line' }, { tags: 'line' }, {}]],
+    ['tags, without a checksum', earlier, [{ tags: 'line' }, {}]],
+    ['keys', {}, [{ keys: 'c' }, { keys: 'c' }, {}]],
+  ])('has each part handled once, and no copy doubted, if they differ only in their %s', async (_, overrides, parts) => {
+    const { handled, warnings } = await split(overrides, parts);
+    expect([handled.length, warnings.filter((text) => text.includes('skipped'))]).toEqual([2, []]);
+  });
+
+  it.each<[string, Parameters<typeof split>]>([
+    ['properties', [{}, [{ properties: { line: '1' } }]]],
+    ['properties from another part', [{}, ['1', '2'].map((line) => ({ body: '{}', properties: { line } }))]],
+    ['keys, without a checksum', [earlier, [{ keys: 'c' }]]],
+    ['tag, which the key function ignores', [{}, [{ tags: 'line' }], { key: byId }]],
+  ])('is reported if a skipped part differs only in its %s', async (_, scene) => {
+    expect((await split(...scene)).warnings.filter((text) => text.includes('doubtful-duplicate'))).toHaveLength(1);
+  });
+
   it('is reported if a relay of release 0.6.0 has sent it without a checksum', async () => {
-    expect((await split({ NEST_OUTBOX_STABLE: 'true' })).warnings).toEqual([expect.stringContaining('its content differs')]);
+    expect((await split(earlier)).warnings).toEqual([expect.stringContaining('its content differs')]);
   });
 });

@@ -4,8 +4,9 @@ import type { RocketMQConnection } from '../connection/rocketmq.connection.js';
 import { warnUnlessSilenced } from '../heuristic-warnings.js';
 import { CAUSE_ID, CAUSE_KEY, ROOT_ID } from '../listener/cause.js';
 import type { RocketMQContext } from '../listener/rocketmq.context.js';
-import { hasRepeatableId, outboxContentOf } from '../listener/message-ids.js';
+import { hasRepeatableId, OUTBOX_ID, outboxContentOf } from '../listener/message-ids.js';
 import { writeEntry } from '../telemetry/log-entry.js';
+import { contentOf, ownPropertiesOf } from './fingerprint.js';
 import type { IdempotencyEntry } from './idempotency-store.js';
 import { isById } from './message-keys.js';
 
@@ -23,6 +24,8 @@ const DOUBTS = {
   otherContent:
     'its content differs from that of an earlier message with this key. If they are different messages, make the key option tell them apart. ' +
     'The key function receives the payload before any pipe has run',
+  otherLabels:
+    'its keys or properties differ from those of an earlier message with the same id and body. If they are different messages, make the key option tell them apart',
   missingValue:
     'the key seems to contain a missing value. The key function receives the payload before any pipe has run, and an old message may lack a field',
 };
@@ -35,13 +38,27 @@ const REMEMBERED_MIN = 2500;
 
 interface Seen {
   readonly messageId: string;
-  readonly content: string;
+  readonly destination: string;
+  readonly body: string;
+  /** A digest of the keys and the application's properties. */
+  readonly labels: string;
 }
 
-const seenOf = ({ messageId, topic, tags = '', body }: ReceivedMessage): Seen => ({
-  messageId,
-  content: createHash('sha256').update(`${topic} ${tags} `).update(body).digest('base64url'),
-});
+const digestOf = (data: string | Uint8Array) => createHash('sha256').update(data).digest('base64url');
+
+function seenOf({ messageId, topic, tags = '', keys, body, properties }: ReceivedMessage): Seen {
+  // A repeated `sendBatch` call gets another random sharding key.
+  const labels = [...keys, ...ownPropertiesOf(properties).filter(([name]) => name !== 'queueKey')];
+  return {
+    messageId,
+    destination: `${topic} ${tags}`,
+    body: digestOf(body),
+    labels: labels.length === 0 ? '' : digestOf(JSON.stringify(labels)),
+  };
+}
+
+/** Messages with one id that the store tells apart are remembered separately. */
+const placeOf = ({ key, fingerprint }: IdempotencyEntry) => (fingerprint === undefined ? key : `${contentOf(fingerprint)}/${key}`);
 
 /** Identifies a key in a message that its listener sends. It is a digest, because a key may be long or confidential. */
 export const keyMarkOf = (entry: IdempotencyEntry | undefined): string | undefined =>
@@ -100,24 +117,27 @@ export class Duplicates {
   private doubtAbout(entry: IdempotencyEntry, message: ReceivedMessage): Doubt | undefined {
     const { properties } = message;
     if (properties.get(CAUSE_KEY) === keyMarkOf(entry)) return 'followUp';
-    const seen = this.recent.get(entry.key) ?? this.earlier.get(entry.key);
+    const seen = this.recent.get(placeOf(entry)) ?? this.earlier.get(placeOf(entry));
     if (seen === undefined) {
       this.remember(entry, message);
       return MISSING_VALUE.test(entry.key) ? 'missingValue' : undefined;
     }
     if ([properties.get(CAUSE_ID), properties.get(ROOT_ID)].includes(seen.messageId)) return 'followUp';
+    const { messageId, destination, body, labels } = seenOf(message);
+    const hasSameId = seen.messageId === messageId;
+    if (seen.destination !== destination) return 'otherContent';
+    if (seen.body === body) return hasSameId && seen.labels !== labels ? 'otherLabels' : undefined;
     // A copy from the outbox has another body if an interceptor encrypts it, or if its sender has handled the cause again.
-    if (seen.messageId === message.messageId && outboxContentOf(message, properties) === 'original') return undefined;
-    return seen.content === seenOf(message).content ? undefined : 'otherContent';
+    return hasSameId && outboxContentOf(message, properties) === 'original' ? undefined : 'otherContent';
   }
 
-  private remember({ key }: IdempotencyEntry, message: ReceivedMessage): void {
+  private remember(entry: IdempotencyEntry, message: ReceivedMessage): void {
     if (this.recent.size >= REMEMBERED_MIN) [this.earlier, this.recent] = [this.recent, new Map<string, Seen>()];
-    this.recent.set(key, seenOf(message));
+    this.recent.set(placeOf(entry), seenOf(message));
   }
 }
 
-/** Whether the store would take a message with other content for a copy, without any proof that it is one. */
+/** Whether the store would take a message with other content or properties for a copy, without any proof that it is one. */
 function ignoresContent(entry: IdempotencyEntry, message: ReceivedMessage): boolean {
-  return !isById(entry) || outboxContentOf(message, message.properties) === 'unknown';
+  return !isById(entry) || message.properties.has(OUTBOX_ID);
 }

@@ -28,11 +28,15 @@ export function fingerprintOf(message: ReceivedMessage, properties: ReceivedMess
   return content.digest('base64url').slice(0, CONTENT_LENGTH) + detailsOf(message, properties, isFromOutbox).slice(0, PROPERTIES_LENGTH);
 }
 
+/** Returns the properties that the application has set, in a fixed order. */
+export const ownPropertiesOf = (properties: ReceivedMessage['properties']): [string, string][] =>
+  [...properties].filter(([name]) => !VARYING_PROPERTY.test(name)).sort();
+
 function detailsOf({ messageId, keys, body }: ReceivedMessage, properties: ReceivedMessage['properties'], isFromOutbox: boolean): string {
   const isRepeatable = isFromOutbox && hasRepeatableId(messageId, properties);
   if (!isRepeatable && isFromOutbox) return '';
   // The outbox gives the messages of a `sendBatch` call a random sharding key.
-  const own = [...properties].filter(([name]) => !VARYING_PROPERTY.test(name) && !(isRepeatable && name === 'queueKey')).sort();
+  const own = ownPropertiesOf(properties).filter(([name]) => !(isRepeatable && name === 'queueKey'));
   if (isRepeatable)
     return createHash('sha256')
       .update(JSON.stringify([own, keys, properties.get(CAUSE_ID)]))

@@ -16,7 +16,8 @@ export interface IdempotentOptions {
   readonly store?: IdempotencyStore | Type<IdempotencyStore> | string | symbol;
   /**
    * Returns the idempotency key of a message. Each key is handled once in the group. The function receives the decoded payload before
-   * any pipe has run. If it returns undefined or null, the default key is used; without the option `defaults`, there is then no duplicate check.
+   * any pipe has run. If it returns null, there is no duplicate check. If it returns undefined, the default key is used under the option
+   * `defaults`, and there is no check without that option.
    * With `batch`, it is called for each message. Default: the message id that the producer assigned,
    * together with the topic, tag, keys and body.
    */

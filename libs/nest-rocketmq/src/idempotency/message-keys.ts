@@ -67,7 +67,8 @@ export class MessageKeys {
   }
 
   /**
-   * A message without a key is identified by its id. Without the option `defaults` it gets no entry, because that would also give it a transaction.
+   * The key `null` turns the check off. A message whose key is missing is identified by its id, but only under the option `defaults`, because an
+   * entry would also give it a transaction.
    * @throws the error of the key function
    */
   entryOf(
@@ -78,6 +79,7 @@ export class MessageKeys {
     const { store, key: keyOf, keyGroup, ttlMs = store === undefined ? DATABASE_TTL_MS : TTL_MS } = this.options;
     const message = context.getMessage();
     const given = this.givenKey(payload, context);
+    if (given === null) return undefined;
     if (given === undefined && keyOf !== undefined && !this.connection.isRecommended) return undefined;
     const entry = { group: keyGroup ?? context.getGroup(), key: this.storedKey(given ?? message.messageId), ttlMs, ...claim };
     return given === undefined ? withIdentity(entry, message, (key) => this.storedKey(key)) : entry;
@@ -91,12 +93,12 @@ export class MessageKeys {
     return { group, key: this.revisionPrefix === '' ? key : key.slice(this.revisionPrefix.length), isLastingKey };
   }
 
-  private givenKey(payload: unknown, context: RocketMQContext): string | undefined {
+  private givenKey(payload: unknown, context: RocketMQContext): string | null | undefined {
     const { key: keyOf } = this.options;
     if (keyOf === undefined) return undefined;
     const given = keyOf(payload as never, context);
     if (given === undefined) this.warnAboutMissingKey(context.getMessage());
-    if (given === undefined || given === null) return undefined;
+    if (given === undefined || given === null) return given;
     // An object from untyped code reaches the store unchanged: as text, all objects would be one key.
     return typeof given === 'object' ? given : String(given);
   }
@@ -111,7 +113,7 @@ export class MessageKeys {
       'missing-idempotency-key',
       'Idempotent',
       `the key function of ${this.settings.name} returned undefined for message ${messageId}, so ${consequence}. The function receives the payload ` +
-        'before any pipe has run, and an old message may lack a field. Return null for a message that is meant to have no key',
+        'before any pipe has run, and an old message may lack a field. Return null for a message that needs no duplicate check',
     );
   }
 
