@@ -144,8 +144,8 @@ describe('transactions', () => {
     await second.app.close();
   });
 
-  it('leaves a transaction to its sender when another service has the same group and a listener with the same name', async () => {
-    const inbox = await cluster.inbox('tx-mine', 'tx-theirs');
+  it('leaves a transaction to its sender, even after a change of its topic, when another service has the same group and listener name', async () => {
+    const inbox = await cluster.inbox('tx-mine', 'tx-theirs', 'tx-moved');
     const serviceOf = (topic: string, checked: 'commit' | 'rollback') => {
       @TransactionListener({ topic })
       class Refunds {
@@ -163,7 +163,7 @@ describe('transactions', () => {
     await sender.app.close();
     const other = await serviceOf('tx-theirs', 'rollback');
     await declined.fired;
-    const restarted = await serviceOf('tx-mine', 'commit');
+    const restarted = await serviceOf('tx-moved', 'commit');
     expect(await inbox.first(1)).toMatchObject([{ messageId: transactionId }]);
     warn.mockRestore();
     await Promise.all([other.app.close(), restarted.app.close()]);

@@ -33,8 +33,8 @@ export function ownershipOf(
 ): Ownership {
   const isDeclared = listener.topic === topic && (listener.tag === undefined || listener.tag === tags);
   const owner = properties.get(OWNER_PROPERTY);
-  // A send that selects its listener by name can go to any topic.
-  if (owner !== undefined) return isDeclared || owner === destinationOf(listener) ? 'own' : 'foreign';
+  // A send that selects its listener by name can go to any topic. Another destination may be that of this listener before a deployment.
+  if (owner !== undefined) return isDeclared || owner === destinationOf(listener) ? 'own' : 'unproven';
   const isPossible = isDeclared || listener.topic === undefined;
   if (properties.has(LISTENER_PROPERTY)) return isPossible ? 'own' : 'unproven';
   if (listener.name === DEFAULT_LISTENER) return 'own';
