@@ -2,7 +2,6 @@ import { Logger } from '@nestjs/common';
 import { attemptOf, expectsReply, isOperationFailed, type ConsumeResult, type ReceivedMessage } from 'rocketmq-core/client';
 import type { RocketMQConnection } from '../connection/rocketmq.connection.js';
 import { errorText } from '../errors.js';
-import { warnUnlessSilenced } from '../heuristic-warnings.js';
 import { apparentFailure } from '../listener/apparent-failure.js';
 import type { ListenerSettings } from '../listener/listener-options.js';
 import type { DeliveryEnd, Fate, RequestEnd } from '../listener/outcome-table.js';
@@ -33,19 +32,17 @@ export class ResultDecider {
   private readonly logger: Logger;
   private readonly failures: FailureLog;
   private readonly apparentFailures = new Set<string>();
-  private hasWarnedAboutReply = false;
 
   constructor(
     private readonly settings: ListenerSettings,
     private readonly connection: RocketMQConnection,
-    private readonly isEventHandler = false,
   ) {
     this.logger = new Logger(settings.name);
     this.failures = new FailureLog(connection.log);
   }
 
   repliesTo(message: ReceivedMessage): boolean {
-    return this.settings.batch === undefined && !this.isEventHandler && expectsReply(message);
+    return this.settings.batch === undefined && expectsReply(message);
   }
 
   ofMessage(context: RocketMQContext, result: HandlerResult): DeliveryResult {
@@ -86,7 +83,6 @@ export class ResultDecider {
   /** A correct listener may return such a value in passing, so the message is still consumed, and each warning appears only once. */
   private warnAboutValue(context: RocketMQContext, value: unknown): void {
     if (value === undefined) return;
-    if (this.isEventHandler && expectsReply(context.getMessage())) this.warnAboutReply();
     const what = apparentFailure(value, this.repliesTo(context.getMessage()));
     if (what === undefined || this.apparentFailures.has(what)) return;
     this.apparentFailures.add(what);
@@ -94,14 +90,6 @@ export class ResultDecider {
       `${this.settings.name} returned ${what}, which counts as a success and consumes the message: ` +
         'to report a failure, throw an error, or return Retry() or Reject(). Otherwise, return nothing',
     );
-  }
-
-  private warnAboutReply(): void {
-    if (this.hasWarnedAboutReply) return;
-    this.hasWarnedAboutReply = true;
-    const text =
-      'an event handler returned a value for a request, but it sends no reply: use @MessagePattern if the caller needs that value';
-    warnUnlessSilenced(this.connection.options, 'event-reply', this.settings.name, text);
   }
 
   /** On a controller, the value of an `async` filter looks like that of a stream, which consumes the message. The log shows the error in any case. */

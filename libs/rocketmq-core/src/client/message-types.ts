@@ -200,6 +200,8 @@ export interface RequestCaller {
    * @param isResponder whether the listener is declared as one that replies
    */
   admit(isResponder?: boolean): Promise<'admitted' | 'expired' | 'unwanted'>;
+  /** Whether another connected group also receives the request. It is undefined if the broker does not tell. */
+  hasOtherGroups(): Promise<boolean | undefined>;
   /** Lets another member of the group handle an admitted request that has been put back. */
   release(): Promise<void>;
   /** Notes that the caller has received a reply, which restarts its timeout. */

@@ -24,6 +24,7 @@ import { type Consumption, consumptionOf } from './consumption.js';
 import type { DeliveryShare } from './delivery/delivery-shares.js';
 import { deliverDirectly } from './delivery/direct-delivery.js';
 import { nextDelivery, type NextDelivery } from './delivery/next-delivery.js';
+import { OtherGroups } from './delivery/other-groups.js';
 import type { Outage } from './delivery/outage-pause.js';
 import { RepeatedFailures } from './delivery/repeated-failures.js';
 import { failureOf } from './delivery/verdicts.js';
@@ -78,7 +79,7 @@ export class PushConsumer implements GroupConsumer {
     });
     this.consumeFigures = new ConsumeFigures(clock);
     this.subscriptions = new SubscriptionTable(this.isBroadcasting ? undefined : group, settings.subscriptions, clock.now());
-    this.callers = new Callers(parts, new BrokerClocks(parts));
+    this.callers = new Callers(parts, new BrokerClocks(parts), new OtherGroups(parts));
     this.repeats = this.createRepeats();
     this.consumption = this.createConsumption();
     this.blocking = new BlockingMessages(this.consumption.delivery, parts);

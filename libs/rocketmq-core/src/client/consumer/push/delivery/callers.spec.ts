@@ -18,7 +18,11 @@ describe.each([
       bornTimestamp: clock.now() + caller - ageMs,
     };
     const now = () => Promise.resolve(tellsTime ? clock.now() + broker : undefined);
-    const callers = new Callers({ settings: { group: 'prices', messageModel: 'CLUSTERING' }, clientId: 'responder', clock }, { now });
+    const callers = new Callers(
+      { settings: { group: 'prices', messageModel: 'CLUSTERING' }, clientId: 'responder', clock },
+      { now },
+      { receive: () => Promise.resolve(false) },
+    );
     return { clock, caller: callers.of(request as unknown as ReceivedMessage, {} as CachedMessage, () => Promise.resolve()) };
   }
 

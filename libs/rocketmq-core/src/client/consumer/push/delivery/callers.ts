@@ -5,6 +5,7 @@ import type { QueueSelector, ReceivedMessage, RequestCaller, SendReply } from '.
 import { createReply } from '../../../producer/reply-properties.js';
 import { printCheck, type RequestCheck, type RequestClaim } from '../../../producer/request-check.js';
 import type { BrokerClocks } from './broker-clocks.js';
+import type { OtherGroups } from './other-groups.js';
 import type { CachedMessage } from './process-queue.js';
 
 /** How far the clock of a responder may be ahead of the clocks that have stamped a request. */
@@ -39,6 +40,7 @@ interface CallerParts {
   /** When the consumer was created, on the monotonic clock. */
   readonly createdMs: number;
   readonly brokerClocks: Pick<BrokerClocks, 'now'>;
+  readonly otherGroups: Pick<OtherGroups, 'receive'>;
   readonly watchers: Set<() => void>;
   readonly clock: Clock;
 }
@@ -53,6 +55,7 @@ export class Callers {
   constructor(
     private readonly parts: CallersParts,
     private readonly brokerClocks: CallerParts['brokerClocks'],
+    private readonly otherGroups: CallerParts['otherGroups'],
   ) {
     this.createdMs = this.changedMs = parts.clock.monotonic();
   }
@@ -75,8 +78,8 @@ export class Callers {
     // The crash of a member does not raise the attempt number of a pulled message.
     const claim = { deliveryId: cached.deliveryId, rank: 2 * request.reconsumeTimes + Number(cached.isInterrupted === true) };
     const isGroupSettled = clock.monotonic() - this.changedMs > UNSETTLED_MS;
-    const { watchers, createdMs, brokerClocks } = this;
-    return new Caller({ request, cached, send, responder, claim, isGroupSettled, watchers, createdMs, brokerClocks, clock });
+    const { watchers, createdMs, brokerClocks, otherGroups } = this;
+    return new Caller({ request, cached, send, responder, claim, isGroupSettled, watchers, createdMs, brokerClocks, otherGroups, clock });
   }
 }
 
@@ -102,6 +105,10 @@ class Caller implements RequestCaller {
 
   admit(isResponder = false): ReturnType<RequestCaller['admit']> {
     return (this.admission ??= this.decide(isResponder));
+  }
+
+  hasOtherGroups(): Promise<boolean | undefined> {
+    return this.parts.otherGroups.receive(this.parts.request);
   }
 
   async release(): Promise<void> {
@@ -148,7 +155,8 @@ class Caller implements RequestCaller {
 
   /**
    * A caller lets slower groups claim a request that one group has answered. If the request is older than this consumer, however, the answer may
-   * have come from the same service under an earlier group name. It then runs only for a mere observer, and only until it expires.
+   * have come from the same service under an earlier group name. A responder therefore skips it. Any other listener may be an observer
+   * that is catching up after a restart, so it skips only an expired request that no other group receives.
    */
   private async decideClaimed(isResponder: boolean): ReturnType<RequestCaller['admit']> {
     const { clock, createdMs } = this.parts;
@@ -158,7 +166,7 @@ class Caller implements RequestCaller {
     const ageMs = await this.ageMs();
     if (!predatesConsumer(ageMs)) return 'admitted';
     if (isResponder) return 'unwanted';
-    return ageMs > this.timeoutMs + CLOCK_ALLOWANCE_MS ? 'expired' : 'admitted';
+    return ageMs > this.timeoutMs + CLOCK_ALLOWANCE_MS && (await this.hasOtherGroups()) === false ? 'expired' : 'admitted';
   }
 
   /**
