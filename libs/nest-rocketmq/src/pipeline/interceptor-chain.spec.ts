@@ -2,7 +2,7 @@ import { AsyncLocalStorage } from 'node:async_hooks';
 import { UseInterceptors, type NestInterceptor } from '@nestjs/common';
 import { ApplicationConfig, ExternalContextCreator, ModulesContainer } from '@nestjs/core';
 import { catchError, defer, EMPTY, map, Observable, of, race, retry, throwError, toArray, EmptyError } from 'rxjs';
-import { useLightChain } from './interceptor-chain.js';
+import { observeChain } from './interceptor-chain.js';
 
 const storage = new AsyncLocalStorage<string>();
 afterAll(() => storage.disable());
@@ -43,7 +43,7 @@ const methods = [
   fail,
 ];
 
-async function outcomeOf(chain: readonly NestInterceptor['intercept'][], method: () => unknown, prepare?: typeof useLightChain) {
+async function outcomeOf(chain: readonly NestInterceptor['intercept'][], method: () => unknown, prepare?: typeof observeChain) {
   const calls: unknown[] = [];
   @UseInterceptors(...chain.map((intercept) => ({ intercept })))
   class Listener {
@@ -64,21 +64,20 @@ async function outcomeOf(chain: readonly NestInterceptor['intercept'][], method:
     { interceptors: true },
     'rpc',
   );
-  // The one difference: Nest's creator fails on an empty stream, which is a success on a controller and in the light chain.
+  // The one difference: Nest's creator fails on an empty stream, which is a success on a controller and in the observed chain.
   const failed = (error: unknown) => (prepare === undefined && error instanceof EmptyError ? undefined : String(error));
   return { result: (await handler('payload').catch(failed)) as unknown, calls };
 }
 
-describe('the light chain', () => {
+describe('the observed chain', () => {
   it.each(Object.entries(interceptors))("has the calls and results of Nest's when the outer interceptor %s", async (_, outer) => {
     for (const inner of Object.values(interceptors)) {
       for (const method of methods)
-        expect(await outcomeOf([outer, inner], method, useLightChain)).toEqual(await outcomeOf([outer, inner], method));
+        expect(await outcomeOf([outer, inner], method, observeChain)).toEqual(await outcomeOf([outer, inner], method));
     }
   });
 
-  it('is used by this release of Nest', async () => {
-    const { result } = await outcomeOf([() => of(new Error().stack)], fail, useLightChain);
-    expect(result).toContain('interceptor-chain.ts');
+  it('takes a stream without a value for a success', async () => {
+    expect(await outcomeOf([() => EMPTY], fail, observeChain)).toEqual({ result: undefined, calls: [] });
   });
 });

@@ -5,7 +5,7 @@ import { isTestDouble } from '../listener/listener.metadata.js';
 import type { MessageHandler } from '../pipeline/direct-call.js';
 import { recordProviderFilters } from '../pipeline/filter-results.js';
 import { configMethods, globalKindsOf, type EnhancerKind } from '../pipeline/global-enhancers.js';
-import { useLightChain } from '../pipeline/interceptor-chain.js';
+import { observeChain } from '../pipeline/interceptor-chain.js';
 import { withImplicitPayload } from '../pipeline/implicit-payload.js';
 import { PARAM_METADATA, paramValue } from '../pipeline/message-params.js';
 import { isSingleton, MessageScopes, type Wrapper } from '../pipeline/message-scope.js';
@@ -110,7 +110,7 @@ export class ProviderHandlers {
     const container = { getModules: () => this.modules, applicationConfig };
     type Container = Parameters<typeof ExternalContextCreator.fromContainer>[0];
     const creator = ExternalContextCreator.fromContainer(container as unknown as Container);
-    useLightChain(creator);
+    observeChain(creator);
     recordProviderFilters(creator);
     return creator;
   }
