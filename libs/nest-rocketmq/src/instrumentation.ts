@@ -5,6 +5,7 @@ export type { FaultInjector, Messages } from './listener/fault-injector.js';
 export type { ListenerEndpoint } from './listener/listener-endpoint.js';
 export { hasMethods, ignore, overlay, override, textOf } from './sql/adapters/pools.js';
 export { handleOf, statementOf, type Client as PrismaClient, type Request as PrismaRequest } from './sql/adapters/prisma.js';
+export { TRANSACTION_METADATA } from './transactional-messages/transaction-listener.js';
 export { otherClientsIn } from './unit-of-work/unjoined-clients.js';
 export { OWN_STATEMENT } from './sql/base/interception.js';
 export { ANY_TABLE, callsFunction, parseStatement, tablesOf, takesLock } from './sql/base/statement-classifier.js';

@@ -9,6 +9,8 @@ const UNTESTED_READ =
   'the listener reads after it has written, and cannot see the uncommitted writes of concurrent calls. No run has tested that race. ' +
   'If the listener decides from the result, for example whether it has handled the last part of an order, send two such parts in act()';
 const UNCALLED = 'the scenario never called the listener. If its message is delayed, call settle() and then testing.advance() in act()';
+const UNTESTED_CHECK =
+  'no run has tested the check of this transaction listener. Write a test that calls checkLocalTransaction before and during the local transaction';
 const UNTESTED_REPEAT =
   'the listener recognizes a duplicate by its message id, and no run has sent its message again with a new id. ' +
   'If a client can repeat its request, make that request twice in act()';
@@ -65,6 +67,7 @@ export const uncalledListeners = (deliveries: readonly Delivery[], { listeners }
 export function blindSpots(deliveries: readonly Delivery[], setup: Setup, performed: readonly Plan[]): Omission[] {
   return [
     ...uncalledListeners(deliveries, setup).map((run) => ({ run, reason: UNCALLED })),
+    ...setup.transactionListeners.map((run) => ({ run, reason: UNTESTED_CHECK })),
     ...deliveries.flatMap(({ name, messages }) =>
       isRequest(messages) ? { run: name, reason: 'faults are not injected into requests' } : [],
     ),

@@ -1,7 +1,7 @@
 import type { INestApplicationContext, Type } from '@nestjs/common';
 import { ModulesContainer } from '@nestjs/core';
 import { RocketMQConnection, RocketMQListenerRegistry } from '../src/index.js';
-import { MongoBackend, otherClientsIn } from '../src/instrumentation.js';
+import { MongoBackend, otherClientsIn, TRANSACTION_METADATA } from '../src/instrumentation.js';
 import type { RehearsalRun } from './rehearsal-run.js';
 import { snapshotOf, type Snapshot } from './result-snapshot.js';
 import { RocketMQTesting, type RocketMQTestingOptions } from './rocketmq-testing.js';
@@ -31,6 +31,7 @@ export interface Scenario<App extends RehearsedApplication> {
 /** What the reports need to know about the application. */
 export interface Setup {
   readonly listeners: readonly string[];
+  readonly transactionListeners: readonly string[];
   /** The names of the database clients whose statements cannot be traced. */
   readonly untraced: readonly string[];
   readonly isRecommended: boolean;
@@ -56,9 +57,16 @@ const TIMEOUT_MS = 30_000;
 
 const pause = () => new Promise((resolve) => setTimeout(resolve, POLL_MS));
 
+const providersOf = (app: RehearsedApplication) =>
+  [...app.get(ModulesContainer).values()].flatMap((module) => [...module.providers.values()]);
+
 function instancesOf<T>(app: RehearsedApplication, type: Type<T>): T[] {
-  const providers = [...app.get(ModulesContainer).values()].flatMap((module) => [...module.providers.values()]);
-  return [...new Set(providers.flatMap(({ instance }): T[] => (instance instanceof type ? [instance] : [])))];
+  return [...new Set(providersOf(app).flatMap(({ instance }): T[] => (instance instanceof type ? [instance] : [])))];
+}
+
+function transactionListenersOf(app: RehearsedApplication): string[] {
+  const types = new Set(providersOf(app).map(({ instance }): unknown => Reflect.getPrototypeOf(Object(instance) as object)?.constructor));
+  return [...types].flatMap((type) => (typeof type === 'function' && Reflect.hasMetadata(TRANSACTION_METADATA, type) ? type.name : []));
 }
 
 function connectionsOf(app: RehearsedApplication, testing: RocketMQTesting): RocketMQConnection[] {
@@ -87,6 +95,7 @@ function instrument(app: RehearsedApplication, connections: readonly RocketMQCon
   for (const connection of connections) connection.faultInjector = run;
   return {
     listeners: instancesOf(app, RocketMQListenerRegistry).flatMap((registry) => registry.list().map(({ name }) => name)),
+    transactionListeners: transactionListenersOf(app),
     untraced,
     isRecommended: connections.every(({ isRecommended }) => isRecommended),
     joins: connections.some(({ stores }) => stores.hasJoiningStore),

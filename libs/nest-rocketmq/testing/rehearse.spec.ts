@@ -1,7 +1,7 @@
 import 'reflect-metadata';
 import { Injectable, Logger, type Type } from '@nestjs/common';
 import { Test, type TestingModule } from '@nestjs/testing';
-import { Idempotent, OrderlyListener, RocketMQListener, RocketMQOutbox, RocketMQTemplate } from '../src/index.js';
+import { Idempotent, OrderlyListener, RocketMQListener, RocketMQOutbox, RocketMQTemplate, TransactionListener } from '../src/index.js';
 import type { RehearsalTools } from './rehearsal-stage.js';
 import { rehearse, type RehearsalOptions } from './rehearse.js';
 import { RocketMQTestingModule } from './rocketmq-testing.module.js';
@@ -239,6 +239,20 @@ describe('rehearse', () => {
     const logged: string[] = [];
     await rehearse(scenario(AddsWhatItHasRead, events, { skip: () => true, log: (text) => logged.push(text) }));
     expect(logged.join().includes('make that request twice')).toBe(isNoted);
+  });
+
+  it('notes that the check of a transaction listener is untested', async () => {
+    @TransactionListener()
+    @Injectable()
+    class Fines {
+      executeLocalTransaction = () => 'commit' as const;
+      checkLocalTransaction = () => 'commit' as const;
+      @RocketMQListener(loans)
+      lend(): void {}
+    }
+    const logged: string[] = [];
+    await rehearse(scenario(Fines, ['lent'], { skip: () => true, log: (text) => logged.push(text) }));
+    expect(logged.join()).toContain('- Fines: no run has tested the check');
   });
 
   it('logs the listeners and the faults that it has not rehearsed', async () => {
