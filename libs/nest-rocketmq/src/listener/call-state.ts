@@ -18,6 +18,8 @@ export interface CallTransaction {
   readonly failure?: unknown;
   /** True for the stand-in of the tests, whose rollback does not undo the changes of the application. */
   readonly keepsWrites?: boolean;
+  /** True if the database reports a conflict where others would wait for a lock, so that correct code is often repeated. */
+  readonly isOptimistic?: boolean;
   /** What the database server says that the current statement waits for, such as "a database lock". */
   readonly waitsFor?: string | undefined;
 }

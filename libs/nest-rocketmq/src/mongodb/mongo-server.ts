@@ -24,6 +24,7 @@ export const STANDALONE =
   'MongoDB is running as a standalone server, which has no transactions, so only @Idempotent({ transaction: false }) is available. ' +
   'To turn it into a replica set of one, restart mongod with --replSet rs0 (and with --keyFile if it requires a login), run rs.initiate() once in mongosh, ' +
   'and add directConnection=true to the connection string';
+const UNINITIATED = 'the server does not belong to a replica set yet. If the set is new, run rs.initiate() once in mongosh';
 
 /** Runs one command at a time for all callers that have arrived since the previous one began. Each caller gets the result and its own index. */
 export function coalesced<Item, Result>(run: (items: Item[]) => Promise<Result>): (item: Item) => Promise<[Result, number]> {
@@ -104,8 +105,10 @@ export class MongoServer {
 
   async describe(): Promise<void> {
     const { setName, msg, isreplicaset } = await this.command({ hello: 1 }, ANSWER_MS);
+    // Only a member without a configuration reports this field. A setup script may still be about to supply one.
+    if (isreplicaset === true) throw new DatabaseUnavailableError(UNINITIATED);
     this.isSharded = msg === 'isdbgrid';
-    this.isStandalone = setName === undefined && !this.isSharded && isreplicaset !== true;
+    this.isStandalone = setName === undefined && !this.isSharded;
     const limit = await this.command({ getParameter: 1, transactionLifetimeLimitSeconds: 1 }).catch(() => undefined);
     this.lifetimeMs = Number(limit?.transactionLifetimeLimitSeconds) * 1000 || this.lifetimeMs;
   }

@@ -66,6 +66,7 @@ function hasChanged({ method, args }: Operation, result: unknown): boolean {
 /** One flat transaction as the application sees it: operations run one at a time, inner transactions join, and messages wait for the commit. */
 export class MongoTransaction extends BufferedTransaction implements OpenTransaction, CallTransaction {
   readonly remote: ServerTransaction;
+  readonly isOptimistic = true;
   isSerializable = false;
   hasSentCommit = false;
   private readonly root: Level = { transaction: this };

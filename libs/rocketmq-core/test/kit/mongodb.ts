@@ -25,6 +25,8 @@ async function command(url: string, document: Document): Promise<Document> {
     .finally(() => client.close());
 }
 
+type Members = 'standalone' | 1 | 3;
+
 /** MongoDB servers in a temporary folder, on free loopback ports. Their fail points are enabled. */
 export class MongoDb {
   private servers: ChildProcess[] = [];
@@ -36,14 +38,28 @@ export class MongoDb {
   ) {}
 
   /** @param members the size of the replica set */
-  static async start(members: 'standalone' | 1 | 3 = 1): Promise<MongoDb> {
+  static async start(members: Members = 1): Promise<MongoDb> {
+    const mongo = await MongoDb.startUninitiated(members);
+    await mongo.initiate();
+    return mongo;
+  }
+
+  static async startUninitiated(members: Members = 1): Promise<MongoDb> {
     const ports = await Promise.all(Array.from({ length: members === 3 ? 3 : 1 }, freeListenPort));
     const mongo = new MongoDb(ports, members !== 'standalone', await mkdtemp(join(tmpdir(), 'mongodb-')));
     await mongo.launch();
-    const replSetInitiate = { _id: 'rs0', members: ports.map((port, _id) => ({ _id, host: `127.0.0.1:${port}` })) };
-    if (mongo.isSet) await command(`mongodb://127.0.0.1:${ports[0]}/?directConnection=true`, { replSetInitiate });
-    await mongo.command({ ping: 1 });
     return mongo;
+  }
+
+  async initiate(): Promise<void> {
+    const replSetInitiate = { _id: 'rs0', members: this.ports.map((port, _id) => ({ _id, host: `127.0.0.1:${port}` })) };
+    if (this.isSet) await command(this.directUrl, { replSetInitiate });
+    await this.command({ ping: 1 });
+  }
+
+  /** Leads to the first server, whatever its role is. */
+  get directUrl(): string {
+    return `mongodb://127.0.0.1:${this.ports[0]}/app?directConnection=true`;
   }
 
   /** Names the database `app`. */

@@ -1,5 +1,7 @@
 import { runInNewContext } from 'node:vm';
 import { Injectable } from '@nestjs/common';
+import { MongoClient } from 'mongodb';
+import { MongoDb } from '../../../../rocketmq-core/test/kit/mongodb.js';
 import { Idempotent, mongodbAdapter, mongooseAdapter, RocketMQListener } from '../../../src/index.js';
 import { MongoWorld } from './mongo-world.js';
 
@@ -41,6 +43,22 @@ describe('a standalone MongoDB server', () => {
     await expect(database.transaction(work)).rejects.toThrow(STEPS);
     await expect(database.sendInTransaction({ destination: topic, payload: 1 }, work)).rejects.toThrow(STEPS);
     await expect(world.client.withSession((session) => outbox.add(session, topic, 1))).rejects.toThrow(STEPS);
+  });
+
+  it('names rs.initiate() if the conversion has stopped before that step, and works once it has run', async () => {
+    const server = await MongoDb.startUninitiated();
+    const client = await MongoClient.connect(server.directUrl);
+    try {
+      const { app, database, warnings } = await world.start({ adapter: mongodbAdapter(client) });
+      expect(warnings.join()).toContain('run rs.initiate()');
+      await server.initiate();
+      const insert = () => client.db().collection('orders').insertOne({});
+      expect(await database.transaction(insert)).toMatchObject({ acknowledged: true });
+      await app.close();
+    } finally {
+      await client.close();
+      await server.stop();
+    }
   });
 
   it('refuses a wrong client and wrong options', async () => {

@@ -89,6 +89,19 @@ export function mongoTransactions(world: MongoWorld): void {
     expect([ends, await world.published(), await effects()]).toEqual([[false, true], [10], [11]]);
   });
 
+  it('repeats a listener after a conflict, and logs no warning', async () => {
+    const { database, template, listen, warnings } = await world.start();
+    await write(0);
+    await listen(async () => {
+      const [value] = await effects();
+      if (value === 0) await database.outside(() => rows().updateOne({}, { $inc: { value: 10 } }));
+      await rows().updateOne({}, { $inc: { value: 1 } });
+      await template.send(world.topic, value);
+    });
+    await template.send(world.nextTopic, 1);
+    expect([await world.published(), await effects(), warnings]).toEqual([[10], [11], []]);
+  });
+
   it('runs SERIALIZABLE transactions one at a time, without repeating their work', async () => {
     const { database } = await world.start({ isolationLevel: 'SERIALIZABLE' });
     let calls = 0;
