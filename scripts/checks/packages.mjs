@@ -137,20 +137,20 @@ async function checkApplication(application, at) {
 }
 
 /** Does what a new user does: follows the tutorial, and then runs generators. @returns the application, and lines for the log */
-async function followTutorial(manager, chosenGenerators) {
+async function followTutorial(manager) {
   const tools = { manager, env: await environmentWith(manager === 'pnpm' ? { manager: 'pnpm@12' } : {}) };
   const path = await createApplication(join(folder, manager), fullTarball, tools);
-  return { path, lines: [await runTutorial(path, tools), await runGenerators(path, chosenGenerators, tools)] };
+  return { path, lines: [await runTutorial(path, tools), await runGenerators(path, generators, tools)] };
 }
 
 async function checkWithNpm() {
-  const { path, lines } = await followTutorial('npm', generators);
+  const { path, lines } = await followTutorial('npm');
   for (const [part] of PARTS) checkContent(join(path, 'node_modules/nest-rocketmq', part));
   for (const check of [loadEntries, checkClient, runJavaClient]) lines.push(await check(path));
   return lines.join('\n');
 }
 
-const checkWithPnpm = async (chosenGenerators) => (await followTutorial('pnpm', chosenGenerators)).lines.join('\n');
+const checkWithPnpm = async () => (await followTutorial('pnpm')).lines.join('\n');
 
 /** Checks that a service that only uses the client loads no server. Consumers share the layer `filter`, to evaluate each other's SQL92. */
 async function checkClient(path) {
@@ -231,7 +231,6 @@ const contract = (row, at, vitest) => runContract(join(folder, `contract-${at}`)
 const ciChecks = () => [
   ['tutorial npm', checkWithNpm],
   ...named('application', applications, checkApplication),
-  ['tutorial pnpm', () => checkWithPnpm(generators.slice(0, 1))],
   ...named('contract', combinations, contract),
   ['lint', judgeFull],
   ['servers', checkServers],
@@ -249,7 +248,7 @@ async function longChecks() {
   return [
     ['registry', () => runRegistry(join(folder, 'registry'), release)],
     ...named('application', furtherApplications, checkApplication),
-    ['generators pnpm', () => checkWithPnpm(generators.slice(1))],
+    ['tutorial pnpm', checkWithPnpm],
     ['separate', () => checkSeparate(workspaces)],
     ['console', checkConsole],
     ['lint full', judgeFurtherEntries],

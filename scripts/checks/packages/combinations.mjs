@@ -57,10 +57,11 @@ const mismatched = { skipsFirstStep: true, hasMismatch: true };
  * Existing applications. `way` names a command of installs.mjs. With `terminus` the health indicator is checked too. Without `node` and `manager`,
  * they use the Node and the npm of this machine.
  */
-export const applications = [{ nest: '11.0.13', platform: 'express', way: 'npm', terminus: '^11' }];
+export const applications = [{ nest: '11.0.13', platform: 'express', manager: 'pnpm@12', way: 'pnpm', terminus: '^11' }];
 
 /** For the long run. With the tutorial and the row above they cover each command, each package manager, and each Nest on both platforms. */
 export const furtherApplications = [
+  { nest: '11.0.13', platform: 'express', way: 'npm', terminus: '^11' },
   { nest: '11.0.13', platform: 'fastify', node: '22.12', manager: 'pnpm@10', way: 'pnpm', isMonorepo: true },
   { nest: '11.0.13', platform: 'express', node: '20.19', manager: 'npm@10', way: 'git', terminus: '^11', ...mismatched },
   { nest: '10.4.0', platform: 'express', node: '24', manager: 'npm@12', way: 'rootTarball', terminus: '^10' },
