@@ -6,6 +6,7 @@ import {
   Ack,
   Idempotent,
   MemoryIdempotencyStore,
+  RocketMQDatabase,
   RocketMQListener,
   RocketMQOutbox,
   RocketMQTemplate,
@@ -25,7 +26,8 @@ describe('an idempotent batch listener', () => {
       const topic = `effects-${scene.name}`;
       await testing.createTopic(topic, 1);
       const effects = async () => (await testing.published<number>(topic)).map(({ payload }) => payload).sort();
-      return { ...scene, store: undefined, write: (value) => app.get(RocketMQOutbox).add(undefined, topic, value), effects };
+      const write = (value: number) => app.get(RocketMQOutbox).add(app.get(RocketMQDatabase).current(), topic, value);
+      return { ...scene, store: undefined, write, effects };
     });
   });
 
