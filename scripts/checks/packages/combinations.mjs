@@ -57,7 +57,7 @@ const mismatched = { skipsFirstStep: true, hasMismatch: true };
  * Existing applications. `way` names a command of installs.mjs. With `terminus` the health indicator is checked too. Without `node` and `manager`,
  * they use the Node and the npm of this machine.
  */
-export const applications = [{ nest: '11.0.13', platform: 'express', manager: 'pnpm@12', way: 'pnpm', terminus: '^11' }];
+export const applications = [{ nest: '11.0.13', platform: 'express', manager: 'pnpm@10', way: 'pnpm', terminus: '^11' }];
 
 /** For the long run. With the tutorial and the row above they cover each command, each package manager, and each Nest on both platforms. */
 export const furtherApplications = [
