@@ -108,6 +108,13 @@ describe.each(versions)('our clients at Apache brokers %s with access control', 
     expect((await letters.peek(group)).letters[0]).toMatchObject({ state: 'resent', reason: hasPolicies ? 'not today' : undefined });
   });
 
+  it('tell a correct login from a wrong one', async () => {
+    const [broker] = (await admin.admin().topics.route('plain'))!.brokerDatas;
+    const [address = ''] = broker!.brokerAddrs.values();
+    const check = (client: ClientInstance) => client.admin().users.checkLogin(address);
+    expect([await check(shop), await check(await loggedIn(wrong))]).toEqual([true, false]);
+  });
+
   it('carry a request and its reply', async () => {
     const producer = shop.producer({ group: 'asking' });
     await producer.start();

@@ -15,6 +15,7 @@ import {
   type UserInfo,
 } from '../../protocol/index.js';
 import { isNoPermission } from '../errors.js';
+import { INNER_PRODUCER_GROUP } from '../reserved-names.js';
 import type { AdminCall, AdminCallLimits, AdminTarget } from './admin-call.js';
 
 /** A user of brokers with access control. */
@@ -28,9 +29,13 @@ export interface UserSettings {
   readonly userStatus?: 'enable' | 'disable';
 }
 
-/** A heartbeat without groups needs no policy and changes nothing. */
-const emptyHeartbeat = () =>
-  encodeHeartbeatData({ clientID: '', heartbeatFingerprint: 0, withoutSub: false, producerDataSet: [], consumerDataSet: [] });
+/** The remark with which Apache 5.5.1 refuses a heartbeat that names no group. */
+const NAMES_NO_GROUP = 'authorization context is empty';
+
+function heartbeatOf(...producerGroups: string[]): Buffer {
+  const producerDataSet = producerGroups.map((groupName) => ({ groupName }));
+  return encodeHeartbeatData({ clientID: '', heartbeatFingerprint: 0, withoutSub: false, producerDataSet, consumerDataSet: [] });
+}
 
 /** Manages users. As Java: the user part of DefaultMQAdminExt. */
 export class UserAdmin {
@@ -70,7 +75,7 @@ export class UserAdmin {
    */
   async checkLogin(address: string, limits: AdminCallLimits = {}): Promise<boolean> {
     try {
-      await this.call.broker(address, HeartBeat, {}, { ...limits, body: emptyHeartbeat() });
+      await this.probe(address, limits);
       return true;
     } catch (error) {
       if (isNoPermission(error)) return false;
@@ -88,7 +93,7 @@ export class UserAdmin {
     limits: AdminCallLimits = {},
   ): Promise<readonly boolean[] | undefined> {
     const ext = new Map([[CHECK_PERMISSIONS, printPermissionQuestions(questions)]]);
-    const response = await this.call.broker(address, HeartBeat, {}, { ...limits, ext, body: emptyHeartbeat() });
+    const response = await this.probe(address, { ...limits, ext });
     return response.ext
       .get(CHECK_PERMISSIONS)
       ?.split(',')
@@ -99,5 +104,14 @@ export class UserAdmin {
   async list(address: string, { filter, ...limits }: AdminCallLimits & { readonly filter?: string } = {}): Promise<readonly UserInfo[]> {
     const { body } = await this.call.broker(address, AuthListUser, filter === undefined ? {} : { filter }, limits);
     return body === undefined ? [] : decodeUserList(body);
+  }
+
+  /** A heartbeat without groups needs no policy and changes nothing. One with a producer needs no policy either, but registers that producer. */
+  private probe(address: string, options: AdminCallLimits & { readonly ext?: Map<string, string> }) {
+    const send = (body: Buffer) => this.call.broker(address, HeartBeat, {}, { ...options, body });
+    return send(heartbeatOf()).catch((error: unknown) => {
+      if (!String(error).includes(NAMES_NO_GROUP)) throw error;
+      return send(heartbeatOf(INNER_PRODUCER_GROUP));
+    });
   }
 }

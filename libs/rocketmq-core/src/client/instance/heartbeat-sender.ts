@@ -1,5 +1,6 @@
 import { type HeartbeatData, isRetryTopic } from '../../protocol/index.js';
 import { type CallRefused, isCallRefused } from '../errors.js';
+import { INNER_PRODUCER_GROUP } from '../reserved-names.js';
 
 type ConsumerData = HeartbeatData['consumerDataSet'][number];
 
@@ -68,7 +69,9 @@ export class HeartbeatSender {
 
   /** @returns the release of the broker, or its refusal when another attempt with the same groups would fail, too */
   private attempt(address: string, data: HeartbeatData, groups: readonly ConsumerData[]): Promise<number | CallRefused> {
-    return this.post(address, { ...data, consumerDataSet: [...groups] }).catch((error: unknown) => {
+    // With access control, Apache 5.5.1 refuses a heartbeat that names no group. A Java client always has its inner producer.
+    const producerDataSet = groups.length + data.producerDataSet.length > 0 ? data.producerDataSet : [{ groupName: INNER_PRODUCER_GROUP }];
+    return this.post(address, { ...data, producerDataSet, consumerDataSet: [...groups] }).catch((error: unknown) => {
       if (isCallRefused(error) && !error.retriable) return error;
       throw error;
     });

@@ -1,5 +1,5 @@
 import { OperationFailed } from '../../base/index.js';
-import type { MessageExt, MessageQueue } from '../../protocol/index.js';
+import { RETRY_PREFIX, type MessageExt, type MessageQueue } from '../../protocol/index.js';
 import { CallRefused } from '../errors.js';
 import { subscribe } from '../consumer/subscription-table.js';
 import { pullOutcome } from '../consumer/pull.js';
@@ -34,6 +34,8 @@ export interface QueuePage {
 
 /** The subscription is sent along, because no heartbeat has registered one. The broker answers at once. As Java: PullSysFlag. */
 const SYS_FLAG = 4;
+/** With access control, Apache 5.5.1 lets only a group itself pull its retry topic. */
+const OTHER_GROUPS_RETRIES = 'retry topic does not match consumer group';
 
 /** Reads the messages of a queue without joining a group. As Java: DefaultMQPullConsumer. */
 export class QueueReader {
@@ -75,7 +77,11 @@ export async function readQueue(
     expressionType: all.type,
     bname: queue.brokerName,
   };
-  const outcome = pullOutcome(await calls.pull(address, header, limits), all, queueOffset);
+  let answer = await calls.pull(address, header, limits);
+  // The owner is only the second choice, because a pull creates a missing group, and fails for a disabled one.
+  if (answer.remark?.includes(OTHER_GROUPS_RETRIES) === true)
+    answer = await calls.pull(address, { ...header, consumerGroup: queue.topic.slice(RETRY_PREFIX.length) }, limits);
+  const outcome = pullOutcome(answer, all, queueOffset);
   if (outcome.kind === 'refused') throw new CallRefused('PullMessage', address, outcome);
   return { messages: outcome.kind === 'found' ? outcome.messages : [], nextOffset: outcome.nextOffset };
 }
