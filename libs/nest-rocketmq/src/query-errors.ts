@@ -125,7 +125,12 @@ function serverMessage(error: QueryError): string | undefined {
     return withoutStatement(message).replace(MIKRO_ORM_DETAILS, '');
   // Sequelize adds these fields to any error of a statement, and MikroORM's exceptions have `errmsg`.
   if ('sql' in error && 'parameters' in error) return message;
-  // Knex also quotes the statement if its connection fails.
+  return knexMessage(error);
+}
+
+/** Knex also quotes the statement if its connection fails. */
+function knexMessage(error: QueryError): string | undefined {
+  const { message, code } = error;
   const statement =
     'errmsg' in error ? KNEX_STATEMENT : typeof code === 'string' ? /^(select|insert|update|delete|with) /i : CERTAIN_STATEMENT;
   return statement.test(message) && message.includes(' - ') ? withoutStatement(message) : undefined;

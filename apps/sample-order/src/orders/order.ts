@@ -1,7 +1,7 @@
 import type { OrderRequest } from './order-request.js';
 
 export type OrderStatus = 'PLACED' | 'CONFIRMED' | 'PAID' | 'CANCELLED' | 'REFUNDED';
-export type Shipping = 'SHIPPED' | 'REFUSED';
+type Shipping = 'SHIPPED' | 'REFUSED';
 
 export interface Order extends OrderRequest {
   readonly id: string;

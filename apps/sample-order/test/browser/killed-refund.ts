@@ -4,7 +4,6 @@ import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import type { Readable } from 'node:stream';
 import pg from 'pg';
-import { tethered } from '../../../../libs/rocketmq-core/test/kit/tethered.js';
 
 const dist = join(import.meta.dirname, '../../dist');
 
@@ -21,7 +20,7 @@ export async function refundAndKill(orderId: string, servers: { NAMESRV_ADDR: st
   const database = new pg.Client({ connectionString: servers.DATABASE_URL });
   await database.connect();
   const env = { PATH: process.env.PATH, HTTP_PORT: '0', ...servers };
-  const service = spawn(...tethered(process.execPath, ['src/main.js']), { cwd: dist, env, stdio: ['ignore', 'pipe', 'inherit'] });
+  const service = spawn(process.execPath, ['src/main.js'], { cwd: dist, env, stdio: ['ignore', 'pipe', 'inherit'] });
   const exited = once(service, 'exit');
   try {
     const url = await ordersUrl(service.stdout);

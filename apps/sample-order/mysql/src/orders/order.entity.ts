@@ -1,5 +1,5 @@
 import { Column, Entity, Index, PrimaryColumn } from 'typeorm';
-import type { Order, OrderStatus, Shipping } from './order.js';
+import type { Order, OrderStatus } from './order.js';
 
 @Entity('orders')
 export class OrderEntity implements Order {
@@ -24,7 +24,7 @@ export class OrderEntity implements Order {
   status!: OrderStatus;
 
   @Column('varchar', { length: 16, nullable: true })
-  shipping!: Shipping | null;
+  shipping!: Order['shipping'];
 
   @Column('datetime', { name: 'created_at', precision: 3 })
   createdAt!: Date;

@@ -36,6 +36,10 @@ async function poolAdapter({ driver, config }: Orm): Promise<unknown> {
     const methods = ['acquireConnection', 'releaseConnection'] as const;
     return { ...libraryPoolAdapter({ ...knexPoolState(holder), dialect, holder, methods }), pool: holder, poolSize: holder.pool?.max };
   }
+  return driverPoolAdapter({ driver, config });
+}
+
+async function driverPoolAdapter({ driver, config }: Orm): Promise<unknown> {
   const pool = await driver.getConnection().getNativeClient?.().catch(ignore);
   if (hasMethods(pool, 'newClient')) return pgAdapter(pool as never);
   if (!hasMethods(pool, 'promise')) throw unsupported(`this ${driver.constructor.name}`, DRIVERS);

@@ -49,6 +49,14 @@ export function useServer(dialect: DatabaseDialect, start: () => Promise<Databas
   return running;
 }
 
+function loadedVersion(world: World, name: string): void {
+  if (name !== 'driver' && !usesOrms)
+    it(`loads the ${usesOldest ? 'oldest' : 'newest'} tested version of the library`, () => {
+      const [packageName, version] = world.library.loaded!;
+      expect(version).toBe(lockedVersion(packageName));
+    });
+}
+
 export function describeAtomicity(dialect: DatabaseDialect, start: () => Promise<DatabaseServer>): void {
   const running = useServer(dialect, start);
   const refusals: (string | undefined)[] = [];
@@ -61,11 +69,7 @@ export function describeAtomicity(dialect: DatabaseDialect, start: () => Promise
     const joining = JOINING_MODES.filter((_, at) => isLong || (at + shift) % 2 === (dialect === 'postgres' ? 0 : 1));
     const modes: Mode[] = AMBIENT.includes(name) && (isWide || dialect === 'postgres') ? [...joining, 'no option'] : joining;
 
-    if (name !== 'driver' && !usesOrms)
-      it(`loads the ${usesOldest ? 'oldest' : 'newest'} tested version of the library`, () => {
-        const [packageName, version] = world.library.loaded!;
-        expect(version).toBe(lockedVersion(packageName));
-      });
+    loadedVersion(world, name);
 
     it.each(modes)(
       'commits all effects of a generated handler once, or none (with %s)',

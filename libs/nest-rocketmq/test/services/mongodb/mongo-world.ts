@@ -90,18 +90,16 @@ export class MongoWorld {
       health: async () => (await app.get(RocketMQHealthIndicator).check()).rocketmq,
       /** Adds an idempotent listener for `nextTopic`, whose messages have no spare attempt. */
       listen: <T = number>(handler: RuntimeListener<T>['handler'], more: Partial<RuntimeListener<T>> = {}) =>
-        app
-          .get(RocketMQListenerRegistry)
-          .register({
-            id: nextTopic,
-            topic: nextTopic,
-            group: nextTopic,
-            consumeFrom: 'first',
-            maxReconsumeTimes: 0,
-            idempotent: {},
-            handler,
-            ...more,
-          }),
+        app.get(RocketMQListenerRegistry).register({
+          id: nextTopic,
+          topic: nextTopic,
+          group: nextTopic,
+          consumeFrom: 'first',
+          maxReconsumeTimes: 0,
+          idempotent: {},
+          handler,
+          ...more,
+        }),
     };
   }
 

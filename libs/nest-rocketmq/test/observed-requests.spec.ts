@@ -1,0 +1,92 @@
+// Requests that reach an event handler, or a service that only observes them.
+import 'reflect-metadata';
+import { Controller, type Type } from '@nestjs/common';
+import { RocketMQListener, RocketMQServer } from '../src/index.js';
+import { Arrivals } from './listening.js';
+import { failure, onEvent, onRequest, PatternApps, seen } from './pattern-apps.js';
+
+const apps = new PatternApps();
+
+async function started(controller: Type) {
+  const service = await apps.started({ controllers: [controller] }, { defaults: '0.6' });
+  const ends = new Arrivals<string>();
+  service.connection.observers.add({ ended: ({ end }) => ends.add(end) });
+  return { ...service, ends };
+}
+
+describe('an event handler that receives a request', () => {
+  it.each<[string, () => unknown, object]>([
+    ['nothing', () => undefined, { values: [] }],
+    ['a value', () => 'saved', { values: ['saved'] }],
+    ['a failure', () => Promise.reject(new Error('the disk is full')), { values: [], error: failure('Internal server error') }],
+  ])('replies with %s if no other group subscribes to its tag', async (what, record, expected) => {
+    const topic = `alone-${what.replace(' ', '-')}`;
+    @Controller()
+    class Services {
+      @onEvent(`${topic}:record`, { group: topic })
+      record() {
+        return record();
+      }
+      @onRequest(`${topic}:create`)
+      create() {
+        return 'created';
+      }
+    }
+    const { client } = await started(Services);
+    expect(await seen(client.send(`${topic}:record`, 1))).toEqual(expected);
+    expect(apps.warnings.filter((text) => text.includes("'event-reply'"))).toEqual([]);
+  });
+
+  it.each<[string, () => unknown, string]>([
+    ['nothing', () => undefined, 'created'],
+    ['a value', () => 'saved', 'saved'],
+    ['a failure', () => Promise.reject(new Error('the disk is full')), 'created'],
+  ])('competes with a request handler only with a value, and then warns: it returns %s', async (what, record, reply) => {
+    const topic = what.replace(' ', '-');
+    @Controller()
+    class Services {
+      @onEvent(topic, { group: `audit-${topic}` })
+      record() {
+        return record();
+      }
+      @onRequest(topic)
+      create(): Promise<string> {
+        return ends.atLeast(1).then(() => 'created');
+      }
+    }
+    const { client, ends } = await started(Services);
+    expect(await seen(client.send(topic, 1))).toEqual({ values: [reply] });
+    await ends.atLeast(2);
+    expect(apps.warnings.filter((text) => text.includes("'event-reply'"))).toHaveLength(reply === 'saved' ? 1 : 0);
+  });
+});
+
+describe('a service that observes requests', () => {
+  it.each([
+    ['handler', (topic: string) => onEvent(topic, { group: topic })],
+    ['listener', (topic: string) => RocketMQListener({ topic, group: topic })],
+  ])('gives its %s those that were answered while it was down', async (kind, decorator) => {
+    const topic = `observed-${kind}`;
+    const recorded = new Arrivals<number>();
+    @Controller()
+    class Orders {
+      @onRequest(topic)
+      create() {
+        return 'created';
+      }
+    }
+    @Controller()
+    class Audit {
+      @decorator(topic)
+      record(id: number) {
+        recorded.add(id);
+      }
+    }
+    const { client } = await started(Orders);
+    await (await started(Audit)).app.get(RocketMQServer).close();
+    await seen(client.send(topic, 1));
+    await apps.testing.advance(60_000);
+    await started(Audit);
+    expect(await recorded.atLeast(1)).toEqual([1]);
+  });
+});
