@@ -96,14 +96,16 @@ async function ourConsumer() {
   // `consumeMessageBatchMaxSize` stays 1: a call and an acknowledgement for each message.
   decorate(Listens, 'take', RocketMQListener({ topic: TOPIC, group: 'bench', consumeFrom: 'first', concurrency: PREFETCH }));
   class App {}
-  Module({ imports: [RocketMQModule.forRoot({ namesrvAddr: address })], providers: [Listens] })(App);
+  Module({ imports: [RocketMQModule.forRoot({ defaults: '0.6', namesrvAddr: address })], providers: [Listens] })(App);
   return { app: await NestFactory.createApplicationContext(App, quiet), load };
 }
 
 async function ourProducer() {
   const { RocketMQModule, RocketMQTemplate } = await import(library);
   class App {}
-  Module({ imports: [RocketMQModule.forRoot({ namesrvAddr: address, producer: name === 'autoBatch' ? { autoBatch: true } : {} })] })(App);
+  Module({
+    imports: [RocketMQModule.forRoot({ defaults: '0.6', namesrvAddr: address, producer: name === 'autoBatch' ? { autoBatch: true } : {} })],
+  })(App);
   const app = await NestFactory.createApplicationContext(App, quiet);
   const template = app.get(RocketMQTemplate);
   return { app, send: (payload, labels) => template.send(TOPIC, payload, labels) };
