@@ -1,70 +1,85 @@
-// The application of one contestant, with its load. run.mjs forks it, with the settings as JSON.
+// One process of a contestant, with its share of the load. deployment.mjs forks it, with the settings as JSON.
+import { Socket } from 'node:net';
 import { setTimeout as sleep } from 'node:timers/promises';
-import pg from 'pg';
-import { median } from '../../report.mjs';
 import { serve } from '../load.mjs';
-import { groupsAfter, payloadOf, REQUESTS } from './workload.mjs';
+import { libraries } from './libraries.mjs';
+import { nowMs, payloadOf, REQUESTS } from './workload.mjs';
 
 /** Leaves room for full batches, but keeps the requests from running far ahead of the listeners. */
 const OPEN_MAX = 1024;
+const PAUSE_MS = 10;
 const settings = JSON.parse(process.argv[2]);
-const open = new Map();
-let [lastId, roundTrips] = [0, 0];
+const { url, poolSize, index, processes, endsPerChain } = settings;
+const emptyTally = () => ({ begun: 0, timesMs: [], endedMs: 0, roundTrips: 0 });
+let [tally, lastId, timer] = [emptyTally(), index];
 
-const { query } = pg.Client.prototype;
-pg.Client.prototype.query = function (...args) {
-  roundTrips += 1;
-  return query.apply(this, args);
-};
+/** Writes count as one round trip until the server answers, however many statements they contain. */
+class CountingSocket extends Socket {
+  #bytesReadAtWrite = -1;
 
-const { start } = await import(`./${settings.library}.mjs`);
-const app = await start(settings, (payloads) => payloads.forEach(({ id }) => open.get(id)()));
-
-/** Resolves when the request has committed. `ended` resolves with the milliseconds until the last listener has committed. */
-async function request(topic) {
-  const [id, beganMs, { promise: ended, resolve }] = [++lastId, performance.now(), Promise.withResolvers()];
-  let missing = groupsAfter(topic).length;
-  open.set(id, () => {
-    if (--missing > 0) return;
-    open.delete(id);
-    resolve(performance.now() - beganMs);
-  });
-  await app.request(topic, payloadOf(id));
-  return { ended };
-}
-
-async function atFullLoad({ topic, seconds }) {
-  const [chains, endMs] = [[], performance.now() + seconds * 1000];
-  const lane = async () => {
-    while (performance.now() < endMs) {
-      chains.push((await request(topic)).ended);
-      await chains.at(-OPEN_MAX);
-    }
-  };
-  await Promise.all(Array.from({ length: REQUESTS }, lane));
-  return chains;
-}
-
-async function atRate({ topic, seconds, perSecond }) {
-  const [chains, beganMs] = [[], performance.now()];
-  while (chains.length < seconds * perSecond) {
-    chains.push(request(topic).then(({ ended }) => ended));
-    await sleep(Math.max(0, beganMs + (chains.length * 1000) / perSecond - performance.now()));
+  #count() {
+    const { bytesRead } = this;
+    if (bytesRead !== this.#bytesReadAtWrite) tally.roundTrips += 1;
+    this.#bytesReadAtWrite = bytesRead;
   }
-  return chains;
+
+  _write(chunk, encoding, done) {
+    this.#count();
+    super._write(chunk, encoding, done);
+  }
+
+  _writev(chunks, done) {
+    this.#count();
+    super._writev(chunks, done);
+  }
 }
 
-serve(app, {
-  async answer(turn) {
-    const [before, beganMs, timer] = [roundTrips, performance.now(), app.duringTurn?.(turn)];
-    const times = await Promise.all(await (turn.perSecond === undefined ? atFullLoad : atRate)(turn));
-    clearInterval(timer);
-    const count = times.length;
-    return {
-      count,
-      perSecond: (1000 * count) / (performance.now() - beganMs),
-      medianMs: median(times),
-      roundTrips: (roundTrips - before) / count,
-    };
+/** A contestant calls this when the last listener of a chain has committed. */
+function ended(payloads) {
+  tally.endedMs = nowMs();
+  for (const { beganMs } of payloads) tally.timesMs.push(tally.endedMs - beganMs);
+}
+
+// The connections stay open during the turns of the other contestants.
+const poolOptions = { connectionString: url, max: poolSize, idleTimeoutMillis: 0, stream: () => new CountingSocket() };
+const { start } = await import(`./${settings.program}.mjs`);
+const app = await start(settings, await libraries[settings.library].open(poolOptions), ended);
+
+function request(isKeyed) {
+  tally.begun += 1;
+  lastId += processes;
+  return app.request(payloadOf(lastId, isKeyed));
+}
+
+function atFullLoad({ seconds, isKeyed }) {
+  const endMs = nowMs() + seconds * 1000;
+  const isAhead = () => tally.begun - tally.timesMs.length / endsPerChain >= OPEN_MAX / processes;
+  const lane = async () => {
+    while (nowMs() < endMs) await (isAhead() ? sleep(PAUSE_MS) : request(isKeyed));
+  };
+  return Promise.all(Array.from({ length: REQUESTS / processes }, lane));
+}
+
+async function atRate({ seconds, perSecond, isKeyed }) {
+  const [requests, beganMs] = [[], nowMs()];
+  for (let at = index; at < seconds * perSecond; at += processes) {
+    await sleep(Math.max(0, beganMs + (at * 1000) / perSecond - nowMs()));
+    requests.push(request(isKeyed));
+  }
+  await Promise.all(requests);
+}
+
+const commands = {
+  reset: () => (tally = emptyTally()),
+  async load(turn) {
+    timer = app.duringTurn?.();
+    await (turn.perSecond === undefined ? atFullLoad : atRate)(turn);
+    return tally.begun;
   },
-});
+  countEnds: () => tally.timesMs.length,
+  finish() {
+    clearInterval(timer);
+    return tally;
+  },
+};
+serve(app, { answer: ({ command, turn }) => commands[command](turn) });

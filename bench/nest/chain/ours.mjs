@@ -1,49 +1,44 @@
-// The recommended path. Apart from `batch`, all options have their defaults.
+// The code of the README. Apart from those of the batch listeners, all options have their defaults.
 import 'reflect-metadata';
-import * as nest from 'nest-rocketmq';
-import pg from 'pg';
-import { application } from '../../database-parts.mjs';
-import { createTopic } from '../../nest-topic.mjs';
+import { createRequire } from 'node:module';
+import { join } from 'node:path';
 import { decorate } from '../load.mjs';
-import { BATCH_SIZE, BATCH_WAIT_MS, effectOf, listeners, poolOptions } from './workload.mjs';
+import { BATCH_SIZE, listenersAfter } from './workload.mjs';
 
-const QUEUES = 4;
+/** A batch fills while the previous one runs, as it does for the one worker of pg-boss. Concurrent calls would each take a few messages. */
+const BATCHES = { batch: { size: BATCH_SIZE }, concurrency: 1 };
 
-export async function start({ url, namesrvAddr, isBatch }, committed) {
-  const pool = new pg.Pool(poolOptions(url));
-  const options = [
-    { namesrvAddr, defaults: '0.6' },
-    { adapter: nest.pgAdapter(pool), createTables: true },
-  ];
-  const setUp = await application(...options);
-  for (const { topic } of listeners) await createTopic(setUp, topic, QUEUES);
-  await setUp.close();
-  const providers = listeners.map(({ group, topic, next }) => {
+export async function start({ clone, namesrvAddr, firstTopic, isBatch }, { adapterOf, write }, ended) {
+  // The package loads the Nest of its clone, so the application must use that copy too.
+  const { NestFactory } = await import(createRequire(join(clone, 'package.json')).resolve('@nestjs/core'));
+  const nest = await import(join(clone, 'libs/nest-rocketmq/dist/src/index.js'));
+  const send = (topic, payload) => template.send(topic, payload, payload.key === undefined ? undefined : { shardingKey: payload.key });
+  const providers = listenersAfter(firstTopic).map(({ group, topic, next }) => {
     const { [group]: Listener } = {
       [group]: class {
         async handle(received) {
           const payloads = isBatch ? received : [received];
-          await database.current().query(...effectOf(group, payloads));
-          if (next !== undefined) await (isBatch ? template.sendBatch(next, received) : template.send(next, received));
-          await database.afterCompletion((isCommitted) => isCommitted && committed(payloads));
+          await write(group, payloads);
+          if (next === undefined) await database.afterCompletion((isCommitted) => isCommitted && ended(payloads));
+          else await (isBatch ? template.sendBatch(next, received) : send(next, received));
         }
       },
     };
+    decorate(Listener, 'handle', nest.RocketMQListener({ topic, group, ...(isBatch && BATCHES) }));
     decorate(Listener, 'handle', nest.Idempotent());
-    decorate(
-      Listener,
-      'handle',
-      nest.RocketMQListener({ topic, group, ...(isBatch && { batch: { size: BATCH_SIZE, waitMs: BATCH_WAIT_MS } }) }),
-    );
     return Listener;
   });
-  const app = await application(...options, providers);
+  const imports = [
+    nest.RocketMQModule.forRoot({ defaults: '0.6', namesrvAddr }),
+    nest.RocketMQDatabaseModule.forRoot({ adapter: adapterOf(nest), createTables: true }),
+  ];
+  const app = await NestFactory.createApplicationContext({ module: class App {}, imports, providers }, { logger: ['error', 'warn'] });
   const [database, template] = [app.get(nest.RocketMQDatabase), app.get(nest.RocketMQTemplate)];
   return {
-    request: (topic, payload) =>
-      database.transaction(async (client) => {
-        await client.query(...effectOf(topic, [payload]));
-        await template.send(topic, payload);
+    request: (payload) =>
+      database.transaction(async () => {
+        await write(firstTopic, [payload]);
+        await send(firstTopic, payload);
       }),
     close: () => app.close(),
   };

@@ -1,23 +1,38 @@
 // A transactional worker completes its jobs in the transaction of the handler, so pg-boss needs no idempotency keys.
+import pg from 'pg';
 import { PgBoss } from 'pg-boss';
-import { BATCH_SIZE, BATCH_WAIT_MS, effectOf, groupsAfter, listeners, listenersOf, poolOptions } from './workload.mjs';
+import { BATCH_SIZE, listenersAfter, listenersOf } from './workload.mjs';
 
 /** Each notification wakes all workers of a queue, so further workers mostly add fetches. A timeout would add a costly statement to each batch. */
 const WORK = { transactional: true, batchSize: BATCH_SIZE, burstWhenBatchFull: true, localConcurrency: 1, transactionTimeoutSeconds: 0 };
 /** The shortest polling interval is 500 ms, which would dominate a short turn. So without NOTIFY, the application wakes its workers this often. */
-const WAKE_MS = BATCH_WAIT_MS;
+const WAKE_MS = 50;
 /** The default with NOTIFY. Polls between the turns would be charged to the other contestants. */
 const IDLE_POLL_SECONDS = 30;
 
-export async function start({ url, notify }, committed) {
-  const boss = await new PgBoss({ ...poolOptions(url), useListenNotify: notify, schedule: false }).start();
-  const [database, handled] = [boss.getDb(), new WeakMap()];
-  const begin = database.beginTransaction.bind(database);
-  // There is no hook for the commit of a worker.
-  database.beginTransaction = async () => {
-    const transaction = await begin();
-    return { ...transaction, commit: () => transaction.commit().then(() => committed(handled.get(transaction.db) ?? [])) };
-  };
+/** Gives pg-boss the pool and the transactions of the application's library. A handler can set `onCommit` on its `db`. */
+const adapterOf = ({ pool, begin }) => ({
+  executeSql: (text, values) => pool.query(text, values),
+  async beginTransaction() {
+    const { client, write, commit } = await begin();
+    const db = { executeSql: (text, values) => client.query(text, values), write };
+    return {
+      db,
+      commit: () => commit().then(() => db.onCommit?.()),
+      rollback: () => Promise.reject(new Error('a transaction of pg-boss has failed')),
+    };
+  },
+  async listen(channel, onNotification) {
+    const client = new pg.Client(pool.options).on('notification', ({ payload }) => onNotification(payload));
+    await client.connect();
+    await client.query(`LISTEN ${pg.escapeIdentifier(channel)}`);
+    return { close: () => client.end() };
+  },
+});
+
+export async function start({ firstTopic, notify }, library, ended) {
+  const [database, listeners, workers] = [adapterOf(library), listenersAfter(firstTopic), []];
+  const boss = await new PgBoss({ db: database, useListenNotify: notify, schedule: false }).on('warning', console.error).start();
   // `publish` would do the same, after a further query for the subscriptions.
   const send = async (db, topic, payloads) => {
     for (const { group } of listenersOf(topic))
@@ -30,24 +45,22 @@ export async function start({ url, notify }, committed) {
           ));
   };
   for (const { group } of listeners) await boss.createQueue(group, { notify, partition: true });
-  const workers = new Map();
   for (const { group, next } of listeners) {
     const id = await boss.work(group, { ...WORK, pollingIntervalSeconds: IDLE_POLL_SECONDS }, async (jobs, db) => {
       const payloads = jobs.map(({ data }) => data);
-      await db.executeSql(...effectOf(group, payloads));
-      await send(db, next, payloads);
-      handled.set(db, payloads);
+      await db.write(group, payloads);
+      if (next === undefined) db.onCommit = () => ended(payloads);
+      else await send(db, next, payloads);
     });
-    workers.set(group, id);
+    workers.push(id);
   }
   return {
-    duringTurn: ({ topic }) =>
-      notify ? undefined : setInterval(() => groupsAfter(topic).forEach((group) => boss.notifyWorker(workers.get(group))), WAKE_MS),
-    async request(topic, payload) {
-      const transaction = await begin();
-      await transaction.db.executeSql(...effectOf(topic, [payload]));
-      await send(transaction.db, topic, [payload]);
-      await transaction.commit();
+    duringTurn: () => (notify ? undefined : setInterval(() => workers.forEach((id) => boss.notifyWorker(id)), WAKE_MS)),
+    async request(payload) {
+      const { db, commit } = await database.beginTransaction();
+      await db.write(firstTopic, [payload]);
+      await send(db, firstTopic, [payload]);
+      await commit();
     },
     close: () => boss.stop(),
   };

@@ -3,9 +3,13 @@ import { execFileSync } from 'node:child_process';
 import { chownSync, mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import pg from 'pg';
 import { cpuSeconds, freePorts, launch, printed, withChildren } from '../../processes.mjs';
+import { inRounds } from '../../report.mjs';
+import { startApplication } from '../children.mjs';
 
 const VERSIONS = '/usr/lib/postgresql';
+const PINGS = 100;
 const idOf = (flag) => Number(execFileSync('id', [flag, 'postgres']));
 
 /** Includes the processes that have ended, such as those of autovacuum, which the kernel adds to `cutime` and `cstime` of their parent. */
@@ -25,6 +29,30 @@ function serverSeconds(pid) {
   return serverSeconds(pid);
 }
 
+export const urlOf = (port, database = 'postgres') => `postgres://postgres@127.0.0.1:${port}/${database}`;
+
+/** @returns the function that runs a statement, and resolves with its rows */
+export async function connect(url, cleanUps) {
+  const client = new pg.Client(url);
+  await client.connect();
+  cleanUps.push(() => client.end());
+  return async (statement) => (await client.query(statement)).rows;
+}
+
+/** @returns the port on which the server is `delayMs` away, and the median time that a trivial query takes there */
+export async function routeTo(server, delayMs, cleanUps) {
+  const port = delayMs === 0 ? server.port : await freePorts(1);
+  const proxy = { role: 'proxy', name: 'PostgreSQL', port, serverPort: server.port, delayMs };
+  if (delayMs > 0) await startApplication(join(import.meta.dirname, 'delaying-proxy.mjs'), proxy, cleanUps);
+  const query = await connect(urlOf(port), cleanUps);
+  const roundTripMs = await inRounds(PINGS, async () => {
+    const beganMs = performance.now();
+    await query('SELECT 1');
+    return performance.now() - beganMs;
+  });
+  return { port, roundTripMs };
+}
+
 export async function startPostgres(cleanUps, settings) {
   const version = Math.max(...readdirSync(VERSIONS).map(Number));
   const [bin, folder, port] = [`${VERSIONS}/${version}/bin`, mkdtempSync(join(tmpdir(), 'bench-postgres-')), await freePorts(1)];
@@ -37,5 +65,5 @@ export async function startPostgres(cleanUps, settings) {
   const server = launch('PostgreSQL', 'sh', ['-c', 'exec "$0" "$@" 2>&1', `${bin}/postgres`, ...args], options);
   cleanUps.push(() => (server.child.kill('SIGQUIT'), server.exited));
   await printed(server, /ready to accept connections/);
-  return { version, urlOf: (database) => `postgres://postgres@127.0.0.1:${port}/${database}`, cpuSeconds: () => serverSeconds(server.pid) };
+  return { version, port, query: await connect(urlOf(port), cleanUps), cpuSeconds: () => serverSeconds(server.pid) };
 }
