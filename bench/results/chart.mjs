@@ -1,4 +1,5 @@
 // Draws the summary as pairs of bars. The units differ, so each pair has its own scale, which starts at zero.
+import { numberOf } from './tables.mjs';
 
 const MARGIN = 16;
 const PANEL = { width: 440, height: 78 };
@@ -10,7 +11,7 @@ function panel({ title, better, ours, peer, peerName, version }, at) {
     { figure: ours, name: `ours ${version}`, color: '#0969da' },
     { figure: peer, name: peerName, color: '#afb8c1' },
   ];
-  const values = bars.map(({ figure }) => Number(figure.replaceAll(',', '')));
+  const values = bars.map(({ figure }) => numberOf(figure));
   const shapes = bars.flatMap(({ figure, name, color }, line) => {
     const length = Math.round((BAR.length * values[line]) / Math.max(...values));
     const top = (line + 1) * BAR.step;

@@ -1,9 +1,9 @@
-// The ten figures at the top of results.md. They are read from the saved sections, so they cannot disagree with them.
+// The figures at the top of results.md. They are read from the saved sections, so they cannot disagree with them.
 import { table } from '../report.mjs';
-import { figureIn } from './tables.mjs';
+import { figureIn, numberOf } from './tables.mjs';
 
-const APACHE = 'Apache 5.5.0';
-// A place is the first cells of a row and the title of a column.
+const APACHE = 'Apache 5.5.1';
+// A place is the first cells of a row and the title of a column. The first place is ours, and the others are setups of the peer.
 const inColumns = (section, column) => (row) => ({
   section,
   peerName: APACHE,
@@ -15,6 +15,11 @@ const inColumns = (section, column) => (row) => ({
 const servers = inColumns('Servers and clients', 'ours, two processes');
 const grpc = inColumns('gRPC', 'ours');
 const nest = (peerName) => ({ section: 'Nest applications', peerName, places: ['ours', peerName].map((row) => [[row], 'messages/s']) });
+const chain = (ours, ...peers) => ({
+  section: 'Chains of transactions',
+  peerName: peers[0],
+  places: [ours, ...peers].map((row) => [[row], 'Chains/s at full load']),
+});
 const failover = {
   section: 'Time without a master',
   peerName: APACHE,
@@ -30,6 +35,8 @@ const headlines = [
   ['gRPC: server CPU µs per message', 'lower', grpc('server CPU, µs a message')],
   ['Nest to Nest: messages/s, beside RabbitMQ', 'higher', nest('@golevelup/nestjs-rabbitmq')],
   ['Nest to Nest: messages/s, beside BullMQ', 'higher', nest('@nestjs/bullmq')],
+  ['Chains of transactions/s, single listeners', 'higher', chain('ours', 'graphile-worker')],
+  ['Chains of transactions/s, batch listeners', 'higher', chain('ours, batch listeners', 'pg-boss', 'pg-boss without NOTIFY')],
   ['Idle servers: resident MiB', 'lower', servers('Resident MiB idle')],
   ['Master killed: seconds until our client sends', 'lower', failover],
 ];
@@ -38,8 +45,9 @@ const headlines = [
 export function summaryOf(sections) {
   return headlines.flatMap(([title, better, { section, peerName, places }]) => {
     const text = sections.get(section) ?? '';
-    const [ours, peer] = places.map((place) => figureIn(text, ...place));
-    if (ours === undefined || peer === undefined) return [];
+    const [ours, ...setups] = places.map((place) => figureIn(text, ...place));
+    if (ours === undefined || setups.includes(undefined)) return [];
+    const peer = setups.sort((a, b) => numberOf(a) - numberOf(b)).at(better === 'higher' ? -1 : 0);
     return [{ title, better, section, ours, peer, peerName, version: /^Version (\S+),/m.exec(text)[1] }];
   });
 }

@@ -8,6 +8,8 @@ const cellsOf = (line) =>
     .map((cell) => cell.trim());
 const rowsOf = (table) => table.split('\n').map(cellsOf);
 
+export const numberOf = (figure) => Number(figure.replaceAll(',', ''));
+
 const isWorkingNote = (title) => /^(goal|details)$|other build/i.test(title);
 
 /** Removes the goals with their marks, the details of the store, and the rows and columns of "the other build". */

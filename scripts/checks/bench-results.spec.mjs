@@ -13,11 +13,26 @@ describe('saving a benchmark', () => {
   });
   afterEach(() => rmSync(folder, { recursive: true }));
 
-  it('adds a new section, and arrives at the committed summary and chart of ten figures', async () => {
+  it('adds a new section, and arrives at the committed summary and chart of twelve figures', async () => {
     await save('New', '# Title\n\nMethod.', folder);
     expect(read('results.md').split('\n## New\n')).toEqual([read('results.md', 'bench'), expect.stringContaining('Method.')]);
     expect(read('results.svg')).toBe(read('results.svg', 'bench'));
-    expect(read('results.svg').match(/is better/g)).toHaveLength(10);
+    expect(read('results.svg').match(/is better/g)).toHaveLength(12);
+  });
+
+  it('compares single listeners with graphile-worker, and batches with the faster setup of pg-boss', async () => {
+    const report = `# Chains
+
+| | Chains/s at full load |
+| - | - |
+| ours | 400 (390–410) |
+| graphile-worker | 300 |
+| ours, batch listeners | 800 |
+| pg-boss | 900 |
+| pg-boss without NOTIFY | 1,100 |`;
+    await save('chain', report, folder);
+    expect(read('results.md')).toContain('single listeners](#chains-of-transactions) | 400 | 300 (graphile-worker) |');
+    expect(read('results.md')).toContain('batch listeners](#chains-of-transactions) | 800 | 1,100 (pg-boss) |');
   });
 
   it('replaces a section without goals and other builds, and updates summary and chart', async () => {
@@ -25,14 +40,14 @@ describe('saving a benchmark', () => {
 
 Starts in 24 ms (goal 100).
 
-| | Apache 5.5.0 | other build | ours | goal |
+| | Apache 5.5.1 | other build | ours | goal |
 | - | - | - | - | - |
 | messages a second | 3,000 (1–2) | 7 | 1,000 ✗ | ≥ 1 |
 | ours to the other build | 1 | 2 | 3 | |`;
     await save('gRPC', report, folder);
     const page = read('results.md');
     expect(page).toContain('| messages a second | 3,000 (1–2) | 1,000 |\n');
-    expect(page).toContain('| [gRPC: messages/s](#grpc) | 1,000 | 3,000 (Apache 5.5.0) |');
+    expect(page).toContain('| [gRPC: messages/s](#grpc) | 1,000 | 3,000 (Apache 5.5.1) |');
     expect(page).not.toMatch(/goal|other build|✗|gRPC: server CPU/);
     expect(read('results.svg')).toMatch(/width="70".*\n.*>1,000 .*\n.*width="210".*\n.*>3,000 /);
   });
