@@ -132,4 +132,12 @@ describe('a client with credentials', () => {
     const refusal: unknown = await client.checkAccess().catch((error: unknown) => error);
     expect(isNoPermission(refusal)).toBe(answer === 'refuses');
   });
+
+  it('names a producer group to a proxy that refuses an empty heartbeat', async () => {
+    broker.check = ({ frame }) => {
+      if (frame.body?.includes('groupName') !== true)
+        throw new RequestRejected(ResponseCode.NO_PERMISSION, 'authorization context is empty.');
+    };
+    await expect(client.checkAccess()).resolves.toBeUndefined();
+  });
 });

@@ -15,7 +15,7 @@ import {
   type UserInfo,
 } from '../../protocol/index.js';
 import { isNoPermission } from '../errors.js';
-import { INNER_PRODUCER_GROUP } from '../reserved-names.js';
+import { sendEmptyHeartbeat } from '../instance/empty-heartbeat.js';
 import type { AdminCall, AdminCallLimits, AdminTarget } from './admin-call.js';
 
 /** A user of brokers with access control. */
@@ -27,14 +27,6 @@ export interface UserSettings {
   readonly userType?: 'Super' | 'Normal';
   /** Default: `enable`. */
   readonly userStatus?: 'enable' | 'disable';
-}
-
-/** The remark with which Apache 5.5.1 refuses a heartbeat that names no group. */
-const NAMES_NO_GROUP = 'authorization context is empty';
-
-function heartbeatOf(...producerGroups: string[]): Buffer {
-  const producerDataSet = producerGroups.map((groupName) => ({ groupName }));
-  return encodeHeartbeatData({ clientID: '', heartbeatFingerprint: 0, withoutSub: false, producerDataSet, consumerDataSet: [] });
 }
 
 /** Manages users. As Java: the user part of DefaultMQAdminExt. */
@@ -106,12 +98,7 @@ export class UserAdmin {
     return body === undefined ? [] : decodeUserList(body);
   }
 
-  /** A heartbeat without groups needs no policy and changes nothing. One with a producer needs no policy either, but registers that producer. */
   private probe(address: string, options: AdminCallLimits & { readonly ext?: Map<string, string> }) {
-    const send = (body: Buffer) => this.call.broker(address, HeartBeat, {}, { ...options, body });
-    return send(heartbeatOf()).catch((error: unknown) => {
-      if (!String(error).includes(NAMES_NO_GROUP)) throw error;
-      return send(heartbeatOf(INNER_PRODUCER_GROUP));
-    });
+    return sendEmptyHeartbeat((data) => this.call.broker(address, HeartBeat, {}, { ...options, body: encodeHeartbeatData(data) }));
   }
 }

@@ -1,6 +1,7 @@
 import { encodeHeartbeatData, HeartBeat, MASTER_ID, ResponseCode, type TopicRouteData } from '../../protocol/index.js';
 import type { NameServers } from '../../remoting/index.js';
-import { isNoPermission } from '../errors.js';
+import { CallRefused, isCallRefused, isNoPermission } from '../errors.js';
+import { sendEmptyHeartbeat } from './empty-heartbeat.js';
 
 export interface AccessCheckParts {
   /** The route of a topic that every broker has. */
@@ -28,14 +29,14 @@ export async function checkAccess(parts: AccessCheckParts): Promise<void> {
   if (refusal !== undefined) throw refusal;
 }
 
-/**
- * A proxy of Apache in place of the name server shows a topic only to users with a policy for it, but takes a heartbeat without groups from every
- * user.
- */
+/** A proxy of Apache in place of the name server shows a topic only to users with a policy for it, but takes a heartbeat from every user. */
 async function assertKnownUser(refusal: unknown, { nameServers, timeoutMs }: AccessCheckParts): Promise<undefined> {
   if (!isNoPermission(refusal)) throw refusal;
-  const body = encodeHeartbeatData({ clientID: '', heartbeatFingerprint: 0, withoutSub: false, producerDataSet: [], consumerDataSet: [] });
-  const { code } = await nameServers.invoke(HeartBeat, {}, { body, timeoutMs });
-  // A name server does not know this request. Its refusal of the route may concern the credentials.
-  if (code !== ResponseCode.SUCCESS) throw refusal;
+  await sendEmptyHeartbeat(async (data) => {
+    const answer = await nameServers.invoke(HeartBeat, {}, { body: encodeHeartbeatData(data), timeoutMs });
+    if (answer.code !== ResponseCode.SUCCESS) throw new CallRefused(HeartBeat.name, 'the name server', answer);
+  }).catch((error: unknown) => {
+    // A name server does not know this request. Its refusal of the route may concern the credentials.
+    throw isCallRefused(error) ? refusal : error;
+  });
 }

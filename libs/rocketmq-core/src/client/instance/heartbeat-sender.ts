@@ -1,6 +1,6 @@
 import { type HeartbeatData, isRetryTopic } from '../../protocol/index.js';
 import { type CallRefused, isCallRefused } from '../errors.js';
-import { INNER_PRODUCER_GROUP } from '../reserved-names.js';
+import { sendEmptyHeartbeat } from './empty-heartbeat.js';
 
 type ConsumerData = HeartbeatData['consumerDataSet'][number];
 
@@ -69,9 +69,10 @@ export class HeartbeatSender {
 
   /** @returns the release of the broker, or its refusal when another attempt with the same groups would fail, too */
   private attempt(address: string, data: HeartbeatData, groups: readonly ConsumerData[]): Promise<number | CallRefused> {
-    // With access control, Apache 5.5.1 refuses a heartbeat that names no group. A Java client always has its inner producer.
-    const producerDataSet = groups.length + data.producerDataSet.length > 0 ? data.producerDataSet : [{ groupName: INNER_PRODUCER_GROUP }];
-    return this.post(address, { ...data, producerDataSet, consumerDataSet: [...groups] }).catch((error: unknown) => {
+    const post = (heartbeat: HeartbeatData) => this.post(address, heartbeat);
+    const isEmpty = groups.length + data.producerDataSet.length === 0;
+    const sent = isEmpty ? sendEmptyHeartbeat(post, data.clientID) : post({ ...data, consumerDataSet: [...groups] });
+    return sent.catch((error: unknown) => {
       if (isCallRefused(error) && !error.retriable) return error;
       throw error;
     });
