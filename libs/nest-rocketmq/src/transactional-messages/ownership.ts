@@ -2,6 +2,7 @@
 // must not take that for a rollback. Each message therefore says who may decide it.
 import { Logger } from '@nestjs/common';
 import type { OutgoingMessage, ReceivedMessage } from 'rocketmq-core/client';
+import { propertiesOf } from '../telemetry/send-attributes.js';
 import type { NamedTransactionListener } from './transaction-listener.js';
 
 export const LISTENER_PROPERTY = 'NEST_TX_LISTENER';
@@ -16,12 +17,9 @@ type Listener = Pick<NamedTransactionListener, 'name' | 'topic' | 'tag'>;
 /** For an `unproven` message, a service reports a commit that it has recorded, but never a rollback. */
 type Ownership = 'own' | 'unproven' | 'foreign';
 
-export const propertiesOf = ({ properties = {} }: OutgoingMessage): Map<string, string> =>
-  new Map(properties instanceof Map ? (properties as ReadonlyMap<string, string>) : Object.entries(properties as Record<string, string>));
-
 export const withOwner = (message: OutgoingMessage, owner: string): OutgoingMessage => ({
   ...message,
-  properties: propertiesOf(message).set(OWNER_PROPERTY, owner),
+  properties: { ...propertiesOf(message), [OWNER_PROPERTY]: owner },
 });
 
 export const destinationOf = ({ topic = '*', tag = '*' }: Listener): string => `${topic}:${tag}`;

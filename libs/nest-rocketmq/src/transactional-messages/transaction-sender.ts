@@ -12,8 +12,9 @@ import type {
 import type { RocketMQConnection } from '../connection/rocketmq.connection.js';
 import { ListenerConfigurationError } from '../errors.js';
 import { PRODUCER_GROUP } from '../rocketmq.options.js';
+import { propertiesOf } from '../telemetry/send-attributes.js';
 import type { LoggedSends } from './logged-sends.js';
-import { destinationOf, ForeignChecks, ownershipOf, propertiesOf, withOwner } from './ownership.js';
+import { destinationOf, ForeignChecks, ownershipOf, withOwner } from './ownership.js';
 import { TransactionListenerTable } from './transaction-listener.table.js';
 import { LOG_LISTENER, PROBE_TOPIC, type NamedTransactionListener, type TransactionMessage } from './transaction-listener.js';
 
@@ -161,7 +162,8 @@ export class TransactionSender implements OnModuleInit, OnApplicationBootstrap {
 
 function transactionMessage(message: OutgoingMessage, { transactionId }: LocalTransaction, payload: unknown): TransactionMessage {
   const { topic, tags: tag, keys = [] } = message;
-  return { transactionId, topic, tag, keys: typeof keys === 'string' ? keys.split(' ') : keys, properties: propertiesOf(message), payload };
+  const properties = new Map(Object.entries(propertiesOf(message)));
+  return { transactionId, topic, tag, keys: typeof keys === 'string' ? keys.split(' ') : keys, properties, payload };
 }
 
 const stateOf = (returned: unknown): TransactionState => (returned === 'rollback' || returned === 'unknown' ? returned : 'commit');
