@@ -1,5 +1,9 @@
-import { SystemClock } from 'rocketmq-core/client';
+import { mkdtemp, rm } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { ClientInstance, isNoPermission, SystemClock } from 'rocketmq-core/client';
 import { RequestCode } from 'rocketmq-core/protocol';
+import { eventually } from 'rocketmq-core/testing';
 import { type SecuredCluster, startSecuredCluster, users } from '../../../../libs/rocketmq-core/test/kit/java-secured-cluster.js';
 import { type RunningConsole, startConsole } from '../../src/index.js';
 import { isGranted } from '../../src/server/access/viewer-rights.js';
@@ -59,5 +63,61 @@ describe('the login of the console at Apache 5.5.1', () => {
       expect(await mayRepairOutbox.finally(() => view.close())).toBe(expected === 'done');
     }
     expect(await admin.call('GET permissions')).toEqual({ forbidden: [] });
+  });
+
+  describe('for a user who has the permissions for a reset, but none on the cluster', () => {
+    const credentials = { accessKey: 'team-user', secretKey: 'secret-of-the-team' };
+    const topic = 'team-orders';
+    const clients: ClientInstance[] = [];
+    let team: ReturnType<ClientInstance['admin']>;
+    let localOffsetStoreDir: string;
+
+    async function loggedIn(user: typeof credentials) {
+      const client = new ClientInstance({ namesrvAddr: cluster.nameServers, credentials: user, mqClientApiTimeoutMs: 20_000 });
+      clients.push(client);
+      await client.start();
+      return client;
+    }
+
+    beforeAll(async () => {
+      localOffsetStoreDir = await mkdtemp(join(tmpdir(), 'rocketmq-team-'));
+      const client = await loggedIn(users.admin);
+      const admin = client.admin();
+      await admin.users.create({ username: credentials.accessKey, password: credentials.secretKey });
+      await admin.acls.put(
+        credentials.accessKey,
+        ['Topic:team-*', 'Group:team-*'].map((resource) => ({ resource, actions: ['Get', 'Update'], decision: 'Allow' })),
+      );
+      await admin.topics.createOrUpdate({ topic, readQueueNums: 1, writeQueueNums: 1 });
+      await admin.groups.createOrUpdate({ groupName: 'team-billing' });
+      await eventually('the route', () => admin.topics.route(topic), Boolean);
+      const producer = client.producer({ group: 'team', sendMsgTimeoutMs: 20_000 });
+      await producer.start();
+      const { queue } = await producer.send({ topic, body: 'one' });
+      await eventually('the message', () => admin.offsets.max(queue), Boolean);
+      await admin.offsets.commit('team-billing', queue, 0);
+      team = (await loggedIn(credentials)).admin();
+    });
+    afterAll(async () => {
+      await Promise.all(clients.map((client) => client.shutdown()));
+      await rm(localOffsetStoreDir, { recursive: true });
+    });
+
+    it('previews a reset without force as the broker carries it out, and resets a single queue', async () => {
+      const [address = ''] = await team.topics.brokersOf(topic);
+      expect(await team.cluster.brokerConfig(address).catch(isNoPermission)).toBe(true);
+      const { items, failures } = await team.offsets.previewReset('team-billing', topic, { force: false });
+      expect({ items, failures }).toMatchObject({ items: [{ current: 0, target: 1 }], failures: [] });
+      const { queue } = items[0]!;
+      expect(await team.offsets.reset('team-billing', topic, { force: false })).toEqual([[queue, 1]]);
+      expect(await team.offsets.reset('team-billing', topic, { queue, offset: 0 })).toEqual([[queue, 0]]);
+    });
+
+    it('refuses a reset that would reach only one member of a broadcasting group', async () => {
+      const options = { group: 'team-caches', subscriptions: new Map([[topic, '*']]), localOffsetStoreDir, onMessage: () => undefined };
+      for (const member of [await loggedIn(users.admin), await loggedIn(users.admin)])
+        await member.pushConsumer({ ...options, messageModel: 'BROADCASTING' }).start();
+      await expect(team.offsets.reset('team-caches', topic)).rejects.toThrow('would reset only one member');
+    });
   });
 });

@@ -107,8 +107,10 @@ export class OffsetReset {
 
   /** Whether the broker stores a reset itself, and then ignores `force`. Other brokers pass it to the consumers. */
   async storesResets(address: string, limits: AdminCallLimits): Promise<boolean> {
-    const { body } = await this.call.broker(address, GetBrokerConfig, {}, limits);
-    return readPropertiesText(body?.toString() ?? '').get('useServerSideResetOffset') === 'true';
+    const config = await unlessRefusedWith(ResponseCode.NO_PERMISSION, this.call.broker(address, GetBrokerConfig, {}, limits));
+    // Brokers of 4.x show their settings to every user. Later ones require a permission on the cluster, and store resets by default.
+    if (config === undefined) return true;
+    return readPropertiesText(config.body?.toString() ?? '').get('useServerSideResetOffset') === 'true';
   }
 
   /** @returns undefined when the broker would reset the offsets in the consumers and there are none */
