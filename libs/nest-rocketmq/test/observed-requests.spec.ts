@@ -1,9 +1,9 @@
 // Requests that reach an event handler, or a service that only observes them.
 import 'reflect-metadata';
 import { Controller, type Type } from '@nestjs/common';
-import { RocketMQListener, RocketMQServer } from '../src/index.js';
+import { Retry, RocketMQListener, RocketMQServer } from '../src/index.js';
 import { Arrivals } from './listening.js';
-import { failure, onEvent, onRequest, PatternApps, seen } from './pattern-apps.js';
+import { failure, onEvent, onRequest, PatternApps, seen, SOON } from './pattern-apps.js';
 
 const apps = new PatternApps();
 
@@ -58,6 +58,68 @@ describe('an event handler that receives a request', () => {
     expect(await seen(client.send(topic, 1))).toEqual({ values: [reply] });
     await ends.atLeast(2);
     expect(apps.warnings.filter((text) => text.includes("'event-reply'"))).toHaveLength(reply === 'saved' ? 1 : 0);
+  });
+});
+
+describe('the event handlers of several groups that receive one request', () => {
+  it.each<[string, () => unknown, object]>([
+    ['nothing', () => undefined, { values: [] }],
+    ['a value', () => 'saved', { values: ['saved'] }],
+    ['a failure', () => Promise.reject(new Error('the disk is full')), { values: [], error: failure('Internal server error') }],
+  ])('leave the reply to the last of them, which returns %s', async (what, record, expected) => {
+    const topic = `last-${what.replace(' ', '-')}`;
+    @Controller()
+    class Services {
+      @onEvent(topic, { group: `audit-${topic}` })
+      audit() {}
+      @onEvent(topic, { group: `mail-${topic}` })
+      mail() {}
+      @onEvent(topic)
+      record(): Promise<unknown> {
+        return ends.atLeast(2).then(record);
+      }
+    }
+    const { client, ends } = await started(Services);
+    expect(await seen(client.send(topic, 1))).toEqual(expected);
+  });
+
+  it('complete the call if they return nothing at the same time', async () => {
+    const begun = new Arrivals<string>();
+    async function meet(name: string) {
+      begun.add(name);
+      await begun.atLeast(2);
+    }
+    @Controller()
+    class Services {
+      @onEvent('together', { group: 'audit-together' })
+      audit() {
+        return meet('audit');
+      }
+      @onEvent('together')
+      mail() {
+        return meet('mail');
+      }
+    }
+    const { template } = await started(Services);
+    expect(await template.sendAndReceive('together', 1)).toBeNull();
+    expect(apps.warnings).toEqual([]);
+  });
+
+  it('wait for the value of one that asks for a retry', async () => {
+    let attempts = 0;
+    @Controller()
+    class Services {
+      @onEvent('retried', { group: 'audit-retried' })
+      async audit(): Promise<void> {
+        await ends.atLeast(1);
+      }
+      @onEvent('retried')
+      record() {
+        return (attempts += 1) === 1 ? Retry(SOON) : 'saved';
+      }
+    }
+    const { client, ends } = await started(Services);
+    expect(await seen(client.send('retried', 1))).toEqual({ values: ['saved'] });
   });
 });
 

@@ -202,6 +202,8 @@ export interface RequestCaller {
   admit(isResponder?: boolean): Promise<'admitted' | 'expired' | 'unwanted'>;
   /** Whether another connected group also receives the request. It is undefined if the broker does not tell. */
   hasOtherGroups(): Promise<boolean | undefined>;
+  /** Tells the caller that this group has no value for it. @returns whether every other group is known to have done the same */
+  abstain(): Promise<boolean>;
   /** Lets another member of the group handle an admitted request that has been put back. */
   release(): Promise<void>;
   /** Notes that the caller has received a reply, which restarts its timeout. */

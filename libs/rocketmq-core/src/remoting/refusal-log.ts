@@ -42,6 +42,8 @@ export class RefusalLog {
     if (outcomes.has(code)) return;
     // Tools ask this way whether a system topic exists yet.
     if (code === ResponseCode.TOPIC_NOT_EXIST && request === GetTopicStatsInfo.name) return;
+    // A requester says no to a check by rejecting it. The broker's handler logs the other pushes that fail with this remark.
+    if (reason?.startsWith('push reply message to ') === true) return;
     this.timer ??= this.clock.after(PERIOD_MS, () => this.endPeriod());
     const key = `${client} ${request} ${code}`;
     if (this.logged.has(key) || this.logged.size >= LINES_MAX) {

@@ -2,6 +2,7 @@ import { decodeKVTable, GetBrokerRuntimeInfo } from '../../../../protocol/index.
 import type { Clock } from '../../../../runtime/index.js';
 import type { BrokerCalls } from '../../../instance/calls.js';
 import type { RouteTable } from '../../../instance/route-table.js';
+import { ReadingCache } from './reading-cache.js';
 
 /** A reading is reused only briefly, because an operator may correct the clock. */
 const READING_MS = 5000;
@@ -17,22 +18,16 @@ interface BrokerClocksParts {
 
 /** Reads the clocks of brokers. No request returns the time itself, but the status of a broker has its start time and its uptime in seconds. */
 export class BrokerClocks {
-  private readonly readings = new Map<string, { readonly askedMs: number; readonly offsetMs: Promise<number | undefined> }>();
+  private readonly offsets: ReadingCache<number>;
 
-  constructor(private readonly parts: BrokerClocksParts) {}
+  constructor(private readonly parts: BrokerClocksParts) {
+    this.offsets = new ReadingCache(parts.clock, READING_MS);
+  }
 
   /** @returns a time that the broker's clock has reached, or undefined if the broker does not show its status to this client */
   async now(brokerName: string): Promise<number | undefined> {
-    const { clock } = this.parts;
-    let reading = this.readings.get(brokerName);
-    if (reading === undefined || clock.monotonic() - reading.askedMs > READING_MS) {
-      // A broker that is briefly too busy to respond has probably not changed its clock.
-      const earlier = reading?.offsetMs;
-      reading = { askedMs: clock.monotonic(), offsetMs: this.offsetOf(brokerName).catch(() => earlier) };
-      this.readings.set(brokerName, reading);
-    }
-    const offsetMs = await reading.offsetMs;
-    return offsetMs === undefined ? undefined : clock.monotonic() + offsetMs;
+    const offsetMs = await this.offsets.get(brokerName, () => this.offsetOf(brokerName));
+    return offsetMs === undefined ? undefined : this.parts.clock.monotonic() + offsetMs;
   }
 
   private async offsetOf(brokerName: string): Promise<number | undefined> {

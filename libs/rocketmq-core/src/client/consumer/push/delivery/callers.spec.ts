@@ -7,7 +7,7 @@ describe.each([
   ['Java', '0A00000104D218B4AAC2000F42400001', '60000'],
   ['Go', '0A00000104D200000000000f42400001', '60'],
 ])('a request from %s with a timeout of one minute', (_, id, ttl) => {
-  function callerAfter(ageMs: number, { broker = 0, caller = 0, tellsTime = true } = {}) {
+  function callerAfter(ageMs: number, { broker = 0, caller = 0, tellsTime = true, others = [] as string[] } = {}) {
     const clock = new FakeClock();
     const properties = new Map(Object.entries({ UNIQ_KEY: id, TTL: ttl, CORRELATION_ID: 'one' }));
     const request = {
@@ -21,7 +21,7 @@ describe.each([
     const callers = new Callers(
       { settings: { group: 'prices', messageModel: 'CLUSTERING' }, clientId: 'responder', clock },
       { now },
-      { receive: () => Promise.resolve(false) },
+      { of: () => Promise.resolve(others) },
     );
     return { clock, caller: callers.of(request as unknown as ReceivedMessage, {} as CachedMessage, () => Promise.resolve()) };
   }
@@ -43,6 +43,10 @@ describe.each([
       expect(await callerAfter(0, { ...offsets, tellsTime: false }).caller.admit()).toBe('admitted');
       expect(await callerAfter(72_000, { ...offsets, tellsTime: false }).caller.admit()).toBe('expired');
     }
+  });
+
+  it('leaves the reply to another group, because its caller cannot record abstentions', async () => {
+    expect(await callerAfter(0, { others: ['orders'] }).caller.abstain()).toBe(false);
   });
 
   it('keeps a silent stream open for that minute', async () => {

@@ -24,6 +24,9 @@ const REJECTED = /push reply message to .*fail\./;
 /** A message does not name its client library, but the ids of Apache's Go client have zeros where Java puts the hash of its class loader. */
 const GO_MESSAGE_ID = /^[\dA-F]{12}0{8}[\da-f]{12}$/;
 
+/** The name under which a requester records that a group has no value for it. The name of a real group cannot contain a colon. */
+const abstentionOf = (group: string): string => `${group}:abstained`;
+
 interface CallersParts {
   readonly settings: { readonly group: string; readonly messageModel: string };
   readonly clientId: string;
@@ -34,13 +37,14 @@ interface CallerParts {
   readonly request: ReceivedMessage;
   readonly cached: CachedMessage;
   readonly send: SendReply;
+  readonly group: string;
   readonly responder: string;
   readonly claim: RequestClaim;
   readonly isGroupSettled: boolean;
   /** When the consumer was created, on the monotonic clock. */
   readonly createdMs: number;
   readonly brokerClocks: Pick<BrokerClocks, 'now'>;
-  readonly otherGroups: Pick<OtherGroups, 'receive'>;
+  readonly otherGroups: Pick<OtherGroups, 'of'>;
   readonly watchers: Set<() => void>;
   readonly clock: Clock;
 }
@@ -79,7 +83,20 @@ export class Callers {
     const claim = { deliveryId: cached.deliveryId, rank: 2 * request.reconsumeTimes + Number(cached.isInterrupted === true) };
     const isGroupSettled = clock.monotonic() - this.changedMs > UNSETTLED_MS;
     const { watchers, createdMs, brokerClocks, otherGroups } = this;
-    return new Caller({ request, cached, send, responder, claim, isGroupSettled, watchers, createdMs, brokerClocks, otherGroups, clock });
+    return new Caller({
+      request,
+      cached,
+      send,
+      group: settings.group,
+      responder,
+      claim,
+      isGroupSettled,
+      watchers,
+      createdMs,
+      brokerClocks,
+      otherGroups,
+      clock,
+    });
   }
 }
 
@@ -107,8 +124,21 @@ class Caller implements RequestCaller {
     return (this.admission ??= this.decide(isResponder));
   }
 
-  hasOtherGroups(): Promise<boolean | undefined> {
-    return this.parts.otherGroups.receive(this.parts.request);
+  async hasOtherGroups(): Promise<boolean | undefined> {
+    const others = await this.parts.otherGroups.of(this.parts.request);
+    return others === undefined ? undefined : others.length > 0;
+  }
+
+  /**
+   * An abstention is recorded as a claim, so that requesters of release 0.6.0 keep it too. A release under another id changes nothing, and is rejected
+   * if that claim exists. Each group writes before it reads, so at least one of the groups that finish together finds all the abstentions.
+   */
+  async abstain(): Promise<boolean> {
+    const { group, otherGroups, request } = this.parts;
+    if ((await this.ask({ kind: 'claim', rank: 0, deliveryId: 'writer' }, abstentionOf(group))) === 'no') return false;
+    for (const other of (await otherGroups.of(request)) ?? [])
+      if ((await this.ask({ kind: 'release', rank: 0, deliveryId: 'reader' }, abstentionOf(other))) !== 'no') return false;
+    return true;
   }
 
   async release(): Promise<void> {
@@ -199,14 +229,14 @@ class Caller implements RequestCaller {
     return isRetryTopic(queue.topic) ? Number(properties.get(PropertyName.FIRST_POP_TIME)) || undefined : storeTimestamp;
   }
 
-  private async ask(check: RequestCheck): Promise<'yes' | 'no' | 'unknown'> {
+  private async ask(check: RequestCheck, responder = this.parts.responder): Promise<'yes' | 'no' | 'unknown'> {
     if (!this.acceptsChecks) return 'unknown';
     const { request, send } = this.parts;
     // The requester is connected to the broker of its request. A retry at a broker that does not know it would hide a rejection.
     const selector: QueueSelector = (queues) =>
       queues.find(({ brokerName }) => brokerName === request.queue.brokerName) ?? (queues[0] as MessageQueue);
     try {
-      await send(createReply(request, '?', { properties: { ...this.replyProperties, [REPLY_CHECK]: printCheck(check) } }), {
+      await send(createReply(request, '?', { properties: { [REPLY_GROUP]: responder, [REPLY_CHECK]: printCheck(check) } }), {
         selector,
         timeoutMs: CHECK_TIMEOUT_MS,
       });

@@ -4,6 +4,7 @@ import { isCallRefused } from '../../../errors.js';
 import type { BrokerCalls } from '../../../instance/calls.js';
 import type { RouteTable } from '../../../instance/route-table.js';
 import type { ReceivedMessage } from '../../../message-types.js';
+import { ReadingCache } from './reading-cache.js';
 
 /** A reading is reused only briefly, so that a service that has just started is noticed. */
 const READING_MS = 1000;
@@ -16,31 +17,26 @@ interface OtherGroupsParts {
   readonly clock: Clock;
 }
 
-type Subscriptions = readonly SubscriptionData[] | undefined;
+interface Subscriber {
+  readonly group: string;
+  readonly tagsSet: readonly string[];
+}
 
 /** Finds the other groups that are connected to the broker of a message and subscribe to it. */
 export class OtherGroups {
-  private readonly readings = new Map<string, { expiresMs: number; readonly subscriptions: Promise<Subscriptions> }>();
+  private readonly subscribers: ReadingCache<readonly Subscriber[]>;
 
-  constructor(private readonly parts: OtherGroupsParts) {}
-
-  /** An SQL92 selector counts as a match. @returns undefined if the broker does not tell this client */
-  async receive({ topic, tags = '', queue: { brokerName } }: ReceivedMessage): Promise<boolean | undefined> {
-    const { clock } = this.parts;
-    const key = `${brokerName} ${topic}`;
-    let reading = this.readings.get(key);
-    if (reading === undefined || clock.monotonic() > reading.expiresMs) {
-      const earlier = reading?.subscriptions;
-      reading = { expiresMs: Infinity, subscriptions: this.read(brokerName, topic).catch(() => earlier) };
-      this.readings.set(key, reading);
-    }
-    const subscriptions = await reading.subscriptions;
-    // The time counts from the response, or a slow broker would be asked for every message.
-    reading.expiresMs = Math.min(reading.expiresMs, clock.monotonic() + READING_MS);
-    return subscriptions?.some(({ tagsSet }) => tagsSet.length === 0 || tagsSet.includes(tags));
+  constructor(private readonly parts: OtherGroupsParts) {
+    this.subscribers = new ReadingCache(parts.clock, READING_MS);
   }
 
-  private async read(brokerName: string, topic: string): Promise<Subscriptions> {
+  /** An SQL92 selector counts as a match. @returns undefined if the broker does not tell this client */
+  async of({ topic, tags = '', queue: { brokerName } }: ReceivedMessage): Promise<readonly string[] | undefined> {
+    const subscribers = await this.subscribers.get(`${brokerName} ${topic}`, () => this.read(brokerName, topic));
+    return subscribers?.filter(({ tagsSet }) => tagsSet.length === 0 || tagsSet.includes(tags)).map(({ group }) => group);
+  }
+
+  private async read(brokerName: string, topic: string): Promise<readonly Subscriber[] | undefined> {
     const { settings, calls, table, callTimeoutMs: timeoutMs } = this.parts;
     const address = table.masterAddress(brokerName);
     if (address === undefined) return undefined;
@@ -51,7 +47,8 @@ export class OtherGroups {
         if (isCallRefused(error) && error.responseCode === ResponseCode.CONSUMER_NOT_ONLINE) return [];
         throw error;
       });
-    const all = await Promise.all(groupList.filter((group) => group !== settings.group).map(subscriptionsOf));
-    return all.flat().filter((subscription) => subscription.topic === topic);
+    const subscribersOf = async (group: string) =>
+      (await subscriptionsOf(group)).filter((subscription) => subscription.topic === topic).map(({ tagsSet }) => ({ group, tagsSet }));
+    return (await Promise.all(groupList.filter((group) => group !== settings.group).map(subscribersOf))).flat();
   }
 }
