@@ -63,9 +63,7 @@ export async function deploy(settings, { postgres, port, execArgv, cleanUps }) {
     steps: [firstTopic, ...listeners.map(({ group }) => group)],
     chains: 0,
     askAll: (command, turn) => Promise.all(apps.map(({ ask }) => ask({ command, turn }))),
-    counters: async () => ({
-      // Only transactions that write get an id.
-      commits: Number((await query('SELECT pg_snapshot_xmax(pg_current_snapshot()) AS id'))[0].id),
+    cpuTimes: () => ({
       applicationUs: cpuSeconds(apps.map(({ pid }) => pid)) * 1e6,
       databaseUs: postgres.cpuSeconds() * 1e6,
       brokerUs: cpuSeconds(pids) * 1e6,
@@ -91,12 +89,12 @@ export async function runChains(deployment, turn) {
   };
 }
 
-/** Adds the CPU times and the commits of a chain to the result of `runChains`. */
+/** Adds the CPU times of a chain to the result of `runChains`. */
 export async function measureTurn(deployment, turn) {
-  const before = await deployment.counters();
+  const before = deployment.cpuTimes();
   const result = await runChains(deployment, turn);
   await sleep(SETTLE_MS);
-  for (const [name, value] of Object.entries(await deployment.counters())) result[name] = (value - before[name]) / result.count;
+  for (const [name, value] of Object.entries(deployment.cpuTimes())) result[name] = (value - before[name]) / result.count;
   return result;
 }
 

@@ -31,13 +31,13 @@ const parts = {
     setup: near,
     perSecond: 20,
     figure: 'medianMs',
-    usual: ['ours', 'four', 'floor', 'graphile-worker', 'batches', 'pg-boss'],
+    usual: ['ours', 'four', 'graphile-worker', 'batches', 'pg-boss'],
   },
   distant: {
     title: 'Chains/s with a small pool',
     setup: { ...near, library: 'typeorm', delayMs: 2, poolSize: 10 },
     figure: 'perSecond',
-    usual: ['ours', 'keyed', 'graphile-worker', 'batches', 'pg-boss', 'polling'],
+    usual: ['ours', 'keyed', 'graphile-worker', 'batches', 'polling'],
     twins: ['keyed'],
   },
   groups: {

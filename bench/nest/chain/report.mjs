@@ -23,10 +23,10 @@ function tableOf({ title: heading, figure, contestants, rounds }) {
       ranged(all(figure), figure === 'medianMs' ? fixed : whole),
       ratios.length > 0 ? ranged(ratios) : '',
       `${cpu.map(whole).join(' + ')} = ${whole(cpu.reduce((a, b) => a + b))}`,
-      ...['roundTrips', 'commits'].map((field) => fixed(median(all(field)))),
+      fixed(median(all('roundTrips'))),
     ];
   });
-  return table(['', heading, 'To its peer', 'CPU µs', 'Round trips', 'Commits'], rows).join('\n');
+  return table(['', heading, 'To its peer', 'CPU µs', 'Round trips'], rows).join('\n');
 }
 
 export const report = (sections, method) =>
@@ -34,7 +34,7 @@ export const report = (sections, method) =>
     '# Chains of transactions',
     `${hardware()}. ${method}`,
     'The peer of single transactions is graphile-worker, and that of batches is the better setup of pg-boss. ' +
-      'The last three columns are per chain, and the CPU time is that of application + database + broker and name server.',
+      'The last two columns are per chain, and the CPU time is that of application + database + broker and name server.',
     ...sections.flatMap(({ caption, results }) => [caption, ...results.map(tableOf)]),
   ].join('\n\n');
 
