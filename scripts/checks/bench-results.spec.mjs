@@ -23,6 +23,8 @@ describe('saving a benchmark', () => {
   it('compares single listeners with graphile-worker, and batches with the faster setup of pg-boss', async () => {
     const report = `# Chains
 
+Method.
+
 | | Chains/s at full load |
 | - | - |
 | ours | 400 (390–410) |
