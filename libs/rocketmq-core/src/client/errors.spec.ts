@@ -46,6 +46,7 @@ describe('levelOfRepeated', () => {
     [1, 'java.lang.RuntimeException: message body size exceeded, org.apache.rocketmq.store.MessageExtEncoder.encode', 13, 'maxMessageSize'],
     [3, ' request type 105 not supported', 3, 'set namesrvAddr'],
     [3, ' request type 202 not supported', 3, 'instead of a proxy'],
+    [16, 'authorization context is empty.', 3, 'authorization context'],
     [501, 'T-1 does not exit in request process of current broker b', 501, 'static'],
   ])('explain the answer %i "%s" of Apache', (code, remark, responseCode, cause) => {
     expect(new CallRefused('R', 'h:1', { code, remark })).toMatchObject({

@@ -42,8 +42,16 @@ const aclException = /^org\.apache\.rocketmq\.acl\.common\.AclException: (.*?)(?
 /** What Apache's store throws for a batch above `maxMessageSize`, before it has written anything. As Java: MessageExtEncoder. */
 const oversizedBatch = /^java\.lang\.RuntimeException: message (?:body )?size exceeded/;
 
+/**
+ * With access control, Apache 5.5.1 answers NO_PERMISSION with this remark if it finds no resource in a request, as in every request that it does not
+ * know. No policy can change that. As Java: AuthorizationEvaluator.
+ */
+export const NO_RESOURCE_REMARK = 'authorization context is empty';
+
 /** The refusal with the code that names its cause. Apache answers SYSTEM_ERROR for a batch that is too large, and in 4.9 for access control. */
 export function refusalOf({ code, remark }: Refusal): Refusal {
+  if (code === ResponseCode.NO_PERMISSION && remark?.includes(NO_RESOURCE_REMARK) === true)
+    return { code: ResponseCode.REQUEST_CODE_NOT_SUPPORTED, remark };
   if (code !== ResponseCode.SYSTEM_ERROR || remark === undefined) return { code, remark };
   if (oversizedBatch.test(remark))
     return { code: ResponseCode.MESSAGE_ILLEGAL, remark: "the batch is larger than the broker's maxMessageSize" };

@@ -135,6 +135,7 @@ describe('a client with credentials', () => {
 
   it('names a producer group to a proxy that refuses an empty heartbeat', async () => {
     broker.check = ({ frame }) => {
+      if (commandByCode(frame.code)?.name === 'GET_ROUTEINFO_BY_TOPIC') throw new RequestRejected(ResponseCode.NO_PERMISSION, 'no');
       if (frame.body?.includes('groupName') !== true)
         throw new RequestRejected(ResponseCode.NO_PERMISSION, 'authorization context is empty.');
     };
