@@ -9,7 +9,7 @@ export { TRANSACTION_METADATA } from './transactional-messages/transaction-liste
 export { otherClientsIn } from './unit-of-work/unjoined-clients.js';
 export { OWN_STATEMENT } from './sql/base/interception.js';
 export { ANY_TABLE, callsFunction, parseStatement, tablesOf, takesLock } from './sql/base/statement-classifier.js';
-export { OUTBOX_PLACEHOLDER } from './sql/joining/mysql-postponed-sends.js';
+export { OUTBOX_PLACEHOLDER } from './sql/joining/postponed-sends.js';
 export type { Client as MongoClient, Session as MongoSession } from './mongodb/driver.js';
 export { OBSERVER, ownerOf, type Observer } from './mongodb/joined-driver.js';
 export { MongoBackend } from './mongodb/mongo-backend.js';

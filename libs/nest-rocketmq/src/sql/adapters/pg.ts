@@ -2,6 +2,7 @@ import { EventEmitter } from 'node:events';
 import { InvalidInput } from 'rocketmq-core/client';
 import type { DatabaseAdapter } from '../base/database-adapter.js';
 import type { FindTransaction, GuardedConnection, Participant } from '../base/interception.js';
+import { pipelineOf } from './pg-pipeline.js';
 import { beginStatements, hasMethods, ignore, isEmitter, overlay, override, poolOf, textOf, transact, watchConnection } from './pools.js';
 import { watchedPool } from './watched-pools.js';
 
@@ -119,6 +120,7 @@ async function cancel({ connection, host, port, processID, secretKey }: PgDriver
 export function pgConnection(client: PgDriverClient, pool: unknown): GuardedConnection {
   return {
     driver: client,
+    pipeline: pipelineOf(client),
     view: (participant) => viewOf(client, participant, pool as PgDriverPool | undefined),
     interrupt: () => cancel(client),
     watch: (onLost) => watchConnection(client, onLost),

@@ -1,3 +1,4 @@
+import type { OutboxMessage } from '../../outbox/outbox-store.js';
 import { rowsOf, type Query } from './database-adapter.js';
 import type { SessionSql } from './driver-pool.js';
 
@@ -161,6 +162,10 @@ export interface OutboxSql extends TableSql {
   lockKeys(query: Query, keys: readonly string[]): Promise<void>;
   /** @param unordered gets the marks of the rows that have an ordering key */
   insert(query: Query, rows: readonly OutboxRow[], unordered?: Unordered): Promise<void>;
+  /** @throws InvalidInput for a message that `insert` would fail on */
+  assertStorable?(message: OutboxMessage): void;
+  /** Directly before COMMIT: locks the sorted keys, and then inserts the rows. */
+  lockAndInsert(query: Query, keys: readonly string[], rows: readonly OutboxRow[]): Promise<void>;
   /** The last step before COMMIT: locks the sorted keys, and moves those of the marked rows that still exist behind all other rows. */
   moveToEnd(query: Query, keys: readonly string[], marks: readonly string[], turnsById: Readonly<Record<string, number>>): Promise<void>;
   /** Runs the work under the lock of the relay, which ends with the transaction. @returns undefined while another relay has the lock */

@@ -34,6 +34,14 @@ export interface SavepointDriver {
   close?(): Promise<unknown>;
 }
 
+/** Sends statements in the round trip of the next one. If such a statement fails, the next one does not run, and the connection is closed. */
+export interface Pipeline {
+  /** @param text has neither values nor rows @returns false if the caller has to send the statement itself */
+  defer(text: string): boolean;
+  /** Is asked for the opening statements of the connection's later transactions, in the context of the code that sends them. */
+  mayDeferBegin: (() => boolean) | undefined;
+}
+
 /** The connection of an open transaction. */
 export interface GuardedConnection {
   readonly driver?: object;
@@ -47,6 +55,7 @@ export interface GuardedConnection {
   watch?(onLost: (error: Error) => void): () => void;
   /** For a library that cannot send these statements as text. */
   readonly savepoints?: SavepointDriver | undefined;
+  readonly pipeline?: Pipeline | undefined;
 }
 
 /** An open transaction as its guard sees it. */
@@ -115,6 +124,12 @@ export const OWN_STATEMENT = '/* nest-rocketmq */ ';
 
 /** Ends the statements on the module's own tables, to which the rules for the application's code do not apply. */
 export const MODULE_STATEMENT = ' /* nest-rocketmq */';
+
+/** Stands for a send or a hook. It is never sent, but the gate treats it as a write, and so decides which savepoints it belongs to. */
+export const EFFECT_STATEMENT = `UPDATE${MODULE_STATEMENT}`;
+
+/** The statements with which a library opens a transaction. */
+export const OPENING_STATEMENT = /^(BEGIN|START TRANSACTION|SET TRANSACTION)\b[\w ]*$/i;
 
 export const SUPPORTED_LIBRARIES = 'TypeORM, Prisma, Sequelize, MikroORM, pg, mysql2, or drizzle with pg, mysql2 or PGlite';
 

@@ -102,7 +102,7 @@ function ascendingParts(rows: readonly MarkedRow[]): string[][] {
   return parts;
 }
 
-function writing(table: string, locks: MySqlLocks): Pick<OutboxSql, 'lockKeys' | 'insert' | 'moveToEnd'> {
+function writing(table: string, locks: MySqlLocks): Pick<OutboxSql, 'lockKeys' | 'insert' | 'lockAndInsert' | 'moveToEnd'> {
   return {
     lockKeys: (query, keys) => locks.lockKeys(query, keys),
     async insert(query, rows, unordered) {
@@ -114,6 +114,10 @@ function writing(table: string, locks: MySqlLocks): Pick<OutboxSql, 'lockKeys' |
         rows.flatMap((row) => [row.id, Buffer.from(row.topic), ...keyColumns(row.ordering_key), Buffer.from(row.attributes), row.body]),
       );
       unordered?.marks.push(...insertedPositions(result, rows));
+    },
+    async lockAndInsert(query, keys, rows) {
+      await locks.lockKeys(query, keys);
+      await this.insert(query, rows);
     },
     async moveToEnd(query, keys, marks, turns) {
       await locks.lockKeys(query, keys);

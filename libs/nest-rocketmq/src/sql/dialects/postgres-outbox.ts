@@ -16,7 +16,7 @@ import {
 import { HELD_PER_SECOND } from '../../outbox/held-positions.js';
 import { OVERDUE_SECONDS } from '../../outbox/outbox-state.js';
 import { createIndex, inMs, purgeOf } from './postgres-sql.js';
-import { RELAY_IDLE_SECONDS } from '../../outbox/outbox-store.js';
+import { RELAY_IDLE_SECONDS, type OutboxMessage } from '../../outbox/outbox-store.js';
 
 const outboxSchema = (table: string): OutboxSql['schema'] => [
   `CREATE TABLE IF NOT EXISTS ${table} (
@@ -52,39 +52,55 @@ const LOCK_KEYS = `SELECT count(${KEY_LOCK})::int FROM ${KEYS} WHERE ${KEY_LOCKS
 const NO_SCAN = `set_config('enable_seqscan', 'off', true)`;
 /** A transaction with few keys shares the lock on all keys. One with many takes it alone, in place of theirs. */
 const ALL_KEYS = `hashtext('keys of ' || $1), 0`;
-const LOCK_FEW_KEYS = `SELECT count(${KEY_LOCK})::int, ${NO_SCAN} FROM ${KEYS}
-  WHERE (SELECT pg_advisory_xact_lock_shared(${ALL_KEYS})::text) IS NOT NULL`;
-const LOCK_ALL_KEYS = `SELECT pg_advisory_xact_lock(${ALL_KEYS})::text, ${NO_SCAN}`;
+const LOCK_FEW_KEYS = `(SELECT count(${KEY_LOCK})::int FROM ${KEYS} WHERE (SELECT pg_advisory_xact_lock_shared(${ALL_KEYS})::text) IS NOT NULL)`;
+const LOCK_ALL_KEYS = `(SELECT pg_advisory_xact_lock(${ALL_KEYS})::text)`;
+
+/** A subquery that takes the locks of a commit, and its values. */
+const commitLocks = (table: string, keys: readonly string[]): [string, string[]] =>
+  keys.length > KEY_LOCKS_AT_COMMIT_MAX ? [LOCK_ALL_KEYS, [lockName(table)]] : [LOCK_FEW_KEYS, [lockName(table), JSON.stringify(keys)]];
 
 const COLUMNS = 'id, topic, ordering_key, attributes, body';
 /** Through `text`, because some drivers would encode a string for `jsonb` a second time. */
 const TYPES = ['uuid', 'text', 'text', 'text::jsonb', 'bytea'];
-const tuple = (row: number) => `(${TYPES.map((type, at) => `$${row * TYPES.length + at + 1}::${type}`).join(', ')})`;
 
-function valuesOf({ id, topic, ordering_key: key, attributes, body }: OutboxRow): unknown[] {
-  if (key?.includes('\0') === true || attributes.replaceAll('\\\\', '').includes('\\u0000'))
+/** @param before the number of parameters that precede those of the rows */
+const tuples = (rows: readonly OutboxRow[], before = 0) =>
+  rows.map((_, row) => `(${TYPES.map((type, at) => `$${before + row * TYPES.length + at + 1}::${type}`).join(', ')})`).join(', ');
+
+const valuesOf = ({ id, topic, ordering_key: key, attributes, body }: OutboxRow): unknown[] => [id, topic, key, attributes, body];
+
+function assertStorable({ orderingKey, attributes }: OutboxMessage): void {
+  if (orderingKey?.includes('\0') === true || JSON.stringify(attributes).replaceAll('\\\\', '').includes('\\u0000'))
     throw new InvalidInput('properties', 'PostgreSQL cannot store the NUL character in the tag, keys or properties of an outbox message');
-  return [id, topic, key, attributes, body];
 }
 
-function writing(table: string): Pick<OutboxSql, 'lockKeys' | 'insert' | 'moveToEnd'> {
+function writing(table: string): Pick<OutboxSql, 'assertStorable' | 'lockKeys' | 'insert' | 'lockAndInsert' | 'moveToEnd'> {
   // A savepoint may have removed a row, and another transaction may have reused its place. `now()` is the start of this transaction.
   const move = `WITH moved AS (DELETE FROM ${table} WHERE ctid = ANY(string_to_array($1, ' ')::tid[]) AND added_at = now() RETURNING position, ${COLUMNS})
     INSERT INTO ${table} (${COLUMNS}) SELECT ${COLUMNS} FROM moved ORDER BY (SELECT $2::text::jsonb) -> id::text NULLS FIRST, position`;
   return {
+    assertStorable,
     async lockKeys(query, keys) {
       const first = keys.slice(0, KEY_LOCKS_MAX);
       await query(LOCK_KEYS, [lockName(table), JSON.stringify(first), first.length]);
     },
     async insert(query, rows, unordered) {
-      const insert = `INSERT INTO ${table} (${COLUMNS}) VALUES ${rows.map((_, at) => tuple(at)).join(', ')}`;
+      const insert = `INSERT INTO ${table} (${COLUMNS}) VALUES ${tuples(rows)}`;
       const returning = unordered === undefined ? '' : ' RETURNING CASE WHEN ordering_key IS NOT NULL THEN ctid::text END AS mark';
       const result = await query(insert + returning, rows.flatMap(valuesOf));
       unordered?.marks.push(...rowsOf<{ mark: string | null }>(result).flatMap(({ mark }) => mark ?? []));
     },
+    async lockAndInsert(query, keys, rows) {
+      const [locks, values] = commitLocks(table, keys);
+      // A row draws its position only after it has passed the filter.
+      await query(
+        `INSERT INTO ${table} (${COLUMNS}) SELECT * FROM (VALUES ${tuples(rows, values.length)}) AS added WHERE ${locks} IS NOT NULL`,
+        [...values, ...rows.flatMap(valuesOf)],
+      );
+    },
     async moveToEnd(query, keys, marks, turns) {
-      if (keys.length > KEY_LOCKS_AT_COMMIT_MAX) await query(LOCK_ALL_KEYS, [lockName(table)]);
-      else await query(LOCK_FEW_KEYS, [lockName(table), JSON.stringify(keys)]);
+      const [locks, values] = commitLocks(table, keys);
+      await query(`SELECT ${locks} AS locks, ${NO_SCAN}`, values);
       await query(move, [marks.join(' '), JSON.stringify(turns)]);
     },
   };

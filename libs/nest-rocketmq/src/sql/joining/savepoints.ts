@@ -36,6 +36,8 @@ const isManual = ({ isInner, joined }: Savepoint) => isInner && joined?.kind ===
  * that other code has sent since, and a release would destroy the savepoints of that code.
  */
 export class Savepoints {
+  /** Whether the application has savepoints of its own in PostgreSQL, to which a list of statements could roll back. */
+  mayRollBackUnseen = false;
   private readonly open: Savepoint[] = [];
   private readonly nested = new Map<Frame | undefined, 'begun' | 'rolled back'>();
   private readonly listeners: ((savepoint: Savepoint) => void)[] = [];

@@ -2,8 +2,9 @@ import { InvalidInput } from 'rocketmq-core/client';
 import { joinRefusal, OR_WITHOUT_TRANSACTION } from '../../errors.js';
 import { rowsOf, type DatabaseDialect, type Query } from '../base/database-adapter.js';
 import { causeText, isConflict } from '../../supervision/driver-errors.js';
-import { OWN_STATEMENT, type SavepointDriver } from '../base/interception.js';
+import { OWN_STATEMENT, type Pipeline, type SavepointDriver } from '../base/interception.js';
 import type { IsolationChoice } from './mysql-isolation-choice.js';
+import { StatementSavepoints } from './statement-savepoints.js';
 import { ISOLATION_LEVELS, isolationLevelIn, isStrict, type IsolationLevel } from '../../unit-of-work/isolation-level.js';
 
 const ISOLATION_SETTING = {
@@ -20,13 +21,18 @@ const AFTER_FAILURE =
 
 const MARK = 'SAVEPOINT rocketmq_mark';
 
+export const savepointError = (error: unknown): unknown =>
+  causeText(error).includes('current transaction is aborted') ? joinRefusal(AFTER_FAILURE) : error;
+
 /** Asks the server about the transaction that is open on one connection. */
 export class ServerSession {
   savepoints: SavepointDriver = {
-    set: async (name) => this.ask(`SAVEPOINT ${name}`),
-    release: async (name) => this.ask(`RELEASE SAVEPOINT ${name}`),
+    set: (name) => this.tell(`SAVEPOINT ${name}`),
+    release: (name) => this.tell(`RELEASE SAVEPOINT ${name}`),
     rollBack: async (name) => this.ask(`ROLLBACK TO SAVEPOINT ${name}`).then(() => this.savepoints.release(name)),
   };
+  pipeline: Pipeline | undefined;
+  readonly statementSavepoints = new StatementSavepoints(this);
 
   /** @param isolationLevel the level that was requested when the transaction began, which MySQL does not report */
   constructor(
@@ -50,12 +56,23 @@ export class ServerSession {
   /** @returns false for a client that prepares every statement on MySQL 8 @throws JoinRefusedError */
   async trySavepoint(name: string): Promise<boolean> {
     try {
+      await this.statementSavepoints.release();
       await this.savepoints.set(name);
       return true;
     } catch (error) {
       if (causeText(error).includes('prepared statement protocol')) return false;
-      throw causeText(error).includes('current transaction is aborted') ? joinRefusal(AFTER_FAILURE) : error;
+      throw savepointError(error);
     }
+  }
+
+  releaseSavepoint(name: string): Promise<unknown> {
+    this.statementSavepoints.forget();
+    return this.savepoints.release(name);
+  }
+
+  rollBackSavepoint(name: string): Promise<unknown> {
+    this.statementSavepoints.forget();
+    return this.savepoints.rollBack(name);
   }
 
   async readSetting(name: string): Promise<string | null> {
@@ -114,6 +131,11 @@ export class ServerSession {
       () => true,
       () => false,
     );
+  }
+
+  /** For a statement without a result, which may wait for the next round trip. */
+  private async tell(text: string): Promise<void> {
+    if (this.pipeline?.defer(text) !== true) await this.ask(text);
   }
 
   /** Runs a statement in the turn of the caller. */

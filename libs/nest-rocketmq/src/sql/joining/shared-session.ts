@@ -87,9 +87,13 @@ export class SharedSession {
     if (calls.some(({ name }) => name === 'get_lock') && !isKeyLock(access.text)) this.refuse('namedLock');
     for (const { name, key } of calls) this.beforeCall(name, key, access);
     if (calls.some(({ name }) => name.includes('_unlock'))) await this.keepUntilCommit(access);
+    this.recordSender(access);
+    if (owner !== undefined) await (dialect === 'mysql' ? this.checkSnapshot(access, owner) : this.checkTemporaryTable(access));
+  }
+
+  recordSender(access: Access): void {
     this.lastSender = access.member;
     if (/^(INSERT|REPLACE)\b|\bLAST_INSERT_ID\([^)]/.test(access.head)) (this.lastInserter = access.member).hasInserted = true;
-    if (owner !== undefined) await (dialect === 'mysql' ? this.checkSnapshot(access, owner) : this.checkTemporaryTable(access));
   }
 
   /** Sends a statement with the settings that its own connection would have had. */
@@ -97,6 +101,19 @@ export class SharedSession {
     const { text, kind } = access;
     const settings = text.endsWith(MODULE_STATEMENT) ? this.identity : this.foreignSettings(access);
     return !settings?.size || (kind !== 'read' && kind !== 'write') ? send() : this.withSettings(settings, send);
+  }
+
+  /** Runs inserts of the module in the turn of another statement. They must not change the id that the application reads afterwards. */
+  async interject(insert: () => Promise<void>): Promise<void> {
+    const { server } = this;
+    this.lastSender = undefined;
+    if (server.dialect === 'postgres') {
+      this.lastInserter = undefined;
+      return this.withSettings(this.identity, insert);
+    }
+    await server.ask('SET @rocketmq_insert_id = LAST_INSERT_ID()');
+    await insert();
+    await server.ask('DO LAST_INSERT_ID(@rocketmq_insert_id)');
   }
 
   /** What a connection leaves behind at its release would also reach the next user of the pool. */

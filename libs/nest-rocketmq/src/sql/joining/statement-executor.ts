@@ -1,12 +1,12 @@
 import { TransactionEndedError } from '../../errors.js';
 import { causeText, isConflict } from '../../supervision/driver-errors.js';
 import type { Access } from './submitted-statement.js';
-import { MODULE_STATEMENT } from '../base/interception.js';
+import { EFFECT_STATEMENT, MODULE_STATEMENT } from '../base/interception.js';
 import { InnerTransaction } from './inner-transaction.js';
 import { NESTED_ROLLBACK, type InnerTransactions } from './transaction-control.js';
 import { namesAny } from './wait-rules.js';
-import type { PostponedWrites } from './mysql-postponed-sends.js';
-import type { ServerSession } from './server-session.js';
+import type { PostponedSends } from './postponed-sends.js';
+import { savepointError, type ServerSession } from './server-session.js';
 import type { SharedSession } from './shared-session.js';
 import { aftermathOf } from './statement-errors.js';
 import { callsFunction, changesSession, savepointOf, takesLock, type StatementKind } from '../base/statement-classifier.js';
@@ -19,7 +19,6 @@ export interface ExecutorParts {
   readonly server: ServerSession;
   readonly inners: InnerTransactions;
   readonly session: SharedSession;
-  readonly postponed?: PostponedWrites | undefined;
   readonly isApplication: boolean;
   /** Whether the code was written without a transaction around it. */
   readonly isListener: boolean;
@@ -33,7 +32,6 @@ const CONTROL: readonly StatementKind[] = ['begin', 'commit', 'rollback', 'chara
 /** Libraries send these while they handle an error, which a refusal would replace with another. */
 const UNDOING: readonly StatementKind[] = ['rollback', 'rollback to'];
 const ACCESSING: readonly StatementKind[] = ['read', 'write', 'procedure'];
-const STATEMENT_SAVEPOINT = 'rocketmq_statement';
 const DIRTY_READ =
   "a query on another connection would have seen the uncommitted changes of an inner transaction. Run it through that transaction's own manager or connection, or before the transaction";
 const ignore = () => undefined;
@@ -42,10 +40,14 @@ const ignore = () => undefined;
 const isControl = ({ kind, head, member }: Access) =>
   CONTROL.includes(kind) && !(member.isRoot && kind === 'characteristics' && head.includes('TRANSACTION'));
 
+const maySetSavepoint = ({ kind, text }: Access) => kind === 'savepoint' || (kind === 'write' && text.includes(';') && /\bSAVEPOINT\b/i.test(text));
+
 /** Runs a statement that has its turn, and decides whether the transaction outlives its failure. */
 export class StatementExecutor {
   /** Whether something has happened after which a COMMIT could succeed without committing the work. */
   needsCheck = false;
+  /** Undefined until the first send. */
+  sends: PostponedSends | undefined;
   private readonly uncommitted = new UncommittedRows();
 
   constructor(private readonly parts: ExecutorParts) {}
@@ -117,11 +119,27 @@ export class StatementExecutor {
   }
 
   /** Makes sure that a statement of a listener sees the same data as it would have seen without the transaction. */
-  private async route<T>(access: Access, send: Send<T>, sendAside: Send<T> | undefined): Promise<T | undefined> {
+  private route<T>(access: Access, send: Send<T>, sendAside: Send<T> | undefined): PromiseLike<T | undefined> {
     const { state, server, isListener } = this.parts;
-    const { kind, text, isPlainRead } = access;
+    const { kind, text } = access;
+    if (text.endsWith(MODULE_STATEMENT) && (access.member.isRoot || text === EFFECT_STATEMENT)) return this.sendForModule(access, send);
     if (!isListener || !ACCESSING.includes(kind) || text.endsWith(MODULE_STATEMENT)) return this.isolate(access, send);
-    if (server.choice?.exceedsReadCommitted(access, this.uncommitted)) await state.orFail(server.assertIsolation('SERIALIZABLE', text));
+    if (server.choice?.exceedsReadCommitted(access, this.uncommitted) !== true) return this.chooseConnection(access, send, sendAside);
+    return state.orFail(server.assertIsolation('SERIALIZABLE', text)).then(() => this.chooseConnection(access, send, sendAside));
+  }
+
+  /** The module's statements need no savepoint, and change no setting or lock that the application could notice. */
+  private sendForModule<T>(access: Access, send: Send<T>): Promise<T | undefined> {
+    const { state, inners, session } = this.parts;
+    state.assertOpen();
+    inners.observe(access);
+    if (access.text === EFFECT_STATEMENT) return this.sendOne(access, send);
+    session.recordSender(access);
+    return this.sendOne(access, () => session.send(access, send));
+  }
+
+  private chooseConnection<T>(access: Access, send: Send<T>, sendAside: Send<T> | undefined): PromiseLike<T | undefined> {
+    const { kind, text, isPlainRead } = access;
     if (takesLock(access, text)) return this.isolate(access, send);
     const aside = kind === 'read' ? this.readAside(access, isPlainRead ? sendAside : undefined) : undefined;
     if (!isPlainRead) this.uncommitted.record(access);
@@ -146,21 +164,43 @@ export class StatementExecutor {
   private async isolate<T>(access: Access, send: Send<T>): Promise<T | undefined> {
     const { state, server, inners, session, isListener } = this.parts;
     const single = this.needsSavepoint(access) ? new InnerTransaction('manual', undefined) : undefined;
-    if (single !== undefined) await state.orFail(server.trySavepoint(STATEMENT_SAVEPOINT));
+    if (server.dialect === 'postgres') await this.prepareSavepoints(access, single !== undefined);
     inners.observe(access);
     const prepareAndSend = async () => {
       await session.prepare(access, access.own ?? (isListener ? single : undefined));
       state.assertOpen();
-      return session.send(access, send);
+      return await session.send(access, send);
     };
-    if (single === undefined) return this.sendOne(access, prepareAndSend).catch((error: unknown) => this.failedUnprotected(access, error));
-    const result = await this.sendOne(access, prepareAndSend).catch(async (error: unknown) => {
-      if (state.isOpen) await state.orFail(server.savepoints.rollBack(STATEMENT_SAVEPOINT)).catch(ignore);
+    let result: T | undefined;
+    try {
+      result = await this.sendOne(access, prepareAndSend);
+    } catch (error) {
+      if (single === undefined) await this.checkUnprotected(access, error);
+      else if (state.isOpen) await state.orFail(server.statementSavepoints.rollBack()).catch(ignore);
       throw error;
-    });
+    }
+    if (single === undefined) return result;
     state.assertOpen();
-    await state.orFail(server.restoreSettings(single.settings).then(() => server.savepoints.release(STATEMENT_SAVEPOINT)));
+    if (single.settings.size > 0) await state.orFail(server.restoreSettings(single.settings));
     return result;
+  }
+
+  private async prepareSavepoints(access: Access, isProtected: boolean): Promise<void> {
+    const { state, server, inners } = this.parts;
+    try {
+      // From here on, only the server knows which rows a rollback undoes.
+      if (maySetSavepoint(access)) {
+        inners.savepoints.mayRollBackUnseen = true;
+        await this.sends?.flushEarly();
+      }
+      if (isProtected) await server.statementSavepoints.set();
+      else if (access.kind === 'rollback to') server.statementSavepoints.forget();
+      else if (!access.isPlainRead) await server.statementSavepoints.release();
+    } catch (error) {
+      const cause = savepointError(error);
+      state.fail(cause);
+      throw cause;
+    }
   }
 
   /** MySQL undoes a failed statement by itself. Plain reads rarely fail, and a savepoint would triple their round trips. */
@@ -170,13 +210,12 @@ export class StatementExecutor {
     return !isPlainRead || inners.holders.at(-1) !== own;
   }
 
-  private async failedUnprotected({ member }: Access, error: unknown): Promise<never> {
+  private async checkUnprotected({ member }: Access, error: unknown): Promise<void> {
     const { state, server, inners } = this.parts;
     if (state.isOpen && !member.isRoot && inners.savepoints.isEmpty && (await server.isAborted()))
       state.refuse(
         `a query failed (${causeText(error)}), after which PostgreSQL accepts no further statement. To continue after such an error, run the query in database.transaction()`,
       );
-    throw error;
   }
 
   private sendOne<T>(access: Access, send: Send<T>): Promise<T | undefined> {
@@ -228,14 +267,14 @@ export class StatementExecutor {
   }
 
   private async sendWatched<T>(kind: StatementKind, send: Send<T>): Promise<T> {
-    const { server, state, postponed, isApplication } = this.parts;
+    const { server, state, isApplication } = this.parts;
     const fail = (cause: unknown) => state.fail(cause);
     // An implicit commit takes place even if its statement fails. The module's own DDL needs no new BEGIN, which Prisma could not prepare in MySQL 8.
     if (kind === 'committing' && isApplication) return Promise.resolve(send()).finally(() => server.ask('BEGIN').then(undefined, fail));
     if (kind !== 'procedure') return send();
     this.needsCheck = true;
     // A procedure may commit, and the earlier writes must not commit without their messages.
-    if (postponed !== undefined) await state.orFail(postponed.flushEarly((text, values) => server.ask(text, values)));
+    if (this.sends !== undefined) await state.orFail(this.sends.flushEarly());
     return server.watchForEnd(send, fail);
   }
 

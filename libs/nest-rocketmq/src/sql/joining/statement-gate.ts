@@ -1,8 +1,9 @@
 import { errorMonitor, EventEmitter } from 'node:events';
 import type { Clock } from 'rocketmq-core/client';
 import type { Access, Member } from './submitted-statement.js';
-import { OWN_STATEMENT, type Participant, type StatementDetails } from '../base/interception.js';
+import { EFFECT_STATEMENT, OWN_STATEMENT, type Participant, type StatementDetails } from '../base/interception.js';
 import { ownerAt } from './inner-transaction.js';
+import { OUTBOX_PLACEHOLDER } from './postponed-sends.js';
 import { StatementExecutor, type ExecutorParts, type Send } from './statement-executor.js';
 import { isPlainRead, parseStatement, type Statement } from '../base/statement-classifier.js';
 import type { Frame, TransactionScope } from './transaction-scope.js';
@@ -74,6 +75,9 @@ export class StatementGate {
 
   private run<T>(member: Member, text: string, send: Send<T>, { values, sendAside }: StatementDetails<T>): Promise<T | undefined> {
     if (text.startsWith(OWN_STATEMENT)) return Promise.resolve(send());
+    // The statements of a library's subscribers inherit the frame of a placeholder.
+    const placeholder = text.includes(OUTBOX_PLACEHOLDER) ? this.parts.scope.getStore()?.placeholder : undefined;
+    if (placeholder?.state === this.parts.state) return this.run(member, EFFECT_STATEMENT, placeholder.record, {});
     if (this.isOpener) return this.runForOpener(parseStatement(this.parts.server.dialect, text), send);
     return this.inOrder(member, () => {
       const access = this.announced(this.accessOf(member, text, values));

@@ -41,8 +41,6 @@ export class InnerTransactions {
   readonly holders: InnerTransaction[] = [];
   /** How many statements may have changed data. */
   writes = 0;
-  /** How many inner transactions have begun and not ended, whether or not they have a savepoint yet. */
-  openCount = 0;
   protected readonly lackOfSavepoint: string = NO_SAVEPOINTS;
   private hasSnapshot = false;
   private time = 0;
@@ -63,7 +61,6 @@ export class InnerTransactions {
     inner.isStrict ||= member.isStrict === true;
     inner.unhold = this.state.hold();
     member.inner = inner;
-    this.openCount += 1;
   }
 
   holdBack(access: Access, isIdle: boolean): boolean {
@@ -110,7 +107,6 @@ export class InnerTransactions {
   recordWrite(access: Access): void {
     this.writes += 1;
     recordInCallbacks(access);
-    access.frame?.onWrite?.(access.text, this);
     this.savepoints.recordWrite(this.issuerOf(access));
   }
 
@@ -130,7 +126,7 @@ export class InnerTransactions {
       return;
     }
     await this.state.orFail(server.restoreSettings(inner.settings));
-    if (savepoints.commitInner(inner.savepoint, this.issuerOf(access))) await this.state.orFail(server.savepoints.release(inner.savepoint));
+    if (savepoints.commitInner(inner.savepoint, this.issuerOf(access))) await this.state.orFail(server.releaseSavepoint(inner.savepoint));
     this.end(access, 'committed');
   }
 
@@ -141,7 +137,7 @@ export class InnerTransactions {
     else if (inner?.savepoint === undefined || inner.isUndone) {
       if (!this.hasNothingToUndo(access)) this.state.refuse(inner === undefined ? JOINED_ROLLBACK : this.lackOfSavepoint);
     } else if (!inner.hasAmbiguousEffect && this.savepoints.rollBackInner(inner.savepoint)) {
-      await this.server.savepoints.rollBack(inner.savepoint).catch((error: unknown) => this.state.fail(error));
+      await this.server.rollBackSavepoint(inner.savepoint).catch((error: unknown) => this.state.fail(error));
     } else this.state.refuse(SHARED_ROLLBACK);
     this.end(access, 'rolled back');
   }
@@ -182,7 +178,6 @@ export class InnerTransactions {
     const { inner } = member;
     Object.assign(member, { inner: undefined, isStrict: false, hasCommitted: status === 'committed' });
     if (inner === undefined) return;
-    this.openCount -= 1;
     inner.status = status;
     inner.unhold?.();
     if (inner.startedAt !== undefined) this.holders.splice(this.holders.indexOf(inner), 1);

@@ -15,8 +15,10 @@ export interface Frame<Transaction = unknown> {
   readonly isHook?: boolean;
   /** Set for the statement of a send or hook, which it submits again. */
   readonly redo?: () => void;
-  /** Set for the placeholder of a postponed write. It is called in the turn of each write, with the `InnerTransactions` that record it. */
-  readonly onWrite?: (text: string, recorder: object) => void;
+  /** Set for the placeholder of a send. The gate of the transaction with this state calls `record` instead of sending it. */
+  readonly placeholder?: { readonly state: object; readonly record: () => Promise<undefined> };
+  /** Set while a library opens a transaction whose BEGIN may wait for the first statement. */
+  readonly mayDeferBegin?: boolean;
   /** Set while `database.transaction` is inside the transaction of a `@Transactional()` method. It waits for these sends. */
   adoptedSends?: Promise<unknown>[] | undefined;
 }

@@ -4,7 +4,8 @@ import { isOutage, isReadOnly } from '../../supervision/driver-errors.js';
 import { untraced } from '../../telemetry/untraced.js';
 import { within } from '../../within.js';
 import type { Ask, PooledConnection, ProbeConnection, SessionActivity, SessionIdentity, WatchedPool } from '../base/driver-pool.js';
-import { OWN_STATEMENT } from '../base/interception.js';
+import { OPENING_STATEMENT, OWN_STATEMENT, type Pipeline } from '../base/interception.js';
+import type { TransactionScope } from '../joining/transaction-scope.js';
 import type { ManagedTransaction } from './managed-transaction.js';
 import { isDirect, TransactionSession, type Link, type SessionParts } from './transaction-session.js';
 
@@ -18,8 +19,8 @@ const PROBE_TIMEOUT_MS = 5000;
 const ALERT_MS = 60_000;
 /** By then, the server's own TCP timeouts have usually ended the session. */
 const ORPHAN_MS = 3 * 3_600_000;
-/** The statements that open a transaction are never slow, wherever a pooler sends them. */
-const OPENING = /^(BEGIN|START TRANSACTION|SET TRANSACTION)\b[\w ]*$/i;
+/** After this time, the watchdog has told a silent connection from a slow statement. */
+const VERDICT_MS = (SILENT_CHECKS + DENIALS) * CHECK_MS;
 
 interface Silence {
   readonly traffic: string;
@@ -53,6 +54,18 @@ const trafficOf = (socket: Socket) =>
 
 const closeError = (reason: string) =>
   Object.assign(new Error(`the database connection was closed, because ${reason}`), { code: 'ECONNABORTED' });
+
+/**
+ * A BEGIN of its own shows that a connection is alive before application code runs. The module's first statement can take its place if the
+ * watchdog knows the session, and has the time to tell silence from a wait for a lock.
+ */
+export const needsNoOwnBegin = (session: TransactionSession | undefined, waitMaxMs: number): boolean =>
+  session?.mayQueryFirst === true && waitMaxMs >= VERDICT_MS;
+
+/** The function lasts as long as the connection, so it must not refer to a transaction. */
+function allowDeferredBegin(pipeline: Pipeline, scope: TransactionScope): void {
+  pipeline.mayDeferBegin = () => scope.getStore()?.mayDeferBegin === true;
+}
 
 /**
  * Closes the connections of a pool that no longer lead to a writable server, and ends the sessions that lost connections have left behind. It tells
@@ -102,7 +115,12 @@ export class ConnectionWatchdog {
       const mayAsk = watched?.mayQueryFirst === true || connection?.interrupt === undefined;
       const ask: Ask = (text) => untraced(async () => transaction.query(OWN_STATEMENT + text));
       const attaching = connection && watched?.attach(connection.driver, mayAsk ? ask : undefined);
-      return attaching?.then(() => transaction.assertOpen()).then(() => work(transaction)) ?? work(transaction);
+      if (attaching === undefined) return work(transaction);
+      return attaching.then(() => {
+        transaction.assertOpen();
+        if (connection?.pipeline !== undefined && isDirect(watched?.link ?? {})) allowDeferredBegin(connection.pipeline, transaction.owner.scope);
+        return work(transaction);
+      });
     };
     return transaction.run(attachAndWork).catch((error: unknown) => {
       if ([error, transaction.failure, transaction.state.firstError].some(isReadOnly))
@@ -255,7 +273,8 @@ export class ConnectionWatchdog {
     const { identity } = session?.link ?? this.links.get(connection.driver) ?? {};
     if (identity !== undefined) return identity.server === server ? working.find(({ id }) => id === identity.id) : undefined;
     if (!hasPooler) return working.find(({ id }) => id === connection.id);
-    if (connection.id === undefined || OPENING.test(connection.pendingText ?? '')) return undefined;
+    // The statements that open a transaction are never slow, wherever a pooler sends them.
+    if (connection.id === undefined || OPENING_STATEMENT.test(connection.pendingText ?? '')) return undefined;
     // A pooler may have sent one of the application's own queries to a replica. In a transaction, any slow statement may be this one.
     const mayBeOwn = session !== undefined || this.stalledWithoutConnection().some(({ link }) => link !== undefined);
     return mayBeOwn ? working.find(({ runningMs }) => runningMs > CHECK_MS) : { waitsForLock: false };

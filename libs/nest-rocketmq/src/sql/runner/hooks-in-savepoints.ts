@@ -1,5 +1,5 @@
 import { runEndHooks, type EndHook, type HookParts } from '../../unit-of-work/end-hooks.js';
-import { MODULE_STATEMENT, type Participant } from '../base/interception.js';
+import { EFFECT_STATEMENT, type Participant } from '../base/interception.js';
 import { ownerAt } from '../joining/inner-transaction.js';
 import type { Savepoints } from '../joining/savepoints.js';
 import type { Frame, TransactionScope } from '../joining/transaction-scope.js';
@@ -41,7 +41,7 @@ export class DeferredEffects<Tx> {
       isUndone = false;
       return Promise.resolve(savepoints.onRollback(undo));
     };
-    if (state.isOpen) await this.repeatable(() => root.run(`UPDATE${MODULE_STATEMENT}`, record)).catch(undo);
+    if (state.isOpen) await this.repeatable(() => root.run(EFFECT_STATEMENT, record)).catch(undo);
     await added;
   }
 

@@ -15,7 +15,7 @@ import {
 } from '../base/interception.js';
 import { InnerTransaction, type InnerKind } from '../joining/inner-transaction.js';
 import { InnerTransactions } from '../joining/transaction-control.js';
-import { PostponedWrites } from '../joining/mysql-postponed-sends.js';
+import { PostponedSends, type SendWriter } from '../joining/postponed-sends.js';
 import { ServerSession } from '../joining/server-session.js';
 import { SharedSession } from '../joining/shared-session.js';
 import { StatementGate } from '../joining/statement-gate.js';
@@ -76,8 +76,6 @@ export class ManagedTransaction<Tx> implements GuardedTransaction {
   readonly hasSavepoints: boolean;
   readonly commitSteps: CommitSteps = new Map();
   readonly effects: DeferredEffects<Tx>;
-  /** It exists only in MySQL, and only with the option `defaults`. */
-  readonly postponed: PostponedWrites | undefined;
   /** Undefined for a duplicate, whose listener was not called. */
   claim: Partial<Claim> | undefined;
   connection: GuardedConnection | undefined;
@@ -99,15 +97,14 @@ export class ManagedTransaction<Tx> implements GuardedTransaction {
     readonly opening: Opening,
   ) {
     const { state } = this;
-    const { adapter, scope } = owner;
+    const { adapter } = owner;
     const { isolationLevel = adapter.guard?.isolationLevel, isApplication } = opening;
     const hasSavepoints = (this.hasSavepoints = owner.isRecommended && isApplication && adapter.guard !== undefined);
     const server = (this.server = new ServerSession(adapter.dialect, this.query, isolationLevel, opening.choice));
     const inners = (this.inners = hasSavepoints ? new InnerTransactions(state, server) : new FlatInnerTransactions(state, server));
     const session = (this.session = new SharedSession(state, server, inners));
     const [discard, abort] = [() => this.discard(), (error: Error) => this.expire(error)];
-    const postponed = (this.postponed = hasSavepoints && adapter.dialect === 'mysql' ? new PostponedWrites(scope, inners) : undefined);
-    this.gate = new StatementGate({ ...owner, ...opening, state, server, inners, session, postponed, hasSavepoints, discard, abort });
+    this.gate = new StatementGate({ ...owner, ...opening, state, server, inners, session, hasSavepoints, discard, abort });
     this.root = this.gate.participant(true);
     this.effects = new DeferredEffects({ owner, state, savepoints: inners.savepoints, root: this.root, isSuspended: opening.isSuspended });
   }
@@ -184,6 +181,13 @@ export class ManagedTransaction<Tx> implements GuardedTransaction {
   recordClaim(claim: Partial<Claim>): void {
     this.claim = claim;
     this.writesOfClaim = this.inners.writes;
+  }
+
+  /** @returns undefined if rows have to be inserted at once, because the gate does not know what a rollback undoes */
+  postponedSends(createWriter: () => SendWriter): PostponedSends | undefined {
+    const { server, session, inners, gate } = this;
+    if (!this.hasSavepoints || !this.isGuarded) return undefined;
+    return (gate.executor.sends ??= new PostponedSends({ server, session, savepoints: inners.savepoints }, createWriter()));
   }
 
   disconnect(): void {
@@ -312,6 +316,7 @@ export class ManagedTransaction<Tx> implements GuardedTransaction {
 
   private async complete<T>(work: (transaction: this) => PromiseLike<T>): Promise<T> {
     const { state } = this;
+    const { executor } = this.gate;
     const guarded = await this.owner.adapter.guard?.protect(this.client, this);
     if (guarded !== undefined) this.attach(guarded);
     state.assertOpen();
@@ -321,13 +326,13 @@ export class ManagedTransaction<Tx> implements GuardedTransaction {
       await afterMicrotasks();
       if (state.isHeld) await this.awaitLateWork();
       state.assertOpen();
-      if (this.isGuarded ? this.gate.executor.needsCheck : this.opening.isApplication) await this.assertCommittable();
-      if (!state.isHeld) await this.postponed?.flush(this.query);
+      if (this.isGuarded ? executor.needsCheck : this.opening.isApplication) await this.assertCommittable();
+      if (!state.isHeld && executor.sends?.hasWaiting === true) await executor.sends.flush(this.query);
       for (const [key, step] of this.commitSteps) {
         this.commitSteps.delete(key);
         await step.run(this.query);
       }
-    } while (state.isHeld || this.postponed?.hasWaiting);
+    } while (state.isHeld || executor.sends?.hasWaiting);
     state.beginCommit();
     return result;
   }
@@ -336,6 +341,7 @@ export class ManagedTransaction<Tx> implements GuardedTransaction {
     [this.client, this.connection] = [client, connection];
     this.session.canDiscard = connection.discard !== undefined;
     this.server.savepoints = connection.savepoints ?? this.server.savepoints;
+    this.server.pipeline = connection.pipeline;
     if (connection.watch !== undefined) this.onEnd(connection.watch((error) => this.fail(error)));
   }
 

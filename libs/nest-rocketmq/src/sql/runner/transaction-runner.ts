@@ -8,7 +8,7 @@ import { DatabaseUnavailableError, errorBeforeWork, isConflict, isOutage } from 
 import { dialectOf } from '../dialects/schema.js';
 import { slotsOf, TransactionSlots } from '../../unit-of-work/transaction-slots.js';
 import type { EndHook } from '../../unit-of-work/end-hooks.js';
-import { ConnectionWatchdog } from './connection-watchdog.js';
+import { ConnectionWatchdog, needsNoOwnBegin } from './connection-watchdog.js';
 import type { TransactionSession } from './transaction-session.js';
 import { ManagedTransaction, type Opening, type TransactionOwner } from './managed-transaction.js';
 import { scopeOf, type Frame } from '../joining/transaction-scope.js';
@@ -430,8 +430,9 @@ export class TransactionRunner<Tx> implements UnitOfWork<Tx> {
         if (transaction?.isGuarded === true) wait.leave();
         reject(error);
       };
-      const opener = {};
+      const opener = { mayDeferBegin: false };
       const begin = async (opened: Tx) => {
+        opener.mayDeferBegin = false;
         wait.end();
         signal?.throwIfAborted();
         signal?.addEventListener('abort', abort);
@@ -458,6 +459,7 @@ export class TransactionRunner<Tx> implements UnitOfWork<Tx> {
       wait.admitted
         .then(() => {
           watched = this.watchdog?.begin(settings.hasKey === true || !settings.isApplication);
+          opener.mayDeferBegin = needsNoOwnBegin(watched, this.owner.waitMaxMs);
           isolationLevel ??= choice?.level;
           storageUsers().add(opener);
           return this.owner.scope.run(opener, () => this.adapter.transaction(begin, { isolationLevel, timeoutMs }));

@@ -4,10 +4,13 @@ import type { OutboxScope, OutboxState } from '../../supervision/supervised-stor
 import { sqlAt, type TablePlace } from './table-location.js';
 import { Table } from './table.js';
 import type { TransactionRunner } from '../runner/transaction-runner.js';
+import type { ManagedTransaction } from '../runner/managed-transaction.js';
+import { EFFECT_STATEMENT } from '../base/interception.js';
+import { OUTBOX_PLACEHOLDER } from '../joining/postponed-sends.js';
 import { watchCommit } from '../adapters/commit-watch.js';
 import { OutboxRows } from './outbox-rows.js';
 import { WITH_ROWS, RELAY_IDLE_SECONDS, type OutboxMessage, type WithRows } from '../../outbox/outbox-store.js';
-import { appendRows, fitsOneStatement } from './outbox-writer.js';
+import { appendRows, sendWriter } from './outbox-writer.js';
 import type { BatchLease, BatchStore } from '../../outbox/relay-store.js';
 import type { SentTable } from './sent-table.js';
 import { UPKEEP_TIMEOUT_MS } from '../../unit-of-work/unit-of-work.js';
@@ -38,13 +41,12 @@ export class OutboxTable<Tx> extends Table<Tx, OutboxSql> implements BatchStore 
   /** @param turn is given for a send that joins the current transaction */
   async append(transaction: Tx, messages: readonly OutboxMessage[], turn?: number): Promise<void> {
     const query = this.runner.queryIn(transaction);
-    const managed = turn === undefined ? undefined : this.runner.managed;
+    const { managed } = this.runner;
     const rows = turn === undefined ? messages : messages.map((message) => ({ ...message, turn }));
-    const insert = () => appendRows(this.sql, query, rows, () => this.commitStepsOf(transaction, query));
-    const write = () => this.postpone(query, rows)?.then((isPostponed) => (isPostponed ? undefined : insert())) ?? insert();
-    const isRepeatable = managed !== undefined && this.mayReorder && fitsOneStatement(messages);
-    await (isRepeatable ? managed.effects.repeatable(write) : write());
-    if (managed === undefined) this.onAppend?.();
+    for (const message of messages) this.sql.assertStorable?.(message);
+    const isPostponed = managed !== undefined && (await this.postpone(managed, rows, turn === undefined ? query : undefined));
+    if (!isPostponed) await appendRows(this.sql, query, rows, () => this.commitStepsOf(transaction, query));
+    if (managed === undefined || turn === undefined) this.onAppend?.();
     else managed.onEnd((isCommitted) => (isCommitted ? this.onCommit?.() : undefined));
   }
 
@@ -79,13 +81,27 @@ export class OutboxTable<Tx> extends Table<Tx, OutboxSql> implements BatchStore 
     return this[WITH_ROWS]((rows) => rows.backlog(scope));
   }
 
-  /** @returns undefined when the rows have to be inserted at once */
-  private postpone(query: Query, messages: readonly OutboxMessage[]): Promise<boolean> | undefined {
-    const { managed } = this.runner;
-    if (managed?.postponed?.isNeeded !== true || !this.mayReorder) return undefined;
-    // The caller may reuse its buffers and arrays as soon as the send has resolved.
-    const copies = messages.map((one) => ({ ...one, body: Buffer.from(one.body), attributes: structuredClone(one.attributes) }));
-    return managed.postponed.add(query, (later) => appendRows(this.sql, later, copies, () => Promise.resolve(managed.commitSteps)));
+  /**
+   * @param query of the object that `outbox.add` was given, which may belong to an inner transaction, or to a different one
+   * @returns false when the rows have to be inserted at once
+   */
+  private async postpone(managed: ManagedTransaction<Tx>, messages: readonly OutboxMessage[], query: Query | undefined): Promise<boolean> {
+    const sends = managed.postponedSends(() => sendWriter(this.sql, this.mayReorder ? managed.commitSteps : undefined));
+    if (sends === undefined) return false;
+    const { state, owner, effects, root } = managed;
+    let isAdded = false;
+    const record = async (): Promise<undefined> => {
+      isAdded = true;
+      const inserting = sends.add(messages);
+      if (inserting !== undefined) await state.orFail(inserting);
+    };
+    if (query === undefined) await effects.repeatable(() => root.run(EFFECT_STATEMENT, record));
+    else {
+      const parent = owner.scope.getStore();
+      // Prisma and drizzle start a query only when it is awaited, which has to happen inside the frame.
+      await owner.scope.run({ ...parent, parent, placeholder: { state, record } }, async () => await query(OUTBOX_PLACEHOLDER));
+    }
+    return isAdded;
   }
 
   private async commitStepsOf(transaction: Tx, query: Query): Promise<CommitSteps | undefined> {

@@ -1,8 +1,10 @@
-// The messages of a key must be sent in the order of their commits, which no table records. So a transaction locks its keys and moves its rows to the
-// end of the table directly before it commits. These locks are its last ones and are taken in sorted order, so they cannot be part of a deadlock.
+// The messages of a key must be sent in the order of their commits, which no table records. So a transaction locks its keys directly before it
+// commits, and then inserts its rows, or moves those that it had to insert earlier to the end of the table. These locks are its last ones and are
+// taken in sorted order, so they cannot be part of a deadlock.
 import type { Query } from '../base/database-adapter.js';
 import type { CommitSteps, OutboxRow, OutboxSql, Unordered } from '../base/dialect.js';
 import type { OutboxMessage } from '../../outbox/outbox-store.js';
+import type { SendWriter } from '../joining/postponed-sends.js';
 
 /** One statement stays far below the 65,535 parameters of both databases, and the 16 MiB of MariaDB's `max_allowed_packet`. */
 export const STATEMENT_ROWS = 1000;
@@ -38,12 +40,7 @@ class KeyOrder implements Unordered {
 }
 
 /** A statement ends with the row that reaches one of its limits. */
-export const fitsOneStatement = (messages: readonly OutboxMessage[]): boolean =>
-  messages.length <= STATEMENT_ROWS &&
-  messages.slice(0, -1).reduce((bytes, { body, attributes }) => bytes + body.length + attributesJson(attributes).length, 0) <
-    STATEMENT_BYTES;
-
-async function insert(sql: OutboxSql, query: Query, messages: readonly OutboxMessage[], order?: KeyOrder): Promise<void> {
+function* statementsOf(messages: readonly OutboxMessage[]): Generator<OutboxRow[]> {
   let rows: OutboxRow[] = [];
   let bytes = 0;
   for (const [at, { id, topic, body, orderingKey, attributes }] of messages.entries()) {
@@ -51,9 +48,40 @@ async function insert(sql: OutboxSql, query: Query, messages: readonly OutboxMes
     rows.push(row);
     bytes += body.length + row.attributes.length;
     if (rows.length < STATEMENT_ROWS && bytes < STATEMENT_BYTES && at < messages.length - 1) continue;
-    await sql.insert(query, rows, order);
+    yield rows;
     [rows, bytes] = [[], 0];
   }
+}
+
+async function insert(sql: OutboxSql, query: Query, messages: readonly OutboxMessage[], order?: KeyOrder): Promise<void> {
+  for (const rows of statementsOf(messages)) await sql.insert(query, rows, order);
+}
+
+const sortedKeysOf = (messages: readonly OutboxMessage[]) => [...new Set(messages.flatMap(({ orderingKey }) => orderingKey ?? []))].sort();
+
+/** A message without a turn stays behind those that were added before it. */
+function inOrderOfCalls(messages: readonly Appended[]): Appended[] {
+  let lastTurn = 0;
+  const ranked = messages.map((message) => {
+    lastTurn = Math.max(lastTurn, message.turn ?? 0);
+    return { message, turn: message.turn ?? lastTurn };
+  });
+  return ranked.sort((a, b) => a.turn - b.turn).map(({ message }) => message);
+}
+
+/** @param steps of the transaction, or undefined if its rows cannot be moved */
+export function sendWriter(sql: OutboxSql, steps: CommitSteps | undefined): SendWriter {
+  const insertEarly: SendWriter['insertEarly'] = (query, messages) => appendRows(sql, query, messages, () => Promise.resolve(steps));
+  return {
+    insertEarly,
+    async insertAtCommit(query, messages) {
+      // Earlier rows have to be moved, and these must not overtake them.
+      if (steps?.has(sql) === true) return insertEarly(query, messages);
+      const keys = sortedKeysOf(messages);
+      for (const rows of statementsOf(inOrderOfCalls(messages)))
+        await (keys.length === 0 ? sql.insert(query, rows) : sql.lockAndInsert(query, keys.splice(0), rows));
+    },
+  };
 }
 
 /**
@@ -66,11 +94,11 @@ export async function appendRows(
   messages: readonly Appended[],
   commitSteps: () => Promise<CommitSteps | undefined>,
 ): Promise<void> {
-  const keys = new Set(messages.flatMap(({ orderingKey }) => orderingKey ?? []));
-  if (keys.size === 0) return insert(sql, query, messages);
+  const keys = sortedKeysOf(messages);
+  if (keys.length === 0) return insert(sql, query, messages);
   const steps = await commitSteps();
   if (steps === undefined) {
-    await sql.lockKeys(query, [...keys].sort());
+    await sql.lockKeys(query, keys);
     return insert(sql, query, messages);
   }
   const order = (steps.get(sql) as KeyOrder | undefined) ?? new KeyOrder(sql);

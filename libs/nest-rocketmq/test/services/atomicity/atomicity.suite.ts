@@ -12,6 +12,8 @@ import { differentialContract, refusalShare } from './differential.suite.js';
 import { joiningContract, mysqlStatements, timeLimits, typeOrmDetails } from './joining.suite.js';
 import type { Mode } from './modes.js';
 import { nestingContract } from './nesting.suite.js';
+import { earlyInserts } from './early-inserts.suite.js';
+import { roundTrips } from './round-trips.suite.js';
 import { Search } from './search.js';
 import { undoneSends } from './undone-sends.suite.js';
 import { surroundingsContract } from './surroundings.suite.js';
@@ -90,7 +92,7 @@ export function describeAtomicity(dialect: DatabaseDialect, start: () => Promise
       () => running.server.url,
       name,
     );
-    if (dialect === 'mysql') undoneSends(world);
+    undoneSends(world);
     if (name === 'prisma') innerTransactionsOfPrisma(world, () => running.rival);
     if (AMBIENT.includes(name)) ambientDetails(world, () => running.rival, name);
     if (NESTING.includes(name)) for (const mode of joining) nestingContract(world, () => running.rival, dialect, mode);
@@ -102,5 +104,7 @@ export function describeAtomicity(dialect: DatabaseDialect, start: () => Promise
     const world = new World(dialect, () => typeOrm(dialect, running.server.url));
     for (const contract of [typeOrmDetails, innerTransactionsOfTypeOrm, timeLimits, ...(dialect === 'mysql' ? [mysqlStatements] : [])])
       contract(world, () => running.rival);
+    earlyInserts(world);
+    if (dialect === 'postgres') roundTrips(world, () => running.server.url);
   });
 }

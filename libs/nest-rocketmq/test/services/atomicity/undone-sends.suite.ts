@@ -1,4 +1,4 @@
-// MySQL 8 would keep a gap lock on the outbox if a savepoint undid one of its rows.
+// A rollback withdraws messages that are still in memory. MySQL 8 would keep a gap lock on the outbox if a savepoint undid one of its rows.
 import { held } from '../database/dialect.suite.js';
 import type { Service } from '../database/service.js';
 import type { World } from '../database/world.js';

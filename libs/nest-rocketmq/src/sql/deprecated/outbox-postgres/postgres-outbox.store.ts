@@ -100,6 +100,7 @@ export class PostgresOutboxStore implements OutboxStore<PgQueries> {
 
   async append(transaction: PgQueries, messages: readonly OutboxMessage[]): Promise<void> {
     const query: Query = (text, values) => transaction.query(text, values);
+    for (const message of messages) this.sql.assertStorable?.(message);
     await appendRows(this.sql, query, messages, () => this.commitStepsOf(transaction));
     // PostgreSQL delivers the notification only if the transaction commits.
     await transaction.query(`NOTIFY ${this.channel}`);
