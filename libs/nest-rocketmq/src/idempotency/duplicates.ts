@@ -1,4 +1,4 @@
-import { createHash } from 'node:crypto';
+import { hash } from 'node:crypto';
 import type { ReceivedMessage } from 'rocketmq-core/client';
 import type { RocketMQConnection } from '../connection/rocketmq.connection.js';
 import { warnUnlessSilenced } from '../heuristic-warnings.js';
@@ -44,7 +44,7 @@ interface Seen {
   readonly labels: string;
 }
 
-const digestOf = (data: string | Uint8Array) => createHash('sha256').update(data).digest('base64url');
+const digestOf = (data: string | Uint8Array) => hash('sha256', data, 'base64url');
 
 function seenOf({ messageId, topic, tags = '', keys, body, properties }: ReceivedMessage): Seen {
   // A repeated `sendBatch` call gets another random sharding key.
@@ -62,11 +62,7 @@ const placeOf = ({ key, fingerprint }: IdempotencyEntry) => (fingerprint === und
 
 /** Identifies a key in a message that its listener sends. It is a digest, because a key may be long or confidential. */
 export const keyMarkOf = (entry: IdempotencyEntry | undefined): string | undefined =>
-  entry &&
-  createHash('sha256')
-    .update(JSON.stringify([entry.group, entry.key]))
-    .digest('base64url')
-    .slice(0, 12);
+  entry && digestOf(JSON.stringify([entry.group, entry.key])).slice(0, 12);
 
 /** Counts and logs a message that an idempotent listener has skipped. */
 function logDuplicate(

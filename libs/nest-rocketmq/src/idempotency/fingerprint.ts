@@ -1,9 +1,9 @@
 // A message id does not prove that two messages are copies: Java's producer gives a `Message` object its id once, and keeps it when the application
 // changes the object and sends it again.
-import { createHash } from 'node:crypto';
 import type { ReceivedMessage } from 'rocketmq-core/client';
 import { CAUSE_ID } from '../listener/cause.js';
 import { hasRepeatableId, OUTBOX_ID, outboxContentOf } from '../listener/message-ids.js';
+import { sha256 } from '../sha256.js';
 
 /** Together with a random token, both parts must fit into the column `owner` of MySQL's table. */
 const CONTENT_LENGTH = 16;
@@ -23,9 +23,8 @@ export function fingerprintOf(message: ReceivedMessage, properties: ReceivedMess
   const { topic, tags, keys, body } = message;
   // The outbox never reuses an id, while a send interceptor that encrypts gives each of its copies another body.
   const isFromOutbox = properties.has(OUTBOX_ID) && outboxContentOf(message, properties) !== 'changed';
-  const content = createHash('sha256').update(JSON.stringify([topic, tags, isFromOutbox ? [] : keys]));
-  if (!isFromOutbox) content.update(body);
-  return content.digest('base64url').slice(0, CONTENT_LENGTH) + detailsOf(message, properties, isFromOutbox).slice(0, PROPERTIES_LENGTH);
+  const content = sha256('base64url', JSON.stringify([topic, tags, isFromOutbox ? [] : keys]), isFromOutbox ? '' : body);
+  return content.slice(0, CONTENT_LENGTH) + detailsOf(message, properties, isFromOutbox).slice(0, PROPERTIES_LENGTH);
 }
 
 /** Returns the properties that the application has set, in a fixed order. */
@@ -37,12 +36,8 @@ function detailsOf({ messageId, keys, body }: ReceivedMessage, properties: Recei
   if (!isRepeatable && isFromOutbox) return '';
   // The outbox gives the messages of a `sendBatch` call a random sharding key.
   const own = ownPropertiesOf(properties).filter(([name]) => !(isRepeatable && name === 'queueKey'));
-  if (isRepeatable)
-    return createHash('sha256')
-      .update(JSON.stringify([own, keys, properties.get(CAUSE_ID)]))
-      .update(body)
-      .digest('base64url');
-  return own.length === 0 ? '' : createHash('sha256').update(JSON.stringify(own)).digest('base64url');
+  if (isRepeatable) return sha256('base64url', JSON.stringify([own, keys, properties.get(CAUSE_ID)]), body);
+  return own.length === 0 ? '' : sha256('base64url', JSON.stringify(own));
 }
 
 /** The part of a fingerprint that all copies of a message have in common. */

@@ -1,8 +1,8 @@
 // Later releases must derive the same ids, or a replay after an upgrade would repeat its effects in other services.
-import { createHash } from 'node:crypto';
 import type { ReceivedMessage } from 'rocketmq-core/client';
 import type { SentIds } from '../listener/call-state.js';
 import { creationTimeOf, hasRepeatableId, outboxAliasOf, repeatableId } from '../listener/message-ids.js';
+import { sha256 } from '../sha256.js';
 import { contentOf, fingerprintOf } from './fingerprint.js';
 
 /** A business key that is kept for at least this long identifies an event. A shorter one is meant to let equal events recur. */
@@ -32,9 +32,9 @@ function originOf(message: ReceivedMessage, { group, key, isLastingKey }: Handli
   const { properties } = message;
   const isByBody = isLastingKey && !hasRepeatableId(message.messageId, properties);
   const messageId = isByBody ? undefined : (outboxAliasOf(properties) ?? message.messageId);
-  const hash = createHash('sha256').update(JSON.stringify([group, key, contentOf(fingerprintOf(message, properties))]));
-  if (isByBody) hash.update(`${Math.floor(creationTimeOf(message.messageId, message.bornTimestamp) / LASTING_KEY_MS)} `);
-  return { digest: hash.update(messageId ?? message.body).digest('hex'), messageId, counts: new Map() };
+  const identity = JSON.stringify([group, key, contentOf(fingerprintOf(message, properties))]);
+  const week = isByBody ? `${Math.floor(creationTimeOf(message.messageId, message.bornTimestamp) / LASTING_KEY_MS)} ` : '';
+  return { digest: sha256('hex', identity + week, messageId ?? message.body), messageId, counts: new Map() };
 }
 
 /**
@@ -64,6 +64,6 @@ export class RepeatableIds implements SentIds {
     const position = origin.counts.get(destination) ?? 0;
     if (position > 0) this.onAmbiguous();
     origin.counts.set(destination, position + 1);
-    return repeatableId(createHash('sha256').update(`${origin.digest} ${position} ${destination}`).digest('hex'), origin.messageId);
+    return repeatableId(sha256('hex', `${origin.digest} ${position} ${destination}`), origin.messageId);
   }
 }

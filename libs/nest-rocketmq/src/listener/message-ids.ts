@@ -1,5 +1,6 @@
-import { createHash, randomUUID } from 'node:crypto';
+import { randomUUID } from 'node:crypto';
 import type { OutgoingMessage, ReceivedMessage } from 'rocketmq-core/client';
+import { sha256 } from '../sha256.js';
 
 export const OUTBOX_ID = 'NEST_OUTBOX_ID';
 /** Marks a message whose id is the same in all copies. Its value is the checksum of the copy, or `true` up to release 0.6.0. */
@@ -62,7 +63,7 @@ export function outboxAliasOf(properties: ReadonlyMap<string, string>): string |
 /** Covers the keys and the body. It is as long as `true`, so the rows of earlier releases still fit into the size limit of the properties. */
 export function checksumOf({ keys, body }: Pick<OutgoingMessage, 'keys' | 'body'>): string {
   const text = [keys].flat().join('').replaceAll(' ', '');
-  return createHash('sha256').update(`${text} `).update(body).digest('base64url').slice(0, 4);
+  return sha256('base64url', `${text} `, body).slice(0, 4);
 }
 
 /**

@@ -1,5 +1,5 @@
 import { OperationFailed } from '../base/index.js';
-import { detached, detaching } from './detached.js';
+import { detaching } from './detached.js';
 
 export interface Timer {
   /** Idempotent; the callback does not run afterwards. */
@@ -58,6 +58,7 @@ const GRACE_MAX_MS = 1000;
 /** Callbacks run outside of the caller's AsyncLocalStorages: one timer often serves many calls. */
 export class SystemClock implements Clock {
   private readonly setImmediate = detaching((callback: () => void) => setImmediate(callback));
+  private readonly setTimeout = detaching((callback: () => void, delayMs: number) => setTimeout(callback, delayMs));
 
   now(): number {
     return Date.now();
@@ -67,7 +68,7 @@ export class SystemClock implements Clock {
   }
   after(delayMs: number, callback: () => void, kind?: 'timeout'): Timer {
     if (kind === 'timeout') return this.timeout(delayMs, callback);
-    const handle = detached(() => setTimeout(callback, Math.min(Math.max(delayMs, 0), LONGEST_TIMER_MS)));
+    const handle = this.setTimeout(callback, Math.min(Math.max(delayMs, 0), LONGEST_TIMER_MS));
     return { cancel: () => clearTimeout(handle) };
   }
   nextTurn(callback: () => void): void {

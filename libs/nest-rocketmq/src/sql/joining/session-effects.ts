@@ -40,6 +40,10 @@ function constantOf(arg: string, values: readonly unknown[]): string | undefined
   return parameter === undefined ? (quoted ?? word) : (values[Number(parameter) - 1] as string | boolean | undefined)?.toString();
 }
 
+/** False for a statement in which neither `callsOf` nor `settingsOf` would find anything, and which creates no table. */
+export const mayConcernSession = (dialect: DialectName, { head, text }: Pick<Access, 'text' | 'head'>): boolean =>
+  head.startsWith('SET') || head.startsWith('CREATE') || text.includes(';') || FUNCTIONS[dialect].test(text);
+
 /** Finds the calls of the functions that concern the session, outside literals and comments. */
 export function callsOf(dialect: DialectName, { text, values }: Pick<Access, 'text' | 'values'>): Call[] {
   if (!FUNCTIONS[dialect].test(text)) return [];

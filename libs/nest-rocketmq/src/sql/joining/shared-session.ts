@@ -4,7 +4,7 @@ import { MODULE_STATEMENT } from '../base/interception.js';
 import type { InnerTransaction } from './inner-transaction.js';
 import type { InnerTransactions } from './transaction-control.js';
 import type { ServerSession } from './server-session.js';
-import { affectsResults, callsOf, settingsOf, type Setting } from './session-effects.js';
+import { affectsResults, callsOf, mayConcernSession, settingsOf, type Setting } from './session-effects.js';
 import { aftermathOf } from './statement-errors.js';
 import { takesLock } from '../base/statement-classifier.js';
 import type { TransactionState } from '../../unit-of-work/transaction-state.js';
@@ -72,6 +72,11 @@ export class SharedSession {
     if (isForeign || (!maySuspend && !member.isRoot && this.foreignSettings(access) !== undefined)) this.refuse('foreignSettings');
   }
 
+  /** Whether the statement, or the state in which it finds the session, requires `prepare`. */
+  isConcerned(access: Access): boolean {
+    return this.configuredBy !== undefined || access.own?.hasLock === true || mayConcernSession(this.server.dialect, access);
+  }
+
   /**
    * Runs in the turn of a statement, directly before it.
    * @param owner the transaction at whose end the local settings are restored. Without one, they belong to the real transaction
@@ -87,18 +92,14 @@ export class SharedSession {
     if (calls.some(({ name }) => name === 'get_lock') && !isKeyLock(access.text)) this.refuse('namedLock');
     for (const { name, key } of calls) this.beforeCall(name, key, access);
     if (calls.some(({ name }) => name.includes('_unlock'))) await this.keepUntilCommit(access);
-    this.recordSender(access);
     if (owner !== undefined) await (dialect === 'mysql' ? this.checkSnapshot(access, owner) : this.checkTemporaryTable(access));
-  }
-
-  recordSender(access: Access): void {
-    this.lastSender = access.member;
-    if (/^(INSERT|REPLACE)\b|\bLAST_INSERT_ID\([^)]/.test(access.head)) (this.lastInserter = access.member).hasInserted = true;
   }
 
   /** Sends a statement with the settings that its own connection would have had. */
   send<T>(access: Access, send: () => PromiseLike<T>): PromiseLike<T> {
-    const { text, kind } = access;
+    const { text, kind, head, member } = access;
+    this.lastSender = member;
+    if (/^(INSERT|REPLACE)\b|\bLAST_INSERT_ID\([^)]/.test(head)) (this.lastInserter = member).hasInserted = true;
     const settings = text.endsWith(MODULE_STATEMENT) ? this.identity : this.foreignSettings(access);
     return !settings?.size || (kind !== 'read' && kind !== 'write') ? send() : this.withSettings(settings, send);
   }

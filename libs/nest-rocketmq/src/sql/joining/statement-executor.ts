@@ -40,7 +40,8 @@ const ignore = () => undefined;
 const isControl = ({ kind, head, member }: Access) =>
   CONTROL.includes(kind) && !(member.isRoot && kind === 'characteristics' && head.includes('TRANSACTION'));
 
-const maySetSavepoint = ({ kind, text }: Access) => kind === 'savepoint' || (kind === 'write' && text.includes(';') && /\bSAVEPOINT\b/i.test(text));
+const maySetSavepoint = ({ kind, text }: Access) =>
+  kind === 'savepoint' || (kind === 'write' && text.includes(';') && /\bSAVEPOINT\b/i.test(text));
 
 /** Runs a statement that has its turn, and decides whether the transaction outlives its failure. */
 export class StatementExecutor {
@@ -133,9 +134,7 @@ export class StatementExecutor {
     const { state, inners, session } = this.parts;
     state.assertOpen();
     inners.observe(access);
-    if (access.text === EFFECT_STATEMENT) return this.sendOne(access, send);
-    session.recordSender(access);
-    return this.sendOne(access, () => session.send(access, send));
+    return this.sendOne(access, access.text === EFFECT_STATEMENT ? send : () => session.send(access, send));
   }
 
   private chooseConnection<T>(access: Access, send: Send<T>, sendAside: Send<T> | undefined): PromiseLike<T | undefined> {
@@ -163,25 +162,26 @@ export class StatementExecutor {
   /** Gives a statement that would have been autocommitted the same fate: its failure and its local settings affect no other statement. */
   private async isolate<T>(access: Access, send: Send<T>): Promise<T | undefined> {
     const { state, server, inners, session, isListener } = this.parts;
-    const single = this.needsSavepoint(access) ? new InnerTransaction('manual', undefined) : undefined;
-    if (server.dialect === 'postgres') await this.prepareSavepoints(access, single !== undefined);
+    const isProtected = this.needsSavepoint(access);
+    if (server.dialect === 'postgres') await this.prepareSavepoints(access, isProtected);
     inners.observe(access);
-    const prepareAndSend = async () => {
-      await session.prepare(access, access.own ?? (isListener ? single : undefined));
+    const isConcerned = session.isConcerned(access);
+    const single = isConcerned && isProtected && isListener ? new InnerTransaction('manual', undefined) : undefined;
+    const sendInSession = () => {
       state.assertOpen();
-      return await session.send(access, send);
+      return session.send(access, send);
     };
+    const prepareAndSend = () => session.prepare(access, access.own ?? single).then(sendInSession);
     let result: T | undefined;
     try {
-      result = await this.sendOne(access, prepareAndSend);
+      result = await this.sendOne(access, isConcerned ? prepareAndSend : sendInSession);
     } catch (error) {
-      if (single === undefined) await this.checkUnprotected(access, error);
+      if (!isProtected) await this.checkUnprotected(access, error);
       else if (state.isOpen) await state.orFail(server.statementSavepoints.rollBack()).catch(ignore);
       throw error;
     }
-    if (single === undefined) return result;
-    state.assertOpen();
-    if (single.settings.size > 0) await state.orFail(server.restoreSettings(single.settings));
+    if (isProtected) state.assertOpen();
+    if (single !== undefined) await state.orFail(server.restoreSettings(single.settings));
     return result;
   }
 

@@ -166,13 +166,15 @@ export class StatementGate {
       discard();
       return true;
     }
-    // The participant may not have awaited its COMMIT.
-    this.inOrder(member, async () => {
+    const leave = () => {
       session.release(member);
-      if (member.inner === undefined) return this.turns.advance();
+      if (member.inner === undefined) return void this.turns.advance();
       const access = this.accessOf(member, 'COMMIT');
-      await this.inTurn(access, async () => state.isOpen && inners.abandon(access));
-    }).catch(ignore);
+      return this.inTurn(access, async () => state.isOpen && inners.abandon(access));
+    };
+    // The participant may not have awaited its COMMIT.
+    if (member.tail === undefined && member.inner === undefined) void leave();
+    else this.inOrder(member, async () => leave()).catch(ignore);
     return false;
   }
 

@@ -118,7 +118,8 @@ export class ConnectionWatchdog {
       if (attaching === undefined) return work(transaction);
       return attaching.then(() => {
         transaction.assertOpen();
-        if (connection?.pipeline !== undefined && isDirect(watched?.link ?? {})) allowDeferredBegin(connection.pipeline, transaction.owner.scope);
+        if (connection?.pipeline !== undefined && isDirect(watched?.link ?? {}))
+          allowDeferredBegin(connection.pipeline, transaction.owner.scope);
         return work(transaction);
       });
     };

@@ -22,13 +22,20 @@ export class DeferredEffects<Tx> {
   /** Resolves when the application's hooks have run. Undefined until the transaction has ended, and if there are no hooks. */
   hooksDone: Promise<void> | undefined;
   private hooks: EndHook[] | undefined = [];
-  private readonly listeners: EndHook[] = [];
+  private readonly listeners = new Set<(isCommitted: boolean) => void>();
 
   constructor(private readonly parts: EffectsParts<Tx>) {}
 
   /** Unlike hooks, these listeners start together, and nothing waits for them. */
   onEnd(listener: EndHook, isIndependent: boolean): void {
-    this.listeners.push(this.forCaller(listener, {}, isIndependent));
+    const bound = this.forCaller(listener, {}, isIndependent);
+    const report = (error: unknown) => this.parts.owner.onError('an after-commit or after-rollback hook failed', error);
+    this.onClose((isCommitted) => void Promise.resolve(bound(isCommitted)).catch(report));
+  }
+
+  /** For the module's own bookkeeping, which needs no asynchronous context and must not throw. A listener is called only once. */
+  onClose(listener: (isCommitted: boolean) => void): void {
+    this.listeners.add(listener);
   }
 
   /** The hook passes through the gate like a write, so that a rollback to a savepoint treats both alike. */
@@ -71,8 +78,7 @@ export class DeferredEffects<Tx> {
   run(): void {
     const { owner, state } = this.parts;
     const isCommitted = state.phase === 'committed';
-    const report = (error: unknown) => owner.onError('an after-commit or after-rollback hook failed', error);
-    for (const listener of this.listeners.splice(0)) Promise.resolve(listener(isCommitted)).catch(report);
+    for (const listener of [...this.listeners]) if (this.listeners.delete(listener)) listener(isCommitted);
     const { hooks = [] } = this;
     this.hooks = undefined;
     if (hooks.length > 0) this.hooksDone = runEndHooks(hooks, isCommitted, owner);

@@ -97,14 +97,28 @@ export class ManagedTransaction<Tx> implements GuardedTransaction {
     readonly opening: Opening,
   ) {
     const { state } = this;
-    const { adapter } = owner;
-    const { isolationLevel = adapter.guard?.isolationLevel, isApplication } = opening;
+    const { adapter, clock, scope, waitMaxMs } = owner;
+    const { isolationLevel = adapter.guard?.isolationLevel, isApplication, isListener, opener } = opening;
     const hasSavepoints = (this.hasSavepoints = owner.isRecommended && isApplication && adapter.guard !== undefined);
     const server = (this.server = new ServerSession(adapter.dialect, this.query, isolationLevel, opening.choice));
     const inners = (this.inners = hasSavepoints ? new InnerTransactions(state, server) : new FlatInnerTransactions(state, server));
     const session = (this.session = new SharedSession(state, server, inners));
     const [discard, abort] = [() => this.discard(), (error: Error) => this.expire(error)];
-    this.gate = new StatementGate({ ...owner, ...opening, state, server, inners, session, hasSavepoints, discard, abort });
+    this.gate = new StatementGate({
+      clock,
+      scope,
+      waitMaxMs,
+      opener,
+      isApplication,
+      isListener,
+      state,
+      server,
+      inners,
+      session,
+      hasSavepoints,
+      discard,
+      abort,
+    });
     this.root = this.gate.participant(true);
     this.effects = new DeferredEffects({ owner, state, savepoints: inners.savepoints, root: this.root, isSuspended: opening.isSuspended });
   }
@@ -342,7 +356,7 @@ export class ManagedTransaction<Tx> implements GuardedTransaction {
     this.session.canDiscard = connection.discard !== undefined;
     this.server.savepoints = connection.savepoints ?? this.server.savepoints;
     this.server.pipeline = connection.pipeline;
-    if (connection.watch !== undefined) this.onEnd(connection.watch((error) => this.fail(error)));
+    if (connection.watch !== undefined) this.effects.onClose(connection.watch((error) => this.fail(error)));
   }
 
   private async awaitLateWork(): Promise<void> {

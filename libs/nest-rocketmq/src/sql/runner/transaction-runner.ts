@@ -293,7 +293,7 @@ export class TransactionRunner<Tx> implements UnitOfWork<Tx> {
 
   private trackListener(transaction: ManagedTransaction<Tx>): void {
     this.ofListeners.add(transaction);
-    transaction.onEnd(() => this.ofListeners.delete(transaction));
+    transaction.effects.onClose(() => this.ofListeners.delete(transaction));
   }
 
   get adoptedSends(): Promise<unknown>[] | undefined {

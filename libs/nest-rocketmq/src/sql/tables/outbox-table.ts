@@ -24,6 +24,7 @@ export class OutboxTable<Tx> extends Table<Tx, OutboxSql> implements BatchStore 
   onCommit: (() => void) | undefined;
   /** False for a user who may not delete, and so cannot move rows. */
   mayReorder = true;
+  private readonly reportEnd = (isCommitted: boolean) => (isCommitted ? this.onCommit?.() : undefined);
 
   constructor(
     runner: TransactionRunner<Tx>,
@@ -47,7 +48,7 @@ export class OutboxTable<Tx> extends Table<Tx, OutboxSql> implements BatchStore 
     const isPostponed = managed !== undefined && (await this.postpone(managed, rows, turn === undefined ? query : undefined));
     if (!isPostponed) await appendRows(this.sql, query, rows, () => this.commitStepsOf(transaction, query));
     if (managed === undefined || turn === undefined) this.onAppend?.();
-    else managed.onEnd((isCommitted) => (isCommitted ? this.onCommit?.() : undefined));
+    else managed.effects.onClose(this.reportEnd);
   }
 
   async withLease<T>(work: (lease: BatchLease) => Promise<T>): Promise<T | undefined> {
