@@ -10,7 +10,7 @@ import type { OutboxAttributes, OutboxMessage } from './outbox-store.js';
 const BROKER_DELAY_MAX_MS = 3 * 86_400_000;
 
 /** The text that a consumer would get. Callers without types pass numbers and bigints, and `jsonb` refuses half of a surrogate pair. */
-const wireText = (value: string | number | bigint | boolean) => Buffer.from(String(value)).toString();
+const wireText = (value: string | number | bigint | boolean) => String(value).replace(/\p{Surrogate}/gu, '\ufffd');
 
 const delayOf = ({ delayMs, delaySec }: OutgoingMessage) => delayMs ?? (delaySec && delaySec * 1000);
 

@@ -50,6 +50,10 @@ class PgPipeline implements Pipeline {
       };
   }
 
+  get hasDeferred(): boolean {
+    return this.deferred.length > 0;
+  }
+
   defer(text: string): boolean {
     if (this.status !== IN_TRANSACTION || this.client.readyForQuery !== true) return false;
     this.deferred.push(text);
@@ -107,7 +111,8 @@ class PgPipeline implements Pipeline {
 export function pipelineOf(client: Client): Pipeline | undefined {
   const wire = client.connection as Wire | undefined;
   if (wire?.[PIPELINE] !== undefined) return wire[PIPELINE];
-  if (wire === undefined || client.pipeline === true || !hasMethods(wire, ...METHODS) || !hasMethods(wire.stream, 'cork', 'uncork'))
-    return undefined;
+  // Before version 8.2, all messages share the buffer of `writer`, so they cannot wait in the socket.
+  if (wire === undefined || client.pipeline === true || 'writer' in wire) return undefined;
+  if (!hasMethods(wire, ...METHODS) || !hasMethods(wire.stream, 'cork', 'uncork')) return undefined;
   return (wire[PIPELINE] = new PgPipeline(client, wire));
 }

@@ -95,11 +95,16 @@ function viewOf(client: PgDriverClient, participant: Participant, pool: PgDriver
         sendAside: pool && (() => pool.query(...args) as Promise<unknown>),
       })
       .then(orEmpty);
+  const submit = (args: unknown[]) => {
+    // A COPY stream reads the socket itself, so an empty query has to carry the deferred statements.
+    if (pipelineOf(client)?.hasDeferred === true) client.query('', ignore);
+    return client.query(...args);
+  };
   const release = (error?: unknown) => (participant.release() ? client.release(error) : undefined);
   return overlay(client, {
     // Cursors and streams submit themselves.
     query: (...args: unknown[]) =>
-      hasMethods(args[0], 'submit') ? participant.stream(streamTextOf(args[0]), () => client.query(...args)) : withCallback(args, run),
+      hasMethods(args[0], 'submit') ? participant.stream(streamTextOf(args[0]), () => submit(args)) : withCallback(args, run),
     release,
     end: (...args: unknown[]) => withCallback(args, () => Promise.resolve(release(true))),
   });

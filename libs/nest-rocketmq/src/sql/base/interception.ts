@@ -38,6 +38,7 @@ export interface SavepointDriver {
 export interface Pipeline {
   /** @param text has neither values nor rows @returns false if the caller has to send the statement itself */
   defer(text: string): boolean;
+  readonly hasDeferred: boolean;
   /** Is asked for the opening statements of the connection's later transactions, in the context of the code that sends them. */
   mayDeferBegin: (() => boolean) | undefined;
 }
@@ -126,7 +127,7 @@ export const OWN_STATEMENT = '/* nest-rocketmq */ ';
 export const MODULE_STATEMENT = ' /* nest-rocketmq */';
 
 /** Stands for a send or a hook. It is never sent, but the gate treats it as a write, and so decides which savepoints it belongs to. */
-export const EFFECT_STATEMENT = `UPDATE${MODULE_STATEMENT}`;
+export const EFFECT_STATEMENT = `INSERT${MODULE_STATEMENT}`;
 
 /** The statements with which a library opens a transaction. */
 export const OPENING_STATEMENT = /^(BEGIN|START TRANSACTION|SET TRANSACTION)\b[\w ]*$/i;

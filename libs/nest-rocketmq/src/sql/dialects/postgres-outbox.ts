@@ -122,13 +122,12 @@ const ENTRY = `position::text AS position, id::text AS id, topic, ordering_key, 
 
 /** The filter has a form that the planner expects nearly all rows to pass, or it would sort the whole table to find the first ones. */
 function scanRows(table: string): string {
-  const select = (
-    range: string,
-  ) => `(SELECT ${ENTRY}, ${IS_OWN}::int AS is_own, CASE WHEN octet_length(body) <= $4::int THEN body END AS body,
-    CASE WHEN octet_length(body) <= $4::int OR ${IS_DELAYED} THEN attributes::text END AS attributes FROM ${table} AS message
+  const select = (range: string) => `(SELECT position, ${COLUMNS}, next_attempt_at, last_error FROM ${table}
     WHERE ${range} AND nullif(failed_at IS NULL AND (${IS_OWN} OR ordering_key IS NOT NULL AND ${NAMESPACE} = $5::text), false) IS NOT NULL
-    ORDER BY message.position LIMIT $3::int)`;
-  return `SELECT page.*, (SELECT position FROM ${table} WHERE position > $7::text::bigint ORDER BY position DESC LIMIT 1)::text AS last_position,
+    ORDER BY position LIMIT $3::int)`;
+  return `SELECT ${ENTRY}, ${IS_OWN}::int AS is_own, CASE WHEN octet_length(body) <= $4::int THEN body END AS body,
+    CASE WHEN octet_length(body) <= $4::int OR ${IS_DELAYED} THEN attributes::text END AS attributes,
+    (SELECT position FROM ${table} WHERE position > $7::text::bigint ORDER BY position DESC LIMIT 1)::text AS last_position,
     (SELECT concat(extract(epoch FROM pg_postmaster_start_time()), ' ', pg_relation_filenode($8::text::regclass))) AS epoch
     FROM (${select('position > $6::text::bigint AND position < $2::text::bigint')} UNION ALL ${select('position > $7::text::bigint')}) AS page`;
 }

@@ -1,5 +1,6 @@
 // The messages of a transaction wait in memory, and one statement inserts them at the commit. This also matters in MySQL 8, which keeps a gap lock
 // where a rollback to a savepoint has removed a new row. At the end of the outbox, that lock would block every other sender until the commit.
+import type { Clock } from 'rocketmq-core/client';
 import type { OutboxMessage } from '../../outbox/outbox-store.js';
 import type { Query } from '../base/database-adapter.js';
 import type { Savepoints } from './savepoints.js';
@@ -11,8 +12,16 @@ export const OUTBOX_PLACEHOLDER = 'SELECT 1 AS one /* add to the outbox */';
 
 /** Beyond this size, the waiting messages are inserted early. */
 const WAITING_BYTES_MAX = 16 * 1024 * 1024;
-/** An allowance for the attributes of a message. */
+/** An allowance for the other attributes of a message. */
 const MESSAGE_BYTES = 512;
+/**
+ * After this time without a statement, a send asks the server for a response. Code that only sends would otherwise run into the server's idle
+ * timeout, or would never yield to the event loop.
+ */
+const IDLE_MAX_MS = 100;
+
+const sizeOf = ({ body, attributes }: OutboxMessage) =>
+  Object.values(attributes.properties ?? {}).reduce((bytes, { length }) => bytes + length, body.length + MESSAGE_BYTES);
 
 export interface SendWriter {
   /** Inserts messages while the work of the transaction is still running. */
@@ -21,17 +30,19 @@ export interface SendWriter {
 }
 
 interface SendsParts {
+  readonly clock: Clock;
   readonly server: ServerSession;
   readonly session: SharedSession;
   readonly savepoints: Savepoints;
 }
 
 interface Send {
-  readonly messages: readonly OutboxMessage[];
-  isUndone: boolean;
+  /** Empty once the send has been withdrawn, or will not have to be inserted again. */
+  messages: readonly OutboxMessage[];
+  readonly savepointsBefore: number;
 }
 
-const messagesOf = (sends: readonly Send[]) => sends.flatMap(({ messages, isUndone }) => (isUndone ? [] : messages));
+const messagesOf = (sends: readonly Send[]) => sends.flatMap(({ messages }) => messages);
 
 /** The messages that one transaction inserts directly before its commit, unless a rollback to a savepoint has withdrawn them. */
 export class PostponedSends {
@@ -49,13 +60,16 @@ export class PostponedSends {
 
   /** Runs in the turn of the send. */
   add(messages: readonly OutboxMessage[]): Promise<void> | undefined {
-    const { server, savepoints } = this.parts;
-    const send = { messages, isUndone: false };
+    const { clock, server, session, savepoints } = this.parts;
+    const send = { messages, savepointsBefore: savepoints.count };
     this.waiting.push(send);
-    savepoints.onRollback(() => (send.isUndone = true));
-    for (const { body } of messages) this.bytes += body.length + MESSAGE_BYTES;
+    savepoints.onRollback(() => (send.messages = []));
+    session.recordSend();
+    for (const message of messages) this.bytes += sizeOf(message);
     const isFull = this.bytes > WAITING_BYTES_MAX && (server.dialect === 'postgres' || savepoints.isEmpty);
-    return isFull || savepoints.mayRollBackUnseen ? this.flushEarly() : undefined;
+    if (isFull || savepoints.mayRollBackUnseen) return this.flushEarly();
+    if (clock.monotonic() - server.answeredAtMs < IDLE_MAX_MS) return undefined;
+    return server.ping().then(() => void (server.answeredAtMs = clock.monotonic()));
   }
 
   /** Call it only when no savepoint can be rolled back any longer. A send that arrives afterwards waits for the next call. */
@@ -65,17 +79,22 @@ export class PostponedSends {
 
   /** Runs within the turn of another statement. If an open savepoint then undoes the row of an older send, that send waits again. */
   async flushEarly(): Promise<void> {
-    const { server, session, savepoints } = this.parts;
-    const sends = this.waiting.splice(0).filter(({ isUndone }) => !isUndone);
+    const { server, session } = this.parts;
+    const sends = this.waiting.splice(0);
+    const messages = messagesOf(sends);
     this.bytes = 0;
-    if (sends.length === 0) return;
-    savepoints.onRollback(() => this.restore(sends));
-    await session.interject(() => this.writer.insertEarly((text, values) => server.ask(text, values), messagesOf(sends)));
+    if (messages.length === 0) return;
+    this.keepForRollback(sends);
+    await session.interject(() => this.writer.insertEarly((text, values) => server.ask(text, values), messages));
   }
 
-  /** A savepoint calls its listeners in their order. Only its first flush can contain sends that are older than the savepoint. */
-  private restore(sends: readonly Send[]): void {
-    const older = sends.filter(({ isUndone }) => !isUndone);
-    if (older.length > 0) this.waiting = older.concat(this.waiting);
+  /** Only the first flush after a savepoint can contain older sends, so a rollback restores them in their order. */
+  private keepForRollback(sends: readonly Send[]): void {
+    const { savepoints } = this.parts;
+    const older: Send[] = [];
+    for (const send of sends)
+      if (savepoints.hasNewerThan(send.savepointsBefore)) older.push(send);
+      else send.messages = [];
+    if (older.length > 0) savepoints.onRollback(() => (this.waiting = older.concat(this.waiting)));
   }
 }

@@ -11,6 +11,8 @@ export interface Issuer {
 }
 
 interface Savepoint extends Issuer {
+  /** The value of `count` after it was set. */
+  readonly number: number;
   readonly name: string;
   /** Whether a nested transaction began with it, as opposed to a savepoint that the application has set by hand. */
   readonly beginsFrame: boolean;
@@ -38,6 +40,8 @@ const isManual = ({ isInner, joined }: Savepoint) => isInner && joined?.kind ===
 export class Savepoints {
   /** Whether the application has savepoints of its own in PostgreSQL, to which a list of statements could roll back. */
   mayRollBackUnseen = false;
+  /** How many savepoints have been set so far. */
+  count = 0;
   private readonly open: Savepoint[] = [];
   private readonly nested = new Map<Frame | undefined, 'begun' | 'rolled back'>();
   private readonly listeners: ((savepoint: Savepoint) => void)[] = [];
@@ -46,17 +50,22 @@ export class Savepoints {
     return this.open.length === 0;
   }
 
+  /** Whether an open savepoint is newer than the moment at which `count` had this value. */
+  hasNewerThan(count: number): boolean {
+    return (this.open.at(-1)?.number ?? 0) > count;
+  }
+
   /** @param replaces true in MySQL, which deletes an earlier savepoint of the same name, where PostgreSQL only hides it */
   set(name: string, issuer: Issuer, replaces: boolean): void {
     const earlier = replaces ? this.indexOf(name) : -1;
     if (earlier !== -1) this.open.splice(earlier, 1);
     const beginsFrame = issuer.frame?.isSavepoint === true && !this.nested.has(issuer.frame);
     if (beginsFrame) this.nested.set(issuer.frame, 'begun');
-    this.open.push({ ...issuer, name, beginsFrame, isInner: false, isShared: false, listenersBefore: this.listeners.length });
+    this.push({ ...issuer, name, beginsFrame, isInner: false });
   }
 
   setInner(name: string, issuer: Issuer): void {
-    this.open.push({ ...issuer, name, beginsFrame: false, isInner: true, isShared: false, listenersBefore: this.listeners.length });
+    this.push({ ...issuer, name, beginsFrame: false, isInner: true });
   }
 
   /** @returns false when the savepoint must stay on the server, because its release would destroy one that other code needs */
@@ -122,6 +131,12 @@ export class Savepoints {
   /** Must wait for the server's confirmation: PostgreSQL refuses a release after a failed statement, and a rollback to the savepoint then follows. */
   release(name: string): void {
     this.open.length = this.indexOf(name);
+  }
+
+  private push(savepoint: Omit<Savepoint, 'number' | 'isShared' | 'listenersBefore'>): void {
+    // No rollback can call these listeners any longer, and they may keep messages in memory.
+    if (this.isEmpty) this.listeners.length = 0;
+    this.open.push({ ...savepoint, number: (this.count += 1), isShared: false, listenersBefore: this.listeners.length });
   }
 
   private undo(savepoint: Savepoint, remaining: number): void {

@@ -32,6 +32,8 @@ export class ServerSession {
     rollBack: async (name) => this.ask(`ROLLBACK TO SAVEPOINT ${name}`).then(() => this.savepoints.release(name)),
   };
   pipeline: Pipeline | undefined;
+  /** When the server last completed a read or a write. */
+  answeredAtMs = 0;
   readonly statementSavepoints = new StatementSavepoints(this);
 
   /** @param isolationLevel the level that was requested when the transaction began, which MySQL does not report */
@@ -42,9 +44,13 @@ export class ServerSession {
     readonly choice?: IsolationChoice,
   ) {}
 
+  async ping(): Promise<boolean> {
+    return this.accepts('SELECT 1');
+  }
+
   /** A savepoint lasts only inside a transaction that can still commit. */
   async isInTransaction(): Promise<boolean> {
-    if (this.dialect === 'postgres') return this.accepts('SELECT 1');
+    if (this.dialect === 'postgres') return this.ping();
     return (await this.accepts(MARK)) && this.accepts(`RELEASE ${MARK}`);
   }
 

@@ -47,6 +47,8 @@ export class SharedSession {
   /** The participant whose session-level settings are in effect. */
   private configuredBy: Member | undefined;
   private lastInserter: Member | undefined;
+  /** PostgreSQL has no way to restore `lastval()` after an insert of the module. */
+  private isLastValueOurs = false;
   private lastSender: Member | undefined;
   /** The original values of the settings in `IDENTITY` that the application has changed. */
   private readonly identity = new Map<string, string | null>();
@@ -99,17 +101,25 @@ export class SharedSession {
   send<T>(access: Access, send: () => PromiseLike<T>): PromiseLike<T> {
     const { text, kind, head, member } = access;
     this.lastSender = member;
-    if (/^(INSERT|REPLACE)\b|\bLAST_INSERT_ID\([^)]/.test(head)) (this.lastInserter = member).hasInserted = true;
+    if (/^(INSERT|REPLACE)\b|\bLAST_INSERT_ID\([^)]/.test(head)) {
+      (this.lastInserter = member).hasInserted = true;
+      this.isLastValueOurs = false;
+    }
     const settings = text.endsWith(MODULE_STATEMENT) ? this.identity : this.foreignSettings(access);
     return !settings?.size || (kind !== 'read' && kind !== 'write') ? send() : this.withSettings(settings, send);
+  }
+
+  /** A send may run a statement at any time, after which functions such as ROW_COUNT() describe that one. */
+  recordSend(): void {
+    this.lastSender = undefined;
   }
 
   /** Runs inserts of the module in the turn of another statement. They must not change the id that the application reads afterwards. */
   async interject(insert: () => Promise<void>): Promise<void> {
     const { server } = this;
-    this.lastSender = undefined;
+    this.recordSend();
     if (server.dialect === 'postgres') {
-      this.lastInserter = undefined;
+      this.isLastValueOurs = true;
       return this.withSettings(this.identity, insert);
     }
     await server.ask('SET @rocketmq_insert_id = LAST_INSERT_ID()');
@@ -156,6 +166,7 @@ export class SharedSession {
 
   private describesOther(name: string, key: string, member: Member): boolean {
     if (name === 'found_rows' || name === 'row_count') return this.lastSender !== member;
+    if (name === 'lastval' && this.isLastValueOurs) return member.hasInserted === true;
     const readsId = name === 'currval' || (key === '' && (name === 'lastval' || name === 'last_insert_id'));
     return readsId && member.hasInserted === true && this.lastInserter !== member;
   }

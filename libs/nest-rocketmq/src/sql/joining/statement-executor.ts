@@ -1,3 +1,4 @@
+import type { Clock } from 'rocketmq-core/client';
 import { TransactionEndedError } from '../../errors.js';
 import { causeText, isConflict } from '../../supervision/driver-errors.js';
 import type { Access } from './submitted-statement.js';
@@ -15,6 +16,7 @@ import { UncommittedRows } from './uncommitted-rows.js';
 import { isolationLevelIn } from '../../unit-of-work/isolation-level.js';
 
 export interface ExecutorParts {
+  readonly clock: Clock;
   readonly state: TransactionState;
   readonly server: ServerSession;
   readonly inners: InnerTransactions;
@@ -166,12 +168,12 @@ export class StatementExecutor {
     if (server.dialect === 'postgres') await this.prepareSavepoints(access, isProtected);
     inners.observe(access);
     const isConcerned = session.isConcerned(access);
-    const single = isConcerned && isProtected && isListener ? new InnerTransaction('manual', undefined) : undefined;
+    const single = isConcerned && isProtected ? new InnerTransaction('manual', undefined) : undefined;
     const sendInSession = () => {
       state.assertOpen();
       return session.send(access, send);
     };
-    const prepareAndSend = () => session.prepare(access, access.own ?? single).then(sendInSession);
+    const prepareAndSend = () => session.prepare(access, access.own ?? (isListener ? single : undefined)).then(sendInSession);
     let result: T | undefined;
     try {
       result = await this.sendOne(access, isConcerned ? prepareAndSend : sendInSession);
@@ -181,7 +183,8 @@ export class StatementExecutor {
       throw error;
     }
     if (isProtected) state.assertOpen();
-    if (single !== undefined) await state.orFail(server.restoreSettings(single.settings));
+    // Some settings, such as the read-only mode, end only with their savepoint.
+    if (single !== undefined) await state.orFail(server.restoreSettings(single.settings).then(() => server.statementSavepoints.release()));
     return result;
   }
 
@@ -219,7 +222,7 @@ export class StatementExecutor {
   }
 
   private sendOne<T>(access: Access, send: Send<T>): Promise<T | undefined> {
-    const { inners, hasSavepoints } = this.parts;
+    const { clock, server, inners, hasSavepoints } = this.parts;
     const { kind, text } = access;
     const failed = async (error: unknown): Promise<never> => {
       inners.recordFailure(access);
@@ -227,6 +230,7 @@ export class StatementExecutor {
       throw error;
     };
     const succeeded = (result: T) => {
+      if (text !== EFFECT_STATEMENT) server.answeredAtMs = clock.monotonic();
       if (kind === 'write') inners.recordWrite(access);
       else if (hasSavepoints && callsFunction(text)) inners.savepoints.recordWrite(inners.issuerOf(access));
       else inners.savepoints.recordRead(access.frame);

@@ -1,5 +1,4 @@
 import { errorMonitor, EventEmitter } from 'node:events';
-import type { Clock } from 'rocketmq-core/client';
 import type { Access, Member } from './submitted-statement.js';
 import { EFFECT_STATEMENT, OWN_STATEMENT, type Participant, type StatementDetails } from '../base/interception.js';
 import { ownerAt } from './inner-transaction.js';
@@ -12,7 +11,6 @@ import { isolationLevelIn, isStrict } from '../../unit-of-work/isolation-level.j
 import { OR_WITHOUT_TRANSACTION, TransactionEndedError } from '../../errors.js';
 
 interface GateParts extends ExecutorParts {
-  readonly clock: Clock;
   readonly waitMaxMs: number;
   readonly scope: TransactionScope;
   /** The frame of the library that has opened the transaction, and that sends its real COMMIT or ROLLBACK. */

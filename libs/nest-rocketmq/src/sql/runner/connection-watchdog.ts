@@ -20,7 +20,7 @@ const ALERT_MS = 60_000;
 /** By then, the server's own TCP timeouts have usually ended the session. */
 const ORPHAN_MS = 3 * 3_600_000;
 /** After this time, the watchdog has told a silent connection from a slow statement. */
-const VERDICT_MS = (SILENT_CHECKS + DENIALS) * CHECK_MS;
+export const VERDICT_MS = (SILENT_CHECKS + DENIALS) * CHECK_MS;
 
 interface Silence {
   readonly traffic: string;
@@ -54,13 +54,6 @@ const trafficOf = (socket: Socket) =>
 
 const closeError = (reason: string) =>
   Object.assign(new Error(`the database connection was closed, because ${reason}`), { code: 'ECONNABORTED' });
-
-/**
- * A BEGIN of its own shows that a connection is alive before application code runs. The module's first statement can take its place if the
- * watchdog knows the session, and has the time to tell silence from a wait for a lock.
- */
-export const needsNoOwnBegin = (session: TransactionSession | undefined, waitMaxMs: number): boolean =>
-  session?.mayQueryFirst === true && waitMaxMs >= VERDICT_MS;
 
 /** The function lasts as long as the connection, so it must not refer to a transaction. */
 function allowDeferredBegin(pipeline: Pipeline, scope: TransactionScope): void {

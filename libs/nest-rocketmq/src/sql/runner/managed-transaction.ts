@@ -201,7 +201,10 @@ export class ManagedTransaction<Tx> implements GuardedTransaction {
   postponedSends(createWriter: () => SendWriter): PostponedSends | undefined {
     const { server, session, inners, gate } = this;
     if (!this.hasSavepoints || !this.isGuarded) return undefined;
-    return (gate.executor.sends ??= new PostponedSends({ server, session, savepoints: inners.savepoints }, createWriter()));
+    return (gate.executor.sends ??= new PostponedSends(
+      { clock: this.owner.clock, server, session, savepoints: inners.savepoints },
+      createWriter(),
+    ));
   }
 
   disconnect(): void {
@@ -355,6 +358,7 @@ export class ManagedTransaction<Tx> implements GuardedTransaction {
     [this.client, this.connection] = [client, connection];
     this.session.canDiscard = connection.discard !== undefined;
     this.server.savepoints = connection.savepoints ?? this.server.savepoints;
+    this.server.answeredAtMs = this.owner.clock.monotonic();
     this.server.pipeline = connection.pipeline;
     if (connection.watch !== undefined) this.effects.onClose(connection.watch((error) => this.fail(error)));
   }

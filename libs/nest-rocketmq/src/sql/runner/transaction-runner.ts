@@ -8,7 +8,7 @@ import { DatabaseUnavailableError, errorBeforeWork, isConflict, isOutage } from 
 import { dialectOf } from '../dialects/schema.js';
 import { slotsOf, TransactionSlots } from '../../unit-of-work/transaction-slots.js';
 import type { EndHook } from '../../unit-of-work/end-hooks.js';
-import { ConnectionWatchdog, needsNoOwnBegin } from './connection-watchdog.js';
+import { ConnectionWatchdog, VERDICT_MS } from './connection-watchdog.js';
 import type { TransactionSession } from './transaction-session.js';
 import { ManagedTransaction, type Opening, type TransactionOwner } from './managed-transaction.js';
 import { scopeOf, type Frame } from '../joining/transaction-scope.js';
@@ -49,6 +49,12 @@ export interface RunOptions extends DatabaseTransactionOptions {
   readonly share?: ListenerShare | undefined;
 }
 
+interface UpkeepOptions {
+  readonly isolationLevel?: IsolationLevel | undefined;
+  /** Whether the database has just confirmed a commit. */
+  readonly followsCommit?: boolean;
+}
+
 /** How far a transaction of `runOnce` came before it failed. */
 interface FailedRun<Won> {
   readonly error: unknown;
@@ -58,7 +64,7 @@ interface FailedRun<Won> {
 }
 
 type Work<Tx, T> = (transaction: ManagedTransaction<Tx>) => PromiseLike<T>;
-type Settings = Omit<Opening, 'opener' | 'onAbandoned' | 'isSuspended'> & RunOptions;
+type Settings = Omit<Opening, 'opener' | 'onAbandoned' | 'isSuspended'> & RunOptions & UpkeepOptions;
 
 const BEGIN_ATTEMPTS = 5;
 
@@ -88,7 +94,7 @@ export class TransactionRunner<Tx> implements UnitOfWork<Tx> {
   readonly owner: TransactionOwner<Tx>;
   readonly watchdog: ConnectionWatchdog | undefined;
   private readonly slots: TransactionSlots;
-  private readonly ofListeners = new Set<ManagedTransaction<Tx>>();
+  private readonly ofApplication = new Set<ManagedTransaction<Tx>>();
   private readonly unlimited = new TransactionSlots(Infinity);
   private readonly pauses = new Set<AbortController>();
   private shutdownAtMs = -Infinity;
@@ -215,11 +221,11 @@ export class TransactionRunner<Tx> implements UnitOfWork<Tx> {
    * Runs the statements of a background task. It takes no slot: it needs no second connection, and busy listeners must not starve it.
    * @param timeoutMs after this time the transaction fails with a DatabaseUnavailableError, and its connection is discarded
    */
-  maintain<T>(work: (query: Query) => PromiseLike<T>, timeoutMs = TRANSACTION_TIMEOUT_MS, isolationLevel?: IsolationLevel): Promise<T> {
+  maintain<T>(work: (query: Query) => PromiseLike<T>, timeoutMs = TRANSACTION_TIMEOUT_MS, options?: UpkeepOptions): Promise<T> {
     const timeoutError = () => new DatabaseUnavailableError(`the database did not complete a transaction within ${timeoutMs} ms`);
     const run = (query: Query) => work((text, values) => untraced(async () => query(text, values)));
     return untraced((traced) =>
-      this.open(this.unlimited, { isApplication: false, isListener: false, isolationLevel, timeoutMs, timeoutError }, ({ query }) =>
+      this.open(this.unlimited, { isApplication: false, isListener: false, timeoutMs, timeoutError, ...options }, ({ query }) =>
         traced(() => run(query)),
       ),
     );
@@ -245,7 +251,7 @@ export class TransactionRunner<Tx> implements UnitOfWork<Tx> {
         transaction.onEnd(resolve);
         transaction.abort(new TransactionEndedError('the application shut down before the listener finished'));
       }).then(() => transaction.effects.hooksDone);
-    await Promise.all([...this.ofListeners].filter(({ isGuarded }) => isGuarded).map(abort));
+    await Promise.all([...this.ofApplication].filter(({ isGuarded, opening }) => isGuarded && opening.isListener).map(abort));
   }
 
   /** Runs before the slot is released, so that the next call does not run into the same conflict. @returns the pause of a conflict's victim */
@@ -287,13 +293,11 @@ export class TransactionRunner<Tx> implements UnitOfWork<Tx> {
   }
 
   private runOpened<T>(transaction: ManagedTransaction<Tx>, work: Work<Tx, T>): Promise<T> {
-    if (transaction.opening.isListener) this.trackListener(transaction);
+    if (transaction.opening.isApplication) {
+      this.ofApplication.add(transaction);
+      transaction.effects.onClose(() => this.ofApplication.delete(transaction));
+    }
     return this.watchdog?.run(transaction, work) ?? transaction.run(work);
-  }
-
-  private trackListener(transaction: ManagedTransaction<Tx>): void {
-    this.ofListeners.add(transaction);
-    transaction.effects.onClose(() => this.ofListeners.delete(transaction));
   }
 
   get adoptedSends(): Promise<unknown>[] | undefined {
@@ -334,7 +338,13 @@ export class TransactionRunner<Tx> implements UnitOfWork<Tx> {
 
   private managing(client: Tx): ManagedTransaction<Tx> | undefined {
     const transaction = this.owner.scope.getStore()?.transaction;
-    return transaction !== undefined && transaction.client === client ? transaction : undefined;
+    return transaction !== undefined && transaction.client === client ? transaction : this.managedBy(client);
+  }
+
+  /** Finds an open transaction by its object, which code may also use outside the transaction's asynchronous context. */
+  managedBy(client: Tx): ManagedTransaction<Tx> | undefined {
+    const { managed } = this;
+    return managed?.client === client ? managed : [...this.ofApplication].find((one) => one.isGuarded && one.client === client);
   }
 
   /** With joining, the caller may also hold the ordinary client, or the object of a joined transaction. */
@@ -370,6 +380,14 @@ export class TransactionRunner<Tx> implements UnitOfWork<Tx> {
         if (hasConnected) sinceMs = this.clock.monotonic();
       }
     }
+  }
+
+  /**
+   * A BEGIN of its own shows within the connection timeout that the database responds. A claim has the same time limit, and can take its place if
+   * the watchdog has the time to tell silence from a wait for a lock.
+   */
+  private mayDeferBegin({ hasKey, followsCommit }: Settings): boolean {
+    return (hasKey ?? followsCommit) === true && this.owner.waitMaxMs >= VERDICT_MS;
   }
 
   private isRetryable(error: unknown, hasConnected: boolean, sinceMs: number): boolean {
@@ -459,7 +477,7 @@ export class TransactionRunner<Tx> implements UnitOfWork<Tx> {
       wait.admitted
         .then(() => {
           watched = this.watchdog?.begin(settings.hasKey === true || !settings.isApplication);
-          opener.mayDeferBegin = needsNoOwnBegin(watched, this.owner.waitMaxMs);
+          opener.mayDeferBegin = this.mayDeferBegin(settings);
           isolationLevel ??= choice?.level;
           storageUsers().add(opener);
           return this.owner.scope.run(opener, () => this.adapter.transaction(begin, { isolationLevel, timeoutMs }));

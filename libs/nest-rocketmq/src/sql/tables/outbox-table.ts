@@ -24,7 +24,12 @@ export class OutboxTable<Tx> extends Table<Tx, OutboxSql> implements BatchStore 
   onCommit: (() => void) | undefined;
   /** False for a user who may not delete, and so cannot move rows. */
   mayReorder = true;
-  private readonly reportEnd = (isCommitted: boolean) => (isCommitted ? this.onCommit?.() : undefined);
+  /** Whether messages have been committed since the last batch began. */
+  private hasNewCommit = false;
+  private readonly reportEnd = (isCommitted: boolean) => {
+    this.hasNewCommit ||= isCommitted;
+    if (isCommitted) this.onCommit?.();
+  };
 
   constructor(
     runner: TransactionRunner<Tx>,
@@ -42,7 +47,7 @@ export class OutboxTable<Tx> extends Table<Tx, OutboxSql> implements BatchStore 
   /** @param turn is given for a send that joins the current transaction */
   async append(transaction: Tx, messages: readonly OutboxMessage[], turn?: number): Promise<void> {
     const query = this.runner.queryIn(transaction);
-    const { managed } = this.runner;
+    const managed = this.runner.managedBy(transaction) ?? this.runner.managed;
     const rows = turn === undefined ? messages : messages.map((message) => ({ ...message, turn }));
     for (const message of messages) this.sql.assertStorable?.(message);
     const isPostponed = managed !== undefined && (await this.postpone(managed, rows, turn === undefined ? query : undefined));
@@ -75,7 +80,9 @@ export class OutboxTable<Tx> extends Table<Tx, OutboxSql> implements BatchStore 
       };
       return this.sql.asRelay(query, () => work(lease));
     };
-    return this.runner.maintain(run, UPKEEP_TIMEOUT_MS).finally(() => (hasEnded = true));
+    const followsCommit = this.hasNewCommit;
+    this.hasNewCommit = false;
+    return this.runner.maintain(run, UPKEEP_TIMEOUT_MS, { followsCommit }).finally(() => (hasEnded = true));
   }
 
   backlog(scope?: OutboxScope): Promise<OutboxState> {
@@ -109,7 +116,7 @@ export class OutboxTable<Tx> extends Table<Tx, OutboxSql> implements BatchStore 
     if (!this.mayReorder) return undefined;
     const { runner } = this;
     // Inside a `@Transactional()` method, `runner.current` is the object of the inner transaction.
-    const current = runner.managed?.client === transaction ? transaction : runner.current;
+    const current = runner.managedBy(transaction) === undefined ? runner.current : transaction;
     const steps = current === undefined ? undefined : runner.commitSteps(current);
     if (current === undefined || steps === undefined) return watchCommit(transaction);
     if (current === transaction) return steps;

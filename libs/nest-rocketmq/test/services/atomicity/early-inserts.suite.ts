@@ -1,4 +1,5 @@
 // The situations in which the messages of a transaction cannot wait in memory until its commit.
+import type { DataSource } from 'typeorm';
 import { rowsOf } from '../../../src/sql/base/database-adapter.js';
 import { numbers, type Service } from '../database/service.js';
 import type { World } from '../database/world.js';
@@ -26,6 +27,18 @@ export function earlyInserts(world: World): void {
         expect(await valueOf('SELECT count(*) FROM rocketmq_outbox')).toBe(16);
       };
       expect(await relayed(work)).toEqual(numbers(18));
+    });
+
+    it('can be added through a query runner and sent through the template before that runner commits', async () => {
+      const work = async () => {
+        const runner = (world.library.adapter.pool as DataSource).createQueryRunner();
+        await runner.startTransaction();
+        await service.outbox.add(runner.manager, world.topic, { id: 1 }, { shardingKey: 'k' });
+        await send(2);
+        await runner.commitTransaction();
+        await runner.release();
+      };
+      expect(await relayed(work)).toEqual([1, 2]);
     });
 
     if (world.dialect === 'mysql')

@@ -1,5 +1,7 @@
+import { once } from 'node:events';
 import { Socket } from 'node:net';
 import pg from 'pg';
+import { FakeClock } from 'rocketmq-core/testing';
 import { DataSource } from 'typeorm';
 import { pgAdapter, typeOrmAdapter, type DatabaseAdapter } from '../../../src/index.js';
 import { pipelineOf } from '../../../src/sql/adapters/pg-pipeline.js';
@@ -39,7 +41,8 @@ async function start(open: typeof openPg, connectionString: string) {
   let received = '';
   const stream = () => new Socket().on('data', (data: Buffer) => (received += data.toString('latin1')));
   const opened = await open({ connectionString, max: 1, stream });
-  const runner = new TransactionRunner(opened.adapter, { joinTransactions: true, isRecommended: true });
+  const clock = new FakeClock();
+  const runner = new TransactionRunner(opened.adapter, { joinTransactions: true, isRecommended: true }, clock);
   const [keys, outbox] = [new KeyTable(runner, 'rocketmq_idempotency'), new OutboxTable(runner, 'rocketmq_outbox')];
   const message = () => ({ id: newOutboxId(0), topic: 'orders', body: Buffer.from('1'), orderingKey: 'k', attributes: {} });
   const listen = (work: () => Promise<unknown>) =>
@@ -48,9 +51,9 @@ async function start(open: typeof openPg, connectionString: string) {
   const tripsOf = async (work: () => Promise<unknown>) => {
     received = '';
     await work();
-    return received.match(READY_IN_ANY_STATE)?.length;
+    return received.match(READY_IN_ANY_STATE)?.length ?? 0;
   };
-  return { ...opened, runner, listen, tripsOf, send: () => outbox.append(runner.current, [message()], 1) };
+  return { ...opened, clock, outbox, runner, listen, tripsOf, send: () => outbox.append(runner.current, [message()], 1) };
 }
 
 export function roundTrips(world: World, urlOf: () => string): void {
@@ -96,7 +99,40 @@ export function roundTrips(world: World, urlOf: () => string): void {
     });
   });
 
+  separateRoundTrips(world, urlOf);
   deferredStatements(world, urlOf);
+}
+
+function separateRoundTrips(world: World, urlOf: () => string): void {
+  describe('a transaction that defers statements', () => {
+    let app: Awaited<ReturnType<typeof start>>;
+    beforeEach(async () => (app = await start(openPg, urlOf())));
+    afterEach(() => app.close());
+
+    it('contacts the server for a send that follows a pause, so that no idle timeout ends it', () =>
+      app.listen(async () => {
+        await app.clock.advance(200);
+        expect([await app.tripsOf(app.send), await app.tripsOf(app.send)]).toEqual([1, 0]);
+      }));
+
+    it('waits for the BEGIN of a relay, unless a commit has just shown that the database responds', async () => {
+      const batch = () => app.outbox.withLease(() => Promise.resolve());
+      await app.listen(app.send);
+      expect([await app.tripsOf(batch), await app.tripsOf(batch)]).toEqual([2, 3]);
+    });
+
+    it('sends them ahead of a stream, which may read the socket itself', () =>
+      app.listen(async () => {
+        await app.runner.runOrJoin(() => app.query(WRITE, [1]), {});
+        const stream = () => once((app.runner.current as pg.Client).query(new pg.Query('SELECT 1')), 'end');
+        expect(await app.tripsOf(stream)).toBe(2);
+      }));
+
+    it('ends the read-only mode of a query with that query', async () => {
+      await app.listen(() => app.query('SET TRANSACTION READ ONLY; SELECT 1').then(() => app.query(WRITE, [1])));
+      expect(await world.count('effects')).toBe(1);
+    });
+  });
 }
 
 function deferredStatements(world: World, urlOf: () => string): void {

@@ -46,6 +46,15 @@ export function undoneSends(world: World): void {
       expect(await relayed()).toEqual(['1', '2']);
     });
 
+    if (method === 'outbox.add')
+      it('belongs to its transaction object even outside the asynchronous context', async () => {
+        await inModule(async (tx) => {
+          await service.database.outside(() => send(1)(tx));
+          await send(2)(tx);
+        });
+        expect(await relayed()).toEqual(['1', '2']);
+      });
+
     it('keeps its place and its content, unless a transaction around it fails', async () => {
       const reused = Buffer.from('2');
       await inModule(async (tx) => {
