@@ -7,7 +7,7 @@ import { fileURLToPath } from 'node:url';
 import { freePorts, launch } from './processes.mjs';
 
 export const root = join(dirname(fileURLToPath(import.meta.url)), '..');
-const apacheVersion = '5.5.0';
+const apacheVersion = '5.5.1';
 
 const commandOf = (script, clone = root) => JSON.parse(readFileSync(join(clone, 'package.json'))).scripts[script].replace(/^exec /, '');
 /** Splits the value of an option. */

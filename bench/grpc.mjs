@@ -142,7 +142,7 @@ function tableOf(contestants) {
     row('beside 1,024 open calls: remoting send, p99 ms', 'sendMs'),
     row('beside 1,024 open calls: heartbeat, p99 ms', 'heartbeatMs'),
   ];
-  const titles = contestants.map(({ name }) => ({ apache: 'Apache 5.5.0', other: 'other build' })[name] ?? name);
+  const titles = contestants.map(({ name }) => ({ apache: 'Apache 5.5.1', other: 'other build' })[name] ?? name);
   return table(['Median (range)', ...titles, ...titles.slice(0, -1).map((title) => `ratio to ${title}`)], rows);
 }
 
