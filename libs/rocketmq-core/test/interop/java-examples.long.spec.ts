@@ -16,6 +16,8 @@ describe.each(servers)('$title with the examples of Apache RocketMQ 5.5.0, unmod
     });
   const uniqueKeys = (lines: readonly string[]): Set<string> =>
     new Set(lines.flatMap((line) => [...line.matchAll(/UNIQ_KEY=([0-9A-F]+)/g)].map((match) => match[1] ?? '')));
+  /** The threads of the client keep an example running after its main method has thrown. */
+  const hasGivenUp = (lines: readonly string[]) => lines.some((line) => line.startsWith('Exception in thread "main"'));
   /** Of the topic of all but one of the examples. */
   let inTopic = 0;
   const acknowledged = (lines: readonly string[]): number => lines.filter((line) => line.includes('sendStatus=SEND_OK')).length;
@@ -27,7 +29,7 @@ describe.each(servers)('$title with the examples of Apache RocketMQ 5.5.0, unmod
   const producing = async (name: string, wanted: number, countOf: (lines: readonly string[]) => number): Promise<number> => {
     let total = 0;
     for (let left = 5; ; left -= 1) {
-      const { code, lines } = await example(name);
+      const { code, lines } = await example(name, hasGivenUp);
       const count = countOf(lines);
       total += count;
       if (code === 0 && count === wanted) return total;
@@ -36,7 +38,6 @@ describe.each(servers)('$title with the examples of Apache RocketMQ 5.5.0, unmod
   };
   /** As above: a consumer whose first route took longer than three seconds gives up. */
   const consuming = async (name: string, wanted: number): Promise<number> => {
-    const hasGivenUp = (lines: readonly string[]) => lines.some((line) => line.startsWith('Exception in thread "main"'));
     const seen = new Set<string>();
     for (let left = 5; ; left -= 1) {
       const { lines } = await example(name, (printed) => uniqueKeys(printed).size >= wanted || hasGivenUp(printed));
