@@ -96,8 +96,8 @@ function viewOf(client: PgDriverClient, participant: Participant, pool: PgDriver
       })
       .then(orEmpty);
   const submit = (args: unknown[]) => {
-    // A COPY stream reads the socket itself, so an empty query has to carry the deferred statements.
-    if (pipelineOf(client)?.hasDeferred === true) client.query('', ignore);
+    // A COPY stream reads the socket itself, so another query has to carry the deferred statements.
+    if (pipelineOf(client)?.hasDeferred === true) client.query('SELECT 1', ignore);
     return client.query(...args);
   };
   const release = (error?: unknown) => (participant.release() ? client.release(error) : undefined);

@@ -25,6 +25,7 @@ interface Transactions {
 interface QueryRunner extends TypeOrmManager {
   readonly manager: Transactions;
   readonly broadcaster: { broadcast: (event: string, ...args: unknown[]) => Promise<void> };
+  readonly transactionDepth: number;
   isTransactionActive: boolean;
   isReleased: boolean;
   data: unknown;
@@ -82,6 +83,18 @@ function trackNesting(runner: QueryRunner, transaction: GuardedTransaction): voi
     event === 'AfterTransactionRollback' ? transaction.runRollbackHook(() => broadcast(event, ...args)) : broadcast(event, ...args);
 }
 
+/** Calls the subscribers now, instead of when TypeORM commits. */
+function announceCommit(runner: QueryRunner): Promise<void> {
+  const { broadcaster } = runner;
+  const broadcast = broadcaster.broadcast.bind(broadcaster);
+  let isSkipped = false;
+  broadcaster.broadcast = async (event, ...args) => {
+    if (isSkipped || event !== 'BeforeTransactionCommit' || runner.transactionDepth > 1) return broadcast(event, ...args);
+    isSkipped = true;
+  };
+  return broadcast('BeforeTransactionCommit');
+}
+
 async function protect<Manager>(
   source: Source,
   manager: Manager,
@@ -102,6 +115,8 @@ async function protect<Manager>(
     return release();
   };
   trackNesting(runner, transaction);
+  if (transaction.hasSavepoints && source.subscribers.some((subscriber) => hasMethods(subscriber, 'beforeTransactionCommit')))
+    connection.beforeCommit = () => announceCommit(runner);
   return { client: manager, connection };
 }
 

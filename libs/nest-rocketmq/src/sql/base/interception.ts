@@ -56,6 +56,8 @@ export interface GuardedConnection {
   watch?(onLost: (error: Error) => void): () => void;
   /** For a library that cannot send these statements as text. */
   readonly savepoints?: SavepointDriver | undefined;
+  /** Runs the application's code that the library would run directly before its COMMIT, when nothing could join any longer. */
+  beforeCommit?: () => Promise<void>;
   readonly pipeline?: Pipeline | undefined;
 }
 

@@ -176,6 +176,22 @@ export class ManagedTransaction<Tx> implements GuardedTransaction {
     }
   }
 
+  /** Makes the library's last hook a part of the work, so that its writes and sends join too. */
+  withCommitHook<T>(work: PromiseLike<T>): PromiseLike<T> {
+    const { state } = this;
+    const hook = this.connection?.beforeCommit;
+    if (hook === undefined) return work;
+    return work.then(async (result) => {
+      state.hasReturned = true;
+      await afterMicrotasks();
+      await this.awaitLateWork();
+      state.assertOpen();
+      state.hasReturned = false;
+      await hook();
+      return result;
+    });
+  }
+
   /**
    * Records what the adapter has reported.
    * @returns the error for the caller, which is that of the work even when the rollback has failed too

@@ -370,7 +370,7 @@ export class TransactionRunner<Tx> implements UnitOfWork<Tx> {
       let hasStarted = false as boolean;
       const onConnected: Work<Tx, T> = (transaction) => {
         hasConnected = true;
-        return this.around(() => work(transaction, () => (hasStarted = true)));
+        return this.around(() => transaction.withCommitHook(work(transaction, () => (hasStarted = true))));
       };
       try {
         return await this.open(slots, settings, onConnected, sinceMs);

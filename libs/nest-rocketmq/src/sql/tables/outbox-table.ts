@@ -95,7 +95,8 @@ export class OutboxTable<Tx> extends Table<Tx, OutboxSql> implements BatchStore 
    */
   private async postpone(managed: ManagedTransaction<Tx>, messages: readonly OutboxMessage[], query: Query | undefined): Promise<boolean> {
     const sends = managed.postponedSends(() => sendWriter(this.sql, this.mayReorder ? managed.commitSteps : undefined));
-    if (sends === undefined) return false;
+    // Once the commit has begun, nothing would insert postponed rows.
+    if (sends === undefined || (query !== undefined && !managed.state.isOpen)) return false;
     const { state, owner, effects, root } = managed;
     let isAdded = false;
     const record = async (): Promise<undefined> => {

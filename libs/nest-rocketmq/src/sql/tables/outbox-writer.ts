@@ -6,9 +6,9 @@ import type { CommitSteps, OutboxRow, OutboxSql, Unordered } from '../base/diale
 import type { OutboxMessage } from '../../outbox/outbox-store.js';
 import type { SendWriter } from '../joining/postponed-sends.js';
 
-/** One statement stays far below the 65,535 parameters of both databases, and the 16 MiB of MariaDB's `max_allowed_packet`. */
+/** One statement stays far below the 65,535 parameters of both databases, and below a small `max_allowed_packet` in MySQL. */
 export const STATEMENT_ROWS = 1000;
-const STATEMENT_BYTES = 1024 * 1024;
+const STATEMENT_BYTES = 256 * 1024;
 
 /** The statements for MySQL expect the destinations first. */
 export const attributesJson = ({ destinations, ...others }: OutboxMessage['attributes']) => JSON.stringify({ destinations, ...others });

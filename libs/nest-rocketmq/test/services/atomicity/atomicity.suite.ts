@@ -12,6 +12,7 @@ import { differentialContract, refusalShare } from './differential.suite.js';
 import { joiningContract, mysqlStatements, timeLimits, typeOrmDetails } from './joining.suite.js';
 import type { Mode } from './modes.js';
 import { nestingContract } from './nesting.suite.js';
+import { commitSubscriber } from './commit-subscriber.suite.js';
 import { earlyInserts } from './early-inserts.suite.js';
 import { roundTrips } from './round-trips.suite.js';
 import { Search } from './search.js';
@@ -105,6 +106,7 @@ export function describeAtomicity(dialect: DatabaseDialect, start: () => Promise
     for (const contract of [typeOrmDetails, innerTransactionsOfTypeOrm, timeLimits, ...(dialect === 'mysql' ? [mysqlStatements] : [])])
       contract(world, () => running.rival);
     earlyInserts(world);
+    commitSubscriber(world);
     if (dialect === 'postgres') roundTrips(world, () => running.server.url);
   });
 }
