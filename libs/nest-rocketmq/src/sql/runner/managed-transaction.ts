@@ -360,14 +360,19 @@ export class ManagedTransaction<Tx> implements GuardedTransaction {
       if (state.isHeld) await this.awaitLateWork();
       state.assertOpen();
       if (this.isGuarded ? executor.needsCheck : this.opening.isApplication) await this.assertCommittable();
-      if (!state.isHeld && executor.sends?.hasWaiting === true) await executor.sends.flush(this.query);
-      for (const [key, step] of this.commitSteps) {
-        this.commitSteps.delete(key);
-        await step.run(this.query);
-      }
+      if (executor.sends !== undefined || this.commitSteps.size > 0) await this.runLastStatements();
     } while (state.isHeld || executor.sends?.hasWaiting);
     state.beginCommit();
     return result;
+  }
+
+  private async runLastStatements(): Promise<void> {
+    const { sends } = this.gate.executor;
+    if (!this.state.isHeld && sends?.hasWaiting === true) await sends.flush(this.query);
+    for (const [key, step] of this.commitSteps) {
+      this.commitSteps.delete(key);
+      await step.run(this.query);
+    }
   }
 
   private attach({ client, connection }: Protected<Tx>): void {

@@ -34,7 +34,7 @@ async function openTypeOrm(extra: pg.PoolConfig): Promise<Opened> {
   return { adapter, query: (text, values) => source.query(text as string, values), close: () => source.destroy() };
 }
 
-const openPipelining = (config: pg.PoolConfig) => openPg({ ...config, pipeline: true } as pg.PoolConfig);
+const openPipelining = (config: pg.PoolConfig) => openPg({ ...config, pipeline: true });
 
 /** Runs the module's transactions on one connection. The server ends each round trip with a ReadyForQuery message. */
 async function start(open: typeof openPg, connectionString: string) {
