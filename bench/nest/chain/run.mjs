@@ -31,7 +31,7 @@ function numberOf(name, { min, usual, quick }) {
 
 const seconds = numberOf('seconds', { min: 0.01, usual: 2, quick: 1 });
 const rounds = numberOf('rounds', { min: 1, usual: 3, quick: 1 });
-const warmUpChains = numberOf('warm-up', { min: 0, usual: 2000, quick: 0 });
+const warmUpChains = numberOf('warm-up', { min: 0, usual: 4000, quick: 0 });
 const changes = {
   ...(values.library !== undefined && { library: named(libraries, values.library).name }),
   ...(values.delay !== undefined && { delayMs: numberOf('delay', { min: 0 }) }),

@@ -206,7 +206,7 @@ export class StatementExecutor {
     }
   }
 
-  /** MySQL undoes a failed statement by itself. Plain reads rarely fail, and a savepoint would triple their round trips. */
+  /** MySQL undoes a failed statement by itself. Plain reads rarely fail, and a savepoint can double their round trips. */
   private needsSavepoint({ kind, member, own, isPlainRead }: Access): boolean {
     const { server, inners } = this.parts;
     if (server.dialect !== 'postgres' || member.isRoot || member.inner !== undefined || !ACCESSING.includes(kind)) return false;
