@@ -12,11 +12,13 @@ import type { SharedSession } from './shared-session.js';
 import { aftermathOf } from './statement-errors.js';
 import { callsFunction, changesSession, savepointOf, takesLock, type StatementKind } from '../base/statement-classifier.js';
 import type { TransactionState } from '../../unit-of-work/transaction-state.js';
+import type { TransactionScope } from './transaction-scope.js';
 import { UncommittedRows } from './uncommitted-rows.js';
 import { isolationLevelIn } from '../../unit-of-work/isolation-level.js';
 
 export interface ExecutorParts {
   readonly clock: Clock;
+  readonly scope: TransactionScope;
   readonly state: TransactionState;
   readonly server: ServerSession;
   readonly inners: InnerTransactions;
@@ -60,8 +62,8 @@ export class StatementExecutor {
    * such a failure concerns only the code that started the work.
    */
   get isUnattended(): boolean {
-    const { state, isListener, hasSavepoints } = this.parts;
-    return state.hasReturned && !(isListener && hasSavepoints);
+    const { state, scope, isListener, hasSavepoints } = this.parts;
+    return state.hasReturned && !(isListener && hasSavepoints) && scope.getStore()?.isAwaited !== true;
   }
 
   reachesServer(access: Access): boolean {

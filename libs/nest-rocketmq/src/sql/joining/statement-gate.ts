@@ -5,14 +5,13 @@ import { ownerAt } from './inner-transaction.js';
 import { OUTBOX_PLACEHOLDER } from './postponed-sends.js';
 import { StatementExecutor, type ExecutorParts, type Send } from './statement-executor.js';
 import { isPlainRead, parseStatement, type Statement } from '../base/statement-classifier.js';
-import type { Frame, TransactionScope } from './transaction-scope.js';
+import type { Frame } from './transaction-scope.js';
 import { Turns } from './statement-queue.js';
 import { isolationLevelIn, isStrict } from '../../unit-of-work/isolation-level.js';
 import { OR_WITHOUT_TRANSACTION, TransactionEndedError } from '../../errors.js';
 
 interface GateParts extends ExecutorParts {
   readonly waitMaxMs: number;
-  readonly scope: TransactionScope;
   /** The frame of the library that has opened the transaction, and that sends its real COMMIT or ROLLBACK. */
   readonly opener: Frame;
   /** Called when the library's COMMIT or ROLLBACK has not been confirmed. */

@@ -368,7 +368,8 @@ export class ManagedTransaction<Tx> implements GuardedTransaction {
 
   private async runLastStatements(): Promise<void> {
     const { sends } = this.gate.executor;
-    if (!this.state.isHeld && sends?.hasWaiting === true) await sends.flush(this.query);
+    if (!this.state.isHeld && sends?.hasWaiting === true)
+      await this.owner.scope.run({ transaction: this, isAwaited: true }, () => sends.flush(this.query));
     for (const [key, step] of this.commitSteps) {
       this.commitSteps.delete(key);
       await step.run(this.query);
