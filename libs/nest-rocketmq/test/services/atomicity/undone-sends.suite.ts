@@ -49,7 +49,7 @@ export function undoneSends(world: World): void {
     if (method === 'outbox.add')
       it('belongs to its transaction object even outside the asynchronous context', async () => {
         await inModule(async (tx) => {
-          await service.database.outside(() => send(1)(tx));
+          await service.database.outside(async () => await send(1)(tx));
           await send(2)(tx);
         });
         expect(await relayed()).toEqual(['1', '2']);
