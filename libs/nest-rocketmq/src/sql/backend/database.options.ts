@@ -38,6 +38,11 @@ export interface RocketMQDatabaseOptions<Adapter = DatabaseAdapter<unknown>> {
   readonly connectionTimeoutMs?: number;
   /** How long the transaction log keeps a row, in milliseconds. It must be at least an hour. Default 7 days. */
   readonly transactionLogTtlMs?: number;
+  /**
+   * Whether the module closes a connection that has gone silent while the server is not working on its statement. With `false`, such a
+   * connection lasts until a time limit or the operating system ends it. Default true.
+   */
+  readonly watchdog?: boolean;
 }
 
 const HOUR_MS = 3_600_000;
@@ -75,6 +80,7 @@ export function checkedCommonOptions(options: RocketMQDatabaseOptions<unknown>) 
     transactionsMax: atLeast('transactionsMax', options.transactionsMax, 1),
     connectionTimeoutMs: durationOption('connectionTimeoutMs', options.connectionTimeoutMs, CONNECTION_TIMEOUT_MS, 1),
     transactionLogTtlMs: atLeast('transactionLogTtlMs', options.transactionLogTtlMs, HOUR_MS) ?? 7 * 24 * HOUR_MS,
+    watchdog: switchOption('watchdog', options.watchdog, true),
   } satisfies Record<keyof RocketMQDatabaseOptions, unknown>;
   warnAboutUnknown('RocketMQDatabaseModule', options, Object.keys(checked), {});
   return checked;

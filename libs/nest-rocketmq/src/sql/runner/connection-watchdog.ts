@@ -93,6 +93,7 @@ export class ConnectionWatchdog {
   end(session: TransactionSession | undefined, failure: { readonly error: unknown } | undefined): void {
     if (session === undefined || !this.sessions.delete(session)) return;
     session.hasEnded = true;
+    if (this.isStopped) return;
     const { link = {} } = session;
     if (failure !== undefined && link.identity !== undefined && (link.connection?.socket.destroyed ?? isOutage(failure.error)))
       this.orphans.add({ ...link.identity, isBorrowed: !isDirect(link), lostAtMs: this.clock.monotonic(), misses: 0 });

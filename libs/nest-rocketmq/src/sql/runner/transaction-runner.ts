@@ -38,6 +38,7 @@ export interface RunnerOptions extends Partial<Pick<TransactionOwner<unknown>, '
   readonly transactionTimeoutMs?: number | undefined;
   readonly isolationLevel?: IsolationLevel | undefined;
   readonly joinTransactions?: boolean | undefined;
+  readonly watchdog?: boolean | undefined;
 }
 
 export interface RunOptions extends DatabaseTransactionOptions {
@@ -110,6 +111,8 @@ export class TransactionRunner<Tx> implements UnitOfWork<Tx> {
     const pool: object = adapter.pool ?? adapter;
     this.dialect = dialectOf(adapter.dialect);
     this.watchdog = this.createWatchdog();
+    // A stopped watchdog examines nothing, but still identifies sessions, so that the statement of a failed transaction can be cancelled.
+    if (options.watchdog === false) this.watchdog?.stop();
     this.waits = new ConnectionWaits(clock, connectionTimeoutMs);
     // Statements that join need no second connection, so a pool of three can serve a request beside a slow listener.
     this.slots = slotsOf(pool, adapter.poolSize, options.transactionsMax, joins && options.isRecommended === true ? 1 : 2);
@@ -387,7 +390,7 @@ export class TransactionRunner<Tx> implements UnitOfWork<Tx> {
    * the watchdog has the time to tell silence from a wait for a lock.
    */
   private mayDeferBegin({ hasKey, followsCommit }: Settings): boolean {
-    return (hasKey ?? followsCommit) === true && this.owner.waitMaxMs >= VERDICT_MS;
+    return (hasKey ?? followsCommit) === true && this.options.watchdog !== false && this.owner.waitMaxMs >= VERDICT_MS;
   }
 
   private isRetryable(error: unknown, hasConnected: boolean, sinceMs: number): boolean {
