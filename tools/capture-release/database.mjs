@@ -1,5 +1,6 @@
-// Runs an application with RocketMQDatabaseModule of a release on PostgreSQL and on MariaDB, until its tables have rows in every state.
-// The tables are kept as statements that create them again.
+// Runs an application with RocketMQDatabaseModule of a release on PostgreSQL, MariaDB and MongoDB, until its tables have rows in every state.
+// The tables are kept as statements that create them again. Those of MongoDB are commands in Extended JSON.
+import { BSON, MongoClient } from 'mongodb';
 import { createPool } from 'mysql2/promise';
 import pg from 'pg';
 import { startDatabase } from '../start-database.mjs';
@@ -33,14 +34,18 @@ const dialects = {
   },
 };
 
-/** The deliveries whose keys are stored: by message id, by business key, with a scope, too long for the column, and expired. */
+/** The deliveries whose keys are stored: by message id, by business key, with a scope, too long for the column, expired, and after a lease. */
 const DELIVERIES = [
   { group: 'by-id', messageId: '0A000001000000000000000000000001', payload: 'done', ttlMs: CENTURY },
   { group: 'by-id-expired', messageId: '0A000001000000000000000000000002', payload: 'expired', ttlMs: 1 },
   { group: 'by-key', isKeyed: true, payload: 'Order 7 ü', ttlMs: CENTURY },
   { group: 'by-scoped-key', isKeyed: true, scope: 'refunds', payload: 'order-7', ttlMs: CENTURY },
   { group: 'by-long-key', isKeyed: true, payload: 'long'.repeat(300), ttlMs: CENTURY },
+  { group: 'leased', isKeyed: true, transaction: false, payload: 'finished', ttlMs: CENTURY },
 ];
+
+/** The tables are read during this call, so they have the lease that a killed process leaves behind. */
+const UNFINISHED = { group: 'leased-unfinished', isKeyed: true, transaction: false, payload: 'begun', ttlMs: CENTURY, isUnfinished: true };
 
 /** Different messages with one id. The key of the first has its fingerprint, and the key of the second contains its own. */
 const REUSED_IDS = [
@@ -53,11 +58,14 @@ const REUSED_IDS = [
   payloads: ['first', 'second'],
 }));
 
-async function handle({ nest, app, admin, eventually }, { group, messageId, fields, payloads }, idempotent) {
+async function handle({ nest, app, admin, eventually }, { group, messageId, fields, payloads }, idempotent, duringCall) {
   const producer = await app.get(nest.RocketMQConnection).producer();
   await admin.topics.createOrUpdate({ topic: group, readQueueNums: 1, writeQueueNums: 1 });
   let handled = 0;
-  const handler = () => void handled++;
+  const handler = async () => {
+    await duringCall?.();
+    handled++;
+  };
   await app.get(nest.RocketMQListenerRegistry).register({ id: group, topic: group, group, consumeFrom: 'first', idempotent, handler });
   for (const [at, payload] of payloads.entries()) {
     await producer.send({ topic: group, body: JSON.stringify(payload), ...fields }, { messageId });
@@ -65,10 +73,17 @@ async function handle({ nest, app, admin, eventually }, { group, messageId, fiel
   }
 }
 
+function deliver(scene, { payload, isKeyed, scope, ttlMs, transaction, ...delivery }, duringCall) {
+  const idempotent = { ttlMs, scope, transaction, key: isKeyed ? (key) => key : undefined };
+  return handle(scene, { ...delivery, payloads: [payload] }, idempotent, duringCall);
+}
+
+/** @returns the messages with reused ids */
 async function fillKeys(scene, ownStore) {
-  for (const { payload, isKeyed, scope, ttlMs, ...delivery } of DELIVERIES)
-    await handle(scene, { ...delivery, payloads: [payload] }, { ttlMs, scope, key: isKeyed ? (key) => key : undefined });
-  for (const delivery of REUSED_IDS) await handle(scene, delivery, { ttlMs: CENTURY, store: delivery.hasOwnStore ? ownStore : undefined });
+  for (const delivery of DELIVERIES) await deliver(scene, delivery);
+  const reusedIds = REUSED_IDS.filter(({ hasOwnStore }) => !hasOwnStore || ownStore !== undefined);
+  for (const delivery of reusedIds) await handle(scene, delivery, { ttlMs: CENTURY, store: delivery.hasOwnStore ? ownStore : undefined });
+  return reusedIds;
 }
 
 /** @returns the id of a committed transaction and of one that was rolled back */
@@ -92,14 +107,14 @@ function add({ nest, app }, topic, name, { padding, ...options } = {}) {
 }
 
 /** A message that waits for its next attempt and holds up its key, one that the relay has given up, and two that it holds for their delay. */
-async function fillFailures(scene, rows) {
+async function fillFailures(scene, rowsIn) {
   await scene.admin.topics.createOrUpdate({ topic: 'closed', readQueueNums: 1, writeQueueNums: 1, perm: 4 });
   await add(scene, 'closed', 'failed-once', { shardingKey: 'held' });
   await add(scene, 'released', 'given-up', { padding: '-'.repeat(LIMITS.maxMessageSize) });
   await add(scene, 'released', 'held-until-due', { shardingKey: 'open', delayMs: 30_000 });
   await add(scene, 'released', 'held-for-long', { shardingKey: 'open', delayMs: CENTURY });
-  const refused = 'SELECT id FROM rocketmq_outbox WHERE last_error IS NOT NULL OR position < 0';
-  await scene.eventually(async () => (await rows(refused)).length === 4);
+  const isRefused = (row) => Boolean(row.last_error ?? row.lastError) || row.position < 0;
+  await scene.eventually(async () => (await rowsIn('rocketmq_outbox')).filter(isRefused).length === 4);
 }
 
 async function fillWaiting(scene) {
@@ -123,41 +138,77 @@ async function insertsOf({ tables, literal }, rows) {
   return inserts;
 }
 
+function openSql(nest, name, url) {
+  const dialect = dialects[name];
+  const pool = dialect.open(url);
+  const rows = (text) => dialect.rows(pool, text);
+  return {
+    tables: dialect.tables,
+    adapter: () => nest[dialect.adapter](pool),
+    rowsIn: (table) => rows(`SELECT * FROM ${table}`),
+    dump: async (tables, options) => [
+      ...nest.databaseSchema(name, {}, options),
+      ...(await insertsOf({ ...dialect, tables }, rows)),
+      ...dialect.ending,
+    ],
+    drop: () => rows(`DROP TABLE ${dialect.tables.join(', ')}`),
+    close: () => pool.end(),
+  };
+}
+
+function openMongoDb(nest, url) {
+  const client = new MongoClient(url);
+  const rowsIn = (name, options) => client.db().collection(name).find({}, options).toArray();
+  const commandsOf = async (name) => [
+    { createIndexes: name, indexes: await client.db().collection(name).indexes() },
+    { insert: name, documents: await rowsIn(name, { promoteValues: false }) },
+  ];
+  const asText = (command) => BSON.EJSON.stringify(command, { relaxed: false });
+  return {
+    tables: [...TABLES, 'rocketmq_outbox_locks'],
+    adapter: () => nest.mongodbAdapter(client),
+    rowsIn,
+    dump: async (names) =>
+      (await Promise.all([...new Set([...TABLES, ...names])].map(commandsOf)))
+        .flat()
+        .filter(({ documents }) => documents?.length !== 0)
+        .map(asText),
+    drop: () => client.db().dropDatabase(),
+    close: () => client.close(),
+  };
+}
+
 /** Starts a cluster and opens the database. `run` starts an application on both, and closes it when `work` has ended. */
 async function openBed(clone, name, url) {
-  const dialect = dialects[name];
   const nest = await loadEntry(clone, 'nest-rocketmq');
   const { RocketMQTesting } = await loadEntry(clone, 'nest-rocketmq/testing');
   const { NestFactory } = await load(clone, 'node_modules/@nestjs/core/index.js');
   const core = await coreOf(clone);
   const { eventually } = core.testing;
   const topics = ['decided', 'released', 'causes', 'effects', 'waiting'];
-  const [pool, testing] = [dialect.open(url), await RocketMQTesting.start({ topics, broker: LIMITS })];
-  const adapter = () => nest[dialect.adapter](pool);
+  const testing = await RocketMQTesting.start({ topics, broker: LIMITS });
+  const storage = name === 'mongodb' ? openMongoDb(nest, url) : openSql(nest, name, url);
   const run = async (relay, work, { keepSentMs, ...options } = {}) => {
-    const database = { adapter: adapter(), createTables: true, transactionLogTtlMs: CENTURY, relay, keepSentMs };
+    const database = { adapter: storage.adapter(), createTables: true, transactionLogTtlMs: CENTURY, relay, keepSentMs };
     const connection = { namesrvAddr: testing.namesrvAddr, producer: { group: 'shop' }, ...options };
     const imports = [nest.RocketMQModule.forRoot(connection), nest.RocketMQDatabaseModule.forRoot(database)];
     const app = await NestFactory.createApplicationContext({ module: class App {}, imports }, { logger: false, abortOnError: false });
     return work({ nest, app, eventually, admin: app.get(nest.RocketMQConnection).unwrap().admin() }).finally(() => app.close());
   };
-  const rows = (text) => dialect.rows(pool, text);
-  const dump = async (tables, options) => [
-    ...nest.databaseSchema(name, {}, options),
-    ...(await insertsOf({ ...dialect, tables }, rows)),
-    ...dialect.ending,
-  ];
-  return { clone, core, testing, tables: dialect.tables, adapter, run, rows, dump, close: () => Promise.all([pool.end(), testing.stop()]) };
+  return { ...storage, name, clone, core, testing, run, close: () => Promise.all([storage.close(), testing.stop()]) };
 }
 
-async function recordOf({ clone, testing: { namesrvAddr }, tables, adapter, run, rows, dump }) {
+async function recordOf({ name, clone, testing: { namesrvAddr }, tables, adapter, run, rowsIn, dump }) {
   const { SqlIdempotencyStore } = await loadEntry(clone, 'nest-rocketmq/idempotency-sql');
-  await run({ backoffMs: CENTURY, backoffMaxMs: CENTURY }, (scene) => fillFailures(scene, rows));
+  await run({ backoffMs: CENTURY, backoffMaxMs: CENTURY }, (scene) => fillFailures(scene, rowsIn));
   await run(false, fillWaiting);
   await run(false, (scene) => add(scene, 'released', 'for-staging'), { client: { namespace: 'staging' } });
-  await run(false, (scene) => fillKeys(scene, new SqlIdempotencyStore({ adapter: adapter() })));
+  const ownStore = name === 'mongodb' ? undefined : new SqlIdempotencyStore({ adapter: adapter() });
+  const reusedIds = await run(false, (scene) => fillKeys(scene, ownStore));
   const transactions = await run(false, fillLog);
-  return { statements: await dump(tables), namesrvAddr, deliveries: DELIVERIES, reusedIds: REUSED_IDS, transactions };
+  let statements;
+  await run(false, (scene) => deliver(scene, UNFINISHED, async () => (statements = await dump(tables))));
+  return { statements, namesrvAddr, deliveries: [...DELIVERIES, UNFINISHED], reusedIds, transactions };
 }
 
 /** Sends that join a transaction outside a listener, so that their ids are not derived. */
@@ -171,9 +222,9 @@ function fillJoined({ nest, app }) {
 }
 
 /** The tables with `defaults: '0.6'` and `keepSentMs`, and the messages that the release sends for their kept and waiting rows. */
-async function recoveryRecordOf({ core, testing, tables, run, rows, dump }) {
+async function recoveryRecordOf({ core, testing, tables, run, rowsIn, dump }) {
   const options = { defaults: '0.6', keepSentMs: CENTURY };
-  const hasRows = (table, count) => core.testing.eventually(async () => (await rows(`SELECT id FROM ${table}`)).length === count);
+  const hasRows = (table, count) => core.testing.eventually(async () => (await rowsIn(table)).length === count);
   const fill = (table, plan) => async (scene) => {
     await startListeners(scene, plan);
     await hasRows(table, plan.causes.length * plan.listeners.flatMap(({ sends }) => sends).length);
@@ -193,13 +244,13 @@ async function recoveryRecordOf({ core, testing, tables, run, rows, dump }) {
 /** @returns the text of each file to keep, by its name */
 export async function databaseOf(clone) {
   const files = new Map();
-  for (const name of Object.keys(dialects)) {
+  for (const name of [...Object.keys(dialects), 'mongodb']) {
     const server = await startDatabase(name);
     let bed;
     try {
       bed = await openBed(clone, name, server.url);
       files.set(`${name}.json`, JSON.stringify(await recordOf(bed)));
-      await bed.rows(`DROP TABLE ${bed.tables.join(', ')}`);
+      await bed.drop();
       files.set(`${name}-recovery.json`, JSON.stringify(await recoveryRecordOf(bed)));
     } finally {
       await bed?.close();

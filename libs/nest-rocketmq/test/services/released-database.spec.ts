@@ -1,6 +1,7 @@
 // The tables of RocketMQDatabaseModule as each release in `released` has written them: today's code continues with every row, without a migration.
 import 'reflect-metadata';
 import { Logger } from '@nestjs/common';
+import { BSON, MongoClient, type Document } from 'mongodb';
 import { createPool } from 'mysql2/promise';
 import pg from 'pg';
 import * as clientEntry from 'rocketmq-core/client';
@@ -8,6 +9,7 @@ import type { OutgoingMessage, ReceivedMessage } from 'rocketmq-core/client';
 import { eventually } from 'rocketmq-core/testing';
 import { identitiesOf, sendCauses, startListeners, type Plan } from '../../../../tools/capture-release/derived-ids.mjs';
 import { isSince, releasedJson, releasesSince } from '../../../../tools/capture-release/releases.mjs';
+import { MongoDb } from '../../../rocketmq-core/test/kit/mongodb.js';
 import { MySql } from '../../../rocketmq-core/test/kit/mysql.js';
 import { Postgres } from '../../../rocketmq-core/test/kit/postgres.js';
 import { SqlIdempotencyStore } from '../../src/sql/second-database/index.js';
@@ -25,6 +27,9 @@ interface Delivery {
   readonly messageId?: string;
   readonly isKeyed?: boolean;
   readonly scope?: string;
+  readonly transaction?: false;
+  /** The record has only the lease of this call. */
+  readonly isUnfinished?: boolean;
 }
 
 /** Different messages that one listener has handled under the same id. */
@@ -61,17 +66,52 @@ interface RecoveryRecord {
   readonly waiting: readonly string[];
 }
 
-const servers = { postgres: () => Postgres.start(), mysql: () => MySql.start() };
-const running: Partial<Record<keyof typeof servers, Postgres | MySql>> = {};
-const cases = releasesSince('database').flatMap((release) => (['postgres', 'mysql'] as const).map((dialect) => ({ release, dialect })));
+interface Tables {
+  readonly library: Library;
+  /** In the order of their positions. */
+  rowsIn(table: string): Promise<{ body: Buffer }[]>;
+  /** Runs the manual's statement that copies kept messages into the outbox, without its condition. */
+  copyBack(): Promise<unknown>;
+}
 
-/** A server takes seconds to start, so all releases share one for each dialect. @returns the URL of a new database */
-async function createDatabase(dialect: keyof typeof servers, name: string): Promise<string> {
+const servers = { postgres: () => Postgres.start(), mysql: () => MySql.start(), mongodb: () => MongoDb.start() };
+const running: Partial<Record<keyof typeof servers, Postgres | MySql | MongoDb>> = {};
+const cases = releasesSince('database')
+  .flatMap((release) => (['postgres', 'mysql', 'mongodb'] as const).map((dialect) => ({ release, dialect })))
+  .filter(({ release, dialect }) => dialect !== 'mongodb' || isSince(release, '0.7.0'));
+
+const COLUMNS = 'position, id, topic, ordering_key, attributes, body';
+const COPY_BACK = {
+  postgres: `INSERT INTO rocketmq_outbox (${COLUMNS}) SELECT ${COLUMNS} FROM rocketmq_outbox_sent`,
+  mysql: `INSERT INTO rocketmq_outbox (${COLUMNS}, ordering_hash, added_at) SELECT ${COLUMNS}, ordering_hash, UTC_TIMESTAMP() FROM rocketmq_outbox_sent`,
+  mongodb: [{ $set: { addedAt: '$$NOW' } }, { $merge: { into: 'rocketmq_outbox', whenMatched: 'keepExisting' } }],
+};
+
+async function restoreCollections(url: string, commands: readonly string[]): Promise<Tables> {
+  const client = new MongoClient(url);
+  const db = client.db();
+  for (const text of commands) await db.command(BSON.EJSON.parse(text, { relaxed: false }) as Document);
+  return {
+    library: { adapter: nest.mongodbAdapter(client), close: () => client.close() } as unknown as Library,
+    rowsIn: (name) => db.collection<{ body: Buffer }>(name).find({}, { promoteBuffers: true }).sort('position').toArray(),
+    copyBack: () => db.collection('rocketmq_outbox_sent').aggregate(COPY_BACK.mongodb).toArray(),
+  };
+}
+
+/** Fills a new database. A server takes seconds to start, so all releases share one for each dialect. */
+async function restore(dialect: keyof typeof servers, name: string, statements: readonly string[]): Promise<Tables> {
   const { url } = (running[dialect] ??= await servers[dialect]());
+  if (dialect === 'mongodb') return restoreCollections(new URL(name, url).href, statements);
   const client = dialect === 'mysql' ? createPool(url) : new pg.Pool({ connectionString: url });
   await (client as { query(text: string): Promise<unknown> }).query(`CREATE DATABASE ${name}`);
   await client.end();
-  return new URL(name, url).href;
+  const library = driver(dialect, new URL(name, url).href);
+  await execute(library, ...statements);
+  return {
+    library,
+    rowsIn: (table) => select(library, `SELECT body FROM ${table} ORDER BY position`),
+    copyBack: () => execute(library, COPY_BACK[dialect]),
+  };
 }
 
 afterAll(() => Promise.all(Object.values(running).map((server) => server.stop())));
@@ -81,25 +121,21 @@ describe.each(cases)('the $dialect tables of $release', ({ release, dialect }) =
   const sinceFormat5 = <T>(...items: T[]) => (isSince(release, '0.5.0') ? items : []);
   // The name server of the capture had another port than that of this test.
   const relay = { namesrvAliases: record.namesrvAddr ?? '' };
-  let library: Library;
+  let tables: Tables;
   let testing: RocketMQTesting;
   let service: Service;
 
-  const rowsLeft = async () =>
-    (await select<{ body: Buffer }>(library, 'SELECT body FROM rocketmq_outbox ORDER BY position')).map(
-      ({ body }) => (JSON.parse(body.toString()) as Named).name,
-    );
+  const rowsLeft = async () => (await tables.rowsIn('rocketmq_outbox')).map(({ body }) => (JSON.parse(body.toString()) as Named).name);
 
   beforeAll(async () => {
     Logger.overrideLogger(false);
     testing = await RocketMQTesting.start({ topics: ['released'] });
-    library = driver(dialect, await createDatabase(dialect, `release_${release.replaceAll('.', '_')}`));
-    await execute(library, ...record.statements);
-    service = await Service.start(testing, library, { relay, rocketmq: { producer: { group: 'shop' } } });
+    tables = await restore(dialect, `release_${release.replaceAll('.', '_')}`, record.statements);
+    service = await Service.start(testing, tables.library, { relay, rocketmq: { producer: { group: 'shop' } } });
   });
   afterAll(async () => {
     await service.app.close();
-    await Promise.all([testing.stop(), library.close()]);
+    await Promise.all([testing.stop(), tables.library.close()]);
   });
 
   it('sends the due messages in the order of their key, and keeps those that failed, must wait or have another destination', async () => {
@@ -132,17 +168,21 @@ describe.each(cases)('the $dialect tables of $release', ({ release, dialect }) =
       expect((await testing.published<Named>('released')).filter(({ payload }) => payload.name === name)).toHaveLength(1);
     });
 
-  it.each(record.deliveries)('skips a copy of the message of $group unless its key has expired', async (delivery) => {
-    const { group, payload, messageId, isKeyed, scope, ttlMs } = delivery;
+  it.each(record.deliveries)('skips a copy of the message of $group unless its key or lease has expired', async (delivery) => {
+    const { group, payload, messageId, isKeyed, scope, ttlMs, transaction, isUnfinished = false } = delivery;
     await testing.createTopic(group, 1);
     const producer = await service.app.get(nest.RocketMQConnection).producer();
     await producer.send({ topic: group, body: JSON.stringify(payload) }, { messageId });
     await producer.send({ topic: group, body: JSON.stringify('new') });
     const handled: unknown[] = [];
-    const idempotent = { ...(scope !== undefined && { scope }), ...(isKeyed === true && { key: (key: string) => key }) };
+    const idempotent = {
+      ...(transaction === false && { transaction }),
+      ...(scope !== undefined && { scope }),
+      ...(isKeyed === true && { key: (key: string) => key }),
+    };
     await service.listen(group, (value) => void handled.push(value), { idempotent });
     await testing.drain();
-    expect(handled.sort()).toEqual(ttlMs === 1 ? [payload, 'new'] : ['new']);
+    expect(handled.sort()).toEqual(ttlMs === 1 || isUnfinished ? [payload, 'new'] : ['new']);
   });
 
   for (const { group, messageId, fields, payloads, hasOwnStore } of record.reusedIds ?? [])
@@ -152,7 +192,7 @@ describe.each(cases)('the $dialect tables of $release', ({ release, dialect }) =
       for (const payload of [...payloads, 'new'])
         await producer.send({ topic: group, body: JSON.stringify(payload), ...fields }, { messageId });
       const handled: unknown[] = [];
-      const idempotent = hasOwnStore ? { store: new SqlIdempotencyStore({ adapter: library.adapter }) } : {};
+      const idempotent = hasOwnStore ? { store: new SqlIdempotencyStore({ adapter: tables.library.adapter }) } : {};
       const logged = service.warnings.length;
       await service.listen(group, (value) => void handled.push(value), { idempotent });
       await testing.drain();
@@ -176,28 +216,22 @@ describe.each(cases)('the $dialect tables of $release', ({ release, dialect }) =
   for (const name of sinceFormat5('for-staging'))
     it('sends the message of another namespace through the relay of that namespace', async () => {
       await testing.createTopic('staging%released');
-      const staging = await Service.start(testing, library, { relay, rocketmq: { client: { namespace: 'staging' } } });
+      const staging = await Service.start(testing, tables.library, { relay, rocketmq: { client: { namespace: 'staging' } } });
       await eventually(async () => !(await rowsLeft()).includes(name)).finally(() => staging.app.close());
       expect(await testing.published('staging%released')).toMatchObject([{ payload: { name } }]);
     });
 });
 
-const COLUMNS = 'position, id, topic, ordering_key, attributes, body';
-/** The statements of docs/operations/recovery.md, without their conditions. */
-const COPY_BACK = {
-  postgres: `INSERT INTO rocketmq_outbox (${COLUMNS}) SELECT ${COLUMNS} FROM rocketmq_outbox_sent`,
-  mysql: `INSERT INTO rocketmq_outbox (${COLUMNS}, ordering_hash, added_at) SELECT ${COLUMNS}, ordering_hash, UTC_TIMESTAMP() FROM rocketmq_outbox_sent`,
-};
 const recoveries = cases.filter(({ release }) => isSince(release, '0.6.0'));
 
 describe.each(recoveries)('a recovery with the $dialect tables of $release', ({ release, dialect }) => {
   const { statements, namesrvAddr, plan, kept, waiting } = releasedJson<RecoveryRecord>(release, 'database', `${dialect}-recovery.json`);
   const duplicates: nest.DuplicateReport[] = [];
-  let library: Library;
+  let tables: Tables;
   let testing: RocketMQTesting;
   let service: Service;
 
-  async function sentBy(action: () => Promise<void>): Promise<string[]> {
+  async function sentBy(action: () => Promise<unknown>): Promise<string[]> {
     const earlier = await testing.published(plan.topic);
     await action();
     await testing.drain();
@@ -209,9 +243,8 @@ describe.each(recoveries)('a recovery with the $dialect tables of $release', ({ 
     testing = await RocketMQTesting.start();
     for (const topic of ['causes', 'waiting', plan.topic]) await testing.createTopic(topic, 1);
     await sendCauses({ client: clientEntry }, testing.namesrvAddr, plan);
-    library = driver(dialect, await createDatabase(dialect, `recovery_${release.replaceAll('.', '_')}`));
-    await execute(library, ...statements);
-    service = await Service.start(testing, library, {
+    tables = await restore(dialect, `recovery_${release.replaceAll('.', '_')}`, statements);
+    service = await Service.start(testing, tables.library, {
       keepSentMs: 3_600_000,
       relay: { namesrvAliases: namesrvAddr },
       rocketmq: { defaults: '0.6', observers: [{ duplicateSkipped: (report) => void duplicates.push(report) }] },
@@ -220,16 +253,16 @@ describe.each(recoveries)('a recovery with the $dialect tables of $release', ({ 
   });
   afterAll(async () => {
     await service.app.close();
-    await Promise.all([testing.stop(), library.close()]);
+    await Promise.all([testing.stop(), tables.library.close()]);
   });
 
   it('sends the joined and repeatable rows as the release does, and keeps them beside the earlier messages', async () => {
     expect(identitiesOf(await testing.published('waiting'))).toEqual(waiting);
-    expect(await select(library, 'SELECT id FROM rocketmq_outbox_sent')).toHaveLength(kept.length + waiting.length);
+    expect(await tables.rowsIn('rocketmq_outbox_sent')).toHaveLength(kept.length + waiting.length);
   });
 
   it('sends the kept messages with their ids when they are copied back into the outbox', async () => {
-    expect(await sentBy(() => execute(library, COPY_BACK[dialect]))).toEqual(kept);
+    expect(await sentBy(() => tables.copyBack())).toEqual(kept);
   });
 
   it('skips the messages that the release has handled, and finds no difference in them', async () => {

@@ -1,4 +1,3 @@
-import type { AsyncLocalStorage } from 'node:async_hooks';
 import type { BaseRpcContext } from '@nestjs/microservices';
 import type { CanActivate } from '@nestjs/common';
 import type { ClientProxy } from '@nestjs/microservices';
@@ -54,14 +53,6 @@ export interface AccessRule {
   readonly inBody: AccessOptions['inBody'];
   readonly mayNameNone: boolean;
   readonly mayNamePopRetry?: boolean;
-}
-export interface Access_2 extends Statement {
-  readonly text: string;
-  readonly values: readonly unknown[];
-  readonly isPlainRead: boolean;
-  readonly member: Member;
-  readonly frame: Frame_2 | undefined;
-  readonly own: InnerTransaction | undefined;
 }
 export declare const Ack: Outcome;
 export declare const AckLiteMessage: CheckedCommand<{}, {}>;
@@ -294,7 +285,6 @@ export interface AdmissionLimits {
   readonly timeoutMs?: number | undefined;
   readonly signal?: AbortSignal | undefined;
 }
-export type Admit = () => void;
 export type AllocateFunction = (input: AllocationInput) => readonly MessageQueue[];
 export type AllocateStrategy = 'AVG' | 'AVG_BY_CIRCLE' | 'CONSISTENT_HASH' | AllocateFunction;
 export interface AllocationInput {
@@ -326,11 +316,7 @@ export interface Answer_2<C extends Command> {
   readonly body: Buffer | undefined;
   readonly version: number;
 }
-export type AnyListener<T, A> =
-  | RocketMQTransactionListener<T, A>
-  | (LoggedTransactionListener<T, A> & {
-      checkLocalTransaction?: never;
-    });
+export type AnyListener<T, A> = ListenerWithoutCheck<T, A> | RocketMQTransactionListener<T, A>;
 export type AppendAcceptance = {
   readonly kind: 'ok' | 'flush-disk-timeout' | 'flush-slave-timeout' | 'slave-not-available';
 } & Placement;
@@ -569,9 +555,6 @@ export declare class BackgroundQueue {
   run<T>(work: () => Promise<T>): Promise<T>;
   startNext(): void;
 }
-export type BacklogRow = Record<'waiting' | 'held' | 'failed' | 'stuck' | 'abandoned' | 'age_ms', unknown> & {
-  readonly abandoned_for: string | Uint8Array | null;
-};
 export declare class BackupAdmin {
   protected constructor();
   source(address: string): BackupSource;
@@ -703,7 +686,7 @@ export type BatchResult = ListenerResult | readonly ConsumeResult_2[] | PartlyCo
 export interface BatchStore {
   onAppend: (() => void) | undefined;
   onCommit?: (() => void) | undefined;
-  withLease<T>(work: (lease: BatchLease) => Promise<T>): Promise<T | undefined>;
+  withLease<T>(work: (lease: BatchLease | RowsLease) => Promise<T>): Promise<T | undefined>;
 }
 export type Batched<Options> = Options & Required<Pick<TopicListenerOptions, 'batch'>>;
 export declare const BeginBackup: CheckedCommand<
@@ -1282,10 +1265,6 @@ export declare class CallRefused extends OperationFailed {
   readonly address: string;
   constructor(request: string, address: string, answer: Refusal);
 }
-export interface Caller {
-  readonly isListener?: boolean;
-  readonly share?: ListenerShare_2 | undefined;
-}
 export declare class CatalogAdmin {
   protected constructor();
   topics(limits?: AdminCallLimits): Promise<ClusterResult<TopicSummary>>;
@@ -1522,9 +1501,6 @@ export declare const CheckTransactionState: CheckedCommand<
 >;
 export interface CheckedCommand<Q extends Fields = Fields, R extends Fields = Fields> extends Command<Q, R> {
   readonly accessRule: AccessRule;
-}
-export interface Claim {
-  readonly isHeld: (query: Query) => Promise<boolean>;
 }
 export declare const CleanBrokerData: CheckedCommand<
   {
@@ -1831,12 +1807,6 @@ export interface CommitLogOptions {
   readonly segmentSize: number;
   readonly zerosAhead?: boolean;
 }
-export type CommitSteps = Map<
-  object,
-  {
-    run(query: Query): Promise<void>;
-  }
->;
 export interface Common {
   readonly timestamp: number;
   readonly group: string;
@@ -1868,7 +1838,7 @@ export declare const ConfigurableModuleClass_4: import('@nestjs/common').Configu
   RocketMQOutboxModuleExtras
 >;
 export declare const ConfigurableModuleClass_5: import('@nestjs/common').ConfigurableModuleCls<
-  RocketMQDatabaseOptions,
+  ModuleOptions,
   'forRoot',
   'create',
   RocketMQOutboxModuleExtras
@@ -1942,19 +1912,6 @@ export declare class ConnectionStatus {
   trouble(error: unknown): void;
   reaches(reachability: Reachability, reason?: () => string | undefined): void;
   moves(group: string, moving: boolean): void;
-}
-export interface ConnectionWait {
-  readonly admitted: Promise<void>;
-  end(): void;
-  leave(): void;
-}
-export declare class ConnectionWaits {
-  constructor(clock: Clock, timeoutMs: number);
-  get isPoolSlow(): boolean;
-  get problem(): string | undefined;
-  begin(slots: TransactionSlots, { isListener, share }: Caller, onFailure: (error: Error) => void, sinceMs?: number): ConnectionWait;
-  recordFailure(cause: unknown): void;
-  abortListeners(): void;
 }
 export interface ConsoleHandler {
   handle(request: IncomingMessage, response: ServerResponse, mount?: Mount): Promise<void>;
@@ -3109,7 +3066,12 @@ export declare class DeadLetters {
   dismiss(group: string, selection?: DeadLetterSelection & AdminCallLimits): Promise<number>;
   restore(group: string, selection?: DeadLetterSelection & AdminCallLimits): Promise<number>;
 }
-export type Decision = 'commit' | 'rollback';
+export interface DecisionLog {
+  readonly isInTransaction: boolean;
+  execute(transaction: Logged, work: () => Promise<void>, signal?: AbortSignal): Promise<LoggedResult>;
+  settle(transaction: Logged, ageMs: number): Promise<TransactionState>;
+  recentTopics(): Promise<string[]>;
+}
 export declare class DecodeError extends Error {
   readonly name = 'DecodeError';
 }
@@ -3120,15 +3082,6 @@ export interface DecodeOptions {
 export interface DefaultedField<T> extends BodyField<T> {
   readonly always: true;
   readonly fallback: T;
-}
-export declare class DeferredEffects {
-  hooksDone: Promise<void> | undefined;
-  protected constructor();
-  onEnd(listener: EndHook, isIndependent: boolean): void;
-  afterCommit(work: () => unknown): Promise<void>;
-  afterCompletion(hook: EndHook): Promise<void>;
-  repeatable(write: () => Promise<unknown>): Promise<unknown>;
-  run(): void;
 }
 export declare const DelayOffsetSerializeWrapper: Body<
   Fielded<{
@@ -3377,15 +3330,6 @@ export interface DialOptions {
   readonly signal: AbortSignal;
   readonly tls: TlsClient | undefined;
 }
-export interface Dialect {
-  keys(table: string): KeySql;
-  log(table: string): LogSql;
-  outbox(table: string): OutboxSql;
-  sent(outboxTable: string): SentSql;
-  readonly connectionId: string;
-  checkServer?(query: Query): Promise<void>;
-  checkTable(query: Query, table: string, rights: readonly Right[]): Promise<void>;
-}
 export interface DiskOperation {
   readonly index: number;
   readonly kind: 'create' | 'write' | 'truncate' | 'sync' | 'rename' | 'remove' | 'make-folder' | 'remove-folder' | 'sync-folder';
@@ -3440,22 +3384,9 @@ export interface DroppedMessage {
   readonly properties: ReadonlyMap<string, string>;
   readonly body: Buffer | undefined;
 }
-export interface DueRow extends StoredRow {
-  readonly size: number | bigint;
-  readonly body: Uint8Array | null;
-}
 export interface DuplicateReport {
   readonly context: RocketMQContext;
   readonly differs: boolean;
-}
-export interface EffectsParts {
-  readonly owner: HookParts & {
-    readonly scope: TransactionScope;
-  };
-  readonly state: TransactionState_2;
-  readonly savepoints: Savepoints;
-  readonly root: Participant;
-  readonly leave: (work: () => Promise<void>) => Promise<void>;
 }
 export declare const ElectMasterResponseBody: Body<
   Fielded<{
@@ -3527,7 +3458,6 @@ export declare const EndBackup: CheckedCommand<
   },
   {}
 >;
-export type EndHook = (isCommitted: boolean) => unknown;
 export declare const EndTransaction: CheckedCommand<
   {
     readonly ns: {
@@ -3723,20 +3653,6 @@ export interface FailedOutboxPage {
   readonly messages: readonly FailedOutboxMessage[];
   readonly next: string | undefined;
 }
-export interface FailedRow extends StoredRow {
-  readonly last_error: string | Uint8Array | null;
-  readonly failed_ms: string | number | bigint;
-}
-export interface FailedRows {
-  readonly after: number;
-  readonly limit: number;
-  readonly ids?: readonly string[];
-}
-export interface FailedRun<Won> {
-  readonly error: unknown;
-  readonly stage: 'claim' | 'work' | 'commit';
-  readonly claimed: Won | undefined;
-}
 export declare class FailoverLoop {
   protected constructor();
   start(): void;
@@ -3899,18 +3815,6 @@ export declare class FrameSplitter {
   get bufferedSize(): number;
   push(chunk: Buffer, deliver: (frame: Buffer) => void): void;
   split(chunk: Buffer, deliver: Deliver): void;
-}
-export interface Frame_2<Transaction = unknown> {
-  readonly transaction?: Transaction;
-  readonly parent?: Frame_2<Transaction> | undefined;
-  readonly inner?: InnerTransaction | undefined;
-  readonly isSavepoint?: boolean;
-  readonly isSuspended?: boolean;
-  readonly isHook?: boolean;
-  readonly redo?: () => void;
-  readonly onWrite?: (text: string, recorder: object) => void;
-  readonly isAdopted?: boolean;
-  readonly adoptedSends?: Promise<unknown>[];
 }
 export interface FrequentEntry extends LogEntry {
   readonly kind: string;
@@ -5014,6 +4918,7 @@ export declare const GroupList: Body<
 export type GroupList = BodyOf<typeof GroupList>;
 export interface GroupMember extends ConnectedClient {
   readonly report: MemberReport | undefined;
+  readonly isUnresponsive?: true;
 }
 export interface GroupMembers
   extends ClusterResult<GroupMember>, Pick<ConsumerConnection, 'consumeType' | 'messageModel' | 'consumeFromWhere'> {
@@ -5135,22 +5040,6 @@ export interface GroupView {
 }
 export type GrpcSettings = SettingsOf<typeof grpcSettings>;
 export type Guard = CanActivate | Type<CanActivate>;
-export interface GuardedTransaction {
-  readonly root: Participant;
-  readonly savepoints: SavepointDriver;
-  readonly hasSavepoints: boolean;
-  readonly hasWritten: boolean;
-  disconnect(): void;
-  joinedView(): unknown;
-  route<T>(joined: () => T, alone: () => T): T | Promise<Awaited<T>>;
-  join<T>(work: () => PromiseLike<T>, isolationLevel?: IsolationLevel): Promise<T>;
-  joinOnView<T>(work: (view: unknown) => PromiseLike<T>, isolationLevel?: IsolationLevel): Promise<T>;
-  enclose<T>(work: () => PromiseLike<T>, isolationLevel?: IsolationLevel): Promise<T>;
-  nest<T>(work: () => PromiseLike<T>, isolationLevel?: IsolationLevel): Promise<T>;
-  runRollbackHook<T>(hook: () => T): T;
-  outside<T>(work: () => T): T;
-  onEnd(listener: (isCommitted: boolean) => unknown, isIndependent?: boolean): void;
-}
 export declare const HANDOVER_REMARK = 'the master is handing over to another replica';
 export declare const HARuntimeInfo: Body<
   Fielded<{
@@ -5299,17 +5188,6 @@ export declare const HeartbeatData: Body<
   }>
 >;
 export type HeartbeatData = BodyOf<typeof HeartbeatData>;
-export interface Hold {
-  readonly position: number;
-  readonly forMs: number;
-  readonly attributes: string;
-  readonly error: string | undefined;
-}
-export interface HookParts {
-  readonly clock: Clock;
-  readonly waitMaxMs: number;
-  onError(text: string, error: unknown): void;
-}
 export interface HostAddress {
   readonly ip: Buffer;
   readonly port: number;
@@ -5339,6 +5217,7 @@ export interface IdempotencyStore {
 }
 export declare function Idempotent(options?: IdempotentOptions): MethodDecorator;
 export interface IdempotentOptions {
+  readonly transaction?: boolean;
   readonly store?: IdempotencyStore | Type<IdempotencyStore> | string | symbol;
   readonly key?: (payload: never, context: RocketMQContext) => string | number | null | undefined;
   readonly scope?: string;
@@ -5392,51 +5271,6 @@ export declare const InjectRocketMQDeadLetters: (connection?: string) => Paramet
 export declare const InjectRocketMQRegistry: (connection?: string) => ParameterDecorator & PropertyDecorator;
 export declare const InjectRocketMQServer: (connection?: string) => ParameterDecorator & PropertyDecorator;
 export declare const InjectRocketMQTemplate: (connection?: string) => ParameterDecorator & PropertyDecorator;
-export type InnerKind = 'ambient' | 'callback' | 'manual';
-export declare class InnerTransaction {
-  readonly kind: InnerKind;
-  readonly parent: InnerTransaction | undefined;
-  status: 'announced' | 'open' | 'committed' | 'rolled back';
-  begunAt: number;
-  startedAt: number | undefined;
-  savepoint: string | undefined;
-  writesBefore: number;
-  isStrict: boolean;
-  hasLock: boolean;
-  hasFailedStatement: boolean;
-  hasUnprotectedWrite: boolean;
-  hasForeignWrite: boolean;
-  hasAmbiguousEffect: boolean;
-  isDirty: boolean;
-  hasOldSnapshot: boolean;
-  waiting: number;
-  readonly tables: Set<string>;
-  readonly inserted: Set<string>;
-  readonly updated: Set<string>;
-  isOvertaken: boolean;
-  readonly settings: Map<string, string | null>;
-  hasSettings: boolean;
-  unhold: (() => void) | undefined;
-  protected constructor();
-  get isUndone(): boolean;
-}
-export declare class InnerTransactions {
-  readonly savepoints: Savepoints;
-  readonly holders: InnerTransaction[];
-  writes: number;
-  openCount: number;
-  protected constructor();
-  begin({ member, frame }: Access_2): void;
-  holdBack(access: Access_2, isIdle: boolean): boolean;
-  issuerOf({ member, frame, own }: Access_2): Issuer;
-  start(access: Access_2): Promise<void> | undefined;
-  observe(access: Access_2): void;
-  recordFailure(access: Access_2): void;
-  recordWrite(access: Access_2): void;
-  commit(access: Access_2): Promise<void>;
-  rollBack(access: Access_2): Promise<void>;
-  abandon(access: Access_2): Promise<void>;
-}
 export interface Inode {
   current: FileContent;
   durable: FileContent;
@@ -5635,11 +5469,6 @@ export declare class IsolatedCalls {
   runLast<T>(prepare: () => Promise<void>, call: () => Promise<T>): Promise<T>;
 }
 export type IsolationLevel = 'READ UNCOMMITTED' | 'READ COMMITTED' | 'REPEATABLE READ' | 'SERIALIZABLE';
-export interface Issuer {
-  readonly frame: Frame_2 | undefined;
-  readonly joined: InnerTransaction | undefined;
-  readonly isRoot: boolean;
-}
 export declare class JoinRefusedError extends Error {
   readonly name = 'JoinRefusedError';
 }
@@ -5688,15 +5517,6 @@ export declare const KVTable: Body<
   }>
 >;
 export type KVTable = BodyOf<typeof KVTable>;
-export interface KeyClaim extends Claim {
-  readonly release: (query: Query) => PromiseLike<unknown>;
-}
-export interface KeyEntry {
-  readonly group: string;
-  readonly key: string;
-  readonly ttlMs: number;
-  readonly fingerprint?: string;
-}
 export interface KeyMove {
   readonly topic: string;
   readonly warning: string;
@@ -5718,10 +5538,6 @@ export interface KeyQuery_2 {
   readonly maxNum: number;
   readonly beginMs: number;
   readonly endMs: number;
-}
-export interface KeySql extends TableSql {
-  claim(query: Query, entries: readonly KeyEntry[]): Promise<(KeyClaim | undefined)[]>;
-  fingerprintOf(query: Query, entry: KeyEntry): Promise<string | undefined>;
 }
 export interface Keys {
   readonly accessKey: string;
@@ -5992,19 +5808,12 @@ export interface ListenerShare {
   readonly consumeMessageBatchMaxSize?: number;
   readonly consumeMessageBatchWaitMs?: number;
 }
-export declare class ListenerShare_2 {
-  open: number;
-  pausing: number;
-  lastAdmission: number;
-  needsSerializable: boolean | undefined;
-  probe: 'running' | 'over' | undefined;
-  get isFull(): boolean;
-  recordCommit(hasRun: boolean): void;
-  recordConflict(slotCount: number): number;
-}
 export interface ListenerShares {
   readonly all: readonly ListenerShare[];
   readonly of: (message: MessageAddress) => number;
+}
+export interface ListenerWithoutCheck<T, A> extends LoggedTransactionListener<T, A> {
+  checkLocalTransaction?: never;
 }
 export interface Listing {
   readonly session: number;
@@ -6427,19 +6236,6 @@ export declare class LogSnapshot {
   read(from: number, sizeMax: number): Promise<Buffer>;
   release(): void;
 }
-export interface LogSql extends TableSql {
-  decide(
-    query: Query,
-    row: {
-      readonly id: string;
-      readonly topic: string;
-      readonly state: Decision;
-      readonly ttlMs: number;
-    },
-  ): Promise<Decision | undefined>;
-  stateOf(query: Query, id: string): Promise<Decision | undefined>;
-  recentTopics(query: Query, rows: number): Promise<string[]>;
-}
 export interface Logged {
   readonly id: string;
   readonly topic: string;
@@ -6456,13 +6252,13 @@ export interface LoggedResult {
   };
 }
 export declare class LoggedSends implements TransactionListener<LoggedCall> {
-  protected constructor();
+  constructor(connection: RocketMQConnection, log: DecisionLog);
   get hasGroup(): boolean;
   assertGroup(): void;
   recentTopics(): Promise<string[]>;
   send(work: LoggedCall['work'], produce: (call: LoggedCall) => Promise<TransactionSendResult>): Promise<TransactionSendResult>;
   executeLocalTransaction({ topic }: OutgoingMessage, call: LoggedCall, transaction: LocalTransaction): Promise<TransactionState>;
-  checkLocalTransaction({ messageId, topic, bornTimestamp, properties }: ReceivedMessage): Promise<TransactionState>;
+  checkLocalTransaction(message: ReceivedMessage): Promise<TransactionState>;
 }
 export interface LoggedTransactionListener<T = unknown, A = unknown> {
   executeLocalTransaction(message: TransactionMessage<T>, arg: A): unknown;
@@ -6513,43 +6309,6 @@ export declare const MASTER_ID = 0;
 export interface MachineRooms {
   brokerRoom(queue: MessageQueue): string;
   consumerRoom(clientId: string): string;
-}
-export declare class ManagedTransaction<Tx> implements GuardedTransaction {
-  client: Tx;
-  readonly owner: TransactionOwner<Tx>;
-  readonly root: Participant;
-  readonly hasSavepoints: boolean;
-  lateClaimError: (() => Error) | undefined;
-  readonly commitSteps: CommitSteps;
-  readonly effects: DeferredEffects;
-  readonly postponed: PostponedWrites | undefined;
-  protected constructor();
-  get isGuarded(): boolean;
-  get hasWritten(): boolean;
-  get savepoints(): SavepointDriver;
-  get hasClaim(): boolean;
-  get hasEnded(): boolean;
-  get status(): Phase;
-  get failure(): unknown;
-  readonly query: Query;
-  run<T>(work: (transaction: this) => PromiseLike<T>): Promise<T>;
-  close(failure?: { readonly error: unknown }): unknown;
-  recordClaim(claim: Partial<Claim>): void;
-  disconnect(): void;
-  fail(cause: unknown): void;
-  abort(error: unknown): void;
-  assertOpen(): void;
-  resume(): void;
-  joinedView(): unknown;
-  route<T>(joined: () => T, alone: () => T): T | Promise<Awaited<T>>;
-  join<T>(work: () => PromiseLike<T>, isolationLevel?: IsolationLevel): Promise<T>;
-  joinOnView<T>(work: (view: unknown) => PromiseLike<T>, isolationLevel?: IsolationLevel): Promise<T>;
-  enclose<T>(work: () => PromiseLike<T>, isolationLevel?: IsolationLevel, kind?: InnerKind): Promise<T>;
-  nest<T>(work: () => PromiseLike<T>, isolationLevel?: IsolationLevel): Promise<T>;
-  runRollbackHook<T>(hook: () => T): T;
-  outside<T>(work: () => T): T;
-  keepOpen<T>(write: Promise<T>): Promise<T>;
-  onEnd(listener: (isCommitted: boolean) => unknown, isIndependent?: boolean): void;
 }
 export interface Management {
   readonly url: string;
@@ -6613,14 +6372,6 @@ export type MayRead = (login: { readonly username: string; readonly password: st
 export interface Measured {
   readonly connection: RocketMQConnection;
   readonly registry: RocketMQListenerRegistry;
-}
-export interface Member {
-  readonly isRoot: boolean;
-  inner?: InnerTransaction | undefined;
-  isStrict?: boolean;
-  hasCommitted?: boolean;
-  hasInserted?: boolean;
-  tail?: Promise<unknown> | undefined;
 }
 export declare class MemberAdmin {
   protected constructor();
@@ -7181,6 +6932,10 @@ export declare class MissingTopicsError extends Error {
   readonly [missingTopics] = true;
   constructor(topics: readonly string[], connection: string, groups?: readonly string[]);
 }
+export type ModuleOptions = RocketMQDatabaseOptions<DatabaseAdapter<unknown> | MongoAdapter>;
+export interface MongoAdapter {
+  readonly dialect: 'mongodb';
+}
 export interface MonitoredServer {
   health(): Health;
   readiness(): Health;
@@ -7198,6 +6953,23 @@ export interface MovePileUpOptions {
   readonly keyOf?: (message: ReceivedMessage) => string | undefined;
   readonly consumer?: Partial<Omit<PushConsumerOptions, 'group' | 'subscriptions' | 'onMessage' | 'onBatch' | 'orderly'>>;
 }
+export declare const NAMES: readonly [
+  'doubtful-duplicate',
+  'event-reply',
+  'foreign-reply',
+  'json-payload',
+  'large-integers',
+  'literal-pattern',
+  'missing-idempotency-key',
+  'missing-sharding-key',
+  'missing-topic',
+  'mixed-ordering',
+  'mixed-sharding-keys',
+  'ordinary-send',
+  'other-database-clients',
+  'other-transports',
+  'unchecked-payload',
+];
 export declare const NAME_END = '\u0001';
 export declare const NOT_READY_REMARK = 'name server not ready';
 export declare class NameServer {
@@ -7633,16 +7405,6 @@ export interface OpenTransaction {
   readonly transactionId: string;
   readonly checks: number;
 }
-export interface Opening extends DatabaseTransactionOptions {
-  readonly opener: Frame_2<never>;
-  readonly isApplication: boolean;
-  readonly isListener?: boolean | undefined;
-  readonly isSuspended: boolean;
-  readonly onStrictCode?: (() => void) | undefined;
-  readonly timeoutMs: number;
-  readonly timeoutError: () => Error;
-  readonly onAbandoned: (error: unknown) => void;
-}
 export declare class OperationFailed extends BrandedError {
   readonly reason: OperationReason;
   readonly name: string;
@@ -7702,10 +7464,10 @@ export declare function OrderlyListener<In, Out, Reply>(
   topic: TopicRef<In, Out, Reply>,
   options: Batched<Omit<TopicListenerOptions, 'broadcasting'>>,
 ): TopicMethodDecorator<Out[], unknown>;
-export declare function OrderlyListener<In, Out, Reply>(
-  topic: TopicRef<In, Out, Reply>,
+export declare function OrderlyListener<In, Out, Reply, ReplyIn = unknown>(
+  topic: TopicRef<In, Out, Reply, Undeclared, ReplyIn>,
   options: Omit<TopicListenerOptions, 'broadcasting'>,
-): TopicMethodDecorator<Out, Reply>;
+): TopicMethodDecorator<Out, Returned<Reply, ReplyIn>>;
 export declare function OrderlyListener(options: Omit<RocketMQListenerOptions, 'broadcasting'> | string): MethodDecorator;
 export type OutOf<S> = S extends StandardSchema ? SchemaOutput<S> : S extends PayloadType<infer T> ? T : unknown;
 export interface OutboxAttributes {
@@ -7754,32 +7516,10 @@ export declare class OutboxRelay {
   start(): void;
   stop(): Promise<void>;
 }
-export interface OutboxRow<Text = string> {
-  readonly id: string;
-  readonly topic: Text;
-  readonly ordering_key: Text | null;
-  readonly attributes: Text;
-  readonly body: Uint8Array;
-}
 export interface OutboxScope {
   readonly destinations: readonly string[] | undefined;
   readonly orderedNamespace?: string | undefined;
   readonly nowMs: number;
-}
-export interface OutboxSql extends TableSql {
-  backlog(query: Query, scope: RowScope): Promise<BacklogRow | undefined>;
-  lockKeys(query: Query, keys: readonly string[]): Promise<void>;
-  insert(query: Query, rows: readonly OutboxRow[], unordered?: Unordered): Promise<void>;
-  moveToEnd(query: Query, keys: readonly string[], marks: readonly string[], turnsById: Readonly<Record<string, number>>): Promise<void>;
-  asRelay<T>(query: Query, work: () => Promise<T>): Promise<T | undefined>;
-  due(query: Query, scope: RowScope, limit: number, bodyBytesMax: number): Promise<readonly DueRow[]>;
-  hasForeignRowBefore(query: Query, scope: RowScope, position: number): Promise<boolean>;
-  bodies(query: Query, handles: readonly string[]): Promise<readonly Pick<OutboxRow, 'id' | 'body'>[]>;
-  delete(query: Query, handles: readonly string[]): PromiseLike<unknown>;
-  fail(query: Query, handle: string, error: string, retryInMs: number | undefined): PromiseLike<unknown>;
-  hold(query: Query, handle: string, hold: Hold): PromiseLike<unknown>;
-  failed(query: Query, scope: RowScope, which: FailedRows): Promise<readonly FailedRow[]>;
-  resolve(query: Query, handles: readonly string[], action: 'retry' | 'discard'): Promise<number>;
 }
 export interface OutboxStore<Tx> {
   append(transaction: Tx, messages: readonly OutboxMessage[]): Promise<void>;
@@ -7848,11 +7588,6 @@ export interface PacketOptions {
 }
 export type ParsedDestination = Pick<TopicRef, 'topic'> &
   Partial<Pick<TopicRef<unknown, unknown, unknown, TopicType>, 'tag' | 'codec' | 'type'>>;
-export interface Participant {
-  run<T>(text: string, send: () => PromiseLike<T>, details?: StatementDetails<T>): Promise<T | undefined>;
-  stream<T>(text: string, send: () => T): T;
-  release(): boolean;
-}
 export type PartlyConsumed = {
   readonly ackIndex: number;
 } & RetryChoice;
@@ -8044,7 +7779,6 @@ export interface PgQueries {
     rows: unknown[];
   }>;
 }
-export type Phase = 'open' | 'committing' | 'committed' | 'failed';
 export interface Piece {
   readonly physicalOffset: number;
   readonly from: number;
@@ -8461,18 +8195,6 @@ export declare class PostgresOutboxStore implements OutboxStore<PgQueries> {
   createTable(): Promise<void>;
   append(transaction: PgQueries, messages: readonly OutboxMessage[]): Promise<void>;
   lease(onWake: () => void): Promise<OutboxLease | undefined>;
-}
-export interface PostponedWrite {
-  readonly run: (query: Query) => Promise<void>;
-  hasRun: boolean;
-}
-export declare class PostponedWrites {
-  protected constructor();
-  get hasWaiting(): boolean;
-  get isNeeded(): boolean;
-  add(query: Query, run: PostponedWrite['run']): Promise<boolean>;
-  flush(query: Query): Promise<void>;
-  flushEarly(query: Query): Promise<void>;
 }
 export interface ProcedureOptions {
   readonly settleMs?: number;
@@ -9199,7 +8921,6 @@ export declare const PutKvConfig: CheckedCommand<
   },
   {}
 >;
-export type Query = (text: string, values?: unknown[]) => PromiseLike<unknown>;
 export declare const QueryAssignment: CheckedCommand<{}, {}>;
 export declare const QueryAssignmentRequestBody: Body<
   Fielded<{
@@ -10095,7 +9816,7 @@ export interface RedisIdempotencyOptions<Client = RedisClient> {
 }
 export declare class RedisIdempotencyStore implements IdempotencyStore {
   constructor({ client, prefix }: RedisIdempotencyOptions<RedisClient | NodeRedisClient>);
-  run({ group, key, ttlMs, leaseMs, fingerprint }: IdempotencyEntry, work: () => Promise<void>): Promise<IdempotencyResult>;
+  run(entry: IdempotencyEntry, work: () => Promise<void>): Promise<IdempotencyResult>;
   fingerprintOf({ group, key, ttlMs, fingerprint }: IdempotencyEntry): Promise<string | undefined>;
 }
 export type RedriveFate = 'redriven' | 'left' | 'unroutable';
@@ -10310,6 +10031,7 @@ export interface RehearsalOptions<App extends RehearsedApplication> extends Scen
   readonly only?: string;
   readonly skip?: (run: { readonly listener: string; readonly fault: RehearsalFault; readonly name: string }) => boolean;
   readonly failingListeners?: readonly string[];
+  readonly compareWithoutTransaction?: boolean;
   readonly log?: (text: string) => void;
 }
 export interface RehearsalReport {
@@ -10319,6 +10041,7 @@ export interface RehearsalReport {
     readonly run: string;
     readonly reason: string;
   }[];
+  readonly uncalledListeners?: readonly string[];
 }
 export interface RehearsalTools {
   readonly testing: RocketMQTesting;
@@ -11051,6 +10774,7 @@ export interface Retry_2 extends RetryChoice {
   readonly kind: 'retry';
   readonly reason?: string | undefined;
 }
+export type Returned<Reply, ReplyIn> = unknown extends ReplyIn ? Reply : ReplyIn;
 export interface ReviveCheckpoint extends Delivered {
   readonly kind: 'checkpoint';
   readonly group: string;
@@ -11065,7 +10789,6 @@ export type ReviveRecord =
   | (Delivered & {
       readonly kind: 'ack';
     });
-export type Right = 'INSERT' | 'UPDATE' | 'DELETE';
 export declare class RocketMQClient extends ClientProxy {
   protected _status$: ReplaySubject<string>;
   constructor(options: RocketMQClientOptions);
@@ -11112,7 +10835,7 @@ export declare class RocketMQConnection {
   unwrap(): ClientInstance;
   close(): Promise<void>;
 }
-export interface RocketMQConnectionOptions {
+export interface RocketMQConnectionOptions extends WarningOptions {
   readonly defaults?: '0.6';
   readonly namesrvAddr?: string;
   readonly client?: Omit<ClientOptions, 'namesrvAddr'>;
@@ -11211,8 +10934,8 @@ export declare abstract class RocketMQDatabase<Tx> {
   ): Promise<T>;
 }
 export declare class RocketMQDatabaseModule extends ConfigurableModuleClass_5 {}
-export interface RocketMQDatabaseOptions {
-  readonly adapter: DatabaseAdapter<unknown>;
+export interface RocketMQDatabaseOptions<Adapter = DatabaseAdapter<unknown>> {
+  readonly adapter: Adapter;
   readonly joinTransactions?: boolean;
   readonly isolationLevel?: IsolationLevel;
   readonly transactionTimeoutMs?: number;
@@ -11309,10 +11032,10 @@ export declare function RocketMQListener<In, Out, Reply>(
   topic: TopicRef<In, Out, Reply>,
   options: Batched<TopicListenerOptions>,
 ): TopicMethodDecorator<Out[], unknown>;
-export declare function RocketMQListener<In, Out, Reply>(
-  topic: TopicRef<In, Out, Reply>,
+export declare function RocketMQListener<In, Out, Reply, ReplyIn = unknown>(
+  topic: TopicRef<In, Out, Reply, Undeclared, ReplyIn>,
   options: TopicListenerOptions,
-): TopicMethodDecorator<Out, Reply>;
+): TopicMethodDecorator<Out, Returned<Reply, ReplyIn>>;
 export declare function RocketMQListener(options: RocketMQListenerOptions | string): MethodDecorator;
 export interface RocketMQListenerOptions extends ListenerConfiguration {
   readonly listener?: string;
@@ -11561,6 +11284,7 @@ export interface RoleAssignment {
   roleChanged(header: Received<(typeof NotifyBrokerRoleChanged)['request']>, body: Buffer | undefined): void;
 }
 export declare class RoundedNumbers {
+  constructor(options?: WarningOptions);
   check(
     payload: unknown,
     {
@@ -11609,24 +11333,8 @@ export declare class RouteTable {
   clustersOf(topic: string): readonly string[];
   get allBrokers(): readonly BrokerAddress_2[];
 }
-export interface RowScope {
-  readonly destinations: readonly string[] | undefined;
-  readonly orderedNamespace?: string | undefined;
-  readonly heldDueBelow: number;
-}
-export interface RunOptions extends DatabaseTransactionOptions {
-  readonly signal?: AbortSignal | undefined;
-  readonly isListener?: boolean;
-  readonly share?: ListenerShare_2 | undefined;
-}
-export interface RunnerOptions extends Partial<Pick<TransactionOwner<unknown>, 'isRecommended' | 'onBypass' | 'onWriteSkew' | 'onError'>> {
-  readonly onMissingTransaction?: () => void;
-  readonly aroundWork?: <T>(work: () => T) => T;
-  readonly transactionsMax?: number | undefined;
-  readonly connectionTimeoutMs?: number | undefined;
-  readonly transactionTimeoutMs?: number | undefined;
-  readonly isolationLevel?: IsolationLevel | undefined;
-  readonly joinTransactions?: boolean | undefined;
+export interface RowsLease extends Pick<BatchLease, 'lost' | 'firstHeldAt'> {
+  readonly onIdle?: undefined;
 }
 export interface RunningConsole {
   readonly url: string;
@@ -11660,26 +11368,6 @@ export interface SavedRow {
   readonly leases: readonly SavedLease[];
   readonly attemptId?: string | undefined;
   readonly copies?: readonly CopyMark[] | undefined;
-}
-export interface SavepointDriver {
-  set(name: string): Promise<unknown>;
-  release(name: string): Promise<unknown>;
-  rollBack(name: string): Promise<unknown>;
-  close?(): Promise<unknown>;
-}
-export declare class Savepoints {
-  get isEmpty(): boolean;
-  set(name: string, issuer: Issuer, replaces: boolean): void;
-  setInner(name: string, issuer: Issuer): void;
-  commitInner(name: string, issuer: Issuer): boolean;
-  rollBackInner(name: string): boolean;
-  onRollback(listener: () => void): void;
-  isRolledBack(frame: Frame_2 | undefined): boolean;
-  recordRead(frame: Frame_2 | undefined): void;
-  recordWrite(issuer: Issuer): void;
-  rollBackTo(name: string, issuer: Issuer): boolean;
-  mayRelease(name: string, issuer: Issuer): boolean;
-  release(name: string): void;
 }
 export interface ScanOptions extends AdminCallLimits {
   readonly limit?: number | undefined;
@@ -12049,6 +11737,7 @@ export interface SendFailure {
   readonly cause?: unknown;
 }
 export type SendHeader = HeaderOf<(typeof SendMessageV2)['request']>;
+export interface SendHints {}
 export type SendInterceptor = (sending: Sending, next: (messages?: readonly OutgoingMessage[]) => Promise<unknown>) => Promise<unknown>;
 export type SendKind = 'send' | 'oneway' | 'batch' | 'request' | 'transaction';
 export declare const SendMessage: CheckedCommand<
@@ -12659,13 +12348,7 @@ export interface SendTracer {
 }
 export declare class Sender {
   protected constructor();
-  send(
-    payload: Payload,
-    target: Target,
-    limits: CallLimits & {
-      readonly failsFast?: boolean | undefined;
-    },
-  ): Promise<Stored>;
+  send(payload: Payload, target: Target, limits: CallLimits & SendHints): Promise<Stored>;
   sendOneway(payload: Payload, target: Target, limits: CallLimits): Promise<void>;
 }
 export interface SenderParts {
@@ -12685,9 +12368,6 @@ export interface Sending {
   readonly messages: readonly OutgoingMessage[];
   readonly shardingKey?: string | undefined;
 }
-export interface SentSql extends TableSql {
-  keep(query: Query, handles: readonly string[], forMs: number): PromiseLike<unknown>;
-}
 export interface SentTrace {
   readonly group: string;
   readonly payload: Payload;
@@ -12706,23 +12386,6 @@ export interface ServerParts {
   readonly gate: ReadyGate;
   readonly sources: SettingSources;
   readonly discovery?: DiscoveryService;
-}
-export declare class ServerSession {
-  readonly dialect: DatabaseDialect;
-  readonly onStrictCode?: (() => void) | undefined;
-  savepoints: SavepointDriver;
-  constructor(dialect: DatabaseDialect, query: Query, isolationLevel: IsolationLevel | undefined, onStrictCode?: (() => void) | undefined);
-  isInTransaction(): Promise<boolean>;
-  isAborted(): Promise<boolean>;
-  trySavepoint(name: string): Promise<boolean>;
-  readSetting(name: string): Promise<string | null>;
-  restoreSettings(settings: ReadonlyMap<string, string | null>): Promise<void>;
-  hasSurvivedError(): Promise<boolean>;
-  watchForEnd<T>(send: () => PromiseLike<T>, onEnd: (cause: unknown) => void): Promise<T>;
-  beginAgainAfter<T>(send: () => PromiseLike<T>, onFailure: (error: unknown) => void): Promise<T>;
-  assertIsolation(wanted: IsolationLevel | undefined): Promise<void>;
-  isolation(): Promise<IsolationLevel>;
-  ask(text: string, values?: unknown[]): PromiseLike<unknown>;
 }
 export interface Service {
   start(stopping?: AbortSignal): Promise<void>;
@@ -12944,28 +12607,6 @@ export interface StartOptions extends ConsoleOptions {
   readonly allowAnonymous?: boolean;
 }
 export type StartupMode = 'fail' | 'retry' | 'background';
-export interface Statement {
-  readonly kind: StatementKind;
-  readonly head: string;
-}
-export interface StatementDetails<T> {
-  readonly values?: unknown;
-  readonly sendAside?: (() => PromiseLike<T>) | undefined;
-}
-export type StatementKind =
-  | 'read'
-  | 'write'
-  | 'begin'
-  | 'commit'
-  | 'rollback'
-  | 'characteristics'
-  | 'savepoint'
-  | 'release'
-  | 'rollback to'
-  | 'cleanup'
-  | 'procedure'
-  | 'committing'
-  | 'script';
 export type StopSignal = 'SIGTERM' | 'SIGINT';
 export declare class StopSignals {
   constructor(flush: () => void, clock: Pick<Clock, 'nextTurn'>);
@@ -13053,10 +12694,6 @@ export interface Stored {
   readonly transactionId: string | undefined;
   readonly recallHandle?: string | undefined;
   readonly regionId: string;
-}
-export interface StoredRow extends Omit<OutboxRow<string | Uint8Array>, 'body'> {
-  readonly position: string | number | bigint;
-  readonly handle: string | number | bigint;
 }
 export interface StreamListener {
   data(chunk: Buffer): void;
@@ -13292,32 +12929,11 @@ export declare const TRANSIENT_PREFIX = '__RMQ.TRANSIENT.';
 export declare const TRANS_CHECK_MAX_TIME_TOPIC = 'TRANS_CHECK_MAX_TIME_TOPIC';
 export declare const TRANS_HALF_TOPIC = 'RMQ_SYS_TRANS_HALF_TOPIC';
 export declare const TRANS_OP_HALF_TOPIC = 'RMQ_SYS_TRANS_OP_HALF_TOPIC';
-export declare abstract class Table<Tx, Sql extends TableSql> {
-  protected readonly runner: TransactionRunner<Tx>;
-  protected readonly sql: Sql;
-  protected constructor();
-  check(): Promise<void>;
-  createIfMissing(): Promise<void>;
-  purge(signal?: AbortSignal): Promise<number>;
-}
 export interface TableGate extends TopicListener_2 {
   copied(): Promise<void>;
   queueEndsCopied(): Promise<void>;
   aligned(): Promise<void>;
   readonly problem: string | undefined;
-}
-export declare class TablePlace {
-  readonly givenName: string;
-  name: string;
-  isOutsideSchema: boolean;
-  hasTwin: boolean;
-  constructor(givenName: string, schema: string | undefined);
-  locate(query: Query): Promise<void>;
-}
-export interface TableSql {
-  readonly schema: readonly [table: string, ...more: string[]];
-  readonly probe: string;
-  purge?(query: Query, limit: number): Promise<number>;
 }
 export interface TakeBackupOptions extends BackupOptions {
   readonly source: {
@@ -13655,10 +13271,10 @@ export declare function TopicListener<In, Out, Reply>(
   topic: TopicRef<In, Out, Reply>,
   options: Batched<TopicListenerOptions>,
 ): TopicMethodDecorator<Out[], unknown>;
-export declare function TopicListener<In, Out, Reply>(
-  topic: TopicRef<In, Out, Reply>,
+export declare function TopicListener<In, Out, Reply, ReplyIn = unknown>(
+  topic: TopicRef<In, Out, Reply, Undeclared, ReplyIn>,
   options: TopicListenerOptions,
-): TopicMethodDecorator<Out, Reply>;
+): TopicMethodDecorator<Out, Returned<Reply, ReplyIn>>;
 export type TopicListenerOptions = Omit<RocketMQListenerOptions, 'topic' | 'selector' | 'codec'>;
 export interface TopicListener_2 {
   beforeQueue(record: Destination_2): Promise<void> | undefined;
@@ -13767,12 +13383,12 @@ export declare const TopicQueueMappingSerializeWrapper: Body<
   }>
 >;
 export type TopicQueueMappingSerializeWrapper = BodyOf<typeof TopicQueueMappingSerializeWrapper>;
-export interface TopicRef<In = unknown, Out = In, Reply = unknown, Type extends TopicType = Undeclared> {
+export interface TopicRef<In = unknown, Out = In, Reply = unknown, Type extends TopicType = Undeclared, ReplyIn = unknown> {
   readonly topic: string;
   readonly tag: string | undefined;
   readonly codec: Codec;
   readonly type?: Type;
-  readonly [brand]: TopicTypes<In, Out, Reply>;
+  readonly [brand]: TopicTypes<In, Out, Reply, ReplyIn>;
 }
 export declare const TopicRouteData: Body<
   Fielded<{
@@ -13851,10 +13467,11 @@ export declare const TopicSysFlag: {
   readonly UNIT_SUB: 2;
 };
 export type TopicType = (typeof topicTypes)[number];
-export interface TopicTypes<In, Out, Reply> {
+export interface TopicTypes<In, Out, Reply, ReplyIn> {
   readonly send?: (payload: In) => void;
   readonly receive?: Out;
   readonly reply?: Reply;
+  readonly respond?: ReplyIn;
 }
 export type Topics<D extends Readonly<Record<string, TopicDefinition>>> = {
   readonly [K in keyof D]: TopicRef<
@@ -13869,7 +13486,12 @@ export type Topics<D extends Readonly<Record<string, TopicDefinition>>> = {
       type: infer T extends TopicType;
     }
       ? T
-      : Undeclared
+      : Undeclared,
+    D[K] extends {
+      reply: infer R;
+    }
+      ? InOf<R>
+      : unknown
   >;
 };
 export declare class TraceAdmin {
@@ -14061,13 +13683,6 @@ export interface TransactionListenerOptions<In = unknown, Out = In> {
 export declare const TransactionListener_2: <In, Out>(
   options?: TransactionListenerOptions<In, Out>,
 ) => (target: ListenerClass<Out>) => void;
-export declare class TransactionLog<Tx> extends Table<Tx, LogSql> {
-  protected constructor();
-  get isInTransaction(): boolean;
-  execute(transaction: Logged, work: () => Promise<void>, signal?: AbortSignal): Promise<LoggedResult>;
-  settle(transaction: Logged, ageMs: number): Promise<TransactionState>;
-  recentTopics(): Promise<string[]>;
-}
 export interface TransactionMessage<T = unknown> {
   readonly transactionId: string;
   readonly topic: string;
@@ -14100,17 +13715,6 @@ export type TransactionMetricsSerializeWrapper = BodyOf<typeof TransactionMetric
 export interface TransactionOptions {
   readonly listener?: string;
 }
-export interface TransactionOwner<Tx> {
-  readonly adapter: DatabaseAdapter<Tx>;
-  readonly clock: Clock;
-  readonly scope: TransactionScope<ManagedTransaction<Tx>>;
-  readonly waitMaxMs: number;
-  readonly joins: boolean;
-  readonly isRecommended: boolean;
-  onBypass(): void;
-  readonly onWriteSkew?: (() => void) | undefined;
-  onError(text: string, error: unknown): void;
-}
 export declare class TransactionProducer extends Producer {
   protected constructor();
   get pendingChecks(): number;
@@ -14134,34 +13738,6 @@ export interface TransactionProducerParts extends ProducerParts {
   readonly logger: Logger;
   readonly trace?: TraceSource;
 }
-export declare class TransactionRunner<Tx> {
-  readonly options: RunnerOptions;
-  readonly clock: Clock;
-  readonly dialect: Dialect;
-  readonly waits: ConnectionWaits;
-  readonly owner: TransactionOwner<Tx>;
-  constructor(adapter: DatabaseAdapter<Tx>);
-  get current(): Tx | undefined;
-  get currentForSends(): Tx | undefined;
-  afterCommit(work: () => unknown): Promise<void>;
-  afterCompletion(work: EndHook): Promise<void>;
-  queryIn(transaction: Tx): Query;
-  commitSteps(transaction: Tx): CommitSteps | undefined;
-  keepOpen<T>(transaction: Tx, write: Promise<T>): Promise<T>;
-  runOrJoin<T>(work: (transaction: Tx) => PromiseLike<T>, options: RunOptions): Promise<T>;
-  run<T>(work: (transaction: Tx) => PromiseLike<T>, options?: RunOptions): Promise<T>;
-  runOnce<Won extends Partial<Claim>>(
-    claim: (query: Query) => Promise<Won | undefined>,
-    work: (transaction: ManagedTransaction<Tx>) => Promise<unknown>,
-    options?: RunOptions,
-  ): Promise<'ran' | 'done' | 'in progress' | FailedRun<Won>>;
-  maintain<T>(work: (query: Query) => PromiseLike<T>, timeoutMs?: number): Promise<T>;
-  outside<T>(work: () => PromiseLike<T>): Promise<T>;
-  abortListeners(): Promise<void>;
-  get adoptedSends(): Promise<unknown>[] | undefined;
-  get managed(): ManagedTransaction<Tx> | undefined;
-}
-export type TransactionScope<Transaction = unknown> = AsyncLocalStorage<Frame_2<Transaction>>;
 export interface TransactionSendOptions extends Pick<SendOptions, 'timeoutMs' | 'signal' | 'queue' | 'selector' | 'shardingKey'> {
   readonly listener?: string;
 }
@@ -14185,43 +13761,7 @@ export interface TransactionSettings {
   readonly checkRequestHoldMax: number;
   readonly topics: readonly string[];
 }
-export declare class TransactionSlots {
-  limit: number;
-  givenLimit: number | undefined;
-  poolSize: number | undefined;
-  constructor(limit: number);
-  get isFull(): boolean;
-  take(admit: Admit, isListener: boolean, share?: ListenerShare_2): void;
-  isWaiting(admit: Admit): boolean;
-  cancel(admit: Admit): void;
-  release(share?: ListenerShare_2): void;
-  withhold(share: ListenerShare_2, pause: Promise<void>): Promise<void>;
-  probe(share: ListenerShare_2, pause: Promise<void>): Promise<void>;
-}
 export type TransactionState = 'commit' | 'rollback' | 'unknown';
-export declare class TransactionState_2 {
-  hasReturned: boolean;
-  hasLeftWork: boolean;
-  isClosed: boolean;
-  isConnectionSuspect: boolean;
-  hasSessionState: boolean;
-  onFailure: (() => void) | undefined;
-  firstError: unknown;
-  phase: Phase;
-  cause: unknown;
-  get isOpen(): boolean;
-  get hasFailed(): boolean;
-  get isHeld(): boolean;
-  hold(): () => void;
-  changed(): Promise<void>;
-  fail(cause: unknown): void;
-  refuse(text: string): TransactionEndedError;
-  orFail<T>(step: Promise<T>): Promise<T>;
-  beginCommit(): void;
-  confirmCommit(): void;
-  assertOpen(): void;
-  refusal(): TransactionEndedError;
-}
 export interface TransactionTrace extends OfTopic, Labelled {
   readonly type: 'EndTransaction';
   readonly storeHost: string;
@@ -14306,10 +13846,6 @@ export declare const UnlockBatchRequestBody: Body<
   }>
 >;
 export type UnlockBatchRequestBody = BodyOf<typeof UnlockBatchRequestBody>;
-export interface Unordered {
-  readonly keys: Set<string>;
-  readonly marks: string[];
-}
 export declare const UnregisterBroker: CheckedCommand<
   {
     readonly brokerName: {
@@ -14784,6 +14320,9 @@ export interface WaitingOptions extends ScanOptions {
 export interface WaitingRequest {
   start(): void;
   refuse(remark: string): void;
+}
+export interface WarningOptions {
+  readonly silencedWarnings?: readonly (typeof NAMES)[number][];
 }
 export declare const WhoConsumeTheMessage: CheckedCommand<{}, {}>;
 export interface WholeBrokerParts {}
@@ -18037,7 +17576,18 @@ export declare const messageModels: readonly ['BROADCASTING', 'CLUSTERING', 'LIT
 export declare const messageRequestModes: readonly ['PULL', 'POP'];
 export declare function messageTest(criteria: MessageCriteria): (message: ReceivedMessage) => boolean;
 export declare const metadataKinds: readonly ['topics', 'groups', 'offsets', 'users'];
+export declare function mikroOrmAdapter(orm: { readonly em: object; readonly config: object }): Promise<DatabaseAdapter<object>>;
 export declare const missingTopics: unique symbol;
+export declare function mongodbAdapter(
+  client: {
+    db(name?: string): unknown;
+    connect(): Promise<unknown>;
+  },
+  options?: {
+    readonly database?: string;
+  },
+): MongoAdapter;
+export declare function mongooseAdapter(connection: { getClient(): unknown; asPromise(): Promise<unknown> }): MongoAdapter;
 export declare function movePileUp(client: PileUpClient, options: MovePileUpOptions): Promise<PileUpMove>;
 export declare function mysql2Adapter<
   Connection extends {
@@ -18241,6 +17791,7 @@ export declare function runDev(options: DevOptions, { stdout, stderr, signals }:
 export declare function runMain(run: (door: ProcessDoor) => Promise<number>): Promise<number>;
 export declare function runProgram<T extends SettingTable>(program: Program<T>, door: ProcessDoor): Promise<number>;
 export declare function sameDataVersion(one: DataVersion, other: DataVersion): boolean;
+export declare function sequelizeAdapter<Tx>(sequelize: { getDialect(): string; transaction(): Promise<Tx> }): DatabaseAdapter<Tx>;
 export declare function serveManagement(monitored: MonitoredServer, options: ManagementOptions): Promise<Management>;
 export declare const serverToken: (connection?: string) => symbol;
 export declare function settingsOfFile<T extends SettingTable>(
