@@ -2,10 +2,15 @@
 import { readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 
+declare const __webpack_require__: unknown;
+
 /** Undefined for a package that is not installed, and in a bundle. Nest 12 does not export its manifests, which lie beside the entry points. */
 export function versionOf(name: string): string | undefined {
   try {
-    return (JSON.parse(readFileSync(join(dirname(require.resolve(name)), 'package.json'), 'utf8')) as { version: string }).version;
+    // webpack and Rspack drop the second branch, about whose computed name they would warn.
+    const entry = typeof __webpack_require__ === 'function' ? undefined : require.resolve(name);
+    if (entry === undefined) return undefined;
+    return (JSON.parse(readFileSync(join(dirname(entry), 'package.json'), 'utf8')) as { version: string }).version;
   } catch {
     return undefined;
   }

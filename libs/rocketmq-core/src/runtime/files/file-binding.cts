@@ -10,6 +10,11 @@ interface Addon {
   tryLock(fd: number, offset: number, length: number, isExclusive: boolean): void;
 }
 
+declare const __webpack_require__: unknown;
+declare const __non_webpack_require__: NodeJS.Require;
+
+/** For a computed path, webpack and Rspack would try to bundle every native file that matches it. */
+const nodeRequire = typeof __webpack_require__ === 'function' ? __non_webpack_require__ : require;
 const extensions = () => require('fs-native-extensions') as Extensions;
 const codeOf = (error: unknown) => (error as NodeJS.ErrnoException).code;
 
@@ -21,7 +26,7 @@ function lock(fd: number): boolean {
   }
   // On Alpine the package looks for a musl build, which it does not ship. Its glibc build needs only functions that musl has too, and musl's
   // loader resolves libc.so.6 to itself.
-  (require(`fs-native-extensions/prebuilds/linux-${process.arch}/fs-native-extensions.node`) as Addon).tryLock(fd, 0, 0, true);
+  (nodeRequire(`fs-native-extensions/prebuilds/linux-${process.arch}/fs-native-extensions.node`) as Addon).tryLock(fd, 0, 0, true);
   return true;
 }
 
