@@ -6,6 +6,7 @@ type Environment = NonNullable<ClientOptions['env']>;
 /** The parsed values of `connectionOptions`. */
 export interface ConnectionFlags {
   readonly namesrvAddr?: string;
+  readonly addressMap?: string;
   readonly accessKey?: string;
   readonly tls?: boolean;
   readonly tlsCa?: string;
@@ -22,6 +23,10 @@ export const connectionOptions = (): Option[] => [
     '-n, --namesrvAddr <addresses>',
     `the name server addresses, separated by semicolons (default: NAMESRV_ADDR, or ${LOCAL_NAME_SERVER} if that is not set)`,
   ),
+  new Option(
+    '--addressMap <pairs>',
+    'the addresses to dial in place of advertised ones, as host:port=host:port, separated by commas (default: ROCKETMQ_ADDRESS_MAP)',
+  ).argParser((pairs, earlier: string | undefined) => (earlier === undefined ? pairs : `${earlier},${pairs}`)),
   new Option('--accessKey <user>', 'the username (default: ROCKETMQ_ACCESS_KEY); the password is read from ROCKETMQ_SECRET_KEY'),
   new Option('--tls', 'connect over TLS; implied by the other TLS options'),
   new Option('--tlsCa <file>', 'the CA certificates to trust, in PEM format (default: ROCKETMQ_TLS_CA)'),
@@ -35,9 +40,21 @@ export function clientOptionsOf(flags: ConnectionFlags, env: Environment): Clien
   return {
     env,
     namesrvAddr: flags.namesrvAddr ?? (env.NAMESRV_ADDR || LOCAL_NAME_SERVER),
+    addressMap: addressMapOf(flags.addressMap ?? env.ROCKETMQ_ADDRESS_MAP),
     credentials: credentialsOf(flags.accessKey ?? env.ROCKETMQ_ACCESS_KEY, env),
     tls: tlsOf(flags, env),
   };
+}
+
+/** Accepts semicolons too, because they separate the addresses of name servers. The client checks the addresses. */
+function addressMapOf(text = ''): Record<string, string> | undefined {
+  const pairs = text.split(/[,;]/).filter((pair) => pair.trim() !== '');
+  const entries = pairs.map((pair) => {
+    const [from, to, ...rest] = pair.split('=').map((address) => address.trim());
+    if (from && to && rest.length === 0) return [from, to] as const;
+    throw new InvalidInput('addressMap', `the addressMap entry ${JSON.stringify(pair)} is not valid: expected host:port=host:port`);
+  });
+  return entries.length === 0 ? undefined : Object.fromEntries(entries);
 }
 
 function credentialsOf(accessKey: string | undefined, env: Environment): Credentials | undefined {

@@ -72,6 +72,15 @@ describe('the command line', () => {
     expect(await run('help updatetopic')).toMatchObject({ code: 0, stdout: expect.stringContaining('--readQueueNums') });
   });
 
+  it('dials the addresses of --addressMap, which overrides its variable and may be repeated', async () => {
+    const advertised = nameServer.address.replace('127.0.0.1', '127.0.0.9');
+    const pair = `${advertised}=${nameServer.address}`;
+    const env = { NAMESRV_ADDR: advertised, ROCKETMQ_ADDRESS_MAP: 'invalid' };
+    expect(await run(`topicList --addressMap ${pair} --addressMap a:1=b:1`, { env })).toMatchObject({ code: 0 });
+    expect(await run('topicList', { env: { ...env, ROCKETMQ_ADDRESS_MAP: `a:1=b:1, ${pair}` } })).toMatchObject({ code: 0 });
+    expect((await run('topicList', { env })).stderr).toContain('expected host:port=host:port');
+  });
+
   it.each([
     ['topicLst', 2, 'did you mean topicList?'],
     ['exportmetrics', 2, "use Apache's mqadmin"],

@@ -86,6 +86,7 @@ export type { InvisibleTimeOption, LoadBalancing } from './config/pop-options.js
 export type { ProducerOptions } from './config/producer-options.js';
 export { choiceOption, duration as durationOption, switchOption } from './config/ranges.js';
 export type { SimpleConsumerOptions } from './config/simple-options.js';
+export type { AddressMap } from './config/address-map.js';
 export type { TlsOptions } from './config/tls-options.js';
 export type { TransactionProducerOptions } from './config/transaction-options.js';
 export type { QueueFigures } from './consumer/push/pulling/assignment.js';

@@ -1,5 +1,6 @@
 import { join } from 'node:path';
 import type { ReplicaConfig } from '../../src/broker/index.js';
+import type { TlsSettings } from '../../src/remoting/index.js';
 import { MortalProcess } from '../faults/mortal-process.js';
 import { RelayWiring } from './relay-wiring.js';
 import { SET } from './set-watch.js';
@@ -11,6 +12,8 @@ export interface MachinesOptions {
   /** One for each machine. */
   readonly folders: readonly string[];
   readonly settings?: Partial<ReplicaConfig>;
+  /** Applies to name servers, controllers and brokers. */
+  readonly tls?: Partial<TlsSettings>;
   /** Default: relays on loopback. It is closed with the machines. */
   readonly wiring?: Wiring;
 }
@@ -105,7 +108,7 @@ export class Machines {
 
   private spawn({ name, folder, store, network, boots, compiled = this.options.compiled }: Machine): MortalProcess {
     const { host, ports, launcher, relayPorts: relays } = network;
-    const binding = { bindAddress: host, allowAnonymous: true };
+    const binding = { bindAddress: host, allowAnonymous: true, ...this.options.tls };
     const nameServer = {
       ...binding,
       listenPort: ports.nameServer,

@@ -5,7 +5,7 @@ import { ClientInstance, type ClientOptions } from '../../src/client/index.js';
 import { eventually } from '../../testing/eventually.js';
 import { Auditor } from '../faults/auditor.js';
 
-export type Login = Pick<ClientOptions, 'credentials' | 'tls'>;
+export type Login = Pick<ClientOptions, 'credentials' | 'tls' | 'addressMap'>;
 
 export const SET = { clusterName: 'DefaultCluster', brokerName: 'broker-a' };
 

@@ -17,6 +17,8 @@ export interface JavaServerOptions {
   readonly port?: number;
   readonly conf?: JavaConf;
   readonly jvm?: readonly string[];
+  /** The network namespace of the server. By default, it is reached on loopback. */
+  readonly machine?: { readonly host: string; readonly launcher: readonly string[] };
 }
 
 export interface JavaBrokerOptions extends JavaServerOptions {
@@ -51,6 +53,7 @@ export interface JavaServer {
 export const withoutTimer = { timerWheelEnable: false } as const;
 
 const startTimeoutMs = 180_000;
+const hostOf = ({ machine }: JavaServerOptions) => machine?.host ?? '127.0.0.1';
 
 // Writes warnings to standard error and no log files. 5.x reads rmq.logback.xml from the class path, 4.9 reads files below ROCKETMQ_HOME/conf.
 const logback = `<configuration>
@@ -107,6 +110,7 @@ async function launch({ kind, mainClass, home, confFile, port, options, args = [
     // In the default mode a server generates an RSA key and a certificate, which is half of the work of its start. A later option wins.
     jvm: [`-Drocketmq.home.dir=${home.folder}`, '-Dtls.server.mode=disabled', ...(options.jvm ?? [])],
     env: { ROCKETMQ_HOME: home.folder, RMQ_PROXY_HOME: home.folder },
+    launcher: options.machine?.launcher,
     hasCoarseTimers: kind === 'broker',
     homeFolder: home.folder,
   });
@@ -119,7 +123,7 @@ async function launch({ kind, mainClass, home, confFile, port, options, args = [
     throw error;
   }
   return {
-    address: `127.0.0.1:${port}`,
+    address: `${hostOf(options)}:${port}`,
     port,
     pid: java.pid,
     exited: java.exited,
@@ -159,7 +163,7 @@ export async function startJavaBroker(options: JavaBrokerOptions): Promise<JavaS
     brokerId: 0,
     brokerRole: 'ASYNC_MASTER',
     flushDiskType: 'ASYNC_FLUSH',
-    brokerIP1: '127.0.0.1',
+    brokerIP1: hostOf(options),
     listenPort: port,
     rocketmqHome: home.folder,
     namesrvAddr: options.nameServers,
@@ -178,7 +182,7 @@ export async function startJavaBroker(options: JavaBrokerOptions): Promise<JavaS
   });
   const nameServers = options.nameServers.split(';');
   const ready = async (): Promise<void> => {
-    const address = `127.0.0.1:${port}`;
+    const address = `${hostOf(options)}:${port}`;
     const asking = { timeoutMs: startTimeoutMs, tls: options.tls };
     await Promise.all(nameServers.map((nameServer) => registered(nameServer, address, asking)));
     await sampled(address, asking);

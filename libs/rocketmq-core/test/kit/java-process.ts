@@ -16,6 +16,8 @@ export interface JavaProcessOptions {
   readonly homeFolder: string;
   /** Lets timers fire up to 10 ms late, for a process that polls much. */
   readonly hasCoarseTimers?: boolean;
+  /** A command that runs Java, for example in another network namespace. */
+  readonly launcher?: readonly string[];
 }
 
 export interface JavaExit {
@@ -62,7 +64,8 @@ export class JavaProcess {
     const separator = process.platform === 'win32' ? ';' : ':';
     const jvm = [...jvmDefaults, `-Duser.home=${options.homeFolder}`, ...(options.jvm ?? [])];
     const args = [...jvm, '-cp', options.classPath.join(separator), options.mainClass, ...(options.args ?? [])];
-    const command = options.hasCoarseTimers === true ? tethered(...withCoarseTimers('java', args)) : tethered('java', args);
+    const [program = 'java', ...rest] = [...(options.launcher ?? []), 'java', ...args];
+    const command = options.hasCoarseTimers === true ? tethered(...withCoarseTimers(program, rest)) : tethered(program, rest);
     this.child = spawn(...command, {
       env: { ...process.env, ...options.env },
       cwd: options.homeFolder,

@@ -55,6 +55,11 @@ export class NamespaceWiring implements Wiring {
     return { host: address, ports: PORTS, launcher, relayPorts: {}, cut, heal };
   }
 
+  /** Drops all traffic from the test process to the machines that have been attached so far. They still reach each other. */
+  async hideMachines(): Promise<void> {
+    for (const { address } of this.hosts) await ip(`neighbour replace ${address} lladdr ${UNUSED_MAC} dev ${this.name}`);
+  }
+
   async close(): Promise<void> {
     for (const command of this.removals.splice(0).reverse()) await ip(command);
   }

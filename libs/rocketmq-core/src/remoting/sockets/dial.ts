@@ -19,6 +19,8 @@ export interface DialOptions {
   readonly signal: AbortSignal;
   /** Undefined for a plain connection. */
   readonly tls: TlsClient | undefined;
+  /** The host that the certificate must name, if the endpoint only forwards to it. */
+  readonly tlsHost?: string;
 }
 
 /** Appended to the reason when a server closes the connection before it has sent anything. */
@@ -37,7 +39,8 @@ function lookupIn(names: HostNames, clock: Clock): LookupFunction {
 }
 
 /** @throws OperationFailed with reason `connection`, `timeout` or `closed` */
-export function dial({ host, port }: Endpoint, { timeoutMs, clock, signal, tls }: DialOptions, names: HostNames): Promise<ByteStream> {
+export function dial({ host, port }: Endpoint, options: DialOptions, names: HostNames): Promise<ByteStream> {
+  const { timeoutMs, clock, signal, tls, tlsHost = host } = options;
   return new Promise((resolve, reject) => {
     const socket = detached(() => connect({ host, port, noDelay: true, lookup: lookupIn(names, clock) }));
     const settle = () => {
@@ -66,10 +69,14 @@ export function dial({ host, port }: Endpoint, { timeoutMs, clock, signal, tls }
       if (tls === undefined) return finish(socket);
       socket.off('error', failConnecting);
       socket.on('error', () => undefined);
-      tls.secure(socket, host).then(finish, failConnecting);
+      tls.secure(socket, tlsHost).then(finish, failConnecting);
     });
   });
 }
+
+/** Whether an attempt found no server. The error of a failed TLS handshake, which proves that there is one, has no system error code. */
+export const isUnreachable = ({ reason, cause }: OperationFailed): boolean =>
+  reason === 'timeout' || (cause as NodeJS.ErrnoException | undefined)?.code !== undefined;
 
 /** Whether a connection failed because the host is reachable, and no process listens at the port. */
 export const isConnectionRefused = (error: unknown): boolean =>
