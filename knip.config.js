@@ -47,6 +47,8 @@ export default {
         'test/**/*.mjs',
       ],
       project: ['src/**/*.ts', 'testing/**/*.ts', 'test/**/*.ts'],
+      // zstd-binding.cts hides its use of this package from bundlers.
+      ignoreDependencies: ['@cloudpss/zstd'],
     },
     'libs/nest-rocketmq': {
       entry: [
