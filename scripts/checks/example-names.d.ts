@@ -14,6 +14,7 @@ declare global {
     readonly amount: number;
   }
   const order: Order;
+  const AppModule: new () => object;
   const BillingModule: new () => object;
 
   const namesrvAddr: string;

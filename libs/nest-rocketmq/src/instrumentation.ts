@@ -1,5 +1,9 @@
 // The internals with which the testing entry observes an application. The package does not export this file.
-export { shardingKeyOf } from 'rocketmq-core/client';
+export { ClientInstance, InvalidInput, shardingKeyOf } from 'rocketmq-core/client';
+export { CONNECTION_OPTION_NAMES } from './connection/checked-options.js';
+export { instancesOf } from './consumers/application-modules.js';
+export { RocketMQLifecycle } from './rocketmq.lifecycle.js';
+export { OVERRIDE_TOKEN, type OptionsOverride } from './rocketmq.providers.js';
 export { CAUSE_ID } from './listener/cause.js';
 export type { FaultInjector, Messages } from './listener/fault-injector.js';
 export type { ListenerEndpoint } from './listener/listener-endpoint.js';

@@ -15,7 +15,7 @@ const SNAPSHOT =
   'which runs such transactions one at a time. If a mutex already protects this code, take it before the first query, and release it in database.afterCompletion()';
 const UPSERT =
   'Both calls upserted with the same filter. Unless its fields have a unique index, each call inserts its own document. ' +
-  'Create that index, and wait for it in app(), for example with Model.init()';
+  'Create that index, and wait for it in reset() or app(), for example with Model.init()';
 const STANDALONE =
   'This MongoDB server is standalone, so it supports only @Idempotent({ transaction: false }). For transactions, run it as a replica set';
 const OUTSIDE_EFFECT =
@@ -39,7 +39,7 @@ function joinedSend({ isRecommended }: Setup, hasTransaction: boolean): string {
 function forAct(fault: Fault, setup: Setup): string {
   const remedy = `The writes and the send are not atomic. ${joinedSend(setup, false)}`;
   return fault === 'fails-before-send'
-    ? `${remedy}. If the writes only prepare the test, move them into app(), or call settle() after them`
+    ? `${remedy}. If the writes only prepare the test, move them into reset() or app(), or call settle() after them`
     : remedy;
 }
 

@@ -15,13 +15,13 @@ export interface RehearsalTools {
   readonly settle: () => Promise<void>;
 }
 
-export interface Scenario<App extends RehearsedApplication> {
+export interface Scenario<App extends RehearsedApplication, Result = unknown> {
   /** Starts a new application on the given broker, with an empty database. It is called for each run, and the rehearsal closes the application. */
   readonly app: (testing: RocketMQTesting) => Promise<App>;
   /** Does what a user of the application would do. */
   readonly act: (app: App, tools: RehearsalTools) => unknown;
   /** Reads the result, which has to be the same in every run. Leave out generated ids and times. */
-  readonly observe: (app: App, tools: RehearsalTools) => unknown;
+  readonly observe: (app: App, tools: RehearsalTools) => Result;
   /** Options of the broker. */
   readonly broker?: RocketMQTestingOptions;
   /** How long `settle` waits, in real milliseconds. Default 30 000. */
@@ -69,14 +69,22 @@ function transactionListenersOf(app: RehearsedApplication): string[] {
   return [...types].flatMap((type) => (typeof type === 'function' && Reflect.hasMetadata(TRANSACTION_METADATA, type) ? type.name : []));
 }
 
-function connectionsOf(app: RehearsedApplication, testing: RocketMQTesting): RocketMQConnection[] {
+async function usesBroker(connections: readonly RocketMQConnection[], testing: RocketMQTesting): Promise<boolean> {
+  const clients = connections.map((connection) => connection.unwrap());
+  const port = testing.namesrvAddr.slice(testing.namesrvAddr.lastIndexOf(':'));
+  if (clients.some(({ namesrvAddresses }) => namesrvAddresses.some((address) => address.endsWith(port)))) return true;
+  // Another address may be that of a proxy.
+  const marker = await testing.createMarker();
+  const routes = await Promise.allSettled(clients.map((client) => client.admin().topics.route(marker)));
+  return routes.some((route) => route.status === 'fulfilled' && route.value !== undefined);
+}
+
+async function connectionsOf(app: RehearsedApplication, testing: RocketMQTesting): Promise<RocketMQConnection[]> {
   const connections = instancesOf(app, RocketMQConnection);
   if (connections.length === 0) throw new Error('the application under test must import RocketMQModule or RocketMQTestingModule');
-  // Without that option, the address comes from the environment or from the options of the client.
-  const port = testing.namesrvAddr.slice(testing.namesrvAddr.lastIndexOf(':'));
-  if (!connections.some(({ options: { namesrvAddr = port } }) => String(namesrvAddr).includes(port)))
+  if (!(await usesBroker(connections, testing)))
     throw new Error(
-      "the application is not connected to the rehearsal's broker. Pass the argument that app() receives to RocketMQTestingModule.forRoot({ testing })",
+      "the application is not connected to the rehearsal's broker. Pass the argument that app() receives to RocketMQTestingModule.override({ testing }) or RocketMQTestingModule.forRoot({ testing })",
     );
   return connections;
 }
@@ -163,7 +171,7 @@ class Stage {
 }
 
 async function perform<App extends RehearsedApplication>(scenario: Scenario<App>, run: RehearsalRun, app: App, testing: RocketMQTesting) {
-  const connections = connectionsOf(app, testing);
+  const connections = await connectionsOf(app, testing);
   const stage = new Stage(run, testing, connections, scenario.timeoutMs ?? TIMEOUT_MS);
   const tools = { testing, settle: stage.settle };
   const setup = instrument(app, connections, run);

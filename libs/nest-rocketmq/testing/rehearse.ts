@@ -1,6 +1,9 @@
+import type { INestApplicationContext } from '@nestjs/common';
+import { InvalidInput } from '../src/instrumentation.js';
 import { plansOfAct } from './rehearsal-act-plans.js';
 import { changeWithoutTransactions, listenersWithTransaction } from './rehearsal-comparison.js';
 import type { Delivery } from './rehearsal-delivery.js';
+import { startModule, type RehearsedModule } from './rehearsal-module.js';
 import { blindSpots, uncalledListeners } from './rehearsal-notes.js';
 import { byCoverage } from './rehearsal-order.js';
 import { familyOf, plansOfDeliveries, type Plan, type RehearsalFault } from './rehearsal-plans.js';
@@ -11,7 +14,7 @@ import { Trials, type Verdict } from './rehearsal-trials.js';
 import { differenceOf, type Snapshot } from './result-snapshot.js';
 
 /** A scenario, together with the options that select its runs. */
-export interface RehearsalOptions<App extends RehearsedApplication> extends Scenario<App> {
+export interface RehearsalOptions<App extends RehearsedApplication, Result = unknown> extends Scenario<App, Result> {
   /** The maximum number of runs with a fault. If more are possible, each fault of each listener is tried before any is repeated. Default 50. */
   readonly runsMax?: number;
   /** The seed that selects the runs when there are more than `runsMax`. Default 1. */
@@ -31,10 +34,14 @@ export interface RehearsalOptions<App extends RehearsedApplication> extends Scen
   readonly log?: (text: string) => void;
 }
 
+/** The options of a rehearsal that starts the application's root module itself. */
+export interface ModuleRehearsalOptions<Result = unknown>
+  extends RehearsedModule, Omit<RehearsalOptions<INestApplicationContext, Result>, 'app'> {}
+
 /** The report of a rehearsal in which all runs had the same result. */
-export interface RehearsalReport {
+export interface RehearsalReport<Result = unknown> {
   /** The value that `observe` returned in the first run. Assert on it, because all runs could produce the same wrong result. */
-  readonly result: unknown;
+  readonly result: Result;
   /** The names of the runs with a fault, and `without-transaction` for the run of `compareWithoutTransaction`. */
   readonly runs: readonly string[];
   readonly leftOut: readonly { readonly run: string; readonly reason: string }[];
@@ -136,7 +143,19 @@ async function tryPlans(plans: readonly Plan[], trials: Trials, selection: Selec
  * race between two calls. All runs must have the same result.
  * @throws Error that describes each run with a different result, and how to repeat that run
  */
-export async function rehearse<App extends RehearsedApplication>(options: RehearsalOptions<App>): Promise<RehearsalReport> {
+export function rehearse<Result>(options: ModuleRehearsalOptions<Result>): Promise<RehearsalReport<Awaited<Result>>>;
+/** Rehearses an application that the test starts itself, for example to override providers or to connect a microservice. */
+export function rehearse<App extends RehearsedApplication, Result = unknown>(
+  options: RehearsalOptions<App, Result>,
+): Promise<RehearsalReport<Awaited<Result>>>;
+export async function rehearse(options: ModuleRehearsalOptions | RehearsalOptions<INestApplicationContext>): Promise<RehearsalReport> {
+  if ('app' in options) return rehearseScenario(options);
+  if ((options as Partial<RehearsedModule>).module === undefined)
+    throw new InvalidInput('module', 'rehearse needs an application: pass your root module as module, or a function that starts it as app');
+  return rehearseScenario({ ...options, app: (testing) => startModule(options, testing) });
+}
+
+async function rehearseScenario(options: RehearsalOptions<INestApplicationContext>): Promise<RehearsalReport> {
   const { runsMax = RUNS_MAX, skip, only = COMPARISON, log = console.info } = options;
   if (!(runsMax >= 1)) throw new RangeError(`runsMax is ${runsMax}, but must be at least 1`);
   const clean = new RehearsalRun();

@@ -1,8 +1,8 @@
 import type { InjectionToken, Type } from '@nestjs/common';
 import type { ModulesContainer } from '@nestjs/core';
 
-/** All instances of a provider class in the application, one for each connection. */
-export const instancesOf = <T>(modules: ModulesContainer, type: Type<T>): readonly T[] =>
+/** All instances of a provider in the application, one for each connection. */
+export const instancesOf = <T>(modules: ModulesContainer, type: Type<T> | string): readonly T[] =>
   [...modules.values()].flatMap(({ providers }) => (providers.get(type)?.instance as T | undefined) ?? []);
 
 /**
@@ -15,6 +15,7 @@ export function assertSingle(modules: ModulesContainer, token: InjectionToken, n
   if (count > 1)
     throw new Error(
       `${count} modules provide the RocketMQ connection ${name}: import RocketMQModule only once, or give each connection a different name (connection: '…'). ` +
-        'RocketMQTestingModule also provides the connection, so a test must import it with your feature modules instead of your root module',
+        'RocketMQTestingModule.forRoot also provides the connection, so import it with your feature modules instead of your root module. ' +
+        'To test the root module, use RocketMQTestingModule.override()',
     );
 }

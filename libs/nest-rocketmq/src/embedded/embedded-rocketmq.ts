@@ -86,7 +86,11 @@ export class EmbeddedRocketMQ implements OnApplicationShutdown {
    * @internal
    */
   async provision(app: Application, credentials?: ClientOptions['credentials'], untyped: readonly string[] = []): Promise<void> {
-    if (this.options.hosted !== true) return;
+    if (this.options.hosted === true) await this.importPlans(app, credentials, untyped);
+  }
+
+  /** Like `provision`, but also without `hosted`. @internal */
+  async importPlans(app: Application, credentials?: ClientOptions['credentials'], untyped: readonly string[] = []): Promise<void> {
     const own = plannersOf(app).filter(({ connection }) => connection.options.namesrvAddr === this.namesrvAddr);
     const inner = this.options.broker?.innerClientAuthenticationCredentials;
     const client = new ClientInstance({

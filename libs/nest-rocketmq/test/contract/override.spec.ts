@@ -1,0 +1,182 @@
+// Runs with several versions of Nest and with several test runners.
+import 'reflect-metadata';
+import { Controller, Injectable, Logger, Module, type ModuleMetadata } from '@nestjs/common';
+import { NestFactory } from '@nestjs/core';
+import { ClientsModule, type ClientProxy } from '@nestjs/microservices';
+import { Test } from '@nestjs/testing';
+import {
+  RocketMQClient,
+  RocketMQConnection,
+  RocketMQListener,
+  RocketMQModule,
+  RocketMQServer,
+  RocketMQTemplate,
+  templateToken,
+  type RocketMQModuleOptions,
+} from 'nest-rocketmq';
+import { rehearse, RocketMQTesting, RocketMQTestingModule } from 'nest-rocketmq/testing';
+import { once } from 'node:events';
+import { connect, createServer, type AddressInfo } from 'node:net';
+import { pipeline } from 'node:stream';
+import { lastValueFrom } from 'rxjs';
+
+@Injectable()
+class Billing {
+  readonly seen: unknown[] = [];
+
+  @RocketMQListener({ topic: 'orders', group: 'billing' })
+  bill(order: unknown) {
+    this.seen.push(order);
+  }
+}
+
+@Controller()
+class Shipping {
+  readonly seen: unknown[] = [];
+
+  @RocketMQListener({ topic: 'orders', group: 'shipping' })
+  ship(order: unknown) {
+    this.seen.push(order);
+  }
+}
+
+function moduleOf(metadata: ModuleMetadata) {
+  @Module(metadata)
+  class AppModule {}
+  return AppModule;
+}
+
+const start = (...imports: NonNullable<ModuleMetadata['imports']>) =>
+  NestFactory.createApplicationContext(moduleOf({ imports, providers: [Billing] }), { logger: false, abortOnError: false });
+const payloads = async (testing: RocketMQTesting, topic: string) => (await testing.published(topic)).map(({ payload }) => payload);
+
+// The application is configured with a proxy in front of the team's cluster, so that its connections can be counted.
+let cluster: RocketMQTesting;
+let configured: RocketMQModuleOptions & { namesrvAddr: string };
+let connectionCount: number;
+let isReachable: boolean;
+const proxy = createServer((socket) => {
+  connectionCount += 1;
+  if (isReachable) pipeline(socket, connect(Number(cluster.namesrvAddr.split(':')[1]), '127.0.0.1'), socket, () => undefined);
+  else socket.destroy();
+});
+
+beforeAll(async () => {
+  Logger.overrideLogger(false);
+  cluster = await RocketMQTesting.start({ topics: ['orders'] });
+  await once(proxy.listen(0, '127.0.0.1'), 'listening');
+  configured = { defaults: '0.6', namesrvAddr: `127.0.0.1:${(proxy.address() as AddressInfo).port}` };
+});
+beforeEach(() => {
+  [connectionCount, isReachable] = [0, true];
+});
+afterAll(async () => {
+  await cluster.stop();
+  proxy.close();
+});
+
+describe('RocketMQTestingModule.override', () => {
+  afterEach(() => {
+    expect(connectionCount).toBe(0);
+  });
+
+  it('moves a hybrid application to the test broker, and keeps its other options', async () => {
+    const { namesrvAddr } = configured;
+    const credentials = { accessKey: 'shop', secretKey: 'secret' };
+    const client = { namesrvAddresses: [namesrvAddr], addressMap: () => namesrvAddr, tls: true, credentials, instanceName: 'shop' };
+    const root = RocketMQModule.forRootAsync({
+      imports: [moduleOf({ providers: [{ provide: 'group', useValue: 'real' }], exports: ['group'] })],
+      inject: ['group'],
+      useFactory: (group: string) => ({ ...configured, client, producer: { group }, startup: 'background', ensureTopics: 'check' }),
+    });
+    const AppModule = moduleOf({ imports: [root], providers: [Billing], controllers: [Shipping] });
+    const builder = Test.createTestingModule({ imports: [AppModule, RocketMQTestingModule.override()] });
+    const app = (await builder.overrideProvider('group').useValue('fake').compile()).createNestApplication();
+    app.connectMicroservice({ strategy: app.get(RocketMQServer) });
+    await app.startAllMicroservices();
+    await app.init();
+    const { options, status } = app.get(RocketMQConnection);
+    expect(status.hasStarted).toBe(true);
+    expect(options).toMatchObject({
+      defaults: '0.6',
+      startup: 'background',
+      producer: { group: 'fake' },
+      client: { instanceName: 'shop' },
+    });
+    expect(options.client?.credentials).toBeUndefined();
+
+    await app.get(RocketMQTemplate).send('orders', 1);
+    await app.get(RocketMQTesting).drain();
+    expect([app.get(Billing).seen, app.get(Shipping).seen]).toEqual([[1], [1]]);
+    await app.close();
+  });
+
+  it('moves named connections and registered clients to a new broker for each application', async () => {
+    const client = { customClass: RocketMQClient, options: configured };
+    const imports = [
+      RocketMQTestingModule.override({ connections: { archive: cluster } }),
+      ...['audit', 'archive'].map((connection) => RocketMQModule.forRoot({ ...configured, connection })),
+      ClientsModule.register([{ name: 'fixed', ...client }]),
+      ClientsModule.registerAsync([{ name: 'computed', useFactory: () => client }]),
+    ];
+    for (const topic of ['first', 'second']) {
+      const app = await Test.createTestingModule({ imports }).compile();
+      for (const name of ['fixed', 'computed']) await lastValueFrom(app.get<ClientProxy>(name).emit(topic, name));
+      await app.init();
+      for (const name of ['audit', 'archive']) await app.get<RocketMQTemplate>(templateToken(name)).send(topic, name);
+      expect((await payloads(app.get(RocketMQTesting), topic)).sort()).toEqual(['audit', 'computed', 'fixed']);
+      expect(await payloads(cluster, topic)).toEqual(['archive']);
+      await app.close();
+    }
+  });
+
+  it('refuses a connection that it cannot move, and the name of a connection that does not exist', async () => {
+    const own = moduleOf({ providers: [{ provide: 'Legacy', useValue: { connection: new RocketMQConnection('own', configured) } }] });
+    await expect(start(own, RocketMQTestingModule.override({ testing: cluster }))).rejects.toThrow('Legacy has created its own connection');
+    const misspelled = RocketMQTestingModule.override({ testing: cluster, connections: { archiv: cluster } });
+    await expect(start(RocketMQModule.forRoot(configured), misspelled)).rejects.toThrow('names archiv');
+  });
+
+  it('lets a rehearsal start the root module, and reset it before the hooks of each run', async () => {
+    const seed = { provide: 'seed', inject: [Billing], useFactory: ({ seen }: Billing) => ({ onModuleInit: () => seen.push('hook') }) };
+    const { result, runs } = await rehearse({
+      module: { module: moduleOf({ imports: [RocketMQModule.forRoot(configured)], providers: [Billing, seed] }), global: true },
+      reset: (app) => app.get(Billing).seen.push('reset'),
+      act: (app) => app.get(RocketMQTemplate).send('orders', 'order'),
+      observe: (app) => Promise.resolve([...new Set(app.get(Billing).seen)]),
+      runsMax: 1,
+      log: () => undefined,
+    });
+    expect([result.join(), runs.length]).toEqual(['reset,hook,order', 1]);
+  });
+
+  it('refuses to rehearse a module without the listeners of its controllers', async () => {
+    const module = moduleOf({ imports: [RocketMQModule.forRoot(configured)], controllers: [Shipping] });
+    await expect(rehearse({ module, act: () => 0, observe: () => 0 })).rejects.toThrow('cannot rehearse Shipping.ship');
+  });
+});
+
+describe('an address in the options of the testing module', () => {
+  it('is refused if it leads to another cluster', async () => {
+    for (const options of [configured, { client: { namesrvAddresses: [configured.namesrvAddr] } }])
+      await expect(start(RocketMQTestingModule.forRoot({ options }))).rejects.toThrow('not the test broker. Remove namesrvAddr');
+  });
+
+  it('may be unreachable, and is refused when another cluster responds there later', async () => {
+    isReachable = false;
+    const app = await start(RocketMQTestingModule.forRoot({ options: { ...configured, startup: 'background' } }));
+    await expect(app.get(RocketMQConnection).probe()).rejects.toThrow('no name server is responding');
+    isReachable = true;
+    await expect(app.get(RocketMQTemplate).send('orders', 1)).rejects.toThrow('not the test broker');
+    expect(await payloads(cluster, 'orders')).toEqual([]);
+    await app.close();
+  });
+
+  it('may be that of a proxy in front of the test broker', async () => {
+    const app = await start(RocketMQTestingModule.forRoot({ testing: cluster, options: configured }));
+    await app.get(RocketMQTemplate).send('proxied', 1);
+    expect(await payloads(cluster, 'proxied')).toEqual([1]);
+    expect(connectionCount).toBeGreaterThan(0);
+    await app.close();
+  });
+});
