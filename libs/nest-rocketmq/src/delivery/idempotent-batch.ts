@@ -162,7 +162,8 @@ export class IdempotentBatch {
 
   private async afterError({ items, call }: Claim, error: unknown): Promise<void> {
     const repeats = items.reduce((most, item) => Math.max(most, item.repeats), 0);
-    if (error instanceof CauseUnknown || this.parts.idempotent.mayRepeat(call?.context ?? this.contextOf(items), error, repeats))
+    const [context, storeError] = call === undefined ? [this.contextOf(items), error] : [call.context, undefined];
+    if (error instanceof CauseUnknown || this.parts.idempotent.mayRepeat(context, storeError, repeats))
       for (const item of items) await this.renew(item);
     else if (call === undefined) this.afterStoreFailure(items, error);
     else this.afterFailure(call, error);

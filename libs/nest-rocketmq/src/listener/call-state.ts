@@ -14,8 +14,8 @@ export interface CallTransaction {
   abort(error: unknown): void;
   /** Makes the transaction current for a library that keeps its own context, which an enhancer may have replaced. */
   resume(): void;
-  /** The first reason why the transaction has failed, which may be the error of its COMMIT. */
-  readonly failure?: unknown;
+  /** The last error of the transaction's own database, even if the call has caught or replaced it. It may be that of the COMMIT. */
+  readonly databaseError?: unknown;
   /** True for the stand-in of the tests, whose rollback does not undo the changes of the application. */
   readonly keepsWrites?: boolean;
   /** True if the database reports a conflict where others would wait for a lock, so that correct code is often repeated. */

@@ -173,7 +173,7 @@ export class MongoRunner extends BufferedUnitOfWork<Level> implements UnitOfWork
       // Whether or not the commit has succeeded, the key makes it safe to deliver the message again at once.
       const isInDoubt = transaction.hasSentCommit && options.isListener === true && claim !== undefined;
       state.fail(isInDoubt ? new TransactionConflictError(causeText(error)) : error);
-      throw state.cause instanceof TransactionConflictError ? state.cause : error;
+      throw transaction.databaseError ?? error;
     } finally {
       timer.cancel();
       signal?.removeEventListener('abort', abort);
@@ -184,7 +184,7 @@ export class MongoRunner extends BufferedUnitOfWork<Level> implements UnitOfWork
     await transaction.close();
     const isCommitted = transaction.status === 'committed';
     if (isCommitted) share?.recordCommit();
-    else if (share !== undefined && transaction.failure instanceof TransactionConflictError)
+    else if (share !== undefined && transaction.databaseError !== undefined)
       void this.slots.withhold(share, this.pause(share.recordConflict(this.slots.limit)));
     leave();
     await this.runHooks(transaction, this.server.clock, this.parts.connectionTimeoutMs);

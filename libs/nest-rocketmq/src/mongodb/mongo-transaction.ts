@@ -7,6 +7,7 @@ import type { OutboxMessage } from '../outbox/outbox-store.js';
 import { causeText } from '../supervision/driver-errors.js';
 import type { OpenTransaction } from '../unit-of-work/unit-of-work.js';
 import type { Session } from './driver.js';
+import { TransactionConflictError } from './mongo-errors.js';
 import type { MongoServer } from './mongo-server.js';
 import { ServerTransaction, type Beginning } from './server-transaction.js';
 
@@ -89,8 +90,8 @@ export class MongoTransaction extends BufferedTransaction implements OpenTransac
     return this.remote.session;
   }
 
-  get failure(): unknown {
-    return this.state.cause;
+  get databaseError(): TransactionConflictError | undefined {
+    return this.state.cause instanceof TransactionConflictError ? this.state.cause : undefined;
   }
 
   get waitsFor(): string | undefined {

@@ -1,3 +1,4 @@
+// These functions read codes and texts that other libraries use too. Classify only the errors of a store or of its connection, never those of a listener.
 import { causeOf, PRISMA_CALL, queryErrorText, withoutQuotedValues } from '../query-errors.js';
 
 /** The database is down, or did not provide a connection in time. Nothing was written. */
@@ -107,6 +108,10 @@ export function causeText(thrown: unknown): string {
   const ofQuery = failureBehindPool(error) === undefined ? queryErrorText(error) : undefined;
   return (ofQuery ?? withoutQuotedValues(message)) || (codes[0] ?? String(thrown));
 }
+
+/** Whether an error has a field that only the drivers of PostgreSQL, those of MySQL, or Prisma set. */
+export const isSqlError = (thrown: unknown): boolean =>
+  ['routine', 'sqlState', 'clientVersion'].some((field) => field in rootCause(thrown));
 
 /** Whether a database or Redis is down or overloaded, so that waiting may help. A missing table or a wrong password is not an outage. */
 export function isOutage(thrown: unknown): boolean {

@@ -22,6 +22,8 @@ export class TransactionState {
   phase: Phase = 'open';
   /** Why the transaction has failed. */
   cause: unknown;
+  /** The last error of the transaction's own connection or of the module. Only this error is classified, because the work can throw one with any code. */
+  databaseError: unknown;
   private holds = 0;
   private wake: (() => void) | undefined;
 
@@ -51,11 +53,12 @@ export class TransactionState {
     return new Promise((resolve) => (this.wake = resolve));
   }
 
-  /** The first cause is kept. */
-  fail(cause: unknown): void {
+  /** The first cause is kept. @param isOfDatabase false for an error that the application's code has thrown */
+  fail(cause: unknown, isOfDatabase = true): void {
     if (this.phase === 'failed' || this.phase === 'committed') return;
     this.phase = 'failed';
     this.cause = cause;
+    if (isOfDatabase) this.databaseError = cause;
     this.onFailure?.();
     this.wake?.();
   }

@@ -288,6 +288,7 @@ export class StatementExecutor {
   private async recover({ kind }: Access, error: unknown): Promise<void> {
     const { state, server } = this.parts;
     if (!state.isOpen) return;
+    state.databaseError = error;
     const aftermath = aftermathOf(error);
     if (aftermath === 'unknown') state.isConnectionSuspect = true;
     if (aftermath === 'unknown' || this.isFatal(kind, error)) return state.fail(error);

@@ -134,7 +134,9 @@ export class StatementGate {
     this.executor.admitStream(access);
     const stream = send();
     if (!(stream instanceof EventEmitter)) return stream;
+    const { state } = this.parts;
     this.streams.add(stream);
+    stream.once(errorMonitor, (error: unknown) => state.isOpen && (state.databaseError = error));
     for (const event of ['end', 'close', 'finish', errorMonitor]) stream.once(event, () => this.streams.delete(stream));
     return stream;
   }

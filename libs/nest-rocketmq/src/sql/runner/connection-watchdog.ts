@@ -118,7 +118,7 @@ export class ConnectionWatchdog {
       });
     };
     return transaction.run(attachAndWork).catch((error: unknown) => {
-      if ([error, transaction.failure, transaction.state.firstError].some(isReadOnly))
+      if ([transaction.databaseError, transaction.state.firstError].some(isReadOnly))
         this.closeWithIdle(watched?.link?.connection?.socket, 'its server is read-only');
       throw error;
     });

@@ -2,7 +2,7 @@ import type { Timer } from 'rocketmq-core/client';
 import { JoinRefusedError, OR_WITHOUT_TRANSACTION, TransactionEndedError } from '../../errors.js';
 import type { Query } from '../base/database-adapter.js';
 import type { Claim, CommitSteps } from '../base/dialect.js';
-import { causeText, isConflict } from '../../supervision/driver-errors.js';
+import { causeText, isConflict, isSqlError } from '../../supervision/driver-errors.js';
 import { within } from '../../within.js';
 import { DeferredEffects, type HookOwner } from './hooks-in-savepoints.js';
 import {
@@ -140,9 +140,10 @@ export class ManagedTransaction<Tx> implements GuardedTransaction {
     return this.state.phase;
   }
 
-  /** The first reason why the transaction has failed, even if the work has caught or replaced that error. */
-  get failure(): unknown {
-    return this.state.cause;
+  /** An adapter without a guard hides the application's statements, so only the shape of an error can show its origin. */
+  get databaseError(): unknown {
+    const { cause, databaseError } = this.state;
+    return !this.isGuarded && isSqlError(cause) ? cause : databaseError;
   }
 
   readonly query: Query = (text, values = []) => {
@@ -165,7 +166,7 @@ export class ManagedTransaction<Tx> implements GuardedTransaction {
       });
     } catch (error) {
       this.thrown = { error };
-      state.fail(error);
+      state.fail(error, !opening.isApplication);
       if (state.cause instanceof JoinRefusedError && causeText(error) !== state.cause.message)
         owner.onError('a transaction failed with another error, but it could not have committed either', state.cause);
       await this.prepareRollback(error);
@@ -229,8 +230,8 @@ export class ManagedTransaction<Tx> implements GuardedTransaction {
   }
 
   /** Makes the transaction roll back when its work ends. */
-  fail(cause: unknown): void {
-    if (this.state.isOpen) this.state.fail(cause);
+  fail(cause: unknown, isOfDatabase = false): void {
+    if (this.state.isOpen) this.state.fail(cause, isOfDatabase);
   }
 
   /** Rolls the transaction back now, although its work is still running. */
@@ -295,7 +296,7 @@ export class ManagedTransaction<Tx> implements GuardedTransaction {
     const run = async () => {
       if (isolationLevel !== undefined)
         await this.server.assertIsolation(isolationLevel).catch((error: unknown) => {
-          if (isConflict(error)) this.fail(error);
+          if (isConflict(error)) this.fail(error, true);
           throw error;
         });
       return work();
@@ -382,7 +383,7 @@ export class ManagedTransaction<Tx> implements GuardedTransaction {
     this.server.savepoints = connection.savepoints ?? this.server.savepoints;
     this.server.answeredAtMs = this.owner.clock.monotonic();
     this.server.pipeline = connection.pipeline;
-    if (connection.watch !== undefined) this.effects.onClose(connection.watch((error) => this.fail(error)));
+    if (connection.watch !== undefined) this.effects.onClose(connection.watch((error) => this.fail(error, true)));
   }
 
   private async awaitLateWork(): Promise<void> {

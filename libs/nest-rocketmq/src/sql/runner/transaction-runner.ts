@@ -28,7 +28,7 @@ import { storageUsers } from '../../async-storages.js';
 export interface RunnerOptions extends Partial<Pick<TransactionOwner<unknown>, 'isRecommended' | 'onBypass' | 'onError'>> {
   /** Reports a write that should be part of a transaction, but got the ordinary client outside of one. */
   readonly onMissingTransaction?: () => void;
-  /** Receives the first reason why a transaction of the application has failed. */
+  /** Receives the database's error, if there is one, when a transaction of the application has failed. */
   readonly onFailure?: (cause: unknown) => void;
   readonly warnOnce?: (text: string) => void;
   /** Wraps the application's work in each transaction, so that its sends can find the transaction. */
@@ -76,6 +76,10 @@ class ClaimBusyError extends DatabaseUnavailableError {}
 
 const lateClaimError = (session: TransactionSession | undefined) =>
   session?.isUnanswered === true ? new DatabaseUnavailableError('the database is not responding') : new ClaimBusyError();
+
+/** The adapter rejects with the error of the work, unless its own BEGIN or COMMIT has failed. */
+const databaseFailure = <Tx>(transaction?: ManagedTransaction<Tx>, failure?: { readonly error: unknown }) =>
+  failure !== undefined && transaction?.status === 'failed' ? { error: transaction.databaseError } : failure;
 
 /** Decides whether a statement of the application's ordinary client belongs to the transaction of the calling code. */
 function transactionToJoin<Tx>(frame: Frame<ManagedTransaction<Tx>> | undefined): ManagedTransaction<Tx> | undefined {
@@ -266,7 +270,7 @@ export class TransactionRunner<Tx> implements UnitOfWork<Tx> {
     if (share === undefined) return undefined;
     choice?.recordEnd(transaction?.claim !== undefined, failure);
     if (failure === undefined) return void share.recordCommit();
-    if (!isConflict(transaction?.failure ?? failure.error) || this.shutdownAtMs !== -Infinity) return undefined;
+    if (!isConflict(failure.error) || this.shutdownAtMs !== -Infinity) return undefined;
     return this.slots.withhold(share, this.pause(share.recordConflict(this.slots.limit)));
   }
 
@@ -288,7 +292,8 @@ export class TransactionRunner<Tx> implements UnitOfWork<Tx> {
   /** A failed transaction keeps the storages enabled, because its late work must find it in order to be refused. */
   private settleAfterHooks(opener: object, transaction: ManagedTransaction<Tx> | undefined, settle: () => void): void {
     const finish = () => {
-      if (transaction?.opening.isApplication === true && transaction.status === 'failed') this.options.onFailure?.(transaction.failure);
+      if (transaction?.opening.isApplication === true && transaction.status === 'failed')
+        this.options.onFailure?.(transaction.databaseError);
       else storageUsers().delete(opener);
       settle();
     };
@@ -472,9 +477,9 @@ export class TransactionRunner<Tx> implements UnitOfWork<Tx> {
       const end = (failure?: { readonly error: unknown }) => {
         signal?.removeEventListener('abort', abort);
         if (transaction === undefined && signal?.aborted !== true) this.waits.recordFailure(failure?.error);
-        pause = this.adjustShare(settings, transaction, failure);
+        pause = this.adjustShare(settings, transaction, databaseFailure(transaction, failure));
         wait.leave();
-        this.watchdog?.end(watched, failure);
+        this.watchdog?.end(watched, databaseFailure(transaction, failure));
         return transaction?.close(failure) ?? failure?.error;
       };
       wait.admitted

@@ -6,7 +6,7 @@ import { Ack, Idempotent, Reject, RocketMQListener, type RocketMQContext } from 
 import { rowsOf } from '../../../src/sql/base/database-adapter.js';
 import { signal } from '../../listening.js';
 import type { Library } from './libraries.js';
-import { numbers, type Service } from './service.js';
+import { execute, numbers, type Service } from './service.js';
 import type { World } from './world.js';
 
 const recommended = { rocketmq: { defaults: '0.6' }, relay: false } as const;
@@ -110,6 +110,28 @@ export function conflicts(world: World, open: () => Library): void {
       await world.testing.drain();
       expect(await service.effects()).toEqual([1]);
     });
+
+  it.each([
+    ['the conflict of another pool', 1],
+    ['a business error with the code of a conflict', 1],
+    ['a business error with the code of a lost connection', 1],
+    ['its own conflict', 2],
+  ] as const)('runs a call that wraps %s as a cause %d times', async (origin, expected) => {
+    const service = await world.start(recommended);
+    const failures = {
+      'the conflict of another pool': (other = open()) => execute(other, CONFLICT[world.dialect]).finally(() => other.close()),
+      'a business error with the code of a conflict': () => Promise.reject(Object.assign(new Error('declined'), { code: 40001 })),
+      'a business error with the code of a lost connection': () => Promise.reject(Object.assign(new Error('declined'), { code: 45009 })),
+      'its own conflict': () => lose(service),
+    };
+    let calls = 0;
+    const fail = () => failures[origin]().catch((cause: unknown) => Promise.reject(new Error('failed to bill', { cause })));
+    await service.listen(world.topic, () => ((calls += 1) === 1 ? fail() : undefined), oneAttempt);
+    await service.template.send(world.topic, 1);
+    await world.testing.drain();
+    const blames = service.warnings.filter((text) => /database (conflict|connection)/.test(text));
+    expect([calls, blames.length]).toEqual([expected, expected - 1]);
+  });
 
   async function callsOfOneAttempt(service: Service): Promise<number> {
     let calls = 0;
