@@ -11,6 +11,7 @@ import { dataFolder, type EmbeddedRocketMQOptions, embeddedSettings } from './em
 import { fileSizesFor } from './file-sizes.js';
 import { rememberPort, startNameServer } from './name-server-port.js';
 import { controllerSettings, replicaSettings } from './replica-settings.js';
+import { numberOption } from '../number-option.js';
 
 const STOP_TIMEOUT_MS = 5000;
 
@@ -135,7 +136,11 @@ export class EmbeddedRocketMQ implements OnApplicationShutdown {
   }
 
   async onApplicationShutdown(): Promise<void> {
-    const { clock = new SystemClock(), stopTimeoutMs = STOP_TIMEOUT_MS } = this.options;
+    const { clock = new SystemClock() } = this.options;
+    const stopTimeoutMs = numberOption('EmbeddedRocketMQ', 'stopTimeoutMs', this.options.stopTimeoutMs, {
+      fallback: STOP_TIMEOUT_MS,
+      min: 0,
+    });
     const endMs = clock.monotonic() + stopTimeoutMs;
     await this.gateway?.stop(stopTimeoutMs / 2);
     await this.broker.stop(Math.max(0, endMs - clock.monotonic()));

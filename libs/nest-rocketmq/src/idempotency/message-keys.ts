@@ -9,6 +9,7 @@ import { fingerprintOf } from './fingerprint.js';
 import type { IdempotencyEntry } from './idempotency-store.js';
 import type { IdempotentOptions } from './idempotent-options.js';
 import { LASTING_KEY_MS, type Handling } from './repeatable-ids.js';
+import { numberOption } from '../number-option.js';
 
 const TTL_MS = 24 * 60 * 60_000;
 /** Longer than the 72 hours for which brokers keep a message, so that a key outlasts a weekend without consumers and the resend of a dead letter. */
@@ -47,6 +48,7 @@ export const isById = ({ fingerprint, alias }: IdempotencyEntry): boolean => (fi
 /** Makes the idempotency keys of one listener. Later releases must make the same keys, because the stored ones outlast an upgrade. */
 export class MessageKeys {
   private readonly revisionPrefix: string;
+  private readonly ttlMs: number;
   private connection!: RocketMQConnection;
   /** Set for a broadcasting listener, whose keys belong to this process. */
   private member: string | undefined;
@@ -58,6 +60,8 @@ export class MessageKeys {
     private readonly settings: ListenerSettings,
   ) {
     this.revisionPrefix = revisionPrefixOf(options);
+    const fallback = options.store === undefined ? DATABASE_TTL_MS : TTL_MS;
+    this.ttlMs = numberOption(settings.name, 'ttlMs', options.ttlMs, { fallback, belowMin: 'no handled message is remembered' });
     if (options.keyGroup === '') throw new InvalidInput('keyGroup', 'keyGroup is empty, but must be the name of a group');
   }
 
@@ -76,12 +80,12 @@ export class MessageKeys {
     context: RocketMQContext,
     claim: Omit<IdempotencyEntry, 'group' | 'key' | 'ttlMs'>,
   ): IdempotencyEntry | undefined {
-    const { store, key: keyOf, keyGroup, ttlMs = store === undefined ? DATABASE_TTL_MS : TTL_MS } = this.options;
+    const { key: keyOf, keyGroup } = this.options;
     const message = context.getMessage();
     const given = this.givenKey(payload, context);
     if (given === null) return undefined;
     if (given === undefined && keyOf !== undefined && !this.connection.isRecommended) return undefined;
-    const entry = { group: keyGroup ?? context.getGroup(), key: this.storedKey(given ?? message.messageId), ttlMs, ...claim };
+    const entry = { group: keyGroup ?? context.getGroup(), key: this.storedKey(given ?? message.messageId), ttlMs: this.ttlMs, ...claim };
     return given === undefined ? withIdentity(entry, message, (key) => this.storedKey(key)) : entry;
   }
 

@@ -41,7 +41,7 @@ export class RetryPolicy {
   constructor(
     private readonly clock: Clock,
     private readonly logger: Logger,
-    private readonly options: { readonly backoffMs?: number; readonly backoffMaxMs?: number },
+    private readonly options: { readonly backoffMs: number; readonly backoffMaxMs: number },
   ) {}
 
   failuresOf(id: string): number {
@@ -75,7 +75,7 @@ export class RetryPolicy {
   }
 
   pauseAfter(failures: number): number {
-    const { backoffMs = 1000, backoffMaxMs = 60_000 } = this.options;
+    const { backoffMs, backoffMaxMs } = this.options;
     return this.plan(Math.min(backoffMs * 2 ** Math.min(failures - 1, 64), backoffMaxMs));
   }
 

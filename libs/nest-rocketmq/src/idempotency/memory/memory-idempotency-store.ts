@@ -1,6 +1,7 @@
 import { SystemClock, type Clock } from 'rocketmq-core/client';
 import { claimEach, type BatchWork } from '../batch-store.js';
 import type { IdempotencyEntry, IdempotencyResult, IdempotencyStore } from '../idempotency-store.js';
+import { numberOption } from '../../number-option.js';
 
 export interface MemoryIdempotencyOptions {
   /** How many keys the store remembers; it forgets the oldest first. Default 100 000. */
@@ -26,8 +27,9 @@ export class MemoryIdempotencyStore implements IdempotencyStore {
   private readonly entriesMax: number;
   private readonly clock: Clock;
 
-  constructor({ entriesMax = ENTRIES_MAX, clock = new SystemClock() }: MemoryIdempotencyOptions = {}) {
-    this.entriesMax = entriesMax;
+  constructor({ entriesMax, clock = new SystemClock() }: MemoryIdempotencyOptions = {}) {
+    const rule = { fallback: ENTRIES_MAX, belowMin: 'no handled message is remembered' };
+    this.entriesMax = numberOption('MemoryIdempotencyStore', 'entriesMax', entriesMax, rule);
     this.clock = clock;
   }
 

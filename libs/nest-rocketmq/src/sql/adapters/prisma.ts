@@ -9,6 +9,7 @@ import { hasMethods, override, withPlaceholders } from './pools.js';
 import { prismaPool } from './prisma-pool.js';
 import { engineSavepoints, runNested, type Engine } from './prisma-savepoint.js';
 import { isolationLevelIn, type IsolationLevel } from '../../unit-of-work/isolation-level.js';
+import { numberOption } from '../../number-option.js';
 
 /** `itx` is an interactive transaction, and `batch` the array form of `$transaction`. */
 interface Handle {
@@ -197,7 +198,7 @@ export function prismaAdapter<Tx extends { $queryRawUnsafe(text: string, ...valu
   const { _originalClient: root = client as unknown as Client, _clientVersion: version } = client as unknown as Client;
   const major = parseInt(String(version), 10);
   // Prisma 7 has 10 connections by default. Earlier versions have 2 for each core and one more, so only 3 are certain.
-  const size = poolSize ?? (major >= 7 ? 10 : undefined);
+  const size = numberOption('prismaAdapter', 'poolSize', poolSize, { fallback: major >= 7 ? 10 : undefined });
   const intercept = (find: FindTransaction) => {
     const open: OpenTransactions = new Map();
     Reflect.defineProperty(root, OPEN, { value: open, configurable: true });

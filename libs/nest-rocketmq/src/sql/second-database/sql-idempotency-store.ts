@@ -13,6 +13,7 @@ import type { BatchStore, ClaimBatch, SqlKeys } from '../../idempotency/batch-st
 import type { IdempotencyEntry, IdempotencyResult, IdempotencyStore } from '../../idempotency/idempotency-store.js';
 import { KeyTable } from '../tables/key-table.js';
 import { adapterOf, transactionsOf, type SqlTransactions } from '../deprecated/sql-transactions.js';
+import { numberOption } from '../../number-option.js';
 
 const DIRECT_SEND =
   'sent a message in a transaction of SqlIdempotencyStore, which has no outbox. Consumers may receive it before the commit, after a rollback, ' +
@@ -62,10 +63,12 @@ export class SqlIdempotencyStore<Tx> implements IdempotencyStore {
   private runner!: TransactionRunner<Tx>;
   private keys!: KeyTable<Tx>;
   private readonly table: string;
+  private readonly transactionsMax: number | undefined;
 
   constructor(options: AdapterOptions<Tx> | SqlIdempotencyOptions<Tx>) {
     this.table = tableName({ idempotency: options.table }, 'idempotency');
     this.givenOptions = options;
+    this.transactionsMax = numberOption(NAME, 'transactionsMax', options.transactionsMax, { fallback: undefined });
     this.buildRunner(false);
     markSupervised(this, {
       name: `the idempotency store in ${this.table}`,
@@ -166,6 +169,7 @@ export class SqlIdempotencyStore<Tx> implements IdempotencyStore {
     const onSend = (): void => (runner.managed?.status === 'open' ? warn(DIRECT_SEND) : undefined);
     const runner: TransactionRunner<Tx> = createRunner(NAME, adapterIn(this.givenOptions), {
       ...this.givenOptions,
+      transactionsMax: this.transactionsMax,
       isRecommended,
       aroundWork: (work) => inStoreScope(runner, () => inSendScope(onSend, work)),
     });
