@@ -113,6 +113,13 @@ describe('a key function', () => {
     expect([handled.length, warnings.length]).toEqual(counts);
   });
 
+  it('names the change for a program of 0.6.0 that returns undefined to turn the check off', async () => {
+    const { listen, send, warnings } = await start();
+    await listen({ key: byId });
+    await send([{}]);
+    expect(warnings).toEqual([expect.stringMatching(/billing returned undefined .* no duplicate check.*\?\? null/)]);
+  });
+
   it('is reported if it turns the check off without the option defaults', async () => {
     const { listen, send, handled, warnings } = await start({});
     await listen({ key: byId });

@@ -62,14 +62,16 @@ describe('the health of an application with a listener in trouble', () => {
   });
 
   /** Returns the problems that the groups would have after some time. The read is synchronous, so nothing else sees the changed clock. */
-  function problemsAfter(ms: number): string[] {
+  function groupProblemsAfter(ms: number) {
     const { clock, problems } = app.get(RocketMQConnection);
     const laterMs = clock.monotonic() + ms;
     const spy = jest.spyOn(clock, 'monotonic').mockReturnValue(laterMs);
     const found = problems.ofGroups();
     spy.mockRestore();
-    return found.map(({ kind, text }) => `${kind}: ${text}`);
+    return found;
   }
+
+  const problemsAfter = (ms: number) => groupProblemsAfter(ms).map(({ kind, text }) => `${kind}: ${text}`);
 
   it.each([
     [{}, 60_000],
@@ -96,6 +98,29 @@ describe('the health of an application with a listener in trouble', () => {
     await registry().resume('billing');
     end.fire();
     await eventually(() => problemsAfter(limitMs).length === 0);
+  });
+
+  it.each([
+    ['up', 'is merely long, as in 0.6.0', 70_000, {}, undefined],
+    ['degraded', 'has exceeded the default time limit', 900_000, {}, undefined],
+    ['degraded', 'has exceeded its own time limit', 600_000, { handlerTimeoutMs: 600_000 }, undefined],
+    ['degraded', 'waits for a lock', 70_000, {}, 'a database lock'],
+  ])('is %s under `defaults` while a call %s', async (...[status, , afterMs, options, waitsFor]) => {
+    app = await cluster.application([], { defaults: '0.6' });
+    const [begun, end] = [signal(), signal()];
+    const handler = () => {
+      Object.assign(currentDelivery()?.callState ?? {}, { transaction: { waitsFor } });
+      begun.fire();
+      return end.fired;
+    };
+    await listen('billing', { ...options, handler });
+    await cluster.send('orders', ['a']);
+    await begun.fired;
+    const found = groupProblemsAfter(afterMs);
+    jest.spyOn(app.get(RocketMQConnection).problems, 'ofGroups').mockReturnValue(found);
+    const result = await health();
+    end.fire();
+    expect(result).toEqual({ status, [status === 'up' ? 'warning' : 'error']: expect.stringContaining('billing is stalled') });
   });
 
   it('counts the messages in flight of a listener that shares messages against lagMax', async () => {

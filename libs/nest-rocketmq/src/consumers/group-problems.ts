@@ -1,8 +1,14 @@
 import type { ApplicationProblem } from 'rocketmq-core/client';
 import type { ListenerEndpoint } from '../listener/listener-endpoint.js';
+import { CONSUME_TIMEOUT_MS } from '../listener/listener-values.js';
 import type { GroupRunner } from './group-runner.js';
 
 const STALLED_AFTER_MS = 60_000;
+const REMEDY = 'Check the services that it calls, or declare a long job with handlerTimeoutMs';
+const LONG_CALL = `has not returned. ${REMEDY}`;
+
+/** Whether a problem describes a call that is within its time limit, and is not known to wait for anything. */
+export const isLongCall = ({ kind, text }: ApplicationProblem): boolean => kind === 'stalled' && text.endsWith(LONG_CALL);
 
 /** A listener declares a long job with a timeout. The `consumeTimeoutMs` of one listener applies to its whole group. */
 function stallText(runner: GroupRunner, endpoint: ListenerEndpoint): string | undefined {
@@ -10,14 +16,18 @@ function stallText(runner: GroupRunner, endpoint: ListenerEndpoint): string | un
   const { id, orderly, handlerTimeoutMs } = endpoint.settings;
   const declaredMs = handlerTimeoutMs ?? runner.endpoints.map(({ settings }) => settings.consumeTimeoutMs).find(Boolean);
   const { running, concurrency = Infinity } = runner.callsOf(endpoint);
-  const rule = { afterMs: Math.max(STALLED_AFTER_MS, declaredMs ?? 0), isOrderly: orderly, isFull: running >= concurrency };
-  const stall = (endpoint.handlers ?? [endpoint]).map(({ openCalls }) => openCalls?.stall(rule)).find(Boolean);
+  const stallAfter = (afterMs: number) =>
+    (endpoint.handlers ?? [endpoint])
+      .map(({ openCalls }) => openCalls?.stall({ afterMs, isOrderly: orderly, isFull: running >= concurrency }))
+      .find(Boolean);
+  const stall = stallAfter(Math.max(STALLED_AFTER_MS, declaredMs ?? 0));
   if (stall === undefined) return undefined;
   const text = `${id} is stalled: a call that began at ${stall.since.toISOString()}`;
   if (stall.waitsFor !== undefined) return `${text} is waiting for ${stall.waitsFor}`;
   // An outage is reported with its own cause.
   if (runner.outageOf(endpoint) !== undefined) return undefined;
-  return `${text} has not returned. Check the services that it calls, or declare a long job with handlerTimeoutMs`;
+  const isOverdue = declaredMs !== undefined || stallAfter(CONSUME_TIMEOUT_MS) !== undefined;
+  return isOverdue ? `${text} has not returned within its time limit. ${REMEDY}` : `${text} ${LONG_CALL}`;
 }
 
 /** Describes what keeps messages from the listeners of a group. */

@@ -117,7 +117,8 @@ export class MessageKeys {
       'missing-idempotency-key',
       'Idempotent',
       `the key function of ${this.settings.name} returned undefined for message ${messageId}, so ${consequence}. The function receives the payload ` +
-        'before any pipe has run, and an old message may lack a field. Return null for a message that needs no duplicate check',
+        'before any pipe has run, and an old message may lack a field. Return null for a message that needs no duplicate check, ' +
+        'for example by ending the function with ?? null',
     );
   }
 

@@ -2,14 +2,13 @@
 import type { RocketMQConnection } from '../connection/rocketmq.connection.js';
 import { ListenerConfigurationError } from '../errors.js';
 import type { ListenerSettings } from '../listener/listener-options.js';
+import { CONSUME_TIMEOUT_MS } from '../listener/listener-values.js';
 import type { SettingSource } from '../listener/setting.js';
 import { keyTableToken } from '../rocketmq.tokens.js';
 import type { BatchStore } from './batch-store.js';
 import type { LeasePolicy } from './idempotency-store.js';
 import type { IdempotentOptions } from './idempotent-options.js';
 
-/** The default time after which a consumer gives up on a call. */
-const CONSUME_TIMEOUT_MS = 15 * 60_000;
 const LEASE_LOST =
   'a running call has lost the lease on its idempotency key, so its message may be handled twice. The store was unreachable, its pool was ' +
   'exhausted, or the event loop was blocked. Raise leaseMs in @Idempotent above the length of such pauses';

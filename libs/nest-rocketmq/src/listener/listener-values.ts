@@ -2,6 +2,9 @@ import { inspect } from 'node:util';
 import { choiceOption, durationOption, InvalidInput, type LoadBalancing, switchOption } from 'rocketmq-core/client';
 import type { BatchOptions, ConsumeFrom } from './listener-options.js';
 
+/** The default time after which a consumer gives up on a call. */
+export const CONSUME_TIMEOUT_MS = 15 * 60_000;
+
 /** The consumer checks the range. */
 const wholeNumber = (field: string, value: number): number => (typeof value === 'number' ? value : durationOption(field, value, 0, -1));
 
