@@ -1,5 +1,6 @@
 import { sleep } from 'rocketmq-core/client';
 import type { RocketMQConnection } from '../connection/rocketmq.connection.js';
+import { StoreConfigurationError } from '../errors.js';
 import type { BatchStore, BatchWork, ClaimOptions, KeyState } from './batch-store.js';
 import { contentOf } from './fingerprint.js';
 import type { IdempotencyEntry, IdempotencyResult, IdempotencyStore } from './idempotency-store.js';
@@ -20,6 +21,17 @@ const WARNINGS = {
     'a broadcast message was skipped, because another process with the same instance name has already handled it. This is expected after a restart; ' +
     'if several processes run on this host, give each its own client.instanceName',
 };
+
+/** The result `ran` of a custom store counts only if the work has succeeded, because the store may have caught its error or not awaited it. */
+async function runCustom(store: IdempotencyStore, entry: IdempotencyEntry, work: () => Promise<void>): Promise<IdempotencyResult> {
+  let running = undefined as Promise<void> | undefined;
+  const result = await store.run(entry, (...transaction: []) => (running = work(...transaction)));
+  if (result === 'ran' && running !== undefined) return running.then(() => result);
+  if (result === 'done' || result === 'in progress' || 'leaseLeftMs' in Object(result)) return result;
+  throw new StoreConfigurationError(
+    "the run method of a custom idempotency store must call the work and return 'ran', or else return 'done', 'in progress' or { leaseLeftMs }",
+  );
+}
 
 /** Stands between a listener and its store, and makes sure that the message behind a stored key is a copy before it is skipped. */
 export class CheckedStore implements IdempotencyStore {
@@ -94,7 +106,7 @@ export class CheckedStore implements IdempotencyStore {
 
   private runInStore(entry: IdempotencyEntry, work: () => Promise<void>): Promise<IdempotencyResult> {
     const needsMemory = this.listener.broadcasting === true || (entry.fingerprint !== undefined && this.store.fingerprintOf === undefined);
-    if (!needsMemory) return this.store.run(entry, work);
+    if (!needsMemory) return this.runConfirmed(entry, work);
     let hasRun = false;
     // Remembered before the store has finished, because a delivery that waits for this key may get its result first.
     const workAndRemember = async (...transaction: []) => {
@@ -102,10 +114,14 @@ export class CheckedStore implements IdempotencyStore {
       hasRun = true;
       this.remember(entry);
     };
-    return this.store.run(entry, workAndRemember).catch((error: unknown) => {
+    return this.runConfirmed(entry, workAndRemember).catch((error: unknown) => {
       if (hasRun) this.handled.delete(entry.key);
       throw error;
     });
+  }
+
+  private runConfirmed(entry: IdempotencyEntry, work: () => Promise<void>): Promise<IdempotencyResult> {
+    return this.takesBatches ? this.store.run(entry, work) : runCustom(this.store, entry, work);
   }
 
   private remember({ key, fingerprint, ttlMs }: IdempotencyEntry): void {

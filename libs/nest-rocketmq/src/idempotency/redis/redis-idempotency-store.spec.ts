@@ -5,7 +5,7 @@ const entry = { group: 'billing', key: '7', ttlMs: 60_000, leaseMs: 1000 };
 const keys = ['rocketmq:idempotency:billing:7'];
 const fail = () => Promise.reject(new Error('the handler failed'));
 
-function storeThatReplies(toClaim: number) {
+function storeThatReplies(toClaim: unknown) {
   const calls: { script: string; keys: string[]; arguments: string[] }[] = [];
   const evaluate = (script: string, options: { keys: string[]; arguments: string[] }) =>
     Promise.resolve(calls.push({ script, ...options }) === 1 ? toClaim : 1);
@@ -25,6 +25,10 @@ describe('RedisIdempotencyStore', () => {
     await expect(store.run(entry, fail)).rejects.toThrow('the handler failed');
     expect(calls[1]).toMatchObject({ keys, arguments: [calls[0]?.arguments[0]] });
     expect(calls[1]?.script).toContain(`'del'`);
+  });
+
+  it.each([undefined, null, 'QUEUED', -2, {}])('neither calls the handler nor skips the message after the reply %p', async (reply) => {
+    await expect(storeThatReplies(reply).store.run(entry, fail)).rejects.toThrow('did not return the reply of Redis');
   });
 
   it.each([
