@@ -57,7 +57,7 @@ for (const [name, folder, oldest = 'tools/oldest-libraries'] of [
     violations.push(`docs/reference/nest/adapters.md lacks the tested versions ${row}`);
 }
 for (const name of ['mongoose', 'mongodb']) {
-  const row = `| \`${name}\` | ${lockedVersion('tools/mongoose-8', name)} | ${lockedVersion('.', name)} |`;
+  const row = `| \`${name}\` | ${lockedVersion('tools/mongoose-7', name)} | ${lockedVersion('.', name)} |`;
   if (!text('docs/reference/nest/mongodb.md').replaceAll(/ +/g, ' ').includes(row))
     violations.push(`docs/reference/nest/mongodb.md lacks the tested versions ${row}`);
 }

@@ -4,6 +4,8 @@ import type { Client, Db } from './driver.js';
 export interface OpenedMongo {
   readonly client: Client;
   readonly db: Db;
+  /** Mongoose creates another client if its connection is opened again. */
+  readonly currentClient?: () => unknown;
   /** The base class of Mongoose's models. */
   readonly model?: { readonly prototype: object };
 }
@@ -33,7 +35,7 @@ export function mongooseAdapter(connection: { getClient(): unknown; asPromise():
     const { db, base } = connection as unknown as { db?: Db; base: { Model: { prototype: object } } };
     if (db === undefined)
       throw new InvalidInput('connection', 'the Mongoose connection has not been opened. Call connect or openUri first');
-    return { client: connection.getClient() as Client, db, model: base.Model };
+    return { client: connection.getClient() as Client, db, model: base.Model, currentClient: () => connection.getClient() };
   };
   return { dialect: 'mongodb', open };
 }

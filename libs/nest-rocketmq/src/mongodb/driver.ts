@@ -1,4 +1,7 @@
 // The parts of the `mongodb` driver that the backend uses. The driver is not a dependency, so its objects come from the application's client.
+import { StoreConfigurationError } from '../errors.js';
+
+export const TESTED_DRIVERS = 'Use Mongoose 7.8 to 9, or version 5.9 to 7 of the mongodb package';
 
 export type Document = Record<string | symbol, unknown>;
 
@@ -24,7 +27,7 @@ export interface Collection<Row = Document> {
   findOne(filter: Document, options: Document): Promise<Row | null>;
   aggregate<Result = Row>(pipeline: Document[], options: Document): Results<Result>;
   insertMany(rows: Document[], options: Document): Promise<unknown>;
-  findOneAndUpdate(filter: Document, update: Document | Document[], options: Document): Promise<Row | null>;
+  findOneAndUpdate(filter: Document, update: Document | Document[], options: Document): Promise<unknown>;
   updateOne(filter: Document, update: Document | Document[], options: Document): Promise<unknown>;
   updateMany(filter: Document, update: Document | Document[], options: Document): Promise<{ readonly matchedCount: number }>;
   deleteMany(filter: Document, options: Document): Promise<{ readonly deletedCount: number }>;
@@ -41,6 +44,19 @@ export interface Client {
   readonly options: { readonly maxPoolSize: number };
   db(name?: string): Db;
   startSession(): Session;
+}
+
+/** Returns the document as it is after the update. It asks for the server's whole response, because only that has one shape in every driver. */
+export async function updateAndGet<Row>(
+  rows: Collection<Row>,
+  _id: string,
+  update: Document | Document[],
+  options: Document,
+): Promise<Row | null> {
+  const response = await rows.findOneAndUpdate({ _id }, update, { ...options, returnDocument: 'after', includeResultMetadata: true });
+  const { ok, value } = Object(response) as { readonly ok?: unknown; readonly value?: Document | null };
+  if (ok === 1 && (value === null ? options.upsert !== true : value?._id === _id)) return value as Row | null;
+  throw new StoreConfigurationError(`the MongoDB driver returned an unknown result for ${rows.collectionName}. ${TESTED_DRIVERS}`);
 }
 
 /** In an update pipeline, a text that begins with a dollar sign would otherwise name a field. */

@@ -1,8 +1,9 @@
 // Mongoose, its plugins and raw collections all end in the driver's public methods, so wrapping these makes every operation join.
+import { Readable } from 'node:stream';
 import { DatabaseScope } from '../async-storages.js';
 import type { OpenedMongo } from './adapters.js';
-import { DIRECT, type Document, type Session } from './driver.js';
-import { isWrite, type MongoScope, type MongoTransaction, type Operation } from './mongo-transaction.js';
+import { DIRECT, TESTED_DRIVERS, type Document, type Session } from './driver.js';
+import type { MongoScope, MongoTransaction, Operation } from './mongo-transaction.js';
 
 /** Each method with the position of its options. Others, such as createIndex, watch and estimatedDocumentCount, stay outside. */
 const METHODS: Readonly<Record<Operation['kind'], Readonly<Record<string, number>>>> = {
@@ -19,7 +20,9 @@ const STALE =
 
 const cannotJoin = (name: string) => `${name} cannot join a transaction. Run it in database.outside()`;
 
+/** Each client has its own scope, so the operations of other clients never join. */
 const SCOPE = Symbol.for('nest-rocketmq.mongodb-scope');
+const WRAPPED = Symbol.for('nest-rocketmq.mongodb-wrapped');
 const OWNER = Symbol.for('nest-rocketmq.mongodb-transaction');
 /** A client may have an Observer under this key, which sees the application's operations inside and outside transactions. */
 export const OBSERVER = Symbol.for('nest-rocketmq.mongodb-observer');
@@ -29,12 +32,15 @@ export type Observer = (operation: Operation, transaction: MongoTransaction | un
 type Cursor = Record<'next' | 'tryNext' | 'hasNext' | 'explain' | 'clone' | 'count', Step> & {
   readonly closed: boolean;
   bufferedCount(): number;
-};
+  map(transform: unknown): Cursor;
+  stream(options?: Document): Readable;
+} & AsyncIterable<unknown>;
 
 /** A collection, a database, a session or the client itself. `client` is the only member used here that the driver does not document. */
 interface Target {
   readonly client?: Target;
   readonly namespace?: string;
+  readonly [SCOPE]?: MongoScope;
   readonly [OBSERVER]?: Observer;
 }
 
@@ -63,14 +69,18 @@ export const ownerOf = (session: unknown): MongoTransaction | undefined =>
 export const setOwner = (session: object, value: MongoTransaction | undefined): boolean =>
   Reflect.defineProperty(session, OWNER, { value, configurable: true });
 
-function wrapperOf(scope: MongoScope, prototype: object): Wrap {
+const clientOf = (self: Target) => self.client ?? self;
+const clientOfModel = (self: object) =>
+  ((typeof self === 'function' ? self : self.constructor) as { db?: { getClient(): Target | undefined } }).db?.getClient();
+
+function wrapperOf(prototype: object, findClient: (self: Target) => Target | undefined = clientOf): Wrap {
   return (name, at, replacement) => {
     const original = Reflect.get(prototype, name) as ((...args: unknown[]) => unknown) | undefined;
     if (original === undefined) return;
     Reflect.set(prototype, name, function (this: Target, ...args: unknown[]) {
       const options = (args[at] ?? undefined) as Document | undefined;
       if (options?.[DIRECT] === true) return original.apply(this, args);
-      const level = scope.getStore();
+      const level = findClient(this)?.[SCOPE]?.getStore();
       const transaction = ownerOf(options?.session) ?? (typeof level === 'object' ? uncommitted(level.transaction) : undefined);
       const proceed = (other?: Document) => original.apply(this, other === undefined ? args : Object.assign([...args], { [at]: other }));
       return replacement({ self: this, args, options, transaction, proceed });
@@ -78,9 +88,6 @@ function wrapperOf(scope: MongoScope, prototype: object): Wrap {
   };
 }
 
-const clientOf = (self: Target) => self.client ?? self;
-const ofSameClient = ({ self, transaction }: Call) =>
-  clientOf(self) === (transaction?.server.client as unknown) ? transaction : undefined;
 const alone = ({ options, proceed }: Call) => proceed({ ...options, [DIRECT]: true });
 
 function joined({ options = {}, proceed }: Call, { remote }: MongoTransaction): unknown {
@@ -90,23 +97,16 @@ function joined({ options = {}, proceed }: Call, { remote }: MongoTransaction): 
 
 async function runOperation(call: Call, operation: Operation): Promise<unknown> {
   const { transaction } = call;
-  const inside = (open: MongoTransaction) => {
-    if (ofSameClient(call) !== undefined) return open.operate(operation, () => joined(call, open) as Promise<unknown>);
-    if (!isWrite(operation)) return alone(call);
-    return open.refuse(
-      `a write to ${operation.namespace ?? 'MongoDB'} used another connection, which cannot join the transaction. Derive that connection with useDb(), or write in database.outside()`,
-    );
-  };
   if (transaction === undefined) return await alone(call);
   return await transaction.route(
-    () => inside(transaction),
+    () => transaction.operate(operation, () => joined(call, transaction) as Promise<unknown>),
     () => alone(call),
   );
 }
 
-/** Iterators, streams and `toArray` are built on three methods. Only the fetch takes a turn, because a function of `map` may run operations too. */
+/** Iterators and `toArray` are built on three methods. Only the fetch takes a turn, because a function of `map` may run operations too. */
 function openCursor(call: Call, operation: Operation, observe: (run: Step) => Promise<unknown>): Cursor {
-  const transaction = ofSameClient(call);
+  const { transaction } = call;
   const isJoined = transaction?.status === 'open';
   const cursor = (isJoined ? joined(call, transaction) : alone(call)) as Cursor;
   const hasNext = cursor.hasNext.bind(cursor);
@@ -116,9 +116,11 @@ function openCursor(call: Call, operation: Operation, observe: (run: Step) => Pr
     const [step, end] = [cursor[name].bind(cursor), name === 'hasNext' ? false : null];
     cursor[name] = async () => (cursor.bufferedCount() > 0 || cursor.closed || (await observe(fetch)) === true ? step() : end);
   }
-  // These bypass the three methods, and a clone would also drop the session.
-  if (isJoined)
-    for (const name of ['explain', 'clone', 'count'] as const) cursor[name] = () => transaction.refuse(cannotJoin(`cursor.${name}`));
+  if (!isJoined) return cursor;
+  // The streams of version 5 bypass the three methods, and take an interrupted query for a complete one.
+  cursor.stream = (options) => Readable.from(options?.transform === undefined ? cursor : cursor.map(options.transform));
+  // These bypass them in every version, and a clone would also drop the session.
+  for (const name of ['explain', 'clone', 'count'] as const) cursor[name] = () => transaction.refuse(cannotJoin(`cursor.${name}`));
   return cursor;
 }
 
@@ -128,20 +130,20 @@ const operating = (method: string, kind: Operation['kind']) => (call: Call) => {
   if (transaction === undefined && observer === undefined) return call.proceed();
   if (Boolean(options?.explain) || options?.tailable === true) return alone(call);
   const operation = { method, kind, args, namespace: self.namespace, session: (options?.session ?? undefined) as Session | undefined };
-  const observe = (run: Step) => observer?.(operation, ofSameClient(call), run) ?? run();
+  const observe = (run: Step) => observer?.(operation, transaction, run) ?? run();
   return kind === 'cursor' ? openCursor(call, operation, observe) : observe(() => runOperation(call, operation));
 };
 
 function joinSessions(wrap: Wrap): void {
   wrap('startTransaction', 0, (call) => {
-    const transaction = ofSameClient(call);
+    const { transaction } = call;
     call.proceed();
     if (transaction?.status !== 'open') return;
     setOwner(call.self, transaction);
     transaction.beginInner(call.self as Session);
   });
   wrap('withTransaction', 1, (call) => {
-    const [transaction, run] = [ofSameClient(call), () => call.proceed() as Promise<unknown>];
+    const [transaction, run] = [call.transaction, () => call.proceed() as Promise<unknown>];
     return transaction?.route(() => transaction.nest(run, true), run) ?? run();
   });
   for (const name of ['commitTransaction', 'abortTransaction'])
@@ -183,15 +185,23 @@ function guardDocuments(wrap: Wrap, wrapStatic: Wrap): void {
   });
 }
 
+/** Returns the reason why the application's operations cannot join a transaction, if there is one. */
+export function joinObstacle({ client, currentClient }: OpenedMongo, collection: object): string | undefined {
+  if (clientOf(collection) !== (client as object))
+    return `This MongoDB driver does not reveal the client of a collection, so operations cannot join a transaction, and only @Idempotent({ transaction: false }) is available. ${TESTED_DRIVERS}`;
+  if ((currentClient?.() ?? client) === client) return undefined;
+  return 'The Mongoose connection was opened again, so its operations can no longer join a transaction. Restart the application, and leave reconnecting to the driver';
+}
+
 /** Wraps each copy of the driver once. Outside a transaction, its methods behave as before. */
 export function joinDriver({ client, db, model }: OpenedMongo): MongoScope {
-  const prototypeOf = (instance: object) => Reflect.getPrototypeOf(instance) as { [SCOPE]?: MongoScope };
-  const collections = prototypeOf(db.collection('any'));
-  const scope: MongoScope = collections[SCOPE] ?? new DatabaseScope();
+  const prototypeOf = (instance: object) => Reflect.getPrototypeOf(instance) as object;
+  const scope: MongoScope = (client as Target)[SCOPE] ?? new DatabaseScope();
+  Reflect.defineProperty(client, SCOPE, { value: scope });
   const once = (prototype: object, join: (wrap: Wrap) => void) => {
-    if (!(SCOPE in prototype) && Reflect.defineProperty(prototype, SCOPE, { value: scope })) join(wrapperOf(scope, prototype));
+    if (!(WRAPPED in prototype) && Reflect.defineProperty(prototype, WRAPPED, { value: true })) join(wrapperOf(prototype));
   };
-  once(collections, (wrap) => {
+  once(prototypeOf(db.collection('any')), (wrap) => {
     for (const [kind, methods] of Object.entries(METHODS))
       for (const [name, at] of Object.entries(methods)) wrap(name, at, operating(name, kind as Operation['kind']));
     for (const [name, at] of Object.entries(REFUSED))
@@ -208,6 +218,7 @@ export function joinDriver({ client, db, model }: OpenedMongo): MongoScope {
   const session = client.startSession();
   once(prototypeOf(session), joinSessions);
   void session.endSession();
-  if (model !== undefined) once(model.prototype, (wrap) => guardDocuments(wrap, wrapperOf(scope, model)));
+  if (model !== undefined)
+    once(model.prototype, () => guardDocuments(wrapperOf(model.prototype, clientOfModel), wrapperOf(model, clientOfModel)));
   return scope;
 }

@@ -12,13 +12,13 @@ import { RocketMQOutbox } from '../outbox/rocketmq-outbox.js';
 import type { OutboxState, StoreDatabase, SupervisedStore } from '../supervision/supervised-store.js';
 import type { OpenedMongo } from './adapters.js';
 import { DIRECT, type Session } from './driver.js';
-import { joinDriver, ownerOf } from './joined-driver.js';
+import { joinDriver, joinObstacle, ownerOf } from './joined-driver.js';
 import { MongoCollections, type CollectionNames } from './mongo-collections.js';
 import { MongoKeys } from './mongo-keys.js';
 import { MongoLog } from './mongo-log.js';
 import { MongoOutbox } from './mongo-outbox.js';
 import { MongoRunner, type RunnerOptions } from './mongo-runner.js';
-import { MongoServer, STANDALONE } from './mongo-server.js';
+import { MongoServer } from './mongo-server.js';
 
 interface MongoOptions extends RunnerOptions {
   readonly joinTransactions: boolean | undefined;
@@ -56,7 +56,7 @@ export class MongoBackend implements DatabaseBackend, SupervisedStore, OnModuleI
       tables,
       keepSentMs > 0 && relay !== false,
     ));
-    const server = (this.server = new MongoServer(opened.client, locks));
+    const server = (this.server = new MongoServer(opened.client, locks, () => joinObstacle(opened, locks)));
     this.destinations = new Destinations(connection, relay, embedded);
     this.rows = new MongoOutbox({ server, rows: outbox, sent, keepSentMs }, connection.clock);
     this.transactions = new MongoRunner(server, {
@@ -82,7 +82,7 @@ export class MongoBackend implements DatabaseBackend, SupervisedStore, OnModuleI
     // Listeners need to know the kind of server now, but a migration may still create the collections in a later start hook.
     if (options.createTables) await connection.stores.check(this);
     else await server.describe().catch(() => undefined);
-    if (server.isStandalone) new Logger('RocketMQDatabaseModule').log(STANDALONE);
+    if (server.obstacle !== undefined) new Logger('RocketMQDatabaseModule')[server.isStandalone ? 'log' : 'warn'](server.obstacle);
     await connection.stores.add(this);
     connection.stores.addTask({ start: () => undefined, stop: () => this.transactions.abortListeners() });
     addRelay(connection, this.destinations, this.rows, options.relay);
@@ -108,7 +108,7 @@ export class MongoBackend implements DatabaseBackend, SupervisedStore, OnModuleI
   }
 
   joins(): boolean {
-    return !this.server.isStandalone;
+    return this.server.obstacle === undefined;
   }
 
   database(): StoreDatabase {
@@ -116,7 +116,7 @@ export class MongoBackend implements DatabaseBackend, SupervisedStore, OnModuleI
   }
 
   problem(): string | undefined {
-    return this.transactions.waits.problem;
+    return this.transactions.waits.problem ?? this.server.problem;
   }
 
   backlog(): Promise<OutboxState> {

@@ -6,6 +6,7 @@ export const CODES = {
   notSupportedInTransaction: 263,
   lifetimeExceeded: 290,
   duplicateKey: 11000,
+  interrupted: 11601,
 };
 
 /** The codes that the specification of retryable writes lists, followed by a missing majority, an interruption and a full disk. */
@@ -15,6 +16,7 @@ const OUTAGE_NAMES =
 
 interface MongoError {
   readonly name?: string;
+  readonly message?: string;
   readonly code?: unknown;
   /** The driver passes on Node's own error if a socket fails during a write. */
   readonly syscall?: string;
@@ -33,6 +35,14 @@ export const hasLabel = (error: unknown, label: 'TransientTransactionError' | 'U
 /** Labels do not suffice, because the driver adds none to the errors of a pool that it has already cleared. */
 export const isMongoOutage = (error: unknown): boolean =>
   hasCode(error, ...OUTAGE_CODES) || linksOf(error).some(({ name, syscall }) => syscall !== undefined || OUTAGE_NAMES.test(String(name)));
+
+/** Whether `timeoutMS`, `socketTimeoutMS` or `killOp` has ended an operation that had its connection. That also happens on a healthy server. */
+export const mayBeSlowQuery = (error: unknown): boolean =>
+  hasCode(error, CODES.interrupted) ||
+  linksOf(error).some(
+    ({ name, message }) =>
+      /^Mongo(Operation|Network)Timeout/.test(String(name)) && !/server selection|connection checkout/.test(String(message)),
+  );
 
 /** The transaction may succeed if it runs again. `isConflict` recognizes the code, but only in an error that has no `cause`. */
 export class TransactionConflictError extends Error {

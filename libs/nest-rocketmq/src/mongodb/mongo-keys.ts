@@ -5,10 +5,10 @@ import type { IdempotencyEntry, IdempotencyResult } from '../idempotency/idempot
 import { runLeased, type KeyLease, type LeaseResult } from '../idempotency/key-lease.js';
 import type { CallTransaction } from '../listener/call-state.js';
 import { within } from '../within.js';
-import { dateAfter, inMs, literal, type Collection, type Document } from './driver.js';
+import { dateAfter, inMs, literal, updateAndGet, type Collection, type Document } from './driver.js';
 import { CODES, hasCode, TransactionConflictError } from './mongo-errors.js';
 import { pauseAfter, type MongoRunner } from './mongo-runner.js';
-import { coalesced, STANDALONE, type MongoServer } from './mongo-server.js';
+import { coalesced, type MongoServer } from './mongo-server.js';
 
 const ID_LENGTH_MAX = 512;
 /** With this limit, the pauses between the repeats of a call outlast the locks of a killed process. */
@@ -50,7 +50,8 @@ export class MongoKeys implements BatchStore {
   }
 
   assertTransactions(listener: string): void {
-    if (this.server.isStandalone) throw new StoreConfigurationError(`${listener} needs a transaction. ${STANDALONE}`);
+    const { obstacle } = this.server;
+    if (obstacle !== undefined) throw new StoreConfigurationError(`${listener} needs a transaction. ${obstacle}`);
   }
 
   async run(entry: IdempotencyEntry, work: (transaction?: CallTransaction) => Promise<void>): Promise<IdempotencyResult> {
@@ -143,7 +144,7 @@ export class MongoKeys implements BatchStore {
     const acquire = async (options: Document): Promise<LeaseResult> => {
       if (ids.some((id) => this.running.has(id))) return 'in progress';
       for (const _id of ids) {
-        const row = await rows.findOneAndUpdate({ _id }, take, { ...options, projection, upsert: true, returnDocument: 'after' });
+        const row = await updateAndGet(rows, _id, take, { ...options, projection, upsert: true });
         if (row?.token === token) continue;
         if (_id !== ids[0]) await release(options);
         return row?.token === undefined ? 'done' : { leaseLeftMs: Math.max(1, Number(row.leftMs)) };

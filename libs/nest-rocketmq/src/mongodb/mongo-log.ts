@@ -2,7 +2,7 @@ import type { TransactionState } from 'rocketmq-core/client';
 import { TransactionFailedError } from '../errors.js';
 import type { DecisionLog, Logged, LoggedResult } from '../transactional-messages/logged-sends.js';
 import { UPKEEP_TIMEOUT_MS } from '../unit-of-work/unit-of-work.js';
-import { dateAfter, type Collection, type Document } from './driver.js';
+import { dateAfter, updateAndGet, type Collection, type Document } from './driver.js';
 import { CODES, hasCode } from './mongo-errors.js';
 import type { MongoRunner } from './mongo-runner.js';
 
@@ -40,9 +40,9 @@ export class MongoLog implements DecisionLog {
 
   async settle(logged: Logged, ageMs: number): Promise<TransactionState> {
     // The other half of the time allows for clocks that differ.
-    const decide = { upsert: ageMs < this.ttlMs / 2, returnDocument: 'after' };
+    const upsert = ageMs < this.ttlMs / 2;
     const row = await this.runner.server.run((options) =>
-      this.rows.findOneAndUpdate({ _id: logged.id }, { $setOnInsert: this.rowOf(logged, 'rollback') }, { ...options, ...decide }),
+      updateAndGet(this.rows, logged.id, { $setOnInsert: this.rowOf(logged, 'rollback') }, { ...options, upsert }),
     );
     if (row !== null) return row.state as TransactionState;
     throw new Error(

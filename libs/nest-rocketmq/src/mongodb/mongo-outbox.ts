@@ -8,13 +8,12 @@ import type { FailedOutboxPage, OutboxAttributes, OutboxMessage, OutboxUpkeep } 
 import type { BatchStore, RowsLease } from '../outbox/relay-store.js';
 import type { OutboxScope, OutboxState } from '../supervision/supervised-store.js';
 import { UPKEEP_TIMEOUT_MS } from '../unit-of-work/unit-of-work.js';
-import { inMs, type Document } from './driver.js';
+import { inMs, updateAndGet, type Document } from './driver.js';
 import { isOwn, MongoRelayRows, ownRows, type OutboxParts } from './mongo-relay-rows.js';
 import { coalesced, LOCAL } from './mongo-server.js';
 
 /** Two relays at once cause only duplicates, because each sends a key from its oldest row. A lock in a transaction would outlast a killed relay by far. */
 const LEASE_MS = 15_000;
-const UPSERT = { upsert: true, returnDocument: 'after' };
 
 function rowOf({ id, topic, body, orderingKey, attributes }: OutboxMessage): Document {
   const { destinations = [], shardingKey, deliverAt, delayTimeLevel } = attributes;
@@ -44,9 +43,7 @@ export class MongoOutbox implements BatchStore, OutboxUpkeep {
     const { server } = this.parts;
     const total = counts.reduce((sum, count) => sum + count, 0);
     const $set = { next: { $add: [{ $max: ['$next', { $multiply: [{ $toDouble: '$$NOW' }, 1000] }] }, total] }, at: '$$NOW' };
-    const row = await server.run((options) =>
-      server.locks.findOneAndUpdate({ _id: 'position' }, [{ $set }], { ...options, ...LOCAL, ...UPSERT }),
-    );
+    const row = await server.run((options) => updateAndGet(server.locks, 'position', [{ $set }], { ...options, ...LOCAL, upsert: true }));
     let next = Number(row?.next) - total;
     return { firsts: counts.map((count) => (next += count) - count), addedAt: row?.at };
   });
@@ -142,7 +139,7 @@ export class MongoOutbox implements BatchStore, OutboxUpkeep {
     const { server } = this.parts;
     const isFree = { $or: [{ $lte: ['$until', '$$NOW'] }, { $eq: ['$owner', this.owner] }] };
     const take = [{ $replaceWith: { $cond: [isFree, { _id: '$_id', owner: this.owner, until: inMs(LEASE_MS) }, '$$ROOT'] } }];
-    const lease = await server.run((options) => server.locks.findOneAndUpdate({ _id: 'relay' }, take, { ...options, ...UPSERT }));
+    const lease = await server.run((options) => updateAndGet(server.locks, 'relay', take, { ...options, upsert: true }));
     return lease?.owner === this.owner;
   }
 

@@ -25,6 +25,7 @@ export interface RunnerOptions {
   readonly transactionsMax: number | undefined;
   readonly transactionTimeoutMs: number;
   readonly connectionTimeoutMs: number;
+  readonly watchdog: boolean;
 }
 
 interface RunnerParts extends RunnerOptions {
@@ -62,7 +63,7 @@ export class MongoRunner extends BufferedUnitOfWork<Level> implements UnitOfWork
     this.slots = slotsOf(server.client as object, server.poolSize, parts.transactionsMax, 1);
   }
 
-  /** All clients of one copy of the driver share the scope. */
+  /** All modules on one client share the scope. */
   protected override get open(): Level | undefined {
     const level = super.open;
     return level?.transaction.server === this.server ? level : undefined;
@@ -113,7 +114,7 @@ export class MongoRunner extends BufferedUnitOfWork<Level> implements UnitOfWork
       if (isSerializable) await server.locks.updateOne({ _id: 'serializable' }, { $inc: { uses: 1 } }, { ...joined, upsert: true });
       await options.claim?.(joined);
     };
-    const transaction = new MongoTransaction(server, parts.scope, { claim, onLongWait: leave });
+    const transaction = new MongoTransaction(server, parts.scope, { claim, onLongWait: leave, watchdog: parts.watchdog });
     transaction.isSerializable = isSerializable;
     setOwner(transaction.client, transaction);
     storageUsers().add(transaction);

@@ -8,6 +8,7 @@ import { CODES, hasCode, isMongoOutage } from './mongo-errors.js';
 
 export const ANSWER_MS = 10_000;
 const PING_MS = 3000;
+const LONG_LOCK_WAIT_MS = 30_000;
 /** The default of the driver, which also stands in for an unlimited pool. */
 const POOL_SIZE = 100;
 
@@ -20,7 +21,7 @@ const DURABLE = {
 };
 export const LOCAL = { readConcern: { level: 'local' }, writeConcern: { w: 1 } };
 
-export const STANDALONE =
+const STANDALONE =
   'MongoDB is running as a standalone server, which has no transactions, so only @Idempotent({ transaction: false }) is available. ' +
   'To turn it into a replica set of one, restart mongod with --replSet rs0 (and with --keyFile if it requires a login), run rs.initiate() once in mongosh, ' +
   'and add directConnection=true to the connection string';
@@ -51,9 +52,11 @@ export class MongoServer {
   readonly clock: Clock = new SystemClock();
   readonly poolSize: number;
   isStandalone = false;
-  isSharded = false;
   /** The server's `transactionLifetimeLimitSeconds`, or its default if the user may not read it. */
   lifetimeMs = 60_000;
+  /** The transactions that are waiting for a locked document, each with the time at which it began to wait. */
+  readonly lockWaits = new Map<object, number>();
+  private isSharded = false;
   private isProven = false;
   private probing: Promise<void> | undefined;
   private pinging: Promise<unknown> | undefined;
@@ -73,8 +76,19 @@ export class MongoServer {
   constructor(
     readonly client: Client,
     readonly locks: Collection,
+    private readonly joinObstacle: () => string | undefined,
   ) {
     this.poolSize = client.options.maxPoolSize || POOL_SIZE;
+  }
+
+  /** The reason why no transaction can run, if there is one. */
+  get obstacle(): string | undefined {
+    return this.isStandalone ? STANDALONE : this.joinObstacle();
+  }
+
+  get problem(): string | undefined {
+    if (![...this.lockWaits.values()].some((sinceMs) => this.clock.monotonic() - sinceMs >= LONG_LOCK_WAIT_MS)) return undefined;
+    return `transactions have been waiting more than ${LONG_LOCK_WAIT_MS} ms for a locked document. If its holder is lost, MongoDB releases it after transactionLifetimeLimitSeconds`;
   }
 
   /** Runs commands outside any transaction. Their failure is never the fault of a message. @throws DatabaseUnavailableError for an outage */
@@ -115,24 +129,36 @@ export class MongoServer {
 
   /**
    * A transaction begins only with its first operation. After an outage, a write therefore proves the server before any work is called.
-   * @throws DatabaseUnavailableError; StoreConfigurationError for a standalone server
+   * @throws DatabaseUnavailableError; StoreConfigurationError for an `obstacle`
    */
   ready(): Promise<void> | undefined {
-    if (this.isProven) return undefined;
+    if (this.isProven && this.obstacle === undefined) return undefined;
     return (this.probing ??= this.run(async (options) => {
       await this.describe();
-      if (this.isStandalone) throw new StoreConfigurationError(STANDALONE);
+      if (this.obstacle !== undefined) throw new StoreConfigurationError(this.obstacle);
       await this.locks.updateOne({ _id: 'probe' }, { $inc: { uses: 1 } }, { ...options, upsert: true });
       this.isProven = true;
     }).finally(() => (this.probing = undefined)));
   }
 
-  /** Whether the server is working on an operation of the session, or undefined if it refuses to tell. */
-  isRunning({ id }: Session): Promise<boolean | undefined> {
-    return this.operations({ localOps: true }, { 'lsid.id': id.id, active: true }).then(
-      (found) => found.length > 0,
-      (error: unknown) => (isMongoOutage(error) ? false : undefined),
+  /** Reads a document, because a router would answer a ping without its shards. */
+  responds(): Promise<boolean> {
+    const read = (options: Document) => this.locks.findOne({ _id: 'probe' }, { ...options, ...LOCAL });
+    return this.bounded(read, PING_MS).then(
+      () => true,
+      () => false,
     );
+  }
+
+  /** Whether the server is working on an operation of the session. It is undefined if only the end of the transaction's lifetime can decide. */
+  async isRunning({ id }: Session): Promise<boolean | undefined> {
+    const ask = () => this.operations({}, { 'lsid.id': id.id, active: true });
+    const found = await ask()
+      .catch((error: unknown) => (isMongoOutage(error) ? this.noteOutage().then(ask) : undefined))
+      .catch(() => undefined);
+    if (!this.isSharded) return found && found.length > 0;
+    // Any router can ask the shards, but none knows their lifetime, or the work of the router that has the operation.
+    return found?.length === 0 ? undefined : true;
   }
 
   /** Names the open transactions. Without the privilege `inprog`, the server lists only those of the same user. */

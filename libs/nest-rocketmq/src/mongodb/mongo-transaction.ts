@@ -59,7 +59,9 @@ export const isWrite = ({ kind }: Pick<Operation, 'kind'>): boolean => kind === 
 
 function hasChanged({ method, args }: Operation, result: unknown): boolean {
   // These methods return a document of the application, or null if they have found none. An upsert has then inserted one.
-  if (method.startsWith('findOneAnd')) return result !== null || (Object(args[2]) as { upsert?: unknown }).upsert === true;
+  // Mongoose 7 always asks for the server's whole response, which counts that document instead.
+  const isFound = result !== null && (Object(result) as { lastErrorObject?: { n?: unknown } }).lastErrorObject?.n !== 0;
+  if (method.startsWith('findOneAnd')) return isFound || (Object(args[2]) as { upsert?: unknown }).upsert === true;
   const counts = Object.entries(Object(result) as object).filter(([name]) => name.endsWith('Count'));
   return counts.length === 0 || counts.some(([, count]) => count !== 0);
 }
@@ -136,7 +138,7 @@ export class MongoTransaction extends BufferedTransaction implements OpenTransac
     return this.inTurn(async () => {
       this.assertOpen(level);
       const inner = this.innerOf(operation);
-      const result = await remote.send(attempt).catch((error: unknown) => this.recover(operation, error));
+      const result = await remote.send(attempt, true).catch((error: unknown) => this.recover(operation, error));
       remote.isBlank = false;
       if (!isWrite(operation) || !hasChanged(operation, result)) return result;
       if (inner !== undefined) inner.hasWritten = true;

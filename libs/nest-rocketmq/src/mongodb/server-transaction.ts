@@ -5,10 +5,11 @@ import { causeText, DatabaseUnavailableError } from '../supervision/driver-error
 import type { TransactionState } from '../unit-of-work/transaction-state.js';
 import { within } from '../within.js';
 import { DIRECT, type Document, type Session } from './driver.js';
-import { CODES, hasCode, hasLabel, isMongoOutage, TransactionConflictError } from './mongo-errors.js';
+import { CODES, hasCode, hasLabel, isMongoOutage, mayBeSlowQuery, TransactionConflictError } from './mongo-errors.js';
 import { ANSWER_MS, type MongoServer } from './mongo-server.js';
 
-const START = { [DIRECT]: true, writeConcern: { w: 'majority' }, readPreference: 'primary' };
+/** The read concern `local` reads one snapshot on each shard. `snapshot` can miss writes with `w: 1`, and those that another router has confirmed. */
+const START = { [DIRECT]: true, readConcern: { level: 'local' }, writeConcern: { w: 'majority' }, readPreference: 'primary' };
 const END = { [DIRECT]: true };
 const CHECK_MS = 4000;
 const PAUSE_MAX_MS = 500;
@@ -27,6 +28,7 @@ export interface Beginning {
   readonly claim: (options: Document) => Promise<unknown>;
   /** Called while the transaction holds nothing on the server, and has been waiting for a lock for some time. */
   readonly onLongWait: () => void;
+  readonly watchdog: boolean;
 }
 
 /**
@@ -55,15 +57,16 @@ export class ServerTransaction {
     const { signal } = this.interruption;
     setMaxListeners(0, signal);
     this.session = server.client.startSession();
-    this.start();
+    this.session.startTransaction(START);
     this.options = { [DIRECT]: true, session: this.session, readPreference: 'primary', signal };
   }
 
   /** MongoDB reports a conflict where SQL would wait for the lock. A blank transaction waits by beginning again. */
-  async send<T>(operation: () => Promise<T>): Promise<T> {
-    const { clock, lifetimeMs } = this.server;
+  async send<T>(operation: () => Promise<T>, isOfApplication = false): Promise<T> {
+    const { clock, lifetimeMs, lockWaits } = this.server;
+    const sinceMs = clock.monotonic();
     // The server ends the transaction of a killed process after at most one and a half lifetimes.
-    const endMs = clock.monotonic() + 2 * lifetimeMs;
+    const endMs = sinceMs + 2 * lifetimeMs;
     for (let pauseMs = 5; ; pauseMs = Math.min(2 * pauseMs, PAUSE_MAX_MS)) {
       let isClaimed = false;
       try {
@@ -71,10 +74,14 @@ export class ServerTransaction {
         isClaimed = true;
         return await this.watched(operation);
       } catch (error) {
+        if (isOfApplication && isClaimed) await this.failIfSlow(error);
         if (!this.mayWait(error) || clock.monotonic() > endMs) throw this.failure(error, !isClaimed);
+      } finally {
+        lockWaits.delete(this);
       }
       await this.restart();
       this.waitsFor = 'a database lock';
+      lockWaits.set(this, sinceMs);
       if (pauseMs === PAUSE_MAX_MS) this.beginning.onLongWait();
       await sleep(clock, Math.round(pauseMs * (0.5 + Math.random())));
     }
@@ -83,7 +90,7 @@ export class ServerTransaction {
   async restart(): Promise<void> {
     await this.rollBack();
     this.assertNotFailed();
-    this.start();
+    this.session.startTransaction(START);
     this.beganMs = undefined;
     this.isBlank = true;
   }
@@ -118,21 +125,33 @@ export class ServerTransaction {
     if (this.running !== undefined) this.interrupt(this.state.refusal());
     if (!this.mayBeOrphaned) await this.rollBack();
     // An operation with the application's own signal may still be waiting for a connection, and would commit alone if it were sent after the rollback.
-    const end = () => this.session.endSession(END).catch(ignore);
-    const release = () => void this.lastOperation.then(end, end);
+    const release = () =>
+      void this.lastOperation
+        .catch(ignore)
+        .then(() => this.endSession())
+        .catch(ignore);
     // A rollback may not reach the server, or would wait for the interrupted operation.
     if (this.mayBeOrphaned && this.state.hasFailed) await this.server.kill(this.session, release);
     else release();
   }
 
+  /** Some drivers do not pass the options of `endSession` on to its rollback, which would then be refused as the application's. */
+  private async endSession(): Promise<void> {
+    if (this.session.inTransaction()) await this.session.abortTransaction(END).catch(ignore);
+    await this.session.endSession(END);
+  }
+
+  /** A query that times out while the server responds is no outage. It fails only its own call, and may still be running. */
+  private async failIfSlow(error: unknown): Promise<void> {
+    if (!mayBeSlowQuery(error) || !(await this.server.responds())) return;
+    this.mayBeOrphaned = true;
+    this.state.fail(error);
+    throw error;
+  }
+
   /** A commit or a rollback takes no signal. If its connection is silent, that connection stays out of the pool until its socket fails. */
   private answerTo(command: Promise<unknown>): Promise<unknown> {
     return within(this.server.clock, ANSWER_MS, command, DatabaseUnavailableError);
-  }
-
-  /** In a replica set, `local` also reads one snapshot. Unlike `snapshot`, it includes the writes that have just been acknowledged with `w: 1`. */
-  private start(): void {
-    this.session.startTransaction({ ...START, readConcern: { level: this.server.isSharded ? 'snapshot' : 'local' } });
   }
 
   private begin(): Promise<unknown> {
@@ -180,7 +199,7 @@ export class ServerTransaction {
 
   private async watched<T>(operation: () => Promise<T>): Promise<T> {
     this.assertNotFailed();
-    this.checkLater();
+    if (this.beginning.watchdog) this.checkLater();
     try {
       return await new Promise<T>((resolve, reject) => {
         this.running = { reject, sinceMs: this.server.clock.monotonic(), misses: 0 };
@@ -199,7 +218,7 @@ export class ServerTransaction {
   /** Tells a slow operation from a silent connection by asking the server. After one miss, the response may still be on its way. */
   private async check(): Promise<void> {
     const { running, server } = this;
-    // If the server refuses to tell, as it does under the strict Stable API, an operation may run for as long as a transaction can live.
+    // If the server does not tell, for example under the strict Stable API, an operation may run for as long as a transaction can live.
     const isRunning = (await server.isRunning(this.session)) ?? server.clock.monotonic() - (running?.sinceMs ?? 0) < server.lifetimeMs;
     if (!isRunning) await server.noteOutage();
     if (running === undefined || running !== this.running) return;

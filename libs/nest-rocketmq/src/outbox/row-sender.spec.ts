@@ -15,7 +15,12 @@ it('sends consecutive rows of one topic in one request, and keeps a row that sui
   const rows = ['a1', 'a2', 'b3', 'b4', 'b5', 'b6', 'b7'].map((id) => ({
     message: { id, topic: id.charAt(0), body: Buffer.from(id), orderingKey: 'k', attributes: {} },
   }));
-  const sender = new RowSender(transport, new RetryPolicy(clock, { log: () => undefined }, { backoffMs: 1000, backoffMaxMs: 60_000 }), clock, undefined);
+  const sender = new RowSender(
+    transport,
+    new RetryPolicy(clock, { log: () => undefined }, { backoffMs: 1000, backoffMaxMs: 60_000 }),
+    clock,
+    undefined,
+  );
   await sender.sendInOrder(rows, { begin: () => true, end: () => true });
   expect(requests).toEqual(['a1,a2', 'b3,b4', 'b5', 'b6,b7']);
 });

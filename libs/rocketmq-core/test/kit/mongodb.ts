@@ -14,7 +14,7 @@ async function installed(): Promise<string> {
   const install = 'test -x "$0/bin/mongod" || micromamba create -q -y -p "$0" -c conda-forge mongodb=8.3';
   await mkdir('.cache', { recursive: true });
   await promisify(execFile)('flock', ['.cache/mongodb.lock', 'sh', '-c', install, home]);
-  return join(home, 'bin/mongod');
+  return join(home, 'bin');
 }
 
 async function command(url: string, document: Document): Promise<Document> {
@@ -37,8 +37,9 @@ export class MongoDb {
     private readonly folder: string,
   ) {}
 
-  /** @param members the size of the replica set */
-  static async start(members: Members = 1): Promise<MongoDb> {
+  /** @param members the size of the replica set, or `sharded` for two shards behind two routers */
+  static async start(members: Members | 'sharded' = 1): Promise<MongoDb> {
+    if (members === 'sharded') return MongoDb.startSharded();
     const mongo = await MongoDb.startUninitiated(members);
     await mongo.initiate();
     return mongo;
@@ -48,6 +49,22 @@ export class MongoDb {
     const ports = await Promise.all(Array.from({ length: members === 3 ? 3 : 1 }, freeListenPort));
     const mongo = new MongoDb(ports, members !== 'standalone', await mkdtemp(join(tmpdir(), 'mongodb-')));
     await mongo.launch();
+    return mongo;
+  }
+
+  /** The `ports` are those of the routers. Such a cluster cannot be restarted. */
+  private static async startSharded(): Promise<MongoDb> {
+    const mongo = new MongoDb([await freeListenPort(), await freeListenPort()], false, await mkdtemp(join(tmpdir(), 'mongodb-')));
+    const startSet = async (role: string, at: number) => {
+      const [_id, port] = [`rs${at}`, await freeListenPort()];
+      const host = `127.0.0.1:${port}`;
+      mongo.servers.push(await mongo.launchOne('mongod', port, [role, `--replSet=${_id}`, '--oplogSize=100']));
+      await command(`mongodb://${host}/?directConnection=true`, { replSetInitiate: { _id, members: [{ _id: 0, host }] } });
+      return `${_id}/${host}`;
+    };
+    const [config, ...shards] = await Promise.all(['--configsvr', '--shardsvr', '--shardsvr'].map(startSet));
+    mongo.servers.push(...(await Promise.all(mongo.ports.map((port) => mongo.launchOne('mongos', port, [`--configdb=${config}`])))));
+    for (const addShard of shards) await mongo.command({ addShard });
     return mongo;
   }
 
@@ -62,9 +79,9 @@ export class MongoDb {
     return `mongodb://127.0.0.1:${this.ports[0]}/app?directConnection=true`;
   }
 
-  /** Names the database `app`. */
+  /** Names the database `app`. On a busy machine, the default `localThresholdMS` would make the driver use only one router. */
   get url(): string {
-    return `mongodb://${this.ports.map((port) => `127.0.0.1:${port}`).join()}/app${this.isSet ? '?replicaSet=rs0' : ''}`;
+    return `mongodb://${this.ports.map((port) => `127.0.0.1:${port}`).join()}/app${this.isSet ? '?replicaSet=rs0' : '?localThresholdMS=5000'}`;
   }
 
   /** Waits for a primary, and runs an administrative command on it. */
@@ -103,15 +120,16 @@ export class MongoDb {
   }
 
   private async launch(): Promise<void> {
-    const program = await installed();
+    const flags = this.isSet ? ['--replSet=rs0', '--oplogSize=100'] : [];
+    this.servers = await Promise.all(this.ports.map((port) => this.launchOne('mongod', port, flags)));
+  }
+
+  private async launchOne(program: 'mongod' | 'mongos', port: number, flags: readonly string[]): Promise<ChildProcess> {
+    const data = join(this.folder, String(port));
+    await mkdir(data, { recursive: true });
     const parameters = ['enableTestCommands=1', 'diagnosticDataCollectionEnabled=false'].flatMap((one) => ['--setParameter', one]);
-    const common = ['--bind_ip=127.0.0.1', '--nounixsocket', '--quiet', '--wiredTigerCacheSizeGB=0.5', ...parameters];
-    const launchOne = async (port: number) => {
-      const data = join(this.folder, String(port));
-      await mkdir(data, { recursive: true });
-      const own = [`--port=${port}`, `--dbpath=${data}`, ...(this.isSet ? ['--replSet=rs0', '--oplogSize=100'] : [])];
-      return launchServer(tethered(program, [...common, ...own]), data, 'Waiting for connections', 'stdout');
-    };
-    this.servers = await Promise.all(this.ports.map(launchOne));
+    const storage = program === 'mongod' ? [`--dbpath=${data}`, '--wiredTigerCacheSizeGB=0.5'] : [];
+    const all = ['--bind_ip=127.0.0.1', `--port=${port}`, '--nounixsocket', '--quiet', ...parameters, ...storage, ...flags];
+    return launchServer(tethered(join(await installed(), program), all), data, 'Waiting for connections', 'stdout');
   }
 }

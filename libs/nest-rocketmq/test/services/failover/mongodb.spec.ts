@@ -170,6 +170,17 @@ describe('a database failover on MongoDB', () => {
     }
   });
 
+  itInLongSet('asks the server nothing about a slow operation with watchdog: false', async () => {
+    const { database } = await world.start({ watchdog: false, relay: false });
+    const commands: string[] = [];
+    const note = ({ command: sent }: { command: object }) => commands.push(JSON.stringify(sent));
+    world.client.on('commandStarted', note);
+    await world.failCommands({ times: 1 }, { failCommands: ['distinct'], blockConnection: true, blockTimeMS: 6000 });
+    await database.transaction(() => world.db.collection('tests').distinct('_id'));
+    world.client.off('commandStarted', note);
+    expect(commands.join().match(/distinct|currentOp/g)).toEqual(['distinct']);
+  });
+
   itInLongSet('keeps the connection of a slow operation, and names the wait', async () => {
     const { template, listen } = await world.start();
     const calls: RocketMQContext[] = [];

@@ -12,7 +12,9 @@ const decline = () => Promise.reject(declined);
 const ignore = () => undefined;
 const ADD = [{ _id: 1 }, { $inc: { n: 1 } }] as const;
 
-export const mongoose8 = async () => createRequire(resolve(await installed('mongoose-8'), 'package.json'))('mongoose') as Mongoose;
+const locked = (name: string) => async () => createRequire(resolve(await installed(name), 'package.json'))('mongoose') as Mongoose;
+export const mongoose7 = locked('mongoose-7');
+export const mongoose8 = locked('mongoose-8');
 
 const counterOf = (connection: Connection) =>
   connection.model(
@@ -99,12 +101,12 @@ export function mongooseCode(world: MongoWorld, load: () => Promise<Mongoose>): 
       await byHand('abortTransaction');
       await add();
       await transact(() => Counter.updateOne({ _id: 7 }, { n: 1 }).then(decline)).catch(ignore);
+      await transact(() => Counter.findByIdAndUpdate(7, { n: 1 }).then(decline)).catch(ignore);
     });
     expect(await value()).toBe(1);
   });
 
   it('refuses by name what MongoDB cannot do, even if the error is caught', async () => {
-    const second = await connection.base.createConnection(world.server.url).asPromise();
     const foreign = await connection.startSession();
     foreign.startTransaction();
     const refusals: [string, () => PromiseLike<unknown>][] = [
@@ -114,7 +116,6 @@ export function mongooseCode(world: MongoWorld, load: () => Promise<Mongoose>): 
       ['Await one after the other', () => Promise.all([byHand('commitTransaction'), byHand('commitTransaction')])],
       ['does not allow this operation', () => Counter.aggregate([{ $merge: { into: 'report' } }])],
       ['drop cannot join', () => Counter.collection.drop()],
-      ['useDb()', () => second.collection('counters').insertOne({})],
       ['began outside this one', () => add(foreign)],
       ['Return to commit', () => service.database.current().commitTransaction()],
       ['SERIALIZABLE', () => service.database.transaction(value, { isolationLevel: 'SERIALIZABLE' })],
@@ -124,8 +125,39 @@ export function mongooseCode(world: MongoWorld, load: () => Promise<Mongoose>): 
       await expect(ended).rejects.toThrow(remedy);
       await expect(ended).rejects.toHaveProperty('cause', expect.any(JoinRefusedError));
     }
-    await Promise.all([second.close(), foreign.endSession()]);
+    await foreign.endSession();
     expect(await value()).toBe(0);
+  });
+
+  it('commits the writes of a second connection separately, as in SQL', async () => {
+    const second = await connection.base.createConnection(world.server.url).asPromise();
+    const audit = await counterOf(second).create({ _id: 2, n: 0 });
+    const write = () => add().then(() => audit.set({ n: Number(audit.n) + 1 }).save());
+    await expect(transact(() => write().then(decline))).rejects.toBe(declined);
+    await transact(write).finally(() => second.close());
+    expect(await Counter.find().sort('_id').lean()).toMatchObject([{ n: 1 }, { n: 2 }]);
+  });
+
+  it('repeats a transaction that has read a stream before its conflict', async () => {
+    await Counter.insertMany([2, 3, 4].map((_id) => ({ _id, n: 0 })));
+    await transact(async () => {
+      const rows = (await connection.getClient().db().collection('counters').find().batchSize(2).stream().toArray()) as [{ n: number }];
+      if (rows[0].n === 0) await service.database.outside(add);
+      await Counter.updateOne({ _id: 1 }, { n: rows[0].n + rows.length });
+    });
+    expect(await value()).toBe(5);
+  });
+
+  it('refuses transactions after the connection has been opened again, because its new client would not join', async () => {
+    const reopened = connection.base.createConnection(world.server.url);
+    const { app, database } = await world.start({ adapter: mongooseAdapter(reopened), relay: false });
+    const first = reopened.getClient();
+    await reopened.close();
+    await reopened.openUri(world.server.url);
+    await first.connect();
+    await expect(database.transaction(decline)).rejects.toThrow('opened again');
+    await app.close();
+    await Promise.all([first.close(), reopened.close()]);
   });
 
   it('refuses to save a document again whose changes a rollback has lost', async () => {

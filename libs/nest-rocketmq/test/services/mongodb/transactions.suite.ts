@@ -1,10 +1,20 @@
+import { jest } from '@jest/globals';
 import { Injectable } from '@nestjs/common';
 import { getConnectionToken, InjectModel, MongooseModule } from '@nestjs/mongoose';
+import { Collection } from 'mongodb';
 import mongoose, { type Connection, type Model } from 'mongoose';
 import { eventually } from 'rocketmq-core/testing';
 import { itInLongSet } from '../../../../rocketmq-core/test/kit/sizes.js';
 import type { DatabaseBackend } from '../../../src/backend/database-backend.js';
-import { Idempotent, mongooseAdapter, RocketMQDatabaseModule, RocketMQListener, RocketMQTemplate } from '../../../src/index.js';
+import {
+  Idempotent,
+  mongodbAdapter,
+  mongooseAdapter,
+  RocketMQDatabaseModule,
+  RocketMQListener,
+  RocketMQTemplate,
+} from '../../../src/index.js';
+import type { MongoBackend } from '../../../src/mongodb/mongo-backend.js';
 import { BACKEND_TOKEN } from '../../../src/rocketmq.tokens.js';
 import { entryOf, hold, succeed } from '../../backend/keys.suite.js';
 import { signal } from '../../listening.js';
@@ -100,6 +110,73 @@ export function mongoTransactions(world: MongoWorld): void {
     });
     await template.send(world.nextTopic, 1);
     expect([await world.published(), await effects(), warnings]).toEqual([[10], [11], []]);
+  });
+
+  it.each([
+    ['throws a business error with the code of a conflict', { failCommands: ['count'], errorCode: 11601 }, 1],
+    ['has its query killed on a healthy server', { failCommands: ['distinct'], errorCode: 11601 }, 1],
+    ['has its query killed on a server that fails the next read too', { failCommands: ['distinct', 'find'], errorCode: 11601 }, 2],
+  ])('repeats only for an outage when a listener %s', async (_, fault, expected) => {
+    const { template, listen } = await world.start({ relay: false });
+    let calls = 0;
+    await listen(async () => {
+      if ((calls += 1) > 1) return;
+      await world.failCommands({ times: fault.failCommands.length }, fault);
+      await rows().distinct('value');
+      throw Object.assign(new Error('declined'), { code: 40001 });
+    });
+    await template.send(world.nextTopic, 1);
+    await world.published();
+    expect(calls).toBe(expected);
+  });
+
+  it('takes no unknown result of the driver for a handled key, a decision or a position', async () => {
+    const { app, database, template, topic } = await world.start({ relay: false });
+    const { keys, decisions } = app.get<MongoBackend>(BACKEND_TOKEN);
+    for (const result of [null, {}, { ok: 1, value: null }, { ok: 1, value: {} }]) {
+      const spy = jest.spyOn(Collection.prototype, 'findOneAndUpdate').mockResolvedValue(result as never);
+      const steps: Promise<unknown>[] = [
+        keys.withoutTransaction().run(entryOf('7'), succeed),
+        decisions.settle({ id: 'A', topic }, 0),
+        database.transaction(() => template.send(topic, 1)),
+      ];
+      await Promise.all(steps.map((step) => expect(step).rejects.toThrow('unknown result'))).finally(() => spy.mockRestore());
+    }
+  });
+
+  it('lets other transactions pass one that waits for a locked document, and reports a long wait', async () => {
+    const { app, database } = await world.start({ transactionsMax: 2 });
+    const backend = app.get<MongoBackend>(BACKEND_TOKEN);
+    const { clock } = backend.transactions.server;
+    const [locked, released] = [signal<unknown>(), signal()];
+    const raise = () => rows().updateOne({ value: 0 }, { $set: { value: 1 } });
+    await write(0);
+    const holder = database.transaction(() =>
+      raise()
+        .then(locked.fire)
+        .then(() => released.fired),
+    );
+    await locked.fired;
+    const waiter = database.transaction(raise);
+    await database.transaction(() => write(2));
+    await eventually(() => {
+      const spy = jest.spyOn(clock, 'monotonic').mockReturnValue(Infinity);
+      const problem = backend.problem();
+      spy.mockRestore();
+      return problem?.includes('locked document') === true;
+    });
+    released.fire();
+    await Promise.all([holder, waiter]);
+    expect([await effects(), backend.transactions.server.lockWaits.size]).toEqual([[1, 2], 0]);
+  });
+
+  it('names a driver whose collections do not reveal their client, and refuses its transactions', async () => {
+    const wrapped = new Proxy(world.client, {
+      get: (client, name): unknown => (name === 'db' ? client.db.bind(client) : Reflect.get(client, name)),
+    });
+    const { warnings, listen } = await world.start({ adapter: mongodbAdapter(wrapped), relay: false });
+    expect(warnings).toEqual([expect.stringContaining('cannot join a transaction')]);
+    await expect(listen(write)).rejects.toThrow('needs a transaction');
   });
 
   it('runs SERIALIZABLE transactions one at a time, without repeating their work', async () => {
