@@ -4,13 +4,14 @@ import 'reflect-metadata';
 import mongoose from 'mongoose';
 import * as nest from 'nest-rocketmq';
 import { EmbeddedRocketMQ } from 'nest-rocketmq/embedded';
-import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { mkdtempSync, rmSync } from 'node:fs';
 import { loadavg, tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
 import { startDatabase } from '../tools/start-database.mjs';
 import { application, sideBySide } from './database-parts.mjs';
 import { createTopic } from './nest-topic.mjs';
+import { cpuSeconds } from './processes.mjs';
 import { hardware, ranged, table } from './report.mjs';
 import { save } from './results.mjs';
 
@@ -18,12 +19,8 @@ const { values } = parseArgs({
   options: { messages: { type: 'string', default: '300' }, rounds: { type: 'string', default: '3' }, save: { type: 'string' } },
 });
 const count = Number(values.messages);
-const TICK_MS = 10;
 
-function cpuMs(pid) {
-  const [user, system] = readFileSync(`/proc/${pid}/stat`, 'utf8').split(') ')[1].split(' ').slice(11);
-  return (Number(user) + Number(system)) * TICK_MS;
-}
+const cpuMs = (pid) => cpuSeconds([pid]) * 1000;
 
 async function measure(side, round) {
   const topic = `${side}-${round}`;
