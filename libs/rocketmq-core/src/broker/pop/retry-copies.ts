@@ -10,7 +10,7 @@ import {
 } from '../../protocol/index.js';
 import type { AppendOutcome, MessageStore } from '../../store/index.js';
 import type { BrokerConfig } from '../config/broker-config.js';
-import { isAccepted } from '../sending/append-reply.js';
+import { confirmedOrRefused, isAccepted } from '../sending/append-reply.js';
 import { draftOf } from '../sending/draft-of.js';
 import type { MessageWriter } from '../sending/message-writer.js';
 import { deadLetterProperties } from '../sending/redelivered-properties.js';
@@ -83,7 +83,8 @@ export class RetryCopies {
     const waitForStore = store.role === 'sync-master';
     const place = { topic: targetTopic, queueId: 0, reconsumeTimes: message.reconsumeTimes + count, waitForStore };
     // Without the redirects: a message that came through the timer must not wait there again.
-    const appendWith = (properties: ReadonlyMap<string, string>) => writer.append(draftOf(message, { ...place, properties }));
+    const appendWith = (properties: ReadonlyMap<string, string>) =>
+      writer.append(draftOf(message, { ...place, properties })).then(confirmedOrRefused);
     const properties = retriedProperties(message, popped, failure);
     let outcome = await appendWith(
       isDeadLetter ? deadLetterProperties(properties).set(RETRY_REASON, DefaultReason.UNACKNOWLEDGED) : properties,
@@ -91,11 +92,6 @@ export class RetryCopies {
     // What does not fit with more properties fits as it was stored before.
     if (outcome.kind === 'message-illegal') outcome = await appendWith(withoutOwner(message.properties));
     if (!isAccepted(outcome)) return outcome;
-    if (waitForStore && outcome.kind !== 'ok')
-      return {
-        kind: 'not-writable',
-        reason: `the store did not confirm that the retry or dead-letter message was written: ${outcome.kind}`,
-      };
     if (kind === 'pulled retry') return outcome;
     stats.countSendBack(group, popped);
     if (isDeadLetter) stats.countDeadLetter(group, popped);

@@ -16,6 +16,12 @@ export type Accepted = Exclude<AppendOutcome, AppendRefusal>;
 
 export const isAccepted = (outcome: AppendOutcome): outcome is Accepted => !('reason' in outcome);
 
+/** For a writer that gives up its source afterwards. Every outcome other than an explicit success becomes a refusal. */
+export function confirmedOrRefused(outcome: AppendOutcome): AppendOutcome {
+  if (outcome.kind === 'ok' || !isAccepted(outcome)) return outcome;
+  return { kind: 'not-writable', reason: `the store did not confirm the message: ${outcome.kind}` };
+}
+
 const codes = {
   ok: ResponseCode.SUCCESS,
   'flush-disk-timeout': ResponseCode.FLUSH_DISK_TIMEOUT,

@@ -1,7 +1,7 @@
 import { messageOf, OperationFailed } from '../../base/index.js';
 import { type HostAddress, opSize } from '../../protocol/index.js';
 import { Loop, SerialQueue, type Clock, type Logger } from '../../runtime/index.js';
-import { isAccepted } from '../sending/append-reply.js';
+import { confirmedOrRefused, isAccepted } from '../sending/append-reply.js';
 import type { MessageWriter } from '../sending/message-writer.js';
 import { opDraft } from './op-message.js';
 
@@ -74,7 +74,7 @@ export class OpBatchLoop {
   private async writeOne(): Promise<void> {
     const { writer, clock, storeHost } = this.options;
     const offsets = this.take();
-    const outcome = await writer.append(opDraft(offsets, { nowMs: clock.now(), storeHost: storeHost() }));
+    const outcome = confirmedOrRefused(await writer.append(opDraft(offsets, { nowMs: clock.now(), storeHost: storeHost() })));
     if (isAccepted(outcome)) return;
     this.waiting = [...offsets, ...this.waiting];
     this.waitingSize += sizeOf(offsets);

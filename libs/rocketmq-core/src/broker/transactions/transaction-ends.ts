@@ -2,7 +2,7 @@ import { RequestRejected } from '../../base/index.js';
 import { ResponseCode, TRANS_HALF_TOPIC, type MessageExt } from '../../protocol/index.js';
 import type { Clock, Logger } from '../../runtime/index.js';
 import type { AppendRefusal } from '../../store/index.js';
-import { isAccepted, type Accepted } from '../sending/append-reply.js';
+import { confirmedOrRefused, isAccepted, type Accepted } from '../sending/append-reply.js';
 import type { MessageWriter } from '../sending/message-writer.js';
 import { inOpenQueue } from '../sending/send-target.js';
 import type { TopicTable } from '../tables/topic-table.js';
@@ -113,10 +113,12 @@ export class TransactionEnds {
   private async commit(found: Found, queueOffset: number): Promise<AppendRefusal | undefined> {
     const { writer, topics, transactions, stats } = this.options;
     const { halves } = transactions;
-    const outcome = await writer.write(inOpenQueue(committedOf(found.half, found.target), topics)).catch((error: unknown) => {
-      halves.abort(queueOffset);
-      throw error;
-    });
+    const outcome = await writer
+      .write(inOpenQueue(committedOf(found.half, found.target), topics))
+      .then(confirmedOrRefused, (error: unknown) => {
+        halves.abort(queueOffset);
+        throw error;
+      });
     if (!isAccepted(outcome)) {
       halves.abort(queueOffset);
       return outcome;

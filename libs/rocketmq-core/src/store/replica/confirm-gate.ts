@@ -104,12 +104,14 @@ export class ConfirmGate {
     if (role === 'sync-master' && !draft.waitForStore) return done;
     const reason = this.problem;
     if (reason !== undefined) return void done({ kind: 'not-writable', reason });
-    // The writer of a copy gives up the original when it has the answer, and slaves take over that progress. A timeout would count as
-    // stored, although the next master may lack the copy.
+    // The writer of a copy gives up the original when it has the answer, and slaves take over that progress. After a timeout, it would
+    // have to write a duplicate.
     const isPatient = role === 'elected-master' && draft.isCopy === true;
     if (!isPatient && !draft.waitForStore) return done;
     return (outcome) => {
-      if (outcome.kind === 'ok' || (isPatient && outcome.kind === 'flush-disk-timeout')) this.wait(outcome, isPatient, done);
+      if (outcome.kind === 'ok') this.wait(outcome, isPatient, done);
+      // The confirm offset waits for the disk too, so the late flush has completed when this wait ends.
+      else if (isPatient && outcome.kind === 'flush-disk-timeout') this.wait({ ...outcome, kind: 'ok' }, isPatient, done);
       else done(outcome);
     };
   }
