@@ -6,6 +6,7 @@ const specsByFolder = {
   'apps/sample-order/test': ['*'],
   'libs/nest-rocketmq/test': [
     'bullmq-guide',
+    'confirmations',
     'contract/testing-module',
     'contract/transports',
     'load-balancing',

@@ -23,6 +23,8 @@ export interface ProblemReading {
 export class ProblemList {
   /** Set by the part that runs the consumers. */
   ofGroups: () => readonly ApplicationProblem[] = () => [];
+  /** Set by the connection when it has created its client. @internal */
+  ofSends: () => readonly ApplicationProblem[] = () => [];
   private ofOutbox: readonly ApplicationProblem[] = [];
   private measurement: { readonly done: Promise<unknown>; readonly untilMs: number } | undefined;
 
@@ -62,6 +64,7 @@ export class ProblemList {
     const { error, unstarted } = this.status;
     return [
       ...(error === undefined ? [] : [{ kind: 'connection', text: error.message }]),
+      ...this.ofSends(),
       ...this.ofGroups(),
       ...unstarted().map((text) => ({ kind: 'not-started', text })),
       ...this.stores.problems.map((text) => ({ kind: 'database', text })),

@@ -9,6 +9,9 @@ import type { RelayedMessage, RelayTransport } from './row-sender.js';
 /** Includes the interceptors, which have no time limit of their own. */
 const SEND_TIMEOUT_MS = (RELAY_IDLE_SECONDS * 1000) / 2;
 
+/** The relay deletes a row after its send. It repeats a failed send itself, so the producer need not wait for a broker that is away. */
+const RELAYED = { needsConfirmation: true, failsFast: true };
+
 /** Runs after the interceptors, which may change the body. */
 const withChecksum = (message: OutgoingMessage): OutgoingMessage => ({
   ...message,
@@ -37,8 +40,7 @@ export class ConnectionTransport implements RelayTransport {
   send(relayed: RelayedMessage, preferredBroker?: string): Promise<void> {
     const { shardingKey, messageId } = relayed;
     return this.withProducer((producer) =>
-      // The relay repeats a send itself, so the producer need not wait for a broker that is away.
-      this.pass(relayed, (message) => producer.send(message, { shardingKey, messageId, preferredBroker, failsFast: true })),
+      this.pass(relayed, (message) => producer.send(message, { shardingKey, messageId, preferredBroker, ...RELAYED })),
     );
   }
 
@@ -48,7 +50,7 @@ export class ConnectionTransport implements RelayTransport {
       const messages = [...run];
       let missing = run.length;
       let release = (): void => undefined;
-      const options = { shardingKey: run[0]?.shardingKey, preferredBroker, failsFast: true };
+      const options = { shardingKey: run[0]?.shardingKey, preferredBroker, ...RELAYED };
       const results = new Promise<void>((resolve) => (release = resolve)).then(() => producer.sendTogether(messages, options));
       const join = (relayed: RelayedMessage, at: number) =>
         this.pass(relayed, async (message) => {
@@ -70,9 +72,13 @@ export class ConnectionTransport implements RelayTransport {
     const { message: stored, shardingKey, isJoined } = relayed;
     const message = { ...stored, properties: { ...propertiesOf(stored), [STABLE_ID]: 'true' } };
     const path = isJoined ? 'afterOutbox' : 'run';
-    await this.connection.sends[path]({ kind: 'send', messages: [message], shardingKey }, ([changed = message]) =>
-      send(withChecksum(changed)),
+    let sending: Promise<unknown> | undefined;
+    await this.connection.sends[path](
+      { kind: 'send', messages: [message], shardingKey },
+      ([changed = message]) => (sending = send(withChecksum(changed))),
     );
+    // An interceptor may have caught the error of the send, or returned without waiting for it.
+    await sending;
     this.progress.sent += 1;
   }
 }

@@ -163,5 +163,6 @@ export { createReply, expectsReply } from './producer/reply-properties.js';
 export type { ConsumeEnd, MessageKind, TraceRecord } from './trace/trace-record.js';
 export type { AdmissionLimits } from './producer/send-queue.js';
 export type { ApplicationProblem } from './application-problems.js';
+export { assertConfirmed } from './producer/confirmation.js';
 export type { LastFailure } from './last-failure.js';
 export { progressGroupOf } from './reserved-names.js';

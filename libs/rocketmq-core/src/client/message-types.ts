@@ -104,12 +104,14 @@ export interface SendOptions {
   readonly failsFast?: boolean;
   /** The first attempt goes to this broker if it has the topic, even if the sharding key belongs to another one. @internal */
   readonly preferredBroker?: string | undefined;
+  /** For a caller that gives up its own copy afterwards: the send fails unless its result passes `assertConfirmed`. @internal */
+  readonly needsConfirmation?: boolean;
 }
 
 /** With every status a broker has the message. Any status other than `SEND_OK` means that its flush or replication did not complete in time. */
 export type SendStatus = 'SEND_OK' | 'FLUSH_DISK_TIMEOUT' | 'FLUSH_SLAVE_TIMEOUT' | 'SLAVE_NOT_AVAILABLE';
 
-/** The result of a send that a broker has confirmed. */
+/** The result of a send whose message a broker has stored. */
 export interface SendResult {
   readonly status: SendStatus;
   /** The property UNIQ_KEY. The producer creates it; it is the same for all attempts. */

@@ -27,6 +27,7 @@ export const repairs = {
       'outbox-waiting': 'The outbox is not being relayed',
       'outbox-unknown': 'The outbox cannot be measured',
       'outbox-stranded': 'Outbox messages belong to another address',
+      unconfirmed: 'A broker is not confirming messages',
     },
   },
   outbox: {

@@ -27,6 +27,7 @@ export const repairs = {
       'outbox-waiting': '本地消息表未被转发',
       'outbox-unknown': '无法统计本地消息表',
       'outbox-stranded': '本地消息表中的消息属于其他地址',
+      unconfirmed: 'Broker 未确认消息',
     },
   },
   outbox: {

@@ -120,7 +120,7 @@ export class RedriveRun {
     await this.pace();
     await progress.beforeSend?.();
     // Without the signal: an aborted send would leave it unknown whether the message was stored.
-    await sender.send(redriven.payload, redriven.target, { timeoutMs: sendTimeoutMs });
+    await sender.send(redriven.payload, redriven.target, { timeoutMs: sendTimeoutMs, needsConfirmation: true });
     return 'redriven';
   }
 

@@ -117,7 +117,7 @@ export class StateLog {
       reconsumeTimes: 0,
       maxReconsumeTimes: RECONSUME_TIMES,
     };
-    const { queueOffset } = await sender.send(payload, () => this.queue, { timeoutMs });
+    const { queueOffset } = await sender.send(payload, () => this.queue, { timeoutMs, needsConfirmation: true });
     this.writtenEnd = queueOffset + 1;
     this.recordsSinceSnapshot = isSnapshot ? 1 : this.recordsSinceSnapshot + 1;
   }

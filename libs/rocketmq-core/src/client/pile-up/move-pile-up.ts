@@ -41,7 +41,7 @@ export interface PileUpMove {
 /**
  * Moves the messages that a group has not consumed to a topic with more queues, so that more consumers can share them. Stop the consumers of the
  * group first: the move consumes in their place. It reads each queue in order and sends each message before it takes the next one of that queue, so
- * the order of every key is kept. The offset moves only after a message is stored. When the answer to a send is lost, the message may be moved twice;
+ * the order of every key is kept. The offset moves only after a copy is confirmed. When the answer to a send is lost, the message may be moved twice;
  * both copies have the same `movedFrom` property.
  * @throws InvalidInput; OperationFailed when no name server answers
  */
@@ -50,6 +50,8 @@ export async function movePileUp(client: PileUpClient, options: MovePileUpOption
   if (from === to) throw new InvalidInput('to', 'the source and target topics must be different');
   const producer = client.producer({ group: `${group}_move`, autoCreateTopic: false });
   let moved = 0;
+  /** The ids of the copies that are not confirmed yet, by the offset id of their original. */
+  const copyIds = new Map<string, string>();
   const consumer = client.pushConsumer({
     consumeFromWhere: 'CONSUME_FROM_FIRST_OFFSET',
     ...options.consumer,
@@ -59,7 +61,10 @@ export async function movePileUp(client: PileUpClient, options: MovePileUpOption
     maxReconsumeTimes: FOR_EVER,
     onMessage: async (message, { signal }) => {
       const key = keyOf(message);
-      await producer.send(movedMessage(message, to), { signal, ...(key !== undefined && { shardingKey: key }) });
+      const messageId = copyIds.get(message.offsetMessageId) ?? producer.newMessageId();
+      copyIds.set(message.offsetMessageId, messageId);
+      await producer.send(movedMessage(message, to), { signal, messageId, shardingKey: key, needsConfirmation: true });
+      copyIds.delete(message.offsetMessageId);
       moved += 1;
     },
   });

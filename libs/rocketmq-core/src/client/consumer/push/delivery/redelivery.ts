@@ -19,6 +19,7 @@ import type { Logger } from '../../../../runtime/index.js';
 import { isSendFailed } from '../../../errors.js';
 import type { BrokerCalls } from '../../../instance/calls.js';
 import type { RouteTable } from '../../../instance/route-table.js';
+import type { SendStatusTable } from '../../../producer/confirmation.js';
 import type { Payload } from '../../../producer/outgoing.js';
 import type { Sender, Target } from '../../../producer/sender.js';
 import { failuresOf, messageIdOf, originalTopic } from '../../../received-message.js';
@@ -40,6 +41,8 @@ export interface RedeliveryParts {
   readonly versions: Pick<ReadonlyMap<string, number>, 'get'>;
   readonly groupLimits: Pick<GroupLimits, 'at' | 'recent' | 'hasRetries'>;
   readonly sender: Pick<Sender, 'send'>;
+  /** @internal */
+  readonly statuses?: Pick<SendStatusTable, 'isTimingOut'>;
   readonly logger: Logger;
 }
 
@@ -203,6 +206,9 @@ export class Redelivery {
   }
 
   private async trySendBack(failed: FailedMessage, destination: Destination): Promise<boolean> {
+    // Apache acknowledges this request without waiting for its disk or its replicas, and our broker would store one more duplicate.
+    if (failed.avoidsResend !== true && this.parts.statuses?.isTimingOut(failed.queue.brokerName, this.addressOf(failed)) === true)
+      return false;
     try {
       await this.sendBack(failed, destination);
       return true;
@@ -318,7 +324,7 @@ export class Redelivery {
       reconsumeTimes: failuresOf(failed) + 1,
       maxReconsumeTimes,
     };
-    await sender.send(payload, target, { timeoutMs: CALL_TIMEOUT_MS });
+    await sender.send(payload, target, { timeoutMs: CALL_TIMEOUT_MS, needsConfirmation: true });
   }
 }
 
