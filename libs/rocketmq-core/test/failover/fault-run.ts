@@ -46,6 +46,12 @@ export const freeze: Fault = {
 };
 /** Clients still reach the machine, so an old master has every chance to acknowledge. */
 export const cutOff: Fault = { name: 'cut off', begin: ({ network }) => network.cut(), heal: ({ network }) => network.heal() };
+/** The syncs of the broker's files hang, while its process and its network keep running. */
+export const stallDisk: Fault = {
+  name: 'stall the disk of',
+  begin: (machine) => machine.signal('SIGUSR2'),
+  heal: (machine) => machine.signal('SIGUSR2'),
+};
 
 export const repeated = (times: number, steps: readonly Step[]): Step[] => Array.from({ length: times }, () => steps).flat();
 
