@@ -14,12 +14,14 @@ async function started(controller: Type) {
   return { ...service, ends };
 }
 
+const endings: [string, () => unknown, object][] = [
+  ['nothing', () => undefined, { values: [] }],
+  ['a value', () => 'saved', { values: ['saved'] }],
+  ['a failure', () => Promise.reject(new Error('the disk is full')), { values: [], error: failure('Internal server error') }],
+];
+
 describe('an event handler that receives a request', () => {
-  it.each<[string, () => unknown, object]>([
-    ['nothing', () => undefined, { values: [] }],
-    ['a value', () => 'saved', { values: ['saved'] }],
-    ['a failure', () => Promise.reject(new Error('the disk is full')), { values: [], error: failure('Internal server error') }],
-  ])('replies with %s if no other group subscribes to its tag', async (what, record, expected) => {
+  it.each(endings)('replies with %s if the other groups take its tag in batches or not at all', async (what, record, expected) => {
     const topic = `alone-${what.replace(' ', '-')}`;
     @Controller()
     class Services {
@@ -31,6 +33,8 @@ describe('an event handler that receives a request', () => {
       create() {
         return 'created';
       }
+      @RocketMQListener({ topic, group: `archive-${topic}`, batch: { size: 10 } })
+      archive() {}
     }
     const { client } = await started(Services);
     expect(await seen(client.send(`${topic}:record`, 1))).toEqual(expected);
@@ -62,11 +66,7 @@ describe('an event handler that receives a request', () => {
 });
 
 describe('the event handlers of several groups that receive one request', () => {
-  it.each<[string, () => unknown, object]>([
-    ['nothing', () => undefined, { values: [] }],
-    ['a value', () => 'saved', { values: ['saved'] }],
-    ['a failure', () => Promise.reject(new Error('the disk is full')), { values: [], error: failure('Internal server error') }],
-  ])('leave the reply to the last of them, which returns %s', async (what, record, expected) => {
+  it.each(endings)('leave the reply to the last of them, which returns %s', async (what, record, expected) => {
     const topic = `last-${what.replace(' ', '-')}`;
     @Controller()
     class Services {
@@ -103,6 +103,24 @@ describe('the event handlers of several groups that receive one request', () => 
     const { template } = await started(Services);
     expect(await template.sendAndReceive('together', 1)).toBeNull();
     expect(apps.warnings).toEqual([]);
+  });
+
+  it('name the remedy if a slow group outlasts the caller, even though it takes another tag in batches', async () => {
+    const results = new Arrivals<string>();
+    @Controller()
+    class Services {
+      @onEvent('slow:create', { group: 'audit-slow' })
+      audit() {}
+      @RocketMQListener({ topic: 'slow', group: 'mail-slow', selector: { tag: 'archive' }, batch: { size: 10 } })
+      archive() {}
+      @RocketMQListener({ topic: 'slow', group: 'mail-slow', selector: { tag: 'create' } })
+      async mail(): Promise<void> {
+        await results.atLeast(1);
+      }
+    }
+    const { template } = await started(Services);
+    const request = template.sendAndReceive('slow:create', 1).finally(() => results.add('ended'));
+    await expect(request).rejects.toThrow(/group audit-slow has finished .* change its @EventPattern to @MessagePattern/);
   });
 
   it('wait for the value of one that asks for a retry', async () => {

@@ -202,7 +202,7 @@ export interface RequestCaller {
    * @param isResponder whether the listener is declared as one that replies
    */
   admit(isResponder?: boolean): Promise<'admitted' | 'expired' | 'unwanted'>;
-  /** Whether another connected group also receives the request. It is undefined if the broker does not tell. */
+  /** Whether another connected group also receives the request and may reply to it. It is undefined if the broker does not tell. */
   hasOtherGroups(): Promise<boolean | undefined>;
   /** Tells the caller that this group has no value for it. @returns whether every other group is known to have done the same */
   abstain(): Promise<boolean>;

@@ -10,6 +10,7 @@ describe('the extensions of the protocol', () => {
       FORWARD_POLLING: 'forwardPolling',
       FORWARD_PENDING_REMARK: 'the forwarded message is not done yet',
       MAY_BE_STORED_REMARK: 'may be stored',
+      NO_REPLIES_PROPERTY: 'noReplies',
       OMIT_PROBLEMS: 'omitProblems',
       PROBLEMS_PROPERTY: 'problems',
       UNBLOCK_FIELD: 'unblockMessageId',

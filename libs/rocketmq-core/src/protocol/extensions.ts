@@ -17,6 +17,9 @@ export const FORWARD_PENDING_REMARK = 'the forwarded message is not done yet';
 /** The property of a consumer's running info that contains the problems of its application, as JSON. */
 export const PROBLEMS_PROPERTY = 'problems';
 
+/** The property of a consumer's running info that lists the requests to which it never replies, as `topic:tag` or `topic:*`, one on each line. */
+export const NO_REPLIES_PROPERTY = 'noReplies';
+
 /** A field of GET_CONSUMER_RUNNING_INFO with which a member omits the problems, because reading them can involve a database. */
 export const OMIT_PROBLEMS = 'omitProblems';
 

@@ -11,6 +11,9 @@ export interface RequestClaim {
 /** `wait` asks whether the requester is still waiting for replies. */
 export type RequestCheck = { readonly kind: 'wait' } | ({ readonly kind: 'claim' | 'release' } & RequestClaim);
 
+/** A requester records that a group has no value for it under the group's name with this suffix. A real name cannot contain a colon. */
+export const ABSTAINED = ':abstained';
+
 export const printCheck = (check: RequestCheck): string =>
   check.kind === 'wait' ? check.kind : `${check.kind} ${check.rank} ${check.deliveryId}`;
 

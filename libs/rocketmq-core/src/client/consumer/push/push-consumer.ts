@@ -53,6 +53,8 @@ export class PushConsumer implements GroupConsumer {
   readonly startedAt: number;
   /** The problems that administrators see. A framework replaces this function to report those of the whole application. @internal */
   reportedProblems = (): Promise<readonly ApplicationProblem[]> => Promise.resolve(this.failingMessages);
+  /** A framework sets this to the destinations of its listeners that never reply to a request. @internal */
+  noReplies: readonly string[] = [];
   private readonly repeats: RepeatedFailures;
   private readonly blocking: BlockingMessages;
   private readonly lifecycle: ConsumerLifecycle;
@@ -332,6 +334,7 @@ export class PushConsumer implements GroupConsumer {
       timesOf: (queue) => consumeFigures.timesOf(queue),
       statusOf: (topic) => consumeFigures.statusOf(topic),
       lastFailure: consumeFigures.lastFailure,
+      noReplies: this.noReplies,
     });
   }
 

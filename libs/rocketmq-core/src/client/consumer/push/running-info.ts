@@ -5,6 +5,7 @@ import {
   type ConsumeType,
   FORWARD_POLLING,
   type MessageQueue,
+  NO_REPLIES_PROPERTY,
   type ProcessQueueInfo,
 } from '../../../protocol/index.js';
 import type { PushConsumerSettings } from '../../config/consumer-options.js';
@@ -28,6 +29,7 @@ export interface RunningInfoSources {
   readonly timesOf: (queue: MessageQueue) => QueueTimes;
   readonly statusOf: (topic: string) => ConsumeStatus;
   readonly lastFailure: LastFailure | undefined;
+  readonly noReplies?: readonly string[];
 }
 
 export const consumeTypeOf = ({ loadBalancing }: PushConsumerSettings): ConsumeType =>
@@ -35,11 +37,13 @@ export const consumeTypeOf = ({ loadBalancing }: PushConsumerSettings): ConsumeT
 
 /** The report that `mqadmin consumerStatus` shows. As Java: DefaultMQPushConsumerImpl.consumerRunningInfo. */
 export function runningInfo(sources: RunningInfoSources): ConsumerRunningInfo {
-  const { settings, subscribed, queues, leasedQueues, timesOf, statusOf, lastFailure } = sources;
+  const { settings, subscribed, queues, leasedQueues, timesOf, statusOf, lastFailure, noReplies = [] } = sources;
+  const properties = new Map([...propertiesOf(settings), ...identityOf(sources), ...(lastFailure ? failureProperties(lastFailure) : [])]);
+  if (noReplies.length > 0) properties.set(NO_REPLIES_PROPERTY, noReplies.join('\n'));
   return {
     // Node has one thread, so a stack trace shows nothing. The queue table says which calls run.
     jstack: '',
-    properties: new Map([...propertiesOf(settings), ...identityOf(sources), ...(lastFailure ? failureProperties(lastFailure) : [])]),
+    properties,
     subscriptionSet: subscribed.map(subscriptionData),
     mqTable: queues.map((figures) => [figures.queue, processQueueInfo(figures, timesOf(figures.queue))]),
     mqPopTable: leasedQueues.map(({ queue, count, ackingCount }) => [

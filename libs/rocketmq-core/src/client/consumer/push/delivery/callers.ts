@@ -3,7 +3,7 @@ import type { Clock } from '../../../../runtime/index.js';
 import { isSendFailed } from '../../../errors.js';
 import type { QueueSelector, ReceivedMessage, RequestCaller, SendReply } from '../../../message-types.js';
 import { createReply } from '../../../producer/reply-properties.js';
-import { printCheck, type RequestCheck, type RequestClaim } from '../../../producer/request-check.js';
+import { ABSTAINED, printCheck, type RequestCheck, type RequestClaim } from '../../../producer/request-check.js';
 import type { BrokerClocks } from './broker-clocks.js';
 import type { OtherGroups } from './other-groups.js';
 import type { CachedMessage } from './process-queue.js';
@@ -23,9 +23,6 @@ const UNREACHABLE_MAX_MS = 35_000;
 const REJECTED = /push reply message to .*fail\./;
 /** A message does not name its client library, but the ids of Apache's Go client have zeros where Java puts the hash of its class loader. */
 const GO_MESSAGE_ID = /^[\dA-F]{12}0{8}[\da-f]{12}$/;
-
-/** The name under which a requester records that a group has no value for it. The name of a real group cannot contain a colon. */
-const abstentionOf = (group: string): string => `${group}:abstained`;
 
 interface CallersParts {
   readonly settings: { readonly group: string; readonly messageModel: string };
@@ -135,9 +132,9 @@ class Caller implements RequestCaller {
    */
   async abstain(): Promise<boolean> {
     const { group, otherGroups, request } = this.parts;
-    if ((await this.ask({ kind: 'claim', rank: 0, deliveryId: 'writer' }, abstentionOf(group))) === 'no') return false;
+    if ((await this.ask({ kind: 'claim', rank: 0, deliveryId: 'writer' }, group + ABSTAINED)) === 'no') return false;
     for (const other of (await otherGroups.of(request)) ?? [])
-      if ((await this.ask({ kind: 'release', rank: 0, deliveryId: 'reader' }, abstentionOf(other))) !== 'no') return false;
+      if ((await this.ask({ kind: 'release', rank: 0, deliveryId: 'reader' }, other + ABSTAINED)) !== 'no') return false;
     return true;
   }
 
@@ -186,7 +183,7 @@ class Caller implements RequestCaller {
   /**
    * A caller lets slower groups claim a request that one group has answered. If the request is older than this consumer, however, the answer may
    * have come from the same service under an earlier group name. A responder therefore skips it. Any other listener may be an observer
-   * that is catching up after a restart, so it skips only an expired request that no other group receives.
+   * that is catching up after a restart, so it skips only an expired request that no other group can have answered.
    */
   private async decideClaimed(isResponder: boolean): ReturnType<RequestCaller['admit']> {
     const { clock, createdMs } = this.parts;
