@@ -1,3 +1,9 @@
+import { messageOf } from '../../base/index.js';
+import type { ClientSettings } from '../config/client-options.js';
+import type { BrokerCalls } from './calls.js';
+import type { HeartbeatLoop } from './heartbeat-loop.js';
+import type { RouteTable } from './route-table.js';
+
 /** The membership of this client in one group, at all brokers. */
 export interface Membership {
   /** Adds the group to the heartbeats. @throws CallRefused when the user may not consume; the caller then has to `leave` */
@@ -17,4 +23,22 @@ export interface ConsumerMembership extends Membership {
   renewAt(address: string): Promise<boolean>;
   /** Whether a broker does not answer this client. */
   hasLostBroker(): boolean;
+}
+
+export type GroupNames = Partial<Record<'producerGroup' | 'consumerGroup', string>>;
+
+interface UnregisterParts extends Pick<ClientSettings, 'clientId' | 'logger' | 'mqClientApiTimeoutMs'> {
+  readonly table: Pick<RouteTable, 'allBrokers'>;
+  readonly heartbeats: Pick<HeartbeatLoop, 'between'>;
+  readonly calls: Pick<BrokerCalls, 'unregister'>;
+}
+
+/** Tells every broker that this client has left a group. Never rejects. */
+export async function unregisterGroup(group: GroupNames, parts: UnregisterParts): Promise<void> {
+  const { clientId, table, heartbeats, calls, logger, mqClientApiTimeoutMs: timeoutMs } = parts;
+  const unregisterAt = (address: string) =>
+    calls.unregister(address, { clientID: clientId, ...group }, { timeoutMs }).catch((error: unknown) => {
+      logger.log('debug', 'failed to unregister a group from a broker', { address, ...group, error: messageOf(error) });
+    });
+  await Promise.all(table.allBrokers.map(({ address }) => heartbeats.between(address, () => unregisterAt(address))));
 }
