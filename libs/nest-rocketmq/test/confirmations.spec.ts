@@ -2,6 +2,7 @@
 import 'reflect-metadata';
 import { randomUUID } from 'node:crypto';
 import { jest } from '@jest/globals';
+import { Test } from '@nestjs/testing';
 import { type ClientInstance, type ConsumeResult, movePileUp, type OutgoingMessage, type PushConsumerOptions } from 'rocketmq-core/client';
 import { eventually, type FakeClock } from 'rocketmq-core/testing';
 import {
@@ -13,7 +14,8 @@ import {
 } from '../../rocketmq-core/src/protocol/index.js';
 import { type AppendOutcome, MessageStore } from '../../rocketmq-core/src/store/index.js';
 import { Bed } from '../../rocketmq-grpc/test/kit/bed.js';
-import { OutboxRelay, RocketMQConnection, type SendInterceptor } from '../src/index.js';
+import { RocketMQHealthIndicator } from '../src/health/index.js';
+import { OutboxRelay, RocketMQConnection, RocketMQListenerRegistry, RocketMQModule, type SendInterceptor } from '../src/index.js';
 import { ConnectionTransport } from '../src/outbox/connection-transport.js';
 import { SimulatedTable } from './relay/simulated-table.js';
 
@@ -226,12 +228,18 @@ describe('a status that lasts', () => {
 
   it.each(RESULTS.slice(1, -1))('resolves direct sends with %s, warns once, and is a problem until a send is confirmed', async (result) => {
     const status = result.toUpperCase().replaceAll('-', '_');
+    const imports = [RocketMQModule.forRoot(connection.options)];
+    const app = await (await Test.createTestingModule({ imports }).compile()).init();
+    stops.unshift(() => app.close());
+    connection = app.get(RocketMQConnection);
     resultOf = () => result;
     expect([await send(), await send()]).toMatchObject([{ status }, { status }]);
     expect(warnings).toEqual([expect.stringContaining(status)]);
     resultOf = () => 'ok';
     await send({ waitStoreMsgOK: false });
     expect(await problems()).toEqual([{ kind: 'unconfirmed', text: warnings[0] }]);
+    const health = new RocketMQHealthIndicator(connection, app.get(RocketMQListenerRegistry));
+    expect((await health.check()).rocketmq).toEqual({ status: 'up', warning: warnings[0] });
     await send();
     expect(await problems()).toEqual([]);
   });
