@@ -7,6 +7,7 @@ import type { OutboxMessage } from '../outbox/outbox-store.js';
 import { causeText } from '../supervision/driver-errors.js';
 import { runEndHooks, type EndHook } from '../unit-of-work/end-hooks.js';
 import { TransactionState, type Phase } from '../unit-of-work/transaction-state.js';
+import { turnAssigner } from '../unit-of-work/unit-of-work.js';
 
 /** A transaction, or an inner transaction within it. */
 export interface BufferedLevel<Transaction = BufferedTransaction> {
@@ -23,7 +24,7 @@ export abstract class BufferedTransaction {
   /** Undefined after the end. */
   hooks: EndHook[] | undefined = [];
   private readonly sends: { readonly level: BufferedLevel; readonly messages: readonly OutboxMessage[]; readonly turn: number }[] = [];
-  private lastTurn = 0;
+  private readonly turnOf = turnAssigner();
 
   get status(): Phase {
     return this.state.phase;
@@ -33,10 +34,9 @@ export abstract class BufferedTransaction {
     return this.sends.sort((a, b) => a.turn - b.turn).flatMap(({ level, messages }) => (isKept(level) ? messages : []));
   }
 
-  addAt(level: BufferedLevel, messages: readonly OutboxMessage[], turn = this.lastTurn): void {
+  addAt(level: BufferedLevel, messages: readonly OutboxMessage[], turn?: number): void {
     this.assertOpen(level);
-    this.lastTurn = Math.max(this.lastTurn, turn);
-    this.sends.push({ level, messages, turn });
+    this.sends.push({ level, messages, turn: this.turnOf(turn) });
   }
 
   keepOpen<T>(write: Promise<T>): Promise<T> {

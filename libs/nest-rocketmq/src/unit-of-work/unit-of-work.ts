@@ -42,3 +42,12 @@ export interface UnitOfWork<Tx = unknown> {
   afterCommit(work: () => unknown): Promise<void>;
   afterCompletion(work: EndHook): Promise<void>;
 }
+
+/** Returns a function that gives each message of one transaction its turn. A message without one stays behind those that were added before it. */
+export function turnAssigner(): (turn: number | undefined) => number {
+  let lastTurn = 0;
+  return (turn = lastTurn) => {
+    lastTurn = Math.max(lastTurn, turn);
+    return turn;
+  };
+}

@@ -27,6 +27,7 @@ import { OutboxTable } from '../../src/sql/tables/outbox-table.js';
 import { TransactionRunner } from '../../src/sql/runner/transaction-runner.js';
 import { Cluster } from '../cluster.js';
 import { compileNest } from '../shutdown/compiled-nest.js';
+import { dueMessages } from './database/due-messages.js';
 import { PgBouncer } from './pgbouncer.js';
 import { Cluster as Brokers } from '../../../rocketmq-core/test/client/cluster.js';
 import { Postgres } from '../../../rocketmq-core/test/kit/postgres.js';
@@ -292,10 +293,10 @@ describe('the outbox on PostgreSQL', () => {
       const released = await tableOf('mixed_outbox');
       const table = new OutboxTable(new TransactionRunner(pgAdapter(behindPooler)), 'mixed_outbox');
       const id = await new RocketMQOutbox(cluster.beside, released).add(pool, 'outbox-mixed', 'a');
-      const seen = await table.withLease(async (batch) => [await batch.due(10), await released.lease(() => undefined)]);
+      const seen = await table.withLease(async (batch) => [await dueMessages(batch), await released.lease(() => undefined)]);
       expect(seen).toMatchObject([[{ id }], undefined]);
       const theirs = await released.lease(() => undefined);
-      expect(await table.withLease((batch) => batch.due(10))).toBeUndefined();
+      expect(await table.withLease((batch) => dueMessages(batch))).toBeUndefined();
       await theirs?.release();
     });
 

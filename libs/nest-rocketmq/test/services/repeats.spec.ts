@@ -28,6 +28,7 @@ import { OutboxTable } from '../../src/sql/tables/outbox-table.js';
 import { SentTable } from '../../src/sql/tables/sent-table.js';
 import { TablePlace } from '../../src/sql/tables/table-location.js';
 import { TransactionRunner } from '../../src/sql/runner/transaction-runner.js';
+import { dueMessages } from './database/due-messages.js';
 import { driver, libraries } from './database/libraries.js';
 import { numbers, type Service } from './database/service.js';
 import { World, type DatabaseServer } from './database/world.js';
@@ -161,7 +162,7 @@ describe.each(['postgres' as const, ...ifLong('mysql' as const)])('on %s', (dial
         return { id: randomUUID(), topic: String(at), body: Buffer.from('1'), orderingKey, attributes: { destinations } };
       });
       await world.library.adapter.transaction((tx) => table.append(tx, rows));
-      const due = await table.withLease((lease) => lease.due(10, { destinations: ['@new'], orderedNamespace: '', nowMs: 0 }));
+      const due = await table.withLease((lease) => dueMessages(lease, { destinations: ['@new'], orderedNamespace: '', nowMs: 0 }));
       expect(due?.map(({ topic }) => topic)).toEqual(['0', '4', '5']);
     });
 

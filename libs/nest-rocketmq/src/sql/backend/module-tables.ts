@@ -4,7 +4,6 @@ import { SentTable } from '../tables/sent-table.js';
 import { sentTableOf, type Right } from '../base/dialect.js';
 import { locksTableOf } from '../dialects/mysql-outbox.js';
 import { isOutage } from '../../supervision/driver-errors.js';
-import { missingKeyIndex } from '../dialects/postgres-outbox.js';
 import { tableName, type DatabaseTables as TableNames } from '../dialects/schema.js';
 import { TablePlace } from '../tables/table-location.js';
 import type { TransactionRunner } from '../runner/transaction-runner.js';
@@ -53,7 +52,7 @@ export class ModuleTables {
         if (isOutage(error)) throw error;
         this.outbox.mayReorder = false;
       });
-    return [...this.schemaWarnings(), ...(await this.ensureKeyIndex())];
+    return this.schemaWarnings();
   }
 
   async purge(signal: AbortSignal): Promise<void> {
@@ -71,22 +70,6 @@ export class ModuleTables {
       `the tables ${names.join(', ')} are in the default schema, where other applications may share them. This application will continue to use them there. ` +
         `To move them, stop the application and run ALTER TABLE … SET SCHEMA ${this.options.adapter.schema} on each of them`,
     ];
-  }
-
-  private async ensureKeyIndex(): Promise<string[]> {
-    const { runner, options } = this;
-    if (options.adapter.dialect !== 'postgres') return [];
-    const create = await runner.maintain((query) => missingKeyIndex(query, this.places.outbox.name), UPKEEP_TIMEOUT_MS);
-    if (create === undefined) return [];
-    const warnings = [`the outbox table is missing an index, so sending a backlog will be slow. Run ${create}`];
-    if (!options.createTables) return warnings;
-    // The user may not own the table, or another process may create the index at the same time.
-    return runner
-      .maintain((query) => query(create), UPKEEP_TIMEOUT_MS)
-      .then(
-        () => [],
-        () => warnings,
-      );
   }
 
   private locate(): Promise<void> {

@@ -31,6 +31,7 @@ const outboxSchema = (table: string): OutboxSql['schema'] => [
   failed_at timestamptz,
   last_error text
 )`,
+  // Only the relays of releases before 0.7.0 read this index.
   `${createIndex(table, 'by_key')} (ordering_key, position) WHERE ordering_key IS NOT NULL AND failed_at IS NULL`,
 ];
 
@@ -69,8 +70,11 @@ const tuples = (rows: readonly OutboxRow[], before = 0) =>
 
 const valuesOf = ({ id, topic, ordering_key: key, attributes, body }: OutboxRow): unknown[] => [id, topic, key, attributes, body];
 
+const hasNul = (value: unknown): boolean =>
+  typeof value === 'string' ? value.includes('\0') : Object.entries(value ?? {}).some(([name, part]) => hasNul(name) || hasNul(part));
+
 function assertStorable({ orderingKey, attributes }: OutboxMessage): void {
-  if (orderingKey?.includes('\0') === true || JSON.stringify(attributes).replaceAll('\\\\', '').includes('\\u0000'))
+  if (hasNul(orderingKey) || hasNul(attributes))
     throw new InvalidInput('properties', 'PostgreSQL cannot store the NUL character in the tag, keys or properties of an outbox message');
 }
 
@@ -141,13 +145,6 @@ const OPEN_WRITERS = `SELECT virtualtransaction AS name FROM pg_locks WHERE rela
 
 /** The statistics of a queue are rarely true. A plan that is penalized by these settings would be compiled, which takes longer than running it. */
 const INDEXES_ONLY = `${NO_SCAN} AS seq, set_config('enable_bitmapscan', 'off', true) AS bitmap, set_config('jit', 'off', true) AS jit`;
-
-/** A schema tool may have created the table without its partial index. @returns the statement that creates it, if it is missing */
-export async function missingKeyIndex(query: Query, table: string): Promise<string | undefined> {
-  const indexes = `SELECT 1 AS one FROM pg_index JOIN pg_attribute ON attrelid = indrelid AND attnum = indkey[0]
-    WHERE indrelid = $1::text::regclass AND attname = 'ordering_key'`;
-  return rowsOf(await query(indexes, [table])).length > 0 ? undefined : outboxSchema(table)[1];
-}
 
 /** Whether rows of other destinations are due. */
 export async function hasForeignRows(query: Query, table: string, scope: RowScope): Promise<boolean> {

@@ -11,7 +11,7 @@ import { watchCommit } from '../adapters/commit-watch.js';
 import { OutboxRows } from './outbox-rows.js';
 import { WITH_ROWS, RELAY_IDLE_SECONDS, type OutboxMessage, type WithRows } from '../../outbox/outbox-store.js';
 import { appendRows, sendWriter } from './outbox-writer.js';
-import type { BatchLease, BatchStore } from '../../outbox/relay-store.js';
+import type { BatchStore, RowsLease } from '../../outbox/relay-store.js';
 import type { SentTable } from './sent-table.js';
 import { UPKEEP_TIMEOUT_MS } from '../../unit-of-work/unit-of-work.js';
 
@@ -46,8 +46,8 @@ export class OutboxTable<Tx> extends Table<Tx, OutboxSql> implements BatchStore 
 
   /** @param turn is given for a send that joins the current transaction */
   async append(transaction: Tx, messages: readonly OutboxMessage[], turn?: number): Promise<void> {
-    const query = this.runner.queryIn(transaction);
-    const managed = this.runner.managedBy(transaction) ?? this.runner.managed;
+    const own = this.runner.managedBy(transaction);
+    const [managed, query] = [own ?? this.runner.managed, own?.query ?? this.runner.queryIn(transaction)];
     const rows = turn === undefined ? messages : messages.map((message) => ({ ...message, turn }));
     for (const message of messages) this.sql.assertStorable?.(message);
     const isPostponed = managed !== undefined && (await this.postpone(managed, rows, turn === undefined ? query : undefined));
@@ -56,7 +56,7 @@ export class OutboxTable<Tx> extends Table<Tx, OutboxSql> implements BatchStore 
     else managed.effects.onClose(this.reportEnd);
   }
 
-  async withLease<T>(work: (lease: BatchLease) => Promise<T>): Promise<T | undefined> {
+  async withLease<T>(work: (lease: RowsLease) => Promise<T>): Promise<T | undefined> {
     const { clock } = this.runner;
     let endMs = Infinity;
     let hasEnded = false;
@@ -67,16 +67,12 @@ export class OutboxTable<Tx> extends Table<Tx, OutboxSql> implements BatchStore 
         return result;
       };
       const rows = new OutboxRows(this.sql, renewing, this.sent?.keep);
-      const lease: BatchLease = {
+      const lease: RowsLease = {
         get lost() {
           return hasEnded || clock.monotonic() > endMs;
         },
         relayRows: (scope) => Promise.resolve(rows.forRelay(scope)),
-        due: (limit, scope) => rows.due(limit, scope),
-        sent: (ids) => rows.sent(ids),
-        failed: (failure) => rows.failed(failure),
         firstHeldAt: (scope) => rows.firstHeldAt(scope),
-        hold: (id, forMs, error) => rows.hold(id, forMs, error),
       };
       return this.sql.asRelay(query, () => work(lease));
     };

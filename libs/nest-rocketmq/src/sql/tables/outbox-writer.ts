@@ -1,6 +1,7 @@
 // The messages of a key must be sent in the order of their commits, which no table records. So a transaction locks its keys directly before it
 // commits, and then inserts its rows, or moves those that it had to insert earlier to the end of the table. These locks are its last ones and are
 // taken in sorted order, so they cannot be part of a deadlock.
+import { turnAssigner } from '../../unit-of-work/unit-of-work.js';
 import type { Query } from '../base/database-adapter.js';
 import type { CommitSteps, OutboxRow, OutboxSql, Unordered } from '../base/dialect.js';
 import type { OutboxMessage } from '../../outbox/outbox-store.js';
@@ -22,15 +23,15 @@ class KeyOrder implements Unordered {
   private readonly turns: Record<string, number> = {};
   /** A row that is inserted again after a rollback to a savepoint keeps its first turn. */
   private readonly ids = new Set<string>();
-  private lastTurn = 0;
+  private readonly turnOf = turnAssigner();
 
   constructor(private readonly sql: OutboxSql) {}
 
-  add({ id, orderingKey, turn = this.lastTurn }: Appended): void {
+  add({ id, orderingKey, turn: given }: Appended): void {
     if (orderingKey === undefined || this.ids.has(id)) return;
     this.ids.add(id);
     this.keys.add(orderingKey);
-    this.lastTurn = Math.max(this.lastTurn, turn);
+    const turn = this.turnOf(given);
     if (turn > 0) this.turns[id] = turn;
   }
 
@@ -59,13 +60,9 @@ async function insert(sql: OutboxSql, query: Query, messages: readonly OutboxMes
 
 const sortedKeysOf = (messages: readonly OutboxMessage[]) => [...new Set(messages.flatMap(({ orderingKey }) => orderingKey ?? []))].sort();
 
-/** A message without a turn stays behind those that were added before it. */
 function inOrderOfCalls(messages: readonly Appended[]): Appended[] {
-  let lastTurn = 0;
-  const ranked = messages.map((message) => {
-    lastTurn = Math.max(lastTurn, message.turn ?? 0);
-    return { message, turn: message.turn ?? lastTurn };
-  });
+  const turnOf = turnAssigner();
+  const ranked = messages.map((message) => ({ message, turn: turnOf(message.turn) }));
   return ranked.sort((a, b) => a.turn - b.turn).map(({ message }) => message);
 }
 

@@ -6,6 +6,7 @@ import { SettledPosition } from '../../../src/outbox/settled-position.js';
 import { TransactionRunner } from '../../../src/sql/runner/transaction-runner.js';
 import { OutboxTable } from '../../../src/sql/tables/outbox-table.js';
 import { held } from './dialect.suite.js';
+import { dueMessages } from './due-messages.js';
 import type { World } from './world.js';
 
 const ALL = { after: -Infinity, floor: 0, heldSinceMs: 0, limit: 10, willLoad: false };
@@ -15,7 +16,7 @@ function open({ library: { adapter } }: World) {
   const append = (tx: unknown, orderingKey?: string) =>
     table.append(tx, [{ id: randomUUID(), topic: 't', body: Buffer.from('x'), orderingKey, attributes: {} }]);
   const withRows = <T>(work: (rows: RelayRows) => Promise<T>, nowMs = 0) =>
-    table.withLease(async (lease) => lease.relayRows && work(await lease.relayRows({ destinations: undefined, nowMs })));
+    table.withLease(async (lease) => work(await lease.relayRows({ destinations: undefined, nowMs })));
   return { adapter, table, append, withRows };
 }
 
@@ -40,7 +41,7 @@ export function relayContract(world: World): void {
     const idsIn = async (rows: RelayRows) => (await rows.load((await rows.scan(ALL)).entries)).map(({ id }) => id);
     await withRows(async (rows) => rows.hold((await idsIn(rows))[0] ?? '', 1000));
     await withRows(async (rows) => rows.reserve((await idsIn(rows)).slice(0, 2), 3_600_000), 1000);
-    const due = await table.withLease((lease) => lease.due(10, { destinations: undefined, nowMs: 1000 }));
+    const due = await table.withLease((lease) => dueMessages(lease, { destinations: undefined, nowMs: 1000 }));
     expect(due).toMatchObject([{ orderingKey: 'free' }]);
   });
 }

@@ -112,7 +112,8 @@ describe('on PostgreSQL', () => {
     const expected = await catalogOf(existing);
     const [output] = await Promise.all([prismaPush(existing), prismaPush(empty)]);
     expect(output).toContain('already in sync');
-    await apply(empty, blocksUnder('Prisma on PostgreSQL')[1] ?? '');
+    // A Prisma model cannot declare the partial index, which only earlier releases read.
+    await apply(empty, ...databaseSchema('postgres').filter((text) => text.includes('_by_key')));
     for (const url of [existing, empty]) expect(await catalogOf(url)).toEqual(expected);
   });
 

@@ -4,6 +4,7 @@ import { Destinations } from '../../../src/outbox/destinations.js';
 import { OutboxTable } from '../../../src/sql/tables/outbox-table.js';
 import { TransactionRunner } from '../../../src/sql/runner/transaction-runner.js';
 import { backendContract } from '../../backend/backend.suite.js';
+import { dueMessages } from './due-messages.js';
 import type { World } from './world.js';
 
 export function sqlBackend(world: World): void {
@@ -19,7 +20,7 @@ export function sqlBackend(world: World): void {
       await database.transaction((tx) => Promise.all([template.send(world.topic, 1), outbox.add(tx, world.topic, 2)]));
       const scope = { destinations: new Destinations(app.get(RocketMQConnection)).own, nowMs: 0 };
       const table = new OutboxTable(new TransactionRunner(world.library.adapter), 'rocketmq_outbox');
-      const due = await table.withLease((lease) => lease.due(10, scope));
+      const due = await table.withLease((lease) => dueMessages(lease, scope));
       expect(due?.map(({ body }) => String(body))).toEqual(['2']);
     });
 

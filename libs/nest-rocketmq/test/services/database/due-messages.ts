@@ -1,0 +1,13 @@
+import type { OutboxScope } from '../../../src/outbox/destinations.js';
+import type { RowsLease } from '../../../src/outbox/relay-store.js';
+import { TableReader } from '../../../src/outbox/table-reader.js';
+
+/** Reads the first page of an outbox as the relay does, and returns the messages that it may send. */
+export async function dueMessages(lease: RowsLease, scope: OutboxScope = { destinations: undefined, nowMs: 0 }) {
+  const [rows, reader] = [await lease.relayRows(scope), new TableReader(10)];
+  const range = reader.nextRange(0, scope.nowMs);
+  const page = await rows.scan(range);
+  const due: (typeof page.entries)[number][] = [];
+  reader.select(range, page, (entry) => entry.waitMs === 0 && due.push(entry) > 0);
+  return (await rows.load(due)).map(({ message }) => message);
+}
