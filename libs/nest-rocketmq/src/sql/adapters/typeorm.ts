@@ -165,7 +165,7 @@ function join(source: Source, runner: QueryRunner, transaction: GuardedTransacti
   if (isRead) {
     const stream = runner.stream.bind(runner);
     runner.stream = (...args) => {
-      if (view === undefined && !transaction.hasWritten) restore();
+      if (view === undefined && !transaction.hasOwnState) restore();
       return stream(...args);
     };
   }

@@ -67,8 +67,8 @@ export interface GuardedTransaction {
   readonly server: { readonly savepoints: SavepointDriver };
   /** Whether an inner transaction can roll back alone. */
   readonly hasSavepoints: boolean;
-  /** Whether the work has written, so that only its own connection sees the current data. */
-  readonly hasWritten: boolean;
+  /** Whether the work has written or changed a setting, so that another connection may see different data. */
+  readonly hasOwnState: boolean;
   /** Fails the transaction and discards its connection, because the library is about to take that connection away. */
   disconnect(): void;
   /** Returns a view of the connection for code that joins the transaction. */

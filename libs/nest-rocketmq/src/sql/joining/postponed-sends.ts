@@ -20,6 +20,9 @@ const MESSAGE_BYTES = 512;
  */
 const IDLE_MAX_MS = 100;
 
+/** A local setting that is made together with an early insert, so that any rollback undoes both or neither. */
+const INSERT_MARK = 'nest_rocketmq.has_inserted';
+
 const sizeOf = ({ body, attributes }: OutboxMessage) =>
   Object.values(attributes.properties ?? {}).reduce((bytes, { length }) => bytes + length, body.length + MESSAGE_BYTES);
 
@@ -40,6 +43,8 @@ interface Send {
   /** Empty once the send has been withdrawn, or will not have to be inserted again. */
   messages: readonly OutboxMessage[];
   readonly savepointsBefore: number;
+  /** Whether it precedes all savepoints that the application has set in PostgreSQL. */
+  readonly isBeforeUnseen: boolean;
 }
 
 const messagesOf = (sends: readonly Send[]) => sends.flatMap(({ messages }) => messages);
@@ -48,6 +53,8 @@ const messagesOf = (sends: readonly Send[]) => sends.flatMap(({ messages }) => m
 export class PostponedSends {
   private waiting: Send[] = [];
   private bytes = 0;
+  /** Sends that precede a savepoint of the application, but were inserted after it. Inserting them at the savepoint would change `lastval()`. */
+  private exposed: Send[] = [];
 
   constructor(
     private readonly parts: SendsParts,
@@ -61,7 +68,7 @@ export class PostponedSends {
   /** Runs in the turn of the send. */
   add(messages: readonly OutboxMessage[]): Promise<void> | undefined {
     const { clock, server, session, savepoints } = this.parts;
-    const send = { messages, savepointsBefore: savepoints.count };
+    const send = { messages, savepointsBefore: savepoints.count, isBeforeUnseen: !savepoints.mayRollBackUnseen };
     this.waiting.push(send);
     savepoints.onRollback(() => (send.messages = []));
     session.recordSend();
@@ -79,22 +86,34 @@ export class PostponedSends {
 
   /** Runs within the turn of another statement. If an open savepoint then undoes the row of an older send, that send waits again. */
   async flushEarly(): Promise<void> {
-    const { server, session } = this.parts;
+    const { server, session, savepoints } = this.parts;
     const sends = this.waiting.splice(0);
     const messages = messagesOf(sends);
     this.bytes = 0;
     if (messages.length === 0) return;
-    this.keepForRollback(sends);
+    const older = this.keepForRollback(sends);
     await session.interject(() => this.writer.insertEarly((text, values) => server.ask(text, values), messages));
+    if (older.length === 0 || !savepoints.mayRollBackUnseen) return;
+    this.exposed = older;
+    await server.ask(`SELECT set_config('${INSERT_MARK}', 'yes', true)`);
+  }
+
+  mayBeUndoneBy(statement: string): boolean {
+    return this.exposed.length > 0 && /\bROLLBACK\b/i.test(statement);
+  }
+
+  async restoreIfUndone(): Promise<void> {
+    if ((await this.parts.server.readSetting(INSERT_MARK)) !== 'yes') this.waiting = this.exposed.splice(0).concat(this.waiting);
   }
 
   /** Only the first flush after a savepoint can contain older sends, so a rollback restores them in their order. */
-  private keepForRollback(sends: readonly Send[]): void {
+  private keepForRollback(sends: readonly Send[]): Send[] {
     const { savepoints } = this.parts;
     const older: Send[] = [];
     for (const send of sends)
-      if (savepoints.hasNewerThan(send.savepointsBefore)) older.push(send);
+      if (savepoints.mayRollBackUnseen ? send.isBeforeUnseen : savepoints.hasNewerThan(send.savepointsBefore)) older.push(send);
       else send.messages = [];
-    if (older.length > 0) savepoints.onRollback(() => (this.waiting = older.concat(this.waiting)));
+    if (older.length > 0) savepoints.onRollback(() => (this.waiting = older.splice(0).concat(this.waiting)));
+    return older;
   }
 }

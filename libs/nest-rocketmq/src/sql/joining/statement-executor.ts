@@ -3,7 +3,7 @@ import { TransactionEndedError } from '../../errors.js';
 import { causeText, isConflict } from '../../supervision/driver-errors.js';
 import type { Access } from './submitted-statement.js';
 import { EFFECT_STATEMENT, MODULE_STATEMENT } from '../base/interception.js';
-import { InnerTransaction } from './inner-transaction.js';
+import type { InnerTransaction } from './inner-transaction.js';
 import { NESTED_ROLLBACK, type InnerTransactions } from './transaction-control.js';
 import { namesAny } from './wait-rules.js';
 import type { PostponedSends } from './postponed-sends.js';
@@ -163,19 +163,18 @@ export class StatementExecutor {
     return undefined;
   }
 
-  /** Gives a statement that would have been autocommitted the same fate: its failure and its local settings affect no other statement. */
+  /** Gives a statement that would have been autocommitted the same fate: its failure affects no other statement. */
   private async isolate<T>(access: Access, send: Send<T>): Promise<T | undefined> {
-    const { state, server, inners, session, isListener } = this.parts;
+    const { state, server, inners, session } = this.parts;
     const isProtected = this.needsSavepoint(access);
     if (server.dialect === 'postgres') await this.prepareSavepoints(access, isProtected);
     inners.observe(access);
     const isConcerned = session.isConcerned(access);
-    const single = isConcerned && isProtected ? new InnerTransaction('manual', undefined) : undefined;
     const sendInSession = () => {
       state.assertOpen();
       return session.send(access, send);
     };
-    const prepareAndSend = () => session.prepare(access, access.own ?? (isListener ? single : undefined)).then(sendInSession);
+    const prepareAndSend = () => session.prepare(access, access.own).then(sendInSession);
     let result: T | undefined;
     try {
       result = await this.sendOne(access, isConcerned ? prepareAndSend : sendInSession);
@@ -186,7 +185,8 @@ export class StatementExecutor {
     }
     if (isProtected) state.assertOpen();
     // Some settings, such as the read-only mode, end only with their savepoint.
-    if (single !== undefined) await state.orFail(server.restoreSettings(single.settings).then(() => server.statementSavepoints.release()));
+    if (isConcerned && isProtected) await state.orFail(Promise.resolve(server.statementSavepoints.release()));
+    if (this.sends?.mayBeUndoneBy(access.text) === true) await state.orFail(this.sends.restoreIfUndone());
     return result;
   }
 
@@ -194,10 +194,7 @@ export class StatementExecutor {
     const { state, server, inners } = this.parts;
     try {
       // From here on, only the server knows which rows a rollback undoes.
-      if (maySetSavepoint(access)) {
-        inners.savepoints.mayRollBackUnseen = true;
-        await this.sends?.flushEarly();
-      }
+      inners.savepoints.mayRollBackUnseen ||= maySetSavepoint(access);
       if (isProtected) await server.statementSavepoints.set();
       else if (access.kind === 'rollback to') server.statementSavepoints.forget();
       else if (!access.isPlainRead) await server.statementSavepoints.release();

@@ -128,8 +128,8 @@ export class ManagedTransaction<Tx> implements GuardedTransaction {
     return this.connection !== undefined;
   }
 
-  get hasWritten(): boolean {
-    return this.inners.writes > this.writesOfClaim;
+  get hasOwnState(): boolean {
+    return this.inners.writes > this.writesOfClaim || this.session.isConfigured;
   }
 
   get waitsFor(): string | undefined {
