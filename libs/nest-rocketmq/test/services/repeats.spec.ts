@@ -176,7 +176,11 @@ describe.each(['postgres' as const, ...ifLong('mysql' as const)])('on %s', (dial
       await (await world.start({ keepSentMs: 3_600_000 })).outboxSent();
       expect(await world.count('rocketmq_outbox_sent WHERE position IS NULL OR position > 0')).toBe(2);
       await world.execute(`UPDATE rocketmq_outbox_sent SET expires_at = '2000-01-01' WHERE id = '${id}'`);
-      await new SentTable(new TransactionRunner(world.library.adapter), new TablePlace('rocketmq_outbox', undefined), 1).purge();
+      await new SentTable(
+        new TransactionRunner(world.library.adapter),
+        new TablePlace('rocketmq_outbox', world.library.adapter),
+        1,
+      ).purge();
       expect(await world.count('rocketmq_outbox_sent')).toBe(1);
     });
 

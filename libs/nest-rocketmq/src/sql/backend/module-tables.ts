@@ -26,8 +26,7 @@ export class ModuleTables {
     private readonly options: ReturnType<typeof checkedDatabaseOptions>,
   ) {
     const { adapter, tables, transactionLogTtlMs, keepSentMs, relay } = options;
-    const placeOf = (kind: keyof TableNames) =>
-      new TablePlace(tableName(tables, kind), adapter.dialect === 'postgres' ? adapter.schema : undefined);
+    const placeOf = (kind: keyof TableNames) => new TablePlace(tableName(tables, kind), adapter);
     this.places = { idempotency: placeOf('idempotency'), outbox: placeOf('outbox'), transactions: placeOf('transactions') };
     this.keys = new KeyTable(runner, this.places.idempotency);
     this.sent = keepSentMs === 0 || relay === false ? undefined : new SentTable(runner, this.places.outbox, keepSentMs);
@@ -38,7 +37,7 @@ export class ModuleTables {
   /** The outbox in the default schema, if the check has found one beside that in the adapter's. */
   get formerOutbox(): OutboxTable<unknown> | undefined {
     const { hasTwin, givenName } = this.places.outbox;
-    return hasTwin ? new OutboxTable(this.runner, givenName) : undefined;
+    return hasTwin ? new OutboxTable(this.runner, new TablePlace(givenName, { ...this.options.adapter, schema: undefined })) : undefined;
   }
 
   /** @returns warnings */
@@ -64,7 +63,7 @@ export class ModuleTables {
   }
 
   private schemaWarnings(): string[] {
-    const names = Object.values(this.places).flatMap(({ isOutsideSchema, name }) => (isOutsideSchema ? [name] : []));
+    const names = Object.values(this.places).flatMap(({ isOutsideSchema, givenName }) => (isOutsideSchema ? [givenName] : []));
     if (names.length === 0) return [];
     return [
       `the tables ${names.join(', ')} are in the default schema, where other applications may share them. This application will continue to use them there. ` +
@@ -87,7 +86,7 @@ export class ModuleTables {
       [outbox.name, this.options.relay === false ? ['INSERT'] : ALL_RIGHTS],
       [transactions.name, isMySql ? ['INSERT', 'DELETE'] : ALL_RIGHTS],
       ...(isMySql ? [[locksTableOf(outbox.name), ALL_RIGHTS] as const] : []),
-      ...(this.sent === undefined ? [] : [[sentTableOf(outbox.name), ALL_RIGHTS] as const]),
+      ...(this.sent === undefined ? [] : [[outbox.sentName ?? sentTableOf(outbox.name), ALL_RIGHTS] as const]),
     ];
   }
 

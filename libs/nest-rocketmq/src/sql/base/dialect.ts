@@ -209,8 +209,8 @@ export type Right = 'INSERT' | 'UPDATE' | 'DELETE';
 export interface Dialect {
   keys(table: string): KeySql;
   log(table: string): LogSql;
-  outbox(table: string): OutboxSql;
-  sent(outboxTable: string): SentSql;
+  outbox(table: string, lockName?: string): OutboxSql;
+  sent(outboxTable: string, table?: string): SentSql;
   /** Selects the `id` of the connection as text. */
   readonly connectionId: string;
   readonly sessions: SessionSql;

@@ -78,7 +78,7 @@ function assertStorable({ orderingKey, attributes }: OutboxMessage): void {
     throw new InvalidInput('properties', 'PostgreSQL cannot store the NUL character in the tag, keys or properties of an outbox message');
 }
 
-function writing(table: string): Pick<OutboxSql, 'assertStorable' | 'lockKeys' | 'insert' | 'lockAndInsert' | 'moveToEnd'> {
+function writing(table: string, locked: string): Pick<OutboxSql, 'assertStorable' | 'lockKeys' | 'insert' | 'lockAndInsert' | 'moveToEnd'> {
   // A savepoint may have removed a row, and another transaction may have reused its place. `now()` is the start of this transaction.
   const move = `WITH moved AS (DELETE FROM ${table} WHERE ctid = ANY(string_to_array($1, ' ')::tid[]) AND added_at = now() RETURNING position, ${COLUMNS})
     INSERT INTO ${table} (${COLUMNS}) SELECT ${COLUMNS} FROM moved ORDER BY (SELECT $2::text::jsonb) -> id::text NULLS FIRST, position`;
@@ -86,7 +86,7 @@ function writing(table: string): Pick<OutboxSql, 'assertStorable' | 'lockKeys' |
     assertStorable,
     async lockKeys(query, keys) {
       const first = keys.slice(0, KEY_LOCKS_MAX);
-      await query(LOCK_KEYS, [lockName(table), JSON.stringify(first), first.length]);
+      await query(LOCK_KEYS, [lockName(locked), JSON.stringify(first), first.length]);
     },
     async insert(query, rows, unordered) {
       const insert = `INSERT INTO ${table} (${COLUMNS}) VALUES ${tuples(rows)}`;
@@ -95,7 +95,7 @@ function writing(table: string): Pick<OutboxSql, 'assertStorable' | 'lockKeys' |
       unordered?.marks.push(...rowsOf<{ mark: string | null }>(result).flatMap(({ mark }) => mark ?? []));
     },
     async lockAndInsert(query, keys, rows) {
-      const [locks, values] = commitLocks(table, keys);
+      const [locks, values] = commitLocks(locked, keys);
       // A row draws its position only after it has passed the filter.
       await query(
         `INSERT INTO ${table} (${COLUMNS}) SELECT * FROM (VALUES ${tuples(rows, values.length)}) AS added WHERE ${locks} IS NOT NULL`,
@@ -103,7 +103,7 @@ function writing(table: string): Pick<OutboxSql, 'assertStorable' | 'lockKeys' |
       );
     },
     async moveToEnd(query, keys, marks, turns) {
-      const [locks, values] = commitLocks(table, keys);
+      const [locks, values] = commitLocks(locked, keys);
       await query(`SELECT ${locks} AS locks, ${NO_SCAN}`, values);
       await query(move, [marks.join(' '), JSON.stringify(turns)]);
     },
@@ -154,7 +154,10 @@ export async function hasForeignRows(query: Query, table: string, scope: RowScop
   return rowsOf(await query(text, [destinationsOf(scope), String(scope.heldDueBelow)])).length > 0;
 }
 
-function relaying(table: string): Pick<OutboxSql, 'asRelay' | 'scan' | 'load' | 'openWriters' | 'handle' | 'delete' | 'fail' | 'hold'> {
+function relaying(
+  table: string,
+  locked: string,
+): Pick<OutboxSql, 'asRelay' | 'scan' | 'load' | 'openWriters' | 'handle' | 'delete' | 'fail' | 'hold'> {
   const hold = `UPDATE ${table} SET ordering_key = NULL, attributes = $3::text::jsonb, last_error = $4::text, next_attempt_at = ${inMs('$5')},
     added_at = CASE WHEN $4::text IS NULL THEN ${inMs('$5')} ELSE added_at END,
     position = (SELECT coalesce(max(position) + 1, $2::text::bigint) FROM ${table}
@@ -168,7 +171,7 @@ function relaying(table: string): Pick<OutboxSql, 'asRelay' | 'scan' | 'load' | 
     async asRelay(query, work) {
       const lock = `SELECT pg_try_advisory_xact_lock(hashtext($1), 0) AS mine, ${INDEXES_ONLY},
         set_config('idle_in_transaction_session_timeout', '${RELAY_IDLE_SECONDS}s', true)`;
-      const [row] = rowsOf<{ mine: boolean }>(await query(lock, [relayLockName(table)]));
+      const [row] = rowsOf<{ mine: boolean }>(await query(lock, [relayLockName(locked)]));
       return row?.mine === true ? work() : undefined;
     },
     async scan(query, scope, { heldAfter, after, limit, bodyBytesMax }) {
@@ -217,16 +220,16 @@ function inspecting(table: string): Pick<OutboxSql, 'backlog' | 'failed' | 'reso
   };
 }
 
-export const outbox = (table: string): OutboxSql => ({
+/** @param locked the name of the table in advisory locks */
+export const outbox = (table: string, locked = table): OutboxSql => ({
   schema: outboxSchema(table),
   probe: `SELECT position, ${COLUMNS}, added_at, next_attempt_at, failed_at, last_error FROM ${table} LIMIT 0`,
-  ...writing(table),
-  ...relaying(table),
+  ...writing(table, locked),
+  ...relaying(table, locked),
   ...inspecting(table),
 });
 
-export function sent(outboxTable: string): SentSql {
-  const table = sentTableOf(outboxTable);
+export function sent(outboxTable: string, table = sentTableOf(outboxTable)): SentSql {
   const create = `CREATE TABLE IF NOT EXISTS ${table} (
   id uuid PRIMARY KEY,
   position bigint NOT NULL,

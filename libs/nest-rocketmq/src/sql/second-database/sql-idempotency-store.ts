@@ -2,6 +2,7 @@ import { Logger } from '@nestjs/common';
 import type { RocketMQConnection } from '../../connection/rocketmq.connection.js';
 import { inSendScope } from '../../connection/send-scope.js';
 import { listenerWarnings } from '../../listener/listener-warnings.js';
+import { UPKEEP_TIMEOUT_MS } from '../../unit-of-work/unit-of-work.js';
 import type { DatabaseAdapter } from '../base/database-adapter.js';
 import { createRunner, logWeaknesses } from '../runner/create-runner.js';
 import { proveJoining } from '../runner/startup-check.js';
@@ -14,6 +15,7 @@ import type { IdempotencyEntry, IdempotencyResult, IdempotencyStore } from '../.
 import { KeyTable } from '../tables/key-table.js';
 import { adapterOf, transactionsOf, type SqlTransactions } from '../deprecated/sql-transactions.js';
 import { numberOption } from '../../number-option.js';
+import { TablePlace } from '../tables/table-location.js';
 
 const DIRECT_SEND =
   'sent a message in a transaction of SqlIdempotencyStore, which has no outbox. Consumers may receive it before the commit, after a rollback, ' +
@@ -61,6 +63,7 @@ export class SqlIdempotencyStore<Tx> implements IdempotencyStore {
   private readonly givenOptions: GivenOptions<Tx>;
   private readonly listenerConnections = new Set<RocketMQConnection>();
   private runner!: TransactionRunner<Tx>;
+  private place!: TablePlace;
   private keys!: KeyTable<Tx>;
   private readonly table: string;
   private readonly transactionsMax: number | undefined;
@@ -73,6 +76,7 @@ export class SqlIdempotencyStore<Tx> implements IdempotencyStore {
     markSupervised(this, {
       name: `the idempotency store in ${this.table}`,
       check: async () => {
+        await this.runner.maintain((query) => this.place.locate(query), UPKEEP_TIMEOUT_MS);
         await this.keys.check();
         for (const warning of await proveJoining(this.runner)) new Logger(NAME).warn(warning);
       },
@@ -174,6 +178,8 @@ export class SqlIdempotencyStore<Tx> implements IdempotencyStore {
       aroundWork: (work) => inStoreScope(runner, () => inSendScope(onSend, work)),
     });
     this.runner = runner;
-    this.keys = new KeyTable(runner, this.table);
+    // Unlike the module, the store ignores the adapter's schema. A wrapper in the option `transactions` may choose its own search path.
+    this.place = new TablePlace(this.table, { dialect: runner.owner.adapter.dialect, guard: this.givenOptions.adapter?.guard });
+    this.keys = new KeyTable(runner, this.place);
   }
 }

@@ -38,7 +38,7 @@ export class OutboxTable<Tx> extends Table<Tx, OutboxSql> implements BatchStore 
   ) {
     super(
       runner,
-      sqlAt(table, (name) => runner.dialect.outbox(name)),
+      sqlAt(table, (name, lockName) => runner.dialect.outbox(name, lockName)),
     );
   }
 

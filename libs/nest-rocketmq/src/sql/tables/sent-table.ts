@@ -13,7 +13,7 @@ export class SentTable<Tx> extends Table<Tx, SentSql> {
   ) {
     super(
       runner,
-      sqlAt(outbox, (name) => runner.dialect.sent(name)),
+      sqlAt(outbox, (name) => runner.dialect.sent(name, outbox.sentName)),
     );
   }
 

@@ -1,63 +1,84 @@
-import { rowsOf, type Query } from '../base/database-adapter.js';
-import type { TableSql } from '../base/dialect.js';
+import { StoreConfigurationError } from '../../errors.js';
+import { causeText } from '../../supervision/driver-errors.js';
+import { rowsOf, type DatabaseAdapter, type Query } from '../base/database-adapter.js';
+import { sentTableOf, type TableSql } from '../base/dialect.js';
 
-const LOOK_UP = `SELECT to_regclass($1::text)::oid::text AS own, to_regclass($2::text)::oid::text AS plain,
+const schemaOf = (table: string) => `(SELECT nspname::text FROM pg_class JOIN pg_namespace AS space ON space.oid = relnamespace
+  WHERE pg_class.oid = to_regclass(${table}::text))`;
+const LOOK_UP = `SELECT ${schemaOf('$1')} AS own, ${schemaOf('$2')} AS plain, ${schemaOf('$3')} AS sent,
   coalesce(has_table_privilege(to_regclass($2::text)::oid, 'DELETE'), false) AS usable`;
 
+type Schemas = Readonly<Record<'own' | 'plain' | 'sent', string | null>> & { readonly usable: boolean };
+
+const inSchema = (schema: string, table: string) => `"${schema.replaceAll('"', '""')}".${table}`;
+
 /**
- * Finds a table of PostgreSQL whose adapter has a schema. New tables belong into that schema. Release 0.4.0 ignored it, so a table that exists only
+ * Finds the schema of a table in PostgreSQL, so that later statements do not depend on the application's `search_path`.
+ * If the adapter has a schema, new tables belong there. Release 0.4.0 ignored it, so a table that exists only
  * in the default schema stays in use: it has the rows, and processes of that release may still work on it.
  */
 export class TablePlace {
   /** Where the table is, or else where it is to be created. */
   name: string;
+  /** Stays as earlier releases spelled the name, because their advisory locks contain it. */
+  lockName: string;
+  /** The table of an outbox's sent messages, if it has been found in the search path. */
+  sentName: string | undefined;
   /** Whether the table exists only in the default schema. */
   isOutsideSchema = false;
   /** Whether the default schema has a second table of this name that the user may change. */
   hasTwin = false;
-  private isFound: boolean;
+  isFound: boolean;
 
+  /** A custom adapter may choose the tables of a tenant through the search path, so its names stay as they are unless it states a schema. */
   constructor(
     readonly givenName: string,
-    schema: string | undefined,
+    { dialect, schema, guard }: Pick<DatabaseAdapter<unknown>, 'dialect' | 'schema' | 'guard'>,
   ) {
-    this.isFound = schema === undefined || schema === '' || givenName.includes('.');
-    this.name = this.isFound ? givenName : `"${schema?.replaceAll('"', '""')}".${givenName}`;
+    this.isFound = dialect !== 'postgres' || givenName.includes('.') || (!schema && guard === undefined);
+    this.name = this.lockName = this.isFound || !schema ? givenName : inSchema(schema, givenName);
   }
 
   /** Looks until the table exists, because the database may be down at startup, and a migration may run in any start hook. */
   async locate(query: Query): Promise<void> {
     if (this.isFound) return;
-    const result = await query(LOOK_UP, [this.name, this.givenName]);
-    const [{ own = null, plain = null, usable = false } = {}] = rowsOf<{ own?: string | null; plain?: string | null; usable?: boolean }>(
-      result,
-    );
-    this.settle(own, plain, usable);
+    const [found] = rowsOf<Schemas>(await query(LOOK_UP, [this.name, this.givenName, sentTableOf(this.givenName)]));
+    if (found !== undefined) this.settle(found);
   }
 
-  private settle(own: string | null, plain: string | null, isUsable: boolean): void {
-    if (this.isFound || (own === null && !isUsable)) return;
+  private settle({ own, plain, sent, usable }: Schemas): void {
+    const schema = own ?? (usable ? plain : null);
+    if (this.isFound || schema === null) return;
     this.isFound = true;
     this.isOutsideSchema = own === null;
-    this.hasTwin = own !== null && own !== plain && isUsable;
-    // The name is part of the advisory locks, so it stays as release 0.4.0 spelled it.
-    if (own === null || own === plain) this.name = this.givenName;
+    this.hasTwin = schema !== plain && usable;
+    this.name = inSchema(schema, this.givenName);
+    if (schema !== plain) return;
+    this.lockName = this.givenName;
+    if (sent !== null) this.sentName = inSchema(sent, sentTableOf(this.givenName));
   }
 }
 
-/** The statements of a table. Every method takes a `Query` first, with which it finds the table if necessary. */
-export function sqlAt<Sql extends TableSql>(table: string | TablePlace, sqlOf: (table: string) => Sql): Sql {
-  if (typeof table === 'string') return sqlOf(table);
-  if (table.name === table.givenName) return sqlOf(table.name);
-  const [inSchema, plain] = [sqlOf(table.name), sqlOf(table.givenName)];
-  const memberOf = (name: PropertyKey): unknown => Reflect.get(table.name === table.givenName ? plain : inSchema, name);
-  return new Proxy(inSchema, {
-    get: (_, name) =>
-      typeof memberOf(name) === 'function'
-        ? async (query: Query, ...rest: unknown[]) => {
-            await table.locate(query);
-            return (memberOf(name) as (...values: unknown[]) => unknown)(query, ...rest);
-          }
-        : memberOf(name),
+/** Startup checks the privileges of the login, but the application may switch to another role. Reports show only root causes, so the error has none. */
+function nameMissingGrant(error: unknown): never {
+  const [denial, kind = '', name] = /permission denied for (table|sequence|schema) ([^\s`]+)/.exec(causeText(error)) ?? [];
+  if (denial === undefined) throw error;
+  const grant = `GRANT ${kind === 'table' ? 'SELECT, INSERT, UPDATE, DELETE' : 'USAGE'} ON ${kind.toUpperCase()} ${name}`;
+  throw Object.assign(new StoreConfigurationError(`${denial}. Run ${grant} TO the role that the transaction uses`), { code: '42501' });
+}
+
+/** The statements of a table. A method that takes a `Query` first finds the table with it if necessary. */
+export function sqlAt<Sql extends TableSql>(table: string | TablePlace, sqlOf: (table: string, lockName: string) => Sql): Sql {
+  if (typeof table === 'string') return sqlOf(table, table);
+  const build = () => sqlOf(table.name, table.lockName);
+  let found: Sql | undefined;
+  const current = () => (table.isFound ? (found ??= build()) : build()) as Record<PropertyKey, unknown>;
+  const call = (name: PropertyKey, args: unknown[]) => {
+    const run = () => (current()[name] as (...values: unknown[]) => unknown)(...args);
+    if (typeof args[0] !== 'function') return run();
+    return Promise.resolve(table.isFound ? run() : table.locate(args[0] as Query).then(run)).catch(nameMissingGrant);
+  };
+  return new Proxy({} as Sql, {
+    get: (_, name) => (typeof current()[name] === 'function' ? (...args: unknown[]) => call(name, args) : current()[name]),
   });
 }
