@@ -43,10 +43,14 @@ export interface DatabaseAdapter<Tx> {
 /** Runs a statement in one transaction. */
 export type Query = (text: string, values?: unknown[]) => PromiseLike<unknown>;
 
-export function rowsOf<Row = unknown>(result: unknown): readonly Row[] {
+/** @param columns those that a decision depends on. A missing one must not be taken for an answer */
+export function rowsOf<Row = unknown>(result: unknown, ...columns: (keyof Row & string)[]): readonly Row[] {
   const rows = typeof result === 'object' && result !== null && 'rows' in result ? result.rows : result;
-  if (Array.isArray(rows)) return rows as Row[];
-  throw new TypeError('the database adapter must return query results as an array, or as an object with a `rows` array');
+  if (!Array.isArray(rows))
+    throw new TypeError('the database adapter must return query results as an array, or as an object with a `rows` array');
+  const isRow = (row: object) => Object(row) === row && !Array.isArray(row) && columns.every((name) => name in row);
+  if (rows.every(isRow)) return rows as Row[];
+  throw new TypeError('the database adapter must return each row as an object, and must not rename its columns');
 }
 
 /** Splits a statement at its placeholders, as a template literal does. */

@@ -36,7 +36,7 @@ async function take(query: Query, table: string, rows: readonly KeyRow[], ttl: n
   // A locking read sees the latest commit, whatever the snapshot of this transaction is.
   const ids = rows.map(({ id }) => id.toString('hex'));
   const read = `SELECT ${HEX_ID}, owner FROM ${rowsByKey(table, 'id', ids, BINARY_ID)} WHERE expires_at > ${NOW} LOCK IN SHARE MODE`;
-  const found = rowsOf<{ hex_id: string; owner: string }>(await query(read, ids));
+  const found = rowsOf<{ hex_id: string; owner: string }>(await query(read, ids), 'hex_id', 'owner');
   const live = new Map(found.map((row) => [hexIdOf(row), asciiOf(row.owner)]));
   const taken = new Set<KeyRow>();
   for (const row of rows) {
@@ -60,9 +60,9 @@ function leasesIn(table: string): Pick<KeySql, 'lease' | 'endLease'> {
     async lease(query, row) {
       const [id, token, duration] = [leaseIdOf(row), row.token, micros(row.leaseMs)];
       await query(upsert, [id, token, duration, token, token, token, duration]);
-      const [other] = rowsOf<{ left_micros: unknown }>(await query(rival, [id, token]));
+      const [other] = rowsOf<{ left_micros: unknown }>(await query(rival, [id, token]), 'left_micros');
       // This read locks a gap if the key is new. It comes last and never waits, so that two leases do not deadlock on that gap.
-      if (rowsOf(await query(done, [hashOf(row.group, row.key)])).length > 0) return 'done';
+      if (rowsOf<{ one: 1 }>(await query(done, [hashOf(row.group, row.key)]), 'one').length > 0) return 'done';
       return other === undefined ? 'acquired' : { leaseLeftMs: Math.max(1, Math.ceil(Number(other.left_micros) / 1000)) };
     },
     async endLease(query, row) {

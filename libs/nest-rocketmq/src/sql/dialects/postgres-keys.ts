@@ -58,6 +58,21 @@ interface KeyRows {
   readonly second: string | undefined;
 }
 
+type Confirm = (query: Query, rows: readonly unknown[], entry: KeyEntry | undefined) => Promise<void> | undefined;
+
+/** An insert that returns no row has met a stored key, but only if the adapter passes the rows of RETURNING on. It has to show that once. */
+function returningProof(table: string): Confirm {
+  const touch = `INSERT INTO ${table} AS stored (consumer_group, message_key, expires_at) VALUES ($1, $2, 'epoch')
+    ON CONFLICT (consumer_group, message_key) DO UPDATE SET expires_at = stored.expires_at RETURNING 1 AS one`;
+  let isProven = false;
+  const prove = async (query: Query, { group, key }: KeyEntry) => {
+    if (rowsOf(await query(touch, [group, storedKey(key)])).length === 0)
+      throw new TypeError('the database adapter must return the rows of an INSERT with a RETURNING clause');
+    isProven = true;
+  };
+  return (query, rows, entry) => ((isProven ||= rows.length > 0) ? undefined : entry && prove(query, entry));
+}
+
 /** Returns a function that inserts the rows of some entries, unless they exist and have not expired. */
 function inserter(table: string) {
   const statement = (rows: string[], withColumn: boolean) => `INSERT INTO ${table}
@@ -81,7 +96,7 @@ function inserter(table: string) {
       return { key: stored, second };
     });
     try {
-      return { wanted, inserted: rowsOf<InsertedRow>(await query(statement(rows, withColumn), values)) };
+      return { wanted, inserted: rowsOf<InsertedRow>(await query(statement(rows, withColumn), values), 'message_key', 'claim') };
     } catch (error) {
       // A migration may have been reverted.
       hasColumn = undefined;
@@ -111,7 +126,7 @@ function rowsByEntry(wanted: readonly KeyRows[], inserted: readonly InsertedRow[
 /** A table from before 0.5.0 has no column for a token, so the leases of a key form a group whose keys are their tokens. */
 const leaseGroupOf = ({ group, key }: KeyEntry) => `lease:${hashOf(JSON.stringify([group, key]))}`;
 
-function leasesIn(table: string): Pick<KeySql, 'lease' | 'endLease'> {
+function leasesIn(table: string, confirm: Confirm): Pick<KeySql, 'lease' | 'endLease'> {
   const insert = `INSERT INTO ${table} AS stored (consumer_group, message_key, expires_at)`;
   const orUpdate = 'ON CONFLICT (consumer_group, message_key) DO UPDATE SET expires_at = excluded.expires_at';
   // Rivals take turns on the row of the key. It is written as expired, which every release treats as absent.
@@ -122,8 +137,10 @@ function leasesIn(table: string): Pick<KeySql, 'lease' | 'endLease'> {
     RETURNING (extract(epoch FROM (${rivals}) - clock_timestamp()) * 1000)::text AS left_ms`;
   return {
     async lease(query, row) {
-      if (rowsOf(await query(lockKey, [row.group, storedKey(row.key)])).length === 0) return 'done';
-      const [taken] = rowsOf<{ left_ms: string | null }>(await query(take, [leaseGroupOf(row), row.token, row.leaseMs]));
+      const locked = rowsOf(await query(lockKey, [row.group, storedKey(row.key)]));
+      await confirm(query, locked, row);
+      if (locked.length === 0) return 'done';
+      const [taken] = rowsOf<{ left_ms: string | null }>(await query(take, [leaseGroupOf(row), row.token, row.leaseMs]), 'left_ms');
       const leaseLeftMs = Math.ceil(Number(taken?.left_ms));
       return leaseLeftMs > 0 ? { leaseLeftMs } : 'acquired';
     },
@@ -134,7 +151,7 @@ function leasesIn(table: string): Pick<KeySql, 'lease' | 'endLease'> {
 }
 
 export function keys(table: string): KeySql {
-  const insert = inserter(table);
+  const [insert, confirm] = [inserter(table), returningProof(table)];
   const claimed = `FROM ${table} WHERE consumer_group = $1 AND message_key = $2 AND ${CLAIM_TIME} = $3`;
   return {
     schema: [
@@ -150,10 +167,11 @@ export function keys(table: string): KeySql {
     probe: `SELECT consumer_group, message_key, ${CLAIM_TIME} FROM ${table} LIMIT 0`,
     purge: purgeOf(table),
     fingerprintOf: fingerprintsIn(table),
-    ...leasesIn(table),
+    ...leasesIn(table, confirm),
     async claim(query, entries) {
       const group = entries[0]?.group;
       const { wanted, inserted } = await insert(query, entries);
+      await confirm(query, inserted, entries[0]);
       const claims: (KeyClaim | undefined)[] = [];
       for (const [at, rows] of rowsByEntry(wanted, inserted).entries()) {
         const release = async (later: Query) => {

@@ -61,14 +61,15 @@ const commitLocks = (table: string, keys: readonly string[]): [string, string[]]
   keys.length > KEY_LOCKS_AT_COMMIT_MAX ? [LOCK_ALL_KEYS, [lockName(table)]] : [LOCK_FEW_KEYS, [lockName(table), JSON.stringify(keys)]];
 
 const COLUMNS = 'id, topic, ordering_key, attributes, body';
-/** Through `text`, because some drivers would encode a string for `jsonb` a second time. */
-const TYPES = ['uuid', 'text', 'text', 'text::jsonb', 'bytea'];
+/** All values are text, because some drivers would encode a string for `jsonb` a second time, and `pg-native` takes a Buffer for text. */
+const tuple = (at: number) =>
+  `($${at + 1}::uuid, $${at + 2}::text, $${at + 3}::text, $${at + 4}::text::jsonb, decode($${at + 5}::text, 'base64'))`;
 
 /** @param before the number of parameters that precede those of the rows */
-const tuples = (rows: readonly OutboxRow[], before = 0) =>
-  rows.map((_, row) => `(${TYPES.map((type, at) => `$${before + row * TYPES.length + at + 1}::${type}`).join(', ')})`).join(', ');
+const tuples = (rows: readonly OutboxRow[], before = 0) => rows.map((_, row) => tuple(before + row * 5)).join(', ');
 
-const valuesOf = ({ id, topic, ordering_key: key, attributes, body }: OutboxRow): unknown[] => [id, topic, key, attributes, body];
+const base64Of = ({ buffer, byteOffset, byteLength }: Uint8Array) => Buffer.from(buffer, byteOffset, byteLength).toString('base64');
+const valuesOf = ({ id, topic, ordering_key: key, attributes, body }: OutboxRow): unknown[] => [id, topic, key, attributes, base64Of(body)];
 
 const hasNul = (value: unknown): boolean =>
   typeof value === 'string' ? value.includes('\0') : Object.entries(value ?? {}).some(([name, part]) => hasNul(name) || hasNul(part));

@@ -6,7 +6,7 @@ import { sessions } from './postgres-sessions.js';
 import { createIndex, inMs, purgeOf } from './postgres-sql.js';
 
 function log(table: string): LogSql {
-  const stateIn = (result: unknown) => rowsOf<{ state: Decision }>(result)[0]?.state;
+  const stateIn = (result: unknown) => rowsOf<{ state: Decision }>(result, 'state')[0]?.state;
   // The update changes nothing, but makes RETURNING see an existing row.
   const insert = `INSERT INTO ${table} AS log (id, topic, state, expires_at) VALUES ($1, $2, $3, ${inMs('$4')})
     ON CONFLICT (id) DO UPDATE SET state = log.state RETURNING state`;

@@ -148,6 +148,9 @@ export class StatementGate {
     if (kind !== 'commit' && kind !== 'rollback') return send();
     try {
       const result = await this.send(send);
+      // PostgreSQL responds to the COMMIT of an aborted transaction with this tag instead of an error.
+      if (kind === 'commit' && (Object(result) as { command?: unknown }).command === 'ROLLBACK')
+        throw new TransactionEndedError('the database rolled the transaction back at its commit, because a statement in it had failed');
       this.isEndConfirmed = true;
       return result;
     } catch (error) {

@@ -493,7 +493,7 @@ export class TransactionRunner<Tx> implements UnitOfWork<Tx> {
         .then(
           (result) => {
             // An adapter that hides the failure of the work has not committed it.
-            const hidden = end();
+            const hidden = end(transaction ? undefined : { error: new TypeError('the database adapter did not run the transaction') });
             this.settleAfterHooks(opener, transaction, () => (hidden === undefined ? resolve(result) : reject(hidden)));
           },
           (error: unknown) => {
