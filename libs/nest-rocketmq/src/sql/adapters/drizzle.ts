@@ -150,7 +150,7 @@ export function drizzleAdapter<Tx, Sql>(
       });
     },
     query,
-    watchedPool: watchedPool(pool) && (() => watchedPool(pool)),
+    watchedPool: driver === undefined || kind.startsWith('Pglite') ? undefined : () => watchedPool(pool),
     guard: driver && guardOf(driver, pool, db, query),
     warning: defect,
     isUnsafe: defect !== undefined,

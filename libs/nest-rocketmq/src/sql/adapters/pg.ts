@@ -22,7 +22,7 @@ type Callback = (error: unknown, ...results: unknown[]) => void;
 
 /** The protocol object of a client. `pg-native` has none. */
 interface Wire extends EventEmitter {
-  readonly stream: { destroy(): void };
+  readonly stream?: { destroy(): void };
   connect(portOrPath: number | string, host?: string): void;
   cancel(processID: number, secretKey: number): void;
 }
@@ -119,7 +119,7 @@ async function cancel({ connection, host, port, processID, secretKey }: PgDriver
   wire.on('error', ignore).on('connect', () => wire.cancel(processID, secretKey));
   if (host.startsWith('/')) wire.connect(`${host}/.s.PGSQL.${port}`);
   else wire.connect(port, host);
-  await EventEmitter.once(wire, 'end', { signal: AbortSignal.timeout(CANCEL_TIMEOUT_MS) }).finally(() => wire.stream.destroy());
+  await EventEmitter.once(wire, 'end', { signal: AbortSignal.timeout(CANCEL_TIMEOUT_MS) }).finally(() => wire.stream?.destroy());
 }
 
 export function pgConnection(client: PgDriverClient, pool: unknown): GuardedConnection {
@@ -127,12 +127,12 @@ export function pgConnection(client: PgDriverClient, pool: unknown): GuardedConn
     driver: client,
     pipeline: pipelineOf(client),
     view: (participant) => viewOf(client, participant, pool as PgDriverPool | undefined),
-    interrupt: () => cancel(client),
+    interrupt: () => (hasMethods(client.connection, 'connect', 'cancel') ? cancel(client) : undefined),
     watch: (onLost) => watchConnection(client, onLost),
     discard: () => {
       // The pool removes a client that is ending. A silent server would never complete that end.
       client.end().catch(ignore);
-      client.connection?.stream.destroy();
+      client.connection?.stream?.destroy();
     },
   };
 }
@@ -181,7 +181,7 @@ export function pgAdapter<Client extends PgClient>(pool: PgPool<Client>): Databa
   return {
     dialect: 'postgres',
     ...poolOf(pool),
-    watchedPool: watchedPool(pool) && (() => watchedPool(pool)),
+    watchedPool: () => watchedPool(pool),
     transaction: async (work, { isolationLevel } = {}) => {
       const client = await pool.connect();
       let lost: Error | undefined;

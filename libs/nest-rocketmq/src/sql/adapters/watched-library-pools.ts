@@ -1,6 +1,6 @@
 // What the watchdog needs from the pools of Sequelize and Knex. Neither library documents these members.
 import type { ProbeConnection, WatchedPool } from '../base/driver-pool.js';
-import { called, ignore, overlay, wrapMethod, type Methods } from './pools.js';
+import { called, hasMethods, ignore, overlay, wrapMethod, type Methods } from './pools.js';
 import { closeDriverConnection, driverConnectionOf } from './watched-pools.js';
 
 type Entries = readonly { readonly resource: object }[];
@@ -14,7 +14,7 @@ interface Login {
 export interface LibraryPoolState {
   /** @returns undefined once the pool is closed */
   readonly entries: () => { readonly busy: Entries; readonly idle: Entries } | undefined;
-  readonly logins: { readonly pending: ReadonlySet<object>; begin(settings: unknown): Login };
+  readonly logins: { readonly pending: ReadonlySet<object>; begin(settings: unknown): Login } | undefined;
   /** Returns the argument with which the library connects to its primary. */
   readonly settings?: () => Promise<unknown>;
   /** Keeps the pool from lending a connection that has just been closed. */
@@ -27,6 +27,7 @@ function watchLogins<Name extends string>(holder: Methods<Name>, field: string, 
     Client: new (options: object) => object;
     createConnection(options: object): object;
   };
+  if (!hasMethods(holder, connect) || !(hasMethods(module, 'Client') || hasMethods(module, 'createConnection'))) return undefined;
   const [pending, original] = [new Set<object>(), holder[connect].bind(holder)];
   let created: object | undefined;
   const createConnection = (options: object) => (created = module.createConnection(options));
@@ -92,7 +93,7 @@ function probeOf({ logins, settings }: LibraryPoolState): ProbeConnection {
   return {
     async connect() {
       const given = await settings?.();
-      if (isClosed) throw new Error('the probe has ended');
+      if (isClosed || logins === undefined) throw new Error('the probe has ended');
       const login = logins.begin(given);
       driver = login.driver;
       return String(driverConnectionOf((await login.done) as object, false, ignore)?.id);
@@ -116,6 +117,7 @@ export function watchedLibraryPool(state: LibraryPoolState): WatchedPool & { dis
       return state.entries() === undefined;
     },
     connections() {
+      if (state.logins === undefined) return [];
       const { busy = [], idle = [] } = state.entries() ?? {};
       const inUse = [...state.logins.pending, ...busy.map(({ resource }) => resource)];
       return [...inUse.flatMap((driver) => describe(driver, false)), ...idle.flatMap(({ resource }) => describe(resource, true))];

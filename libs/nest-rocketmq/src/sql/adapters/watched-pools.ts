@@ -21,7 +21,7 @@ interface PgQuery {
 
 interface PgClient extends EventEmitter {
   /** `pg-native` has none. */
-  readonly connection?: { readonly stream: Socket };
+  readonly connection?: { readonly stream?: Socket };
   readonly processID: number | null;
   readonly _activeQuery?: PgQuery | null;
   /** The former name. Newer versions log a deprecation when it is read. */
@@ -42,7 +42,8 @@ interface PgPool {
 
 function pgConnectionOf(client: PgClient, isIdle: boolean, closeIdle: () => void): PooledConnection | undefined {
   const socket = client.connection?.stream;
-  if (!countsBytes(socket)) return undefined;
+  const showsQuery = client.processID === null || '_activeQuery' in client || 'activeQuery' in client;
+  if (!countsBytes(socket) || !showsQuery) return undefined;
   const query = '_activeQuery' in client ? client._activeQuery : client.activeQuery;
   return {
     driver: client,
@@ -56,7 +57,7 @@ function pgConnectionOf(client: PgClient, isIdle: boolean, closeIdle: () => void
 
 function endPgClient(client: PgClient): void {
   client.end().catch(ignore);
-  client.connection?.stream.destroy();
+  client.connection?.stream?.destroy();
 }
 
 const pgPool = (pool: PgPool): WatchedPool => ({
@@ -67,7 +68,7 @@ const pgPool = (pool: PgPool): WatchedPool => ({
       // The pool would emit the error of an idle client, and many applications exit on that event.
       const remove = () => {
         pool._remove(client);
-        client.connection?.stream.destroy();
+        client.connection?.stream?.destroy();
       };
       return pgConnectionOf(client, isIdle, remove) ?? [];
     }),
@@ -107,7 +108,7 @@ function destroy(connection: MySql2Connection): void {
 }
 
 function mysql2ConnectionOf(connection: MySql2Connection, isIdle: boolean, closeIdle: () => void): PooledConnection | undefined {
-  if (!countsBytes(connection.stream)) return undefined;
+  if (!countsBytes(connection.stream) || !('_command' in connection)) return undefined;
   return {
     driver: connection,
     socket: connection.stream,
@@ -155,7 +156,7 @@ const mysql2Pool = (pool: MySql2Pool): WatchedPool => ({
 /** @param pool a pool of `pg`, or one of `mysql2` that takes callbacks */
 export function watchedPool(pool: unknown): WatchedPool | undefined {
   const { _clients: clients, _idle: idle, _allConnections: all, _freeConnections: free } = Object(pool) as Partial<PgPool & MySql2Pool>;
-  if (Array.isArray(clients) && Array.isArray(idle)) return pgPool(pool as PgPool);
+  if (Array.isArray(clients) && Array.isArray(idle) && hasMethods(pool, '_remove', 'Client')) return pgPool(pool as PgPool);
   return hasMethods(all, 'toArray') && hasMethods(free, 'toArray') ? mysql2Pool(pool as MySql2Pool) : undefined;
 }
 

@@ -11,7 +11,7 @@ import { RocketMQOutbox } from '../../outbox/rocketmq-outbox.js';
 import type { OutboxState, StoreDatabase, SupervisedStore } from '../../supervision/supervised-store.js';
 import { createRunner, logWeaknesses } from '../runner/create-runner.js';
 import { risksOfTransactions } from '../runner/risks-without-defaults.js';
-import { proveJoining } from '../runner/startup-check.js';
+import { proveJoining, proveWatching } from '../runner/startup-check.js';
 import type { TransactionRunner } from '../runner/transaction-runner.js';
 import type { checkedDatabaseOptions } from './database.options.js';
 import { ModuleTables } from './module-tables.js';
@@ -65,7 +65,7 @@ export class SqlBackend implements DatabaseBackend, SupervisedStore, OnModuleIni
 
   async check(): Promise<void> {
     const { tables, connection, options } = this;
-    const warnings = [...(await tables.check()), ...(await proveJoining(this.transactions))];
+    const warnings = [...(await tables.check()), ...(await proveJoining(this.transactions)), ...(await proveWatching(this.transactions))];
     if (this.isChecked) return;
     this.isChecked = true;
     const { formerOutbox } = tables;

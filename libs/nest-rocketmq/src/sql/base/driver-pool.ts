@@ -58,10 +58,21 @@ export interface SessionSql {
   /** Whether a failed statement makes its transaction unusable. */
   readonly abortsOnError: boolean;
   identify(ask: Ask): Promise<SessionIdentity>;
+  /** Whether a proxy may run any statement on a standby, even in a transaction. It must be asked outside a transaction. */
+  isBalanced?(ask: Ask): PromiseLike<boolean>;
   /** Lists the other sessions that are working on a statement, or whose state is hidden. */
   working(ask: Ask): Promise<SessionActivity[]>;
   /** Cancels the running statement. The caller has checked the server. */
   cancel(ask: Ask, session: SessionIdentity): Promise<void>;
   /** Ends the session if it is provably still the orphan. The caller has checked the server. */
   end(ask: Ask, orphan: Orphan): Promise<void>;
+}
+
+/** A pool is read through private members. If they have an unexpected shape, it is not watched, and startup says so. */
+export function connectionsOf(pool: WatchedPool | undefined): PooledConnection[] {
+  try {
+    return pool?.connections() ?? [];
+  } catch {
+    return [];
+  }
 }

@@ -49,7 +49,7 @@ export interface GuardedConnection {
   /** Returns an object that looks like the driver's connection, and sends its statements through the participant. */
   view(participant: Participant): unknown;
   /** Cancels the running statement through the driver's protocol. A server that waits for a lock does not notice that its client has gone. */
-  interrupt?(): PromiseLike<unknown>;
+  interrupt?(): PromiseLike<unknown> | undefined;
   /** Closes the connection, so that the pool does not reuse it. */
   discard?(): void;
   /** Reports the loss of the connection, until the returned function is called. */

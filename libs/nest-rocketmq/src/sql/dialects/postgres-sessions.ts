@@ -19,6 +19,12 @@ const isSameSession = ({ since }: SessionIdentity) => `${microsOf('backend_start
 export const sessions: SessionSql = {
   abortsOnError: true,
   identify: async (ask) => rowsOf(await ask(IDENTIFY))[0] as SessionIdentity,
+  // Pgpool-II announces the primary's process id, so only its own command reveals it. PostgreSQL refuses that command.
+  isBalanced: (ask) =>
+    ask('SHOW pool_version').then(
+      () => true,
+      () => false,
+    ),
   async working(ask) {
     const rows = rowsOf<{ id: string; waits: string | null; running_ms: string | null }>(await ask(WORKING));
     return rows.map(({ id, waits, running_ms: ms }) => ({ id, runningMs: Number(ms ?? Infinity), waitsForLock: waits === 'Lock' }));

@@ -8,7 +8,7 @@ import { ConnectionWatchdog } from './connection-watchdog.js';
 /** Two transactions on the server `first`, of which the one with the id 1 waits for a response. */
 async function scene() {
   const [clock, events] = [new FakeClock(), [] as string[]];
-  const server = { name: 'first', isUp: true, working: [] as string[] };
+  const server = { name: 'first', isUp: true, isBalanced: false, working: [] as string[] };
   const sockets = [1, 2].map(() => ({ bytesRead: 0, destroyed: false, isPaused: () => false }));
   const connections = sockets.map((socket, at) => ({
     driver: {},
@@ -25,6 +25,7 @@ async function scene() {
   const sql: SessionSql = {
     abortsOnError: false,
     identify: async (ask) => ({ id: String(await ask('')), server: server.name, since: '' }),
+    isBalanced: () => Promise.resolve(server.isBalanced),
     working: () => Promise.resolve(server.working.map((id) => ({ id, runningMs: 0, waitsForLock: true }))),
     cancel: (_, { id }) => Promise.resolve(void events.push(`cancelled ${id}`)),
     end: (_, { id }) => Promise.resolve(void events.push(`ended ${id}`)),
@@ -80,6 +81,13 @@ describe('ConnectionWatchdog', () => {
     expect(events).toEqual([]);
   });
 
+  it('closes nothing behind a proxy that may have sent the statement to a standby', async () => {
+    const { events, server, sessions, pass } = await scene();
+    server.isBalanced = true;
+    await pass(120);
+    expect([events, sessions[0]?.waitsFor]).toEqual([[], 'a database statement']);
+  });
+
   it('leaves no timer when its store has no further user', async () => {
     const { clock, watchdog, sessions, pass } = await scene();
     await pass(15);
@@ -89,6 +97,8 @@ describe('ConnectionWatchdog', () => {
   });
 
   it('does not watch a connection whose stream is not a socket', () => {
-    expect(watchedPool({ _clients: [{ connection: { stream: {} } }], _idle: [] })?.connections()).toEqual([]);
+    expect(watchedPool({ _clients: [{ connection: { stream: {} } }], _idle: [], _remove: String, Client: Object })?.connections()).toEqual(
+      [],
+    );
   });
 });

@@ -3,7 +3,15 @@ import type { Clock, Timer } from 'rocketmq-core/client';
 import { isOutage, isReadOnly } from '../../supervision/driver-errors.js';
 import { untraced } from '../../telemetry/untraced.js';
 import { within } from '../../within.js';
-import type { Ask, PooledConnection, ProbeConnection, SessionActivity, SessionIdentity, WatchedPool } from '../base/driver-pool.js';
+import {
+  connectionsOf,
+  type Ask,
+  type PooledConnection,
+  type ProbeConnection,
+  type SessionActivity,
+  type SessionIdentity,
+  type WatchedPool,
+} from '../base/driver-pool.js';
 import { OPENING_STATEMENT, OWN_STATEMENT, type Pipeline } from '../base/interception.js';
 import type { TransactionScope } from '../joining/transaction-scope.js';
 import type { ManagedTransaction } from './managed-transaction.js';
@@ -75,6 +83,7 @@ export class ConnectionWatchdog {
   private timer: Timer | undefined;
   private cancelProbe: (() => void) | undefined;
   private isStopped = false;
+  private isBalanced = false;
 
   constructor(
     private readonly parts: SessionParts,
@@ -106,7 +115,7 @@ export class ConnectionWatchdog {
     const attachAndWork = () => {
       const { connection } = transaction;
       // After a query, PostgreSQL would refuse a SET TRANSACTION of the application. The id is not worth that if the driver can cancel.
-      const mayAsk = watched?.mayQueryFirst === true || connection?.interrupt === undefined;
+      const mayAsk = (watched?.mayQueryFirst === true && this.parts.pool() !== undefined) || connection?.interrupt === undefined;
       const ask: Ask = (text) => untraced(async () => transaction.query(OWN_STATEMENT + text));
       const attaching = connection && watched?.attach(connection.driver, mayAsk ? ask : undefined);
       if (attaching === undefined) return work(transaction);
@@ -177,7 +186,7 @@ export class ConnectionWatchdog {
   private suspectsIn(pool: WatchedPool): Suspect[] {
     const owners = new Map(Array.from(this.sessions, (session) => [session.link?.connection?.socket, session]));
     const examinesAll = this.isAlert || this.stalledWithoutConnection().length > 0;
-    return pool.connections().flatMap((connection) => {
+    return connectionsOf(pool).flatMap((connection) => {
       const [session, silence] = [owners.get(connection.socket), this.silenceOf(connection)];
       if (session !== undefined) {
         if (silence.checks === 0) session.waitsFor = undefined;
@@ -219,7 +228,9 @@ export class ConnectionWatchdog {
     const { sql } = this.parts;
     const ask: Ask = (text) => probe.query(text);
     const announcedId = await probe.connect();
-    // In a transaction, a pooler sends all statements to one session of the primary.
+    // The question leaves an error in the server's log, so it is asked only before a verdict. After a lost connection, the BEGIN fails too.
+    if (suspects.some(({ silence }) => silence.denials >= DENIALS - 1)) this.isBalanced ||= (await sql.isBalanced?.(ask)) === true;
+    // In a transaction, any other pooler sends all statements to one session of the primary.
     await ask('BEGIN');
     const { id, server } = await sql.identify(ask);
     const report = { server, hasPooler: id !== announcedId, working: await sql.working(ask) };
@@ -236,7 +247,7 @@ export class ConnectionWatchdog {
   private judge(suspect: Suspect, report: ServerReport): void {
     const { connection, silence, session } = suspect;
     if (trafficOf(connection.socket) !== silence.traffic) return;
-    const activity = this.activityOf(suspect, report);
+    const activity = this.activityOf(suspect, report) ?? (this.isBalanced ? { waitsForLock: false } : undefined);
     if (activity !== undefined) {
       [silence.checks, silence.denials] = [0, 0];
       if (session !== undefined) session.waitsFor = activity.waitsForLock ? 'a database lock' : 'a database statement';
@@ -277,7 +288,7 @@ export class ConnectionWatchdog {
 
   /** The idle connections probably have the same fault, and each would fail or delay another transaction. */
   private closeWithIdle(socket: Socket | undefined, reason: string): void {
-    for (const connection of this.parts.pool()?.connections() ?? [])
+    for (const connection of connectionsOf(this.parts.pool()))
       if (connection.isIdle || connection.socket === socket) connection.close(closeError(reason));
   }
 }

@@ -1,6 +1,7 @@
 import { JoinRefusedError } from '../../errors.js';
 import { rowsOf } from '../base/database-adapter.js';
 import { causeText, isOutage } from '../../supervision/driver-errors.js';
+import { connectionsOf } from '../base/driver-pool.js';
 import type { TransactionRunner } from './transaction-runner.js';
 import { UPKEEP_TIMEOUT_MS } from '../../unit-of-work/unit-of-work.js';
 
@@ -35,4 +36,16 @@ export async function proveJoining<Tx>(runner: TransactionRunner<Tx>): Promise<s
     'Use a supported version of the database library, or set joinTransactions: false and write through the transaction object';
   if (isRecommended) throw new JoinRefusedError(text);
   return [text];
+}
+
+const UNWATCHED =
+  'the connections of this database client cannot be examined, so after a failover, those that are silent or read-only stay in the pool until its own ' +
+  'timeouts end them. Use a tested version of pg (not pg-native) or mysql2 over TCP, or a driver adapter of Prisma that connects after prismaAdapter ' +
+  'is called. To keep this client, set the timeouts of its pool, and pass watchdog: false beside the adapter';
+
+/** @returns the warning for a built-in adapter that cannot list the connections of its pool, although one of them is in use */
+export async function proveWatching<Tx>(runner: TransactionRunner<Tx>): Promise<string[]> {
+  const { guard, watchedPool } = runner.owner.adapter;
+  if (guard === undefined || watchedPool === undefined || runner.options.watchdog === false) return [];
+  return runner.maintain(() => Promise.resolve(connectionsOf(watchedPool()).length > 0 ? [] : [UNWATCHED]), UPKEEP_TIMEOUT_MS);
 }

@@ -1,5 +1,12 @@
 import { isOutage } from '../../supervision/driver-errors.js';
-import type { Ask, PooledConnection, SessionIdentity, SessionSql, WatchedPool } from '../base/driver-pool.js';
+import {
+  connectionsOf,
+  type Ask,
+  type PooledConnection,
+  type SessionIdentity,
+  type SessionSql,
+  type WatchedPool,
+} from '../base/driver-pool.js';
 
 export interface SessionParts {
   readonly sql: SessionSql;
@@ -69,6 +76,6 @@ export class TransactionSession {
   }
 
   private find(matches: (connection: PooledConnection) => boolean): PooledConnection | undefined {
-    return this.parts.pool()?.connections().findLast(matches);
+    return connectionsOf(this.parts.pool()).findLast(matches);
   }
 }

@@ -5,7 +5,7 @@ import { listenerWarnings } from '../../listener/listener-warnings.js';
 import { UPKEEP_TIMEOUT_MS } from '../../unit-of-work/unit-of-work.js';
 import type { DatabaseAdapter } from '../base/database-adapter.js';
 import { createRunner, logWeaknesses } from '../runner/create-runner.js';
-import { proveJoining } from '../runner/startup-check.js';
+import { proveJoining, proveWatching } from '../runner/startup-check.js';
 import { tableName } from '../dialects/schema.js';
 import { inStoreScope } from '../../unit-of-work/second-database-scope.js';
 import type { TransactionRunner } from '../runner/transaction-runner.js';
@@ -38,6 +38,8 @@ export interface SqlIdempotencyOptions<Tx> {
 interface AdapterOptions<Tx> extends Omit<SqlIdempotencyOptions<Tx>, 'transactions'> {
   /** The database, for example `typeOrmAdapter(dataSource)`. */
   readonly adapter: DatabaseAdapter<Tx>;
+  /** The same as in RocketMQDatabaseModule. Default true. */
+  readonly watchdog?: boolean;
 }
 
 type GivenOptions<Tx> = Partial<AdapterOptions<Tx> & SqlIdempotencyOptions<Tx>>;
@@ -78,7 +80,7 @@ export class SqlIdempotencyStore<Tx> implements IdempotencyStore {
       check: async () => {
         await this.runner.maintain((query) => this.place.locate(query), UPKEEP_TIMEOUT_MS);
         await this.keys.check();
-        for (const warning of await proveJoining(this.runner)) new Logger(NAME).warn(warning);
+        for (const warning of [...(await proveJoining(this.runner)), ...(await proveWatching(this.runner))]) new Logger(NAME).warn(warning);
       },
       joins: () => this.runner.owner.joins,
       database: () => ({ pool: this.runner.owner.adapter.pool, tables: [this.table] }),
