@@ -30,7 +30,7 @@ interface Waiter {
 }
 
 /** A longer wait is reported. */
-const SLOW_WAIT_MS = 5000;
+export const SLOW_WAIT_MS = 5000;
 const NO_CONNECTION = 'the pool is exhausted, or the database is not responding';
 
 const lacksSlot = ({ slots, admit }: Waiter) => slots.isWaiting(admit);

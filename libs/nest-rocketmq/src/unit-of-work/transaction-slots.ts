@@ -26,6 +26,10 @@ export class TransactionSlots {
     return this.open >= this.limit;
   }
 
+  get hasWaiting(): boolean {
+    return this.requests.size + this.listeners.size > 0;
+  }
+
   /** Calls `admit` when a slot is free, which may be at once. */
   take(admit: Admit, isListener: boolean, share?: ListenerShare): void {
     if (!this.isFull && (share === undefined || this.mayGrow(share))) this.grant(admit, share);

@@ -88,7 +88,11 @@ function watch(connection: object, library: Library): CommitSteps {
   const own = new Map([...names, STEPS].map((name) => [name, Reflect.getOwnPropertyDescriptor(connection, name)]));
   const original = (name: string, args: unknown[]) => (originals.get(name) ?? methods[name])?.apply(connection, args);
   const call: Call = async (name, ...args) => await original(name, args);
-  const query: Query = (text, values = []) => library.query(call, text, values);
+  const resets = new Set<string>();
+  const query: Query = Object.assign((text: string, values: unknown[] = []) => library.query(call, text, values), { resets });
+  const reset = async () => {
+    for (const text of resets) if (resets.delete(text)) await query(text).then(undefined, () => undefined);
+  };
   let committing: Promise<unknown> | undefined;
   const restore = () => {
     for (const [name, descriptor] of own)
@@ -100,6 +104,7 @@ function watch(connection: object, library: Library): CommitSteps {
       for (const step of steps.values()) await step.run(query);
     } catch (error) {
       await library.rollback(call).catch(() => undefined);
+      await reset();
       throw error;
     } finally {
       restore();
@@ -113,7 +118,7 @@ function watch(connection: object, library: Library): CommitSteps {
     if (effect === 'end') restore();
     if (effect !== 'commit') return run();
     const done = runSteps();
-    const result = later(done, args, run);
+    const result = later(done, args, () => (resets.size === 0 ? run() : call(name, ...args).finally(reset)));
     committing = done.catch(() => undefined);
     return result;
   };

@@ -3,7 +3,7 @@ import { EventEmitter } from 'node:events';
 import { InvalidInput } from 'rocketmq-core/client';
 import type { DatabaseAdapter } from '../base/database-adapter.js';
 import type { FindTransaction, GuardedConnection, Participant } from '../base/interception.js';
-import { beginStatements, hasMethods, overlay, override, poolOf, textOf, transact, watchConnection, type Method } from './pools.js';
+import { beginStatements, hasMethods, ignore, overlay, override, poolOf, textOf, transact, watchConnection, type Method } from './pools.js';
 import { watchedPool } from './watched-pools.js';
 
 type Callback = (error: unknown, ...results: unknown[]) => void;
@@ -80,6 +80,7 @@ export function mysqlConnection(connection: MySqlDriverConnection, pool: unknown
   return {
     view: (participant) => viewOf(connection, participant, pool as MySqlDriverPool | undefined),
     driver: connection,
+    enqueue: (text) => void connection.query(text, ignore),
     watch: (onLost) => watchConnection(connection, onLost),
     discard: () => {
       connection.destroy();

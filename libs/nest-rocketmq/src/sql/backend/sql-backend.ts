@@ -86,7 +86,7 @@ export class SqlBackend implements DatabaseBackend, SupervisedStore, OnModuleIni
   }
 
   problem(): string | undefined {
-    return this.pool.problem;
+    return this.transactions.owner.keyWaits.problem ?? this.pool.problem;
   }
 
   backlog(): Promise<OutboxState> {

@@ -41,7 +41,13 @@ export interface DatabaseAdapter<Tx> {
 }
 
 /** Runs a statement in one transaction. */
-export type Query = (text: string, values?: unknown[]) => PromiseLike<unknown>;
+export interface Query {
+  (text: string, values?: unknown[]): PromiseLike<unknown>;
+  /** Collects statements that restore the session when the transaction has ended. It is missing if that end cannot be observed. */
+  readonly resets?: Set<string> | undefined;
+  /** Runs the step of a commit that waits for the locks on these sharding keys. */
+  readonly awaitKeys?: (keys: readonly string[], lock: () => Promise<void>) => Promise<void>;
+}
 
 /** @param columns those that a decision depends on. A missing one must not be taken for an answer */
 export function rowsOf<Row = unknown>(result: unknown, ...columns: (keyof Row & string)[]): readonly Row[] {

@@ -214,6 +214,8 @@ export interface Dialect {
   /** Selects the `id` of the connection as text. */
   readonly connectionId: string;
   readonly sessions: SessionSql;
+  /** Makes the server end the transaction, and so free its locks, if its client is silent for `LOCK_IDLE_SECONDS`. A shorter limit stays. */
+  limitIdleTime(query: Query): PromiseLike<unknown>;
   /** Rejects when the server is too old for the statements. */
   checkServer?(query: Query): Promise<void>;
   /** Rejects when the table cannot roll back, or when the user lacks one of the rights. Changes nothing. */
@@ -222,6 +224,9 @@ export interface Dialect {
 
 /** MySQL's drivers return some text as bytes. */
 export const textOf = (value: string | Uint8Array) => (typeof value === 'string' ? value : Buffer.from(value).toString());
+
+/** How long the locks of a commit or a lease outlast a process that has frozen, or whose machine is lost. */
+export const LOCK_IDLE_SECONDS = 30;
 
 /** 250 years. A longer time, such as Infinity, would overflow a timestamp. */
 export const DURATION_MAX_MS = 250 * 365 * 86_400_000;

@@ -50,6 +50,8 @@ export interface GuardedConnection {
   view(participant: Participant): unknown;
   /** Cancels the running statement through the driver's protocol. A server that waits for a lock does not notice that its client has gone. */
   interrupt?(): PromiseLike<unknown> | undefined;
+  /** Queues a statement in the driver, ahead of those of the connection's next user. Its result is ignored. */
+  enqueue?(text: string): void;
   /** Closes the connection, so that the pool does not reuse it. */
   discard?(): void;
   /** Reports the loss of the connection, until the returned function is called. */

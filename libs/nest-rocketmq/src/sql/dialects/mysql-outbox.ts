@@ -19,7 +19,7 @@ import {
 import { HELD_PER_SECOND } from '../../outbox/held-positions.js';
 import { OVERDUE_SECONDS } from '../../outbox/outbox-state.js';
 import { MySqlLocks } from './mysql-locks.js';
-import { asciiOf, expiringTable, hashOf, IN_MICROS, micros, NOW, purgeOf, rowsByKey } from './mysql-sql.js';
+import { asciiOf, expiringTable, hashOf, IN_MICROS, limitIdleTime, micros, NOW, purgeOf, rowsByKey } from './mysql-sql.js';
 import { RELAY_IDLE_SECONDS } from '../../outbox/outbox-store.js';
 
 export const locksTableOf = (outbox: string) => `${outbox}_locks`;
@@ -116,10 +116,12 @@ function writing(table: string, locks: MySqlLocks): Pick<OutboxSql, 'lockKeys' |
       unordered?.marks.push(...insertedPositions(result, rows));
     },
     async lockAndInsert(query, keys, rows) {
+      await limitIdleTime(query);
       await locks.lockKeys(query, keys);
       await this.insert(query, rows);
     },
     async moveToEnd(query, keys, marks, turns) {
+      await limitIdleTime(query);
       await locks.lockKeys(query, keys);
       const rows = await markedRows(query, table, marks);
       for (const part of ascendingParts(rows.sort((a, b) => (turns[a.id] ?? 0) - (turns[b.id] ?? 0)))) {
@@ -185,14 +187,10 @@ function relaying(
 ): Pick<OutboxSql, 'asRelay' | 'scan' | 'load' | 'openWriters' | 'handle' | 'delete' | 'fail' | 'hold'> {
   return {
     async asRelay(query, work) {
-      await query(`SET @rocketmq_wait_timeout = @@SESSION.wait_timeout, SESSION wait_timeout = ${RELAY_IDLE_SECONDS}`);
-      try {
-        // Relays take turns. The snapshot begins with the first read after the lock, so it lacks the rows that the previous relay has sent.
-        await locks.lockRelay(query);
-        return await work();
-      } finally {
-        await query('SET SESSION wait_timeout = @rocketmq_wait_timeout');
-      }
+      await limitIdleTime(query, String(RELAY_IDLE_SECONDS));
+      // Relays take turns. The snapshot begins with the first read after the lock, so it lacks the rows that the previous relay has sent.
+      await locks.lockRelay(query);
+      return work();
     },
     handle: 'position',
     scan: async (query, scope, range) => messagesIn<PageRow>(await query(scanRows(table, scope, range))),

@@ -2,7 +2,7 @@
 // neither the character set nor the `sql_mode` of a connection can change it. Times are UTC.
 import { createHash } from 'node:crypto';
 import { rowsOf, type Query } from '../base/database-adapter.js';
-import { DURATION_MAX_MS, textOf } from '../base/dialect.js';
+import { DURATION_MAX_MS, LOCK_IDLE_SECONDS, textOf } from '../base/dialect.js';
 
 export const NOW = 'UTC_TIMESTAMP(3)';
 export const IN_MICROS = `${NOW} + INTERVAL ? MICROSECOND`;
@@ -48,3 +48,12 @@ export const expiringTable = (table: string, ...columns: string[]) => `CREATE TA
   expires_at datetime(3) NOT NULL,
   INDEX by_expiry (expires_at)
 ) ENGINE = InnoDB`;
+
+const RESTORE_IDLE_TIME = 'SET SESSION wait_timeout = @rocketmq_wait_timeout';
+
+/** MySQL has no setting that ends with the transaction. @param seconds an SQL expression */
+export async function limitIdleTime(query: Query, seconds = `LEAST(@@SESSION.wait_timeout, ${LOCK_IDLE_SECONDS})`): Promise<void> {
+  if (query.resets === undefined || query.resets.has(RESTORE_IDLE_TIME)) return;
+  query.resets.add(RESTORE_IDLE_TIME);
+  await query(`SET @rocketmq_wait_timeout = @@SESSION.wait_timeout, SESSION wait_timeout = CAST(${seconds} AS UNSIGNED)`);
+}

@@ -3,7 +3,7 @@ import { recentTopics, textOf, type Decision, type Dialect, type LogSql, type Ri
 import { keys } from './mysql-keys.js';
 import { outbox, sent } from './mysql-outbox.js';
 import { sessions } from './mysql-sessions.js';
-import { asciiOf, expiringTable, hasInserted, IN_MICROS, micros, purgeOf } from './mysql-sql.js';
+import { asciiOf, expiringTable, hasInserted, IN_MICROS, limitIdleTime, micros, purgeOf } from './mysql-sql.js';
 
 function log(table: string): LogSql {
   const stateOf = async (query: Query, id: string) => {
@@ -69,5 +69,6 @@ export const mysql: Dialect = {
   sessions,
   checkServer,
   checkTable,
+  limitIdleTime,
   connectionId: 'SELECT CAST(CONNECTION_ID() AS CHAR) AS id',
 };

@@ -15,7 +15,7 @@ import {
 } from '../base/dialect.js';
 import { HELD_PER_SECOND } from '../../outbox/held-positions.js';
 import { OVERDUE_SECONDS } from '../../outbox/outbox-state.js';
-import { createIndex, inMs, purgeOf } from './postgres-sql.js';
+import { createIndex, inMs, LIMIT_IDLE_TIME, purgeOf } from './postgres-sql.js';
 import { RELAY_IDLE_SECONDS, type OutboxMessage } from '../../outbox/outbox-store.js';
 
 const outboxSchema = (table: string): OutboxSql['schema'] => [
@@ -99,13 +99,14 @@ function writing(table: string, locked: string): Pick<OutboxSql, 'assertStorable
       const [locks, values] = commitLocks(locked, keys);
       // A row draws its position only after it has passed the filter.
       await query(
-        `INSERT INTO ${table} (${COLUMNS}) SELECT * FROM (VALUES ${tuples(rows, values.length)}) AS added WHERE ${locks} IS NOT NULL`,
+        `INSERT INTO ${table} (${COLUMNS}) SELECT * FROM (VALUES ${tuples(rows, values.length)}) AS added WHERE ${locks} IS NOT NULL
+          AND (SELECT ${LIMIT_IDLE_TIME}) IS NOT NULL`,
         [...values, ...rows.flatMap(valuesOf)],
       );
     },
     async moveToEnd(query, keys, marks, turns) {
       const [locks, values] = commitLocks(locked, keys);
-      await query(`SELECT ${locks} AS locks, ${NO_SCAN}`, values);
+      await query(`SELECT ${locks} AS locks, ${LIMIT_IDLE_TIME} AS idle, ${NO_SCAN}`, values);
       await query(move, [marks.join(' '), JSON.stringify(turns)]);
     },
   };

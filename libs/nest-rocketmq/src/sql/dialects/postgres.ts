@@ -3,7 +3,7 @@ import { recentTopics, type Decision, type Dialect, type LogSql, type Right } fr
 import { keys } from './postgres-keys.js';
 import { outbox, sent } from './postgres-outbox.js';
 import { sessions } from './postgres-sessions.js';
-import { createIndex, inMs, purgeOf } from './postgres-sql.js';
+import { createIndex, inMs, LIMIT_IDLE_TIME, purgeOf } from './postgres-sql.js';
 
 function log(table: string): LogSql {
   const stateIn = (result: unknown) => rowsOf<{ state: Decision }>(result, 'state')[0]?.state;
@@ -43,4 +43,13 @@ async function checkTable(query: Query, table: string, rights: readonly Right[])
     );
 }
 
-export const postgres: Dialect = { keys, log, outbox, sent, sessions, checkTable, connectionId: 'SELECT pg_backend_pid()::text AS id' };
+export const postgres: Dialect = {
+  keys,
+  log,
+  outbox,
+  sent,
+  sessions,
+  checkTable,
+  limitIdleTime: (query) => query(`SELECT ${LIMIT_IDLE_TIME}`),
+  connectionId: 'SELECT pg_backend_pid()::text AS id',
+};

@@ -2,7 +2,7 @@ import { InvalidInput } from 'rocketmq-core/client';
 import { joinRefusal, OR_WITHOUT_TRANSACTION } from '../../errors.js';
 import { rowsOf, type DatabaseDialect, type Query } from '../base/database-adapter.js';
 import { causeText, isConflict } from '../../supervision/driver-errors.js';
-import { OWN_STATEMENT, type Pipeline, type SavepointDriver } from '../base/interception.js';
+import { OWN_STATEMENT, type GuardedConnection, type SavepointDriver } from '../base/interception.js';
 import type { IsolationChoice } from './mysql-isolation-choice.js';
 import { StatementSavepoints } from './statement-savepoints.js';
 import { ISOLATION_LEVELS, isolationLevelIn, isStrict, type IsolationLevel } from '../../unit-of-work/isolation-level.js';
@@ -31,7 +31,7 @@ export class ServerSession {
     release: (name) => this.tell(`RELEASE SAVEPOINT ${name}`),
     rollBack: async (name) => this.ask(`ROLLBACK TO SAVEPOINT ${name}`).then(() => this.savepoints.release(name)),
   };
-  pipeline: Pipeline | undefined;
+  private connection: GuardedConnection | undefined;
   /** When the server last completed a read or a write. */
   answeredAtMs = 0;
   readonly statementSavepoints = new StatementSavepoints(this);
@@ -43,6 +43,31 @@ export class ServerSession {
     private isolationLevel: IsolationLevel | undefined,
     readonly choice?: IsolationChoice,
   ) {}
+
+  attach(connection: GuardedConnection, nowMs: number): void {
+    this.connection = connection;
+    this.savepoints = connection.savepoints ?? this.savepoints;
+    this.answeredAtMs = nowMs;
+  }
+
+  resetAfterEnd(): void {
+    for (const text of this.query.resets ?? []) this.connection?.enqueue?.(text);
+  }
+
+  /**
+   * Called before the library ends the transaction. Prisma and custom adapters accept no statement afterwards, so their session is restored now.
+   * For Prisma, a COMMIT comes first, so that no lock outlasts the idle limit. A custom adapter may still have work to do before its own.
+   */
+  async leave(isCommitting: boolean): Promise<void> {
+    if (this.savepoints.close !== undefined) await this.savepoints.close();
+    const { resets } = this.query;
+    if (!resets?.size || this.connection?.enqueue !== undefined) return;
+    try {
+      if (isCommitting && this.connection !== undefined) await this.ask('COMMIT');
+    } finally {
+      for (const text of resets) await this.accepts(text);
+    }
+  }
 
   async ping(): Promise<boolean> {
     return this.accepts('SELECT 1');
@@ -141,7 +166,7 @@ export class ServerSession {
 
   /** For a statement without a result, which may wait for the next round trip. */
   private async tell(text: string): Promise<void> {
-    if (this.pipeline?.defer(text) !== true) await this.ask(text);
+    if (this.connection?.pipeline?.defer(text) !== true) await this.ask(text);
   }
 
   /** Runs a statement in the turn of the caller. */

@@ -152,6 +152,7 @@ export class StatementGate {
       if (kind === 'commit' && (Object(result) as { command?: unknown }).command === 'ROLLBACK')
         throw new TransactionEndedError('the database rolled the transaction back at its commit, because a statement in it had failed');
       this.isEndConfirmed = true;
+      this.parts.server.resetAfterEnd();
       return result;
     } catch (error) {
       state.fail(error);

@@ -25,6 +25,7 @@ import { isStrict, type IsolationLevel } from '../../unit-of-work/isolation-leve
 import type { DatabaseTransactionOptions } from '../../unit-of-work/unit-of-work.js';
 import { FlatInnerTransactions } from '../joining/without-savepoints.js';
 import type { IsolationChoice } from '../joining/mysql-isolation-choice.js';
+import type { KeyWaits } from './key-waits.js';
 import type { TransactionSession } from './transaction-session.js';
 
 /** The runner that has opened a transaction. */
@@ -36,6 +37,7 @@ export interface TransactionOwner<Tx> extends HookOwner<Tx> {
   readonly joins: boolean;
   /** Whether the connection has the option `defaults`. */
   readonly isRecommended: boolean;
+  readonly keyWaits: KeyWaits;
   /** Reports a statement of the ordinary client that does not join. */
   onBypass(): void;
 }
@@ -146,14 +148,10 @@ export class ManagedTransaction<Tx> implements GuardedTransaction {
     return !this.isGuarded && isSqlError(cause) ? cause : databaseError;
   }
 
-  readonly query: Query = (text, values = []) => {
-    if (!this.isGuarded && (this.isAborted || this.state.hasLeftWork)) return Promise.reject(this.state.refusal());
-    return this.owner.adapter.query(
-      this.client,
-      this.hasSavepoints && !text.startsWith(OWN_STATEMENT) ? text + MODULE_STATEMENT : text,
-      values,
-    );
-  };
+  readonly query: Query = Object.assign((text: string, values: unknown[] = []) => this.send(text, values), {
+    resets: new Set<string>(),
+    awaitKeys: (keys: readonly string[], lock: () => Promise<void>) => this.owner.keyWaits.run(keys, lock, (error) => this.abort(error)),
+  });
 
   /** The work for the adapter: it commits if this resolves, and rolls back if this rejects. */
   async run<T>(work: (transaction: this) => PromiseLike<T>): Promise<T> {
@@ -172,7 +170,7 @@ export class ManagedTransaction<Tx> implements GuardedTransaction {
       await this.prepareRollback(error);
       throw error;
     } finally {
-      if (this.server.savepoints.close !== undefined) await this.server.savepoints.close();
+      await this.server.leave(this.status === 'committing');
       state.hasLeftWork = true;
     }
   }
@@ -331,6 +329,12 @@ export class ManagedTransaction<Tx> implements GuardedTransaction {
     this.effects.onEnd(listener, isIndependent);
   }
 
+  private send(text: string, values: unknown[]): PromiseLike<unknown> {
+    const isOwn = text.startsWith(OWN_STATEMENT);
+    if (!this.isGuarded && ((this.isAborted && !isOwn) || this.state.hasLeftWork)) return Promise.reject(this.state.refusal());
+    return this.owner.adapter.query(this.client, this.hasSavepoints && !isOwn ? text + MODULE_STATEMENT : text, values);
+  }
+
   private async transact<T>(work: (participant: Participant) => PromiseLike<T>): Promise<T> {
     const participant = this.gate.participant(false);
     const submit = (text: string) => participant.run(text, () => Promise.resolve());
@@ -380,9 +384,7 @@ export class ManagedTransaction<Tx> implements GuardedTransaction {
   private attach({ client, connection }: Protected<Tx>): void {
     [this.client, this.connection] = [client, connection];
     this.session.canDiscard = connection.discard !== undefined;
-    this.server.savepoints = connection.savepoints ?? this.server.savepoints;
-    this.server.answeredAtMs = this.owner.clock.monotonic();
-    this.server.pipeline = connection.pipeline;
+    this.server.attach(connection, this.owner.clock.monotonic());
     if (connection.watch !== undefined) this.effects.onClose(connection.watch((error) => this.fail(error, true)));
   }
 

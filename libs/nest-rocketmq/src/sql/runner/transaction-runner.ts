@@ -9,6 +9,7 @@ import { dialectOf } from '../dialects/schema.js';
 import { slotsOf, TransactionSlots } from '../../unit-of-work/transaction-slots.js';
 import type { EndHook } from '../../unit-of-work/end-hooks.js';
 import { ConnectionWatchdog, VERDICT_MS } from './connection-watchdog.js';
+import { KeyWaits } from './key-waits.js';
 import type { TransactionSession } from './transaction-session.js';
 import { ManagedTransaction, type Opening, type TransactionOwner } from './managed-transaction.js';
 import { scopeOf, type Frame } from '../joining/transaction-scope.js';
@@ -54,6 +55,8 @@ interface UpkeepOptions {
   readonly isolationLevel?: IsolationLevel | undefined;
   /** Whether the database has just confirmed a commit. */
   readonly followsCommit?: boolean;
+  /** Whether other processes may have to wait for its locks, which must then expire. */
+  readonly locksRows?: boolean;
 }
 
 /** How far a transaction of `runOnce` came before it failed. */
@@ -125,6 +128,7 @@ export class TransactionRunner<Tx> implements UnitOfWork<Tx> {
       adapter,
       clock,
       scope,
+      keyWaits: new KeyWaits(clock, this.slots),
       waitMaxMs: connectionTimeoutMs,
       joins,
       isRecommended: options.isRecommended === true,
@@ -230,7 +234,11 @@ export class TransactionRunner<Tx> implements UnitOfWork<Tx> {
    */
   maintain<T>(work: (query: Query) => PromiseLike<T>, timeoutMs = TRANSACTION_TIMEOUT_MS, options?: UpkeepOptions): Promise<T> {
     const timeoutError = () => new DatabaseUnavailableError(`the database did not complete a transaction within ${timeoutMs} ms`);
-    const run = (query: Query) => work((text, values) => untraced(async () => query(text, values)));
+    const run = (given: Query) => {
+      const query: Query = (text, values) => untraced(async () => given(text, values));
+      Object.assign(query, { resets: given.resets });
+      return options?.locksRows === true ? this.dialect.limitIdleTime(query).then(() => work(query)) : work(query);
+    };
     return untraced((traced) =>
       this.open(this.unlimited, { isApplication: false, isListener: false, timeoutMs, timeoutError, ...options }, ({ query }) =>
         traced(() => run(query)),

@@ -72,7 +72,7 @@ export class KeyTable<Tx> extends Table<Tx, KeySql> implements BatchStore {
   }
 
   fingerprintOf(entry: IdempotencyEntry): Promise<string | undefined> {
-    return this.runner.maintain((query) => this.sql.fingerprintOf(query, entry));
+    return this.runner.maintain((query) => this.sql.fingerprintOf(query, entry), undefined, { locksRows: true });
   }
 
   private async runClaimed(

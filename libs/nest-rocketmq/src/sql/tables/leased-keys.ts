@@ -87,7 +87,7 @@ export class LeasedKeys<Tx> implements BatchStore {
     const isolationLevel = this.runner.owner.adapter.dialect === 'postgres' ? 'READ COMMITTED' : undefined;
     for (let attempt = 1; ; attempt += 1) {
       try {
-        return await this.runner.maintain(work, UPKEEP_TIMEOUT_MS, { isolationLevel });
+        return await this.runner.maintain(work, UPKEEP_TIMEOUT_MS, { isolationLevel, locksRows: true });
       } catch (error) {
         // After the shutdown, a further attempt would reopen Prisma's pool.
         if (attempt === ATTEMPTS || !isRetryable(error) || leasePolicy?.shutdown.aborted === true) throw error;

@@ -17,6 +17,9 @@ export const attributesJson = ({ destinations, ...others }: OutboxMessage['attri
 /** Codecs and interceptors may finish in any order, so a joined send carries the position of its call. */
 type Appended = OutboxMessage & { readonly turn?: number };
 
+const locking = (query: Query, keys: string[], step: (keys: string[]) => Promise<void>) =>
+  query.awaitKeys?.(keys, () => step(keys)) ?? step(keys);
+
 class KeyOrder implements Unordered {
   readonly keys = new Set<string>();
   readonly marks: string[] = [];
@@ -36,7 +39,8 @@ class KeyOrder implements Unordered {
   }
 
   async run(query: Query): Promise<void> {
-    if (this.marks.length > 0) await this.sql.moveToEnd(query, [...this.keys].sort(), this.marks, this.turns);
+    if (this.marks.length > 0)
+      await locking(query, [...this.keys].sort(), (keys) => this.sql.moveToEnd(query, keys, this.marks, this.turns));
   }
 }
 
@@ -76,7 +80,7 @@ export function sendWriter(sql: OutboxSql, steps: CommitSteps | undefined): Send
       if (steps?.has(sql) === true) return insertEarly(query, messages);
       const keys = sortedKeysOf(messages);
       for (const rows of statementsOf(inOrderOfCalls(messages)))
-        await (keys.length === 0 ? sql.insert(query, rows) : sql.lockAndInsert(query, keys.splice(0), rows));
+        await (keys.length === 0 ? sql.insert(query, rows) : locking(query, keys.splice(0), (all) => sql.lockAndInsert(query, all, rows)));
     },
   };
 }

@@ -1,4 +1,5 @@
 import { isOutage } from '../../supervision/driver-errors.js';
+import type { Query } from '../base/database-adapter.js';
 import type { TableSql } from '../base/dialect.js';
 import type { TransactionRunner } from '../runner/transaction-runner.js';
 import { UPKEEP_TIMEOUT_MS } from '../../unit-of-work/unit-of-work.js';
@@ -30,8 +31,9 @@ export abstract class Table<Tx, Sql extends TableSql> {
 
   /** Deletes expired rows, each batch in a short transaction. @returns how many */
   async purge(signal?: AbortSignal): Promise<number> {
+    const purgeBatch = async (query: Query) => (await this.sql.purge?.(query, PURGE_BATCH)) ?? 0;
     for (let total = 0; ;) {
-      const count = await this.runner.maintain(async (query) => (await this.sql.purge?.(query, PURGE_BATCH)) ?? 0, UPKEEP_TIMEOUT_MS);
+      const count = await this.runner.maintain(purgeBatch, UPKEEP_TIMEOUT_MS, { locksRows: true });
       total += count;
       // Locked rows are skipped, so a batch that is nearly full is not the last.
       if (count < PURGE_BATCH / 2 || signal?.aborted === true) return total;

@@ -78,6 +78,7 @@ export class TransactionLog<Tx> extends Table<Tx, LogSql> implements DecisionLog
     const { runner, sql, ttlMs } = this;
     return runner.run(async (transaction) => {
       const query = runner.queryIn(transaction);
+      await runner.dialect.limitIdleTime(query);
       // The other half of the time allows for clocks that differ.
       const state = await (ageMs < ttlMs / 2 ? sql.decide(query, { id, topic, ttlMs, state: 'rollback' }) : sql.stateOf(query, id));
       if (state === undefined)
