@@ -1,4 +1,5 @@
 import type { Clock } from 'rocketmq-core/client';
+import { causeText } from '../supervision/driver-errors.js';
 import { within } from '../within.js';
 
 /** Work that waits for the end of a transaction. */
@@ -10,12 +11,17 @@ export interface HookParts {
   onError(text: string, error: unknown): void;
 }
 
+/** How TypeORM, Sequelize and this package refuse a transaction that has ended. */
+const ENDED = /runner (is )?already released|has been called on this transaction|transaction (has already committed|was rolled back)/;
+const ENDED_REMEDY = ' (if it takes the ended transaction from your AsyncLocalStorage, wrap its code in storage.run(undefined, …))';
+const failureText = (error: unknown) => `an afterCommit or afterCompletion hook failed${ENDED.test(causeText(error)) ? ENDED_REMEDY : ''}`;
+
 /** Runs the hooks one at a time. One that fails or hangs is only reported, because the transaction has ended and a later hook may have to release a lock. */
 export async function runEndHooks(hooks: readonly EndHook[], isCommitted: boolean, parts: HookParts): Promise<void> {
   for (const hook of hooks) {
     const done = Promise.resolve(isCommitted)
       .then(hook)
-      .catch((error: unknown) => parts.onError('an afterCommit or afterCompletion hook failed', error));
+      .catch((error: unknown) => parts.onError(failureText(error), error));
     await within(parts.clock, parts.waitMaxMs, done).catch((error: unknown) =>
       parts.onError('an afterCommit or afterCompletion hook is still running, and is no longer awaited', error),
     );

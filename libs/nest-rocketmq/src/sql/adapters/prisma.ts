@@ -18,7 +18,11 @@ interface Handle {
   /** Set in the copy that an inner transaction uses. */
   readonly participant?: Participant;
   isRolledBack?: boolean;
+  isInHook?: () => boolean;
 }
+
+/** A hook, and code that outlives its inner transaction and the real one, are treated like any other late work. */
+const hasOutlived = (handle: Handle) => handle.isInHook?.() === true || (handle.participant !== undefined && handle.isRolledBack !== true);
 
 export interface Request {
   readonly action: string;
@@ -110,8 +114,7 @@ function interceptRequests(root: Client, open: OpenTransactions, find: FindTrans
     };
     const own = open.get(given?.id);
     if (own !== undefined) return run({ participant: own.root, ...(given as Handle), kind: 'itx' });
-    // Code that outlives its inner transaction and the real one is treated like any other late work.
-    const isOrdinary = given === undefined || (given.participant !== undefined && given.isRolledBack !== true);
+    const isOrdinary = given === undefined || hasOutlived(given);
     const alone = () => execute.call(this, isOrdinary ? { ...request, transaction: undefined } : request);
     const transaction = isOrdinary ? find() : undefined;
     if (transaction === undefined) return alone();
@@ -173,6 +176,7 @@ async function protect(root: Client, dialect: DatabaseDialect, opened: Client, t
   const handle = hasMethods(opened, '_createPrismaPromise') ? await handleOf(opened) : undefined;
   if (open === undefined || handle === undefined) return undefined;
   open.set(handle.id, transaction);
+  handle.isInHook = () => transaction.effects.isInHook;
   transaction.onEnd(() => open.delete(handle.id));
   // A transaction client has `$transaction` in the versions whose engine sets savepoints.
   const savepoints = dialect === 'mysql' && hasMethods(opened, '$transaction') ? engineSavepoints(root._engine, handle.id) : undefined;

@@ -83,6 +83,11 @@ function trackNesting(runner: QueryRunner, transaction: GuardedTransaction): voi
     event === 'AfterTransactionRollback' ? transaction.runRollbackHook(() => broadcast(event, ...args)) : broadcast(event, ...args);
 }
 
+/** A manager without a query runner takes a new one for each operation, as the manager of the DataSource does. */
+function detachInHooks(runner: QueryRunner, { effects }: GuardedTransaction): void {
+  if (effects.hasHooks) Reflect.defineProperty(runner.manager, 'queryRunner', { get: () => (effects.isInHook ? undefined : runner) });
+}
+
 /** Calls the subscribers now, instead of when TypeORM commits. */
 function announceCommit(runner: QueryRunner): Promise<void> {
   const { broadcaster } = runner;
@@ -112,6 +117,7 @@ async function protect<Manager>(
   runner.release = () => {
     // `dataSource.destroy()` releases every runner, and repeats that until none is left.
     if (!transaction.root.release()) transaction.disconnect();
+    detachInHooks(runner, transaction);
     return release();
   };
   trackNesting(runner, transaction);
@@ -156,6 +162,7 @@ function join(source: Source, runner: QueryRunner, transaction: GuardedTransacti
   runner.connect = async () => view ?? transaction.route(joined, alone);
   runner.release = () => {
     view?.release();
+    detachInHooks(runner, transaction);
     return release();
   };
   trackNesting(runner, transaction);

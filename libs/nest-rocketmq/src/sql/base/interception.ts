@@ -71,6 +71,11 @@ export interface GuardedTransaction {
   readonly hasSavepoints: boolean;
   /** Whether the work has written or changed a setting, so that another connection may see different data. */
   readonly hasOwnState: boolean;
+  readonly effects: {
+    readonly hasHooks: boolean;
+    /** A hook may find the ended transaction in its caller's AsyncLocalStorage. That object then stands for the ordinary client. */
+    readonly isInHook: boolean;
+  };
   /** Fails the transaction and discards its connection, because the library is about to take that connection away. */
   disconnect(): void;
   /** Returns a view of the connection for code that joins the transaction. */

@@ -75,7 +75,7 @@ export class StatementExecutor {
   // With AsyncLocalStorage each promise calls hooks, so the path of an ordinary statement avoids `async`, which makes more of them.
   execute<T>(access: Access, send: Send<T>, sendAside?: Send<T>): PromiseLike<T | undefined> {
     const { state, inners, hasSavepoints } = this.parts;
-    if (!state.isOpen) return this.executeAfterEnd(access, send);
+    if (!state.isOpen) return this.executeAfterEnd(access, send, sendAside);
     if (isControl(access)) return this.control(access).then(ignore);
     if (this.isLate(access)) {
       if (access.member.inner !== undefined) access.member.inner.hasFailedStatement = true;
@@ -108,8 +108,9 @@ export class StatementExecutor {
     return own?.isUndone === true || (ACCESSING.includes(kind) && this.parts.inners.savepoints.isRolledBack(frame));
   }
 
-  private async executeAfterEnd<T>({ kind }: Access, send: Send<T>): Promise<T | undefined> {
+  private async executeAfterEnd<T>({ kind, frame }: Access, send: Send<T>, sendAside?: Send<T>): Promise<T | undefined> {
     const { state } = this.parts;
+    if (sendAside !== undefined && state.isClosed && frame?.isHook === true && ACCESSING.includes(kind)) return sendAside();
     if (kind === 'cleanup' && !state.hasLeftWork) return send();
     if (state.hasFailed && UNDOING.includes(kind)) return undefined;
     throw state.refusal();

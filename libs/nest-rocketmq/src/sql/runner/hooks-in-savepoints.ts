@@ -26,6 +26,14 @@ export class DeferredEffects<Tx> {
 
   constructor(private readonly parts: EffectsParts<Tx>) {}
 
+  get hasHooks(): boolean {
+    return Boolean(this.hooks?.length);
+  }
+
+  get isInHook(): boolean {
+    return this.parts.state.isClosed && this.parts.owner.scope.getStore()?.isHook === true;
+  }
+
   /** Unlike hooks, these listeners start together, and nothing waits for them. */
   onEnd(listener: EndHook, isIndependent: boolean): void {
     const bound = this.forCaller(listener, {}, isIndependent);
