@@ -1,9 +1,10 @@
 // Gives steps before COMMIT to a transaction that the application has opened itself. The methods that can end the transaction are replaced on its
 // connection object, and restored when it ends. The messages are in the table either way: a COMMIT that is missed here costs only their order.
-import { textOf } from './pools.js';
+import { called, textOf, wrapMethod } from './pools.js';
 import type { DatabaseDialect, Query } from '../base/database-adapter.js';
 import type { CommitSteps } from '../base/dialect.js';
 import { parseStatement, type StatementKind } from '../base/statement-classifier.js';
+import { isClsTransaction, rootOf, type Transaction } from './sequelize-cls.js';
 
 type Method = (...args: unknown[]) => unknown;
 type Call = (name: string, ...args: unknown[]) => Promise<unknown>;
@@ -15,6 +16,8 @@ interface Library {
   effectOf(method: string, args: readonly unknown[]): 'commit' | 'end' | undefined;
   query(call: Call, text: string, values: unknown[]): Promise<unknown>;
   rollback(call: Call): Promise<unknown>;
+  /** For a library that releases its connection as a part of the commit or rollback. */
+  beforeRelease?(listener: () => unknown): void;
 }
 
 /** From the registry, because several copies of this package may be loaded. */
@@ -52,6 +55,17 @@ const typeOrm = (runner: { readonly transactionDepth?: number }): Library => ({
   // TypeORM's callers roll back after a failed commit, and a second rollback would throw.
   rollback: (call) => call('query', 'ROLLBACK'),
 });
+
+function ofSequelize(transaction: Transaction): readonly [object, Library] {
+  const library: Library = {
+    methods: ['commit', 'rollback'],
+    effectOf: (method) => (method === 'commit' ? 'commit' : 'end'),
+    query: (_, text, values) => called((done) => transaction.connection.query(text, values, done)),
+    rollback: (call) => call('rollback'),
+    beforeRelease: (listener) => wrapMethod(transaction, 'cleanup', (cleanup) => (listener(), cleanup())),
+  };
+  return [transaction, library];
+}
 
 interface Candidate {
   readonly queryRunner?: { readonly isTransactionActive?: boolean; readonly transactionDepth?: number };
@@ -93,6 +107,7 @@ function watch(connection: object, library: Library): CommitSteps {
   const reset = async () => {
     for (const text of resets) if (resets.delete(text)) await query(text).then(undefined, () => undefined);
   };
+  library.beforeRelease?.(reset);
   let committing: Promise<unknown> | undefined;
   const restore = () => {
     for (const [name, descriptor] of own)
@@ -129,8 +144,8 @@ function watch(connection: object, library: Library): CommitSteps {
   return steps;
 }
 
-/** @returns undefined unless it is an open transaction of TypeORM, `pg` or `mysql2`, or one of drizzle on these drivers */
+/** @returns undefined unless it is an open transaction of TypeORM, `pg` or `mysql2`, one of drizzle on these drivers, or one of Sequelize with CLS */
 export function watchCommit(transaction: unknown): CommitSteps | undefined {
-  const found = connectionOf(transaction);
+  const found = isClsTransaction(transaction) ? ofSequelize(rootOf(transaction)) : connectionOf(transaction);
   return found && ((Reflect.get(found[0], STEPS) as CommitSteps | undefined) ?? watch(...found));
 }

@@ -2,18 +2,13 @@ import { InvalidInput } from 'rocketmq-core/client';
 import { TransactionEndedError } from '../../errors.js';
 import type { IsolationLevel } from '../../unit-of-work/isolation-level.js';
 import type { DatabaseAdapter } from '../base/database-adapter.js';
-import type { FindTransaction } from '../base/interception.js';
+import { type FindTransaction, type Guard } from '../base/interception.js';
 import { libraryPoolAdapter, ownerOf, type Connection } from './library-pool.js';
 import { hasMethods, wrapMethod, type Method, type Methods } from './pools.js';
+import { clsGuard, withJoinedSends, type ClsSequelize, type Transaction } from './sequelize-cls.js';
 import { sequelizePoolState, type SequelizeManager } from './watched-library-pools.js';
 
-interface Transaction extends Methods<'afterCommit'> {
-  readonly connection: Connection;
-  readonly parent?: Transaction;
-  readonly finished?: string;
-}
-
-interface Sequelize extends Methods<'transaction'> {
+interface Sequelize extends ClsSequelize {
   readonly Sequelize: { readonly Transaction: new (sequelize: Sequelize) => Transaction };
   readonly options: { dialect: string; native?: boolean; schema?: string; isolationLevel?: IsolationLevel | null };
   readonly connectionManager: SequelizeManager & Methods<'getConnection' | 'releaseConnection'>;
@@ -35,7 +30,8 @@ function interceptTransactions(sequelize: Sequelize, find: FindTransaction): voi
     const [options, work] = typeof first === 'function' ? [undefined, first as Method] : [first, second];
     if (!work) return deferHooks((await begin(options)) as Transaction);
     const { transaction: parent, isolationLevel } = Object(options) as { transaction?: Transaction; isolationLevel?: IsolationLevel };
-    const run = () => begin(options, (opened: Transaction) => work(deferHooks(opened))) as Promise<unknown>;
+    const run = () =>
+      begin(options, (opened: Transaction) => withJoinedSends(sequelize, async () => await work(deferHooks(opened)))) as Promise<unknown>;
     if (parent) return ownerOf(parent.connection)?.nest(run) ?? run();
     const outer = find();
     return outer?.route(() => outer.enclose(run, isolationLevel ?? undefined), run) ?? run();
@@ -71,6 +67,7 @@ export function sequelizeAdapter<Tx>(sequelize: { getDialect(): string; transact
     query,
     guard: {
       ...guard,
+      ...(clsGuard(given) as Pick<Guard<Tx>, 'own' | 'suspend'>),
       isolationLevel,
       isOrdinaryClient,
       protect(opened, owner) {

@@ -59,7 +59,10 @@ export class SqlBackend implements DatabaseBackend, SupervisedStore, OnModuleIni
     if (options.createTables) await connection.stores.check(this);
     await connection.stores.add(this);
     connection.stores.addTask(this.pool.probe);
-    connection.stores.addTask({ start: () => undefined, stop: () => this.transactions.abortListeners() });
+    const own = connection.isRecommended ? options.adapter.guard?.own : undefined;
+    own?.wrapWith((work) => this.transactions.adopt(work));
+    const stop = () => this.transactions.abortListeners().then(() => own?.wrapWith(undefined));
+    connection.stores.addTask({ start: () => undefined, stop });
     addRelay(connection, this.destinations, this.tables.outbox, options.relay);
   }
 

@@ -110,7 +110,18 @@ export interface Protected<Tx> {
   readonly connection: GuardedConnection;
 }
 
+/** The transactions that the application opens with a library that keeps them in the asynchronous context, and whose end can be observed. */
+export interface OwnTransactions<Tx> {
+  current(): Tx | undefined;
+  /** Runs the work in a savepoint of the transaction. */
+  nest<T>(parent: Tx, work: (transaction: Tx) => PromiseLike<T>, isolationLevel?: IsolationLevel): Promise<T>;
+  onEnd(transaction: Tx, listener: (isCommitted: boolean) => Promise<void>): void;
+  /** Sets or removes the function that wraps the callback of each transaction, so that its sends can join. */
+  wrapWith(around: (<T>(work: () => PromiseLike<T>) => Promise<T>) | undefined): void;
+}
+
 export interface Guard<Tx> {
+  readonly own?: OwnTransactions<Tx>;
   /** Routes the statements of a transaction that the library has opened. @returns undefined for an object that is not the library's */
   protect(opened: Tx, transaction: GuardedTransaction): Protected<Tx> | undefined | Promise<Protected<Tx> | undefined>;
   /** Makes the application's ordinary client ask `find` before each statement. It is called once for each pool. */

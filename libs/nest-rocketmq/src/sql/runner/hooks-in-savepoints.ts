@@ -114,3 +114,17 @@ export class DeferredEffects<Tx> {
     return () => inner?.isUndone === true || this.parts.savepoints.isRolledBack(frame);
   }
 }
+
+export type Hooks = Pick<DeferredEffects<unknown>, 'afterCommit' | 'afterCompletion'>;
+
+/** @returns undefined unless the calling code is in one of the application's `OwnTransactions` */
+export function hooksOfOwn<Tx>(owner: HookOwner<Tx>): Hooks | undefined {
+  const { guard } = owner.adapter;
+  const transaction = guard?.own?.current();
+  if (transaction === undefined) return undefined;
+  const afterCompletion = (hook: EndHook) => {
+    const bound = bindToCaller((isCommitted: boolean) => guard?.suspend?.(async () => await hook(isCommitted)));
+    return Promise.resolve(guard?.own?.onEnd(transaction, (isCommitted) => runEndHooks([bound], isCommitted, owner)));
+  };
+  return { afterCompletion, afterCommit: (work) => afterCompletion((isCommitted) => isCommitted && work()) };
+}

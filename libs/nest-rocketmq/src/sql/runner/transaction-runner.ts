@@ -9,6 +9,7 @@ import { dialectOf } from '../dialects/schema.js';
 import { slotsOf, TransactionSlots } from '../../unit-of-work/transaction-slots.js';
 import type { EndHook } from '../../unit-of-work/end-hooks.js';
 import { ConnectionWatchdog, VERDICT_MS } from './connection-watchdog.js';
+import { hooksOfOwn, type Hooks } from './hooks-in-savepoints.js';
 import { KeyWaits } from './key-waits.js';
 import type { TransactionSession } from './transaction-session.js';
 import { ManagedTransaction, type Opening, type TransactionOwner } from './managed-transaction.js';
@@ -140,12 +141,15 @@ export class TransactionRunner<Tx> implements UnitOfWork<Tx> {
   /** The transaction of the calling code. After a failure it is still current, so that late work is refused instead of starting another. */
   get current(): Tx | undefined {
     const transaction = this.managed;
-    return this.adapter.current?.() ?? (transaction?.status === 'open' || transaction?.isGuarded ? transaction.client : undefined);
+    return (
+      this.adapter.current?.() ??
+      (transaction?.status === 'open' || transaction?.isGuarded ? transaction.client : this.adapter.guard?.own?.current())
+    );
   }
 
   /** The transaction that a send of the calling code belongs to. One that the application has opened counts only inside `runOrJoin`. */
   get currentForSends(): Tx | undefined {
-    return this.managed?.client ?? (this.adoptedSends !== undefined ? this.adapter.current?.() : undefined);
+    return this.managed?.client ?? (this.adoptedSends !== undefined ? this.current : undefined);
   }
 
   /** Called once for each listener whose calls run in these transactions. */
@@ -155,11 +159,11 @@ export class TransactionRunner<Tx> implements UnitOfWork<Tx> {
   }
 
   async afterCommit(work: () => unknown): Promise<void> {
-    await (this.hookOwner('afterCommit')?.effects.afterCommit(work) ?? work());
+    await (this.hooksOf('afterCommit')?.afterCommit(work) ?? work());
   }
 
   async afterCompletion(work: EndHook): Promise<void> {
-    await (this.hookOwner('afterCompletion')?.effects.afterCompletion(work) ?? work(true));
+    await (this.hooksOf('afterCompletion')?.afterCompletion(work) ?? work(true));
   }
 
   queryIn(transaction: Tx): Query {
@@ -183,7 +187,9 @@ export class TransactionRunner<Tx> implements UnitOfWork<Tx> {
     const { managed, current } = this;
     // The application has opened this transaction itself, with a `@Transactional()` method.
     if (current !== undefined && current !== managed?.client)
-      return managed === undefined ? this.adopt(() => work(current)) : work(current);
+      return managed === undefined
+        ? this.adopt(() => this.adapter.guard?.own?.nest(current, work, options.isolationLevel) ?? work(current))
+        : work(current);
     const alone = () => this.run(work, options);
     return managed === undefined ? alone() : managed.route(() => managed.join(() => work(managed.client), options.isolationLevel), alone);
   }
@@ -320,7 +326,8 @@ export class TransactionRunner<Tx> implements UnitOfWork<Tx> {
     return this.owner.scope.getStore()?.adoptedSends;
   }
 
-  private async adopt<T>(work: () => PromiseLike<T>): Promise<T> {
+  /** Lets the sends of the work join the transaction that the application has opened around it. */
+  async adopt<T>(work: () => PromiseLike<T>): Promise<T> {
     const { scope } = this.owner;
     const sends: Promise<unknown>[] = [];
     const frame: Frame<ManagedTransaction<Tx>> = { ...scope.getStore(), adoptedSends: sends };
@@ -344,8 +351,8 @@ export class TransactionRunner<Tx> implements UnitOfWork<Tx> {
   }
 
   /** @throws InvalidInput in a transaction that the application has opened, because its end cannot be observed */
-  private hookOwner(method: string): ManagedTransaction<Tx> | undefined {
-    if (this.managed !== undefined || this.adapter.current?.() === undefined) return this.managed;
+  private hooksOf(method: string): Hooks | undefined {
+    if (this.managed !== undefined || this.adapter.current?.() === undefined) return this.managed?.effects ?? hooksOfOwn(this.owner);
     throw new InvalidInput(
       'work',
       `${method} cannot observe the end of a transaction that a @Transactional() method has opened. Call that method inside database.transaction()`,

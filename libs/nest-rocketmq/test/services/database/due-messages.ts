@@ -1,6 +1,6 @@
-import type { OutboxScope } from '../../../src/outbox/destinations.js';
 import type { RowsLease } from '../../../src/outbox/relay-store.js';
 import { TableReader } from '../../../src/outbox/table-reader.js';
+import type { OutboxScope } from '../../../src/supervision/supervised-store.js';
 
 /** Reads the first page of an outbox as the relay does, and returns the messages that it may send. */
 export async function dueMessages(lease: RowsLease, scope: OutboxScope = { destinations: undefined, nowMs: 0 }) {

@@ -1,3 +1,4 @@
+import { AsyncLocalStorage } from 'node:async_hooks';
 import { eventually } from 'rocketmq-core/testing';
 import { rawCodec, sequelizeAdapter, TransactionEndedError } from '../../../src/index.js';
 import { refusal } from '../atomicity/joining.suite.js';
@@ -7,6 +8,17 @@ import type { World } from '../database/world.js';
 
 const RECOMMENDED = { rocketmq: { defaults: '0.6' }, isolationLevel: 'READ COMMITTED' } as const;
 type Transaction = Awaited<ReturnType<Sequelize['transaction']>>;
+
+/** The interface of `cls-hooked`, whose own hooks would stay enabled for the rest of the process. */
+function contextNamespace() {
+  const storage = new AsyncLocalStorage<Record<string, unknown>>();
+  return {
+    bind: <Work extends () => unknown>(work: Work) => AsyncLocalStorage.bind(work),
+    run: (work: () => unknown) => storage.run(Object.create(storage.getStore() ?? null) as Record<string, unknown>, work),
+    get: (name: string) => storage.getStore()?.[name],
+    set: (name: string, value: unknown) => Object.assign(storage.getStore() ?? {}, { [name]: value }),
+  };
+}
 
 export function sequelizeDetails(world: World, url: () => string): void {
   const client = () => world.library.client as Sequelize;
@@ -60,6 +72,41 @@ export function sequelizeDetails(world: World, url: () => string): void {
     await expect(add(undone)).rejects.toThrow(TransactionEndedError);
     await client().transaction({}, add);
     expect(await world.testing.waitFor(world.topic)).toMatchObject({ body });
+  });
+
+  it.each([
+    { end: 'commit', kept: ['outside', 'plain', 'service'] },
+    { end: 'rollback', kept: ['outside'] },
+  ])('lets writes, sends and hooks follow the $end of a transaction of useCLS', async ({ end, kept }) => {
+    const service = await world.start(RECOMMENDED);
+    const { database, template } = service;
+    const hooks: string[] = [];
+    const place = async (id: string) => {
+      await writes().create({ id });
+      await template.send(world.topic, id, { shardingKey: 'k' });
+      await database.afterCommit(() => hooks.push(id));
+    };
+    const failing = async () => {
+      await place('undone');
+      await database.transaction(() => place('undone too'));
+      throw refusal;
+    };
+    const request = async () => {
+      await place('plain');
+      await Promise.allSettled([database.transaction(failing), database.transaction(() => place('service'))]);
+      await expect(database.transaction(failing, { isolationLevel: 'SERIALIZABLE' })).rejects.toThrow('sequelize.transaction');
+      await database.outside(() => place('outside'));
+      if (end === 'rollback') throw refusal;
+    };
+    const library = client().constructor as unknown as { useCLS(namespace: object): void; _cls?: object };
+    library.useCLS(contextNamespace());
+    const result = await client()
+      .transaction({}, request)
+      .catch((error: unknown) => error);
+    delete library._cls;
+    expect(result).toBe(end === 'rollback' ? refusal : undefined);
+    await service.outboxSent();
+    expect([await world.count('writes'), await world.published(), hooks]).toEqual([kept.length, kept, kept]);
   });
 
   it('reads from the primary inside a transaction, and from a replica outside it', async () => {

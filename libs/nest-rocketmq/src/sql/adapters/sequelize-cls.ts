@@ -1,0 +1,87 @@
+// With `Sequelize.useCLS`, every query uses the transaction of its context, even inside `database.transaction`. Sends and hooks must follow it too.
+import { InvalidInput } from 'rocketmq-core/client';
+import { isStrict, type IsolationLevel } from '../../unit-of-work/isolation-level.js';
+import type { Guard, OwnTransactions } from '../base/interception.js';
+import { ownerOf, type Connection } from './library-pool.js';
+import { hasMethods, ignore, wrapMethod, type Methods } from './pools.js';
+
+const AROUND = Symbol.for('nest-rocketmq.around-transaction');
+const LAST_NESTED = Symbol.for('nest-rocketmq.last-nested');
+
+export interface Transaction extends Methods<'afterCommit' | 'commit' | 'rollback' | 'cleanup'> {
+  readonly sequelize: object;
+  readonly connection: Connection;
+  readonly parent?: Transaction;
+  readonly finished?: string;
+  readonly options: { readonly readOnly?: boolean; readonly isolationLevel?: string };
+  savepoints: unknown[];
+  name: string;
+  [LAST_NESTED]?: Promise<unknown>;
+}
+
+export interface ClsSequelize extends Methods<'transaction'> {
+  [AROUND]?: Parameters<OwnTransactions<unknown>['wrapWith']>[0];
+}
+
+const namespaceOf = (sequelize: object) => (sequelize.constructor as { _cls?: Methods<'get' | 'set' | 'run'> })._cls;
+
+export const rootOf = (transaction: Transaction): Transaction => (transaction.parent ? rootOf(transaction.parent) : transaction);
+
+/** A read-only transaction cannot store a message, and has no writes for one to follow. */
+function currentOf(sequelize: object): Transaction | undefined {
+  const found = namespaceOf(sequelize)?.get('transaction') as Transaction | null | undefined;
+  if (found?.sequelize !== sequelize || rootOf(found).options.readOnly === true) return undefined;
+  return found.finished === undefined && ownerOf(found.connection) === undefined ? found : undefined;
+}
+
+export const isClsTransaction = (given: unknown): given is Transaction =>
+  hasMethods(given, 'prepareEnvironment', 'cleanup') &&
+  currentOf((given as Transaction).sequelize) !== undefined &&
+  !ownerOf((given as Transaction).connection);
+
+/** Sequelize's own hooks also run after a failed commit and at the end of a savepoint. It calls `cleanup` only when the server has confirmed the end. */
+function onEnd(transaction: Transaction, listener: (isCommitted: boolean) => Promise<void>): void {
+  const { parent } = transaction;
+  let isConfirmed = false;
+  const report = (isCommitted: boolean) => (isCommitted && parent ? onEnd(parent, listener) : listener(isCommitted));
+  wrapMethod(transaction, 'cleanup', (cleanup) => ((isConfirmed = true), cleanup()));
+  for (const name of ['commit', 'rollback'] as const)
+    wrapMethod(transaction, name, (end) => Promise.resolve(end()).finally(() => report(isConfirmed && name === 'commit')));
+}
+
+/** Runs the callback of a managed transaction. */
+export function withJoinedSends(sequelize: ClsSequelize, work: () => Promise<unknown>): Promise<unknown> {
+  const current = currentOf(sequelize);
+  if (current === undefined) return work();
+  // Sequelize numbers the savepoints of each depth from 1, and gives a parent the name of its child, so a rollback would stop at the child.
+  const { name } = current;
+  if (current.parent) current.savepoints = current.parent.savepoints;
+  return (sequelize[AROUND]?.(work) ?? work()).finally(async () => {
+    await current[LAST_NESTED];
+    current.name = name;
+  });
+}
+
+export const clsGuard = (sequelize: ClsSequelize): Pick<Guard<Transaction>, 'own' | 'suspend'> => ({
+  own: {
+    current: () => currentOf(sequelize),
+    nest<T>(parent: Transaction, work: (transaction: Transaction) => PromiseLike<T>, level?: IsolationLevel) {
+      if (isStrict(level) && ![level, 'SERIALIZABLE'].includes(rootOf(parent).options.isolationLevel))
+        throw new InvalidInput(
+          'isolationLevel',
+          `pass isolationLevel: '${level}' to the sequelize.transaction that this transaction joins`,
+        );
+      // The savepoints take turns, because the rollback of one would undo the others.
+      const result = Promise.resolve(parent[LAST_NESTED]).then(() => sequelize.transaction({ transaction: parent }, work) as Promise<T>);
+      parent[LAST_NESTED] = result.catch(ignore);
+      return result;
+    },
+    onEnd,
+    wrapWith: (around) => void (sequelize[AROUND] = around),
+  },
+  suspend(work) {
+    const namespace = namespaceOf(sequelize);
+    if (namespace === undefined) return work();
+    return new Promise((resolve) => void namespace.run(() => (namespace.set('transaction', null), resolve(work()))));
+  },
+});
