@@ -16,6 +16,7 @@ import { commitSubscriber } from './commit-subscriber.suite.js';
 import { earlyInserts } from './early-inserts.suite.js';
 import { roundTrips } from './round-trips.suite.js';
 import { Search } from './search.js';
+import { sessionDetails } from './sessions.suite.js';
 import { undoneSends } from './undone-sends.suite.js';
 import { surroundingsContract } from './surroundings.suite.js';
 
@@ -107,6 +108,7 @@ export function describeAtomicity(dialect: DatabaseDialect, start: () => Promise
       contract(world, () => running.rival);
     earlyInserts(world);
     commitSubscriber(world);
+    sessionDetails(world, () => running.server.url);
     if (dialect === 'postgres') roundTrips(world, () => running.server.url);
   });
 }

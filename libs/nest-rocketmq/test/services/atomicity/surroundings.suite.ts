@@ -3,14 +3,16 @@ import type * as Drizzle from 'drizzle-orm';
 import type * as OnPg from 'drizzle-orm/node-postgres';
 import type * as PgCore from 'drizzle-orm/pg-core';
 import { AsyncLocalStorage } from 'node:async_hooks';
+import { randomUUID } from 'node:crypto';
 import type pg from 'pg';
 import { eventually } from 'rocketmq-core/testing';
 import { drizzleAdapter } from '../../../src/index.js';
-import { rowsOf } from '../../../src/sql/base/database-adapter.js';
+import { rowsOf, type Query } from '../../../src/sql/base/database-adapter.js';
+import { TransactionRunner } from '../../../src/sql/runner/transaction-runner.js';
 import type { Library } from '../database/libraries.js';
 import { isWide } from '../database/matrix.js';
 import { insert } from '../database/ordinary-code.js';
-import { select } from '../database/service.js';
+import { numbers, select } from '../database/service.js';
 import { requireFor } from '../database/versions.js';
 import type { World } from '../database/world.js';
 import { helpers, refusal } from './joining.suite.js';
@@ -36,6 +38,34 @@ export function surroundingsContract(world: World, rival: () => Library, url: ()
       await expect(database.transaction(() => add('b').then(() => Promise.reject(refusal)))).rejects.toBe(refusal);
       tenant.disable();
       expect(await written()).toEqual(['a', 'b']);
+    });
+
+    it("stores the write of a hook that finds the transaction in the application's own storage, as release 0.6.0 did", async () => {
+      const { database, warnings } = await start(RECOMMENDED);
+      const storage = new AsyncLocalStorage<unknown>();
+      const hook = () => world.library.ordinary.runIn(storage.getStore())(insert('a'));
+      await database.transaction((tx) => storage.run(tx, () => database.afterCommit(hook)));
+      storage.disable();
+      expect([await written(), warnings]).toEqual([['a'], []]);
+    });
+
+    it.each(['commit', 'rollback'])('limits its idle time while it holds the lock on a sharding key, but not after its %s', async (end) => {
+      const { adapter } = world.library;
+      const limit = world.dialect === 'mysql' ? '@@wait_timeout' : `current_setting('${IDLE.postgres.setting}')`;
+      const read = `SELECT concat(${limit}) AS value`;
+      const runner = new TransactionRunner(adapter);
+      const row = { id: randomUUID(), topic: 't', ordering_key: 'k', attributes: '{}', body: Buffer.from('1') };
+      const limits = () => Promise.all(numbers(10).map(() => select(world.library, read)));
+      const before = await limits();
+      let held: unknown;
+      const work = async (query: Query) => {
+        await runner.dialect.outbox('rocketmq_outbox').lockAndInsert(query, ['k'], [row]);
+        held = rowsOf<{ value: string }>(await query(read))[0]?.value;
+        if (end === 'rollback') throw refusal;
+      };
+      await runner.maintain(work).catch((error: unknown) => expect(error).toBe(refusal));
+      expect(held).toMatch(/^30s?$/);
+      expect([await limits(), await world.count('rocketmq_outbox')]).toEqual([before, Number(end === 'commit')]);
     });
 
     if (name === 'drizzle') drizzleReplicas(world, url);

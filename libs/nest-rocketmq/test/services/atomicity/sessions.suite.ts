@@ -1,0 +1,149 @@
+// What the module does with the session of a transaction: its settings, its locks, and the results that it returns.
+import { randomUUID } from 'node:crypto';
+import { eventually, FakeClock } from 'rocketmq-core/testing';
+import type { DataSource, EntityManager } from 'typeorm';
+import { databaseSchema, DatabaseUnavailableError, type DatabaseAdapter } from '../../../src/index.js';
+import { TransactionRunner } from '../../../src/sql/runner/transaction-runner.js';
+import { KeyTable } from '../../../src/sql/tables/key-table.js';
+import { OutboxTable } from '../../../src/sql/tables/outbox-table.js';
+import { signal } from '../../listening.js';
+import { held } from '../database/dialect.suite.js';
+import { driver } from '../database/libraries.js';
+import { numbers } from '../database/service.js';
+import type { World } from '../database/world.js';
+import { optionsOf } from './modes.js';
+
+const ENTRY = { group: 'g', key: 'a', ttlMs: 60_000, leaseMs: 60_000 };
+const OPTIONS = { ...optionsOf('defaults'), relay: false } as const;
+const sourceOf = (world: World) => world.library.adapter.pool as DataSource;
+
+function settings(world: World): void {
+  beforeAll(() =>
+    world.execute(
+      'CREATE SCHEMA ada',
+      ...databaseSchema('postgres', { outbox: 'ada.rocketmq_outbox' }),
+      `CREATE FUNCTION choose(text, text) RETURNS text LANGUAGE sql AS 'SELECT set_config($1, $2, true)'`,
+    ),
+  );
+
+  const afterSend = async (work: (manager: EntityManager) => Promise<unknown>) => {
+    const { database, template } = await world.start(OPTIONS);
+    return database.transaction((tx) => template.send(world.topic, 1, { shardingKey: 'k' }).then(() => work(tx as EntityManager)));
+  };
+
+  it("keeps a listener's local settings and role until the commit, and stores its message", async () => {
+    const [service, source, seen] = [await world.start(OPTIONS), sourceOf(world), signal<unknown>()];
+    await service.listen(world.topic, async () => {
+      await source.query('SET LOCAL ROLE pg_monitor');
+      await source.query(`SELECT set_config('app.tenant', $1, true)`, ['ada']);
+      await source.query('INSERT INTO effects VALUES (1)').catch(String);
+      await service.template.send(world.nextTopic, 1);
+      const rows = await source.query<unknown>(`SELECT current_user, current_setting('app.tenant') AS tenant`);
+      await service.database.afterCompletion(() => seen.fire(rows));
+    });
+    await service.template.send(world.topic, 1);
+    expect(await seen.fired).toEqual([{ current_user: 'pg_monitor', tenant: 'ada' }]);
+    expect([await world.count('effects'), await world.count('rocketmq_outbox')]).toEqual([0, 1]);
+  });
+
+  it.each(['nowhere', 'ada'])('stores a send before a function sets the search path to %s, as release 0.6.0 did', async (path) => {
+    await afterSend((manager) => manager.query(`SELECT choose('search_path', $1)`, [path]));
+    expect(await world.count('public.rocketmq_outbox')).toBe(1);
+  });
+
+  it('names the grant that a role from a function lacks', async () => {
+    await expect(afterSend((manager) => manager.query(`SELECT choose('role', 'pg_monitor')`))).rejects.toThrow(
+      /GRANT .*INSERT.* ON TABLE rocketmq_outbox/,
+    );
+  });
+
+  it.each(['SELECT 1', 'SAVEPOINT s; SELECT 1'])(
+    'reads lastval() in a savepoint after a send and "%s", as release 0.6.0 did',
+    async (text) => {
+      await afterSend(async (manager) => {
+        const inserted = await manager.query<unknown>('INSERT INTO bookings (room) VALUES (1) RETURNING id');
+        await manager.query(text);
+        expect(await manager.transaction((inner) => inner.query('SELECT lastval()::int AS id'))).toEqual(inserted);
+      });
+      expect(await world.count('rocketmq_outbox')).toBe(1);
+    },
+  );
+
+  it('rejects a transaction whose COMMIT the server has turned into a rollback', async () => {
+    const runner = new TransactionRunner(world.library.adapter);
+    const failUnseen = () => (runner.managed?.connection?.driver as EntityManager).query('SELECT 1 / 0').catch(String);
+    await expect(runner.run(failUnseen)).rejects.toThrow('rolled the transaction back at its commit');
+  });
+}
+
+function locks(world: World, url: () => string): void {
+  it('reports a long wait for a sharding key, and frees slots for the transactions of other keys', async () => {
+    const [library, clock] = [driver(world.dialect, url()), new FakeClock()];
+    const runner = new TransactionRunner(library.adapter, { isRecommended: true, transactionsMax: 4, watchdog: false }, clock);
+    const outbox = new OutboxTable(runner, 'rocketmq_outbox');
+    const place = (orderingKey: string) =>
+      runner.run((tx) => outbox.append(tx, [{ id: randomUUID(), topic: 't', body: Buffer.from('1'), orderingKey, attributes: {} }], 1));
+    const sql = runner.dialect.outbox('rocketmq_outbox');
+    const frozen = await held((hold) => runner.maintain((query) => sql.lockKeys(query, ['ada']).then(hold)));
+    const stuck = Promise.allSettled(numbers(4).map(() => place('ada')));
+    await eventually(async () => (await world.waitingForKeys()) === 4);
+    const other = place('bob');
+    await clock.advance(6000);
+    await other;
+    expect(runner.owner.keyWaits.problem).toContain('the lock on a sharding key');
+    await frozen.end();
+    const failures = (await stuck).filter((result) => result.status === 'rejected');
+    expect(failures.map(({ reason }) => reason instanceof DatabaseUnavailableError)).toEqual([true, true]);
+    expect([await world.count('rocketmq_outbox'), runner.owner.keyWaits.problem]).toEqual([3, undefined]);
+    await library.close();
+  });
+
+  it("has an idle limit at the COMMIT of a lease and of the application's own keyed transaction, and none afterwards", async () => {
+    const [source, limits] = [sourceOf(world), [] as unknown[]];
+    const read = `SELECT concat(${world.dialect === 'mysql' ? '@@wait_timeout' : `current_setting('idle_in_transaction_session_timeout')`}) AS value`;
+    const ofPool = () => Promise.all(numbers(10).map(() => source.query<unknown>(read)));
+    const before = await ofPool();
+    const runner = new TransactionRunner(world.library.adapter);
+    const message = { id: randomUUID(), topic: 't', body: Buffer.from('1'), orderingKey: 'k', attributes: {} };
+    source.subscribers.push({ beforeTransactionCommit: async ({ manager }) => void limits.push(await manager.query(read)) });
+    await new KeyTable(runner, 'rocketmq_idempotency').withoutTransaction().run(ENTRY, () => Promise.resolve());
+    await source.transaction((manager) => new OutboxTable(runner, 'rocketmq_outbox').append(manager, [message]));
+    source.subscribers.pop();
+    expect(limits).toEqual(numbers(3).map(() => [{ value: world.dialect === 'mysql' ? '30' : '30s' }]));
+    expect(await ofPool()).toEqual(before);
+  });
+}
+
+function shapes(world: World): void {
+  const renamed = (row: object) => Object.fromEntries(Object.entries(row).map(([name, value]) => [name.replace('_', ''), value]));
+  const changes: [string, (rows: object[], text: string) => unknown][] = [
+    ['nothing', () => undefined],
+    ['rows and fields', (rows) => [rows, []]],
+    ['rows only for a SELECT', (rows, text) => (text.startsWith('SELECT') ? rows : [])],
+    ['renamed columns', (rows) => rows.map(renamed)],
+  ];
+
+  it.each(changes.slice(0, world.dialect === 'mysql' ? 2 : 4))('takes no key for done if the adapter returns %s', async (_, change) => {
+    const { adapter } = world.library;
+    const query: typeof adapter.query = async (tx, text, values) => change((await adapter.query(tx, text, values)) as object[], text);
+    const custom: DatabaseAdapter<unknown> = { dialect: world.dialect, transaction: (work) => adapter.transaction(work), query };
+    const keys = new KeyTable(new TransactionRunner(custom), 'rocketmq_idempotency');
+    for (const store of [keys, keys.withoutTransaction()])
+      await expect(store.run(ENTRY, () => Promise.resolve())).rejects.toThrow('the database adapter must return');
+  });
+
+  it.each([true, false])('starts with a pool of an unknown shape, and warns only if watchdog is true (%s)', async (watchdog) => {
+    const adapter = { ...world.library.adapter, watchedPool: () => ({}) as never };
+    const service = await world.start({ ...OPTIONS, adapter, watchdog });
+    await service.database.transaction(() => service.write(1));
+    expect([await service.effects(), service.warnings]).toEqual([[1], watchdog ? [expect.stringContaining('cannot be examined')] : []]);
+  });
+}
+
+export function sessionDetails(world: World, url: () => string): void {
+  describe('the session of a transaction', () => {
+    if (world.dialect === 'postgres') settings(world);
+    locks(world, url);
+    shapes(world);
+  });
+}
