@@ -3,7 +3,8 @@ import { InvalidInput, switchOption } from 'rocketmq-core/client';
 import { distinctWarnings, listenerWarnings } from '../../listener/listener-warnings.js';
 import type { DatabaseAdapter } from '../base/database-adapter.js';
 import { causeText, mayBeIdleTimeout } from '../../supervision/driver-errors.js';
-import { TransactionRunner, type RunnerOptions } from './transaction-runner.js';
+import type { RunnerOptions } from './runner-options.js';
+import { TransactionRunner } from './transaction-runner.js';
 import { SUPPORTED_LIBRARIES, UNGUARDED } from '../base/interception.js';
 
 const BYPASS = 'ran a statement on a second connection while its transaction was open, so a rollback will not undo that statement';

@@ -3,7 +3,6 @@ import { TransactionEndedError } from '../../errors.js';
 import { ConnectionWaits } from '../../unit-of-work/connection-waits.js';
 import type { DatabaseAdapter, Query } from '../base/database-adapter.js';
 import type { Claim, CommitSteps, Dialect } from '../base/dialect.js';
-import type { ListenerShare } from '../../unit-of-work/conflict-limiter.js';
 import { DatabaseUnavailableError, errorBeforeWork, isConflict, isOutage } from '../../supervision/driver-errors.js';
 import { dialectOf } from '../dialects/schema.js';
 import { slotsOf, TransactionSlots } from '../../unit-of-work/transaction-slots.js';
@@ -11,54 +10,15 @@ import type { EndHook } from '../../unit-of-work/end-hooks.js';
 import { ConnectionWatchdog, VERDICT_MS } from './connection-watchdog.js';
 import { hooksOfOwn, type Hooks } from './hooks-in-savepoints.js';
 import { KeyWaits } from './key-waits.js';
+import type { RunnerOptions, RunOptions, UpkeepOptions } from './runner-options.js';
 import type { TransactionSession } from './transaction-session.js';
 import { ManagedTransaction, type Opening, type TransactionOwner } from './managed-transaction.js';
 import { scopeOf, type Frame } from '../joining/transaction-scope.js';
 import { untraced } from '../../telemetry/untraced.js';
-import type { IsolationLevel } from '../../unit-of-work/isolation-level.js';
-import {
-  CONNECTION_TIMEOUT_MS,
-  TRANSACTION_TIMEOUT_MS,
-  UPKEEP_TIMEOUT_MS,
-  type DatabaseTransactionOptions,
-  type UnitOfWork,
-} from '../../unit-of-work/unit-of-work.js';
+import { CONNECTION_TIMEOUT_MS, TRANSACTION_TIMEOUT_MS, UPKEEP_TIMEOUT_MS, type UnitOfWork } from '../../unit-of-work/unit-of-work.js';
 import { sharesSnapshot } from './risks-without-defaults.js';
 import { IsolationChoice } from '../joining/mysql-isolation-choice.js';
 import { storageUsers } from '../../async-storages.js';
-
-export interface RunnerOptions extends Partial<Pick<TransactionOwner<unknown>, 'isRecommended' | 'onBypass' | 'onError'>> {
-  /** Reports a write that should be part of a transaction, but got the ordinary client outside of one. */
-  readonly onMissingTransaction?: () => void;
-  /** Receives the database's error, if there is one, when a transaction of the application has failed. */
-  readonly onFailure?: (cause: unknown) => void;
-  readonly warnOnce?: (text: string) => void;
-  /** Wraps the application's work in each transaction, so that its sends can find the transaction. */
-  readonly aroundWork?: <T>(work: () => T) => T;
-  readonly transactionsMax?: number | undefined;
-  readonly connectionTimeoutMs?: number | undefined;
-  readonly transactionTimeoutMs?: number | undefined;
-  readonly isolationLevel?: IsolationLevel | undefined;
-  readonly joinTransactions?: boolean | undefined;
-  readonly watchdog?: boolean | undefined;
-}
-
-export interface RunOptions extends DatabaseTransactionOptions {
-  /** Rolls the transaction back when it fires. */
-  readonly signal?: AbortSignal | undefined;
-  readonly isListener?: boolean;
-  /** Whether the transaction begins by claiming an idempotency key. */
-  readonly hasKey?: boolean | undefined;
-  readonly share?: ListenerShare | undefined;
-}
-
-interface UpkeepOptions {
-  readonly isolationLevel?: IsolationLevel | undefined;
-  /** Whether the database has just confirmed a commit. */
-  readonly followsCommit?: boolean;
-  /** Whether other processes may have to wait for its locks, which must then expire. */
-  readonly locksRows?: boolean;
-}
 
 /** How far a transaction of `runOnce` came before it failed. */
 interface FailedRun<Won> {
