@@ -2,7 +2,7 @@
 import type { EventEmitter } from 'node:events';
 import { lostConnectionError } from '../../supervision/driver-errors.js';
 import type { IsolationLevel } from '../../unit-of-work/isolation-level.js';
-import type { DatabaseAdapter, DatabaseDialect } from '../base/database-adapter.js';
+import { assertCommitted, type DatabaseAdapter, type DatabaseDialect } from '../base/database-adapter.js';
 
 /** Where the pools of `pg` and `mysql2` keep their size. */
 export interface DriverPool {
@@ -100,7 +100,7 @@ export async function transact<T>(
       await send('ROLLBACK').then(() => (hasEnded = true), ignore);
       throw error;
     });
-    await send('COMMIT');
+    assertCommitted(await send('COMMIT'));
     hasEnded = true;
     return result;
   } finally {

@@ -1,3 +1,4 @@
+import { TransactionEndedError } from '../../errors.js';
 import type { WatchedPool } from './driver-pool.js';
 import type { Guard } from './interception.js';
 import type { DatabaseTransactionOptions } from '../../unit-of-work/unit-of-work.js';
@@ -57,6 +58,12 @@ export function rowsOf<Row = unknown>(result: unknown, ...columns: (keyof Row & 
   const isRow = (row: object) => Object(row) === row && !Array.isArray(row) && columns.every((name) => name in row);
   if (rows.every(isRow)) return rows as Row[];
   throw new TypeError('the database adapter must return each row as an object, and must not rename its columns');
+}
+
+/** PostgreSQL responds to the COMMIT of an aborted transaction with the tag ROLLBACK instead of an error. */
+export function assertCommitted(result: unknown): void {
+  if ((Object(result) as { command?: unknown }).command === 'ROLLBACK')
+    throw new TransactionEndedError('the database rolled the transaction back at its commit, because a statement in it had failed');
 }
 
 /** Splits a statement at its placeholders, as a template literal does. */

@@ -52,6 +52,7 @@ export class ServerSession {
 
   resetAfterEnd(): void {
     for (const text of this.query.resets ?? []) this.connection?.enqueue?.(text);
+    this.query.resets?.clear();
   }
 
   /**

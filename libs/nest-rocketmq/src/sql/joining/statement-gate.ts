@@ -1,4 +1,5 @@
 import { errorMonitor, EventEmitter } from 'node:events';
+import { assertCommitted } from '../base/database-adapter.js';
 import type { Access, Member } from './submitted-statement.js';
 import { EFFECT_STATEMENT, OWN_STATEMENT, type Participant, type StatementDetails } from '../base/interception.js';
 import { ownerAt } from './inner-transaction.js';
@@ -148,9 +149,7 @@ export class StatementGate {
     if (kind !== 'commit' && kind !== 'rollback') return send();
     try {
       const result = await this.send(send);
-      // PostgreSQL responds to the COMMIT of an aborted transaction with this tag instead of an error.
-      if (kind === 'commit' && (Object(result) as { command?: unknown }).command === 'ROLLBACK')
-        throw new TransactionEndedError('the database rolled the transaction back at its commit, because a statement in it had failed');
+      if (kind === 'commit') assertCommitted(result);
       this.isEndConfirmed = true;
       this.parts.server.resetAfterEnd();
       return result;

@@ -201,6 +201,8 @@ export class ManagedTransaction<Tx> implements GuardedTransaction {
     this.timer = undefined;
     if (failure === undefined) state.confirmCommit();
     state.fail(failure?.error);
+    // The COMMIT of `transact` bypasses the gate. Its connection was released in this turn of the event loop, so nobody has changed the session since.
+    if (!state.isClosed) this.server.resetAfterEnd();
     state.isClosed = true;
     this.effects.run();
     return (this.thrown ?? failure)?.error ?? (state.hasFailed ? state.refusal() : undefined);
