@@ -6,6 +6,7 @@ import { topics } from '../src/orders/order-messages.js';
 import { Carrier } from '../src/orders/carrier.js';
 import { PaymentProvider } from '../src/refunds/payment-provider.js';
 import { nextDelivery, startOrderService, type OrderService } from './order-service.js';
+import { ShopEvents } from './shop-events.js';
 
 const order = { customer: 'ada', sku: 'book', quantity: 1 };
 
@@ -17,6 +18,7 @@ describe('the messages of the order service, at a broker that behaves like a hos
     testing = await RocketMQTesting.start({ hosted: true });
     service = await startOrderService(testing, { PAYMENT_TIMEOUT_S: '60' });
   });
+  afterEach(() => void jest.restoreAllMocks());
   afterAll(async () => {
     await service.stop();
     await testing.stop();
@@ -91,7 +93,7 @@ describe('the messages of the order service, at a broker that behaves like a hos
 
   it('does not call the carrier for a duplicate of a shipment', async () => {
     const orderId = await shipped();
-    const ship = jest.spyOn(service.app.get(Carrier), 'ship').mockClear();
+    const ship = jest.spyOn(service.app.get(Carrier), 'ship');
     await Promise.all([
       nextDelivery(service, 'order-shipping'),
       service.app.get(RocketMQTemplate).send(topics.shipment, { orderId }, { keys: orderId }),
@@ -127,10 +129,8 @@ describe('the messages of the order service, at a broker that behaves like a hos
     await Promise.all([changed(made, 'refunded'), ...checks.mock.results.map(({ value }) => value)]);
     expect(await Promise.all(calls.mock.calls.map((call) => refund(...call)))).toEqual(['declined', 'refunded']);
     expect([await statusOf(slow), await statusOf(made)]).toEqual(['PAID', 'REFUNDED']);
-    calls.mockRestore();
   });
 
-  // Last, because it leaves the clock of the broker a payment period ahead of the service.
   it('cancels an order that is not paid in time, and leaves one that is', async () => {
     const [unpaid, paid] = [await placed(), await placed()];
     await changed(unpaid, 'confirmed');
@@ -145,4 +145,49 @@ describe('the messages of the order service, at a broker that behaves like a hos
     expect((await http().get(`/orders/${unpaid}/history`)).body).toEqual(['confirmed', 'cancelled']);
     expect((await http().get(`/orders/${paid}/history`)).body).toEqual(['confirmed', 'paid']);
   });
+
+  // This test comes last, because it stops the broker.
+  it('accepts orders and stays ready without the broker', async () => {
+    await testing.stop();
+    await placed();
+    const { body } = await http().get('/health').expect(200);
+    expect(body).toMatchObject({ rocketmq: { status: 'down' }, database: { status: 'up' } });
+  });
+});
+
+// A hosted cluster does not let a client resend dead letters.
+describe('the order service, in any order of events', () => {
+  let testing: RocketMQTesting;
+  let service: OrderService;
+
+  beforeAll(async () => {
+    testing = await RocketMQTesting.start();
+    service = await startOrderService(testing, { PAYMENT_TIMEOUT_S: '60' });
+  });
+  afterEach(() => void jest.restoreAllMocks());
+  afterAll(async () => {
+    await service.stop();
+    await testing.stop();
+  });
+
+  it('ships the resent dead letters of only those orders whose money has not been refunded', async () => {
+    const shop = new ShopEvents(service.app);
+    for (const how of ['made', 'result lost', 'request lost', undefined] as const) {
+      const id = await shop.place();
+      await Promise.all([nextDelivery(service, 'order-shipping-refused', id), shop.pay(id, 'refused')]);
+      if (how !== undefined) await shop.refund(id, how);
+    }
+    await shop.resendDeadLetters('accepted during a refund');
+    await testing.drain();
+    expect(await shop.finish()).toEqual([['refund'], ['refund'], ['parcel'], ['parcel']]);
+  });
+
+  it.each((process.env.SHOP_SEEDS || '1').split(','))(
+    'keeps the invariants of the shop through random events with seed %s',
+    async (seed) => {
+      const shop = new ShopEvents(service.app);
+      await shop.mix(seed, 40);
+      expect(await shop.finish()).toHaveLength(8);
+    },
+  );
 });

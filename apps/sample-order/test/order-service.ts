@@ -1,7 +1,7 @@
-import type { INestApplication } from '@nestjs/common';
+import type { DynamicModule, INestApplication } from '@nestjs/common';
 import { Test } from '@nestjs/testing';
 import { RocketMQConnection, type DeliveryReport } from 'nest-rocketmq';
-import type { RocketMQTesting } from 'nest-rocketmq/testing';
+import { RocketMQTestingModule, type RocketMQTesting } from 'nest-rocketmq/testing';
 import { AppModule } from '../src/app.module.js';
 import { readSettings, settings } from '../src/settings.js';
 import { createTestDatabase } from './test-database.js';
@@ -13,17 +13,16 @@ export interface OrderService {
 }
 
 /** Creates the application with exactly these settings, whatever the shell or a `.env` file contains. */
-export async function createApp(env: Record<string, string>): Promise<INestApplication> {
-  const builder = Test.createTestingModule({ imports: [AppModule] });
+export async function createApp(env: Record<string, string>, ...modules: DynamicModule[]): Promise<INestApplication> {
+  const builder = Test.createTestingModule({ imports: [AppModule, ...modules] });
   const module = await builder.overrideProvider(settings.KEY).useValue(readSettings(env)).compile();
   return module.createNestApplication();
 }
 
-/** Starts the service on a free port, with an empty database. The broker first gets the topics and groups of the service's plan. */
+/** Starts the service on a free port, with the test broker and an empty database. */
 export async function startOrderService(testing: RocketMQTesting, env: Record<string, string> = {}): Promise<OrderService> {
   const database = await createTestDatabase();
-  const app = await createApp({ NAMESRV_ADDR: testing.namesrvAddr, ...database.env, ...env });
-  await testing.provision(app);
+  const app = await createApp({ ...database.env, ...env }, RocketMQTestingModule.override({ testing }));
   await app.listen(0, '127.0.0.1');
   return { app, stop: () => app.close().finally(database.remove) };
 }

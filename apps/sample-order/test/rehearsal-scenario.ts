@@ -1,63 +1,90 @@
-import type { INestApplication } from '@nestjs/common';
-import type { RehearsalOptions, RehearsalTools } from 'nest-rocketmq/testing';
+import type { INestApplicationContext } from '@nestjs/common';
+import type { RehearsalTools } from 'nest-rocketmq/testing';
+import assert from 'node:assert/strict';
+import { randomUUID } from 'node:crypto';
+import { Carrier } from '../src/orders/carrier.js';
+import { OrdersService } from '../src/orders/orders.service.js';
+import { PointsService } from '../src/points/points.service.js';
+import { RefundsService } from '../src/refunds/refunds.service.js';
 
-export type Shop = Pick<INestApplication, 'get' | 'getUrl' | 'close'>;
+type Shop = INestApplicationContext;
 
 /** Start the service with these settings. The scenario moves the clock of the broker past this time. */
 export const scenarioSettings = { PAYMENT_TIMEOUT_S: '20' };
 
-async function call<T>(shop: Shop, request: string, expected: number, body?: object): Promise<T> {
-  const [method = '', path = ''] = request.split(' ');
-  const content = body && { headers: { 'Content-Type': 'application/json' }, body: JSON.stringify(body) };
-  const response = await fetch(`${await shop.getUrl()}${path}`, { method, ...content });
-  const text = await response.text();
-  if (response.status !== expected) throw new Error(`${request} responded with ${response.status} instead of ${expected}: ${text}`);
-  return (text === '' ? undefined : JSON.parse(text)) as T;
+/** A call may be repeated after a failure, so the carrier does not count its calls. It records those that should never be made. */
+function watchCarrier(shop: Shop): string[] {
+  const mistakes: string[] = [];
+  const running = new Set<string>();
+  shop.get(Carrier).ship = async (orderId) => {
+    if (running.has(orderId)) mistakes.push('two calls at once for one order');
+    running.add(orderId);
+    // A rehearsal can hold or fail this query, which makes the carrier slow or unavailable.
+    const { status, shipping } = await shop
+      .get(OrdersService)
+      .find(orderId)
+      .finally(() => running.delete(orderId));
+    if (status !== 'PAID' || shipping === 'SHIPPED') mistakes.push(`a call for an order that is ${status} and ${shipping}`);
+    return 'accepted';
+  };
+  return mistakes;
 }
 
 /** What the service knows about an order, and what it has told other services. */
 async function outcomeOf(shop: Shop, { testing }: RehearsalTools, id: string) {
   const sent = async (topic: string) => (await testing.published(topic)).filter(({ keys }) => keys.includes(id));
-  const { status } = await call<{ status: string }>(shop, `GET /orders/${id}`, 200);
+  const orders = shop.get(OrdersService);
+  const { status, shipping } = await orders.find(id);
   // An order that is paid before its confirmation is never confirmed, and both sequences are correct.
   const certain = (events: string[]) => (events.includes('paid') && events[0] === 'confirmed' ? events.slice(1) : events);
   return {
     status,
-    history: certain(await call<string[]>(shop, `GET /orders/${id}/history`, 200)),
+    shipping,
+    history: certain(await orders.history(id)),
     events: certain((await sent('order-events')).map(({ payload }) => (payload as { event: string }).event)),
     reminders: (await sent('order-reminders')).length,
     shipments: (await sent('shipments')).length,
   };
 }
 
-/** Two orders get a payment reminder. One is paid at once and shipped, and the other is cancelled. */
-export function paidAndUnpaid(): Pick<RehearsalOptions<Shop>, 'broker' | 'act' | 'observe'> {
-  let [unpaid, paid] = ['', ''];
-  const place = async (shop: Shop, quantity: number) =>
-    (await call<{ id: string }>(shop, 'POST /orders', 201, { customer: 'ada', sku: 'book', quantity })).id;
+/** A new customer places two orders, which both get a payment reminder. One is paid at once, shipped and refunded, and the other is cancelled. */
+export function paidAndUnpaid() {
+  let [customer, unpaid, paid] = ['', '', ''];
+  let carrierMistakes: string[] = [];
   return {
     broker: { hosted: true },
-    act: async (shop, { testing, settle }) => {
-      unpaid = await place(shop, 1);
-      paid = await place(shop, 2);
+    act: async (shop: Shop, { testing, settle }: RehearsalTools) => {
+      const orders = shop.get(OrdersService);
+      carrierMistakes = watchCarrier(shop);
+      customer = randomUUID();
+      unpaid = (await orders.place({ customer, sku: 'book', quantity: 1 }, randomUUID())).id;
+      paid = (await orders.place({ customer, sku: 'book', quantity: 2 }, randomUUID())).id;
       // No `settle` comes before the payment, so that it can overtake the confirmation.
-      await call(shop, `POST /orders/${paid}/pay`, 204);
+      await orders.pay(paid);
       await settle();
       await testing.advance((Number(scenarioSettings.PAYMENT_TIMEOUT_S) + 2) * 1000);
       for (const id of [unpaid, paid]) await testing.waitFor('order-reminders', ({ keys }) => keys.includes(id), { timeoutMs: 30_000 });
       await settle();
-      await call(shop, `POST /orders/${unpaid}/pay`, 409);
+      await shop.get(RefundsService).refund(paid);
+      await testing.waitFor('refunds');
+      await settle();
+      await assert.rejects(orders.pay(unpaid), /cancelled/, 'the late payment was accepted');
     },
-    observe: async (shop, tools) => ({
+    observe: async (shop: Shop, tools: RehearsalTools) => ({
       unpaid: await outcomeOf(shop, tools, unpaid),
       paid: await outcomeOf(shop, tools, paid),
-      points: (await call<{ balance: number }>(shop, 'GET /points?customer=ada', 200)).balance,
+      points: await shop.get(PointsService).balance(customer),
+      carrierMistakes,
     }),
   };
 }
 
+const cancelled = ['confirmed', 'cancelled'];
+const refunded = ['paid', 'refunded'];
+
 export const expectedResult = {
-  unpaid: { status: 'CANCELLED', history: ['confirmed', 'cancelled'], events: ['confirmed', 'cancelled'], reminders: 1, shipments: 0 },
-  paid: { status: 'PAID', history: ['paid'], events: ['paid'], reminders: 1, shipments: 1 },
+  unpaid: { status: 'CANCELLED', shipping: null, history: cancelled, events: cancelled, reminders: 1, shipments: 0 },
+  paid: { status: 'REFUNDED', shipping: 'SHIPPED', history: refunded, events: refunded, reminders: 1, shipments: 1 },
   points: 30,
+  carrierMistakes: [],
 };

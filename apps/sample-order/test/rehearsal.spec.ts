@@ -1,16 +1,22 @@
-import { rehearse, type RocketMQTesting } from 'nest-rocketmq/testing';
-import { startOrderService } from './order-service.js';
-import { expectedResult, paidAndUnpaid, scenarioSettings, type Shop } from './rehearsal-scenario.js';
+import { rehearse } from 'nest-rocketmq/testing';
+import { AppModule } from '../src/app.module.js';
+import { expectedResult, paidAndUnpaid, scenarioSettings } from './rehearsal-scenario.js';
+import { createTestDatabase } from './test-database.js';
 
-async function start(testing: RocketMQTesting): Promise<Shop> {
-  const service = await startOrderService(testing, scenarioSettings);
-  const { app } = service;
-  return { get: app.get.bind(app), getUrl: () => app.getUrl(), close: () => service.stop() };
-}
+// Each fault takes one run of the application. Set REHEARSAL_RUNS to try only some of them while you work.
+const runsMax = Number(process.env.REHEARSAL_RUNS || Infinity);
 
-it('ships the paid order and cancels the unpaid one, whatever production does to their messages', async () => {
-  // Each run starts a database. Raise the limit to 100 to try every fault.
-  const { result, runs } = await rehearse({ ...paidAndUnpaid(), app: start, runsMax: Number(process.env.REHEARSAL_RUNS ?? 1) });
-  expect(result).toEqual(expectedResult);
-  expect(runs).not.toEqual([]);
-}, 600_000);
+it('ships and refunds the paid order and cancels the unpaid one, whatever production does to their messages', async () => {
+  const database = await createTestDatabase();
+  const original = process.env;
+  // The rehearsal replaces only the broker. It empties the database, which therefore must not be the one in `.env` or in the shell.
+  process.env = { ...original, DATABASE_URL: '', ...database.env, ...scenarioSettings };
+  try {
+    const { result, runs } = await rehearse({ module: AppModule, reset: database.empty, ...paidAndUnpaid(), runsMax });
+    expect(result).toEqual(expectedResult);
+    expect(runs).not.toEqual([]);
+  } finally {
+    process.env = original;
+    await database.remove();
+  }
+}, 1_800_000);

@@ -1,16 +1,26 @@
+import type { INestApplicationContext } from '@nestjs/common';
 import { existsSync } from 'node:fs';
 import { cp, mkdir, mkdtemp, readFile, rename, rm } from 'node:fs/promises';
 import { createRequire } from 'node:module';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
+import { Database } from '../src/database/database.js';
 
 const cache = resolve('node_modules/.cache');
 
-/** @returns the settings of a new database without tables, and a function that removes it */
+/** @returns the settings of a new database without tables, and functions that empty and remove it */
 export async function createTestDatabase() {
   const folder = await mkdtemp(join(tmpdir(), 'order-service-'));
   await copyEmptyDatabase(join(folder, 'orders'));
-  return { env: { DATA_DIR: folder }, remove: () => rm(folder, { recursive: true, force: true }) };
+  return { env: { DATA_DIR: folder }, empty, remove: () => rm(folder, { recursive: true, force: true }) };
+}
+
+export async function empty(app: Pick<INestApplicationContext, 'get'>): Promise<void> {
+  const { queries } = app.get(Database);
+  const { rows } = (await queries.execute(`SELECT tablename FROM pg_tables WHERE schemaname = 'public'`)) as {
+    rows: { tablename: string }[];
+  };
+  await queries.execute(`TRUNCATE ${rows.map(({ tablename }) => `"${tablename}"`).join()}`);
 }
 
 /** PGlite's initdb takes seconds, so it runs once for each version and tests get copies. */

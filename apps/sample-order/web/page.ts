@@ -19,7 +19,11 @@ const summaries: Record<string, Partial<Record<DeliveryEvent['result'], string>>
   'PointsListener.award': { consumed: 'Points awarded', duplicate: 'Duplicate suppressed by the expiring key (weak)' },
   'OrderConfirmationListener.cancelUnpaid': { consumed: 'Payment deadline checked' },
   'OrderHistoryListener.record': { consumed: 'Change added to the history' },
-  'OrderShippingListener.ship': { consumed: 'Shipped', retry: 'Shipping will be retried', 'dead letter': 'Shipping failed permanently' },
+  'OrderShippingListener.ship': {
+    consumed: 'Shipment handled',
+    retry: 'Shipping will be retried',
+    'dead letter': 'Shipping failed permanently',
+  },
   'OrderShippingListener.recordRefusal': { consumed: 'Dead letter recorded' },
   'RefundTransactionListener.executeLocalTransaction': {
     commit: 'The provider made the refund',

@@ -9,6 +9,7 @@ export const orders = pgTable('orders', {
   status: text('status', { enum: ['PLACED', 'CONFIRMED', 'PAID', 'CANCELLED', 'REFUNDED'] }).notNull(),
   shipping: text('shipping', { enum: ['SHIPPED', 'REFUSED'] }),
   createdAt: timestamp('created_at', { withTimezone: true }).notNull().defaultNow(),
+  claimedBy: text('claimed_by'),
 });
 
 /** The changes of each order, in sequence. */

@@ -9,13 +9,13 @@ export class HealthController {
     private readonly database: DatabaseHealth,
   ) {}
 
-  /** Answers 503 while the service cannot take orders. A `degraded` connection, as with a stuck listener, still can. */
+  /** Responds with 503 while the service cannot accept orders. That needs only the database, because the outbox keeps their messages. */
   @Get()
   async check() {
     // The result of the indicator has a type of `@nestjs/terminus`, which is a development dependency for that reason.
     const [{ rocketmq }, status] = await Promise.all([this.indicator.check(), this.database.status()]);
     const health = { rocketmq, database: { status } };
-    if (rocketmq.status === 'down' || status === 'down') throw new ServiceUnavailableException(health);
+    if (status === 'down') throw new ServiceUnavailableException(health);
     return health;
   }
 }

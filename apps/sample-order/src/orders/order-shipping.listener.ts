@@ -3,6 +3,7 @@ import { Payload } from '@nestjs/microservices';
 import { DeadLetterListener, Idempotent, Reject, RocketMQListener } from 'nest-rocketmq';
 import { Carrier } from './carrier.js';
 import { topics, type OrderReference } from './order-messages.js';
+import { SHIPMENT } from './order.js';
 import { OrdersRepository } from './orders.repository.js';
 
 const SHIPPING_GROUP = 'order-shipping';
@@ -21,13 +22,22 @@ export class OrderShippingListener {
    * When `ship` throws, the broker delivers the message again after 10 s, 30 s, 1 min and so on, up to 16 times. `Reject` makes it a dead letter
    * immediately.
    *
-   * A rollback cannot undo a remote call, so this listener runs without a transaction. A duplicate of a finished call is still skipped.
+   * A rollback cannot undo a remote call, so this listener runs without a transaction. A duplicate still waits for a running call, and is
+   * skipped after a finished one.
    */
   @Idempotent({ transaction: false, key: ({ orderId }: OrderReference) => orderId })
   @RocketMQListener(topics.shipment, { group: SHIPPING_GROUP, consumeFrom: 'first' })
   async ship(@Payload() { orderId }: OrderReference) {
-    if ((await this.carrier.ship(orderId)) === 'refused') return Reject(`the carrier rejected order ${orderId}`);
-    await this.orders.markShipped(orderId);
+    // The message may be a dead letter that is resent long after the order was refunded.
+    const order = await this.orders.findById(orderId);
+    if (order?.status !== 'PAID' || order.shipping === 'SHIPPED') return undefined;
+    if (!(await this.orders.claim(orderId, SHIPMENT))) throw new Error(`order ${orderId} is waiting for the result of a refund`);
+    try {
+      if ((await this.carrier.ship(orderId)) === 'refused') return Reject(`the carrier rejected order ${orderId}`);
+      await this.orders.markShipped(orderId);
+    } finally {
+      await this.orders.release(orderId, SHIPMENT);
+    }
     this.logger.log(`order ${orderId} is on its way`);
     return undefined;
   }

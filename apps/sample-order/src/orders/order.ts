@@ -3,6 +3,12 @@ import type { OrderRequest } from './order-request.js';
 export type OrderStatus = 'PLACED' | 'CONFIRMED' | 'PAID' | 'CANCELLED' | 'REFUNDED';
 type Shipping = 'SHIPPED' | 'REFUSED';
 
+/**
+ * No transaction covers a call to the carrier or to the payment provider. Each call therefore claims its order first, so that an order cannot
+ * be shipped while it is being refunded. A shipment uses this name for its claim, and a refund uses the id of its request.
+ */
+export const SHIPMENT = 'shipment';
+
 export interface Order extends OrderRequest {
   readonly id: string;
   readonly status: OrderStatus;

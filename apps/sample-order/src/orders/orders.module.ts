@@ -11,6 +11,6 @@ import { OrdersService } from './orders.service.js';
 @Module({
   controllers: [OrdersController],
   providers: [OrdersService, OrdersRepository, Carrier, OrderConfirmationListener, OrderHistoryListener, OrderShippingListener],
-  exports: [OrdersService],
+  exports: [OrdersService, OrdersRepository],
 })
 export class OrdersModule {}

@@ -1,5 +1,5 @@
 import { Injectable } from '@nestjs/common';
-import { and, asc, eq, inArray, isNull } from 'drizzle-orm';
+import { and, asc, eq, inArray, isNull, or } from 'drizzle-orm';
 import { Database } from '../database/database.js';
 import { orderHistory, orders } from '../database/schema.js';
 import type { NewOrder, Order, OrderStatus } from './order.js';
@@ -41,8 +41,26 @@ export class OrdersRepository {
     return changed.length > 0;
   }
 
+  /** The same claimant may claim an order again, as it does after a crash. @returns false if the order is not paid, or has another claimant */
+  async claim(id: string, claimant: string): Promise<boolean> {
+    const isFree = and(eq(orders.id, id), eq(orders.status, 'PAID'), or(isNull(orders.claimedBy), eq(orders.claimedBy, claimant)));
+    const claimed = await this.database.queries.update(orders).set({ claimedBy: claimant }).where(isFree).returning({ id: orders.id });
+    return claimed.length > 0;
+  }
+
+  async release(id: string, claimant: string): Promise<void> {
+    const isOwn = and(eq(orders.id, id), eq(orders.claimedBy, claimant));
+    await this.database.queries.update(orders).set({ claimedBy: null }).where(isOwn);
+  }
+
+  async claimantOf(id: string): Promise<string | undefined> {
+    const [order] = await this.database.queries.select({ claimedBy: orders.claimedBy }).from(orders).where(eq(orders.id, id));
+    return order?.claimedBy ?? undefined;
+  }
+
+  /** Also releases the claim of the shipment. */
   async markShipped(id: string): Promise<void> {
-    await this.database.queries.update(orders).set({ shipping: 'SHIPPED' }).where(eq(orders.id, id));
+    await this.database.queries.update(orders).set({ shipping: 'SHIPPED', claimedBy: null }).where(eq(orders.id, id));
   }
 
   /** Does nothing if the order has been shipped in the meantime. */

@@ -21,7 +21,8 @@ export class RefundsService {
       payload: { orderId },
       keys: orderId,
     });
-    if (transactionState === 'rollback') throw new ConflictException('the refund was declined, possibly because another one has been made');
+    if (transactionState === 'rollback')
+      throw new ConflictException('the refund was declined, possibly because another one has been made or the order is being shipped');
     return transactionState === 'commit' ? 'refunded' : 'pending';
   }
 

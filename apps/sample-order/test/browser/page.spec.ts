@@ -65,7 +65,7 @@ describe('the page of the order service', () => {
     expect(await event('the carrier is down').locator('.badge').innerText()).toBe('retry');
     await testing.drain({ timeoutMs: 30_000 });
     await testing.advance(11_000);
-    expect(await event('Shipped').innerText()).toContain('attempt 2');
+    expect(await event('Shipment handled').innerText()).toContain('attempt 2');
   });
 
   it('shows a dead letter, with a link to the console', async () => {
@@ -96,7 +96,7 @@ describe('the page of the order service', () => {
     const customer = `<img src=x onerror=alert(1)>&?#/${'W'.repeat(60)}`;
     const { card, press, event } = await place(customer);
     await press('Pay');
-    await event('Shipped').waitFor();
+    await event('Shipment handled').waitFor();
     expect(await card.getByRole('heading').innerText()).toBe(`1 × book for ${customer}`);
     expect(await page.locator('img').count()).toBe(0);
   });

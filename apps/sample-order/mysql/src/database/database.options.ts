@@ -6,6 +6,7 @@ import { ProviderRefundEntity } from '../refunds/provider-refund.entity.js';
 import { Orders1760000000000 } from './migrations/1760000000000-orders.js';
 import { RocketMQ1760000000001 } from './migrations/1760000000001-rocketmq.js';
 import { Refunds1760000000002 } from './migrations/1760000000002-refunds.js';
+import { Claims1760000000003 } from './migrations/1760000000003-claims.js';
 
 /** The options of the service and of TypeORM's command line. List each new entity and migration here. */
 export const dataSourceOptions = (url: string | undefined): DataSourceOptions => ({
@@ -13,5 +14,5 @@ export const dataSourceOptions = (url: string | undefined): DataSourceOptions =>
   url,
   timezone: 'Z',
   entities: [OrderEntity, OrderHistoryEntity, PointsEntity, ProviderRefundEntity],
-  migrations: [Orders1760000000000, RocketMQ1760000000001, Refunds1760000000002],
+  migrations: [Orders1760000000000, RocketMQ1760000000001, Refunds1760000000002, Claims1760000000003],
 });

@@ -28,4 +28,7 @@ export class OrderEntity implements Order {
 
   @Column('datetime', { name: 'created_at', precision: 3 })
   createdAt!: Date;
+
+  @Column('varchar', { name: 'claimed_by', length: 64, nullable: true, select: false })
+  claimedBy?: string | null;
 }

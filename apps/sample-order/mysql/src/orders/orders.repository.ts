@@ -1,7 +1,7 @@
 import { Injectable } from '@nestjs/common';
 import { InjectRepository } from '@nestjs/typeorm';
 import { createHash } from 'node:crypto';
-import { In, IsNull, type Repository } from 'typeorm';
+import { Equal, In, IsNull, Or, type Repository } from 'typeorm';
 import { OrderHistoryEntity } from './order-history.entity.js';
 import { OrderEntity } from './order.entity.js';
 import type { NewOrder, Order, OrderStatus } from './order.js';
@@ -35,8 +35,27 @@ export class OrdersRepository {
     return affected === 1;
   }
 
+  /** The same claimant may claim an order again, as it does after a crash. @returns false if the order is not paid, or has another claimant */
+  async claim(id: string, claimant: string): Promise<boolean> {
+    const { affected } = await this.orders.update(
+      { id, status: 'PAID', claimedBy: Or(IsNull(), Equal(claimant)) },
+      { claimedBy: claimant },
+    );
+    return affected === 1;
+  }
+
+  async release(id: string, claimant: string): Promise<void> {
+    await this.orders.update({ id, claimedBy: claimant }, { claimedBy: null });
+  }
+
+  async claimantOf(id: string): Promise<string | undefined> {
+    const order = await this.orders.findOne({ where: { id }, select: { id: true, claimedBy: true } });
+    return order?.claimedBy ?? undefined;
+  }
+
+  /** Also releases the claim of the shipment. */
   async markShipped(id: string): Promise<void> {
-    await this.orders.update({ id }, { shipping: 'SHIPPED' });
+    await this.orders.update({ id }, { shipping: 'SHIPPED', claimedBy: null });
   }
 
   /** Does nothing if the order has been shipped in the meantime. */

@@ -2,35 +2,34 @@
 import 'reflect-metadata';
 import { jest } from '@jest/globals';
 import { Logger, type Type } from '@nestjs/common';
-import { rehearse, type RocketMQTesting } from 'nest-rocketmq/testing';
-import pg from 'pg';
+import { rehearse } from 'nest-rocketmq/testing';
 import { Postgres } from '../../../../libs/rocketmq-core/test/kit/postgres.js';
+import { AppModule } from '../../src/app.module.js';
 import { OrderConfirmationListener } from '../../src/orders/order-confirmation.listener.js';
+import { OrderShippingListener } from '../../src/orders/order-shipping.listener.js';
 import type { OrderStatus } from '../../src/orders/order.js';
 import { OrdersRepository } from '../../src/orders/orders.repository.js';
 import { PointsListener } from '../../src/points/points.listener.js';
-import { createApp } from '../order-service.js';
 import { expectedResult, paidAndUnpaid, scenarioSettings } from '../rehearsal-scenario.js';
+import { withSettings } from '../shop.js';
+import { empty } from '../test-database.js';
 
 const IDEMPOTENT = 'nest-rocketmq:idempotent';
 const TIMEOUT_MS = 900_000;
 
 let postgres: Postgres;
-let database: pg.Client;
-
-async function start(testing: RocketMQTesting) {
-  const { rows } = await database.query<{ tablename: string }>(`SELECT tablename FROM pg_tables WHERE schemaname = 'public'`);
-  for (const { tablename } of rows) await database.query(`DELETE FROM ${tablename}`);
-  const app = await createApp({ ...scenarioSettings, NAMESRV_ADDR: testing.namesrvAddr, DATABASE_URL: postgres.url });
-  app.useLogger(false);
-  await testing.provision(app);
-  await app.listen(0, '127.0.0.1');
-  return app;
-}
 
 /** Injects faults only into the given listener, which saves time. */
 const rehearseAt = (name?: string) =>
-  rehearse({ ...paidAndUnpaid(), app: start, runsMax: 100, skip: ({ listener }) => name !== undefined && listener !== name });
+  withSettings({ ...scenarioSettings, DATABASE_URL: postgres.url }, () =>
+    rehearse({
+      ...paidAndUnpaid(),
+      module: AppModule,
+      reset: empty,
+      runsMax: Infinity,
+      skip: ({ listener }) => name !== undefined && listener !== name,
+    }),
+  );
 
 function removeCondition(status: OrderStatus): void {
   const original = Reflect.get(OrdersRepository.prototype, 'changeStatus');
@@ -42,14 +41,9 @@ function removeCondition(status: OrderStatus): void {
 beforeAll(async () => {
   Logger.overrideLogger(false);
   postgres = await Postgres.start();
-  database = new pg.Client({ connectionString: postgres.url });
-  await database.connect();
 });
 afterEach(() => void jest.restoreAllMocks());
-afterAll(async () => {
-  await database.end();
-  await postgres.stop();
-});
+afterAll(() => postgres.stop());
 
 describe('the rehearsal of the order service', () => {
   it(
@@ -63,6 +57,7 @@ describe('the rehearsal of the order service', () => {
   it.each<[string, Type]>([
     ['confirm', OrderConfirmationListener],
     ['award', PointsListener],
+    ['ship', OrderShippingListener],
   ])(
     'reports %s without @Idempotent',
     async (method, listener) => {
@@ -85,7 +80,7 @@ describe('the rehearsal of the order service', () => {
       removeCondition('CONFIRMED');
       // The payment can overtake the confirmation even without a fault. If it does so in every run, the result is wrong each time.
       const rehearsal = rehearseAt('OrderConfirmationListener.confirm').then(({ result }) => expect(result).toEqual(expectedResult));
-      await expect(rehearsal).rejects.toThrow(/cancelled/i);
+      await expect(rehearsal).rejects.toThrow(/cancelled|can be refunded only|refund was declined/i);
     },
     TIMEOUT_MS,
   );
@@ -94,8 +89,8 @@ describe('the rehearsal of the order service', () => {
     'reports a cancellation without its condition on the status',
     async () => {
       removeCondition('CANCELLED');
-      const name = 'OrderConfirmationListener.cancelUnpaid';
-      await expect(rehearseAt(name)).rejects.toThrow(`Repeat this run with only: '${name}#1:redelivered'`);
+      // The reminder then cancels the paid order, which can no longer be refunded.
+      await expect(rehearseAt('OrderConfirmationListener.cancelUnpaid')).rejects.toThrow('the refund was declined');
     },
     TIMEOUT_MS,
   );
@@ -105,7 +100,7 @@ describe('the rehearsal of the order service', () => {
     'reports a payment without its condition on the status',
     async () => {
       removeCondition('PAID');
-      await expect(rehearseAt()).rejects.toThrow('responded with 204 instead of 409');
+      await expect(rehearseAt()).rejects.toThrow('the late payment was accepted');
     },
     TIMEOUT_MS,
   );
