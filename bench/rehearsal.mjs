@@ -22,7 +22,8 @@ const { code } = transformFileSync(join(import.meta.dirname, '../apps/sample-ord
   swcrc: false,
   jsc: { parser: { syntax: 'typescript' }, target: 'es2023' },
 });
-const { expectedResult, paidAndUnpaid, scenarioSettings } = await import(`data:text/javascript,${encodeURIComponent(code)}`);
+const linked = code.replaceAll('../src/', new URL('../apps/sample-order/dist/src/', import.meta.url).href);
+const { expectedResult, paidAndUnpaid, scenarioSettings } = await import(`data:text/javascript,${encodeURIComponent(linked)}`);
 const { AppModule } = await import('../apps/sample-order/dist/src/app.module.js');
 const { readSettings, settings } = await import('../apps/sample-order/dist/src/settings.js');
 

@@ -12,7 +12,8 @@ import { manifest } from '../build/tree.mjs';
 import { run } from './packages/projects.mjs';
 import { assertNoWarnings, freePort, Terminal } from './packages/terminal.mjs';
 
-const env = { ...process.env, npm_config_prefer_offline: 'true', npm_config_audit: 'false', npm_config_fund: 'false' };
+// The copy would rehearse every fault, which takes minutes. Set REHEARSAL_RUNS=Infinity to let it.
+const env = { REHEARSAL_RUNS: '1', ...process.env, npm_config_prefer_offline: 'true', npm_config_audit: 'false', npm_config_fund: 'false' };
 const CONFIRMATION_TIMEOUT_MS = 60_000;
 
 async function whileRunning(command, options, use) {
