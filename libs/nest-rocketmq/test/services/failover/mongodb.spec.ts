@@ -174,8 +174,8 @@ describe('a database failover on MongoDB', () => {
     const { database } = await world.start({ watchdog: false, relay: false });
     const commands: string[] = [];
     const note = ({ command: sent }: { command: object }) => commands.push(JSON.stringify(sent));
-    world.client.on('commandStarted', note);
     await world.failCommands({ times: 1 }, { failCommands: ['distinct'], blockConnection: true, blockTimeMS: 6000 });
+    world.client.on('commandStarted', note);
     await database.transaction(() => world.db.collection('tests').distinct('_id'));
     world.client.off('commandStarted', note);
     expect(commands.join().match(/distinct|currentOp/g)).toEqual(['distinct']);
