@@ -52,7 +52,8 @@ export interface RocketMQTransactionListener<T = unknown, A = unknown> {
 export interface TransactionListenerOptions<In = unknown, Out = In> {
   /**
    * The name of the listener. It is stored in every message so that a check can find the listener after a restart, so do not change it.
-   * Within a producer group, listeners with the same name and topic must use the same store. Default: the name of the class.
+   * Within a producer group, listeners with the same name and topic must use the same store. Default: the name of the class,
+   * which a refactoring or a minifier can change, so always set a name.
    */
   readonly name?: string;
   /**
@@ -99,7 +100,8 @@ type ListenerClass<Out> = new (...parts: never[]) => AnyListener<Out, any>;
 
 /**
  * Declares a provider that runs the local transactions of transactional messages and responds to the broker's checks. The class implements
- * RocketMQTransactionListener. Use it if your data is not in a SQL database. Otherwise, use `RocketMQDatabase.sendInTransaction`.
+ * RocketMQTransactionListener. Use it for a change outside the database of RocketMQDatabaseModule. For a change in that database,
+ * whether it is SQL or MongoDB, send the message inside `RocketMQDatabase.transaction` instead.
  *
  * A connection can have any number of these listeners. `template.sendInTransaction` selects one by name, or by topic and tag.
  */

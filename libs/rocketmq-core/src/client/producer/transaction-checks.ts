@@ -110,7 +110,14 @@ export class TransactionChecks {
     const name = message.properties.get(LISTENER_PROPERTY);
     const found = listeners.find(name);
     if (found === undefined) {
-      logger.log('error', 'received a transaction check, but this process has no listener for it', { listener: name, transactionId });
+      const remedy =
+        'If the listener has been renamed, give it its old name, as in @TransactionListener({ name }). ' +
+        'If it belongs to another service, give each service its own producer group';
+      logger.log('error', 'received a transaction check, but this process has no listener for it', {
+        listener: name,
+        transactionId,
+        remedy,
+      });
       return 'unknown';
     }
     try {
