@@ -15,7 +15,6 @@ declare global {
   }
   const order: Order;
   const AppModule: new () => object;
-  const BillingModule: new () => object;
 
   const namesrvAddr: string;
   const signal: AbortSignal;

@@ -1,6 +1,11 @@
-import { Injectable } from '@nestjs/common';
+import { Injectable, Module } from '@nestjs/common';
 import { Test, type TestingModule } from '@nestjs/testing';
-import { Reject, RocketMQListener, RocketMQTemplate } from 'nest-rocketmq';
+import {
+  Reject,
+  RocketMQListener,
+  RocketMQModule,
+  RocketMQTemplate,
+} from 'nest-rocketmq';
 import { RocketMQTesting, RocketMQTestingModule } from 'nest-rocketmq/testing';
 
 @Injectable()
@@ -14,19 +19,21 @@ class Payments {
   }
 }
 
+@Module({
+  imports: [
+    RocketMQModule.forRoot({ defaults: '0.6', namesrvAddr: '127.0.0.1:9876' }),
+  ],
+  providers: [Payments],
+})
+class AppModule {}
+
 describe('Payments', () => {
   let app: TestingModule;
   let testing: RocketMQTesting;
 
   beforeEach(async () => {
     app = await Test.createTestingModule({
-      imports: [
-        RocketMQTestingModule.forRoot({
-          topics: ['payments', 'receipts'],
-          options: { defaults: '0.6' },
-        }),
-      ],
-      providers: [Payments],
+      imports: [AppModule, RocketMQTestingModule.override()],
     }).compile();
     app.useLogger(false);
     await app.init();

@@ -13,9 +13,8 @@ import { RocketMQTemplate } from '../../../src/index.js';
 import { RocketMQTesting } from '../../../testing/index.js';
 
 const repository = resolve(import.meta.dirname, '../../../../..');
-const examples = [...readFileSync(join(repository, 'README.md'), 'utf8').matchAll(/^```ts\n([\s\S]*?)^```$/gm)].map(
-  ([, code = '']) => code,
-);
+const pages = ['README.md', 'docs/nest/testing.md'].map((page) => readFileSync(join(repository, page), 'utf8')).join('');
+const examples = [...pages.matchAll(/^```ts\n([\s\S]*?)^```$/gm)].map(([, code = '']) => code);
 const exampleWith = (text: string) => examples.find((code) => code.includes(text)) as string;
 
 // The README leaves the entities to the reader.
@@ -42,26 +41,64 @@ describe('the examples in the README', () => {
   });
   afterEach(() => rmSync(folder, { recursive: true }));
 
-  function run(checkout: string): Promise<unknown> {
-    const rehearsal = exampleWith('await rehearse(').replace('postgres://localhost/shop_test', server.url);
-    writeFileSync(join(folder, 'checkout.ts'), IMPORT + checkout);
-    writeFileSync(join(folder, 'rehearsal.ts'), `${IMPORT}${rehearsal}export { result };`);
-    return import(join(folder, 'rehearsal.ts'));
+  function write(name: string, code: string): string {
+    writeFileSync(join(folder, `${name}.ts`), IMPORT + code);
+    return join(folder, `${name}.ts`);
+  }
+
+  /** Adds the checkout to the root module of the first program, as the README tells its reader to. */
+  function rootModule(namesrvAddr: string): string {
+    const database = `TypeOrmModule.forRoot({ type: 'postgres', url: '${server.url}', entities: [Order, Charge] })`;
+    const module = exampleWith('// src/main.ts')
+      .replace('127.0.0.1:9876', namesrvAddr)
+      .replace('imports: [', `imports: [${database}, CheckoutModule,`)
+      .replace('console.log', 'void ')
+      .replace('void bootstrap();', 'export { AppModule, Shipping };');
+    return `import { TypeOrmModule } from '@nestjs/typeorm'; import { CheckoutModule } from './checkout.js';\n${module}`;
+  }
+
+  /** Runs the rehearsal of the guide, after removing a text from the application. */
+  async function rehearseWithout(text: string): Promise<void> {
+    write('checkout', exampleWith('// src/checkout.ts').replace(text, ''));
+    write('main', rootModule('127.0.0.1:1').replace(text, ''));
+    const prelude = `import { AppModule } from './main.js'; import { Checkout } from './checkout.js';
+      const order = { id: 'o1', total: 100 }; const it = (_: string, test: () => unknown) => test;`;
+    const code = exampleWith('await rehearse(')
+      .replace("it('", "export const test = it('")
+      .replace("get(RocketMQTemplate).send('orders', order)", 'get(Checkout).place(order)')
+      .replace('module: AppModule,', "$& skip: ({ listener }) => listener === 'Shipping.ship', log: () => {},");
+    await ((await import(write('rehearsal', prelude + code))) as { test(): Promise<void> }).test();
   }
 
   async function loadApplication(namesrvAddr: string, redisPort: number) {
-    const names = ['shipping', 'refunds', 'checkout', 'app.module'];
-    for (const name of names) {
-      const code = exampleWith(`// src/${name}.ts`).replace('127.0.0.1:9876', namesrvAddr).replace('postgres://localhost/shop', server.url);
-      writeFileSync(join(folder, `${name}.ts`), IMPORT + code.replace('Redis(6379)', `Redis(${redisPort}, '127.0.0.1')`));
-    }
-    writeFileSync(join(folder, 'index.ts'), names.map((name) => `export * from './${name}.js';`).join('\n'));
-    return (await import(join(folder, 'index.ts'))) as {
+    const names = ['tracking', 'refunds', 'checkout'];
+    for (const name of names) write(name, exampleWith(`// src/${name}.ts`));
+    const imports = `import { Redis } from 'ioredis'; import { Refunds } from './refunds.js'; import { Tracking } from './tracking.js';`;
+    const redis = `{ provide: Redis, useFactory: () => new Redis(${redisPort}, '127.0.0.1') }`;
+    write('main', imports + rootModule(namesrvAddr).replace('providers: [', `providers: [Tracking, Refunds, ${redis},`));
+    return (await import(write('index', [...names, 'main'].map((name) => `export * from './${name}.js';`).join('\n')))) as {
       AppModule: Type;
-      Shipping: { prototype: Record<'ship' | 'track', (payload: unknown) => unknown> };
+      Shipping: { prototype: { ship(payload: unknown): unknown } };
+      Tracking: { prototype: { track(payload: unknown): unknown } };
       Checkout: Type<{ place(order: object): Promise<void> }>;
     };
   }
+
+  it('begin with a program that needs only a broker', async () => {
+    const broker = await RocketMQTesting.start();
+    const code = exampleWith('// src/main.ts')
+      .replace('127.0.0.1:9876', broker.namesrvAddr)
+      .replace('console.log', 'lines.push')
+      .replace('const app =', 'app =')
+      .replace('void bootstrap();', 'export let app; export const lines = []; await bootstrap();');
+    try {
+      const { app, lines } = (await import(write('main', code))) as { app: INestApplicationContext; lines: string[] };
+      await broker.drain({ timeoutMs: 60_000 }).finally(() => app.close());
+      expect(lines).toEqual(['shipping o1']);
+    } finally {
+      await broker.stop();
+    }
+  });
 
   // The testing module could hide a missing option, so the application gets only the addresses of the servers.
   it('run together as one application, which logs no warning', async () => {
@@ -72,9 +109,9 @@ describe('the examples in the README', () => {
     const limit = { timeoutMs: 60_000 };
     let app: INestApplicationContext | undefined;
     try {
-      const { AppModule, Checkout, Shipping } = await loadApplication(broker.namesrvAddr, redis.port);
-      const received = (['ship', 'track'] as const).map(
-        (method) => new Promise((resolve) => jest.spyOn(Shipping.prototype, method).mockImplementation(resolve)),
+      const { AppModule, Checkout, Shipping, Tracking } = await loadApplication(broker.namesrvAddr, redis.port);
+      const received = [jest.spyOn(Shipping.prototype, 'ship'), jest.spyOn(Tracking.prototype, 'track')].map(
+        (spy) => new Promise((resolve) => spy.mockImplementation(resolve)),
       );
       app = await NestFactory.createApplicationContext(AppModule, { logger, abortOnError: false });
       await app.get(DataSource).synchronize();
@@ -97,12 +134,13 @@ describe('the examples in the README', () => {
   });
 
   it('find one charge in every run of the rehearsal', async () => {
-    expect(await run(exampleWith('// src/checkout.ts'))).toMatchObject({ result: 1 });
+    await expect(rehearseWithout('')).resolves.toBeUndefined();
   });
 
-  it('name the listener, the message and the fault when @Idempotent() is removed', async () => {
-    await expect(run(exampleWith('// src/checkout.ts').replace('@Idempotent()', ''))).rejects.toThrow(
-      /Checkout\.bill: the message orders \{"id":"o1","total":100\} was redelivered/,
-    );
+  it.each([
+    ['@Idempotent()', /Checkout\.bill: the message orders \{"id":"o1","total":100\} was redelivered.*Add @Idempotent/s],
+    ["defaults: '0.6',", /Set defaults: '0\.6' in RocketMQModule/],
+  ])('fail the rehearsal without %s and name the remedy', async (text, error) => {
+    await expect(rehearseWithout(text)).rejects.toThrow(error);
   });
 });
