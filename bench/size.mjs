@@ -1,15 +1,17 @@
-// Measures the start, the memory and the scrapes of a broker with many used topics and lagging groups: see docs/operations/sizing.md.
+// Measures the start, the memory and the pauses of a broker with many topics and groups in ordinary use: see docs/operations/sizing.md.
 // Usage: node bench/size.mjs [--topics 10000] [--rounds 3] [--against <built clone>] [--folder <keeps the store for the next run>]
+import { execFileSync } from 'node:child_process';
+import { once } from 'node:events';
 import { existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { parseArgs } from 'node:util';
-import { SendMessage, UpdateConsumerOffset } from 'rocketmq-core/protocol';
+import * as protocol from 'rocketmq-core/protocol';
 import { argsOf, choosePorts, requireBuilds, root, usual, writeConf } from './contestants.mjs';
-import { inParallel, startBystander } from './growth/clients.mjs';
+import { inParallel } from './growth/clients.mjs';
 import { Wire } from './growth/wire.mjs';
-import { cpuSeconds, launch, residentMib } from './processes.mjs';
+import { cpuSeconds, launch, printed, residentMib } from './processes.mjs';
 import { hardware, inRounds, table, whole } from './report.mjs';
 
 const text = { type: 'string' };
@@ -18,95 +20,200 @@ const { values: flags } = parseArgs({
 });
 const topics = Number(flags.topics);
 const QUEUES = 4;
-const TOPICS_PER_GROUP = 5;
+const TOPICS_PER_GROUP = 3;
+/** Every tenth group has retries and dead letters. */
+const FAILING_STEP = 10;
+const SEGMENT_SIZE = 8 * 2 ** 20;
 
 requireBuilds(['ours']);
 const folder = flags.folder ?? mkdtempSync(join(tmpdir(), 'bench-size-'));
+const [store, filled, backup] = ['store', 'filled', 'backup'].map((name) => join(folder, name));
 const ports = await choosePorts();
-// No name server runs, so its port is free.
-const settings = { namesrvAddr: '', managementPort: ports.namesrv, brokerFastFailureEnable: false };
-const conf = writeConf({ folder, flush: 'ASYNC_FLUSH', ports, settings }).broker;
-const get = (path) => fetch(`http://127.0.0.1:${ports.namesrv}/${path}`, { headers: { connection: 'close' } });
+const { namesrv: managementPort, broker: consolePort } = await choosePorts();
+const namesrvAddr = `127.0.0.1:${ports.namesrv}`;
+const settings = {
+  managementPort,
+  brokerFastFailureEnable: false,
+  updateBrokerConfigEnable: true,
+  mappedFileSizeCommitLog: SEGMENT_SIZE,
+  // These shorter periods let every background task run during the first step.
+  registerNameServerPeriod: 10_000,
+  flushConsumeQueueThoroughInterval: 10_000,
+};
+const confs = writeConf({ folder, flush: 'ASYNC_FLUSH', ports, settings });
+const argsFor = (server) => argsOf(usual[server].replace('<conf>', confs[server])).slice(1);
+
+async function get(port, path) {
+  const response = await fetch(`http://127.0.0.1:${port}/${path}`, { headers: { connection: 'close' } });
+  if (!response.ok) throw new Error(`${path}: ${response.status} ${await response.text()}`);
+  return response.arrayBuffer();
+}
+
+async function untilServed({ child, output }, port, path) {
+  while ((await get(port, path).catch(() => undefined)) === undefined) {
+    if (child.exitCode !== null) throw new Error(output());
+    await sleep(50);
+  }
+}
 
 async function withBroker(clone, use) {
   const startedMs = performance.now();
-  const { child, exited, output } = launch('broker', process.execPath, argsOf(usual.broker.replace('<conf>', conf)).slice(1), {
+  const args = ['--import', join(root, 'bench/growth/pause-probe.mjs'), ...argsFor('broker')];
+  const broker = launch('broker', process.execPath, args, { cwd: clone, stdio: ['pipe', 'pipe', 'pipe', 'ipc'] });
+  try {
+    await untilServed(broker, managementPort, 'readyz');
+    const pids = [broker.pid];
+    const start = { startMs: performance.now() - startedMs, startCpuMs: cpuSeconds(pids) * 1000, mib: residentMib(pids).anonymous };
+    return { ...start, ...(await use({ clone, broker, wire: await Wire.connect(ports.broker) })) };
+  } finally {
+    broker.child.kill();
+    await broker.exited;
+  }
+}
+
+const queueOf = (i) => ({ topic: `Topic-${i % topics}`, queueId: Math.floor(i / topics) % QUEUES });
+const groupOf = (i) => `Group-${i % topics}`;
+const message = { producerGroup: 'P', defaultTopic: 'TBW102', defaultTopicQueueNums: QUEUES, sysFlag: 0, flag: 0, bornTimestamp: 0 };
+const send = (wire, header, size = 100) => wire.done(protocol.SendMessage, { ...message, ...header }, Buffer.alloc(size));
+const withProperty = (name, value) => ({ properties: `${name}\x01${value}\x02` });
+
+function pull(wire, consumerGroup, queue) {
+  const subscription = { subscription: '*', subVersion: 0, expressionType: 'TAG' };
+  // The flags say that the request has a subscription and commits an offset.
+  const position = { sysFlag: 5, queueOffset: 0, commitOffset: 0, maxMsgNums: 1, suspendTimeoutMillis: 0 };
+  return wire.ask(protocol.PullMessage, { consumerGroup, ...queue, ...subscription, ...position });
+}
+
+async function sendRetryAndDeadLetter(wire, group) {
+  const retry = { topic: `%RETRY%${group}`, queueId: 0, maxReconsumeTimes: 16 };
+  await send(wire, { ...retry, reconsumeTimes: 1, ...withProperty('DELAY', 1) });
+  await send(wire, { ...retry, reconsumeTimes: 17 });
+}
+
+async function fill({ wire }) {
+  await inParallel(topics, (i) => wire.createTopic(`Topic-${i}`));
+  await inParallel(topics, (i) => wire.createGroup(groupOf(i)));
+  // Retention will delete the first segment, which contains no waiting message.
+  for (let i = 0; i < 8; i++) await send(wire, queueOf(i), SEGMENT_SIZE / 8);
+  await inParallel(topics * QUEUES, async (i) => {
+    await send(wire, queueOf(i));
+    for (let reader = 0; reader < TOPICS_PER_GROUP; reader++)
+      await wire.done(protocol.UpdateConsumerOffset, { ...queueOf(i), consumerGroup: groupOf(i + reader), commitOffset: 0 });
+  });
+  await inParallel(topics / FAILING_STEP, (i) => sendRetryAndDeadLetter(wire, groupOf(i * FAILING_STEP)));
+  await inParallel(topics, (i) => send(wire, { ...queueOf(i), ...withProperty('TIMER_DELAY_SEC', 7200 + ((i * 7) % 72_000)) }));
+  const lastSendMs = Date.now();
+  await send(wire, queueOf(0));
+  // The stop has a deadline, which is too short for the first sync of so many files. The checkpoint shows when they are synced.
+  while (readFileSync(join(store, 'checkpoint')).readBigInt64BE(8) < lastSendMs) await sleep(500);
+}
+
+async function traffic(wire, signal) {
+  for (let i = 0; !signal.aborted; i++) {
+    // The first topic is left out, because a step deletes it.
+    const n = 1 + (i % (topics - 1));
+    await send(wire, { ...queueOf(n), ...(i % 5 === 0 && withProperty('TIMER_DELAY_SEC', 2)) });
+    await pull(wire, groupOf(n), queueOf(n));
+    if (n % FAILING_STEP === 0) await sendRetryAndDeadLetter(wire, groupOf(n));
+    await sleep(10);
+  }
+}
+
+async function rocketmq(clone, ...args) {
+  const { exited, output } = launch('rocketmq', process.execPath, ['apps/console/dist/cli/main.js', ...args, '-n', namesrvAddr], {
     cwd: clone,
   });
-  try {
-    while (!(await get('readyz').catch(() => undefined))?.ok) {
-      if (child.exitCode !== null) throw new Error(output());
-      await sleep(50);
-    }
-    const start = {
-      startMs: performance.now() - startedMs,
-      startCpuMs: cpuSeconds([child.pid]) * 1000,
-      mib: residentMib([child.pid]).anonymous,
-    };
-    return { ...start, ...(await use(child.pid)) };
-  } finally {
-    child.kill();
-    await exited;
-  }
+  if ((await exited) !== 0) throw new Error(output());
 }
 
-async function fill() {
-  const wire = await Wire.connect(ports.broker);
-  const message = { producerGroup: 'P', defaultTopic: 'TBW102', defaultTopicQueueNums: QUEUES, sysFlag: 0, flag: 0, bornTimestamp: 0 };
-  await inParallel(topics, (i) => wire.createTopic(`Topic-${i}`));
-  await inParallel(topics / TOPICS_PER_GROUP, (i) => wire.createGroup(`Group-${i}`));
-  let lastSendMs = 0;
-  await inParallel(topics * QUEUES, async (i) => {
-    const queue = { topic: `Topic-${i % topics}`, queueId: Math.floor(i / topics) };
-    lastSendMs = Date.now();
-    await wire.done(SendMessage, { ...message, ...queue }, Buffer.alloc(100));
-    await wire.done(UpdateConsumerOffset, {
-      ...queue,
-      consumerGroup: `Group-${Math.floor((i % topics) / TOPICS_PER_GROUP)}`,
-      commitOffset: 0,
+const steps = {
+  'saving, sampling and registration': () => sleep(16_000),
+  async scrapes() {
+    await get(managementPort, 'metrics');
+    const startedMs = performance.now();
+    const { byteLength } = await get(managementPort, 'metrics');
+    return { scrapeMs: performance.now() - startedMs, byteLength };
+  },
+  async 'the console'({ clone }) {
+    const server = launch('console', process.execPath, ['apps/console/dist/main.js', '-n', namesrvAddr, '--port', consolePort], {
+      cwd: clone,
     });
-  });
-  wire.close();
-  // The stop has a deadline, which is too short for the first sync of so many files. The checkpoint shows when they are synced.
-  const isSynced = (checkpoint) => checkpoint.readBigInt64BE(8) >= lastSendMs;
-  while (!isSynced(readFileSync(join(folder, 'store/checkpoint')))) await sleep(500);
+    await untilServed(server, consolePort, 'api/session');
+    for (const route of ['overview', 'failures', 'topics', 'groups', 'group?group=Group-10', 'dead-letter-groups', 'delayed'])
+      await get(consolePort, `api/${route}`);
+    await server.kill();
+  },
+  'a request for all offsets': ({ wire }) => wire.done(protocol.GetAllConsumerOffset, {}),
+  'a reset': ({ wire }) =>
+    wire.done(protocol.InvokeBrokerToResetOffset, { topic: 'Topic-1', group: 'Group-1', timestamp: 0, isForce: true }),
+  'a backup': ({ clone }) => rocketmq(clone, 'backup', '--to', backup),
+  async 'the deletion of a topic and a group'({ wire }) {
+    await wire.done(protocol.DeleteTopicInBroker, { topic: 'Topic-0' });
+    await wire.done(protocol.DeleteSubscriptiongroup, { groupName: 'Group-0', cleanOffset: true });
+  },
+  async retention({ wire, broker }) {
+    const deleted = printed(broker, /deleted a commit log file/);
+    await wire.done(protocol.UpdateBrokerConfig, {}, Buffer.from('fileReservedTime=0'));
+    await wire.done(protocol.DeleteExpiredCommitlog, {});
+    await deleted;
+    await sleep(Math.max(3000, topics));
+  },
+};
+
+async function longestPause({ child }) {
+  child.send('pause');
+  return (await once(child, 'message'))[0];
 }
 
-async function scrapeTwice(pid) {
-  const bystander = await startBystander(ports.broker);
-  const scrape = async () => {
-    await bystander.longestMs();
-    const [startedMs, cpu] = [performance.now(), cpuSeconds([pid])];
-    const { byteLength } = await (await get('metrics')).arrayBuffer();
-    return { ms: performance.now() - startedMs, cpuMs: (cpuSeconds([pid]) - cpu) * 1000, byteLength, stallMs: await bystander.longestMs() };
-  };
-  try {
-    return { first: await scrape(), next: await scrape() };
-  } finally {
-    await bystander.stop();
-  }
+async function useOrdinarily(parts) {
+  const { broker, wire } = parts;
+  const results = { 'the start': await longestPause(broker) };
+  // The broker keeps statistics only for the groups that have pulled since its start.
+  await inParallel(topics * TOPICS_PER_GROUP, (i) => pull(wire, groupOf(i + Math.floor(i / topics)), queueOf(i)));
+  const ending = new AbortController();
+  const running = traffic(wire, ending.signal);
+  await longestPause(broker);
+  for (const [name, step] of Object.entries(steps)) results[name] = { ...(await step(parts)), ...(await longestPause(broker)) };
+  ending.abort();
+  await running;
+  return results;
+}
+
+const copy = (from, to) => execFileSync('cp', ['-a', '--sparse=always', from, to]);
+
+/** The steps delete things, so each round begins with a copy of the filled store. */
+function round(clone) {
+  for (const path of [store, backup]) rmSync(path, { recursive: true, force: true });
+  copy(filled, store);
+  return withBroker(clone, useOrdinarily);
 }
 
 const rows = [
-  ['Start after a clean stop, ms', ({ startMs }) => startMs],
-  ['… CPU, ms', ({ startCpuMs }) => startCpuMs],
-  ['Memory after the start, without pages of files, MiB', ({ mib }) => mib],
-  ...['first', 'next'].flatMap((which) => [
-    [`The ${which} scrape, ms`, (result) => result[which].ms],
-    ['… CPU, ms', (result) => result[which].cpuMs],
-    ['… longest wait of another client, ms', (result) => result[which].stallMs],
+  ['Start after a clean stop, ms', ({ startMs }) => whole(startMs)],
+  ['… CPU, ms', ({ startCpuMs }) => whole(startCpuMs)],
+  ['Memory after the start, without pages of files, MiB', ({ mib }) => whole(mib)],
+  ['A scrape, ms', ({ scrapes }) => whole(scrapes.scrapeMs)],
+  ['… size, KiB', ({ scrapes }) => whole(scrapes.byteLength / 1024)],
+  ...['the start', ...Object.keys(steps)].map((name) => [
+    `Longest pause: ${name}`,
+    (result) => `${whole(result[name].ms)} (${whole(result[name].withoutGcMs)})`,
   ]),
-  ['Size of a scrape, KiB', ({ next }) => next.byteLength / 1024],
 ];
 
+const namesrv = launch('name server', process.execPath, argsFor('namesrv'), { cwd: root });
 try {
-  if (!existsSync(join(folder, 'store'))) await withBroker(root, fill);
+  if (!existsSync(filled)) {
+    await withBroker(root, fill);
+    copy(store, filled);
+  }
   const builds = Object.entries({ 'this build': root, ...(flags.against && { 'other build': flags.against }) });
   const results = [];
-  for (const [, clone] of builds) results.push(await inRounds(flags.rounds, () => withBroker(clone, scrapeTwice)));
-  const cells = rows.map(([title, of]) => [title, ...results.map((result) => whole(of(result)))]);
-  console.log(`${hardware()}. ${whole(topics)} topics of ${QUEUES} lagging queues; medians of ${flags.rounds} rounds.\n`);
+  for (const [, clone] of builds) results.push(await inRounds(flags.rounds, () => round(clone)));
+  const cells = rows.map(([title, of]) => [title, ...results.map(of)]);
+  console.log(`${hardware()}. ${whole(topics)} topics of ${QUEUES} lagging queues, and as many groups; medians of ${flags.rounds} rounds.`);
+  console.log("Pauses are in ms of CPU time of the broker's thread. The figures in parentheses exclude garbage collection.\n");
   console.log(table(['', ...builds.map(([title]) => title)], cells).join('\n'));
 } finally {
+  await namesrv.kill();
   if (flags.folder === undefined) rmSync(folder, { recursive: true, force: true });
 }
