@@ -119,7 +119,8 @@ spec:
             periodSeconds: 2
             timeoutSeconds: 2
             failureThreshold: 150
-          # Patient, because a broker does not answer while it opens a store with many queues. A fail-over does not wait for this probe.
+          # A broker responds while it recovers its store, however long that takes. The threshold allows for a disk that stalls.
+          # A fail-over does not wait for this probe.
           livenessProbe:
             httpGet: { path: /healthz, port: management, scheme: {{ $scheme }} }
             periodSeconds: 10

@@ -60,7 +60,7 @@ function brokerHostOf(settings: BrokerAppSettings, { env }: ProcessDoor, logger:
   const newUsers = migratedUsers(settings, env, logger);
   const { network = createSystemNetwork() } = runtime;
   const broker = createBroker({ ...runtime, config: settings, logger, network, ...(newUsers && { newUsers }) });
-  return new BrokerHost(broker, !managementAsks(settings), innerNamesrv(settings, env, logger, network));
+  return new BrokerHost(broker, !managementAsks(settings), innerNamesrv(settings, env, logger, network), logger);
 }
 
 async function supervisorOf(settings: BrokerAppSettings, { env }: ProcessDoor, logger: Logger): Promise<Host> {

@@ -133,11 +133,14 @@ describe('rocketmq-broker', () => {
     await nameServer.stop(0);
 
     const ofStore = apacheMetrics.get('rocketmq_storage_size_bytes');
+    const ofThread = { type: 'counter', labels: ['cluster', 'node_id', 'node_type'] };
     const expected = new Map([
       ...apacheMetrics,
       ['rocketmq_storage_commit_log_disk_ratio', ofStore],
       ['rocketmq_storage_writable', ofStore],
       ['rocketmq_storage_suspect', ofStore],
+      ['rocketmq_thread_pauses_total', ofThread],
+      ['rocketmq_thread_pause_seconds_total', ofThread],
     ]);
     const shown = [...text.matchAll(/^# TYPE (\S+) (\S+)$/gm)].map(([, name = '', type]) => ({ name, type }));
     expect(shown.length).toBeGreaterThan(12);

@@ -25,6 +25,7 @@ async function diskOfOurs(): Promise<MemoryFileSystem> {
   const disk = new MemoryFileSystem();
   disk.makeFolderSync('/store/config');
   const timer = new TimerFiles({
+    clock: { nextTurn: setImmediate },
     files: disk,
     logger: silentLogger,
     root: '/store',

@@ -55,6 +55,7 @@ export class TimerBed {
     );
     await this.store.open();
     const files = new TimerFiles({
+      clock,
       files: disk,
       logger: silentLogger,
       root: '/store',

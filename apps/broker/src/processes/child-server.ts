@@ -60,7 +60,12 @@ export class ChildServer {
     const { logger } = this;
     this.logLevel = config.logLevel;
     const newUsers = migratedUsers(config, this.env, logger);
-    const host = (this.host = new BrokerHost(createBroker({ config, logger, ...(newUsers && { newUsers }) }), !managementAsks(config)));
+    const host = (this.host = new BrokerHost(
+      createBroker({ config, logger, ...(newUsers && { newUsers }) }),
+      !managementAsks(config),
+      undefined,
+      logger,
+    ));
     host.onFailure((reason) => this.send({ kind: 'failure', reason }));
     this.stop = (deadlineMs) => host.stop(deadlineMs);
     await host.start();

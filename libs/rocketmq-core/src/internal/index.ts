@@ -2,5 +2,15 @@
 export { messageOf, smallFileSizes } from '../base/index.js';
 export { DLQ_PREFIX, isRetryTopic, RETRY_PREFIX, TRACE_TOPIC } from '../protocol/index.js';
 export { createSystemNetwork, type Network } from '../remoting/index.js';
-export { countdown, memoryLimit, NodeFileSystem, SystemClock, type FileSystem } from '../runtime/index.js';
+export {
+  countdown,
+  joinInSlices,
+  Loop,
+  memoryLimit,
+  NodeFileSystem,
+  silentLogger,
+  SystemClock,
+  type Clock,
+  type FileSystem,
+} from '../runtime/index.js';
 export { runService } from '../service/service-run.js';

@@ -100,7 +100,7 @@ export class StoreParts {
     this.builders = [new ConsumeQueueBuilder(queues), ...(index === undefined ? [] : [index])];
     const reput = (this.reput = new ReputLoop({ builders: this.builders, arrivals: options.arrivals, clock, logger }));
     const addedOffset = () => reput.addedOffset;
-    this.deletions = new TopicDeletions({ files, root: paths.root, log, queues, addedOffset });
+    this.deletions = new TopicDeletions({ files, clock, root: paths.root, log, queues, addedOffset });
     const onUnblocked = options.onWriteUnblocked ?? (() => undefined);
     const gate = (this.gate = this.makeGate());
     this.appends = new AppendQueue({ config, clock, health, log, queues, reput, gate, stats, delays, onUnblocked });
@@ -149,8 +149,8 @@ export class StoreParts {
 
   private countEntries(): EntryCount | undefined {
     const { last, isRefused } = this.reput;
-    // While the disk refuses entries, some queues are ahead of `last`.
-    if (last === undefined || isRefused) return undefined;
+    // While the disk refuses entries, some queues are ahead of `last`. During a deletion, some are about to go.
+    if (last === undefined || isRefused || this.deletions.isRemoving) return undefined;
     return { stamp: countStampOf(Math.max(1, last.physicalOffset), this.deletions.ends), count: this.queues.entriesBefore(Infinity) };
   }
 
@@ -176,8 +176,7 @@ export class StoreParts {
 
   get queueStarts(): QueueStarts {
     const { log, queues, gate, health, queueFlush } = this;
-    const nextTurn = () => new Promise<void>((resolve) => this.options.clock.nextTurn(resolve));
-    return new QueueStarts({ log, queues, gate, health, queueFlush, nextTurn });
+    return new QueueStarts({ log, queues, gate, health, queueFlush, clock: this.options.clock });
   }
 
   get durableOffset(): number {
@@ -218,7 +217,7 @@ export class StoreParts {
   }
 
   private async recoverFiles(cleanStop: boolean, change: PendingChange | undefined): Promise<Recovered> {
-    const { files, config, logger, replication } = this.options;
+    const { files, config, clock, logger, replication } = this.options;
     const { paths, log, queues, deletions, builders, index, delays, checkpoint } = this;
     this.writeAbort();
     checkpoint.load();
@@ -226,7 +225,7 @@ export class StoreParts {
     if (change?.kind === 'restart') this.startMark?.remove();
     if (change !== undefined) await changeLog(change, { files, paths, segments: log.segments, checkpoint });
     deletions.load();
-    const parts = { log, queues, deletions, builders, index, checkpoint, logger, delays };
+    const parts = { log, queues, deletions, builders, index, checkpoint, clock, logger, delays };
     const holdsUnconfirmed = replication?.role === 'elected-slave';
     const isUrgent = this.hasFailover;
     const refusesGaps = isUrgent && !config.skipDamagedMessages;

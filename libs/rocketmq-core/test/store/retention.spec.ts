@@ -376,6 +376,7 @@ describe('the log of the timer', () => {
     const files = new MemoryFileSystem();
     const makeTimer = () =>
       new TimerFiles({
+        clock: { nextTurn: setImmediate },
         files,
         logger: silentLogger,
         root: '/store',

@@ -57,6 +57,7 @@ async function ourDisk(): Promise<MemoryFileSystem> {
   const store = makeStore(files, { flushDiskType: 'SYNC_FLUSH' }, { clock: new FakeClock() });
   await store.open();
   const timer = new TimerFiles({
+    clock: { nextTurn: setImmediate },
     files,
     logger: silentLogger,
     root: '/store',

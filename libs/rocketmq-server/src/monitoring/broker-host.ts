@@ -1,9 +1,10 @@
 import type { Broker, BrokerHealth, Metric, Replica } from 'rocketmq-core/broker';
-import { countdown, SystemClock } from 'rocketmq-core/internal';
+import { countdown, silentLogger, SystemClock } from 'rocketmq-core/internal';
 import { controllerMetrics, type ControllerStatus, type NameServer } from 'rocketmq-core/namesrv';
 import type { GrpcSettings, Logger } from 'rocketmq-core/service';
 import type { Gateway } from 'rocketmq-grpc';
 import { openGateway } from './open-gateway.js';
+import { PauseWatch } from './pause-watch.js';
 import type { Health, MonitoredServer } from './routes.js';
 
 /** Within the time that a program has after its deadline. */
@@ -16,13 +17,16 @@ export class BrokerHost implements MonitoredServer {
   private failure: string | undefined;
   private started = false;
   private gateway: Gateway | undefined;
+  private readonly pauses: PauseWatch;
 
   /** @param givesReasons whether anonymous callers may read why the broker is unhealthy */
   constructor(
     private readonly broker: Broker | Replica,
     private readonly givesReasons = true,
     private readonly namesrv?: NameServer,
+    logger: Logger = silentLogger,
   ) {
+    this.pauses = new PauseWatch(new SystemClock(), logger);
     broker.onFailure((reason) => (this.failure = reason));
   }
 
@@ -57,13 +61,17 @@ export class BrokerHost implements MonitoredServer {
   async metrics(): Promise<Metric[] | undefined> {
     if (!this.started) return undefined;
     const controller = this.controllerStatus();
-    return [...(await this.broker.metrics()), ...(controller === undefined ? [] : controllerMetrics(controller))];
+    const metrics = await this.broker.metrics();
+    // This metric has only the labels that identify the broker.
+    const labels = metrics.find(({ name }) => name === 'rocketmq_broker_permission')?.samples[0]?.labels;
+    return [...metrics, ...this.pauses.metrics(labels), ...(controller === undefined ? [] : controllerMetrics(controller))];
   }
 
   async start(): Promise<void> {
     await this.namesrv?.start();
     await this.broker.start();
     this.started = true;
+    this.pauses.start();
   }
 
   /** After `start`, and after all other ports of the process, any of which may be set to the default gRPC port. */
@@ -73,6 +81,7 @@ export class BrokerHost implements MonitoredServer {
 
   async stop(deadlineMs: number): Promise<void> {
     const leftMs = countdown(new SystemClock(), deadlineMs);
+    await this.pauses.stop();
     await this.gateway?.stop(deadlineMs * GATEWAY_SHARE);
     await this.broker.stop(leftMs()).finally(() => this.namesrv?.stop(NAMESRV_STOP_MS));
   }

@@ -1,41 +1,36 @@
-import { setImmediate as nextTurn } from 'node:timers/promises';
-import { Counter, Gauge, Registry } from 'prom-client';
 import type { Metric } from 'rocketmq-core/broker';
+import { joinInSlices, SystemClock } from 'rocketmq-core/internal';
 
-const SAMPLES_PER_TURN = 200;
+type Labels = Metric['samples'][number]['labels'];
 
-/** Prints metrics in the text format of Prometheus, in slices: one turn for the samples of thousands of groups would block a broker for a second. */
-export async function metricsText(metrics: readonly Metric[]): Promise<Buffer> {
-  const slices: Buffer[] = [];
-  for (const { samples, ...metric } of metrics) {
-    const textFrom = (start: number) => metricText({ ...metric, samples: samples.slice(start, start + SAMPLES_PER_TURN) });
-    slices.push(Buffer.from(`${slices.length === 0 ? '' : '\n'}${await textFrom(0)}`));
-    for (let start = SAMPLES_PER_TURN; start < samples.length; start += SAMPLES_PER_TURN) {
-      await nextTurn();
-      slices.push(Buffer.from((await textFrom(start)).replace(/^# HELP .*\n# TYPE .*\n/, '')));
+const PIECE_LENGTH = 64 * 1024;
+
+/**
+ * Prints metrics in version 0.0.4 of the text format of Prometheus. It does not use prom-client, which would pause the broker while it loads,
+ * and would hash the labels of each sample only to print them again.
+ */
+export const metricsText = (metrics: readonly Metric[]): Promise<Buffer> => joinInSlices(new SystemClock(), piecesOf(metrics));
+
+function* piecesOf(metrics: readonly Metric[]): Iterable<Buffer> {
+  let text = '';
+  for (const [index, { name, help, type, samples }] of metrics.entries()) {
+    text += `${index === 0 ? '' : '\n'}# HELP ${name} ${help.replace(/[\\\n]/g, escaped)}\n# TYPE ${name} ${type}\n`;
+    if (samples.length === 0) text += `${name} 0\n`;
+    for (const { labels, value } of samples) {
+      text += `${name}${labelsText(labels)} ${valueText(value)}\n`;
+      if (text.length < PIECE_LENGTH) continue;
+      yield Buffer.from(text);
+      text = '';
     }
   }
-  return Buffer.concat(slices);
+  yield Buffer.from(text);
 }
 
-// No registry is kept, because topics, groups and replica sets come and go.
-function metricText({ name, help, type, samples }: Metric): Promise<string> {
-  const registry = new Registry();
-  const labelNames = new Set<string>();
-  for (const { labels } of samples) for (const label of labels.keys()) labelNames.add(label);
-  const options = { name, help, labelNames: [...labelNames], registers: [registry] };
-  const set = type === 'gauge' ? setterOf(new Gauge(options)) : adderOf(new Counter(options));
-  for (const { labels, value } of samples) set(Object.fromEntries(labels), value);
-  return registry.metrics();
+function labelsText(labels: Labels): string {
+  let text = '';
+  for (const [name, value] of labels) text += `${text === '' ? '{' : ','}${name}="${value.replace(/["\\\n]/g, escaped)}"`;
+  return text === '' ? '' : `${text}}`;
 }
 
-type SetSample = (labels: Record<string, string>, value: number) => void;
-
-const setterOf =
-  (gauge: Gauge): SetSample =>
-  (labels, value) =>
-    gauge.set(labels, value);
-const adderOf =
-  (counter: Counter): SetSample =>
-  (labels, value) =>
-    counter.inc(labels, value);
+const escaped = (character: string): string => (character === '\n' ? '\\n' : `\\${character}`);
+const valueText = (value: number): string => (Math.abs(value) === Infinity ? `${value > 0 ? '+' : '-'}Inf` : String(value));

@@ -3,6 +3,7 @@ import type { Metric } from 'rocketmq-core/broker';
 import { messageOf } from 'rocketmq-core/internal';
 import { isAllowed, LOGIN_CHALLENGE } from './login.js';
 import type { ManagementOptions } from './management-port.js';
+import { metricsText } from './metrics-text.js';
 
 /** The body of a health answer. The name server says `ok` and `ready` where the broker says `up`. */
 export interface Health {
@@ -71,8 +72,6 @@ function pathOf(target: string): string | undefined {
 async function metricsAnswer(server: MonitoredServer): Promise<Answer> {
   const metrics = await server.metrics();
   if (metrics === undefined) return refusal(503, 'the store is not open yet');
-  // Loaded on demand, so that the start does not wait for prom-client.
-  const { metricsText } = await import('./metrics-text.js');
   return { status: 200, headers: METRICS_TYPE, body: await metricsText(metrics) };
 }
 

@@ -39,9 +39,14 @@ export class RunningBackups {
       );
     // Spares the restored broker the checks of ended transactions. A broker that cannot write must still give a backup.
     await transactions.ops.flush().catch(() => undefined);
-    if (this.stopping.signal.aborted) throw unavailable('the broker is shutting down');
-    if (this.running.size >= BACKUPS_MAX) throw unavailable(`${BACKUPS_MAX} backups of this broker are already running`);
-    const snapshot = takeSnapshot(this.parts, secret);
+    this.checkRoom();
+    const snapshot = await takeSnapshot(this.parts, secret);
+    try {
+      this.checkRoom();
+    } catch (error) {
+      snapshot.log.release();
+      throw error;
+    }
     this.keep(snapshot);
     logger.log('info', 'backup started', { logStart: snapshot.log.start, logEnd: snapshot.log.end });
     return snapshot.manifest;
@@ -75,6 +80,11 @@ export class RunningBackups {
   stop(): void {
     this.stopping.abort();
     for (const backupId of this.running.keys()) this.end(backupId);
+  }
+
+  private checkRoom(): void {
+    if (this.stopping.signal.aborted) throw unavailable('the broker is shutting down');
+    if (this.running.size >= BACKUPS_MAX) throw unavailable(`${BACKUPS_MAX} backups of this broker are already running`);
   }
 
   private keep(snapshot: Snapshot): void {

@@ -1,14 +1,16 @@
 // The state of a broker in a backup. docs/formats/backup.md
 import { seal, userFileText } from '../../auth/index.js';
 import type { BackupManifest } from '../../protocol/index.js';
-import type { Random } from '../../runtime/index.js';
+import { joinInSlices, type Random } from '../../runtime/index.js';
 import type { LogSnapshot, MessageStore, QueueStart } from '../../store/index.js';
 import { isMaster, type BrokerConfig } from '../config/broker-config.js';
+import { frozen } from '../offsets/offset-table.js';
 import type { RoleParts } from '../roles/role-parts.js';
 import { transactionCounts } from '../tables/count-loop.js';
 import { groupText, modeText, offsetText, topicText } from '../tables/table-files.js';
 
 export const BACKUP_FORMAT = 1;
+const ROWS_PER_PIECE = 1000;
 
 /** Tables that a store has as they are, in `config/`. */
 export const configTables = [
@@ -50,15 +52,14 @@ export interface SnapshotParts extends Pick<RoleParts, 'config' | 'store' | 'tab
 }
 
 /**
- * Invariant: this function is synchronous. Offsets, leases, delay levels, timer and transaction checks pass a message only when its result is
- * in the log, so the log of the same moment has every result that they rest on.
+ * Invariant: all state is captured before the first await, and only encoded afterwards. Offsets, leases, delay levels, timer and transaction
+ * checks pass a message only when its result is in the log, so the log of the same moment has every result that they rest on.
  * @param secret encrypts the users for their way over the network; without it they are left out
  * @throws OperationFailed `unavailable` when the store does not run
  */
-export function takeSnapshot(parts: SnapshotParts, secret: string | undefined): Snapshot {
+export async function takeSnapshot(parts: SnapshotParts, secret: string | undefined): Promise<Snapshot> {
   const { config, store, users, clock, random } = parts;
-  const tables = new Map<string, Buffer>();
-  for (const [name, bytes] of Object.entries(tablesOf(parts, secret))) if (bytes !== undefined) tables.set(name, bytes);
+  const texts = Object.entries(tablesOf(parts, secret));
   const log = store.snapshotLog();
   const manifest = {
     format: BACKUP_FORMAT,
@@ -68,31 +69,46 @@ export function takeSnapshot(parts: SnapshotParts, secret: string | undefined): 
     usersLeftOut: secret === undefined && users.table.all().length > 0,
     logStart: log.start,
     logEnd: log.end,
-    tables: new Map([...tables].map(([name, { length }]) => [name, length])),
     settings: new Map(storedSettings.map((key) => [key, String(config[key])])),
   };
-  return { manifest, tables, log };
+  const tables = new Map<string, Buffer>();
+  for (const [name, text] of texts)
+    if (text !== undefined) tables.set(name, Buffer.isBuffer(text) ? text : await joinInSlices(clock, text));
+  return { manifest: { ...manifest, tables: new Map([...tables].map(([name, { length }]) => [name, length])) }, tables, log };
 }
 
-function tablesOf(parts: SnapshotParts, secret: string | undefined): Record<BackupTable, Buffer | undefined> {
+function tablesOf(parts: SnapshotParts, secret: string | undefined): Record<BackupTable, Buffer | Iterable<Buffer> | undefined> {
   const { store, tables, users, delays, transactions, random } = parts;
   return {
-    'topics.json': Buffer.concat([...topicText(tables.topics)]),
-    'subscriptionGroup.json': Buffer.concat([...groupText(tables.groups)]),
-    'consumerOffset.json': Buffer.concat([...offsetText(tables.offsetSnapshot())]),
+    'topics.json': topicText(tables.topics),
+    'subscriptionGroup.json': groupText(tables.groups),
+    'consumerOffset.json': offsetText(frozen(tables.offsetSnapshot())),
     'messageRequestMode.json': Buffer.concat([...modeText(tables.modes)]),
-    'transactionMetrics.json': Buffer.from(transactionCounts.encode(transactions.counts.snapshot())),
+    'transactionMetrics.json': Buffer.concat([...transactionCounts.pieces(transactions.counts.snapshot())]),
     'auth.json': secret === undefined ? undefined : seal(userFileText(users.table.all()), secret, random),
     'deletedTopics.json': Buffer.from(store.deletionText()),
-    'queueEnds.json': Buffer.from(JSON.stringify(queueEndsOf(store))),
+    'queueEnds.json': listText(queueEndsOf(store)),
     'delayOffset.json': Buffer.from(delays.levelText()),
     timercheck: delays.timerCheckpoint(),
-    timermetrics: Buffer.from(delays.timerCountText()),
+    timermetrics: Buffer.concat([...delays.timerCountText()]),
   };
 }
 
 function queueEndsOf(store: MessageStore): QueueStart[] {
-  return [...store.topics()].flatMap((topic) =>
-    store.queueIdsOf(topic).map((queueId) => ({ topic, queueId, queueOffset: store.maxQueueOffset(topic, queueId) })),
-  );
+  const ends: QueueStart[] = [];
+  for (const topic of store.topics())
+    for (const queueId of store.queueIdsOf(topic)) ends.push({ topic, queueId, queueOffset: store.maxQueueOffset(topic, queueId) });
+  return ends;
+}
+
+/** A JSON array in pieces. */
+function* listText(rows: readonly object[]): Iterable<Buffer> {
+  let text = '[';
+  for (const [index, row] of rows.entries()) {
+    text += `${index === 0 ? '' : ','}${JSON.stringify(row)}`;
+    if ((index + 1) % ROWS_PER_PIECE !== 0) continue;
+    yield Buffer.from(text);
+    text = '';
+  }
+  yield Buffer.from(`${text}]`);
 }

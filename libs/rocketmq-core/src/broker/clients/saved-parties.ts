@@ -30,7 +30,7 @@ export class SavedParties {
   constructor(private readonly options: SavedPartiesOptions) {
     const { consumers, root, files, clock, logger } = options;
     const file = (this.file = new JsonFile({ files, path: `${root}/config/${NAME}`, parse: (text) => SavedPartyTable.decode(text) }));
-    const text = () => SavedPartyTable.encode({ parties: consumers.partySnapshot() }).toString();
+    const text = () => SavedPartyTable.pieces({ parties: consumers.partySnapshot() });
     const saver = new TableSaver({ name: NAME, file, logger, text });
     this.saving = new PersistLoop({ name: NAME, table: consumers, saver, clock, logger, periodMs: SAVE_PERIOD_MS });
     consumers.onFurtherParty = () => this.saving.kick();

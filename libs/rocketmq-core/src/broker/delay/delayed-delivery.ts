@@ -40,25 +40,14 @@ export interface DelayProgress {
 
 /** Upper bounds in seconds of the periods in which waiting messages are counted. As Java: TimerMetrics.timerDist. */
 const PERIODS_S = [5, 60, 300, 900, 3600, 14_400, 28_800, 86_400];
-/** Later periods are left out for short ticks: reading more would delay other requests. */
+/** Later periods are left out for short ticks: counting more would delay other requests. */
 const TICKS_MAX = 100_000;
 
 /** How many messages are due in each period from now on, by its upper bound in seconds. */
-function distributionOf(
-  countAt: (timeMs: number) => number,
-  nowMs: number,
-  precisionMs: number,
-): (readonly [bound: number, count: number])[] {
-  const rows: (readonly [number, number])[] = [];
-  let tick = 0;
-  for (const bound of PERIODS_S) {
-    const end = Math.floor((bound * 1000) / precisionMs);
-    if (end > TICKS_MAX) break;
-    let count = 0;
-    for (; tick < end; tick += 1) count += countAt(nowMs + tick * precisionMs);
-    rows.push([bound, count]);
-  }
-  return rows;
+function distributionOf(files: TimerFiles, nowMs: number, precisionMs: number): TimerFigures['distribution'] {
+  const endOf = (boundS = 0) => nowMs + Math.min(boundS * 1000, files.halfTurnMs);
+  const bounds = PERIODS_S.filter((boundS) => (boundS * 1000) / precisionMs <= TICKS_MAX);
+  return bounds.map((boundS, i) => [boundS, files.countBetween(endOf(bounds[i - 1]), endOf(boundS))]);
 }
 
 /** Delayed messages: connects the delay levels and the timer. */
@@ -95,6 +84,7 @@ export class DelayedDelivery implements SystemReader {
     this.levelLoop = new LevelLoop({ ...options, levels: this.levels, delaysMs: this.delaysMs });
     const { timerPrecisionMs: precisionMs, mappedFileSizeTimerLog: logFileSize, timerRollWindowSlot: rollWindowSlots } = config;
     this.timerFiles = new TimerFiles({
+      clock,
       files,
       logger,
       root,
@@ -158,8 +148,8 @@ export class DelayedDelivery implements SystemReader {
   }
 
   /** The present content of timermetrics. */
-  timerCountText(): string {
-    return timerCounts.encode(this.timerCounts.snapshot());
+  timerCountText(): Iterable<Buffer> {
+    return timerCounts.pieces(this.timerCounts.snapshot());
   }
 
   /** The present content of timercheck; undefined without a timer. */
@@ -202,7 +192,7 @@ export class DelayedDelivery implements SystemReader {
       enqueueLatencyMs: storedMs > 0 ? Math.max(0, clock.now() - storedMs) : 0,
       dequeueLag: Math.max(0, timerFiles.waitingCount),
       dequeueLatencyMs: timer.readBehindMs,
-      distribution: distributionOf((timeMs) => timerFiles.countAt(timeMs), clock.now(), config.timerPrecisionMs),
+      distribution: distributionOf(timerFiles, clock.now(), config.timerPrecisionMs),
     };
   }
 

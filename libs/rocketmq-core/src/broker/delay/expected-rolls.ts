@@ -1,4 +1,5 @@
 import { PropertyName, TIMER_TOPIC, type MessageExt } from '../../protocol/index.js';
+import { nextTurn, type TurnClock } from '../../runtime/index.js';
 import type { MessageStore, TimerEntry } from '../../store/index.js';
 import type { QueueReader } from '../readers/queue-reader.js';
 import { entryOf, outMsOfMessage, realTopicOf } from './timer-entry.js';
@@ -7,8 +8,7 @@ import { indexedRecords } from './timer-recalls.js';
 interface Parts {
   readonly store: Pick<MessageStore, 'maxQueueOffset' | 'queryByKey'>;
   readonly reader: Pick<QueueReader, 'read'>;
-  /** Resolves in the next turn of the event loop. */
-  readonly nextTurn: () => Promise<void>;
+  readonly clock: TurnClock;
 }
 
 interface ExpectedRoll {
@@ -66,7 +66,7 @@ export class ExpectedRolls {
         this.removeOriginalOf(message);
         if (isExpected?.(message) === true) this.add(message);
       }
-      await this.parts.nextTurn();
+      await nextTurn(this.parts.clock);
     }
     const entries: TimerEntry[] = [];
     for (const roll of [...this.byCopy.values()].flat()) if (!(await this.hasIndexedCopy(roll))) entries.push(roll.entry);

@@ -1,5 +1,5 @@
 import { TIMER_TOPIC, type MessageExt } from '../../protocol/index.js';
-import type { Logger } from '../../runtime/index.js';
+import { nextTurn, type Logger, type TurnClock } from '../../runtime/index.js';
 import type { MessageStore, TimerEntry, TimerFiles, TimerProgress, TimerStart } from '../../store/index.js';
 import type { QueueReader } from '../readers/queue-reader.js';
 import type { Delivery } from './delivery.js';
@@ -18,8 +18,7 @@ export interface TimerEnqueueOptions {
   readonly counts: TopicCountTable;
   readonly precisionMs: number;
   readonly now: () => number;
-  /** Resolves in the next turn of the event loop. */
-  readonly nextTurn: () => Promise<void>;
+  readonly clock: TurnClock;
   readonly logger: Logger;
 }
 
@@ -91,7 +90,7 @@ export class TimerEnqueue {
       this.queueOffset = Math.max(read.nextOffset, this.queueOffset + (read.messages.length === 0 ? 1 : 0));
       files.commit();
       this.total += fresh.length;
-      await this.options.nextTurn();
+      await nextTurn(this.options.clock);
     }
     return true;
   }
@@ -117,7 +116,7 @@ export class TimerEnqueue {
       }
       this.queueOffset = read.nextOffset;
       files.commit();
-      await this.options.nextTurn();
+      await nextTurn(this.options.clock);
     }
   }
 

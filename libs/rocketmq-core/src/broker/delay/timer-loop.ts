@@ -60,12 +60,11 @@ export class TimerLoop {
   constructor(private readonly options: TimerLoopOptions) {
     const { clock, logger } = options;
     const now = () => clock.now();
-    const nextTurn = () => new Promise<void>((resolve) => clock.nextTurn(resolve));
     // Both need their own: it stores which messages are delivered after one that the store refused.
     const newDelivery = () => new Delivery(options.writer, options.stats, logger);
-    this.enqueue = new TimerEnqueue({ ...options, delivery: newDelivery(), now, nextTurn });
+    this.enqueue = new TimerEnqueue({ ...options, delivery: newDelivery(), now });
     const rebuild = this.enqueue.rebuild.bind(this.enqueue);
-    this.dequeue = new TimerDequeue({ ...options, delivery: newDelivery(), now, nextTurn, rebuild });
+    this.dequeue = new TimerDequeue({ ...options, delivery: newDelivery(), now, rebuild });
     this.loop = new Loop({
       name: 'timer message delivery',
       clock,

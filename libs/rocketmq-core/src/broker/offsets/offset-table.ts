@@ -7,6 +7,7 @@ import {
   type DataVersion,
   type PopTableContent,
 } from '../../protocol/index.js';
+import { forEachInSlices, type TurnClock } from '../../runtime/index.js';
 import { rowWithin } from './copy-marks.js';
 import type { PopQueueState } from './pop-queue-state.js';
 import { OrderedRetries } from './ordered-retries.js';
@@ -39,7 +40,23 @@ export const offsetBody = ({ dataVersion, offsets, resets, pop }: OffsetSnapshot
   ...(pop !== undefined && { popTable: encodePopTable(pop) }),
 });
 
-const copyOf = (offsets: Offsets = new Map()) => new Map([...offsets].map(([key, queues]) => [key, new Map(queues)]));
+function copyOf(offsets: Offsets = new Map()): Map<string, Map<number, number>> {
+  // Plain loops, because the constructor of Map copies several times more slowly.
+  const copy = new Map<string, Map<number, number>>();
+  offsets.forEach((queues, key) => {
+    const row = new Map<number, number>();
+    queues.forEach((queueOffset, queueId) => row.set(queueId, queueOffset));
+    copy.set(key, row);
+  });
+  return copy;
+}
+
+/** A snapshot that does not follow later changes, so that it can be encoded in slices and still show one moment. */
+export const frozen = (snapshot: OffsetSnapshot): OffsetSnapshot => ({
+  ...snapshot,
+  offsets: copyOf(snapshot.offsets),
+  resets: copyOf(snapshot.resets),
+});
 
 /**
  * Sets the offset of each row to the floor that is safe for a log which ends at `logEnd`. Slaves of Apache and of release 0.2.0 take the offsets
@@ -54,8 +71,8 @@ export function withFloorsWithin(snapshot: OffsetSnapshot, logEnd: number | unde
 
 // Names of topics and groups contain no @. A key in a file with more than one, or without any, is not valid and is ignored.
 function partsOf(key: string): { topic: string; group: string } | undefined {
-  const [topic, group, ...rest] = key.split('@');
-  return topic === undefined || group === undefined || rest.length > 0 ? undefined : { topic, group };
+  const at = key.indexOf('@');
+  return at < 0 || key.includes('@', at + 1) ? undefined : { topic: key.slice(0, at), group: key.slice(at + 1) };
 }
 
 export function* positionsOf({ offsets }: OffsetSnapshot): Iterable<readonly [position: QueuePosition, queueOffset: number]> {
@@ -221,13 +238,13 @@ export class OffsetTable {
   }
 
   /** `topicsOf` for all groups, in one pass over the table. */
-  topicsByGroup(): ReadonlyMap<string, readonly string[]> {
+  async topicsByGroup(clock: TurnClock): Promise<ReadonlyMap<string, readonly string[]>> {
     const topics = new Map<string, string[]>();
-    for (const { topic, group } of this.pairs()) {
+    await forEachInSlices(clock, this.pairs(), ({ topic, group }) => {
       const known = topics.get(group);
       if (known === undefined) topics.set(group, [topic]);
       else known.push(topic);
-    }
+    });
     return topics;
   }
 
@@ -238,15 +255,18 @@ export class OffsetTable {
 
   /** The queues of a topic in which groups have committed or pulled. */
   readersOf(topic: string): QueuePosition[] {
-    const ofTopic = [...this.offsets, ...this.pulled].filter(([key]) => key.startsWith(keyOf(topic, '')));
-    return ofTopic.flatMap(([key, queues]) => {
-      const pair = partsOf(key);
-      return pair === undefined ? [] : [...queues.keys()].map((queueId) => ({ ...pair, queueId }));
+    const start = keyOf(topic, '');
+    return [this.offsets, this.pulled].flatMap((table) => {
+      const keys = [...table.keys()].filter((key) => key.startsWith(start));
+      return keys.flatMap((key) => {
+        const pair = partsOf(key);
+        return pair === undefined ? [] : Array.from(table.get(key)?.keys() ?? [], (queueId) => ({ ...pair, queueId }));
+      });
     });
   }
 
   pairs(): { topic: string; group: string }[] {
-    return [...this.offsets.keys()].flatMap((key) => partsOf(key) ?? []);
+    return Array.from(this.offsets.keys(), partsOf).filter((pair) => pair !== undefined);
   }
 
   /** @returns a function that restores the offsets, except for queues that have a newer one */

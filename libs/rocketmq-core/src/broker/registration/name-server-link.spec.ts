@@ -34,7 +34,7 @@ function linkTo(client: Scripted, clock: FakeClock): NameServerLink {
     address: 'ns:9876',
     client: client as never,
     identity: () => ({ clusterName: 'C', brokerName: 'b', address: 'a:1', haAddress: 'a:2' }) as never,
-    encode: (topics) => Buffer.from(topics === 'all' ? 'all' : topics.map(({ topicName }) => topicName).join('+')),
+    encode: (topics) => [Buffer.from(topics === 'all' ? 'all' : topics.map(({ topicName }) => topicName).join('+'))],
     clock,
     logger: silentLogger,
     settings: { brokerId: 0, compressedRegister: false, registerNameServerPeriod: 30_000, registerBrokerTimeoutMills: 24_000 },

@@ -2,7 +2,7 @@ import { innerRefusal } from '../../auth/index.js';
 import { crc32, isOperationFailed, messageOf, OperationFailed } from '../../base/index.js';
 import { RegisterBroker, ResponseCode, UnregisterBroker, type TopicConfig } from '../../protocol/index.js';
 import type { RemotingClient } from '../../remoting/index.js';
-import { Loop, type Clock, type Logger, type Timer } from '../../runtime/index.js';
+import { Loop, joinInSlices, type Clock, type Logger, type Timer } from '../../runtime/index.js';
 import type { BrokerIdentity } from '../config/listen-address.js';
 
 /** Pause between attempts after a failure or a lost connection. */
@@ -16,8 +16,8 @@ export interface NameServerLinkOptions {
   readonly address: string;
   readonly client: Pick<RemotingClient, 'invoke'>;
   readonly identity: () => BrokerIdentity;
-  /** Encodes the registration of these topics, or of all. */
-  readonly encode: (topics: readonly TopicConfig[] | 'all') => Buffer;
+  /** Encodes the registration of these topics, or of all, as they are at the time of the call. */
+  readonly encode: (topics: readonly TopicConfig[] | 'all') => Iterable<Buffer>;
   readonly clock: Clock;
   readonly logger: Logger;
   readonly settings: {
@@ -132,11 +132,11 @@ export class NameServerLink {
   }
 
   private async register(topics: readonly TopicConfig[] | 'all'): Promise<void> {
-    const { client, address, settings, identity, encode, logger } = this.options;
+    const { client, address, settings, identity, encode, clock, logger } = this.options;
     const { clusterName, brokerName, address: brokerAddr, haAddress: haServerAddr } = identity();
     const wasRegistered = this.registered;
     try {
-      const body = encode(topics);
+      const body = await joinInSlices(clock, encode(topics));
       const header = {
         clusterName,
         brokerName,

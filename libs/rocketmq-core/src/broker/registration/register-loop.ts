@@ -2,9 +2,9 @@ import { messageOf } from '../../base/index.js';
 import {
   decodeKVTable,
   encodeCompressedRegisterBrokerBody,
-  encodeRegisterBrokerBody,
   initialDataVersion,
   Permission,
+  RegisterBrokerBody,
   type TopicConfig,
   type DataVersion,
 } from '../../protocol/index.js';
@@ -19,7 +19,7 @@ export interface RegistrationContent {
   readonly brokerPermission: number;
 }
 
-export function registrationBody({ topics, dataVersion, brokerPermission }: RegistrationContent, compressed: boolean): Buffer {
+export function registrationBody({ topics, dataVersion, brokerPermission }: RegistrationContent, compressed: boolean): Iterable<Buffer> {
   const narrowed = (brokerPermission & Permission.READ_WRITE) !== Permission.READ_WRITE;
   const topicConfigTable = new Map<string, TopicConfig>();
   for (const topic of topics) topicConfigTable.set(topic.topicName, narrowed ? { ...topic, perm: topic.perm & brokerPermission } : topic);
@@ -31,7 +31,7 @@ export function registrationBody({ topics, dataVersion, brokerPermission }: Regi
     topicQueueMappingInfoMap: new Map(),
   };
   const body = { filterServerList: [], topicConfigSerializeWrapper };
-  return compressed ? encodeCompressedRegisterBrokerBody(body) : encodeRegisterBrokerBody(body);
+  return compressed ? [encodeCompressedRegisterBrokerBody(body)] : RegisterBrokerBody.pieces(body);
 }
 
 export interface RegisterLoopOptions extends Omit<NameServerLinkOptions, 'address' | 'client' | 'onAnswer'> {

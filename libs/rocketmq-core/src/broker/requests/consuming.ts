@@ -2,7 +2,6 @@ import { RequestRejected } from '../../base/index.js';
 import {
   CloneGroupOffset,
   encodeConsumeStats,
-  encodeConsumeStatsList,
   encodeGroupList,
   encodeQueryConsumeTimeSpanBody,
   encodeQueryCorrectionOffsetBody,
@@ -19,16 +18,18 @@ import {
   QueryTopicsByConsumer,
   ResponseCode,
   UpdateConsumerOffset,
+  topicOfPopRetry,
+  ConsumerOffsetSerializeWrapper,
+  ConsumeStatsList,
   type ConsumeStats,
   type MessageQueue,
   type OffsetWrapper,
   type QueueTimeSpan,
   type Received,
   type TopicConfig,
-  encodeConsumerOffsetSerializeWrapper,
-  topicOfPopRetry,
 } from '../../protocol/index.js';
-import { offsetBody, type QueuePosition } from '../offsets/offset-table.js';
+import { forEachInSlices, joinInSlices, mapInSlices } from '../../runtime/index.js';
+import { frozen, offsetBody, type QueuePosition } from '../offsets/offset-table.js';
 import type { PopQueueState } from '../offsets/pop-queue-state.js';
 import { doneCountOf } from '../stats/group-lags.js';
 import { queueCountOf } from '../tables/topic-table.js';
@@ -58,6 +59,7 @@ type ConsumingParts = Pick<
 /** "Nothing to correct": Java's Long.MAX_VALUE, which saturates here as every number of a body does. */
 const NO_CORRECTION = Number.MAX_SAFE_INTEGER;
 const LISTED_LEASES_MAX = 128;
+const GROUPS_PER_SLICE = 32;
 
 /** Left out when it is 0, so that most answers are those of Apache. */
 const doneField = (doneCount: number) => (doneCount > 0 ? { doneCount } : {});
@@ -138,9 +140,9 @@ export const consumingRequests = {
   }),
 
   /** The text of consumerOffset.json, for replicas. */
-  GetAllConsumerOffset: serve(GetAllConsumerOffset, 'admin', anyBroker, (_, { offsetSnapshot }) => ({
+  GetAllConsumerOffset: serve(GetAllConsumerOffset, 'admin', anyBroker, async (_, { offsetSnapshot, clock }) => ({
     code: ResponseCode.SUCCESS,
-    body: encodeConsumerOffsetSerializeWrapper(offsetBody(offsetSnapshot())),
+    body: await joinInSlices(clock, ConsumerOffsetSerializeWrapper.pieces(offsetBody(frozen(offsetSnapshot())))),
   })),
 
   /**
@@ -171,9 +173,9 @@ export const consumingRequests = {
     const group = need(header, 'consumerGroup');
     const offsetTable: [MessageQueue, OffsetWrapper][] = [];
     let consumeTps = 0;
-    for (const topic of topicsToCount(header, group, broker)) {
+    await forEachInSlices(broker.clock, topicsToCount(header, group, broker), async (topic) => {
       const topicConfig = topics.find(topic);
-      if (topicConfig === undefined) continue;
+      if (topicConfig === undefined) return;
       for (let queueId = 0; queueId < topicConfig.readQueueNums; queueId += 1) {
         const position = { group, topic, queueId };
         const pulled = offsets.queryPulled(position);
@@ -186,23 +188,27 @@ export const consumingRequests = {
         ]);
       }
       consumeTps += stats.getPerSecond(group, topic);
-    }
+    });
     return { code: ResponseCode.SUCCESS, body: encodeConsumeStats({ offsetTable, consumeTps }) };
   }),
 
   /** How far every group is in every topic it committed in. As Java: AdminBrokerProcessor.fetchAllConsumeStatsInBroker. */
   GetBrokerConsumeStats: serve(GetBrokerConsumeStats, 'admin', anyBroker, async ({ header }, broker) => {
-    const consumeStatsList: Map<string, ConsumeStats[]>[] = [];
-    const topicsByGroup = broker.offsets.topicsByGroup();
+    const { clock, groups, offsets } = broker;
+    const topicsByGroup = await offsets.topicsByGroup(clock);
+    const totals = { totalDiff: 0, totalInflightDiff: 0 };
+    const rowOf = async ({ groupName }: { readonly groupName: string }) => {
+      const stats = await statsOfGroup(groupName, topicsByGroup.get(groupName) ?? [], header, broker);
+      for (const [, row] of stats.flatMap(({ offsetTable }) => offsetTable)) {
+        totals.totalDiff += row.brokerOffset - row.consumerOffset;
+        totals.totalInflightDiff += row.pullOffset - row.consumerOffset;
+      }
+      return new Map([[groupName, stats]]);
+    };
     // One after the other: old messages are read from the disk, which consumers that are behind need too.
-    for (const { groupName } of [...broker.groups.all()]) {
-      consumeStatsList.push(new Map([[groupName, await statsOfGroup(groupName, topicsByGroup.get(groupName) ?? [], header, broker)]]));
-    }
-    const rows = consumeStatsList.flatMap((groups) => [...groups.values()].flat()).flatMap(({ offsetTable }) => offsetTable);
-    const totalDiff = rows.reduce((sum, [, row]) => sum + row.brokerOffset - row.consumerOffset, 0);
-    const totalInflightDiff = rows.reduce((sum, [, row]) => sum + row.pullOffset - row.consumerOffset, 0);
-    const brokerAddr = broker.identity().address;
-    return { code: ResponseCode.SUCCESS, body: encodeConsumeStatsList({ brokerAddr, consumeStatsList, totalDiff, totalInflightDiff }) };
+    const consumeStatsList = await mapInSlices(clock, [...groups.all()], rowOf, GROUPS_PER_SLICE);
+    const pieces = ConsumeStatsList.pieces({ brokerAddr: broker.identity().address, consumeStatsList, ...totals });
+    return { code: ResponseCode.SUCCESS, body: await joinInSlices(clock, pieces) };
   }),
 
   /** Store times of the first, the last and the last consumed message of each queue. */
@@ -260,12 +266,12 @@ async function statsOfGroup(
 ): Promise<ConsumeStats[]> {
   const { topics, consumers, stats } = broker;
   const list: ConsumeStats[] = [];
-  for (const topic of committedTopics) {
+  await forEachInSlices(broker.clock, committedTopics, async (topic) => {
     const topicConfig = topics.find(topic);
-    if (topicConfig === undefined || (isOrder && !topicConfig.order) || hasUnsubscribed(consumers, group, topic)) continue;
+    if (topicConfig === undefined || (isOrder && !topicConfig.order) || hasUnsubscribed(consumers, group, topic)) return;
     const offsetTable = sumByTopic ? summedProgress(group, topicConfig, broker) : await progressByQueue(group, topicConfig, broker);
     list.push({ offsetTable, consumeTps: stats.getPerSecond(group, topic) });
-  }
+  });
   return list;
 }
 

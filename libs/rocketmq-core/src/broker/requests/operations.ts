@@ -15,7 +15,7 @@ import {
   UpdateBrokerConfig,
   ViewBrokerStatsData,
 } from '../../protocol/index.js';
-import { printPropertiesText, readPropertiesText } from '../../runtime/index.js';
+import { printPropertiesText, readPropertiesText, joinInSlices } from '../../runtime/index.js';
 import { partly, serve, type Requests } from './serve.js';
 import { anyBroker } from './served-by.js';
 
@@ -88,8 +88,8 @@ export const operationRequests = {
   }),
 
   /** The text of timermetrics. */
-  GetTimerMetrics: serve(GetTimerMetrics, 'admin', anyBroker, (_, { delays }) => {
+  GetTimerMetrics: serve(GetTimerMetrics, 'admin', anyBroker, async (_, { delays, clock }) => {
     if (delays.timerCheckpoint() === undefined) throw new RequestRejected(ResponseCode.SYSTEM_ERROR, 'The timerMessageStore is null');
-    return { code: ResponseCode.SUCCESS, body: Buffer.from(delays.timerCountText()) };
+    return { code: ResponseCode.SUCCESS, body: await joinInSlices(clock, delays.timerCountText()) };
   }),
-} satisfies Requests<'config' | 'delays' | 'live' | 'logger' | 'runtimeInfo' | 'stats' | 'store'>;
+} satisfies Requests<'clock' | 'config' | 'delays' | 'live' | 'logger' | 'runtimeInfo' | 'stats' | 'store'>;

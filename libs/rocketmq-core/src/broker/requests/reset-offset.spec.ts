@@ -23,6 +23,7 @@ function setUp(useServerSideResetOffset: boolean) {
     held: { wakeQueue: () => undefined },
     offsetsSaved: () => Promise.resolve(),
     config: { brokerName: 'b', useServerSideResetOffset },
+    clock: { nextTurn: setImmediate },
     logger: silentLogger,
   });
   const header = { topic: 'T', group: 'G', timestamp: 1, isForce: false };

@@ -10,7 +10,7 @@ import {
   type TopicConfig,
 } from '../../protocol/index.js';
 import type { Handler, Reply } from '../../remoting/index.js';
-import type { Logger } from '../../runtime/index.js';
+import { mapInSlices, type Logger, type TurnClock } from '../../runtime/index.js';
 import type { MessageStore } from '../../store/index.js';
 import type { ConsumerTable } from '../clients/consumer-table.js';
 import type { HeldPulls } from '../pulling/held-pulls.js';
@@ -29,6 +29,7 @@ export interface ResetOffsetOptions {
   readonly offsetsSaved: () => Promise<void>;
   /** Read at every use: the setting may change while the broker runs. */
   readonly config: { readonly brokerName: string; readonly useServerSideResetOffset: boolean };
+  readonly clock: TurnClock;
   readonly logger: Logger;
 }
 
@@ -81,7 +82,7 @@ function checkBoth({ topic, group }: ResetRequest, { topics, groups }: ResetOffs
 
 async function targetsOf(request: ResetRequest, options: ResetOffsetOptions): Promise<Offsets> {
   const { topic, topicConfig, queueId } = request;
-  const { store, config } = options;
+  const { store, config, clock } = options;
   checkBoth(request, options);
   const ids = queueId >= 0 ? [queueId] : [...Array(topicConfig.readQueueNums).keys()];
   if (ids.length === 0) throw new RequestRejected(ResponseCode.SYSTEM_ERROR, 'No queues to reset.');
@@ -90,9 +91,11 @@ async function targetsOf(request: ResetRequest, options: ResetOffsetOptions): Pr
     throw new RequestRejected(ResponseCode.INVALID_PARAMETER, `topic[${topic}] has no queue ${queueId}`);
   }
   const targetOf = queueId >= 0 ? offsetInOneQueue : offsetAtTime;
-  const targets: [MessageQueue, number][] = [];
-  for (const id of ids) targets.push([{ topic, brokerName: config.brokerName, queueId: id }, await targetOf(store, request, id)]);
-  return targets;
+  return mapInSlices(
+    clock,
+    ids,
+    async (id) => [{ topic, brokerName: config.brokerName, queueId: id }, await targetOf(store, request, id)] as const,
+  );
 }
 
 async function resetHere(request: ResetRequest, options: ResetOffsetOptions): Promise<Reply> {
@@ -148,18 +151,17 @@ function sendToMembers(request: ResetRequest, offsetTable: Offsets, options: Res
 }
 
 /** Without `isForce`, a reset never moves a consumer forward. */
-async function offsetsForConsumers(request: ResetRequest, { offsets, store, config }: ResetOffsetOptions): Promise<Offsets> {
+async function offsetsForConsumers(request: ResetRequest, { offsets, store, config, clock }: ResetOffsetOptions): Promise<Offsets> {
   const { group, topic, topicConfig, force } = request;
   const consumedIn = (queueId: number) => {
     const consumed = offsets.query({ group, topic, queueId });
     if (consumed < 0) throw new RequestRejected(ResponseCode.SYSTEM_ERROR, `THe consumer group <${group}> not exist`);
     return consumed;
   };
-  const targets: number[] = [];
-  for (let queueId = 0; queueId < topicConfig.writeQueueNums; queueId += 1) {
+  const targets = await mapInSlices(clock, Array(topicConfig.writeQueueNums).keys(), (queueId) => {
     consumedIn(queueId);
-    targets.push(await offsetAtTime(store, request, queueId));
-  }
+    return offsetAtTime(store, request, queueId);
+  });
   // Read again: the group may have committed during the search.
   return targets.map((target, queueId) => {
     const consumed = consumedIn(queueId);

@@ -110,7 +110,7 @@ describe('a message that is sent back', () => {
     const originId = offsetMessageId({ ip: Buffer.from([10, 0, 0, 2]), port: 10_911 }, 4096);
     expect(propertiesOf()).toEqual({ KEYS: 'k', UNIQ_KEY: 'U', RETRY_TOPIC: 'T', ORIGIN_MESSAGE_ID: originId, WAIT: 'false', DELAY: '3' });
     expect(topics.find('%RETRY%G')).toMatchObject({ readQueueNums: 1, writeQueueNums: 1, perm: 6, topicSysFlag: 0 });
-    stats.sample(10_000);
+    await stats.sample(10_000, { nextTurn: setImmediate });
     expect(stats.view('SNDBCK_PUT_NUMS', 'T@G')).toBeDefined();
   });
 

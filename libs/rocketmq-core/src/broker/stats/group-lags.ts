@@ -1,9 +1,8 @@
 import type { TopicConfig } from '../../protocol/index.js';
-import type { Clock } from '../../runtime/index.js';
+import { mapInSlices, type Clock } from '../../runtime/index.js';
 import type { MessageStore } from '../../store/index.js';
 import type { OffsetTable, QueuePosition } from '../offsets/offset-table.js';
 import type { TopicTable } from '../tables/topic-table.js';
-import { mapInTurns } from './map-in-turns.js';
 
 /** How far a group is behind in a topic. */
 export interface GroupLag {
@@ -73,7 +72,7 @@ export class GroupLags {
     this.readsUntilMs = this.clock.monotonic() + READING_MAX_MS;
     const pairs = this.offsets.pairs();
     const inTurn = [...pairs.slice(this.firstIndex), ...pairs.slice(0, this.firstIndex)];
-    const lags = await mapInTurns(this.clock, inTurn, ({ topic, group }) => this.lagOf(topic, group));
+    const lags = await mapInSlices(this.clock, inTurn, ({ topic, group }) => this.lagOf(topic, group));
     const firstUnread = lags.findIndex(({ lacksTimes }) => lacksTimes);
     if (firstUnread > 0) this.firstIndex = (this.firstIndex + firstUnread) % pairs.length;
     return lags;

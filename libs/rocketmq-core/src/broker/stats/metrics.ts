@@ -1,12 +1,11 @@
 import { isDlqTopic, isRetryTopic, isSystemGroup, versionName } from '../../protocol/index.js';
 import type { LaneFigures } from '../../remoting/index.js';
-import type { Clock } from '../../runtime/index.js';
+import { mapInSlices, type Clock } from '../../runtime/index.js';
 import type { StoreFigures } from '../../store/index.js';
 import type { ConsumerTable } from '../clients/consumer-table.js';
 import type { Member, ProducerTable } from '../clients/producer-table.js';
 import type { TopicCountTable } from '../tables/topic-count-table.js';
 import type { GroupLag } from './group-lags.js';
-import { mapInTurns } from './map-in-turns.js';
 import type { ReplicationStatus } from './replication-status.js';
 import type { StatsTable } from './stats-table.js';
 
@@ -87,16 +86,16 @@ type Draft = readonly [labels: Labels, value: number];
  */
 export async function brokerMetrics(source: MetricsSource): Promise<Metric[]> {
   const common = Object.entries({ cluster: source.cluster, node_type: 'broker', node_id: source.brokerName });
-  const lags = await mapInTurns(source.clock, source.lags, (lag) => [lagLabels(lag, source), lag] as const);
+  const lags = await mapInSlices(source.clock, source.lags, (lag) => [lagLabels(lag, source), lag] as const);
   const shared = new Map<Labels, MetricSample['labels']>();
   const sampleOf = ([own, value]: Draft): MetricSample => {
     const labels = shared.get(own) ?? new Map([...common, ...Object.entries(own)]);
     shared.set(own, labels);
     return { labels, value };
   };
-  return mapInTurns(source.clock, metricDrafts(source, lagDrafts(lags, source)), async ({ drafts, ...metric }) => ({
+  return mapInSlices(source.clock, metricDrafts(source, lagDrafts(lags, source)), async ({ drafts, ...metric }) => ({
     ...metric,
-    samples: await mapInTurns(source.clock, drafts, sampleOf),
+    samples: await mapInSlices(source.clock, drafts, sampleOf),
   }));
 }
 
@@ -143,14 +142,7 @@ function metricDrafts(source: MetricsSource, lags: LagDrafts) {
     ...certificateMetrics(source).map((row) => gauge(...row)),
     ...storageMetrics(source).map(([name, help, value]) => metric(name, 'gauge', help, value < 0 ? [] : [[STORAGE, value]])),
     ...replicationMetrics(source).map(([name, help, drafts]) => metric(`replication_${name}`, 'gauge', help, drafts)),
-    ...timerMetrics(source).map(([name, type, help, drafts]) =>
-      metric(
-        name,
-        type,
-        help,
-        drafts.map(([labels, value]) => [{ ...STORAGE, ...labels }, value]),
-      ),
-    ),
+    ...timerMetrics(source).map(([name, type, help, drafts]) => metric(name, type, help, withStorageLabels(drafts))),
   ];
 }
 
@@ -207,6 +199,10 @@ function certificateMetrics({ certificateEndMs }: MetricsSource): (readonly [nam
 }
 
 const STORAGE: Labels = { storage_type: 'local', storage_medium: 'disk' };
+
+function* withStorageLabels(drafts: Iterable<Draft>): Iterable<Draft> {
+  for (const [labels, value] of drafts) yield [{ ...STORAGE, ...labels }, value];
+}
 
 function storageMetrics(source: MetricsSource): (readonly [name: string, help: string, value: number])[] {
   const { figures, logStartMs, clock, diskUsed, isWritable } = source;

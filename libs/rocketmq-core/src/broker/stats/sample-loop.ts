@@ -134,7 +134,7 @@ export interface SampleLoopOptions {
 /** Samples the counters once a second, those by topic and group every ten. As Java: StoreStatsService, BrokerStatsManager. */
 export function sampleLoop({ clock, logger, totals, rates, stats }: SampleLoopOptions): Loop {
   let sampledMs = clock.monotonic();
-  const run = () => {
+  const run = async () => {
     const nowMs = clock.monotonic();
     const { putTimes, getFoundTimes, getMissTimes, getMessageCount, putLatencies } = totals();
     rates.put.sample(putTimes, nowMs);
@@ -146,7 +146,7 @@ export function sampleLoop({ clock, logger, totals, rates, stats }: SampleLoopOp
     rates.getDays.note(stats.getTotal, clock.now());
     if (nowMs - sampledMs < SAMPLE_PERIOD_MS) return;
     sampledMs = nowMs;
-    stats.sample(nowMs);
+    await stats.sample(nowMs, clock);
   };
   return new Loop({ name: 'statistics sampling', clock, logger, periodMs: PERIOD_MS, run });
 }

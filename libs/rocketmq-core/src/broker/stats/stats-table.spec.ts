@@ -1,14 +1,15 @@
+import { SystemClock } from '../../runtime/index.js';
 import { RateWindow } from './sample-loop.js';
 import { SAMPLE_PERIOD_MS } from './stats-item.js';
 import { StatsTable } from './stats-table.js';
 
 describe('StatsTable', () => {
-  it('shows the stored messages of a topic as sum, rate and mean', () => {
+  it('shows the stored messages of a topic as sum, rate and mean', async () => {
     let nowMs = 0;
     const stats = new StatsTable('C', () => nowMs);
     stats.countPut('T', 30, { kind: 'ok', size: 3000 });
     stats.countPut('T', 10, { kind: 'ok', size: 1000 });
-    stats.sample((nowMs += SAMPLE_PERIOD_MS));
+    await stats.sample((nowMs += SAMPLE_PERIOD_MS), new SystemClock());
     expect(stats.view('TOPIC_PUT_NUMS', 'T')?.minute).toEqual({ sum: 40, tps: 4, avgpt: 20 });
     expect(stats.view('TOPIC_PUT_SIZE', 'T')?.minute.sum).toBe(4000);
     expect(stats.view('BROKER_PUT_NUMS', 'C')?.minute.sum).toBe(40);
@@ -43,22 +44,22 @@ describe('StatsTable', () => {
     ]);
   });
 
-  it('moves the window of a minute', () => {
+  it('moves the window of a minute', async () => {
     let nowMs = 0;
     const stats = new StatsTable('C', () => nowMs);
     stats.countPut('T', 600, { kind: 'ok', size: 1 });
-    for (let i = 0; i < 7; i++) stats.sample((nowMs += SAMPLE_PERIOD_MS));
+    for (let i = 0; i < 7; i++) await stats.sample((nowMs += SAMPLE_PERIOD_MS), new SystemClock());
     expect(stats.putPerSecond('T')).toBe(0);
     expect(stats.putTotal).toBe(600);
   });
 
-  it('counts messages that groups send back, and dead letters', () => {
+  it('counts messages that groups send back, and dead letters', async () => {
     let nowMs = 0;
     const stats = new StatsTable('C', () => nowMs);
     stats.countSendBack('G', 'T');
     stats.countSendBack('G', 'T');
     stats.countDeadLetter('G', 'T');
-    stats.sample((nowMs += SAMPLE_PERIOD_MS));
+    await stats.sample((nowMs += SAMPLE_PERIOD_MS), new SystemClock());
     expect(stats.view('SNDBCK_PUT_NUMS', 'T@G')?.minute.sum).toBe(2);
     expect(stats.view('SNDBCK_PUT_NUMS', 'T@other')).toBeUndefined();
     expect([...stats.deadLetterCounts()]).toEqual([{ group: 'G', topic: 'T', messages: 1 }]);
@@ -66,11 +67,11 @@ describe('StatsTable', () => {
     expect([stats.view('SNDBCK_PUT_NUMS', 'T@G'), [...stats.deadLetterCounts()]]).toEqual([undefined, []]);
   });
 
-  it('counts deliveries by topic and group, under the key of Java', () => {
+  it('counts deliveries by topic and group, under the key of Java', async () => {
     let nowMs = 0;
     const stats = new StatsTable('C', () => nowMs);
     stats.countGet('G', 'T', { messages: 20, bytes: 200 });
-    stats.sample((nowMs += SAMPLE_PERIOD_MS));
+    await stats.sample((nowMs += SAMPLE_PERIOD_MS), new SystemClock());
     expect(stats.view('GROUP_GET_NUMS', 'T@G')?.minute.sum).toBe(20);
     expect(stats.view('GROUP_GET_SIZE', 'T@G')?.minute.sum).toBe(200);
     expect(stats.getPerSecond('G', 'T')).toBe(2);

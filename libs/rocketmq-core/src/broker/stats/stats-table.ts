@@ -1,4 +1,5 @@
 import { isSystemTopic } from '../../protocol/index.js';
+import { forEachInSlices, type TurnClock } from '../../runtime/index.js';
 import type { AppendOutcome } from '../../store/index.js';
 import { StatsItem, type StatsSnapshot } from './stats-item.js';
 
@@ -20,6 +21,8 @@ export interface FlowTotals {
   readonly messages: number;
   readonly bytes: number;
 }
+
+const SAMPLES_PER_SLICE = 2000;
 
 /** Counts stored and delivered messages by topic and group. Times are monotonic milliseconds. As Java: BrokerStatsManager. */
 export class StatsTable {
@@ -149,12 +152,14 @@ export class StatsTable {
     for (const counts of [this.gets, this.sendBacks, this.deadLetters]) counts.delete(group);
   }
 
-  sample(nowMs: number): void {
-    this.brokerPut.sample(nowMs);
-    this.brokerGet.sample(nowMs);
-    for (const flow of this.puts.values()) sampleFlow(flow, nowMs);
-    for (const topics of this.gets.values()) for (const flow of topics.values()) sampleFlow(flow, nowMs);
-    for (const topics of this.sendBacks.values()) for (const item of topics.values()) item.sample(nowMs);
+  sample(nowMs: number, clock: TurnClock): Promise<void> {
+    return forEachInSlices(clock, this.items(), (item) => item.sample(nowMs), SAMPLES_PER_SLICE);
+  }
+
+  private *items(): Iterable<StatsItem> {
+    yield* [this.brokerPut, this.brokerGet];
+    for (const flows of [this.puts, ...this.gets.values()]) for (const { messages, bytes } of flows.values()) yield* [messages, bytes];
+    for (const topics of this.sendBacks.values()) yield* topics.values();
   }
 
   private find(name: string, key: string): StatsItem | undefined {
@@ -179,9 +184,4 @@ export class StatsTable {
 function ofTopicAndGroup<T>(byGroup: ReadonlyMap<string, ReadonlyMap<string, T>>, key: string): T | undefined {
   const at = key.indexOf('@');
   return byGroup.get(key.slice(at + 1))?.get(key.slice(0, at));
-}
-
-function sampleFlow(flow: Flow, nowMs: number): void {
-  flow.messages.sample(nowMs);
-  flow.bytes.sample(nowMs);
 }

@@ -8,7 +8,8 @@ import type { TopicCounts, TopicCountTable } from './topic-count-table.js';
 export interface CountForm {
   readonly name: string;
   readonly decode: (text: string) => TopicCounts;
-  readonly encode: (counts: TopicCounts) => string;
+  /** The pieces may show counts that change while they are taken. */
+  readonly pieces: (counts: TopicCounts) => Iterable<Buffer>;
 }
 
 /** Messages that wait in the timer. */
@@ -18,7 +19,7 @@ export const timerCounts: CountForm = {
     const { dataVersion, timingCount: counts } = TimerMetricsSerializeWrapper.decode(text);
     return { dataVersion, counts };
   },
-  encode: ({ dataVersion, counts: timingCount }) => TimerMetricsSerializeWrapper.encode({ dataVersion, timingCount }).toString(),
+  pieces: ({ dataVersion, counts: timingCount }) => TimerMetricsSerializeWrapper.pieces({ dataVersion, timingCount }),
 };
 
 /** Open transactions. */
@@ -28,8 +29,7 @@ export const transactionCounts: CountForm = {
     const { dataVersion, transactionCount: counts } = TransactionMetricsSerializeWrapper.decode(text);
     return { dataVersion, counts };
   },
-  encode: ({ dataVersion, counts: transactionCount }) =>
-    TransactionMetricsSerializeWrapper.encode({ dataVersion, transactionCount }).toString(),
+  pieces: ({ dataVersion, counts: transactionCount }) => TransactionMetricsSerializeWrapper.pieces({ dataVersion, transactionCount }),
 };
 
 const topicCountFile = (files: FileSystem, storeRoot: string, { name, decode }: CountForm): JsonFile<TopicCounts> =>
@@ -56,7 +56,7 @@ export class CountLoop {
   constructor(private readonly options: CountLoopOptions) {
     const { counts, form, files, root, clock, logger, periodMs } = options;
     this.file = topicCountFile(files, root, form);
-    this.saver = new TableSaver({ name: form.name, file: this.file, logger, text: () => form.encode(counts.snapshot()) });
+    this.saver = new TableSaver({ name: form.name, file: this.file, logger, text: () => form.pieces(counts.snapshot()) });
     this.loop = new Loop({ name: `saving ${form.name}`, clock, logger, periodMs, run: () => this.save() });
   }
 

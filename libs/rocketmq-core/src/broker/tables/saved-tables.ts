@@ -28,6 +28,11 @@ export interface SavedTablesOptions {
 /** How long a journal of a large table grows before the table is saved as a whole. Other programs read only the whole table. */
 const FOLD_PERIOD_MS = 5000;
 
+/** Most saves only append to the journal, and must not pay for a copy of the table. */
+function* lazily(text: () => Iterable<Buffer>): Iterable<Buffer> {
+  yield* text();
+}
+
 /** The tables that are kept across restarts, each with its file and its saver. */
 export class SavedTables {
   readonly topics: TopicTable;
@@ -63,12 +68,17 @@ export class SavedTables {
       offsets: offsetFile(files, root),
       modes: modeFile(files, root),
     };
-    this.topicSaver = new TableSaver({ name: 'topics.json', file: this.files.topics, logger, text: () => topicText(this.topics) });
+    this.topicSaver = new TableSaver({
+      name: 'topics.json',
+      file: this.files.topics,
+      logger,
+      text: () => lazily(() => topicText(this.topics)),
+    });
     this.groupSaver = new TableSaver({
       name: 'subscriptionGroup.json',
       file: this.files.groups,
       logger,
-      text: () => groupText(this.groups),
+      text: () => lazily(() => groupText(this.groups)),
     });
     this.offsetSaver = new TableSaver({
       name: 'consumerOffset.json',
@@ -127,7 +137,7 @@ export class SavedTables {
   }
 
   private async fold(): Promise<void> {
-    await this.files.topics.fold(topicText(this.topics));
-    await this.files.groups.fold(groupText(this.groups));
+    await this.files.topics.fold(lazily(() => topicText(this.topics)));
+    await this.files.groups.fold(lazily(() => groupText(this.groups)));
   }
 }

@@ -43,10 +43,11 @@ export const topicFile = (files: FileSystem, storeRoot: string, table: TopicTabl
     },
   });
 
-export function* topicText(table: TopicTable): Iterable<Buffer> {
+/** The table as it is at the time of the call. */
+export function topicText(table: TopicTable): Iterable<Buffer> {
   const { dataVersion, topics } = table.snapshot();
   // A copy, because a list of topics is created as a whole or not at all.
-  yield* TopicConfigSerializeWrapper.pieces({ dataVersion, topicConfigTable: new Map(topics) }, pretty);
+  return TopicConfigSerializeWrapper.pieces({ dataVersion, topicConfigTable: new Map(topics) }, pretty);
 }
 
 /** subscriptionGroup.json and its journal. Attributes that this release does not know are kept. */
@@ -73,10 +74,10 @@ export const groupFile = (files: FileSystem, storeRoot: string, table: GroupTabl
     },
   });
 
-export function* groupText(table: GroupTable): Iterable<Buffer> {
+export function groupText(table: GroupTable): Iterable<Buffer> {
   const { dataVersion, groups, forbidden } = table.snapshot();
   const rows = { subscriptionGroupTable: new Map(groups), forbiddenTable: new Map(forbidden) };
-  yield* SubscriptionGroupWrapper.pieces({ dataVersion, ...rows }, pretty);
+  return SubscriptionGroupWrapper.pieces({ dataVersion, ...rows }, pretty);
 }
 
 /** messageRequestMode.json. */

@@ -176,13 +176,23 @@ export function list<T>(item: BodyKind<T>): BodyKind<readonly T[]> {
       }
       out.close(']');
     },
+    // `write` does not use these steps, because a generator would cost more than most lists do.
+    *steps(values, out) {
+      out.open('[');
+      for (const value of values) {
+        out.next();
+        item.write(value, out);
+        yield;
+      }
+      out.close(']');
+    },
   };
 }
 
 /** An array of Java primitives. It stays on one line, also in files where each item of a list has its own line. */
 export function array<T>(item: BodyKind<T>): BodyKind<readonly T[]> {
   const items = list(item);
-  return { ...items, write: (values, out) => out.inline(() => items.write(values, out)) };
+  return { ...items, steps: undefined, write: (values, out) => out.inline(() => items.write(values, out)) };
 }
 
 function entriesOf<K, T>(json: JsonValue, field: string, item: BodyKind<T>, keyOf: (key: JsonKey) => K | undefined): [K, T][] | undefined {

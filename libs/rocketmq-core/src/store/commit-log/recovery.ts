@@ -1,6 +1,6 @@
 import { Corruption, isOperationFailed, messageOf } from '../../base/index.js';
 import { PropertyReader, type InspectedRecord } from '../../protocol/index.js';
-import type { Logger } from '../../runtime/index.js';
+import type { Clock, Logger } from '../../runtime/index.js';
 import { countStampOf, isQueueRebuildUnfinished, type Checkpoint, type CheckpointFile } from '../checkpoint/checkpoint-file.js';
 import type { ConsumeQueue } from '../consume-queue/consume-queue.js';
 import { ENTRY_SIZE } from '../consume-queue/entry-layout.js';
@@ -9,6 +9,7 @@ import type { TopicDeletions } from '../deletion/topic-deletions.js';
 import { dispatchRequestOf, isQueued, type Builder, type DispatchRequest } from '../dispatch/builders.js';
 import { KeyHasher } from '../index-file/index-keys.js';
 import type { MessageIndex } from '../index-file/message-index.js';
+import { RecoveryProgress } from '../recovery-progress.js';
 import type { Segment } from '../segments/segment-list.js';
 import { QueueOffsetCheck } from './queue-offset-check.js';
 import type { CommitLog } from './commit-log.js';
@@ -23,6 +24,7 @@ export interface RecoveryOptions {
   /** Also one of `builders`; undefined when the index is disabled. */
   readonly index: MessageIndex | undefined;
   readonly checkpoint: Pick<CheckpointFile, 'values' | 'entries' | 'store'>;
+  readonly clock: Clock;
   readonly logger: Logger;
   readonly delays: readonly number[];
   readonly checkCrc: boolean;
@@ -94,8 +96,10 @@ export class Recovery {
   /** The same for the entries of the queues. */
   private readonly queuesCheckpointed: number;
   private readonly properties = new PropertyReader();
+  private readonly progress: RecoveryProgress;
 
   constructor(private readonly options: RecoveryOptions) {
+    this.progress = new RecoveryProgress(options.clock, options.logger);
     this.checkpoint = options.checkpoint.values;
     this.wasRebuildInterrupted = isQueueRebuildUnfinished(this.checkpoint);
     this.areQueuesClean = options.cleanStop && !this.wasRebuildInterrupted;
@@ -106,13 +110,14 @@ export class Recovery {
   /** @throws Corruption with file and offset */
   async run(): Promise<Recovered> {
     const { log, queues, cleanStop } = this.options;
+    const { progress } = this;
     log.segments.load(!cleanStop);
-    const areComplete = queues.load(!this.areQueuesClean);
-    const areWhole = queues.recover(this.queuesCheckpointed) && areComplete;
+    const areComplete = await queues.load(!this.areQueuesClean, progress);
+    const areWhole = (await queues.recover(this.queuesCheckpointed, progress)) && areComplete;
     if (!areWhole) await this.invalidate('logicsMsgTimestamp');
     queues.dropBroken();
     await this.options.deletions.complete();
-    for (const queue of queues.queues()) this.checkQueueEnd(queue);
+    await progress.forEach('checking the queues', queues.queues(), (queue) => this.checkQueueEnd(queue));
     this.rebuilding = !areWhole || this.wasRebuildInterrupted || this.hasLostEntries();
     if (this.rebuilding || this.damaged.size > 0) await this.invalidate('logicsMsgTimestamp');
     await this.loadIndex();
@@ -120,7 +125,7 @@ export class Recovery {
     const end = await this.findEnd();
     await this.settleLog(end);
     this.options.index?.cutAt(end);
-    for (const queue of queues.queues()) this.settleQueue(queue, end);
+    await progress.forEach('fitting the queues to the commit log', queues.queues(), (queue) => this.settleQueue(queue, end));
     const { lastRestored: last, unconfirmed } = this;
     return { end, last: last && { physicalOffset: last.physicalOffset, storeTimestamp: last.storeTimestamp }, unconfirmed };
   }
@@ -289,7 +294,10 @@ export class Recovery {
       checkCrc,
       isTorn: (record) => this.isTorn(record),
       onRecord: (record) => this.restore(record, offsetCheck),
-      onPortion: () => this.commit(),
+      onPortion: () => {
+        this.commit();
+        this.progress.note('reading the commit log', this.last?.physicalOffset ?? start.baseOffset, log.segments.capacityEnd);
+      },
     });
     if (!result.stopped) offsetCheck.finish();
     return result;
@@ -366,6 +374,7 @@ export class Recovery {
     // Written by a release whose checkpoint does not contain the durable offset.
     const from = logicsPhysicalOffset === 0 && physicMsgTimestamp > 0 ? end : Math.max(scanned, logicsPhysicalOffset);
     for (let at = from; at < end; at += REWRITE_PORTION) {
+      this.progress.note('rewriting the end of the commit log', at, end);
       const bytes = await log.read(at, Math.min(at + REWRITE_PORTION, end));
       for (const { from: start, to } of usedRuns(bytes, at)) log.segments.writeSync(bytes.subarray(start, to), at + start);
     }

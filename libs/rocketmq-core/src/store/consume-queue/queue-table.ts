@@ -1,6 +1,7 @@
 import { isCorruption, isOperationFailed } from '../../base/index.js';
 import type { FileSystem, Logger } from '../../runtime/index.js';
 import { folderProblem } from '../paths.js';
+import type { RecoveryProgress } from '../recovery-progress.js';
 import { HandleCache } from '../segments/handle-cache.js';
 import { SegmentList } from '../segments/segment-list.js';
 import { ConsumeQueue } from './consume-queue.js';
@@ -17,6 +18,8 @@ export interface QueueTableOptions {
 
 /** Limit of open queue files. */
 const HANDLES_MAX = 1024;
+/** Creating or removing the folder and the file of a queue can take a few tenths of a millisecond. */
+export const FILES_PER_SLICE = 50;
 
 /** All queues of the store by topic and queue id. Files are opened when they are used. */
 export class QueueTable {
@@ -38,15 +41,17 @@ export class QueueTable {
    * Loads the queues from the folder.
    * @returns whether all of them are complete. Queues with missing files have to be dropped and rebuilt from the log
    */
-  load(afterCrash: boolean): boolean {
-    let whole = true;
-    for (const topicFolder of this.foldersIn(this.folder)) {
+  async load(afterCrash: boolean, progress: RecoveryProgress): Promise<boolean> {
+    const found: { topic: string; queueId: number }[] = [];
+    await progress.forEach('listing the topics', this.options.files.listSync(this.folder), (topicFolder) => {
+      const folder = `${this.folder}/${topicFolder}`;
+      if (!this.isFolder(folder)) return;
       const topic = this.topicFolders.adopt(topicFolder);
-      for (const name of this.foldersIn(`${this.folder}/${topicFolder}`)) {
-        if (/^\d{1,10}$/.test(name)) whole = this.loadQueue(topic, Number(name), afterCrash) && whole;
-      }
-    }
-    return whole;
+      for (const name of this.options.files.listSync(folder))
+        if (/^\d{1,10}$/.test(name) && this.isFolder(`${folder}/${name}`)) found.push({ topic, queueId: Number(name) });
+    });
+    await progress.forEach('loading the queues', found, ({ topic, queueId }) => this.loadQueue(topic, queueId, afterCrash));
+    return this.broken.length === 0;
   }
 
   /** Asks the disk and not the operating system, because a Linux container may have a folder of a Mac as its volume. */
@@ -59,21 +64,18 @@ export class QueueTable {
     return folderProblem(topic) ?? folderProblem(this.topicFolders.nameOf(topic));
   }
 
-  private foldersIn(folder: string): string[] {
-    const { files } = this.options;
-    return files.listSync(folder).filter((name) => files.statSync(`${folder}/${name}`)?.isDirectory === true);
+  private isFolder(path: string): boolean {
+    return this.options.files.statSync(path)?.isDirectory === true;
   }
 
-  private loadQueue(topic: string, queueId: number, afterCrash: boolean): boolean {
+  private loadQueue(topic: string, queueId: number, afterCrash: boolean): void {
     const queue = this.getOrCreate(topic, queueId);
     try {
       queue.segments.load(afterCrash);
-      return true;
     } catch (error) {
       if (!isCorruption(error)) throw error;
       this.options.logger.log('error', 'a consume queue is incomplete and will be rebuilt', { topic, queueId, error: error.message });
       this.broken.push(queue);
-      return false;
     }
   }
 
@@ -81,9 +83,9 @@ export class QueueTable {
    * Finds the end of each queue in its files, see `ConsumeQueue.recover`.
    * @returns whether all queues could be read. The others have to be dropped and rebuilt from the log
    */
-  recover(trustedPhysicalOffset: number): boolean {
+  async recover(trustedPhysicalOffset: number, progress: RecoveryProgress): Promise<boolean> {
     let isReadable = true;
-    for (const queue of this.queues()) {
+    await progress.forEach('finding the ends of the queues', this.queues(), (queue) => {
       try {
         if (!this.broken.includes(queue)) queue.recover(trustedPhysicalOffset);
       } catch (error) {
@@ -93,7 +95,7 @@ export class QueueTable {
         this.broken.push(queue);
         isReadable = false;
       }
-    }
+    });
     return isReadable;
   }
 
@@ -139,26 +141,31 @@ export class QueueTable {
     for (const queues of this.byTopic.values()) yield* queues.values();
   }
 
+  /** Much faster than filtering `queues()`, which matters to the callers that run every second. */
+  where(isWanted: (queue: ConsumeQueue) => boolean): ConsumeQueue[] {
+    const wanted: ConsumeQueue[] = [];
+    for (const queues of this.byTopic.values()) for (const queue of queues.values()) if (isWanted(queue)) wanted.push(queue);
+    return wanted;
+  }
+
   has(topic: string): boolean {
     return this.byTopic.has(topic);
   }
 
   /**
-   * Removes the messages of a topic before a physical offset. A queue that has had no later message is removed and starts again at 0.
+   * Removes the messages of a queue before a physical offset. A queue that has had no later message is removed and starts again at 0.
    * @returns the folder to sync because names were removed from it; undefined when there is none
    */
-  remove(topic: string, physicalOffset: number): string | undefined {
-    const queues = this.byTopic.get(topic);
-    const before = queues?.size;
-    for (const queue of queues?.values() ?? []) {
-      queue.correctMin(physicalOffset);
-      // Messages that are not dispatched yet have queue offsets too.
-      const isGone = queue.physicalEnd < 0 ? queue.minOffset === queue.nextOffset : queue.endsAt(physicalOffset);
-      if (isGone) this.forget(queue);
-    }
+  remove(topic: string, queueId: number, physicalOffset: number): string | undefined {
+    const queue = this.find(topic, queueId);
+    if (queue === undefined) return undefined;
+    queue.correctMin(physicalOffset);
+    // Messages that are not dispatched yet have queue offsets too.
+    const isGone = queue.physicalEnd < 0 ? queue.minOffset === queue.nextOffset : queue.endsAt(physicalOffset);
+    if (!isGone) return undefined;
+    this.forget(queue);
     const folder = `${this.folder}/${this.topicFolders.nameOf(topic)}`;
-    if (queues?.size === before) return undefined;
-    if (queues?.size !== 0) return folder;
+    if (this.byTopic.get(topic)?.size !== 0) return folder;
     this.byTopic.delete(topic);
     this.options.files.removeFolderSync(folder);
     this.topicFolders.release(topic);

@@ -1,9 +1,10 @@
-import { SerialQueue, type FileSystem, type JsonFile } from '../../runtime/index.js';
-import type { QueueTable } from '../consume-queue/queue-table.js';
+import { SerialQueue, forEachInSlices, type FileSystem, type JsonFile, type TurnClock } from '../../runtime/index.js';
+import { FILES_PER_SLICE, type QueueTable } from '../consume-queue/queue-table.js';
 import { deletionFile, isDeleted, printDeletions, type DeletionEnds } from './deletion-file.js';
 
 export interface TopicDeletionsOptions {
   readonly files: FileSystem;
+  readonly clock: TurnClock;
   /** Folder of the store. */
   readonly root: string;
   readonly log: { readonly minOffset: number; durableStart(): Promise<number>; flush(): Promise<void> };
@@ -21,6 +22,8 @@ export interface TopicDeletionsOptions {
  */
 export class TopicDeletions {
   ends: DeletionEnds = new Map();
+  /** Whether queues may still exist that `ends` has already declared deleted. */
+  isRemoving = false;
   private readonly file: JsonFile<DeletionEnds>;
   private readonly runs = new SerialQueue();
 
@@ -59,12 +62,15 @@ export class TopicDeletions {
   }
 
   private async removeQueues(ends: Iterable<readonly [topic: string, end: number]>): Promise<void> {
-    const { queues, files } = this.options;
+    const { queues, files, clock } = this.options;
     const changed = new Set<string>();
-    for (const [topic, end] of ends) {
-      const folder = queues.remove(topic, end);
+    const doomed = [...ends].flatMap(([topic, end]) => queues.queueIdsOf(topic).map((queueId) => ({ topic, queueId, end })));
+    const remove = ({ topic, queueId, end }: (typeof doomed)[number]) => {
+      const folder = queues.remove(topic, queueId, end);
       if (folder !== undefined) changed.add(folder);
-    }
+    };
+    this.isRemoving = true;
+    await forEachInSlices(clock, doomed, remove, FILES_PER_SLICE).finally(() => (this.isRemoving = false));
     // A queue that was never written has no folder.
     for (const folder of changed) if (files.existsSync(folder)) await files.syncFolder(folder);
   }

@@ -1,5 +1,5 @@
 import { messageOf, PAGE_SIZE } from '../../base/index.js';
-import { Loop, SerialQueue, type Clock, type FileSystem, type Logger } from '../../runtime/index.js';
+import { Loop, SerialQueue, forEachInSlices, type Clock, type FileSystem, type Logger } from '../../runtime/index.js';
 import type { BackgroundQueue } from '../background-limit.js';
 import type { CheckpointFile, EntryCount } from '../checkpoint/checkpoint-file.js';
 import type { CommitLog } from '../commit-log/commit-log.js';
@@ -7,7 +7,7 @@ import type { StoreConfig } from '../config/store-config.js';
 import type { StoreHealth } from '../store-health.js';
 import type { ConsumeQueue } from '../consume-queue/consume-queue.js';
 import type { MessageIndex } from '../index-file/message-index.js';
-import type { QueueTable } from '../consume-queue/queue-table.js';
+import { FILES_PER_SLICE, type QueueTable } from '../consume-queue/queue-table.js';
 
 export interface QueueFlushOptions {
   readonly config: StoreConfig;
@@ -34,15 +34,15 @@ type SyncFolder = (folder: string) => Promise<void>;
 
 /** Limit of syncs that run or wait: the file system commits simultaneous syncs together. */
 const SYNCS_AT_ONCE = 2;
-/**
- * Queues whose entries are written in one turn of the event loop. The first entry of a queue creates its file, which takes about 0.1 ms, and
- * tens of thousands of queues can get their first message within a second.
- */
-const WRITES_PER_TURN = 100;
 /** For start and shutdown, when there are no appends that need the thread pool. */
 const unlimited: Background = { run: (work) => work() };
 /** The checkpoint also moves after this many bytes of the log, so the part that recovery reads stays short under load. */
 const CHECKPOINT_LAG_MAX = 128 * 1024 * 1024;
+
+/** The queue may have been written or removed since it was selected. */
+function drainQueue(queue: ConsumeQueue): void {
+  if (queue.hasUnwritten) queue.drain();
+}
 
 /** Makes the consume queues durable and then updates the checkpoint. As Java: ConsumeQueueStore.FlushConsumeQueueService. */
 export class QueueFlushLoop {
@@ -117,14 +117,9 @@ export class QueueFlushLoop {
   private async drainQueues(): Promise<boolean> {
     const { queues, clock, logger } = this.options;
     try {
-      let count = 0;
       // A queue that is created meanwhile only has entries that this run need not write.
-      for (const queue of [...queues.queues()]) {
-        if (!queue.hasUnwritten) continue;
-        if (count > 0 && count % WRITES_PER_TURN === 0) await new Promise<void>((resolve) => clock.nextTurn(resolve));
-        queue.drain();
-        count += 1;
-      }
+      const unwritten = queues.where((queue) => queue.hasUnwritten);
+      await forEachInSlices(clock, unwritten, drainQueue, FILES_PER_SLICE);
       this.isRefused = false;
       return true;
     } catch (error) {
@@ -156,7 +151,7 @@ export class QueueFlushLoop {
 
   private async flushQueues(sizeLeast: number, background: Background): Promise<void> {
     // Only queues that exist now: the parent folders of a later queue may already be synced in this run, without its name.
-    const due = [...this.options.queues.queues()].filter((queue) => queue.isDirty && queue.dirtyBytes >= sizeLeast).values();
+    const due = this.options.queues.where((queue) => queue.isDirty && queue.dirtyBytes >= sizeLeast).values();
     const syncOnce = this.folderSyncs();
     // Parallel workers take the next queue from the shared iterator.
     const flushNext = async (): Promise<void> => {

@@ -1,4 +1,5 @@
 import { OperationFailed } from '../../base/index.js';
+import { nextTurn, type TurnClock } from '../../runtime/index.js';
 import type { CommitLog } from '../commit-log/commit-log.js';
 import type { QueueTable } from '../consume-queue/queue-table.js';
 import type { QueueFlushLoop } from '../flushing/queue-flush-loop.js';
@@ -19,8 +20,7 @@ export interface QueueStartsOptions {
   readonly gate: ConfirmGate | undefined;
   readonly health: StoreHealth;
   readonly queueFlush: Pick<QueueFlushLoop, 'flushAll'>;
-  /** Resolves in the next turn of the event loop. */
-  readonly nextTurn: () => Promise<void>;
+  readonly clock: TurnClock;
 }
 
 /** Lets the queues of a slave continue after messages that its log never had. */
@@ -42,12 +42,12 @@ export class QueueStarts {
    * @throws OperationFailed `io`; `unavailable` when the store has closed, or its log starts elsewhere by now
    */
   async set(starts: readonly QueueStart[], logStart: number): Promise<void> {
-    const { queues, queueFlush, nextTurn } = this.options;
+    const { queues, queueFlush, clock } = this.options;
     for (const start of starts) {
       this.check(logStart);
       if (this.isNeeded(start)) queues.startAfterExpired(start);
       // The blank entries of one queue may fill megabytes.
-      await nextTurn();
+      await nextTurn(clock);
     }
     this.check(logStart);
     if (!(await queueFlush.flushAll())) throw new OperationFailed('io', 'failed to write the consume queues; will retry');

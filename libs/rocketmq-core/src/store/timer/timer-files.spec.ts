@@ -13,6 +13,7 @@ const flushNothing = () => Promise.resolve();
 
 function filesOn(disk: MemoryFileSystem, more: { logFileSize?: number; rollWindowSlots?: number; slotsTotal?: number } = {}): TimerFiles {
   return new TimerFiles({
+    clock: { nextTurn: setImmediate },
     files: disk,
     logger: silentLogger,
     root: '/store',

@@ -1,5 +1,5 @@
 import { Corruption } from '../../base/index.js';
-import type { FileSystem, Logger } from '../../runtime/index.js';
+import type { FileSystem, Logger, TurnClock } from '../../runtime/index.js';
 import { nextDataVersion } from '../../protocol/index.js';
 import { HandleCache } from '../segments/handle-cache.js';
 import { SegmentList } from '../segments/segment-list.js';
@@ -12,6 +12,7 @@ import { UnitReader } from './unit-reader.js';
 
 export interface TimerFilesOptions {
   readonly files: FileSystem;
+  readonly clock: TurnClock;
   readonly logger: Logger;
   /** Folder of the store. */
   readonly root: string;
@@ -90,7 +91,7 @@ export class TimerFiles {
     const handles = new HandleCache(files, LOG_HANDLES_MAX);
     this.log = new TimerLog(new SegmentList({ files, handles, folder: `${root}/timerlog`, segmentSize: logFileSize }));
     this.units = new UnitReader(this.log);
-    this.wheel = new TimerWheel({ files, path: `${root}/timerwheel`, precisionMs, slotsTotal });
+    this.wheel = new TimerWheel({ files, clock: options.clock, path: `${root}/timerwheel`, precisionMs, slotsTotal });
     this.checkpoint = new TimerCheckpointFile(files, `${root}/config/timercheck`);
     this.halfTurnMs = slotsTotal * precisionMs;
     const rollMax = slotsTotal - BLANK_SLOTS;
@@ -244,6 +245,10 @@ export class TimerFiles {
 
   countAt(timeMs: number): number {
     return this.isOpen ? (this.wheel.slotAt(timeMs)?.count ?? 0) : 0;
+  }
+
+  countBetween(fromMs: number, untilMs: number): number {
+    return this.wheel.countBetween(fromMs, untilMs);
   }
 
   /** Position of the newest unit of a tick; -1 when the tick is empty. */

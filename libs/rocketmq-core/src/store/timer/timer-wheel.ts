@@ -1,5 +1,5 @@
 import { Corruption } from '../../base/index.js';
-import type { FileHandle, FileSystem } from '../../runtime/index.js';
+import { forEachInSlices, type FileHandle, type FileSystem, type TurnClock } from '../../runtime/index.js';
 import { isEmptySlot, readSlot, SLOT_SIZE, writeSlot, type Slot } from './wheel-layout.js';
 
 /** Slots of half a revolution: a week of seconds. As Java: TimerMessageStore.TIMER_WHEEL_TTL_DAY. */
@@ -7,6 +7,7 @@ export const WHEEL_SLOTS = 7 * 24 * 3600;
 
 export interface TimerWheelOptions {
   readonly files: FileSystem;
+  readonly clock: TurnClock;
   readonly path: string;
   readonly precisionMs: number;
   /** Slots of half a revolution. The file has twice as many. */
@@ -30,8 +31,8 @@ export class TimerWheel {
   /** Taken by `takeChanges`, and not in the file yet. */
   private writing = new Map<number, Slot>();
   private waiting = 0;
-  /** Indexes of the slots that are not empty. */
-  private readonly used = new Set<number>();
+  /** The counts of the slots that are not empty, by index. */
+  private readonly used = new Map<number, number>();
   /** The whole file, only while `whileInMemory` runs. */
   private image: Buffer | undefined;
 
@@ -107,7 +108,16 @@ export class TimerWheel {
   private put(before: Slot, slot: Slot): void {
     this.waiting += slot.count - before.count;
     this.changed.set(slot.tick % this.slotCount, slot);
-    this.used.add(slot.tick % this.slotCount);
+    this.used.set(slot.tick % this.slotCount, slot.count);
+  }
+
+  /** Counts the messages in a range of ticks without reading the file. The range must lie within half a revolution from now. */
+  countBetween(fromMs: number, untilMs: number): number {
+    const first = this.tickOf(fromMs) % this.slotCount;
+    const end = first + this.tickOf(untilMs) - this.tickOf(fromMs);
+    let count = 0;
+    for (let index = first; index < end && this.used.size > 0; index += 1) count += this.used.get(index % this.slotCount) ?? 0;
+    return count;
   }
 
   get usedSlots(): number {
@@ -130,7 +140,7 @@ export class TimerWheel {
       this.waiting = 0;
       for (const { count, index } of this.slots()) {
         this.waiting += count;
-        this.used.add(index);
+        this.used.set(index, count);
       }
       return work();
     } finally {
@@ -152,7 +162,7 @@ export class TimerWheel {
   firstUsedTick(from: number): number {
     const { slotCount } = this;
     let distance = Infinity;
-    for (const index of this.used) distance = Math.min(distance, (index - (from % slotCount) + slotCount) % slotCount);
+    for (const index of this.used.keys()) distance = Math.min(distance, (index - (from % slotCount) + slotCount) % slotCount);
     return from + distance;
   }
 
@@ -230,10 +240,10 @@ export class TimerWheel {
     const { handle } = this;
     if (handle === undefined || this.writing.size === 0) return;
     const bytes = Buffer.alloc(SLOT_SIZE);
-    for (const [index, slot] of this.writing) {
+    await forEachInSlices(this.options.clock, this.writing, ([index, slot]) => {
       writeSlot(bytes, 0, slot);
       handle.writeSync(bytes, index * SLOT_SIZE);
-    }
+    });
     await handle.datasync();
     this.writing = new Map();
   }

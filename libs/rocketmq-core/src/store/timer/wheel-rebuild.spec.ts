@@ -11,7 +11,13 @@ describe('the wheel of the timer', () => {
   let files: MemoryFileSystem;
 
   function open(): TimerFiles {
-    const timer = new TimerFiles({ files, logger: silentLogger, root: '/store', ...sizes });
+    const timer = new TimerFiles({
+      clock: { nextTurn: setImmediate },
+      files,
+      logger: silentLogger,
+      root: '/store',
+      ...sizes,
+    });
     timer.open(() => undefined);
     return timer;
   }
