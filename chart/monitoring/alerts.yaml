@@ -43,7 +43,7 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: The disk of {{ $labels.instance }} is {{ $value | humanizePercentage }} full.
-          action: Enlarge the volume or lower fileReservedTime. By default, the broker rejects new messages when the disk is more than 90 % full.
+          action: Enlarge the volume, or lower fileReservedTime in the broker's settings and restart it. By default, the broker rejects new messages when the disk is more than 90 % full.
           runbook_url: docs/alerts.md#the-disk-is-filling-up
       - alert: RocketMQStoreNotWritable
         expr: rocketmq_storage_writable == 0

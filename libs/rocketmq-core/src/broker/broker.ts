@@ -267,7 +267,7 @@ export class Broker {
       { name: 'name server requests', start: () => parts.nameServers?.startAnyway(), stop: () => this.closeCalls() },
       { name: 'consumer group positions', start: () => this.takeOverPositions(), stop: () => undefined },
       ...parts.role.stages(),
-      { name: 'retention', start: () => undefined, stop: () => store.stopRetention() },
+      { name: 'retention', start: () => store.expireIfFull(), stop: () => store.stopRetention() },
       { name: 'sampling', start: () => sampling.start(), stop: () => sampling.stop() },
       { name: 'inactive client scan', start: () => silence.start(), stop: () => silence.stop() },
       { name: 'timers', start: () => undefined, stop: () => parts.stopTimers() },

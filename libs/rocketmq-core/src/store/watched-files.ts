@@ -33,6 +33,7 @@ export function watchedFiles(options: WatchOptions): FileSystem {
     listSync: (folder) => files.listSync(folder),
     readFileSync: (path) => files.readFileSync(path),
     spaceSync: (folder) => files.spaceSync(folder),
+    descriptorLimit: () => files.descriptorLimit?.(),
     removeSync: (path) => files.removeSync(path),
     remove: (path) => files.remove(path),
     removeFolderSync: (folder) => files.removeFolderSync(folder),

@@ -99,11 +99,14 @@ export class Session {
     await Promise.all(this.clients.map((client) => client.shutdown(this.signal.aborted ? 0 : SHUTDOWN_MS)));
   }
 
-  /** Brokers use one response code for access control and for a closed topic. */
+  /** Brokers use one response code for access control, for a closed topic and for a setting that they refuse to change. */
   private hintFor(error: unknown): string {
     if (!isNoPermission(error)) return '';
     const closed = /the topic\[(.+?)\] \w+ message is forbidden/.exec(messageOf(error))?.[1];
     if (closed !== undefined) return ` (to make the topic readable and writable, run: rocketmq updateTopicPerm -t ${closed} -p 6)`;
+    if (/updateBrokerConfigEnable=false|cannot be changed while/.test(messageOf(error)))
+      return " (change the setting in the server's configuration, and restart the server)";
+    if (/\bsetting \w+: /.test(messageOf(error))) return '';
     return this.options.credentials === undefined ? ' (to authenticate, set ROCKETMQ_ACCESS_KEY and ROCKETMQ_SECRET_KEY)' : '';
   }
 }

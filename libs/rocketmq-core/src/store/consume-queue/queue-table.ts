@@ -2,7 +2,7 @@ import { isCorruption, isOperationFailed } from '../../base/index.js';
 import type { FileSystem, Logger } from '../../runtime/index.js';
 import { folderProblem } from '../paths.js';
 import type { RecoveryProgress } from '../recovery-progress.js';
-import { HandleCache } from '../segments/handle-cache.js';
+import { affordableHandles, HandleCache } from '../segments/handle-cache.js';
 import { SegmentList } from '../segments/segment-list.js';
 import { ConsumeQueue } from './consume-queue.js';
 import { ENTRY_SIZE, EXPIRED_ENTRY } from './entry-layout.js';
@@ -33,7 +33,7 @@ export class QueueTable {
 
   constructor(private readonly options: QueueTableOptions) {
     this.folder = options.folder;
-    this.handles = new HandleCache(options.files, HANDLES_MAX);
+    this.handles = new HandleCache(options.files, affordableHandles(options.files, HANDLES_MAX));
     this.fileSize = Math.ceil(options.fileSize / ENTRY_SIZE) * ENTRY_SIZE;
   }
 

@@ -51,6 +51,16 @@ export class DiskWatchLoop {
     return { commitLog: this.usedShare(commitLog), consumeQueue: this.usedShare(consumeQueue) };
   }
 
+  get isFull(): boolean {
+    const { commitLog, consumeQueue } = this.options.folders;
+    try {
+      return [commitLog, consumeQueue].some((folder) => this.pressureOf(this.pressingShare(folder)) === 'full');
+    } catch {
+      // The periodic check logs that the space cannot be read.
+      return false;
+    }
+  }
+
   // As Java: UtilAll.getDiskPartitionSpaceUsedPercent.
   private usedShare(folder: string): number {
     const { total, free } = this.options.files.spaceSync(folder);
