@@ -57,4 +57,23 @@ describe('a failure that no broker knows of', () => {
     await eventually(async () => calls > 1 && (await client.admin().groups.lag('audit', 'jobs')) === 0);
     expect(await failuresOf('audit')).toEqual([]);
   });
+
+  it('is reported although 100 abandoned groups have a greater lag', async () => {
+    const { topics, groups, offsets } = client.admin();
+    await topics.createOrUpdate({ topic: 'busy', readQueueNums: 1, writeQueueNums: 1 });
+    const producer = client.producer({ group: 'busy' });
+    await producer.start();
+    for (const body of ['a', 'b']) await producer.send({ topic: 'busy', body });
+    const abandon = async (_: unknown, i: number) => {
+      await groups.createOrUpdate({ groupName: `preview-${i}` });
+      await offsets.reset(`preview-${i}`, 'busy', { to: 0 });
+    };
+    await Promise.all(Array.from({ length: 100 }, abandon));
+    const onMessage = () => ({ retry: true, delayMs: 30_000 }) as const;
+    await client.pushConsumer({ ...subscribed, group: 'vault', orderly: true, onMessage }).start();
+    await eventually(async () => (await groups.lag('vault', 'jobs')) === 1 && (await failuresOf('vault')).length > 0);
+    const listed = (await (await fixture.open()).call('GET groups')).groups;
+    expect(listed[99]).toMatchObject({ lag: 2, members: 0 });
+    expect(listed.find(({ group }) => group === 'vault')).toMatchObject({ members: 1 });
+  });
 });

@@ -13,6 +13,8 @@ import {
   encodeConsumeMessageDirectlyResult,
   encodeConsumerRunningInfo,
   encodeGetConsumerStatusBody,
+  DeleteSubscriptiongroup,
+  DeleteTopicInBroker,
   GetBrokerConsumeStats,
   GetConsumerRunningInfo,
   GetConsumerStatusFromClient,
@@ -23,6 +25,7 @@ import {
   QueryCorrectionOffset,
   ResetConsumerClientOffset,
   ResponseCode,
+  UnregisterClient,
   UpdateAndCreateTopic,
   UpdateConsumerOffset,
 } from '../../src/protocol/index.js';
@@ -276,6 +279,26 @@ describe('offsets of groups', () => {
     expect(totalDiff).toBeGreaterThanOrEqual(2);
     const ordered = decodeConsumeStatsList((await client.call(GetBrokerConsumeStats, { isOrder: true })).body);
     expect(ordered.consumeStatsList.find((groups) => groups.has('Counters'))?.get('Counters')).toEqual([]);
+  });
+});
+
+describe('the metrics and the figures for the console', () => {
+  it.each<[string, number[], (name: string) => Promise<unknown>]>([
+    ['the group has stopped', [2], (consumerGroup) => client.call(UnregisterClient, { clientID: 'admin', consumerGroup })],
+    ['one of two members has moved to another topic', [2], (group) => fixture.client('next').subscribe(group, subscriptionTo('Other'))],
+    ['the group has moved to another topic', [], (group) => client.subscribe(group, subscriptionTo('Other'))],
+    ['the group was deleted without its offsets', [], (groupName) => client.call(DeleteSubscriptiongroup, { groupName })],
+    ['the topic was deleted', [], (topic) => client.call(DeleteTopicInBroker, { topic })],
+  ])('agree on the lag when %s', async (title, lags, change) => {
+    const name = title.replaceAll(' ', '-');
+    await topicWith(name, 'a', 'b', 'c');
+    await commit(name, name, 1);
+    await change(name);
+    const { samples = [] } = (await fixture.broker.metrics()).find((metric) => metric.name === 'rocketmq_consumer_lag_messages') ?? {};
+    expect(samples.filter(({ labels }) => labels.get('consumer_group') === name).map(({ value }) => value)).toEqual(lags);
+    const { body } = await client.call(GetBrokerConsumeStats, { isOrder: false, sumByTopic: true });
+    const stats = decodeConsumeStatsList(body).consumeStatsList.flatMap((groups) => groups.get(name) ?? []);
+    expect(stats.flatMap(({ offsetTable }) => offsetTable).map(([, row]) => row.brokerOffset - row.consumerOffset)).toEqual(lags);
   });
 });
 

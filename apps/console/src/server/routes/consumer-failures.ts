@@ -2,6 +2,7 @@ import type { GroupLag, GroupMember, LastFailure } from 'rocketmq-core/client';
 import type { ConsumerFailures, FailingGroup, ReportedProblem } from '../../api/index.js';
 import type { ClusterView } from '../cluster/cluster-view.js';
 import { ttlBySize } from '../cluster/read-cache.js';
+import { askEach, liveFirst, memberCounts } from './group-survey.js';
 import { reportedBy } from './reported-problems.js';
 
 const ASKED_GROUPS_MAX = 50;
@@ -37,13 +38,17 @@ async function askConsumers({ admin }: ClusterView, groups: readonly GroupLag[])
     const failures = { inConsumers: failuresAmong(items, row), lastFailure: lastFailureAmong(items) };
     byGroup.set(row.group, { ...failures, problems: reportedBy(row.group, items) });
   };
-  await Promise.all(groups.map(ask));
+  await askEach(groups, ask);
   return { byGroup, requests };
 }
 
 /** By group. No broker learns of an application's problems, of a failure in an ordered queue, or of the first failure of a popped message. */
 export async function consumerFailures(view: ClusterView): Promise<ReadonlyMap<string, Reported>> {
-  const groups = (await view.lags.current()).items.toSorted((a, b) => b.lag - a.lag || b.topics.length - a.topics.length);
+  const byLag = (await view.lags.current()).items.toSorted((a, b) => b.lag - a.lag || b.topics.length - a.topics.length);
+  const groups = await liveFirst(view, byLag, ASKED_GROUPS_MAX);
+  const counts = groups.length > 2 * ASKED_GROUPS_MAX ? await memberCounts(view) : undefined;
+  // The first groups are asked whatever their count, which may be outdated or unknown.
+  const surveyed = groups.filter(({ group }, index) => index < 2 * ASKED_GROUPS_MAX || (counts?.get(group) ?? 0) > 0);
   const read = (key: string, chosen: readonly GroupLag[]) =>
     view.cache.read(
       key,
@@ -52,7 +57,7 @@ export async function consumerFailures(view: ClusterView): Promise<ReadonlyMap<s
     );
   // Idle groups can have problems too. The wider survey is repeated less often, so that it does not delay the news about active groups.
   const [wide, active] = await Promise.all([
-    read('all consumers', groups.slice(0, 2 * ASKED_GROUPS_MAX)),
+    read('all consumers', surveyed),
     read('active consumers', groups.filter(isActive).slice(0, ASKED_GROUPS_MAX)),
   ]);
   const problemsOnly = [...wide.byGroup].map(([group, { problems }]) => [group, { problems }] as const);

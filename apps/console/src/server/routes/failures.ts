@@ -3,6 +3,7 @@ import { problemsOf } from '../api-error.js';
 import type { ClusterView } from '../cluster/cluster-view.js';
 import { consumerFailures } from './consumer-failures.js';
 import { letterCounts } from './dead-letters.js';
+import { liveFirst } from './group-survey.js';
 import type { Handlers } from './handlers.js';
 import { merged } from './reported-problems.js';
 import { currentRetries } from './retries.js';
@@ -46,7 +47,7 @@ export const failureHandlers = {
       return { ...row, lastError: ofRetry ?? (await newestReason(view, row.group)) };
     };
     return {
-      groups: await Promise.all(failing.map(explained)),
+      groups: await Promise.all((await liveFirst(view, failing, EXPLAINED_GROUPS_MAX)).map(explained)),
       reported: merged([...reported.values()].flatMap(({ problems }) => problems)),
       truncated: retries.truncated,
       problems: [...retries.problems, ...problemsOf(letters)],

@@ -11,27 +11,17 @@ import { dlqTopic, retryTopic, topicOfPopRetry } from 'rocketmq-core/protocol';
 import type { GroupDetail, GroupList, GroupQueue, ParsedInput } from '../../api/index.js';
 import { ApiError, complete, problemsOf } from '../api-error.js';
 import type { ClusterView } from '../cluster/cluster-view.js';
-import { TTL_MS_PER_GROUP } from '../cluster/lag-monitor.js';
 import { ttlBySize } from '../cluster/read-cache.js';
+import { groupConfigs, memberCounts } from './group-survey.js';
 import type { Handlers } from './handlers.js';
 import { merged, reportedBy } from './reported-problems.js';
 import { requireTopic } from './topics.js';
 
-/** Counting members takes a request for each group and broker. */
-const COUNTED_GROUPS_MAX = 50;
 const TTL_MS_PER_MEMBER = 500;
 
 const noGroup = (group: string) => new ApiError('not-found', `group ${group} was not found on any running broker`, 'group');
 const timeOf = (to: ParsedInput<'GET group/reset'>['to']) => (to === 'first' ? 0 : to);
 const withoutRetries = (subscriptions: readonly MemberSubscription[]) => subscriptions.filter(({ topic }) => !isRetryTopic(topic));
-
-/** Reads all groups, because a broker creates a group when it is asked for the settings of an unknown one. */
-const groupConfigs = ({ admin, cache }: ClusterView) =>
-  cache.read(
-    'group configs',
-    () => admin.catalog.groups(),
-    ({ items }) => ttlBySize(items.length, TTL_MS_PER_GROUP),
-  );
 
 /** Such a group only stores the states of dead letters. Release 0.2.0 made a second one for resends with a filter. */
 function isResendProgress({ group, topics }: GroupLag, groups: ReadonlyMap<string, unknown>): boolean {
@@ -42,15 +32,6 @@ function isResendProgress({ group, topics }: GroupLag, groups: ReadonlyMap<strin
 /** Apache makes a group `<group>_<topic>` when a dead letter is resent to the POP retry topic of that name. It never consumes. */
 const isNamedAfterPopRetry = ({ group, topics }: GroupLag, committedTopics: ReadonlySet<string>): boolean =>
   topics.length === 0 && committedTopics.has(retryTopic(group));
-
-function countMembers({ admin, cache }: ClusterView, groups: readonly string[]): Promise<Map<string, number | undefined>> {
-  const count = async (group: string) => {
-    const { items, failures } = await admin.members.ofGroup(group, { reports: false });
-    return [group, items.length === 0 && failures.length > 0 ? undefined : items.length] as const;
-  };
-  const load = async () => new Map(await Promise.all(groups.slice(0, COUNTED_GROUPS_MAX).map(count)));
-  return cache.read('member counts', load, () => ttlBySize(groups.length, 2 * TTL_MS_PER_GROUP));
-}
 
 async function listGroups(view: ClusterView): Promise<GroupList> {
   const [configs, lags] = await Promise.all([groupConfigs(view), view.lags.current()]);
@@ -68,11 +49,12 @@ async function listGroups(view: ClusterView): Promise<GroupList> {
     };
   });
   rows.sort((a, b) => b.lag - a.lag);
-  const members = await countMembers(
-    view,
-    rows.filter(({ system }) => !system).map(({ group }) => group),
-  );
-  return { at: lags.at, groups: rows.map((row) => ({ ...row, members: members.get(row.group) })), problems: problemsOf(configs, lags) };
+  const members = await memberCounts(view);
+  return {
+    at: lags.at,
+    groups: rows.map((row) => ({ ...row, members: row.system ? undefined : members.get(row.group) })),
+    problems: problemsOf(configs, lags),
+  };
 }
 
 function queueRows(group: string, progress: readonly GroupProgress[], members: GroupMembers): GroupQueue[] {

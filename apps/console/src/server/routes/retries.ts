@@ -4,6 +4,7 @@ import type { MessageFailure, Problem, RetryRow } from '../../api/index.js';
 import { problemOf, problemsOf } from '../api-error.js';
 import type { ClusterView } from '../cluster/cluster-view.js';
 import { ttlBySize } from '../cluster/read-cache.js';
+import { liveFirst } from './group-survey.js';
 import { messageRow } from './message-rows.js';
 
 const SCAN_MAX = 10_000;
@@ -119,7 +120,12 @@ async function readRetries(view: ClusterView): Promise<Retries> {
     if (due?.retriedAt !== undefined) retriedAt.set(group, due.retriedAt);
     return due?.rows ?? [];
   };
-  const due = (await Promise.all([...counts.keys()].slice(0, DUE_GROUPS_MAX).map(readDue))).flat();
+  const retrying = await liveFirst(
+    view,
+    Array.from(counts.keys(), (group) => ({ group })),
+    DUE_GROUPS_MAX,
+  );
+  const due = (await Promise.all(retrying.slice(0, DUE_GROUPS_MAX).map(({ group }) => readDue(group)))).flat();
   // A consumer commits some seconds after a failure, so earlier attempts of a message may still be behind its offset.
   const attempts = [...due, ...delayed.rows].sort((a, b) => a.storedAt - b.storedAt);
   const rows = [...new Map(attempts.map((row) => [`${row.group} ${row.messageId}`, row])).values()].sort((a, b) => b.storedAt - a.storedAt);

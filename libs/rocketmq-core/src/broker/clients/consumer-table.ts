@@ -1,4 +1,4 @@
-import type { ConsumerData, SubscriptionData } from '../../protocol/index.js';
+import { topicOfPopRetry, type ConsumerData, type SubscriptionData } from '../../protocol/index.js';
 import type { Peer } from '../../remoting/index.js';
 import type { Member, Membership } from './producer-table.js';
 import { filterOf, type TagFilter } from '../filtering/tag-filter.js';
@@ -41,6 +41,9 @@ export interface ConsumerRegistration {
   /** For a heartbeat without subscriptions: a client sends them only when they have changed. */
   readonly keepSubscriptions?: boolean;
 }
+
+/** A consumer repeats a pull at least every 30 s. The alert for a lag fires after ten minutes, so a former topic must stop counting well before. */
+const PULL_COUNTS_MS = 120_000;
 
 /** The connected consumers by group, with their subscriptions. As Java: ConsumerManager. */
 export class ConsumerTable {
@@ -167,6 +170,21 @@ export class ConsumerTable {
   /** From a heartbeat, or else from a recent pull. */
   subscription(groupName: string, topic: string): SubscriptionData | undefined {
     return this.groups.get(groupName)?.subscriptions.get(topic)?.data ?? this.pulled.get(groupName)?.get(topic)?.data;
+  }
+
+  /** Whether a group is online and none of its members reads the topic. Its offsets there are then history, and no figure counts them as lag. */
+  hasUnsubscribed(groupName: string, topic: string): boolean {
+    const group = this.groups.get(groupName);
+    if (group === undefined || group.subscriptions.size === 0) return false;
+    // No heartbeat names a POP retry topic.
+    return !this.reads(group, topic) && !this.reads(group, topicOfPopRetry(groupName, topic) ?? topic);
+  }
+
+  private reads({ name, subscriptions, parties, members }: Group, topic: string): boolean {
+    // `subscriptions` has only the topics of the latest heartbeat.
+    if (subscriptions.has(topic) || parties.all.some(({ data }) => data.some((one) => one.topic === topic))) return true;
+    const pull = this.pulled.get(name)?.get(topic);
+    return pull !== undefined && [...members.values()].every(({ lastHeartbeatMs }) => lastHeartbeatMs - pull.seenMs < PULL_COUNTS_MS);
   }
 
   groupsOf(topic: string): string[] {

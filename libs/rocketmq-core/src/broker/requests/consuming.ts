@@ -31,7 +31,7 @@ import {
 import { forEachInSlices, joinInSlices, mapInSlices } from '../../runtime/index.js';
 import { frozen, offsetBody, type QueuePosition } from '../offsets/offset-table.js';
 import type { PopQueueState } from '../offsets/pop-queue-state.js';
-import { doneCountOf } from '../stats/group-lags.js';
+import { countsAsLag, doneCountOf } from '../stats/group-lags.js';
 import { queueCountOf } from '../tables/topic-table.js';
 import { invokeBrokerToResetOffset } from './reset-offset.js';
 import { serve, serveWith, type RequestParts, type Requests } from './serve.js';
@@ -132,7 +132,7 @@ export const consumingRequests = {
     const { topic = '', offline = false } = header;
     for (const name of topic.trim() === '' ? offsets.topicsOf(source) : [topic]) {
       if (topics.find(name) === undefined) continue;
-      if (!offline && hasUnsubscribed(consumers, source, name)) continue;
+      if (!offline && consumers.hasUnsubscribed(source, name)) continue;
       offsets.clone(name, source, destination);
     }
     await offsetsSaved();
@@ -238,13 +238,6 @@ export const consumingRequests = {
   }),
 } satisfies Requests<keyof ConsumingParts>;
 
-/** Whether an online group no longer subscribes to the topic: its offsets there are history. No heartbeat names a POP retry topic. */
-function hasUnsubscribed(consumers: ConsumingParts['consumers'], group: string, topic: string): boolean {
-  const { size = 0 } = consumers.find(group)?.subscriptions ?? {};
-  const names = [topic, topicOfPopRetry(group, topic) ?? topic];
-  return size > 0 && names.every((name) => consumers.subscription(group, name) === undefined);
-}
-
 /** The topics of the request as they are; without them those of the group, an online one only with topics that it subscribes to. */
 function topicsToCount(
   header: Received<(typeof GetConsumeStats)['request']>,
@@ -255,7 +248,7 @@ function topicsToCount(
   if (given.length > 0) return new Set(given);
   const { topic = '' } = header;
   const topics = topic.trim() === '' ? offsets.topicsOf(group) : [topic];
-  return topics.filter((name) => !hasUnsubscribed(consumers, group, name));
+  return topics.filter((name) => !consumers.hasUnsubscribed(group, name));
 }
 
 async function statsOfGroup(
@@ -264,11 +257,11 @@ async function statsOfGroup(
   { isOrder = false, sumByTopic = false }: Received<(typeof GetBrokerConsumeStats)['request']>,
   broker: ConsumingParts,
 ): Promise<ConsumeStats[]> {
-  const { topics, consumers, stats } = broker;
+  const { topics, stats } = broker;
   const list: ConsumeStats[] = [];
   await forEachInSlices(broker.clock, committedTopics, async (topic) => {
     const topicConfig = topics.find(topic);
-    if (topicConfig === undefined || (isOrder && !topicConfig.order) || hasUnsubscribed(consumers, group, topic)) return;
+    if (topicConfig === undefined || (isOrder && !topicConfig.order) || !countsAsLag(group, topic, broker)) return;
     const offsetTable = sumByTopic ? summedProgress(group, topicConfig, broker) : await progressByQueue(group, topicConfig, broker);
     list.push({ offsetTable, consumeTps: stats.getPerSecond(group, topic) });
   });

@@ -8,6 +8,11 @@ import { doneCountOf, GroupLags } from './group-lags.js';
 
 const QUEUES = 40;
 const nextTurn = (callback: () => void) => new SystemClock().nextTurn(callback);
+const tablesWith = (find: () => TopicConfig) => ({
+  topics: { find },
+  groups: { find: () => ({}) as never },
+  consumers: { hasUnsubscribed: () => false },
+});
 
 describe('GroupLags', () => {
   const files = new SlowReadFileSystem();
@@ -18,7 +23,12 @@ describe('GroupLags', () => {
   const open = async () => {
     store = makeStore(files, { mappedFileSizeCommitLog: 64 * 1024 });
     await store.open();
-    lags = new GroupLags(offsets, store, { find: () => ({ readQueueNums: QUEUES }) as TopicConfig }, { monotonic: () => 0, nextTurn });
+    lags = new GroupLags(
+      offsets,
+      store,
+      tablesWith(() => ({ readQueueNums: QUEUES }) as TopicConfig),
+      { monotonic: () => 0, nextTurn },
+    );
   };
   afterEach(() => store.close());
 
@@ -50,7 +60,12 @@ describe('GroupLags', () => {
     let reads = 0;
     let row = { readQueueNums: 1 } as TopicConfig;
     const disk = { minQueueOffset: () => 0, maxQueueOffset: () => 9, storeTimeAt: () => Promise.resolve(++reads) };
-    const slow = new GroupLags(table, disk, { find: () => row }, { monotonic: () => reads * 1000, nextTurn });
+    const slow = new GroupLags(
+      table,
+      disk,
+      tablesWith(() => row),
+      { monotonic: () => reads * 1000, nextTurn },
+    );
     const unread = async () => (await slow.collect()).flatMap(({ group, lacksTimes }) => (lacksTimes ? group : []));
     expect([await unread(), await unread(), await unread(), reads]).toEqual([['G2'], [], [], 3]);
     row = { ...row };

@@ -1,7 +1,9 @@
 import type { TopicConfig } from '../../protocol/index.js';
 import { mapInSlices, type Clock } from '../../runtime/index.js';
 import type { MessageStore } from '../../store/index.js';
+import type { ConsumerTable } from '../clients/consumer-table.js';
 import type { OffsetTable, QueuePosition } from '../offsets/offset-table.js';
+import type { GroupTable } from '../tables/group-table.js';
 import type { TopicTable } from '../tables/topic-table.js';
 
 /** How far a group is behind in a topic. */
@@ -41,6 +43,16 @@ export function doneCountOf(
   return Math.max(0, passed - Math.max(0, offsets.query(position)) - (row?.size ?? 0));
 }
 
+interface LagTables {
+  readonly topics: Pick<TopicTable, 'find'>;
+  readonly groups: Pick<GroupTable, 'find'>;
+  readonly consumers: Pick<ConsumerTable, 'hasUnsubscribed'>;
+}
+
+/** Offsets can outlive their subscription, topic or group. A group without members still counts, because it may have crashed. */
+export const countsAsLag = (group: string, topic: string, { topics, groups, consumers }: LagTables): boolean =>
+  topics.find(topic) !== undefined && groups.find(group) !== undefined && !consumers.hasUnsubscribed(group, topic);
+
 const earlier = (a: number | undefined, storedMs = -1): number | undefined => (storedMs > 0 ? Math.min(a ?? Infinity, storedMs) : a);
 
 /** Computes the lag of all groups. */
@@ -56,7 +68,7 @@ export class GroupLags {
   constructor(
     private readonly offsets: Pick<OffsetTable, 'pairs' | 'query' | 'queryPulled' | 'popRows'>,
     private readonly store: Pick<MessageStore, 'minQueueOffset' | 'maxQueueOffset' | 'storeTimeAt'>,
-    private readonly topics: Pick<TopicTable, 'find'>,
+    private readonly tables: LagTables,
     private readonly clock: Pick<Clock, 'monotonic' | 'nextTurn'>,
   ) {}
 
@@ -72,15 +84,17 @@ export class GroupLags {
     this.readsUntilMs = this.clock.monotonic() + READING_MAX_MS;
     const pairs = this.offsets.pairs();
     const inTurn = [...pairs.slice(this.firstIndex), ...pairs.slice(0, this.firstIndex)];
-    const lags = await mapInSlices(this.clock, inTurn, ({ topic, group }) => this.lagOf(topic, group));
-    const firstUnread = lags.findIndex(({ lacksTimes }) => lacksTimes);
+    const lags = await mapInSlices(this.clock, inTurn, ({ topic, group }) =>
+      countsAsLag(group, topic, this.tables) ? this.lagOf(topic, group) : undefined,
+    );
+    const firstUnread = lags.findIndex((lag) => lag?.lacksTimes);
     if (firstUnread > 0) this.firstIndex = (this.firstIndex + firstUnread) % pairs.length;
-    return lags;
+    return lags.filter((lag) => lag !== undefined);
   }
 
   /** @returns undefined when the time for reads is over */
   private async storeTimeAt({ topic, queueId }: QueuePosition, queueOffset: number): Promise<number | undefined> {
-    const [row, key] = [this.topics.find(topic), `${queueId}:${queueOffset}`];
+    const [row, key] = [this.tables.topics.find(topic), `${queueId}:${queueOffset}`];
     const times = this.times.get(row) ?? new Map<string, number>();
     const known = times.get(key) ?? this.previousTimes.get(row)?.get(key);
     if (known === undefined && this.clock.monotonic() > this.readsUntilMs) return undefined;
@@ -96,7 +110,7 @@ export class GroupLags {
     let lacksTimes = false;
     let oldestMs: number | undefined;
     let oldestReadyMs: number | undefined;
-    const { readQueueNums = 0 } = this.topics.find(topic) ?? {};
+    const { readQueueNums = 0 } = this.tables.topics.find(topic) ?? {};
     for (let queueId = 0; queueId < readQueueNums; queueId += 1) {
       const position = { group, topic, queueId };
       const committed = Math.max(0, offsets.query(position));
