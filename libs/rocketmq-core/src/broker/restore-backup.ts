@@ -126,6 +126,6 @@ async function restorePositions(backup: BackupFolder, { store, tables, delays, p
 function delayProgressOf(backup: BackupFolder): DelayProgress {
   const levels = parseLevels(backup.table('delayOffset.json'));
   if (!backup.layout.config.timerWheelEnable) return { levels, timer: undefined };
-  const { readTimeMs, queueOffset } = decodeTimerCheckpoint(backup.table('timercheck'));
-  return { levels, timer: { readTimeMs, queueOffset, counts: timerCounts.decode(backup.table('timermetrics').toString()) } };
+  const { readTimeMs, queueOffset, partialTick } = decodeTimerCheckpoint(backup.table('timercheck'));
+  return { levels, timer: { readTimeMs, queueOffset, partialTick, counts: timerCounts.decode(backup.table('timermetrics').toString()) } };
 }

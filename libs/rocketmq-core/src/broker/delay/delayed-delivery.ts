@@ -62,6 +62,7 @@ export class DelayedDelivery implements SystemReader {
   private readonly levelLoop: LevelLoop;
   private readonly timerFiles: TimerFiles;
   private readonly timer: TimerLoop | undefined;
+  private burstSavedMs = -Infinity;
 
   constructor(private readonly options: DelayedDeliveryOptions) {
     const { config, root, files, clock, logger } = options;
@@ -81,7 +82,7 @@ export class DelayedDelivery implements SystemReader {
       logger,
       periodMs: config.timerFlushIntervalMs,
     });
-    this.levelLoop = new LevelLoop({ ...options, levels: this.levels, delaysMs: this.delaysMs });
+    this.levelLoop = new LevelLoop({ ...options, levels: this.levels, delaysMs: this.delaysMs, onBurst: () => this.saveBurst() });
     const { timerPrecisionMs: precisionMs, mappedFileSizeTimerLog: logFileSize, timerRollWindowSlot: rollWindowSlots } = config;
     this.timerFiles = new TimerFiles({
       clock,
@@ -107,6 +108,14 @@ export class DelayedDelivery implements SystemReader {
     const { store, logger } = this.options;
     const text = () => levelFileText(this.levels.snapshot());
     return new TableSaver({ name: 'delayOffset.json', file: this.levelFile, logger, text, beforeSave: () => store.flush() });
+  }
+
+  /** Within `flushDelayOffsetInterval`, a level can deliver a whole burst, which a crash would repeat. So it is then saved as often as the timer. */
+  private saveBurst(): void {
+    const { clock, config } = this.options;
+    if (clock.monotonic() - this.burstSavedMs < config.timerFlushIntervalMs) return;
+    this.burstSavedMs = clock.monotonic();
+    this.levelSaving.kick();
   }
 
   /** Delay levels come first: a message with a level and a delivery time waits for its level. */
@@ -156,8 +165,7 @@ export class DelayedDelivery implements SystemReader {
   timerCheckpoint(): Buffer | undefined {
     const { timer } = this;
     if (timer === undefined) return undefined;
-    const progress = { readTimeMs: timer.dequeue.readTimeMs, queueOffset: timer.enqueue.queueOffset };
-    return encodeTimerCheckpoint(this.timerFiles.checkpointOf(progress, this.options.clock.now()));
+    return encodeTimerCheckpoint(this.timerFiles.checkpointOf(timer.progress, this.options.clock.now()));
   }
 
   /**

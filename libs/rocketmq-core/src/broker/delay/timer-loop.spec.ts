@@ -207,6 +207,20 @@ describe('the timer', () => {
     expect(await bed.delivered()).toHaveLength(1500);
   });
 
+  it('continues in the middle of a tick after each of two crashes, and delivers each message once', async () => {
+    const bodies = Array.from({ length: 700 }, (_, i) => String(i));
+    await Promise.all(bodies.map((body) => bed.send(body, { TIMER_DELAY_SEC: '2' })));
+    await bed.send('not 600', { TIMER_DELAY_SEC: '2', TIMER_DEL_UNIQKEY: '600' });
+    for (const count of [256, 512]) {
+      bed.refuse = ({ body }) => (Number(String(body)) < count ? undefined : { kind: 'not-writable', reason: 'full' });
+      for (let i = 0; i < 10; i += 1) await bed.clock.advance(500).then(() => bed.pass(10));
+      expect(await bed.delivered()).toHaveLength(count);
+      bed = await bed.killed();
+    }
+    await bed.pass(200);
+    expect(await bed.delivered()).toEqual(bodies.filter((body) => body !== '600'));
+  });
+
   it('continues in the middle of a tick after a clean stop, delivers each message once, and recalled ones never', async () => {
     const bodies = Array.from({ length: 1500 }, (_, i) => String(i));
     const time = String(NOW + 3000);

@@ -84,7 +84,11 @@ export class TimerLoop {
 
   /** Takes an offset beyond the end of the queue back, and saves it. @throws OperationFailed `io` */
   async fitPosition(): Promise<void> {
-    if (this.enqueue.fitPosition()) this.isRewindUnsaved = true;
+    if (this.enqueue.fitPosition()) {
+      // The log has lost its end, and with it the results of the latest deliveries.
+      this.dequeue.partialTick = undefined;
+      this.isRewindUnsaved = true;
+    }
     if (!this.isRewindUnsaved) return;
     await this.flush();
     this.isRewindUnsaved = false;
@@ -99,6 +103,7 @@ export class TimerLoop {
     // The ticks of the master may be shorter.
     const readTimeMs = master.readTimeMs - (master.readTimeMs % precisionMs);
     await this.dequeue.follow(readTimeMs, this.enqueue.queueOffset);
+    this.dequeue.partialTick = master.partialTick;
     await this.enqueue.follow({ readTimeMs, queueOffset: master.queueOffset });
   }
 
@@ -127,6 +132,7 @@ export class TimerLoop {
     this.startedMs = this.options.clock.monotonic();
     this.writeTimeMs = this.presentTick();
     this.dequeue.readTimeMs = this.readFromMs(start);
+    this.dequeue.partialTick = start?.partialTick;
     this.flushing.start();
   }
 
@@ -153,6 +159,11 @@ export class TimerLoop {
     } finally {
       this.options.files.close();
     }
+  }
+
+  get progress(): TimerProgress {
+    const { readTimeMs, partialTick } = this.dequeue;
+    return { readTimeMs, partialTick, queueOffset: this.enqueue.queueOffset };
   }
 
   /** Time since the end of the last delivered tick, ms. */
@@ -246,8 +257,7 @@ export class TimerLoop {
 
   private async flushNow(): Promise<void> {
     const { files, store, clock } = this.options;
-    const progress = { readTimeMs: this.dequeue.readTimeMs, queueOffset: this.enqueue.queueOffset };
-    await files.flush(progress, () => store.flush(), clock.now());
+    await files.flush(this.progress, () => store.flush(), clock.now());
     await files.removeExpired(store.minPhysicalOffset);
   }
 }

@@ -103,10 +103,10 @@ export class ElectedMasterLoop implements MasterLink {
     return this.state === 'leading' && this.tracker.canSucceed(brokerId);
   }
 
-  /** Refuses further appends. Resolves when the in-sync slaves have the earlier ones and the offsets of the groups, or cannot get them. */
+  /** Refuses further appends. Resolves when the in-sync slaves have the earlier ones and the progress of groups and delays, or cannot get them. */
   async endLog(): Promise<void> {
     const { store } = this.parts;
-    const confirmed = store.appendMarker(['offsets']);
+    const confirmed = store.appendMarker(['offsets', 'delays']);
     store.refuseAppends(HANDOVER_REMARK);
     await confirmed;
     // A slave with unconfirmed records opens its store as after a crash, which would double the time of its promotion.

@@ -10,8 +10,8 @@ export interface Stage {
   stop(leftMs: number): void | Promise<void>;
 }
 
-/** The tables that slaves copy. Users include their policies; modes say which groups pop. */
-export const tableNames = ['topics', 'groups', 'offsets', 'users', 'modes'] as const;
+/** The tables that slaves copy. Users include their policies; modes say which groups pop; delays are the progress of levels and timer. */
+export const tableNames = ['topics', 'groups', 'offsets', 'users', 'modes', 'delays'] as const;
 export type TableName = (typeof tableNames)[number];
 
 /** What a request of an administrator has changed. */

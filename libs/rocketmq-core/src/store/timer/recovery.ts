@@ -17,7 +17,7 @@ export interface TimerRecoveryOptions {
 }
 
 /** State from which the timer continues. */
-export interface TimerStart {
+export interface TimerStart extends Pick<TimerCheckpoint, 'partialTick'> {
   /** All ticks before this time are delivered; 0 when unknown. */
   readonly readTimeMs: number;
   /** First tick that may contain messages, ms; Infinity when there are none. */
@@ -56,6 +56,7 @@ export function recoverTimer(options: TimerRecoveryOptions): TimerStart {
   const queueOffset = hadCheckpoint && !isDamaged ? checkpoint.queueOffset : replay.nextQueueOffset(options.queueOffsetOf);
   return {
     readTimeMs,
+    partialTick: checkpoint.partialTick,
     // The crash came before the first checkpoint, so it is unknown what is delivered. Every message in the timer counts as waiting.
     oldestMs: readTimeMs > 0 ? readTimeMs : oldestOf(wheel),
     queueOffset,

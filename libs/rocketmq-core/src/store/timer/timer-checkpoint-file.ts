@@ -3,11 +3,21 @@
 //     0              8                16                24                 32             40          48        56    4096
 //     | readTime     | logFlushed     | queueOffset     | masterQueueOffset| stateVersion | timestamp | counter | zeros |
 //
-// Big-endian. As Java: TimerCheckpoint. 4.x and the first 5.0 write four fields. This broker adds `usedSlots`, stamped with the counter.
-import { readInt64, SAFE_MAX, writeInt64 } from '../../base/index.js';
+// Big-endian. As Java: TimerCheckpoint. 4.x and the first 5.0 write four fields. This broker adds `usedSlots`, stamped with the counter,
+// and `partialTick`.
+import { crc32, readInt64, SAFE_MAX, writeInt64 } from '../../base/index.js';
 import { initialDataVersion, type DataVersion } from '../../protocol/index.js';
 import type { FileHandle, FileSystem } from '../../runtime/index.js';
 import { readStampedCount, SECTOR_SIZE, withStampedCount } from '../checkpoint/stamped-count.js';
+
+/**
+ * The progress within a tick: the messages whose TIMER_OUT_MS is `timeMs`, and whose records begin before `physicalEnd`, are delivered. It refers
+ * only to the commit log, so it holds for every replica, however that has built its wheel.
+ */
+export interface PartialTick {
+  readonly timeMs: number;
+  readonly physicalEnd: number;
+}
 
 export interface TimerCheckpoint {
   /** All ticks before this time are delivered, ms; 0 when unknown. */
@@ -18,12 +28,17 @@ export interface TimerCheckpoint {
   readonly queueOffset: number;
   readonly masterQueueOffset: number;
   readonly dataVersion: DataVersion;
+  readonly partialTick?: PartialTick | undefined;
 }
 
 const FILE_SIZE = 4096;
 const FIELDS_SIZE = 56;
+const PARTIAL_TICK_AT = 472;
+/** The checksum covers all bytes before it, so it also fails after another broker has rewritten the fields. */
+const CHECKSUM_AT = 488;
+const EXTENDED_SIZE = 496;
 
-/** Encodes the 56 bytes that slaves request too. */
+/** Encodes the bytes that slaves request too. */
 export function encodeTimerCheckpoint(checkpoint: TimerCheckpoint): Buffer {
   const { readTimeMs, logFlushedPosition, queueOffset, masterQueueOffset, dataVersion } = checkpoint;
   const bytes = Buffer.alloc(FIELDS_SIZE);
@@ -31,7 +46,20 @@ export function encodeTimerCheckpoint(checkpoint: TimerCheckpoint): Buffer {
   [readTimeMs, logFlushedPosition, queueOffset, masterQueueOffset, stateVersion, timestamp, counter].forEach((value, i) =>
     writeInt64(bytes, value, i * 8),
   );
+  return checkpoint.partialTick === undefined ? bytes : withPartialTick(bytes, checkpoint.partialTick);
+}
+
+function withPartialTick(fields: Buffer, { timeMs, physicalEnd }: PartialTick): Buffer {
+  const bytes = Buffer.concat([fields], EXTENDED_SIZE);
+  writeInt64(bytes, timeMs, PARTIAL_TICK_AT);
+  writeInt64(bytes, physicalEnd, PARTIAL_TICK_AT + 8);
+  writeInt64(bytes, crc32(bytes.subarray(0, CHECKSUM_AT)), CHECKSUM_AT);
   return bytes;
+}
+
+function partialTickOf(bytes: Buffer): Pick<TimerCheckpoint, 'partialTick'> {
+  if (bytes.length < EXTENDED_SIZE || readInt64(bytes, CHECKSUM_AT) !== crc32(bytes.subarray(0, CHECKSUM_AT))) return {};
+  return { partialTick: { timeMs: readInt64(bytes, PARTIAL_TICK_AT), physicalEnd: readInt64(bytes, PARTIAL_TICK_AT + 8) } };
 }
 
 /** Impossible values count as 0. */
@@ -46,6 +74,7 @@ export function decodeTimerCheckpoint(bytes: Buffer): TimerCheckpoint {
     queueOffset: at(2),
     masterQueueOffset: at(3),
     dataVersion: { stateVersion: at(4), timestamp: at(5), counter: at(6) },
+    ...partialTickOf(bytes),
   };
 }
 

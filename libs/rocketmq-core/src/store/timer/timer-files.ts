@@ -38,7 +38,7 @@ export interface TimerEntry {
   readonly topicHash: number;
 }
 
-export interface TimerProgress {
+export interface TimerProgress extends Pick<TimerCheckpoint, 'partialTick'> {
   /** All ticks before this time are delivered. */
   readonly readTimeMs: number;
   /** Messages below this offset of the timer's queue are in the timer, or delivered. */
@@ -46,7 +46,7 @@ export interface TimerProgress {
 }
 
 export interface UnitChain {
-  readonly units: readonly { readonly position: number; readonly magic: number }[];
+  readonly units: readonly { readonly position: number; readonly magic: number; readonly physicalOffset: number }[];
   /** Negative at the end of the chain. */
   readonly next: number;
 }
@@ -266,14 +266,14 @@ export class TimerFiles {
    * @throws OperationFailed `io`
    */
   async chain(timeMs: number, from: number, countMax: number): Promise<UnitChain> {
-    const units: { position: number; magic: number }[] = [];
+    const units: UnitChain['units'][number][] = [];
     let position = from;
     while (position >= 0 && units.length < countMax) {
       const found = this.units.read(position);
       const unit = found instanceof Promise ? await found : found;
       // Positions of a chain must decrease, otherwise it is damaged. The mark at the end of a file belongs to no chain.
       if (unit === undefined || this.wheel.tickOf(outMsOf(unit)) !== this.wheel.tickOf(timeMs)) return { units, next: -1 };
-      units.push({ position, magic: unit.magic });
+      units.push({ position, magic: unit.magic, physicalOffset: unit.physicalOffset });
       position = unit.prevPosition < position ? unit.prevPosition : -1;
     }
     return { units, next: position };
@@ -393,11 +393,12 @@ export class TimerFiles {
   }
 
   // Without messages only the time changes. Checking a few empty slots after a restart costs less than a sync every second.
-  private isRecent({ readTimeMs }: TimerProgress): boolean {
+  private isRecent({ readTimeMs, partialTick }: TimerProgress): boolean {
+    if (partialTick?.physicalEnd !== this.flushed?.partialTick?.physicalEnd) return false;
     return readTimeMs - (this.flushed?.readTimeMs ?? 0) < this.options.precisionMs * BLANK_SLOTS;
   }
 
-  checkpointOf({ readTimeMs, queueOffset }: TimerProgress, nowMs: number): TimerCheckpoint {
+  checkpointOf({ readTimeMs, queueOffset, partialTick }: TimerProgress, nowMs: number): TimerCheckpoint {
     const { dataVersion, logFlushedPosition } = this.checkpoint.values;
     // A start recognises the messages from `queueOffset` on that have a unit by the units after this position. So the position stays until
     // the offset has passed those of the last crash; otherwise another restart would file them twice.
@@ -405,6 +406,7 @@ export class TimerFiles {
     return {
       readTimeMs,
       queueOffset,
+      partialTick,
       masterQueueOffset: queueOffset,
       logFlushedPosition: isBehindUnits ? logFlushedPosition : this.log.end,
       dataVersion: nextDataVersion(dataVersion, nowMs),

@@ -21,7 +21,8 @@ import type { RoleParts } from '../role-parts.js';
 
 interface Progress extends DelayProgress {
   readonly offsets: OffsetSnapshot;
-  readonly outdatings: number;
+  /** Missing if the offsets of groups may be outdated already. */
+  readonly outdatings?: number;
 }
 
 /** The offsets have no usable version and come as a whole. For each multiple of this size, one round is left out. */
@@ -59,10 +60,9 @@ export class ProgressCopy {
     const offsets = await this.copyOffsets();
     if (!this.waiting.isEmpty) return;
     const { outdatings } = this;
-    const levels = parseLevels((await this.call(GetAllDelayOffset, {})).body);
-    const timer = await this.readTimer();
+    const delays = await this.readDelays();
     // The end of the master's log is read last, so that it covers all this progress.
-    this.waiting.offer({ offsets, levels, timer, outdatings }, await masterLogEnd(this.call));
+    this.waiting.offer({ ...delays, offsets, outdatings }, await masterLogEnd(this.call));
     await this.applyReached();
   }
 
@@ -100,6 +100,21 @@ export class ProgressCopy {
     if (hasCheckpoints(offsets)) this.takeGroups(offsets);
   }
 
+  /** For a master that has ended its log, so that its successor does not repeat the deliveries since the last round. */
+  async copyDelaysNow(): Promise<void> {
+    const { offsets } = this;
+    if (offsets === undefined) return;
+    const delays = await this.readDelays();
+    const logEnd = await masterLogEnd(this.call);
+    this.waiting.invalidate();
+    this.waiting.offer({ ...delays, offsets }, logEnd);
+  }
+
+  private async readDelays(): Promise<DelayProgress> {
+    const levels = parseLevels((await this.call(GetAllDelayOffset, {})).body);
+    return { levels, timer: await this.readTimer() };
+  }
+
   private async copyOffsets(): Promise<OffsetSnapshot> {
     if (this.offsets !== undefined && this.roundsToSkip > 0) {
       this.roundsToSkip -= 1;
@@ -123,9 +138,9 @@ export class ProgressCopy {
     if (!this.parts.config.timerWheelEnable) return undefined;
     try {
       const { body = Buffer.alloc(0) } = await this.call(GetTimerCheckPoint, {});
-      const { readTimeMs, masterQueueOffset: queueOffset } = decodeTimerCheckpoint(body);
+      const { readTimeMs, masterQueueOffset: queueOffset, partialTick } = decodeTimerCheckpoint(body);
       const counts = timerCounts.decode((await this.call(GetTimerMetrics, {})).body?.toString() ?? '');
-      return { readTimeMs, queueOffset, counts };
+      return { readTimeMs, queueOffset, partialTick, counts };
     } catch (error) {
       // A master without a timer refuses both requests.
       if (isOperationFailed(error) && error.reason === 'refused') return undefined;

@@ -30,6 +30,13 @@ export function tableCopies(
       save: () => tables.offsetSaver.save(),
       isNeededToJoin: true,
     },
+    delays: {
+      // A round copies them with the offsets.
+      fetch: (cause) => (cause === 'marker' ? progress.copyDelaysNow() : Promise.resolve()),
+      // They apply only when the log has the marker. Losing them repeats deliveries, but loses no message.
+      save: () => Promise.resolve(),
+      isNeededToJoin: false,
+    },
     users: {
       fetch: () => (settings.authenticationEnabled ? copyUsers(call, users, settings) : Promise.resolve()),
       // Users are saved before they take effect.

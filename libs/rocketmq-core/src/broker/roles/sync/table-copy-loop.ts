@@ -97,7 +97,7 @@ export class TableCopyLoop implements TableGate {
 
   async queueEndsCopied(): Promise<void> {
     // The markers of earlier changes have expired.
-    await this.waitFor({ kind: 'saved', tables: tableNames });
+    await this.waitFor({ kind: 'saved', tables: tableNames.filter((name) => name !== 'delays') });
     return new Promise((resolve, reject) => {
       this.ends.request = { resolve, reject };
       this.loop.kick();
