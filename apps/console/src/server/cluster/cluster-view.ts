@@ -17,6 +17,8 @@ export class ClusterView {
   readonly cache: ReadCache;
   readonly brokers: BrokerMonitor;
   readonly lags: LagMonitor;
+  /** The latest member count of each group, and how long a request waits for the survey that renews them. */
+  readonly members = { counts: new Map<string, number | undefined>(), ready: Promise.resolve<unknown>(undefined) };
   readonly resends: ResendJobs;
   private started: Promise<void> | undefined;
   private requests = 0;
