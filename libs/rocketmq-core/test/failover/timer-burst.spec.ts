@@ -26,7 +26,13 @@ const delivered = async () => (await client.call(GetMaxOffset, { topic: 'campaig
 
 it('the successor of a master that stops in the middle of a burst repeats at most one batch', async () => {
   const clock = new AheadClock();
-  const config = { minInSyncReplicas: 1, brokerFastFailureEnable: false };
+  const sizes = {
+    mappedFileSizeCommitLog: 4_194_304,
+    mappedFileSizeConsumeQueue: 200_000,
+    mappedFileSizeTimerLog: 520_000,
+    maxIndexNum: 20_000,
+  };
+  const config = { ...sizes, minInSyncReplicas: 1, brokerFastFailureEnable: false };
   const master = await bed.replica('first', config, undefined, { clock });
   await bed.watch.createTopic('campaign');
   const successor = await bed.replica('second', config, undefined, { clock });
