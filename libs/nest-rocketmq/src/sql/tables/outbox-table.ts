@@ -47,7 +47,7 @@ export class OutboxTable<Tx> extends Table<Tx, OutboxSql> implements BatchStore 
   /** @param turn is given for a send that joins the current transaction */
   async append(transaction: Tx, messages: readonly OutboxMessage[], turn?: number): Promise<void> {
     const own = this.runner.managedBy(transaction);
-    const [managed, query] = [own ?? this.runner.managed, own?.query ?? this.runner.queryIn(transaction)];
+    const [managed, query] = own === undefined ? [this.runner.managed, this.runner.queryIn(transaction)] : [own, own.query];
     const rows = turn === undefined ? messages : messages.map((message) => ({ ...message, turn }));
     for (const message of messages) this.sql.assertStorable?.(message);
     const isPostponed = managed !== undefined && (await this.postpone(managed, rows, turn === undefined ? query : undefined));
