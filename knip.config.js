@@ -16,7 +16,6 @@ export default {
         'scripts/*.mjs',
         'scripts/{checks,ci,jest,release}/*.{mjs,cjs}',
         'scripts/checks/systems/{scene.mjs,*.cjs}',
-        'scripts/mutations/{main.mjs,jest.config.mjs,*.cjs}',
         'tools/*.mjs',
         'tools/*/*.mjs',
         'tools/site/{.vitepress/config,.vitepress/theme/index,test/*}.mjs',
@@ -34,7 +33,7 @@ export default {
       ignoreBinaries: ['helm', 'java', 'javac', 'mkfifo', 'mvn', 'openssl', 'redis-server', 'wineserver'],
     },
     'scripts/build': {
-      entry: ['{as-dependency,declarations,modules,tarball-addresses,prepare.spec}.mjs', 'nest-plugin.cjs'],
+      entry: ['{as-dependency,declarations,modules,tarball-addresses,*.spec}.mjs', 'nest-plugin.cjs'],
     },
     'apps/console/web': {},
     'libs/rocketmq-core': {

@@ -24,6 +24,9 @@ if (!existsSync(target)) {
   await runInstall((env) => run('npm', ['ci', ...flags], env));
   for (const schema of files.filter((file) => file.endsWith('.prisma')))
     run('node_modules/.bin/prisma', ['generate', `--schema=${schema}`], { ...process.env, ...OFFLINE });
+  // This addon has no prebuilt binary. It is compiled with the headers of the installed Node, which node-gyp would otherwise download.
+  if (existsSync(join(cwd, 'node_modules/libpq')))
+    run('npm', ['explore', 'libpq', '--', 'node-gyp', 'rebuild', `--nodedir=${join(process.execPath, '../..')}`]);
   renameSync(cwd, target);
 }
 console.log(target);

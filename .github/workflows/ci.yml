@@ -34,7 +34,7 @@ jobs:
           - start test extended workflows
           - check planted simulated disks
           - faults cluster systems
-          - services sample site
+          - services mysql sample site
           - root deploy browser
           - interop clients outage
           - packages

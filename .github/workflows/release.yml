@@ -11,8 +11,26 @@ jobs:
   ci:
     uses: ./.github/workflows/ci.yml
 
+  release-check:
+    runs-on: ubuntu-latest
+    timeout-minutes: 60
+    container:
+      image: node:20-bookworm
+      options: --privileged --init --volume /dev:/dev
+    steps:
+      # The upgrades build the previous release from the history.
+      - uses: actions/checkout@v5
+        with:
+          fetch-depth: 0
+      - uses: mamba-org/setup-micromamba@v2
+        with:
+          micromamba-binary-path: /usr/local/bin/micromamba
+          init-shell: none
+      - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
+      - run: npm run test:release
+
   release:
-    needs: ci
+    needs: [ci, release-check]
     runs-on: ubuntu-latest
     timeout-minutes: 20
     permissions:

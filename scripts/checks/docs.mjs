@@ -1,5 +1,5 @@
 // Checks the documents against the tree: the paths and log lines that they quote exist, every byte layout has its page, the tested versions are
-// those of the lock files, every relative link leads to an existing page and heading, the index names every page, and the Chinese pages match the
+// those of the checks, every relative link leads to an existing page and heading, the index names every page, and the Chinese pages match the
 // English ones. It also checks the size of the guide, the links in releases and the documented commands.
 // Prints each violation; exit code 1 when there is one.
 import { existsSync, readFileSync, readdirSync } from 'node:fs';
@@ -7,6 +7,7 @@ import { dirname, join, relative, sep } from 'node:path';
 import { commandViolations } from './commands.mjs';
 import { GUIDE_WORDS_MAX, guideViolations, guideWords } from './guide.mjs';
 import { RELEASED_LINKS } from './released-links.mjs';
+import { testedVersionViolations } from './tested-versions.mjs';
 import { anchorsOf, translationViolations } from './translations.mjs';
 
 const violations = [];
@@ -44,23 +45,7 @@ for (const [firstCell] of text('docs/troubleshooting.md').matchAll(/^\| `[^|]+/g
   }
 }
 
-const lockedVersion = (folder, name) => JSON.parse(text(join(folder, 'package-lock.json'))).packages[`node_modules/${name}`].version;
-for (const [name, folder, oldest = 'tools/oldest-libraries'] of [
-  ['typeorm', '.'],
-  ['@prisma/client', 'tools/prisma'],
-  ['drizzle-orm', '.'],
-  ['sequelize', 'tools/orms', 'tools/orms'],
-  ['@mikro-orm/core', 'tools/mikro-orm-7', 'tools/orms'],
-]) {
-  const row = `| \`${name}\` | ${lockedVersion(oldest, name)} | ${lockedVersion(folder, name)} |`;
-  if (!text('docs/reference/nest/adapters.md').replaceAll(/ +/g, ' ').includes(row))
-    violations.push(`docs/reference/nest/adapters.md lacks the tested versions ${row}`);
-}
-for (const name of ['mongoose', 'mongodb']) {
-  const row = `| \`${name}\` | ${lockedVersion('tools/mongoose-7', name)} | ${lockedVersion('.', name)} |`;
-  if (!text('docs/reference/nest/mongodb.md').replaceAll(/ +/g, ' ').includes(row))
-    violations.push(`docs/reference/nest/mongodb.md lacks the tested versions ${row}`);
-}
+violations.push(...testedVersionViolations());
 
 const MOVED = '# This page has moved';
 const relativeLinksOf = (path) => [...text(path).matchAll(/\]\((?!https?:|mailto:)([^)#\s]*)(?:#([^)]*))?\)/g)];

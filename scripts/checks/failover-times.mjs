@@ -31,6 +31,6 @@ for (const { title, pattern, goalMs } of goals) {
   count += times.length;
 }
 if (count < countMin) {
-  console.log(`${file} has ${count} of ${countMin} times: run ${flags.long ? 'TEST_LONG=1 ' : ''}npm run test:faults first`);
+  console.log(`${file} has ${count} of ${countMin} times: run ${flags.long ? 'TEST_SIZE=long ' : ''}npm run test:faults first`);
   process.exitCode = 1;
 }

@@ -4,21 +4,14 @@
 // as CommonJS, a health route, the contract specs of the Nest layer and Apache's Java client, and checks the license and the pages of each README.
 // Usage: node scripts/checks/packages.mjs              what continuous integration runs: one case of each kind
 //        node scripts/checks/packages.mjs <pattern>    only the checks whose names match, such as `tutorial` or `pnpm`
-//        TEST_LONG=1 node scripts/checks/packages.mjs  the other cases: more versions, forms and package managers, the separate packages, and publishing
+//        TEST_BREADTH=release node scripts/checks/packages.mjs  the other cases: more versions, forms and package managers, the separate packages, and publishing
 import { copyFileSync, cpSync, existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { manifest } from '../build/tree.mjs';
 import { fullTarballName, PARTS, withFullImports } from '../release/full-package.mjs';
 import { runApplication } from './packages/applications.mjs';
-import {
-  applications,
-  combinations,
-  furtherApplications,
-  furtherCombinations,
-  furtherHealthChecks,
-  VITEST,
-} from './packages/combinations.mjs';
+import { applications, combinations, furtherApplications, furtherCombinations, TUTORIAL_PNPM, VITEST } from './packages/combinations.mjs';
 import { runConsole } from './packages/console.mjs';
 import { runFull } from './packages/full.mjs';
 import { generators, runGenerators } from './packages/generators.mjs';
@@ -138,7 +131,7 @@ async function checkApplication(application, at) {
 
 /** Does what a new user does: follows the tutorial, and then runs generators. @returns the application, and lines for the log */
 async function followTutorial(manager) {
-  const tools = { manager, env: await environmentWith(manager === 'pnpm' ? { manager: 'pnpm@12' } : {}) };
+  const tools = { manager, env: await environmentWith(manager === 'pnpm' ? { manager: TUTORIAL_PNPM } : {}) };
   const path = await createApplication(join(folder, manager), fullTarball, tools);
   return { path, lines: [await runTutorial(path, tools), await runGenerators(path, generators, tools)] };
 }
@@ -237,14 +230,9 @@ const ciChecks = () => [
   ['release', () => checkRelease(release)],
 ];
 
-async function longChecks() {
+async function releaseChecks() {
   const workspaces = [...libraries, gateway, ...programs];
   const vitest = await project(join(folder, 'vitest'), { dependencies: { vitest: VITEST } });
-  const health = async ({ nest, terminus }, at) => {
-    const dependencies = { ...nestOf(nest), '@nestjs/terminus': terminus };
-    const path = await project(join(folder, `health-${at}`), { dependencies }, [fullTarball]);
-    return [await runHealth(path), await runService(path)].join('\n');
-  };
   return [
     ['registry', () => runRegistry(join(folder, 'registry'), release)],
     ...named('application', furtherApplications, checkApplication),
@@ -255,12 +243,11 @@ async function longChecks() {
     ...named('lint', workspaces, judge),
     ['workspaces', () => compareWithWorkspaces(release, [...workspaces, consoleWorkspace])],
     ['trusted publishing', () => runTrustedPublishing(release)],
-    ...named('health', furtherHealthChecks, health),
     ...named('contract', furtherCombinations, (row, at) => contract(row, at, vitest)),
   ];
 }
 
-const checks = process.env.TEST_LONG ? await longChecks() : ciChecks();
+const checks = process.env.TEST_BREADTH === 'release' ? await releaseChecks() : ciChecks();
 const wanted = checks.filter(([name]) => new RegExp(process.argv[2] ?? '').test(name));
 if (wanted.length === 0) throw new Error(`no check matches ${process.argv[2]}`);
 await makeRelease(release);

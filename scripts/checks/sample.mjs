@@ -1,7 +1,7 @@
 // Copies the order service out, as its README says. The copy must install, pass its linter and its tests, and take an order, both under `npm start`
 // and as its Dockerfile builds it.
 // Usage: node scripts/checks/sample.mjs [mysql|postgres]
-// The default is mysql, because those sources are complete only in a copy. The long set checks postgres, whose sources the other steps test in place.
+// The default is mysql, because those sources are complete only in a copy. The release check uses postgres, whose sources the other steps test in place.
 import assert from 'node:assert/strict';
 import { cpSync, mkdtempSync, readFileSync, renameSync, statSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';

@@ -3,7 +3,7 @@ import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync
 import { tmpdir } from 'node:os';
 import { dirname, join, resolve } from 'node:path';
 import { itWith } from '../../libs/rocketmq-core/test/kit/conditions.js';
-import { ciSteps, longSteps, tooling } from './steps.mjs';
+import { ciSteps, releaseSteps, tooling } from './steps.mjs';
 
 const script = resolve('scripts/ci.mjs');
 /** Replaces npm. It fails while the ignored file `red` exists. */
@@ -58,14 +58,19 @@ describe('ci --changed', () => {
     expect(await changed()).toEqual([...all, 0]);
   });
 
-  itWith('git')('resumes the long set after the steps that have passed, and does not count those of CI', async () => {
-    await changed(['root']);
-    expect(await changed(['--long', 'planted'])).toEqual(['test:planted', 0]);
-    expect(await changed(['--long', 'planted', 'root'])).toEqual(['test:root', 0]);
+  itWith('git')('resumes the release check after the steps that have passed, and does not count those of CI', async () => {
+    await changed(['services']);
+    expect(await changed(['--release', 'disks'])).toEqual(['jest:store', 0]);
+    expect(await changed(['--release', 'disks', 'services'])).toEqual(['test:services', 0]);
   });
 
-  itWith('git')('runs only the long steps that the changes since a commit affect', async () => {
-    const since = ['--long', '--since', 'HEAD', 'planted', 'services'];
+  itWith('git')('fails the release check before any test if the installation fails', async () => {
+    write('red', '');
+    expect(await changed(['--release'])).toEqual(['build', 1]);
+  });
+
+  itWith('git')('runs only the steps that the changes since a commit affect', async () => {
+    const since = ['--since', 'HEAD', 'planted', 'services'];
     const git = (...args) => execFileSync('git', ['-c', 'user.name=t', '-c', 'user.email=t@example.com', ...args], { cwd: clone });
     write('libs/rocketmq-core/src/index.ts', 'old');
     git('add', '--all');
@@ -80,7 +85,7 @@ describe('ci --changed', () => {
 });
 
 it('names only paths that exist as inputs, so that a renamed folder cannot drop out of its steps unnoticed', () => {
-  const inputs = [...Object.values(ciSteps), ...Object.values(longSteps)].flatMap((step) => step.inputs.flat());
+  const inputs = [...Object.values(ciSteps), ...Object.values(releaseSteps)].flatMap((step) => step.inputs.flat());
   const paths = [...new Set([...tooling, ...inputs])].filter((path) => !/[*:]/.test(path));
   expect(paths.filter((path) => !existsSync(path))).toEqual([]);
 });

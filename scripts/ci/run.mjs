@@ -2,11 +2,23 @@ import { spawn } from 'node:child_process';
 import { readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { StringDecoder } from 'node:string_decoder';
 
-/** Runs a shell command without colours. @returns its exit code (null after a signal), both outputs as one text, and the seconds it took */
-export function run(command, onText = () => undefined) {
+/**
+ * Runs a shell command without colours.
+ * @param signal kills the command and the processes that it has started
+ * @returns its exit code (null after a signal), both outputs as one text, and the seconds it took
+ */
+export function run(command, onText = () => undefined, signal = undefined) {
   const began = performance.now();
   return new Promise((resolve) => {
-    const child = spawn(command, { shell: true, stdio: ['ignore', 'pipe', 'pipe'], env: { ...process.env, FORCE_COLOR: '0' } });
+    const child = spawn(command, {
+      shell: true,
+      stdio: ['ignore', 'pipe', 'pipe'],
+      env: { ...process.env, FORCE_COLOR: '0' },
+      detached: signal !== undefined,
+    });
+    const kill = () => process.kill(-child.pid, 'SIGKILL');
+    signal?.addEventListener('abort', kill);
+    child.on('exit', () => signal?.removeEventListener('abort', kill));
     let output = '';
     for (const stream of [child.stdout, child.stderr]) {
       const decoder = new StringDecoder('utf8');
@@ -18,6 +30,15 @@ export function run(command, onText = () => undefined) {
     }
     child.on('close', (code) => resolve({ code, output, seconds: (performance.now() - began) / 1000 }));
   });
+}
+
+// Jest closes each run with "Tests: 1 failed, 2 passed, 3 total"; a step without that line counts as one test.
+export function testCountsOf({ code, output }) {
+  const lines = [...output.matchAll(/^Tests:\s+(.*)$/gm)].map(([, line]) => line);
+  if (lines.length === 0) return { passed: code === 0 ? 1 : 0, failed: code === 0 ? 0 : 1 };
+  const sumOf = (word) => lines.reduce((sum, line) => sum + Number(new RegExp(`(\\d+) ${word}`).exec(line)?.[1] ?? 0), 0);
+  const failed = sumOf('failed');
+  return { passed: sumOf('passed'), failed: code !== 0 && failed === 0 ? 1 : failed };
 }
 
 /** Runs a command in a POSIX shell, and adds `cpuSeconds` to its result. That is the time of all the processes whose end was awaited. */

@@ -1,4 +1,6 @@
-// The steps of continuous integration and of the long set.
+// The steps of continuous integration and of the release check.
+import { readFileSync } from 'node:fs';
+import { ciStacks, releaseStacks, variablesOf } from './stacks.mjs';
 
 // The inputs of a step are the files that it reads, as pathspecs of git. An exclusion applies only within its own list.
 /** Every step depends on these. */
@@ -71,10 +73,18 @@ const inputs = {
 const npm = (script) => `npm run --silent ${script}`;
 const jest = (args) => npm(`jest -- ${args}`);
 const built = (command) => `${npm('build')} && ${command}`;
-const atSize = (size, command) => `TEST_LONG= TEST_SIZE=${size} ${command}`;
+const atSize = (size, command) => `TEST_BREADTH=ci TEST_SIZE=${size} ${command}`;
 /** At the lowest priority a test can wait minutes for a processor. */
 const PATIENT = '--testTimeout=3600000';
 const storeOn = (system) => atSize('quick', `ROCKETMQ_TEST_DISK=${system} ${npm(`jest:store -- --runInBand ${PATIENT}`)}`);
+const onNode = (major, command) => (major === undefined ? command : `node scripts/ci/with-node.mjs ${major} ${command}`);
+
+const pathsOf = (stack) => `'/services/(${stack.specs})'`;
+const stackStep = (stack) => ({
+  command: `TEST_BREADTH=release ${variablesOf(stack)} ${onNode(stack.node, npm(`test:services -- --testPathPatterns ${pathsOf(stack)}`))}`,
+  inputs: databaseTests,
+});
+const stackSteps = (stacks) => Object.fromEntries(Object.entries(stacks).map(([name, stack]) => [name, stackStep(stack)]));
 
 /**
  * In the order in which they start. Steps with `isBackground` need only processor time and have no deadline inside, so they run
@@ -82,7 +92,12 @@ const storeOn = (system) => atSize('quick', `ROCKETMQ_TEST_DISK=${system} ${npm(
  */
 export const ciSteps = {
   start: { command: 'node scripts/checks/start.mjs', inputs: inputs.start },
-  fetch: { command: 'node tools/apache/fetch.mjs && node tools/published-clients.mjs', inputs: ['tools'], isBackground: true },
+  fetch: {
+    command:
+      'node tools/apache/fetch.mjs && node tools/published-clients.mjs && node tools/install-server.mjs mysql && node tools/install-locked.mjs oldest-libraries',
+    inputs: ['tools'],
+    isBackground: true,
+  },
   build: { command: npm('build'), inputs: [programs] },
   test: { command: atSize('quick', 'npm test'), inputs: inputs.everything },
   extended: { command: atSize('quick', jest('--selectProjects extended')), inputs: inputs.everything },
@@ -99,6 +114,7 @@ export const ciSteps = {
   cluster: { command: built('node scripts/checks/cluster.mjs failover'), inputs: inputs.cluster },
   systems: { command: built('node scripts/checks/systems.mjs windows node24'), inputs: inputs.systems },
   services: { command: npm('test:services'), inputs: databaseTests },
+  ...stackSteps(ciStacks),
   root: { command: npm('test:root'), inputs: coreTests('root') },
   // Not a part of `root`: its mount namespaces would keep the disks of those tests mounted through their power cuts.
   deploy: { command: built(npm('test:deploy')), inputs: inputs.deploy },
@@ -111,73 +127,36 @@ export const ciSteps = {
   outage: { command: built('node bench/failover.mjs --only ours --runs 1 --slow-runs 0 --margin 2'), inputs: inputs.outage, isAlone: true },
 };
 
-/** Its broker renews 200,000 messages twice a minute. That takes more of a processor than the other faults leave. */
-const BAD_CLIENTS = 'grpc/test/faults/bad-clients';
+const RELEASE_SPECS = `--testPathPatterns release.spec.ts`;
+const { apache } = JSON.parse(readFileSync(new URL('../../tools/versions.json', import.meta.url), 'utf8'));
+const olderApache = apache.servers.slice(1).map(({ broker }) => `Apache ${broker}`);
+export const NEWEST_NODE = '26';
 
-const searchIn = (...folders) => ({
-  command: jest(`--selectProjects searches --testPathPatterns ${folders.map((folder) => `/test/${folder}/`).join(' ')}`),
-  inputs: coreTests(...folders),
-});
-
-function stepsOnNode(major) {
-  const step = (size, command, read) => ({
-    command: atSize(size, `node scripts/ci/with-node.mjs ${major} ${command}`),
-    inputs: [...read, 'scripts/ci/with-node.mjs', 'scripts/checks/systems'],
-  });
-  return {
-    [`node${major}`]: step('quick', 'npm test', inputs.specs),
-    [`node${major}-services`]: step('ci', npm('test:services'), databaseTests),
-  };
-}
-
-/** These run one after the other. A step with the command of CI is larger here, because `TEST_LONG` is set. */
-export const longSteps = {
-  mutations: { command: 'node scripts/mutations/main.mjs', inputs: inputs.specs },
-  ...stepsOnNode(24),
-  ...stepsOnNode(26),
-  specs: { command: jest('--selectProjects unit suites extended'), inputs: inputs.specs },
-  simulation: searchIn('simulation'),
-  listeners: searchIn('listeners'),
-  store: searchIn('crash', 'damage'),
-  planted: { command: npm('test:planted'), inputs: inputs.planted },
-  disks: { command: storeOn('macos'), inputs: inputs.disks },
-  faults: {
-    command: `${npm(`test:faults -- --testPathIgnorePatterns ${BAD_CLIENTS}`)} && node scripts/checks/failover-times.mjs --long`,
-    inputs: inputs.faults,
-  },
-  gateway: { command: jest(BAD_CLIENTS), inputs: [...servers, ...testsOf(['*-core', '*-grpc'], 'faults')] },
-  interop: ciSteps.interop,
-  clients: ciSteps.clients,
-  // The same scenes with Apache's default times instead of short ones.
-  scenarios: {
-    command: `TEST_DEFAULTS=1 ${jest('--selectProjects interop --runInBand scenarios')}`,
-    inputs: coreTests('interop/scenarios'),
-  },
-  packages: ciSteps.packages,
-  sample: { command: 'node scripts/checks/sample.mjs postgres', inputs: inputs.sample },
-  cluster: { command: built('node scripts/checks/cluster.mjs'), inputs: inputs.cluster },
-  systems: { command: built('node scripts/checks/systems.mjs windows-start alpine'), inputs: inputs.systems },
-  services: ciSteps.services,
-  // MikroORM 7 does not run on Node 20.
-  orms: {
-    command: atSize(
-      'ci',
-      `TEST_LIBRARIES=orms node scripts/ci/with-node.mjs 24 ${npm('test:services -- --testPathPatterns "/(atomicity|database|failover|rehearsal)/(postgres|mariadb)" /services/orms/')}`,
-    ),
-    inputs: [...databaseTests, 'scripts/ci/with-node.mjs'],
-  },
-  'old-libraries': {
-    command: atSize(
-      'ci',
-      `TEST_LIBRARIES=oldest ${npm('test:services -- --testPathPatterns "/(atomicity|database)/(postgres|mariadb)" /services/idempotent-batches')}`,
-    ),
+/** The breadth that CI lacks, at the size of CI. If the step with `isPrerequisite` fails, no other runs. */
+export const releaseSteps = {
+  install: { command: built('node scripts/ci/install-release.mjs'), inputs: [], isPrerequisite: true },
+  node: { command: atSize('quick', onNode(NEWEST_NODE, 'npm test')), inputs: inputs.specs },
+  disks: { command: storeOn('macos'), inputs: inputs.disks, isBackground: true },
+  ...stackSteps(releaseStacks),
+  services: {
+    command: npm(`test:services -- ${RELEASE_SPECS} --testPathIgnorePatterns ${Object.values(releaseStacks).map(pathsOf).join(' ')}`),
     inputs: databaseTests,
   },
-  root: ciSteps.root,
-  deploy: ciSteps.deploy,
-  browser: ciSteps.browser,
-  site: ciSteps.site,
-  outage: { command: built('node bench/failover.mjs --only ours --runs 20 --slow-runs 1'), inputs: inputs.outage },
+  apache: {
+    command: [
+      npm(`test:interop -- ${RELEASE_SPECS}`),
+      npm(`test:interop -- --testPathPatterns '/(our-client|stores).spec' -t '${olderApache.join('|')}'`),
+    ].join(' && '),
+    inputs: inputs.interop,
+  },
+  // Every other file of the release check runs here, so that a new one cannot be forgotten.
+  specs: { command: jest(`--ignoreProjects services interop ${RELEASE_SPECS}`), inputs: inputs.specs },
+  packages: ciSteps.packages,
+  sample: { command: 'node scripts/checks/sample.mjs postgres', inputs: inputs.sample },
+  systems: { command: built('node scripts/checks/systems.mjs alpine windows-start'), inputs: inputs.systems },
   // `npm run build` does not use the Nest CLI, whose project file must work too.
-  nest: { command: 'node scripts/checks/nest-cli.mjs', inputs: [programs, 'scripts/checks/nest-cli.mjs', 'scripts/checks/packages'] },
+  nest: {
+    command: 'node scripts/checks/nest-cli.mjs sample-order',
+    inputs: [programs, 'scripts/checks/nest-cli.mjs', 'scripts/checks/packages'],
+  },
 };

@@ -1,5 +1,5 @@
 // The specs that need only Node, but take too long for `npm test`. CI runs them in the step `extended`.
-// Each feature keeps a spec in `npm test`. After you add a spec here, `node scripts/mutations/main.mjs` shows whether that is still true.
+// Each feature keeps a spec in `npm test`.
 const specsByFolder = {
   'apps/broker/test': ['management-https', 'released-*'],
   'apps/console/test': ['cli/daily', 'released-*', 'server/routes', 'server/story', 'server/unblock'],

@@ -21,7 +21,7 @@ const LONGEST = [
 ];
 
 function rankOf({ path }) {
-  const rank = LONGEST.indexOf(basename(path).replace(/(\.long)?\.spec\.ts$/, ''));
+  const rank = LONGEST.indexOf(basename(path).replace(/(\.long|\.release)?\.spec\.ts$/, ''));
   return rank === -1 ? LONGEST.length : rank;
 }
 

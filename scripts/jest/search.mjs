@@ -9,7 +9,7 @@ const SEED_LIMIT = 1_000_000_000;
 
 /** @returns `TEST_SIZE` and `TEST_SEED` for the tests: those of `env`, or else the defaults */
 export function searchEnvironment(env) {
-  const size = env.TEST_LONG === '1' ? 'long' : env.TEST_SIZE || 'quick';
+  const size = env.TEST_SIZE || 'quick';
   if (!SIZES.includes(size)) throw new RangeError(`TEST_SIZE is "${size}"; the sizes are ${SIZES.join(', ')}`);
   const seed = env.TEST_SEED || String(size === 'long' ? randomInt(SEED_LIMIT) : 1);
   if (!/^\d+$/.test(seed) || Number(seed) >= SEED_LIMIT) {
@@ -28,10 +28,14 @@ export default class RepeatReporter {
     if (process.env.TEST_SIZE === 'long') process.stderr.write(`This run uses TEST_SEED=${process.env.TEST_SEED}.\n`);
   }
 
+  /** Jest prints failures at the end of their file, which a long run may not reach in its time. */
+  onTestCaseResult(_test, { status, fullName, failureMessages }) {
+    if (status === 'failed' && process.env.TEST_MINUTES !== undefined)
+      process.stderr.write(`Failed: ${fullName}\n${failureMessages.join('\n')}\n`);
+  }
+
   onRunComplete(_contexts, { testResults }) {
-    const names = ['TEST_SIZE', 'TEST_SEED', 'TEST_FACTOR', 'TEST_LIBRARIES', 'SEED', 'SEEDS'].filter(
-      (name) => process.env[name] !== undefined,
-    );
+    const names = Object.keys(process.env).filter((name) => /^(TEST_\w+|SEEDS?|(POSTGRES|MYSQL|MONGODB)_VERSION)$/.test(name));
     const variables = names.map((name) => `${name}=${process.env[name]}`).join(' ');
     for (const { testFilePath, numFailingTests, testExecError } of testResults) {
       if (numFailingTests === 0 && !testExecError) continue;

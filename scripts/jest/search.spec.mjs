@@ -5,8 +5,8 @@ describe('the size and the seed of a run', () => {
     expect(searchEnvironment({})).toEqual({ TEST_SIZE: 'quick', TEST_SEED: '1' });
   });
 
-  it('follow TEST_LONG and TEST_SEED', () => {
-    expect(searchEnvironment({ TEST_LONG: '1', TEST_SIZE: 'ci', TEST_SEED: '7' })).toEqual({ TEST_SIZE: 'long', TEST_SEED: '7' });
+  it('follow TEST_SIZE and TEST_SEED', () => {
+    expect(searchEnvironment({ TEST_SIZE: 'long', TEST_SEED: '7' })).toEqual({ TEST_SIZE: 'long', TEST_SEED: '7' });
   });
 
   it('use the same seed for every run of CI', () => {
@@ -14,7 +14,7 @@ describe('the size and the seed of a run', () => {
   });
 
   it('use a new seed for each long run', () => {
-    const seeds = Array.from({ length: 3 }, () => searchEnvironment({ TEST_LONG: '1' }).TEST_SEED);
+    const seeds = Array.from({ length: 3 }, () => searchEnvironment({ TEST_SIZE: 'long' }).TEST_SEED);
     expect(new Set(seeds).size).toBeGreaterThan(1);
   });
 

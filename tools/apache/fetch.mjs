@@ -8,13 +8,10 @@ import { fileURLToPath } from 'node:url';
 const here = dirname(fileURLToPath(import.meta.url));
 const cache = join(here, '../../.cache/apache');
 
-// Maven Central has broker and name server only up to 4.9.7.
+const { apache } = JSON.parse(readFileSync(join(here, '../versions.json'), 'utf8'));
 const artifacts = [
-  ...['5.5.1', '5.3.3'].flatMap((version) => ['namesrv', 'broker', 'client', 'tools'].map((kind) => `${kind}-${version}`)),
-  'client-4.9.8',
-  'tools-4.9.8',
-  'namesrv-4.9.7',
-  'broker-4.9.7',
+  // Maven Central has broker and name server only up to 4.9.7.
+  ...apache.servers.flatMap(({ broker, client }) => [`namesrv-${broker}`, `broker-${broker}`, `client-${client}`, `tools-${client}`]),
   // Apache has not published the examples of 5.5.1.
   'example-5.5.0',
   'proxy-5.5.1',
@@ -22,9 +19,8 @@ const artifacts = [
   'client-java-5.2.2',
   'client-java-5.0.4',
   // The last release before Apache, and the first at Apache.
-  'client-3.2.6',
-  'client-4.0.0-incubating',
-  'spring-boot-starter-2.3.6',
+  ...apache.oldClients.map((version) => `client-${version}`),
+  `spring-boot-starter-${apache.spring}`,
 ];
 /** The recorded benchmarks were measured against 5.5.0, whose artifacts are fetched only when they are named. */
 const known = [...artifacts, ...['namesrv', 'broker', 'client', 'tools', 'proxy'].map((kind) => `${kind}-5.5.0`)];

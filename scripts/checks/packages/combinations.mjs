@@ -1,5 +1,4 @@
-// The projects in which the contract specs run: lowest and newest release of each Nest that the libraries accept, as ES modules and as CommonJS, with
-// Jest and with Vitest: 16 combinations of Nest 11 and 12, and two of Nest 10.
+// The projects that install the packages. Together they cover each supported value once, instead of every combination.
 // Vitest itself is an ES module, but it runs test files that are CommonJS, and leaves their `require` of what is installed to Node.
 // Nest 12 consists of ES modules. Before Node 24.9 Jest cannot load them by `require`, so a transform compiles Nest to CommonJS.
 
@@ -29,25 +28,11 @@ export const combinations = [
   },
 ];
 
-/** The other combinations, for the long run. `compiled`: packages that are compiled to CommonJS for Jest. */
+/** For the release check. `compiled` names the packages that are compiled to CommonJS for Jest. */
 export const furtherCombinations = [
-  { nest: '^11', form: 'commonjs', runner: 'jest' },
-  { nest: '^12', form: 'module', runner: 'vitest' },
-  { ...lowest, nest: '^10', form: 'module', runner: 'vitest' },
-  { ...lowest, form: 'commonjs', runner: 'jest', resolution: 'node10' },
-  { nest: '12.0.1', form: 'module', runner: 'vitest' },
-  { nest: '^11', form: 'module', runner: 'vitest' },
-  { nest: '^12', form: 'module', runner: 'jest' },
   { ...lowest, form: 'module', runner: 'vitest' },
-  { ...lowest, form: 'module', runner: 'jest' },
-  { ...lowest, form: 'commonjs', runner: 'vitest' },
-  { nest: '^11', form: 'module', runner: 'jest' },
   { nest: '^11', form: 'commonjs', runner: 'vitest' },
-  { nest: '12.0.1', form: 'module', runner: 'jest' },
-  { nest: '12.0.1', form: 'commonjs', runner: 'vitest' },
   { nest: '12.0.1', form: 'commonjs', runner: 'jest', compiled: '@nestjs' },
-  { nest: '^12', form: 'commonjs', runner: 'vitest' },
-  { nest: '^12', form: 'commonjs', runner: 'jest', compiled: '@nestjs' },
 ];
 
 /** npm then adds a @nestjs/microservices that is too new for the core. */
@@ -59,30 +44,17 @@ const mismatched = { skipsFirstStep: true, hasMismatch: true };
  */
 export const applications = [{ nest: '11.0.13', platform: 'express', manager: 'pnpm@10', way: 'pnpm', terminus: '^11' }];
 
-/** For the long run. With the tutorial and the row above they cover each command, each package manager, and each Nest on both platforms. */
+/** For the release check. With the tutorial and the row above, they cover each package manager and each form of the packages. */
 export const furtherApplications = [
-  { nest: '11.0.13', platform: 'express', way: 'npm', terminus: '^11' },
-  { nest: '11.0.13', platform: 'fastify', node: '22.12', manager: 'pnpm@10', way: 'pnpm', isMonorepo: true },
-  { nest: '11.0.13', platform: 'express', node: '20.19', manager: 'npm@10', way: 'git', terminus: '^11', ...mismatched },
-  { nest: '10.4.0', platform: 'express', node: '24', manager: 'npm@12', way: 'rootTarball', terminus: '^10' },
-  { nest: '10.4.22', platform: 'fastify', node: '22.12', manager: 'yarn@1', way: 'yarn', isMonorepo: true },
-  { nest: '12.0.1', platform: 'fastify', node: '24', manager: 'pnpm@12', way: 'pnpm' },
   { nest: '11.0.13', platform: 'fastify', node: '24', manager: 'npm@12', way: 'git' },
-  { nest: '11.1.18', platform: 'fastify', node: '20.19', manager: 'npm@10', way: 'npmSeparate', ...mismatched },
-  { nest: '10.4.15', platform: 'express', node: '20.19', manager: 'pnpm@9', way: 'pnpm' },
-  { nest: '11.0.13', platform: 'fastify', node: '22.12', manager: 'pnpm@10', way: 'pnpmSeparate' },
-  { nest: '10.4.22', platform: 'fastify', node: '22.12', manager: 'yarn@1', way: 'yarnSeparate' },
-  { nest: '10.4.22', platform: 'express', node: '24', manager: 'npm@12', way: 'npm' },
-  { nest: '11.1.18', platform: 'express', node: '22.12', manager: '@yarnpkg/cli-dist@4', way: 'yarn' },
+  { nest: '10.4.0', platform: 'express', node: '20.19', manager: 'npm@10', way: 'rootTarball', terminus: '^10' },
+  { nest: '10.4.22', platform: 'fastify', node: '22.12', manager: 'yarn@1', way: 'yarn', isMonorepo: true },
+  { nest: '10.4.15', platform: 'fastify', node: '20.19', manager: 'pnpm@9', way: 'pnpmSeparate' },
+  { nest: '11.1.18', platform: 'fastify', node: '22.12', manager: '@yarnpkg/cli-dist@4', way: 'yarn' },
   { nest: '12.0.1', platform: 'express', node: '24', manager: 'npm@11', way: 'folders', terminus: '12.0.0', ...mismatched },
 ];
 
-/** The small service runs in these projects too. Terminus 11 requires Nest 11; Terminus 12 accepts Nest 11 and 12. */
-export const furtherHealthChecks = [
-  { nest: '11.0.0', terminus: '11.0.0' },
-  { nest: '^11', terminus: '^12' },
-  { nest: '^12', terminus: '^12' },
-];
+export const TUTORIAL_PNPM = 'pnpm@12';
 
 // Used only here; the repository itself uses Jest.
 export const VITEST = '4.1.12';

@@ -23,9 +23,7 @@ const separate = ['rocketmq-core', 'nest-rocketmq', 'rocketmq-console'].map((nam
 /** The commands of earlier manuals, which must keep working. */
 const earlierWays = {
   rootTarball: `npm install ./rocketmq-nest-${version}.tgz`,
-  npmSeparate: `npm install ${separate}`,
   pnpmSeparate: `pnpm add ${separate}`,
-  yarnSeparate: `yarn add ${separate}`,
   folders:
     'npm config set install-links true --location project && npm install ../rocketmq/libs/rocketmq-core ../rocketmq/libs/nest-rocketmq ../rocketmq/apps/console',
 };

@@ -15,11 +15,15 @@ function fetched(name, fetch) {
   return folder;
 }
 
-export function condaNode(platform, major) {
+/** @param platform that of this machine by default @returns the folder in which the package of conda-forge is installed */
+export function condaPackage(name, version, platform) {
+  const flags = platform === undefined ? [] : ['--platform', platform];
   const create = (folder) =>
-    run('micromamba', ['create', '-qy', '-p', join(folder, 'env'), '--platform', platform, '-c', 'conda-forge', `nodejs=${major}`]);
-  return join(fetched(`node-${major}-${platform}`, create), 'env');
+    run('micromamba', ['create', '-qy', '-p', join(folder, 'env'), ...flags, '-c', 'conda-forge', `${name}=${version}`]);
+  return join(fetched([name, version, platform ?? 'native'].join('-'), create), 'env');
 }
+
+export const condaNode = (platform, major) => condaPackage('nodejs', major, platform);
 
 /** npm has installed only this machine's build of LZ4. @returns a folder for NODE_PATH */
 function lz4For(target) {

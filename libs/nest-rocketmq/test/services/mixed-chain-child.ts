@@ -70,6 +70,7 @@ async function main(): Promise<void> {
   @Module({ imports: [RocketMQModule.forRoot({ defaults: '0.6', namesrvAddr, observers }), module] })
   class App {}
   const app = await NestFactory.createApplicationContext(App, { logger: ['warn'] });
+  app.enableShutdownHooks();
   const handler = async (id: number) => {
     const customer = id % CUSTOMERS;
     await insert({ id, customer, turn: await count({ customer }) });

@@ -69,7 +69,7 @@ interface RecoveryRecord {
 interface Tables {
   readonly library: Library;
   /** In the order of their positions. */
-  rowsIn(table: string): Promise<{ body: Buffer }[]>;
+  rowsIn(table: string): Promise<readonly { body: Buffer }[]>;
   /** Runs the manual's statement that copies kept messages into the outbox, without its condition. */
   copyBack(): Promise<unknown>;
 }
@@ -109,7 +109,7 @@ async function restore(dialect: keyof typeof servers, name: string, statements: 
   await execute(library, ...statements);
   return {
     library,
-    rowsIn: (table) => select(library, `SELECT body FROM ${table} ORDER BY position`),
+    rowsIn: (table) => select<{ body: Buffer }>(library, `SELECT body FROM ${table} ORDER BY position`),
     copyBack: () => execute(library, COPY_BACK[dialect]),
   };
 }

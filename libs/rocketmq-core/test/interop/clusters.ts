@@ -5,7 +5,8 @@ import { Broker, type BrokerConfig } from '../../src/broker/index.js';
 import { NameServer } from '../../src/namesrv/index.js';
 import { freeListenPort } from '../../testing/free-ports.js';
 import { type JavaConf, type JavaServer, startJavaBroker, startJavaNameServer } from '../kit/java-cluster.js';
-import { ifLong, isLong } from '../kit/sizes.js';
+import { apacheVersions } from '../kit/java-artifacts.js';
+import { ifLong, isLong, isRelease } from '../kit/sizes.js';
 
 /** A name server and a broker for the suites, ours or Apache's. */
 export interface Cluster {
@@ -122,10 +123,12 @@ export const apache = (version: string, clientVersion = version): ApacheKind => 
 export const servers: readonly ClusterKind[] = [{ title: 'our broker', isOurs: true, start: startOurCluster }, ...ifLong(apache('5.5.1'))];
 
 /** The Apache servers for the tests of our client. */
-export const apacheServers: readonly ApacheKind[] = [apache('5.5.1'), ...ifLong(apache('5.3.3'), apache('4.9.7', '4.9.8'))];
+export const apacheServers: readonly ApacheKind[] = apacheVersions.servers
+  .filter((_, at) => isRelease || at === 0)
+  .map(({ broker, client }) => apache(broker, client));
 
 /** The Apache clients and tools for the tests of our servers. */
-export const clientVersions = ['5.5.1', '5.3.3', '4.9.8'] as const;
+export const clientVersions = apacheVersions.servers.map(({ client }) => client);
 
 /** Outside the long set, older releases only send and receive, and play the scenes in which they differ from the newest. */
 export const playsEveryScene = (version: string): boolean => isLong || version === '5.5.1';

@@ -12,7 +12,7 @@ import { JavaTools } from '../kit/java-tools.js';
 import { storeFindings } from '../../testing/store-findings.js';
 import { BrokerProcess } from '../crash-process/broker-process.js';
 import { compileCore } from '../kit/compiled-core.js';
-import { isLong, itInLongSet, sizes } from '../kit/sizes.js';
+import { ifRelease, itInLongSet, sizes } from '../kit/sizes.js';
 import { ourBroker, ourConf } from './clusters.js';
 
 // Small files, so that a store has several of each.
@@ -66,7 +66,7 @@ interface Running {
   end(): Promise<void>;
 }
 
-const versions = isLong ? ['5.5.1', '5.3.3'] : ['5.5.1'];
+const versions = ['5.5.1', ...ifRelease('5.3.3')];
 
 describe.each(versions)('a store shared with Apache %s', (version) => {
   let nameServer: NameServer;

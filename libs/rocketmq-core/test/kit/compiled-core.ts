@@ -17,13 +17,18 @@ export async function compileCore(folder: string, more: readonly string[] = []):
   await compileFrom(core, folder, ['src', ...more]);
 }
 
-/** The same for the sources of a release in `released/`. It takes them from the history of the repository, which a shallow clone lacks. */
-export async function compileRelease(version: string, folder: string): Promise<void> {
+/** Takes the sources of a release in `released/` from the history of the repository, which a shallow clone lacks. @returns the folder that has `src` */
+export async function releasedSources(version: string, library: string, folder: string): Promise<string> {
   const { commit } = JSON.parse(await readFile(join(repository, 'released', version, 'release.json'), 'utf8')) as { commit: string };
-  const archive = await made(join(folder, 'sources', 'core.tar'));
-  await run('git', ['archive', '--output', archive, `${commit}:libs/rocketmq-core`, 'src'], { cwd: repository });
+  const archive = await made(join(folder, 'sources', `${library}.tar`));
+  await run('git', ['archive', '--output', archive, `${commit}:libs/${library}`, 'src'], { cwd: repository });
   await run('tar', ['-xf', archive], { cwd: dirname(archive) });
-  await compileFrom(dirname(archive), folder, ['src']);
+  return dirname(archive);
+}
+
+/** Compiles the sources that this package had in a release. */
+export async function compileRelease(version: string, folder: string): Promise<void> {
+  await compileFrom(await releasedSources(version, 'rocketmq-core', folder), folder, ['src']);
 }
 
 async function compileFrom(root: string, folder: string, parts: readonly string[]): Promise<void> {

@@ -1,5 +1,14 @@
-import { spawn, type ChildProcess } from 'node:child_process';
+import { execFile, spawn, type ChildProcess } from 'node:child_process';
 import { once } from 'node:events';
+import { mkdir } from 'node:fs/promises';
+import { promisify } from 'node:util';
+
+/** Installs a server that Debian lacks. With the lock, a second worker waits for the first. @returns the folder of its programs */
+export async function installedServer(name: 'postgres' | 'mysql' | 'mongodb', version: string | undefined): Promise<string> {
+  await mkdir('.cache', { recursive: true });
+  const install = [process.execPath, 'tools/install-server.mjs', name, ...(version === undefined ? [] : [version])];
+  return (await promisify(execFile)('flock', [`.cache/${name}.lock`, ...install])).stdout.trim();
+}
 
 /** Starts a server, and resolves when it has written `readyText` to its log. */
 export function launchServer(

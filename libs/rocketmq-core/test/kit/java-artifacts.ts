@@ -1,5 +1,5 @@
 import { spawnSync } from 'node:child_process';
-import { existsSync } from 'node:fs';
+import { existsSync, readFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import compiledPeers from '../../../../tools/apache/peers.mjs';
 
@@ -27,3 +27,8 @@ export function compiledClasses(program: string, kind: ApacheArtifact, version: 
   if (!existsSync(folder)) throw new Error(`tools/apache/peers.mjs does not list ${program} with ${kind}-${version}`);
   return folder;
 }
+
+/** The manual's table of tested versions comes from the same file. */
+export const { apache: apacheVersions } = JSON.parse(readFileSync(join(root, 'tools/versions.json'), 'utf8')) as {
+  apache: { servers: { broker: string; client: string }[]; oldClients: string[]; spring: string };
+};

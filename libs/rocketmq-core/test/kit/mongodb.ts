@@ -1,21 +1,11 @@
-import { execFile, type ChildProcess } from 'node:child_process';
+import type { ChildProcess } from 'node:child_process';
 import { mkdir, mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
-import { join, resolve } from 'node:path';
-import { promisify } from 'node:util';
+import { join } from 'node:path';
 import { MongoClient, type Document } from 'mongodb';
 import { freeListenPort } from '../../testing/free-ports.js';
-import { endServer, launchServer } from './database-process.js';
+import { endServer, installedServer, launchServer } from './database-process.js';
 import { tethered } from './tethered.js';
-
-/** Debian has no MongoDB. With the lock, a second worker waits for the installation of the first one. */
-async function installed(): Promise<string> {
-  const home = process.env.MONGODB_HOME ?? resolve('.cache/mongodb');
-  const install = 'test -x "$0/bin/mongod" || micromamba create -q -y -p "$0" -c conda-forge mongodb=8.3';
-  await mkdir('.cache', { recursive: true });
-  await promisify(execFile)('flock', ['.cache/mongodb.lock', 'sh', '-c', install, home]);
-  return join(home, 'bin');
-}
 
 async function command(url: string, document: Document): Promise<Document> {
   const client = new MongoClient(url, { serverSelectionTimeoutMS: 120_000 });
@@ -130,6 +120,11 @@ export class MongoDb {
     const parameters = ['enableTestCommands=1', 'diagnosticDataCollectionEnabled=false'].flatMap((one) => ['--setParameter', one]);
     const storage = program === 'mongod' ? [`--dbpath=${data}`, '--wiredTigerCacheSizeGB=0.5'] : [];
     const all = ['--bind_ip=127.0.0.1', `--port=${port}`, '--nounixsocket', '--quiet', ...parameters, ...storage, ...flags];
-    return launchServer(tethered(join(await installed(), program), all), data, 'Waiting for connections', 'stdout');
+    return launchServer(
+      tethered(join(await installedServer('mongodb', process.env.MONGODB_VERSION), program), all),
+      data,
+      'Waiting for connections',
+      'stdout',
+    );
   }
 }

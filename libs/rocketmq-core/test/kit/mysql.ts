@@ -2,10 +2,10 @@ import { execFile, type ChildProcess } from 'node:child_process';
 import { existsSync } from 'node:fs';
 import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir, userInfo } from 'node:os';
-import { join, resolve } from 'node:path';
+import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { freeListenPort } from '../../testing/free-ports.js';
-import { endServer, launchServer } from './database-process.js';
+import { endServer, installedServer, launchServer } from './database-process.js';
 import { tethered } from './tethered.js';
 
 const run = promisify(execFile);
@@ -20,10 +20,7 @@ const initializers = {
     return [program, smallLog];
   },
   async mysql8(options: readonly string[]): Promise<[string, ...string[]]> {
-    // Debian has no MySQL.
-    const home = process.env.MYSQL8_HOME ?? resolve('.cache/mysql8');
-    const program = join(home, 'bin/mysqld');
-    if (!existsSync(program)) await run('micromamba', ['create', '-q', '-y', '-p', home, '-c', 'conda-forge', 'mysql-server=8.4']);
+    const program = join(await installedServer('mysql', process.env.MYSQL_VERSION), 'mysqld');
     await run(program, [...options, '--initialize-insecure']);
     return [program, '--mysqlx=OFF', '--skip-log-bin'];
   },

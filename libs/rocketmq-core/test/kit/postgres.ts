@@ -3,10 +3,12 @@ import { mkdtemp, readdir, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { freeListenPort } from '../../testing/free-ports.js';
-import { endServer, launchServer } from './database-process.js';
+import { endServer, installedServer, launchServer } from './database-process.js';
 import { tethered } from './tethered.js';
 
 async function binaries(): Promise<string> {
+  const { POSTGRES_VERSION } = process.env;
+  if (POSTGRES_VERSION !== undefined) return installedServer('postgres', POSTGRES_VERSION);
   const root = '/usr/lib/postgresql';
   const versions = await readdir(root).catch(() => {
     throw new Error('PostgreSQL is not installed (Debian: apt-get install postgresql)');
@@ -23,7 +25,8 @@ export class Postgres {
     private readonly folder: string,
   ) {}
 
-  static async start(): Promise<Postgres> {
+  /** @param primary makes the server a streaming standby of that one */
+  static async start(primary?: Postgres): Promise<Postgres> {
     const bin = await binaries();
     const folder = await mkdtemp(join(tmpdir(), 'postgres-'));
     const port = await freeListenPort();
@@ -31,12 +34,19 @@ export class Postgres {
     const user = process.getuid?.() === 0 ? 'postgres' : undefined;
     if (user !== undefined) execFileSync('chown', [user, folder]);
     const data = ['-D', join(folder, 'data')];
-    const init = tethered(join(bin, 'initdb'), [...data, '-A', 'trust', '-U', 'postgres', '--no-sync'], user);
+    const init =
+      primary !== undefined
+        ? tethered(
+            join(bin, 'pg_basebackup'),
+            [...data, '-d', primary.url, '--write-recovery-conf', '--checkpoint=fast', '--no-sync'],
+            user,
+          )
+        : tethered(join(bin, 'initdb'), [...data, '-A', 'trust', '-U', 'postgres', '--no-sync'], user);
     execFileSync(...init, { stdio: 'ignore', cwd: folder });
     // No test cuts the power, so the server need not wait for the disk.
     const settings = ['listen_addresses=127.0.0.1', `port=${port}`, `unix_socket_directories=${folder}`, 'fsync=off'];
     const command = tethered(join(bin, 'postgres'), [...data, ...settings.flatMap((setting) => ['-c', setting])], user);
-    const launch = () => launchServer(command, folder, 'ready to accept connections');
+    const launch = () => launchServer(command, folder, 'ready to accept');
     return new Postgres(`postgres://postgres@127.0.0.1:${port}/postgres`, await launch(), launch, folder);
   }
 

@@ -1,9 +1,11 @@
-// The volume of every search, in three sizes: `quick` for `npm test`, `ci` for each change, `long` for the long set.
+// The volume of every search, in three sizes: `quick` for `npm test`, `ci` for each change, `long` for `npm run test:long`.
 // `scripts/jest/search.mjs` chooses the size and the seed of a run and hands both on in the environment.
 import { range, type SeedPlan } from './seeds.js';
 
 const testSize = (process.env.TEST_SIZE ?? 'quick') as 'quick' | 'ci' | 'long';
 export const isLong = testSize === 'long';
+/** The release check adds versions, servers and libraries. That does not depend on the size. */
+export const isRelease = process.env.TEST_BREADTH === 'release';
 
 /** Ends a search that hangs. It is long enough for the size `long` on a slow machine. */
 export const SEARCH_TIMEOUT_MS = (isLong ? 6 : 1) * 3_600_000;
@@ -11,7 +13,7 @@ export const SEARCH_TIMEOUT_MS = (isLong ? 6 : 1) * 3_600_000;
 const factor = Number(process.env.TEST_FACTOR ?? 1);
 const row = <T>(quick: T, ci: T, long: T): T => ({ quick, ci, long })[testSize];
 
-/** A row of counts that `TEST_FACTOR` multiplies. `npm run test:search` is ten times the size `ci`. */
+/** A row of counts that `TEST_FACTOR` multiplies. */
 const count = (quick: number, ci: number, long: number): number => row(quick, ci, long) * factor;
 /** A row for a search that tries one case in n. `seed` chooses which. */
 const oneIn = (quick: number, ci: number, long: number): number => Math.ceil(row(quick, ci, long) / factor);
@@ -93,12 +95,15 @@ export const sizes = {
 /** The seed of this run: a new one at the size `long`, and otherwise 1. `TEST_SEED` sets it. */
 export const seed = Number(process.env.TEST_SEED ?? 1);
 
+/** A run of less than two hours shortens each search in proportion, so that several of them get a turn. */
+const budgetShare = Math.min(1, Number(process.env.TEST_MINUTES ?? Infinity) / 120);
+
 /** @param seconds how long each test of the search tries new seeds at the size `long` @param failed the seeds that have found a fault */
 const search = (name: string, fixedCount: number, seconds: number, failed: readonly number[] = []): SeedPlan => ({
   name,
   fixed: [...new Set([...failed, ...range(1, fixedCount)])],
   firstNew: seed,
-  budgetMs: count(0, 0, seconds * 1000),
+  budgetMs: count(0, 0, Math.ceil(seconds * budgetShare) * 1000),
 });
 
 /** When a new seed finds a fault, add it to the failed seeds of its search. */
@@ -126,7 +131,7 @@ export const searches = {
   listeners: search('listeners', count(2, 4, 200), 600, [51, 383, 437, 529, 659, 1315, 2926]),
   /**
    * For each library and dialect. A seed generates 32 handlers. In 432920001, two manual transactions stall for 30 seconds.
-   * In 966846990, a handler hangs while it holds a gap lock of MySQL 8. Only the long set has that time and that server.
+   * In 966846990, a handler hangs while it holds a gap lock of MySQL 8. Only a long run has the time for them.
    */
   atomicity: search('atomicity', count(1, 1, 1), 15, row([], [], [432_920_001, 966_846_990])),
   /** For each library and dialect. A seed generates 40 programs. */
@@ -137,6 +142,9 @@ export const searches = {
 
 /** The further cases of a matrix. CI runs a representative case, and the long set runs these as well. */
 export const ifLong = <const T>(...cases: T[]): T[] => (isLong ? cases : []);
+
+/** The further versions of a matrix, which the release check runs. */
+export const ifRelease = <const T>(...cases: T[]): T[] => (isRelease ? cases : []);
 
 /** CI replays the oldest and the newest of the releases, and the long set replays all of them. */
 export const releasesToReplay = (releases: readonly string[]): string[] =>

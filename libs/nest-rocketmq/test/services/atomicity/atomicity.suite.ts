@@ -4,7 +4,7 @@ import type { DatabaseDialect } from '../../../src/index.js';
 import { driver, typeOrm, type Library } from '../database/libraries.js';
 import { isWide, librariesOn, testedLibraries, type Selection } from '../database/matrix.js';
 import { execute } from '../database/service.js';
-import { lockedVersion, usesOldest, usesOrms } from '../database/versions.js';
+import { lockedVersion, namedLibraries, usesOldest, usesOrms } from '../database/versions.js';
 import { World, type DatabaseServer } from '../database/world.js';
 import { ambientDetails } from './ambient.suite.js';
 import { innerTransactionsOfPrisma, innerTransactionsOfTypeOrm } from './inner.suite.js';
@@ -69,8 +69,9 @@ export function describeAtomicity(dialect: DatabaseDialect, start: () => Promise
     const world = new World(dialect, () => open(dialect, running.server.url));
     // Each library gets different handlers from the same seed.
     const shift = testedLibraries.findIndex(([other]) => other === name);
-    // CI runs a library with one option on PostgreSQL, and with the other on MariaDB.
-    const joining = JOINING_MODES.filter((_, at) => isLong || (at + shift) % 2 === (dialect === 'postgres' ? 0 : 1));
+    // CI runs a library with one option on PostgreSQL, and with the other on MariaDB. A named library runs with `defaults`.
+    const chosen = namedLibraries === undefined ? (shift + (dialect === 'postgres' ? 0 : 1)) % 2 : 0;
+    const joining = JOINING_MODES.filter((_, at) => isLong || at === chosen);
     const modes: Mode[] = AMBIENT.includes(name) && (isWide || dialect === 'postgres') ? [...joining, 'no option'] : joining;
 
     loadedVersion(world, name);
@@ -100,7 +101,7 @@ export function describeAtomicity(dialect: DatabaseDialect, start: () => Promise
     if (NESTING.includes(name)) for (const mode of joining) nestingContract(world, () => running.rival, dialect, mode);
   });
 
-  refusalShare(refusals);
+  if (namedLibraries === undefined) refusalShare(refusals);
 
   describe('in detail', () => {
     const world = new World(dialect, () => typeOrm(dialect, running.server.url));

@@ -3,16 +3,24 @@ import { isLong } from '../../../../rocketmq-core/test/kit/sizes.js';
 import type { DatabaseDialect } from '../../../src/index.js';
 import { libraries, type OpenLibrary } from './libraries.js';
 import { orms, sequelize } from './orms.js';
-import { usesOldest, usesOrms } from './versions.js';
+import { namedLibraries, usesOrms } from './versions.js';
 
-export const isWide = isLong || usesOldest || usesOrms;
+export const isWide = isLong;
 
-export const testedLibraries: [string, OpenLibrary][] = Object.entries(usesOrms ? orms : libraries);
+function namedAmong(all: Readonly<Record<string, OpenLibrary>>): [string, OpenLibrary][] {
+  return (namedLibraries ?? Object.keys(all)).map((name) => {
+    const open = all[name];
+    if (open === undefined) throw new RangeError(`TEST_LIBRARIES names ${name}, but its set has only ${Object.keys(all).join(', ')}`);
+    return [name, open];
+  });
+}
+
+export const testedLibraries = namedAmong(usesOrms ? orms : libraries);
 
 export type Selection = Readonly<Record<DatabaseDialect, readonly (keyof typeof libraries)[]>>;
 
 export function librariesOn(dialect: DatabaseDialect, inCi: Selection): [string, OpenLibrary][] {
   // Some contracts hold six transactions at once, which is more than the default pool of Sequelize allows.
-  if (usesOrms) return Object.entries<OpenLibrary>({ ...orms, sequelize: (_, url) => sequelize(dialect, url, { pool: { max: 10 } }) });
-  return testedLibraries.filter(([name]) => isWide || inCi[dialect].some((selected) => selected === name));
+  if (usesOrms) return namedAmong({ ...orms, sequelize: (_, url) => sequelize(dialect, url, { pool: { max: 10 } }) });
+  return testedLibraries.filter(([name]) => isWide || namedLibraries !== undefined || inCi[dialect].some((selected) => selected === name));
 }

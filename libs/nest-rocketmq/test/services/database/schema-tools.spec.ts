@@ -126,7 +126,7 @@ describe('on PostgreSQL', () => {
   });
 });
 
-for (const product of ifLong(process.env.MYSQL8_HOME === undefined ? 'mariadb' : 'mysql8'))
+for (const product of ifLong('mariadb', 'mysql8'))
   describe('on MySQL', () => {
     const { create, catalogOf } = databasesOn('mysql', () => MySql.start(product));
 

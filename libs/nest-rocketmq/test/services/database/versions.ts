@@ -5,11 +5,16 @@ import { join, resolve } from 'node:path';
 import { installed } from './installed.js';
 
 const { TEST_LIBRARIES = 'newest' } = process.env;
-if (!['newest', 'oldest', 'orms'].includes(TEST_LIBRARIES))
-  throw new RangeError(`TEST_LIBRARIES is "${TEST_LIBRARIES}"; use newest, oldest or orms`);
-export const usesOldest = TEST_LIBRARIES === 'oldest';
+const [set = '', names] = TEST_LIBRARIES.split(':');
+if (!['newest', 'oldest', 'orms'].includes(set))
+  throw new RangeError(
+    `TEST_LIBRARIES is "${TEST_LIBRARIES}"; use newest, oldest or orms, or a part of one, such as oldest:typeOrm,prisma`,
+  );
+export const usesOldest = set === 'oldest';
 /** Whether the suites run with Sequelize and MikroORM instead of the other libraries. */
-export const usesOrms = TEST_LIBRARIES === 'orms';
+export const usesOrms = set === 'orms';
+/** The libraries that run every contract. If none are named, each suite has its own selection. */
+export const namedLibraries = names?.split(',');
 
 export type PackageName = 'typeorm' | 'drizzle-orm' | '@prisma/client';
 

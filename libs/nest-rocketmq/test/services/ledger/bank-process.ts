@@ -38,9 +38,9 @@ export class BankProcess {
     this.child.kill('SIGKILL');
   }
 
-  async stop(): Promise<void> {
+  async stop(signal: NodeJS.Signals = 'SIGKILL'): Promise<void> {
     this.child.removeAllListeners('exit');
-    if (this.child.kill('SIGKILL')) await once(this.child, 'exit');
+    if (this.child.kill(signal)) await once(this.child, 'exit');
   }
 
   private launch(): ChildProcess {

@@ -2,4 +2,4 @@ import 'reflect-metadata';
 import { MySql } from '../../../../rocketmq-core/test/kit/mysql.js';
 import { describeAtomicity } from './atomicity.suite.js';
 
-describe('transactions on MySQL 8', () => describeAtomicity('mysql', () => MySql.start('mysql8')));
+describe('transactions on MySQL', () => describeAtomicity('mysql', () => MySql.start('mysql8')));

@@ -1,12 +1,12 @@
-import { compiledClasses } from '../kit/java-artifacts.js';
+import { apacheVersions, compiledClasses } from '../kit/java-artifacts.js';
 import { javaRun } from '../kit/java-cluster.js';
 import { type Cluster, servers } from './clusters.js';
 import { createTopic, OurClient } from './our-clients.js';
 
-const clients = ['3.2.6', '4.0.0-incubating'] as const;
+const clients = apacheVersions.oldClients;
 const exchangeTopic = (version: string): string => `exchange-${version.replaceAll('.', '-')}`;
 const starter = 'spring-boot-starter';
-const starterVersion = '2.3.6';
+const starterVersion = apacheVersions.spring;
 
 describe.each(servers)('$title with Java applications', (server) => {
   let cluster: Cluster;

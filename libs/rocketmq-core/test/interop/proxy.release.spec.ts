@@ -12,7 +12,7 @@ const patienceMs = 240_000;
 /** The scenes of java/grpc/Sdk.java, and the types of their topics. */
 const scenes = { simple: 'NORMAL', push: 'NORMAL', fifo: 'FIFO' };
 
-// In the long set, because the proxy gives a broker only 2 s for most requests (MessagingProcessor.DEFAULT_TIMEOUT_MILLS).
+// This belongs to the release check, because the proxy gives a broker only 2 s for most requests (MessagingProcessor.DEFAULT_TIMEOUT_MILLS).
 describe.each(servers)('Apache’s SDK for gRPC, through Apache’s proxy in front of $title', (server) => {
   const home = new JavaHome();
   const lines: string[] = [];

@@ -5,7 +5,7 @@ import { startJavaProxy } from '../../../rocketmq-core/test/kit/java-cluster.js'
 import { Questions, questionSettings } from '../kit/questions.js';
 import { RawClient } from '../kit/raw-client.js';
 
-// In the long set, because the proxy gives a broker only 2 s for most requests.
+// This belongs to the release check, because the proxy gives a broker only 2 s for most requests.
 it('Apache’s proxy 5.5.1 gives the answers that the questions name', async () => {
   const cluster = await (apacheServers[0] as ApacheKind).start({ conf: questionSettings });
   const grpcServerPort = await freeListenPort();

@@ -1,0 +1,87 @@
+// Derives the manual's table of tested versions from the lists and lock files with which the checks run.
+// Usage: node scripts/checks/tested-versions.mjs      writes the table again
+import { existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { ciStacks, releaseStacks } from '../ci/stacks.mjs';
+import { NEWEST_NODE } from '../ci/steps.mjs';
+import { applications, combinations, furtherApplications, furtherCombinations, TUTORIAL_PNPM, VITEST } from './packages/combinations.mjs';
+
+const PAGE = 'docs/reference/versions.md';
+const TABLE = /^\|.*(?:\r?\n\|.*)*/m;
+const LIBRARIES = [
+  'pg',
+  'pg-native',
+  'mysql2',
+  'typeorm',
+  '@prisma/client',
+  'drizzle-orm',
+  'sequelize',
+  '@mikro-orm/core',
+  'mongoose',
+  'mongodb',
+];
+
+const json = (path) => JSON.parse(readFileSync(path, 'utf8'));
+
+/** Sorts the versions, and omits one such as 22 beside 22.12. */
+function listOf(values) {
+  const versions = [...new Set(values.filter(Boolean).map((value) => value.replace(/^\^/, '')))];
+  const precise = versions.filter((version) => !versions.some((other) => other.startsWith(`${version}.`)));
+  return precise.sort((a, b) => a.localeCompare(b, 'en', { numeric: true })).join(', ');
+}
+
+function rows() {
+  const { apache, debian, ...defaults } = json('tools/versions.json');
+  const stacks = Object.values({ ...ciStacks, ...releaseStacks });
+  const projects = [...applications, ...furtherApplications, ...combinations, ...furtherCombinations];
+  const folders = [
+    '.',
+    ...readdirSync('tools')
+      .filter((name) => name !== 'site')
+      .map((name) => `tools/${name}`),
+  ];
+  const locks = folders
+    .map((folder) => `${folder}/package-lock.json`)
+    .filter(existsSync)
+    .map(json);
+  // A package that is installed only as the dependency of another is not what the tests load.
+  const isDirect = ({ dependencies, devDependencies }, name) => name in { ...dependencies, ...devDependencies };
+  const locked = (name) =>
+    locks.flatMap(({ packages }) => (isDirect(packages[''], name) ? [packages[`node_modules/${name}`].version] : []));
+  const server = (name) => [defaults[name], debian[name], ...stacks.map(({ servers }) => servers[name])];
+  const managers = [TUTORIAL_PNPM, ...projects.map(({ manager }) => manager?.replace('@yarnpkg/cli-dist', 'yarn'))];
+  const manager = (name) => [name, managers.map((one) => one?.startsWith(`${name}@`) && one.split('@')[1])];
+  return [
+    ['Node', [NEWEST_NODE, ...[...stacks, ...projects].map(({ node }) => node)]],
+    ['Nest', [...locked('@nestjs/core'), ...projects.map(({ nest }) => nest)]],
+    ["Nest's platforms", projects.map(({ platform }) => platform)],
+    ['Terminus', [...locked('@nestjs/terminus'), ...projects.map(({ terminus }) => terminus)]],
+    ...['npm', 'pnpm', 'yarn'].map(manager),
+    ['Jest', locked('jest')],
+    ['Vitest', [VITEST]],
+    ['webpack', locked('webpack')],
+    ['Rspack', locked('@rspack/core')],
+    ['PostgreSQL', server('postgres')],
+    ['MySQL', server('mysql')],
+    ['MariaDB', server('mariadb')],
+    ['MongoDB replica sets', server('mongodb')],
+    ['MongoDB, sharded or standalone', [defaults.mongodb]],
+    ['PgBouncer', server('pgbouncer')],
+    ['Pgpool-II', server('pgpool')],
+    ...LIBRARIES.map((name) => [`\`${name}\``, locked(name)]),
+    ["Apache's brokers and name servers", apache.servers.map(({ broker }) => broker)],
+    ["Apache's Java clients and tools", apache.servers.map(({ client }) => client)],
+    ['Older Java clients, for sending and receiving', apache.oldClients],
+    ['rocketmq-spring', [apache.spring]],
+  ].flatMap(([title, versions]) => (versions.some(Boolean) ? [`| ${title} | ${listOf(versions)} |`] : []));
+}
+
+export function testedVersionViolations() {
+  const shown = TABLE.exec(readFileSync(PAGE, 'utf8'))[0].replaceAll(/ +/g, ' ').split(/\r?\n/).slice(2);
+  return shown.join() === rows().join() ? [] : [`${PAGE} differs from what the checks run: run node scripts/checks/tested-versions.mjs`];
+}
+
+if (process.argv[1] === import.meta.filename) {
+  const { format, resolveConfig } = await import('prettier');
+  const text = readFileSync(PAGE, 'utf8').replace(TABLE, ['| Part | Tested versions |', '| - | - |', ...rows()].join('\n'));
+  writeFileSync(PAGE, await format(text, { ...(await resolveConfig(PAGE)), filepath: PAGE }));
+}

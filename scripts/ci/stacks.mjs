@@ -1,0 +1,36 @@
+// The combinations of Node, database servers and libraries that the checks run beyond the defaults. Each supported value appears once.
+// `libraries` is a value of TEST_LIBRARIES, and `specs` is a pattern for paths below `test/services`.
+
+export const ciStacks = {
+  mysql: { servers: { mysql: '8.4' }, libraries: 'oldest:typeOrm', specs: 'atomicity/mysql' },
+};
+
+export const releaseStacks = {
+  'postgres-oldest': {
+    node: '22',
+    servers: { postgres: '13' },
+    libraries: 'oldest:prisma,drizzle',
+    specs: '(atomicity|database|failover)/postgres',
+  },
+  'postgres-newest': {
+    node: '26',
+    servers: { postgres: '18' },
+    libraries: 'orms:sequelize,mikroOrm7',
+    specs: '(atomicity|database|failover)/postgres',
+  },
+  'mysql-oldest': {
+    node: '24',
+    servers: { mysql: '8.0' },
+    libraries: 'oldest:typeOrmTransactional',
+    specs: '(atomicity|database|failover)/mysql',
+  },
+  'mysql-newest': { node: '24', servers: { mysql: '9.6' }, libraries: 'newest:prisma', specs: '(atomicity|database|failover)/mysql' },
+  orms: { node: '24', servers: {}, libraries: 'orms:mikroOrm6', specs: '(atomicity|failover)/mariadb|orms/' },
+  'mongodb-oldest': { node: '24', servers: { mongodb: '6.0' }, specs: 'mongodb/(mongoose-|replica-set)' },
+};
+
+/** The variables that make the test kit start these servers and load these libraries. */
+export const variablesOf = ({ servers, libraries = 'newest' }) =>
+  [...Object.entries(servers).map(([name, version]) => `${name.toUpperCase()}_VERSION=${version}`), `TEST_LIBRARIES=${libraries}`].join(
+    ' ',
+  );
