@@ -32,7 +32,7 @@ interface Write {
 interface Place {
   /** Whether a client sees the result. The broker's store never returns `slave-not-available`, so only clients accept it. */
   readonly isClient?: true;
-  readonly isCopy: (write: Write) => boolean;
+  readonly isCopy: (write: Write, firstId: string | undefined) => boolean;
   /** Resolves when the source has been given up, if a client can tell. */
   readonly run: () => Promise<unknown>;
 }
@@ -47,17 +47,19 @@ let warnings: string[];
 let resultOf: (write: Write) => string;
 const stops: (() => Promise<unknown>)[] = [];
 
+const idOf = ({ properties }: { readonly properties: string | { readonly text: string } }) =>
+  propertyOf(typeof properties === 'string' ? properties : properties.text, 'UNIQ_KEY');
+
 function replaceResults(): void {
   const replaced = (outcome: AppendOutcome, write: Write) => ({ ...outcome, kind: resultOf(write) }) as AppendOutcome;
   // eslint-disable-next-line @typescript-eslint/unbound-method -- both are called with their store
   const { appendThen, appendBatch } = MessageStore.prototype;
   jest.spyOn(MessageStore.prototype, 'appendThen').mockImplementation(function (this: MessageStore, draft, done) {
-    const properties = typeof draft.properties === 'string' ? draft.properties : draft.properties.text;
-    const write = { topic: draft.topic, id: propertyOf(properties, 'UNIQ_KEY'), isByBroker: draft.isCopy };
+    const write = { topic: draft.topic, id: idOf(draft), isByBroker: draft.isCopy };
     appendThen.call(this, draft, (outcome) => done(replaced(outcome, write)));
   });
   jest.spyOn(MessageStore.prototype, 'appendBatch').mockImplementation(async function (this: MessageStore, draft) {
-    return replaced(await appendBatch.call(this, draft), { topic: draft.topic, isBatch: true });
+    return replaced(await appendBatch.call(this, draft), { topic: draft.topic, id: draft.messages.map(idOf)[0], isBatch: true });
   });
 }
 
@@ -179,7 +181,8 @@ const HOUR_MS = 3_600_000;
 const places: Record<string, Place> = {
   'the relay': ofClient(to('*'), relay),
   'a batch of the relay': ofClient(
-    ({ isBatch }) => isBatch === true,
+    // The relay may repeat the messages of a batch one by one.
+    ({ isBatch, id }, firstId) => (firstId === undefined ? isBatch === true : id === firstId),
     () => relay({ rows: 3, key: 'ada', isCustomStore: true }),
   ),
   'a delayed message of the relay': ofClient(to(TIMER_TOPIC), () =>
@@ -215,10 +218,11 @@ describe.each(Object.entries(places))('%s', (_, { isClient, isCopy, run }) => {
     'ends after attempt %d, with the same id, if the first attempt gets %s',
     async (copies, result) => {
       const ids: Write['id'][] = [];
-      resultOf = (write) => (isCopy(write) && ids.push(write.id) === 1 ? result : 'ok');
+      resultOf = (write) => (isCopy(write, ids[0]) && ids.push(write.id) === 1 ? result : 'ok');
       await run();
       if (isClient === undefined) await until(() => ids.length >= copies);
-      expect(ids).toEqual(Array.from({ length: copies }, () => ids[0]));
+      expect(ids[0]).toMatch(/^[\dA-F]{32}/);
+      expect(ids).toStrictEqual(Array.from({ length: copies }, () => ids[0]));
     },
   );
 });
