@@ -10,7 +10,7 @@ it('ships and refunds the paid order and cancels the unpaid one, whatever produc
   const database = await createTestDatabase();
   const original = process.env;
   // The rehearsal replaces only the broker. It empties the database, which therefore must not be the one in `.env` or in the shell.
-  process.env = { ...original, DATABASE_URL: '', ...database.env, ...scenarioSettings };
+  process.env = { ...original, ...database.env, ...scenarioSettings };
   try {
     const { result, runs } = await rehearse({ module: AppModule, reset: database.empty, ...paidAndUnpaid(), runsMax });
     expect(result).toEqual(expectedResult);

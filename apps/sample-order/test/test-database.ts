@@ -12,7 +12,8 @@ const cache = resolve('node_modules/.cache');
 export async function createTestDatabase() {
   const folder = await mkdtemp(join(tmpdir(), 'order-service-'));
   await copyEmptyDatabase(join(folder, 'orders'));
-  return { env: { DATA_DIR: folder }, empty, remove: () => rm(folder, { recursive: true, force: true }) };
+  // The empty URL overrides that of a `.env` file or of the shell, whose database the tests must not touch.
+  return { env: { DATA_DIR: folder, DATABASE_URL: '' }, empty, remove: () => rm(folder, { recursive: true, force: true }) };
 }
 
 export async function empty(app: Pick<INestApplicationContext, 'get'>): Promise<void> {

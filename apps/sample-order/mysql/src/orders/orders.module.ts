@@ -15,6 +15,6 @@ import { OrdersService } from './orders.service.js';
   imports: [TypeOrmModule.forFeature([OrderEntity, OrderHistoryEntity])],
   controllers: [OrdersController],
   providers: [OrdersService, OrdersRepository, Carrier, OrderConfirmationListener, OrderHistoryListener, OrderShippingListener],
-  exports: [OrdersService],
+  exports: [OrdersService, OrdersRepository],
 })
 export class OrdersModule {}
