@@ -145,9 +145,11 @@ async function tryPlans(plans: readonly Plan[], trials: Trials, selection: Selec
  */
 export function rehearse<Result>(options: ModuleRehearsalOptions<Result>): Promise<RehearsalReport<Awaited<Result>>>;
 /** Rehearses an application that the test starts itself, for example to override providers or to connect a microservice. */
-export function rehearse<App extends RehearsedApplication, Result = unknown>(
+export function rehearse<App extends RehearsedApplication, Result>(
   options: RehearsalOptions<App, Result>,
 ): Promise<RehearsalReport<Awaited<Result>>>;
+/** If you specify only the type of the application, the result is `unknown`. */
+export function rehearse<App extends RehearsedApplication>(options: RehearsalOptions<App>): Promise<RehearsalReport>;
 export async function rehearse(options: ModuleRehearsalOptions | RehearsalOptions<INestApplicationContext>): Promise<RehearsalReport> {
   if ('app' in options) return rehearseScenario(options);
   if ((options as Partial<RehearsedModule>).module === undefined)
