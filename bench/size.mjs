@@ -36,7 +36,7 @@ const settings = {
   brokerFastFailureEnable: false,
   updateBrokerConfigEnable: true,
   mappedFileSizeCommitLog: SEGMENT_SIZE,
-  // These shorter periods let every background task run during the first step.
+  // These shorter periods let every background task run within one step.
   registerNameServerPeriod: 10_000,
   flushConsumeQueueThoroughInterval: 10_000,
 };
@@ -127,6 +127,8 @@ async function rocketmq(clone, ...args) {
 }
 
 const steps = {
+  // This step runs code for the first time, which Node has yet to compile.
+  'the first sends': () => sleep(2000),
   'saving, sampling and registration': () => sleep(16_000),
   async scrapes() {
     await get(managementPort, 'metrics');
