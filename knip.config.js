@@ -20,7 +20,7 @@ export default {
         'tools/*/*.mjs',
         'tools/site/{.vitepress/config,.vitepress/theme/index,test/*}.mjs',
         'bench/*.mjs',
-        'bench/{console,cost,growth,semantics,store}/**/*.mjs',
+        'bench/growth/*.mjs',
         '.dependency-cruiser*.cjs',
       ],
       ignore: [

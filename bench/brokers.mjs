@@ -7,7 +7,7 @@ import { join } from 'node:path';
 import { parseArgs } from 'node:util';
 import { ClientInstance } from 'rocketmq-core/client';
 import { choosePorts, requireBuilds, startServer, usual, writeConf } from './contestants.mjs';
-import { preparedSends } from './cost/light-load.mjs';
+import { preparedSends } from './light-load.mjs';
 import { cpuSeconds, printed, residentMib, withChildren } from './processes.mjs';
 import { fixed, hardware, median, ranged, table, whole } from './report.mjs';
 import { save } from './results.mjs';

@@ -7,12 +7,12 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { parseArgs } from 'node:util';
 import { ClientInstance } from 'rocketmq-core/client';
 import { choosePorts, contestants, requireBuilds, usual } from './contestants.mjs';
-import { sends } from './cost/light-load.mjs';
+import { preparedSends } from './light-load.mjs';
 import { startLoad } from './load.mjs';
 import { cpuSecondsWithoutCompilers, warmUp } from './processes.mjs';
 import { fixed, machine, median, ranged, table, whole } from './report.mjs';
 import { save } from './results.mjs';
-import { filtering, settings as sqlSettings } from './semantics/sql.mjs';
+import { filtering, settings as sqlSettings } from './sql-filter.mjs';
 
 const { values: flags, positionals } = parseArgs({
   allowPositionals: true,
@@ -57,10 +57,10 @@ const parts = {
     ],
     loadPids: [java?.pid],
     async prepare({ brokerPort, nameServer }) {
-      const fill = await sends(brokerPort, { topic: 'backlog', count: BACKLOG, queues: 4 });
-      await fill();
+      const fill = await preparedSends(brokerPort, { topic: 'backlog', size: 1024, window: 64, queues: 4 });
+      await fill(BACKLOG);
       return async () => {
-        await java.run('connect', nameServer, false);
+        await java.run('connect', nameServer);
         return java.run('drain', 'backlog', `drain-${++groups}`, BACKLOG);
       };
     },

@@ -20,17 +20,8 @@ const headings = new Map([
   ['backlog', 'Memory of a backlog'],
   ['database', 'Idempotency and outbox'],
   ['joining', 'Savepoints and isolation levels'],
-  ['cost', 'CPU time of the broker'],
-  ['pop', 'POP'],
-  ['semantics', 'Transactions, filters and order'],
-  ['security', 'Signatures and TLS'],
   ['replication', 'Replication'],
   ['growth', 'Growth'],
-  ['console', 'Console'],
-  ['weight', 'Size of the client'],
-  ['first use', 'First use'],
-  ['first start', 'First start'],
-  ['store', 'Store'],
 ]);
 
 async function rewrite(folder, newSections) {

@@ -62,7 +62,7 @@ const note = (name, work, figures) => (results[name][work] ??= []).push(figures)
 /** Starts a contestant on an empty folder and waits for the first acknowledged message. */
 async function start(name, flush) {
   const [folder, ports] = [mkdtempSync(join(options.data, name)), await choosePorts()];
-  await java.run('connect', `127.0.0.1:${ports.namesrv}`, false);
+  await java.run('connect', `127.0.0.1:${ports.namesrv}`);
   const begin = performance.now();
   const server = contestants[name].start(options, { folder, flush, ports, settings: { traceTopicEnable: true } });
   await java.run('first', ports.broker, 'first', 60).catch((error) => {
@@ -89,7 +89,7 @@ async function withServers(flush, work) {
 
 /** Runs one command of a load program. @returns its answer, with the processor times and the memory of the server */
 async function measured(server, load, words) {
-  await java.run('connect', server.nameServer, false);
+  await java.run('connect', server.nameServer);
   const pids = [server.pids, [load.pid]];
   const [before, endWatch] = [pids.map(cpuSeconds), watchMemory(server.pids)];
   const result = await load.run(...words);

@@ -11,8 +11,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
-import org.apache.rocketmq.acl.common.AclClientRPCHook;
-import org.apache.rocketmq.acl.common.SessionCredentials;
 import org.apache.rocketmq.client.consumer.DefaultMQPushConsumer;
 import org.apache.rocketmq.client.consumer.listener.ConsumeConcurrentlyStatus;
 import org.apache.rocketmq.client.consumer.listener.MessageListenerConcurrently;
@@ -33,8 +31,6 @@ public final class Load {
     private static long clients;
 
     private String nameServer;
-    private boolean useTls;
-    private AclClientRPCHook signing;
 
     private Load(String nameServer) {
         this.nameServer = nameServer;
@@ -75,17 +71,14 @@ public final class Load {
         }
     }
 
-    /** Sets how later producers connect: name server, TLS (true or false), and optionally access key and secret key. */
+    /** Sets the name server of later producers and consumers. */
     private String connect(String[] words) {
         nameServer = words[1];
-        useTls = Boolean.parseBoolean(words[2]);
-        signing = words.length > 3 ? new AclClientRPCHook(new SessionCredentials(words[3], words[4])) : null;
         return "{}";
     }
 
     private DefaultMQProducer producer() throws Exception {
-        DefaultMQProducer producer = new DefaultMQProducer("bench-producer", signing);
-        producer.setUseTLS(useTls);
+        DefaultMQProducer producer = new DefaultMQProducer("bench-producer");
         producer.setNamesrvAddr(nameServer);
         producer.setInstanceName("bench-" + ++clients);
         producer.setSendMsgTimeout(SEND_TIMEOUT_MS);

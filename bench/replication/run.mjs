@@ -82,7 +82,7 @@ async function prepare(name, mode) {
   const place = { folder: join(data, `${name}-${mode}`), firstPort: await freePorts(portCount) };
   const { nameServer, brokerPorts, startBroker } = startSet(name, mode, place, options);
   const brokers = [];
-  const connect = () => load.run('connect', `127.0.0.1:${place.firstPort}`, false);
+  const connect = () => load.run('connect', `127.0.0.1:${place.firstPort}`);
   const measure = async (seconds) => {
     await connect();
     const pids = brokers.map(({ pid }) => pid);

@@ -10,9 +10,9 @@ const rowsOf = (table) => table.split('\n').map(cellsOf);
 
 export const numberOf = (figure) => Number(figure.replaceAll(',', ''));
 
-const isWorkingNote = (title) => /^(goal|details)$|other build/i.test(title);
+const isWorkingNote = (title) => /^goal$|other build/i.test(title);
 
-/** Removes the goals with their marks, the details of the store, and the rows and columns of "the other build". */
+/** Removes the goals with their marks, and the rows and columns of "the other build". */
 export function withoutWorkingNotes(report) {
   const unmarked = report.replaceAll(/ [✓✗]| \(goal [^)]*\)/g, '');
   return unmarked.replaceAll(TABLE, (table) => {

@@ -27,7 +27,7 @@ async function retry(attempt) {
   await attempt();
 }
 
-export async function startBroker(clone, listeners, cleanUps) {
+async function startBroker(clone, listeners, cleanUps) {
   requireBuilds(['ours']);
   const folder = mkdtempSync(join(tmpdir(), 'bench-chain-'));
   const broker = servers.ours.start(usual, { folder, cwd: clone, flush: 'SYNC_FLUSH', ports: await choosePorts() });

@@ -1,5 +1,5 @@
 // Messages per second that a broker filters for a consumer whose SQL92 expression selects one in a hundred.
-import { labelled } from '../labels.mjs';
+import { labelled } from './labels.mjs';
 
 export const settings = { enablePropertyFilter: 'true' };
 
@@ -64,18 +64,4 @@ export async function filtering(instance, quick) {
   const count = QUEUES * countPerQueue;
   await fill(instance, topic, countPerQueue);
   return async (group) => ({ count, seconds: await consume(instance, topic, { group, wanted: count / WANTED_EACH }) });
-}
-
-export async function run({ client, quick, cpu }) {
-  const instance = await client();
-  const read = await filtering(instance, quick);
-  for (const group of ['bench-filter-warm-a', 'bench-filter-warm-b']) await read(group);
-  const cpuBefore = cpu();
-  const { count, seconds } = await read('bench-filter');
-  const spent = cpu() - cpuBefore;
-  await instance.shutdown(5000);
-  return [
-    { title: 'SQL92 evaluations/s', value: count / seconds, least: 1 },
-    { title: 'Server CPU s per million evaluations', value: (spent / count) * 1e6, digits: 2 },
-  ];
 }
